@@ -271,9 +271,8 @@ const inTurn =
 const tool = (root, name) => path.join(root, 'node_modules', name)
 
 const MAIN = 'dist/cli/main.js'
-const BIOME = ['@biomejs/biome/bin/biome', 'format', '--config-path=.ci/biome.format.json']
-const VITEST = ['vitest/vitest.mjs', 'run', '--config', '.ci/vitest.config.ts']
-const FORMATTED = ['src', 'spec', 'model', 'proofs', 'oracle', 'cli', 'test', '.ci']
+const BIOME = ['@biomejs/biome/bin/biome', 'format']
+const VITEST = ['vitest/vitest.mjs', 'run']
 
 const TASKS = {
   start: { needsBuild: true, run: here(MAIN, 'start') },
@@ -289,10 +288,10 @@ const TASKS = {
       ...['.', 'cli/explain/page'].map((project) => child('@typescript/native/bin/tsc', '--noEmit', '-p', project)),
     ),
   },
-  lint: { needsBuild: false, run: child('eslint/bin/eslint.js', '--config', '.ci/eslint.config.js', '.') },
+  lint: { needsBuild: false, run: child('eslint/bin/eslint.js') },
   imports: { needsBuild: false, run: child('../.ci/imports.mjs') },
-  format: { needsBuild: false, run: child(...BIOME, '--write', ...FORMATTED) },
-  'format:check': { needsBuild: false, run: child(...BIOME, ...FORMATTED) },
+  format: { needsBuild: false, run: child(...BIOME, '--write') },
+  'format:check': { needsBuild: false, run: child(...BIOME) },
 }
 
 const say = (text) => process.stderr.write(`zab: ${text}\n`)

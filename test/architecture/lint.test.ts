@@ -10,7 +10,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 let eslint: ESLint
 
 beforeAll(() => {
-  eslint = new ESLint({ cwd: root, overrideConfigFile: path.join(root, '.ci/eslint.config.js') })
+  eslint = new ESLint({ cwd: root })
 })
 
 /** Rules that fire on `text`, were it the content of `file`: an existing file, because types need a project. */

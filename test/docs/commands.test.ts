@@ -175,7 +175,7 @@ const checks: Readonly<Record<string, Check>> = {
     says: 'withMonitoring',
   },
   'npx tsx cli/generate-clauses.ts': { kind: 'elsewhere', by: 'test/spec/clauses.test.ts', says: 'renderModule' },
-  'npx vitest run --config .ci/vitest.config.ts test/spec/clauses.test.ts': { kind: 'run' },
+  'npx vitest run test/spec/clauses.test.ts': { kind: 'run' },
 }
 
 /** The lines of all fenced blocks of a language, comments and empty lines left out. */

@@ -16,15 +16,11 @@ import { missingPackages } from './packages.js'
 const VITEST = join(ROOT, 'node_modules/vitest/vitest.mjs')
 
 const passes = (kind: Kind, isRecording: boolean): boolean => {
-  const { status } = spawnSync(
-    process.execPath,
-    [VITEST, 'run', '--config', '.ci/vitest.config.ts', 'test/interop/clients/clients.test.ts'],
-    {
-      cwd: ROOT,
-      stdio: 'inherit',
-      env: { ...process.env, ZAB_CLIENTS: kind, ZAB_GOLDEN: isRecording ? 'write' : '' },
-    },
-  )
+  const { status } = spawnSync(process.execPath, [VITEST, 'run', 'test/interop/clients/clients.test.ts'], {
+    cwd: ROOT,
+    stdio: 'inherit',
+    env: { ...process.env, ZAB_CLIENTS: kind, ZAB_GOLDEN: isRecording ? 'write' : '' },
+  })
   return status === 0
 }
 

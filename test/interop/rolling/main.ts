@@ -21,7 +21,7 @@ const main = (): number => {
     return EXIT.usage
   }
   const vitest = join(ROOT, 'node_modules/vitest/vitest.mjs')
-  const words = ['run', '--config', '.ci/vitest.config.ts', 'test/interop/rolling/upgrade.test.ts']
+  const words = ['run', 'test/interop/rolling/upgrade.test.ts']
   for (let round = 0; round < Number(rounds); round += 1) {
     const env = { ...process.env, ZAB_OLDER: older.right }
     const { status } = spawnSync(process.execPath, [vitest, ...words], { cwd: ROOT, stdio: 'inherit', env })

@@ -1,6 +1,5 @@
 /**
  * Lint rules. Each rule that is turned off or tuned says why; good code should pass without a single disable comment.
- * Run from the top of the repository: eslint --config .ci/eslint.config.js
  */
 import functional from 'eslint-plugin-functional'
 import regexp from 'eslint-plugin-regexp'
@@ -67,7 +66,7 @@ export default tseslint.config(
   {
     files: ['**/*.ts', '**/*.tsx'],
     extends: [tseslint.configs.strictTypeChecked],
-    languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: `${import.meta.dirname}/..` } },
+    languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname } },
     rules: {
       eqeqeq: 'error',
       'no-restricted-imports': ['error', { patterns: [FP_TS] }],
@@ -186,7 +185,7 @@ export default tseslint.config(
   },
   {
     // Outside tsconfig.json, hence without types.
-    files: ['.ci/**/*.ts'],
+    files: ['.ci/**/*.ts', '*.config.ts'],
     extends: [tseslint.configs.disableTypeChecked],
     languageOptions: { parserOptions: { projectService: false } },
   },
