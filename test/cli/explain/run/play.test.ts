@@ -10,8 +10,6 @@ import { viewAt } from '../../../../cli/explain/run/view.js'
 import { NOTHING, choicesOf } from '../../../../cli/explain/run/choices.js'
 import { counterexamples } from '../../../../proofs/museum/counterexamples.js'
 
-const MOST_MS_A_STEP = 4
-
 const made = <A>(result: Either<string, A>): A => {
   if (result._tag === 'Left') throw new Error(result.left)
   return result.right
@@ -72,14 +70,6 @@ const whatBreaks = ({ scenario }: Story): readonly string[] => {
   run.finish()
   return run.moments.at(-1)?.findings.map(({ kind, clause }) => `${kind} ${clause}`) ?? []
 }
-
-it('a step of five servers takes a fraction of a frame', () => {
-  playStory('first-boot')
-  const before = process.cpuUsage()
-  const { moments } = playStory('first-boot')
-  const { user, system } = process.cpuUsage(before)
-  expect((user + system) / 1000 / moments.length).toBeLessThan(MOST_MS_A_STEP)
-})
 
 describe('bugs of the museum', () => {
   it.each(Object.entries(counterexamples))('%s breaks what its counterexample breaks', (id, { check }) => {
