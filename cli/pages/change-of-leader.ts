@@ -63,10 +63,15 @@ export const changeOfLeader = (): ChangeOfLeader => {
 }
 
 /** Logs before and after, one above the other. What is gone afterwards is shown as cut off. */
-export const beforeAndAfter = (title: string, before: Phase, after: Phase): Picture => {
+export const beforeAndAfter = (
+  title: string,
+  before: Phase,
+  after: Phase,
+  headings = { before: 'Before', after: 'After' },
+): Picture => {
   const panels: readonly Panel[] = [
-    { heading: 'Before', rows: before.logs },
-    { heading: 'After', rows: after.logs.map((row, index) => withLoss(row, before.logs[index])) },
+    { heading: headings.before, rows: before.logs },
+    { heading: headings.after, rows: after.logs.map((row, index) => withLoss(row, before.logs[index])) },
   ]
   return { title, description: panels.map(describe).join(' '), panels }
 }

@@ -37,6 +37,13 @@ export const generatedFiles = (root: string): readonly GeneratedFile[] => {
   })
   return [
     picture('central-step', centralStep()),
+    picture(
+      'failover',
+      beforeAndAfter('A change of leader', phases.lastWrites, phases.trunc, {
+        before: 'The leader, server 3, crashes',
+        after: 'Server 2 is elected, and server 3 rejoins',
+      }),
+    ),
     picture('diff', beforeAndAfter('DIFF: what a follower lacks is added', phases.lastWrites, phases.diff)),
     picture('trunc', beforeAndAfter('TRUNC: what a follower has too much is cut off', phases.diff, phases.trunc)),
     picture('snap', beforeAndAfter('SNAP: the whole state takes the place of a log', phases.away, phases.snap)),

@@ -95,7 +95,7 @@ text.above{fill:var(--accent);stroke:none}text.below{fill:var(--second);stroke:n
 const WORDS: Readonly<Record<Shade, string>> = {
   committed: 'committed',
   open: 'in the log, not committed',
-  cut: 'cut off',
+  cut: 'truncated',
 }
 
 const heightOf = ({ rows, frames = [] }: Panel): number =>
