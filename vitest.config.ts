@@ -1,102 +1,37 @@
-/**
- * Three groups of tests, one after the other; a full machine must never look like a broken protocol.
- *
- * Pure tests share the machine, two files at a time, and two processes: a new one for each file would take longer than most files
- * do. Tests that start real servers mostly wait for them, so four of them go together, each file in a process of its own. Those
- * that measure, or disturb real servers for as long as a clock says, own the machine. Those that take longest are a group apart.
- */
-import { fileURLToPath } from 'node:url'
+/** `npx vitest` runs the files of `npm test`. `--mode GROUP` selects a group from test/groups/groups.ts instead. */
+import { availableParallelism } from 'node:os'
 import { defineConfig } from 'vitest/config'
+import { groupOf, groups, testFiles } from './test/groups/groups.js'
 
-const root = fileURLToPath(new URL('.', import.meta.url))
+/** These files run a few seeds in `npm test` and all of their seeds in the explore group. */
+const SAMPLED = ['test/core/safety.test.ts', 'test/model/simulator/world.test.ts']
+const SAMPLE = { ZAB_RUNS: process.env['ZAB_RUNS'] ?? '25' }
 
-/** Real servers, and how long something takes. */
-const measured = [
-  'test/cli/bench/**/*.test.ts',
-  'test/faults/chaos/chaos.test.ts',
-  'test/hostile/processes/impostor.test.ts',
-  'test/interop/conform.test.ts',
-]
+/** These files load or disturb real servers for a fixed time, so each needs the whole machine. */
+const EXCLUSIVE = /^test\/(cli\/bench\/|faults\/chaos\/chaos|hostile\/processes\/impostor|interop\/conform)/
 
-/** What takes half a minute or more: `npm run test:long`, so that `npm test` takes less than ten. CI runs both. */
-const long = [
-  'test/cli/explore/parallel.test.ts',
-  'test/deploy/{fuzz-runs,package}.test.ts',
-  'test/hostile/processes/{lock,lost-disk}.test.ts',
-  'test/interop/{apache,node,reconfiguration,scenes}.test.ts',
-  'test/interop/differential/**/*.test.ts',
-  'test/interop/rolling/apache.test.ts',
-  'test/proofs/museum/explored.test.ts',
-  'test/shell/storage/lock-generations.test.ts',
-]
+/** Timeouts only detect hangs. They are long enough for a machine that is busy with other work. */
+const timeouts = { testTimeout: 180_000, hookTimeout: 120_000 }
 
-/** Tests that start real servers. */
-const realProcesses = [
-  'test/cli/serve.bundled.test.ts',
-  'test/faults/**/*.test.ts',
-  'test/interop/**/*.test.ts',
-  'test/hostile/processes/**/*.test.ts',
-  'test/vectors/api.test.ts',
-]
+/** Workers are reused, because loading the sources takes longer than running most files. */
+const computing = { ...timeouts, isolate: false, maxWorkers: Math.min(8, availableParallelism()) }
 
-/** They mostly wait for their servers. */
-const fourAtOnce = {
-  pool: 'forks',
-  maxWorkers: 4,
-  testTimeout: 180_000,
-  hookTimeout: 120_000,
-  sequence: { groupOrder: 1 },
-} as const
+const optionsFor = (mode: string) => {
+  const files = testFiles()
+  if (!groups.some(({ name }) => name === mode)) {
+    const exclude = files.filter((file) => groupOf(file) !== 'quick')
+    return { ...computing, include: ['test/**/*.test.ts'], exclude, env: SAMPLE }
+  }
+  const own = files.filter((file) => groupOf(file) === mode)
+  if (mode === 'explore') return { ...computing, include: [...own, ...SAMPLED] }
+  const stages = [
+    // Tests of real servers mostly wait, so four run at once.
+    { name: 'parallel', include: own.filter((file) => !EXCLUSIVE.test(file)), maxWorkers: 4 },
+    { name: 'exclusive', include: own.filter((file) => EXCLUSIVE.test(file)), maxWorkers: 1 },
+  ]
+  return {
+    projects: stages.map((stage, groupOrder) => ({ test: { ...timeouts, ...stage, sequence: { groupOrder } } })),
+  }
+}
 
-export default defineConfig({
-  root,
-  test: {
-    retry: 0,
-    projects: [
-      {
-        root,
-        test: {
-          name: 'pure',
-          include: ['test/**/*.test.ts'],
-          exclude: [...realProcesses, ...measured, ...long],
-          pool: 'forks',
-          isolate: false,
-          maxWorkers: 2,
-          testTimeout: 60_000,
-          hookTimeout: 60_000,
-          sequence: { groupOrder: 0 },
-        },
-      },
-      {
-        root,
-        test: {
-          name: 'processes',
-          include: realProcesses,
-          exclude: [...measured, ...long],
-          ...fourAtOnce,
-        },
-      },
-      {
-        root,
-        test: {
-          name: 'long',
-          include: long,
-          ...fourAtOnce,
-        },
-      },
-      {
-        root,
-        test: {
-          name: 'measured',
-          include: measured,
-          pool: 'forks',
-          maxWorkers: 1,
-          fileParallelism: false,
-          testTimeout: 180_000,
-          hookTimeout: 120_000,
-          sequence: { groupOrder: 2 },
-        },
-      },
-    ],
-  },
-})
+export default defineConfig(({ mode }) => ({ test: { globalSetup: 'test/support/setup.ts', ...optionsFor(mode) } }))

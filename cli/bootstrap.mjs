@@ -272,15 +272,14 @@ const tool = (root, name) => path.join(root, 'node_modules', name)
 
 const MAIN = 'dist/cli/main.js'
 const BIOME = ['@biomejs/biome/bin/biome', 'format']
-const VITEST = ['vitest/vitest.mjs', 'run']
 
 const TASKS = {
   start: { needsBuild: true, run: here(MAIN, 'start') },
   zab: { needsBuild: true, run: here(MAIN) },
   bench: { needsBuild: true, run: here(MAIN, 'bench') },
   build: { needsBuild: true, run: () => undefined },
-  test: { needsBuild: true, run: child(...VITEST, '--project', '!long') },
-  'test:long': { needsBuild: true, run: child(...VITEST, '--project', 'long') },
+  test: { needsBuild: true, run: child('vitest/vitest.mjs', 'run') },
+  'test:all': { needsBuild: true, run: child('tsx/dist/cli.mjs', 'test/groups/main.ts') },
   typecheck: {
     needsBuild: false,
     // What runs in a browser knows other names than what runs in Node.
@@ -288,10 +287,8 @@ const TASKS = {
       ...['.', 'cli/explain/page'].map((project) => child('@typescript/native/bin/tsc', '--noEmit', '-p', project)),
     ),
   },
-  lint: { needsBuild: false, run: child('eslint/bin/eslint.js') },
-  imports: { needsBuild: false, run: child('../.ci/imports.mjs') },
+  lint: { needsBuild: false, run: inTurn(child(...BIOME), child('../.ci/imports.mjs'), child('eslint/bin/eslint.js')) },
   format: { needsBuild: false, run: child(...BIOME, '--write') },
-  'format:check': { needsBuild: false, run: child(...BIOME) },
 }
 
 const say = (text) => process.stderr.write(`zab: ${text}\n`)

@@ -11,7 +11,7 @@ import { myIdOf, zooCfgOf } from '../../src/shell/configuration/image-variables.
 import { jsonOf } from '../support/json.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { ROOT } from '../support/server-process.js'
-import { hasHelm, helm, typeErrors } from './helm.js'
+import { helm, typeErrors } from './helm.js'
 
 const CHART = 'deploy/helm/zab'
 const MANIFESTS = join(ROOT, 'deploy/kubernetes/zab.yaml')
@@ -54,7 +54,7 @@ const render = (...words: readonly string[]): string => {
 const manifests = readFileSync(MANIFESTS, 'utf8')
 const objects = objectsIn(manifests)
 
-describe.runIf(hasHelm)('the chart', () => {
+describe('the chart', () => {
   it('has nothing that helm objects to', () => {
     expect(helm('lint', '--strict', CHART)).toMatchObject({ status: 0 })
   })

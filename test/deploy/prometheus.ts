@@ -1,14 +1,12 @@
 /** A real Prometheus on loopback: what it makes of our metrics, rules and queries. */
 import { spawn } from 'node:child_process'
-import { existsSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { freePorts } from '../support/ports.js'
 import { get } from '../support/http.js'
 import { untilTrue } from '../support/wait.js'
-
-export const hasPrometheus = existsSync('/usr/bin/prometheus') && existsSync('/usr/bin/promtool')
 
 export interface Prometheus {
   /** The values that a query has now, by the labels of each. */

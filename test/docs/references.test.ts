@@ -2,19 +2,22 @@
  * What a comment or a page refers to is there: files by their path or name, and no text that is not in the repository. Ids of
  * clauses are looked after by test/spec.
  */
-import { execFileSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
-const tracked = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
-  cwd: root,
-  encoding: 'utf8',
-})
-  .trim()
-  .split('\n')
+const IGNORED = ['.git', 'coverage', 'data', 'dist', 'node_modules']
+
+const filesIn = (directory: string): readonly string[] =>
+  readdirSync(join(root, directory), { withFileTypes: true }).flatMap((entry) => {
+    const path = join(directory, entry.name)
+    if (IGNORED.includes(path)) return []
+    return entry.isDirectory() ? filesIn(path) : [path]
+  })
+
+const tracked = filesIn('.')
 
 /** What a line says to its reader: all of it in a page, the comment in a source. */
 const proseOf = (file: string, line: string): string =>

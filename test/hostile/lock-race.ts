@@ -1,4 +1,4 @@
-/** A thousand races of eight processes for a directory whose owner has gone: `npm run hostile:lock [rounds]`. */
+/** A thousand races of eight processes for a directory whose owner has gone: `npx tsx test/hostile/lock-race.ts [rounds]`. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'

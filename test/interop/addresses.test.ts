@@ -9,7 +9,7 @@ import { describe, expect, it } from 'vitest'
 import { connect } from '../support/client.js'
 import { makeEnsemble, temporaryDirectory } from '../support/ensemble.js'
 import { withHosts } from '../support/hosts.js'
-import { hasApache, type Kind } from '../support/server-process.js'
+import { type Kind } from '../support/server-process.js'
 import { expectEqualTrees } from '../support/trees.js'
 
 const HOSTS = '::1 localhost\n127.0.0.1 localhost\n'
@@ -26,10 +26,9 @@ const canNameHosts = ((): boolean => {
 })()
 
 // Whoever cannot run it is told so by the name of a test.
-if (!hasApache) it('NOT RUN: Apache ZooKeeper is not installed (apt-get install zookeeper)', () => undefined)
 if (!canNameHosts) it('RUN WITH THE HOSTS OF THIS MACHINE: no mount namespace may be made here', () => undefined)
 
-describe.runIf(hasApache)('where localhost is ::1 and 127.0.0.1', () => {
+describe('where localhost is ::1 and 127.0.0.1', () => {
   it.each<{ readonly name: string; readonly kinds: readonly Kind[]; readonly leader: number }>([
     { name: 'Apache’s servers join one that ours leads', kinds: ['apache', 'apache', 'zab'], leader: 3 },
     { name: 'ours join one that Apache leads', kinds: ['zab', 'zab', 'apache'], leader: 3 },

@@ -11,22 +11,19 @@ import { expectNoMismatch } from '../support/digests.js'
 import { leaveDivergentTail, SLOW } from '../support/divergent.js'
 import type { Ensemble } from '../support/ensemble.js'
 import { makeEnsemble } from '../support/ensemble.js'
-import { hasKazoo, runKazoo } from '../support/kazoo.js'
+import { runKazoo } from '../support/kazoo.js'
 import { logsContain, newestLog, recordsOf, writeLog } from '../support/log-files.js'
-import { hasApache, ServerProcess } from '../support/server-process.js'
+import { ServerProcess } from '../support/server-process.js'
 import { expectEqualTrees, treeOf } from '../support/trees.js'
 import { untilTrue } from '../support/wait.js'
 import { startWriting } from '../support/writer.js'
 
-// Whoever has not installed it is told so by the name of a test.
-if (!hasApache) it('NOT RUN: Apache ZooKeeper is not installed (apt-get install zookeeper)', () => undefined)
-
-describe.runIf(hasApache)('an ensemble of two servers of ours and one of Apacheâ€™s', () => {
+describe('an ensemble of two servers of ours and one of Apacheâ€™s', () => {
   it('led by Apache, and after its kill -9 by ours', async () => {
     const ensemble = await makeEnsemble({ kinds: ['zab', 'zab', 'apache'] })
     await startWithLeader(ensemble, 3)
     await exercise(ensemble, 'led-by-apache')
-    if (hasKazoo) expect(await runKazoo(ensemble.connectString)).toBe('done\n')
+    expect(await runKazoo(ensemble.connectString)).toBe('done\n')
 
     await survive(ensemble, 3)
     expect((await ensemble.leader()).kind).toBe('zab')
@@ -41,7 +38,7 @@ describe.runIf(hasApache)('an ensemble of two servers of ours and one of Apacheâ
 
     await survive(ensemble, 3)
     await exercise(ensemble, 'after-failover')
-    if (hasKazoo) expect(await runKazoo(ensemble.server(1).address)).toBe('done\n')
+    expect(await runKazoo(ensemble.server(1).address)).toBe('done\n')
     await expectNoMismatch(ensemble)
   })
 
@@ -122,7 +119,7 @@ describe.runIf(hasApache)('an ensemble of two servers of ours and one of Apacheâ
   })
 })
 
-describe.runIf(hasApache)('digests', () => {
+describe('digests', () => {
   it('of a tree that is wrong are found, Apacheâ€™s and ours', async () => {
     const ensemble = await makeEnsemble({ kinds: ['apache', 'zab', 'zab'] })
     await startWithLeader(ensemble, 3)
@@ -164,7 +161,7 @@ describe.runIf(hasApache)('digests', () => {
   )
 })
 
-describe.runIf(hasApache)('the directory of a standalone server', () => {
+describe('the directory of a standalone server', () => {
   it.each([
     { first: 'apache', second: 'zab', compression: '' },
     { first: 'zab', second: 'apache', compression: '' },

@@ -5,7 +5,6 @@ import { expect, it } from 'vitest'
 import { connect, operation, permission } from '../../src/shell/client/index.js'
 import { makeEnsemble } from '../support/ensemble.js'
 import type { Kind, ServerProcess } from '../support/server-process.js'
-import { hasApache } from '../support/server-process.js'
 import { untilTrue } from '../support/wait.js'
 
 /** Apache's goes where its log goes, unless its logger is told otherwise. */
@@ -43,7 +42,7 @@ const auditedBy = async (kind: Kind): Promise<readonly string[]> => {
   )
 }
 
-it.runIf(hasApache)('has the lines that Apache’s server writes', async () => {
+it('has the lines that Apache’s server writes', async () => {
   const [ours, theirs] = await Promise.all([auditedBy('zab'), auditedBy('apache')])
   expect(ours).toEqual(theirs)
   expect(ours.length).toBe(16)

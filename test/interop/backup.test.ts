@@ -13,7 +13,6 @@ import type { Ensemble } from '../support/ensemble.js'
 import { makeEnsemble, temporaryDirectory } from '../support/ensemble.js'
 import { withHttp } from '../support/http.js'
 import type { Kind, ServerProcess } from '../support/server-process.js'
-import { hasApache } from '../support/server-process.js'
 import { expectEqualTrees } from '../support/trees.js'
 import { startWriting } from '../support/writer.js'
 import { runZab } from '../support/zab-process.js'
@@ -22,12 +21,9 @@ const settings = {
   'DigestAuthenticationProvider.superDigest': `super:${createHash('sha1').update('super:secret').digest('base64')}`,
 }
 
-// Whoever has not installed it is told so by the name of a test.
-if (!hasApache) it('NOT RUN: Apache ZooKeeper is not installed (apt-get install zookeeper)', () => undefined)
-
 const mixtures: readonly (readonly [string, readonly Kind[]])[] = [
   ['ours', ['zab', 'zab', 'zab']],
-  ...(hasApache ? ([['both', ['zab', 'apache', 'zab']]] as const) : []),
+  ['both', ['zab', 'apache', 'zab']],
 ]
 
 describe.each(mixtures)('an ensemble that is restored: %s', (_, kinds) => {

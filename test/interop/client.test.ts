@@ -7,7 +7,7 @@ import { expect, it } from 'vitest'
 import * as library from '../../src/shell/client/index.js'
 import { startAlone } from '../support/alone.js'
 import { makeEnsemble, temporaryDirectory } from '../support/ensemble.js'
-import { hasApache, ROOT } from '../support/server-process.js'
+import { ROOT } from '../support/server-process.js'
 import { untilTrue } from '../support/wait.js'
 
 const page = readFileSync(join(ROOT, 'docs/client.md'), 'utf8')
@@ -20,17 +20,14 @@ const run = async (block: string, hosts: string): Promise<void> => {
   await ended
 }
 
-it.each(hasApache ? (['zab', 'apache'] as const) : (['zab'] as const))(
-  'the examples of the page run as they stand: %s',
-  async (kind) => {
-    const server = await startAlone(kind, temporaryDirectory())
-    expect(blocks).toHaveLength(5)
-    expect(page.match(/^```ts$/gm)).toHaveLength(blocks.length)
-    for (const block of blocks) await run(block, server.address)
-    await expect(run('expect(1).toBe(2)\n', '')).rejects.toThrow('expected 1 to be 2')
-    await server.kill()
-  },
-)
+it.each(['zab', 'apache'] as const)('the examples of the page run as they stand: %s', async (kind) => {
+  const server = await startAlone(kind, temporaryDirectory())
+  expect(blocks).toHaveLength(5)
+  expect(page.match(/^```ts$/gm)).toHaveLength(blocks.length)
+  for (const block of blocks) await run(block, server.address)
+  await expect(run('expect(1).toBe(2)\n', '')).rejects.toThrow('expected 1 to be 2')
+  await server.kill()
+})
 
 /** As a program without types has it. */
 const untyped = (value: unknown): never => value as never

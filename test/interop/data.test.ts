@@ -9,7 +9,6 @@ import { connect } from '../support/client.js'
 import type { Ensemble } from '../support/ensemble.js'
 import { makeEnsemble } from '../support/ensemble.js'
 import type { Kind } from '../support/server-process.js'
-import { hasApache } from '../support/server-process.js'
 
 const WRITES = 300
 
@@ -27,18 +26,11 @@ const judge = async ({ servers }: Ensemble) => {
   )
 }
 
-// Whoever has not installed it is told so by the name of a test.
-if (!hasApache) it('NOT RUN: Apache ZooKeeper is not installed (apt-get install zookeeper)', () => undefined)
-
 describe('the directories of an ensemble whose servers were killed', () => {
   const mixtures: readonly (readonly [string, readonly Kind[]])[] = [
     ['ours', ['zab', 'zab', 'zab']],
-    ...(hasApache
-      ? ([
-          ['Apache’s', ['apache', 'apache', 'apache']],
-          ['both', ['zab', 'apache', 'zab']],
-        ] as const)
-      : []),
+    ['Apache’s', ['apache', 'apache', 'apache']],
+    ['both', ['zab', 'apache', 'zab']],
   ]
   it.each(mixtures)('are consistent: %s', async (_, kinds) => {
     const ensemble = await makeEnsemble({ kinds })

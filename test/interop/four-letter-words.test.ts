@@ -11,10 +11,7 @@ import type { Client } from '../support/client.js'
 import { connect } from '../support/client.js'
 import { makeEnsemble, temporaryDirectory } from '../support/ensemble.js'
 import type { Kind, ServerProcess } from '../support/server-process.js'
-import { hasApache } from '../support/server-process.js'
 import { untilTrue } from '../support/wait.js'
-
-if (!hasApache) it('NOT RUN: Apache ZooKeeper is not installed (apt-get install zookeeper)', () => undefined)
 
 /** What a word's answer is made of: each kind of line once, with letters for what differs from server to server. */
 const shapeOf = (word: string, text: string): readonly string[] => {
@@ -110,7 +107,7 @@ const SAME = [
   ...['max_client_response_size', 'auth_failed_count', 'digest_mismatches_count', 'looking_count', 'proposal_count'],
 ]
 
-describe.runIf(hasApache)('four-letter words', () => {
+describe('four-letter words', () => {
   it('of a server that is alone', async () => {
     const observe = async (kind: Kind) => {
       const server = await startAlone(kind, temporaryDirectory())

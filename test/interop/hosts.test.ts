@@ -4,14 +4,14 @@ import { join } from 'node:path'
 import { beforeAll, expect, it, onTestFinished } from 'vitest'
 import { connect } from '../../src/shell/client/index.js'
 import { temporaryDirectory } from '../support/ensemble.js'
-import { canMakeHosts, makeHosts, withHosts } from '../support/hosts.js'
+import { makeHosts, withHosts } from '../support/hosts.js'
 import { build } from '../support/server-process.js'
 import { until } from '../support/wait.js'
 import { runZab, startZab, type ZabProcess } from '../support/zab-process.js'
 
 beforeAll(build)
 
-it.runIf(canMakeHosts())('serves over TLS while the leader is cut off, which then has what it missed', async () => {
+it('serves over TLS while the leader is cut off, which then has what it missed', async () => {
   const hosts = makeHosts(3)
   const out = join(temporaryDirectory(), 'ensemble')
   const addresses = hosts.map(({ address }) => address)
@@ -49,7 +49,7 @@ it.runIf(canMakeHosts())('serves over TLS while the leader is cut off, which the
   expect(Buffer.from((await back.get('/written')).data ?? []).toString()).toBe('without')
 })
 
-it.runIf(canMakeHosts())('finds each server again that comes back with another address, as pods do', async () => {
+it('finds each server again that comes back with another address, as pods do', async () => {
   const [out, names] = [join(temporaryDirectory(), 'ensemble'), join(temporaryDirectory(), 'hosts')]
   const servers = makeHosts(3).map((host, index) => ({ ...host, id: index + 1, name: `zoo-${index + 1}.zoo` }))
   const addresses = new Map(servers.map(({ address, name }) => [name, address]))

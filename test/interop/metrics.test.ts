@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { FIGURES } from '../../src/shell/admin/monitor.js'
-import { hasPrometheus, startPrometheus } from '../deploy/prometheus.js'
+import { startPrometheus } from '../deploy/prometheus.js'
 import { connect } from '../support/client.js'
 import { makeEnsemble } from '../support/ensemble.js'
 import { get, withHttp } from '../support/http.js'
@@ -45,7 +45,7 @@ const complaints = (metrics: string): readonly string[] => {
   return `${stdout}${stderr}`.split('\n').filter((line) => line !== '' && !zooKeepers.has(line.split(' ')[0] ?? ''))
 }
 
-describe.runIf(hasPrometheus)('metrics', () => {
+describe('metrics', () => {
   it('are found by the dashboard and the rules', async () => {
     const ensemble = await makeEnsemble()
     const ports = await withHttp(ensemble.servers)
@@ -77,5 +77,3 @@ describe.runIf(hasPrometheus)('metrics', () => {
     for (const [, name = ''] of readFileSync(RULES, 'utf8').matchAll(/alert: (\w+)/g)) expect(tested).toContain(name)
   })
 })
-
-if (!hasPrometheus) it('NOT RUN: Prometheus is not installed (apt-get install prometheus)', () => undefined)

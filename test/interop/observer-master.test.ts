@@ -7,7 +7,6 @@ import type { Ensemble } from '../support/ensemble.js'
 import { makeEnsemble } from '../support/ensemble.js'
 import { freePorts } from '../support/ports.js'
 import type { Kind, ServerProcess } from '../support/server-process.js'
-import { hasApache } from '../support/server-process.js'
 import { expectEqualTrees } from '../support/trees.js'
 
 /**
@@ -35,7 +34,7 @@ const CASES: readonly (readonly [string, readonly Kind[]])[] = [
   ['ours behind Apache’s', ['apache', 'apache', 'zab']],
 ]
 
-describe.each(CASES.filter(([, kinds]) => hasApache || !kinds.includes('apache')))('an observer, %s', (_, kinds) => {
+describe.each(CASES)('an observer, %s', (_, kinds) => {
   it('writes and reads as at the leader, which does not know it', async () => {
     const [ensemble, leader, observer] = await started(kinds)
     expect(await observer.mode()).toBe('observer')

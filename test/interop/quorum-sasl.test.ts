@@ -5,7 +5,6 @@ import { describe, expect, it } from 'vitest'
 import type { Ensemble } from '../support/ensemble.js'
 import { makeEnsemble, temporaryDirectory } from '../support/ensemble.js'
 import type { Kind } from '../support/server-process.js'
-import { hasApache } from '../support/server-process.js'
 import { expectToServe } from '../support/trees.js'
 
 const jaasWith = (password: string): string => `
@@ -52,7 +51,7 @@ const makeProvingEnsemble = async (stages: readonly Stage[], choices: Choices = 
 }
 
 describe('an ensemble whose servers prove to each other who they are', () => {
-  it.runIf(hasApache)('has one of Apache’s servers in it, which follows, and then leads', async () => {
+  it('has one of Apache’s servers in it, which follows, and then leads', async () => {
     const ensemble = await makeProvingEnsemble(['demanding', 'demanding', 'demanding'], {
       kinds: ['zab', 'apache', 'zab'],
     })

@@ -7,9 +7,8 @@ import type { Client } from '../support/client.js'
 import { connect } from '../support/client.js'
 import type { Ensemble } from '../support/ensemble.js'
 import { makeEnsemble, memberLine } from '../support/ensemble.js'
-import { hasKazoo, PYTHON, reconfigure } from '../support/kazoo.js'
+import { reconfigure } from '../support/kazoo.js'
 import type { Kind, ServerProcess } from '../support/server-process.js'
-import { hasApache } from '../support/server-process.js'
 import { expectEqualTrees } from '../support/trees.js'
 import { untilTrue } from '../support/wait.js'
 import type { Writer } from '../support/writer.js'
@@ -32,8 +31,7 @@ const COMPANIES: readonly Company[] = [
 ]
 
 describe('three servers that may be reconfigured', () => {
-  const companies = COMPANIES.filter(({ kinds }) => hasApache || !kinds.includes('apache'))
-  it.runIf(hasKazoo).for(companies)(
+  it.for(COMPANIES)(
     'take a fourth one in, let their leader go, and keep both over restarts: $name',
     async ({ kinds, asked }) => {
       const ensemble = await makeEnsemble({ kinds, joiners: [4], settings: RECONFIGURABLE })
@@ -88,7 +86,7 @@ describe('three servers that may be reconfigured', () => {
     },
   )
 
-  it.runIf(hasKazoo)('take a fourth one in as an observer, then give it a vote, and take its vote again', async () => {
+  it('take a fourth one in as an observer, then give it a vote, and take its vote again', async () => {
     const ensemble = await makeEnsemble({ kinds: ['zab', 'zab', 'zab', 'zab'], joiners: [4], settings: RECONFIGURABLE })
     await ensemble.start()
     const { address } = ensemble.server(1)
@@ -108,28 +106,25 @@ describe('three servers that may be reconfigured', () => {
     }
   })
 
-  it.runIf(hasKazoo)(
-    'call a server back that they do not know and that has the smallest id, and let it in',
-    async () => {
-      const ensemble = await makeEnsemble({
-        kinds: ['zab', 'zab', 'zab', 'zab'],
-        joiners: [1],
-        settings: RECONFIGURABLE,
-      })
-      for (const id of [2, 3, 4]) ensemble.server(id).start()
-      await ensemble.serves()
-      ensemble.server(1).start()
-      await ensemble.server(1).hasMode('follower')
-      const text = await reconfigure(ensemble.server(1).address, { joining: memberLine(ensemble.server(1)) })
-      expect(membersIn(text), text).toEqual([1, 2, 3, 4])
-      await follows(ensemble, text)
-      await ensemble.killAll()
-      await ensemble.start()
-      await follows(ensemble, text)
-    },
-  )
+  it('call a server back that they do not know and that has the smallest id, and let it in', async () => {
+    const ensemble = await makeEnsemble({
+      kinds: ['zab', 'zab', 'zab', 'zab'],
+      joiners: [1],
+      settings: RECONFIGURABLE,
+    })
+    for (const id of [2, 3, 4]) ensemble.server(id).start()
+    await ensemble.serves()
+    ensemble.server(1).start()
+    await ensemble.server(1).hasMode('follower')
+    const text = await reconfigure(ensemble.server(1).address, { joining: memberLine(ensemble.server(1)) })
+    expect(membersIn(text), text).toEqual([1, 2, 3, 4])
+    await follows(ensemble, text)
+    await ensemble.killAll()
+    await ensemble.start()
+    await follows(ensemble, text)
+  })
 
-  it.runIf(hasKazoo)('refuse a change that no quorum could follow yet, and one that nobody allowed', async () => {
+  it('refuse a change that no quorum could follow yet, and one that nobody allowed', async () => {
     const ensemble = await makeEnsemble({ kinds: ['zab', 'zab', 'zab', 'zab'], joiners: [4], settings: RECONFIGURABLE })
     for (const id of [1, 2]) ensemble.server(id).start()
     await ensemble.serves()
@@ -141,9 +136,6 @@ describe('three servers that may be reconfigured', () => {
     await closed.start()
     expect(await reconfigure(closed.server(1).address, { leaving: '2' })).toBe('NoAuthError')
   })
-
-  // Whoever has not installed it is told so by the name of a test.
-  if (!hasKazoo) it(`NOT RUN: ${PYTHON} cannot import kazoo (apt-get install python3-kazoo)`, () => undefined)
 })
 
 /** Servers 3 and 1 elect server 3: the greater id wins among equals. */

@@ -11,7 +11,6 @@ import { expectNoMismatch } from '../support/digests.js'
 import type { Ensemble } from '../support/ensemble.js'
 import { makeEnsemble } from '../support/ensemble.js'
 import { withHttp } from '../support/http.js'
-import { hasApache } from '../support/server-process.js'
 import type { Kind } from '../support/server-process.js'
 import type { Tree } from '../support/trees.js'
 import { expectEqualTrees, treeOf } from '../support/trees.js'
@@ -91,7 +90,7 @@ const followerOf = async (ensemble: Ensemble): Promise<number> => {
 
 const mixtures: readonly (readonly [string, readonly Kind[]])[] = [
   ['ours', ['zab', 'zab', 'zab']],
-  ...(hasApache ? ([['both', ['zab', 'apache', 'zab']]] as const) : []),
+  ['both', ['zab', 'apache', 'zab']],
 ]
 
 describe.each(mixtures)('a running ensemble: %s', (_, kinds) => {

@@ -9,7 +9,6 @@ import { permission } from '../../src/service/acl.js'
 import { connect } from '../../src/shell/client/index.js'
 import { startAlone } from '../support/alone.js'
 import { temporaryDirectory } from '../support/ensemble.js'
-import { hasApache } from '../support/server-process.js'
 import { untilTrue } from '../support/wait.js'
 import { programOf } from '../support/zab-process.js'
 
@@ -105,7 +104,7 @@ const eventsIn = (output: string): readonly string[] =>
 /** Until there is a session, zkCli.sh greets. */
 const GREETING = /^[^]*?state:SyncConnected type:None path:null\n/
 
-it.runIf(hasApache)('the same commands give the same output as in zkCli.sh, and errors that begin alike', async () => {
+it('the same commands give the same output as in zkCli.sh, and errors that begin alike', async () => {
   const server = await startAlone('zab', temporaryDirectory(), ['extendedTypesEnabled=true'])
   const theirs: Said = spawnSync('/usr/share/zookeeper/bin/zkCli.sh', ['-server', server.address], {
     input: SCRIPT,

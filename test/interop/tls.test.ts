@@ -7,9 +7,8 @@ import { Authority } from '../support/certificates.js'
 import type { Ensemble, Options } from '../support/ensemble.js'
 import { makeEnsemble, temporaryDirectory } from '../support/ensemble.js'
 import { freePorts } from '../support/ports.js'
-import { hasKazoo, runKazoo } from '../support/kazoo.js'
+import { runKazoo } from '../support/kazoo.js'
 import type { Kind, ServerProcess } from '../support/server-process.js'
-import { hasApache } from '../support/server-process.js'
 import { expectToServe } from '../support/trees.js'
 import { untilTrue } from '../support/wait.js'
 import { runZab } from '../support/zab-process.js'
@@ -39,7 +38,7 @@ const makeSecureEnsemble = async (authority: Authority, options: Options, lines:
 }
 
 describe('an ensemble that speaks TLS', () => {
-  it.runIf(hasApache)('has one of Apache’s servers in it, which follows, and then leads', async () => {
+  it('has one of Apache’s servers in it, which follows, and then leads', async () => {
     const authority = new Authority(temporaryDirectory())
     const ensemble = await makeSecureEnsemble(authority, { kinds: ['zab', 'apache', 'zab'] })
     await ensemble.start()
@@ -145,7 +144,7 @@ const codeOf = (asked: Promise<unknown>): Promise<string> =>
     (error: unknown) => (isError(error) ? error.code : String(error)),
   )
 
-describe.each<Kind>(hasApache ? ['zab', 'apache'] : ['zab'])('clients that speak TLS to %s', (kind) => {
+describe.each<Kind>(['zab', 'apache'])('clients that speak TLS to %s', (kind) => {
   it('are known by the subjects of their certificates, which access lists name', async () => {
     const { as } = await openToTls(kind)
     const bob = await as('/O=Example, Inc./CN=bob')
@@ -169,6 +168,6 @@ describe.each<Kind>(hasApache ? ['zab', 'apache'] : ['zab'])('clients that speak
     const access = ['--tls-ca', authority.file, '--tls-key', store]
     expect(runZab('cli', ...access, address, 'ls', '/')).toMatchObject({ status: 0, stdout: '[zookeeper]\n' })
     expect(runZab('status', ...access, address)).toMatchObject({ status: 0, stdout: expect.stringContaining('serves') })
-    if (hasKazoo) expect(await runKazoo(address, authority.file, store)).toBe('done\n')
+    expect(await runKazoo(address, authority.file, store)).toBe('done\n')
   })
 })

@@ -1,5 +1,5 @@
 /** Hosts for real servers, on this machine: network namespaces with a cable each to one switch, gone when the test is over. */
-import { spawnSync } from 'node:child_process'
+import { execFileSync } from 'node:child_process'
 import { onTestFinished } from 'vitest'
 
 export interface Host {
@@ -22,24 +22,7 @@ export const withHosts = (file: string): readonly string[] => [
 const NETWORK = '10.213.77'
 const SWITCH = `${NETWORK}.254`
 
-/** Undefined: it is done. */
-const problemWith = (words: string): string | undefined => {
-  const { error, status, stderr } = spawnSync('ip', words.split(' '), { encoding: 'utf8' })
-  return error?.message ?? (status === 0 ? undefined : stderr)
-}
-
-const ip = (words: string): void => {
-  const problem = problemWith(words)
-  if (problem !== undefined) throw new Error(`ip ${words}: ${problem}`)
-}
-
-/** It takes Linux, its program `ip`, and the rights of root. */
-export const canMakeHosts = (): boolean => {
-  const name = `zab-try-${process.pid}`
-  const isMade = problemWith(`netns add ${name}`) === undefined
-  if (isMade) ip(`netns del ${name}`)
-  return isMade
-}
+const ip = (words: string): void => void execFileSync('ip', words.split(' '))
 
 /** Call it inside a test, one at a time. */
 export const makeHosts = (count: number): readonly Host[] => {

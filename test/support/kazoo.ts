@@ -1,5 +1,5 @@
-/** kazoo, the client library of Python, where it is installed (Debian: python3-kazoo). */
-import { execFile, spawnSync } from 'node:child_process'
+/** kazoo, the client library of Python (Debian: python3-kazoo). */
+import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { PATIENCE_MS } from './wait.js'
@@ -8,8 +8,6 @@ export const PYTHON = '/usr/bin/python3'
 
 const SMOKE = fileURLToPath(new URL('kazoo_smoke.py', import.meta.url))
 const RECONFIG = fileURLToPath(new URL('kazoo_reconfig.py', import.meta.url))
-
-export const hasKazoo = spawnSync(PYTHON, ['-c', 'import kazoo']).status === 0
 
 /**
  * Runs the script; rejects with what it said when it did not succeed.

@@ -17,8 +17,6 @@ const APACHE_JAR = '/usr/share/java/zookeeper.jar'
 /** Nor does it name the last one, without which a server of its speaks no TLS. */
 const FURTHER_JARS = ['slf4j-simple', 'servlet-api', 'netty-codec'].map((name) => `/usr/share/java/${name}.jar`)
 
-export const hasApache = existsSync(APACHE_JAR) && existsSync('/usr/bin/java')
-
 const APACHE = [
   '-Xmx256m',
   '-XX:+UseSerialGC',

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startAlone } from '../support/alone.js'
 import { freePort } from '../support/ports.js'
 import { jsonOf } from '../support/json.js'
-import { hasApache, ROOT } from '../support/server-process.js'
+import { ROOT } from '../support/server-process.js'
 import type { Kind, ServerProcess } from '../support/server-process.js'
 import { record } from './generate/api/record.js'
 import { sharedDirectory } from '../support/ensemble.js'
@@ -100,7 +100,7 @@ describe.concurrent('the stories', () => {
     port = await start('zab')
   })
 
-  it.runIf(hasApache)('are told by Apache’s server', async () => {
+  it('are told by Apache’s server', async () => {
     expect(await check(await start('apache'))).toEqual([same, same])
   })
 

@@ -1,5 +1,5 @@
 /**
- * Chaos for as long as one likes: `npm run chaos -- --seed 1 --seconds 600 [--runs 10]`. Each run has its own seed,
+ * Chaos for as long as one likes: `npx tsx test/faults/chaos/main.ts --seed 1 --seconds 600 [--runs 10]`. Each run has its own seed,
  * counted up from the first. Exit codes: 0 nothing found, 1 violated, 2 usage.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { run } from './run.js'
 
-const USAGE = 'usage: npm run chaos -- [--seed N] [--seconds N] [--runs N] [--quiet]'
+const USAGE = 'usage: npx tsx test/faults/chaos/main.ts [--seed N] [--seconds N] [--runs N] [--quiet]'
 
 const numberOf = (text: string): number => (/^\d{1,9}$/.test(text) ? Number(text) : Number.NaN)
 

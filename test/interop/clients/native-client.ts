@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { ROOT } from '../../support/server-process.js'
 
-const LIMIT_MS = 900_000
+export const BUILD_TIMEOUT_MS = 900_000
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url))
 
 /** A binary is for one version of Node's interface. */
@@ -27,7 +27,7 @@ export const buildNativeClient = (): void => {
   const { status, stderr } = spawnSync('npm', ['ci', '--no-audit', '--no-fund'], {
     cwd: NATIVE_PACKAGES,
     env: { ...process.env, npm_config_nodedir: NODE_DIRECTORY },
-    timeout: LIMIT_MS,
+    timeout: BUILD_TIMEOUT_MS,
   })
   if (status !== 0 || !existsSync(BINARY)) throw new Error(`npm's native client cannot be built: ${stderr.toString()}`)
 }

@@ -1,6 +1,5 @@
-/** Only what differs from run to run is taken out of a transcript, and whoever lacks a package is told its name. */
+/** Only what differs from run to run is taken out of a transcript. */
 import { describe, expect, it } from 'vitest'
-import { missingPackages } from './packages.js'
 import { comparable } from './transcript.js'
 
 describe('what a client says', () => {
@@ -23,16 +22,5 @@ describe('what a client says', () => {
     expect(new Set(others.map((line) => comparable([line]))).size).toBe(others.length)
     expect(comparable(['ephemeralOwner = 0x0'])).not.toBe(comparable(['ephemeralOwner = 0x1000259456d0000']))
     expect(comparable(['created', 'deleted'])).not.toBe(comparable(['deleted', 'created']))
-  })
-})
-
-describe('packages', () => {
-  it('that are missing are named, once each', () => {
-    expect(missingPackages(() => true)).toEqual([])
-    expect(missingPackages((file) => !file.includes('zookeeper'))).toEqual([
-      'libzookeeper-java',
-      'zookeeper',
-      'libzookeeper-mt-dev',
-    ])
   })
 })

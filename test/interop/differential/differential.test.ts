@@ -10,7 +10,7 @@ import type { Request } from '../../../src/service/request.js'
 import { startAlone } from '../../support/alone.js'
 import { jsonOf } from '../../support/json.js'
 import type { ServerProcess } from '../../support/server-process.js'
-import { hasApache, ROOT as ROOT_DIRECTORY } from '../../support/server-process.js'
+import { ROOT as ROOT_DIRECTORY } from '../../support/server-process.js'
 import { compare, showDifference, shrink } from './compare.js'
 import type { Difference, Pair } from './compare.js'
 import { differences, treeFrom } from './disk.js'
@@ -179,14 +179,7 @@ describe.each(['extended', 'plain', 'ensemble'] as const)(
   },
 )
 
-describe('Apache ZooKeeper', () => {
-  it('is installed, so that the tests below say something', () => {
-    if (!hasApache) process.stderr.write('NOT RUN: comparison with Apache ZooKeeper, which is not installed here\n')
-    expect(hasApache || process.env['CI'] === undefined).toBe(true)
-  })
-})
-
-describe.runIf(hasApache)('beside Apache’s server', () => {
+describe('beside Apache’s server', () => {
   it('says the same to the same requests, and each serves the same tree from the other’s files', async () => {
     const servers = await startBoth(directory, 'extended')
     const { own, apache } = servers

@@ -1,5 +1,5 @@
 /**
- * A long run by hand: `npm run differential -- --requests 200000 [--seed 1] [--steps 150] [--configuration extended]
+ * A long run by hand: `npx tsx test/interop/differential/main.ts --requests 200000 [--seed 1] [--steps 150] [--configuration extended]
  * [--differences 1]`. Stops after so many differences, each of which it cuts down. Without a configuration each gets its share.
  */
 import { mkdtempSync, rmSync } from 'node:fs'

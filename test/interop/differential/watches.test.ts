@@ -3,7 +3,6 @@ import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { startAlone } from '../../support/alone.js'
 import type { ServerProcess } from '../../support/server-process.js'
-import { hasApache } from '../../support/server-process.js'
 import { compare, showDifference, shrink } from './compare.js'
 import type { Tamper } from './link.js'
 import { Random } from './random.js'
@@ -32,7 +31,7 @@ const faults: readonly (readonly [name: string, tamper: Tamper])[] = [
   ],
 ]
 
-describe.runIf(hasApache)('watches beside Apache’s server', () => {
+describe('watches beside Apache’s server', () => {
   it('are answered and told the same', async () => {
     const [own, apache] = await Promise.all(
       (['zab', 'apache'] as const).map(async (kind) => {

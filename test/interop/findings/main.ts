@@ -1,6 +1,6 @@
 /**
  * What an implementation does when its leader is killed under load, again and again: three servers behind relays, judged by what they
- * say to each other and by what is on their disks. `npm run findings -- --rounds 4 [--writes N] [--kind apache|zab] [--directory DIR]`.
+ * say to each other and by what is on their disks. `npx tsx test/interop/findings/main.ts --rounds 4 [--writes N] [--kind apache|zab] [--directory DIR]`.
  *
  * Exit codes: 0 nothing found, 1 something, 2 usage.
  */

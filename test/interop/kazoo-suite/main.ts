@@ -1,9 +1,9 @@
 /**
- * kazoo's own tests against our servers: `npm run test:interop [-- test_client.py …]`. What passes with Apache's servers has to pass
+ * kazoo's own tests against our servers: `npx tsx test/interop/kazoo-suite/main.ts [test_client.py …]`. What passes with Apache's servers has to pass
  * with ours. `--record` runs them against Apache's, and writes down what passes (with-apache.txt).
  *
  * Exit codes: 0 all that Apache passes passes here, but for what is known (known-differences.ts); 1 not so, or somebody has mended
- * what is known; 2 something is missing.
+ * what is known; 2 wrong usage.
  */
 import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -16,7 +16,7 @@ import { build } from '../../support/server-process.js'
 import type { Outcome, Outcomes } from './compare.js'
 import { compare, linesOf, merge, outcomesOf } from './compare.js'
 import { knownDifferences } from './known-differences.js'
-import { missingPackages, runPytest } from './pytest.js'
+import { runPytest } from './pytest.js'
 
 const RECORD = fileURLToPath(new URL('with-apache.txt', import.meta.url))
 const LIMIT_MS = 15 * 60_000
@@ -55,11 +55,6 @@ const main = async (): Promise<number> => {
     options: { record: { type: 'boolean', default: false } },
   })
   const kind = values.record ? 'apache' : 'zab'
-  const missing = missingPackages(kind)
-  if (missing.length > 0) {
-    process.stderr.write(`error: kazoo's tests need more than is installed: apt-get install ${missing.join(' ')}\n`)
-    return EXIT.usage
-  }
   const record = readRecord()
   const isChosen = (test: string): boolean => files.length === 0 || files.includes(fileOf(test))
   const expected = new Map([...record].filter(([test]) => isChosen(test)))

@@ -1,13 +1,12 @@
 /** kazoo's own tests, as Debian installs them: run against servers that `bin/java` starts. */
 import { spawn, spawnSync } from 'node:child_process'
-import { createWriteStream, existsSync } from 'node:fs'
+import { createWriteStream } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { PYTHON } from '../../support/kazoo.js'
 import { freePorts } from '../../support/ports.js'
 import type { Kind } from '../../support/server-process.js'
-import { hasApache } from '../../support/server-process.js'
 import type { Outcome } from './compare.js'
 import { outcomeOf } from './compare.js'
 
@@ -18,27 +17,6 @@ const ENVIRONMENT = {
 }
 
 const BIN = fileURLToPath(new URL('bin', import.meta.url))
-
-/** Modules of Python that the tests need, and Debian's packages of them. */
-const PACKAGES = {
-  kazoo: 'python3-kazoo',
-  pytest: 'python3-pytest',
-  pytest_timeout: 'python3-pytest-timeout',
-  mock: 'python3-mock',
-  objgraph: 'python3-objgraph',
-  puresasl: 'python3-pure-sasl',
-  gevent: 'python3-gevent',
-  eventlet: 'python3-eventlet',
-}
-
-/** Debian's packages that have to be installed first. */
-export const missingPackages = (kind: Kind): readonly string[] => [
-  ...Object.entries(PACKAGES)
-    .filter(([module]) => spawnSync(PYTHON, ['-c', `import ${module}`]).status !== 0)
-    .map(([, name]) => name),
-  ...(kind === 'apache' && !hasApache ? ['zookeeper'] : []),
-  ...(existsSync('/usr/bin/setpriv') ? [] : ['util-linux']),
-]
 
 export interface Run {
   readonly kind: Kind

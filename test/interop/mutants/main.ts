@@ -1,5 +1,5 @@
 /**
- * Bugs of the museum in live servers, each refuted by `zab conform`: `npm run mutants -- [--budget 120s] [--seed 2] [ZK-1282 …]`. Without names
+ * Bugs of the museum in live servers, each refuted by `zab conform`: `npx tsx test/interop/mutants/main.ts [--budget 120s] [--seed 2] [ZK-1282 …]`. Without names
  * those that docs/judge.md says are refuted so. A bug shows when the server is in the right place at the right time, so this takes minutes.
  *
  * Exit codes: 0 all refuted by a clause that they break, 1 some not, 2 usage.

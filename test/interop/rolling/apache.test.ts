@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest'
 import { makeEnsemble } from '../../support/ensemble.js'
 import type { Kind } from '../../support/server-process.js'
-import { hasApache, ServerProcess } from '../../support/server-process.js'
+import { ServerProcess } from '../../support/server-process.js'
 import type { Successor } from './roll.js'
 import { roll } from './roll.js'
 
@@ -11,12 +11,9 @@ const becomes =
   ({ clientPort, directory, id }) =>
     new ServerProcess(id, kind, directory, clientPort)
 
-// Whoever has not installed it is told so by the name of a test.
-if (!hasApache) it('NOT RUN: Apache ZooKeeper is not installed (apt-get install zookeeper)', () => undefined)
-else
-  it('moves in and out, and loses no acknowledged write', async () => {
-    const ensemble = await makeEnsemble({ kinds: ['apache', 'apache', 'apache'] })
-    const { acknowledged, unknown } = await roll(ensemble, [becomes('zab'), becomes('apache')])
-    process.stdout.write(`${acknowledged} writes, ${unknown} with connection loss\n`)
-    expect(acknowledged).toBeGreaterThan(100)
-  })
+it('moves in and out, and loses no acknowledged write', async () => {
+  const ensemble = await makeEnsemble({ kinds: ['apache', 'apache', 'apache'] })
+  const { acknowledged, unknown } = await roll(ensemble, [becomes('zab'), becomes('apache')])
+  process.stdout.write(`${acknowledged} writes, ${unknown} with connection loss\n`)
+  expect(acknowledged).toBeGreaterThan(100)
+})

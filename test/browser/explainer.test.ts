@@ -2,7 +2,7 @@
  * The explainer in a real browser: a story is played to its end, a bug breaks what it broke, a run is a link, and everybody can use
  * it, by keyboard, on a narrow window, light and dark. `ZAB_SCREENSHOTS=directory` keeps what it looks like.
  */
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { gzipSync } from 'node:zlib'
@@ -13,12 +13,10 @@ import { servePage } from '../../cli/explain/serve.js'
 import { packToken, unpackToken } from '../../cli/fuzz/token.js'
 import { bugStories } from '../../cli/explain/run/scenarios.js'
 import type { Place } from '../support/browser.mjs'
+import { findProgram } from '../groups/prerequisites.js'
 import { openPage } from '../support/browser.mjs'
 
-const CHROMIUM = (process.env['PATH'] ?? '')
-  .split(':')
-  .map((folder) => join(folder, 'chromium'))
-  .find(existsSync)
+const CHROMIUM = findProgram('chromium') ?? 'chromium'
 
 const screenshots = process.env['ZAB_SCREENSHOTS']
 const axe = readFileSync(fileURLToPath(new URL('../../node_modules/axe-core/axe.min.js', import.meta.url)), 'utf8')
@@ -48,7 +46,7 @@ const click = (label: string): string =>
 
 const says = (text: string): string => until(`document.body.innerText.includes('${text}')`)
 
-describe.runIf(CHROMIUM !== undefined)('the explainer', () => {
+describe('the explainer', () => {
   let served: Served
   let page: Awaited<ReturnType<typeof openPage>>
 
@@ -56,7 +54,7 @@ describe.runIf(CHROMIUM !== undefined)('the explainer', () => {
     const made = await servePage(explainerPage(), 0)
     if (made._tag === 'Left') throw new Error(made.left)
     served = made.right
-    page = await openPage(CHROMIUM ?? '', served.url)
+    page = await openPage(CHROMIUM, served.url)
     await page.evaluate(until('document.querySelector("main") !== null'))
   })
 
@@ -137,7 +135,7 @@ describe.runIf(CHROMIUM !== undefined)('the explainer', () => {
     const token = story === undefined ? '' : packToken(story.scenario)
     const alone = await servePage(explainerPage({ token, title: 'a run' }), 0)
     if (alone._tag === 'Left') throw new Error(alone.left)
-    const other = await openPage(CHROMIUM ?? '', alone.right.url)
+    const other = await openPage(CHROMIUM, alone.right.url)
     await other.evaluate(says('A promise is broken'))
     expect([other.problems, await other.evaluate('document.title')]).toEqual([[], 'a run'])
     await other.close()
@@ -165,5 +163,3 @@ describe.runIf(CHROMIUM !== undefined)('the explainer', () => {
     expect(await page.evaluate(SERIOUS)).toHaveLength(1)
   })
 })
-
-if (CHROMIUM === undefined) it('NOT RUN: Chromium is not installed (apt-get install chromium)', () => undefined)

@@ -2,17 +2,14 @@
  * The status page in a real browser: no script, no request but for itself, nothing wider than a narrow window, and text that can
  * be read, light and dark. `ZAB_SCREENSHOTS=directory` keeps what it looks like.
  */
-import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { findProgram } from '../groups/prerequisites.js'
 import { openPage } from '../support/browser.mjs'
 import { makeEnsemble } from '../support/ensemble.js'
 import { withHttp } from '../support/http.js'
 
-const CHROMIUM = (process.env['PATH'] ?? '')
-  .split(':')
-  .map((folder) => join(folder, 'chromium'))
-  .find(existsSync)
+const CHROMIUM = findProgram('chromium') ?? 'chromium'
 
 const screenshots = process.env['ZAB_SCREENSHOTS']
 
@@ -39,14 +36,14 @@ const LEAST_CONTRAST = `(() => {
   )
 })()`
 
-describe.runIf(CHROMIUM !== undefined)('the status page', () => {
+describe('the status page', () => {
   it('shows a leader and its followers, on any screen', async () => {
     const ensemble = await makeEnsemble()
     const ports = await withHttp(ensemble.servers)
     await ensemble.start()
     const leader = await ensemble.leader()
     const address = `http://127.0.0.1:${ports.get(leader)?.admin ?? 0}/`
-    const page = await openPage(CHROMIUM ?? '', address)
+    const page = await openPage(CHROMIUM, address)
     onTestFinished(page.close)
     expect(await page.evaluate('document.title')).toBe(`Server ${leader.id}: leader`)
     expect(await page.evaluate('document.body.innerText.match(/\\bfollows\\b/g).length')).toBe(2)
@@ -64,5 +61,3 @@ describe.runIf(CHROMIUM !== undefined)('the status page', () => {
     expect(await page.evaluate(LEAST_CONTRAST)).toBe(1)
   })
 })
-
-if (CHROMIUM === undefined) it('NOT RUN: Chromium is not installed (apt-get install chromium)', () => undefined)

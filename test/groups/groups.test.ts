@@ -1,0 +1,72 @@
+/** Every test file runs somewhere, and a group passes only if all of its commands ran and succeeded. */
+import { spawnSync } from 'node:child_process'
+import { describe, expect, it } from 'vitest'
+import { ROOT } from '../support/server-process.js'
+import { claims, groupOf, groups, testFiles } from './groups.js'
+import type { Prerequisite } from './prerequisites.js'
+import { capability, debian } from './prerequisites.js'
+import { exitCodeOf, runGroup } from './run.js'
+
+describe('the table of groups', () => {
+  it('has no unused prefix', () => {
+    const files = testFiles()
+    const unused = claims.filter(
+      ({ name, prefix }) => !files.some((file) => file.startsWith(prefix) && groupOf(file) === name),
+    )
+    expect(unused).toEqual([])
+  })
+
+  it('runs the files of every group', () => {
+    for (const { name, commands } of groups) expect(commands).toContain(`vitest run --mode ${name}`)
+  })
+
+  it('assigns a file by its longest prefix, and to npm test by default', () => {
+    const files = ['test/faults/new.test.ts', 'test/faults/recovery.test.ts', 'test/new.test.ts']
+    expect(files.map(groupOf)).toEqual(['faults', 'quick', 'quick'])
+  })
+})
+
+describe('a group', () => {
+  const succeeds = "sh -c 'exit 0'"
+
+  const run = async (commands: readonly string[], prerequisites: readonly Prerequisite[] = []) => {
+    const started: string[] = []
+    const group = { name: 'example', summary: '', paths: [], commands, prerequisites }
+    const outcome = await runGroup(group, new AbortController().signal, (command) => started.push(command))
+    return { outcome, started, exitCode: exitCodeOf([{ kind: 'passed' }, outcome]) }
+  }
+
+  it('passes when its commands succeed', async () => {
+    expect(await run([succeeds], [debian('dash', 'sh')])).toMatchObject({ started: [succeeds], exitCode: 0 })
+  })
+
+  it.each(["sh -c 'exit 3'", "sh -c 'kill -9 $$'"])('fails on %s and runs the remaining commands', async (fails) => {
+    expect(await run([fails, succeeds])).toEqual({
+      outcome: { kind: 'failed', commands: [fails] },
+      started: [fails, succeeds],
+      exitCode: 1,
+    })
+  })
+
+  it('starts nothing when a prerequisite is missing', async () => {
+    const missing = [debian('no-such-program'), debian('a', '/no/such/file'), capability('b', 'exit 1')]
+    expect(await run([succeeds], missing)).toEqual({ outcome: { kind: 'not run', missing }, started: [], exitCode: 4 })
+  })
+})
+
+describe('npm run test:all', () => {
+  const testAll = (group: string) =>
+    spawnSync(process.execPath, ['cli/bootstrap.mjs', 'test:all', group], {
+      cwd: ROOT,
+      encoding: 'utf8',
+      env: { PATH: '/nonexistent' },
+    })
+
+  it('prints the install command and exits with 4 when a program is missing', () => {
+    expect(testAll('browser')).toMatchObject({ status: 4, stdout: expect.stringMatching(/apt-get install .*chromium/) })
+  })
+
+  it('rejects an unknown group', () => {
+    expect(testAll('browsr')).toMatchObject({ status: 2, stderr: expect.stringContaining('browser') })
+  })
+})

@@ -1,0 +1,165 @@
+/**
+ * The test groups of `npm run test:all`. A test file that no group claims belongs to `npm test`, so it must be fast and
+ * need only Node.
+ */
+import { readdirSync } from 'node:fs'
+import type { Prerequisite } from './prerequisites.js'
+import { capability, conda, debian } from './prerequisites.js'
+
+export interface Group {
+  /** Also the Vitest mode that selects the group's files. */
+  readonly name: string
+  readonly summary: string
+  /** Path prefixes of test files, relative to test/. If several prefixes match a file, the longest wins. */
+  readonly paths: readonly string[]
+  /** Shell commands, run in order from the repository root. */
+  readonly commands: readonly string[]
+  readonly prerequisites: readonly Prerequisite[]
+}
+
+const python = debian('python3', '/usr/bin/python3')
+const pythonModule = (name: string, file = name): Prerequisite =>
+  debian(`python3-${name}`, `/usr/lib/python3/dist-packages/${file}`)
+const jar = (name: string, file: string): Prerequisite => debian(name, `/usr/share/java/${file}.jar`)
+const utilLinux = debian('util-linux', 'prlimit')
+const userNamespaces = capability('permission to create user namespaces', 'unshare --map-root-user --mount true')
+
+const ZAB = 'node dist/cli/main.js'
+
+export const groups: readonly Group[] = [
+  {
+    name: 'interop',
+    summary: 'Apache ZooKeeper, third-party clients and tools, a second solver',
+    paths: ['interop/', 'vectors/'],
+    commands: [
+      'vitest run --mode interop',
+      'tsx test/interop/kazoo-suite/main.ts',
+      `${ZAB} prove --engine npm --seeds 10 --timeout 5 --cross-check cvc5`,
+    ],
+    prerequisites: [
+      debian('default-jre-headless', '/usr/bin/java'),
+      debian('zookeeper', '/usr/share/zookeeper/bin/zkCli.sh'),
+      jar('libslf4j-java', 'slf4j-simple'),
+      jar('libnetty-java', 'netty-codec'),
+      jar('libeclipse-jdt-core-java', 'eclipse-jdt-core'),
+      debian('libzookeeper-mt-dev', '/usr/include/zookeeper/zookeeper.h'),
+      ...['gcc', 'g++', 'make', 'openssl', 'curl', 'cvc5'].map((name) => debian(name)),
+      debian('prometheus', '/usr/bin/prometheus'),
+      python,
+      ...['kazoo', 'pytest', 'mock', 'gevent', 'eventlet'].map((name) => pythonModule(name)),
+      pythonModule('pytest-timeout', 'pytest_timeout.py'),
+      pythonModule('objgraph', 'objgraph.py'),
+      pythonModule('pure-sasl', 'puresasl'),
+      utilLinux,
+      userNamespaces,
+    ],
+  },
+  {
+    name: 'faults',
+    summary: 'real servers that are killed, paused, partitioned and repaired',
+    paths: ['faults/', 'cli/bench/run', 'cli/bench/tls/', 'docs/repair', 'interop/conform', 'interop/scenes'],
+    commands: ['vitest run --mode faults'],
+    prerequisites: [utilLinux],
+  },
+  {
+    name: 'hostile',
+    summary: 'malicious clients and peers, exhausted resources, operator errors',
+    paths: ['hostile/', 'cli/bench/hostile/run', 'core/extremes', 'model/simulator/strangers'],
+    commands: ['vitest run --mode hostile'],
+    prerequisites: [python, utilLinux, userNamespaces],
+  },
+  {
+    name: 'explore',
+    summary: 'large explorations, long simulations, injected bugs, mutation testing',
+    paths: [
+      'cli/explore/parallel',
+      'core/reconfiguring',
+      'docs/commands',
+      'docs/exercises',
+      'model/fuzzing/campaign',
+      'model/fuzzing/shrink',
+      'model/fuzzing/watches',
+      'model/simulator/determinism',
+      'model/simulator/planted-reconfiguration',
+      'model/simulator/replay-window',
+      'oracle/capture/judge',
+      'oracle/directories/bugs',
+      'oracle/node/',
+      'oracle/protocol/judge',
+      'oracle/trace/judge',
+      'proofs/exploration/ensemble',
+      'proofs/exploration/explore',
+      'proofs/exploration/fast',
+      'proofs/exploration/reconfiguration',
+      'proofs/local/faults',
+      'proofs/museum/bugs',
+      'proofs/museum/explored',
+      'proofs/refinement.test',
+      'proofs/refinement/reconfiguration',
+      'service/leaves',
+      'service/memory',
+      'shell/storage/lock-generations',
+    ],
+    commands: [
+      'vitest run --mode explore',
+      `${ZAB} simulate --observers 1 --schedules 500`,
+      `${ZAB} museum`,
+      `${ZAB} fuzz --budget 30s`,
+      'node .ci/mutation.mjs --mutate src/core/vote.ts,src/core/setbacks.ts',
+    ],
+    prerequisites: [],
+  },
+  {
+    name: 'browser',
+    summary: 'the explainer and the status page in Chromium',
+    paths: ['browser/'],
+    commands: ['vitest run --mode browser'],
+    prerequisites: [debian('chromium')],
+  },
+  {
+    name: 'deploy',
+    summary: 'package, examples, upgrade, Node versions, systemd, image, Kubernetes, CI tools',
+    paths: ['deploy/', 'architecture/', 'faults/installed', 'interop/hosts', 'interop/rolling/upgrade'],
+    commands: [
+      'vitest run --mode deploy',
+      'dist/conda/bin/actionlint .github/workflows/*.yml deploy/github-actions/*.yml',
+      '.ci/node-versions',
+      '.ci/image',
+      '.ci/kubernetes',
+    ],
+    prerequisites: [
+      ...['git', 'curl', 'openssl', 'buildah', 'podman', 'runc', 'containerd'].map((name) => debian(name)),
+      debian('containernetworking-plugins', '/usr/lib/cni/bridge'),
+      debian('iproute2', 'ip'),
+      debian('iptables', '/usr/sbin/iptables'),
+      debian('systemd', 'systemd-analyze'),
+      python,
+      conda('actionlint=1.7.12', 'actionlint'),
+      conda('coredns=1.8.4', 'coredns'),
+      conda('etcd=3.4.16', 'etcd'),
+      conda('kubernetes-client=1.34.3', 'kubectl'),
+      conda('kubernetes-helm=4.2.0', 'helm'),
+      conda('kubernetes-node=1.34.3', 'kubelet'),
+      conda('kubernetes-server=1.34.3', 'kube-apiserver'),
+      capability('root, with permission to create namespaces', 'unshare --fork --pid --mount --net true'),
+      capability('a full clone (git fetch --unshallow)', '[ "$(git rev-parse --is-shallow-repository)" = false ]'),
+    ],
+  },
+]
+
+/** Files that belong to `npm test` although a group claims their directory. */
+const quick = { name: 'quick', paths: ['faults/recovery', 'faults/hand-over'] }
+
+/** Every prefix with its owner, longest first. */
+export const claims = [quick, ...groups]
+  .flatMap(({ name, paths }) => paths.map((path) => ({ name, prefix: `test/${path}` })))
+  .toSorted((first, second) => second.prefix.length - first.prefix.length)
+
+/** Returns the name of the group that runs a test file, or `quick` for `npm test`. */
+export const groupOf = (file: string): string => (claims.find(({ prefix }) => file.startsWith(prefix)) ?? quick).name
+
+/** Lists all test files, relative to the repository root. */
+export const testFiles = (): readonly string[] =>
+  readdirSync(new URL('..', import.meta.url), { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.test.ts'))
+    .map((file) => `test/${file}`)

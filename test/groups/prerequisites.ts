@@ -1,0 +1,57 @@
+/** Programs and privileges that test groups need beyond Node, and the commands that install them. */
+import { spawnSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+
+/** `name` is the package to install. For a capability of the machine, it is a description. */
+export interface Prerequisite {
+  readonly kind: 'debian' | 'conda' | 'capability'
+  readonly name: string
+  readonly isMet: () => boolean
+}
+
+/** The conda environment for programs that Debian does not package. */
+export const TOOLS = fileURLToPath(new URL('../../dist/conda', import.meta.url))
+
+/** Returns the absolute path of a program on PATH, or undefined. */
+export const findProgram = (program: string): string | undefined =>
+  (process.env['PATH'] ?? '')
+    .split(delimiter)
+    .map((directory) => join(directory, program))
+    .find(existsSync)
+
+/** A Debian package, recognized by an absolute path or by a program on PATH. */
+export const debian = (name: string, file = name): Prerequisite => ({
+  kind: 'debian',
+  name,
+  isMet: () => (file.startsWith('/') ? existsSync(file) : findProgram(file) !== undefined),
+})
+
+/** A conda-forge package (`name=version`), recognized by a program in {@link TOOLS}. */
+export const conda = (name: string, program: string): Prerequisite => ({
+  kind: 'conda',
+  name,
+  isMet: () => existsSync(join(TOOLS, 'bin', program)),
+})
+
+/** A capability that the machine has if the shell command `probe` succeeds. */
+export const capability = (name: string, probe: string): Prerequisite => ({
+  kind: 'capability',
+  name,
+  isMet: () => spawnSync(probe, { shell: true, stdio: 'ignore' }).status === 0,
+})
+
+/** Returns the shell commands that install the packages among `missing`. */
+export const installCommands = (missing: readonly Prerequisite[]): readonly string[] => {
+  const command = (kind: Prerequisite['kind'], prefix: string): readonly string[] => {
+    const names = new Set(missing.filter((each) => each.kind === kind).map(({ name }) => name))
+    return names.size === 0 ? [] : [[prefix, ...names].join(' ')]
+  }
+  const apt = process.getuid?.() === 0 ? 'apt-get' : 'sudo apt-get'
+  const verb = existsSync(join(TOOLS, 'conda-meta')) ? 'install' : 'create'
+  return [
+    ...command('debian', `${apt} update -qq && ${apt} install -qq --no-install-recommends`),
+    ...command('conda', `micromamba ${verb} -y -q -p '${TOOLS}' --override-channels -c conda-forge`),
+  ]
+}
