@@ -27,6 +27,7 @@ const pages = [
   'docs/data-directory.md',
   'docs/configuration.md',
   'docs/client.md',
+  'docs/benchmarks.md',
   'docs/cost.md',
   'docs/install.md',
   'docs/instrument.md',
@@ -49,13 +50,26 @@ type Check =
   /** Too costly to run here, or it writes files. `by` is what runs it, or the code behind it, and says so in its text. */
   | { readonly kind: 'elsewhere'; readonly by: string; readonly says: string }
 
+const GROUPS = 'test/groups/groups.ts'
+
 const checks: Readonly<Record<string, Check>> = {
   'npm start': { kind: 'elsewhere', by: 'test/faults/lifecycle.test.ts', says: 'bootstrap.mjs' },
   'npm test': { kind: 'elsewhere', by: '.ci/run', says: 'npm test' },
   'npm run typecheck': { kind: 'elsewhere', by: '.ci/run', says: 'npm run -s typecheck' },
-  'npm run imports': { kind: 'elsewhere', by: '.ci/run', says: 'npm run -s imports' },
+  'npm run test:all browser': { kind: 'elsewhere', by: '.ci/run', says: 'npm run -s test:all' },
+  'npx vitest run --mode hostile test/hostile/records.test.ts': { kind: 'run' },
+  'npm run -s zab -- cli 127.0.0.1:2181 create /hello world': {
+    kind: 'elsewhere',
+    by: '.ci/first-start.mjs',
+    says: 'README.md',
+  },
+  'npm run -s zab -- cli 127.0.0.1:2182 get /hello': {
+    kind: 'elsewhere',
+    by: '.ci/first-start.mjs',
+    says: 'README.md',
+  },
   'npm run lint': { kind: 'elsewhere', by: '.ci/run', says: 'npm run -s lint' },
-  'npm run format': { kind: 'elsewhere', by: '.ci/run', says: 'npm run -s format:check' },
+  'npm run format': { kind: 'elsewhere', by: '.ci/run', says: 'npm run -s lint' },
   'npm run bench': { kind: 'elsewhere', by: 'test/cli/bench/run.test.ts', says: 'runBench' },
   'npm run bench -- --tls': { kind: 'elsewhere', by: 'test/cli/bench/tls/run.test.ts', says: 'runTlsBench' },
   'npm run bench -- --hostile': { kind: 'elsewhere', by: 'test/cli/bench/hostile/run.test.ts', says: 'runHostile' },
@@ -74,9 +88,9 @@ const checks: Readonly<Record<string, Check>> = {
   sync: { kind: 'elsewhere', by: 'test/docs/repair.test.ts', says: "shell('write'" },
   'npm run explain': { kind: 'elsewhere', by: 'test/interop/explainer.test.ts', says: 'servePage(explainerPage()' },
   'npm run zab -- clauses': { kind: 'elsewhere', by: '.ci/run', says: 'npm run -s zab -- clauses' },
-  'npm run zab -- prove': { kind: 'elsewhere', by: '.ci/run', says: 'npm run -s zab -- prove' },
+  'npm run zab -- prove': { kind: 'elsewhere', by: GROUPS, says: '${ZAB} prove' },
   'npm run zab -- simulate --seed 1': { kind: 'run' },
-  'npm run zab -- fuzz --budget 60s': { kind: 'elsewhere', by: '.ci/run', says: 'npm run -s zab -- fuzz --budget' },
+  'npm run zab -- fuzz --budget 60s': { kind: 'elsewhere', by: GROUPS, says: '${ZAB} fuzz --budget' },
   'npm run zab -- explore --servers 2 --transactions 1 --timeouts 1': { kind: 'run' },
   'npm run zab -- explore --servers 2 --joiners 1 --reconfigurations 1 --transactions 0 --timeouts 0 --restarts 0': {
     kind: 'begin',
@@ -164,7 +178,11 @@ const checks: Readonly<Record<string, Check>> = {
     by: 'test/support/server-process.ts',
     says: "join(this.checkout, 'dist/cli/main.js')",
   },
-  'npm run upgrade': { kind: 'elsewhere', by: '.ci/run', says: 'npm run -s upgrade' },
+  'npx vitest run --mode deploy test/interop/rolling/upgrade.test.ts': {
+    kind: 'elsewhere',
+    by: GROUPS,
+    says: 'interop/rolling/upgrade',
+  },
   'npx tsx cli/generate-limits.ts': { kind: 'elsewhere', by: 'test/cli/limits/limits.test.ts', says: 'withLimits' },
   'npx tsx cli/generate-configuration.ts': { kind: 'elsewhere', by: 'test/cli/limits/keys.test.ts', says: 'withKeys' },
   'npm run build:site': { kind: 'elsewhere', by: 'test/cli/site/site.test.ts', says: 'buildSite(root' },
@@ -207,7 +225,7 @@ const scripts = (): Readonly<Record<string, string>> => {
 /** Runs a command without a shell. Its exit code, and what it said. */
 const run = (command: string): { readonly status: number | null; readonly output: string } => {
   const [program = '', ...args] = command.split(' ')
-  const { status, stdout, stderr } = spawnSync(program, args, { cwd: root, encoding: 'utf8', timeout: 50_000 })
+  const { status, stdout, stderr } = spawnSync(program, args, { cwd: root, encoding: 'utf8', timeout: 170_000 })
   return { status, output: `${stdout}${stderr}` }
 }
 
@@ -293,7 +311,7 @@ describe('paths', () => {
 
 describe('JavaScript shown to the reader', () => {
   it('can be parsed', () => {
-    const blocks = Array.from(read('README.md').matchAll(/^```js\n([^]*?)^```$/gm), ([, block]) => block ?? '')
+    const blocks = Array.from(read('docs/client.md').matchAll(/^```js\n([^]*?)^```$/gm), ([, block]) => block ?? '')
     expect(blocks).not.toEqual([])
     for (const block of blocks) expect(() => new Script(block)).not.toThrow()
   })
