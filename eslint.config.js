@@ -60,6 +60,20 @@ const RECURSIVE = {
   message: 'Node tries for ever where nothing can be made: use makeDirectorySync, or makeDirectory of the file system.',
 }
 
+/** Three lower-case words in a row, given directly to a matcher of text. */
+const WORDS = '/\\b[a-z]+ [a-z]+ [a-z]+\\b/'
+const SENTENCES = [`Literal[raw=${WORDS}]`, `TemplateLiteral > TemplateElement[value.raw=${WORDS}]`].map((text) => ({
+  selector: `CallExpression[callee.property.name=/^(toContain|toMatch|toThrow|stringContaining|stringMatching|logged)$/] > ${text}`,
+  message:
+    'Assert an id, a code or a value. If a protocol fixes this text, put it in a constant named after the protocol.',
+}))
+
+const SKIPPED = {
+  selector: 'MemberExpression[object.name=/^(it|test|describe)$/][property.name=/^(skip|skipIf|runIf|todo|only)$/]',
+  message:
+    'Tests are never skipped. If this test needs another program, assign it to a group in test/groups/groups.ts.',
+}
+
 export default tseslint.config(
   { ignores: ['**/node_modules/**', 'dist/**', 'data/**'] },
   { linterOptions: { reportUnusedDisableDirectives: 'error' } },
@@ -179,6 +193,7 @@ export default tseslint.config(
     // Tests plant faults on purpose and look into untyped JSON.
     files: ['test/**/*.ts'],
     rules: {
+      'no-restricted-syntax': ['error', SKIPPED, ...SENTENCES],
       '@typescript-eslint/no-unsafe-assignment': 'off',
       '@typescript-eslint/no-unsafe-member-access': 'off',
     },

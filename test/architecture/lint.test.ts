@@ -150,3 +150,15 @@ describe('exceptions', () => {
     expect(silent.map(({ place }) => place)).toEqual([])
   })
 })
+
+describe('rules for tests', () => {
+  it.each([
+    ["it.runIf(true)('a', () => undefined)", true],
+    ["expect('').toContain('there is no leader')", true],
+    ["expect('').toMatch(/there is no leader/)", true],
+    ["expect('').toContain(`server ${1} does not lead`)", true],
+    ["expect('').toContain('quorum.missing')", false],
+  ])('reject %s: %s', async (text, isRejected) => {
+    expect((await rulesAgainst(text, 'test/core/zxid.test.ts')).has('no-restricted-syntax')).toBe(isRejected)
+  })
+})
