@@ -2,6 +2,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { parseMemberLine, parseServerLine, renderServerLine } from '../../../src/service/configuration/server-line.js'
+import { mentioning } from '../../support/mentioning.js'
 import { ensemble } from './arbitraries.js'
 
 describe('a server line', () => {
@@ -24,20 +25,20 @@ describe('a server line', () => {
   })
 
   it.each([
-    ['server=h:1:2', 'names no server'],
-    ['server.x=h:1:2', 'names no server'],
-    ['server.99999999999999999=h:1:2', 'names no server'],
-    ['group.1=1', 'names no server'],
-    ['server.1', 'names no server'],
-    ['server.1=h:1', 'is not a server line'],
-    ['server.1=h:1:2;3;4', 'is not a server line'],
-    ['server.1=h:1:2||i:1:2', 'is not a server line'],
-    [`server.1=${'h:1:2|'.repeat(17)}`, 'more than 16 addresses'],
-    ['server.1=h:1:1', 'both 1'],
-    ['server.1=h:1:2:leader', 'is no role'],
-    ['server.1=h:1:2;0', 'is no client address'],
-    ['server.1=h:1:70000', 'between 1 and 65535'],
-  ])('%s is refused', (line, reason) => {
-    expect(parseMemberLine(line)).toMatchObject({ left: { reason: expect.stringContaining(reason) } })
+    ['server=h:1:2', ['server=h:1:2']],
+    ['server.x=h:1:2', ['server.x']],
+    ['server.99999999999999999=h:1:2', ['server.99999999999999999']],
+    ['group.1=1', ['group.1']],
+    ['server.1', ['server.1']],
+    ['server.1=h:1', ['"h:1"']],
+    ['server.1=h:1:2;3;4', ['"h:1:2;3;4"']],
+    ['server.1=h:1:2||i:1:2', ['""']],
+    [`server.1=${'h:1:2|'.repeat(17)}`, [16]],
+    ['server.1=h:7:7', [7]],
+    ['server.1=h:1:2:leader', ['"leader"']],
+    ['server.1=h:1:2;0', ['"0"']],
+    ['server.1=h:1:70000', [1, 65535]],
+  ])('%s is refused', (line, values) => {
+    expect(parseMemberLine(line)).toMatchObject({ left: { reason: mentioning(...values) } })
   })
 })

@@ -9,11 +9,12 @@ import {
   parseConfigurationText,
   renderConfigurationText,
 } from '../../../src/service/configuration/text.js'
+import { mentioning } from '../../support/mentioning.js'
 import { configuration } from './arbitraries.js'
 
-const why = (text: string): string => {
+const why = (text: string): string | undefined => {
   const parsed = parseConfigurationText(text)
-  return parsed._tag === 'Left' ? parsed.left : 'it can be read'
+  return parsed._tag === 'Left' ? parsed.left : undefined
 }
 
 describe('the configuration text', () => {
@@ -48,11 +49,11 @@ describe('the configuration text', () => {
   })
 
   it('names what is wrong, first of all the first', () => {
-    expect(why('server.1=a:1:2\ndataDir=/x')).toContain('configuration text:2: dataDir: not a key of a configuration')
-    expect(why('server.1=a:1:2\nversion=xyz')).toContain('"xyz" is no hexadecimal number')
-    expect(why('version=10000000000000000')).toContain('at most 64 bits')
-    expect(why('server.1=a:1\nserver.2=b:2')).toContain('configuration text:1: server.1: "a:1" is not a server line')
-    expect(why('server.1=\\u12')).toContain('four hexadecimal digits')
+    expect(why('server.1=a:1:2\ndataDir=/x')).toEqual(mentioning(2, 'dataDir'))
+    expect(why('server.1=a:1:2\nversion=xyz')).toEqual(mentioning(2, 'version', 'xyz'))
+    expect(why('version=10000000000000000')).toEqual(mentioning('10000000000000000', 64))
+    expect(why('server.5=a:7\nserver.6=b:8')).toEqual(mentioning(1, 'server.5', 'a:7'))
+    expect(why('server.1=\\u12')).toEqual(mentioning('server.1', '\\u'))
   })
 
   it('can be of use without a right to be: an unreadable one, or one without members, is nothing', () => {
@@ -84,19 +85,17 @@ describe('whatever arrives', () => {
 
   it('has at most so many members, properties and names in a group', () => {
     expect(configurationFrom(servers(MAXIMUM_MEMBERS))?.members.length).toBe(MAXIMUM_MEMBERS)
-    expect(why(servers(MAXIMUM_MEMBERS + 1))).toContain('more than 1000 servers')
+    expect(why(servers(MAXIMUM_MEMBERS + 1))).toEqual(mentioning(1000))
     const line = (index: number): string => `weight.${index}=1\n`
-    expect(why(Array.from({ length: 3 * MAXIMUM_MEMBERS + 2 }, (_, index) => line(index)).join(''))).toContain(
-      'more than 1000 servers',
+    expect(why(Array.from({ length: 3 * MAXIMUM_MEMBERS + 2 }, (_, index) => line(index)).join(''))).toEqual(
+      mentioning(1000),
     )
-    expect(why(`server.1=a:1:2\ngroup.1=${'1:'.repeat(MAXIMUM_MEMBERS)}1`)).toContain('more than 1000 servers')
+    expect(why(`server.1=a:1:2\ngroup.1=${'1:'.repeat(MAXIMUM_MEMBERS)}1`)).toEqual(mentioning(1000))
   })
 
   it('is not looked at when it is too long', () => {
     expect(parseConfigurationText(`#${'x'.repeat(MAXIMUM_TEXT_LENGTH - 1)}`)._tag).toBe('Right')
-    expect(why(`#${'x'.repeat(MAXIMUM_TEXT_LENGTH)}`)).toBe(
-      `configuration text: more than ${MAXIMUM_TEXT_LENGTH} characters`,
-    )
+    expect(why(`#${'x'.repeat(MAXIMUM_TEXT_LENGTH)}`)).toEqual(mentioning(MAXIMUM_TEXT_LENGTH))
   })
 
   // Each of these took time in the square of its length once; a test that has to wait for hours fails.
@@ -107,6 +106,6 @@ describe('whatever arrives', () => {
     ['colons', ':'.repeat(MAXIMUM_TEXT_LENGTH)],
     ['blanks', `server.1=${' '.repeat(MAXIMUM_TEXT_LENGTH - 20)}x`],
   ])('is read in time that grows with its length: %s', (_name, text) => {
-    expect(why(text)).not.toBe('it can be read')
+    expect(why(text)).toBeDefined()
   })
 })

@@ -4,7 +4,6 @@ import path from 'node:path'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { zxid } from '../../../src/core/zxid.js'
 import type { Configuration } from '../../../src/core/configuration.js'
-import { showError } from '../../../src/service/configuration/error.js'
 import { configurationFrom } from '../../../src/service/configuration/text.js'
 import { versionOfName } from '../../../src/shell/configuration/dynamic-file.js'
 import { makeDynamicFileWriter } from '../../../src/shell/configuration/dynamic-file-writer.js'
@@ -12,16 +11,15 @@ import { readStartConfiguration } from '../../../src/shell/configuration/read.js
 import { parse } from '../../../src/shell/configuration/zoo-cfg.js'
 import { nodeFileSystem } from '../../../src/shell/storage/file-system.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
+import { errorsIn, problem } from './problems.js'
 
-const STATIC = ['dataDir=/d', 'initLimit=3', 'syncLimit=3', 'dynamicConfigFile=/c/zoo.cfg.dynamic.100000003'].join('\n')
+const DYNAMIC = '/c/zoo.cfg.dynamic.100000003'
+const STATIC = ['dataDir=/d', 'initLimit=3', 'syncLimit=3', `dynamicConfigFile=${DYNAMIC}`].join('\n')
 const SERVERS = 'server.1=a:1:2;2181\nserver.2=b:1:2:observer\nserver.3=c:1:2\n'
 
-const read = (zooCfg: string, text: string) => parse(zooCfg, 'zoo.cfg', { path: '/c/zoo.cfg.dynamic.100000003', text })
+const read = (zooCfg: string, text: string) => parse(zooCfg, 'zoo.cfg', { path: DYNAMIC, text })
 
-const reasons = (zooCfg: string, text: string): string => {
-  const result = read(zooCfg, text)
-  return result._tag === 'Left' ? result.left.map(showError).join('\n') : 'fine'
-}
+const errors = (zooCfg: string, text: string) => errorsIn(read(zooCfg, text))
 
 describe('the dynamic file', () => {
   it('names the servers, and its name their version', () => {
@@ -43,21 +41,15 @@ describe('the dynamic file', () => {
   })
 
   it.each(['', '# nothing yet\n'])('that names nobody starts no server alone: %j', (text) => {
-    expect(reasons(STATIC, text)).toContain('server.1: there is no server line')
+    expect(errors(STATIC, text)).toEqual([problem(`Missing ${DYNAMIC}:0 server.1`)])
   })
 
   it('is the only place of servers, and has nothing else in it, as in ZooKeeper', () => {
-    expect(reasons(`${STATIC}\nserver.1=a:1:2`, SERVERS)).toContain(
-      'zoo.cfg:5: server.1: servers, groups and weights stand',
-    )
-    expect(reasons(STATIC, `${SERVERS}version=5`)).toContain(
-      'zoo.cfg.dynamic.100000003:4: version: the name of this file',
-    )
-    expect(reasons(STATIC, `${SERVERS}clientPort=5`)).toContain(':4: clientPort: it belongs into zoo.cfg')
-    expect(reasons(STATIC, 'server.1=a')).toContain(
-      '/c/zoo.cfg.dynamic.100000003:1: server.1: "a" is not a server line',
-    )
-    expect(reasons(`${STATIC}\nssl.ocsp=true`, SERVERS)).toContain('this is no key for TLS here')
+    expect(errors(`${STATIC}\nserver.1=a:1:2`, SERVERS)).toEqual([problem('Conflict zoo.cfg:5 server.1', DYNAMIC)])
+    expect(errors(STATIC, `${SERVERS}version=5`)).toEqual([problem(`Conflict ${DYNAMIC}:4 version`, 'version')])
+    expect(errors(STATIC, `${SERVERS}clientPort=5`)).toEqual([problem(`Conflict ${DYNAMIC}:4 clientPort`, 'zoo.cfg')])
+    expect(errors(STATIC, 'server.1=a')).toEqual([problem(`Invalid ${DYNAMIC}:1 server.1`, '"a"')])
+    expect(errors(`${STATIC}\nssl.ocsp=true`, SERVERS)).toEqual([problem('Unsupported zoo.cfg:5 ssl.ocsp')])
   })
 })
 
@@ -141,10 +133,10 @@ describe('a directory with zoo.cfg and a dynamic file', () => {
   it('that cannot be written is said once, and harms nobody', async () => {
     const said: string[] = []
     const writer = makeDynamicFileWriter(path.join(directory, 'none', 'zoo.cfg'), 1, nodeFileSystem, {
-      warn: (text) => void said.push(text),
+      warn: (_, event) => void said.push(event),
     })
     for (const version of [1, 2]) writer.committed(configured(`${SERVERS}version=${version}`))
     await writer.settled()
-    expect(said).toEqual([expect.stringContaining('committedConfiguration in dataDir has it, and counts')])
+    expect(said).toEqual(['configuration.unwritten'])
   })
 })

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { showError } from '../../../src/service/configuration/error.js'
 import type { Variables } from '../../../src/shell/configuration/image-variables.js'
 import { myIdOf, placesOf, zooCfgOf } from '../../../src/shell/configuration/image-variables.js'
+import { errorsIn, problem } from './problems.js'
 
 const THREE = 'server.1=a:2888:3888;2181 server.2=b:2888:3888;2181\n server.3=c:2888:3888;2181'
 
@@ -43,29 +44,28 @@ describe('zoo.cfg', () => {
   })
 
   it('has no line that a value smuggles in', () => {
-    const [first] = linesOf({ ZOO_TICK_TIME: '500\nskipACL=yes' })
-    expect(first).toContain('ZOO_TICK_TIME: tickTime: "500\nskipACL=yes" is not a whole number')
+    const value = '500\nskipACL=yes'
+    expect(errorsIn(zooCfgOf({ ZOO_TICK_TIME: value }))[0]).toEqual(problem('Invalid ZOO_TICK_TIME:0 tickTime', value))
   })
 
-  it.each<[Variables, string]>([
-    [{ ZOO_TICK_TIME: 'fast' }, 'ZOO_TICK_TIME: tickTime: "fast" is not a whole number'],
-    [{ ZOO_SERVERS: 'server.1=a:1:2 server.2=b' }, 'ZOO_SERVERS: server.2: "b" is not a server line; write host:'],
-    [{ ZOO_CFG_EXTRA: 'syncLimit=many' }, 'ZOO_CFG_EXTRA: syncLimit: '],
-    [{ ZOO_CFG_EXTRA: 'snapCount' }, 'ZOO_CFG_EXTRA: ZOO_CFG_EXTRA: behind it stands what is no line'],
-    [{ ZOO_SERVERS: THREE, ZOO_MY_ID: '4' }, 'ZOO_MY_ID: myid: ZOO_SERVERS has no line server.4; write one of 1, 2, 3'],
-    [{ ZOO_SERVERS: THREE, ZOO_MY_ID: 'one' }, 'ZOO_MY_ID: myid: "one" is no server number'],
-  ])('%j is refused', (variables, message) => {
-    expect(linesOf(variables)).toEqual([expect.stringContaining(message)])
+  it.each<[Variables, unknown]>([
+    [{ ZOO_TICK_TIME: 'fast' }, problem('Invalid ZOO_TICK_TIME:0 tickTime', 'fast')],
+    [{ ZOO_SERVERS: 'server.1=a:1:2 server.2=b' }, problem('Invalid ZOO_SERVERS:0 server.2', 'b')],
+    [{ ZOO_CFG_EXTRA: 'syncLimit=many' }, problem('Invalid ZOO_CFG_EXTRA:0 syncLimit', 'many')],
+    [{ ZOO_CFG_EXTRA: 'snapCount' }, problem('Malformed ZOO_CFG_EXTRA:0 ZOO_CFG_EXTRA')],
+    [{ ZOO_SERVERS: THREE, ZOO_MY_ID: '4' }, problem('Conflict ZOO_MY_ID:0 myid', 'ZOO_SERVERS', 'server.4', 1, 2, 3)],
+    [{ ZOO_SERVERS: THREE, ZOO_MY_ID: 'one' }, problem('Invalid ZOO_MY_ID:0 myid', 'one')],
+  ])('%j is refused', (variables, expected) => {
+    expect(errorsIn(zooCfgOf(variables))).toEqual([expected])
   })
 })
 
 it('no part of a password is shown because there is a blank in it', () => {
-  for (const password of ['open sesame', 'open sesame=now please', 'open sesame= tickTime=many'])
-    expect(linesOf({ ZOO_CFG_EXTRA: `snapCount=5000 ssl.keyStore.password=${password}` })).toEqual([
-      expect.stringMatching(
-        /^ZOO_CFG_EXTRA: ssl\.keyStore\.password: behind it stands (?!.*(?:open|sesame|now|please))/,
-      ),
-    ])
+  for (const password of ['sesame1 sesame2', 'sesame1 sesame2=sesame3 sesame4', 'sesame1 sesame2= tickTime=many']) {
+    const result = zooCfgOf({ ZOO_CFG_EXTRA: `snapCount=5000 ssl.keyStore.password=${password}` })
+    expect(errorsIn(result)).toEqual([problem('Malformed ZOO_CFG_EXTRA:0 ssl.keyStore.password')])
+    expect(JSON.stringify(result)).not.toContain('sesame')
+  }
 })
 
 describe('myid', () => {

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { complete } from '../../../src/shell/configuration/complete.js'
 import { plaintextPorts } from '../../../src/shell/configuration/plaintext.js'
 import { parse } from '../../../src/shell/configuration/zoo-cfg.js'
+import { mentioning } from '../../support/mentioning.js'
 
 const ENSEMBLE = ['initLimit=10', 'syncLimit=5', 'server.1=a:1:2', 'server.2=b:1:2']
 const TLS = ['sslQuorum=true', 'ssl.quorum.keyStore.location=k', 'ssl.quorum.trustStore.location=t']
@@ -20,23 +21,26 @@ const portsOf = (lines: readonly string[]): readonly string[] => {
 
 describe('plaintext', () => {
   it.each<[lines: readonly string[], open: readonly string[]]>([
-    [['clientPort=2181'], ['clients (0.0.0.0:2181)']],
+    [['clientPort=2181'], ['0.0.0.0:2181']],
     [['clientPort=2181', 'clientPortAddress=localhost'], []],
     [['clientPort=2181', 'clientPortAddress=127.0.0.5'], []],
-    [['clientPort=2181', 'clientPortAddress=127.example.org'], ['clients (127.example.org:2181)']],
-    [['admin.serverAddress=0.0.0.0'], ['the admin server (0.0.0.0:8080)']],
+    [['clientPort=2181', 'clientPortAddress=127.example.org'], ['127.example.org:2181']],
+    [['admin.serverAddress=0.0.0.0'], ['0.0.0.0:8080']],
     [['admin.serverAddress=0.0.0.0', 'admin.forceHttps=true', 'ssl.quorum.keyStore.location=k'], []],
-    [ENSEMBLE, ['other servers (a:1, a:2)']],
+    [ENSEMBLE, ['a:1', 'a:2']],
     [[...ENSEMBLE, ...TLS], []],
-    [[...ENSEMBLE, ...TLS, 'portUnification=true'], ['other servers (a:1, a:2)']],
+    [
+      [...ENSEMBLE, ...TLS, 'portUnification=true'],
+      ['a:1', 'a:2'],
+    ],
   ])('of %j is for %j', (lines, open) => {
-    expect(portsOf(lines)).toEqual(open)
+    expect(portsOf(lines).flatMap((text) => text.match(/[\w.]+:\d+/g))).toEqual(open)
   })
 
   it('is refused where zoo.cfg says so', () => {
     const safe = 'plaintextBeyondLoopback=no'
     expect(configurationOf([safe, 'clientPort=2181'])).toMatchObject({
-      left: [{ key: 'plaintextBeyondLoopback', reason: expect.stringContaining('clients (0.0.0.0:2181)') }],
+      left: [{ key: 'plaintextBeyondLoopback', reason: mentioning('0.0.0.0:2181') }],
     })
     expect(configurationOf([safe, 'clientPort=2181', 'clientPortAddress=::1'])._tag).toBe('Right')
   })

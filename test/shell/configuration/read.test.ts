@@ -2,11 +2,11 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { showError, showWarning } from '../../../src/service/configuration/error.js'
 import { secretOf } from '../../../src/service/sasl/digest-md5.js'
 import { readStartConfiguration } from '../../../src/shell/configuration/read.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 import '../../support/secrets.js'
+import { errorsIn, problem, summarize } from './problems.js'
 
 const CLIENTS = ['clientPort=2181', 'clientPortAddress=127.0.0.1']
 const THREE = ['initLimit=1', 'syncLimit=1', 'server.1=a:1:2', 'server.2=b:1:2', 'server.3=c:1:2']
@@ -17,27 +17,24 @@ beforeEach(() => {
 })
 
 /** All errors, or all warnings, with the folder left out. */
-const said = async (...lines: readonly string[]): Promise<readonly string[]> => {
+const said = async (...lines: readonly string[]) => {
   const file = join(folder, 'zoo.cfg')
   writeFileSync(file, lines.join('\n'))
   const read = await readStartConfiguration(file)
-  const texts = read._tag === 'Left' ? read.left.map(showError) : read.right.warnings.map(showWarning)
-  return texts.map((text) => text.replaceAll(folder, 'F'))
+  const found = read._tag === 'Left' ? errorsIn(read) : read.right.warnings.map(summarize)
+  return found.map(({ id, text }) => ({ id: id.replace(folder, 'F'), text: text.replaceAll(folder, 'F') }))
 }
 
 describe('dataDir of a member', () => {
   it('that is not there is named, with what to do', async () => {
     expect(await said('tickTime=100', `dataDir=${folder}/non`, ...THREE)).toEqual([
-      'F/zoo.cfg:2: dataDir: there is no directory F/non; correct it, or make the directory and write this ' +
-        "server's number to F/non/myid",
+      problem('Unreadable F/zoo.cfg:2 dataDir', 'F/non/myid'),
     ])
   })
 
   it('that is there and has no myid is not to blame', async () => {
     mkdirSync(join(folder, 'data'))
-    expect(await said(`dataDir=${folder}/data`, ...THREE)).toEqual([
-      expect.stringContaining('F/data/myid: myid: an ensemble needs it'),
-    ])
+    expect(await said(`dataDir=${folder}/data`, ...THREE)).toEqual([problem('Missing F/data/myid:0 myid')])
   })
 })
 
@@ -46,15 +43,15 @@ describe('directories', () => {
     writeFileSync(join(folder, 'file'), '')
     for (const others of [[], THREE])
       expect(await said(`dataDir=${folder}/file`, `dataLogDir=${folder}/file/below`, ...others)).toEqual([
-        'F/zoo.cfg:1: dataDir: F/file is a file, and must be a directory; name a directory',
-        'F/zoo.cfg:2: dataLogDir: something above F/file/below is a file; name a path that consists of directories',
+        problem('Unreadable F/zoo.cfg:1 dataDir', 'F/file'),
+        problem('Unreadable F/zoo.cfg:2 dataLogDir', 'F/file/below'),
       ])
   })
 
   it('that cannot be looked at are named, with the code of the error', async () => {
     symlinkSync('round', join(folder, 'round'))
     expect(await said(`dataDir=${folder}/round/data`)).toEqual([
-      expect.stringContaining('dataDir: F/round/data cannot be looked at (ELOOP)'),
+      problem('Unreadable F/zoo.cfg:1 dataDir', 'F/round/data', 'ELOOP'),
     ])
   })
 
@@ -64,13 +61,13 @@ describe('directories', () => {
 
   it('that are relative are told with what they stand for, unless a dot says that it is meant', async () => {
     expect(await said('dataDir=zab-data', ...CLIENTS)).toEqual([
-      expect.stringContaining(`F/zoo.cfg:1: dataDir: it is relative, and stands for ${resolve('zab-data')}: `),
+      problem('Warning F/zoo.cfg:1 dataDir', resolve('zab-data')),
     ])
     expect(await said('dataDir=./zab-data', ...CLIENTS)).toEqual([])
   })
 
   it('are well where only a client port is missing, which is told', async () => {
-    expect(await said(`dataDir=${folder}/non`)).toEqual([expect.stringContaining('no client can connect')])
+    expect(await said(`dataDir=${folder}/non`)).toEqual([problem('Warning F/zoo.cfg:0 clientPort')])
   })
 })
 
@@ -111,12 +108,14 @@ describe('files of users', () => {
         warnings: [],
       },
     })
-    expect(await said(`dataDir=${folder}`, PROVIDER)).toEqual([expect.stringContaining('it has no users; name a file')])
+    expect(await said(`dataDir=${folder}`, PROVIDER)).toEqual([
+      problem('Unsupported F/zoo.cfg:2 authProvider.1', 'saslUsersFile'),
+    ])
     expect(await said(`dataDir=${folder}`, 'sasl.serverconfig=Here')).toEqual([
-      expect.stringContaining('it names a section of no file'),
+      problem('Conflict F/zoo.cfg:2 sasl.serverconfig', 'java.security.auth.login.config'),
     ])
     expect(await said(`dataDir=${folder}`, `saslUsersFile=${folder}/none`)).toEqual([
-      expect.stringContaining('F/none: file: there is no such file'),
+      problem('Unreadable F/none:0 file'),
     ])
   })
 })

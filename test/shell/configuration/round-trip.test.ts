@@ -111,7 +111,7 @@ describe('the text of a zoo.cfg', () => {
 describe('readStartConfiguration', () => {
   it('says which file is missing', async () => {
     expect(await readStartConfiguration('/nowhere/zoo.cfg')).toMatchObject({
-      left: [{ kind: 'Unreadable', file: '/nowhere/zoo.cfg', reason: 'there is no such file' }],
+      left: [{ kind: 'Unreadable', file: '/nowhere/zoo.cfg' }],
     })
   })
 })

@@ -1,10 +1,10 @@
 /** Users are read from both kinds of files; what is wrong is told with its line, and never with a password. */
 import { isLeft, right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
-import { showError } from '../../../src/service/configuration/error.js'
 import { secretOf } from '../../../src/service/sasl/digest-md5.js'
 import { usersOfJaas, usersOfLines } from '../../../src/shell/configuration/sasl-users.js'
 import '../../support/secrets.js'
+import { problem, summarize } from './problems.js'
 
 const usersOf = (passwords: Readonly<Record<string, string>>) =>
   right(new Map(Object.entries(passwords).map(([user, password]) => [user, secretOf(user, password)])))
@@ -25,19 +25,21 @@ describe('a JAAS file', () => {
   })
 
   it.each([
-    ['', 'jaas.conf: users: there is no section Server'],
-    ['Client { x required user_a="hidden"; };', 'jaas.conf: users: there is no section Server'],
-    ['\nServer { x required user_a="hidden";', 'jaas.conf:2: users: the section Server has no end'],
-    ['Server { x required\nuser_a="hidden; };', 'jaas.conf:2: users: a quotation mark'],
-    ['Server { x required\nuser_a="hidden\\', 'jaas.conf:2: users: a quotation mark'],
-    ['Server { x required user_a="hidden"; }; /*', 'jaas.conf:1: users: a quotation mark or the end of a comment'],
-    ['Server { x required\n\nuser_a=; };', 'jaas.conf:3: users: a user has no password'],
-    ['Server { Krb5LoginModule required useKeyTab=true; };', 'jaas.conf:1: users: the section Server names no user'],
-  ])('%j is told what it lacks', (text, told) => {
+    ['', problem('Invalid jaas.conf:0 users', 'Server')],
+    ['Client { x required user_a="hidden"; };', problem('Invalid jaas.conf:0 users', 'Server')],
+    ['\nServer { x required user_a="hidden";', problem('Invalid jaas.conf:2 users', 'Server', '};')],
+    ['Server { x required\nuser_a="hidden; };', problem('Invalid jaas.conf:2 users')],
+    ['Server { x required\nuser_a="hidden\\', problem('Invalid jaas.conf:2 users')],
+    ['Server { x required user_a="hidden"; }; /*', problem('Invalid jaas.conf:1 users')],
+    ['Server { x required\n\nuser_a=; };', problem('Invalid jaas.conf:3 users')],
+    [
+      'Server { Krb5LoginModule required useKeyTab=true; };',
+      problem('Invalid jaas.conf:1 users', 'Server', 'DigestLoginModule'),
+    ],
+  ])('%j is told what it lacks', (text, expected) => {
     const users = usersOfJaas(text, 'jaas.conf', 'Server')
-    const said = isLeft(users) ? showError(users.left) : ''
-    expect(said).toContain(told)
-    expect(said).not.toContain('hidden')
+    expect(isLeft(users) && summarize(users.left)).toEqual(expected)
+    expect(JSON.stringify(users)).not.toContain('hidden')
   })
 })
 
@@ -47,13 +49,12 @@ describe('a file of lines', () => {
   })
 
   it.each([
-    ['bob:hidden\nhidden', 'users:2: users: the line is no user:password'],
-    [':hidden', 'users:1: users: the line is no user:password'],
-    ['# nobody', 'users: users: it names no user'],
-  ])('%j is told what is wrong', (text, told) => {
+    ['bob:hidden\nhidden', problem('Invalid users:2 users')],
+    [':hidden', problem('Invalid users:1 users')],
+    ['# nobody', problem('Invalid users:0 users')],
+  ])('%j is told what is wrong', (text, expected) => {
     const users = usersOfLines(text, 'users')
-    const said = isLeft(users) ? showError(users.left) : ''
-    expect(said).toContain(told)
-    expect(said).not.toContain('hidden')
+    expect(isLeft(users) && summarize(users.left)).toEqual(expected)
+    expect(JSON.stringify(users)).not.toContain('hidden')
   })
 })

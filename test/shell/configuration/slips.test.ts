@@ -1,27 +1,28 @@
 /** What a hand, a template or a chart puts around a value is told: as a warning, and beside the error that it causes. */
 import { describe, expect, it } from 'vitest'
-import { showError, showWarning } from '../../../src/service/configuration/error.js'
 import { parse } from '../../../src/shell/configuration/zoo-cfg.js'
+import { errorsIn, problem, summarize } from './problems.js'
 
-const said = (...lines: readonly string[]): readonly string[] => {
+const said = (...lines: readonly string[]) => {
   const parsed = parse(lines.join('\n'), 'zoo.cfg')
-  return parsed._tag === 'Left' ? parsed.left.map(showError) : parsed.right.warnings.map(showWarning)
+  return parsed._tag === 'Left' ? errorsIn(parsed) : parsed.right.warnings.map(summarize)
 }
 
 describe('a value with something around it', () => {
-  it.each([
-    ['"/data"', 'quotation marks'],
-    ["'/data'", 'quotation marks'],
-    ['/data # of this server', 'a line of its own'],
-    ['${ZOO_DATA_DIR}', 'as it stands'],
-    ['/var/$NAME/data', 'as it stands'],
-    ['~/data', 'as it stands'],
-    ['{{ .Values.dataDir }}', 'as it stands'],
-    ['%DATA%', 'as it stands'],
-    ['/data\u200b', 'cannot be seen'],
-  ])('is told: %s', (value, reason) => {
-    expect(said(`dataDir=${value}`)).toEqual([expect.stringContaining(`zoo.cfg:1: dataDir: `)])
-    expect(said(`dataDir=${value}`)[0]).toContain(reason)
+  const mistakes = Object.entries({
+    quoted: ['"/data"', "'/data'"],
+    comment: ['/data # of this server'],
+    placeholder: ['${ZOO_DATA_DIR}', '/var/$NAME/data', '~/data', '{{ .Values.dataDir }}', '%DATA%'],
+    invisible: ['/data\u200b'],
+  })
+  const allValues = mistakes.flatMap(([, values]) => values)
+  const warningFor = (value: string) => said(`dataDir=${value}`)[0]?.text
+
+  it.each(mistakes)('gets a warning specific to the mistake: %s', (_, values) => {
+    for (const value of values) {
+      expect(said(`dataDir=${value}`)).toEqual([problem('Warning zoo.cfg:1 dataDir')])
+      expect(allValues.filter((other) => warningFor(other) === warningFor(value))).toEqual(values)
+    }
   })
 
   it.each(['/data', '/data#1', '/data/100%', '/a b', '/it’s'])('is none: %s', (value) => {
@@ -30,8 +31,8 @@ describe('a value with something around it', () => {
 
   it('is told beside the error that it causes', () => {
     expect(said('dataDir=/data', 'clientPort=2181 # for all')).toEqual([
-      'zoo.cfg:2: clientPort: "2181 # for all" is not a whole number from 0 to 65535; write for example clientPort=2181',
-      expect.stringMatching(/^zoo.cfg:2: clientPort: a comment .*; this may be the cause$/),
+      problem('Invalid zoo.cfg:2 clientPort', '2181 # for all', 0, 65535, 'clientPort=2181'),
+      problem('Invalid zoo.cfg:2 clientPort', warningFor('/data # comment') ?? expect.unreachable()),
     ])
   })
 })
@@ -39,8 +40,8 @@ describe('a value with something around it', () => {
 describe('a key that has a slip', () => {
   it('is named where the key that it meant is missed', () => {
     expect(said('datadir=/data')).toEqual([
-      expect.stringContaining('dataDir: it must be set'),
-      'zoo.cfg:1: datadir: unknown key, ignored; did you mean dataDir?; this may be the cause',
+      problem('Missing zoo.cfg:0 dataDir'),
+      problem('Invalid zoo.cfg:1 datadir', 'dataDir'),
     ])
   })
 

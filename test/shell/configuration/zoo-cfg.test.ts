@@ -5,6 +5,8 @@ import { showError, showWarning } from '../../../src/service/configuration/error
 import { defaultSettings } from '../../../src/shell/configuration/render.js'
 import type { Settings } from '../../../src/shell/configuration/start-configuration.js'
 import { parse } from '../../../src/shell/configuration/zoo-cfg.js'
+import { mentioning } from '../../support/mentioning.js'
+import { errorsIn, problem, summarize } from './problems.js'
 
 const THREE = ['server.1=a:2888:3888', 'server.2=b:2888:3888', 'server.3=c:2888:3888:observer;2181']
 
@@ -82,10 +84,7 @@ const parsed = (...lines: readonly string[]) => {
   return result.right
 }
 
-const errors = (...lines: readonly string[]): readonly string[] => {
-  const result = parse(lines.join('\n'), 'zoo.cfg')
-  return result._tag === 'Left' ? result.left.map(showError) : []
-}
+const errors = (...lines: readonly string[]) => errorsIn(parse(lines.join('\n'), 'zoo.cfg'))
 
 describe('zoo.cfg', () => {
   it('needs dataDir alone; all else has a default', () => {
@@ -166,13 +165,13 @@ describe('zoo.cfg', () => {
     expect(parsed(...lines).settings).toMatchObject({ reconfigEnabled: false, skipAcl: false })
     const { settings, warnings } = parsed(...lines, 'reconfigEnabled=true', 'skipACL=yes')
     expect(settings).toMatchObject({ reconfigEnabled: true, skipAcl: true })
-    expect(warnings.map(showWarning)).toEqual(['zoo.cfg:8: skipACL: every client may do everything'])
+    expect(warnings.map(summarize)).toEqual([problem('Warning zoo.cfg:8 skipACL')])
   })
 
   it('of a standalone server starts as ZooKeeper does, and says that there is no ensemble to change', () => {
     const lines = ['dataDir=/d', 'reconfigEnabled=true', 'server.1=a:1:2']
-    expect(parsed(...lines).warnings.map(showWarning)).toEqual([
-      'zoo.cfg:2: reconfigEnabled: no effect on a standalone server; with standaloneEnabled=false it is an ensemble of one',
+    expect(parsed(...lines).warnings.map(summarize)).toEqual([
+      problem('Warning zoo.cfg:2 reconfigEnabled', 'standaloneEnabled=false'),
     ])
     const alone = parsed(...lines, 'standaloneEnabled=false', 'initLimit=1', 'syncLimit=1')
     expect([alone.settings.standalone, alone.warnings]).toEqual([false, []])
@@ -181,33 +180,31 @@ describe('zoo.cfg', () => {
   it('takes the later of two lines of one server, as Java does: start scripts append them again and again', () => {
     const { settings, warnings } = parsed('dataDir=/d', 'clientPort=1', 'server.1=a:1:2', 'server.1=b:1:2')
     expect(settings.ensemble.members).toMatchObject([{ id: 1, host: 'b' }])
-    expect(warnings.map(showWarning)).toContain('zoo.cfg:3: server.1: line 4 overrides this one')
+    expect(warnings.map(summarize)).toContainEqual(problem('Warning zoo.cfg:3 server.1', 4))
   })
 
   it('warns of unknown keys by name and line, of keys given twice, and of lost durability', () => {
     const { settings, warnings } = parsed('dataDir=/d', 'fooBar=1', 'tickTime=1', 'tickTime=2', 'forceSync=no')
-    expect(warnings.map(showWarning)).toEqual([
-      'zoo.cfg:2: fooBar: unknown key, ignored',
-      'zoo.cfg:3: tickTime: line 4 overrides this one',
-      'zoo.cfg:5: forceSync: a power cut may lose acknowledged writes',
+    expect(warnings.map(summarize)).toEqual([
+      problem('Warning zoo.cfg:2 fooBar'),
+      problem('Warning zoo.cfg:3 tickTime', 4),
+      problem('Warning zoo.cfg:5 forceSync'),
     ])
     expect(settings.tickTimeMs).toBe(2)
   })
 
   it('names the key that an unknown one is near to', () => {
     const { warnings } = parsed('dataDir=/d', 'sever.1=a:1:2', 'db.autocreat=false')
-    expect(warnings.map(showWarning)).toEqual([
-      'zoo.cfg:2: sever.1: unknown key, ignored; did you mean server.1?',
-      'zoo.cfg:3: db.autocreat: unknown key, ignored; did you mean db.autocreate?',
+    expect(warnings.map(summarize)).toEqual([
+      problem('Warning zoo.cfg:2 sever.1', 'server.1'),
+      problem('Warning zoo.cfg:3 db.autocreat', 'db.autocreate'),
     ])
   })
 
   it('reads whatever is not true as no db.autocreate, as ZooKeeper does, and says so', () => {
     const { settings, warnings } = parsed('dataDir=/d', 'db.autocreate=maybe')
     expect(settings.autocreateDatabase).toBe(false)
-    expect(warnings.map(showWarning)).toEqual([
-      'zoo.cfg:2: db.autocreate: "maybe" is read as ZooKeeper does: whatever is not "true" is false. Write true or false',
-    ])
+    expect(warnings.map(summarize)).toEqual([problem('Warning zoo.cfg:2 db.autocreate', 'maybe', 'true', 'false')])
     expect(parsed('dataDir=/d', 'db.autocreate=TRUE')).toMatchObject({
       settings: { autocreateDatabase: true },
       warnings: [],
@@ -217,64 +214,80 @@ describe('zoo.cfg', () => {
   it('takes only the word no for no durability, and only yes for no access lists, and says so', () => {
     const { settings, warnings } = parsed('dataDir=/d', 'forceSync=false', 'skipACL=true')
     expect(settings).toMatchObject({ forceSync: true, skipAcl: false })
-    expect(warnings.map(showWarning)).toEqual([
-      'zoo.cfg:2: forceSync: "false" has no effect, as in ZooKeeper: write forceSync=no if you mean that',
-      'zoo.cfg:3: skipACL: "true" has no effect, as in ZooKeeper: write skipACL=yes if you mean that',
+    expect(warnings.map(summarize)).toEqual([
+      problem('Warning zoo.cfg:2 forceSync', 'false', 'forceSync=no'),
+      problem('Warning zoo.cfg:3 skipACL', 'true', 'skipACL=yes'),
     ])
     expect(parsed('dataDir=/d', 'forceSync=true', 'skipACL=false').warnings).toEqual([])
     expect(parsed('dataDir=/d', 'forceSync=sometimes').warnings).toHaveLength(1)
   })
 
   it.each([
-    [['tickTime=2000'], 'zoo.cfg: dataDir: it must be set; add a line such as dataDir=/var/lib/zookeeper'],
+    [['tickTime=2000'], problem('Missing zoo.cfg:0 dataDir', 'dataDir=/var/lib/zookeeper')],
+    [['dataDir=/d', 'tickTime=2s'], problem('Invalid zoo.cfg:2 tickTime', '2s', 1, 107374182, 'tickTime=3000')],
+    [['dataDir=/d', 'electionAlg=1'], problem('Invalid zoo.cfg:2 electionAlg', 1, 'electionAlg=3')],
     [
-      ['dataDir=/d', 'tickTime=2s'],
-      'zoo.cfg:2: tickTime: "2s" is not a whole number from 1 to 107374182; write for example tickTime=3000',
+      ['dataDir=/d', 'quorumListenOnAllIPs=yes'],
+      problem('Invalid zoo.cfg:2 quorumListenOnAllIPs', 'yes', 'true', 'false'),
     ],
-    [
-      ['dataDir=/d', 'electionAlg=1'],
-      'zoo.cfg:2: electionAlg: "1" is not a whole number from 3 to 3; write for example electionAlg=3',
-    ],
-    [['dataDir=/d', 'quorumListenOnAllIPs=yes'], '"yes" is not one of true, false'],
     [
       ['dataDir=/d', 'multiAddress.enabled=maybe'],
-      'zoo.cfg:2: multiAddress.enabled: "maybe" is not one of true, false; write multiAddress.enabled=false',
+      problem('Invalid zoo.cfg:2 multiAddress.enabled', 'maybe', 'true', 'multiAddress.enabled=false'),
     ],
-    [['dataDir=/d', 'standaloneEnabled=maybe'], 'zoo.cfg:2: standaloneEnabled: "maybe" is not one of true, false'],
-    [['dataDir=/d', 'membersMayComeFromAnyAddress=true'], '"true" is not one of yes, no'],
-    [['dataDir=/d', 'reconfigEnabled=yes'], 'zoo.cfg:2: reconfigEnabled: "yes" is not one of true, false; write'],
     [
-      ['dataDir=/d', 'dynamicConfigFile=/z.dynamic.1'],
-      'zoo.cfg:2: dynamicConfigFile: the file that it names was not read',
+      ['dataDir=/d', 'standaloneEnabled=maybe'],
+      problem('Invalid zoo.cfg:2 standaloneEnabled', 'maybe', 'true', 'false'),
     ],
-    [['dataDir=/d', 'clientPort=70000'], '"70000" is not a whole number from 0 to 65535'],
-    [['dataDir=/d', 'clientPortAddress=::1'], 'zoo.cfg:2: clientPortAddress: it needs a port'],
-    [['dataDir=/d', 'peerType=leader'], '"leader" is not one of participant, observer'],
-    [['dataDir=/d', 'minSessionTimeout=9', 'maxSessionTimeout=8'], '9 ms is more than maxSessionTimeout, 8 ms'],
-    [['dataDir=/d', 'x=\\u12'], 'a \\u escape needs four hexadecimal digits'],
-    [['dataDir=/d', ...THREE.slice(0, 2), 'syncLimit=5'], 'zoo.cfg: initLimit: it must be set'],
-    [['dataDir=/d', 'server.1=a:1'], '"a:1" is not a server line'],
-    [['dataDir=/d', 'server.1=a:1:1'], 'quorum and election port are both 1'],
-    [['dataDir=/d', 'server.1=a:1:2:leader'], '"leader" is no role'],
-    [['dataDir=/d', 'server.1=a:1:2;x'], '"x" is no client address'],
-    [['dataDir=/d', 'server.x=a:1:2'], '"x" is no server number'],
-    [['dataDir=/d', 'server.1=a:1:2', 'server.01=b:1:2'], 'line 2 has this key already'],
-    [['dataDir=/d', 'server.1=a:1:2|b:1:2'], 'multiAddress.enabled=true'],
-    [['dataDir=/d', 'initLimit=1', 'syncLimit=1', 'server.1=a:1:2:observer'], 'observers only'],
-    [['dataDir=/d', 'server.1=a:1:2', 'server.2=a:3:4:observer'], 'add standaloneEnabled=false'],
-    [['dataDir=/d', 'server.1=a:1:2', 'server.2=b:1:2', 'group.1=1'], 'server 2 is in no group'],
-    [['dataDir=/d', 'server.1=a:1:2', 'group.1=1', 'group.2=1'], 'server 1 is in group 1 already'],
-    [['dataDir=/d', 'server.1=a:1:2', 'group.1=1:9'], 'server 9 is no participant'],
-    [['dataDir=/d', 'server.1=a:1:2', 'group.1=1', 'weight.1=0'], 'all weights are 0'],
-    [['dataDir=/d', 'server.1=a:1:2', 'group.1=1', 'weight.1=-1'], '"-1" is no weight'],
-  ])('refuses %j', (lines, message) => {
-    expect(errors(...lines).join('\n')).toContain(message)
+    [
+      ['dataDir=/d', 'membersMayComeFromAnyAddress=true'],
+      problem('Invalid zoo.cfg:2 membersMayComeFromAnyAddress', 'true', 'yes', 'no'),
+    ],
+    [['dataDir=/d', 'reconfigEnabled=yes'], problem('Invalid zoo.cfg:2 reconfigEnabled', 'yes', 'true', 'false')],
+    [['dataDir=/d', 'dynamicConfigFile=/z.dynamic.1'], problem('Invalid zoo.cfg:2 dynamicConfigFile')],
+    [['dataDir=/d', 'clientPort=70000'], problem('Invalid zoo.cfg:2 clientPort', 70000, 0, 65535)],
+    [['dataDir=/d', 'clientPortAddress=::1'], problem('Invalid zoo.cfg:2 clientPortAddress', 'clientPort')],
+    [['dataDir=/d', 'peerType=leader'], problem('Invalid zoo.cfg:2 peerType', 'leader', 'participant', 'observer')],
+    [
+      ['dataDir=/d', 'minSessionTimeout=9', 'maxSessionTimeout=8'],
+      problem('Conflict zoo.cfg:2 minSessionTimeout', 9, 'maxSessionTimeout', 8),
+    ],
+    [['dataDir=/d', 'x=\\u12'], problem('Malformed zoo.cfg:2 x', '\\u')],
+    [['dataDir=/d', ...THREE.slice(0, 2), 'syncLimit=5'], problem('Missing zoo.cfg:0 initLimit')],
+    [['dataDir=/d', 'server.1=a:1'], problem('Invalid zoo.cfg:2 server.1', 'a:1')],
+    [['dataDir=/d', 'server.1=a:7:7'], problem('Invalid zoo.cfg:2 server.1', 7)],
+    [['dataDir=/d', 'server.1=a:1:2:leader'], problem('Invalid zoo.cfg:2 server.1', '"leader"')],
+    [['dataDir=/d', 'server.1=a:1:2;x'], problem('Invalid zoo.cfg:2 server.1', '"x"')],
+    [['dataDir=/d', 'server.x=a:1:2'], problem('Invalid zoo.cfg:2 server.x', 'x')],
+    [['dataDir=/d', 'server.1=a:1:2', 'server.01=b:1:2'], problem('Invalid zoo.cfg:3 server.01', 2)],
+    [['dataDir=/d', 'server.1=a:1:2|b:1:2'], problem('Conflict zoo.cfg:2 server.1', 'multiAddress.enabled=true')],
+    [['dataDir=/d', 'initLimit=1', 'syncLimit=1', 'server.1=a:1:2:observer'], problem('Conflict zoo.cfg:4 server.1')],
+    [
+      ['dataDir=/d', 'server.1=a:1:2', 'server.2=a:3:4:observer'],
+      problem('Conflict zoo.cfg:3 server.2', 'standaloneEnabled=false'),
+    ],
+    [['dataDir=/d', 'server.1=a:1:2', 'server.2=b:1:2', 'group.1=1'], problem('Invalid zoo.cfg:4 group.1', 2)],
+    [['dataDir=/d', 'server.7=a:1:2', 'group.1=7', 'group.2=7'], problem('Invalid zoo.cfg:4 group.2', 7, 1)],
+    [['dataDir=/d', 'server.1=a:1:2', 'group.1=1:9'], problem('Invalid zoo.cfg:3 group.1', 9)],
+    [['dataDir=/d', 'server.1=a:1:2', 'group.1=1', 'weight.1=0'], problem('Invalid zoo.cfg:3 group.1', 0)],
+    [['dataDir=/d', 'server.1=a:1:2', 'group.1=1', 'weight.1=-1'], problem('Invalid zoo.cfg:4 weight.1', -1)],
+  ])('refuses %j', (lines, expected) => {
+    expect(errors(...lines)).toEqual([expected])
+  })
+
+  it('prints the position, key, reason and remedy of a problem', () => {
+    const warning = { file: 'zoo.cfg', line: 2, key: 'tickTime', reason: 'REASON' }
+    const values = ['zoo.cfg:2', 'tickTime', 'REASON']
+    expect(showWarning(warning)).toEqual(mentioning(...values))
+    expect(showError({ ...warning, kind: 'Invalid', remedy: 'REMEDY' })).toEqual(mentioning(...values, 'REMEDY'))
+    expect(showWarning({ ...warning, line: 0 })).toMatch(/zoo\.cfg(?!:0)/)
   })
 
   it('reports all errors at once, in the order of the file', () => {
-    expect(errors('tickTime=x', 'server.1=a', 'dataDir=/d', 'clientPort=x').map((text) => text.split(': ')[0])).toEqual(
-      ['zoo.cfg:1', 'zoo.cfg:2', 'zoo.cfg:4'],
-    )
+    expect(errors('tickTime=x', 'server.1=a', 'dataDir=/d', 'clientPort=x')).toEqual([
+      problem('Invalid zoo.cfg:1 tickTime'),
+      problem('Invalid zoo.cfg:2 server.1'),
+      problem('Invalid zoo.cfg:4 clientPort'),
+    ])
   })
 })
 
@@ -282,8 +295,6 @@ describe('myid', () => {
   const quorum = ['dataDir=/d', 'initLimit=10', 'syncLimit=5', ...THREE]
   const self = (text: string | undefined, ...lines: readonly string[]) =>
     complete(parsed(...lines).settings, 'zoo.cfg', { path: '/d/myid', text })
-  const reason = (result: ReturnType<typeof self>): string =>
-    result._tag === 'Left' ? result.left.map(showError).join('\n') : 'fine'
 
   it('says who we are', () => {
     expect(self('3\n', ...quorum)).toMatchObject({
@@ -293,9 +304,9 @@ describe('myid', () => {
   })
 
   it('is required in an ensemble, must be a number and must be in the list', () => {
-    expect(reason(self(undefined, ...quorum))).toContain('/d/myid: myid: an ensemble needs it')
-    expect(reason(self('one', ...quorum))).toContain('"one" is no server number')
-    expect(reason(self('7', ...quorum))).toContain('zoo.cfg has no line server.7; write one of 1, 2, 3 to myid')
+    expect(errorsIn(self(undefined, ...quorum))).toEqual([problem('Missing /d/myid:0 myid')])
+    expect(errorsIn(self('one', ...quorum))).toEqual([problem('Invalid /d/myid:1 myid', 'one')])
+    expect(errorsIn(self('7', ...quorum))).toEqual([problem('Conflict /d/myid:1 myid', 'zoo.cfg', 'server.7', 1, 2, 3)])
   })
 
   it('is not needed by a server that is alone', () => {
@@ -312,8 +323,8 @@ describe('myid', () => {
       right: { self: 7, ensemble: { members: [{ id: 7 }] } },
     })
     const clientAddress = { host: '::1', port: 2181 }
-    expect(warningsOf(settings, 'zoo.cfg', myId, { self: 7, clientAddress }).map(showWarning)).toEqual([
-      'zoo.cfg: server.1: no effect: /d/myid says that this is server 7',
+    expect(warningsOf(settings, 'zoo.cfg', myId, { self: 7, clientAddress }).map(summarize)).toEqual([
+      problem('Warning zoo.cfg:0 server.1', '/d/myid', 7),
     ])
     expect(warningsOf(settings, 'zoo.cfg', myId, { self: 1, clientAddress })).toEqual([])
   })
@@ -321,15 +332,16 @@ describe('myid', () => {
   it('warns when there is no client port at all', () => {
     const { settings } = parsed('dataDir=/d')
     const noId = { path: '/d/myid', text: undefined }
-    expect(warningsOf(settings, 'zoo.cfg', noId, { self: 1, clientAddress: undefined }).map(showWarning)).toEqual([
-      'zoo.cfg: clientPort: it is not set, nor is there a client port in the line server.1: no client can connect. ' +
-        'Add a line such as clientPort=2181',
+    expect(warningsOf(settings, 'zoo.cfg', noId, { self: 1, clientAddress: undefined }).map(summarize)).toEqual([
+      problem('Warning zoo.cfg:0 clientPort', 'server.1', 'clientPort=2181'),
     ])
   })
 
   it('finds a clientPort that contradicts the server line', () => {
     expect(self('3', ...quorum, 'clientPort=2181')._tag).toBe('Right')
-    expect(reason(self('3', ...quorum, 'clientPort=2182'))).toContain('0.0.0.0:2182 here, 0.0.0.0:2181 in the line')
+    expect(errorsIn(self('3', ...quorum, 'clientPort=2182'))).toEqual([
+      problem('Conflict zoo.cfg:0 clientPort', '0.0.0.0:2182', '0.0.0.0:2181'),
+    ])
   })
 
   it('requires no authentication that nobody can pass', () => {
