@@ -131,7 +131,7 @@ export const showLostEnd = (committed: Zxid, end: Zxid): string =>
   `transactions up to ${Zxids.toHex(committed)} were committed here, and the history ends at ${Zxids.toHex(end)}: acknowledged writes ` +
   'may be lost. Files are missing, or a volume is not mounted'
 
-const remedyFor = (code: string): string => {
+export const remedyFor = (code: string): string => {
   switch (code) {
     case 'ENOSPC':
     case 'EDQUOT':

@@ -24,6 +24,7 @@ import {
   snapshotChunks,
   writeSnapshot,
 } from '../../../src/shell/storage/snapshots.js'
+import { mentioning } from '../../support/mentioning.js'
 
 async function* chunks(...all: readonly Uint8Array[]): AsyncGenerator<Uint8Array, void> {
   for (const chunk of all) yield Promise.resolve(chunk)
@@ -123,8 +124,8 @@ describe('a snapshot that comes as a stream', () => {
     const read = (changes: Partial<typeof most>) =>
       readSnapshotStream(chunks(...snapshotChunks(zxid(1, 5), empty)), { ...most, ...changes }, 1000)
     expect(isRight(await read({}))).toBe(true)
-    expect(await read({ records: 1 })).toEqual(left('it has more than 1 nodes'))
-    expect(await read({ bytes: 10 })).toEqual(left('it is longer than 10 bytes'))
+    expect(await read({ records: 1 })).toEqual(left(mentioning(1)))
+    expect(await read({ bytes: 10 })).toEqual(left(mentioning(10)))
   })
 })
 
@@ -169,16 +170,17 @@ describe('a snapshot', () => {
       const name = await write(compression)
       const file = path.join(dataDirectory, name)
       const whole = fs.readFileSync(file)
-      const reasonFor = async (content: Uint8Array): Promise<string> => {
+      const reasonFor = async (content: Uint8Array): Promise<string | undefined> => {
         fs.writeFileSync(file, content)
         const found = await read(name)
-        return isLeft(found) ? found.left : 'it was read'
+        return isLeft(found) ? found.left : undefined
       }
-      expect(await reasonFor(whole.subarray(0, -30))).toMatch(/cannot be unpacked|Truncated/)
-      expect(await reasonFor(Buffer.from('ZKSN'))).toMatch(/not compressed by/)
+      expect(await reasonFor(whole.subarray(0, -30))).toBeDefined()
+      expect(await reasonFor(Buffer.from('ZKSN'))).toEqual(mentioning(compression === 'gz' ? 'gzip' : 'snappy'))
+      expect(await looksComplete({ fileSystem: nodeFileSystem, dataDirectory }, name)).toBe(false)
       const flipped = Buffer.from(whole)
       flipped[whole.length >> 1] = (flipped[whole.length >> 1] ?? 0) ^ 0x40
-      expect(await reasonFor(flipped)).not.toBe('it was read')
+      expect(await reasonFor(flipped)).toBeDefined()
       if (compression === 'gz') expect(await reasonFor(gzipSync('something else, and long enough'))).toMatch(/magic/)
     },
   )

@@ -1,10 +1,12 @@
 /** Torn and damaged logs: a torn record is cut off, damage is refused, and wrong data never comes back. RECV-11. */
 import { describe, expect, test } from 'vitest'
 import * as Zxids from '../../../src/core/zxid.js'
-import { showStorageError } from '../../../src/shell/storage/storage.js'
+import { showStorageError, type StorageError } from '../../../src/shell/storage/storage.js'
 import { judgeTail } from '../../../src/shell/storage/tail.js'
 import { encodeLogRecord } from '../../../src/wire/log.js'
 import { Writer } from '../../../src/wire/writer.js'
+import { mentioning } from '../../support/mentioning.js'
+import type { LoggedLine } from './support/harness.js'
 import { entries, entry, errorOf, nameOf, open } from './support/harness.js'
 import type { SimulatedDisk } from './support/simulated-disk.js'
 import { keepAll, makeDisk } from './support/simulated-disk.js'
@@ -39,9 +41,9 @@ const flipped = (bytes: Uint8Array, bit: number): Uint8Array => {
 }
 
 /** What a server would start with, or the error. */
-const outcome = async (disk: SimulatedDisk): Promise<{ names?: readonly string[]; error?: string }> => {
+const outcome = async (disk: SimulatedDisk): Promise<{ names?: readonly string[]; error?: StorageError }> => {
   const error = await errorOf(open(disk))
-  return error === undefined ? { names: (await open(disk)).names() } : { error: showStorageError(error) }
+  return error === undefined ? { names: (await open(disk)).names() } : { error }
 }
 
 describe('RECV-11: a torn last record', () => {
@@ -50,13 +52,13 @@ describe('RECV-11: a torn last record', () => {
     const content = disk.read(LOG)
     for (let kept = startOf(RECORDS - 1); kept < startOf(RECORDS); kept += 1) {
       const torn = after === 'end of file' ? content.slice(0, kept) : Uint8Array.from(content).fill(0, kept)
-      const lines: string[] = []
+      const lines: LoggedLine[] = []
       const damaged = withLog(disk, torn)
-      const each = await open(damaged, { log: (level, text) => void lines.push(`${level} ${text}`) })
+      const each = await open(damaged, { log: (...line) => void lines.push(line) })
       expect(each.names()).toEqual(names.slice(0, RECORDS - 1))
       // A record begins with four zero bytes: as long as nothing else is there, nothing was written.
       if (kept > startOf(RECORDS - 1) + 5) {
-        expect(lines.join()).toContain(`warn ${LOG}: offset ${startOf(RECORDS - 1)}: torn last record cut off`)
+        expect(lines).toContainEqual(['warn', mentioning(LOG, startOf(RECORDS - 1)), 'log.torn'])
         expect(damaged.read(LOG)).toHaveLength(startOf(RECORDS - 1))
       }
       // The name of the torn record's successor is free, and the new record counts.
@@ -104,7 +106,7 @@ describe('RECV-11: a torn last record', () => {
     }
     expect((await outcome(await later(1, RECORDS))).names).toEqual(['1:1', '1:2', '1:3', '1:4'])
     expect((await outcome(await later(2, 1))).names).toEqual(['1:1', '1:2', '1:3', '2:1'])
-    expect((await outcome(await later(1, RECORDS + 1))).error).toContain('records are missing')
+    expect((await outcome(await later(1, RECORDS + 1))).error?.kind).toBe('BrokenHistory')
   })
 })
 
@@ -115,7 +117,7 @@ describe('RECV-11: a flipped bit', () => {
     // Every third bit of the second record.
     for (let bit = 8 * startOf(1); bit < 8 * startOf(2); bit += 3) {
       const { error } = await outcome(withLog(disk, flipped(content, bit)))
-      expect(error, `bit ${bit}`).toContain(`${LOG}: offset ${startOf(1)}: corrupt record`)
+      expect(error, `bit ${bit}`).toMatchObject({ kind: 'CorruptLog', path: LOG, offset: startOf(1) })
     }
   })
 
@@ -125,7 +127,7 @@ describe('RECV-11: a flipped bit', () => {
     for (let bit = 8 * startOf(RECORDS - 1); bit < 8 * startOf(RECORDS); bit += 1) {
       const { error, names: recovered } = await outcome(withLog(disk, flipped(content, bit)))
       expect(recovered, `bit ${bit}`).toBeUndefined()
-      expect(error).toContain('corrupt record')
+      expect(error?.kind).toBe('CorruptLog')
     }
   })
 
@@ -151,7 +153,8 @@ describe('other damage', () => {
   test('a hole of zeros with records behind it is refused', async () => {
     const disk = await written()
     const content = Uint8Array.from(disk.read(LOG)).fill(0, startOf(1), startOf(2))
-    expect((await outcome(withLog(disk, content))).error).toContain(`a good record follows at offset ${startOf(2)}`)
+    const { error } = await outcome(withLog(disk, content))
+    expect(error).toMatchObject({ kind: 'CorruptLog', offset: startOf(1), reason: mentioning(startOf(2)) })
   })
 
   test('random bytes after the last record are never taken for one', async () => {
@@ -171,7 +174,9 @@ describe('other damage', () => {
     const [second, third] = [content.slice(startOf(1), startOf(2)), content.slice(startOf(2), startOf(3))]
     content.set(third, startOf(1))
     content.set(second, startOf(2))
-    expect((await outcome(withLog(disk, content))).error).toContain('0x100000003 does not follow 0x100000001')
+    const { error } = await outcome(withLog(disk, content))
+    expect(error).toMatchObject({ kind: 'BrokenHistory', previous: Zxids.zxid(1, 1), zxid: Zxids.zxid(1, 3) })
+    expect(error && showStorageError(error)).toEqual(mentioning('0x100000001', '0x100000003'))
   })
 
   test('a record of any length is read: no limit of today refuses what was written under another', async () => {

@@ -1,8 +1,10 @@
 /** A disk that refuses: the first failed write or fsync is fatal, and nothing is reported durable after it. RECV-14. */
 import { describe, expect, test } from 'vitest'
 import * as Zxids from '../../../src/core/zxid.js'
+import { remedyFor, showStorageError } from '../../../src/shell/storage/error.js'
 import { SNAPSHOT_RETRY_RECORDS } from '../../../src/shell/storage/queue.js'
-import { showStorageError } from '../../../src/shell/storage/storage.js'
+import { mentioning } from '../../support/mentioning.js'
+import type { LoggedLine } from './support/harness.js'
 import { databaseAt, entries, errorOf, open } from './support/harness.js'
 import { loseUnsynced, makeDisk } from './support/simulated-disk.js'
 
@@ -30,7 +32,7 @@ describe('RECV-14: a refused operation', () => {
     expect(disk.operations()).toBe(before)
     const failure = each.failure()
     expect(failure).toMatchObject({ kind: 'Io', operation, code })
-    if (failure !== undefined) expect(showStorageError(failure)).toContain('Remedy')
+    expect(failure && showStorageError(failure)).toEqual(mentioning(code, remedyFor(code)))
     await each.storage.close()
   })
 
@@ -58,22 +60,22 @@ describe('RECV-14: a refused operation', () => {
 
   test('a snapshot in the background that cannot be written costs nothing but a line', async () => {
     const disk = makeDisk()
-    const lines: string[] = []
-    const each = await open(disk, { log: (level, text) => void lines.push(`${level} ${text}`) })
+    const lines: LoggedLine[] = []
+    const each = await open(disk, { log: (...line) => void lines.push(line) })
     await each.append(entries(1, 1, 2))
     disk.refuse('write', 'saving-snapshot', 'ENOSPC')
     each.storage.saveSnapshot(Zxids.zxid(1, 2), databaseAt(Zxids.zxid(1, 2)))
     await each.append(entries(1, 3, 3))
     await each.storage.close()
-    expect(lines.join()).toContain('error snapshot 0x100000002 not written')
+    expect(lines).toContainEqual(['error', mentioning('0x100000002', 'ENOSPC'), 'snapshot.failed'])
     expect(each.failure()).toBeUndefined()
     expect((await open(disk)).names()).toEqual(['1:1', '1:2', '1:3'])
   })
 
   test('a snapshot that cannot be written is an alarm: counted, repeated, tried again soon, and said to be over', async () => {
     const disk = makeDisk()
-    const lines: string[] = []
-    const each = await open(disk, { log: (level, text) => void lines.push(`${level} ${text}`) })
+    const lines: LoggedLine[] = []
+    const each = await open(disk, { log: (...line) => void lines.push(line) })
     await each.append(entries(1, 1, 2))
     const before = disk.listing().filter((name) => name.includes('snapshot.'))
     disk.refuse('write', 'saving-snapshot', 'ENOSPC')
@@ -85,8 +87,10 @@ describe('RECV-14: a refused operation', () => {
       for (let epoch = 2; epoch < 9; epoch += 1)
         await each.persist({ kind: 'AcceptedEpoch', epoch: epoch + 10 * round })
     }
-    expect(lines.filter((line) => line.startsWith('error snapshot 0x100000002 not written'))).toHaveLength(4)
-    expect(lines.join()).toContain('the 4th time in a row')
+    expect(lines.filter(([, , event]) => event === 'snapshot.failed').map(([, text]) => text)).toEqual([
+      mentioning('0x100000002'),
+      ...[2, 3, 4].map((count) => mentioning('0x100000002', count)),
+    ])
     expect(each.storage.statistics()).toMatchObject({ failedSnapshots: 4, failedSnapshotsInARow: 4, snapshots: 0 })
     expect(disk.listing()).toEqual(expect.arrayContaining([...before]))
     await each.storage.close()

@@ -10,10 +10,12 @@ import { showStorageError } from '../../../src/shell/storage/error.js'
 import type { LastEnsemble } from '../../../src/shell/storage/last-ensemble.js'
 import type { Storage, StorageError, StorageOptions } from '../../../src/shell/storage/storage.js'
 import { openStorage } from '../../../src/shell/storage/storage.js'
+import { mentioning } from '../../support/mentioning.js'
+import type { LoggedLine } from './support/harness.js'
 import { configurationOf, databaseAt, defaultOptions, entries, watch } from './support/harness.js'
 
 let root: string
-let lines: string[]
+let lines: LoggedLine[]
 
 beforeEach(() => {
   root = fs.mkdtempSync(path.join(os.tmpdir(), 'zab-lost-'))
@@ -29,7 +31,7 @@ const version2 = (...names: readonly string[]): string => path.join(dataDir(), '
 /** Opens the directory, uses it, and closes it. */
 const run = async <A>(options: Partial<StorageOptions>, use: (storage: Storage) => A | Promise<A>): Promise<A> => {
   const { on, bind } = watch()
-  const log = (level: string, text: string): void => void lines.push(`${level} ${text}`)
+  const log = (...line: LoggedLine): void => void lines.push(line)
   const opened = await openStorage({ ...defaultOptions, dataDir: dataDir(), dataLogDir: logDir(), log, ...options }, on)
   if (isLeft(opened)) throw new Error(showStorageError(opened.left))
   bind(opened.right)
@@ -109,7 +111,7 @@ describe('the mark of the last ensemble', () => {
       fs.writeFileSync(version2('lastEnsemble'), text)
       const error = await refusal()
       expect(error).toMatchObject({ kind: 'BadEnsembleFile', path: version2('lastEnsemble') })
-      expect(showStorageError(error)).toContain('Remedy: if zoo.cfg lists the servers')
+      expect(showStorageError(error)).toEqual(mentioning(version2('lastEnsemble'), 'zoo.cfg'))
     }
   })
 
@@ -137,11 +139,11 @@ describe('a promise of an epoch', () => {
 })
 
 describe('history that is given up is told of', () => {
-  const told = (): readonly string[] => lines.filter((line) => / dropped here| replaced by/.test(line))
+  const told = (): readonly LoggedLine[] => lines.filter(([, , event]) => event.startsWith('history.'))
 
-  const changed = async (change: Parameters<Storage['persist']>[1]): Promise<readonly string[]> => {
+  const changed = async (change: Parameters<Storage['persist']>[1]): Promise<readonly LoggedLine[]> => {
     const { on, bind } = watch()
-    const log = (level: string, text: string): void => void lines.push(`${level} ${text}`)
+    const log = (...line: LoggedLine): void => void lines.push(line)
     const opened = await openStorage({ ...defaultOptions, dataDir: dataDir(), dataLogDir: logDir(), log }, on)
     if (isLeft(opened)) throw new Error(showStorageError(opened.left))
     const bound = bind(opened.right)
@@ -153,9 +155,7 @@ describe('history that is given up is told of', () => {
 
   test('by a truncation', async () => {
     expect(await changed({ kind: 'Truncate', zxid: Zxids.zxid(1, 2) })).toEqual([
-      expect.stringMatching(
-        /^warn the leader's history ends at 0x100000002: the records after it, up to 0x100000005, are/,
-      ),
+      ['warn', mentioning('0x100000002', '0x100000005'), 'history.dropped'],
     ])
   })
 
@@ -164,12 +164,12 @@ describe('history that is given up is told of', () => {
   })
 
   test.each([
-    ['that ends before it', Zxids.zxid(1, 3), 'warn'],
-    ['of a later epoch', Zxids.zxid(2, 3), 'warn'],
-    ['of the same epoch, farther on: nothing is lost', Zxids.zxid(1, 9), 'info'],
-  ])('by a snapshot %s', async (_, zxid, level) => {
+    ['that ends before it', Zxids.zxid(1, 3), 'warn', 'history.dropped'],
+    ['of a later epoch', Zxids.zxid(2, 3), 'warn', 'history.dropped'],
+    ['of the same epoch, farther on: nothing is lost', Zxids.zxid(1, 9), 'info', 'history.replaced'],
+  ])('by a snapshot %s', async (_, zxid, level, event) => {
     expect(await changed({ kind: 'Snapshot', zxid, entries: [] })).toEqual([
-      expect.stringMatching(new RegExp(`^${level} the history up to 0x100000005 is replaced by`)),
+      [level, mentioning('0x100000005', Zxids.toHex(zxid)), event],
     ])
   })
 

@@ -2,8 +2,11 @@
 import { describe, expect, test } from 'vitest'
 import * as Zxids from '../../../src/core/zxid.js'
 import { toStorageError } from '../../../src/shell/storage/error.js'
+import { COMMITTED_ZXID } from '../../../src/shell/storage/names.js'
 import type { StorageOptions } from '../../../src/shell/storage/storage.js'
 import { showStorageError } from '../../../src/shell/storage/storage.js'
+import { mentioning } from '../../support/mentioning.js'
+import type { LoggedLine } from './support/harness.js'
 import { entries, open } from './support/harness.js'
 import type { SimulatedDisk } from './support/simulated-disk.js'
 import { makeDisk } from './support/simulated-disk.js'
@@ -26,39 +29,40 @@ const used = async (): Promise<SimulatedDisk> => {
 }
 
 /** What is logged at the next start, or the refusal. */
-const told = async (disk: SimulatedDisk, options: Partial<StorageOptions> = {}): Promise<readonly string[]> => {
-  const lines: string[] = []
-  const log = (level: string, text: string): void => void lines.push(`${level} ${text}`)
+const told = async (disk: SimulatedDisk, options: Partial<StorageOptions> = {}) => {
+  const lines: (readonly [level: string, text: string, id: string])[] = []
+  const log = (...line: LoggedLine): void => void lines.push(line)
   try {
     await (await open(disk.nextProcess(), { ...options, log })).storage.close()
   } catch (thrown) {
-    lines.push(`refused ${showStorageError(toStorageError(thrown))}`)
+    const error = toStorageError(thrown)
+    lines.push(['refused', showStorageError(error), error.kind])
   }
   return lines
 }
 
-const LOST = /history ends at 0x100000003: acknowledged writes may be lost\. .*Remedy/
+const LOST = mentioning(`/data/version-2/${COMMITTED_ZXID}`, '0x100000003', '0x100000006')
 
 describe('a log that ends before what was committed', () => {
-  test('is told, with the place and a remedy; nothing is told of a whole one', async () => {
+  test('is reported with the file and both zxids; a complete log is not reported', async () => {
     const disk = await used()
     expect(await told(disk)).toEqual([])
     await disk.remove('/data/version-2/log.100000004')
-    expect(await told(disk)).toEqual([expect.stringMatching(LOST)])
+    expect(await told(disk)).toEqual([['warn', LOST, 'log.lost']])
   })
 
   test('is told when its newest file is there, and empty, and stays as it is when that is refused', async () => {
     const disk = await used()
     disk.put('/data/version-2/log.100000004', new Uint8Array())
-    expect(await told(disk, { autocreate: false })).toEqual([expect.stringMatching(/^refused .*remove this file/)])
+    expect(await told(disk, { autocreate: false })).toEqual([['refused', LOST, 'LostEnd']])
     expect(await disk.list('/data/version-2')).toContain('log.100000004')
-    expect((await told(disk))[0]).toMatch(LOST)
+    expect((await told(disk))[0]).toEqual(['warn', LOST, 'log.lost'])
   })
 
   test('is told when nothing but the note is left', async () => {
     const disk = await used()
     for (const name of ['log.100000001', 'log.100000004', 'snapshot.0']) await disk.remove(`/data/version-2/${name}`)
-    expect(await told(disk)).toEqual([expect.stringContaining('the history ends at 0x0:')])
+    expect(await told(disk)).toEqual([['warn', mentioning('0x0'), 'log.lost']])
   })
 
   test('is none where the operator says that the directory is new', async () => {
@@ -78,15 +82,15 @@ describe('an epoch file that is none', () => {
   }
 
   test.each([
-    ['currentEpoch', ''],
-    ['acceptedEpoch', 'x'],
-    ['acceptedEpoch', '0'],
-  ])('stops a member, and nobody who is alone: %s %j', async (name, text) => {
+    ['currentEpoch', '', 'BadEpochFile'],
+    ['acceptedEpoch', 'x', 'BadEpochFile'],
+    ['acceptedEpoch', '0', 'EpochsContradict'],
+  ])('stops a member, and nobody who is alone: %s %j', async (name, text, kind) => {
     const member = await broken(name, text)
-    expect(await told(member, { decidesAlone: true })).toEqual([expect.stringContaining('refused')])
+    expect(await told(member, { decidesAlone: true })).toEqual([['refused', mentioning(name), kind]])
     const alone = await broken(name, text)
     alone.put('/data/version-2/lastEnsemble', new TextEncoder().encode('alone\n'))
-    expect(await told(alone, { decidesAlone: true })).toEqual([expect.stringContaining('written anew')])
+    expect(await told(alone, { decidesAlone: true })).toEqual([['warn', mentioning(name), 'epoch.rewritten']])
     expect(await told(alone, { decidesAlone: true })).toEqual([])
   })
 })

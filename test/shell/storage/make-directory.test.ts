@@ -58,8 +58,17 @@ describe('makeDirectorySync', () => {
   })
 
   test('ends with a reason where there can be none', async () => {
-    await writeFile(path.join(root, 'file'), '')
-    for (const directory of ['/proc/zab', '/proc/self/zab/a/b', '/dev/null/a', path.join(root, 'file', 'a')])
-      expect(() => makeDirectorySync(directory)).toThrow(/^the directory \/.* cannot be made: E/)
+    const file = path.join(root, 'file')
+    await writeFile(file, '')
+    for (const [failing, below] of [
+      ['/proc/zab', ''],
+      ['/proc/self/zab', 'a/b'],
+      ['/dev/null', 'a'],
+      [file, 'a'],
+    ] as const) {
+      const make = (): void => makeDirectorySync(path.join(failing, below))
+      expect(make).toThrow(failing)
+      expect(make).toThrow(/\bE[A-Z]+\b/)
+    }
   })
 })

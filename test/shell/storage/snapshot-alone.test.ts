@@ -5,7 +5,9 @@
 import { describe, expect, test } from 'vitest'
 import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
+import { mentioning } from '../../support/mentioning.js'
 import type { Opened } from './support/harness.js'
+import type { LoggedLine } from './support/harness.js'
 import { databaseAt, open } from './support/harness.js'
 import type { SimulatedDisk } from './support/simulated-disk.js'
 import { makeDisk } from './support/simulated-disk.js'
@@ -51,9 +53,9 @@ describe('a snapshot alone', () => {
     const disk = await restored(Zxids.zxid(7, 5))
     for (const name of ['acceptedEpoch', 'currentEpoch'])
       disk.put(`${DIRECTORY}/${name}`, new TextEncoder().encode('0'))
-    const lines: string[] = []
-    const each = await open(disk, { log: (level, text) => void lines.push(`${level} ${text}`) })
-    expect(lines).toEqual([expect.stringMatching(/^warn .*acceptedEpoch is 0, and the log has records of epoch 7/)])
+    const lines: LoggedLine[] = []
+    const each = await open(disk, { log: (...line) => void lines.push(line) })
+    expect(lines).toEqual([['warn', mentioning('acceptedEpoch', 0, 7), 'epoch.behind']])
     await each.storage.close()
   })
 })

@@ -14,12 +14,16 @@ import type { StorageOptions } from '../../../src/shell/storage/storage.js'
 import { itemsOf } from '../../../src/service/snapshot.js'
 import { encodeSnapshotFile } from '../../../src/wire/snapshot-file.js'
 import { recordsOf, writeLog } from '../../support/log-files.js'
-import type { Opened } from './support/harness.js'
-import { configurationOf, databaseAt, defaultOptions, entries, watch } from './support/harness.js'
+import { mentioning } from '../../support/mentioning.js'
+import type { LoggedLine, Opened } from './support/harness.js'
+import { configurationOf, databaseAt, defaultOptions, entries, errorOf, watch } from './support/harness.js'
+
+/** The page that a remedy for damaged data refers to. */
+const RECOVERY_GUIDE = 'docs/data-directory.md'
 
 let root = ''
 const opened: Opened[] = []
-const lines: string[] = []
+const lines: LoggedLine[] = []
 
 beforeEach(() => {
   root = fs.mkdtempSync(path.join(os.tmpdir(), 'zab-storage-'))
@@ -36,7 +40,7 @@ const listing = (): readonly string[] => fs.readdirSync(version2()).sort()
 
 const open = async (options: Partial<StorageOptions> = {}): Promise<Opened> => {
   const { on, bind } = watch()
-  const log = (level: string, text: string): void => void lines.push(`${level} ${text}`)
+  const log = (...line: LoggedLine): void => void lines.push(line)
   const result = await openStorage({ ...defaultOptions, dataDir: root, dataLogDir: root, log, ...options }, on)
   if (isLeft(result)) throw new Error(showStorageError(result.left))
   const bound = bind(result.right)
@@ -188,7 +192,9 @@ describe('appends', () => {
   test('a gap or a repetition is refused before it reaches the disk', async () => {
     const each = await open()
     await each.append(entries(1, 1, 2))
-    await expect(each.append(entries(1, 4, 4))).rejects.toThrow('0x100000004 is to be appended after 0x100000002')
+    await expect(each.append(entries(1, 4, 4))).rejects.toMatchObject({
+      message: mentioning('0x100000004', '0x100000002'),
+    })
     expect(each.failure()?.kind).toBe('Misused')
   })
 })
@@ -263,7 +269,7 @@ describe('truncation', () => {
     async (zxid) => {
       const each = await open()
       await each.append(entries(1, 1, 4))
-      await expect(each.persist({ kind: 'Truncate', zxid })).rejects.toThrow('history cannot be cut after')
+      expect(await errorOf(each.persist({ kind: 'Truncate', zxid }))).toMatchObject({ kind: 'CannotTruncate', zxid })
       expect(each.failure()?.kind).toBe('CannotTruncate')
     },
   )
@@ -290,8 +296,8 @@ describe('snapshots', () => {
     each.storage.saveSnapshot(Zxids.zxid(1, 4), databaseAt(Zxids.zxid(1, 4)))
     await each.append(entries(1, 5, 5))
     await waitFor(() => each.storage.statistics().snapshots === 1)
-    expect(lines.filter((line) => line.includes('skipped'))).toEqual([
-      'info snapshot 0x100000004 skipped: one is being written',
+    expect(lines.filter(([, , event]) => event === 'snapshot.skipped')).toEqual([
+      ['info', mentioning('0x100000004'), 'snapshot.skipped'],
     ])
     expect(listing()).toEqual(
       expect.arrayContaining(['log.100000001', 'log.100000005', 'snapshot.0', 'snapshot.100000004']),
@@ -315,7 +321,7 @@ describe('snapshots', () => {
       const second = await open()
       expect(second.storage.recovered.durable.base).toEqual(Zxids.ZERO)
       expect(second.names()).toEqual(['1:1', '1:2', '1:3', '1:4'])
-      expect(lines.some((line) => line.startsWith('warn') && line.includes('snapshot.100000004'))).toBe(true)
+      expect(lines).toContainEqual(['warn', mentioning(file), 'snapshot.unusable'])
       await close(second)
     }
   })
@@ -325,7 +331,7 @@ describe('snapshots', () => {
     fs.writeFileSync(path.join(version2(), 'snapshot.0'), 'nonsense')
     const error = await refusal()
     expect(error.kind).toBe('NoValidSnapshot')
-    expect(showStorageError(error)).toContain('Remedy')
+    expect(showStorageError(error)).toContain(RECOVERY_GUIDE)
   })
 
   test('a received one that is damaged later cannot be passed over: there is nothing to fall back to', async () => {
@@ -407,10 +413,7 @@ describe('what is refused', () => {
     await close(first)
     const file = path.join(version2(), 'log.100000001')
     fs.writeFileSync(file, flipped(fs.readFileSync(file), 8 * 60))
-    const text = showStorageError(await refusal())
-    expect(text).toContain(file)
-    expect(text).toContain('offset 16')
-    expect(text).toContain('Remedy: if the other servers')
+    expect(showStorageError(await refusal())).toEqual(mentioning(file, 16, RECOVERY_GUIDE))
   })
 })
 
@@ -489,7 +492,7 @@ describe('the committed configuration', () => {
       fs.writeFileSync(file(), text)
       const error = await refusal()
       expect(error).toMatchObject({ kind: 'BadConfigurationFile', path: file() })
-      expect(showStorageError(error)).toContain('Remedy: if the other servers')
+      expect(showStorageError(error)).toContain(RECOVERY_GUIDE)
     }
     fs.writeFileSync(file(), whole)
     expect((await open()).storage.recovered.durable.configuration).toEqual(committed)

@@ -63,6 +63,8 @@ export const defaultOptions: StorageOptions = {
   log: () => undefined,
 }
 
+export type LoggedLine = Readonly<Parameters<StorageOptions['log']>>
+
 export interface Opened {
   readonly storage: Storage
   /** Tokens as they were reported. */
