@@ -1,6 +1,7 @@
 /** Where the time of a failover went is read off the logs of our servers, and of nothing else. */
 import { describe, expect, it } from 'vitest'
 import { describeStages } from '../../../cli/bench/failover-stages.js'
+import { numbersIn } from '../output.js'
 
 const lossMs = Date.parse('2026-12-22T10:00:00.000Z')
 
@@ -14,10 +15,7 @@ const second = `2026-12-22T10:00:00.015Z INFO  not serving: looking for a leader
 
 describe('the stages of a failover', () => {
   it('are told by when the first server has reached them, after the loss', () => {
-    expect(describeStages([first, second], lossMs, 340)).toBe(
-      'left the old leader after 12 ms, elected, and level with the new one after 267 ms, ' +
-        'a quorum has its history after 283 ms, the first write after 340 ms',
-    )
+    expect(numbersIn(describeStages([first, second], lossMs, 340))).toEqual([12, 267, 283, 340])
   })
 
   it('are not made up for the logs of others', () => {

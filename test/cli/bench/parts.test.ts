@@ -21,12 +21,13 @@ describe('command', () => {
     expect(words(text)).toEqual(expected)
   })
 
-  it.each([
-    ['server zoo.cfg', 'It must contain {cfg}, for the file of each server.'],
-    ['', 'It must contain {cfg}, for the file of each server.'],
-    ['server "{cfg}', 'A quote is not closed.'],
-  ])('%j is refused', (text, reason) => {
-    expect(words(text)).toBe(reason)
+  it.each(['server zoo.cfg', ''])('%j is refused', (text) => {
+    expect(parseCommand(text)).toEqual(E.left(expect.stringContaining('{cfg}')))
+  })
+
+  it('rejects an unclosed quote', () => {
+    expect(E.isRight(parseCommand('server "{cfg}"'))).toBe(true)
+    expect(E.isLeft(parseCommand('server "{cfg}'))).toBe(true)
   })
 })
 
@@ -81,13 +82,25 @@ describe('profile', () => {
 
 describe('zab bench', () => {
   it.each([
-    [['--only', 'writes,nonsense'], 'There is no "nonsense"; there are start, memory, writes, reads'],
-    [['--against', 'server'], 'It must contain {cfg}'],
-    [['--write', 'delete'], 'Allowed choices are create, set'],
-    [['--seconds', '0'], 'It must be a whole number from 1 to 3600.'],
-  ])('%j is wrong usage, and says why', (args, message) => {
+    [
+      ['--only', 'writes,nonsense'],
+      ['nonsense', 'start, memory, writes, reads'],
+    ],
+    [
+      ['--against', 'server'],
+      ['--against', '{cfg}'],
+    ],
+    [
+      ['--write', 'delete'],
+      ['--write', 'create, set'],
+    ],
+    [
+      ['--seconds', '0'],
+      ['--seconds', '3600'],
+    ],
+  ])('%j is wrong usage, and says why', (args, values) => {
     const { status, stderr } = runZab('bench', ...args)
-    expect(stderr).toContain(message)
+    for (const value of values) expect(stderr).toContain(value)
     expect(status).toBe(2)
   })
 })

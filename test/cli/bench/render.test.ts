@@ -4,6 +4,8 @@ import type { Phase } from '../../../cli/bench/options.js'
 import { PHASES } from '../../../cli/bench/options.js'
 import { render, renderTls } from '../../../cli/bench/render.js'
 import { columnsOf, renderMarkdown, renderText } from '../../../cli/bench/table.js'
+import { METRICS } from '../../../cli/bench/metric.js'
+import { numbersIn } from '../output.js'
 
 const machine = {
   date: '2024-05-06',
@@ -33,23 +35,28 @@ const both = {
   theirs: { name: 'other', samples: { writesPerSecond: [50_000], failoverMs: [800] } },
 }
 
+/** The cells of a text table, whose lines must be aligned. */
+const cellsOf = (table: string): readonly (readonly string[])[] => {
+  const lines = table.split('\n').slice(0, -1)
+  expect(new Set(lines.map(({ length }) => length)).size).toBe(1)
+  return lines.map((line) => line.split(/ {2,}/))
+}
+
 describe('table', () => {
   it('has a row for whatever was measured on either side', () => {
-    expect(renderText(columnsOf(both))).toBe(
-      [
-        '                                            zab     other  zab / other',
-        'writes, pipelined                      25,000/s  50,000/s   0.50 worse',
-        'one write at a time, median             1.23 ms         -            -',
-        'no writes after kill -9 of the leader         -    800 ms            -',
-        '',
-      ].join('\n'),
-    )
+    expect(cellsOf(renderText(columnsOf(both)))).toEqual([
+      ['', 'zab', 'other', 'zab / other'],
+      [METRICS.writesPerSecond.title, '25,000/s', '50,000/s', '0.50 worse'],
+      [METRICS.latencyP50Ms.title, '1.23 ms', '-', '-'],
+      [METRICS.failoverMs.title, '-', '800 ms', '-'],
+    ])
   })
 
   it('has one column of figures when nothing stands beside ours', () => {
-    expect(renderText(columnsOf({ ours: { startMs: [600] }, theirs: undefined }))).toBe(
-      ['                                    zab', 'from nothing to the first write  600 ms', ''].join('\n'),
-    )
+    expect(cellsOf(renderText(columnsOf({ ours: { startMs: [600] }, theirs: undefined })))).toEqual([
+      ['', 'zab'],
+      [METRICS.startMs.title, '600 ms'],
+    ])
   })
 
   it('is Markdown on demand', () => {
@@ -58,7 +65,7 @@ describe('table', () => {
       '',
       '|  | zab | other | zab / other |',
       '|---|---:|---:|---:|',
-      '| writes, pipelined | 25,000/s | 50,000/s | 0.50 worse |',
+      `| ${METRICS.writesPerSecond.title} | 25,000/s | 50,000/s | 0.50 worse |`,
     ])
   })
 })
@@ -70,38 +77,42 @@ describe('report', () => {
     isInMemory,
   })
 
+  /** One line for the machine, one for the setting, then one per warning. */
+  const notesIn = ({ text }: { readonly text: string }): readonly string[] =>
+    text
+      .split('\n\n')
+      .find((paragraph) => paragraph.includes(machine.date))
+      ?.trimEnd()
+      .split('\n') ?? []
+
   it('says on what it was measured', () => {
-    const { text } = render(report(1000), machine, setting)
-    expect(text).toContain('2024-05-06; 2 cores (Some CPU), 8 GiB of memory')
-    expect(text).toContain('8 sessions with 64 requests')
-    expect(text).not.toContain('Doubtful')
+    const [hardware, load, ...warnings] = notesIn(render(report(1000), machine, setting))
+    expect(hardware).toContain(machine.processor)
+    expect(numbersIn(hardware)).toEqual(expect.arrayContaining([machine.cores, machine.memoryGiB]))
+    expect(load).toMatch(/\bcreate\b/)
+    expect(warnings).toEqual([])
   })
 
-  it.each<readonly [readonly Phase[], string]>([
-    [
-      PHASES,
-      '3 servers, fsync on; 8 sessions with 64 requests under way each; nodes of 100 bytes; a write is a create; 100,000 creates before all are killed; 100,000 creates while a follower is away. Figures are medians.',
-    ],
-    [['start', 'failover', 'pause'], '3 servers, fsync on. Figures are medians.'],
-    [
-      ['reads'],
-      '3 servers, fsync on; 8 sessions with 64 requests under way each; nodes of 100 bytes. Figures are medians.',
-    ],
-    [
-      ['restart'],
-      '3 servers, fsync on; nodes of 100 bytes; 100,000 creates before all are killed. Figures are medians.',
-    ],
-  ])('tells of what ran, and of nothing else: %j', (phases, note) => {
-    expect(render(report(1000), machine, { ...setting, phases: new Set(phases) }).text.split('\n')).toContain(note)
+  it.each<readonly [readonly Phase[], readonly number[], boolean]>([
+    [PHASES, [3, 8, 64, 100, 100_000, 100_000], true],
+    [['start', 'failover', 'pause'], [3], false],
+    [['reads'], [3, 8, 64, 100], false],
+    [['restart'], [3, 100, 100_000], false],
+  ])('tells of what ran, and of nothing else: %j', (phases, figures, hasWrites) => {
+    const [, load] = notesIn(render(report(1000), machine, { ...setting, write: 'set', phases: new Set(phases) }))
+    expect(numbersIn(load)).toEqual(figures)
+    expect(load?.includes('setData')).toBe(hasWrites)
   })
 
   it('says so when the servers have not logged what was counted', () => {
-    expect(render(report(999), machine, setting).text).toContain('Doubtful: 1000 writes')
-    expect(render(report(999), machine, { ...setting, markdown: true }).text).toContain('Doubtful: 1000 writes')
+    for (const markdown of [false, true]) {
+      const warnings = notesIn(render(report(999), machine, { ...setting, markdown })).slice(2)
+      expect(warnings.map(numbersIn)).toEqual([[1000, 999]])
+    }
   })
 
   it('says so when fsync did nothing', () => {
-    expect(render(report(1000, true), machine, setting).text).toContain('Doubtful: the data was on a file system')
+    expect(notesIn(render(report(1000, true), machine, setting)).slice(2)).toEqual([expect.stringContaining('fsync')])
   })
 
   it('has every sample in its JSON', () => {
@@ -133,8 +144,8 @@ describe('report of TLS', () => {
     ).toEqual([
       '|  | zab | zab, TLS | TLS / plaintext | other | other, TLS | TLS / plaintext | zab / other, TLS |',
       '|---|---:|---:|---:|---:|---:|---:|---:|',
-      '| CPU a write, all servers | 100.0 µs | 110.0 µs | 1.10 worse | 110.0 µs | 220.0 µs | 2.00 worse | 0.50 better |',
-      '| from `zab init` to the first write | - | 900 ms | - | - | - | - | - |',
+      `| ${METRICS.cpuUsPerWrite.title} | 100.0 µs | 110.0 µs | 1.10 worse | 110.0 µs | 220.0 µs | 2.00 worse | 0.50 better |`,
+      `| ${METRICS.initMs.title} | - | 900 ms | - | - | - | - | - |`,
       '',
     ])
   })

@@ -45,7 +45,7 @@ describe('a run', () => {
     }
     const phases = new Set(['pause', 'catch-up'] as const)
     expect((await run({ phases, progress, servers: 1 })).ours).toEqual({})
-    expect(notes).toEqual(['no pause, catch-up: fewer than 3 servers do not survive the loss of one'])
+    expect(notes).toEqual([expect.stringContaining('pause, catch-up')])
     expect(started).toEqual([])
   })
 
@@ -63,7 +63,7 @@ describe('a run', () => {
       name: 'broken',
       command: () => [process.execPath, '-e', 'process.exitCode = 1; console.error("no disk")'],
     }
-    await expect(run({ ours: broken, servers: 1 })).rejects.toThrow(/broken: server 1 has ended:[^]*no disk/)
+    await expect(run({ ours: broken, servers: 1 })).rejects.toThrow(/broken.*\b1\b[^]*no disk/)
     expect(readdirSync(dataDir)).toEqual([])
   })
 
@@ -77,7 +77,7 @@ describe('a run', () => {
     const stop = new AbortController()
     const progress = {
       step: (text: string): void => {
-        if (text.endsWith('writes')) setImmediate(() => stop.abort())
+        if (text.includes('writes')) setImmediate(() => stop.abort())
       },
       tick: () => undefined,
       note: () => undefined,

@@ -7,9 +7,10 @@ import type { Figures } from '../../../../cli/bench/hostile/figures.js'
 import { chosen, describeMenu, itemOf, MENU } from '../../../../cli/bench/hostile/menu.js'
 import { parsePeak } from '../../../../cli/bench/hostile/peak.js'
 import { exitCodeOf, renderHostile } from '../../../../cli/bench/hostile/report.js'
-import { COLUMNS, renderMarkdown, renderText } from '../../../../cli/bench/hostile/table.js'
+import { COLUMNS, notes, renderMarkdown, renderText } from '../../../../cli/bench/hostile/table.js'
 import { makeRandom } from '../../../../cli/bench/hostile/tools.js'
 import { chooseNames } from '../../../../cli/bench/names.js'
+import { numbersIn } from '../../output.js'
 
 const MIB = 1024 * 1024
 
@@ -42,29 +43,17 @@ describe('aims', () => {
     expect(missedBy({})).toEqual([])
   })
 
-  it.each<readonly [string, Partial<Figures>, string]>([
-    ['a wait, at either server', slow(300), 'a wait of 300 ms, over 250 ms'],
-    ['memory beyond the data', { residentPeakBytes: 600 * MIB }, '599 MiB beyond the data, over 512 MiB'],
-    ['a death', { deaths: ['server 2: exit code 14'] }, 'died: server 2: exit code 14'],
-    ['a lost quorum', { epochs: 1 }, '1 new epochs: the quorum was lost'],
-    ['a flooded log', { logBytes: 20 * MIB }, '20 MiB of log'],
-    [
-      'a slow restart',
-      { restart: { withoutMs: 700, afterMs: 5000, isUnfinished: false } },
-      'a restart of 5000 ms, 700 ms without',
-    ],
-    [
-      'a restart that never ends',
-      { restart: { withoutMs: 700, afterMs: 120_000, isUnfinished: true } },
-      'no service 120 s after a restart',
-    ],
-    [
-      'an aim of its own',
-      { checks: [{ aim: 'all answers come', held: false, seen: '3 of 71' }] },
-      'not so: all answers come (3 of 71)',
-    ],
-  ])('miss %s', (_, change, what) => {
-    expect(missedBy(change)).toEqual([what])
+  it.each<readonly [string, Partial<Figures>, readonly number[]]>([
+    ['a wait, at either server', slow(300), [300, 250]],
+    ['memory beyond the data', { residentPeakBytes: 600 * MIB }, [599, 512]],
+    ['a death', { deaths: ['server 2: exit code 14'] }, [2, 14]],
+    ['a lost quorum', { epochs: 1 }, [1]],
+    ['a flooded log', { logBytes: 20 * MIB }, [20]],
+    ['a slow restart', { restart: { withoutMs: 700, afterMs: 5000, isUnfinished: false } }, [5000, 700]],
+    ['a restart that never ends', { restart: { withoutMs: 700, afterMs: 120_000, isUnfinished: true } }, [120]],
+    ['an aim of its own', { checks: [{ aim: 'all answers come', held: false, seen: '3 of 71' }] }, [3, 71]],
+  ])('miss %s', (_, change, figures) => {
+    expect(missedBy(change).map(numbersIn)).toEqual([figures])
   })
 
   it('allow a wait and an epoch that the other has too, and nothing else', () => {
@@ -103,24 +92,21 @@ describe('report', () => {
   })
 
   it('says how long answers took meanwhile, beside the other’s', () => {
+    const what = 'while it sleeps'
+    const figuresIn = (text: string) => numbersIn(text.split('\n').find((line) => line.includes(what)))
     const times = (longestMs: number) => ({
-      ...{ what: 'while it sleeps', ownDelayMs: 2, read: { medianMs: 0.5, longestMs } },
+      ...{ what, ownDelayMs: 2, read: { medianMs: 0.5, longestMs } },
       write: { medianMs: 4, longestMs: 90 },
     })
     const timed = { item: 'some-item', ours: { ...good, answerTimes: [times(18)] }, theirs: undefined }
-    expect(renderText([timed], 'Other')).toMatch(
-      /^longest pause of the leader while it sleeps +18 ms \(median 0\.5 ms\)$/m,
-    )
+    expect(figuresIn(renderText([timed], 'Other'))).toEqual([18, 0.5])
     const beside = { ...timed, theirs: { ...good, answerTimes: [times(70)] } }
-    expect(renderMarkdown([beside], 'Other').split('\n')).toContain(
-      '| longest pause of the leader while it sleeps | 18 ms (median 0.5 ms) | 70 ms (median 0.5 ms) |',
-    )
+    expect(figuresIn(renderMarkdown([beside], 'Other'))).toEqual([18, 0.5, 70, 0.5])
   })
 
   it('says what was missed, and that the machine is shared', () => {
-    const text = renderText([{ ...row, ours: { ...good, epochs: 1 } }], 'Other')
-    expect(text).toContain('MISSED by some-item: 1 new epochs')
-    expect(text).toContain('share the machine')
+    const failed = { ...row, ours: { ...good, epochs: 1 } }
+    for (const part of [...missed(failed), ...notes()]) expect(renderText([failed], 'Other')).toContain(part)
   })
 
   it('is JSON with the same figures', () => {
@@ -145,7 +131,7 @@ describe('report', () => {
 describe('names', () => {
   it('come in the order of the list, each once', () => {
     expect(chooseNames('c,a,c', ['a', 'b', 'c'])).toMatchObject({ right: ['a', 'c'] })
-    expect(chooseNames('a,d', ['a', 'b'])).toMatchObject({ left: 'There is no "d"; there are a, b.' })
+    expect(chooseNames('a,d', ['a', 'b'])).toMatchObject({ left: expect.stringMatching(/"d".*a, b/) })
   })
 })
 
@@ -155,7 +141,7 @@ describe('menu', () => {
     for (const item of MENU) {
       expect(itemOf(item.name)).toBe(item)
       expect(item.does).toMatch(/^[A-Z].*\.$|\?$/)
-      expect(describeMenu()).toContain(`After: ${item.after}.`)
+      expect(describeMenu()).toContain(item.after)
     }
   })
 

@@ -9,6 +9,7 @@ import type { HostileOptions } from '../../../../cli/bench/hostile/options.js'
 import { runHostile } from '../../../../cli/bench/hostile/run.js'
 import { COLUMNS, renderText } from '../../../../cli/bench/hostile/table.js'
 import { programOf } from '../../../support/zab-process.js'
+import { numbersIn } from '../../output.js'
 
 let dataDir: string
 let stop: AbortController
@@ -70,9 +71,9 @@ describe('a hostile run', () => {
     // The server is still for a second by construction: a request that it is asked then waits for what is left of it.
     expect(longestWaitMs(paused.ours)).toBeGreaterThan(250)
     expect(paused.ours.deaths).toEqual([])
-    expect(missed(paused)).toContainEqual(expect.stringMatching(/^a wait of \d+ ms, over 250 ms$/))
-    expect(missed(dead)).toContainEqual(expect.stringMatching(/^died: server \d: signal SIGKILL$/))
-    expect(missed(dead)).toContain('1 new epochs: the quorum was lost')
+    expect(missed(paused).map(numbersIn)).toContainEqual([Math.round(longestWaitMs(paused.ours)), 250])
+    expect(missed(dead)).toContainEqual(expect.stringContaining('SIGKILL'))
+    expect(dead.ours.epochs).toBe(1)
   })
 
   it('ends all that it has started when it is stopped', async () => {

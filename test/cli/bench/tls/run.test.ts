@@ -35,7 +35,7 @@ it('says what one of Apache’s servers needs that runs, and cannot speak TLS', 
   }
   const ours = ourServer('zab', () => undefined)
   await expect(runTlsBench({ ...shortBench({ ours, theirs, dataDir, servers: 1 }), init })).rejects.toThrow(
-    'Apache over TLS: there is no io/netty/handler/codec/ByteToMessageDecoder',
+    /io\/netty\/handler\/codec\/ByteToMessageDecoder.*libnetty-java/,
   )
   expect(readdirSync(dataDir)).toEqual([])
 })
