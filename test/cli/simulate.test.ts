@@ -5,9 +5,9 @@ import { runCommand } from './run-command.js'
 
 /** The exit code and the fingerprint of two schedules with these flags. */
 const simulate = async (...flags: readonly string[]): Promise<readonly [status: number, fingerprint: string]> => {
-  const words = ['simulate', '--schedules', '2', '--no-refinement', ...flags]
+  const words = ['simulate', '--schedules', '2', '--no-refinement', '--json', ...flags]
   const { status, stdout } = await runCommand(addSimulate, words)
-  return [status, /fingerprint (-?\d+)/.exec(stdout)?.[1] ?? 'none']
+  return [status, String(JSON.parse(stdout).fingerprint)]
 }
 
 describe('zab simulate', () => {
@@ -33,6 +33,6 @@ describe('zab simulate', () => {
   })
 
   it('refuses faults that there are not, as zab fuzz does', async () => {
-    await expect(simulate('--faults', 'nonsense')).rejects.toThrow('There is no fault "nonsense"; there are all, none,')
+    await expect(simulate('--faults', 'nonsense')).rejects.toThrow(/--faults.*nonsense.*all, none/)
   })
 })

@@ -80,7 +80,12 @@ describe('exercises', () => {
 
   it('show nothing of the kind without the change', () => {
     const [changed] = exercises.filter(({ change }) => change?.file === 'spec/zab.ts')
-    expect(changed).toBeDefined()
-    if (changed !== undefined) expect(run({ ...changed, change: undefined })).toContain('proved: 1 of 1 obligations')
+    if (changed === undefined) expect.fail('no exercise changes spec/zab.ts')
+    const output = run({ ...changed, change: undefined, command: [...changed.command, '--json'] })
+    expect(JSON.parse(/^\{[^]*^\}/m.exec(output)?.[0] ?? output)).toMatchObject({
+      proved: true,
+      asked: 1,
+      discharged: 1,
+    })
   })
 })

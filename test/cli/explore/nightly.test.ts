@@ -1,8 +1,9 @@
 /** The nightly exploration: what is finished is not run again, a count that is another one is an error. */
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { NightlyRun, NightlyResult } from '../../../cli/explore/nightly.js'
-import { nightlyRuns, nameOfRun, runNightly } from '../../../cli/explore/nightly.js'
+import { nightlyRuns, runNightly } from '../../../cli/explore/nightly.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
+import { numbersIn } from '../output.js'
 
 let folder = ''
 beforeEach(() => {
@@ -17,42 +18,42 @@ const run = async (results: Readonly<Record<string, NightlyResult>>, sources = '
   const code = await runNightly(list, folder, {
     sources,
     explore: (run) => {
-      explored.push(nameOfRun(run))
-      return Promise.resolve(results[nameOfRun(run)] ?? { verdict: 'Violated', states: 0 })
+      explored.push(run.bounds.join())
+      return Promise.resolve(results[run.bounds.join()] ?? { verdict: 'Violated', states: 0 })
     },
     say: (line) => said.push(line),
   })
-  return { code, explored, said }
+  return { code, explored, said: said.map(numbersIn) }
 }
 
 const held = (states: number): NightlyResult => ({ verdict: 'Held', states })
 
 describe('nightly explorations', () => {
   it('are run one after the other, and not again', async () => {
-    const first = await run({ '1 server': held(4), '2 servers': { verdict: 'Ended', states: 7 } })
+    const first = await run({ '1,0,0,0': held(4), '2,0,0,0': { verdict: 'Ended', states: 7 } })
     expect(first).toEqual({
       code: 3,
-      explored: ['1 server', '2 servers'],
+      explored: ['1,0,0,0', '2,0,0,0'],
       said: [
-        '1 server: 4 states, held',
-        '2 servers: not finished, 7 states until now; the same command goes on with it',
+        [1, 4],
+        [2, 7],
       ],
     })
-    const second = await run({ '2 servers': held(9) })
-    expect([second.code, second.explored]).toEqual([0, ['2 servers']])
+    const second = await run({ '2,0,0,0': held(9) })
+    expect([second.code, second.explored]).toEqual([0, ['2,0,0,0']])
     expect((await run({})).explored).toEqual([])
   })
 
   it('are run again once the sources are others', async () => {
-    const all = { '1 server': held(4), '2 servers': held(9) }
+    const all = { '1,0,0,0': held(4), '2,0,0,0': held(9) }
     await run(all)
     expect((await run(all)).explored).toEqual([])
-    expect((await run(all, 'others')).explored).toEqual(['1 server', '2 servers'])
+    expect((await run(all, 'others')).explored).toEqual(['1,0,0,0', '2,0,0,0'])
   })
 
   it('with another count than the pinned one fail', async () => {
-    const { code, said } = await run({ '1 server': held(5) })
-    expect([code, said]).toEqual([1, ['1 server: 5 states, where there were 4: look at what has changed']])
+    const { code, said } = await run({ '1,0,0,0': held(5) })
+    expect([code, said]).toEqual([1, [[1, 5, 4]]])
   })
 
   it('that are violated fail', async () => {
@@ -60,16 +61,8 @@ describe('nightly explorations', () => {
   })
 
   it('include all that are asked for', () => {
-    const names = nightlyRuns.map(nameOfRun)
-    for (const name of [
-      '2 servers, 2 transactions, 1 timeout, 1 restart',
-      '3 servers, 2 transactions, 1 timeout',
-      '3 servers, 2 transactions, 1 restart',
-      '3 servers, 2 transactions, 1 timeout, 1 restart',
-      '3 servers, 2 transactions, 2 restarts',
-      '3 servers, 2 transactions, 2 timeouts',
-      '3 servers, 2 transactions, 2 timeouts, 1 restart',
-    ])
-      expect(names).toContain(name)
+    expect(nightlyRuns.map(({ bounds }) => bounds.join())).toEqual(
+      expect.arrayContaining(['2,2,1,1', '3,2,1,0', '3,2,0,1', '3,2,1,1', '3,2,0,2', '3,2,2,0', '3,2,2,1']),
+    )
   })
 })

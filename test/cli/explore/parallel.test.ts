@@ -120,9 +120,9 @@ describe('a checkpoint', () => {
 
   it('that is none is told from one', () => {
     const nothing = readHeader(path.join(root, 'nothing'))
-    expect(isLeft(nothing) && nothing.left).toContain('cannot be read')
+    expect(isLeft(nothing) && nothing.left).toContain(path.join(root, 'nothing', 'exploration.json'))
     writeFileSync(path.join(root, 'exploration.json'), '{"format":1}')
     const another = readHeader(root)
-    expect(isLeft(another) && another.left).toContain('is no checkpoint')
+    expect(isLeft(another) && another.left).toContain(root)
   })
 })

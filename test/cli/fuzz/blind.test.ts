@@ -8,6 +8,7 @@ import type { Command } from '../../../model/simulator/command.js'
 import { runSchedule } from '../../../model/simulator/schedule.js'
 import { clauseIds } from '../../../src/core/clause.js'
 import { opcode } from '../../../src/wire/request.js'
+import { numbersIn } from '../output.js'
 
 const reached: Reached = {
   probes: new Map([
@@ -33,8 +34,11 @@ describe('the blindness of a session', () => {
       requests: ['auth'],
       answers: ['getData: NONODE, error', 'ping'],
     })
-    expect(renderBlindness(blindness)).toContain('situations that no run came to: 1\n  a planted situation\n')
-    expect(renderBlindness({ ...blindness, answers: [] })).toContain('answers that no checker looks at: none')
+    for (const spot of Object.values(blindness).flat())
+      expect(renderBlindness(blindness).split('\n')).toContain(`  ${spot}`)
+    const headings = (text: string) => text.split('\n').filter((line) => !line.startsWith(' '))
+    expect(headings(renderBlindness(blindness)).flatMap(numbersIn)).toEqual([1, 1, 1, 1, 2])
+    expect(headings(renderBlindness({ ...blindness, answers: [] }))).toHaveLength(5)
   })
 })
 

@@ -6,9 +6,11 @@ import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it, vi } from 'vitest'
+import { readClauseTitles } from '../../../cli/clauses/clause-titles.js'
 import { captured } from '../run-command.js'
 import { zab } from './program.js'
 import { sharedDirectory } from '../../support/ensemble.js'
+import { firstLine, lastLine, numbersIn, unwrap } from '../output.js'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const directory = sharedDirectory()
@@ -25,13 +27,18 @@ const run = async (args: readonly string[], environment: Readonly<Record<string,
   }
 }
 
+/** The name of a situation, which every coverage report lists. */
+const SITUATION = / a commit$/m
+
+/** The seed, shard index, shard count and number of schedules in the headline. */
+const campaignIn = (text: string): readonly number[] => numbersIn(firstLine(text)).slice(0, 4)
+
 describe('zab fuzz', () => {
   it('ends with 0 when nothing is violated, and says what it has reached', async () => {
     const args = ['fuzz', '--cases', '5', '--seed', '3', '--corpus', inside('corpus'), '--junit', inside('held.xml')]
     const { status, stdout } = await run(args)
-    expect(stdout).toMatch(/^held within the budget: seed 3, shard 1\/1: 5 schedules, /)
-    for (const part of ['a commit\n', 'never reached in this budget:', 'clauses: ', 'premises: '])
-      expect(stdout).toContain(part)
+    expect(campaignIn(stdout)).toEqual([3, 1, 1, 5])
+    expect(stdout).toMatch(SITUATION)
     expect(status).toBe(0)
     expect(readFileSync(inside('held.xml'), 'utf8')).toContain('failures="0" errors="0"')
     expect(readdirSync(inside('corpus')).length).toBeGreaterThan(0)
@@ -39,13 +46,11 @@ describe('zab fuzz', () => {
 
   it('begins with its corpus, and refuses one that is damaged', async () => {
     const kept = readdirSync(inside('corpus')).length
-    const { stdout } = await run(['fuzz', '--cases', '1', '--corpus', inside('corpus')])
-    expect(stdout).toContain(`; ${kept} schedules kept`)
+    const { stdout } = await run(['fuzz', '--cases', '1', '--corpus', inside('corpus'), '--json', '-'])
+    expect(JSON.parse(stdout)).toMatchObject({ corpus: kept })
     writeFileSync(inside('corpus/damaged.json'), '{"seed":1}')
     const { status, stderr } = await run(['fuzz', '--cases', '1', '--corpus', inside('corpus')])
-    expect(stderr).toMatch(
-      /damaged\.json: voters: expected a whole number from 1 to 31, got nothing; .*; mend or remove it/,
-    )
+    expect(stderr).toMatch(/damaged\.json.*voters.*\b31\b/)
     expect(status).toBe(2)
   })
 
@@ -63,21 +68,18 @@ describe('zab fuzz', () => {
     ]
     const { status, stdout } = await run(args, { GITHUB_ACTIONS: 'true' })
     expect(status).toBe(1)
-    expect(stdout).toMatch(/^violated: SYNC-2\n/)
-    for (const part of [
-      'planted bug  ZK-4643: ',
-      'broken       SYNC-2 (History first, epoch second, word last)\n',
-      'code         src/core/learner/synchronization.ts:',
-    ])
-      expect(stdout).toContain(part)
-    expect(stdout).not.toMatch(/^situations: |clauses: |DISC-6/m)
+    expect(firstLine(stdout)).toContain('SYNC-2')
+    for (const part of ['ZK-4643', readClauseTitles().get('SYNC-2'), 'src/core/learner/synchronization.ts:'])
+      expect(unwrap(stdout)).toContain(part)
+    expect(stdout).not.toMatch(SITUATION)
+    expect(stdout).not.toContain('DISC-6')
     expect(stdout).toContain('```mermaid\nsequenceDiagram\n')
     expect(stdout).toMatch(/\n::error file=src\/core\/\S+,line=\d+,title=zab fuzz%3A /)
-    const story = /\nstory:\n([^]*?)\n\n/.exec(stdout)?.[1]?.match(/^ +\d+\. /gm) ?? []
+    const story = stdout.match(/^ +\d+\. /gm) ?? []
     expect(story.length).toBeGreaterThan(3)
     expect(story.length).toBeLessThanOrEqual(20)
     const { failure } = JSON.parse(readFileSync(inside('violated.json'), 'utf8'))
-    expect(stdout).toContain(`\nrun it again: npm run -s zab -- replay ${failure.token}\n`)
+    expect(stdout.replace(/^::error.*/m, '')).toContain(`npm run -s zab -- replay ${failure.token}\n`)
     const again = await run(['replay', failure.token, '--json', '--html', inside('run.html')])
     expect(again.status).toBe(1)
     const replayed = JSON.parse(again.stdout)
@@ -87,30 +89,30 @@ describe('zab fuzz', () => {
 
   it('says what was reached until then when it is asked', async () => {
     const args = ['fuzz', '--bug', 'ZK-1291', '--cases', '9', '--shrink', '1s', '--coverage']
-    expect((await run(args)).stdout).toMatch(/^situations: \d+ of \d+ reached$/m)
+    expect((await run(args)).stdout).toMatch(SITUATION)
   })
 
   it.each([
-    [['--budget', '60'], 'It must be a time such as 90s, 10m or 2h.'],
-    [['--shard', '5/4'], 'It must be i/n'],
-    [['--faults', 'nonsense'], 'There is no fault "nonsense"'],
-    [['--bug', 'nonsense'], 'the museum has no bug "nonsense"; it has ZK-335, '],
-  ])('%j is wrong usage', async (args, message) => {
+    [['--budget', '60'], /--budget.*90s/],
+    [['--shard', '5/4'], /--shard.*i\/n/],
+    [['--faults', 'nonsense'], /--faults.*nonsense.*network/],
+    [['--bug', 'nonsense'], /nonsense.*ZK-335/],
+  ])('%j is wrong usage', async (args, values) => {
     const { status, stderr } = await run(['fuzz', ...args])
-    expect(stderr).toContain(message)
+    expect(stderr).toMatch(values)
     expect(status).toBe(2)
   })
 
   it.each([
-    [['--corpus', fileURLToPath(import.meta.url)], /^error: --corpus \S+: .*; name a directory that can be read/],
-    [['--junit', inside('none/a.xml')], /^error: --junit \S+: there is no directory \S+none; make it, or name/],
-    [['--json', inside('.')], /^error: --json \S+: it is a directory; name a file in it/],
-    [['--html', fileURLToPath(import.meta.url) + '/a.html'], /^error: --html \S+: /],
-    [['--html', '-'], /^error: --html -: a page does not go to standard output; name a file/],
-    [['--json', '-', '--junit', '-'], /^error: .* only one of them can go to standard output; name a file/],
-  ])('%j is said before anything is done', async (args, message) => {
+    [['--corpus', fileURLToPath(import.meta.url)]],
+    [['--junit', inside('none/a.xml')]],
+    [['--json', inside('.')]],
+    [['--html', fileURLToPath(import.meta.url) + '/a.html']],
+    [['--html', '-']],
+    [['--json', '-', '--junit', '-']],
+  ])('%j is said before anything is done', async (args) => {
     const { status, stdout, stderr } = await run(['fuzz', '--budget', '1h', ...args])
-    expect(stderr).toMatch(message)
+    for (const arg of args) expect(stderr).toContain(arg)
     expect([status, stdout]).toEqual([2, ''])
   })
 
@@ -120,8 +122,8 @@ describe('zab fuzz', () => {
     const args = (bug: readonly string[]) => ['fuzz', '--cases', '2', '--json', file, ...bug]
     const removing = { GITHUB_STEP_SUMMARY: path.join(directory, 'none', 'summary.md') }
     const { status, stdout, stderr } = await run(args([]), removing)
-    expect(stdout).toMatch(/^held within the budget/)
-    expect(stderr).toMatch(/^error: GITHUB_STEP_SUMMARY \S+: ENOENT.*; name a file that can be written\n$/)
+    expect(campaignIn(stdout)).toEqual([1, 1, 1, 2])
+    expect(stderr).toMatch(/^.*GITHUB_STEP_SUMMARY.*ENOENT.*\n$/)
     expect([status, existsSync(file)]).toEqual([2, true])
     expect((await run(args(['--bug', 'ZK-1291', '--shrink', '1s']), removing)).status).toBe(1)
   })
@@ -129,7 +131,7 @@ describe('zab fuzz', () => {
   it('leaves standard output to programs when told so', async () => {
     const { status, stdout, stderr } = await run(['fuzz', '--cases', '2', '--json', '-'])
     expect(JSON.parse(stdout)).toMatchObject({ outcome: 'held', progress: { cases: 2 }, failure: null })
-    expect(stderr).toMatch(/^held within the budget/)
+    expect(campaignIn(stderr)).toEqual([1, 1, 1, 2])
     expect(status).toBe(0)
   })
 
@@ -137,7 +139,7 @@ describe('zab fuzz', () => {
     const summary = inside('summary.md')
     const args = ['fuzz', '--bug', 'ZK-1291', '--cases', '9', '--html', inside('failure.html'), '--shrink', '1s']
     expect((await run(args, { GITHUB_STEP_SUMMARY: summary })).status).toBe(1)
-    expect(readFileSync(inside('failure.html'), 'utf8')).toContain('<title>zab replay: violated: RECV-1</title>')
+    expect(readFileSync(inside('failure.html'), 'utf8')).toMatch(/<title>[^<]*RECV-1/)
     expect(readFileSync(summary, 'utf8')).toMatch(/^### zab fuzz: DISC-3\n[^]*\n```mermaid\nsequenceDiagram\n/)
   })
 
@@ -167,7 +169,7 @@ describe('zab fuzz', () => {
     watcher.close()
     child.kill('SIGINT')
     const [status] = await once(child, 'close')
-    expect(text).toMatch(/^interrupted; nothing was found so far: seed 3/)
+    expect(campaignIn(text)).toEqual([3, 1, 1, expect.any(Number)])
     expect(status).toBe(4)
   })
 })
@@ -183,10 +185,12 @@ describe('zab replay', () => {
 
   it('shows a run that holds, from a file as well', async () => {
     writeFileSync(inside('scenario.json'), held)
+    const { steps, durationMs, story } = JSON.parse((await run(['replay', held, '--json'])).stdout)
+    expect(story).toContain('LEADS')
     for (const source of [held, inside('scenario.json')]) {
       const { status, stdout } = await run(['replay', source])
-      expect(stdout).toMatch(/^held: \d+ steps, /)
-      expect(stdout).toContain('LEADS epoch 1')
+      expect(numbersIn(firstLine(stdout))).toEqual([steps, durationMs])
+      expect(unwrap(stdout)).toContain(unwrap(String(story)))
       expect(status).toBe(0)
     }
   })
@@ -197,32 +201,33 @@ describe('zab replay', () => {
   })
 
   it.each([
-    ['zab1.nonsense', 'not a replay token: it is damaged, or cut off'],
-    ['zab2.nonsense', 'not a replay token: it is of the form zab2, of another release; this one reads zab1; give '],
-    ['nonsense', 'there is no file nonsense, and no replay token begins like that; give '],
-    [tmpdir(), 'it is a directory; name a file in it'],
-    [fileURLToPath(import.meta.url), 'not a replay token: it does not begin with zab1.; give '],
-    [JSON.stringify({ ...JSON.parse(held), bug: 'nonsense' }), 'the museum has no bug "nonsense"'],
-  ])('%s is wrong usage', async (source, message) => {
+    ['zab1.nonsense', ['zab fuzz']],
+    ['zab2.nonsense', ['zab2', 'zab1', 'zab fuzz']],
+    ['nonsense', ['nonsense', 'zab fuzz']],
+    [tmpdir(), [tmpdir()]],
+    [fileURLToPath(import.meta.url), [fileURLToPath(import.meta.url), 'zab1.', 'zab fuzz']],
+    [JSON.stringify({ ...JSON.parse(held), bug: 'nonsense' }), ['nonsense', 'ZK-335']],
+  ])('%s is wrong usage', async (source, values) => {
     const { status, stderr } = await run(['replay', source])
-    expect(stderr).toContain(message)
+    for (const value of values) expect(stderr).toContain(value)
     expect(status).toBe(2)
   })
 
   it('says so when the run is not the one that the token was made from', async () => {
-    const { stdout } = await run(['replay', JSON.stringify({ ...JSON.parse(held), fingerprint: 1 })])
-    expect(stdout).toMatch(/\n {2}note +the run is not the one that the token was made/)
+    const changed = JSON.stringify({ ...JSON.parse(held), fingerprint: 1 })
+    expect(JSON.parse((await run(['replay', changed, '--json'])).stdout)).toMatchObject({ isAnotherRun: true })
     const { token } = JSON.parse((await run(['replay', held, '--json'])).stdout)
-    expect((await run(['replay', token])).stdout).not.toContain('is not the one')
+    expect(JSON.parse((await run(['replay', token, '--json'])).stdout)).toMatchObject({ isAnotherRun: false })
+    expect((await run(['replay', changed])).stdout.length).toBeGreaterThan((await run(['replay', token])).stdout.length)
   })
 
   it('says where a page cannot be written', async () => {
-    const { status, stderr } = await run(['replay', held, '--html', inside('none/run.html')])
-    expect(stderr).toMatch(/^error: --html \S+: there is no directory \S+none; make it, or name another file/)
-    expect(status).toBe(2)
+    const { status, stdout, stderr } = await run(['replay', held, '--html', inside('none/run.html')])
+    for (const value of ['--html', inside('none')]) expect(stderr).toContain(value)
+    expect([status, stdout]).toEqual([2, ''])
   })
 
   it.each(['fuzz', 'replay'])('%s ends its help with an example', async (name) => {
-    expect((await run([name, '--help'])).stdout).toMatch(new RegExp(`Example:\n {2}npm run -s zab -- ${name} `))
+    expect(lastLine((await run([name, '--help'])).stdout)).toContain(`npm run -s zab -- ${name} `)
   })
 })

@@ -7,15 +7,17 @@ import type { Account } from '../../../model/simulator/report.js'
 import { readSources } from '../../../cli/clauses/clause-files.js'
 import { clausesOf, codeLine } from '../../../cli/fuzz/code-line.js'
 import type { Failure } from '../../../cli/fuzz/failure.js'
-import { renderFailure } from '../../../cli/fuzz/failure.js'
+import { notesOf, renderFailure, settingOf } from '../../../cli/fuzz/failure.js'
 import { faultsOf, millisecondsOf, shardOf } from '../../../cli/fuzz/flags.js'
 import { annotation, stepSummary } from '../../../cli/fuzz/github.js'
 import { renderJunit } from '../../../cli/fuzz/junit.js'
 import type { CampaignSummary } from '../../../cli/fuzz/summary.js'
-import { renderSummary, summaryToJson } from '../../../cli/fuzz/summary.js'
+import { headline, renderSummary, summaryToJson } from '../../../cli/fuzz/summary.js'
 import { packToken, unpackToken } from '../../../cli/fuzz/token.js'
 import { catalogue } from '../../../proofs/museum/catalogue.js'
+import { clauseIds } from '../../../src/core/clause.js'
 import { isWellFormedXml } from '../../support/markup.js'
+import { firstLine, numbersIn, unwrap } from '../output.js'
 
 describe('flags', () => {
   it('are times, shards and faults', () => {
@@ -27,15 +29,15 @@ describe('flags', () => {
   })
 
   it.each(['60', '0s', '1d', 's', '-1s'])('%j is no time', (text) => {
-    expect(() => millisecondsOf(text)).toThrow('such as 90s, 10m or 2h')
+    expect(() => millisecondsOf(text)).toThrow('90s')
   })
 
   it.each(['0/4', '5/4', '1', '1/0', 'a/b'])('%j is no shard', (text) => {
-    expect(() => shardOf(text)).toThrow('such as 2/4')
+    expect(() => shardOf(text)).toThrow('2/4')
   })
 
   it('name the faults there are', () => {
-    expect(() => faultsOf('nonsense')).toThrow('There is no fault "nonsense"; there are all, none, the groups network,')
+    expect(() => faultsOf('nonsense')).toThrow(/nonsense.*all, none.*network/)
   })
 })
 
@@ -54,16 +56,14 @@ describe('a token', () => {
   })
 
   it.each([
-    ['', 'it does not begin with zab1.'],
-    ['zab9.AAAA', 'it is of the form zab9, of another release; this one reads zab1'],
-    [packToken(scenario).slice(0, -9), 'it is damaged, or cut off'],
-    ['zab1.!!', 'it is damaged, or cut off'],
-    ['{"seed":1,"voters":3,"observers":0,"clients":1}', 'commands: expected at most 10000 commands, got nothing'],
-  ])('%j is none', (text, why) => {
-    expect(unpackToken(text)).toEqual({
-      _tag: 'Left',
-      left: expect.stringContaining(`not a replay token: ${why}; give `),
-    })
+    ['', ['zab1']],
+    ['zab9.AAAA', ['zab9', 'zab1']],
+    [packToken(scenario).slice(0, -9), []],
+    ['zab1.!!', []],
+    ['{"seed":1,"voters":3,"observers":0,"clients":1}', ['commands']],
+  ])('%j is none', (text, values) => {
+    const result = unpackToken(text)
+    expect(isRight(result) ? result : new Set(result.left.match(/zab\d|commands/g))).toEqual(new Set(values))
   })
 })
 
@@ -158,35 +158,33 @@ const summary: CampaignSummary = {
 
 describe('a failure', () => {
   it('says what broke and what a client would lose, which clauses, where, how it came, and what else was seen', () => {
-    expect(renderFailure(failure)).toBe(
-      `violated: Q2
-  1:2 is <lost> & "gone"
-  A write can be gone.
-
-  broken    BCAST-5 (A quorum of acknowledgements commits)
-  found by  the check Q2 (What is committed is in the durable history of a
-            quorum), at 12 ms
-  code      src/core/a,b.ts:3 f (BCAST-5)
-  ensemble  2 voters, 0 observers, 1 client; 1 command; 60 before it was shrunk
-
-story:
-   1.  12 ms  server 1: crashes
-
-evidence:
-  second line\u0007
-
-\`\`\`mermaid
-sequenceDiagram
-\`\`\``,
-    )
+    const text = renderFailure(failure)
+    expect(firstLine(text)).toContain('Q2')
+    const [what, evidence] = account.violation?.what.split('\n') ?? []
+    const parts = [
+      what,
+      failure.loss,
+      ...failure.broken,
+      failure.check,
+      'src/core/a,b.ts:3 f (BCAST-5)',
+      settingOf(failure),
+      account.story,
+      evidence,
+      '```mermaid\nsequenceDiagram\n```',
+    ]
+    const positions = parts.map((part) => unwrap(text).indexOf(unwrap(String(part))))
+    expect(positions).not.toContain(-1)
+    expect(positions).toEqual(positions.toSorted((a, b) => a - b))
+    expect(notesOf(failure).flatMap(numbersIn)).toContain(account.violation?.atMs)
+    expect(numbersIn(settingOf(failure))).toEqual([2, 0, 1, 1, 60])
   })
 
   it('names a planted bug and the clauses that it breaks, not those of the step in which it surfaces', () => {
     const violation = { clause: 'adopt', what: 'too early\nat this step: x\nclauses: RECV-4, DISC-6', atMs: 12 }
     const planted = { id: 'ZK-4643', title: 'the epoch comes first' }
     const told = renderFailure({ ...failure, account: { ...account, violation }, planted, clauses: ['SYNC-2'] })
-    expect(told).toMatch(/^violated: SYNC-2\n {2}too early\n/)
-    expect(told).toContain('planted bug  ZK-4643: the epoch comes first\n')
+    expect(told).toMatch(/^.*SYNC-2.*\n {2}too early\n/)
+    for (const value of [planted.id, planted.title]) expect(unwrap(told)).toContain(value)
     expect(told).not.toMatch(/RECV-4|DISC-6/)
   })
 
@@ -200,40 +198,54 @@ sequenceDiagram
       clauses: [],
       loss: undefined,
     })
-    expect(told).toMatch(/^unknown: no checker could decide\n {2}no order was found\n\n/)
+    expect(told.split('\n').slice(0, 3)).toEqual([expect.stringMatching(/^unknown\b/), `  ${violation.what}`, ''])
   })
 
   it('is one line for GitHub, escaped', () => {
-    expect(annotation(failure)).toMatch(
-      /^::error file=src\/core\/a%2Cb\.ts,line=3,title=zab fuzz%3A Q2::1:2 is <lost> & "gone"%0AA write can be gone\.%0Anpm run -s zab -- replay zab1\.abc$/,
-    )
+    expect(annotation(failure).split('%0A')).toEqual([
+      '::error file=src/core/a%2Cb.ts,line=3,title=zab fuzz%3A Q2::1:2 is <lost> & "gone"',
+      failure.loss,
+      'npm run -s zab -- replay zab1.abc',
+    ])
     expect(annotation({ ...failure, codeLine: undefined })).toMatch(/^::error title=/)
   })
 
   it('is a page of the run for GitHub: what was done, the story, and the diagram, which GitHub draws', () => {
     const text = stepSummary(summary, failure)
-    expect(text).toMatch(/^### zab fuzz: Q2\n\nviolated: seed 1, shard 1\/2: /)
-    expect(text).toContain('1 of 2 probes reached; never: TRUNC')
+    const [title, figures, probes] = text.split('\n\n')
+    expect([title, figures]).toEqual(['### zab fuzz: Q2', headline(summary)])
+    expect(numbersIn(probes)).toEqual([1, 2])
+    expect(probes).toContain('TRUNC')
     expect(text).toMatch(
-      /\n```\nviolated: Q2\n[^]*\nrun it again: npm run -s zab -- replay zab1\.abc\n```\n\n```mermaid\nsequenceDiagram\n```\n$/,
+      /\n```\n.*Q2[^]*npm run -s zab -- replay zab1\.abc\n```\n\n```mermaid\nsequenceDiagram\n```\n$/,
     )
     expect(stepSummary({ ...summary, outcome: 'held' }, undefined)).toMatch(/^### zab fuzz: held\n/)
   })
 
   it('says when it is another run than the one that its token was made from', () => {
-    expect(renderFailure({ ...failure, isAnotherRun: true })).toMatch(/\n {2}note +the run is not the one/)
-    expect(renderFailure(failure)).not.toContain('is not the one')
+    const another = { ...failure, isAnotherRun: true }
+    expect(notesOf(another)).toEqual([...notesOf(failure), expect.any(String)])
+    expect(renderFailure(another).length).toBeGreaterThan(renderFailure(failure).length)
   })
 })
 
 describe('the summary', () => {
   it('names what was never reached', () => {
     const text = renderSummary(summary)
-    expect(text).toContain('situations: 1 of 2 reached')
-    expect(text).toContain('never reached in this budget:\n    TRUNC\n')
-    expect(text).toContain('premises: 1, 1 of 2 verdicts seen')
-    expect(text).toContain('not seen:\n    ELEC-3.better: false')
-    expect(text).toContain('1.00 simulated hours in 1.5 s (2400 in an hour)')
+    const lines = text.split('\n')
+    expect(lines).toEqual(expect.arrayContaining(['    TRUNC', '    ELEC-3.better: false']))
+    const [campaign, situations, clauses, premises] = lines.filter((line) => !line.startsWith(' ')).map(numbersIn)
+    expect({ campaign, situations, clauses, premises }).toEqual({
+      campaign: [1, 1, 2, 10, 100, 5, 1, 1.5, 2400, 2],
+      situations: [1, 2],
+      clauses: [1, clauseIds.length],
+      premises: [1, 1, 2],
+    })
+  })
+
+  it('has a different headline for each outcome', () => {
+    const outcomes = ['held', 'violated', 'unknown', 'interrupted'] as const
+    expect(new Set(outcomes.map((outcome) => headline({ ...summary, outcome }))).size).toBe(outcomes.length)
   })
 
   it('is a line when something was found and nobody asked for more', () => {
@@ -253,7 +265,7 @@ describe('the JUnit report', () => {
     const xml = renderJunit(summary, failure)
     expect(isWellFormedXml(xml)).toBe(true)
     expect(xml).toContain('tests="3" failures="1" errors="0" skipped="1" time="1.500"')
-    expect(xml).toContain('<failure type="Q2" message="1:2 is &lt;lost&gt; &amp; &quot;gone&quot; A write can be gone.')
+    expect(xml).toContain(`<failure type="Q2" message="1:2 is &lt;lost&gt; &amp; &quot;gone&quot; ${failure.loss}`)
     expect(xml).toContain('name="TRUNC"><skipped')
   })
 

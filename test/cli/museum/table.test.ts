@@ -3,7 +3,9 @@ import { describe, expect, it } from 'vitest'
 import { exploration, fuzzing, isAsItShould } from '../../../cli/museum/detection.js'
 import type { Death } from '../../../cli/museum/detection.js'
 import { renderJson, renderText } from '../../../cli/museum/table.js'
-import { catalogueIds } from '../../../proofs/museum/catalogue.js'
+import { catalogue, catalogueIds } from '../../../proofs/museum/catalogue.js'
+import { explored } from '../../../proofs/museum/explored.js'
+import { numbersIn, unwrap } from '../output.js'
 
 const byFuzzing = { check: 'RECV-3', tried: 3, seconds: 1.26 }
 const byExploration = { check: 'adopt', tried: 1234, seconds: 0.5 }
@@ -12,13 +14,22 @@ const missed: Death = { ...both, exploration: undefined }
 const alive: Death = { id: 'ZK-4643', fuzzing: undefined, exploration: undefined }
 const outOfSight: Death = { id: 'ZK-1367', fuzzing: byFuzzing, exploration: undefined }
 
+const sight = explored[outOfSight.id]
+const whyOutOfSight = sight.kind === 'OutOfSight' ? sight.why : expect.fail(sight.kind)
+
+/** The counts (caught, by exploration, by fuzzing, by both) and the bug ids in the paragraph below the table. */
+const summaryOf = (...deaths: readonly Death[]) => {
+  const [, text = ''] = renderText(deaths).split('\n\n')
+  return { counts: numbersIn(text.replace(/ZK-\d+/g, '')), ids: text.match(/ZK-\d+/g) ?? [] }
+}
+
 describe('the table', () => {
   it('has figures and a title for each bug', () => {
-    const [, head, line, title, , verdict] = renderText([both]).split('\n')
-    expect(head).toMatch(/^id +kind +states +s +schedules +s$/)
+    const [, head, line, ...rest] = renderText([both]).split('\n')
+    expect(head?.split(/ {2,}/)).toHaveLength(6)
     expect(line).toMatch(/^ZK-4643 +safety +1234 +0\.5 +3 +1\.3$/)
-    expect(title).toBe('  currentEpoch is on disk before the history (also 4785)')
-    expect(verdict).toBe('all 1 caught; 1 by exploration, 1 by fuzzing, 1 by both')
+    expect(unwrap(rest.join('\n'))).toContain(catalogue[both.id].title)
+    expect(summaryOf(both)).toEqual({ counts: [1, 1, 1, 1], ids: [] })
   })
 
   it('fits a terminal of 80 columns, whoever is caught', () => {
@@ -32,20 +43,20 @@ describe('the table', () => {
   })
 
   it('counts who is caught by which', () => {
-    expect(renderText([both, outOfSight])).toContain('all 2 caught; 1 by exploration, 2 by fuzzing, 1 by both')
+    expect(summaryOf(both, outOfSight).counts).toEqual([2, 1, 2, 1])
   })
 
   it('names who is not caught', () => {
-    expect(renderText([both, alive])).toContain('1 caught, not caught: ZK-4643;')
+    expect(summaryOf(both, { ...outOfSight, fuzzing: undefined })).toEqual({ counts: [1, 1, 1, 1], ids: ['ZK-1367'] })
   })
 
   it('names who should have been seen by exploration', () => {
-    expect(renderText([missed])).toContain('exploration should have found ZK-4643')
-    expect(renderText([both, outOfSight])).not.toContain('should have')
+    expect(summaryOf(missed).ids).toEqual(['ZK-4643'])
+    expect(summaryOf(both, outOfSight).ids).toEqual([])
   })
 
   it('says why exploration is not for some', () => {
-    expect(renderText([both, outOfSight])).toMatch(/out of sight of exploration\n {2}ZK-1367: sessions /)
+    expect(unwrap(renderText([both, outOfSight]))).toContain(`ZK-1367: ${whyOutOfSight}`)
   })
 
   it('is one JSON object for programs', () => {
@@ -59,7 +70,7 @@ describe('the table', () => {
       bugs: [
         { id: 'ZK-4643', breaks: ['SYNC-2', 'RECV-3'], fuzzing: byFuzzing, exploration: byExploration },
         { exploration: null, bounds: { servers: 2, transactions: 1, restarts: 1 } },
-        { exploration: null, outOfSight: expect.stringContaining('sessions') },
+        { exploration: null, outOfSight: whyOutOfSight },
       ],
     })
   })

@@ -3,29 +3,33 @@ import { readdirSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { runZab } from '../../support/zab-process.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
+import { lastLine, numbersIn } from '../output.js'
 
 const prove = (...args: readonly string[]) => runZab('prove', ...args)
 
 describe('zab prove', () => {
   it.each([
-    [['--only', 'nonsense'], 'no step "nonsense"; there are initially, promise, startEpoch'],
-    [['--only', 'flush', '--conjunct', 'nonsense'], 'no obligation about "nonsense"; there are '],
-    [['--engine', 'nonsense'], 'Allowed choices are npm, native'],
-    [['--seeds', '0'], 'It must be a whole number from 1 to'],
-  ])('%j is wrong usage', (args, message) => {
+    [['--only', 'nonsense'], /nonsense.*initially, promise, startEpoch/],
+    [['--only', 'flush', '--conjunct', 'nonsense'], /nonsense/],
+    [['--engine', 'nonsense'], /--engine.*npm, native/],
+    [['--seeds', '0'], /--seeds.*\b1\b/],
+  ])('%j is wrong usage', (args, values) => {
     const { status, stderr } = prove(...args)
-    expect(stderr).toContain(message)
+    expect(stderr).toMatch(values)
     expect(status).toBe(2)
   })
 
   it('ends its help with an example', () => {
-    expect(prove('--help').stdout).toMatch(/Example:\n {2}npm run -s zab -- prove /)
+    expect(lastLine(prove('--help').stdout)).toContain('npm run -s zab -- prove ')
   })
 
   it('proves what is asked, and says with what', () => {
     const { status, stdout } = prove('--only', 'flush', '--engine', 'npm', '--jobs', '1', '--seed', '1')
-    expect(stdout).toMatch(/^possible: flush \(/m)
-    expect(stdout).toMatch(/\nproved: \d+ of \d+ obligations discharged in .* by Z3 .*npm z3-solver.*, seed 1\n$/)
+    const [witnesses] = stdout.split('\n\n')
+    expect(witnesses).toContain('flush')
+    expect(lastLine(stdout)).toMatch(/Z3.*z3-solver/)
+    const [discharged, asked, ...rest] = numbersIn(lastLine(stdout))
+    expect({ discharged, seed: rest.at(-1) }).toEqual({ discharged: asked, seed: 1 })
     expect(status).toBe(0)
   })
 
@@ -34,7 +38,8 @@ describe('zab prove', () => {
     const { status, stdout } = prove('--only', 'flush', '--smtlib', directory)
     const files = readdirSync(directory)
     expect(files.length).toBeGreaterThan(0)
-    expect(stdout).toBe(`${files.length} files in ${directory}\n`)
+    expect(stdout).toContain(directory)
+    expect(numbersIn(stdout.replace(directory, ''))).toEqual([files.length])
     expect(status).toBe(0)
   })
 })

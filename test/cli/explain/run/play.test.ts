@@ -6,7 +6,7 @@ import type { Play } from '../../../../cli/explain/run/play.js'
 import { play, upTo } from '../../../../cli/explain/run/play.js'
 import type { Story } from '../../../../cli/explain/run/scenarios.js'
 import { bugStories, stories } from '../../../../cli/explain/run/scenarios.js'
-import { viewAt } from '../../../../cli/explain/run/view.js'
+import { isPause, viewAt } from '../../../../cli/explain/run/view.js'
 import { NOTHING, choicesOf } from '../../../../cli/explain/run/choices.js'
 import { counterexamples } from '../../../../proofs/museum/counterexamples.js'
 
@@ -22,6 +22,16 @@ const playStory = (id: string): Play => {
 }
 
 const titles = ({ moments }: Play): readonly string[] => moments.map((_, index) => viewAt(moments, index)?.title ?? '')
+/** The packets that the servers received, each with the title of its moment. */
+const received = ({ moments }: Play) =>
+  moments.flatMap(({ handled }, index) =>
+    handled.flatMap(({ server, event }) =>
+      event.kind === 'Received'
+        ? [{ server, from: event.from, type: event.packet.type, title: viewAt(moments, index)?.title }]
+        : [],
+    ),
+  )
+
 const lastView = ({ moments }: Play) => viewAt(moments, moments.length - 1)
 
 describe('stories', () => {
@@ -44,12 +54,19 @@ describe('stories', () => {
 
   it('a tail that nobody else has is cut off', () => {
     const run = playStory('trunc')
-    expect(titles(run)).toContain('Server 3 receives TRUNC 1:3 from 2')
+    expect(received(run)).toContainEqual({
+      server: 3,
+      from: 2,
+      type: 'TRUNC',
+      title: expect.stringMatching(/TRUNC.*1:3/),
+    })
     expect(lastView(run)?.logs.columns).not.toContain('1:4')
   })
 
   it('who is too far behind gets a snapshot', () => {
-    expect(titles(playStory('snap')).some((title) => title.startsWith('Server 1 receives SNAP'))).toBe(true)
+    expect(received(playStory('snap'))).toContainEqual(
+      expect.objectContaining({ server: 1, type: 'SNAP', title: expect.stringContaining('SNAP') }),
+    )
   })
 })
 
@@ -80,7 +97,7 @@ describe('bugs of the museum', () => {
 
   it('one that is not there is named', () => {
     const [story] = stories
-    expect(story && play({ ...story.scenario, bug: 'ZK-0' })).toMatchObject({ left: 'the museum has no bug "ZK-0"' })
+    expect(story && play({ ...story.scenario, bug: 'ZK-0' })).toMatchObject({ left: expect.stringContaining('ZK-0') })
   })
 })
 
@@ -122,9 +139,10 @@ describe('another way', () => {
     on.perform({ kind: 'request', client: 0, action: { op: 'create', path: '/more', value: 0 } })
     while (on.moments.length < before + 8) expect(on.next()).toBe(true)
     expect(titles(on).filter((title) => title.includes('PING'))).toEqual([])
-    while (titles(on).at(-1) !== 'For a while nothing but heartbeats') expect(on.next()).toBe(true)
+    while (!on.moments.slice(-1).some(isPause)) expect(on.next()).toBe(true)
     on.perform({ kind: 'crash', server: 2, loss: 'none' })
     expect(on.next()).toBe(true)
-    expect(titles(on).at(-1)).toMatch(/^Server/)
+    expect(on.moments.at(-1)?.command).toBeUndefined()
+    expect(on.moments.at(-1)?.handled.length).toBeGreaterThan(0)
   })
 })
