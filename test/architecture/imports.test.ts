@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { lastLine, numbersIn } from '../cli/output.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -56,8 +57,9 @@ describe('import rules', () => {
   it('accept a clean tree, and see every module of it', () => {
     for (const [file, text] of Object.entries(CLEAN)) write(file, text)
     const { status, text } = check(tree)
-    expect(text).toContain(' 0 errors, 0 warnings')
-    expect(Number(/(\d+) modules/.exec(text)?.[1])).toBeGreaterThanOrEqual(Object.keys(CLEAN).length)
+    const [modules, errors, warnings] = numbersIn(lastLine(text))
+    expect([errors, warnings]).toEqual([0, 0])
+    expect(modules).toBeGreaterThanOrEqual(Object.keys(CLEAN).length)
     expect(status).toBe(0)
   })
 
@@ -65,7 +67,8 @@ describe('import rules', () => {
     write('tsconfig.json', '{ "include": ["elsewhere"] }')
     write('elsewhere/a.ts', 'export {}\n')
     const { status, text } = check(tree)
-    expect(text).toContain('no module was looked at')
+    // Modules, errors, warnings.
+    expect(numbersIn(text).slice(-3)).toEqual([0, 0, 0])
     expect(status).toBe(1)
   })
 

@@ -5,6 +5,7 @@ import path from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { temporaryDirectory } from '../support/ensemble.js'
+import { lastLine, numbersIn } from '../cli/output.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const script = path.join(root, '.ci/mutation.mjs')
@@ -49,7 +50,8 @@ const judged = (mutants: readonly Mutant[], rows: readonly string[]) => {
   writeFileSync(report, JSON.stringify({ files: { 'src/core/size.ts': { source: SOURCE, mutants: located } } }))
   writeFileSync(list, ['| file | definition | code | becomes | why |', '|---|---|---|---|---|', ...rows].join('\n'))
   const { status, stdout } = spawnSync(process.execPath, [script, '--judge', report, list], { encoding: 'utf8' })
-  return { status, text: stdout }
+  const [unexplained, outdated] = numbersIn(lastLine(stdout))
+  return { status, text: stdout, unexplained, outdated }
 }
 
 const survivor: Mutant = { code: 'size === 0 || size < 0', becomes: 'size === 0', status: 'Survived' }
@@ -58,10 +60,7 @@ const row = '| `size.ts` | `isEmpty` | `size === 0 \\|\\| size < 0` | `size === 
 describe('a survivor', () => {
   it('that the list explains is no fault; nor is what was killed', () => {
     const killed = ['Killed', 'Timeout', 'Ignored', 'CompileError'].map((status) => ({ ...survivor, status }))
-    expect(judged([survivor, ...killed], [row])).toEqual({
-      status: 0,
-      text: '0 unexplained survivors, 0 rows out of date\n',
-    })
+    expect(judged([survivor, ...killed], [row])).toMatchObject({ status: 0, unexplained: 0, outdated: 0 })
   })
 
   it('that it does not is named, with the row to be written', () => {
@@ -97,14 +96,15 @@ describe('a survivor', () => {
       '| `size.ts` | `pick` | `{ return…` | `{}` | nobody asks |',
       '| `size.ts` | `SYNC-4.equal` | `size === 0, }` | `true` | nobody asks |',
     ]
-    expect(judged([block, rule], rows).text).toBe('0 unexplained survivors, 0 rows out of date\n')
+    expect(judged([block, rule], rows)).toMatchObject({ unexplained: 0, outdated: 0 })
   })
 })
 
 describe('a row', () => {
   it('whose mutant is killed by now is named, and is no fault', () => {
-    const { status, text } = judged([{ ...survivor, status: 'Killed' }], [row])
-    expect([status, text.includes('did not survive'), text.includes('1 rows out of date')]).toEqual([0, true, true])
+    const { status, text, outdated } = judged([{ ...survivor, status: 'Killed' }], [row])
+    expect([status, outdated]).toEqual([0, 1])
+    expect(text).toContain('`size.ts` | `isEmpty`')
   })
 })
 

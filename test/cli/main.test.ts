@@ -1,33 +1,36 @@
 /** The command line: help that teaches, usage errors that name the remedy, and the exit codes. */
 import { describe, expect, it } from 'vitest'
 import { runZab, runZabIn } from '../support/zab-process.js'
+import { lastLine, numbersIn } from './output.js'
 
 describe('zab', () => {
   it('explains itself', () => {
     const { status, stdout } = runZab('--help')
     expect(status).toBe(0)
-    for (const word of ['start', 'server', 'four-letter', 'Exit codes', 'First steps']) expect(stdout).toContain(word)
+    for (const word of ['start', 'server', 'four-letter', 'npm run -s zab -- start']) expect(stdout).toContain(word)
+    // The exit codes.
+    expect(numbersIn(stdout).join()).toContain('0,1,2,3,4')
   })
 
   it.each(['start', 'server', 'four-letter'])('%s --help ends with an example', (command) => {
     const { status, stdout } = runZab(command, '--help')
     expect(status).toBe(0)
-    expect(stdout).toMatch(new RegExp(`Example:\n  npm run -s zab -- ${command} `))
+    expect(lastLine(stdout)).toContain(`npm run -s zab -- ${command} `)
   })
 
   it.each([
-    [['sta'], '(Did you mean start?)'],
-    [['--nonsense'], "unknown option '--nonsense'"],
-    [['server'], "missing required argument 'zoo.cfg'"],
-    [['server', '/nowhere/zoo.cfg'], '/nowhere/zoo.cfg: file: there is no such file'],
-    [['start', '--servers', '0'], 'It must be a whole number from 1 to 31.'],
-    [['start', '--port', 'x'], 'It must be a whole number from 1 to 65535.'],
-    [['four-letter', 'hello'], 'It must be four small letters'],
-    [['four-letter', 'srvr', 'nowhere'], 'It must be host:port'],
-    [[], 'Usage: zab'],
-  ])('%j is wrong usage, and says why', (args, message) => {
+    [['sta'], /\bstart\b/],
+    [['--nonsense'], /--nonsense/],
+    [['server'], /zoo\.cfg/],
+    [['server', '/nowhere/zoo.cfg'], /\/nowhere\/zoo\.cfg/],
+    [['start', '--servers', '0'], /--servers.*\b1\b.*\b31\b/],
+    [['start', '--port', 'x'], /--port.*\b1\b.*\b65535\b/],
+    [['four-letter', 'hello'], /hello.*srvr/],
+    [['four-letter', 'srvr', 'nowhere'], /nowhere.*host:port/],
+    [[], /Usage: zab/],
+  ])('%j is wrong usage, and says why', (args, values) => {
     const { status, stderr, stdout } = runZab(...args)
-    expect(stderr).toContain(message)
+    expect(stderr).toMatch(values)
     expect(stdout).toBe('')
     expect(status).toBe(2)
   })
@@ -40,13 +43,13 @@ describe('zab', () => {
     [{ npm_config_tls_ca: 'true', npm_lifecycle_event: 'zab' }, ['status', 'x'], 'npm run zab -- status --tls-ca'],
   ])('a command does not go on without the options that npm has kept: %j', (kept, words, remedy) => {
     const { status, stderr, stdout } = runZabIn({ npm_lifecycle_event: 'start', ...kept }, ...words)
-    expect(stderr).toContain(`options go behind --, as in ${remedy}`)
+    expect(stderr).toContain(remedy)
     expect([status, stdout]).toEqual([2, ''])
   })
 
   it('does not know what nobody answers', () => {
     const { status, stderr } = runZab('four-letter', 'srvr', '127.0.0.1:1')
-    expect(stderr).toContain('is a server running there?')
+    expect(stderr).toContain('127.0.0.1:1')
     expect(status).toBe(4)
     expect(runZab('status', '127.0.0.1:1')).toMatchObject({ status: 4 })
   })

@@ -1,6 +1,7 @@
 /** How far something is: one line again and again on a terminal, lines now and then in a log. */
 import { describe, expect, it } from 'vitest'
 import { countDown, makeProgressLine, makeSteps } from '../../cli/progress-line.js'
+import { numbersIn } from './output.js'
 
 const ERASED = '\r\u001b[K'
 
@@ -63,6 +64,10 @@ describe('a countdown', () => {
       countdown.done()
       countdown.end()
     })
-    expect(log).toBe('things: 1 of 20\nthings: 2 of 20, about 198 s left\n')
+    expect(log).toMatch(/^(?:things.*\n){2}$/)
+    expect(log.split('\n', 2).map(numbersIn)).toEqual([
+      [1, 20],
+      [2, 20, 198],
+    ])
   })
 })

@@ -47,10 +47,10 @@ it('is refused by a Node with other flags, which serves', async () => {
 
 it('is not used when it was made of another text, though one of the same length', async () => {
   const text = readFileSync(built(TEXT), 'latin1')
-  writeFileSync(built(TEXT), text.replace('starts, data in', 'starts, DATA in'))
+  writeFileSync(built(TEXT), text.replaceAll('server.starts', 'server.STARTS'))
   const log = await logOfServer()
   expect(log).toContain('refused: undefined')
-  expect(log).toContain('starts, DATA in')
+  expect(log).toContain('[server.STARTS]')
 })
 
 it('is not used when it is damaged', async () => {

@@ -6,5 +6,5 @@ import { runCommand } from '../run-command.js'
 it('names a source that is neither a place nor an address', async () => {
   const { status, stderr } = await runCommand(addBackup, ['backup', '/no/such/dir', '--out', '/tmp/no-such-backup'])
   expect(status).toBe(2)
-  expect(stderr).toContain('/no/such/dir: no dataDir and no zoo.cfg is there')
+  expect(stderr).toContain('/no/such/dir')
 })

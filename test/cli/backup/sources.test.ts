@@ -31,8 +31,13 @@ it('is had by the admin, and by nobody else', async () => {
     const store = readFileSync(authority.issue({ subject }))
     return dialByTls({ ca: readFileSync(authority.file), cert: store, key: store })
   }
-  expect(await save('plain').catch(String)).toContain('with --tls-ca if it speaks TLS')
-  expect(await save('other', as('/CN=other')).catch(String)).toMatch(/: Not authorized: .*[^}]$/)
+  expect(await save('plain').catch(String)).toContain('--tls-ca')
+  const forbidden = await save('other', as('/CN=other')).catch(String)
+  for (const value of ['superDigest', '--auth']) expect(forbidden).toContain(value)
+  expect(forbidden).not.toContain('}')
   expect(await save('own', as('/CN=admin'))).toMatchObject({ _tag: 'Right' })
-  expect(await save('again', as('/CN=admin')).catch(String)).toContain('another server gives one at once')
+  // The same request is now rate-limited, so the error suggests no other credentials.
+  const limited = await save('again', as('/CN=admin')).catch(String)
+  expect(limited).toContain(`${address.host}:${address.port}`)
+  expect(limited).not.toMatch(/--auth|--tls-ca/)
 })

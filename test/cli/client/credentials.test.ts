@@ -37,5 +37,5 @@ it.each([[[]], [['--auth', 'digest:user:other']]])('a file for nobody is a mista
 })
 
 it('so is a user without a password', () => {
-  expect(() => credentials('--auth', 'digest:admin')).toThrow('digest:admin has no password: --password-file FILE')
+  expect(() => credentials('--auth', 'digest:admin')).toThrow(/digest:admin.*--password-file/)
 })

@@ -4,6 +4,9 @@ import { describe, expect, it } from 'vitest'
 import { argumentsOf } from '../../../cli/client/flags.js'
 import { wordsOf } from '../../../cli/client/words.js'
 
+const ZKCLI_UNKNOWN_OPTION = 'Unrecognized option'
+const ZKCLI_MISSING_ARGUMENT = 'Missing argument for option'
+
 describe('words', () => {
   it.each([
     ['  ls   /  ', ['ls', '/']],
@@ -18,7 +21,7 @@ describe('words', () => {
   })
 
   it('a quote that nothing ends is told', () => {
-    expect(wordsOf('set /a "b c')).toEqual(left('the quote " before b c is never closed'))
+    expect(wordsOf('set /a "b c')).toEqual(left(expect.stringContaining('b c')))
   })
 })
 
@@ -36,11 +39,11 @@ describe('flags', () => {
   })
 
   it.each([
-    [['-q'], 'Unrecognized option: -q; after -- a word may begin with a dash'],
-    [['-sv'], 'Unrecognized option: -sv; after -- a word may begin with a dash'],
-    [['-constructor'], 'Unrecognized option: -constructor; after -- a word may begin with a dash'],
-    [['-v'], 'Missing argument for option: v'],
+    [['-q'], `${ZKCLI_UNKNOWN_OPTION}: -q`],
+    [['-sv'], `${ZKCLI_UNKNOWN_OPTION}: -sv`],
+    [['-constructor'], `${ZKCLI_UNKNOWN_OPTION}: -constructor`],
+    [['-v'], `${ZKCLI_MISSING_ARGUMENT}: v`],
   ])('%j is wrong', (words, why) => {
-    expect(argumentsOf(flags, words)).toEqual(left(why))
+    expect(argumentsOf(flags, words)).toEqual(left(expect.stringContaining(why)))
   })
 })

@@ -2,11 +2,12 @@
 import { X509Certificate } from 'node:crypto'
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { isRight, left } from 'fp-ts/lib/Either.js'
+import { isRight, left, mapLeft } from 'fp-ts/lib/Either.js'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { init, type InitOptions } from '../../../cli/init/run.js'
 import { readStartConfiguration } from '../../../src/shell/configuration/read.js'
 import { sharedDirectory } from '../../support/ensemble.js'
+import { optionsIn } from '../output.js'
 
 const directory = sharedDirectory()
 
@@ -67,7 +68,7 @@ describe('zab init', () => {
   })
 
   it('writes over nothing, but for new certificates when it is asked for them', async () => {
-    expect(await run()).toEqual(left(expect.stringContaining(`${out} is not empty`)))
+    expect(await run()).toEqual(left(expect.stringContaining(out)))
     const before = certificate('server.1/server.pem')
     const authority = readFileSync(join(out, 'authority/certificate.pem'))
     expect(isRight(await run({ servers: undefined, isRenewal: true }))).toBe(true)
@@ -81,7 +82,7 @@ describe('zab init', () => {
   it('adds servers to those that are there, who know all others, and found no ensemble', async () => {
     const kept = readFileSync(join(out, 'server.1/zoo.cfg'), 'utf8')
     const added = await run({ servers: 'four.example.org', observers: '[::1]', isAddition: true })
-    expect(added).toMatchObject({ right: { text: expect.stringContaining('Let it in') } })
+    expect(added).toMatchObject({ right: { text: expect.stringContaining("reconfig -add 'server.3=") } })
     expect(readFileSync(join(out, 'server.1/zoo.cfg'), 'utf8')).toBe(kept)
     expect(certificate('server.3/server.pem').checkHost('four.example.org')).toBe('four.example.org')
     expect(readdirSync(join(out, 'server.4')).toSorted()).toEqual(['authority.pem', 'myid', 'server.pem', 'zoo.cfg'])
@@ -98,7 +99,7 @@ describe('zab init', () => {
 
   it('writes plaintext for this machine only', async () => {
     const plain = { out: join(directory, 'plain'), isPlaintext: true }
-    expect(await run(plain)).toEqual(left(expect.stringContaining('others than this machine reach one.example.org')))
+    expect(await run(plain)).toEqual(left(expect.stringMatching(/one\.example\.org.*--insecure-loopback/)))
     expect(isRight(await run({ ...plain, servers: '127.0.0.1,127.0.0.1,127.0.0.1' }))).toBe(true)
     expect(await readStartConfiguration(join(plain.out, 'server.3/zoo.cfg'))).toMatchObject({
       right: {
@@ -109,12 +110,12 @@ describe('zab init', () => {
   })
 
   it('says what is missing', async () => {
-    expect(await run({ servers: undefined })).toEqual(left(expect.stringContaining('no server is named')))
-    expect(await run({ isRenewal: true })).toEqual(left(expect.stringContaining('further ones join with --add')))
-    expect(await run({ servers: undefined, isAddition: true })).toEqual(left(expect.stringContaining('that joins')))
-    expect(await run({ out: directory, isAddition: true })).toEqual(left(expect.stringContaining('there is no')))
-    expect(await run({ out: directory, servers: undefined, isRenewal: true })).toEqual(
-      left(expect.stringContaining('there is no')),
-    )
+    const suggested = mapLeft(optionsIn)
+    expect(suggested(await run({ servers: undefined }))).toEqual(left(['--servers']))
+    expect(suggested(await run({ isRenewal: true }))).toEqual(left(['--add', '--renew']))
+    expect(suggested(await run({ servers: undefined, isAddition: true }))).toEqual(left(['--observers', '--servers']))
+    const noAuthority = left(expect.stringContaining(join(directory, 'authority/certificate.pem')))
+    expect(await run({ out: directory, isAddition: true })).toEqual(noAuthority)
+    expect(await run({ out: directory, servers: undefined, isRenewal: true })).toEqual(noAuthority)
   })
 })

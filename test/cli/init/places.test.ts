@@ -40,21 +40,24 @@ describe('the servers of zab init', () => {
     expect(placesOf('a', undefined, 2281, [present])).toEqual(
       right([{ ...voter, id: 8, host: 'a', client: 2282, quorum: 2889, election: 3889, admin: 8081, metrics: 7001 }]),
     )
-    expect(placesOf('a:2281', undefined, 2281, [present])).toEqual(left(expect.stringContaining('is named twice')))
+    expect(placesOf('a:2281', undefined, 2281, [present])).toEqual(left(expect.stringContaining('a:2281')))
   })
 
+  // Each cause has its own example of correct input.
+  const EXAMPLES = { host: 'one.example.org', ports: 'host:2281:2888:3888', duplicate: 'host:2282:2889:3889' }
+
   it.each([
-    ['a,,b', '"" is no host'],
-    ['0.0.0.0', '"0.0.0.0" is no host'],
-    ['$(id)', '"$(id)" is no host'],
-    ['-oProxyCommand=x', '"-oProxyCommand=x" is no host'],
-    ['1.2.3', '"1.2.3" is no host'],
-    [`${'a'.repeat(70)}.org`, 'is no host'],
-    ['a:0', '"a:0" has ports that are none'],
-    ['a:1:2:3:4', '"a:1:2:3:4" has ports that are none'],
-    ['a:2281,a:2281', 'a:2281 is named twice'],
-    ['a:2888', 'a:2888 is named twice'],
-  ])('are refused with the reason: %s', (servers, reason) => {
-    expect(placesOf(servers)).toEqual(left(expect.stringContaining(reason)))
+    ['a,,b', '""', EXAMPLES.host],
+    ['0.0.0.0', '0.0.0.0', EXAMPLES.host],
+    ['$(id)', '$(id)', EXAMPLES.host],
+    ['-oProxyCommand=x', '-oProxyCommand=x', EXAMPLES.host],
+    ['1.2.3', '1.2.3', EXAMPLES.host],
+    [`${'a'.repeat(70)}.org`, 'aaa.org', EXAMPLES.host],
+    ['a:0', 'a:0', EXAMPLES.ports],
+    ['a:1:2:3:4', 'a:1:2:3:4', EXAMPLES.ports],
+    ['a:2281,a:2281', 'a:2281', EXAMPLES.duplicate],
+    ['a:2888', 'a:2888', EXAMPLES.duplicate],
+  ])('are refused with the reason: %s', (servers, invalid, example) => {
+    for (const value of [invalid, example]) expect(placesOf(servers)).toEqual(left(expect.stringContaining(value)))
   })
 })

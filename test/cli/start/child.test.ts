@@ -9,6 +9,7 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { startChild } from '../../../cli/start/child.js'
 import { jsonOf } from '../../support/json.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
+import { numbersIn } from '../output.js'
 
 /** Every line has an event; one of them has the address. */
 const told = t.intersection([t.type({ event: t.string }), t.partial({ connectString: t.string })])
@@ -39,13 +40,13 @@ describe('a server process', () => {
     )
     await called
     await child.stop(50)
-    expect(await child.ended).toBe('signal SIGKILL')
+    expect(await child.ended).toContain('SIGKILL')
     expect(child.isRunning()).toBe(false)
     listener.close()
   })
 
   it('that cannot run says how it ended', async () => {
-    expect(await start('process.exit(3)').ended).toBe('exit code 3')
+    expect(numbersIn(await start('process.exit(3)').ended)).toEqual([3])
   })
 
   it('does not outlive a parent that is killed', async () => {

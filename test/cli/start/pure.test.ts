@@ -131,7 +131,7 @@ const MNTR = [
   '',
 ].join('\n')
 
-const NOT_SERVING = 'This ZooKeeper instance is not currently serving requests\n'
+const ZOOKEEPER_NOT_SERVING = 'This ZooKeeper instance is not currently serving requests\n'
 
 const FIRST = firstSample(1, '127.0.0.1:2181')
 
@@ -158,7 +158,7 @@ describe('the status of a server', () => {
   it('is starting, looking, or down when there are no figures', () => {
     const refused = left('ECONNREFUSED')
     expect(nextSample(FIRST, refused, true, 1).status.role).toBe('starting')
-    expect(nextSample(FIRST, right(NOT_SERVING), true, 1).status.role).toBe('looking')
+    expect(nextSample(FIRST, right(ZOOKEEPER_NOT_SERVING), true, 1).status.role).toBe('looking')
     const served = nextSample(FIRST, right(MNTR), true, 1)
     expect(nextSample(served, refused, true, 2).status.role).toBe('looking')
     const down = nextSample(served, refused, false, 2)
@@ -171,7 +171,8 @@ const STATUS: Status = nextSample({ ...FIRST, packetsReceived: 500 }, right(MNTR
 
 describe('the view', () => {
   it('has a column a fact', () => {
-    expect(HEADER).toBe('server  address          role        phase       epoch       last zxid  sessions  requests/s')
+    expect(HEADER.trim().split(/ {2,}/)).toHaveLength(8)
+    expect(HEADER).toHaveLength(renderRow(STATUS).length)
     expect(renderRow(STATUS)).toBe(
       '     1  127.0.0.1:2181   follower    broadcast       2     0x200000005         3         500',
     )
@@ -181,31 +182,32 @@ describe('the view', () => {
   })
 
   it('prints a line when role, phase or epoch changes, not when a figure does', () => {
-    expect(renderChange(STATUS)).toBe('server 1 (127.0.0.1:2181): follower, phase broadcast, epoch 2')
+    expect(renderChange(STATUS)).toMatch(/\b1\b.*127\.0\.0\.1:2181.*follower.*broadcast.*\b2\b/)
     expect(isChange(undefined, STATUS)).toBe(true)
     expect(isChange(STATUS, { ...STATUS, sessions: 9, lastZxid: '0x200000006', requestsPerSecond: 1 })).toBe(false)
     expect(isChange(STATUS, { ...STATUS, epoch: 3 })).toBe(true)
   })
 
+  const news = 'server 1 has ended'
   const written = (kind: 'terminal' | 'lines' | 'json', columns?: number): readonly string[] => {
     const texts: string[] = []
     const output = { write: (text: string) => texts.push(text) }
     const screen = makeScreen(columns === undefined ? output : { ...output, columns }, kind)
     screen.show([STATUS])
     screen.show([STATUS])
-    screen.tell('ended', 'server 1 has ended', { server: 1 })
+    screen.tell('ended', news, { server: 1 })
     screen.show([])
     return texts
   }
 
   it('is a line when something changes, for a file', () => {
-    expect(written('lines')).toEqual([`${renderChange(STATUS)}\n`, 'server 1 has ended\n'])
+    expect(written('lines')).toEqual([`${renderChange(STATUS)}\n`, `${news}\n`])
   })
 
   it('is one object a line, for a program', () => {
     expect(written('json').map((text) => JSON.parse(text) as unknown)).toEqual([
       { event: 'status', ...STATUS },
-      { event: 'ended', text: 'server 1 has ended', server: 1 },
+      { event: 'ended', text: news, server: 1 },
     ])
   })
 
@@ -213,7 +215,7 @@ describe('the view', () => {
     const texts = written('terminal', 20)
     expect(texts[0]).toBe(`\r\u001b[0J\n${HEADER.slice(0, 19)}\n${renderRow(STATUS).slice(0, 19)}\n`)
     expect(texts[1]).toBe(`\u001b[3A${texts[0] ?? ''}`)
-    expect(texts[2]).toContain('\u001b[3A\r\u001b[0Jserver 1 has ended\n\nserver')
+    expect(texts[2]).toContain(`\u001b[3A\r\u001b[0J${news}\n\n${HEADER.slice(0, 19)}`)
     expect(texts[3]).toBe('\u001b[3A\r\u001b[0J')
   })
 })

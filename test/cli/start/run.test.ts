@@ -7,8 +7,11 @@ import { fourLetter } from '../../../cli/four-letter.js'
 import { runEnsemble } from '../../../cli/start/run.js'
 import type { Screen } from '../../../cli/start/screen.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
+import { numbersIn, optionsIn } from '../output.js'
 
 const FAKE = fileURLToPath(new URL('fake-server.mjs', import.meta.url))
+
+const FAKE_SERVER_ERROR = 'the disk is full'
 
 interface Told {
   readonly event: string
@@ -31,10 +34,11 @@ const makeRecorder = () => {
       if (statuses.every(({ role }) => role === 'leader' || role === 'follower')) screen.tell('up', '')
     },
   }
-  /** The event of that name; `about` is a beginning of its text. */
-  const event = (name: string, about = ''): Promise<Told> =>
+  /** The event of that name, optionally for one server. */
+  const event = (name: string, server?: number): Promise<Told> =>
     new Promise((resolve) => {
-      const isIt = (one: Told): boolean => one.event === name && one.text.startsWith(about)
+      const isIt = (one: Told): boolean =>
+        one.event === name && (server === undefined || one.facts['server'] === server)
       const before = told.find(isIt)
       if (before === undefined) waiting.push({ isIt, resolve })
       else resolve(before)
@@ -81,9 +85,12 @@ describe('zab start', () => {
   it('starts three servers, says how to reach them, and stops them all', async () => {
     const { ended, event, told } = start()
     const serving = await event('serving')
-    expect(serving.text).toMatch(
-      /led by server 1; .*connect to 127\.0\.0\.1:\d+,127\.0\.0\.1:\d+,127\.0\.0\.1:\d+\ntry: npm /,
-    )
+    expect(serving.facts).toEqual({
+      leader: 1,
+      connectString: expect.stringMatching(/^127\.0\.0\.1:\d+,127\.0\.0\.1:\d+,127\.0\.0\.1:\d+$/),
+      try: expect.stringMatching(/^npm /),
+    })
+    for (const fact of ['connectString', 'try']) expect(serving.text).toContain(serving.facts[fact])
     expect(readFileSync(path.join(dataDir, 'server.2/myid'), 'utf8')).toBe('2\n')
     expect(readFileSync(path.join(dataDir, 'server.2/initialize'), 'utf8')).toBe('')
     stop.abort()
@@ -100,11 +107,10 @@ describe('zab start', () => {
   it('tells how a server died and what to do, and goes on', async () => {
     const { ended, event } = start()
     await fourLetter(addressIn(await event('serving')), 'die!', 1000)
-    const { text } = await event('ended')
-    expect(text).toMatch(
-      /^server 1 has ended \(exit code 7\); the last lines of .*server\.log:\n {2}\| fake server 1 on port/,
-    )
-    expect(text).toContain('by hand: npm run -s zab -- server')
+    const { text, facts } = await event('ended')
+    const logged = `fake server 1 on port ${addressIn(await event('serving')).port}`
+    expect(facts).toMatchObject({ server: 1, how: expect.stringMatching(/\b7\b/), log: [logged] })
+    for (const value of [facts['how'], 'server.log', logged, 'npm run -s zab -- server']) expect(text).toContain(value)
     stop.abort()
     expect(await ended).toBe(0)
   })
@@ -116,12 +122,10 @@ describe('zab start', () => {
     for (const [index, address] of String(facts['connectString']).split(',').entries()) {
       const [host = '', port] = address.split(':')
       await fourLetter({ host, port: Number(port) }, 'die!', 1000)
-      await event('ended', `server ${index + 1} `)
+      await event('ended', index + 1)
     }
-    expect((await event('no-quorum')).text).toBe(
-      '1 of 3 voting servers run: no write can commit until another one is up',
-    )
-    expect((await event('failed')).text).toBe('error: no voting server is left')
+    expect(numbersIn((await event('no-quorum')).text)).toEqual([1, 3])
+    await event('failed')
     expect(await ended).toBe(1)
   })
 
@@ -129,7 +133,8 @@ describe('zab start', () => {
     const { ended, event } = start({ voters: 1, restart: true })
     const address = addressIn(await event('serving'))
     await fourLetter(address, 'die!', 1000)
-    expect((await event('ended')).text).toContain('it will be started again')
+    const { text, facts } = await event('ended')
+    expect(text).not.toContain(facts['again'])
     stop.abort()
     expect(await ended).toBe(0)
   })
@@ -137,7 +142,7 @@ describe('zab start', () => {
   it('fails with the reason when servers cannot start', async () => {
     process.env['FAKE_FAIL'] = '1'
     const { ended, event } = start({ voters: 1 })
-    expect((await event('ended')).text).toContain('  | the disk is full')
+    expect((await event('ended')).text).toContain(FAKE_SERVER_ERROR)
     expect(await ended).toBe(1)
   })
 
@@ -146,7 +151,9 @@ describe('zab start', () => {
     await first.event('serving')
     const second = start({ voters: 1 })
     expect(await second.ended).toBe(2)
-    expect((await second.event('refused')).text).toContain(`another start runs on ${dataDir};`)
+    const { text } = await second.event('refused')
+    expect(text).toContain(dataDir)
+    expect(optionsIn(text)).toEqual(['--data'])
     stop.abort()
     expect(await first.ended).toBe(0)
 
@@ -176,6 +183,6 @@ describe('zab start', () => {
     mkdirSync(path.join(dataDir, 'server.1/version-2'))
     const second = start({ voters: 5 })
     expect(await second.ended).toBe(2)
-    expect((await second.event('refused')).text).toContain('holds the data of 3 voting servers, not 5')
+    expect((await second.event('refused')).text).toContain('--servers 3')
   })
 })

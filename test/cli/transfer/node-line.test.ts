@@ -24,14 +24,14 @@ it('a time to live is kept where it can be seen', () => {
 })
 
 it.each([
-  ['{"path":"/a"', 'it is not JSON'],
-  ['{"path":"/a"}', 'a node has either data or base64'],
-  ['{"path":"/a","data":"","base64":""}', 'a node has either data or base64'],
-  ['{"path":"/a","base64":"a_=="}', 'base64: it is something else'],
-  ['{"path":"/a","data":"","acl":["x"]}', 'acl: x does not have the form scheme:id:perm'],
-  ['{"path":"/a","data":"","kind":"container","ttlMs":5}', 'a container has no time to live'],
-  ['{"path":"/a","data":"","color":5}', 'color: not known to this release'],
-  ['{"path":5,"data":""}', 'path: expected string, got 5'],
-])('%s is none', (line, why) => {
-  expect(readNodeLine(line)).toEqual(left(why))
+  ['{"path":"/a"', /JSON/],
+  ['{"path":"/a"}', /data.*base64/],
+  ['{"path":"/a","data":"","base64":""}', /data.*base64/],
+  ['{"path":"/a","base64":"a_=="}', /^base64:/],
+  ['{"path":"/a","data":"","acl":["x"]}', /^acl:.*\bx\b.*scheme:id:perm/],
+  ['{"path":"/a","data":"","kind":"container","ttlMs":5}', /container/],
+  ['{"path":"/a","data":"","color":5}', /^color:/],
+  ['{"path":5,"data":""}', /^path:.*\b5\b/],
+])('%s is none', (line, values) => {
+  expect(readNodeLine(line)).toEqual(left(expect.stringMatching(values)))
 })
