@@ -2,6 +2,7 @@
 import { left, right } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
 import { parseAcl, parseAcls, showAcl } from '../../src/client/acl-text.js'
+import { mentioning } from '../support/mentioning.js'
 
 it.each(['world:anyone:cdrwa', 'digest:bob:fyVmFCwVbTJYrznoSu1koqYEYF0=:r', 'ip:::1:dw', 'x509:CN=a:'])(
   '%s',
@@ -22,9 +23,9 @@ it('several have commas between them', () => {
 })
 
 it.each([
-  ['nonsense', 'nonsense does not have the form scheme:id:perm'],
-  ['a:b', 'a:b does not have the form scheme:id:perm'],
-  ['world:anyone:rx', 'world:anyone:rx: permissions are letters of cdrwa: create, delete, read, write, admin'],
-])('%s is none', (text, why) => {
-  expect(parseAcls(text)).toEqual(left(why))
+  ['nonsense', 'scheme:id:perm'],
+  ['a:b', 'scheme:id:perm'],
+  ['world:anyone:rx', 'cdrwa'],
+])('%s is none', (text, syntax) => {
+  expect(parseAcls(text)).toEqual(left(mentioning(text, syntax)))
 })

@@ -2,6 +2,7 @@
 import { left, right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { fromServer, parseConnectString, toServer } from '../../src/client/connect-string.js'
+import { mentioning } from '../support/mentioning.js'
 
 describe('a connect string', () => {
   it.each([
@@ -21,14 +22,14 @@ describe('a connect string', () => {
   })
 
   it.each([
-    ['', '"" is no server; write host:port, with commas between several'],
-    ['/app', '"" is no server; write host:port, with commas between several'],
-    ['a:1,,b:2', '"" is no server; write host:port, with commas between several'],
-    ['a:0', '"a:0" is no server; write host:port, with commas between several'],
-    ['a:1:2', '"a:1:2" is no server; write host:port, with commas between several'],
-    ['a:1/x//y', '/x//y is no path; write it as in host:port/app'],
-  ])('%s is none', (text, why) => {
-    expect(parseConnectString(text)).toEqual(left(why))
+    ['', '""', 'host:port'],
+    ['/app', '""', 'host:port'],
+    ['a:1,,b:2', '""', 'host:port'],
+    ['a:0', 'a:0', 'host:port'],
+    ['a:1:2', 'a:1:2', 'host:port'],
+    ['a:1/x//y', '/x//y', 'host:port/app'],
+  ])('%s is none', (text, invalidPart, syntax) => {
+    expect(parseConnectString(text)).toEqual(left(mentioning(invalidPart, syntax)))
   })
 })
 

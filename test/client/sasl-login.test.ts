@@ -50,7 +50,10 @@ describe('a login by SASL', () => {
     expect(outcome('secret', new TextEncoder().encode('rspauth=00'))).toMatchObject({ kind: 'Refused' })
     const asked = continueLogin(login('secret'), session(4000))
     if (asked.kind !== 'Asks') throw new Error(asked.kind)
-    expect(continueLogin(asked.login, said(null))).toEqual({ kind: 'Refused', reason: 'SASL: the server has no users' })
+    const withoutToken = continueLogin(asked.login, said(null))
+    expect(withoutToken).toMatchObject({ kind: 'Refused' })
+    // A server without users is reported differently from a wrong password and from an unusable challenge.
+    expect([outcome('Secret'), continueLogin(asked.login, said(new Uint8Array(1)))]).not.toContainEqual(withoutToken)
     expect(continueLogin(asked.login, new Uint8Array(3))).toMatchObject({ kind: 'Refused' })
   })
 

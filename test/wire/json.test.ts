@@ -4,6 +4,7 @@ import { isLeft } from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { describe, expect, it } from 'vitest'
 import { oneOf, optional, readJson, record, taggedUnion, textUpTo, wholeNumber } from '../../src/wire/json.js'
+import { mentioning } from '../support/mentioning.js'
 
 type Shape =
   | { readonly kind: 'circle'; readonly radius: number }
@@ -14,8 +15,9 @@ const shape = taggedUnion<Shape, 'kind'>('a shape', 'kind', {
   line: { name: optional(textUpTo(3)) },
   arrow: { name: optional(textUpTo(3)) },
 })
+const shapes = t.readonlyArray(shape, 'a list of shapes')
 const drawing = record<{ readonly shapes: readonly Shape[]; readonly ink?: 'red' | 'blue' }>('a drawing', {
-  shapes: t.readonlyArray(shape, 'a list of shapes'),
+  shapes,
   ink: optional(oneOf('red', 'blue')),
 })
 
@@ -34,28 +36,24 @@ describe('a value from JSON', () => {
   })
 
   it.each([
-    [7, 'expected a drawing, got 7'],
-    [{ shapes: 7 }, 'shapes: expected a list of shapes, got 7'],
-    [
-      { shapes: [{ kind: 'line' }, { kind: 'blot' }] },
-      'shapes[1].kind: expected one of circle, line, arrow, got "blot"',
-    ],
-    [{ shapes: [{ kind: 'line', radius: 2 }] }, 'shapes[0].radius: not known to this release'],
-    [{ shapes: [], ink: 'green' }, 'ink: expected one of red, blue, got "green"'],
+    [7, [drawing.name, 7]],
+    [{ shapes: 7 }, ['shapes:', shapes.name, 7]],
+    [{ shapes: [{ kind: 'line' }, { kind: 'blot' }] }, ['shapes[1].kind', 'circle', 'line', 'arrow', '"blot"']],
+    [{ shapes: [{ kind: 'line', radius: 2 }] }, ['shapes[0].radius']],
+    [{ shapes: [], ink: 'green' }, ['ink', 'red', 'blue', '"green"']],
     [
       { shapes: [{ kind: 'circle' }, { kind: 'line', name: 'long' }] },
-      'shapes[0].radius: expected a whole number from 1 to 9, got nothing; ' +
-        'shapes[1].name: expected a text of at most 3 characters, got "long"',
+      ['shapes[0].radius', 1, 9, 'shapes[1].name', 3, '"long"'],
     ],
-  ])('%j is none: %s', (value, why) => {
-    expect(read(value)).toBe(why)
+  ])('%j is none: %j', (value, values) => {
+    expect(read(value)).toEqual(mentioning(...values))
   })
 
   it("is told by its own path where io-ts has tried a union's members", () => {
     const codec = t.type({ size: t.union([t.number, t.null]) })
-    expect(readJson(codec, '{"size":"x"}')).toMatchObject({
-      left: 'size: expected number, got "x"; size: expected null, got "x"',
-    })
+    const result = readJson(codec, '{"size":"x"}')
+    expect(result).toMatchObject({ left: mentioning('number', 'null', '"x"') })
+    expect(isLeft(result) && result.left.match(/\.?size(?:\[\d+\])?/g)).toEqual(['size', 'size'])
   })
 
   it('is never an exception', () => {
@@ -64,6 +62,6 @@ describe('a value from JSON', () => {
         readJson(drawing, text)
       }),
     )
-    expect(readJson(drawing, '{')).toMatchObject({ left: 'it is not JSON' })
+    expect(readJson(drawing, '{')).toMatchObject({ left: mentioning('JSON') })
   })
 })

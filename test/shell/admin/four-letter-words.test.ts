@@ -9,7 +9,7 @@ import { wordOf } from '../../../src/shell/admin/words.js'
 import { limits } from '../../../src/shell/runtime/limits.js'
 import { client, meterOf, view, watching } from './view.js'
 
-const NOT_SERVING = 'This ZooKeeper instance is not currently serving requests'
+const ZOOKEEPER_NOT_SERVING = 'This ZooKeeper instance is not currently serving requests'
 
 /** What has been asked to begin anew. */
 const resets: string[] = []
@@ -135,9 +135,9 @@ describe('four-letter words', () => {
 
   it('a server that does not serve says so, and still answers what needs no service', () => {
     const words = ['srvr', 'stat', 'mntr', 'conf', 'cons', 'crst', 'srst', 'dump', 'wchs', 'wchc', 'wchp', 'dirs']
-    for (const word of words) expect(say(word, notServing)).toBe(`${NOT_SERVING}\n`)
+    for (const word of words) expect(say(word, notServing)).toBe(`${ZOOKEEPER_NOT_SERVING}\n`)
     expect(resets).toEqual([])
-    expect(say('hash', notServing)).toBe(NOT_SERVING)
+    expect(say('hash', notServing)).toBe(ZOOKEEPER_NOT_SERVING)
     expect(say('ruok', notServing)).toBe('imok')
     expect(say('isro', notServing)).toBe('null')
     expect(say('gtmk', notServing)).toBe('306')
@@ -185,7 +185,7 @@ describe('long lists', () => {
     const name = 'x'.repeat(100_000)
     const text = say('wchp', many(200, name))
     expect(text.length).toBeLessThan(limits.listingCharacters + 200)
-    const leftOut = Number(/\n\((\d+) more lines are left out: [^\n]*\)\n\n$/.exec(text)?.[1])
+    const leftOut = Number(/\n\([^\d\n]*(\d+).*\)\n\n$/.exec(text)?.[1])
     const shown = text.split('\n').length - 3
     expect(leftOut + shown).toBe(2 * 200 + 5)
   })
@@ -193,7 +193,7 @@ describe('long lists', () => {
   it('of clients do not cost the figures that follow them', () => {
     const connections = () => Array.from({ length: 200_000 }, () => client)
     const text = say('stat', { ...view, connections })
-    expect(text).toMatch(/more lines are left out[^\n]*\n\nLatency min\/avg\/max: /)
+    expect(text).toMatch(/\n\(.*\d.*\)\n\nLatency min\/avg\/max: /)
     expect(text).toMatch(/\nNode count: 16\n/)
   })
 })

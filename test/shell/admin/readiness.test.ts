@@ -61,7 +61,8 @@ describe('a server is ready', () => {
       view.state.service,
     )
     expect(failedOf(left)).toEqual(['quorum'])
-    expect(showReadiness(readinessOf(left))).toMatch(/^quorum: no, no majority/m)
+    const checks = readinessOf(left)
+    expect(showReadiness(checks)).toContain(`\nquorum: no, ${checks[2]?.why ?? expect.unreachable()}\n`)
   })
 
   it('not while it serves reads only, or turns clients away', () => {

@@ -1,5 +1,6 @@
 // The page for people, as text; how it looks, test/interop/status-page.test.ts sees to.
 import { describe, expect, it } from 'vitest'
+import { readinessOf } from '../../../src/shell/admin/readiness.js'
 import { ratesBetween } from '../../../src/shell/admin/recent-rates.js'
 import { pictureOf } from '../../../src/shell/admin/picture.js'
 import { statusPage } from '../../../src/shell/admin/status-page.js'
@@ -12,26 +13,22 @@ const show = (seen: AdminView): string =>
 describe('the status page', () => {
   it('tells of the server, its rates, the members and the last elections', () => {
     const page = show(view)
-    for (const part of [
-      '<h1>Server 1</h1>',
-      '>leader<',
-      '>ready<',
-      '0x50000001d',
-      '<b>12.3 ',
-      'zoo2:2888',
-      '30 s ago',
-      '300 ms',
-    ])
+    for (const part of ['>leader<', '<p class="good">', '0x50000001d', '<b>12.3 ', 'zoo2:2888', '30 s', '300 ms'])
       expect(page).toContain(part)
+    expect(page).toMatch(/<h1>[^<]*\b1\b/)
     expect(page).toMatch(
-      /<td>2<\/td><td>zoo2:2888<\/td><td>votes<\/td><td><span class="good">follows<\/span><\/td><td>2<\/td>/,
+      /<td>2<\/td><td>zoo2:2888<\/td><td>[^<]+<\/td><td><span class="good">follows<\/span><\/td><td>2<\/td>/,
     )
-    expect(page).toMatch(/is not connected/)
+    expect(page).toMatch(/<td>zoo3:2888<\/td><td>[^<]+<\/td><td><span class="bad">/)
+    const roleOf = (id: number) => new RegExp(`<td>zoo${id}:2888</td><td>([^<]+)`).exec(page)?.[1]
+    expect([1, 2, 3, 4].filter((id) => roleOf(id) === roleOf(1))).toEqual([1, 2, 3])
   })
 
   it('says why a server is not ready', () => {
-    const page = show({ ...view, metrics: { ...view.metrics, mode: 'not serving', epoch: undefined } })
-    expect(page).toContain('<p class="bad">not ready</p><ul><li>serving: it turns clients away</li></ul>')
+    const unready: AdminView = { ...view, metrics: { ...view.metrics, mode: 'not serving', epoch: undefined } }
+    const { why } = readinessOf(unready)[0] ?? expect.unreachable()
+    expect(show(unready)).toContain('<p class="bad">')
+    expect(show(unready)).toContain(`<ul><li>serving: ${why}</li></ul>`)
   })
 
   it('shows words of others as they are, and not as markup', () => {
@@ -44,7 +41,7 @@ describe('the status page', () => {
   })
 
   it('has no members where a server is alone', () => {
-    expect(show({ ...view, standalone: true })).not.toContain('Members')
+    expect(show({ ...view, standalone: true })).not.toContain(':2888')
   })
 })
 

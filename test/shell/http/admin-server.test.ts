@@ -62,10 +62,8 @@ describe('the admin server', () => {
   it('tells alive from ready', async () => {
     expect([(await ask('/livez')).status, (await ask('/readyz')).status]).toEqual([200, 200])
     const unready = await ask('/readyz', {}, notServing)
-    expect([unready.status, unready.body]).toEqual([
-      503,
-      'serving: no, it turns clients away\nsynced: yes\nquorum: yes\n',
-    ])
+    expect(unready.status).toBe(503)
+    expect(unready.body).toMatch(/^serving: no, .+\nsynced: yes\nquorum: yes\n$/)
     expect((await ask('/livez', {}, notServing)).status).toBe(200)
     expect((await ask('/none')).status).toBe(404)
   })

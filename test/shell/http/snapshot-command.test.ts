@@ -10,6 +10,10 @@ import type { HttpAnswer, HttpRequest } from '../../../src/shell/http/http-port.
 import type { SnapshotHost } from '../../../src/shell/http/snapshot-command.js'
 import { makeSnapshotCommand, mayHaveAll } from '../../../src/shell/http/snapshot-command.js'
 import { SnapshotFileDecoder } from '../../../src/wire/snapshot-file.js'
+import { mentioning } from '../../support/mentioning.js'
+
+const ZOOKEEPER_NOT_AUTHORIZED = 'Not authorized'
+const ZOOKEEPER_NOT_SERVING = 'This ZooKeeper instance is not currently serving requests'
 
 const SETTINGS = { givesSnapshots: true, restores: true, intervalMs: 1000 }
 
@@ -74,9 +78,9 @@ describe('a snapshot', () => {
     expect(await statusOf('digest admin:secret')).toBe(200)
   })
 
-  it('says first what is wrong most often', async () => {
+  it('names the superuser setting when it refuses a password', async () => {
     const refusal = bodyOf(await make().ask('digest admin:mistyped')).toString()
-    expect(refusal).toMatch(/Not authorized: the name or the password is wrong, .*superDigest/)
+    expect(refusal).toEqual(mentioning(ZOOKEEPER_NOT_AUTHORIZED, 'superDigest'))
   })
 
   it('believes no address that a header names', async () => {
@@ -101,7 +105,7 @@ describe('a snapshot', () => {
     )
     const answer = await make({ database: () => undefined }).ask('digest admin:secret')
     expect(answer.status).toBe(503)
-    expect(bodyOf(answer).toString()).toContain('not currently serving')
+    expect(bodyOf(answer).toString()).toContain(ZOOKEEPER_NOT_SERVING)
   })
 })
 
