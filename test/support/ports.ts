@@ -16,3 +16,9 @@ export const freePort = async (): Promise<number> => {
   const [port = 0] = await freePorts(1)
   return port
 }
+
+/** Reserves 49 consecutive ports and returns the first, for programs that choose their own ports upwards from it. */
+export const freeRange = async (): Promise<number> => {
+  const [port = 0] = await freePorts(49)
+  return port
+}

@@ -5,7 +5,10 @@ import path from 'node:path'
 import { onTestFinished } from 'vitest'
 import type { BenchOptions, Contender } from '../../../cli/bench/options.js'
 import { PHASES } from '../../../cli/bench/options.js'
+import { freeRange } from '../../support/ports.js'
 import { programOf } from '../../support/zab-process.js'
+
+export const firstPort = await freeRange()
 
 export const temporaryData = (): string => {
   const dataDir = mkdtempSync(path.join(tmpdir(), 'zab-bench-test-'))
@@ -41,7 +44,7 @@ export const shortBench = (change: Pick<BenchOptions, 'ours' | 'dataDir'> & Part
   starts: 1,
   nodes: 300,
   explain: true,
-  firstPort: 25_400,
+  firstPort,
   load: programOf('bench/load/main'),
   progress: { step: () => undefined, tick: () => undefined, note: () => undefined, end: () => undefined },
   stop: new AbortController().signal,

@@ -62,7 +62,7 @@ describe('zab fuzz', () => {
       '--cases',
       '50',
       '--shrink',
-      '3s',
+      '2m',
       '--json',
       inside('violated.json'),
     ]
@@ -88,7 +88,7 @@ describe('zab fuzz', () => {
   })
 
   it('says what was reached until then when it is asked', async () => {
-    const args = ['fuzz', '--bug', 'ZK-1291', '--cases', '9', '--shrink', '1s', '--coverage']
+    const args = ['fuzz', '--bug', 'ZK-1291', '--cases', '9', '--shrink', '2m', '--coverage']
     expect((await run(args)).stdout).toMatch(SITUATION)
   })
 
@@ -125,7 +125,7 @@ describe('zab fuzz', () => {
     expect(campaignIn(stdout)).toEqual([1, 1, 1, 2])
     expect(stderr).toMatch(/^.*GITHUB_STEP_SUMMARY.*ENOENT.*\n$/)
     expect([status, existsSync(file)]).toEqual([2, true])
-    expect((await run(args(['--bug', 'ZK-1291', '--shrink', '1s']), removing)).status).toBe(1)
+    expect((await run(args(['--bug', 'ZK-1291', '--shrink', '2m']), removing)).status).toBe(1)
   })
 
   it('leaves standard output to programs when told so', async () => {
@@ -137,7 +137,7 @@ describe('zab fuzz', () => {
 
   it('leaves a page and a summary of the run for GitHub', async () => {
     const summary = inside('summary.md')
-    const args = ['fuzz', '--bug', 'ZK-1291', '--cases', '9', '--html', inside('failure.html'), '--shrink', '1s']
+    const args = ['fuzz', '--bug', 'ZK-1291', '--cases', '9', '--html', inside('failure.html'), '--shrink', '2m']
     expect((await run(args, { GITHUB_STEP_SUMMARY: summary })).status).toBe(1)
     expect(readFileSync(inside('failure.html'), 'utf8')).toMatch(/<title>[^<]*RECV-1/)
     expect(readFileSync(summary, 'utf8')).toMatch(/^### zab fuzz: DISC-3\n[^]*\n```mermaid\nsequenceDiagram\n/)

@@ -40,10 +40,16 @@ describe('with Z3', () => {
   }, 180_000)
 
   /** One obligation of a faulty system or invariant, with its record as far as that still fits. */
-  const verdictOf = async (name: string, system: System, statements: readonly Statement[], cores: Cores) => {
+  const verdictOf = async (
+    name: string,
+    system: System,
+    statements: readonly Statement[],
+    cores: Cores,
+    timeoutMs = 1_000,
+  ) => {
     const obligation = obligationsOf(system, statements, properties, cuts).find((one) => one.name === name)
     if (obligation === undefined) throw new Error(`no obligation ${name}`)
-    return (await discharge(engine, system, obligation, cores, { ...attempts, timeoutMs: 1_000 })).verdict
+    return (await discharge(engine, system, obligation, cores, { ...attempts, timeoutMs })).verdict
   }
 
   it.each([
@@ -54,7 +60,7 @@ describe('with Z3', () => {
     const actions = zab.actions.map((action) =>
       action.name === name ? { ...action, guards: action.guards.filter((one) => one.name !== guard) } : action,
     )
-    expect(await verdictOf(obligation, zab, invariant, recordedCores)).toBe('discharged')
+    expect(await verdictOf(obligation, zab, invariant, recordedCores, attempts.timeoutMs)).toBe('discharged')
     expect(await verdictOf(obligation, { ...zab, actions }, invariant, recordedCores)).not.toBe('discharged')
   })
 
@@ -144,7 +150,7 @@ describe('a second opinion', () => {
   it.each([
     ['gives up', 'echo unknown', /^unknown$/, undefined],
     ['dies', 'kill -9 $$', /\S/, undefined],
-    ['hangs', 'sleep 2; echo unsat', /\S/, 100],
+    ['hangs', `exec '${process.execPath}' -e 'setTimeout(console.log, 60000, "unsat")'`, /\S/, 100],
   ])('of a solver that %s is none: a failure, but where it was announced', async (_, script, reason, timeoutMs) => {
     const opinion = await opinionOf(script, timeoutMs)
     expect(opinion).toMatchObject({

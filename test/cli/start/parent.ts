@@ -2,11 +2,12 @@
 import { fileURLToPath } from 'node:url'
 import { runEnsemble } from '../../../cli/start/run.js'
 import { makeScreen } from '../../../cli/start/screen.js'
+import { freeRange } from '../../support/ports.js'
 
 await runEnsemble({
   voters: 1,
   observers: 0,
-  firstPort: 31_310,
+  firstPort: await freeRange(),
   dataDir: process.argv[2] ?? '',
   restart: false,
   pollMs: 20,

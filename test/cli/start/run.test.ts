@@ -7,6 +7,7 @@ import { fourLetter } from '../../../cli/four-letter.js'
 import { runEnsemble } from '../../../cli/start/run.js'
 import type { Screen } from '../../../cli/start/screen.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
+import { freeRange } from '../../support/ports.js'
 import { numbersIn, optionsIn } from '../output.js'
 
 const FAKE = fileURLToPath(new URL('fake-server.mjs', import.meta.url))
@@ -47,9 +48,11 @@ const makeRecorder = () => {
 }
 
 let dataDir: string
+let firstPort: number
 let stop: AbortController
 
-beforeEach(() => {
+beforeEach(async () => {
+  firstPort = await freeRange()
   dataDir = temporaryDirectory()
   stop = new AbortController()
 })
@@ -64,7 +67,7 @@ const start = (change: { readonly voters?: number; readonly restart?: boolean; r
   const ended = runEnsemble({
     voters: change.voters,
     observers: 0,
-    firstPort: 31_210,
+    firstPort,
     dataDir: change.dataDir ?? dataDir,
     restart: change.restart ?? false,
     pollMs: 20,

@@ -1,5 +1,6 @@
 // Compressed snapshots: written, read, and refused with a reason when they are damaged.
 import * as fs from 'node:fs'
+import { tmpdir } from 'node:os'
 import * as path from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import fc from 'fast-check'
@@ -132,7 +133,7 @@ describe('a snapshot that comes as a stream', () => {
 describe('a snapshot', () => {
   let dataDirectory = ''
   beforeEach(() => {
-    dataDirectory = fs.mkdtempSync('/tmp/zab-compression-')
+    dataDirectory = fs.mkdtempSync(path.join(tmpdir(), 'zab-compression-'))
   })
   afterEach(() => fs.rmSync(dataDirectory, { recursive: true }))
 

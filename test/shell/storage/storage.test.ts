@@ -16,6 +16,7 @@ import { encodeSnapshotFile } from '../../../src/wire/snapshot-file.js'
 import { recordsOf, writeLog } from '../../support/log-files.js'
 import { mentioning } from '../../support/mentioning.js'
 import type { LoggedLine, Opened } from './support/harness.js'
+import { untilTrue } from '../../support/wait.js'
 import { configurationOf, databaseAt, defaultOptions, entries, errorOf, watch } from './support/harness.js'
 
 /** The page that a remedy for damaged data refers to. */
@@ -221,7 +222,7 @@ describe('truncation', () => {
     const second = await open()
     // The snapshot was given up at the close; ask again, and let it be written.
     second.storage.saveSnapshot(Zxids.zxid(1, 4), databaseAt(Zxids.zxid(1, 4)))
-    await waitFor(() => listing().includes('snapshot.100000004'))
+    await untilTrue('storage has caught up', () => listing().includes('snapshot.100000004'))
     await second.persist({ kind: 'Truncate', zxid: Zxids.zxid(1, 2) })
     expect(listing()).not.toContain('snapshot.100000004')
     await close(second)
@@ -295,7 +296,7 @@ describe('snapshots', () => {
     each.storage.saveSnapshot(Zxids.zxid(1, 4), databaseAt(Zxids.zxid(1, 4)))
     each.storage.saveSnapshot(Zxids.zxid(1, 4), databaseAt(Zxids.zxid(1, 4)))
     await each.append(entries(1, 5, 5))
-    await waitFor(() => each.storage.statistics().snapshots === 1)
+    await untilTrue('storage has caught up', () => each.storage.statistics().snapshots === 1)
     expect(lines.filter(([, , event]) => event === 'snapshot.skipped')).toEqual([
       ['info', mentioning('0x100000004'), 'snapshot.skipped'],
     ])
@@ -312,7 +313,7 @@ describe('snapshots', () => {
     const first = await open()
     await first.append(entries(1, 1, 4))
     first.storage.saveSnapshot(Zxids.zxid(1, 4), databaseAt(Zxids.zxid(1, 4)))
-    await waitFor(() => first.storage.statistics().snapshots === 1)
+    await untilTrue('storage has caught up', () => first.storage.statistics().snapshots === 1)
     await close(first)
     const file = path.join(version2(), 'snapshot.100000004')
     const bytes = fs.readFileSync(file)
@@ -566,13 +567,4 @@ const flipped = (bytes: Uint8Array, bit: number): Uint8Array => {
   const result = Uint8Array.from(bytes)
   result[bit >> 3] = (result[bit >> 3] ?? 0) ^ (1 << (bit & 7))
   return result
-}
-
-/** Waits for something that storage does in the background; each turn asks the disk, so a slow disk slows it down, too. */
-const waitFor = async (condition: () => boolean): Promise<void> => {
-  for (let turn = 0; turn < 10_000; turn += 1) {
-    if (condition()) return
-    await fs.promises.readdir(version2())
-  }
-  throw new Error('it did not happen')
 }

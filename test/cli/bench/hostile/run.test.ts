@@ -9,6 +9,7 @@ import type { HostileOptions } from '../../../../cli/bench/hostile/options.js'
 import { runHostile } from '../../../../cli/bench/hostile/run.js'
 import { COLUMNS, renderText } from '../../../../cli/bench/hostile/table.js'
 import { programOf } from '../../../support/zab-process.js'
+import { firstPort } from '../support.js'
 import { numbersIn } from '../../output.js'
 
 let dataDir: string
@@ -37,7 +38,7 @@ const run = (names: readonly string[], change: Partial<HostileOptions> = {}) =>
     seed: 1,
     seconds: 20,
     boundMs: 10_000,
-    firstPort: 26_400,
+    firstPort,
     dataDir,
     attacker: programOf('bench/hostile/attacker'),
     innocent: programOf('bench/hostile/innocent'),
