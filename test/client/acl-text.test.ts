@@ -2,7 +2,7 @@
 import { left, right } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
 import { parseAcl, parseAcls, showAcl } from '../../src/client/acl-text.js'
-import { mentioning } from '../support/mentioning.js'
+import { messageWith } from '../support/messages.js'
 
 it.each(['world:anyone:cdrwa', 'digest:bob:fyVmFCwVbTJYrznoSu1koqYEYF0=:r', 'ip:::1:dw', 'x509:CN=a:'])(
   '%s',
@@ -27,5 +27,5 @@ it.each([
   ['a:b', 'scheme:id:perm'],
   ['world:anyone:rx', 'cdrwa'],
 ])('%s is none', (text, syntax) => {
-  expect(parseAcls(text)).toEqual(left(mentioning(text, syntax)))
+  expect(parseAcls(text)).toEqual(left(messageWith(text, syntax)))
 })

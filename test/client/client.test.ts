@@ -4,7 +4,7 @@ import type { ClientOperation } from '../../src/client/operation.js'
 import type { ClientMessage } from '../../src/service/response.js'
 import { encodeClientMessage } from '../../src/wire/client.js'
 import { Writer } from '../../src/wire/writer.js'
-import { mentioning } from '../support/mentioning.js'
+import { messageWith } from '../support/messages.js'
 import { at, config, connectResponse, Driver, kindsOf, replyTo, sentBy, SESSION } from './driver.js'
 
 const AUTH: ClientOperation = { op: 'auth', scheme: 'digest', auth: new Uint8Array([1]) }
@@ -71,7 +71,7 @@ describe('a session (SESS-1, SESS-3)', () => {
     expect(kindsOf(driver.wait(2000))).toEqual(['Send', 'SetTimer'])
     expect(driver.wait(1000)).toMatchObject([
       { kind: 'Disconnect' },
-      { kind: 'ConnectionLost', hadSession: true, reason: mentioning(6000) },
+      { kind: 'ConnectionLost', hadSession: true, reason: messageWith(6000) },
       { kind: 'Completed', token: 'a', outcome: { kind: 'Unknown', xid: 1 } },
       { kind: 'SetTimer' },
     ])
@@ -230,11 +230,11 @@ describe('credentials', () => {
 
 describe('a server that says what no server may say', () => {
   it.each([
-    ['an answer out of order', replyTo(2), mentioning('FWD-2', 2, 1)],
-    ['an answer to nothing', replyTo(9), mentioning('FWD-2', 9, 1)],
+    ['an answer out of order', replyTo(2), messageWith('FWD-2', 2, 1)],
+    ['an answer to nothing', replyTo(9), messageWith('FWD-2', 9, 1)],
     ['an answer to no credential', replyTo(-4), expect.not.stringContaining('FWD-2')],
     ['watches put back that nobody has named', replyTo(-8), expect.not.stringContaining('FWD-2')],
-    ['a second session', connectResponse(SESSION), mentioning('ConnectResponse', 'Connected')],
+    ['a second session', connectResponse(SESSION), messageWith('ConnectResponse', 'Connected')],
   ])('is left: %s', (_, message, reason: unknown) => {
     const driver = connected()
     driver.submit(READ, 'a')

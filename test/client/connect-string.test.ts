@@ -2,7 +2,7 @@
 import { left, right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { fromServer, parseConnectString, toServer } from '../../src/client/connect-string.js'
-import { mentioning } from '../support/mentioning.js'
+import { messageWith } from '../support/messages.js'
 
 describe('a connect string', () => {
   it.each([
@@ -29,7 +29,7 @@ describe('a connect string', () => {
     ['a:1:2', 'a:1:2', 'host:port'],
     ['a:1/x//y', '/x//y', 'host:port/app'],
   ])('%s is none', (text, invalidPart, syntax) => {
-    expect(parseConnectString(text)).toEqual(left(mentioning(invalidPart, syntax)))
+    expect(parseConnectString(text)).toEqual(left(messageWith(invalidPart, syntax)))
   })
 })
 

@@ -5,7 +5,7 @@ import { adler32 } from '../../src/wire/checksum.js'
 import { showWireError } from '../../src/wire/error.js'
 import { Reader } from '../../src/wire/reader.js'
 import type { Writer } from '../../src/wire/writer.js'
-import { mentioning } from '../support/mentioning.js'
+import { messageWith } from '../support/messages.js'
 import { anyZxid, data, int, long, serverId, text, timeMs } from './arbitraries.js'
 import { encoded, fromHex, toHex } from './support.js'
 
@@ -101,7 +101,7 @@ describe('failures', () => {
     const reader = new Reader(fromHex('00000001'))
     expect([reader.int('first'), reader.long('second'), reader.string('third')]).toEqual([1, 0n, ''])
     expect(reader.error).toEqual({ kind: 'Truncated', what: 'second', offset: 4 })
-    expect(reader.error && showWireError(reader.error)).toEqual(mentioning('Truncated', 'second', 4))
+    expect(reader.error && showWireError(reader.error)).toEqual(messageWith('Truncated', 'second', 4))
     expect(reader.needed).toBe(12)
   })
 

@@ -4,7 +4,7 @@ import { isLeft } from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { describe, expect, it } from 'vitest'
 import { oneOf, optional, readJson, record, taggedUnion, textUpTo, wholeNumber } from '../../src/wire/json.js'
-import { mentioning } from '../support/mentioning.js'
+import { messageWith } from '../support/messages.js'
 
 type Shape =
   | { readonly kind: 'circle'; readonly radius: number }
@@ -46,13 +46,13 @@ describe('a value from JSON', () => {
       ['shapes[0].radius', 1, 9, 'shapes[1].name', 3, '"long"'],
     ],
   ])('%j is none: %j', (value, values) => {
-    expect(read(value)).toEqual(mentioning(...values))
+    expect(read(value)).toEqual(messageWith(...values))
   })
 
   it("is told by its own path where io-ts has tried a union's members", () => {
     const codec = t.type({ size: t.union([t.number, t.null]) })
     const result = readJson(codec, '{"size":"x"}')
-    expect(result).toMatchObject({ left: mentioning('number', 'null', '"x"') })
+    expect(result).toMatchObject({ left: messageWith('number', 'null', '"x"') })
     expect(isLeft(result) && result.left.match(/\.?size(?:\[\d+\])?/g)).toEqual(['size', 'size'])
   })
 
@@ -62,6 +62,6 @@ describe('a value from JSON', () => {
         readJson(drawing, text)
       }),
     )
-    expect(readJson(drawing, '{')).toMatchObject({ left: mentioning('JSON') })
+    expect(readJson(drawing, '{')).toMatchObject({ left: messageWith('JSON') })
   })
 })

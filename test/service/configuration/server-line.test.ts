@@ -2,7 +2,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { parseMemberLine, parseServerLine, renderServerLine } from '../../../src/service/configuration/server-line.js'
-import { mentioning } from '../../support/mentioning.js'
+import { messageWith } from '../../support/messages.js'
 import { ensemble } from './arbitraries.js'
 
 describe('a server line', () => {
@@ -39,6 +39,6 @@ describe('a server line', () => {
     ['server.1=h:1:2;0', ['"0"']],
     ['server.1=h:1:70000', [1, 65535]],
   ])('%s is refused', (line, values) => {
-    expect(parseMemberLine(line)).toMatchObject({ left: { reason: mentioning(...values) } })
+    expect(parseMemberLine(line)).toMatchObject({ left: { reason: messageWith(...values) } })
   })
 })

@@ -9,7 +9,7 @@ import {
   parseConfigurationText,
   renderConfigurationText,
 } from '../../../src/service/configuration/text.js'
-import { mentioning } from '../../support/mentioning.js'
+import { messageWith } from '../../support/messages.js'
 import { configuration } from './arbitraries.js'
 
 const why = (text: string): string | undefined => {
@@ -49,11 +49,11 @@ describe('the configuration text', () => {
   })
 
   it('names what is wrong, first of all the first', () => {
-    expect(why('server.1=a:1:2\ndataDir=/x')).toEqual(mentioning(2, 'dataDir'))
-    expect(why('server.1=a:1:2\nversion=xyz')).toEqual(mentioning(2, 'version', 'xyz'))
-    expect(why('version=10000000000000000')).toEqual(mentioning('10000000000000000', 64))
-    expect(why('server.5=a:7\nserver.6=b:8')).toEqual(mentioning(1, 'server.5', 'a:7'))
-    expect(why('server.1=\\u12')).toEqual(mentioning('server.1', '\\u'))
+    expect(why('server.1=a:1:2\ndataDir=/x')).toEqual(messageWith(2, 'dataDir'))
+    expect(why('server.1=a:1:2\nversion=xyz')).toEqual(messageWith(2, 'version', 'xyz'))
+    expect(why('version=10000000000000000')).toEqual(messageWith('10000000000000000', 64))
+    expect(why('server.5=a:7\nserver.6=b:8')).toEqual(messageWith(1, 'server.5', 'a:7'))
+    expect(why('server.1=\\u12')).toEqual(messageWith('server.1', '\\u'))
   })
 
   it('can be of use without a right to be: an unreadable one, or one without members, is nothing', () => {
@@ -85,17 +85,17 @@ describe('whatever arrives', () => {
 
   it('has at most so many members, properties and names in a group', () => {
     expect(configurationFrom(servers(MAXIMUM_MEMBERS))?.members.length).toBe(MAXIMUM_MEMBERS)
-    expect(why(servers(MAXIMUM_MEMBERS + 1))).toEqual(mentioning(1000))
+    expect(why(servers(MAXIMUM_MEMBERS + 1))).toEqual(messageWith(1000))
     const line = (index: number): string => `weight.${index}=1\n`
     expect(why(Array.from({ length: 3 * MAXIMUM_MEMBERS + 2 }, (_, index) => line(index)).join(''))).toEqual(
-      mentioning(1000),
+      messageWith(1000),
     )
-    expect(why(`server.1=a:1:2\ngroup.1=${'1:'.repeat(MAXIMUM_MEMBERS)}1`)).toEqual(mentioning(1000))
+    expect(why(`server.1=a:1:2\ngroup.1=${'1:'.repeat(MAXIMUM_MEMBERS)}1`)).toEqual(messageWith(1000))
   })
 
   it('is not looked at when it is too long', () => {
     expect(parseConfigurationText(`#${'x'.repeat(MAXIMUM_TEXT_LENGTH - 1)}`)._tag).toBe('Right')
-    expect(why(`#${'x'.repeat(MAXIMUM_TEXT_LENGTH)}`)).toEqual(mentioning(MAXIMUM_TEXT_LENGTH))
+    expect(why(`#${'x'.repeat(MAXIMUM_TEXT_LENGTH)}`)).toEqual(messageWith(MAXIMUM_TEXT_LENGTH))
   })
 
   // Each of these took time in the square of its length once; a test that has to wait for hours fails.

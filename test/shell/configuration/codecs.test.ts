@@ -7,7 +7,7 @@ import { EFFECTIVE_KEYS } from '../../../src/shell/configuration/effective-keys.
 import type { EffectiveKey } from '../../../src/shell/configuration/effective-keys.js'
 import { parse } from '../../../src/shell/configuration/zoo-cfg.js'
 import { decodeWholeNumber, parseWholeNumber } from '../../../src/service/whole-number.js'
-import { mentioning } from '../../support/mentioning.js'
+import { messageWith } from '../../support/messages.js'
 
 type NumericKeyName = {
   [K in EffectiveKey]: (typeof EFFECTIVE_KEYS)[K] extends NumericKey ? K : never
@@ -110,7 +110,7 @@ describe('a number of zoo.cfg', () => {
     (key, text) => {
       const read = readNumber(key, text)
       const { greatest, least } = EFFECTIVE_KEYS[key].range
-      if (read.kind === 'Refused') expect(read.reason).toEqual(mentioning(least, greatest))
+      if (read.kind === 'Refused') expect(read.reason).toEqual(messageWith(least, greatest))
       else {
         expect(Number.isInteger(read.value) && read.value >= least && read.value <= greatest).toBe(true)
         if (read.kind === 'Replaced') expect(read.warning).toContain(String(read.value))

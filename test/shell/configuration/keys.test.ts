@@ -8,7 +8,7 @@ import { whyWithoutEffect } from '../../../src/shell/configuration/keys.js'
 import { isSecurityKey } from '../../../src/shell/configuration/security-keys.js'
 import { valuesOf } from '../../../src/shell/configuration/values.js'
 import { NO_ENSEMBLE, PROMETHEUS, parse, readSettings } from '../../../src/shell/configuration/zoo-cfg.js'
-import { mentioning } from '../../support/mentioning.js'
+import { messageWith } from '../../support/messages.js'
 
 const read = (line: string) => parse(`dataDir=/d\n${line}`, 'zoo.cfg')
 
@@ -144,7 +144,7 @@ describe('the table of keys', () => {
     expect(outcome('jaasLoginRenew=3600000')).toBe('note: jaasLoginRenew')
     expect(outcome('fooBar=1')).toBe('warning: fooBar')
     expect(read('snapCount=9\nzookeeper.snapCount=7')).toMatchObject({
-      right: { settings: { snapCount: 7 }, warnings: [{ line: 2, key: 'snapCount', reason: mentioning(3) }] },
+      right: { settings: { snapCount: 7 }, warnings: [{ line: 2, key: 'snapCount', reason: messageWith(3) }] },
     })
   })
 })

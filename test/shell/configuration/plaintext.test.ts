@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { complete } from '../../../src/shell/configuration/complete.js'
 import { plaintextPorts } from '../../../src/shell/configuration/plaintext.js'
 import { parse } from '../../../src/shell/configuration/zoo-cfg.js'
-import { mentioning } from '../../support/mentioning.js'
+import { messageWith } from '../../support/messages.js'
 
 const ENSEMBLE = ['initLimit=10', 'syncLimit=5', 'server.1=a:1:2', 'server.2=b:1:2']
 const TLS = ['sslQuorum=true', 'ssl.quorum.keyStore.location=k', 'ssl.quorum.trustStore.location=t']
@@ -40,7 +40,7 @@ describe('plaintext', () => {
   it('is refused where zoo.cfg says so', () => {
     const safe = 'plaintextBeyondLoopback=no'
     expect(configurationOf([safe, 'clientPort=2181'])).toMatchObject({
-      left: [{ key: 'plaintextBeyondLoopback', reason: mentioning('0.0.0.0:2181') }],
+      left: [{ key: 'plaintextBeyondLoopback', reason: messageWith('0.0.0.0:2181') }],
     })
     expect(configurationOf([safe, 'clientPort=2181', 'clientPortAddress=::1'])._tag).toBe('Right')
   })

@@ -1,7 +1,7 @@
 /** Compares configuration errors and warnings by kind, position, key and values. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import type { ConfigurationError, ConfigurationWarning } from '../../../src/service/configuration/error.js'
-import { mentioning, type Value } from '../../support/mentioning.js'
+import { messageWith, type Value } from '../../support/messages.js'
 
 /** Kind, file, line and key, as in `Invalid zoo.cfg:2 tickTime`. */
 type ProblemId = `${ConfigurationError['kind'] | 'Warning'} ${string}:${number} ${string}`
@@ -20,4 +20,4 @@ export const errorsIn = (result: Either<readonly ConfigurationError[], unknown>)
   result._tag === 'Left' ? result.left.map(summarize) : []
 
 /** Matches a summary with this id whose text contains the values. */
-export const problem = (id: ProblemId, ...values: readonly Value[]): unknown => ({ id, text: mentioning(...values) })
+export const problem = (id: ProblemId, ...values: readonly Value[]): unknown => ({ id, text: messageWith(...values) })

@@ -5,7 +5,7 @@ import { showError, showWarning } from '../../../src/service/configuration/error
 import { defaultSettings } from '../../../src/shell/configuration/render.js'
 import type { Settings } from '../../../src/shell/configuration/start-configuration.js'
 import { parse } from '../../../src/shell/configuration/zoo-cfg.js'
-import { mentioning } from '../../support/mentioning.js'
+import { messageWith } from '../../support/messages.js'
 import { errorsIn, problem, summarize } from './problems.js'
 
 const THREE = ['server.1=a:2888:3888', 'server.2=b:2888:3888', 'server.3=c:2888:3888:observer;2181']
@@ -277,8 +277,8 @@ describe('zoo.cfg', () => {
   it('prints the position, key, reason and remedy of a problem', () => {
     const warning = { file: 'zoo.cfg', line: 2, key: 'tickTime', reason: 'REASON' }
     const values = ['zoo.cfg:2', 'tickTime', 'REASON']
-    expect(showWarning(warning)).toEqual(mentioning(...values))
-    expect(showError({ ...warning, kind: 'Invalid', remedy: 'REMEDY' })).toEqual(mentioning(...values, 'REMEDY'))
+    expect(showWarning(warning)).toEqual(messageWith(...values))
+    expect(showError({ ...warning, kind: 'Invalid', remedy: 'REMEDY' })).toEqual(messageWith(...values, 'REMEDY'))
     expect(showWarning({ ...warning, line: 0 })).toMatch(/zoo\.cfg(?!:0)/)
   })
 

@@ -9,7 +9,7 @@ import { makeLoopTurn } from '../../../src/shell/runtime/loop-turn.js'
 import { get } from '../../support/http.js'
 import { untilTrue } from '../../support/wait.js'
 import { closed, open, recordingLog } from '../network/support.js'
-import { mentioning } from '../../support/mentioning.js'
+import { messageWith } from '../../support/messages.js'
 
 /** More than the network holds. */
 const PIECES = 400
@@ -230,7 +230,7 @@ describe('a port for HTTP', () => {
   it('that is taken is told, and not thrown', async () => {
     const { port } = await start(() => text(200, 'fine'))
     await expect(start(() => text(200, 'other'), port)).rejects.toMatchObject({
-      message: mentioning('EADDRINUSE', port),
+      message: messageWith('EADDRINUSE', port),
     })
   })
 })

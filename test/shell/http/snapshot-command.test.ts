@@ -10,7 +10,7 @@ import type { HttpAnswer, HttpRequest } from '../../../src/shell/http/http-port.
 import type { SnapshotHost } from '../../../src/shell/http/snapshot-command.js'
 import { makeSnapshotCommand, mayHaveAll } from '../../../src/shell/http/snapshot-command.js'
 import { SnapshotFileDecoder } from '../../../src/wire/snapshot-file.js'
-import { mentioning } from '../../support/mentioning.js'
+import { messageWith } from '../../support/messages.js'
 
 const ZOOKEEPER_NOT_AUTHORIZED = 'Not authorized'
 const ZOOKEEPER_NOT_SERVING = 'This ZooKeeper instance is not currently serving requests'
@@ -80,7 +80,7 @@ describe('a snapshot', () => {
 
   it('names the superuser setting when it refuses a password', async () => {
     const refusal = bodyOf(await make().ask('digest admin:mistyped')).toString()
-    expect(refusal).toEqual(mentioning(ZOOKEEPER_NOT_AUTHORIZED, 'superDigest'))
+    expect(refusal).toEqual(messageWith(ZOOKEEPER_NOT_AUTHORIZED, 'superDigest'))
   })
 
   it('believes no address that a header names', async () => {

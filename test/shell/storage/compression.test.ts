@@ -25,7 +25,7 @@ import {
   snapshotChunks,
   writeSnapshot,
 } from '../../../src/shell/storage/snapshots.js'
-import { mentioning } from '../../support/mentioning.js'
+import { messageWith } from '../../support/messages.js'
 
 async function* chunks(...all: readonly Uint8Array[]): AsyncGenerator<Uint8Array, void> {
   for (const chunk of all) yield Promise.resolve(chunk)
@@ -125,8 +125,8 @@ describe('a snapshot that comes as a stream', () => {
     const read = (changes: Partial<typeof most>) =>
       readSnapshotStream(chunks(...snapshotChunks(zxid(1, 5), empty)), { ...most, ...changes }, 1000)
     expect(isRight(await read({}))).toBe(true)
-    expect(await read({ records: 1 })).toEqual(left(mentioning(1)))
-    expect(await read({ bytes: 10 })).toEqual(left(mentioning(10)))
+    expect(await read({ records: 1 })).toEqual(left(messageWith(1)))
+    expect(await read({ bytes: 10 })).toEqual(left(messageWith(10)))
   })
 })
 
@@ -177,7 +177,7 @@ describe('a snapshot', () => {
         return isLeft(found) ? found.left : undefined
       }
       expect(await reasonFor(whole.subarray(0, -30))).toBeDefined()
-      expect(await reasonFor(Buffer.from('ZKSN'))).toEqual(mentioning(compression === 'gz' ? 'gzip' : 'snappy'))
+      expect(await reasonFor(Buffer.from('ZKSN'))).toEqual(messageWith(compression === 'gz' ? 'gzip' : 'snappy'))
       expect(await looksComplete({ fileSystem: nodeFileSystem, dataDirectory }, name)).toBe(false)
       const flipped = Buffer.from(whole)
       flipped[whole.length >> 1] = (flipped[whole.length >> 1] ?? 0) ^ 0x40

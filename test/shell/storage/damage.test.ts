@@ -5,7 +5,7 @@ import { showStorageError, type StorageError } from '../../../src/shell/storage/
 import { judgeTail } from '../../../src/shell/storage/tail.js'
 import { encodeLogRecord } from '../../../src/wire/log.js'
 import { Writer } from '../../../src/wire/writer.js'
-import { mentioning } from '../../support/mentioning.js'
+import { messageWith } from '../../support/messages.js'
 import type { LoggedLine } from './support/harness.js'
 import { entries, entry, errorOf, nameOf, open } from './support/harness.js'
 import type { SimulatedDisk } from './support/simulated-disk.js'
@@ -58,7 +58,7 @@ describe('RECV-11: a torn last record', () => {
       expect(each.names()).toEqual(names.slice(0, RECORDS - 1))
       // A record begins with four zero bytes: as long as nothing else is there, nothing was written.
       if (kept > startOf(RECORDS - 1) + 5) {
-        expect(lines).toContainEqual(['warn', mentioning(LOG, startOf(RECORDS - 1)), 'log.torn'])
+        expect(lines).toContainEqual(['warn', messageWith(LOG, startOf(RECORDS - 1)), 'log.torn'])
         expect(damaged.read(LOG)).toHaveLength(startOf(RECORDS - 1))
       }
       // The name of the torn record's successor is free, and the new record counts.
@@ -154,7 +154,7 @@ describe('other damage', () => {
     const disk = await written()
     const content = Uint8Array.from(disk.read(LOG)).fill(0, startOf(1), startOf(2))
     const { error } = await outcome(withLog(disk, content))
-    expect(error).toMatchObject({ kind: 'CorruptLog', offset: startOf(1), reason: mentioning(startOf(2)) })
+    expect(error).toMatchObject({ kind: 'CorruptLog', offset: startOf(1), reason: messageWith(startOf(2)) })
   })
 
   test('random bytes after the last record are never taken for one', async () => {
@@ -176,7 +176,7 @@ describe('other damage', () => {
     content.set(second, startOf(2))
     const { error } = await outcome(withLog(disk, content))
     expect(error).toMatchObject({ kind: 'BrokenHistory', previous: Zxids.zxid(1, 1), zxid: Zxids.zxid(1, 3) })
-    expect(error && showStorageError(error)).toEqual(mentioning('0x100000001', '0x100000003'))
+    expect(error && showStorageError(error)).toEqual(messageWith('0x100000001', '0x100000003'))
   })
 
   test('a record of any length is read: no limit of today refuses what was written under another', async () => {

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import * as Zxids from '../../../src/core/zxid.js'
 import { remedyFor, showStorageError } from '../../../src/shell/storage/error.js'
 import { SNAPSHOT_RETRY_RECORDS } from '../../../src/shell/storage/queue.js'
-import { mentioning } from '../../support/mentioning.js'
+import { messageWith } from '../../support/messages.js'
 import type { LoggedLine } from './support/harness.js'
 import { databaseAt, entries, errorOf, open } from './support/harness.js'
 import { loseUnsynced, makeDisk } from './support/simulated-disk.js'
@@ -32,7 +32,7 @@ describe('RECV-14: a refused operation', () => {
     expect(disk.operations()).toBe(before)
     const failure = each.failure()
     expect(failure).toMatchObject({ kind: 'Io', operation, code })
-    expect(failure && showStorageError(failure)).toEqual(mentioning(code, remedyFor(code)))
+    expect(failure && showStorageError(failure)).toEqual(messageWith(code, remedyFor(code)))
     await each.storage.close()
   })
 
@@ -67,7 +67,7 @@ describe('RECV-14: a refused operation', () => {
     each.storage.saveSnapshot(Zxids.zxid(1, 2), databaseAt(Zxids.zxid(1, 2)))
     await each.append(entries(1, 3, 3))
     await each.storage.close()
-    expect(lines).toContainEqual(['error', mentioning('0x100000002', 'ENOSPC'), 'snapshot.failed'])
+    expect(lines).toContainEqual(['error', messageWith('0x100000002', 'ENOSPC'), 'snapshot.failed'])
     expect(each.failure()).toBeUndefined()
     expect((await open(disk)).names()).toEqual(['1:1', '1:2', '1:3'])
   })
@@ -88,8 +88,8 @@ describe('RECV-14: a refused operation', () => {
         await each.persist({ kind: 'AcceptedEpoch', epoch: epoch + 10 * round })
     }
     expect(lines.filter(([, , event]) => event === 'snapshot.failed').map(([, text]) => text)).toEqual([
-      mentioning('0x100000002'),
-      ...[2, 3, 4].map((count) => mentioning('0x100000002', count)),
+      messageWith('0x100000002'),
+      ...[2, 3, 4].map((count) => messageWith('0x100000002', count)),
     ])
     expect(each.storage.statistics()).toMatchObject({ failedSnapshots: 4, failedSnapshotsInARow: 4, snapshots: 0 })
     expect(disk.listing()).toEqual(expect.arrayContaining([...before]))

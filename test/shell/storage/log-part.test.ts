@@ -10,7 +10,7 @@ import { makeRecordBatch } from '../../../src/shell/storage/batch.js'
 import type { LoggedTransaction } from '../../../src/shell/storage/log-part.js'
 import { readLogPart, seekLogPart } from '../../../src/shell/storage/log-part.js'
 import { fileName } from '../../../src/shell/storage/names.js'
-import { mentioning } from '../../support/mentioning.js'
+import { messageWith } from '../../support/messages.js'
 import { databaseAt, defaultOptions, entries, entry, open } from './support/harness.js'
 import type { SimulatedDisk } from './support/simulated-disk.js'
 import { makeDisk } from './support/simulated-disk.js'
@@ -127,7 +127,7 @@ describe('a directory of Apache’s server, which keeps the log before a SNAP', 
 
   test('has a hole that no counter shows: it is seen by the snapshot', async () => {
     const disk = await withHole()
-    await expect(read(disk, z(1, 3), z(3, 2), z(2, 7))).rejects.toMatchObject({ message: mentioning('1:5', '3:1') })
+    await expect(read(disk, z(1, 3), z(3, 2), z(2, 7))).rejects.toMatchObject({ message: messageWith('1:5', '3:1') })
     expect(await read(disk, z(3, 1), z(3, 3), z(2, 7))).toEqual(['3:2', '3:3'])
     // Were the log taken at its word, the hole would be sent as if it were none.
     expect(await read(disk, z(1, 3), z(3, 2), Zxids.ZERO)).toEqual(['1:4', '1:5', '3:1', '3:2'])
@@ -138,7 +138,7 @@ describe('a directory of Apache’s server, which keeps the log before a SNAP', 
     await disk.makeDirectory(DIRECTORY)
     await leaveLog(disk, entries(1, 1, 5))
     await leaveLog(disk, entries(1, 9, 12))
-    await expect(read(disk, z(1, 3), z(1, 10), z(1, 8))).rejects.toMatchObject({ message: mentioning('1:5', '1:9') })
+    await expect(read(disk, z(1, 3), z(1, 10), z(1, 8))).rejects.toMatchObject({ message: messageWith('1:5', '1:9') })
   })
 
   test('may go back to what it has (ZOOKEEPER-4394): that comes once', async () => {

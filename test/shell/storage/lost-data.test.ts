@@ -10,7 +10,7 @@ import { showStorageError } from '../../../src/shell/storage/error.js'
 import type { LastEnsemble } from '../../../src/shell/storage/last-ensemble.js'
 import type { Storage, StorageError, StorageOptions } from '../../../src/shell/storage/storage.js'
 import { openStorage } from '../../../src/shell/storage/storage.js'
-import { mentioning } from '../../support/mentioning.js'
+import { messageWith } from '../../support/messages.js'
 import type { LoggedLine } from './support/harness.js'
 import { configurationOf, databaseAt, defaultOptions, entries, watch } from './support/harness.js'
 
@@ -111,7 +111,7 @@ describe('the mark of the last ensemble', () => {
       fs.writeFileSync(version2('lastEnsemble'), text)
       const error = await refusal()
       expect(error).toMatchObject({ kind: 'BadEnsembleFile', path: version2('lastEnsemble') })
-      expect(showStorageError(error)).toEqual(mentioning(version2('lastEnsemble'), 'zoo.cfg'))
+      expect(showStorageError(error)).toEqual(messageWith(version2('lastEnsemble'), 'zoo.cfg'))
     }
   })
 
@@ -155,7 +155,7 @@ describe('history that is given up is told of', () => {
 
   test('by a truncation', async () => {
     expect(await changed({ kind: 'Truncate', zxid: Zxids.zxid(1, 2) })).toEqual([
-      ['warn', mentioning('0x100000002', '0x100000005'), 'history.dropped'],
+      ['warn', messageWith('0x100000002', '0x100000005'), 'history.dropped'],
     ])
   })
 
@@ -169,7 +169,7 @@ describe('history that is given up is told of', () => {
     ['of the same epoch, farther on: nothing is lost', Zxids.zxid(1, 9), 'info', 'history.replaced'],
   ])('by a snapshot %s', async (_, zxid, level, event) => {
     expect(await changed({ kind: 'Snapshot', zxid, entries: [] })).toEqual([
-      [level, mentioning('0x100000005', Zxids.toHex(zxid)), event],
+      [level, messageWith('0x100000005', Zxids.toHex(zxid)), event],
     ])
   })
 

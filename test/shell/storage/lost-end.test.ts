@@ -5,7 +5,7 @@ import { toStorageError } from '../../../src/shell/storage/error.js'
 import { COMMITTED_ZXID } from '../../../src/shell/storage/names.js'
 import type { StorageOptions } from '../../../src/shell/storage/storage.js'
 import { showStorageError } from '../../../src/shell/storage/storage.js'
-import { mentioning } from '../../support/mentioning.js'
+import { messageWith } from '../../support/messages.js'
 import type { LoggedLine } from './support/harness.js'
 import { entries, open } from './support/harness.js'
 import type { SimulatedDisk } from './support/simulated-disk.js'
@@ -41,7 +41,7 @@ const told = async (disk: SimulatedDisk, options: Partial<StorageOptions> = {}) 
   return lines
 }
 
-const LOST = mentioning(`/data/version-2/${COMMITTED_ZXID}`, '0x100000003', '0x100000006')
+const LOST = messageWith(`/data/version-2/${COMMITTED_ZXID}`, '0x100000003', '0x100000006')
 
 describe('a log that ends before what was committed', () => {
   test('is reported with the file and both zxids; a complete log is not reported', async () => {
@@ -62,7 +62,7 @@ describe('a log that ends before what was committed', () => {
   test('is told when nothing but the note is left', async () => {
     const disk = await used()
     for (const name of ['log.100000001', 'log.100000004', 'snapshot.0']) await disk.remove(`/data/version-2/${name}`)
-    expect(await told(disk)).toEqual([['warn', mentioning('0x0'), 'log.lost']])
+    expect(await told(disk)).toEqual([['warn', messageWith('0x0'), 'log.lost']])
   })
 
   test('is none where the operator says that the directory is new', async () => {
@@ -87,10 +87,10 @@ describe('an epoch file that is none', () => {
     ['acceptedEpoch', '0', 'EpochsContradict'],
   ])('stops a member, and nobody who is alone: %s %j', async (name, text, kind) => {
     const member = await broken(name, text)
-    expect(await told(member, { decidesAlone: true })).toEqual([['refused', mentioning(name), kind]])
+    expect(await told(member, { decidesAlone: true })).toEqual([['refused', messageWith(name), kind]])
     const alone = await broken(name, text)
     alone.put('/data/version-2/lastEnsemble', new TextEncoder().encode('alone\n'))
-    expect(await told(alone, { decidesAlone: true })).toEqual([['warn', mentioning(name), 'epoch.rewritten']])
+    expect(await told(alone, { decidesAlone: true })).toEqual([['warn', messageWith(name), 'epoch.rewritten']])
     expect(await told(alone, { decidesAlone: true })).toEqual([])
   })
 })

@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest'
 import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
-import { mentioning } from '../../support/mentioning.js'
+import { messageWith } from '../../support/messages.js'
 import type { Opened } from './support/harness.js'
 import type { LoggedLine } from './support/harness.js'
 import { databaseAt, open } from './support/harness.js'
@@ -55,7 +55,7 @@ describe('a snapshot alone', () => {
       disk.put(`${DIRECTORY}/${name}`, new TextEncoder().encode('0'))
     const lines: LoggedLine[] = []
     const each = await open(disk, { log: (...line) => void lines.push(line) })
-    expect(lines).toEqual([['warn', mentioning('acceptedEpoch', 0, 7), 'epoch.behind']])
+    expect(lines).toEqual([['warn', messageWith('acceptedEpoch', 0, 7), 'epoch.behind']])
     await each.storage.close()
   })
 })

@@ -14,7 +14,7 @@ import type { StorageOptions } from '../../../src/shell/storage/storage.js'
 import { itemsOf } from '../../../src/service/snapshot.js'
 import { encodeSnapshotFile } from '../../../src/wire/snapshot-file.js'
 import { recordsOf, writeLog } from '../../support/log-files.js'
-import { mentioning } from '../../support/mentioning.js'
+import { messageWith } from '../../support/messages.js'
 import type { LoggedLine, Opened } from './support/harness.js'
 import { untilTrue } from '../../support/wait.js'
 import { configurationOf, databaseAt, defaultOptions, entries, errorOf, watch } from './support/harness.js'
@@ -194,7 +194,7 @@ describe('appends', () => {
     const each = await open()
     await each.append(entries(1, 1, 2))
     await expect(each.append(entries(1, 4, 4))).rejects.toMatchObject({
-      message: mentioning('0x100000004', '0x100000002'),
+      message: messageWith('0x100000004', '0x100000002'),
     })
     expect(each.failure()?.kind).toBe('Misused')
   })
@@ -298,7 +298,7 @@ describe('snapshots', () => {
     await each.append(entries(1, 5, 5))
     await untilTrue('storage has caught up', () => each.storage.statistics().snapshots === 1)
     expect(lines.filter(([, , event]) => event === 'snapshot.skipped')).toEqual([
-      ['info', mentioning('0x100000004'), 'snapshot.skipped'],
+      ['info', messageWith('0x100000004'), 'snapshot.skipped'],
     ])
     expect(listing()).toEqual(
       expect.arrayContaining(['log.100000001', 'log.100000005', 'snapshot.0', 'snapshot.100000004']),
@@ -322,7 +322,7 @@ describe('snapshots', () => {
       const second = await open()
       expect(second.storage.recovered.durable.base).toEqual(Zxids.ZERO)
       expect(second.names()).toEqual(['1:1', '1:2', '1:3', '1:4'])
-      expect(lines).toContainEqual(['warn', mentioning(file), 'snapshot.unusable'])
+      expect(lines).toContainEqual(['warn', messageWith(file), 'snapshot.unusable'])
       await close(second)
     }
   })
@@ -414,7 +414,7 @@ describe('what is refused', () => {
     await close(first)
     const file = path.join(version2(), 'log.100000001')
     fs.writeFileSync(file, flipped(fs.readFileSync(file), 8 * 60))
-    expect(showStorageError(await refusal())).toEqual(mentioning(file, 16, RECOVERY_GUIDE))
+    expect(showStorageError(await refusal())).toEqual(messageWith(file, 16, RECOVERY_GUIDE))
   })
 })
 

@@ -10,5 +10,5 @@ const patternOf = (value: Value): string => {
 }
 
 /** Matches a non-empty string that contains all the values, in any order. */
-export const mentioning = (...values: readonly Value[]): unknown =>
+export const messageWith = (...values: readonly Value[]): unknown =>
   expect.stringMatching(new RegExp(`^${values.map((value) => `(?=.*${patternOf(value)})`).join('')}.`, 's'))
