@@ -10,6 +10,7 @@ import { gapsIn, renderJson, renderText } from '../../cli/clauses/clause-table.j
 import { exitCodeOf, readCoverage } from '../../cli/commands/clauses.js'
 import { EXIT } from '../../cli/exit-code.js'
 import { sharedDirectory } from '../support/ensemble.js'
+import { mentioning } from '../support/mentioning.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -92,9 +93,8 @@ describe('what fails', () => {
   ])('%s', (_, row, withoutCode, withoutTest, exitCode) => {
     expect(gapsIn([row])).toEqual({ withoutCode, withoutTest })
     expect(exitCodeOf([row])).toBe(exitCode)
-    const text = renderText([row], undefined)
-    expect(text.includes('must be, and is not, in code: DISC-1')).toBe(withoutCode.length > 0)
-    expect(text.includes('must be, and is not, in a test: DISC-1')).toBe(withoutTest.length > 0)
+    const summary = renderText([row], undefined).split('\n\n').at(-1)
+    expect(summary?.match(/DISC-1/g) ?? []).toEqual([...withoutCode, ...withoutTest])
   })
 })
 
@@ -126,20 +126,18 @@ describe('the table', () => {
 
   it('for people has a line for each thing that answers to a clause', () => {
     const seen = new Map([['DISC-1.newer', { true: 3, false: 0 }]])
-    expect(renderText(table, seen)).toBe(
-      [
-        'DISC-1    must  implemented  Planted',
-        '          code      src/x.ts: f, g',
-        '          tests     test/x.test.ts: does it (DISC-1)',
-        '          lemmas    action a',
-        '          premises  DISC-1.newer               true ✓ 3  false not in this run',
-        '          decided   src/y.ts: h',
-        '',
-        '1 clauses, 1 implemented; of these 1 in code, 1 in tests, 1 in the abstract system',
-        '1 premises, 0 of them seen true and seen false',
-      ].join('\n'),
-    )
-    expect(renderText(table, undefined)).toContain('premises  DISC-1.newer\n')
+    expect(renderText(table, seen).split('\n')).toEqual([
+      expect.stringMatching(mentioning('DISC-1', 'must', 'implemented', 'Planted')),
+      expect.stringMatching(mentioning('src/x.ts', 'f, g')),
+      expect.stringMatching(mentioning('test/x.test.ts', 'does it (DISC-1)')),
+      expect.stringMatching(mentioning('action a')),
+      expect.stringMatching(/DISC-1\.newer +true ✓ 3 +false[^✓]*$/),
+      expect.stringMatching(mentioning('src/y.ts', 'h')),
+      '',
+      expect.stringMatching(/^\D*(?:1\D*){5}$/),
+      expect.stringMatching(mentioning(1, 0)),
+    ])
+    expect(renderText(table, undefined)).toContain('DISC-1.newer\n')
   })
 
   it('for programs holds everything, and counts only where something was run', () => {

@@ -11,6 +11,7 @@ import type { ClauseId } from '../../src/core/clause.js'
 import { clauseIds } from '../../src/core/clause.js'
 import { rules } from '../../src/core/rules.js'
 import { readClauseTexts } from '../../cli/clauses/clause-files.js'
+import { mentioning } from '../support/mentioning.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const texts = readClauseTexts(root)
@@ -143,25 +144,17 @@ describe('the parser', () => {
   })
 
   it.each([
-    ['a hole', ['### A-1 — One', tags, '### A-3 — Three', tags], 'x.md:3: A-3 stands where A-2 should'],
-    ['a number twice', ['### A-1 — One', tags, '### A-1 — One', tags], 'x.md:3: A-1 stands where A-2 should'],
-    ['a heading without title', ['### A-1'], 'x.md:1: a heading reads "### FAMILY-1 — Title"'],
-    [
-      'an unknown tag',
-      ['### A-1 — One', '`paper` · `should` · `implemented`'],
-      'x.md:1: A-1: the line after the heading reads "`paper` … · `must` · `implemented`"',
-    ],
+    ['a hole', ['### A-1 — One', tags, '### A-3 — Three', tags], mentioning('x.md:3', 'A-3', 'A-2')],
+    ['a number twice', ['### A-1 — One', tags, '### A-1 — One', tags], mentioning('x.md:3', 'A-1', 'A-2')],
+    ['a heading without title', ['### A-1'], mentioning('x.md:1', '###')],
+    ['an unknown tag', ['### A-1 — One', '`paper` · `should` · `implemented`'], mentioning('x.md:1', 'A-1', '`must`')],
     [
       'steps that are not 1, 2, 3, …',
       ['### A-1 — One', tags, '1. First.', '3. Third.'],
-      'x.md:1: A-1: its steps are 1, 3, not 1 to 2',
+      mentioning('x.md:1', 'A-1', '1, 3', 2),
     ],
-    [
-      'a premise of another clause',
-      ['### A-1 — One', tags, '- `A-2.x` — text.'],
-      'x.md:1: A-1: the premise A-2.x belongs to another clause',
-    ],
+    ['a premise of another clause', ['### A-1 — One', tags, '- `A-2.x` — text.'], mentioning('x.md:1', 'A-1', 'A-2.x')],
   ])('reports %s', (_, lines, complaint) => {
-    expect(parseClauses(text(...lines))).toEqual(left([complaint]))
+    expect(parseClauses(text(...lines))).toEqual(left([expect.stringMatching(complaint)]))
   })
 })

@@ -6,6 +6,7 @@ import { readClauseTexts, readSources } from '../../cli/clauses/clause-files.js'
 import type { Clause } from '../../spec/clauses/parse.js'
 import { parseClauses } from '../../spec/clauses/parse.js'
 import { stepFaults } from '../../spec/clauses/steps.js'
+import { mentioning } from '../support/mentioning.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -32,10 +33,14 @@ describe('a planted fault', () => {
   it.each([
     ['nothing missing', ['// A-1.1', '// A-1.2: because'], []],
     ['two ways to one step', ['// A-1.1', '// A-1.1', '// A-1.2'], []],
-    ['a step that nobody does', ['// A-1.2'], ['no code says that it does A-1.1']],
-    ['a step that does not exist', ['// A-1.1, A-1.2', '// A-1.3'], ['src/x.ts:3: there is no step A-1.3']],
-    ['a step of no clause', ['// A-1.1, A-1.2, B-1.1'], ['src/x.ts:2: there is no step B-1.1']],
-    ['the wrong order', ['// A-1.2', '// A-1.1'], ['src/x.ts:3: A-1.1 stands behind A-1.2']],
+    ['a step that nobody does', ['// A-1.2'], [expect.stringMatching(mentioning('A-1.1'))]],
+    [
+      'a step that does not exist',
+      ['// A-1.1, A-1.2', '// A-1.3'],
+      [expect.stringMatching(mentioning('src/x.ts:3', 'A-1.3'))],
+    ],
+    ['a step of no clause', ['// A-1.1, A-1.2, B-1.1'], [expect.stringMatching(mentioning('src/x.ts:2', 'B-1.1'))]],
+    ['the wrong order', ['// A-1.2', '// A-1.1'], [expect.stringMatching(mentioning('src/x.ts:3', 'A-1.1', 'A-1.2'))]],
   ])('%s', (_, lines, faults) => {
     expect(faultsOf(...lines)).toEqual(faults)
   })

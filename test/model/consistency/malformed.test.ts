@@ -3,6 +3,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { checkHistory, checkWithoutZxids } from '../../../model/consistency/check.js'
 import type { Call, History } from '../../../model/consistency/history/history.js'
+import { flawOf } from '../../../model/consistency/history/malformed.js'
 import { zxid } from '../../../src/core/zxid.js'
 import { NONODE, born, create, exists, made, ok, open } from './calls.js'
 
@@ -44,7 +45,7 @@ const flaws: Readonly<Record<string, History>> = {
 
 describe('a malformed history', () => {
   it.each(Object.entries(flaws))('%s: not checked', (_, history) => {
-    const why = expect.stringMatching(/^the history is malformed: /) as unknown
+    const why: unknown = expect.stringContaining(flawOf(history) ?? expect.fail('no flaw was found'))
     expect(checkHistory(history)).toEqual({ kind: 'Unknown', why })
     expect(checkWithoutZxids(history)).toEqual({ kind: 'Unknown', why })
   })

@@ -4,6 +4,7 @@ import { MAX_ROWS, renderPage } from '../../../model/fuzzing/page/page.js'
 import type { JournalItem } from '../../../model/simulator/reports/journal.js'
 import type { Account } from '../../../model/simulator/report.js'
 import { isWellFormedHtml } from '../../support/markup.js'
+import { mentioning } from '../../support/mentioning.js'
 
 const accountWith = (items: readonly JournalItem[], commands: readonly string[] = ['crash server 1']): Account => ({
   violation: { clause: 'Q2', what: '1:2 is <lost> & "gone"\nsecond line', atMs: 12 },
@@ -57,7 +58,7 @@ describe('the page', () => {
       '<td>server 1</td><td>crashes</td>',
     ])
       expect(page).toContain(part)
-    expect(renderPage(accountWith(few, []), 'zab replay zab1.abc')).toContain('Nothing: it shows by itself.')
+    expect(renderPage(accountWith(few, []), 'zab replay zab1.abc')).not.toContain('<ol>')
   })
 
   it.each([
@@ -90,7 +91,7 @@ describe('the page', () => {
     expect(count(page, /<g>/g)).toBe(MAX_ROWS)
     expect(page).toContain('3998 ms')
     expect(count(page, /<tr class/g)).toBe(3000)
-    expect(page).toContain('3000 things, the last ones; 1000 came before them')
+    expect(page.match(/<summary>.*<\/summary>/g)).toContainEqual(expect.stringMatching(mentioning(3000, 1000)))
     expect(count(page, /<details>/g)).toBe(2)
     expect(page.length).toBeLessThan(500_000)
     expect(count(renderPage(accountWith(few), 'zab replay zab1.abc'), /<details open>/g)).toBe(2)

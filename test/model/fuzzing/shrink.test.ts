@@ -185,7 +185,8 @@ describe('a planted bug', () => {
     const { story, violation, fingerprint } = failure.account
     expect(violation).toEqual(best.violation)
     expect(story.split('\n').length).toBeLessThanOrEqual(MAX_LINES)
-    expect(story).not.toContain('left out')
+    // Only the marker for omitted steps has no step number.
+    expect(story.split('\n').filter((line) => !/^ *\d+\. /.test(line))).toEqual([])
     const token = unpackToken(failure.token)
     const again = isRight(token) ? failureOf({ subject, bug: undefined }, token.right, '.') : undefined
     expect([again?.account.violation, again?.account.fingerprint, again?.isAnotherRun]).toEqual([

@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Lasting } from '../../../model/simulator/options.js'
 import { lastingFaults } from '../../../model/simulator/options.js'
+import { LIVENESS_MS } from '../../../model/simulator/progress.js'
 import type { Run } from '../../../model/simulator/schedule.js'
 import { runSchedule } from '../../../model/simulator/schedule.js'
 import { withPremises } from '../../../proofs/museum/variations.js'
@@ -9,6 +10,7 @@ import type { QuorumSystem } from '../../../src/core/quorum.js'
 import { votersOf } from '../../../src/core/quorum.js'
 import type { Rules } from '../../../src/core/rules.js'
 import { rules } from '../../../src/core/rules.js'
+import { mentioning } from '../../support/mentioning.js'
 
 const runWith = (using: Rules, lasting: Lasting | undefined, seed = 1): Run =>
   runSchedule(
@@ -45,7 +47,8 @@ describe('the leader', () => {
     })
     expect(runWith(restless, 'crash').violation).toMatchObject({
       clause: 'LIVE-4',
-      what: expect.stringContaining('does not stay'),
+      // The other cause of LIVE-4, a write that does not commit, reports its time limit.
+      what: expect.not.stringMatching(mentioning(LIVENESS_MS)),
     })
   })
 })

@@ -13,6 +13,8 @@ import type { World } from '../../../model/simulator/world.js'
 import { makeWorld } from '../../../model/simulator/world.js'
 import { votersOf } from '../../../src/core/quorum.js'
 import { refinement } from '../../../proofs/refinement.js'
+import { errorCode } from '../../../src/service/error.js'
+import { mentioning } from '../../support/mentioning.js'
 
 const options: WorldOptions = { seed: 5, voters: 3, observers: 1, joiners: 1, clients: 2, reconfiguration: true }
 const JOINER = 5
@@ -50,11 +52,12 @@ const votersIn = (world: World): readonly (readonly number[])[] => {
 }
 const roleOf = (world: World, server: number): string | undefined => world.stateOf(server)?.service.kind
 const leaderOf = (world: World): number | undefined => world.servers.find((id) => roleOf(world, id) === 'Leader')
+/** The result codes of reconfigurations. Responses to other requests are not essential notes. */
 const answersIn = (world: World): readonly string[] =>
-  world.journal().flatMap((item) => {
-    const [, answer] = item.kind === 'note' ? (/answered with (\w+)/.exec(item.text) ?? []) : []
-    return answer === undefined ? [] : [answer]
-  })
+  world
+    .journal()
+    .flatMap((item) => (item.kind === 'note' && item.weight === 'essential' ? item.text.split(/\W+/) : []))
+    .filter((word) => Object.hasOwn(errorCode, word))
 
 describe.each([false, true])('an operator (codecs: %s)', (codecs) => {
   const own = { ...options, codecs }
@@ -131,15 +134,13 @@ describe('a world', () => {
   })
 
   it('tells who is to vote, who asked, and what came of it', () => {
-    const story = explain(runSchedule(options, [wait(2000), change({ voters: [JOINER] }), wait(1000)]))
-    for (const text of [
-      'reconfigure through client 0, step by step: to vote: 5',
-      'activates configuration 1:',
-      'voters 1, 2, 3, 5; observers 4',
-      'client 0: the reconfiguration is answered with OK',
-    ])
-      expect(story).toContain(text)
-    expect(showCommand(whole([1, 2], [3]))).toBe('reconfigure through client 0, as a whole: voters 1, 2; observers 3')
+    const command = change({ voters: [JOINER] })
+    const lines = explain(runSchedule(options, [wait(2000), command, wait(1000)])).split('\n')
+    expect(lines).toContainEqual(expect.stringContaining(showCommand(command)))
+    expect(lines).toContainEqual(expect.stringMatching(mentioning(/\b1:\d/, '1, 2, 3, 5', 4)))
+    expect(lines).toContainEqual(expect.stringMatching(mentioning('client 0', 'OK')))
+    expect(showCommand(command)).toMatch(mentioning(0, JOINER))
+    expect(showCommand(whole([1, 2], [3]))).toMatch(mentioning(0, '1, 2', 3))
   })
 })
 

@@ -22,8 +22,6 @@ const after = (...commands: readonly Command[]): World => {
 const serviceOf = (world: World, id: number): string | undefined => world.stateOf(id)?.service.kind
 const leaderOf = (world: World): number => world.servers.find((id) => serviceOf(world, id) === 'Leader') ?? 0
 const followerOf = (world: World): number => world.servers.find((id) => serviceOf(world, id) === 'Follower') ?? 0
-const tellsOf = (world: World, text: string): boolean =>
-  world.journal().some((item) => item.kind === 'note' && item.text.includes(text))
 
 describe('within the promise', () => {
   it.each([undefined, 1, 3])('an observer comes back without its last %s writes, and is in step again', (lost) => {
@@ -40,6 +38,7 @@ describe('within the promise', () => {
     world.run({ kind: 'replaceDisk', server: follower })
     world.run(wait(5000))
     expect(serviceOf(world, follower)).toBe('Observer')
+    expect(world.isSound(follower)).toBe(false)
     // In step, but in the epoch that it had promised: it stays an observer.
     world.run({ kind: 'crash', server: follower })
     world.run({ kind: 'restart', server: follower })
@@ -51,7 +50,7 @@ describe('within the promise', () => {
     for (const kind of ['crash', 'restart'] as const) world.run({ kind, server: follower })
     world.run(wait(10_000))
     expect(['Follower', 'Leader']).toContain(serviceOf(world, follower))
-    expect(tellsOf(world, 'votes again')).toBe(true)
+    expect(world.isSound(follower)).toBe(true)
     expect(world.violation()).toBeUndefined()
   })
 
@@ -62,9 +61,9 @@ describe('within the promise', () => {
       world.run(command)
     expect(world.isUp(follower)).toBe(false)
     world.run({ kind: 'replaceDisk', server: follower, lost: 1 })
+    expect(world.isSound(follower)).toBe(true)
     world.run(wait(5000))
     expect(['Follower', 'Leader']).toContain(serviceOf(world, follower))
-    expect(tellsOf(world, 'comes as an observer')).toBe(false)
     expect(world.violation()).toBeUndefined()
   })
 

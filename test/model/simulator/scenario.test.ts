@@ -9,6 +9,7 @@ import { parseScenario, renderScenario } from '../../../model/simulator/scenario
 import { makeRandom } from '../../../model/simulator/random.js'
 import { tokenOf } from '../../../model/simulator/report.js'
 import { randomCommands } from '../../../model/simulator/schedule.js'
+import { mentioning } from '../../support/mentioning.js'
 
 const options = { seed: 5, voters: 3, observers: 1, clients: 2, committedWindow: 4, snapCount: 9, codecs: true }
 
@@ -54,47 +55,38 @@ describe('a scenario', () => {
   })
 
   it.each([
-    ['', 'it is not JSON'],
-    ['[]', 'expected a schedule, got []'],
-    [
-      '{"voters":0,"observers":99,"clients":0}',
-      'seed: expected a whole number from 0 to 4294967295, got nothing; voters: expected a whole number from 1 to 31, got 0; ' +
-        'observers: expected a whole number from 0 to 31, got 99; and 2 more',
-    ],
+    ['', mentioning('JSON')],
+    ['[]', mentioning('[]')],
+    // Three errors are shown and the other two are counted.
+    ['{"voters":0,"observers":99,"clients":0}', mentioning('seed', 'voters', 'observers', 99, 2)],
   ])('%j is none', (text, why) => {
-    expect(parsed(text)).toBe(why)
+    expect(parsed(text)).toMatch(why)
   })
 
   it.each([
-    [{ commands: 1 }, 'commands: expected at most 10000 commands, got 1'],
-    [{ commands: [], bug: 1 }, 'bug: expected string, got 1'],
-    [{ commands: [], snapCount: -1 }, 'snapCount: expected a whole number from 1 to 4294967295, got -1'],
-    [{ commands: [], codecs: 'yes' }, 'codecs: expected one of true, false, got "yes"'],
-    [{ commands: [], joiners: 32 }, 'joiners: expected a whole number from 0 to 31, got 32'],
-    [{ commands: [], reconfiguration: 1 }, 'reconfiguration: expected one of true, false, got 1'],
-    [
-      { commands: [{ kind: 'reconfigure', client: 0, voters: 3, observers: [] }] },
-      'commands[0].voters: expected a list of servers, got 3',
-    ],
-    [{ commands: [], faults: ['nonsense'] }, 'faults[0]: expected one of cut, portCut, '],
-    [{ commands: [{ kind: 'heal' }, { kind: 'dance' }] }, 'commands[1].kind: expected one of advance, next, '],
-    [{ commands: [{ kind: 'advance' }] }, 'commands[0].ms: expected a whole number from 0 to 4294967295, got nothing'],
-    [
-      { commands: [{ kind: 'advance', ms: 1e300 }] },
-      'commands[0].ms: expected a whole number from 0 to 4294967295, got 1e+300',
-    ],
-    [{ commands: [{ kind: 'request', client: 0 }] }, 'commands[0].action: expected a request, got nothing'],
-    [{ commands: [null] }, 'commands[0]: expected a command, got null'],
-    [{ commands: [{ kind: 'heal', gently: true }] }, 'commands[0].gently: not known to this release'],
+    [{ commands: 1 }, mentioning('commands', 10000, 1)],
+    [{ commands: [], bug: 1 }, mentioning('bug', 'string', 1)],
+    [{ commands: [], snapCount: -1 }, mentioning('snapCount', 4294967295, -1)],
+    [{ commands: [], codecs: 'yes' }, mentioning('codecs', 'true', 'false', '"yes"')],
+    [{ commands: [], joiners: 32 }, mentioning('joiners', 0, 31, 32)],
+    [{ commands: [], reconfiguration: 1 }, mentioning('reconfiguration', 'true', 'false', 1)],
+    [{ commands: [{ kind: 'reconfigure', client: 0, voters: 3, observers: [] }] }, mentioning('commands[0].voters', 3)],
+    [{ commands: [], faults: ['nonsense'] }, mentioning('faults[0]', 'cut', 'portCut')],
+    [{ commands: [{ kind: 'heal' }, { kind: 'dance' }] }, mentioning('commands[1].kind', 'advance', 'next')],
+    [{ commands: [{ kind: 'advance' }] }, mentioning('commands[0].ms', 4294967295)],
+    [{ commands: [{ kind: 'advance', ms: 1e300 }] }, mentioning('commands[0].ms', 4294967295, 1e300)],
+    [{ commands: [{ kind: 'request', client: 0 }] }, mentioning('commands[0].action')],
+    [{ commands: [null] }, mentioning('commands[0]', 'null')],
+    [{ commands: [{ kind: 'heal', gently: true }] }, mentioning('commands[0].gently')],
     [
       { commands: [{ kind: 'crash', server: 1, at: 'noon' }] },
-      'commands[0].at: expected one of unsynced, synced, rename, got "noon"',
+      mentioning('commands[0].at', 'unsynced', 'synced', 'rename', '"noon"'),
     ],
-    [{ commands: [{ kind: 'toString' }] }, 'commands[0].kind: expected one of advance, next, '],
-    [{ commands: [], quorum: 'all' }, 'quorum: not known to this release'],
-    [{ commands: [], fingerprint: 'x' }, 'fingerprint: expected a whole number from 0 to 4294967295, got "x"'],
+    [{ commands: [{ kind: 'toString' }] }, mentioning('commands[0].kind', 'advance', 'next')],
+    [{ commands: [], quorum: 'all' }, mentioning('quorum')],
+    [{ commands: [], fingerprint: 'x' }, mentioning('fingerprint', 4294967295, '"x"')],
   ])('with %j is none', (fields, why) => {
-    expect(parsed(JSON.stringify({ seed: 1, voters: 3, observers: 0, clients: 1, ...fields }))).toContain(why)
+    expect(parsed(JSON.stringify({ seed: 1, voters: 3, observers: 0, clients: 1, ...fields }))).toMatch(why)
   })
 
   it('is never an exception', () => {

@@ -24,5 +24,5 @@ it('the page has tested blocks, and no others', () => {
 it.each(blocks.map((block, index) => [index + 1, block] as const))('block %i', (_, block) => run(block))
 
 it('a block that fails is seen', async () => {
-  await expect(run('expect(1).toBe(2)\n')).rejects.toThrow('expected 1 to be 2')
+  await expect(run('expect(1).toBe(2)\n')).rejects.toMatchObject({ actual: 1, expected: 2 })
 })

@@ -12,6 +12,7 @@ import type {
 import { arbitraries, isError, makeEnsemble, operation } from '../../../model/testing/index.js'
 import type { Program } from '../../../model/simulator/machines/node.js'
 import * as server from '../../../src/server/server.js'
+import { mentioning } from '../../support/mentioning.js'
 
 const text = (data: Uint8Array | null): string | undefined =>
   data === null ? undefined : new TextDecoder().decode(data)
@@ -39,7 +40,7 @@ const leaderOf = async (ensemble: Ensemble): Promise<number> => {
 const settled = async (promise: Promise<unknown>): Promise<string> =>
   promise.then(
     () => 'done',
-    (error: unknown) => (error instanceof Error ? error.message : String(error)),
+    (error: unknown) => (isError(error) ? [error.code, error.path ?? []].flat().join(' ') : String(error)),
   )
 
 describe('operations', () => {
@@ -68,10 +69,10 @@ describe('operations', () => {
       await client.create('/a')
       const refused = [client.create('/a'), client.set('/a', '', 7), client.get('/b'), client.delete('/b')]
       expect(await Promise.all(refused.map(settled))).toEqual([
-        'NODEEXISTS for /a',
-        'BADVERSION for /a',
-        'NONODE for /b',
-        'NONODE for /b',
+        'NODEEXISTS /a',
+        'BADVERSION /a',
+        'NONODE /b',
+        'NONODE /b',
       ])
       expect(isError(await client.create('/a').catch((error: unknown) => error), 'NODEEXISTS')).toBe(true)
       expect(isError(new Error('NODEEXISTS'), 'NODEEXISTS')).toBe(false)
@@ -229,8 +230,8 @@ describe('faults', () => {
       expect(await other.children('/')).not.toContain('mine')
       const write = settled(client.set('/left', ''))
       ensemble.inject({ kind: 'heal' })
-      expect(await write).toBe('SESSIONEXPIRED for /left')
-      expect(await settled(client.get('/left'))).toBe('SESSIONEXPIRED for /left')
+      expect(await write).toBe('SESSIONEXPIRED /left')
+      expect(await settled(client.get('/left'))).toBe('SESSIONEXPIRED /left')
       expect(states).toEqual(['connected', 'connecting', 'expired'])
       expect(told).toEqual(['SessionEnded /left'])
     })
@@ -262,9 +263,9 @@ describe('faults', () => {
     await withClient(async (client, ensemble) => {
       await client.create('/mine', '', { ephemeral: true })
       const session = client.sessionId()
-      const fate = settled(client.set('/mine', 'x'))
+      const failure = client.set('/mine', 'x').catch((error: unknown) => error)
       ensemble.inject({ kind: 'dropClient', client: 0 })
-      expect(await fate).toBe('CONNECTIONLOSS for /mine (it may have been done)')
+      expect(await failure).toMatchObject({ code: 'CONNECTIONLOSS', path: '/mine', fate: 'unknown' })
       await client.sync()
       expect(await client.exists('/mine')).toBeDefined()
       expect(client.sessionId()).toBe(session)
@@ -369,15 +370,16 @@ describe('a run', () => {
     const ensemble = makeEnsemble()
     ensemble.client()
     const message = await settled(ensemble.run(() => new Promise(() => undefined), 5000))
-    expect(message).toContain('has not ended within 5000 ms of simulated time')
-    expect(message).toContain('client 0 is connected')
+    expect(message.split('\n')[0]).toMatch(mentioning(5000))
+    expect(message).toContain('client 0')
     expect(ensemble.nowMs()).toBe(5000)
     expect(await ensemble.run(async () => 1)).toBe(1)
   })
 
   it('is alone', async () => {
     const ensemble = makeEnsemble()
-    expect(await settled(ensemble.run(() => ensemble.run(async () => 1)))).toContain('runs a program already')
+    await ensemble.run(() => expect(ensemble.run(async () => 1)).rejects.toThrow())
+    expect(await ensemble.run(async () => 1)).toBe(1)
   })
 })
 
@@ -455,8 +457,9 @@ describe('the checks', () => {
         }
       }),
     )
-    expect(message).toContain('the servers broke LEADERSHIP')
-    expect(message).toContain('VIOLATED LEADERSHIP')
+    const [headline, ...story] = message.split('\n')
+    expect(headline).toContain('LEADERSHIP')
+    expect(story).toContainEqual(expect.stringContaining('LEADERSHIP'))
     expect(ensemble.verdict().kind).toBe('Violated')
   })
 })

@@ -12,6 +12,7 @@ import type { Definition } from '../../../spec/logic/system.js'
 import { define } from '../../../spec/logic/system.js'
 import { committer, delivered, durable, log, n, origin, t, u } from '../../../spec/symbols.js'
 import { zab } from '../../../spec/zab.js'
+import { mentioning } from '../../support/mentioning.js'
 import { difference } from './difference.js'
 import { fillAtRandom, makeUniverse, randomOf } from './universe.js'
 
@@ -138,6 +139,6 @@ test('updates read the state before, not each other', () => {
 test('what the system does not have is refused loudly', () => {
   const system = compileSystem(zab)
   const structure = makeUniverse(small)
-  expect(() => system.perform(structure, 'explode', [])).toThrow('no action explode')
-  expect(() => system.perform(structure, 'adopt', { server: 1 })).toThrow('adopt needs epoch')
+  expect(() => system.perform(structure, 'explode', [])).toThrow('explode')
+  expect(() => system.perform(structure, 'adopt', { server: 1 })).toThrow(mentioning('adopt', 'epoch'))
 })

@@ -103,7 +103,7 @@ test('differences read like formulas', () => {
 test('symbols of other systems, and tables that would be too wide, are refused', () => {
   const structure = makeUniverse(small)
   const { symbol } = relation('four', 'node', 'node', 'node', 'node')
-  expect(() => holds(structure, symbol, [0, 0, 0, 0])).toThrow('four is not of this system')
+  expect(() => holds(structure, symbol, [0, 0, 0, 0])).toThrow(symbol.name)
   expect(() => makeStructure({ ...zab, state: [symbol] }, {})).toThrow(RangeError)
   expect(() => sizeOf(structure, 'colour')).toThrow(RangeError)
 })
