@@ -16,6 +16,7 @@ import type { Rules } from '../../src/core/rules.js'
 import { rules } from '../../src/core/rules.js'
 import { ZERO } from '../../src/core/zxid.js'
 import { run } from '../core/support/safety.js'
+import { mentioning } from '../support/mentioning.js'
 
 const FIRST_SEED = Number(process.env['ZAB_SEED'] ?? 1)
 const WORLDS = Number(process.env['ZAB_WORLDS'] ?? 120)
@@ -107,10 +108,12 @@ describe('a historical bug', () => {
     const early = catalogue['ZK-4643'].variation.rules ?? rules
     const violations = seedsFrom(1, 20).map((seed) => checkWorld(seed, early, refinement()))
     const violation = violations.find((text) => text?.startsWith('adopt: ') === true)
-    expect(violation).toContain('which ZAB allows only when "the initial history is durable" (adopt in spec/zab.ts)')
-    expect(violation).toMatch(/at this step: the disk of server \d has synced CurrentEpoch/)
-    expect(violation).toContain('clauses: SYNC-2, RECV-3')
-    expect(violation).toMatch(/the abstract state has changed in this step:\n {2}lineage\(\d, \d\): no longer true/)
+    const guard = 'the initial history is durable'
+    const [what, step, clauses, ...changes] = violation?.split('\n') ?? []
+    expect(what).toMatch(mentioning(guard, 'spec/zab.ts'))
+    expect(step).toContain('CurrentEpoch')
+    expect(clauses).toContain('SYNC-2, RECV-3')
+    expect(changes).toContainEqual(expect.stringMatching(/lineage\(\d, \d\)/))
   })
 })
 

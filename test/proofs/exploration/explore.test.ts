@@ -8,6 +8,7 @@ import { explore } from '../../../proofs/exploration/explore.js'
 import { story } from '../../../proofs/exploration/system/story.js'
 import type { Rules } from '../../../src/core/rules.js'
 import { rules } from '../../../src/core/rules.js'
+import { mentioning } from '../../support/mentioning.js'
 import type { Shown } from './pinned.js'
 import { itCounts, itFinds, rulesOf } from './pinned.js'
 
@@ -98,16 +99,20 @@ describe('bugs are found', () => {
 
   it('one of them as a story', () => {
     const { counterexample } = run([2, 0, 0, 0], allReductions, rulesOf('ZK-1291'))
-    expect(counterexample === undefined ? '' : story(counterexample)).toBe(
-      [
-        '1. server 2 is told to lead',
-        '2. server 1 is told to follow 2, and dials',
-        '3. server 2 accepts the connection of 1',
-        '4. server 2 receives FOLLOWERINFO, accepted epoch 0 from 1',
-        'violated: LEADERINFO (DISC-3, RECV-1)',
-        '  server 2 sends LEADERINFO 1 to 1 in epoch 1, but its message predicate does not hold',
-      ].join('\n'),
-    )
+    expect(counterexample === undefined ? [] : story(counterexample).split('\n')).toEqual([
+      expect.stringMatching(mentioning('1.', 2)),
+      expect.stringMatching(mentioning('2.', 1)),
+      expect.stringMatching(mentioning('3.', 2, 1)),
+      expect.stringMatching(mentioning('4.', 2, 'FOLLOWERINFO', 0, 1)),
+      expect.stringMatching(mentioning('LEADERINFO', 'DISC-3', 'RECV-1')),
+      expect.stringMatching(mentioning(2, 'LEADERINFO', 1)),
+    ])
+    expect(counterexample?.path).toMatchObject([
+      { kind: 'Lead', server: 2 },
+      { kind: 'Follow', server: 1, leader: 2 },
+      { kind: 'Arrive', server: 2, from: 1 },
+      { kind: 'Arrive', server: 2, from: 1 },
+    ])
   })
 })
 

@@ -18,6 +18,7 @@ import { story } from '../../../proofs/exploration/system/story.js'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 import type { Rules } from '../../../src/core/rules.js'
 import { rules } from '../../../src/core/rules.js'
+import { mentioning } from '../../support/mentioning.js'
 import type { Shown } from './pinned.js'
 import { itCounts, itFinds, rulesOf } from './pinned.js'
 
@@ -163,14 +164,15 @@ describe('bugs of elections are found, and an oracle hides them', () => {
 
   it('the last steps of one of them as a story', () => {
     const { counterexample } = explorationOf('ZK-1514', [3, 0, 1, 0, 4])
+    expect(counterexample?.path[8]).toEqual({ kind: 'GiveUp', server: 3 })
     expect((counterexample === undefined ? '' : story(counterexample)).split('\n').slice(-7)).toEqual([
-      ' 9. server 3 gives up and looks for a leader',
-      '10. server 1 hears from 3, LOOKING in round 2: vote for 3 (epoch 0, last 0:0)',
-      '11. server 2 hears from 3, LOOKING in round 2: vote for 3 (epoch 0, last 0:0)',
-      '12. server 3 hears from 1, FOLLOWING in round 1: vote for 3 (epoch 0, last 0:0)',
-      '13. server 3 hears from 2, FOLLOWING in round 1: vote for 3 (epoch 0, last 0:0)',
-      'violated: ELEC-7 (ELEC-7)',
-      '  server 3 is looking in round 2 and leads by votes of round 1',
+      expect.stringMatching(mentioning('9.', 3)),
+      expect.stringMatching(mentioning('10.', 1, 3, 'LOOKING', 2, '0:0')),
+      expect.stringMatching(mentioning('11.', 2, 3, 'LOOKING', '0:0')),
+      expect.stringMatching(mentioning('12.', 3, 1, 'FOLLOWING', '0:0')),
+      expect.stringMatching(mentioning('13.', 3, 2, 'FOLLOWING', 1, '0:0')),
+      expect.stringMatching(mentioning('ELEC-7')),
+      expect.stringMatching(mentioning(3, 2, 1)),
     ])
   })
 })

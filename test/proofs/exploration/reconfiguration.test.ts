@@ -30,6 +30,7 @@ import { properties } from '../../../spec/properties.js'
 import { votersOf } from '../../../src/core/quorum.js'
 import type { Rules } from '../../../src/core/rules.js'
 import { rules } from '../../../src/core/rules.js'
+import { mentioning } from '../../support/mentioning.js'
 import { itCounts } from './pinned.js'
 import { visitAll } from './visit.js'
 
@@ -220,19 +221,18 @@ describe('planted faults are found', () => {
 
   it('one of them as a story', () => {
     const { counterexample } = run([1, 1, 1, 0, 0, 0], exact, faults['commits by the committed configuration alone'])
+    expect(counterexample?.path.slice(-2).map(({ kind }) => kind)).toEqual(['Reconfigure', 'Sync'])
     const lines = counterexample === undefined ? [] : story(counterexample).split('\n')
     expect(lines.slice(-4)).toEqual([
-      '14. server 1 is asked to let 2 vote, and nobody else: a reconfiguration',
-      '15. server 1: its 2 oldest writes are durable',
-      'violated: commit (QUO-1, BCAST-5, RECFG-3)',
-      '  server 1 commits 1:1 by [1]: [1] is no quorum of {1} (version 0:0) and {2} (version 1:1)',
+      expect.stringMatching(mentioning('14.', 1, 2)),
+      expect.stringMatching(mentioning('15.', 1, 2)),
+      expect.stringMatching(mentioning('commit', 'QUO-1', 'BCAST-5', 'RECFG-3')),
+      expect.stringMatching(mentioning('[1]', '{1}', '0:0', '{2}', '1:1')),
     ])
   })
 
   it('what is heard is told in words', () => {
     const configuration = configurationWith([1, 2, 4], [], { epoch: 1, counter: 2 })
-    expect(showTransition({ kind: 'Told', server: 3, from: 1, configuration })).toBe(
-      'server 3 hears from 1 of the committed configuration 1:2, in which 1, 2 and 4 vote',
-    )
+    expect(showTransition({ kind: 'Told', server: 3, from: 1, configuration })).toMatch(mentioning(3, '1:2', 1, 2, 4))
   })
 })

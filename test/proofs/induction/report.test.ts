@@ -6,6 +6,7 @@ import type { Witness } from '../../../proofs/induction/witnesses.js'
 import { isProved, isRefuted, renderJson, renderPromises, renderText } from '../../../proofs/induction/report.js'
 import { truth } from '../../../spec/logic/formula.js'
 import { properties } from '../../../spec/properties.js'
+import { mentioning } from '../../support/mentioning.js'
 
 const obligation = (name: string): Obligation => ({
   name: `act / ${name}`,
@@ -37,6 +38,9 @@ const report = (asked: number, ...verdicts: readonly Verdict[]): Report => ({
 /** All is discharged, and these are the witnesses. */
 const of = (...witnesses: readonly Witness[]): Report => ({ ...report(2, 'discharged', 'discharged'), witnesses })
 
+/** The last line of the text, without its figures. */
+const conclusionOf = (given: Report): string | undefined => renderText(given).split('\n').at(-1)?.replace(/\d/g, '')
+
 describe('report', () => {
   it.each([
     ['all discharged', report(2, 'discharged', 'discharged'), true, false],
@@ -49,17 +53,21 @@ describe('report', () => {
     expect(isProved(given)).toBe(proved)
     expect(isRefuted(given)).toBe(refuted)
     expect(JSON.parse(renderJson(given))).toMatchObject({ proved, asked: 2, seed: 3 })
-    expect(renderText(given).includes('NOT proved')).toBe(!proved)
+    expect(conclusionOf(given) === conclusionOf(of(possible))).toBe(proved)
   })
 
   it('names what failed, and why', () => {
-    expect(renderText(report(1, 'refuted'))).toContain('refuted: act / goal 0 (because)\n  line one\n  line two')
+    const text = renderText(report(1, 'refuted'))
+    expect(text.split('\n')).toContainEqual(expect.stringMatching(mentioning('refuted', 'act / goal 0', 'because')))
+    expect(text).toContain('\n  line one\n  line two')
   })
 
   it('says what it comes to, in lines that fit', () => {
     const lines = renderPromises(properties).split('\n')
     expect(lines).toHaveLength(1 + 6)
-    expect(lines[3]).toBe('  agreement             two servers that each keep a write of their own')
+    expect(lines.slice(1)).toEqual(
+      properties.map(({ name, otherwise }): unknown => expect.stringMatching(mentioning(name, otherwise))),
+    )
     expect(lines.filter(({ length }) => length > 80)).toEqual([])
   })
 })

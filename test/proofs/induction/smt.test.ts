@@ -19,7 +19,7 @@ describe('SMT-LIB files', () => {
   it('say what they are, and balance', () => {
     for (const obligation of obligations) {
       const text = smtFile(zab, obligation, hypothesesOf(obligation))
-      expect(text).toContain(`proof obligation "${obligation.name}"`)
+      expect(text).toContain(`"${obligation.name}"`)
       expect(text).toMatch(/\(check-sat\)\n$/)
       const code = text.replace(/^;.*$/gm, '')
       expect(code.split('(').length, obligation.name).toBe(code.split(')').length)

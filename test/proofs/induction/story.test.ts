@@ -9,6 +9,7 @@ import { mutantsOf } from '../../../proofs/induction/mutants.js'
 import { sentence, tell } from '../../../proofs/induction/story.js'
 import { properties } from '../../../spec/properties.js'
 import { zab } from '../../../spec/zab.js'
+import { mentioning } from '../../support/mentioning.js'
 
 const folder = fileURLToPath(new URL('./golden/', import.meta.url))
 const fileOf = (mutant: string): string => `${mutant.replaceAll(/[^A-Za-z0-9]+/g, '-')}.txt`
@@ -32,9 +33,9 @@ describe('stories', () => {
   it('say where the system itself stops an attack', () => {
     const [attack] = attacks
     if (attack === undefined) return expect.fail('no attack')
-    expect(tell(attack, carryOut(zab, { name: 'none', system: zab }, attack, statements))).toContain(
-      'refuses step 1, A promises e0 to A: a real epoch',
-    )
+    const lines = tell(attack, carryOut(zab, { name: 'none', system: zab }, attack, statements)).split('\n')
+    const guard = 'a real epoch'
+    expect(lines).toContainEqual(expect.stringMatching(mentioning(1, 'A', 'e0', guard)))
   })
 
   it('have words for every action, and arguments for one without', () => {

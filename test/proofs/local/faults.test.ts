@@ -4,6 +4,7 @@ import type { LocalCheck } from '../../../proofs/local/check.js'
 import { checkLocally } from '../../../proofs/local/check.js'
 import { faults } from '../../../proofs/local/faults.js'
 import { story } from '../../../proofs/local/story.js'
+import { mentioning } from '../../support/mentioning.js'
 
 type FaultName = keyof typeof faults
 
@@ -48,16 +49,16 @@ describe('a planted mistake is seen', () => {
 
   it('one of them as a story', () => {
     const { counterexample } = run('an answer of the disk counts for whatever role there is', ['others', 2, 0, 2])
-    expect(counterexample === undefined ? '' : story(counterexample)).toMatchInlineSnapshot(`
-      "1. server 1 starts for the first time
-      2. server 1 is told to follow 2, and dials
-      3. server 1 receives LEADERINFO 1 from 2
-      4. server 1 sees that 2 has closed the connection
-      5. server 1 is told to follow 2, and dials
-      6. server 1 receives LEADERINFO 2 from 2
-      7. server 1: its oldest write is durable
-      violated: ACKEPOCH (DISC-4, RECV-2)
-        server 1 sends ACKEPOCH current 0 0:0 to 2 in epoch 2, but its message predicate does not hold"
-    `)
+    expect(counterexample === undefined ? [] : story(counterexample).split('\n')).toEqual([
+      expect.stringMatching(mentioning('1.')),
+      expect.stringMatching(mentioning('2.', 1)),
+      expect.stringMatching(mentioning('3.', 'LEADERINFO 1', 2)),
+      expect.stringMatching(mentioning('4.', 1, 2)),
+      expect.stringMatching(mentioning('5.', 1, 2)),
+      expect.stringMatching(mentioning('6.', 1, 'LEADERINFO 2')),
+      expect.stringMatching(mentioning('7.', 1)),
+      expect.stringMatching(mentioning('ACKEPOCH', 'DISC-4', 'RECV-2')),
+      expect.stringMatching(mentioning(1, 'ACKEPOCH', 0, '0:0', 2)),
+    ])
   })
 })

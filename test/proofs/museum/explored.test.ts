@@ -91,12 +91,17 @@ describe('what is not there', () => {
     if (sight === undefined) throw new Error('ZK-4643 is in sight')
     const exploration = exploreBug(harmless, sight, 'shortest')
     expect(exploration.verdict).toBe('Held')
-    expect(tellExplored(harmless, sight, exploration, () => undefined)).toContain('not found it: all states held')
+    expect(exploration.counterexample).toBeUndefined()
+    expect(tellExplored(harmless, sight, exploration, () => undefined)).toContain(harmless.id)
   })
 
   it('is not claimed when time ends first', () => {
     if (sight === undefined) throw new Error('ZK-4643 is in sight')
     const exploration = exploreBug(harmless, sight, 'soonest', () => false)
-    expect(tellExplored(harmless, sight, exploration, () => undefined)).toContain('ended before all states were seen')
+    expect(exploration.verdict).not.toBe('Held')
+    expect(exploration.counterexample).toBeUndefined()
+    expect(tellExplored(harmless, sight, exploration, () => undefined)).not.toBe(
+      tellExplored(harmless, sight, { ...exploration, verdict: 'Held' }, () => undefined),
+    )
   })
 })

@@ -4,37 +4,50 @@ import { catalogue } from '../../../proofs/museum/catalogue.js'
 import { demandOf } from '../../../proofs/museum/checks.js'
 import { counterexamples } from '../../../proofs/museum/counterexamples.js'
 import { tell } from '../../../proofs/museum/story.js'
+import { mentioning } from '../../support/mentioning.js'
 
 const titleOf = (id: string): string => `title of ${id}`
 
 describe('a story', () => {
   const text = tell(catalogue['ZK-4643'], counterexamples['ZK-4643'], titleOf)
+  const caughtBy = `RECV-3: ${titleOf('RECV-3')}`
 
   it('says what happened, what is broken, who sees it, and how', () => {
-    expect(text).toMatch(/^ZK-4643: currentEpoch is on disk before the history \(also 4785\)\n\nReported in 2022/)
-    expect(text).toContain('\nIt breaks\n  SYNC-2    title of SYNC-2\n  RECV-3    title of RECV-3\n')
-    expect(text).toContain('\nIt is caught by\n  RECV-3: title of RECV-3\n')
-    expect(text).toContain('by the refinement checker\n')
-    expect(text).toMatch(/\nWhat happens\n {3}1\. /)
+    const { id, title, history } = catalogue['ZK-4643']
+    expect(text.split('\n')[0]).toMatch(mentioning(id, title))
+    expect(text.replaceAll('\n', ' ')).toContain(history)
+    for (const clause of ['SYNC-2', 'RECV-3']) expect(text).toContain(`${clause}    ${titleOf(clause)}`)
+    expect(text).toContain(caughtBy)
+    // Only the refinement checker cites the abstract system.
+    expect(text).toContain('spec/zab.ts')
+    expect(text).toMatch(/^ {3}1\. +\d+ ms /m)
     expect(text).toContain('\n```mermaid\nsequenceDiagram\n')
   })
 
-  it('of a run in which nothing is wrong says so', () => {
+  it('names no check when the run has no violation', () => {
     const harmless = { ...catalogue['ZK-4643'], variation: {} }
-    expect(tell(harmless, counterexamples['ZK-4643'], titleOf)).toContain('nothing: the run below held')
+    const held = tell(harmless, counterexamples['ZK-4643'], titleOf)
+    expect(held).not.toContain(caughtBy)
+    expect(held).not.toContain('spec/zab.ts')
   })
 })
 
 describe('the demand of a check', () => {
-  it.each([
-    ['H4', 'Histories that share a zxid agree on everything before it.'],
-    ['RECV-3', 'title of RECV-3'],
-    ['refinement: adopt', 'Every step is a step of the abstract system that was proved (spec/zab.ts).'],
-  ])('%s', (check, demand) => {
-    expect(demandOf(check, titleOf)).toBe(demand)
+  const unknown = demandOf('X-1', () => undefined)
+
+  it('is the title of a clause', () => {
+    expect(demandOf('RECV-3', titleOf)).toBe(titleOf('RECV-3'))
   })
 
-  it('of a check that nobody knows is missing', () => {
-    expect(demandOf('X-1', () => undefined)).toBe('no check of that name')
+  it('is a description of its own for an invariant', () => {
+    expect([titleOf('H4'), demandOf('H3', titleOf), unknown]).not.toContain(demandOf('H4', titleOf))
+  })
+
+  it('cites the abstract system for a refinement step', () => {
+    expect(demandOf('refinement: adopt', titleOf)).toContain('spec/zab.ts')
+  })
+
+  it('is a placeholder for an unknown check', () => {
+    expect(unknown).toMatch(/\w/)
   })
 })

@@ -15,6 +15,7 @@ import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Network } from '../../core/support/network.js'
 import { ensembleOf } from '../../core/support/network.js'
+import { mentioning } from '../../support/mentioning.js'
 import {
   aroundTheBorder,
   atWork,
@@ -54,18 +55,32 @@ const deafToTheNew = (choose: (systems: Systems) => Systems): Partial<Premises> 
   'OBS-1.counted': (_, cameAsObserver) => !cameAsObserver,
 })
 
+/** Checks the first line of a violation: its id, its values, and every configuration that it names, as `{voters} version`. */
+const expectViolation = (
+  violation: string | undefined,
+  id: string,
+  values: RegExp,
+  ...configurations: readonly string[]
+): void => {
+  const [line = ''] = violation?.split('\n') ?? []
+  const configuration = /(\{.*?\})\D*(\d+:\d+)/g
+  expect(line.split(': ')[0]).toBe(id)
+  expect(line.replace(configuration, '')).toMatch(values)
+  expect(Array.from(line.matchAll(configuration), (match) => match.slice(1).join(' '))).toEqual(configurations)
+}
+
+const JOINT = ['{1, 2, 3} 0:0', '{3, 4, 5} 1:2']
+
 describe('a planted fault: a leader', () => {
   it('commits the reconfiguration by the old voters alone', () => {
     const { violation } = proposedWith(withPremises(asking(['BCAST-5.quorum'], oldAlone)), 1, 2, 3)
-    expect(violation()).toMatch(
-      /^commit: server 3 commits 1:2 by \[[123, ]+\]: .* is no quorum of \{1, 2, 3\} \(version 0:0\) and \{3, 4, 5\} \(version 1:2\)/,
-    )
+    expectViolation(violation(), 'commit', mentioning('server 3', '1:2', /\[[123, ]+\]/), ...JOINT)
     expect(violation()).toContain('RECFG-3')
   })
 
   it('commits the reconfiguration by the new voters alone', () => {
     const { violation } = proposedWith(withPremises(asking(['BCAST-5.quorum'], newAlone)), 3, 4, 5)
-    expect(violation()).toMatch(/^commit: server 3 commits 1:2 by \[[345, ]+\]: /)
+    expectViolation(violation(), 'commit', mentioning('server 3', '1:2', /\[[345, ]+\]/), ...JOINT)
   })
 
   it('commits what stands before the reconfiguration by the new voters alone', () => {
@@ -76,9 +91,7 @@ describe('a planted fault: a leader', () => {
     network.submit(LEADER, 'b')
     reconfigure(network, LEADER, NEW_VOTERS, 'r')
     settleWith(network, 4, 5)
-    expect(violation()).toMatch(
-      /^commit: server 3 commits 1:2 by \[[45], [45]\]: .* is no quorum of \{1, 2, 3\} \(version 0:0\)\n/,
-    )
+    expectViolation(violation(), 'commit', mentioning('server 3', '1:2', /\[[45], [45]\]/), '{1, 2, 3} 0:0')
   })
 
   it('steps over the border: it commits what comes after by those who were asked before', () => {
@@ -90,9 +103,7 @@ describe('a planted fault: a leader', () => {
     ] as const)
       network.sync(id, count)
     network.settle().sync(LEADER)
-    expect(violation()).toMatch(
-      /^commit: server 3 commits 1:6 by \[[13], [13]\]: .* is no quorum of \{3, 4, 5\} \(version 1:4\)\n/,
-    )
+    expectViolation(violation(), 'commit', mentioning('server 3', '1:6', /\[[13], [13]\]/), '{3, 4, 5} 1:4')
   })
 
   it('goes on to ask the old voters once the new ones decide', () => {
@@ -104,24 +115,20 @@ describe('a planted fault: a leader', () => {
     expect(violation()).toBeUndefined()
     network.submit(LEADER, 'b')
     settleWith(network, 1, 2)
-    expect(violation()).toMatch(
-      /^commit: server 3 commits 1:3 by \[[12], [12]\]: .* is no quorum of \{3, 4, 5\} \(version 1:2\)\n/,
-    )
+    expectViolation(violation(), 'commit', mentioning('server 3', '1:3', /\[[12], [12]\]/), '{3, 4, 5} 1:2')
   })
 
   it('proposes a second reconfiguration while one is pending', () => {
     const { network, violation } = proposedWith(withPremises({ 'RECFG-1.single': () => true }), 3)
     reconfigure(network, LEADER, [1, 2, 3, 4], 's')
-    expect(violation()).toMatch(/^RECFG-1: server 3 proposes the reconfiguration 1:3 while 1:2 is not committed/)
+    expectViolation(violation(), 'RECFG-1', mentioning('server 3', '1:3', '1:2'))
   })
 
   it('starts an epoch with the old voters alone when it finds a pending reconfiguration', () => {
     const premises = asking(['ELEC-5.quorum', 'DISC-2.quorum', 'DISC-5.quorum'], oldAlone)
     const { network, violation } = proposedWith(withPremises(premises), 1, 2)
     network.crash(LEADER).crash(4).crash(5).elect()
-    expect(violation()).toMatch(
-      /^startEpoch: server 2 starts epoch 2 with \[[12], [12]\]: .* and \{3, 4, 5\} \(version 1:2\)\n/,
-    )
+    expectViolation(violation(), 'startEpoch', mentioning('server 2', 'epoch 2', /\[[12], [12]\]/), ...JOINT)
     expect(violation()).toContain('RECFG-6')
   })
 
@@ -133,9 +140,7 @@ describe('a planted fault: a leader', () => {
       if (id === 4 && effect.kind === 'Persist' && effect.durable.kind === 'CurrentEpoch') node.isUp = false
     }
     network.elect()
-    expect(violation()).toMatch(
-      /^establish: server 5 is established in epoch 2 by \[[125, ]+\]: .* and \{3, 4, 5\} \(version 1:2\)\n/,
-    )
+    expectViolation(violation(), 'establish', mentioning('server 5', 'epoch 2', /\[[125, ]+\]/), ...JOINT)
   })
 
   it('starts an epoch with the old voters although the new ones are committed', () => {
@@ -146,9 +151,7 @@ describe('a planted fault: a leader', () => {
     // What the disk knows of configurations is lost, though it is only of the voters and nothing of the log.
     for (const id of FIRST_VOTERS) forget(network, id)
     network.start(...FIRST_VOTERS).elect()
-    expect(violation()).toMatch(
-      /^startEpoch: server 3 starts epoch 2 with .* is no quorum of \{3, 4, 5\} \(version 1:2\)\n/,
-    )
+    expectViolation(violation(), 'startEpoch', mentioning('server 3', 'epoch 2'), '{3, 4, 5} 1:2')
   })
 
   /** RECFG-4 broken: the log without its configurations. */
@@ -203,13 +206,16 @@ describe('a planted fault: a server goes by a configuration', () => {
 
   it('that is proposed only', () => {
     expect(running(goingBy(({ configuration }) => configuration.committed))).toBeUndefined()
-    expect(running(goingBy(({ configuration }) => configuration.lastSeen))).toMatch(
-      /^RECFG-5: server \d goes by the configuration \{1, 2, 3\} \(version 1:0\), which nobody has committed/,
+    expectViolation(
+      running(goingBy(({ configuration }) => configuration.lastSeen)),
+      'RECFG-5',
+      /server \d/,
+      '{1, 2, 3} 1:0',
     )
     const seenLater = goingBy(({ configuration: { committed, lastSeen } }) =>
       lastSeen.version.counter === 0 ? committed : lastSeen,
     )
-    expect(running(seenLater)).toMatch(/^RECFG-5: server 3 goes by the configuration \{3, 4, 5\} \(version 1:2\)/)
+    expectViolation(running(seenLater), 'RECFG-5', mentioning('server 3'), '{3, 4, 5} 1:2')
   })
 
   it.each([

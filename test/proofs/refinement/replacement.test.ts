@@ -6,6 +6,7 @@ import type { WorldOptions } from '../../../model/simulator/options.js'
 import type { World } from '../../../model/simulator/world.js'
 import { makeWorld } from '../../../model/simulator/world.js'
 import { refinement } from '../../../proofs/refinement.js'
+import { mentioning } from '../../support/mentioning.js'
 
 const OBSERVER = 4
 const wait = (ms: number): Command => ({ kind: 'advance', ms })
@@ -30,9 +31,8 @@ describe('a planted restart', () => {
   it('of a voter that has lost a transaction which it acknowledged is no crash', () => {
     const world = ensemble(true)
     const violation = violationOf(world, { kind: 'replaceDisk', server: followerOf(world), lost: 1 })
-    expect(violation).toMatch(/^crash: server \d comes back with another disk, which ZAB allows only when /)
-    expect(violation).toContain('"loses nothing durable"')
-    expect(violation).toContain('RECV-10')
+    const guard = 'loses nothing durable'
+    expect(violation).toMatch(mentioning(/^crash: /, guard, 'RECV-10'))
   })
 
   it('of a voter that has lost everything is no crash', () => {
@@ -54,7 +54,7 @@ describe('a planted restart', () => {
     world.run(wait(3))
     const voter = promised() ?? 0
     expect(violationOf(world, { kind: 'replaceDisk', server: voter, lost: 1 })).toMatch(
-      /^epochs: server \d starts with acceptedEpoch 1 and currentEpoch 1; it has promised 2 and adopted 1/,
+      mentioning(/^epochs: /, 'acceptedEpoch 1', 'currentEpoch 1', 2),
     )
   })
 

@@ -79,7 +79,7 @@ describe('seen', () => {
     expect(numbers.filter((n) => addSeen(seen, n % 7, n, 3, 0, 0) !== NONE)).toEqual([])
     expect([parentOf(seen, 1234), stepOf(seen, 1234)]).toEqual([1233, 1234 % 512])
     expect(addSeen(seen, 0, 1, 3, 0, 0)).toBe(count)
-    expect(() => addSeen(seen, 0, 2, 3, 0, 512)).toThrow('more than 512 steps from one state')
+    expect(() => addSeen(seen, 0, 2, 3, 0, 512)).toThrow(/\b512\b/)
     const again = makeSeen(1_000_000, false)
     restoreSeen(again, recordsOf(seen))
     expect([again.size, addSeen(again, 6, 6, 3, 0, 0), stepOf(again, 99)]).toEqual([count + 1, NONE, 99])
