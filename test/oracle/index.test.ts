@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { judgeHistoryLines, renderText } from '../../oracle/index.js'
+import { mentioning } from '../support/mentioning.js'
 
 const lines = readFileSync(new URL('../../docs/examples/history.ndjson', import.meta.url), 'utf8').split('\n')
 
@@ -16,6 +17,6 @@ it('judges a history', () => {
 it('says which line it cannot read, and does not pass', () => {
   expect(judgeHistoryLines([...lines, 'x'])).toMatchObject({
     kind: 'Inconclusive',
-    reasons: ['history:11: it is not JSON'],
+    reasons: [expect.stringMatching(mentioning('history:11', 'JSON'))],
   })
 })

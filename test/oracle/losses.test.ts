@@ -15,12 +15,15 @@ describe('the loss by', () => {
   })
 
   it.each([
-    ['RECV-3', 'a crash takes the write back'],
-    ['LIVENESS', 'wait'],
-    ['ELEC-7', 'wait'],
-    ['READ-2', 'miss a write'],
-    ['H4', 'different states'],
-  ])('%s is its own', (id, words) => {
-    expect(lossBy(id)).toContain(words)
+    ['RECV-3', 'commit'],
+    ['ELEC-7', 'LIVENESS'],
+    ['H4', 'deliver'],
+  ])('%s equals the loss by %s', (id, other) => {
+    expect(lossBy(id)).toBe(lossBy(other))
+  })
+
+  it('unrelated properties differs, and a clause overrides its topic', () => {
+    const ids = ['RECV-3', 'LIVENESS', 'READ-1', 'READ-2', 'H4']
+    expect(new Set(ids.map(lossBy)).size).toBe(ids.length)
   })
 })

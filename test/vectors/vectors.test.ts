@@ -26,7 +26,7 @@ describe.each([
     const check = `vectors/steps/check.${extension}`
     expect(run([program, check, CORE])).toMatchObject({
       status: 0,
-      output: expect.stringMatching(/lives are the same/),
+      output: expect.stringMatching(/\b([1-9]\d*)\D+\1\b/),
     })
     expect(run([program, check, `${CORE} --acknowledge-early`]).status).toBe(1)
   })

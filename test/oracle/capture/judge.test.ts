@@ -1,6 +1,7 @@
 /** Captures of simulated ensembles: runs of ZAB are possible, those of its bugs are not, and a damaged capture never passes. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { Search } from '../../../oracle/capture/beginning.js'
 import { judgeCaptures } from '../../../oracle/capture/captures.js'
 import type { Verdict, Violation } from '../../../oracle/verdict.js'
 import { captureHeader, ConnectionWriter } from '../../../oracle/capture/file/writer.js'
@@ -114,12 +115,15 @@ describe('a damaged capture', () => {
     const [header = new Uint8Array(0)] = records
     const rest = [{ name, chunks: () => [header, ...records.slice(Math.floor(records.length / 2))] }]
     expect(await judgeCaptures(rest)).toMatchObject({
-      reasons: [expect.stringMatching(/^no election is in the capture/)],
+      kind: 'Inconclusive',
+      reasons: [expect.stringContaining('--config')],
     })
     const configuration = ensembleOf(worldOf({}, 1))
+    const late = new Search()
+    late.older(true)
     expect(await judgeCaptures(rest, { configuration })).toMatchObject({
       kind: 'Inconclusive',
-      reasons: [expect.stringMatching(/^servers were connected before/)],
+      reasons: [late.reason],
     })
   })
 })

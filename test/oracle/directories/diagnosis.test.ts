@@ -12,6 +12,7 @@ import * as Zxids from '../../../src/core/zxid.js'
 import { nodeFileSystem } from '../../../src/shell/storage/file-system.js'
 import { entries, open } from '../../shell/storage/support/harness.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
+import { mentioning } from '../../support/mentioning.js'
 
 /** A history of ten transactions, of which seven are known to be committed. */
 const directory = async (): Promise<string> => {
@@ -50,7 +51,9 @@ it('a sound one: its epochs, its history, and what only it may have', async () =
     start: { kind: 'Starts', changes: [] },
   })
   expect(atStake(diagnosis)?.map(Zxids.show)).toEqual(['1:7', '1:10'])
-  expect(renderDiagnosis(diagnosis)).toContain('history    epoch 1: 0x100000001 to 0x10000000a')
+  expect(renderDiagnosis(diagnosis).split('\n')).toContainEqual(
+    expect.stringMatching(mentioning(1, '0x100000001', '0x10000000a')),
+  )
 })
 
 it('a torn last record: a restart would cut it off, and asking does not', async () => {
@@ -70,6 +73,8 @@ it('damage that no crash leaves: a restart is refused, with the reason', async (
   bytes.fill(0x78, 200, 240)
   writeFileSync(join(dataDir, LOG), bytes)
   const diagnosis = await diagnosisOf(dataDir)
-  expect(diagnosis.start).toMatchObject({ kind: 'Refuses', reason: expect.stringContaining('corrupt') })
-  expect(diagnosis.doubts).toEqual(expect.arrayContaining([expect.stringContaining('No crash leaves that')]))
+  const end = diagnosis.logs[0]?.end ?? expect.fail('no log was found')
+  expect(end.kind).toBe('Damaged')
+  expect(diagnosis.start).toMatchObject({ kind: 'Refuses', reason: expect.stringMatching(mentioning(LOG, end.offset)) })
+  expect(diagnosis.doubts).toContainEqual(expect.stringMatching(mentioning(LOG, end.offset, 'RECV-11')))
 })

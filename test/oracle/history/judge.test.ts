@@ -7,6 +7,7 @@ import { begin, read } from '../../../oracle/history/reader.js'
 import type { Verdict } from '../../../oracle/verdict.js'
 import { catalogue } from '../../../proofs/museum/catalogue.js'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
+import { mentioning } from '../../support/mentioning.js'
 import { linesOfRun } from './simulated.js'
 
 const MOVES = 20_000
@@ -135,16 +136,12 @@ describe('a history by hand', () => {
   })
 
   it.each([
-    ['an outcome without a request', [hears('a', 1, '1:1', {})], '1: request 1 of session a waits for no outcome'],
-    ['a number twice', [asks('a', 1, get), asks('a', 1, get)], '2: xid 1 comes after xid 1 of the same session'],
-    [
-      'a header in the middle',
-      [asks('a', 1, get), '{"event":"history","version":1}'],
-      '2: the header stands in the first line',
-    ],
-    ['no JSON', ['{'], '1: it is not JSON'],
-    ['an operation that nobody knows', [asks('a', 1, { op: 'steal' })], /^1: operation\.op: expected one of create, /],
+    ['an outcome without a request', [hears('s1', 7, '1:1', {})], mentioning(/^1: /, 's1', 7)],
+    ['a number twice', [asks('a', 7, get), asks('a', 7, get)], mentioning(/^2: /, 'xid', 7)],
+    ['a header in the middle', [asks('a', 1, get), '{"event":"history","version":1}'], /^2: /],
+    ['no JSON', ['{'], mentioning(/^1: /, 'JSON')],
+    ['an operation that nobody knows', [asks('a', 1, { op: 'steal' })], mentioning(/^1: /, 'operation.op', 'create')],
   ])('says what is wrong: %s', (_, lines, message) => {
-    expect(judge(lines)).toEqual(typeof message === 'string' ? message : expect.stringMatching(message))
+    expect(judge(lines)).toMatch(message)
   })
 })

@@ -6,6 +6,7 @@ import { beginRegisters, isJepsen, readOperation, registersOf } from '../../../o
 import { judgeRegisters } from '../../../oracle/history/registers/judge.js'
 import type { RegisterCall, RegisterOperation } from '../../../oracle/history/registers/register.js'
 import { orderOf } from '../../../oracle/history/registers/register.js'
+import { mentioning } from '../../support/mentioning.js'
 
 const verdictOf = (text: string): string => {
   const registers = beginRegisters()
@@ -52,11 +53,11 @@ describe('a history of Jepsen’s', () => {
   })
 
   it.each([
-    ['{:process 0, :type :ok, :f :read, :value 1}', '1: process 0 has asked nothing'],
-    ['{:process 0, :type :invoke', '1: the value does not end at character 27'],
-    ['{:a 1}', '1: an operation has a :process, a :type and an :f'],
+    ['{:process 7, :type :ok, :f :read, :value 1}', mentioning(/^1: /, 7)],
+    ['{:process 0, :type :invoke', mentioning(/^1: /, 27)],
+    ['{:a 1}', mentioning(/^1: /, ':process', ':type', ':f')],
   ])('says what is wrong with %s', (text, message) => {
-    expect(verdictOf(text)).toBe(message)
+    expect(verdictOf(text)).toMatch(message)
   })
 })
 

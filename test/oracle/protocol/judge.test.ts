@@ -9,6 +9,7 @@ import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 import { catalogue } from '../../../proofs/museum/catalogue.js'
 import type { Rules } from '../../../src/core/rules.js'
 import { rules } from '../../../src/core/rules.js'
+import { mentioning } from '../../support/mentioning.js'
 import type { Grain } from './judged.js'
 import { judge, run } from './judged.js'
 import { refuted, refutedBy, toldByScript } from './refuted.js'
@@ -93,7 +94,7 @@ describe('the judge of evidence that', () => {
     const verdict = judge({ ...told, events: [...told.events.slice(0, 20), gap, ...told.events.slice(40)] }, 'traces')
     expect(verdict).toMatchObject({
       kind: 'Inconclusive',
-      reasons: expect.arrayContaining([expect.stringMatching(/^events of server 2 are missing/)]),
+      reasons: expect.arrayContaining([expect.stringMatching(mentioning('server 2'))]),
     })
   })
 

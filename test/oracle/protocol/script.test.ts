@@ -5,6 +5,7 @@ import type { Content, Happening, ProtocolEvent } from '../../../oracle/protocol
 import type { QuorumMessage } from '../../../src/core/message.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import { ZERO, zxid } from '../../../src/core/zxid.js'
+import { mentioning } from '../../support/mentioning.js'
 
 type Said = readonly [from: number, to: number, message: QuorumMessage<Content>]
 
@@ -77,9 +78,11 @@ it('a server that reports less than it has acknowledged is refuted', () => {
 })
 
 it('where that is excepted its promise counts, and nothing else is wrong', () => {
+  const violation = judged(forgotten)
+  if (violation.kind !== 'Violation') return expect.fail(violation.kind)
   expect(judged(forgotten, 'BCAST-3')).toMatchObject({
     kind: 'Inconclusive',
-    reasons: [expect.stringMatching(/^BCAST-3 \(crash\) was broken once, which is excepted; first: Server 1 says/)],
+    reasons: [expect.stringMatching(mentioning('BCAST-3', 'crash', violation.what))],
   })
 })
 

@@ -37,12 +37,14 @@ export const doubtful: Judged = {
   },
 }
 
+export const GRAIN = 'promises, histories and commits, as far as messages show them'
+
 export const held = (subject: string): Judged => ({
   subject,
   verdict: {
     kind: 'Consistent',
     coverage: {
-      grain: ['promises, histories and commits, as far as messages show them'],
+      grain: [GRAIN],
       counts: new Map([
         ['Sent PROPOSAL', 120],
         ['commit', 9],

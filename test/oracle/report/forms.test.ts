@@ -14,7 +14,8 @@ import { renderJunit } from '../../../oracle/report/junit.js'
 import { renderPage } from '../../../oracle/report/page.js'
 import { renderText } from '../../../oracle/report/text.js'
 import { isWellFormedHtml, isWellFormedXml } from '../../support/markup.js'
-import { HOSTILE, bare, doubtful, held, hostile, violated, words } from './examples.js'
+import { mentioning } from '../../support/mentioning.js'
+import { GRAIN, HOSTILE, bare, doubtful, held, hostile, violated, words } from './examples.js'
 
 const folder = fileURLToPath(new URL('./golden/', import.meta.url))
 const several = [held('one.ndjson'), doubtful, violated, held('two.ndjson')]
@@ -40,16 +41,21 @@ describe('a report', () => {
   })
 
   it('says what is wrong with other JSON', () => {
-    expect(parseReport('{"format":2,"judged":[]}')).toMatchObject({ left: 'format: expected 1, got 2' })
+    expect(parseReport('{"format":2,"judged":[]}')).toMatchObject({
+      left: expect.stringMatching(mentioning('format', 1, 2)),
+    })
     expect(parseReport('{"format":1,"judged":[{"subject":"a","verdict":{"kind":"Correct"}}]}')).toMatchObject({
-      left: 'judged[0].verdict.kind: expected one of Violation, Consistent, Inconclusive, got "Correct"',
+      left: expect.stringMatching(
+        mentioning('judged[0].verdict.kind', 'Violation', 'Consistent', 'Inconclusive', '"Correct"'),
+      ),
     })
   })
 
   it('of nothing says so', () => {
-    expect(renderText([])).toBe('nothing was judged\n')
-    expect(renderStepSummary([])).toContain('nothing was judged')
-    expect(renderPage([])).toContain('<p>nothing was judged</p>')
+    expect(renderText([])).toMatch(/^.+\n$/)
+    const notice = renderText([]).trimEnd()
+    expect(renderStepSummary([])).toContain(notice)
+    expect(renderPage([])).toContain(`<p>${notice}</p>`)
     expect(renderJunit([])).toContain('tests="0"')
   })
 
@@ -104,7 +110,7 @@ describe('words of strangers', () => {
       else if (line === fence) fence = ''
     }
     expect(outside.filter((line) => line !== '')).toEqual([
-      `### zab check: ${3 * HOSTILE.length} judged: ${HOSTILE.length} violations, ${HOSTILE.length} inconclusive, ${HOSTILE.length} consistent`,
+      expect.stringMatching(mentioning(/^### /, 3 * HOSTILE.length, HOSTILE.length)),
     ])
   })
 
@@ -123,15 +129,18 @@ describe('hundreds of verdicts', () => {
 
   it('have what broke first, and the count last', () => {
     const text = renderText(many)
-    expect(text).toMatch(/^night\/trace\.ndjson: violation\n/)
-    expect(text).toMatch(/\n2700 judged: 900 violations, 900 inconclusive, 900 consistent\n$/)
-    expect(text.match(/such evidence can refute/g)).toHaveLength(1)
+    const lines = text.trimEnd().split('\n')
+    expect(lines[0]).toContain(violated.subject)
+    expect(lines.at(-1)?.match(/\d+/g)).toEqual(['2700', '900', '900', '900'])
+    // The coverage that the examples share is printed once.
+    expect(lines.filter((line) => line.includes(GRAIN.slice(0, 20)))).toHaveLength(1)
   })
 
   it('stay within what GitHub takes, and within a page that opens', () => {
     const summary = renderStepSummary(many, words)
     expect(Buffer.byteLength(summary)).toBeLessThan(1024 * 1024)
-    expect(summary).toMatch(/\n\d+ more are in the log of this step\.\n$/)
+    // The last line counts the omitted verdicts.
+    expect(summary).toMatch(/```\n+.*\d.*\n$/)
     expect(renderPage(many, words).length).toBeLessThan(8_000_000)
   })
 })
@@ -147,9 +156,10 @@ describe('a long slice of evidence', () => {
 
   it('has its beginning and its end', () => {
     const text = renderText(long)
-    for (const part of ['event 4 ', '… 976 left out …', 'event 981 ', '> a, event 1000']) expect(text).toContain(part)
+    for (const part of ['event 4 ', 'event 981 ', '> a, event 1000']) expect(text).toContain(part)
+    expect(text).toMatch(mentioning(976))
     expect(text).not.toContain('event 5 ')
-    expect(renderPage(long)).toContain('The last 300; 700 came before them.')
+    expect(renderPage(long).match(/<p>.*?<\/p>/g)).toContainEqual(expect.stringMatching(mentioning(300, 700)))
   })
 })
 

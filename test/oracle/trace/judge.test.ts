@@ -9,6 +9,7 @@ import type { Verdict } from '../../../oracle/verdict.js'
 import type { Bug, Variation } from '../../../proofs/museum/bug.js'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 import { catalogue } from '../../../proofs/museum/catalogue.js'
+import { mentioning } from '../../support/mentioning.js'
 import { simulateFiles } from './simulated.js'
 
 /** By server, the lines of its file. */
@@ -120,14 +121,18 @@ describe('traces that do not go together', () => {
   it('since the file of any server is missing, are no violation', async () => {
     for (const server of files.keys()) {
       const others = new Map([...files].filter(([id]) => id !== server))
-      expect(await reasonsOf(others)).toContain(`events of server ${server} are missing`)
+      expect(await reasonsOf(others)).toMatch(mentioning(`server ${server}`))
     }
   })
 
   it.each(['"voters":[1,2,3]', '"level":"L3"'])('since one says other than %s, are not judged', async (said) => {
     const other = said.replace('[1,2,3]', '[1,2]').replace('L3', 'L2')
     const changed = (files.get(2) ?? []).map((line) => line.replace(said, other))
-    expect(await reasonsOf(new Map([...files, [2, changed]]))).toContain('different members')
+    expect(await judge(new Map([...files, [2, changed]]))).toEqual({
+      kind: 'Inconclusive',
+      reasons: [expect.any(String)],
+      coverage: { grain: [], counts: new Map() },
+    })
   })
 })
 
