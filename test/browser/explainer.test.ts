@@ -12,9 +12,12 @@ import type { Served } from '../../cli/explain/serve.js'
 import { servePage } from '../../cli/explain/serve.js'
 import { packToken, unpackToken } from '../../cli/fuzz/token.js'
 import { bugStories } from '../../cli/explain/run/scenarios.js'
+import type { Command } from '../../model/simulator/command.js'
+import { showCommand } from '../../model/simulator/command.js'
 import type { Place } from '../support/browser.mjs'
 import { findProgram } from '../groups/prerequisites.js'
 import { openPage } from '../support/browser.mjs'
+import { mentioning } from '../support/mentioning.js'
 
 const CHROMIUM = findProgram('chromium') ?? 'chromium'
 
@@ -41,10 +44,18 @@ const choose = (story: string): string => `(() => {
   select.dispatchEvent(new Event('change', { bubbles: true }))
 })()`
 
-const click = (label: string): string =>
-  `[...document.querySelectorAll('button')].find(({ innerText }) => innerText.startsWith('${label}')).click()`
+const click = (selector: string): string => `document.querySelector('${selector}').click()`
 
-const says = (text: string): string => until(`document.body.innerText.includes('${text}')`)
+/** The number of elements that match the selector and whose text matches the pattern. */
+const count = (selector: string, text = /^/): string =>
+  `[...document.querySelectorAll('${selector}')].filter(({ innerText }) => ${String(text)}.test(innerText)).length`
+
+const shows = (selector: string, text?: RegExp): string => until(`${count(selector, text)} > 0`)
+
+const showsCommand = (command: Command): string => shows('.telling li span', mentioning(showCommand(command)))
+
+const CREATE: Command = { kind: 'request', client: 0, action: { op: 'create', path: '/a', value: 0 } }
+const CRASH: Command = { kind: 'crash', server: 1, loss: 'none' }
 
 describe('the explainer', () => {
   let served: Served
@@ -66,6 +77,12 @@ describe('the explainer', () => {
     return { x: Number(x), y: Number(y) }
   }
 
+  const endsOfMessage = async (): Promise<{ readonly from: number; readonly to: number }> => {
+    const title = await page.evaluate(`document.querySelector('.message.quorum title').textContent`)
+    const [, from, to] = /(\d+) → (\d+)/.exec(String(title)) ?? []
+    return { from: Number(from), to: Number(to) }
+  }
+
   afterAll(async () => {
     await page.close()
     served.server.close()
@@ -78,55 +95,58 @@ describe('the explainer', () => {
 
   it('plays a story to its end, and goes back', async () => {
     await page.press('ArrowRight')
-    await page.evaluate(says('Server 1 is woken by its timer election.resend'))
+    await page.evaluate(shows('.telling li span', mentioning(1, 'election.resend')))
     await page.press('End')
-    await page.evaluate(says('3 leads: broadcasting'))
-    expect(await page.evaluate('document.body.innerText.match(/follows 3: broadcasting/g).length')).toBe(4)
+    await page.evaluate(shows('tr.leading th', mentioning(3, 'broadcasting')))
+    expect(await page.evaluate(count('tr.following .phase', mentioning(3, 'broadcasting')))).toBe(4)
     await page.press('Home')
-    await page.evaluate(says('1 looking, votes for'))
+    await page.evaluate(shows('tr.looking th b', mentioning(1)))
   })
 
   it('shows what a bug breaks, and which clause would have prevented it', async () => {
     await page.evaluate(choose('bug-ZK-4643'))
-    await page.evaluate(says('something goes wrong'))
-    await page.evaluate(click('Go there'))
-    await page.evaluate(says('A promise is broken'))
-    await page.evaluate(says('SYNC-2 History first, epoch second, word last'))
+    await page.evaluate(shows('.ahead'))
+    await page.evaluate(click('.ahead button'))
+    await page.evaluate(shows('[data-finding=promise]'))
+    await page.evaluate(shows('.findings .clause', /SYNC-2 \S/))
   })
 
   it('lets one drag a message to where it goes, or away', async () => {
     await page.evaluate(choose('change-of-leader'))
-    await page.evaluate(says('You: client 0: create /a'))
-    const press = `[...document.querySelectorAll('button')].find(({ innerText }) => innerText.startsWith('Step')).click()`
+    await page.evaluate(showsCommand(CREATE))
+    const press = click('button[aria-keyshortcuts=ArrowRight]')
     await page.evaluate(until(`document.querySelector('.message.quorum') !== null || (${press}, false)`))
-    const to = String(await page.evaluate(`document.querySelector('.message.quorum title').textContent.at(-1)`))
+    const { from, to } = await endsOfMessage()
     const [message, server] = await Promise.all([middleOf('.message.quorum'), middleOf(`.server:nth-of-type(${to})`)])
     await page.drag(message, server)
-    await page.evaluate(says('on the quorum port arrives now'))
+    await page.evaluate(showsCommand({ kind: 'arrive', from, to, port: 'quorum' }))
     await page.evaluate(until(`document.querySelector('.message.quorum') !== null || (${press}, false)`))
     const next = await middleOf('.message.quorum')
+    const dropped = await endsOfMessage()
     await page.drag(next, { x: 5, y: 5 })
-    await page.evaluate(says('You: reset the connections between'))
+    await page.evaluate(showsCommand({ kind: 'reset', first: dropped.from, second: dropped.to }))
   })
 
   it('makes a link of what one has done, which zab replay takes', async () => {
     await page.evaluate(choose('change-of-leader'))
-    await page.evaluate(says('You: client 0: create /a'))
-    await page.evaluate(click('Crash'))
-    await page.evaluate(says('You: crash server 1'))
+    await page.evaluate(showsCommand(CREATE))
+    await page.evaluate(click('[data-command=crash]'))
+    await page.evaluate(showsCommand(CRASH))
     // The address by itself follows later, and may still be that of the run before.
-    await page.evaluate(click('Copy link'))
-    await page.evaluate(says('The address is the link'))
+    const label = 'document.querySelector(".copy").innerText'
+    const before = JSON.stringify(await page.evaluate(label))
+    await page.evaluate(click('.copy'))
+    await page.evaluate(until(`${label} !== ${before}`))
     const hash = String(await page.evaluate('location.hash'))
     const shown = await page.evaluate('document.querySelector("main").innerText')
     const token = new URLSearchParams(hash.slice(1)).get('run') ?? ''
     expect(unpackToken(token)).toMatchObject({
-      right: { commands: expect.arrayContaining([{ kind: 'crash', server: 1, loss: 'none' }]) },
+      right: { commands: expect.arrayContaining([CRASH]) },
     })
     await page.evaluate(choose('snap'))
     await page.evaluate(until('location.hash.includes("story=snap")'))
     await page.evaluate(`location.hash = ${JSON.stringify(hash)}`)
-    await page.evaluate(says('You: crash server 1'))
+    await page.evaluate(showsCommand(CRASH))
     expect(await page.evaluate('document.querySelector("main").innerText')).toBe(shown)
   })
 
@@ -136,7 +156,7 @@ describe('the explainer', () => {
     const alone = await servePage(explainerPage({ token, title: 'a run' }), 0)
     if (alone._tag === 'Left') throw new Error(alone.left)
     const other = await openPage(CHROMIUM, alone.right.url)
-    await other.evaluate(says('A promise is broken'))
+    await other.evaluate(shows('[data-finding=promise]'))
     expect([other.problems, await other.evaluate('document.title')]).toEqual([[], 'a run'])
     await other.close()
     alone.right.server.close()
@@ -149,7 +169,7 @@ describe('the explainer', () => {
         await page.evaluate(choose(story))
         await page.press('End')
         await page.evaluate(`document.querySelectorAll('details').forEach((each) => { each.open = true })`)
-        await page.evaluate(says('What clients are promised'))
+        await page.evaluate(shows('.proof h3'))
         for (const width of [1280, 500]) {
           await page.show(colorScheme, width)
           expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width)

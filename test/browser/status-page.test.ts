@@ -8,6 +8,7 @@ import { findProgram } from '../groups/prerequisites.js'
 import { openPage } from '../support/browser.mjs'
 import { makeEnsemble } from '../support/ensemble.js'
 import { withHttp } from '../support/http.js'
+import { mentioning } from '../support/mentioning.js'
 
 const CHROMIUM = findProgram('chromium') ?? 'chromium'
 
@@ -45,7 +46,7 @@ describe('the status page', () => {
     const address = `http://127.0.0.1:${ports.get(leader)?.admin ?? 0}/`
     const page = await openPage(CHROMIUM, address)
     onTestFinished(page.close)
-    expect(await page.evaluate('document.title')).toBe(`Server ${leader.id}: leader`)
+    expect(await page.evaluate('document.title')).toMatch(mentioning(leader.id, 'leader'))
     expect(await page.evaluate('document.body.innerText.match(/\\bfollows\\b/g).length')).toBe(2)
     expect(await page.evaluate('document.querySelectorAll("svg").length')).toBe(3)
     for (const colorScheme of ['light', 'dark'] as const)

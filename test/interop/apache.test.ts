@@ -13,6 +13,7 @@ import type { Ensemble } from '../support/ensemble.js'
 import { makeEnsemble } from '../support/ensemble.js'
 import { runKazoo } from '../support/kazoo.js'
 import { logsContain, newestLog, recordsOf, writeLog } from '../support/log-files.js'
+import { mentioning } from '../support/mentioning.js'
 import { ServerProcess } from '../support/server-process.js'
 import { expectEqualTrees, treeOf } from '../support/trees.js'
 import { untilTrue } from '../support/wait.js'
@@ -56,7 +57,7 @@ describe('an ensemble of two servers of ours and one of Apache’s', () => {
       await Promise.all(Array.from({ length: count }, (_, index) => client.create(`/${mode}-${index}`, 'x')))
       apache.start()
       await apache.serves()
-      expect(leader.log()).toContain(`learner 1 is synchronized by ${mode}`)
+      await leader.logged(mentioning('[learner.synchronized]', 1, mode))
       await expectEqualTrees(ensemble)
     }
     await expectNoMismatch(ensemble)
@@ -80,7 +81,7 @@ describe('an ensemble of two servers of ours and one of Apache’s', () => {
       former.start()
       await former.serves()
       // Apache does not log it; but only TRUNC leaves what came before it in the log (SNAP replaces the log, DIFF keeps all).
-      if (leader === 'ours') await ensemble.server(by).logged('learner 3 is synchronized by TRUNC')
+      if (leader === 'ours') await ensemble.server(by).logged(mentioning('[learner.synchronized]', 3, 'TRUNC'))
       else expect(logsContain(former, '/kept')).toBe(true)
       expect(logsContain(former, '/never-acknowledged')).toBe(false)
       const tree = await expectEqualTrees(ensemble)
@@ -136,7 +137,7 @@ describe('digests', () => {
     rewriteLog(ensemble.server(2), (payloads) => payloads.map(wrong))
     await startWithLeader(ensemble, 3)
     await expect(expectNoMismatch(ensemble)).rejects.toThrow(
-      /server 1 \(apache\): \d+ digests differ, first after 0x1[^]*server 2 \(zab\): \d+ digests differ, first after 0x1/,
+      /server 1 \(apache\): \d+\D+0x1[^]*server 2 \(zab\): \d+\D+0x1/,
     )
   })
 

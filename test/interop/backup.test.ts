@@ -12,6 +12,8 @@ import { expectNoMismatch } from '../support/digests.js'
 import type { Ensemble } from '../support/ensemble.js'
 import { makeEnsemble, temporaryDirectory } from '../support/ensemble.js'
 import { withHttp } from '../support/http.js'
+import { logsContain } from '../support/log-files.js'
+import { mentioning } from '../support/mentioning.js'
 import type { Kind, ServerProcess } from '../support/server-process.js'
 import { expectEqualTrees } from '../support/trees.js'
 import { startWriting } from '../support/writer.js'
@@ -47,9 +49,10 @@ describe.each(mixtures)('an ensemble that is restored: %s', (_, kinds) => {
       const { status, stderr, stdout } = runZab('restore', file, '--servers', ...configurations, ...words)
       return `${status ?? ''} ${stdout}${stderr}`
     }
-    expect(restore()).toMatch(/^1 .*server 1 runs .*Stop all servers first/)
+    // The refusal names the address of the server that is still running.
+    expect(restore()).toMatch(mentioning(/^1 /, 'server 1', /127\.0\.0\.1:\d+/))
     await ensemble.killAll()
-    expect(restore()).toMatch(/^1 .*holds data, which is not written over.* --reached/)
+    expect(restore()).toMatch(mentioning(/^1 /, ensemble.server(1).dataDirectory, '--reached'))
     const aside = ensemble.servers.map((server) => moveAside(server))
     expect(restore()).toMatch(/^0 /)
 
@@ -66,14 +69,18 @@ describe.each(mixtures)('an ensemble that is restored: %s', (_, kinds) => {
     await ensemble.killAll()
     const reached = Math.max(...ensemble.servers.map(promisedEpoch))
     for (const server of ensemble.servers) moveAside(server, 'first')
-    const begins = /which is (0x\w+) from now on/.exec(restore('--reached', String(reached)))?.[1] ?? '0'
-    expect(Number(BigInt(begins) >> 32n)).toBe(reached + 1000)
+    const zxids = restore('--reached', String(reached)).match(/\b0x[\da-f]+\b/g) ?? []
+    expect(zxids.map((zxid) => Number(BigInt(zxid) >> 32n))).toContain(reached + 1000)
   })
 })
 
 /** As zab doctor tells it. */
-const promisedEpoch = ({ dataDirectory }: ServerProcess): number =>
-  Number(/^ {2}epochs {5}promised (\d+), in \d+$/m.exec(runZab('doctor', dataDirectory).stdout)?.[1])
+const promisedEpoch = ({ dataDirectory }: ServerProcess): number => {
+  const { acceptedEpoch }: { readonly acceptedEpoch: number } = JSON.parse(
+    runZab('doctor', dataDirectory, '--json').stdout,
+  )
+  return acceptedEpoch
+}
 
 /** As somebody does who gives up a disk. Returns where the data is. */
 const moveAside = ({ dataDirectory }: ServerProcess, name = 'old'): string => {
@@ -87,10 +94,13 @@ const comesBack = async (ensemble: Ensemble, server: ServerProcess, old: string)
   await server.kill()
   moveNew(server)
   cpSync(old, join(server.dataDirectory, 'version-2'), { recursive: true })
+  expect(logsContain(server, '/before')).toBe(true)
   server.start()
   await ensemble.serves()
   expect(await server.mode()).toBe('follower')
-  await server.logged(/the history up to 0x\w+ is replaced by the leader's/)
+  await server.logged('[history.dropped]')
+  // A snapshot replaced the whole log; a truncation would have kept this record.
+  expect(logsContain(server, '/before')).toBe(false)
 }
 
 const moveNew = ({ dataDirectory }: ServerProcess): void =>
@@ -109,10 +119,16 @@ describe('a backup of a data directory', () => {
     await write(await connect(server.address))
     const file = join(temporaryDirectory(), 'backup')
     expect(runZab('backup', server.dataDirectory, '--out', file).status).toBe(0)
-    expect(runZab('backup', server.dataDirectory, '--out', file).stderr).toContain('is there already')
+    expect(runZab('backup', server.dataDirectory, '--out', file)).toMatchObject({
+      status: 2,
+      stderr: expect.stringMatching(mentioning('--out', file)),
+    })
     // Another one may be writing it, or it is somebody's own.
     writeFileSync(`${file}.second.part`, 'mine')
-    expect(runZab('backup', server.dataDirectory, '--out', `${file}.second`).stderr).toContain('.part is there already')
+    expect(runZab('backup', server.dataDirectory, '--out', `${file}.second`)).toMatchObject({
+      status: 2,
+      stderr: expect.stringContaining(`${file}.second.part`),
+    })
     expect(readFileSync(`${file}.second.part`, 'utf8')).toBe('mine')
     await server.stop()
     moveAside(server)
@@ -123,7 +139,7 @@ describe('a backup of a data directory', () => {
     writeFileSync(damaged, bytes)
     const configuration = join(server.directory, 'zoo.cfg')
     const refused = runZab('restore', damaged, '--servers', configuration)
-    expect([refused.status, refused.stderr]).toEqual([1, expect.stringMatching(/no whole snapshot: .*checksum/i)])
+    expect([refused.status, refused.stderr]).toEqual([1, expect.stringMatching(mentioning(damaged, 'BadChecksum'))])
     expect(readdirSync(server.dataDirectory)).not.toContain('version-2')
 
     expect(runZab('restore', file, '--servers', configuration).status).toBe(0)

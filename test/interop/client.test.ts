@@ -25,7 +25,7 @@ it.each(['zab', 'apache'] as const)('the examples of the page run as they stand:
   expect(blocks).toHaveLength(5)
   expect(page.match(/^```ts$/gm)).toHaveLength(blocks.length)
   for (const block of blocks) await run(block, server.address)
-  await expect(run('expect(1).toBe(2)\n', '')).rejects.toThrow('expected 1 to be 2')
+  await expect(run('expect(1).toBe(2)\n', '')).rejects.toMatchObject({ actual: 1, expected: 2 })
   await server.kill()
 })
 

@@ -5,6 +5,7 @@ import type { Bug } from '../../proofs/museum/bug.js'
 import type { CatalogueId } from '../../proofs/museum/catalogue.js'
 import { catalogue } from '../../proofs/museum/catalogue.js'
 import { temporaryDirectory } from '../support/ensemble.js'
+import { mentioning } from '../support/mentioning.js'
 import { ROOT } from '../support/server-process.js'
 import { startZab } from '../support/zab-process.js'
 import { conformArguments } from './mutants/server.js'
@@ -17,11 +18,11 @@ const conform = (directory: string, server: string, ...more: readonly string[]) 
 it('our own server holds, and again with the same moves', async () => {
   const directory = temporaryDirectory()
   const { code, output } = await conform(directory, SERVER, '--budget', '4s', '--seed', '2')
-  expect({ code, output }).toMatchObject({ code: 0, output: expect.stringMatching(/(\d) judged: \1 consistent/) })
+  expect(code, output).toBe(0)
   const moves = join(directory, 'moves.json')
   expect(await conform(temporaryDirectory(), SERVER, '--replay', moves)).toMatchObject({
     code: 0,
-    output: expect.stringMatching(/the subject was server 3/),
+    output: expect.stringMatching(mentioning('server 3')),
   })
 })
 

@@ -4,7 +4,6 @@
  */
 import { describe, expect, it } from 'vitest'
 import { LEFT_OUT } from '../../src/shell/admin/left-out.js'
-import { FIGURES } from '../../src/shell/admin/monitor.js'
 import { WORDS } from '../../src/shell/admin/words.js'
 import { startAlone } from '../support/alone.js'
 import type { Client } from '../support/client.js'
@@ -72,9 +71,8 @@ const patterns = LEFT_OUT.flatMap(({ names }) => names).map(
   (name) => [name, new RegExp(`^${name.replace('*', '\\w+')}$`)] as const,
 )
 
-const OWN = FIGURES.flatMap(({ figures }) => figures).flatMap(({ name, means }) =>
-  means.includes('Not of ZooKeeper') ? [name] : [],
-)
+/** The metrics that ZooKeeper 3.8 does not report. */
+const OWN = ['snapshot_error_count', 'zab_epoch', 'last_zxid', 'outstanding_proposals']
 
 /** What is wrong with our lines of `mntr`, beside those of a server that has the same role. */
 const differences = (ours: ReadonlyMap<string, string>, theirs: ReadonlyMap<string, string>): readonly string[] => [

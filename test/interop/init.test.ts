@@ -71,7 +71,7 @@ describe('three servers of zab init', () => {
     process.stderr.write(`from zab init to the first acknowledged write over TLS: ${milliseconds} ms\n`)
 
     // Without one of them a change would have no quorum, whoever asks for it.
-    for (const server of servers) await server.says(/(leading|following server \d), epoch/)
+    for (const server of servers) await server.says(/\[election\.(?:leads|follows)\]/)
     expect(await Promise.all(hosts.map(askPlainly))).toEqual(['', '', ''])
     const leaving = { leaving: [3] }
     expect(await codeOf(program.reconfig(leaving))).toBe('NOAUTH')
@@ -82,7 +82,7 @@ describe('three servers of zab init', () => {
     const added = runZab('init', '--add', '--servers', `127.0.0.1:${ports}`, '--out', out, '--json')
     const { joins }: { readonly joins: readonly string[] } = JSON.parse(added.stdout)
     servers.push(start(4))
-    await servers.at(-1)?.says(/following server \d/)
+    await servers.at(-1)?.says(/\[election\.follows\]/)
     for (const line of joins) {
       const joined = spawnSync('sh', ['-c', line], { cwd: ROOT, encoding: 'utf8' })
       expect(joined).toMatchObject({ status: 0, stdout: expect.stringContaining('server.4=127.0.0.1') })

@@ -32,7 +32,8 @@ describe('pure-sasl', () => {
     const closed = orThrow(respond(users, opened.state, bytes(turn('bob', 'secret', challenge))))
     expect(closed.user).toBe('bob')
     expect(turn('bob', 'secret', challenge, text(closed.token))).toBe('True')
-    expect(turn('bob', 'other', challenge, text(closed.token))).toContain('Invalid server auth response')
+    const PURE_SASL_REJECTION = 'Invalid server auth response'
+    expect(turn('bob', 'other', challenge, text(closed.token))).toContain(PURE_SASL_REJECTION)
     expect(respond(users, opened.state, bytes(turn('bob', 'other', challenge)))._tag).toBe('Left')
   })
 })

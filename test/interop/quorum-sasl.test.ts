@@ -2,6 +2,7 @@
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { showSaslError } from '../../src/service/sasl/error.js'
 import type { Ensemble } from '../support/ensemble.js'
 import { makeEnsemble, temporaryDirectory } from '../support/ensemble.js'
 import type { Kind } from '../support/server-process.js'
@@ -71,8 +72,8 @@ describe('an ensemble whose servers prove to each other who they are', () => {
     })
     for (const server of ensemble.servers) server.start()
     await Promise.all([ensemble.server(1).serves(), ensemble.server(2).serves()])
-    await ensemble.server(2).logged('no such user, or a wrong password')
-    await ensemble.server(4).logged(/election link to server \d.* (?:ended|closed)/)
+    await ensemble.server(2).logged(showSaslError({ kind: 'Denied' }))
+    await ensemble.server(4).logged(/\[election-link\.(?:ended|closed)\]/)
     expect(await ensemble.server(3).mode()).toBeUndefined()
     expect(await ensemble.server(4).mode()).toBeUndefined()
   })

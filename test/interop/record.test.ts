@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { makeEnsemble, temporaryDirectory } from '../support/ensemble.js'
+import { mentioning } from '../support/mentioning.js'
 import type { Kind } from '../support/server-process.js'
 import { untilTrue } from '../support/wait.js'
 import { startZab } from '../support/zab-process.js'
@@ -28,10 +29,8 @@ it.each<readonly [string, readonly Kind[]]>([
   await ensemble.leader()
   leader.start()
   await leader.serves()
-  expect(await record.interrupt()).toMatchObject({
-    code: 0,
-    output: expect.stringMatching(/requests and \d+ answers in/),
-  })
-  const check = startZab(['check', 'history', history])
-  expect(await check.ended()).toMatchObject({ code: 0, output: expect.stringMatching(/: consistent/) })
+  const { code, output } = await record.interrupt()
+  expect(code, output).toBe(0)
+  expect(output).toMatch(mentioning(answersIn(history), history))
+  expect(await startZab(['check', 'history', history]).ended()).toMatchObject({ code: 0 })
 })

@@ -9,6 +9,7 @@ import { permission } from '../../src/service/acl.js'
 import { connect } from '../../src/shell/client/index.js'
 import { startAlone } from '../support/alone.js'
 import { temporaryDirectory } from '../support/ensemble.js'
+import { mentioning } from '../support/mentioning.js'
 import { untilTrue } from '../support/wait.js'
 import { programOf } from '../support/zab-process.js'
 
@@ -104,6 +105,9 @@ const eventsIn = (output: string): readonly string[] =>
 /** Until there is a session, zkCli.sh greets. */
 const GREETING = /^[^]*?state:SyncConnected type:None path:null\n/
 
+const ZKCLI_NO_NODE = 'Node does not exist'
+const ZKCLI_NODE_EXISTS = 'Node already exists'
+
 it('the same commands give the same output as in zkCli.sh, and errors that begin alike', async () => {
   const server = await startAlone('zab', temporaryDirectory(), ['extendedTypesEnabled=true'])
   const theirs: Said = spawnSync('/usr/share/zookeeper/bin/zkCli.sh', ['-server', server.address], {
@@ -138,21 +142,25 @@ it('one command: its answer, and an exit code that tells', async () => {
   expect(await cli('create', '/a', '\u001b[2Jtwo words')).toEqual([0, 'Created /a'])
   expect(await cli('get', '/a')).toEqual([0, '\\u001b[2Jtwo words'])
   expect(await cli('get', '/a', '--json')).toEqual([0, expect.stringContaining('"data":"\\u001b[2Jtwo words"')])
-  expect(await cli('get', '/b')).toEqual([1, 'Node does not exist: /b'])
+  expect(await cli('get', '/b')).toEqual([1, `${ZKCLI_NO_NODE}: /b`])
   expect(await cli('--json', 'get', '/b')).toEqual([1, expect.stringContaining('"error":"NONODE","fate":"refused"')])
-  expect(await cli('set', '/a', 'two', 'words')).toEqual([2, expect.stringContaining('quotes keep blanks')])
-  expect(await cli('rmr', '/a')).toEqual([2, 'Command not found: rmr; deleteall does that'])
-  expect(await cli('addauth', 'nothing', 'x')).toEqual([1, expect.stringContaining('connect begins a new one')])
+  expect(await cli('set', '/a', 'two', 'surplus')).toEqual([2, expect.stringMatching(mentioning('set', 'surplus'))])
+  expect(await cli('rmr', '/a')).toEqual([2, expect.stringMatching(mentioning('rmr', 'deleteall'))])
+  expect(await cli('addauth', 'nothing', 'x')).toEqual([1, expect.stringMatching(mentioning('AuthFailed', 'connect'))])
   await shell.close()
   // Flags behind the address are those of the command.
   expect(zab(['cli', `${server.address}/a`, 'ls', '-R', '/'])).toMatchObject({ status: 0, stdout: '/\n' })
   expect(zab(['four-letter', 'what', server.address])).toMatchObject({
     status: 1,
-    stderr: expect.stringContaining('closed without an answer'),
+    stderr: expect.stringMatching(mentioning(server.address, '--tls-ca', 'what')),
   })
   await server.kill()
   const nobody = zab(['cli', server.address, 'ls', '/'])
-  expect(nobody).toMatchObject({ status: 4, stderr: expect.stringContaining('is a server running there?') })
+  expect(nobody).toMatchObject({
+    status: 4,
+    stderr: expect.stringMatching(mentioning('CONNECTIONLOSS', server.address)),
+  })
+  expect(nobody.stderr).not.toContain('--tls-ca')
 })
 
 it('ls -R shows what the user may see, names the rest on standard error, and fails', async () => {
@@ -234,7 +242,7 @@ it('a subtree is dumped, and loaded elsewhere, again, and over what is there', a
   expect(dumped.stdout).toBe(`{"path":"/","data":""}\n${readFileSync(file, 'utf8')}`)
   expect(JSON.parse(dumped.stderr)).toEqual({ nodes: created + 1, ephemerals: 0 })
 
-  expect(load()).toMatchObject({ status: 1, stderr: expect.stringContaining('Node already exists: /app') })
+  expect(load()).toMatchObject({ status: 1, stderr: expect.stringContaining(`${ZKCLI_NODE_EXISTS}: /app`) })
   const client = await connect(server.address)
   await client.set('/app/n0001', 'other')
   await client.delete('/app/n0002')
@@ -245,6 +253,6 @@ it('a subtree is dumped, and loaded elsewhere, again, and over what is there', a
   expect(zab(['dump', server.address]).stdout).toBe(dumped.stdout)
 
   const wrong = zab(['load', server.address], '{"path":"/new","data":""}\n{"path":5}\n{"path":"/newer","data":""}\n')
-  expect(wrong).toMatchObject({ status: 2, stderr: expect.stringContaining('line 2: path: expected string, got 5') })
+  expect(wrong).toMatchObject({ status: 2, stderr: expect.stringMatching(mentioning(2, 'path', 'string', 5)) })
   await server.kill()
 })

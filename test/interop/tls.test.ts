@@ -6,6 +6,7 @@ import { connect, isError, permission, type Client } from '../../src/shell/clien
 import { Authority } from '../support/certificates.js'
 import type { Ensemble, Options } from '../support/ensemble.js'
 import { makeEnsemble, temporaryDirectory } from '../support/ensemble.js'
+import { mentioning } from '../support/mentioning.js'
 import { freePorts } from '../support/ports.js'
 import { runKazoo } from '../support/kazoo.js'
 import type { Kind, ServerProcess } from '../support/server-process.js'
@@ -58,15 +59,15 @@ describe('an ensemble that speaks TLS', () => {
     configure(third, { 'ssl.quorum.keyStore.location': store })
     for (const server of ensemble.servers) server.start()
     await Promise.all([ensemble.server(1).serves(), ensemble.server(2).serves()])
+    // The refusal names the claimed id and the host that the certificate lacks.
+    const refusal = mentioning('[election-link.closed]', 3, '127.0.0.3')
     await untilTrue('somebody is turned away', () =>
-      [1, 2].some((id) =>
-        ensemble.server(id).log().includes('it says that it is server 3, and has no certificate that'),
-      ),
+      [1, 2].flatMap((id) => ensemble.server(id).log().split('\n')).some((line) => refusal.test(line)),
     )
     expect(await third.mode()).toBeUndefined()
     copyFileSync(authority.issue({ names: 'IP:127.0.0.3' }), store)
     await third.serves()
-    expect(third.log()).toContain('new certificates are in use (ssl.quorum.*)')
+    await third.logged(mentioning('[tls.renewed]', 'ssl.quorum.*'))
     await expectToServe(ensemble, 'named')
   })
 
@@ -87,9 +88,9 @@ describe('an ensemble that speaks TLS', () => {
     await third.kill()
     revoke(store)
     const othersSay = (text: string): boolean => [1, 2].every((id) => ensemble.server(id).log().includes(text))
-    await untilTrue('the others have read whom they trust', () => othersSay('new certificates are in use'))
+    await untilTrue('the others have read whom they trust', () => othersSay('[tls.renewed]'))
     third.start()
-    await untilTrue('it is turned away', () => othersSay('its certificate is not accepted: CERT_REVOKED'))
+    await untilTrue('it is turned away', () => othersSay('CERT_REVOKED'))
     expect(await third.mode()).toBeUndefined()
     copyFileSync(authority.issue(), store)
     await third.serves()
@@ -167,7 +168,7 @@ describe.each<Kind>(['zab', 'apache'])('clients that speak TLS to %s', (kind) =>
     const store = authority.issue()
     const access = ['--tls-ca', authority.file, '--tls-key', store]
     expect(runZab('cli', ...access, address, 'ls', '/')).toMatchObject({ status: 0, stdout: '[zookeeper]\n' })
-    expect(runZab('status', ...access, address)).toMatchObject({ status: 0, stdout: expect.stringContaining('serves') })
+    expect(runZab('status', ...access, address)).toMatchObject({ status: 0, stdout: expect.stringContaining(address) })
     expect(await runKazoo(address, authority.file, store)).toBe('done\n')
   })
 })

@@ -23,7 +23,7 @@ export const Findings = ({ findings, bug, ahead, go }: Properties) => (
     {findings.length === 0 ? null : (
       <section class="findings" aria-label="What is wrong">
         {findings.map(({ kind, clause, what }) => (
-          <div key={`${kind} ${clause}`}>
+          <div key={`${kind} ${clause}`} data-finding={kind}>
             <h2>{HEADINGS[kind]}</h2>
             <p>
               <b>{clause}</b>: {sentenceOf(clause, what)}

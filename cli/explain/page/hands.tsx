@@ -12,7 +12,7 @@ interface DoProperties extends Hand {
 }
 
 export const Do = ({ act, label, command, isDisabled = false }: DoProperties) => (
-  <button type="button" disabled={isDisabled} onClick={() => act(command)}>
+  <button type="button" data-command={command.kind} disabled={isDisabled} onClick={() => act(command)}>
     {label}
   </button>
 )

@@ -137,7 +137,7 @@ describe('the comparer', () => {
     const theirs = new Side('the same', server.clientPort)
     const request: Request = { op: 'createTTL', path: a, data: null, acl, flags: 5, ttlMs: 36_000_000n }
     expect(await compare({ ours, theirs, witness }, [{ kind: 'requests', on: 0, requests: [request] }])).toMatchObject({
-      model: [expect.stringContaining('UNIMPLEMENTED, and not OK')],
+      model: [expect.stringMatching(/UNIMPLEMENTED.*\bOK\b/)],
     })
   })
 
