@@ -16,7 +16,7 @@ import type { Store, StoreProblem } from './store.js'
 /** Never rejects. */
 export const readCredentials = async (
   settings: TlsSettings,
-): Promise<Either<ConfigurationError, SecureContextOptions>> => {
+): Promise<Either<ConfigurationError & StoreProblem, SecureContextOptions>> => {
   const own = await read(settings, 'keyStore', identityIn)
   if (isLeft(own)) return own
   const trusted = await read(settings, 'trustStore', (store) => authoritiesIn(store, settings.usesRevocationLists))
@@ -47,6 +47,7 @@ const identityIn = ({ certificates, keys }: Store): Part => {
   )
   if (identity === undefined)
     return left({
+      code: keys.length === 0 ? 'NoKey' : 'NoCertificate',
       reason: keys.length === 0 ? 'there is no private key in it' : 'no certificate in it belongs to its private key',
       remedy: 'write both into one file, as in: cat certificate.pem key.pem > FILE',
     })
@@ -71,17 +72,22 @@ const whyOutdated = ({ subject, validFrom, validTo }: X509Certificate): StorePro
   const name = subject.replaceAll('\n', ', ')
   const remedy = 'have a new one issued, or set the clock'
   if (Date.parse(validTo) < Date.now())
-    return { reason: `the certificate of ${name} has expired on ${validTo}`, remedy }
+    return { code: 'Expired', reason: `the certificate of ${name} has expired on ${validTo}`, remedy }
   return Date.parse(validFrom) > Date.now()
-    ? { reason: `the certificate of ${name} is not valid before ${validFrom}`, remedy }
+    ? { code: 'NotYetValid', reason: `the certificate of ${name} is not valid before ${validFrom}`, remedy }
     : undefined
 }
 
 const authoritiesIn = ({ certificates, revocationLists }: Store, usesRevocationLists: boolean): Part => {
   if (certificates.length === 0)
-    return left({ reason: 'there is no certificate in it', remedy: 'write those of whom you trust into it' })
+    return left({
+      code: 'NoCertificate',
+      reason: 'there is no certificate in it',
+      remedy: 'write those of whom you trust into it',
+    })
   if (usesRevocationLists && revocationLists.length === 0)
     return left({
+      code: 'NoRevocationList',
       reason: 'there is no list of revoked certificates in it, which crl asks for',
       remedy: 'add one for each authority, in PEM, or remove the line',
     })
@@ -95,7 +101,11 @@ const accepted = (part: SecureContextOptions): Part =>
       createSecureContext({ ...NOBODY_TRUSTED, ...part })
       return part
     },
-    (thrown) => ({ reason: `OpenSSL refuses it: ${problemOf(thrown)}`, remedy: 'write the file again' }),
+    (thrown) => ({
+      code: 'RejectedByOpenSsl',
+      reason: `OpenSSL refuses it: ${problemOf(thrown)}`,
+      remedy: 'write the file again',
+    }),
   )
 
 // --- files
@@ -105,7 +115,7 @@ const read = async (
   settings: TlsSettings,
   name: 'keyStore' | 'trustStore',
   partIn: (store: Store) => Part,
-): Promise<Either<ConfigurationError, SecureContextOptions>> => {
+): Promise<Either<ConfigurationError & StoreProblem, SecureContextOptions>> => {
   const file = settings[name]
   if (file === undefined) return right({})
   const part = chain(accepted)(chain(partIn)(await readStore(file)))
@@ -128,7 +138,7 @@ const readBytes = async (path: string): Promise<Either<StoreProblem, Buffer>> =>
     return right(await readFile(path))
   } catch (error) {
     const reason = `it cannot be read: ${problemOf(error)}`
-    return left({ reason, remedy: 'give the path of a file that this user may read' })
+    return left({ code: 'Unreadable', reason, remedy: 'give the path of a file that this user may read' })
   }
 }
 
@@ -137,7 +147,11 @@ const storeIn = async (bytes: Buffer, password: string, path: string): Promise<E
   if (JAVA.includes(bytes.subarray(0, 4).toString('hex'))) return left(javaStore(path))
   if (bytes[0] === SEQUENCE) return readPkcs12(bytes, password)
   if (bytes.includes(BEGIN)) return readPem(bytes.toString('latin1'), password)
-  return left({ reason: 'it is neither PEM nor PKCS#12', remedy: 'name a file of one of these forms' })
+  return left({
+    code: 'UnsupportedFormat',
+    reason: 'it is neither PEM nor PKCS#12',
+    remedy: 'name a file of one of these forms',
+  })
 }
 
 /** How JKS and JCEKS begin. */
@@ -147,6 +161,7 @@ const SEQUENCE = 0x30
 const javaStore = (path: string): StoreProblem => {
   const converted = `${path.replace(/\.jks$/, '')}.p12`
   return {
+    code: 'UnsupportedFormat',
     reason: 'it has the form JKS, which only Java reads',
     remedy: `name ${converted}, once you have made it: keytool -importkeystore -srckeystore ${path} -destkeystore ${converted} -deststoretype PKCS12`,
   }

@@ -12,7 +12,7 @@ export const readPem = (text: string, password: string): Either<StoreProblem, St
     const certificates = ending('CERTIFICATE').map((block) => new X509Certificate(block))
     return readKeys(ending('PRIVATE KEY'), password, { certificates, revocationLists: ending('X509 CRL') })
   } catch {
-    return left({ reason: 'a certificate in it is damaged', remedy: 'write the file again' })
+    return left({ code: 'Damaged', reason: 'a certificate in it is damaged', remedy: 'write the file again' })
   }
 }
 

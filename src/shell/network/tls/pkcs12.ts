@@ -53,6 +53,7 @@ const valuesOf = (bags: readonly DerValue[], type: string): readonly DerValue[] 
   bags.flatMap((bag) => (typeOf(bag) === type ? inside(inside(bag)[1]).slice(0, 1) : []))
 
 const UNREADABLE: StoreProblem = {
+  code: 'Damaged',
   reason: 'it is damaged, or encrypted as nobody should any more',
   remedy: 'write its contents as PEM, with openssl pkcs12 -legacy -nodes -in FILE -out FILE.pem, and name that file',
 }

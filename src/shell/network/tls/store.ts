@@ -10,11 +10,31 @@ export interface Store {
 
 /** Why a store cannot be used, and what to do. */
 export interface StoreProblem {
+  readonly code:
+    | 'Unreadable'
+    | 'UnsupportedFormat'
+    | 'Damaged'
+    | 'NoPassword'
+    | 'WrongPassword'
+    | 'NoKey'
+    | 'NoCertificate'
+    | 'NoRevocationList'
+    | 'Expired'
+    | 'NotYetValid'
+    | 'RejectedByOpenSsl'
   readonly reason: string
   readonly remedy: string
 }
 
 export const lockedWith = (password: string): StoreProblem =>
   password === ''
-    ? { reason: 'it has a password, or is damaged', remedy: 'give the password, or write the file again' }
-    : { reason: 'the password is wrong, or it is damaged', remedy: 'give the password that it was written with' }
+    ? {
+        code: 'NoPassword',
+        reason: 'it has a password, or is damaged',
+        remedy: 'give the password, or write the file again',
+      }
+    : {
+        code: 'WrongPassword',
+        reason: 'the password is wrong, or it is damaged',
+        remedy: 'give the password that it was written with',
+      }

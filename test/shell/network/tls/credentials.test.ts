@@ -12,6 +12,7 @@ import type { TlsSettings } from '../../../../src/shell/network/tls/settings.js'
 import { Authority, openssl, storeAt } from '../../../support/certificates.js'
 import { settingsFor } from './support.js'
 import { secret } from '../../../../src/service/secret.js'
+import { withValues } from '../../../support/log-lines.js'
 
 const directory = mkdtempSync(join(tmpdir(), 'zab-stores-'))
 const at = (name: string): string => join(directory, name)
@@ -32,9 +33,9 @@ const right = <A>(either: Either<unknown, A>): A => {
   return either.right
 }
 
-const problemWith = async (stores: Partial<TlsSettings>): Promise<string> => {
+const problemWith = async (stores: Partial<TlsSettings>) => {
   const read = await readCredentials(settingsWith(stores))
-  return isLeft(read) ? `${read.left.file} ${read.left.key}: ${read.left.reason}; ${read.left.remedy}` : ''
+  return isLeft(read) ? read.left : undefined
 }
 
 const pkcs12 = (name: string, ...words: readonly string[]): string => {
@@ -71,15 +72,18 @@ describe('credentials', () => {
       expect(right(await readCredentials(settingsWith({ trustStore })))).toEqual(
         right(await readCredentials(settingsWith({}))),
       )
-      expect(await problemWith({ trustStore: storeAt(imported('trust.jks', 'JKS')) })).toContain(
-        `ssl.trustStore.location: it has the form JKS, which only Java reads; name ${at('trust.p12')}, once you have made it: ` +
+      expect(await problemWith({ trustStore: storeAt(imported('trust.jks', 'JKS')) })).toMatchObject({
+        code: 'UnsupportedFormat',
+        key: 'ssl.trustStore.location',
+        remedy: expect.stringContaining(
           `keytool -importkeystore -srckeystore ${at('trust.jks')} -destkeystore ${at('trust.p12')} -deststoretype PKCS12`,
-      )
+        ),
+      })
     },
   )
 
   it('of lists of revoked certificates are in the trust store', async () => {
-    expect(await problemWith({ usesRevocationLists: true })).toContain('no list of revoked certificates')
+    expect(await problemWith({ usesRevocationLists: true })).toMatchObject({ code: 'NoRevocationList' })
     const list = authority.revoke()
     writeFileSync(at('trust-and-list.pem'), readFileSync(authority.file))
     appendFileSync(at('trust-and-list.pem'), list)
@@ -89,9 +93,11 @@ describe('credentials', () => {
     const damaged = at('trust-and-damaged-list.pem')
     writeFileSync(damaged, readFileSync(authority.file))
     appendFileSync(damaged, list.replace(/\n[^-\n]+\n/, '\n'))
-    expect(await problemWith({ trustStore: storeAt(damaged), usesRevocationLists: true })).toContain(
-      'ssl.trustStore.location: OpenSSL refuses it: Failed to parse CRL',
-    )
+    expect(await problemWith({ trustStore: storeAt(damaged), usesRevocationLists: true })).toMatchObject({
+      code: 'RejectedByOpenSsl',
+      key: 'ssl.trustStore.location',
+      reason: expect.stringContaining('CRL'),
+    })
   })
 
   it('that cannot be used say why, and what to do', async () => {
@@ -103,21 +109,28 @@ describe('credentials', () => {
     writeFileSync(at('cut.pem'), readFileSync(own).subarray(0, 300))
     writeFileSync(at('text'), 'hello')
     const expired = authority.issue({ subject: '/O=example/CN=late', days: -1 })
-    for (const [file, reason] of [
-      [at('missing'), 'it cannot be read: ENOENT'],
-      [locked, 'it has a password, or is damaged'],
-      [at('key-only.pem'), 'no certificate in it belongs to its private key'],
-      [at('others-key.pem'), 'no certificate in it belongs to its private key'],
-      [authority.file, 'there is no private key in it'],
-      [at('cut.pem'), 'a certificate in it is damaged'],
-      [at('text'), 'it is neither PEM nor PKCS#12'],
-      [expired, 'the certificate of O=example, CN=late has expired on'],
+    for (const [file, code, ...values] of [
+      [at('missing'), 'Unreadable', 'ENOENT'],
+      [locked, 'NoPassword'],
+      [at('key-only.pem'), 'NoCertificate'],
+      [at('others-key.pem'), 'NoCertificate'],
+      [authority.file, 'NoKey'],
+      [at('cut.pem'), 'Damaged'],
+      [at('text'), 'UnsupportedFormat'],
+      [expired, 'Expired', 'O=example, CN=late'],
     ] as const)
-      expect(await problemWith({ keyStore: storeAt(file) })).toContain(`${file} ssl.keyStore.location: ${reason}`)
-    expect(await problemWith({ keyStore: { ...storeAt(locked), password: secret('Secret') } })).toContain(
-      'password is wrong',
-    )
-    expect(await problemWith({ trustStore: storeAt(own.replace('.pem', '.key')) })).toContain('no certificate in it')
+      expect(await problemWith({ keyStore: storeAt(file) })).toMatchObject({
+        code,
+        file,
+        key: 'ssl.keyStore.location',
+        reason: expect.stringMatching(withValues(...values)),
+      })
+    expect(await problemWith({ keyStore: { ...storeAt(locked), password: secret('Secret') } })).toMatchObject({
+      code: 'WrongPassword',
+    })
+    expect(await problemWith({ trustStore: storeAt(own.replace('.pem', '.key')) })).toMatchObject({
+      code: 'NoCertificate',
+    })
   })
 })
 
