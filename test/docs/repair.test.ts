@@ -16,6 +16,7 @@ import { Mailbox } from '../shell/network/support.js'
 import { configurationIn } from '../shell/server/support.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { freePorts } from '../support/ports.js'
+import { eventLine, tagged } from '../support/log-lines.js'
 
 const page = await readFile(fileURLToPath(new URL('../../docs/repair.md', import.meta.url)), 'utf8')
 
@@ -67,11 +68,11 @@ const start = async (): Promise<{
   const lines = new Mailbox<string>()
   const warnings: string[] = []
   const log: Log = {
-    info: (text) => {
-      if (text.startsWith('leading')) lines.put(text)
+    info: (text, event) => {
+      if (event === 'election.leads') lines.put(tagged(text, event))
     },
-    warn: (text) => warnings.push(text),
-    error: (text) => lines.put(text),
+    warn: (text, event) => warnings.push(tagged(text, event)),
+    error: (text, event) => lines.put(tagged(text, event)),
   }
   const configuration = configurationIn(directory)
   const [quorumPort = 0, electionPort = 0] = ports
@@ -90,37 +91,35 @@ const leads = async (): Promise<string> => {
 
 describe('an ensemble at the end of its epochs', () => {
   it('says so and what to do, and elects again after the repair', async () => {
-    expect(await leads()).toBe('leading, epoch 1')
-    expect(await leads()).toBe('leading, epoch 2')
+    expect(await leads()).toMatch(eventLine('election.leads', 1))
+    expect(await leads()).toMatch(eventLine('election.leads', 2))
     await writeFile(accepted(), '2147483646')
 
     const { server, lines } = await start()
-    expect(await lines.next()).toMatch(/no epoch is left.*docs\/repair\.md/)
+    expect(await lines.next()).toMatch(eventLine('server.fails', 2147483646, 'docs/repair.md'))
     expect(await server.ended).toBe(exitCode.fatal)
 
     const EPOCH = shell('read').trim()
     expect(EPOCH).toBe('2')
     shell('write', { EPOCH })
     expect(shell('check')).toBe('22')
-    expect(await leads()).toBe('leading, epoch 3')
+    expect(await leads()).toMatch(eventLine('election.leads', 3))
   })
 
   it('goes on too when the false epoch had a leader, and is told when a number is not that of its log', async () => {
-    expect(await leads()).toBe('leading, epoch 1')
+    expect(await leads()).toMatch(eventLine('election.leads', 1))
     const end = '2147483646'
     await Promise.all([accepted(), current()].map((file) => writeFile(file, end)))
     const { server, lines } = await start()
-    expect(await lines.next()).toMatch(/no epoch is left.*docs\/repair\.md/)
+    expect(await lines.next()).toMatch(eventLine('server.fails', 2147483646, 'docs/repair.md'))
     expect(await server.ended).toBe(exitCode.fatal)
 
     await writeFile(join(directory, 'version-2', 'log.700000001'), await logOf(zxid(7, 1)))
     shell('writeBoth', { EPOCH: '1' })
     const wrong = await start()
-    expect(wrong.warnings).toContainEqual(
-      expect.stringMatching(/acceptedEpoch is 1, and the log has records of epoch 7/),
-    )
+    expect(wrong.warnings).toContainEqual(expect.stringMatching(eventLine('epoch.behind', 'acceptedEpoch', 1, 7)))
     await wrong.server.stop()
     shell('writeBoth', { EPOCH: '7' })
-    expect(await leads()).toBe('leading, epoch 8')
+    expect(await leads()).toMatch(eventLine('election.leads', 8))
   })
 })

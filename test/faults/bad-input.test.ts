@@ -13,6 +13,7 @@ import { throwAt } from '../support/raw.js'
 import type { ServerProcess } from '../support/server-process.js'
 import { expectEqualTrees } from '../support/trees.js'
 import { within } from '../support/wait.js'
+import { eventLine } from '../support/log-lines.js'
 
 const MIB = 1024 * 1024
 
@@ -160,7 +161,7 @@ const warningsOf = (server: ServerProcess): readonly string[] =>
 const expectHealthy = async (ensemble: Ensemble): Promise<void> => {
   expect(ensemble.running()).toHaveLength(ensemble.servers.length)
   for (const server of ensemble.servers) {
-    expect(server.log()).not.toContain('defect')
+    expect(server.log()).not.toMatch(eventLine('server.defect'))
     const client = await connect(server.address)
     await within('a write', client.create('/healthy-', 'x', 'PERSISTENT_SEQUENTIAL'))
     await client.close()

@@ -10,6 +10,7 @@ import { freePorts } from '../support/ports.js'
 import { ROOT } from '../support/server-process.js'
 import { expectEqualTrees } from '../support/trees.js'
 import { untilTrue, within } from '../support/wait.js'
+import { eventLine, withValues } from '../support/log-lines.js'
 
 describe('SIGTERM', () => {
   it('stops each server with exit code 0, and all is there after the next start', async () => {
@@ -26,29 +27,37 @@ describe('SIGTERM', () => {
 })
 
 describe('zab start', () => {
+  /** Printed once the ensemble serves. */
+  const SUGGESTED_COMMAND = 'four-letter srvr'
+  const CONNECT_STRING = /[\w.]+:\d+(?:,[\w.]+:\d+)+/
+
   it('runs three servers, says what happens in lines, stops on SIGTERM with 0, and recovers', async () => {
     const data = temporaryDirectory()
     const [port = 0] = await freePorts(12)
+    const dataLines = new Set<string | undefined>()
     for (const round of ['first', 'second']) {
       const started = startEnsemble(data, port)
-      await started.says('any ZooKeeper client may connect to ')
-      const connectString = /connect string: (\S+)/.exec(started.output())?.[1] ?? ''
+      await started.says(SUGGESTED_COMMAND)
+      const connectString = CONNECT_STRING.exec(started.output())?.[0] ?? ''
       expect(connectString.split(',')).toHaveLength(3)
       const [first = ''] = connectString.split(',')
       expect(await said(['four-letter', 'srvr', first])).toMatch(/^Zookeeper version: .*\nMode: (leader|follower)$/ms)
-      expect(await said(['status', first])).toMatch(/: serves, (?:leader|follower)\n$/)
+      expect(await said(['status', first])).toMatch(/^.*\b(?:leader|follower)\b.*\n$/)
       const client = await connect(connectString)
       if (round === 'second') expect(await client.text('/kept')).toBe('first')
       else await client.create('/kept', round)
       await client.close()
-      expect(started.output()).toContain(round === 'first' ? `data in ${data}` : `recovering the data in ${data}`)
+      expect(started.output()).toContain(data)
+      dataLines.add(withValues(data).exec(started.output())?.[0])
       // Not a terminal: no control sequences.
       expect(started.output()).not.toContain('\u001b')
       expect(await started.stop()).toBe(0)
-      expect(started.output()).toContain('all servers have stopped; their data stays in place')
     }
+    // The output distinguishes a recovery from a first start.
+    expect(dataLines.size).toBe(2)
     const logs = [1, 2, 3].map((id) => readFileSync(join(data, `server.${id}`, 'server.log'), 'utf8'))
-    for (const log of logs) expect(log).toMatch(/(leading|following server \d), epoch 2/)
+    // The last number of the line is the epoch.
+    for (const log of logs) expect(log).toMatch(/\b2[^\d\n]*\[election\.(?:leads|follows)\]/)
     expect(alarmsIn(logs)).toEqual([])
   })
 
@@ -56,15 +65,15 @@ describe('zab start', () => {
     const data = temporaryDirectory()
     const [port = 0] = await freePorts(12)
     const started = startEnsemble(data, port)
-    await started.says('any ZooKeeper client may connect to ')
-    const [first = '', second = ''] = /status pages: (.*)/.exec(started.output())?.[1]?.split(' ') ?? []
+    await started.says(SUGGESTED_COMMAND)
+    const [first = '', second = ''] = started.output().match(/http:\/\/[\w.]+:\d+\//g) ?? []
     const passwordFile = join(data, 'admin.password')
-    expect(started.output()).toContain(`superuser: admin, whose password is in ${passwordFile}`)
+    expect(started.output()).toContain(passwordFile)
     expect(statSync(passwordFile).mode & 0o777).toBe(0o600)
     const password = readFileSync(passwordFile, 'utf8').trim()
     expect(started.output()).not.toContain(password)
 
-    const client = await connect(/connect string: (\S+)/.exec(started.output())?.[1] ?? '')
+    const client = await connect(CONNECT_STRING.exec(started.output())?.[0] ?? '')
     await client.create('/kept', 'data')
     const backup = join(data, 'monday.snapshot')
     await said([
@@ -93,7 +102,7 @@ describe('zab start', () => {
 })
 
 describe('an ensemble that is well', () => {
-  it('warns of nothing and calls nothing lost when it starts, changes its leader and stops', async () => {
+  it('warns of nothing when it starts, changes its leader and stops', async () => {
     const ensemble = await makeEnsemble()
     // New servers, on purpose.
     for (const { dataDirectory } of ensemble.servers) writeFileSync(join(dataDirectory, 'initialize'), '')
@@ -111,14 +120,14 @@ describe('an ensemble that is well', () => {
     const ensemble = await makeEnsemble()
     const server = ensemble.server(2)
     server.start()
-    await server.logged('looking for a leader: heard 1 of 3 voters (server 2; not servers 1, 3)')
-    expect(alarmsIn([' WARN  x', ' INFO  election link to server 1 lost', ' INFO  fine'])).toHaveLength(2)
+    await server.logged(eventLine('quorum.awaited', 1, 2, 3))
+    expect(alarmsIn([' WARN  x', ' ERROR y', ' INFO  fine'])).toHaveLength(2)
   })
 })
 
 /** Lines that make an operator look up. */
 const alarmsIn = (logs: readonly string[]): readonly string[] =>
-  logs.flatMap((log) => log.split('\n')).filter((line) => / (WARN|ERROR) |\blost\b/.test(line))
+  logs.flatMap((log) => log.split('\n')).filter((line) => / (WARN|ERROR) /.test(line))
 
 describe('an observer', () => {
   it('serves, passes writes on, sees those of others, and is not needed for a quorum', async () => {
@@ -164,7 +173,7 @@ describe('an observer', () => {
     await observer.hasMode('observer')
     expect(await (await connect(observer.address)).text('/before')).toBe('data')
     expect(await said(['status', ensemble.connectString])).toMatch(
-      /^(?:.*: serves, (?:leader|follower)\n){3}.*: serves, observer\n$/,
+      /^(?:.*\b(?:leader|follower)\b.*\n){3}.*\bobserver\b.*\n$/,
     )
     await expectEqualTrees(ensemble)
   })

@@ -9,6 +9,7 @@ import type { ServerProcess } from '../support/server-process.js'
 import { expectEqualTrees } from '../support/trees.js'
 import { untilTrue } from '../support/wait.js'
 import { startWriting } from '../support/writer.js'
+import { eventLine, withValues } from '../support/log-lines.js'
 
 describe('kill -9 of all servers under load', () => {
   // Few transactions between snapshots, so that some are being written when the servers die.
@@ -49,9 +50,7 @@ describe('a log file of one server', () => {
     truncateSync(log, Math.floor((last.offset + last.end) / 2))
 
     victim.start()
-    const line = await victim.logged('torn last record cut off')
-    expect(line).toContain(log)
-    expect(line).toContain(`offset ${last.offset}`)
+    expect(await victim.logged(eventLine('log.torn'))).toMatch(withValues(log, last.offset))
     await victim.serves()
     const tree = await expectEqualTrees(ensemble)
     expect(tree.has(`/node-${NODES - 1}`)).toBe(true)
@@ -74,8 +73,7 @@ describe('a log file of one server', () => {
       .recentLog()
       .split('\n')
       .filter((each) => each.includes('ERROR'))
-    expect(line).toContain(`${log}: offset ${middle.offset}: corrupt record`)
-    expect(line).toContain('Remedy: ')
+    expect(line).toMatch(eventLine('storage.refused', log, middle.offset, 'docs/data-directory.md'))
     // It has changed nothing, and the others go on.
     expect(readFileSync(log).equals(bytes)).toBe(true)
     const client = await connect(ensemble.running()[0]?.address ?? '')

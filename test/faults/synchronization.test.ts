@@ -10,6 +10,7 @@ import { leaveDivergentTail, SLOW } from '../support/divergent.js'
 import { makeEnsemble } from '../support/ensemble.js'
 import { logsContain } from '../support/log-files.js'
 import { expectEqualTrees } from '../support/trees.js'
+import { eventLine, matchingLines, withValues } from '../support/log-lines.js'
 
 const WINDOW = 50
 
@@ -25,14 +26,14 @@ describe('a follower that comes back', () => {
     await follower.kill()
     for (let index = 0; index < WINDOW / 5; index += 1) await client.create(`/little-${index}`, 'x')
     follower.start()
-    await leader.logged(`learner ${follower.id} is synchronized by DIFF`)
+    await leader.logged(eventLine('learner.synchronized', follower.id, 'DIFF'))
     await follower.serves()
     await expectEqualTrees(ensemble)
 
     await follower.kill()
     await Promise.all(Array.from({ length: 4 * WINDOW }, (_, index) => client.create(`/far-${index}`, 'x')))
     follower.start()
-    await leader.logged(`learner ${follower.id} is synchronized by SNAP`)
+    await leader.logged(eventLine('learner.synchronized', follower.id, 'SNAP'))
     await follower.serves()
     const tree = await expectEqualTrees(ensemble)
     expect(tree.has('/little-9')).toBe(true)
@@ -62,7 +63,9 @@ describe('a follower that comes back', () => {
     await follower.kill()
     await writeMany('far')
     follower.start()
-    await leader.logged(`learner ${follower.id} gets`)
+    // Only a transfer from the log reports a range of two zxids.
+    const range = await leader.logged(/0x\w+.+0x\w+.*\[learner\.synchronized\]/)
+    expect(range).toMatch(withValues(follower.id))
     await follower.serves()
     const tree = await expectEqualTrees(ensemble)
     expect(tree.has(`/far-${4 * WINDOW - 1}`)).toBe(true)
@@ -89,8 +92,8 @@ describe('a follower that comes back', () => {
     const startedMs = performance.now()
     await newcomer.serves()
     expect(performance.now() - startedMs).toBeGreaterThan(2000)
-    expect(newcomer.recentLog().match(/^.*following server.*$/gm)).toHaveLength(1)
-    expect(leader.log().match(/synchronized by SNAP/g)).toHaveLength(1)
+    expect(matchingLines(newcomer.recentLog(), eventLine('election.follows'))).toHaveLength(1)
+    expect(matchingLines(leader.log(), eventLine('learner.synchronized', 'SNAP'))).toHaveLength(1)
     await expectEqualTrees(ensemble)
   })
 
@@ -105,7 +108,7 @@ describe('a follower that comes back', () => {
     await ensemble.serves()
     const next = await ensemble.leader()
     leader.start()
-    await next.logged(`learner ${leader.id} is synchronized by TRUNC`)
+    await next.logged(eventLine('learner.synchronized', leader.id, 'TRUNC'))
     await leader.serves()
     const tree = await expectEqualTrees(ensemble)
     expect(tree.has('/kept')).toBe(true)

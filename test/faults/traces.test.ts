@@ -41,11 +41,11 @@ it('traces of servers that are killed are consistent; one word changed, and they
   await ensemble.stopAll()
 
   const files = ensemble.servers.map(({ traceFile }) => traceFile)
-  expect(check(files)).toEqual({ status: 0, stdout: expect.stringContaining(': consistent') })
+  expect(check(files)).toEqual({ status: 0, stdout: expect.stringContaining('consistent') })
 
   const [first = ''] = files
   const lines = readFileSync(first, 'utf8').split('\n')
   const at = lines.findLastIndex((line) => line.includes('"append"'))
   writeFileSync(first, lines.with(at, (lines[at] ?? '').replace(/"content":"[^"]*"/, '"content":"other"')).join('\n'))
-  expect(check(files)).toEqual({ status: 1, stdout: expect.stringContaining('broken') })
+  expect(check(files)).toEqual({ status: 1, stdout: expect.stringContaining('violation') })
 })

@@ -8,6 +8,7 @@ import * as Watches from '../../src/service/watch.js'
 import { type ServerLimits, serverLimits } from '../../src/server/limits.js'
 import { limits } from '../../src/shell/runtime/limits.js'
 import { type ClientServer, RawClient, startClientServer } from './support/client-server.js'
+import { eventLine } from '../support/log-lines.js'
 
 const MIB = 1 << 20
 const MEGABYTE = 1_000_000
@@ -138,7 +139,7 @@ describe('input that does not end', () => {
     const stranger = await RawClient.connect(server.port)
     stranger.socket.write(unfinished(1_000_000, 10))
     await stranger.end()
-    expect(await server.warnings.next()).toMatch(/TooLong: frame length/)
+    expect(await server.warnings.next()).toMatch(eventLine('client.closed', 'TooLong'))
   })
 })
 
@@ -178,7 +179,7 @@ describe('watches', () => {
     const greedy = await open(server)
     greedy.ask([setWatches(1000, 20_000)], -8)
     await greedy.end()
-    expect(await server.warnings.next()).toMatch(/watches/)
+    expect(await server.warnings.next()).toMatch(eventLine('client.closed'))
     expect(server.warnings.waiting).toEqual([])
     expect(server.server().watches.size).toBe(1000)
     modest.ask([create('/w1')], 1)

@@ -2,9 +2,16 @@
 import { describe, expect, it } from 'vitest'
 import type { ServerId } from '../../src/core/configuration.js'
 import { Ensemble } from './ensemble.js'
+import { eventLine, numbersIn, tagged } from '../support/log-lines.js'
 
 const warnings = (ensemble: Ensemble, id: ServerId): readonly string[] =>
-  ensemble.effects(id).flatMap((effect) => (effect.kind === 'Log' && effect.line[0] === 'warn' ? [effect.line[1]] : []))
+  ensemble
+    .effects(id)
+    .flatMap((effect) =>
+      effect.kind === 'Log' && effect.line[0] === 'warn' ? [tagged(effect.line[1], effect.line[2])] : [],
+    )
+
+const ascending = (a: number, b: number): number => a - b
 
 describe('a leader that loses its quorum', () => {
   it('says once which voters are there, and how long ago it lost the others', () => {
@@ -19,13 +26,15 @@ describe('a leader that loses its quorum', () => {
     ensemble.advance(2000)
     const [line = '', ...more] = warnings(ensemble, leader)
     expect(more).toEqual([])
-    expect(line).toMatch(/^no longer leading epoch 1: 1 of 4 other voters in step is no quorum: /)
-    expect(line).toContain(`server ${fourth} is there`)
-    const lostAgo = (id: ServerId): number => Number(new RegExp(`server ${id} was lost (\\d+) ms ago`).exec(line)?.[1])
+    expect(line).toMatch(eventLine('quorum.lost'))
+    const numbers = numbersIn(line)
+    const lostAgo = (id: ServerId): number => numbers[numbers.lastIndexOf(id) + 1] ?? 0
     expect(lostAgo(first)).toBe(lostAgo(second) + 3000)
     expect(lostAgo(third)).toBe(lostAgo(second))
-    // The observer has no voice in it.
-    expect(line).not.toContain('server 6')
+    // The line has no duration for the connected voter, and does not list the observer.
+    const [epoch, synchronized, otherVoters] = [1, 1, 4]
+    const lost = [first, second, third].flatMap((id) => [id, lostAgo(id)])
+    expect(numbers.toSorted(ascending)).toEqual([epoch, synchronized, otherVoters, fourth, ...lost].toSorted(ascending))
   })
 
   it('names those that never came', () => {
@@ -36,7 +45,9 @@ describe('a leader that loses its quorum', () => {
     const { leader } = ensemble
     ensemble.crash(3 - leader)
     ensemble.advance(2000)
-    expect(warnings(ensemble, leader)).toEqual([expect.stringContaining('server 3 has not come in this epoch')])
+    expect(warnings(ensemble, leader)).toEqual([expect.stringMatching(eventLine('quorum.lost', 3))])
+    // The epoch, two counts, two server ids, and a duration for the crashed server only.
+    expect(warnings(ensemble, leader).flatMap(numbersIn)).toHaveLength(6)
   })
 })
 
@@ -48,9 +59,7 @@ describe('a leader that finds no quorum', () => {
     ensemble.startEmpty(2)
     ensemble.advance(25_000)
     expect([1, 2].flatMap((id) => warnings(ensemble, id))).toContainEqual(
-      expect.stringMatching(
-        /^no quorum within initLimit, 20000 ms: leading epoch 1, waiting for the disk to store it$/,
-      ),
+      expect.stringMatching(eventLine('quorum.lost', 'initLimit', 20_000, 1)),
     )
   })
 })

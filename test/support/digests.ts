@@ -39,7 +39,6 @@ const writeMore = async (ensemble: Ensemble): Promise<void> => {
 /** Our servers log its zxid in hexadecimal, Apache's in decimal. */
 const firstMismatch = (server: ServerProcess): string => {
   const [, ours, apaches] =
-    /the tree after (0x[0-9a-f]+) has another digest|Digests are not matching.*Value:(\d+)/.exec(server.recentLog()) ??
-    []
+    /(0x[0-9a-f]+).*\[data\.differs\]|Digests are not matching.*Value:(\d+)/.exec(server.recentLog()) ?? []
   return ours ?? (apaches === undefined ? 'a zxid that it has not logged' : `0x${Number(apaches).toString(16)}`)
 }

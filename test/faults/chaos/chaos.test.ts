@@ -246,8 +246,8 @@ describe('the reading of what servers left', () => {
   it.each([
     "TypeError: Cannot read properties of undefined (reading 'zxid')",
     '    at step (file:///somewhere/dist/src/server/server.js:88:12)',
-    "2026-02-11T09:00:00.000Z WARN  the tree after 0x100000003 has another digest than the leader's",
-    '2026-02-11T09:00:00.000Z ERROR this server must stop: its history has diverged',
+    '2026-02-11T09:00:00.000Z WARN  0x100000003 [data.differs]',
+    '2026-02-11T09:00:00.000Z ERROR planted [server.fails]',
   ])('takes alarm at: %s', (line) => {
     expect(alarmsIn(`2026-02-11T09:00:00.000Z INFO  leading, epoch 2\n${line}\n`)).toEqual([line])
   })

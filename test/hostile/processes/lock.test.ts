@@ -36,11 +36,11 @@ const contender = async (around: readonly string[] = []): Promise<Contender> => 
 }
 
 describe('a link that leads nowhere, with the name of a lock', () => {
-  it('is told from an owner, with what to do', async () => {
+  it('is reported as an I/O error, not as an owner', async () => {
     symlinkSync('nowhere', path.join(directory, 'zab.lock.3'))
-    await expect(acquireLock(directory)).rejects.toThrow(
-      /zab\.lock\.3: connect failed: ELOOP: .* leads nowhere .* Remedy: .*move it away/,
-    )
+    await expect(acquireLock(directory)).rejects.toMatchObject({
+      error: { kind: 'Io', operation: 'connect', code: 'ELOOP', path: path.join(directory, 'zab.lock.3') },
+    })
     expect(readdirSync(directory)).toEqual(['zab.lock.3'])
   })
 })
@@ -156,7 +156,7 @@ it('a directory with a name longer than a socket may have is locked as any other
   const deep = path.join(directory, 'd'.repeat(100), 'é'.repeat(60))
   mkdirSync(deep, { recursive: true })
   const lock = await acquireLock(deep)
-  await expect(acquireLock(deep)).rejects.toThrow('another process uses this data directory')
+  await expect(acquireLock(deep)).rejects.toMatchObject({ error: { kind: 'Locked' } })
   await lock.check()
   await lock.release()
   await (await acquireLock(deep)).release()

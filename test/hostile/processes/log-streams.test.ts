@@ -14,6 +14,7 @@ import { makeEnsemble, temporaryDirectory } from '../../support/ensemble.js'
 import { freePorts } from '../../support/ports.js'
 import { ROOT } from '../../support/server-process.js'
 import { until, untilTrue, within } from '../../support/wait.js'
+import { eventLine, matchingLines } from '../../support/log-lines.js'
 
 const ZAB = join(ROOT, 'dist/cli/main.js')
 
@@ -167,11 +168,9 @@ describe('a server that cannot listen yet', () => {
     const { child, code } = run(['server', file], 'pipe')
     let said = ''
     child.stderr?.on('data', (bytes: Buffer) => (said += bytes.toString()))
-    await until('it says that it waits', () =>
-      Promise.resolve(/cannot listen on 192\.0\.2\.1.*trying again/.exec(said)?.[0]),
-    )
+    await until('it says that it waits', () => Promise.resolve(eventLine('port.busy', '192.0.2.1').exec(said)?.[0]))
     child.kill('SIGTERM')
     expect(await within('the end of the server', code)).toBe(0)
-    expect(said.match(/cannot listen/g)).toHaveLength(1)
+    expect(matchingLines(said, /\[port\.\w+\]/)).toHaveLength(1)
   })
 })

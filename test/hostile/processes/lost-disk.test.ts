@@ -8,6 +8,8 @@ import type { Ensemble } from '../../support/ensemble.js'
 import { makeEnsemble } from '../../support/ensemble.js'
 import type { ServerProcess } from '../../support/server-process.js'
 import { ROOT } from '../../support/server-process.js'
+import { showStorageError } from '../../../src/shell/storage/error.js'
+import { eventLine, withValues } from '../../support/log-lines.js'
 
 /** Three servers that have been stopped after /x was written, with a few records after it. */
 const written = async (settings: Readonly<Record<string, string | number>> = {}): Promise<Ensemble> => {
@@ -43,15 +45,12 @@ describe('two of three data directories emptied', () => {
       server.start()
     }
     for (const server of [first, second]) {
-      const line = await server.logged(`${server.dataDirectory} is empty`)
-      expect(line).toContain(' WARN ')
-      expect(line).toContain('lost for all when a majority of the servers is in this state')
+      await server.logged(eventLine('disk.empty', server.dataDirectory))
       await server.serves()
     }
     third.start()
-    expect(await third.logged('are dropped here')).toMatch(/ WARN .*acknowledged writes are lost/)
-    for (const server of [first, second])
-      expect(await server.logged('server 3 has history')).toMatch(/ WARN .*may have helped to forget writes/)
+    await third.logged(eventLine('history.dropped'))
+    for (const server of [first, second]) await server.logged(eventLine('disk.lost', 3))
     await third.serves()
   })
 
@@ -66,7 +65,7 @@ describe('two of three data directories emptied', () => {
     const client = await connect(first.address)
     expect(await client.exists('/x')).toBe(false)
     third.start()
-    expect(await third.logged('are dropped here')).toContain(' WARN ')
+    await third.logged(eventLine('history.dropped'))
     await third.serves()
     await client.close()
   })
@@ -85,7 +84,7 @@ describe('two of three data directories emptied', () => {
     await third.serves()
     await client.create('/last')
     await client.close()
-    await third.logged(/ WARN .*has another digest than the leader's: this server has other data/)
+    await third.logged(eventLine('data.differs'))
   })
 
   it('wait for the third when db.autocreate is false, and nothing is lost', async () => {
@@ -96,12 +95,12 @@ describe('two of three data directories emptied', () => {
       server.start()
     }
     for (const server of [first, second])
-      expect(await server.logged(`${server.dataDirectory} is empty`)).toContain('takes no part in elections')
+      await server.logged(eventLine('disk.empty', server.dataDirectory, 'db.autocreate'))
     third.start()
     // Two servers that have lost their data and one that has it: nobody can tell what a quorum has acknowledged.
-    await third.logged('server 3 starts')
+    await third.logged(eventLine('server.starts'))
     await Promise.all([first, second].map((server) => server.stop()))
-    expect([first, second, third].map((server) => server.recentLog().includes('leading'))).toEqual([
+    expect([first, second, third].map((server) => eventLine('election.leads').test(server.recentLog()))).toEqual([
       false,
       false,
       false,
@@ -159,8 +158,8 @@ describe('a configuration that has lost the server lines', () => {
       const alone = `${whole.replace(/^server\.[23]=.*\n/gm, '')}\n${line}\n`
       writeFileSync(file, alone)
       server.start()
-      const refused = await server.logged('this server does not start')
-      expect(refused).toContain('belongs to a member of an ensemble with server 2, 3')
+      const refused = await server.logged(eventLine('membership.refused'))
+      expect(refused).toMatch(withValues(2, 3))
       expect(refused).toContain('startAloneThoughOthersMayHaveNewerWrites=yes')
       expect(await server.ended()).toBe(1)
 
@@ -201,7 +200,7 @@ describe('a server that has written alone', () => {
 
     writeFileSync(file, whole)
     for (const server of [first, second, third]) server.start()
-    expect(await first.logged('this server must stop')).toMatch(/holds what this server has written alone.* Remedy: /)
+    expect(await first.logged(eventLine('server.fails'))).toMatch(withValues(first.dataDirectory, 'version-2'))
     expect(await first.ended()).toBe(1)
     await Promise.all([second, third].map((server) => server.serves()))
     const reader = await connect(third.address)
@@ -254,7 +253,7 @@ describe('a server that owns its directory no more', () => {
     await ensemble.start()
     const server = ensemble.server(1)
     writeFileSync(join(server.dataDirectory, 'zab.lock.2'), '')
-    expect(await server.logged('owns the data directory no more')).toContain('zab.lock.2 is newer')
+    expect(await server.logged(eventLine('storage.failed'))).toContain('zab.lock.2')
     expect(await server.ended()).toBe(14)
     server.start()
     await server.serves()
@@ -267,7 +266,9 @@ describe('a server that owns its directory no more', () => {
     const server = ensemble.server(1)
     const apart = ['--pid', '--fork', '--net', '--mount-proc', process.execPath, MAIN, 'server']
     const second = spawnSync('unshare', [...apart, join(server.directory, 'zoo.cfg')], { encoding: 'utf8' })
-    expect(second.stderr).toContain('another process uses this data directory')
+    expect(second.stderr).toContain(
+      showStorageError({ kind: 'Locked', path: join(server.dataDirectory, 'zab.lock.1') }),
+    )
     expect(second.status).toBe(14)
     await server.serves()
   })

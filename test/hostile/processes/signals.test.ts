@@ -1,6 +1,7 @@
 /** Signals of people who are used to other servers end nothing, and open no debugger. */
 import { describe, expect, it } from 'vitest'
 import { makeEnsemble } from '../../support/ensemble.js'
+import { eventLine } from '../../support/log-lines.js'
 
 describe('a server without a terminal', () => {
   it('goes on after signals that mean nothing to it, with a line each, and stops when asked', async () => {
@@ -10,7 +11,7 @@ describe('a server without a terminal', () => {
     await server.serves()
     for (const signal of ['SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'] as const) {
       process.kill(server.pid, signal)
-      await server.logged(`${signal} has no effect`)
+      await server.logged(eventLine('signal.ignored', signal))
     }
     expect(await server.mode()).toBe('standalone')
     expect(await server.stop()).toBe(0)

@@ -25,6 +25,8 @@ import { Writer } from '../../../src/wire/writer.js'
 import { Mailbox } from '../../shell/network/support.js'
 import { withoutSecrets } from '../../../src/service/settings.js'
 import { defaultServing } from '../../../src/server/config.js'
+import type { LogEvent } from '../../../src/server/log-event.js'
+import { tagged } from '../../support/log-lines.js'
 
 export interface Counters {
   /** Answers of one step, and their bytes. */
@@ -50,8 +52,8 @@ export const startClientServer = async (limits: Partial<ServerLimits> = {}): Pro
   const serving = new Mailbox<string>()
   const log = {
     info: () => undefined,
-    warn: (text: string) => warnings.put(text),
-    error: (text: string) => warnings.put(text),
+    warn: (text: string, event: LogEvent) => warnings.put(tagged(text, event)),
+    error: (text: string, event: LogEvent) => warnings.put(tagged(text, event)),
   }
   const turn = makeLoopTurn()
   let answers = 0
@@ -89,7 +91,7 @@ export const startClientServer = async (limits: Partial<ServerLimits> = {}): Pro
         if (effect.service.kind === 'Leader') serving.put('serving')
         return
       case 'Log':
-        if (effect.line[0] === 'warn') warnings.put(effect.line[1])
+        if (effect.line[0] === 'warn') warnings.put(tagged(effect.line[1], effect.line[2]))
         return
       default:
     }

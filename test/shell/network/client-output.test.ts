@@ -147,7 +147,7 @@ describe('the output of a client', () => {
     output.send(long)
     endTurns()
     for (let count = 0; count < 400_000 && seen.refused.length === 0; count += 1) output.send(event)
-    expect(seen.refused).toEqual(['it does not read what it is sent'])
+    expect(seen.refused).toHaveLength(1)
     expect(seen.mostHeld).toBeLessThan(limits.clientOutputBytes + 8 * MIB)
   })
 
@@ -165,9 +165,10 @@ describe('the output of a client', () => {
 
   it('refuses an answer that nothing can hold, and goes on living', () => {
     const { output, seen, socket } = setup()
+    const reason = 'more than any buffer has'
     const data = new Proxy(new Uint8Array(1), {
       get: (target, key): unknown => {
-        if (key === 'length') throw new RangeError('more than any buffer has')
+        if (key === 'length') throw new RangeError(reason)
         return Reflect.get(target, key)
       },
     })
@@ -175,7 +176,7 @@ describe('the output of a client', () => {
     if (body?.op !== 'getData') throw new Error('no data')
     output.send({ ...long, body: { ...body, data } })
     expect(seen.refused).toHaveLength(1)
-    expect(seen.refused[0]).toMatch(/cannot be encoded/)
+    expect(seen.refused[0]).toContain(reason)
     expect(socket.destroyed).toBe(true)
   })
 })

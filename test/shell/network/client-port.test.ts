@@ -13,6 +13,7 @@ import { type LoopTurn, makeLoopTurn } from '../../../src/shell/runtime/loop-tur
 import { encodeClientRequest } from '../../../src/wire/client.js'
 import { Writer } from '../../../src/wire/writer.js'
 import { closed, frame, hex, Mailbox, open, recordingLog, type RecordingLog, replyOf } from './support.js'
+import { eventLine } from '../../support/log-lines.js'
 
 interface Setup {
   readonly port: ClientPort
@@ -149,7 +150,7 @@ it('closes a client that lets too many events pile up, with one line', async () 
   await events.next()
   await events.next()
   for (let sent = 0; sent <= limits.clientOutputBytes + (4 << 20); sent += 1 << 20) port.send(1, event)
-  expect(await log.lines.next()).toMatch(/does not read what it is sent/)
+  expect(await log.lines.next()).toMatch(eventLine('client.closed'))
   expect(await events.next()).toEqual({ kind: 'ClientClosed', connection: 1 })
   expect(log.lines.waiting).toEqual([])
   socket.destroy()

@@ -8,8 +8,9 @@ import { type ElectionLinks, makeElectionLinks } from '../../../src/shell/networ
 import { plaintext, type Transport } from '../../../src/shell/network/transport.js'
 import { limits } from '../../../src/shell/runtime/limits.js'
 import { encodeHandshake } from '../../../src/wire/election.js'
-import { closed, frame, hex, Mailbox, open, recordingLog, type RecordingLog } from './support.js'
+import { closed, frame, hex, Mailbox, NEVER_MS, open, recordingLog, type RecordingLog } from './support.js'
 import { listen } from '../../../src/shell/network/listener.js'
+import { eventLine, numbersIn, withValues } from '../../support/log-lines.js'
 
 interface Node {
   readonly id: ServerId
@@ -20,6 +21,8 @@ interface Node {
   readonly lost: Mailbox<string>
   readonly log: RecordingLog
 }
+
+const REFUSAL = 'not from there'
 
 const nodes: Node[] = []
 const ports = new Map<ServerId, number>()
@@ -38,8 +41,8 @@ const start = async (id: ServerId, choices: Choices = {}): Promise<Node> => {
   const lost = new Mailbox<string>()
   const log: RecordingLog = {
     ...recordingLog(),
-    info: (text) => {
-      if (text.includes(' ended')) lost.put(text)
+    info: (text, event) => {
+      if (event === 'election-link.ended') lost.put(text)
     },
   }
   const links = makeElectionLinks({
@@ -54,7 +57,7 @@ const start = async (id: ServerId, choices: Choices = {}): Promise<Node> => {
     advertisedAddresses: choices.advertisedAddresses ?? 0,
     transport: choices.transport ?? plaintext,
     doorkeeper: { judge: choices.judge ?? (() => ({ kind: 'Member' })), expect: choices.expect ?? (() => undefined) },
-    handshakeTimeoutMs: choices.handshakeTimeoutMs ?? 10_000,
+    handshakeTimeoutMs: choices.handshakeTimeoutMs ?? NEVER_MS,
     received: (from, payload) => heard.put(`${from}: ${Buffer.from(payload).toString()}`),
     log,
   })
@@ -130,10 +133,10 @@ describe('election links', () => {
     async (id, other) => {
       let judged = 0
       const judge: Doorkeeper['judge'] = () =>
-        judged++ === 0 ? { kind: 'Refused', reason: 'not from there' } : { kind: 'Member' }
+        judged++ === 0 ? { kind: 'Refused', reason: REFUSAL } : { kind: 'Member' }
       const [refuses, comes] = [await start(id, { judge }), await start(other)]
       comes.links.send(id, frame('from elsewhere'))
-      expect(await refuses.log.lines.next()).toContain('not from there')
+      expect(await refuses.log.lines.next()).toContain(REFUSAL)
       expect(await refuses.heard.next()).toBe(`${other}: from elsewhere`)
     },
   )
@@ -141,14 +144,14 @@ describe('election links', () => {
   it('are not asked for without end where a member stays refused', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
     onTestFinished(() => void vi.useRealTimers())
-    const refuses = await start(1, { judge: () => ({ kind: 'Refused', reason: 'not from there' }) })
+    const refuses = await start(1, { judge: () => ({ kind: 'Refused', reason: REFUSAL }) })
     const comes = await start(2)
     comes.links.send(1, frame('from elsewhere'))
     for (let calls = 0; calls < limits.callsAfterRefusal; calls++) {
-      expect(await refuses.log.lines.next()).toContain('not from there')
+      expect(await refuses.log.lines.next()).toContain(REFUSAL)
       vi.advanceTimersByTime(limits.resolvedAgainMs)
     }
-    expect(await refuses.log.lines.next()).toContain('not from there')
+    expect(await refuses.log.lines.next()).toContain(REFUSAL)
     expect(vi.getTimerCount()).toBe(0)
   })
 
@@ -204,9 +207,9 @@ it('a member that hangs up again and again without a word is said to have a reas
   ports.set(1, port.right.port)
   const four = await start(4)
   four.links.send(1, frame('vote of 4'))
-  expect(await four.lost.next()).toBe('election link to server 1 ended')
+  expect(numbersIn(await four.lost.next())).toEqual([1])
   four.links.send(1, frame('vote of 4'))
-  expect(await four.lost.next()).toContain('does its configuration list server 4?')
+  expect(await four.lost.next()).toMatch(withValues(1, 4))
   port.right.close()
 })
 
@@ -232,7 +235,7 @@ describe('a server that no configuration lists', () => {
     const link = await other.calls.next()
     const lost = node.lost.next()
     link.destroy()
-    expect(await lost).toContain(`server ${id} ended`)
+    expect(await lost).toMatch(withValues(id))
     return other
   }
 
@@ -304,21 +307,21 @@ describe('a server that no configuration lists', () => {
 })
 
 describe('a bad connection to the election port is closed with one line, and the others live on', () => {
-  const cases: readonly (readonly [what: string, bytes: Uint8Array, line: RegExp])[] = [
-    ['no protocol version', hex('ffffffffffffffff'), /protocolVersion/],
-    ['an address that is too long', hex('ffffffffffff0000 0000000000000009 00000801'), /address/],
-    ['an address of negative length', hex('ffffffffffff0000 0000000000000009 fffffffe'), /address/],
-    ['our own id', handshakeOf(1), /it says that it is server 1/],
-    ['a frame that is too long', Buffer.concat([handshakeOf(9), hex('00080001')]), /frame length/],
-    ['a frame of negative length', Buffer.concat([handshakeOf(9), hex('ffffffff')]), /frame length/],
-    ['an empty frame', Buffer.concat([handshakeOf(9), hex('00000000')]), /empty frame/],
+  const cases: readonly (readonly [what: string, bytes: Uint8Array, ...values: (string | number)[]])[] = [
+    ['no protocol version', hex('ffffffffffffffff'), 'protocolVersion'],
+    ['an address that is too long', hex('ffffffffffff0000 0000000000000009 00000801'), 'address'],
+    ['an address of negative length', hex('ffffffffffff0000 0000000000000009 fffffffe'), 'address'],
+    ['our own id', handshakeOf(1), 1],
+    ['a frame that is too long', Buffer.concat([handshakeOf(9), hex('00080001')]), 9, 'TooLong'],
+    ['a frame of negative length', Buffer.concat([handshakeOf(9), hex('ffffffff')]), 9, 'BadLength'],
+    ['an empty frame', Buffer.concat([handshakeOf(9), hex('00000000')]), 9],
   ]
-  it.each(cases)('%s', async (_, bytes, line) => {
+  it.each(cases)('%s', async (_, bytes, ...values) => {
     const one = await start(1)
     const socket = await open(one.port)
     const end = closed(socket)
     socket.write(bytes)
-    expect(await one.log.lines.next()).toMatch(line)
+    expect(await one.log.lines.next()).toMatch(eventLine('election-link.closed', ...values))
     await end
     expect(one.log.lines.waiting).toEqual([])
     const two = await start(2)
@@ -330,7 +333,7 @@ describe('a bad connection to the election port is closed with one line, and the
     const one = await start(1)
     const socket = await open(one.port)
     socket.end(hex('ffffffffffff0000 00'))
-    expect(await one.log.lines.next()).toMatch(/closed before the end of its handshake/)
+    expect(await one.log.lines.next()).toMatch(eventLine('election-link.closed'))
     expect(one.log.lines.waiting).toEqual([])
   })
 
@@ -338,7 +341,7 @@ describe('a bad connection to the election port is closed with one line, and the
     const one = await start(1, { handshakeTimeoutMs: 1 })
     const socket = await open(one.port)
     await closed(socket)
-    expect(await one.log.lines.next()).toMatch(/no handshake in time/)
+    expect(await one.log.lines.next()).toMatch(eventLine('election-link.closed'))
   })
 
   it('one connection too many without a handshake', async () => {
@@ -346,7 +349,7 @@ describe('a bad connection to the election port is closed with one line, and the
     const first = await open(one.port)
     const sockets = await Promise.all(Array.from({ length: limits.pendingPerAddress }, () => open(one.port)))
     await closed(first)
-    expect(await one.log.lines.next()).toMatch(/too many connections/)
+    expect(await one.log.lines.next()).toMatch(eventLine('election-link.closed'))
     for (const socket of sockets) socket.destroy()
   })
 })

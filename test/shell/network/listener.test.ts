@@ -5,6 +5,7 @@ import { networkInterfaces } from 'node:os'
 import * as E from 'fp-ts/lib/Either.js'
 import { afterEach, expect, it } from 'vitest'
 import { listen, type Listener, type ListenProblem, plainIp } from '../../../src/shell/network/listener.js'
+import { eventLine, tagged, withValues } from '../../support/log-lines.js'
 
 const ends: (() => void)[] = []
 afterEach(() => {
@@ -32,7 +33,7 @@ const open = async (
     socket.on('error', () => undefined).end('x')
   }
   const opened = await listen({ host, port }, accepted, {
-    warn: (text) => warnings.push(text),
+    warn: (text, event) => warnings.push(tagged(text, event)),
     lookup: () => Promise.resolve(addresses.map((address) => ({ address }))),
   })
   if (E.isRight(opened)) ends.push(opened.right.close)
@@ -73,7 +74,7 @@ it('all addresses of a name accept, on one port', async () => {
 
 it('an address that is not here is a warning beside others, and may come when it is the only one', async () => {
   opened(await open([ELSEWHERE, '127.0.0.1']))
-  expect(warnings).toEqual([expect.stringMatching(/^cannot listen on zoo\.example:0: .*192\.0\.2\.1.*others?/)])
+  expect(warnings).toEqual([expect.stringMatching(eventLine('port.partial', 'zoo.example:0', ELSEWHERE))])
 
   const none = await open([ELSEWHERE])
   expect(none).toMatchObject({ left: { kind: 'NotYet', reason: expect.stringContaining('EADDRNOTAVAIL') } })
@@ -85,14 +86,14 @@ it('a name without an address may get one', async () => {
     warn: () => undefined,
     lookup: () => Promise.reject(new Error('getaddrinfo ENOTFOUND zoo.example')),
   })
-  expect(fails).toMatchObject({ left: { kind: 'NotYet', reason: expect.stringContaining('does not resolve') } })
+  expect(fails).toMatchObject({ left: { kind: 'NotYet', reason: expect.stringContaining('ENOTFOUND') } })
 })
 
-it('a port that another process has on one of the addresses is an error with a remedy, and nothing stays open', async () => {
+it('a port that another process has on one of the addresses is an error, and nothing stays open', async () => {
   const { port } = await listening('127.0.0.2')
   const refused = await open(['127.0.0.1', '127.0.0.2'], port)
   expect(refused).toMatchObject({
-    left: { kind: 'Never', reason: expect.stringMatching(/EADDRINUSE.*; .*another port/) },
+    left: { kind: 'Never', reason: expect.stringMatching(withValues('EADDRINUSE', `127.0.0.2:${port}`)) },
   })
   expect(await answers('127.0.0.1', port)).toBe(false)
 })

@@ -4,6 +4,8 @@ import { describe, expect, it } from 'vitest'
 import type { Listener, ListenProblem } from '../../../src/shell/network/listener.js'
 import { listenPatiently } from '../../../src/shell/network/patience.js'
 import { limits } from '../../../src/shell/runtime/limits.js'
+import type { LogEvent } from '../../../src/server/log-event.js'
+import { eventLine, tagged, withValues } from '../../support/log-lines.js'
 
 const notYet: E.Either<ListenProblem, Listener> = E.left({ kind: 'NotYet', reason: 'no address' })
 const never: E.Either<ListenProblem, Listener> = E.left({ kind: 'Never', reason: 'in use' })
@@ -15,7 +17,7 @@ const run = async (
 ) => {
   const stopping = new AbortController()
   const lines: string[] = []
-  const say = (text: string): void => void lines.push(text)
+  const say = (text: string, event: LogEvent): void => void lines.push(tagged(text, event))
   let attempts = 0
   const result = await listenPatiently(
     () => Promise.resolve(outcomeOf(++attempts)),
@@ -33,13 +35,18 @@ describe('listening on an address that is not there yet', () => {
   it('goes on as soon as it is there, with one line before and one after', async () => {
     const { result, attempts, lines } = await run((attempt) => (attempt < 5 ? notYet : there))
     expect({ result, attempts }).toEqual({ result: there, attempts: 5 })
-    expect(lines).toEqual([expect.stringContaining('no address; trying again'), 'listening on 127.0.0.1, port 7'])
+    expect(lines).toEqual([
+      expect.stringMatching(eventLine('port.busy', 'no address')),
+      expect.stringMatching(eventLine('port.opened', '127.0.0.1', 7)),
+    ])
   })
 
   it('is given up after so many attempts', async () => {
     const { result, attempts, lines } = await run(() => notYet)
     expect(attempts).toBe(limits.listenWaitMs / limits.listenAgainMs + 1)
-    expect(result).toMatchObject({ left: { kind: 'Refused', reason: expect.stringContaining('given up after') } })
+    expect(result).toMatchObject({
+      left: { kind: 'Refused', reason: expect.stringMatching(withValues('no address', limits.listenWaitMs / 1000)) },
+    })
     expect(lines).toHaveLength(1)
   })
 

@@ -13,6 +13,7 @@ import { makeLoopTurn } from '../../../src/shell/runtime/loop-turn.js'
 import type { LoggedTransaction } from '../../../src/shell/storage/log-part.js'
 import { entries } from '../storage/support/harness.js'
 import { Mailbox, recordingLog, type RecordingLog } from './support.js'
+import { eventLine } from '../../support/log-lines.js'
 
 interface End {
   readonly port: QuorumPort
@@ -137,10 +138,11 @@ describe('quorum port', () => {
   it('closes a connection for which the log cannot be read to its end', async () => {
     const [learner, leader] = [await start(1), await start(2)]
     await join(learner, leader)
-    const next = (): Promise<never> => Promise.reject(new Error('the file is gone'))
+    const reason = 'the file is gone'
+    const next = (): Promise<never> => Promise.reject(new Error(reason))
     leader.port.sendLog(1, { [Symbol.asyncIterator]: () => ({ next }) })
     expect(await leader.events.next()).toEqual({ kind: 'Disconnected', from: 1, side: 'learner' })
-    expect(await leader.log.lines.next()).toContain('the file is gone')
+    expect(await leader.log.lines.next()).toContain(reason)
     expect(await learner.events.next()).toEqual({ kind: 'Disconnected', from: 2, side: 'leader' })
   })
 
@@ -219,7 +221,7 @@ describe('quorum port', () => {
     second.port.send(2, 'leader', info)
     expect(await second.events.next()).toMatchObject({ kind: 'Connected' })
     expect(await second.events.next()).toMatchObject({ kind: 'Disconnected' })
-    expect(await leader.log.lines.next()).toMatch(/server 1 is connected from .*, and speaks/)
+    expect(await leader.log.lines.next()).toMatch(eventLine('member.cut', 1))
     first.port.send(2, 'leader', ack(1))
     expect(await leader.events.next()).toMatchObject({ kind: 'Received', packet: ack(1) })
   })
@@ -257,12 +259,12 @@ describe('quorum port', () => {
 
   it('refuses whom the doorkeeper refuses, with a line', async () => {
     const learner = await start(1)
-    const leader = await start(2, undefined, { doorkeeper: { judge: () => ({ kind: 'Refused', reason: 'unknown' }) } })
+    const leader = await start(2, undefined, { doorkeeper: { judge: () => ({ kind: 'Refused', reason: 'planted' }) } })
     learner.port.connect(2)
     learner.port.send(2, 'leader', info)
     expect(await learner.events.next()).toMatchObject({ kind: 'Connected' })
     expect(await learner.events.next()).toMatchObject({ kind: 'Disconnected' })
-    expect(await leader.log.lines.next()).toMatch(/closed: unknown/)
+    expect(await leader.log.lines.next()).toMatch(eventLine('member.cut', 'planted'))
     expect(leader.events.waiting).toEqual([])
   })
 

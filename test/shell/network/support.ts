@@ -4,6 +4,8 @@ import { zxid } from '../../../src/core/zxid.js'
 import type { Reply } from '../../../src/service/response.js'
 import type { Log } from '../../../src/shell/runtime/log.js'
 import { Writer } from '../../../src/wire/writer.js'
+import type { LogEvent } from '../../../src/server/log-event.js'
+import { tagged } from '../../support/log-lines.js'
 
 /** Values that come in their own time, and are taken in order. */
 export class Mailbox<A> {
@@ -34,8 +36,12 @@ export interface RecordingLog extends Log {
 /** `warnings` only: the lines that bad connections leave. */
 export const recordingLog = (): RecordingLog => {
   const lines = new Mailbox<string>()
-  return { lines, info: () => undefined, warn: (text) => lines.put(text), error: (text) => lines.put(text) }
+  const put = (text: string, event: LogEvent): void => lines.put(tagged(text, event))
+  return { lines, info: () => undefined, warn: put, error: put }
 }
+
+/** Longer than any test, so that this timeout cannot be the cause of a closed connection. */
+export const NEVER_MS = 3_600_000
 
 /** A raw connection, open. */
 export const open = (port: number): Promise<Socket> =>

@@ -3,6 +3,8 @@ import { describe, expect, it } from 'vitest'
 import { type Log, silentLog } from '../../../src/shell/runtime/log.js'
 import { limited } from '../../../src/shell/runtime/log-limit.js'
 import { usedBytes } from '../../support/used-bytes.js'
+import type { LogEvent } from '../../../src/server/log-event.js'
+import { withValues } from '../../support/log-lines.js'
 
 const LEVELS = ['info', 'warn', 'error'] as const
 
@@ -15,13 +17,18 @@ const say = (log: Log, level: (typeof LEVELS)[number], text: string): void => {
 
 const noisy = (most: { readonly ofLevel: number; readonly ofKind: number }) => {
   const lines: string[] = []
-  const add = (level: string) => (text: string) => void lines.push(`${level} ${text}`)
+  const events: LogEvent[] = []
+  const add = (level: string) => (text: string, event: LogEvent) => {
+    lines.push(`${level} ${text}`)
+    events.push(event)
+  }
   const inner: Log = { info: add('info'), warn: add('warn'), error: add('error') }
   const timers: { readonly run: () => void; readonly atMs: number }[] = []
   let nowMs = 5_000
   const clock = { setTimer: (run: () => void, afterMs: number) => timers.push({ run, atMs: nowMs + afterMs }) }
   return {
     lines,
+    events,
     timers,
     log: limited(inner, () => nowMs, clock, most),
     /** Moves the clock without firing timers. */
@@ -44,30 +51,26 @@ describe('lines of a second', () => {
   })
 
   it.each(LEVELS)('are bounded at level %s, and what is left out is told when the second is over', (level) => {
-    const { lines, log, pass } = noisy({ ofLevel: 2, ofKind: 9 })
-    for (const text of ['a', 'b', 'c', 'd']) say(log, level, text)
+    const { events, lines, log, pass } = noisy({ ofLevel: 2, ofKind: 9 })
+    for (const text of ['a', 'b', 'c', 'd', 'e']) say(log, level, text)
     expect(lines).toEqual([`${level} a`, `${level} b`])
     // Nobody logs anything any more.
     pass(1_001)
-    expect(lines.slice(2)).toEqual([
-      expect.stringMatching(new RegExp(`^(warn|error) log lines left out: 2 of level ${level} \\(`)),
-    ])
+    expect(lines.slice(2)).toEqual([expect.stringMatching(withValues(3, ` ${level}`))])
+    expect(events[2]).toBe(level === 'error' ? 'log.limited-errors' : 'log.limited')
     pass(10_000)
     expect(lines).toHaveLength(3)
   })
 
   it('are told before the first line of the next second, once', () => {
-    const { lines, log, at, pass } = noisy({ ofLevel: 1, ofKind: 9 })
+    const { events, lines, log, at, pass } = noisy({ ofLevel: 1, ofKind: 9 })
     for (const text of ['a', 'b', 'c']) say(log, 'info', text)
-    say(log, 'warn', 'a')
-    say(log, 'warn', 'b')
+    for (const text of ['a', 'b', 'c', 'd']) say(log, 'warn', text)
     at(6_000)
     say(log, 'info', 'd')
     pass(1)
-    expect(lines.slice(2)).toEqual([
-      expect.stringMatching(/^warn log lines left out: 1 of level warn, 2 of level info \(/),
-      'info d',
-    ])
+    expect(lines.slice(2)).toEqual([expect.stringMatching(withValues(3, ' warn', 2, ' info')), 'info d'])
+    expect(events[2]).toBe('log.limited')
   })
 
   it('of one level do not displace those of another', () => {
@@ -86,7 +89,7 @@ describe('lines of a second', () => {
     expect(lines).toHaveLength(3)
     expect(lines[2]).toBe('warn snapshot could not be written')
     pass(1_001)
-    expect(lines[3]).toContain('98 of level warn')
+    expect(lines[3]).toMatch(withValues(98))
   })
 
   it('are counted with one timer a second, however many are left out', () => {

@@ -6,6 +6,7 @@ import { limits } from '../../../src/shell/runtime/limits.js'
 import { tellBy } from '../../../src/shell/runtime/log.js'
 import { formFrom, makeLog } from '../../../src/shell/runtime/process-log.js'
 import type { WriteLine } from '../../../src/shell/runtime/standard-streams.js'
+import { eventLine } from '../../support/log-lines.js'
 
 const recording = (): { readonly lines: string[]; readonly write: WriteLine } => {
   const lines: string[] = []
@@ -53,10 +54,10 @@ const foreign = fc
 describe('a line', () => {
   it('has time, level and text', () => {
     const { lines, write } = recording()
-    makeLog(write).warn('client 127.0.0.1:1 closed:\nframe length -1', 'client.closed')
+    makeLog(write).warn('client 127.0.0.1:1 closed:\nBadLength -1', 'client.closed')
     expect(lines).toHaveLength(1)
     expect(lines[0]).toMatch(
-      /^\d{4}-\d\d-\d\dT[\d:.]+Z WARN  client 127\.0\.0\.1:1 closed: frame length -1 \[client\.closed\]\n$/,
+      /^\d{4}-\d\d-\d\dT[\d:.]+Z WARN  client 127\.0\.0\.1:1 closed: BadLength -1 \[client\.closed\]\n$/,
     )
   })
 
@@ -86,7 +87,7 @@ describe('a line', () => {
     const { lines, write } = recording()
     makeLog(write).info(unit.repeat(1_000_000), 'server.starts')
     expect(lines[0]?.length).toBeLessThan(limits.logLineCharacters + 100)
-    expect(lines[0]).toMatch(/… \(\d+ characters\) \[server\.starts\]\n$/)
+    expect(lines[0]).toMatch(/….*\d+.* \[server\.starts\]\n$/)
     expect(lines[0]?.slice(0, -1)).not.toMatch(UNSEEN)
   })
 })
@@ -128,9 +129,8 @@ describe('a stream that takes no lines', () => {
     log.info('three', 'server.starts')
     log.info('four', 'server.starts')
     expect(taken).toHaveLength(2)
-    expect(taken[0]).toMatch(
-      /^\S+ WARN  2 log lines could not be written \(ENOSPC\) \[log\.unwritten\]\n\S+ INFO  three \[server\.starts\]\n$/,
-    )
+    expect(taken[0]).toMatch(/^\S+ WARN  .* \[log\.unwritten\]\n\S+ INFO  three \[server\.starts\]\n$/)
+    expect(taken[0]).toMatch(eventLine('log.unwritten', 2, 'ENOSPC'))
     expect(taken[1]).toMatch(/^\S+ INFO  four \[server\.starts\]\n$/)
   })
 })

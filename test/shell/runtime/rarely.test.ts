@@ -1,6 +1,7 @@
 // A sentence that strangers can cause at will is said once a second, and nothing is left out unsaid.
 import { expect, it } from 'vitest'
 import { rarely } from '../../../src/shell/runtime/rarely.js'
+import { numbersIn } from '../../support/log-lines.js'
 
 it('says one text a second, and then how many were left out', () => {
   let nowMs = 0
@@ -14,5 +15,6 @@ it('says one text a second, and then how many were left out', () => {
   for (const text of ['d', 'e']) say(text)
   nowMs = 2000
   say('f')
-  expect(said).toEqual(['a', 'd; 2 more before', 'f; 1 more before'])
+  expect(said).toEqual(['a', expect.stringMatching(/^d\b/), expect.stringMatching(/^f\b/)])
+  expect(said.map(numbersIn)).toEqual([[], [2], [1]])
 })

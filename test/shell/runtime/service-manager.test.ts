@@ -5,6 +5,8 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { makeServiceManager } from '../../../src/shell/runtime/service-manager.js'
 import { untilTrue } from '../../support/wait.js'
+import type { LogEvent } from '../../../src/server/log-event.js'
+import { eventLine, tagged } from '../../support/log-lines.js'
 
 let folder = ''
 beforeEach(() => {
@@ -19,7 +21,7 @@ const said = (): string => readFileSync(join(folder, 'said'), 'utf8')
 
 const manager = (socket: string, program = 'notify') => {
   const warnings: string[] = []
-  const warn = (text: string): void => void warnings.push(text)
+  const warn = (text: string, event: LogEvent): void => void warnings.push(tagged(text, event))
   const log = { info: warn, warn, error: warn }
   return { warnings, ...makeServiceManager(log, { NOTIFY_SOCKET: socket }, join(folder, program)) }
 }
@@ -30,7 +32,7 @@ it('says all in order', async () => {
   status('leading, epoch 3')
   stopping()
   await untilTrue('all is said', () => said().split('\n').length === 4)
-  expect(said()).toBe('--ready\n--status=leading, epoch 3\nSTOPPING=1 --status=stopping\n')
+  expect(said()).toMatch(/^--ready\n--status=leading, epoch 3\nSTOPPING=1 --status=.+\n$/)
 })
 
 it('says nothing where nobody listens', async () => {
@@ -46,5 +48,5 @@ it('warns when the program is not there', async () => {
   const { ready, warnings } = manager('/run/systemd/notify', 'none')
   ready()
   await untilTrue('it warns', () => warnings.length > 0)
-  expect(warnings).toEqual([expect.stringContaining('none --ready: systemd was not told: ')])
+  expect(warnings).toEqual([expect.stringMatching(eventLine('manager.untold', 'none --ready', 'ENOENT'))])
 })

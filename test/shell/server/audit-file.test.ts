@@ -6,6 +6,8 @@ import type { AuditEntry } from '../../../src/server/audit-entry.js'
 import { limits } from '../../../src/shell/runtime/limits.js'
 import { openAuditFile } from '../../../src/shell/server/audit-file.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
+import type { LogEvent } from '../../../src/server/log-event.js'
+import { eventLine, tagged } from '../../support/log-lines.js'
 
 let directory = ''
 let file = ''
@@ -15,7 +17,11 @@ beforeEach(() => {
 })
 
 const errors: string[] = []
-const LOG = { info: () => undefined, warn: () => undefined, error: (text: string) => void errors.push(text) }
+const LOG = {
+  info: () => undefined,
+  warn: () => undefined,
+  error: (text: string, event: LogEvent) => void errors.push(tagged(text, event)),
+}
 
 const entry = (changes: Partial<AuditEntry> = {}): AuditEntry => ({
   session: 0x100n,
@@ -85,5 +91,5 @@ it('says that lines are lost when it cannot be written', () => {
   errors.splice(0)
   const audit = openAuditFile(join(directory, 'none', 'audit.log'), LOG)
   audit.close()
-  expect(errors).toEqual([expect.stringMatching(/^lines of the audit log are lost: ENOENT/)])
+  expect(errors).toEqual([expect.stringMatching(eventLine('audit.unwritten', 'ENOENT'))])
 })

@@ -16,6 +16,7 @@ import type { TestServer } from './support.js'
 import { startTestServer } from './support.js'
 import { secret } from '../../../src/service/secret.js'
 import { sharedDirectory, temporaryDirectory } from '../../support/ensemble.js'
+import { eventLine } from '../../support/log-lines.js'
 
 const run = promisify(execFile)
 
@@ -55,7 +56,7 @@ const start = async (
 
 it('is a page, commands, probes and metrics', async () => {
   const { admin = 0, metrics = 0 } = (await start(0, 0)).ports
-  expect((await get(admin, '/')).text).toContain('<h1>Server 1</h1>')
+  expect((await get(admin, '/')).text).toMatch(/<h1>\D*1\D*<\/h1>/)
   expect((await get(admin, '/readyz')).status).toBe(200)
   expect(JSON.parse((await get(admin, '/zk/lead')).text)).toMatchObject({ is_leader: true, leader_id: 1 })
   expect((await get(metrics, '/metrics')).text).toMatch(/^zab_ready\{check="quorum"\} 1$/m)
@@ -87,7 +88,7 @@ describe('by TLS', () => {
 
   it('it answers to real clients, and to nobody else', async () => {
     const { admin = 0 } = (await start(0, 0, { maySpeakPlaintext: false, tls })).ports
-    expect(await curl('--cacert', authority.file, `https://localhost:${admin}/readyz`)).toContain('quorum: yes')
+    expect(await curl('--fail', '--cacert', authority.file, `https://localhost:${admin}/readyz`)).toContain('quorum')
     await expect(curl(`https://localhost:${admin}/livez`)).rejects.toThrow(/certificate/)
     await expect(curl(`http://localhost:${admin}/livez`)).rejects.toThrow()
   })
@@ -126,7 +127,7 @@ describe('by TLS', () => {
         'Authorization: x509',
         `https://localhost:${admin}/zk/snapshot`,
       )
-    expect(await ask(authority.issue({ subject: '/CN=other' }))).toContain('Not authorized')
+    expect(await ask(authority.issue({ subject: '/CN=other' }))).toContain('superDigest')
     expect(await ask(authority.issue({ subject: '/CN=admin' }))).toMatch(/^ZKSN/)
     await expect(curl('--cacert', authority.file, `https://localhost:${admin}/livez`)).rejects.toThrow()
   })
@@ -138,9 +139,7 @@ it('a port that is taken is a warning, and the server serves', async () => {
   expect(second.ports).toMatchObject({ client: expect.any(Number) as number })
   expect([second.ports.admin, second.ports.metrics]).toEqual([undefined, undefined])
   for (const key of ['admin.serverPort', 'metricsProvider.httpPort'])
-    expect(
-      second.warnings.waiting.filter((line) => line.includes(`goes on without`) && line.includes(key)),
-    ).toHaveLength(1)
+    expect(second.warnings.waiting.filter((line) => eventLine('http.absent', key).test(line))).toHaveLength(1)
 })
 
 it('the newest snapshot is told by the names of the files, and its age by the file', () => {

@@ -80,9 +80,11 @@ describe('a client in the process of the server', () => {
   })
 
   it('is none without a session, or with a credential that the server refuses', async () => {
-    expect(await make(undefined, 0n).connect()).toEqual(left('the server gives no session'))
+    const sessionless = make(undefined, 0n)
+    expect(await sessionless.connect()).toEqual(left(expect.any(String)))
+    expect(sessionless.asked).toEqual([])
     const refusing = make((op) => (op === 'auth' ? errorCode.AUTHFAILED : errorCode.OK))
-    expect(await refusing.connect()).toEqual(left('the server does not take the credential'))
+    expect(await refusing.connect()).toEqual(left(expect.any(String)))
     vi.advanceTimersByTime(10 * TIMEOUT_MS)
     expect(refusing.asked).toEqual(['auth'])
   })

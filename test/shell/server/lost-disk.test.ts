@@ -11,6 +11,7 @@ import type { LastEnsemble } from '../../../src/shell/storage/last-ensemble.js'
 import type { FoundDirectory, Recovered } from '../../../src/shell/storage/recovery.js'
 import { configurationOf } from '../storage/support/harness.js'
 import { configurationIn } from './support.js'
+import { eventLine, tagged } from '../../support/log-lines.js'
 
 type Own = Parameters<LostDiskAlarm['hears']>[2]
 
@@ -34,7 +35,9 @@ const alarm = (
   }
   const configuration = { ...configurationIn('/data'), self }
   return {
-    alarm: makeLostDiskAlarm(configuration, belongsTo, recovered, { warn: (text) => void lines.push(text) }),
+    alarm: makeLostDiskAlarm(configuration, belongsTo, recovered, {
+      warn: (text, event) => void lines.push(tagged(text, event)),
+    }),
     lines,
   }
 }
@@ -53,11 +56,10 @@ const vote = (
 
 describe('at its start', () => {
   it('a server that found its directory empty, and was not told that it may be', () => {
-    expect(alarm('Empty').lines).toEqual([
-      expect.stringContaining('/data is empty. If this server is new, all is well'),
-    ])
+    expect(alarm('Empty').lines).toEqual([expect.stringMatching(eventLine('disk.empty', '/data/initialize'))])
     const [untrusted] = alarm('Empty', { trusted: false }).lines
-    expect(untrusted).toContain('takes no part in elections until a leader has given it the data')
+    expect(untrusted).toMatch(eventLine('disk.empty', 'db.autocreate'))
+    expect(alarm('Empty').lines).not.toContain(untrusted)
   })
 
   it('none that has a history, is new, alone, or does not vote', () => {
@@ -79,13 +81,13 @@ describe('once more', () => {
     const { alarm: one, lines } = alarm('Empty')
     one.hears(3, notification, NEW)
     one.hears(2, notification, NEW)
-    expect(lines.slice(1)).toEqual([expect.stringContaining('server 3 has history, and /data was empty at the start')])
+    expect(lines.slice(1)).toEqual([expect.stringMatching(eventLine('disk.lost', 3, '/data'))])
   })
 
   it('when the leader sends a snapshot', () => {
     const { alarm: one, lines } = alarm('Empty')
     one.persists({ kind: 'Snapshot', zxid: Zxids.zxid(1, 4), entries: [] })
-    expect(lines.slice(1)).toEqual([expect.stringContaining('the leader has history')])
+    expect(lines.slice(1)).toEqual([expect.stringMatching(eventLine('disk.lost', '/data'))])
   })
 
   it('and not for others that are as new, for strangers, or in the course of things', () => {

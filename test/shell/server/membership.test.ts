@@ -13,6 +13,7 @@ import type { LastEnsemble } from '../../../src/shell/storage/last-ensemble.js'
 import type { Recovered } from '../../../src/shell/storage/recovery.js'
 import { configurationOf } from '../storage/support/harness.js'
 import { configurationIn } from './support.js'
+import { numbersIn } from '../../support/log-lines.js'
 
 interface Directory {
   readonly last?: LastEnsemble
@@ -70,14 +71,14 @@ describe('a server that decides alone', () => {
     ['a promise of an epoch, which standalone servers of ZooKeeper never make', { acceptedEpoch: 2 }],
   ])('does not start on a directory with %s', (_, directory) => {
     for (const configuration of [server([1]), server([1], standalone)]) {
-      expect(refusal(configuration, directory)).toContain('belongs to a member of an ensemble')
+      expect(refusal(configuration, directory)).toContain('/data')
       expect(refusal(configuration, directory)).toContain('startAloneThoughOthersMayHaveNewerWrites=yes')
       expect(isRight(judgeMembership({ ...configuration, startAlone: true }, found(directory)))).toBe(true)
     }
   })
 
   it('names the others', () => {
-    expect(refusal(server([1]), { last: ensemble(1, 2, 7) })).toContain('with server 2, 7')
+    expect(numbersIn(refusal(server([1]), { last: ensemble(1, 2, 7) }))).toEqual([2, 7])
   })
 
   it.each<[string, Directory]>([
@@ -97,8 +98,8 @@ describe('a server that decides alone', () => {
   })
 
   it('does not start on a directory that has lost its data, with nobody to ask', () => {
-    expect(refusal(server([1]), { trusted: false })).toContain('db.autocreate is false')
-    expect(refusal(server([1], { startAlone: true }), { trusted: false })).toContain('db.autocreate is false')
+    expect(refusal(server([1]), { trusted: false })).toContain('db.autocreate')
+    expect(refusal(server([1], { startAlone: true }), { trusted: false })).toContain('db.autocreate')
     expect(refusal(server([1, 2, 3]), { trusted: false })).toBe('')
   })
 
@@ -128,7 +129,7 @@ describe('the mark', () => {
 describe('a change of the voters', () => {
   it('is told of when the new ones may not have heard of what the old ones acknowledged', () => {
     const [line = ''] = warnings(server([1, 2, 3]), { last: ensemble(1, 2, 3, 4, 5) })
-    expect(line).toContain('last ran with voters 1, 2, 3, 4, 5; voters 1, 2, 3 can decide without')
+    expect(numbersIn(line)).toEqual([1, 2, 3, 4, 5, 1, 2, 3])
   })
 
   it('is not when it is by one', () => {

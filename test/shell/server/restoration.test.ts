@@ -15,6 +15,7 @@ import { limits } from '../../../src/shell/runtime/limits.js'
 import type { Applicant, InProcessClient } from '../../../src/shell/server/in-process-clients.js'
 import { restoreFor } from '../../../src/shell/server/restoration.js'
 import { contextAt } from '../../service/histories.js'
+import { withValues } from '../../support/log-lines.js'
 
 const APPLICANT: Applicant = {
   address: '10.0.0.1',
@@ -92,13 +93,12 @@ describe('a restore', () => {
 
   it('compares nothing when it does not know that it is up to date', async () => {
     for (const error of [undefined, errorCode.SESSIONEXPIRED]) {
-      const { host, lines } = make((request, done) => {
+      const { database, host, lines } = make((request, done) => {
         const reply = done()
         return request.op === 'sync' ? error && { ...reply, error } : reply
       })
-      expect(await restoreFor(APPLICANT, WANTED, host)).toEqual(
-        left('nothing is restored: this server has stopped serving'),
-      )
+      expect(isLeft(await restoreFor(APPLICANT, WANTED, host))).toBe(true)
+      expect(database()).toBe(empty)
       expect(lines).toEqual(['restore.begins', 'restore.failed'])
     }
   })
@@ -121,7 +121,7 @@ describe('a restore', () => {
       return { ...SYNCED, error: errorCode.NODEEXISTS }
     })
     const given = await restoreFor(APPLICANT, WANTED, always.host)
-    expect(given).toEqual(left(expect.stringMatching(/^nothing is restored: .*NODEEXISTS.*others write there/i)))
+    expect(given).toEqual(left(expect.stringMatching(/NODEEXISTS/i)))
     expect(attempts).toBe(limits.restoreAttempts)
   })
 
@@ -132,12 +132,10 @@ describe('a restore', () => {
       asked += 1
       return { ...SYNCED, error: errorCode.NOAUTH }
     })
-    expect(await restoreFor(APPLICANT, WANTED, refusing.host)).toEqual(left(expect.stringMatching(/^nothing is/)))
+    expect(await restoreFor(APPLICANT, WANTED, refusing.host)).toEqual(left(expect.stringMatching(/NOAUTH/i)))
     expect(asked).toBe(1)
     const silent = make((request, done) => (request.op === 'sync' ? done() : undefined))
-    expect(await restoreFor(APPLICANT, WANTED, silent.host)).toEqual(
-      left(expect.stringMatching(/^restored in part, by 0 transactions and perhaps one more: .*stopped serving/)),
-    )
+    expect(await restoreFor(APPLICANT, WANTED, silent.host)).toEqual(left(expect.stringMatching(withValues(0))))
   })
 
   it('says that it has failed when a defect ends it', async () => {

@@ -5,6 +5,12 @@ import { encodeHandshake } from '../../../src/wire/election.js'
 import { closed, frame, hex, open } from '../network/support.js'
 import { connectClient, OPEN_ACL } from './client.js'
 import { startTestServer, type TestServer, withObserver } from './support.js'
+import { eventLine } from '../../support/log-lines.js'
+
+const ZOOKEEPER_CONF_NOT_ALLOWED = 'conf is not executed because it is not in the whitelist.\n'
+const ZOOKEEPER_NOT_SERVING = 'This ZooKeeper instance is not currently serving requests\n'
+const ZOOKEEPER_SRVR =
+  /^Zookeeper version: 3\.[^\n]*\nLatency min\/avg\/max: .*\nMode: leader\nNode count: \d+\nProposal sizes last\/min\/max: -1\/-1\/-1\n$/s
 
 let server: TestServer
 
@@ -61,10 +67,8 @@ describe('a server', () => {
   it('answers words that are allowed, and only those', async () => {
     expect(await ask('ruok')).toBe('imok')
     expect(await ask('isro')).toBe('rw')
-    expect(await ask('srvr')).toMatch(
-      /^Zookeeper version: 3\.[^\n]*\nLatency min\/avg\/max: .*\nMode: leader\nNode count: \d+\nProposal sizes last\/min\/max: -1\/-1\/-1\n$/s,
-    )
-    expect(await ask('conf')).toBe('conf is not executed because it is not in the whitelist.\n')
+    expect(await ask('srvr')).toMatch(ZOOKEEPER_SRVR)
+    expect(await ask('conf')).toBe(ZOOKEEPER_CONF_NOT_ALLOWED)
     const figures = new Map(
       (await ask('mntr'))
         .trimEnd()
@@ -94,46 +98,46 @@ describe('bad input is answered by closing with one line, and the server lives',
     bytes: Uint8Array,
     line: RegExp,
   ])[] = [
-    ['a negative length', 'client', hex('ffffffff'), /^client .* closed: BadLength/],
-    ['a length over jute.maxbuffer', 'client', hex('00100000'), /^client .* closed: TooLong/],
-    ['another protocol', 'client', Buffer.from('GET / HTTP/1.1\r\n\r\n'), /^client .* closed: TooLong/],
-    ['a first frame that is no ConnectRequest', 'client', frame(hex('0000')), /^client .* closed: Truncated/],
+    ['a negative length', 'client', hex('ffffffff'), eventLine('client.closed', 'BadLength')],
+    ['a length over jute.maxbuffer', 'client', hex('00100000'), eventLine('client.closed', 'TooLong')],
+    ['another protocol', 'client', Buffer.from('GET / HTTP/1.1\r\n\r\n'), eventLine('client.closed', 'TooLong')],
+    ['a first frame that is no ConnectRequest', 'client', frame(hex('0000')), eventLine('client.closed', 'Truncated')],
     [
       'an ACK before anything else',
       'quorum',
       hex(`00000003 ${epochNobodyHas} ffffffff ffffffff`),
-      /^quorum connection .* ACK/,
+      eventLine('member.cut', 'ACK'),
     ],
     [
       'a packet with a field that is too long',
       'quorum',
       hex(`00000003 ${epochNobodyHas} 7fffffff`),
-      /^quorum connection .* closed/,
+      eventLine('member.cut', 'TooLong'),
     ],
     [
       'a learner with our id',
       'quorum',
       hex('0000000b 0000000000000000 00000014 0000000000000001 00010000 0000000000000000 ffffffff'),
-      /it says that it is server 1/,
+      eventLine('member.cut', 1),
     ],
     [
       'a learner that no configuration lists',
       'quorum',
       hex('0000000b 0000000000000000 00000014 0000000000000007 00010000 0000000000000000 ffffffff'),
-      /no configuration lists server 7/,
+      eventLine('member.cut', 7),
     ],
     [
       'a handshake of a server that no configuration lists',
       'election',
       encodeHandshake({ id: 7, addresses: ['h:1'] }),
-      /no configuration lists server 7/,
+      eventLine('election-link.closed', 7),
     ],
-    ['no handshake', 'election', hex('ffffffffffffffff'), /^election connection .* closed/],
+    ['no handshake', 'election', hex('ffffffffffffffff'), eventLine('election-link.closed', 'protocolVersion')],
     [
       'a frame that is too long',
       'election',
       Buffer.concat([encodeHandshake({ id: 9, addresses: ['h:1'] }), hex('7fffffff')]),
-      /^election link to server 9 .* closed/,
+      eventLine('election-link.closed', 9, 'TooLong'),
     ],
   ]
   it.each(cases)('%s (%s port)', async (_, port, bytes, line) => {
@@ -150,7 +154,7 @@ describe('bad input is answered by closing with one line, and the server lives',
     const client = await connectClient(portOf('client'))
     const end = closed(client.socket)
     client.socket.write(frame(hex('00')))
-    expect(await server.warnings.next()).toMatch(/^client .* closed: Truncated/)
+    expect(await server.warnings.next()).toMatch(eventLine('client.closed', 'Truncated'))
     await end
     await serves()
   })
@@ -158,8 +162,8 @@ describe('bad input is answered by closing with one line, and the server lives',
   it('a notification that cannot be read is ignored, and the link stays', async () => {
     const socket = await open(portOf('election'))
     socket.write(Buffer.concat([encodeHandshake({ id: 9, addresses: ['h:1'] }), frame(hex('0000')), frame(hex('01'))]))
-    expect(await server.warnings.next()).toMatch(/^notification of server 9 ignored/)
-    expect(await server.warnings.next()).toMatch(/^notification of server 9 ignored/)
+    expect(await server.warnings.next()).toMatch(eventLine('notification.refused', 9))
+    expect(await server.warnings.next()).toMatch(eventLine('notification.refused', 9))
     expect(socket.destroyed).toBe(false)
     socket.destroy()
   })
@@ -179,12 +183,12 @@ describe('limits', () => {
     await server.dispose()
     server = await startTestServer({ tickTimeMs: 2, initLimit: 5, maxSessionTimeoutMs: 5000 })
     await closed(await open(portOf('quorum')))
-    expect(await server.warnings.next()).toMatch(/no first packet in time/)
+    expect(await server.warnings.next()).toMatch(eventLine('member.cut'))
   })
 
   it('a port in use is a clear failure', async () => {
     await expect(startTestServer({ clientAddress: { host: '127.0.0.1', port: portOf('client') } })).rejects.toThrow(
-      /cannot listen on 127\.0\.0\.1/,
+      eventLine('port.refused', '127.0.0.1', 'EADDRINUSE'),
     )
   })
 })
@@ -200,12 +204,12 @@ describe('leaderServes=no', () => {
         socket.write(bytes)
         return answer
       }
-      expect(await said('srvr')).toBe('This ZooKeeper instance is not currently serving requests\n')
+      expect(await said('srvr')).toBe(ZOOKEEPER_NOT_SERVING)
       expect(await said('isro')).toBe('null')
       expect(await said('ruok')).toBe('imok')
       const hello = '00000000 0000000000000000 00001388 0000000000000000 00000010 00000000000000000000000000000000 00'
       expect(await said(frame(hex(hello)))).toBe('')
-      expect(leader.warnings.waiting.filter((line) => line.includes('client'))).toEqual([])
+      expect(leader.warnings.waiting.filter((line) => eventLine('client.closed').test(line))).toEqual([])
     } finally {
       await leader.dispose()
     }

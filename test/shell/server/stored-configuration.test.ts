@@ -8,6 +8,7 @@ import { overruled, showConfiguration } from '../../../src/shell/server/stored-c
 import { closed, open } from '../network/support.js'
 import { configurationIn, startTestServer, type TestServer } from './support.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
+import { eventLine, withValues } from '../../support/log-lines.js'
 
 const STORED = [
   'server.1=127.0.0.1:2001:3001:participant',
@@ -59,9 +60,7 @@ describe('a server whose ensemble has agreed on a configuration', () => {
 
   it('goes by zoo.cfg when reconfiguration is disabled, and warns', async () => {
     server = await startTestServer({ dataDir: directory, dataLogDir: directory, fourLetterWords: 'all' })
-    expect(await server.warnings.next()).toMatch(
-      /agreed on configuration 0x700000005: servers 1, 2 \(observer\); with /,
-    )
+    expect(await server.warnings.next()).toMatch(eventLine('configuration.overruled', '0x700000005', 1, 2, 'observer'))
     expect(await ask('conf')).toContain('membership: \nserver.1=127.0.0.1:0:0:participant\nversion=0')
   })
 })
@@ -72,7 +71,7 @@ describe('the warning that zoo.cfg overrules what is stored', () => {
     overruled({ ...configurationIn('/d'), ensemble: listed(1, 2), reconfigEnabled }, stored)
 
   it('comes where both differ in members, and reconfiguration is disabled', () => {
-    expect(warning({ ...agreed, ...listed(1, 2, 3), version: agreed.version })).toContain('servers 1, 2, 3;')
+    expect(warning({ ...agreed, ...listed(1, 2, 3), version: agreed.version })).toMatch(withValues(1, 2, 3))
   })
 
   it('does not come where they agree, but for what clients need, or where nothing is stored, or where that counts', () => {
@@ -88,8 +87,8 @@ describe('the warning that zoo.cfg overrules what is stored', () => {
   it('names observers', () => {
     const [one, two] = agreed.members
     if (one === undefined || two === undefined) throw new Error('no members')
-    expect(showConfiguration({ ...agreed, members: [one, { ...two, role: 'observer' }] })).toBe(
-      '0x700000005: servers 1, 2 (observer)',
+    expect(showConfiguration({ ...agreed, members: [one, { ...two, role: 'observer' }] })).toMatch(
+      /0x700000005\D+1\D+2\W+observer/,
     )
   })
 })

@@ -8,6 +8,7 @@ import type { StartConfiguration } from '../../../src/shell/configuration/start-
 import { type RunningServer, startServer } from '../../../src/shell/server/running-server.js'
 import { Mailbox } from '../network/support.js'
 import { defaultSettings } from '../../../src/shell/configuration/render.js'
+import { tagged } from '../../support/log-lines.js'
 
 export interface TestServer extends RunningServer {
   /** Warnings and errors, in order. */
@@ -55,11 +56,11 @@ export const startTestServer = async (changes: Partial<StartConfiguration> = {})
   const started = await startServer(
     { ...configurationIn(directory), ...changes },
     {
-      info: (text) => {
-        if (text.startsWith('leading')) serving.put(text)
+      info: (text, event) => {
+        if (event === 'election.leads') serving.put(text)
       },
-      warn: (text) => warnings.put(text),
-      error: (text) => warnings.put(text),
+      warn: (text, event) => warnings.put(tagged(text, event)),
+      error: (text, event) => warnings.put(tagged(text, event)),
     },
   )
   if (E.isLeft(started)) {

@@ -5,6 +5,7 @@ import { openTrace } from '../../../src/shell/server/trace-file.js'
 import { recordingLog } from '../network/support.js'
 import { configurationOf } from '../storage/support/harness.js'
 import { ZERO } from '../../../src/core/zxid.js'
+import { eventLine } from '../../support/log-lines.js'
 
 const ensemble = configurationOf(ZERO, [1, 2, 3])
 
@@ -20,5 +21,5 @@ it('on a full volume ends with one line, and takes what comes after it', () => {
   trace.right.happened({ kind: 'Persisted', token: 1 })
   trace.right.flush()
   trace.right.close()
-  expect(log.lines.waiting).toEqual([expect.stringContaining('the server goes on: ENOSPC')])
+  expect(log.lines.waiting).toEqual([expect.stringMatching(eventLine('trace.ended', 'ENOSPC'))])
 })

@@ -3,16 +3,18 @@ import { describe, expect, it } from 'vitest'
 import { limits } from '../../../src/shell/runtime/limits.js'
 import { makeWaitingLines } from '../../../src/shell/server/waiting.js'
 import { looking, peer } from '../../server/waiting-peer.js'
+import type { LogEvent } from '../../../src/server/log-event.js'
+import { eventLine, tagged } from '../../support/log-lines.js'
 
 describe('the lines', () => {
   const start = () => {
     const lines: string[] = []
-    const say = (level: string) => (text: string) => void lines.push(`${level} ${text}`)
+    const say = (text: string, event: LogEvent): void => void lines.push(tagged(text, event))
     const timers = new Map<number, { readonly run: () => void; readonly afterMs: number }>()
     let next = 0
     const waiting = makeWaitingLines(
       () => peer(looking([1])),
-      { info: say('info'), warn: say('warn'), error: say('error') },
+      { info: say, warn: say, error: say },
       {
         setTimer: (run, afterMs) => {
           timers.set(++next, { run, afterMs })
@@ -36,11 +38,8 @@ describe('the lines', () => {
     const { lines, waiting, fire } = start()
     waiting.changed({ kind: 'NotServing' })
     expect([fire(), fire(), fire()]).toEqual([limits.waitingFirstMs, limits.waitingAgainMs, limits.waitingAgainMs])
-    expect(lines.map((line) => line.slice(0, 25))).toEqual([
-      'info looking for a leader',
-      'warn looking for a leader',
-      'warn looking for a leader',
-    ])
+    const events = ['quorum.awaited', 'quorum.missing', 'quorum.missing'] as const
+    expect(lines).toEqual(events.map((event): unknown => expect.stringMatching(eventLine(event, 2, 3))))
   })
 
   it('are not put off by another word of the same wait, and end when it serves or stops', () => {

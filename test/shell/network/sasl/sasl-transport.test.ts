@@ -10,7 +10,8 @@ import type { QuorumSasl } from '../../../../src/shell/network/sasl/settings.js'
 import { plaintext } from '../../../../src/shell/network/transport.js'
 import { limits } from '../../../../src/shell/runtime/limits.js'
 import { encodeQuorumAuth, NO_TOKEN } from '../../../../src/wire/quorum-auth.js'
-import { closed, Mailbox, open, recordingLog, type RecordingLog } from '../support.js'
+import { closed, Mailbox, NEVER_MS, open, recordingLog, type RecordingLog } from '../support.js'
+import { eventLine, withValues } from '../../../support/log-lines.js'
 
 const ends: (() => void)[] = []
 afterEach(() => {
@@ -25,7 +26,7 @@ interface End {
   readonly log: RecordingLog
 }
 
-const endWith = (choices: Partial<QuorumSasl> = {}, timeoutMs = 10_000): End => {
+const endWith = (choices: Partial<QuorumSasl> = {}, timeoutMs = NEVER_MS): End => {
   const log = recordingLog()
   const sasl = {
     users: USERS,
@@ -85,19 +86,19 @@ describe('a port that demands a proof', () => {
     const socket = endWith({ credentials }).transport.dial({ host: '127.0.0.1', port }, () => failed.put('let in'))
     socket.write(GREETING)
     socket.on('error', ({ message }) => failed.put(message))
-    expect(await failed.next()).toContain('with that password')
-    expect(await log.lines.next()).toContain('it has not proved who it is')
+    expect(await failed.next()).toMatch(withValues('SASL', credentials.user))
+    expect(await log.lines.next()).toMatch(eventLine('sasl.refused'))
     expect(heard.waiting).toEqual([])
   })
 
   it.each([
-    ['nothing', [], 'it does not prove who it is'],
-    ['something else', ['\0\0\0\u000b and more'], 'it does not prove who it is'],
-    ['empty tokens', [packet(), packet()], 'the directive realm is missing'],
-    ['its own success', [SUCCESS, SUCCESS], 'the directive realm is missing'],
-    ['a token without a name', [packet(), packet(Buffer.from('realm="zk-quorum-sasl-md5"'))], 'is missing'],
-    ['a long token', [packet(new Uint8Array(5000))], 'TooLong'],
-  ])('hears nothing of who says %s after its greeting', async (_, said, reason) => {
+    ['nothing', [], []],
+    ['something else', ['\0\0\0\u000b and more'], []],
+    ['empty tokens', [packet(), packet()], ['realm']],
+    ['its own success', [SUCCESS, SUCCESS], ['realm']],
+    ['a token without a name', [packet(), packet(Buffer.from('realm="zk-quorum-sasl-md5"'))], []],
+    ['a long token', [packet(new Uint8Array(5000))], ['TooLong']],
+  ])('hears nothing of who says %s after its greeting', async (_, said, values) => {
     const { log, transport } = endWith()
     const { heard, port } = await doorOf(transport)
     const socket = await open(port)
@@ -105,7 +106,7 @@ describe('a port that demands a proof', () => {
     for (const each of said) socket.write(each)
     socket.end()
     await closed(socket)
-    expect(await log.lines.next()).toContain(reason)
+    expect(await log.lines.next()).toMatch(eventLine('sasl.refused', ...values))
     expect(heard.waiting).toEqual([])
   })
 
@@ -113,7 +114,7 @@ describe('a port that demands a proof', () => {
     const { log, transport } = endWith({}, 200)
     const { port } = await doorOf(transport)
     await closed(await open(port))
-    expect(await log.lines.next()).toContain('it has not proved in time')
+    expect(await log.lines.next()).toMatch(eventLine('sasl.refused'))
     const patient = await doorOf(endWith().transport)
     const first = await open(patient.port)
     const others = await Promise.all(Array.from({ length: limits.pendingPerAddress }, () => open(patient.port)))
@@ -140,16 +141,16 @@ describe('a port that takes proofs', () => {
     const socket = await open(port)
     socket.end(Buffer.concat([Buffer.from(GREETING), packet(), end]))
     await closed(socket)
-    expect(await log.lines.next()).toContain('it has not proved who it is')
+    expect(await log.lines.next()).toMatch(eventLine('sasl.refused'))
     expect(heard.waiting).toEqual([])
   })
 })
 
 describe('who gives a proof', () => {
   it.each([
-    ['succeeds without being asked for it', SUCCESS, 'it does not know the password either'],
-    ['speaks of something else', Buffer.from('something else'), 'it does not speak it'],
-  ])('leaves a server that %s', async (_, answer, reason) => {
+    ['succeeds without being asked for it', SUCCESS],
+    ['speaks of something else', Buffer.from('something else')],
+  ])('leaves a server that %s', async (_, answer) => {
     const failed = new Mailbox<string>()
     const listener = await listen({ host: '127.0.0.1', port: 0 }, (socket) => socket.write(answer), recordingLog())
     if (isLeft(listener)) throw new Error(listener.left.reason)
@@ -158,6 +159,6 @@ describe('who gives a proof', () => {
     endWith()
       .transport.dial({ host: '127.0.0.1', port }, () => failed.put('let in'))
       .on('error', ({ message }) => failed.put(message))
-    expect(await failed.next()).toContain(reason)
+    expect(await failed.next()).toContain('SASL')
   })
 })

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { expiryWarning, followExpiry } from '../../../../src/shell/network/tls/expiry.js'
 import { Authority } from '../../../support/certificates.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
+import { eventLine, tagged, withValues } from '../../../support/log-lines.js'
 
 const DAY_MS = 86_400_000
 
@@ -13,15 +14,13 @@ describe('the end of a certificate', () => {
     const warningIn = (days: number) => expiryWarning('ssl.quorum.', { cert }, Date.now() + days * DAY_MS)
     expect(warningIn(0)).toBeUndefined()
     expect(warningIn(69)).toBeUndefined()
-    expect(warningIn(80)).toMatch(
-      /^the certificate of CN=one ends in 19 days, on .*: write a new one to ssl\.quorum\.keyStore/,
-    )
+    expect(warningIn(80)).toMatch(withValues('CN=one', 19, 'ssl.quorum.keyStore'))
   })
 
   it('is told at the start', () => {
     const cert = readFileSync(new Authority(temporaryDirectory()).issue({ days: 2 }), 'utf8')
     const told: string[] = []
-    followExpiry('ssl.', () => ({ cert }), { warn: (text) => told.push(text) })()
-    expect(told).toEqual([expect.stringContaining('ends in 1 days')])
+    followExpiry('ssl.', () => ({ cert }), { warn: (text, event) => told.push(tagged(text, event)) })()
+    expect(told).toEqual([expect.stringMatching(eventLine('tls.expires', 1))])
   })
 })

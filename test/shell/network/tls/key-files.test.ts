@@ -8,6 +8,8 @@ import { followKeyFiles, readKeyFiles } from '../../../../src/shell/network/tls/
 import { Authority, storeAt } from '../../../support/certificates.js'
 import { Mailbox } from '../support.js'
 import { settingsFor } from './support.js'
+import type { LogEvent } from '../../../../src/server/log-event.js'
+import { eventLine, tagged } from '../../../support/log-lines.js'
 
 const directory = mkdtempSync(join(tmpdir(), 'zab-files-'))
 let authority: Authority
@@ -21,17 +23,18 @@ it('follows the files of a key store', async () => {
   const [first, second] = [authority.issue({ subject: '/CN=first' }), authority.issue({ subject: '/CN=second' })]
   copyFileSync(first, store)
   const told = new Mailbox<string>()
-  const log = { info: (text: string) => told.put(text), error: (text: string) => told.put(text) }
+  const put = (text: string, event: LogEvent): void => told.put(tagged(text, event))
+  const log = { info: put, error: put }
   const settings = settingsFor({ keyStore: storeAt(store), trustStore: storeAt(authority.file) })
   const read = await readKeyFiles(settings)
   if (isLeft(read)) throw new Error(read.left.reason)
   const stop = followKeyFiles(settings, read.right.marks, ({ cert }) => told.put(String(cert).slice(0, 10)), log, 5)
   copyFileSync(second, store)
   expect(await told.next()).toBe('-----BEGIN')
-  expect(await told.next()).toBe('new certificates are in use (ssl.quorum.*)')
+  expect(await told.next()).toMatch(eventLine('tls.renewed', 'ssl.quorum.'))
   writeFileSync(store, 'half')
-  expect(await told.next()).toContain(
-    `the old certificates stay in use: ${store}: ssl.quorum.keyStore.location: it is neither`,
+  expect(await told.next()).toMatch(
+    eventLine('tls.not-renewed', store, 'ssl.quorum.keyStore.location', 'PEM', 'PKCS#12'),
   )
   copyFileSync(first, store)
   expect(await told.next()).toBe('-----BEGIN')

@@ -14,8 +14,9 @@ import { makeSecureTransport, type SecureTransport } from '../../../../src/shell
 import type { TlsSettings } from '../../../../src/shell/network/tls/settings.js'
 import { limits } from '../../../../src/shell/runtime/limits.js'
 import { Authority, storeAt } from '../../../support/certificates.js'
-import { closed, Mailbox, open, recordingLog, type RecordingLog } from '../support.js'
+import { closed, Mailbox, NEVER_MS, open, recordingLog, type RecordingLog } from '../support.js'
 import { settingsFor } from './support.js'
+import { eventLine, withValues } from '../../../support/log-lines.js'
 
 const directory = mkdtempSync(join(tmpdir(), 'zab-tls-'))
 let authority: Authority
@@ -40,7 +41,7 @@ interface End {
 }
 
 const settingsWith = (choices: Partial<TlsSettings>): TlsSettings =>
-  settingsFor({ keyStore: storeAt(own), trustStore: storeAt(authority.file), ...choices })
+  settingsFor({ keyStore: storeAt(own), trustStore: storeAt(authority.file), handshakeTimeoutMs: NEVER_MS, ...choices })
 
 const credentialsOf = async (settings: TlsSettings) => {
   const credentials = await readCredentials(settings)
@@ -101,16 +102,16 @@ describe('TLS', () => {
   })
 
   it.each([
-    ['has no certificate', (): string | undefined => undefined, 'it has no certificate'],
+    ['has no certificate', (): string | undefined => undefined, eventLine('tls.refused')],
     [
       'has one of another authority',
       (): string | undefined => stranger.issue(),
-      'not accepted: UNABLE_TO_VERIFY_LEAF_SIGNATURE',
+      eventLine('tls.refused', 'UNABLE_TO_VERIFY_LEAF_SIGNATURE'),
     ],
     [
       'has one that has expired',
       (): string | undefined => authority.issue({ days: -1 }),
-      'not accepted: CERT_HAS_EXPIRED',
+      eventLine('tls.refused', 'CERT_HAS_EXPIRED'),
     ],
   ] as const)('turns away who %s', async (_, store, reason) => {
     const [server, client] = [await endWith(), await endWith()]
@@ -134,7 +135,7 @@ describe('TLS', () => {
     const { port } = await doorOf(careful.transport.accept)
     expect(await heardFrom((await endWith()).transport, port)).toBe('hello')
     expect(await heardFrom(thief.transport, port)).toBe('')
-    expect(await careful.log.lines.next()).toContain('its certificate is not accepted: CERT_REVOKED')
+    expect(await careful.log.lines.next()).toMatch(eventLine('tls.refused', 'CERT_REVOKED'))
     const trap = await doorOf(thief.transport.accept)
     const socket = careful.transport.dial({ host: '127.0.0.1', port: trap.port })
     expect(await new Promise((resolve) => socket.once('error', resolve))).toMatchObject({ code: 'CERT_REVOKED' })
@@ -156,7 +157,7 @@ describe('TLS', () => {
     for (const host of ['localhost', '127.0.0.1']) {
       const socket = careful.transport.dial({ host, port })
       const problem = new Promise((resolve) => socket.once('error', (error) => resolve(error.message)))
-      expect(await problem).toBe(`its certificate does not name ${host} (subjectAltName)`)
+      expect(await problem).toMatch(withValues(host, 'subjectAltName'))
     }
     expect(await heardFrom((await endWith({ verifiesHost: false })).transport, port, 'localhost')).toBe('hello')
   })
@@ -167,7 +168,7 @@ describe('TLS', () => {
     expect(await heardFrom((await endWith()).transport, port)).toBe('hello')
     const elsewhere = await endWith({ keyStore: storeAt(authority.issue({ names: 'DNS:localhost,IP:127.0.0.2' })) })
     expect(await heardFrom(elsewhere.transport, port)).toBe('')
-    expect(await server.log.lines.next()).toContain('does not name the address that it comes from')
+    expect(await server.log.lines.next()).toMatch(eventLine('tls.refused', 'subjectAltName'))
   })
 
   it('closes plaintext, where it is not taken too', async () => {
@@ -176,7 +177,7 @@ describe('TLS', () => {
     const socket = await open(strict.port)
     socket.write('ruok')
     expect(await closed(socket)).toBe('')
-    expect(await log.lines.next()).toContain('it does not speak TLS')
+    expect(await log.lines.next()).toMatch(eventLine('tls.refused', 'TLS'))
     const both = await doorOf(transport.acceptEither)
     const plain = await open(both.port)
     plain.write('ruok')
@@ -195,7 +196,7 @@ describe('TLS', () => {
     const { port } = await doorOf(transport.accept)
     const silent = await open(port)
     expect(await closed(silent)).toBe('')
-    expect(await log.lines.next()).toContain('not finished its handshake in time')
+    expect(await log.lines.next()).toMatch(eventLine('tls.refused'))
     const slow = await open(port)
     slow.write(Buffer.from([0x16, 3, 1]))
     expect(await closed(slow)).toBe('')
@@ -207,7 +208,7 @@ describe('TLS', () => {
     const silent = await Promise.all(Array.from({ length: limits.pendingPerAddress + 1 }, () => open(port)))
     const [first] = silent
     if (first !== undefined) await closed(first)
-    expect(await log.lines.next()).toContain('too many connections of that address are silent')
+    expect(await log.lines.next()).toMatch(eventLine('tls.refused'))
     expect(await heardFrom(transport, port)).toBe('hello')
     for (const socket of silent) socket.destroy()
   })
@@ -243,7 +244,7 @@ describe('TLS', () => {
     const socket = await open(port)
     socket.write(Buffer.from('\x16\x03\x01rubbish, and more of it', 'latin1'))
     await closed(socket)
-    expect(await log.lines.next()).toMatch(/closed: .*SSL routines/)
+    expect(await log.lines.next()).toMatch(eventLine('tls.refused', 'SSL routines'))
     expect(await heardFrom(transport, port)).toBe('hello')
   })
 })
