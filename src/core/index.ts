@@ -1,0 +1,50 @@
+/**
+ * `zab/core`: ZAB as one pure function, generic in the transaction type.
+ *
+ *     step(config, peer, event) → { state, effects, clauses }
+ *
+ * Create a peer with `initial(config)`, and pass `Started` as its first event. Execute the effects of each step in order.
+ * Report `Persisted` only after the write is durable. See examples/core.ts for a complete program.
+ */
+export { initial, step } from './peer.js'
+export type { Step } from './step.js'
+export type { ClauseId } from './clause.js'
+
+// --- configuration
+
+export type { CoreConfig, Limits, Timing } from './config.js'
+export { defaultLimits, defaultTiming } from './config.js'
+export type { Configuration, Member, MemberAddress, MemberRole, ServerId } from './configuration.js'
+export type { HierarchicalQuorums, MajorityQuorums, QuorumGroup, QuorumSystem } from './quorum.js'
+export type { PlanId, Plans, PlanStep, Premises, Rules } from './rules.js'
+export { rules } from './rules.js'
+
+// --- events, effects and messages
+
+export type { Event } from './event.js'
+export type { Durable, DurableState, Effect, ServiceState, Token } from './effect.js'
+export type { FoundLog, LogExtent, LogRange } from './log-range.js'
+export type {
+  ConnectionSide,
+  Entry,
+  LeaderMessage,
+  LearnerMessage,
+  Notification,
+  QuorumMessage,
+  ServerState,
+} from './message.js'
+export type { SetTimer, TimerName } from './timer.js'
+
+// --- state; use indexed types for its inner parts, such as `Leading['phase']`
+
+export type { History } from './history.js'
+export type { Leading, Learning, Looking, Peer, Role, Stopped } from './state.js'
+
+// --- zxids, votes, and the immutable sequence that holds log entries
+
+export type { Epoch, Zxid } from './zxid.js'
+export * as Zxids from './zxid.js'
+export type { Round, Vote } from './vote.js'
+export * as Votes from './vote.js'
+export type { Sequence } from './sequence.js'
+export * as Sequences from './sequence.js'
