@@ -1,19 +1,25 @@
 /** What is published can be installed without a registry, imported with its types, and started by anybody. */
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { checkPackage, createPackageFromTarballData, Package } from '@arethetypeswrong/core'
 import { publint } from 'publint'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import manifest from '../../package.json' with { type: 'json' }
+import { startAlone } from '../support/alone.js'
+import { temporaryDirectory } from '../support/ensemble.js'
 import type { Packed } from '../support/packed.js'
-import { install, npm, pack } from '../support/packed.js'
+import { install, installInProject, npm, pack } from '../support/packed.js'
+import { freePorts } from '../support/ports.js'
 import { ROOT } from '../support/server-process.js'
 
 let packed: Packed = { folder: '', tarball: '' }
 let zab = ''
+let project = ''
 beforeAll(() => {
   packed = pack()
   zab = install(packed)
+  project = installInProject(packed)
 })
 afterAll(() => rmSync(packed.folder, { recursive: true, force: true }))
 
@@ -56,27 +62,6 @@ describe('the package', () => {
     expect(npm(['ls', '--all', '--global', '--prefix', join(packed.folder, 'installed')])).toContain('asn1js')
   })
 
-  it('compiles into a program of somebody else who has no types of Node', () => {
-    const folder = join(packed.folder, 'program')
-    mkdirSync(folder)
-    writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
-    const options = { strict: true, noEmit: true, module: 'nodenext', target: 'es2022', types: [] }
-    writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions: options, files: ['program.ts'] }))
-    writeFileSync(
-      join(folder, 'program.ts'),
-      `import { connect } from 'zab/client'
-export const path: Promise<string> = connect('127.0.0.1').then((client) => client.create('/a'))
-// @ts-expect-error a number is no path
-export const wrong = connect('127.0.0.1').then((client) => client.create(1))
-`,
-    )
-    mkdirSync(join(folder, 'node_modules'))
-    symlinkSync(join(packed.folder, 'installed/lib/node_modules/zab'), join(folder, 'node_modules/zab'))
-    const tsc = join(ROOT, 'node_modules/@typescript/native/bin/tsc')
-    const { stdout } = spawnSync(process.execPath, [tsc, '-p', folder], { encoding: 'utf8' })
-    expect(stdout).toBe('')
-  })
-
   it('has a command that prints commands as they are typed here', () => {
     const out = join(packed.folder, 'ensemble')
     const { stdout } = spawnSync(zab, ['init', '--servers', '127.0.0.1', '--out', out], { encoding: 'utf8' })
@@ -86,5 +71,96 @@ export const wrong = connect('127.0.0.1').then((client) => client.create(1))
   it('has a command that says what it is', () => {
     const { stdout } = spawnSync(zab, ['--version'], { encoding: 'utf8' })
     expect(stdout).toBe('0.1.0\n')
+  })
+})
+
+const ENTRY_POINTS = Object.keys(manifest.exports)
+  .filter((path) => path !== './package.json')
+  .map((path) => `zab${path.slice(1)}`)
+
+const EXAMPLES = readdirSync(join(ROOT, 'examples')).filter((name) => name.endsWith('.ts'))
+
+const node = (...words: readonly string[]) =>
+  spawnSync(process.execPath, words, { cwd: project, encoding: 'utf8', timeout: 120_000 })
+
+/** Compiles files of the project in place, and checks every declaration file that they import. */
+const compile = (files: readonly string[], options: object) => {
+  const compilerOptions = { strict: true, skipLibCheck: false, module: 'nodenext', target: 'es2022', ...options }
+  writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions, files }))
+  const { status, stdout } = node(join(ROOT, 'node_modules/@typescript/native/bin/tsc'), '-p', '.')
+  return { status, stdout }
+}
+
+const COMPILED = { status: 0, stdout: '' }
+
+const compileWithoutNodeTypes = (source: string) => {
+  writeFileSync(join(project, 'program.ts'), source)
+  return compile(['program.ts'], { types: [] })
+}
+
+const reexport = (entryPoints: readonly string[]): string =>
+  entryPoints.map((name, index) => `export * as entry${index} from '${name}'\n`).join('')
+
+describe('a project with only the package installed', () => {
+  it.each(ENTRY_POINTS)('imports %s at run time', (name) => {
+    const { status, stdout, stderr } = node('-e', `import('${name}').then((all) => console.log(...Object.keys(all)))`)
+    expect(status, stderr).toBe(0)
+    expect(stdout.trim()).not.toBe('')
+  })
+
+  it('type-checks every entry point except zab/testing', () => {
+    const source = `${reexport(ENTRY_POINTS.filter((name) => name !== 'zab/testing'))}
+import { connect } from 'zab/client'
+export const path: Promise<string> = connect('127.0.0.1').then((client) => client.create('/a'))
+// @ts-expect-error a path must be a string
+export const wrong = connect('127.0.0.1').then((client) => client.create(1))
+`
+    expect(compileWithoutNodeTypes(source)).toEqual(COMPILED)
+  })
+
+  it('lacks only the optional peer fast-check to type-check zab/testing', () => {
+    const { status, stdout } = compileWithoutNodeTypes(reexport(['zab/testing']))
+    expect(status).not.toBe(0)
+    for (const error of stdout.trim().split('\n')) expect(error).toMatch(/TS2307.*'fast-check'/)
+  })
+})
+
+describe('a project that also has fast-check and @types/node', () => {
+  const links = ['node_modules/fast-check', 'node_modules/@types/node']
+  beforeAll(() => {
+    mkdirSync(join(project, 'node_modules/@types'), { recursive: true })
+    for (const link of links) symlinkSync(join(ROOT, link), join(project, link))
+    cpSync(join(project, 'node_modules/zab/examples'), project, { recursive: true })
+    writeFileSync(join(project, 'entries.ts'), reexport(ENTRY_POINTS))
+    expect(compile(['entries.ts', ...EXAMPLES], { types: ['node'], lib: ['es2022'] })).toEqual(COMPILED)
+  })
+  afterAll(() => {
+    for (const link of links) rmSync(join(project, link))
+  })
+
+  const expectExitCode = (expected: number, example: string, ...words: readonly string[]): void => {
+    const { status, stderr } = node(example.replace(/\.ts$/, '.js'), ...words)
+    expect(status, stderr).toBe(expected)
+  }
+
+  it('type-checks every entry point without loading the types of Node', () => {
+    expect(compileWithoutNodeTypes(reexport(ENTRY_POINTS))).toEqual(COMPILED)
+  })
+
+  it.each(EXAMPLES.filter((name) => name !== 'client.ts'))('runs the example %s', (name) => expectExitCode(0, name))
+
+  it('runs the example client.ts twice against one server', async () => {
+    const server = await startAlone('zab', temporaryDirectory())
+    try {
+      expectExitCode(0, 'client.ts', server.address)
+      expectExitCode(0, 'client.ts', server.address)
+    } finally {
+      await server.kill()
+    }
+  })
+
+  it('gets exit code 2 from the example client.ts if no server is listening', async () => {
+    const [port = 0] = await freePorts(1)
+    expectExitCode(2, 'client.ts', `127.0.0.1:${port}`)
   })
 })

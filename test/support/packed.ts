@@ -1,6 +1,6 @@
 /** The package as it is published: one file, made from this checkout. */
 import { spawnSync } from 'node:child_process'
-import { chmodSync, mkdtempSync, readdirSync } from 'node:fs'
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { build, ROOT } from './server-process.js'
@@ -32,4 +32,13 @@ export const install = ({ folder, tarball }: Packed): string => {
   const places = ['--cache', join(folder, 'cache'), '--prefix', prefix]
   npm(['install', '--global', '--offline', '--ignore-scripts', ...places, tarball])
   return join(prefix, 'bin/zab')
+}
+
+/** Creates an empty ES module project and installs only the tarball into it, offline. Returns the project's directory. */
+export const installInProject = ({ folder, tarball }: Packed): string => {
+  const project = join(folder, 'project')
+  mkdirSync(project)
+  writeFileSync(join(project, 'package.json'), JSON.stringify({ private: true, type: 'module' }))
+  npm(['install', '--offline', '--ignore-scripts', '--cache', join(folder, 'cache'), '--prefix', project, tarball])
+  return project
 }
