@@ -1,0 +1,95 @@
+// Reads key stores and trust stores written by openssl and by Java's keytool.
+import { execFileSync } from 'node:child_process'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { isLeft } from 'fp-ts/lib/Either.js'
+import { describe, expect, it } from 'vitest'
+import { secret } from '../../src/service/secret.js'
+import { readCredentials } from '../../src/shell/network/tls/credentials.js'
+import type { TlsSettings } from '../../src/shell/network/tls/settings.js'
+import { settingsFor } from '../shell/network/tls/support.js'
+import { Authority, storeAt } from '../support/certificates.js'
+import { sharedDirectory } from '../support/ensemble.js'
+
+const directory = sharedDirectory()
+const at = (name: string): string => join(directory, name)
+const authority = new Authority(directory)
+const own = authority.issue({ subject: '/CN=own' })
+const password = secret('secret')
+
+const run = (program: string, ...words: readonly string[]): string =>
+  execFileSync(program, words, { encoding: 'utf8', stdio: 'pipe' })
+
+const read = (choices: Partial<TlsSettings>) =>
+  readCredentials(
+    settingsFor({ prefix: 'ssl.', keyStore: storeAt(own), trustStore: storeAt(authority.file), ...choices }),
+  )
+
+const credentialsOf = async (choices: Partial<TlsSettings>) => {
+  const result = await read(choices)
+  if (isLeft(result)) throw new Error(JSON.stringify(result.left))
+  return result.right
+}
+
+const errorOf = async (choices: Partial<TlsSettings>) => {
+  const result = await read(choices)
+  return isLeft(result) ? result.left : undefined
+}
+
+describe('a store from openssl', () => {
+  const pkcs12 = (name: string, ...words: readonly string[]) => {
+    run('openssl', 'pkcs12', '-export', '-in', own, '-passout', 'pass:secret', '-out', at(name), ...words)
+    return storeAt(at(name))
+  }
+
+  it('is read from PEM', async () => {
+    const newKey = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', at('openssl.key')]
+    const cert = run('openssl', 'req', '-x509', '-subj', '/CN=openssl', ...newKey)
+    const key = readFileSync(at('openssl.key'), 'utf8')
+    const store = storeAt(at('openssl.pem'))
+    writeFileSync(store.path, cert + key)
+    expect(await credentialsOf({ keyStore: store, trustStore: store })).toMatchObject({ cert, key, ca: [cert] })
+  })
+
+  it('gives the same credentials from PKCS#12 as from PEM, regardless of the file extension', async () => {
+    const pem = await credentialsOf({})
+    expect(pem.ca).toHaveLength(1)
+    const store = pkcs12('own.jks', '-certfile', authority.file)
+    // An issuer in the key store extends the certificate chain, but not the list of trusted authorities.
+    const expected = { ...pem, cert: `${String(pem.cert)}${String(pem.ca)}` }
+    expect(await credentialsOf({ keyStore: { ...store, password } })).toEqual(expected)
+    writeFileSync(at('password'), 'secret\n')
+    expect(await credentialsOf({ keyStore: { ...store, passwordPath: at('password') } })).toEqual(expected)
+  })
+
+  it('is rejected with distinct errors for a missing and a wrong password', async () => {
+    const store = pkcs12('locked.p12')
+    expect(await errorOf({ keyStore: { ...store, password } })).toBeUndefined()
+    const missing = await errorOf({ keyStore: store })
+    const wrong = await errorOf({ keyStore: { ...store, password: secret('Secret') } })
+    for (const error of [missing, wrong])
+      expect(error).toMatchObject({ kind: 'Invalid', file: store.path, key: 'ssl.keyStore.location' })
+    expect(missing?.reason).not.toBe(wrong?.reason)
+  })
+})
+
+describe('a trust store from keytool', () => {
+  const importAuthority = (name: string, type: string) => {
+    const words = ['-importcert', '-noprompt', '-alias', 'a', '-file', authority.file, '-storepass', 'secret']
+    run('keytool', ...words, '-keystore', at(name), '-storetype', type)
+    return storeAt(at(name))
+  }
+
+  it('gives the same credentials from PKCS#12 as from PEM', async () => {
+    const trustStore = { ...importAuthority('trust.p12', 'PKCS12'), password }
+    expect(await credentialsOf({ trustStore })).toEqual(await credentialsOf({}))
+  })
+
+  it('is rejected in JKS format, with the command that converts it', async () => {
+    const error = await errorOf({ trustStore: importAuthority('trust.jks', 'JKS') })
+    expect(error).toMatchObject({ kind: 'Invalid', file: at('trust.jks'), key: 'ssl.trustStore.location' })
+    expect(error?.remedy).toContain(
+      `keytool -importkeystore -srckeystore ${at('trust.jks')} -destkeystore ${at('trust.p12')} -deststoretype PKCS12`,
+    )
+  })
+})
