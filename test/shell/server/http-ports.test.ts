@@ -1,10 +1,10 @@
 // What can be seen of a running server over HTTP, and that it runs without when a port is taken.
-import { execFile } from 'node:child_process'
 import { copyFileSync, mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
+import type { RequestOptions } from 'node:https'
 import { request } from 'node:https'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { TLSSocket } from 'node:tls'
-import { promisify } from 'node:util'
 import { afterEach, describe, expect, it } from 'vitest'
 import { zxid } from '../../../src/core/zxid.js'
 import type { AdminServerSettings, StartConfiguration } from '../../../src/shell/configuration/start-configuration.js'
@@ -17,8 +17,6 @@ import { startTestServer } from './support.js'
 import { secret } from '../../../src/service/secret.js'
 import { sharedDirectory, temporaryDirectory } from '../../support/ensemble.js'
 import { eventLine } from '../../support/log-lines.js'
-
-const run = promisify(execFile)
 
 const started: TestServer[] = []
 
@@ -83,14 +81,19 @@ describe('by TLS', () => {
     isReloaded: true,
   })
 
-  const curl = async (...words: readonly string[]): Promise<string> =>
-    (await run('curl', ['--silent', '--show-error', '--max-time', '10', ...words])).stdout
+  const getSecurely = (port: number, path: string, options: RequestOptions = {}) =>
+    new Promise<{ readonly status: number | undefined; readonly body: string }>((resolve, reject) => {
+      request({ host: 'localhost', port, path, ca: readFileSync(authority.file), agent: false, ...options })
+        .on('response', (response) => resolve(text(response).then((body) => ({ status: response.statusCode, body }))))
+        .on('error', reject)
+        .end()
+    })
 
   it('it answers to real clients, and to nobody else', async () => {
     const { admin = 0 } = (await start(0, 0, { maySpeakPlaintext: false, tls })).ports
-    expect(await curl('--fail', '--cacert', authority.file, `https://localhost:${admin}/readyz`)).toContain('quorum')
-    await expect(curl(`https://localhost:${admin}/livez`)).rejects.toThrow(/certificate/)
-    await expect(curl(`http://localhost:${admin}/livez`)).rejects.toThrow()
+    expect((await getSecurely(admin, '/readyz')).status).toBe(200)
+    await expect(getSecurely(admin, '/livez', { ca: [] })).rejects.toMatchObject({ code: 'SELF_SIGNED_CERT_IN_CHAIN' })
+    await expect(get(admin, '/livez')).rejects.toThrow()
   })
 
   it('a port may take both, also while it changes its certificate', async () => {
@@ -117,19 +120,13 @@ describe('by TLS', () => {
 
   it('a certificate proves who may have all data', async () => {
     const { admin = 0 } = (await start(0, 0, { maySpeakPlaintext: false, tls: { ...tls, clientAuth: 'need' } })).ports
-    const ask = (key: string): Promise<string> =>
-      curl(
-        '--cacert',
-        authority.file,
-        '--cert',
-        key,
-        '-H',
-        'Authorization: x509',
-        `https://localhost:${admin}/zk/snapshot`,
-      )
-    expect(await ask(authority.issue({ subject: '/CN=other' }))).toContain('superDigest')
-    expect(await ask(authority.issue({ subject: '/CN=admin' }))).toMatch(/^ZKSN/)
-    await expect(curl('--cacert', authority.file, `https://localhost:${admin}/livez`)).rejects.toThrow()
+    const ask = (subject: string) => {
+      const pem = readFileSync(authority.issue({ subject }))
+      return getSecurely(admin, '/zk/snapshot', { cert: pem, key: pem, headers: { authorization: 'x509' } })
+    }
+    expect((await ask('/CN=other')).status).toBe(403)
+    expect((await ask('/CN=admin')).body).toMatch(/^ZKSN/)
+    await expect(getSecurely(admin, '/livez')).rejects.toThrow()
   })
 })
 
