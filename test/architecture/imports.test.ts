@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { lastLine, numbersIn } from '../cli/output.js'
+import { lastLine, numbersIn } from '../support/messages.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 

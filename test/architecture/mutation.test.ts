@@ -5,7 +5,7 @@ import path from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { temporaryDirectory } from '../support/ensemble.js'
-import { lastLine, numbersIn } from '../cli/output.js'
+import { lastLine, numbersIn } from '../support/messages.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const script = path.join(root, '.ci/mutation.mjs')

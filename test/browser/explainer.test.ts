@@ -17,7 +17,7 @@ import { showCommand } from '../../model/simulator/command.js'
 import type { Place } from '../support/browser.mjs'
 import { findProgram } from '../groups/prerequisites.js'
 import { openPage } from '../support/browser.mjs'
-import { mentioning } from '../support/mentioning.js'
+import { mentioning } from '../support/messages.js'
 
 const CHROMIUM = findProgram('chromium') ?? 'chromium'
 

@@ -8,7 +8,7 @@ import { findProgram } from '../groups/prerequisites.js'
 import { openPage } from '../support/browser.mjs'
 import { makeEnsemble } from '../support/ensemble.js'
 import { withHttp } from '../support/http.js'
-import { mentioning } from '../support/mentioning.js'
+import { mentioning } from '../support/messages.js'
 
 const CHROMIUM = findProgram('chromium') ?? 'chromium'
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { addLocal } from '../../cli/commands/local.js'
 import type { faults } from '../../proofs/local/faults.js'
 import { runCommand } from './run-command.js'
-import { firstLine, numbersIn } from './output.js'
+import { firstLine, numbersIn } from '../support/messages.js'
 
 const FAULT = 'a leader is established by itself' satisfies keyof typeof faults
 

@@ -1,7 +1,7 @@
 /** The command line: help that teaches, usage errors that name the remedy, and the exit codes. */
 import { describe, expect, it } from 'vitest'
 import { runZab, runZabIn } from '../support/zab-process.js'
-import { lastLine, numbersIn } from './output.js'
+import { lastLine, numbersIn } from '../support/messages.js'
 
 describe('zab', () => {
   it('explains itself', () => {

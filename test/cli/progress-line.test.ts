@@ -1,7 +1,7 @@
 /** How far something is: one line again and again on a terminal, lines now and then in a log. */
 import { describe, expect, it } from 'vitest'
 import { countDown, makeProgressLine, makeSteps } from '../../cli/progress-line.js'
-import { numbersIn } from './output.js'
+import { numbersIn } from '../support/messages.js'
 
 const ERASED = '\r\u001b[K'
 

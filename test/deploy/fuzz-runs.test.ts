@@ -22,7 +22,7 @@ import * as t from 'io-ts'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { jsonOf } from '../support/json.js'
 import { commandOf, stepsOf } from './files.js'
-import { firstLine, numbersIn } from '../cli/output.js'
+import { firstLine, numbersIn } from '../support/messages.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const work = mkdtempSync(path.join(tmpdir(), 'zab-deploy-'))

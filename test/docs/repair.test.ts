@@ -16,7 +16,7 @@ import { Mailbox } from '../shell/network/support.js'
 import { configurationIn } from '../shell/server/support.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { freePorts } from '../support/ports.js'
-import { eventLine, tagged } from '../support/log-lines.js'
+import { eventLine, tagged } from '../support/messages.js'
 
 const page = await readFile(fileURLToPath(new URL('../../docs/repair.md', import.meta.url)), 'utf8')
 

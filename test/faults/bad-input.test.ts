@@ -13,7 +13,7 @@ import { throwAt } from '../support/raw.js'
 import type { ServerProcess } from '../support/server-process.js'
 import { expectEqualTrees } from '../support/trees.js'
 import { within } from '../support/wait.js'
-import { eventLine } from '../support/log-lines.js'
+import { eventLine } from '../support/messages.js'
 
 const MIB = 1024 * 1024
 

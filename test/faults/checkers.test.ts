@@ -7,13 +7,13 @@ import { Ensemble, makeEnsemble, temporaryDirectory } from '../support/ensemble.
 import { logsContain, recordsOf } from '../support/log-files.js'
 import { expectEqualTrees } from '../support/trees.js'
 import { until, untilTrue, within } from '../support/wait.js'
-import { withValues } from '../support/log-lines.js'
+import { lineWith } from '../support/messages.js'
 
 describe('waiting', () => {
   it('has an end, and says what it waited for', async () => {
-    await expect(until('never', () => undefined, 50)).rejects.toThrow(withValues(50, 'never'))
-    await expect(untilTrue('true', () => false, 50)).rejects.toThrow(withValues(50, 'true'))
-    await expect(within('nothing', new Promise(() => undefined), 50)).rejects.toThrow(withValues(50, 'nothing'))
+    await expect(until('never', () => undefined, 50)).rejects.toThrow(lineWith(50, 'never'))
+    await expect(untilTrue('true', () => false, 50)).rejects.toThrow(lineWith(50, 'true'))
+    await expect(within('nothing', new Promise(() => undefined), 50)).rejects.toThrow(lineWith(50, 'nothing'))
     expect(await until('now', () => 'now')).toBe('now')
   })
 })

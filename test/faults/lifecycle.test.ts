@@ -10,7 +10,7 @@ import { freePorts } from '../support/ports.js'
 import { ROOT } from '../support/server-process.js'
 import { expectEqualTrees } from '../support/trees.js'
 import { untilTrue, within } from '../support/wait.js'
-import { eventLine, withValues } from '../support/log-lines.js'
+import { eventLine, lineWith } from '../support/messages.js'
 
 describe('SIGTERM', () => {
   it('stops each server with exit code 0, and all is there after the next start', async () => {
@@ -48,7 +48,7 @@ describe('zab start', () => {
       else await client.create('/kept', round)
       await client.close()
       expect(started.output()).toContain(data)
-      dataLines.add(withValues(data).exec(started.output())?.[0])
+      dataLines.add(lineWith(data).exec(started.output())?.[0])
       // Not a terminal: no control sequences.
       expect(started.output()).not.toContain('\u001b')
       expect(await started.stop()).toBe(0)

@@ -9,7 +9,7 @@ import type { ServerProcess } from '../support/server-process.js'
 import { expectEqualTrees } from '../support/trees.js'
 import { untilTrue } from '../support/wait.js'
 import { startWriting } from '../support/writer.js'
-import { eventLine, withValues } from '../support/log-lines.js'
+import { eventLine, lineWith } from '../support/messages.js'
 
 describe('kill -9 of all servers under load', () => {
   // Few transactions between snapshots, so that some are being written when the servers die.
@@ -50,7 +50,7 @@ describe('a log file of one server', () => {
     truncateSync(log, Math.floor((last.offset + last.end) / 2))
 
     victim.start()
-    expect(await victim.logged(eventLine('log.torn'))).toMatch(withValues(log, last.offset))
+    expect(await victim.logged(eventLine('log.torn'))).toMatch(lineWith(log, last.offset))
     await victim.serves()
     const tree = await expectEqualTrees(ensemble)
     expect(tree.has(`/node-${NODES - 1}`)).toBe(true)

@@ -10,7 +10,7 @@ import { leaveDivergentTail, SLOW } from '../support/divergent.js'
 import { makeEnsemble } from '../support/ensemble.js'
 import { logsContain } from '../support/log-files.js'
 import { expectEqualTrees } from '../support/trees.js'
-import { eventLine, matchingLines, withValues } from '../support/log-lines.js'
+import { eventLine, matchingLines, lineWith } from '../support/messages.js'
 
 const WINDOW = 50
 
@@ -65,7 +65,7 @@ describe('a follower that comes back', () => {
     follower.start()
     // Only a transfer from the log reports a range of two zxids.
     const range = await leader.logged(/0x\w+.+0x\w+.*\[learner\.synchronized\]/)
-    expect(range).toMatch(withValues(follower.id))
+    expect(range).toMatch(lineWith(follower.id))
     await follower.serves()
     const tree = await expectEqualTrees(ensemble)
     expect(tree.has(`/far-${4 * WINDOW - 1}`)).toBe(true)

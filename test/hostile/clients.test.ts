@@ -8,7 +8,7 @@ import * as Watches from '../../src/service/watch.js'
 import { type ServerLimits, serverLimits } from '../../src/server/limits.js'
 import { limits } from '../../src/shell/runtime/limits.js'
 import { type ClientServer, RawClient, startClientServer } from './support/client-server.js'
-import { eventLine } from '../support/log-lines.js'
+import { eventLine } from '../support/messages.js'
 
 const MIB = 1 << 20
 const MEGABYTE = 1_000_000

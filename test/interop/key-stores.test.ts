@@ -69,7 +69,7 @@ describe('a store from openssl', () => {
     const wrong = await errorOf({ keyStore: { ...store, password: secret('Secret') } })
     for (const error of [missing, wrong])
       expect(error).toMatchObject({ kind: 'Invalid', file: store.path, key: 'ssl.keyStore.location' })
-    expect(missing?.reason).not.toBe(wrong?.reason)
+    expect([missing?.code, wrong?.code]).toEqual(['NoPassword', 'WrongPassword'])
   })
 })
 
@@ -87,7 +87,7 @@ describe('a trust store from keytool', () => {
 
   it('is rejected in JKS format, with the command that converts it', async () => {
     const error = await errorOf({ trustStore: importAuthority('trust.jks', 'JKS') })
-    expect(error).toMatchObject({ kind: 'Invalid', file: at('trust.jks'), key: 'ssl.trustStore.location' })
+    expect(error).toMatchObject({ code: 'UnsupportedFormat', file: at('trust.jks'), key: 'ssl.trustStore.location' })
     expect(error?.remedy).toContain(
       `keytool -importkeystore -srckeystore ${at('trust.jks')} -destkeystore ${at('trust.p12')} -deststoretype PKCS12`,
     )

@@ -9,7 +9,7 @@ import { permission } from '../../src/service/acl.js'
 import { connect } from '../../src/shell/client/index.js'
 import { startAlone } from '../support/alone.js'
 import { temporaryDirectory } from '../support/ensemble.js'
-import { mentioning } from '../support/mentioning.js'
+import { mentioning } from '../support/messages.js'
 import { untilTrue } from '../support/wait.js'
 import { programOf } from '../support/zab-process.js'
 

@@ -6,7 +6,7 @@ import { connect, isError, permission, type Client } from '../../src/shell/clien
 import { Authority } from '../support/certificates.js'
 import type { Ensemble, Options } from '../support/ensemble.js'
 import { makeEnsemble, temporaryDirectory } from '../support/ensemble.js'
-import { mentioning } from '../support/mentioning.js'
+import { mentioning } from '../support/messages.js'
 import { freePorts } from '../support/ports.js'
 import { runKazoo } from '../support/kazoo.js'
 import type { Kind, ServerProcess } from '../support/server-process.js'

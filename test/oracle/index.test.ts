@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { judgeHistoryLines, renderText } from '../../oracle/index.js'
-import { mentioning } from '../support/mentioning.js'
+import { mentioning } from '../support/messages.js'
 
 const lines = readFileSync(new URL('../../docs/examples/history.ndjson', import.meta.url), 'utf8').split('\n')
 

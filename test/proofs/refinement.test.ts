@@ -16,7 +16,7 @@ import type { Rules } from '../../src/core/rules.js'
 import { rules } from '../../src/core/rules.js'
 import { ZERO } from '../../src/core/zxid.js'
 import { run } from '../core/support/safety.js'
-import { mentioning } from '../support/mentioning.js'
+import { mentioning } from '../support/messages.js'
 
 const FIRST_SEED = Number(process.env['ZAB_SEED'] ?? 1)
 const WORLDS = Number(process.env['ZAB_WORLDS'] ?? 120)

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import type { ServerId } from '../../src/core/configuration.js'
 import { Ensemble } from './ensemble.js'
-import { eventLine, numbersIn, tagged } from '../support/log-lines.js'
+import { eventLine, integersIn, tagged } from '../support/messages.js'
 
 const warnings = (ensemble: Ensemble, id: ServerId): readonly string[] =>
   ensemble
@@ -27,7 +27,7 @@ describe('a leader that loses its quorum', () => {
     const [line = '', ...more] = warnings(ensemble, leader)
     expect(more).toEqual([])
     expect(line).toMatch(eventLine('quorum.lost'))
-    const numbers = numbersIn(line)
+    const numbers = integersIn(line)
     const lostAgo = (id: ServerId): number => numbers[numbers.lastIndexOf(id) + 1] ?? 0
     expect(lostAgo(first)).toBe(lostAgo(second) + 3000)
     expect(lostAgo(third)).toBe(lostAgo(second))
@@ -47,7 +47,7 @@ describe('a leader that loses its quorum', () => {
     ensemble.advance(2000)
     expect(warnings(ensemble, leader)).toEqual([expect.stringMatching(eventLine('quorum.lost', 3))])
     // The epoch, two counts, two server ids, and a duration for the crashed server only.
-    expect(warnings(ensemble, leader).flatMap(numbersIn)).toHaveLength(6)
+    expect(warnings(ensemble, leader).flatMap(integersIn)).toHaveLength(6)
   })
 })
 

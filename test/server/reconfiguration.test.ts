@@ -8,7 +8,7 @@ import type { ForwardedRequest, Packet } from '../../src/server/packet.js'
 import type { Transaction } from '../../src/service/transaction.js'
 import { Ensemble } from './ensemble.js'
 import { bytes, create, getData } from './requests.js'
-import { withValues } from '../support/log-lines.js'
+import { lineWith } from '../support/messages.js'
 
 const { OK, BADVERSION, NEWCONFIGNOQUORUM, RECONFIGDISABLED, RECONFIGINPROGRESS } = errorCode
 
@@ -157,7 +157,7 @@ describe('a configuration that cannot be read', () => {
     const transaction = { sessionId: 1n, cxid: 1, timeMs: 0, record, digest: undefined, bytes: bytes('') }
     const packet = { type: 'PROPOSAL', entry: { zxid: Zxids.zxid(1, 1), transaction } } as const
     ensemble.post(4, { kind: 'Received', from: leader, side: 'leader', packet })
-    expect(() => ensemble.run()).toThrow(withValues(4, '0x100000001'))
+    expect(() => ensemble.run()).toThrow(lineWith(4, '0x100000001'))
   })
 })
 

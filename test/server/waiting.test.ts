@@ -6,7 +6,7 @@ import { MINIMAL_VOTE } from '../../src/core/vote.js'
 import { ZERO } from '../../src/core/zxid.js'
 import { type Wait, waitingFor, waitOf } from '../../src/server/waiting.js'
 import { looking, peer } from './waiting-peer.js'
-import { withValues } from '../support/log-lines.js'
+import { lineWith } from '../support/messages.js'
 
 const finalVote = { vote: MINIMAL_VOTE, round: 1n }
 const following = (phase: LearnerPhase<unknown>): Role<unknown> => ({
@@ -77,6 +77,6 @@ describe('what a server waits for', () => {
     const values = Object.values<unknown>({ ...wait })
       .flat()
       .filter((value) => typeof value === 'number')
-    expect(waitingFor(peer(role))).toEqual(wait && expect.stringMatching(withValues(...values)))
+    expect(waitingFor(peer(role))).toEqual(wait && expect.stringMatching(lineWith(...values)))
   })
 })

@@ -10,7 +10,7 @@ import { gapsIn, renderJson, renderText } from '../../cli/clauses/clause-table.j
 import { exitCodeOf, readCoverage } from '../../cli/commands/clauses.js'
 import { EXIT } from '../../cli/exit-code.js'
 import { sharedDirectory } from '../support/ensemble.js'
-import { mentioning } from '../support/mentioning.js'
+import { mentioning } from '../support/messages.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 

@@ -11,7 +11,7 @@ import type { ClauseId } from '../../src/core/clause.js'
 import { clauseIds } from '../../src/core/clause.js'
 import { rules } from '../../src/core/rules.js'
 import { readClauseTexts } from '../../cli/clauses/clause-files.js'
-import { mentioning } from '../support/mentioning.js'
+import { mentioning } from '../support/messages.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const texts = readClauseTexts(root)

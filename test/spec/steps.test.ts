@@ -6,7 +6,7 @@ import { readClauseTexts, readSources } from '../../cli/clauses/clause-files.js'
 import type { Clause } from '../../spec/clauses/parse.js'
 import { parseClauses } from '../../spec/clauses/parse.js'
 import { stepFaults } from '../../spec/clauses/steps.js'
-import { mentioning } from '../support/mentioning.js'
+import { mentioning } from '../support/messages.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 

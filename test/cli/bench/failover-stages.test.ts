@@ -1,7 +1,7 @@
 /** Where the time of a failover went is read off the logs of our servers, and of nothing else. */
 import { describe, expect, it } from 'vitest'
 import { describeStages } from '../../../cli/bench/failover-stages.js'
-import { numbersIn } from '../output.js'
+import { numbersIn } from '../../support/messages.js'
 
 const lossMs = Date.parse('2026-12-22T10:00:00.000Z')
 

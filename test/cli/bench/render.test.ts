@@ -5,7 +5,7 @@ import { PHASES } from '../../../cli/bench/options.js'
 import { render, renderTls } from '../../../cli/bench/render.js'
 import { columnsOf, renderMarkdown, renderText } from '../../../cli/bench/table.js'
 import { METRICS } from '../../../cli/bench/metric.js'
-import { numbersIn } from '../output.js'
+import { numbersIn } from '../../support/messages.js'
 
 const machine = {
   date: '2024-05-06',

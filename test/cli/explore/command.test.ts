@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { addExplore } from '../../../cli/commands/explore.js'
 import { allReductions } from '../../../proofs/exploration/reductions.js'
 import { runCommand } from '../run-command.js'
-import { firstLine, lastLine, numbersIn, optionsIn } from '../output.js'
+import { firstLine, lastLine, numbersIn, optionsIn } from '../../support/messages.js'
 
 const run = (...flags: readonly string[]) => {
   const workers = flags.includes('--workers') ? [] : ['--workers', '1']

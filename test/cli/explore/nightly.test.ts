@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import type { NightlyRun, NightlyResult } from '../../../cli/explore/nightly.js'
 import { nightlyRuns, runNightly } from '../../../cli/explore/nightly.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
-import { numbersIn } from '../output.js'
+import { numbersIn } from '../../support/messages.js'
 
 let folder = ''
 beforeEach(() => {

@@ -8,7 +8,7 @@ import type { Command } from '../../../model/simulator/command.js'
 import { runSchedule } from '../../../model/simulator/schedule.js'
 import { clauseIds } from '../../../src/core/clause.js'
 import { opcode } from '../../../src/wire/request.js'
-import { numbersIn } from '../output.js'
+import { numbersIn } from '../../support/messages.js'
 
 const reached: Reached = {
   probes: new Map([

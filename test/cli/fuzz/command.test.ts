@@ -10,7 +10,7 @@ import { readClauseTitles } from '../../../cli/clauses/clause-titles.js'
 import { captured } from '../run-command.js'
 import { zab } from './program.js'
 import { sharedDirectory } from '../../support/ensemble.js'
-import { firstLine, lastLine, numbersIn, unwrap } from '../output.js'
+import { firstLine, lastLine, numbersIn, unwrap } from '../../support/messages.js'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const directory = sharedDirectory()

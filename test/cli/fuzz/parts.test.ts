@@ -17,7 +17,7 @@ import { packToken, unpackToken } from '../../../cli/fuzz/token.js'
 import { catalogue } from '../../../proofs/museum/catalogue.js'
 import { clauseIds } from '../../../src/core/clause.js'
 import { isWellFormedXml } from '../../support/markup.js'
-import { firstLine, numbersIn, unwrap } from '../output.js'
+import { firstLine, numbersIn, unwrap } from '../../support/messages.js'
 
 describe('flags', () => {
   it('are times, shards and faults', () => {

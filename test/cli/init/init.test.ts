@@ -7,7 +7,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { init, type InitOptions } from '../../../cli/init/run.js'
 import { readStartConfiguration } from '../../../src/shell/configuration/read.js'
 import { sharedDirectory } from '../../support/ensemble.js'
-import { optionsIn } from '../output.js'
+import { optionsIn } from '../../support/messages.js'
 
 const directory = sharedDirectory()
 

@@ -8,7 +8,7 @@ import { counterexamples } from '../../../proofs/museum/counterexamples.js'
 import { explored } from '../../../proofs/museum/explored.js'
 import { showBounds } from '../../../proofs/museum/explored-story.js'
 import { tell } from '../../../proofs/museum/story.js'
-import { firstLine, lastLine, unwrap } from '../output.js'
+import { firstLine, lastLine, unwrap } from '../../support/messages.js'
 
 const flags = { seed: 1, root: '.' }
 

@@ -5,7 +5,7 @@ import type { Death } from '../../../cli/museum/detection.js'
 import { renderJson, renderText } from '../../../cli/museum/table.js'
 import { catalogue, catalogueIds } from '../../../proofs/museum/catalogue.js'
 import { explored } from '../../../proofs/museum/explored.js'
-import { numbersIn, unwrap } from '../output.js'
+import { numbersIn, unwrap } from '../../support/messages.js'
 
 const byFuzzing = { check: 'RECV-3', tried: 3, seconds: 1.26 }
 const byExploration = { check: 'adopt', tried: 1234, seconds: 0.5 }

@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { runZab } from '../../support/zab-process.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
-import { lastLine, numbersIn } from '../output.js'
+import { lastLine, numbersIn } from '../../support/messages.js'
 
 const prove = (...args: readonly string[]) => runZab('prove', ...args)
 

@@ -9,7 +9,7 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { startChild } from '../../../cli/start/child.js'
 import { jsonOf } from '../../support/json.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
-import { numbersIn } from '../output.js'
+import { numbersIn } from '../../support/messages.js'
 
 /** Every line has an event; one of them has the address. */
 const told = t.intersection([t.type({ event: t.string }), t.partial({ connectString: t.string })])

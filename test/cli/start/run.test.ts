@@ -8,7 +8,7 @@ import { runEnsemble } from '../../../cli/start/run.js'
 import type { Screen } from '../../../cli/start/screen.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 import { freeRange } from '../../support/ports.js'
-import { numbersIn, optionsIn } from '../output.js'
+import { numbersIn, optionsIn } from '../../support/messages.js'
 
 const FAKE = fileURLToPath(new URL('fake-server.mjs', import.meta.url))
 

@@ -14,7 +14,7 @@ import { makeEnsemble, temporaryDirectory } from '../../support/ensemble.js'
 import { freePorts } from '../../support/ports.js'
 import { ROOT } from '../../support/server-process.js'
 import { until, untilTrue, within } from '../../support/wait.js'
-import { eventLine, matchingLines } from '../../support/log-lines.js'
+import { eventLine, matchingLines } from '../../support/messages.js'
 
 const ZAB = join(ROOT, 'dist/cli/main.js')
 

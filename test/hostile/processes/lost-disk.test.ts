@@ -9,7 +9,7 @@ import { makeEnsemble } from '../../support/ensemble.js'
 import type { ServerProcess } from '../../support/server-process.js'
 import { ROOT } from '../../support/server-process.js'
 import { showStorageError } from '../../../src/shell/storage/error.js'
-import { eventLine, withValues } from '../../support/log-lines.js'
+import { eventLine, lineWith } from '../../support/messages.js'
 
 /** Three servers that have been stopped after /x was written, with a few records after it. */
 const written = async (settings: Readonly<Record<string, string | number>> = {}): Promise<Ensemble> => {
@@ -159,7 +159,7 @@ describe('a configuration that has lost the server lines', () => {
       writeFileSync(file, alone)
       server.start()
       const refused = await server.logged(eventLine('membership.refused'))
-      expect(refused).toMatch(withValues(2, 3))
+      expect(refused).toMatch(lineWith(2, 3))
       expect(refused).toContain('startAloneThoughOthersMayHaveNewerWrites=yes')
       expect(await server.ended()).toBe(1)
 
@@ -200,7 +200,7 @@ describe('a server that has written alone', () => {
 
     writeFileSync(file, whole)
     for (const server of [first, second, third]) server.start()
-    expect(await first.logged(eventLine('server.fails'))).toMatch(withValues(first.dataDirectory, 'version-2'))
+    expect(await first.logged(eventLine('server.fails'))).toMatch(lineWith(first.dataDirectory, 'version-2'))
     expect(await first.ended()).toBe(1)
     await Promise.all([second, third].map((server) => server.serves()))
     const reader = await connect(third.address)

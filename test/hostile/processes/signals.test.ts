@@ -1,7 +1,7 @@
 /** Signals of people who are used to other servers end nothing, and open no debugger. */
 import { describe, expect, it } from 'vitest'
 import { makeEnsemble } from '../../support/ensemble.js'
-import { eventLine } from '../../support/log-lines.js'
+import { eventLine } from '../../support/messages.js'
 
 describe('a server without a terminal', () => {
   it('goes on after signals that mean nothing to it, with a line each, and stops when asked', async () => {

@@ -26,7 +26,7 @@ import { Mailbox } from '../../shell/network/support.js'
 import { withoutSecrets } from '../../../src/service/settings.js'
 import { defaultServing } from '../../../src/server/config.js'
 import type { LogEvent } from '../../../src/server/log-event.js'
-import { tagged } from '../../support/log-lines.js'
+import { tagged } from '../../support/messages.js'
 
 export interface Counters {
   /** Answers of one step, and their bytes. */

@@ -4,7 +4,7 @@ import { MAX_ROWS, renderPage } from '../../../model/fuzzing/page/page.js'
 import type { JournalItem } from '../../../model/simulator/reports/journal.js'
 import type { Account } from '../../../model/simulator/report.js'
 import { isWellFormedHtml } from '../../support/markup.js'
-import { mentioning } from '../../support/mentioning.js'
+import { mentioning } from '../../support/messages.js'
 
 const accountWith = (items: readonly JournalItem[], commands: readonly string[] = ['crash server 1']): Account => ({
   violation: { clause: 'Q2', what: '1:2 is <lost> & "gone"\nsecond line', atMs: 12 },

@@ -10,7 +10,7 @@ import type { QuorumSystem } from '../../../src/core/quorum.js'
 import { votersOf } from '../../../src/core/quorum.js'
 import type { Rules } from '../../../src/core/rules.js'
 import { rules } from '../../../src/core/rules.js'
-import { mentioning } from '../../support/mentioning.js'
+import { mentioning } from '../../support/messages.js'
 
 const runWith = (using: Rules, lasting: Lasting | undefined, seed = 1): Run =>
   runSchedule(

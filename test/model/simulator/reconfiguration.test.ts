@@ -14,7 +14,7 @@ import { makeWorld } from '../../../model/simulator/world.js'
 import { votersOf } from '../../../src/core/quorum.js'
 import { refinement } from '../../../proofs/refinement.js'
 import { errorCode } from '../../../src/service/error.js'
-import { mentioning } from '../../support/mentioning.js'
+import { mentioning } from '../../support/messages.js'
 
 const options: WorldOptions = { seed: 5, voters: 3, observers: 1, joiners: 1, clients: 2, reconfiguration: true }
 const JOINER = 5

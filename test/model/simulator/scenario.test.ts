@@ -9,7 +9,7 @@ import { parseScenario, renderScenario } from '../../../model/simulator/scenario
 import { makeRandom } from '../../../model/simulator/random.js'
 import { tokenOf } from '../../../model/simulator/report.js'
 import { randomCommands } from '../../../model/simulator/schedule.js'
-import { mentioning } from '../../support/mentioning.js'
+import { mentioning } from '../../support/messages.js'
 
 const options = { seed: 5, voters: 3, observers: 1, clients: 2, committedWindow: 4, snapCount: 9, codecs: true }
 

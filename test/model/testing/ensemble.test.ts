@@ -12,7 +12,7 @@ import type {
 import { arbitraries, isError, makeEnsemble, operation } from '../../../model/testing/index.js'
 import type { Program } from '../../../model/simulator/machines/node.js'
 import * as server from '../../../src/server/server.js'
-import { mentioning } from '../../support/mentioning.js'
+import { mentioning } from '../../support/messages.js'
 
 const text = (data: Uint8Array | null): string | undefined =>
   data === null ? undefined : new TextDecoder().decode(data)

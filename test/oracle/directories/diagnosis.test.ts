@@ -12,7 +12,7 @@ import * as Zxids from '../../../src/core/zxid.js'
 import { nodeFileSystem } from '../../../src/shell/storage/file-system.js'
 import { entries, open } from '../../shell/storage/support/harness.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
-import { mentioning } from '../../support/mentioning.js'
+import { mentioning } from '../../support/messages.js'
 
 /** A history of ten transactions, of which seven are known to be committed. */
 const directory = async (): Promise<string> => {

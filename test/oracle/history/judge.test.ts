@@ -7,7 +7,7 @@ import { begin, read } from '../../../oracle/history/reader.js'
 import type { Verdict } from '../../../oracle/verdict.js'
 import { catalogue } from '../../../proofs/museum/catalogue.js'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
-import { mentioning } from '../../support/mentioning.js'
+import { mentioning } from '../../support/messages.js'
 import { linesOfRun } from './simulated.js'
 
 const MOVES = 20_000

@@ -6,7 +6,7 @@ import { beginRegisters, isJepsen, readOperation, registersOf } from '../../../o
 import { judgeRegisters } from '../../../oracle/history/registers/judge.js'
 import type { RegisterCall, RegisterOperation } from '../../../oracle/history/registers/register.js'
 import { orderOf } from '../../../oracle/history/registers/register.js'
-import { mentioning } from '../../support/mentioning.js'
+import { mentioning } from '../../support/messages.js'
 
 const verdictOf = (text: string): string => {
   const registers = beginRegisters()

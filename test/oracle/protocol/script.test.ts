@@ -5,7 +5,7 @@ import type { Content, Happening, ProtocolEvent } from '../../../oracle/protocol
 import type { QuorumMessage } from '../../../src/core/message.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import { ZERO, zxid } from '../../../src/core/zxid.js'
-import { mentioning } from '../../support/mentioning.js'
+import { mentioning } from '../../support/messages.js'
 
 type Said = readonly [from: number, to: number, message: QuorumMessage<Content>]
 

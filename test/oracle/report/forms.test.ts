@@ -14,7 +14,7 @@ import { renderJunit } from '../../../oracle/report/junit.js'
 import { renderPage } from '../../../oracle/report/page.js'
 import { renderText } from '../../../oracle/report/text.js'
 import { isWellFormedHtml, isWellFormedXml } from '../../support/markup.js'
-import { mentioning } from '../../support/mentioning.js'
+import { mentioning } from '../../support/messages.js'
 import { GRAIN, HOSTILE, bare, doubtful, held, hostile, violated, words } from './examples.js'
 
 const folder = fileURLToPath(new URL('./golden/', import.meta.url))

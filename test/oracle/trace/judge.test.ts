@@ -9,7 +9,7 @@ import type { Verdict } from '../../../oracle/verdict.js'
 import type { Bug, Variation } from '../../../proofs/museum/bug.js'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 import { catalogue } from '../../../proofs/museum/catalogue.js'
-import { mentioning } from '../../support/mentioning.js'
+import { mentioning } from '../../support/messages.js'
 import { simulateFiles } from './simulated.js'
 
 /** By server, the lines of its file. */

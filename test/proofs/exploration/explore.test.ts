@@ -8,7 +8,7 @@ import { explore } from '../../../proofs/exploration/explore.js'
 import { story } from '../../../proofs/exploration/system/story.js'
 import type { Rules } from '../../../src/core/rules.js'
 import { rules } from '../../../src/core/rules.js'
-import { mentioning } from '../../support/mentioning.js'
+import { mentioning } from '../../support/messages.js'
 import type { Shown } from './pinned.js'
 import { itCounts, itFinds, rulesOf } from './pinned.js'
 

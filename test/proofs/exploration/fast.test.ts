@@ -18,7 +18,7 @@ import { story } from '../../../proofs/exploration/system/story.js'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 import type { Rules } from '../../../src/core/rules.js'
 import { rules } from '../../../src/core/rules.js'
-import { mentioning } from '../../support/mentioning.js'
+import { mentioning } from '../../support/messages.js'
 import type { Shown } from './pinned.js'
 import { itCounts, itFinds, rulesOf } from './pinned.js'
 

@@ -30,7 +30,7 @@ import { properties } from '../../../spec/properties.js'
 import { votersOf } from '../../../src/core/quorum.js'
 import type { Rules } from '../../../src/core/rules.js'
 import { rules } from '../../../src/core/rules.js'
-import { mentioning } from '../../support/mentioning.js'
+import { mentioning } from '../../support/messages.js'
 import { itCounts } from './pinned.js'
 import { visitAll } from './visit.js'
 

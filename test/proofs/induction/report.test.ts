@@ -6,7 +6,7 @@ import type { Witness } from '../../../proofs/induction/witnesses.js'
 import { isProved, isRefuted, renderJson, renderPromises, renderText } from '../../../proofs/induction/report.js'
 import { truth } from '../../../spec/logic/formula.js'
 import { properties } from '../../../spec/properties.js'
-import { mentioning } from '../../support/mentioning.js'
+import { mentioning } from '../../support/messages.js'
 
 const obligation = (name: string): Obligation => ({
   name: `act / ${name}`,

@@ -9,7 +9,7 @@ import { mutantsOf } from '../../../proofs/induction/mutants.js'
 import { sentence, tell } from '../../../proofs/induction/story.js'
 import { properties } from '../../../spec/properties.js'
 import { zab } from '../../../spec/zab.js'
-import { mentioning } from '../../support/mentioning.js'
+import { mentioning } from '../../support/messages.js'
 
 const folder = fileURLToPath(new URL('./golden/', import.meta.url))
 const fileOf = (mutant: string): string => `${mutant.replaceAll(/[^A-Za-z0-9]+/g, '-')}.txt`

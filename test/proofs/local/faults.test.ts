@@ -4,7 +4,7 @@ import type { LocalCheck } from '../../../proofs/local/check.js'
 import { checkLocally } from '../../../proofs/local/check.js'
 import { faults } from '../../../proofs/local/faults.js'
 import { story } from '../../../proofs/local/story.js'
-import { mentioning } from '../../support/mentioning.js'
+import { mentioning } from '../../support/messages.js'
 
 type FaultName = keyof typeof faults
 

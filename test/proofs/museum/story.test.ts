@@ -4,7 +4,7 @@ import { catalogue } from '../../../proofs/museum/catalogue.js'
 import { demandOf } from '../../../proofs/museum/checks.js'
 import { counterexamples } from '../../../proofs/museum/counterexamples.js'
 import { tell } from '../../../proofs/museum/story.js'
-import { mentioning } from '../../support/mentioning.js'
+import { mentioning } from '../../support/messages.js'
 
 const titleOf = (id: string): string => `title of ${id}`
 

@@ -15,7 +15,7 @@ import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Network } from '../../core/support/network.js'
 import { ensembleOf } from '../../core/support/network.js'
-import { mentioning } from '../../support/mentioning.js'
+import { mentioning } from '../../support/messages.js'
 import {
   aroundTheBorder,
   atWork,

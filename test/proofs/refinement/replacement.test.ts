@@ -6,7 +6,7 @@ import type { WorldOptions } from '../../../model/simulator/options.js'
 import type { World } from '../../../model/simulator/world.js'
 import { makeWorld } from '../../../model/simulator/world.js'
 import { refinement } from '../../../proofs/refinement.js'
-import { mentioning } from '../../support/mentioning.js'
+import { mentioning } from '../../support/messages.js'
 
 const OBSERVER = 4
 const wait = (ms: number): Command => ({ kind: 'advance', ms })

@@ -49,10 +49,10 @@ describe('the configuration text', () => {
   })
 
   it('names what is wrong, first of all the first', () => {
-    expect(why('server.1=a:1:2\ndataDir=/x')).toEqual(messageWith(2, 'dataDir'))
-    expect(why('server.1=a:1:2\nversion=xyz')).toEqual(messageWith(2, 'version', 'xyz'))
+    expect(why('server.1=a:1:2\ndataDir=/x')).toEqual(messageWith(':2:', 'dataDir'))
+    expect(why('server.1=a:1:2\nversion=xyz')).toEqual(messageWith(':2:', 'version', 'xyz'))
     expect(why('version=10000000000000000')).toEqual(messageWith('10000000000000000', 64))
-    expect(why('server.5=a:7\nserver.6=b:8')).toEqual(messageWith(1, 'server.5', 'a:7'))
+    expect(why('server.5=a:7\nserver.6=b:8')).toEqual(messageWith(':1:', 'server.5', 'a:7'))
     expect(why('server.1=\\u12')).toEqual(messageWith('server.1', '\\u'))
   })
 

@@ -1,4 +1,4 @@
-// The page for people, as text; how it looks, test/interop/status-page.test.ts sees to.
+// The page for people, as text; how it looks, test/browser/status-page.test.ts sees to.
 import { describe, expect, it } from 'vitest'
 import { readinessOf } from '../../../src/shell/admin/readiness.js'
 import { ratesBetween } from '../../../src/shell/admin/recent-rates.js'

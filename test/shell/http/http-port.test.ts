@@ -230,7 +230,7 @@ describe('a port for HTTP', () => {
   it('that is taken is told, and not thrown', async () => {
     const { port } = await start(() => text(200, 'fine'))
     await expect(start(() => text(200, 'other'), port)).rejects.toMatchObject({
-      message: messageWith('EADDRINUSE', port),
+      message: messageWith('EADDRINUSE', `:${port}`),
     })
   })
 })

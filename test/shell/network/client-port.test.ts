@@ -13,7 +13,7 @@ import { type LoopTurn, makeLoopTurn } from '../../../src/shell/runtime/loop-tur
 import { encodeClientRequest } from '../../../src/wire/client.js'
 import { Writer } from '../../../src/wire/writer.js'
 import { closed, frame, hex, Mailbox, open, recordingLog, type RecordingLog, replyOf } from './support.js'
-import { eventLine } from '../../support/log-lines.js'
+import { eventLine } from '../../support/messages.js'
 
 interface Setup {
   readonly port: ClientPort

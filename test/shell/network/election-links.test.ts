@@ -10,7 +10,7 @@ import { limits } from '../../../src/shell/runtime/limits.js'
 import { encodeHandshake } from '../../../src/wire/election.js'
 import { closed, frame, hex, Mailbox, NEVER_MS, open, recordingLog, type RecordingLog } from './support.js'
 import { listen } from '../../../src/shell/network/listener.js'
-import { eventLine, numbersIn, withValues } from '../../support/log-lines.js'
+import { eventLine, integersIn, lineWith } from '../../support/messages.js'
 
 interface Node {
   readonly id: ServerId
@@ -207,9 +207,9 @@ it('a member that hangs up again and again without a word is said to have a reas
   ports.set(1, port.right.port)
   const four = await start(4)
   four.links.send(1, frame('vote of 4'))
-  expect(numbersIn(await four.lost.next())).toEqual([1])
+  expect(integersIn(await four.lost.next())).toEqual([1])
   four.links.send(1, frame('vote of 4'))
-  expect(await four.lost.next()).toMatch(withValues(1, 4))
+  expect(await four.lost.next()).toMatch(lineWith(1, 4))
   port.right.close()
 })
 
@@ -235,7 +235,7 @@ describe('a server that no configuration lists', () => {
     const link = await other.calls.next()
     const lost = node.lost.next()
     link.destroy()
-    expect(await lost).toMatch(withValues(id))
+    expect(await lost).toMatch(lineWith(id))
     return other
   }
 

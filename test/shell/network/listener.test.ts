@@ -5,7 +5,7 @@ import { networkInterfaces } from 'node:os'
 import * as E from 'fp-ts/lib/Either.js'
 import { afterEach, expect, it } from 'vitest'
 import { listen, type Listener, type ListenProblem, plainIp } from '../../../src/shell/network/listener.js'
-import { eventLine, tagged, withValues } from '../../support/log-lines.js'
+import { eventLine, tagged, lineWith } from '../../support/messages.js'
 
 const ends: (() => void)[] = []
 afterEach(() => {
@@ -93,7 +93,7 @@ it('a port that another process has on one of the addresses is an error, and not
   const { port } = await listening('127.0.0.2')
   const refused = await open(['127.0.0.1', '127.0.0.2'], port)
   expect(refused).toMatchObject({
-    left: { kind: 'Never', reason: expect.stringMatching(withValues('EADDRINUSE', `127.0.0.2:${port}`)) },
+    left: { kind: 'Never', reason: expect.stringMatching(lineWith('EADDRINUSE', `127.0.0.2:${port}`)) },
   })
   expect(await answers('127.0.0.1', port)).toBe(false)
 })

@@ -5,7 +5,7 @@ import type { Listener, ListenProblem } from '../../../src/shell/network/listene
 import { listenPatiently } from '../../../src/shell/network/patience.js'
 import { limits } from '../../../src/shell/runtime/limits.js'
 import type { LogEvent } from '../../../src/server/log-event.js'
-import { eventLine, tagged, withValues } from '../../support/log-lines.js'
+import { eventLine, tagged, lineWith } from '../../support/messages.js'
 
 const notYet: E.Either<ListenProblem, Listener> = E.left({ kind: 'NotYet', reason: 'no address' })
 const never: E.Either<ListenProblem, Listener> = E.left({ kind: 'Never', reason: 'in use' })
@@ -45,7 +45,7 @@ describe('listening on an address that is not there yet', () => {
     const { result, attempts, lines } = await run(() => notYet)
     expect(attempts).toBe(limits.listenWaitMs / limits.listenAgainMs + 1)
     expect(result).toMatchObject({
-      left: { kind: 'Refused', reason: expect.stringMatching(withValues('no address', limits.listenWaitMs / 1000)) },
+      left: { kind: 'Refused', reason: expect.stringMatching(lineWith('no address', limits.listenWaitMs / 1000)) },
     })
     expect(lines).toHaveLength(1)
   })

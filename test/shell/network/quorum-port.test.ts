@@ -13,7 +13,7 @@ import { makeLoopTurn } from '../../../src/shell/runtime/loop-turn.js'
 import type { LoggedTransaction } from '../../../src/shell/storage/log-part.js'
 import { entries } from '../storage/support/harness.js'
 import { Mailbox, recordingLog, type RecordingLog } from './support.js'
-import { eventLine } from '../../support/log-lines.js'
+import { eventLine } from '../../support/messages.js'
 
 interface End {
   readonly port: QuorumPort

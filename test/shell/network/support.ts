@@ -5,7 +5,7 @@ import type { Reply } from '../../../src/service/response.js'
 import type { Log } from '../../../src/shell/runtime/log.js'
 import { Writer } from '../../../src/wire/writer.js'
 import type { LogEvent } from '../../../src/server/log-event.js'
-import { tagged } from '../../support/log-lines.js'
+import { tagged } from '../../support/messages.js'
 
 /** Values that come in their own time, and are taken in order. */
 export class Mailbox<A> {

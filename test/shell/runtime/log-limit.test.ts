@@ -4,7 +4,7 @@ import { type Log, silentLog } from '../../../src/shell/runtime/log.js'
 import { limited } from '../../../src/shell/runtime/log-limit.js'
 import { usedBytes } from '../../support/used-bytes.js'
 import type { LogEvent } from '../../../src/server/log-event.js'
-import { withValues } from '../../support/log-lines.js'
+import { lineWith } from '../../support/messages.js'
 
 const LEVELS = ['info', 'warn', 'error'] as const
 
@@ -56,7 +56,7 @@ describe('lines of a second', () => {
     expect(lines).toEqual([`${level} a`, `${level} b`])
     // Nobody logs anything any more.
     pass(1_001)
-    expect(lines.slice(2)).toEqual([expect.stringMatching(withValues(3, ` ${level}`))])
+    expect(lines.slice(2)).toEqual([expect.stringMatching(lineWith(3, ` ${level}`))])
     expect(events[2]).toBe(level === 'error' ? 'log.limited-errors' : 'log.limited')
     pass(10_000)
     expect(lines).toHaveLength(3)
@@ -69,7 +69,7 @@ describe('lines of a second', () => {
     at(6_000)
     say(log, 'info', 'd')
     pass(1)
-    expect(lines.slice(2)).toEqual([expect.stringMatching(withValues(3, ' warn', 2, ' info')), 'info d'])
+    expect(lines.slice(2)).toEqual([expect.stringMatching(lineWith(3, ' warn', 2, ' info')), 'info d'])
     expect(events[2]).toBe('log.limited')
   })
 
@@ -89,7 +89,7 @@ describe('lines of a second', () => {
     expect(lines).toHaveLength(3)
     expect(lines[2]).toBe('warn snapshot could not be written')
     pass(1_001)
-    expect(lines[3]).toMatch(withValues(98))
+    expect(lines[3]).toMatch(lineWith(98))
   })
 
   it('are counted with one timer a second, however many are left out', () => {

@@ -6,7 +6,7 @@ import { limits } from '../../../src/shell/runtime/limits.js'
 import { tellBy } from '../../../src/shell/runtime/log.js'
 import { formFrom, makeLog } from '../../../src/shell/runtime/process-log.js'
 import type { WriteLine } from '../../../src/shell/runtime/standard-streams.js'
-import { eventLine } from '../../support/log-lines.js'
+import { eventLine } from '../../support/messages.js'
 
 const recording = (): { readonly lines: string[]; readonly write: WriteLine } => {
   const lines: string[] = []

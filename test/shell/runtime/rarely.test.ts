@@ -1,7 +1,7 @@
 // A sentence that strangers can cause at will is said once a second, and nothing is left out unsaid.
 import { expect, it } from 'vitest'
 import { rarely } from '../../../src/shell/runtime/rarely.js'
-import { numbersIn } from '../../support/log-lines.js'
+import { integersIn } from '../../support/messages.js'
 
 it('says one text a second, and then how many were left out', () => {
   let nowMs = 0
@@ -16,5 +16,5 @@ it('says one text a second, and then how many were left out', () => {
   nowMs = 2000
   say('f')
   expect(said).toEqual(['a', expect.stringMatching(/^d\b/), expect.stringMatching(/^f\b/)])
-  expect(said.map(numbersIn)).toEqual([[], [2], [1]])
+  expect(said.map(integersIn)).toEqual([[], [2], [1]])
 })

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest'
 import { makeServiceManager } from '../../../src/shell/runtime/service-manager.js'
 import { untilTrue } from '../../support/wait.js'
 import type { LogEvent } from '../../../src/server/log-event.js'
-import { eventLine, tagged } from '../../support/log-lines.js'
+import { eventLine, tagged } from '../../support/messages.js'
 
 let folder = ''
 beforeEach(() => {

@@ -7,7 +7,7 @@ import { limits } from '../../../src/shell/runtime/limits.js'
 import { openAuditFile } from '../../../src/shell/server/audit-file.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 import type { LogEvent } from '../../../src/server/log-event.js'
-import { eventLine, tagged } from '../../support/log-lines.js'
+import { eventLine, tagged } from '../../support/messages.js'
 
 let directory = ''
 let file = ''

@@ -16,7 +16,7 @@ import type { TestServer } from './support.js'
 import { startTestServer } from './support.js'
 import { secret } from '../../../src/service/secret.js'
 import { sharedDirectory, temporaryDirectory } from '../../support/ensemble.js'
-import { eventLine } from '../../support/log-lines.js'
+import { eventLine } from '../../support/messages.js'
 
 const started: TestServer[] = []
 

@@ -11,7 +11,7 @@ import type { LastEnsemble } from '../../../src/shell/storage/last-ensemble.js'
 import type { FoundDirectory, Recovered } from '../../../src/shell/storage/recovery.js'
 import { configurationOf } from '../storage/support/harness.js'
 import { configurationIn } from './support.js'
-import { eventLine, tagged } from '../../support/log-lines.js'
+import { eventLine, tagged } from '../../support/messages.js'
 
 type Own = Parameters<LostDiskAlarm['hears']>[2]
 

@@ -13,7 +13,7 @@ import type { LastEnsemble } from '../../../src/shell/storage/last-ensemble.js'
 import type { Recovered } from '../../../src/shell/storage/recovery.js'
 import { configurationOf } from '../storage/support/harness.js'
 import { configurationIn } from './support.js'
-import { numbersIn } from '../../support/log-lines.js'
+import { integersIn } from '../../support/messages.js'
 
 interface Directory {
   readonly last?: LastEnsemble
@@ -78,7 +78,7 @@ describe('a server that decides alone', () => {
   })
 
   it('names the others', () => {
-    expect(numbersIn(refusal(server([1]), { last: ensemble(1, 2, 7) }))).toEqual([2, 7])
+    expect(integersIn(refusal(server([1]), { last: ensemble(1, 2, 7) }))).toEqual([2, 7])
   })
 
   it.each<[string, Directory]>([
@@ -129,7 +129,7 @@ describe('the mark', () => {
 describe('a change of the voters', () => {
   it('is told of when the new ones may not have heard of what the old ones acknowledged', () => {
     const [line = ''] = warnings(server([1, 2, 3]), { last: ensemble(1, 2, 3, 4, 5) })
-    expect(numbersIn(line)).toEqual([1, 2, 3, 4, 5, 1, 2, 3])
+    expect(integersIn(line)).toEqual([1, 2, 3, 4, 5, 1, 2, 3])
   })
 
   it('is not when it is by one', () => {

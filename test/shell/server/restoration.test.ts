@@ -15,7 +15,7 @@ import { limits } from '../../../src/shell/runtime/limits.js'
 import type { Applicant, InProcessClient } from '../../../src/shell/server/in-process-clients.js'
 import { restoreFor } from '../../../src/shell/server/restoration.js'
 import { contextAt } from '../../service/histories.js'
-import { withValues } from '../../support/log-lines.js'
+import { lineWith } from '../../support/messages.js'
 
 const APPLICANT: Applicant = {
   address: '10.0.0.1',
@@ -135,7 +135,7 @@ describe('a restore', () => {
     expect(await restoreFor(APPLICANT, WANTED, refusing.host)).toEqual(left(expect.stringMatching(/NOAUTH/i)))
     expect(asked).toBe(1)
     const silent = make((request, done) => (request.op === 'sync' ? done() : undefined))
-    expect(await restoreFor(APPLICANT, WANTED, silent.host)).toEqual(left(expect.stringMatching(withValues(0))))
+    expect(await restoreFor(APPLICANT, WANTED, silent.host)).toEqual(left(expect.stringMatching(lineWith(0))))
   })
 
   it('says that it has failed when a defect ends it', async () => {

@@ -5,7 +5,7 @@ import { encodeHandshake } from '../../../src/wire/election.js'
 import { closed, frame, hex, open } from '../network/support.js'
 import { connectClient, OPEN_ACL } from './client.js'
 import { startTestServer, type TestServer, withObserver } from './support.js'
-import { eventLine } from '../../support/log-lines.js'
+import { eventLine } from '../../support/messages.js'
 
 const ZOOKEEPER_CONF_NOT_ALLOWED = 'conf is not executed because it is not in the whitelist.\n'
 const ZOOKEEPER_NOT_SERVING = 'This ZooKeeper instance is not currently serving requests\n'

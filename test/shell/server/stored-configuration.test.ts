@@ -8,7 +8,7 @@ import { overruled, showConfiguration } from '../../../src/shell/server/stored-c
 import { closed, open } from '../network/support.js'
 import { configurationIn, startTestServer, type TestServer } from './support.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
-import { eventLine, withValues } from '../../support/log-lines.js'
+import { eventLine, lineWith } from '../../support/messages.js'
 
 const STORED = [
   'server.1=127.0.0.1:2001:3001:participant',
@@ -71,7 +71,7 @@ describe('the warning that zoo.cfg overrules what is stored', () => {
     overruled({ ...configurationIn('/d'), ensemble: listed(1, 2), reconfigEnabled }, stored)
 
   it('comes where both differ in members, and reconfiguration is disabled', () => {
-    expect(warning({ ...agreed, ...listed(1, 2, 3), version: agreed.version })).toMatch(withValues(1, 2, 3))
+    expect(warning({ ...agreed, ...listed(1, 2, 3), version: agreed.version })).toMatch(lineWith(1, 2, 3))
   })
 
   it('does not come where they agree, but for what clients need, or where nothing is stored, or where that counts', () => {

@@ -8,7 +8,7 @@ import type { StartConfiguration } from '../../../src/shell/configuration/start-
 import { type RunningServer, startServer } from '../../../src/shell/server/running-server.js'
 import { Mailbox } from '../network/support.js'
 import { defaultSettings } from '../../../src/shell/configuration/render.js'
-import { tagged } from '../../support/log-lines.js'
+import { tagged } from '../../support/messages.js'
 
 export interface TestServer extends RunningServer {
   /** Warnings and errors, in order. */

@@ -5,7 +5,7 @@ import { openTrace } from '../../../src/shell/server/trace-file.js'
 import { recordingLog } from '../network/support.js'
 import { configurationOf } from '../storage/support/harness.js'
 import { ZERO } from '../../../src/core/zxid.js'
-import { eventLine } from '../../support/log-lines.js'
+import { eventLine } from '../../support/messages.js'
 
 const ensemble = configurationOf(ZERO, [1, 2, 3])
 

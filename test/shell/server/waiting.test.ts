@@ -4,7 +4,7 @@ import { limits } from '../../../src/shell/runtime/limits.js'
 import { makeWaitingLines } from '../../../src/shell/server/waiting.js'
 import { looking, peer } from '../../server/waiting-peer.js'
 import type { LogEvent } from '../../../src/server/log-event.js'
-import { eventLine, tagged } from '../../support/log-lines.js'
+import { eventLine, tagged } from '../../support/messages.js'
 
 describe('the lines', () => {
   const start = () => {

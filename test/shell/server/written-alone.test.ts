@@ -16,7 +16,7 @@ import {
   vote,
 } from '../../core/support/server.js'
 import { configurationOf } from '../storage/support/harness.js'
-import { withValues } from '../../support/log-lines.js'
+import { lineWith } from '../../support/messages.js'
 
 const THREE = { kind: 'Ensemble', configuration: configurationOf(Zxids.ZERO, [1, 2, 3]) } as const
 const ALONE: LastEnsemble = { kind: 'Alone' }
@@ -70,7 +70,7 @@ describe('a history that was written alone', () => {
   it('is given up for no leader: the server stops when one offers it an epoch', () => {
     const learner = following({ disk: diskOf(0, 0, '0:1') })
     expect(refusalOf(learner)).toBeUndefined()
-    expect(refusalOf(learner.receives(3, 'leader', leaderInfo(2)))).toMatch(withValues(3, '/data', 'version-2'))
+    expect(refusalOf(learner.receives(3, 'leader', leaderInfo(2)))).toMatch(lineWith(3, '/data', 'version-2'))
   })
 
   it('stops it before that leader gives up for a later promise, and all that the others have written would go', () => {
@@ -79,7 +79,7 @@ describe('a history that was written alone', () => {
       [3, 'LEADING', 3],
     ]
     expect(refusalToCall(1, ...formed)).toBeUndefined()
-    expect(refusalToCall(2, ...formed)).toMatch(withValues(3, '/data'))
+    expect(refusalToCall(2, ...formed)).toMatch(lineWith(3, '/data'))
   })
 
   it('stops it for no words of one, whoever speaks in its name', () => {
@@ -89,6 +89,6 @@ describe('a history that was written alone', () => {
 
   it('replaces no other: who would lead servers that have acknowledged something without it stops', () => {
     expect(leads(0, '0:0')).toBeUndefined()
-    expect(leads(1, '1:7')).toMatch(withValues(2, '/data', 'version-2'))
+    expect(leads(1, '1:7')).toMatch(lineWith(2, '/data', 'version-2'))
   })
 })

@@ -12,7 +12,7 @@ import type { Definition } from '../../../spec/logic/system.js'
 import { define } from '../../../spec/logic/system.js'
 import { committer, delivered, durable, log, n, origin, t, u } from '../../../spec/symbols.js'
 import { zab } from '../../../spec/zab.js'
-import { mentioning } from '../../support/mentioning.js'
+import { mentioning } from '../../support/messages.js'
 import { difference } from './difference.js'
 import { fillAtRandom, makeUniverse, randomOf } from './universe.js'
 

@@ -10,7 +10,7 @@ import { exitCodeOf, renderHostile } from '../../../../cli/bench/hostile/report.
 import { COLUMNS, notes, renderMarkdown, renderText } from '../../../../cli/bench/hostile/table.js'
 import { makeRandom } from '../../../../cli/bench/hostile/tools.js'
 import { chooseNames } from '../../../../cli/bench/names.js'
-import { numbersIn } from '../../output.js'
+import { numbersIn } from '../../../support/messages.js'
 
 const MIB = 1024 * 1024
 

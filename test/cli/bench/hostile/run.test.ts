@@ -10,7 +10,7 @@ import { runHostile } from '../../../../cli/bench/hostile/run.js'
 import { COLUMNS, renderText } from '../../../../cli/bench/hostile/table.js'
 import { programOf } from '../../../support/zab-process.js'
 import { firstPort } from '../support.js'
-import { numbersIn } from '../../output.js'
+import { numbersIn } from '../../../support/messages.js'
 
 let dataDir: string
 let stop: AbortController

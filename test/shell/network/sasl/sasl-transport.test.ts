@@ -11,7 +11,7 @@ import { plaintext } from '../../../../src/shell/network/transport.js'
 import { limits } from '../../../../src/shell/runtime/limits.js'
 import { encodeQuorumAuth, NO_TOKEN } from '../../../../src/wire/quorum-auth.js'
 import { closed, Mailbox, NEVER_MS, open, recordingLog, type RecordingLog } from '../support.js'
-import { eventLine, withValues } from '../../../support/log-lines.js'
+import { eventLine, lineWith } from '../../../support/messages.js'
 
 const ends: (() => void)[] = []
 afterEach(() => {
@@ -86,7 +86,7 @@ describe('a port that demands a proof', () => {
     const socket = endWith({ credentials }).transport.dial({ host: '127.0.0.1', port }, () => failed.put('let in'))
     socket.write(GREETING)
     socket.on('error', ({ message }) => failed.put(message))
-    expect(await failed.next()).toMatch(withValues('SASL', credentials.user))
+    expect(await failed.next()).toMatch(lineWith('SASL', credentials.user))
     expect(await log.lines.next()).toMatch(eventLine('sasl.refused'))
     expect(heard.waiting).toEqual([])
   })

@@ -10,7 +10,7 @@ import { readCredentials } from '../../../../src/shell/network/tls/credentials.j
 import type { TlsSettings } from '../../../../src/shell/network/tls/settings.js'
 import { Authority, storeAt } from '../../../support/certificates.js'
 import { settingsFor } from './support.js'
-import { withValues } from '../../../support/log-lines.js'
+import { lineWith } from '../../../support/messages.js'
 
 const directory = mkdtempSync(join(tmpdir(), 'zab-stores-'))
 const at = (name: string): string => join(directory, name)
@@ -76,7 +76,7 @@ describe('credentials', () => {
         code,
         file,
         key: 'ssl.keyStore.location',
-        reason: expect.stringMatching(withValues(...values)),
+        reason: expect.stringMatching(lineWith(...values)),
       })
     expect(await problemWith({ trustStore: storeAt(own.replace('.pem', '.key')) })).toMatchObject({
       code: 'NoCertificate',

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { expiryWarning, followExpiry } from '../../../../src/shell/network/tls/expiry.js'
 import { Authority } from '../../../support/certificates.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
-import { eventLine, tagged, withValues } from '../../../support/log-lines.js'
+import { eventLine, tagged, lineWith } from '../../../support/messages.js'
 
 const DAY_MS = 86_400_000
 
@@ -14,7 +14,7 @@ describe('the end of a certificate', () => {
     const warningIn = (days: number) => expiryWarning('ssl.quorum.', { cert }, Date.now() + days * DAY_MS)
     expect(warningIn(0)).toBeUndefined()
     expect(warningIn(69)).toBeUndefined()
-    expect(warningIn(80)).toMatch(withValues('CN=one', 19, 'ssl.quorum.keyStore'))
+    expect(warningIn(80)).toMatch(lineWith('CN=one', 19, 'ssl.quorum.keyStore'))
   })
 
   it('is told at the start', () => {

@@ -9,7 +9,7 @@ import { Authority, storeAt } from '../../../support/certificates.js'
 import { Mailbox } from '../support.js'
 import { settingsFor } from './support.js'
 import type { LogEvent } from '../../../../src/server/log-event.js'
-import { eventLine, tagged } from '../../../support/log-lines.js'
+import { eventLine, tagged } from '../../../support/messages.js'
 
 const directory = mkdtempSync(join(tmpdir(), 'zab-files-'))
 let authority: Authority

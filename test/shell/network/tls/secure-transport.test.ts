@@ -16,7 +16,7 @@ import { limits } from '../../../../src/shell/runtime/limits.js'
 import { Authority, storeAt } from '../../../support/certificates.js'
 import { closed, Mailbox, NEVER_MS, open, recordingLog, type RecordingLog } from '../support.js'
 import { settingsFor } from './support.js'
-import { eventLine, withValues } from '../../../support/log-lines.js'
+import { eventLine, lineWith } from '../../../support/messages.js'
 
 const directory = mkdtempSync(join(tmpdir(), 'zab-tls-'))
 let authority: Authority
@@ -157,7 +157,7 @@ describe('TLS', () => {
     for (const host of ['localhost', '127.0.0.1']) {
       const socket = careful.transport.dial({ host, port })
       const problem = new Promise((resolve) => socket.once('error', (error) => resolve(error.message)))
-      expect(await problem).toMatch(withValues(host, 'subjectAltName'))
+      expect(await problem).toMatch(lineWith(host, 'subjectAltName'))
     }
     expect(await heardFrom((await endWith({ verifiesHost: false })).transport, port, 'localhost')).toBe('hello')
   })
