@@ -31,7 +31,7 @@ describe('random schedules', () => {
 
 describe('after the faults', () => {
   it('everybody serves again, and delivers what is submitted then', () => {
-    const seeds = Array.from({ length: 300 }, (_, index) => FIRST_SEED + index)
+    const seeds = Array.from({ length: Math.ceil(1.5 * RUNS) }, (_, index) => FIRST_SEED + index)
     expect(seeds.filter((seed) => !recovers(run(seed, 400, rules, observersOf(seed)).network))).toEqual([])
   })
 
@@ -52,11 +52,11 @@ describe('ELEC-12: whatever the election says', () => {
         'ELEC-7.leads': () => true,
       },
     }
-    const outcomes = Array.from({ length: 60 }, (_, index) =>
+    const outcomes = Array.from({ length: Math.ceil(0.3 * RUNS) }, (_, index) =>
       run(FIRST_SEED + index, STEPS, anybody, observersOf(FIRST_SEED + index)),
     )
     expect(outcomes.filter(({ violation }) => violation !== undefined)).toEqual([])
-    expect(outcomes.reduce((sum, { commits }) => sum + commits, 0)).toBeGreaterThan(60)
+    expect(outcomes.reduce((sum, { commits }) => sum + commits, 0)).toBeGreaterThan(outcomes.length)
   })
 })
 

@@ -13,6 +13,8 @@ const pages = [
   'README.md',
   'CONTRIBUTING.md',
   'SECURITY.md',
+  'CHANGELOG.md',
+  'examples/README.md',
   'proofs/README.md',
   'spec/clauses/README.md',
   'src/core/README.md',
@@ -55,6 +57,8 @@ const GROUPS = 'test/groups/groups.ts'
 const checks: Readonly<Record<string, Check>> = {
   'npm start': { kind: 'elsewhere', by: 'test/faults/lifecycle.test.ts', says: 'bootstrap.mjs' },
   'npm test': { kind: 'elsewhere', by: '.ci/run', says: 'npm test' },
+  'npm run build': { kind: 'run' },
+  'npx tsx examples/core.ts': { kind: 'run' },
   'npm run typecheck': { kind: 'elsewhere', by: '.ci/run', says: 'npm run -s typecheck' },
   'npm run test:all browser': { kind: 'elsewhere', by: '.ci/run', says: 'npm run -s test:all' },
   'npx vitest run --mode hostile test/hostile/records.test.ts': { kind: 'run' },

@@ -10,7 +10,7 @@ export interface Group {
   /** Also the Vitest mode that selects the group's files. */
   readonly name: string
   readonly summary: string
-  /** Path prefixes of test files, relative to test/. If several prefixes match a file, the longest wins. */
+  /** Path prefixes of test files, relative to the `test` directory. If several prefixes match a file, the longest wins. */
   readonly paths: readonly string[]
   /** Shell commands, run in order from the repository root. */
   readonly commands: readonly string[]
@@ -30,7 +30,7 @@ export const groups: readonly Group[] = [
   {
     name: 'interop',
     summary: 'Apache ZooKeeper, third-party clients and tools, a second solver',
-    paths: ['interop/', 'vectors/'],
+    paths: ['interop/', 'vectors/api'],
     commands: [
       'vitest run --mode interop',
       'tsx test/interop/kazoo-suite/main.ts',
@@ -72,20 +72,29 @@ export const groups: readonly Group[] = [
     name: 'explore',
     summary: 'large explorations, long simulations, injected bugs, mutation testing',
     paths: [
+      'cli/bench/oracle',
       'cli/explore/parallel',
+      'cli/prove/command',
       'core/reconfiguring',
       'docs/commands',
       'docs/exercises',
+      'model/consistency/scale',
       'model/fuzzing/campaign',
+      'model/fuzzing/operators',
       'model/fuzzing/shrink',
       'model/fuzzing/watches',
       'model/simulator/determinism',
-      'model/simulator/planted-reconfiguration',
+      'model/simulator/evidence',
+      'model/simulator/faults',
+      'model/simulator/planted',
+      'model/simulator/reconfiguration',
+      'model/simulator/replacement',
       'model/simulator/replay-window',
       'oracle/capture/judge',
       'oracle/directories/bugs',
       'oracle/node/',
       'oracle/protocol/judge',
+      'oracle/report/forms',
       'oracle/trace/judge',
       'proofs/exploration/ensemble',
       'proofs/exploration/explore',
@@ -95,10 +104,13 @@ export const groups: readonly Group[] = [
       'proofs/museum/bugs',
       'proofs/museum/explored',
       'proofs/refinement.test',
+      'proofs/refinement/electorates',
       'proofs/refinement/reconfiguration',
+      'service/agreement',
       'service/leaves',
       'service/memory',
       'shell/storage/lock-generations',
+      'spec/logic/monitor',
     ],
     commands: [
       'vitest run --mode explore',
@@ -119,7 +131,15 @@ export const groups: readonly Group[] = [
   {
     name: 'deploy',
     summary: 'package, examples, upgrade, Node versions, systemd, image, Kubernetes, CI tools',
-    paths: ['deploy/', 'architecture/', 'faults/installed', 'interop/hosts', 'interop/rolling/upgrade'],
+    paths: [
+      'deploy/',
+      'architecture/',
+      'cli/main',
+      'model/testing/example',
+      'faults/installed',
+      'interop/hosts',
+      'interop/rolling/upgrade',
+    ],
     commands: [
       'vitest run --mode deploy',
       'dist/conda/bin/actionlint .github/workflows/*.yml deploy/github-actions/*.yml',

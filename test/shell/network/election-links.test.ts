@@ -316,7 +316,7 @@ describe('a bad connection to the election port is closed with one line, and the
     ['a frame of negative length', Buffer.concat([handshakeOf(9), hex('ffffffff')]), 9, 'BadLength'],
     ['an empty frame', Buffer.concat([handshakeOf(9), hex('00000000')]), 9],
   ]
-  it.each(cases)('%s', async (_, bytes, ...values) => {
+  it.for(cases)('%s', async ([, bytes, ...values]) => {
     const one = await start(1)
     const socket = await open(one.port)
     const end = closed(socket)

@@ -221,6 +221,9 @@ const explore = async ({ survivals, prepare, scenario = life }: Plan): Promise<r
   return findings
 }
 
+/** Random choices of surviving writes per crash point. Five by default. */
+const SEEDS = Math.ceil(Number(process.env['ZAB_RUNS'] ?? 200) / 40)
+
 describe('a crash after any operation', () => {
   test('the life itself ends well', async () => {
     const disk = makeDisk()
@@ -244,7 +247,7 @@ describe('a crash after any operation', () => {
   })
 
   test.each(lives)('of the machine, any part of what was not synced is there: %s', async (_, scenario) => {
-    const survivals = Array.from({ length: 5 }, (_unused, index) => keepSome(index + 1))
+    const survivals = Array.from({ length: SEEDS }, (_unused, index) => keepSome(index + 1))
     expect(await explore({ survivals, scenario })).toEqual([])
   })
 

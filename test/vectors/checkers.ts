@@ -1,0 +1,40 @@
+/** Tests of the checker scripts in `vectors`, shared by their JavaScript and Python versions. */
+import { spawnSync } from 'node:child_process'
+import { expect, it } from 'vitest'
+import { build, ROOT } from '../support/server-process.js'
+
+const run = (command: readonly string[]): { readonly status: number | null; readonly output: string } => {
+  build()
+  const [program = '', ...args] = command
+  const { status, stdout, stderr } = spawnSync(program, args, { cwd: ROOT, encoding: 'utf8', timeout: 55_000 })
+  return { status, output: `${stdout}${stderr}` }
+}
+
+const CORE = 'node dist/oracle/runners/node/reference.js'
+const JUDGES = {
+  traces: 'node dist/cli/main.js check trace {files}',
+  directories: 'node dist/cli/main.js check data --voters 1,2,3 {files}',
+}
+
+export const testCheckers = (program: string, extension: string): void => {
+  it('finds our core the same, and one with a fault not', () => {
+    const check = `vectors/steps/check.${extension}`
+    expect(run([program, check, CORE])).toMatchObject({
+      status: 0,
+      output: expect.stringMatching(/\b([1-9]\d*)\D+\1\b/),
+    })
+    expect(run([program, check, `${CORE} --acknowledge-early`]).status).toBe(1)
+  })
+
+  it.each(Object.entries(JUDGES))('finds the verdicts of our judge on %s the same', (family, judge) => {
+    for (const part of ['held', 'ZK-115'])
+      expect(run([program, `vectors/judge.${extension}`, family, judge, part])).toMatchObject({
+        status: 0,
+        output: expect.stringMatching(/^same: .*\nsame: /),
+      })
+  })
+
+  it.each(Object.keys(JUDGES))('finds those of a judge that never finds anything in %s others', (family) => {
+    expect(run([program, `vectors/judge.${extension}`, family, 'true {files}']).status).toBe(1)
+  })
+}
