@@ -19,6 +19,22 @@ const RUNNERS = '^oracle/runners/'
 
 const PURE = '^(src/(core|service|server|wire|client)|spec|model|oracle)/'
 
+/** Packages that pure code may import. They do no I/O, and they also run in a browser. */
+const PURE_PACKAGES = [
+  '@noble/hashes',
+  '@scure/base',
+  'adler-32',
+  'asn1js',
+  'crc-32',
+  'dot-properties',
+  'edn-data',
+  'fp-ts',
+  'io-ts',
+  'ipaddr.js',
+  'sorted-btree',
+  'tinyqueue',
+].map((name) => `node_modules/${name}/`)
+
 module.exports = {
   forbidden: [
     only('core-is-alone', '^src/core/', [], 'src/core imports only itself and fp-ts: it is the definition of ZAB.'),
@@ -112,11 +128,11 @@ module.exports = {
       to: { dependencyTypes: ['core'] },
     },
     {
-      name: 'pure-code-with-fp-ts-only',
+      name: 'pure-code-with-pure-packages',
       severity: 'error',
-      comment: 'The only packages that pure code may use are fp-ts and io-ts.',
+      comment: 'Pure code may import only the packages in PURE_PACKAGES.',
       from: { path: PURE, pathNot: '^model/testing/' },
-      to: { path: 'node_modules/', pathNot: 'node_modules/(fp-ts|io-ts)/' },
+      to: { path: 'node_modules/', pathNot: PURE_PACKAGES },
     },
     {
       name: 'core-with-fp-ts-only',
@@ -131,7 +147,7 @@ module.exports = {
       comment:
         'model/testing is pure code: of fast-check it may use types only (`import type`), its caller hands it in.',
       from: { path: '^model/testing/' },
-      to: { path: 'node_modules/', pathNot: 'node_modules/(fp-ts|io-ts)/', dependencyTypesNot: ['type-only'] },
+      to: { path: 'node_modules/', pathNot: PURE_PACKAGES, dependencyTypesNot: ['type-only'] },
     },
     {
       name: 'no-development-packages-at-run-time',

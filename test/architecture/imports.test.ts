@@ -94,7 +94,7 @@ describe('import rules', () => {
       ['cli-is-the-top', 'src/shell/p13.ts', "import '../../cli/main.js'"],
       ['tests-are-leaves', 'cli/p14.ts', "import '../test/x.test.js'"],
       ['pure-code-without-node', 'src/core/p15.ts', "import type { Stats } from 'node:fs'\nexport type X = Stats"],
-      ['pure-code-with-fp-ts-only', 'model/p16.ts', "import 'pino'"],
+      ['pure-code-with-pure-packages', 'model/p16.ts', "import 'pino'"],
       ['core-with-fp-ts-only', 'src/core/p23.ts', "import 'pino'"],
       ['testing-is-handed-fast-check', 'model/testing/p21.ts', "import 'fast-check'"],
       ['no-development-packages-at-run-time', 'cli/p17.ts', "import 'fast-check'"],
