@@ -2,7 +2,7 @@
  * Mutation testing of src/core; what survives is held against the list of mutants that no test can tell from the code.
  *
  *   node .ci/mutation.mjs [--mutate src/core/zxid.ts,src/core/vote.ts]     run Stryker with these arguments, then judge
- *   node .ci/mutation.mjs --judge [report.json [survivors.md]]             judge a run that is over
+ *   node .ci/mutation.mjs --judge                                          judge a run that is over
  *
  * Exit code 1 when a mutant survives that the list does not explain, and when Stryker is not content (`thresholds.break`).
  * A row of the list explains one mutant. A row whose mutant was killed is named as out of date, which is no fault.
@@ -99,8 +99,7 @@ const isContent = (reportFile, listFile) => {
 
 const reportFile = path.join(root, 'dist/mutation/report.json')
 const listFile = path.join(root, 'proofs/museum/survivors.md')
-const [first, ...rest] = process.argv.slice(2)
-if (first === '--judge') process.exitCode = isContent(rest[0] ?? reportFile, rest[1] ?? listFile) ? 0 : 1
+if (process.argv[2] === '--judge') process.exitCode = isContent(reportFile, listFile) ? 0 : 1
 else {
   rmSync(reportFile, { force: true })
   const stryker = path.join(root, 'node_modules/.bin/stryker')
