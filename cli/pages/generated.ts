@@ -6,12 +6,12 @@ import { renderScenario } from '../../model/simulator/scenario/scenario.js'
 import { parseClauses } from '../../spec/clauses/parse.js'
 import { properties } from '../../spec/properties.js'
 import { readClauseTexts } from '../clauses/clause-files.js'
-import { between } from '../limits/render.js'
 import { centralStep } from './central-step.js'
 import { beforeAndAfter, changeOfLeader } from './change-of-leader.js'
 import type { Picture } from './logs-svg.js'
 import { logsSvg } from './logs-svg.js'
 import { renderMessages } from './messages.js'
+import { configurationTables, limitTables, logEventTables, monitoringTables } from './reference-tables.js'
 import type { Targets } from './references.js'
 import { targetsOf, withReferences } from './references.js'
 
@@ -25,10 +25,14 @@ export interface GeneratedFile {
 export const generatedFiles = (root: string): readonly GeneratedFile[] => {
   const read = (file: string): string => readFileSync(join(root, file), 'utf8')
   const targets = readTargets(root, read)
-  const page = (name: string, parts: Readonly<Record<string, string>> = {}): GeneratedFile => {
+  const withParts = (name: string, parts: Readonly<Record<string, string>>): GeneratedFile => {
     const file = `docs/${name}.md`
     const filled = Object.entries(parts).reduce((text, [mark, part]) => filledIn(file, text, mark, part), read(file))
-    return { file, text: withReferences(filled, targets) }
+    return { file, text: filled }
+  }
+  const page = (name: string, parts: Readonly<Record<string, string>> = {}): GeneratedFile => {
+    const { file, text } = withParts(name, parts)
+    return { file, text: withReferences(text, targets) }
   }
   const { phases, scenario } = changeOfLeader()
   const picture = (name: string, what: Picture): GeneratedFile => ({
@@ -48,6 +52,10 @@ export const generatedFiles = (root: string): readonly GeneratedFile[] => {
     picture('trunc', beforeAndAfter('TRUNC: what a follower has too much is cut off', phases.diff, phases.trunc)),
     picture('snap', beforeAndAfter('SNAP: the whole state takes the place of a log', phases.away, phases.snap)),
     { file: 'docs/examples/change-of-leader.json', text: `${renderScenario(scenario)}\n` },
+    withParts('configuration', configurationTables()),
+    withParts('limits', limitTables()),
+    withParts('monitoring', monitoringTables()),
+    withParts('operate', logEventTables()),
     page('why-zab-is-safe', { properties: renderProperties() }),
     page('zab-and-raft'),
     page('zab-in-one-page', { messages: renderMessages() }),
@@ -63,9 +71,11 @@ export const generatedFiles = (root: string): readonly GeneratedFile[] => {
 // --- how
 
 const filledIn = (file: string, text: string, mark: string, part: string): string => {
-  const filled = between(text, mark, part)
-  if (filled === undefined) throw new Error(`${file} lacks the marks <!-- ${mark} --> and <!-- /${mark} -->`)
-  return filled
+  const [opening, closing] = [`<!-- ${mark} -->`, `<!-- /${mark} -->`]
+  const begin = text.indexOf(opening)
+  const end = text.indexOf(closing)
+  if (begin < 0 || end < begin) throw new Error(`${file} lacks the markers ${opening} and ${closing}`)
+  return `${text.slice(0, begin + opening.length)}\n\n${part}\n\n${text.slice(end)}`
 }
 
 const readTargets = (root: string, read: (file: string) => string): Targets => {

@@ -187,15 +187,8 @@ const checks: Readonly<Record<string, Check>> = {
     by: GROUPS,
     says: 'interop/rolling/upgrade',
   },
-  'npx tsx cli/generate-limits.ts': { kind: 'elsewhere', by: 'test/cli/limits/limits.test.ts', says: 'withLimits' },
-  'npx tsx cli/generate-configuration.ts': { kind: 'elsewhere', by: 'test/cli/limits/keys.test.ts', says: 'withKeys' },
   'npm run build:site': { kind: 'elsewhere', by: 'test/cli/site/site.test.ts', says: 'buildSite(root' },
   'npx tsx cli/generate-pages.ts': { kind: 'elsewhere', by: 'test/docs/pages.test.ts', says: 'generatedFiles(root)' },
-  'npx tsx cli/generate-monitoring.ts': {
-    kind: 'elsewhere',
-    by: 'test/cli/limits/monitoring.test.ts',
-    says: 'withMonitoring',
-  },
   'npx tsx cli/generate-clauses.ts': { kind: 'elsewhere', by: 'test/spec/clauses.test.ts', says: 'renderModule' },
   'npx vitest run test/spec/clauses.test.ts': { kind: 'run' },
 }

@@ -11,6 +11,8 @@ import { logsSvg } from '../../cli/pages/logs-svg.js'
 import { anchorOf, withReferences } from '../../cli/pages/references.js'
 import { runSchedule } from '../../model/simulator/schedule.js'
 import { parseClauses } from '../../spec/clauses/parse.js'
+import { monitorText } from '../../src/shell/admin/monitor.js'
+import { view } from '../shell/admin/view.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const read = (file: string): string => readFileSync(join(root, file), 'utf8')
@@ -24,6 +26,25 @@ describe('generated files', () => {
     const pages = generatedFiles(root).filter(({ file }) => file.endsWith('.md'))
     expect(pages.length).toBeGreaterThanOrEqual(4)
     expect(pages.flatMap(({ text }) => text.match(/\[[^\]]*\]\(\)/g) ?? [])).toEqual([])
+  })
+})
+
+describe('operator pages', () => {
+  it('explain exactly the alerts that are shipped', () => {
+    const alerts = Array.from(read('deploy/grafana/alerts.yml').matchAll(/- alert: (\w+)/g), ([, name]) => name)
+    const explained = Array.from(read('docs/operate.md').matchAll(/^\| `(Zab\w+)` \|/gm), ([, name]) => name)
+    expect(alerts.length).toBeGreaterThan(5)
+    expect(explained).toEqual(alerts)
+  })
+
+  it('explain every mntr line of a leader', () => {
+    const page = read('docs/monitoring.md')
+    const names = monitorText(view).match(/^zk_\w+(?=\t)/gm) ?? []
+    const unknown = names.filter(
+      (name) => !page.includes(`\`${name}\``) && !page.includes(`\`${name.replace(/^zk_[a-z\d]+_/, '')}\``),
+    )
+    expect(names.length).toBeGreaterThan(80)
+    expect(unknown).toEqual([])
   })
 })
 

@@ -10,7 +10,7 @@ import { showWireError } from '../../../src/wire/error.js'
 import { QuorumDecoder } from '../../../src/wire/quorum/decode.js'
 import type { Side } from '../tcp/connection.js'
 
-/** Of one string or buffer, in bytes: as much as our own servers take from each other (limits.md, `longestPacketFieldBytes`). */
+/** Of one string or buffer, in bytes: as much as our own servers take from each other (`limits.longestPacketFieldBytes`). */
 const MAXIMUM_LENGTH = 0x1000_0000
 
 /** Of a snapshot only its zxid matters here: none of its nodes is kept. */
