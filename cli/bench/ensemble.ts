@@ -48,32 +48,15 @@ export const startEnsemble = async (
   count: number,
   firstPort: number,
   directory: string,
-  settings: readonly string[] = [],
-  observers = 0,
+  settings: readonly string[],
+  observers: number,
 ): Promise<Ensemble> => {
   const ports = await findPorts(firstPort, count + observers)
-  const plans = planEnsemble(count, ports, directory, (parent, name) => path.join(parent, name))
   const further = settings.map((line) => `${line}\n`).join('')
-  return startServers(
-    contender,
-    plans.map((plan) => ({ ...plan, zooCfg: `${plan.zooCfg}${further}` })),
-    directory,
-  )
-}
-
-/** For so many servers. Rejects when too few are free. */
-export const findPorts = async (firstPort: number, count: number): Promise<Ports> => {
-  const ports = await choosePorts(firstPort, 3 * count, new Set(), isPortFree)
-  if (ports === undefined) throw new Error(`too few free ports from ${firstPort} up; give a lower one with --port`)
-  return { client: ports.slice(0, count), quorum: ports.slice(count, 2 * count), election: ports.slice(2 * count) }
-}
-
-/** As `startEnsemble`, with plans of one's own below the directory. */
-export const startServers = async (
-  contender: Contender,
-  plans: readonly ServerPlan[],
-  directory: string,
-): Promise<Ensemble> => {
+  const plans = planEnsemble(count, ports, directory, (parent, name) => path.join(parent, name)).map((plan) => ({
+    ...plan,
+    zooCfg: `${plan.zooCfg}${further}`,
+  }))
   makeDirectorySync(directory)
   for (const plan of plans) prepareDirectory(plan, true)
   const ensemble: Ensemble = { contender, directory, servers: [] }
@@ -85,6 +68,13 @@ export const startServers = async (
     throw error
   }
   return ensemble
+}
+
+/** For so many servers. Rejects when too few are free. */
+const findPorts = async (firstPort: number, count: number): Promise<Ports> => {
+  const ports = await choosePorts(firstPort, 3 * count, new Set(), isPortFree)
+  if (ports === undefined) throw new Error(`too few free ports from ${firstPort} up; give a lower one with --port`)
+  return { client: ports.slice(0, count), quorum: ports.slice(count, 2 * count), election: ports.slice(2 * count) }
 }
 
 /** Starts a server that has ended again, on the data that it left. */

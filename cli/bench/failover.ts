@@ -4,7 +4,6 @@ import { awaitLeader, restart } from './ensemble.js'
 import type { BenchOptions } from './options.js'
 import { describeStages, readLogs } from './failover-stages.js'
 import { writeUntil } from './probe.js'
-import { dialWith } from './tls/files.js'
 
 const WRITABLE_LIMIT_MS = 60_000
 const SETTLE_BEFORE_LOSS_MS = 500
@@ -65,7 +64,6 @@ const loseAndWait = async (
     },
     WRITABLE_LIMIT_MS,
     stop,
-    dialWith(ensemble.contender.tls),
   )
   if (old === undefined || lost === undefined) throw new Error('the leader changed before it was lost')
   const stages = explain ? describeStages(readLogs(survivors), lost.wallMs, first.atMs - lost.atMs) : undefined

@@ -7,8 +7,7 @@ import { awaitFirstWrite } from './first-write.js'
 import type { Samples } from './metric.js'
 import { joinSamples } from './metric.js'
 import type { BenchOptions, Contender, Phase } from './options.js'
-import { measureCatchUp, measureRestart } from './recovery.js'
-import { tlsSettings } from './tls/files.js'
+import { measureCatchUp, measureRestart, recoverySettings } from './recovery.js'
 import { leaderShareOf, measureOneByOne, measurePipeline, throughputOf } from './under-load.js'
 import { largestMiB } from './usage.js'
 
@@ -36,7 +35,7 @@ export const measureRound = async (
   let round: BenchRound = { samples: {}, written: undefined }
   if (options.phases.size > recoveries.length) round = await measureService(contender, options, directory)
   for (const [phase, measure] of recoveries) {
-    const ensemble = await start(contender, options, path.join(directory, phase))
+    const ensemble = await start(contender, options, path.join(directory, phase), recoverySettings(options))
     try {
       await awaitLeader(ensemble, options.stop)
       round = { ...round, samples: joinSamples(round.samples, await measure(ensemble, options)) }
@@ -86,7 +85,8 @@ const start = (
   contender: Contender,
   { firstPort, observers, servers }: BenchOptions,
   directory: string,
-): Promise<Ensemble> => startEnsemble(contender, servers, firstPort, directory, tlsSettings(contender.tls), observers)
+  settings: readonly string[] = [],
+): Promise<Ensemble> => startEnsemble(contender, servers, firstPort, directory, settings, observers)
 
 /** From the start of the first process to the first acknowledged write. */
 const coldStart = async (

@@ -26,7 +26,6 @@ export const METRICS = {
   failoverMs: { title: 'no writes after kill -9 of the leader', unit: 'ms', better: 'lower', digits: 0 },
   pauseMs: { title: 'no writes after SIGSTOP of the leader', unit: 'ms', better: 'lower', digits: 0 },
   startMs: { title: 'from nothing to the first write', unit: 'ms', better: 'lower', digits: 0 },
-  initMs: { title: 'from `zab init` to the first write', unit: 'ms', better: 'lower', digits: 0 },
   freshMiB: { title: 'memory of the largest server, fresh', unit: 'MiB', better: 'lower', digits: 0 },
   loadedMiB: { title: 'memory of the largest server, after the writes', unit: 'MiB', better: 'lower', digits: 0 },
   restartMs: { title: 'restart after kill -9 of all, to the first write', unit: 'ms', better: 'lower', digits: 0 },

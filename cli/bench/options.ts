@@ -1,6 +1,5 @@
 /** What a run of `zab bench` is told. */
 import type { ProgressSteps } from '../progress-line.js'
-import type { TlsFiles } from './tls/files.js'
 
 /** In the order in which they are measured. */
 export const PHASES = [
@@ -25,8 +24,6 @@ export interface Contender {
   readonly name: string
   /** The program and its arguments, for the server of this zoo.cfg. */
   readonly command: (zooCfg: string) => readonly string[]
-  /** With these it is spoken to, and its servers speak to each other. Undefined: in plaintext. */
-  readonly tls?: TlsFiles
 }
 
 /** How much of everything. Each loop ends at its count or its time, whichever comes first. */
@@ -65,9 +62,4 @@ export interface BenchOptions extends Extent {
   readonly load: readonly string[]
   readonly progress: ProgressSteps
   readonly stop: AbortSignal
-}
-
-export interface TlsBenchOptions extends BenchOptions {
-  /** What Node is given to run `zab init`, before its options. */
-  readonly init: readonly string[]
 }

@@ -2,7 +2,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Zxid } from '../../src/core/zxid.js'
 import type { Address } from '../../src/shell/configuration/start-configuration.js'
-import type { Transport } from '../../src/shell/network/transport.js'
 import type { Session } from './load/session.js'
 import { openSession } from './load/session.js'
 
@@ -21,7 +20,6 @@ export const writeUntil = async (
   isLast: (acknowledgement: Acknowledgement) => boolean,
   limitMs: number,
   stop: AbortSignal,
-  connect?: Transport['dial'],
 ): Promise<Acknowledgement> => {
   const over = new AbortController()
   const signal = AbortSignal.any([over.signal, stop, AbortSignal.timeout(limitMs)])
@@ -31,7 +29,7 @@ export const writeUntil = async (
     last = acknowledgement
     over.abort()
   }
-  await Promise.all(addresses.map((address) => write(address, onAcknowledged, signal, connect)))
+  await Promise.all(addresses.map((address) => write(address, onAcknowledged, signal)))
   if (last === undefined) throw new Error(stop.aborted ? 'interrupted' : `no write within ${limitMs / 1000} s`)
   return last
 }
@@ -40,10 +38,9 @@ const write = async (
   address: Address,
   onAcknowledged: (acknowledgement: Acknowledgement) => void,
   signal: AbortSignal,
-  connect: Transport['dial'] | undefined,
 ): Promise<void> => {
   while (!signal.aborted) {
-    const session = await openSession(address, ATTEMPT_LIMIT_MS, connect).catch(() => undefined)
+    const session = await openSession(address, ATTEMPT_LIMIT_MS).catch(() => undefined)
     if (session !== undefined) await writeOn(session, onAcknowledged, signal).catch(() => undefined)
     session?.destroy()
     await sleep(RETRY_MS, undefined, { signal }).catch(() => undefined)

@@ -8,8 +8,13 @@ import type { Samples } from './metric.js'
 import type { BenchOptions } from './options.js'
 import { cpuUsOf, largestMiB } from './usage.js'
 
-/** Millions of nodes take a while. */
-const RECOVERY_LIMIT_MS = 600_000
+/** Timeout for building or recovering the tree: ten minutes, plus one millisecond per node. */
+const timeoutMs = ({ nodes }: BenchOptions): number => 600_000 + nodes
+
+/** A follower must synchronize within `initLimit`, so large trees get one tick per 10,000 nodes. */
+export const recoverySettings = ({ nodes }: BenchOptions): readonly string[] => [
+  `initLimit=${Math.max(10, Math.ceil(nodes / 10_000))}`,
+]
 
 /** To the first write; processor time and memory when every server serves, so that none is left out that is late. */
 export const measureRestart = async (ensemble: Ensemble, options: BenchOptions): Promise<Samples> => {
@@ -20,8 +25,8 @@ export const measureRestart = async (ensemble: Ensemble, options: BenchOptions):
   await kill(servers)
   const beforeMs = performance.now()
   for (const server of servers) await restart(ensemble, server)
-  const writtenMs = await awaitFirstWrite(ensemble, RECOVERY_LIMIT_MS, stop)
-  await awaitLeader(ensemble, stop, RECOVERY_LIMIT_MS)
+  const writtenMs = await awaitFirstWrite(ensemble, timeoutMs(options), stop)
+  await awaitLeader(ensemble, stop, timeoutMs(options))
   const pids = pidsOf(ensemble)
   return {
     restartMs: [writtenMs - beforeMs],
@@ -45,7 +50,7 @@ export const measureCatchUp = async (ensemble: Ensemble, options: BenchOptions):
   const cpuBeforeUs = cpuUsOf(others.map(({ process }) => process.pid))
   const beforeMs = performance.now()
   await restart(ensemble, follower)
-  await awaitZxid(ensemble, zxid, stop, RECOVERY_LIMIT_MS)
+  await awaitZxid(ensemble, zxid, stop, timeoutMs(options))
   return {
     catchUpMs: [performance.now() - beforeMs],
     catchUpCpuMs: [(cpuUsOf(pidsOf(ensemble)) - cpuBeforeUs) / 1000],
@@ -69,7 +74,7 @@ const makeNodes = async (ensemble: Ensemble, servers: readonly BenchServer[], op
       operation: 'create',
       addresses: servers.map(({ plan }) => plan.client),
       operations: nodes,
-      seconds: RECOVERY_LIMIT_MS / 1000,
+      seconds: Math.ceil(timeoutMs(options) / 1000),
       warmupSeconds: 0,
     },
     {

@@ -1,13 +1,10 @@
 /** A report as what is printed. Pure. */
 import type { Machine } from './machine.js'
 import { showMachine } from './machine.js'
-import type { Samples } from './metric.js'
 import { summarize } from './metric.js'
 import type { Phase } from './options.js'
 import type { BenchReport } from './run.js'
-import type { Column, Comparison } from './table.js'
-import { columnsOf, renderMarkdown, renderText } from './table.js'
-import type { TlsReport } from './tls/run.js'
+import { renderMarkdown, renderText } from './table.js'
 
 /** What of the command line the reader of a table has to know. */
 export interface BenchSetting {
@@ -24,48 +21,17 @@ export interface BenchSetting {
   readonly markdown: boolean
 }
 
-export interface Rendered {
+interface Rendered {
   readonly text: string
   readonly json: string
 }
 
-export const render = (report: BenchReport, machine: Machine, setting: BenchSetting): Rendered =>
-  renderWith(columnsOf(report), report, machine, setting, toJson(report, machine, setting))
-
-/** Each contender in plaintext, over TLS, and what that costs; then both over TLS. */
-export const renderTls = (report: TlsReport, machine: Machine, setting: BenchSetting): Rendered => {
-  const { inPlaintext, ours, theirs } = report
-  const columns = [
-    ...costColumns('zab', inPlaintext.ours, ours),
-    ...(theirs === undefined
-      ? []
-      : [
-          ...costColumns(theirs.name, inPlaintext.theirs?.samples ?? {}, theirs.samples),
-          { title: `zab / ${theirs.name}, TLS`, samples: ours, with: theirs.samples },
-        ]),
-  ]
-  const json = { ...toJson(report, machine, setting), inPlaintext: sidesOf(inPlaintext) }
-  return renderWith(columns, report, machine, setting, json)
-}
-
-const costColumns = (name: string, plain: Samples, secure: Samples): readonly Column[] => [
-  { title: name, samples: plain },
-  { title: `${name}, TLS`, samples: secure },
-  { title: 'TLS / plaintext', samples: secure, with: plain },
-]
-
-const renderWith = (
-  columns: readonly Column[],
-  report: BenchReport,
-  machine: Machine,
-  setting: BenchSetting,
-  json: unknown,
-): Rendered => {
+export const render = (report: BenchReport, machine: Machine, setting: BenchSetting): Rendered => {
   const notes = [showMachine(machine), describe(setting), ...report.written.flatMap(doubt), ...doubtOfDisk(report)]
   const text = setting.markdown
-    ? renderMarkdown(columns, notes)
-    : `${renderText(columns)}\n${notes.map((note) => `${note}\n`).join('')}`
-  return { text, json: `${JSON.stringify(json, undefined, 2)}\n` }
+    ? renderMarkdown(report, notes)
+    : `${renderText(report)}\n${notes.map((note) => `${note}\n`).join('')}`
+  return { text, json: `${JSON.stringify(toJson(report, machine, setting), undefined, 2)}\n` }
 }
 
 /** Nothing of phases that did not run: `--only` names others. */
@@ -95,17 +61,12 @@ const doubtOfDisk = ({ isInMemory }: BenchReport): readonly string[] =>
 
 const toJson = (report: BenchReport, machine: Machine, setting: BenchSetting) => {
   const { nodes, observers, operations, outstanding, seconds, servers, sessions, size, write } = setting
-  const { ours, theirs } = sidesOf(report)
+  const { ours, theirs } = report
   return {
     machine,
     setting: { servers, observers, sessions, outstanding, size, write, operations, seconds, nodes },
     isInMemory: report.isInMemory,
-    ours: { ...ours, written: report.written },
-    theirs,
+    ours: { medians: summarize(ours), samples: ours, written: report.written },
+    theirs: theirs && { name: theirs.name, medians: summarize(theirs.samples), samples: theirs.samples },
   }
 }
-
-const sidesOf = ({ ours, theirs }: Comparison) => ({
-  ours: { medians: summarize(ours), samples: ours },
-  theirs: theirs && { name: theirs.name, medians: summarize(theirs.samples), samples: theirs.samples },
-})

@@ -19,7 +19,7 @@ export interface BenchReport extends Comparison {
 type Written = NonNullable<BenchRound['written']>
 
 /** Of one contender, over all rounds. */
-export interface Measured {
+interface Measured {
   readonly samples: Samples
   readonly written: readonly Written[]
 }
@@ -31,9 +31,12 @@ const LEAST_TO_LOSE_ONE = 3
 const TMPFS = 0x0102_1994
 
 /** Rejects when a server or the load fails, or when the run is stopped; every process that it started is gone then. */
-export const runBench = (options: BenchOptions): Promise<BenchReport> =>
-  inDirectory(options, async (directory, isInMemory) => {
-    const { ours, theirs } = options
+export const runBench = async (options: BenchOptions): Promise<BenchReport> => {
+  const { dataDir, ours, progress, theirs } = options
+  const directory = mkdtempSync(path.join(dataDir, 'zab-bench-'))
+  const isInMemory = statfsSync(directory).type === TMPFS
+  if (isInMemory) progress.note(`${dataDir} is in memory, where fsync does nothing; give --data on a disk`)
+  try {
     const contenders = theirs === undefined ? [ours] : [ours, theirs]
     const [own, other] = await measureInTurn(contenders, options, directory)
     return {
@@ -42,18 +45,6 @@ export const runBench = (options: BenchOptions): Promise<BenchReport> =>
       written: own?.written ?? [],
       isInMemory,
     }
-  })
-
-/** `run` has a directory for its time. */
-export const inDirectory = async <A>(
-  { dataDir, progress }: BenchOptions,
-  run: (directory: string, isInMemory: boolean) => Promise<A>,
-): Promise<A> => {
-  const directory = mkdtempSync(path.join(dataDir, 'zab-bench-'))
-  const isInMemory = statfsSync(directory).type === TMPFS
-  if (isInMemory) progress.note(`${dataDir} is in memory, where fsync does nothing; give --data on a disk`)
-  try {
-    return await run(directory, isInMemory)
   } finally {
     progress.end()
     rmSync(directory, { recursive: true, force: true })
@@ -61,7 +52,7 @@ export const inDirectory = async <A>(
 }
 
 /** In the order of the contenders. Who goes first changes from round to round, so that a machine that warms or slows favours nobody. */
-export const measureInTurn = async (
+const measureInTurn = async (
   contenders: readonly Contender[],
   options: BenchOptions,
   directory: string,

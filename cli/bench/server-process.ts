@@ -10,8 +10,6 @@ export interface ServerProcess {
   readonly pid: number
   readonly isRunning: () => boolean
   readonly ended: Promise<void>
-  /** `exit code 14` or `signal SIGABRT` when it has ended without being told to; undefined before, and when it was. */
-  readonly ending: () => string | undefined
   readonly signal: (name: 'SIGTERM' | 'SIGKILL' | 'SIGSTOP' | 'SIGCONT') => void
 }
 
@@ -29,12 +27,9 @@ export const startServerProcess = async (plan: ServerPlan, contender: Contender)
   closeSync(log)
   child.stdin?.on('error', () => undefined)
   let isRunning = true
-  let isTold = false
-  let ending: string | undefined
   const ended = new Promise<void>((resolve) => {
-    child.once('close', (code, signal) => {
+    child.once('close', () => {
       isRunning = false
-      if (!isTold) ending = signal === null ? `exit code ${code ?? '?'}` : `signal ${signal}`
       resolve()
     })
   })
@@ -47,10 +42,8 @@ export const startServerProcess = async (plan: ServerPlan, contender: Contender)
     pid,
     isRunning: () => isRunning,
     ended,
-    ending: () => ending,
     signal: (name) => {
       if (!isRunning) return
-      if (name === 'SIGTERM' || name === 'SIGKILL') isTold = true
       killGroup(pid, name)
     },
   }

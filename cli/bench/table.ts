@@ -8,37 +8,19 @@ export interface Comparison {
   readonly theirs: { readonly name: string; readonly samples: Samples } | undefined
 }
 
-/** Medians of samples, or how they are to those that they are compared `with`. */
-export interface Column {
-  readonly title: string
-  readonly samples: Samples
-  readonly with?: Samples
-}
-
-export const columnsOf = ({ ours, theirs }: Comparison): readonly Column[] => [
-  { title: 'zab', samples: ours },
-  ...(theirs === undefined
-    ? []
-    : [
-        { title: theirs.name, samples: theirs.samples },
-        { title: `zab / ${theirs.name}`, samples: ours, with: theirs.samples },
-      ]),
-]
-
 type Row = readonly string[]
 
 /** A row for each metric that has a figure; a `-` where one side has none. */
-const rowsOf = (columns: readonly Column[]): readonly Row[] => {
-  const names = METRIC_NAMES.filter((name) => columns.some(({ samples }) => summarize(samples)[name] !== undefined))
+const rowsOf = ({ ours, theirs }: Comparison): readonly Row[] => {
+  const [own, other] = [summarize(ours), summarize(theirs?.samples ?? {})]
   return [
-    ['', ...columns.map(({ title }) => title)],
-    ...names.map((name) => [METRICS[name].title, ...columns.map((column) => cellOf(name, column))]),
+    ['', 'zab', ...(theirs ? [theirs.name, `zab / ${theirs.name}`] : [])],
+    ...METRIC_NAMES.filter((name) => (own[name] ?? other[name]) !== undefined).map((name) => [
+      METRICS[name].title,
+      show(name, own[name]),
+      ...(theirs ? [show(name, other[name]), showRatio(name, own[name], other[name])] : []),
+    ]),
   ]
-}
-
-const cellOf = (name: MetricName, column: Column): string => {
-  const value = summarize(column.samples)[name]
-  return column.with === undefined ? show(name, value) : showRatio(name, value, summarize(column.with)[name])
 }
 
 const show = (name: MetricName, value: number | undefined): string => {
@@ -54,8 +36,8 @@ const showRatio = (name: MetricName, value: number | undefined, other: number | 
   return `${ratio.toFixed(2)} ${judge(name, ratio)}`.trimEnd()
 }
 
-export const renderText = (columns: readonly Column[]): string => {
-  const rows = rowsOf(columns)
+export const renderText = (comparison: Comparison): string => {
+  const rows = rowsOf(comparison)
   const width = (column: number): number => rows.reduce((widest, row) => Math.max(widest, row[column]?.length ?? 0), 0)
   return rows
     .map((row) =>
@@ -69,8 +51,8 @@ export const renderText = (columns: readonly Column[]): string => {
 }
 
 /** `notes`: one line each, above the table. */
-export const renderMarkdown = (columns: readonly Column[], notes: readonly string[]): string => {
-  const [head = [], ...rows] = rowsOf(columns)
+export const renderMarkdown = (comparison: Comparison, notes: readonly string[]): string => {
+  const [head = [], ...rows] = rowsOf(comparison)
   const line = (row: Row): string => `| ${row.join(' | ')} |`
   const rule = `|---|${'---:|'.repeat(Math.max(0, head.length - 1))}`
   return `${[...notes, '', line(head), rule, ...rows.map(line)].join('\n')}\n`

@@ -29,7 +29,6 @@ export const jobOf = (ensemble: Ensemble, options: BenchOptions): Omit<Job, 'kin
   operations: options.operations,
   seconds: options.seconds,
   warmupSeconds: options.warmupSeconds,
-  tls: ensemble.contender.tls,
 })
 
 /** Requests of this operation, many under way at once. */

@@ -75,8 +75,6 @@ const checks: Readonly<Record<string, Check>> = {
   'npm run lint': { kind: 'elsewhere', by: '.ci/run', says: 'npm run -s lint' },
   'npm run format': { kind: 'elsewhere', by: '.ci/run', says: 'npm run -s lint' },
   'npm run bench': { kind: 'elsewhere', by: 'test/cli/bench/run.test.ts', says: 'runBench' },
-  'npm run bench -- --tls': { kind: 'elsewhere', by: 'test/cli/bench/tls/run.test.ts', says: 'runTlsBench' },
-  'npm run bench -- --hostile': { kind: 'elsewhere', by: 'test/cli/bench/hostile/run.test.ts', says: 'runHostile' },
   'cat "$DATA/version-2/currentEpoch"': { kind: 'elsewhere', by: 'test/docs/repair.test.ts', says: "shell('read')" },
   'cat "$DATA/version-2/acceptedEpoch"': { kind: 'elsewhere', by: 'test/docs/repair.test.ts', says: "shell('check')" },
   'printf %s "$EPOCH" > "$DATA/version-2/acceptedEpoch"': {

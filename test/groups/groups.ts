@@ -57,14 +57,14 @@ export const groups: readonly Group[] = [
   {
     name: 'faults',
     summary: 'real servers that are killed, paused, partitioned and repaired',
-    paths: ['faults/', 'cli/bench/run', 'cli/bench/tls/', 'docs/repair', 'interop/conform', 'interop/scenes'],
+    paths: ['faults/', 'cli/bench/run', 'docs/repair', 'interop/conform', 'interop/scenes'],
     commands: ['vitest run --mode faults'],
     prerequisites: [utilLinux],
   },
   {
     name: 'hostile',
     summary: 'malicious clients and peers, exhausted resources, operator errors',
-    paths: ['hostile/', 'cli/bench/hostile/run', 'core/extremes', 'model/simulator/strangers'],
+    paths: ['hostile/', 'core/extremes', 'model/simulator/strangers'],
     commands: ['vitest run --mode hostile'],
     prerequisites: [python, utilLinux, userNamespaces],
   },
@@ -72,7 +72,6 @@ export const groups: readonly Group[] = [
     name: 'explore',
     summary: 'large explorations, long simulations, injected bugs, mutation testing',
     paths: [
-      'cli/bench/oracle',
       'cli/explore/parallel',
       'cli/prove/command',
       'core/reconfiguring',

@@ -1,8 +1,7 @@
 /** What the load process is told, and what it tells: JSON, one object a line. */
 import * as t from 'io-ts'
 import type { Address } from '../../../src/shell/configuration/start-configuration.js'
-import { oneOf, optional, record, taggedUnion } from '../../../src/wire/json.js'
-import type { TlsFiles } from '../tls/files.js'
+import { oneOf, record, taggedUnion } from '../../../src/wire/json.js'
 
 // --- model
 
@@ -20,8 +19,6 @@ export interface Job {
   readonly operations: number
   readonly seconds: number
   readonly warmupSeconds: number
-  /** Undefined: the servers are asked in plaintext. */
-  readonly tls?: TlsFiles | undefined
 }
 
 export interface LoadOutcome {
@@ -46,7 +43,7 @@ export type LoadReport =
 
 // --- codecs
 
-export const address = record<Address>('an address', { host: t.string, port: t.number })
+const address = record<Address>('an address', { host: t.string, port: t.number })
 
 export const loadJob = record<Job>('the job of a load process', {
   kind: oneOf('pipeline', 'latency'),
@@ -58,7 +55,6 @@ export const loadJob = record<Job>('the job of a load process', {
   operations: t.number,
   seconds: t.number,
   warmupSeconds: t.number,
-  tls: optional(record<TlsFiles>('files for TLS', { authority: t.string, own: t.string })),
 })
 
 export const loadReport = taggedUnion<LoadReport, 'event'>('a report of a load process', 'event', {

@@ -1,7 +1,6 @@
 /** The load process: `node main.js <job as JSON>`. Reports on standard output, ends with its standard input. */
 import { once } from 'node:events'
 import { readLine } from '../line.js'
-import { dialWith } from '../tls/files.js'
 import { driveOneByOne, drivePipeline } from './drive.js'
 import type { Job, LoadOutcome, LoadReport } from './job.js'
 import { loadJob } from './job.js'
@@ -14,16 +13,14 @@ const OPEN_LIMIT_MS = 30_000
 
 const report = (line: LoadReport): unknown => process.stdout.write(`${JSON.stringify(line)}\n`)
 
-const openSessions = ({ addresses, sessions, tls }: Job): Promise<readonly Session[]> => {
-  const connect = dialWith(tls)
-  return Promise.all(
+const openSessions = ({ addresses, sessions }: Job): Promise<readonly Session[]> =>
+  Promise.all(
     Array.from({ length: sessions }, async (_, index) => {
       const address = addresses[index % addresses.length]
       if (address === undefined) throw new Error('no address of a server')
-      return openSession(address, OPEN_LIMIT_MS, connect)
+      return openSession(address, OPEN_LIMIT_MS)
     }),
   )
-}
 
 const drive = (job: Job, sessions: readonly Session[], seconds: number, name: string): Promise<LoadOutcome> => {
   const next = makeRequests(job.operation, job.sizeBytes, `${name}-${process.pid}`)

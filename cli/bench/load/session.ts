@@ -4,7 +4,6 @@ import type { ClientOperation } from '../../../src/client/operation.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import type { Address } from '../../../src/shell/configuration/start-configuration.js'
 import { ClientSession } from '../../../src/shell/client/session.js'
-import type { Transport } from '../../../src/shell/network/transport.js'
 
 /** How many requests are pending, the job says. */
 const CONFIG = { sessionTimeoutMs: 40_000, reconnectDelayMs: 0, maximumPending: Infinity }
@@ -23,12 +22,10 @@ export class Session {
   constructor(
     address: Address,
     limitMs: number,
-    dial: Transport['dial'] | undefined,
     private readonly onBegin: () => void,
   ) {
     this.session = new ClientSession({
       servers: [address],
-      ...(dial && { dial }),
       config: { ...CONFIG, connectTimeoutMs: limitMs },
       told: (notice) => this.told(notice),
     })
@@ -73,8 +70,8 @@ export class Session {
 }
 
 /** Connects, and waits for a new session. Rejects with the reason, at the latest after `limitMs`. */
-export const openSession = (address: Address, limitMs: number, dial?: Transport['dial']): Promise<Session> =>
+export const openSession = (address: Address, limitMs: number): Promise<Session> =>
   new Promise((resolve, reject) => {
-    const session: Session = new Session(address, limitMs, dial, () => resolve(session))
+    const session: Session = new Session(address, limitMs, () => resolve(session))
     session.onClose = (reason) => reject(new Error(`${address.host}:${address.port}: ${reason}`))
   })

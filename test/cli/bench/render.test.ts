@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest'
 import type { Phase } from '../../../cli/bench/options.js'
 import { PHASES } from '../../../cli/bench/options.js'
-import { render, renderTls } from '../../../cli/bench/render.js'
-import { columnsOf, renderMarkdown, renderText } from '../../../cli/bench/table.js'
+import { render } from '../../../cli/bench/render.js'
+import { renderMarkdown, renderText } from '../../../cli/bench/table.js'
 import { METRICS } from '../../../cli/bench/metric.js'
 import { numbersIn } from '../../support/messages.js'
 
@@ -44,7 +44,7 @@ const cellsOf = (table: string): readonly (readonly string[])[] => {
 
 describe('table', () => {
   it('has a row for whatever was measured on either side', () => {
-    expect(cellsOf(renderText(columnsOf(both)))).toEqual([
+    expect(cellsOf(renderText(both))).toEqual([
       ['', 'zab', 'other', 'zab / other'],
       [METRICS.writesPerSecond.title, '25,000/s', '50,000/s', '0.50 worse'],
       [METRICS.latencyP50Ms.title, '1.23 ms', '-', '-'],
@@ -53,14 +53,14 @@ describe('table', () => {
   })
 
   it('has one column of figures when nothing stands beside ours', () => {
-    expect(cellsOf(renderText(columnsOf({ ours: { startMs: [600] }, theirs: undefined })))).toEqual([
+    expect(cellsOf(renderText({ ours: { startMs: [600] }, theirs: undefined }))).toEqual([
       ['', 'zab'],
       [METRICS.startMs.title, '600 ms'],
     ])
   })
 
   it('is Markdown on demand', () => {
-    expect(renderMarkdown(columnsOf(both), ['A note.']).split('\n').slice(0, 5)).toEqual([
+    expect(renderMarkdown(both, ['A note.']).split('\n').slice(0, 5)).toEqual([
       'A note.',
       '',
       '|  | zab | other | zab / other |',
@@ -121,38 +121,5 @@ describe('report', () => {
     expect(json.ours.medians.writesPerSecond).toBe(25_000)
     expect(json.theirs.name).toBe('other')
     expect(json.machine.node).toBe('v20.19.0')
-  })
-})
-
-describe('report of TLS', () => {
-  const tls = {
-    ours: { cpuUsPerWrite: [110], initMs: [900] },
-    theirs: { name: 'other', samples: { cpuUsPerWrite: [220] } },
-    inPlaintext: {
-      ours: { cpuUsPerWrite: [100] },
-      theirs: { name: 'other', samples: { cpuUsPerWrite: [110] } },
-    },
-    written: [],
-    isInMemory: false,
-  }
-
-  it('has what TLS costs each, and how both are over it', () => {
-    expect(
-      renderTls(tls, machine, { ...setting, markdown: true })
-        .text.split('\n')
-        .slice(-5),
-    ).toEqual([
-      '|  | zab | zab, TLS | TLS / plaintext | other | other, TLS | TLS / plaintext | zab / other, TLS |',
-      '|---|---:|---:|---:|---:|---:|---:|---:|',
-      `| ${METRICS.cpuUsPerWrite.title} | 100.0 µs | 110.0 µs | 1.10 worse | 110.0 µs | 220.0 µs | 2.00 worse | 0.50 better |`,
-      `| ${METRICS.initMs.title} | - | 900 ms | - | - | - | - | - |`,
-      '',
-    ])
-  })
-
-  it('has the figures in plaintext in its JSON, too', () => {
-    const json = JSON.parse(renderTls(tls, machine, setting).json)
-    expect(json.ours.medians.cpuUsPerWrite).toBe(110)
-    expect(json.inPlaintext.theirs.medians.cpuUsPerWrite).toBe(110)
   })
 })

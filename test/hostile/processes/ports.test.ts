@@ -6,11 +6,11 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { forge, introduce, introduction } from '../../../cli/bench/hostile/items/peers.js'
 import { connect } from '../../support/client.js'
 import { makeEnsemble } from '../../support/ensemble.js'
 import type { ServerProcess } from '../../support/server-process.js'
 import { until } from '../../support/wait.js'
+import { forge, introduce, introduction } from './support/forged-packets.js'
 import { portsOf } from './support/ports.js'
 
 const UNKNOWN = 77

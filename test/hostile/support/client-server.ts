@@ -165,6 +165,10 @@ export class RawClient {
   private inPrefix = 0
   private left = 0
   private readonly arrived: (() => void)[] = []
+  /** The xid, zxid and error code of the current response. */
+  private readonly header = Buffer.alloc(16)
+  /** The error code of each frame after the handshake. */
+  readonly codes: number[] = []
   frames = 0
   bytes = 0
   isClosed = false
@@ -203,6 +207,7 @@ export class RawClient {
     client.flush()
     await client.hears(1)
     client.frames = 0
+    client.codes.length = 0
     return client
   }
 
@@ -232,12 +237,15 @@ export class RawClient {
         if (this.inPrefix === 4) this.left = this.prefix.readInt32BE(0)
       } else {
         const taken = Math.min(this.left, chunk.length - at)
+        const offset = this.prefix.readInt32BE(0) - this.left
+        if (offset < this.header.length) chunk.copy(this.header, offset, at, at + taken)
         this.left -= taken
         at += taken
       }
       if (this.inPrefix < 4 || this.left > 0) continue
       this.inPrefix = 0
       this.frames += 1
+      this.codes.push(this.header.readInt32BE(12))
     }
   }
 
