@@ -225,11 +225,6 @@ export const LOG_EVENTS = {
     means: 'A certificate ends within a month. Told every day.',
     remedy: 'Write a new one; docs/operate.md.',
   },
-  'sasl.refused': {
-    level: 'warn',
-    means: 'Somebody connected to a port for servers without proving who it is.',
-    remedy: 'See who it is, or mend its password.',
-  },
   'audit.unwritten': {
     level: 'error',
     means: 'Lines of the audit log are lost.',

@@ -5,7 +5,6 @@ import { getOrElseW } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { secretOf } from '../../src/service/sasl/digest-md5.js'
 import type { SaslError } from '../../src/service/sasl/error.js'
-import { showSaslError } from '../../src/service/sasl/error.js'
 import { begin, respond } from '../../src/service/sasl/server.js'
 import { PYTHON } from '../support/kazoo.js'
 
@@ -18,7 +17,7 @@ const turn = (...words: readonly string[]): string => {
 }
 
 const orThrow = getOrElseW((error: SaslError): never => {
-  throw new Error(showSaslError(error))
+  throw new Error(JSON.stringify(error))
 })
 const text = (token: Uint8Array): string => new TextDecoder().decode(token)
 const bytes = (token: string): Uint8Array => new TextEncoder().encode(token)

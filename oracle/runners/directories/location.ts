@@ -5,7 +5,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
 import { showError } from '../../../src/service/configuration/error.js'
-import { parse } from '../../../src/shell/configuration/zoo-cfg.js'
+import { parseForInspection } from '../../../src/shell/configuration/zoo-cfg.js'
 import { VERSION_DIRECTORY } from '../../../src/shell/storage/names.js'
 import { decodeMyId } from '../../../src/wire/number-file.js'
 
@@ -33,7 +33,7 @@ export const locate = (name: string): Either<string, Location> => {
 }
 
 const fromZooCfg = (file: string): Either<string, Location> => {
-  const parsed = parse(fs.readFileSync(file, 'utf8'), file)
+  const parsed = parseForInspection(fs.readFileSync(file, 'utf8'), file)
   if (isLeft(parsed)) {
     const reason = parsed.left.map(showError).join('; ')
     return left(`${file}: neither a data directory nor a zoo.cfg that says where one is: ${reason}`)

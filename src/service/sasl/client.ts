@@ -2,7 +2,7 @@
 import type { Either } from 'fp-ts/lib/Either.js'
 import { chain, left, map, right } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
-import { FOR_CLIENTS, NONCE_COUNT, proofOf, QOP, secretOf } from './digest-md5.js'
+import { DIGEST_URI, NONCE_COUNT, proofOf, QOP, secretOf } from './digest-md5.js'
 import { parseDirectives, quote, renderDirectives } from './directives.js'
 import type { Directives } from './directives.js'
 import type { SaslError } from './error.js'
@@ -28,13 +28,12 @@ export const answer = (
   { user, password }: Credentials,
   clientNonce: string,
   challenge: Uint8Array,
-  { digestUri } = FOR_CLIENTS,
 ): Either<SaslError, ChallengeAnswer> =>
   pipe(
     parseDirectives(challenge),
     chain(offerOf),
     map(({ nonce, realm }) => {
-      const exchange = { nonce, clientNonce, digestUri }
+      const exchange = { nonce, clientNonce, digestUri: DIGEST_URI }
       const secret = secretOf(user, password, realm)
       const token = renderDirectives({
         charset: 'utf-8',
@@ -43,7 +42,7 @@ export const answer = (
         nonce: quote(nonce),
         nc: NONCE_COUNT,
         cnonce: quote(clientNonce),
-        'digest-uri': quote(digestUri),
+        'digest-uri': quote(DIGEST_URI),
         qop: QOP,
         response: proofOf('client', secret, exchange),
       })

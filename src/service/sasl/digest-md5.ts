@@ -3,29 +3,16 @@ import type { Octets } from './octets.js'
 import { digest, hashed, hexadecimal } from './octets.js'
 import { type Secret, secret } from '../secret.js'
 
-/** Whom somebody proves to be himself to. ZooKeeper has one name for all of them: realm and host at once. */
-export interface Verifier {
-  readonly realm: Octets
-  readonly digestUri: Octets
-}
-
-/** A server, to its clients. */
-export const FOR_CLIENTS: Verifier = {
-  realm: 'zk-sasl-md5',
-  digestUri: 'zookeeper/zk-sasl-md5',
-}
-/** A server, to the other servers of its ensemble. */
-export const FOR_SERVERS: Verifier = {
-  realm: 'zk-quorum-sasl-md5',
-  digestUri: 'zookeeper-quorum/zk-quorum-sasl-md5',
-}
+/** ZooKeeper uses this fixed name as both realm and host. */
+export const REALM = 'zk-sasl-md5'
+export const DIGEST_URI = `zookeeper/${REALM}`
 
 export const QOP = 'auth'
 /** The first, and only, use of a nonce. */
 export const NONCE_COUNT = '00000001'
 
 /** What a server has to know of a password: it proves nothing in another realm, but is as good as the password in this one. */
-export const secretOf = (user: string, password: string, realm = FOR_CLIENTS.realm): Secret =>
+export const secretOf = (user: string, password: string, realm = REALM): Secret =>
   secret(digest([hashed(user), hashed(realm), hashed(password)]))
 
 /** What both sides have said before the proofs, as bytes. */

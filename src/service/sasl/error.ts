@@ -10,19 +10,3 @@ export type SaslError =
   | { readonly kind: 'Denied' }
   /** Nothing was to come at this point. */
   | { readonly kind: 'OutOfTurn' }
-
-/** For a log. */
-export const showSaslError = (error: SaslError): string => {
-  switch (error.kind) {
-    case 'TooLong':
-      return `the token has ${error.length} bytes`
-    case 'Malformed':
-      return 'the token is no list of directives'
-    case 'Unfit':
-      return `the directive ${error.directive} is missing or does not fit`
-    case 'Denied':
-      return 'no such user, or a wrong password'
-    case 'OutOfTurn':
-      return 'a token came when none was expected'
-  }
-}

@@ -6,8 +6,7 @@
 import type { Either } from 'fp-ts/lib/Either.js'
 import { chain, left, right } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
-import { FOR_CLIENTS, NONCE_COUNT, proofOf, QOP } from './digest-md5.js'
-import type { Verifier } from './digest-md5.js'
+import { DIGEST_URI, NONCE_COUNT, proofOf, QOP, REALM } from './digest-md5.js'
 import { type Secret, secret } from '../secret.js'
 import { parseDirectives, quote, renderDirectives } from './directives.js'
 import type { Directives } from './directives.js'
@@ -19,7 +18,7 @@ import { fromUtf8, isEqual } from './octets.js'
 export type Users = ReadonlyMap<string, Secret>
 
 export type Authentication =
-  | { readonly kind: 'Begun' | 'Challenged'; readonly nonce: string; readonly verifier: Verifier }
+  | { readonly kind: 'Begun' | 'Challenged'; readonly nonce: string }
   | { readonly kind: 'Done' }
 
 export interface SaslReply {
@@ -31,43 +30,41 @@ export interface SaslReply {
 }
 
 /** @param nonce printable, without quotes, and never the same twice: whoever can guess it can replay an exchange */
-export const begin = (nonce: string, verifier = FOR_CLIENTS): Authentication => ({ kind: 'Begun', nonce, verifier })
+export const begin = (nonce: string): Authentication => ({ kind: 'Begun', nonce })
 
 /** What a token of the client leads to. After an error the exchange is over. */
 export const respond = (users: Users, state: Authentication, token: Uint8Array): Either<SaslError, SaslReply> => {
   switch (state.kind) {
     case 'Begun':
       // Whatever the first token says: Apache's servers do not read it either.
-      return right({ state: { ...state, kind: 'Challenged' }, token: challenge(state) })
+      return right({ state: { ...state, kind: 'Challenged' }, token: challenge(state.nonce) })
     case 'Challenged':
       return pipe(
         parseDirectives(token),
-        chain((directives) => judge(users, state, directives)),
+        chain((directives) => judge(users, state.nonce, directives)),
       )
     case 'Done':
       return left({ kind: 'OutOfTurn' })
   }
 }
 
-type Asked = Exclude<Authentication, { readonly kind: 'Done' }>
-
 /** In Apache's words. Without `qop` it is `auth`. */
-const challenge = ({ nonce, verifier }: Asked): Uint8Array =>
-  renderDirectives({ realm: quote(verifier.realm), nonce: quote(nonce), charset: 'utf-8', algorithm: 'md5-sess' })
+const challenge = (nonce: string): Uint8Array =>
+  renderDirectives({ realm: quote(REALM), nonce: quote(nonce), charset: 'utf-8', algorithm: 'md5-sess' })
 
 /** Directives that can have one value only, and whether the value may be left unsaid. */
-const fixedDirectives = ({ nonce, verifier }: Asked) =>
+const fixedDirectives = (nonce: string) =>
   [
-    { name: 'realm', value: verifier.realm, isOptional: false },
+    { name: 'realm', value: REALM, isOptional: false },
     { name: 'nonce', value: nonce, isOptional: false },
     { name: 'nc', value: NONCE_COUNT, isOptional: false },
-    { name: 'digest-uri', value: verifier.digestUri, isOptional: false },
+    { name: 'digest-uri', value: DIGEST_URI, isOptional: false },
     { name: 'qop', value: QOP, isOptional: true },
     { name: 'charset', value: 'utf-8', isOptional: true },
   ] as const
 
-const judge = (users: Users, asked: Asked, directives: Directives): Either<SaslError, SaslReply> => {
-  const wrong = fixedDirectives(asked).find(({ name, value, isOptional }) => {
+const judge = (users: Users, nonce: string, directives: Directives): Either<SaslError, SaslReply> => {
+  const wrong = fixedDirectives(nonce).find(({ name, value, isOptional }) => {
     const said = directives.get(name)
     return said === undefined ? !isOptional : said !== value
   })
@@ -76,8 +73,7 @@ const judge = (users: Users, asked: Asked, directives: Directives): Either<SaslE
   if (clientNonce === '') return left({ kind: 'Unfit', directive: 'cnonce' })
   const user = userOf(directives)
   if (user === undefined) return left({ kind: 'Unfit', directive: 'username' })
-  const { digestUri } = asked.verifier
-  const exchange = { nonce: asked.nonce, clientNonce, digestUri, authorizationId: directives.get('authzid') }
+  const exchange = { nonce, clientNonce, digestUri: DIGEST_URI, authorizationId: directives.get('authzid') }
   // Somebody unknown costs the same work, and is refused in the same words.
   const known = users.get(user) ?? NOBODY
   const isProved = isEqual(proofOf('client', known, exchange), directives.get('response') ?? '')

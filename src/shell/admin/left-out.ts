@@ -5,11 +5,11 @@
 const REASONS: readonly (readonly [why: string, names: string])[] = [
   [
     'connections by TLS are not counted apart',
-    'non_mtls_remote_conn_count non_mtls_local_conn_count outstanding_tls_handshake tls_handshake_exceeded',
+    'non_mtls_remote_conn_count non_mtls_local_conn_count outstanding_tls_handshake tls_handshake_exceeded unsuccessful_handshake',
   ],
   [
-    'the log tells who is not let in by SASL',
-    'ensemble_auth_success ensemble_auth_fail ensemble_auth_skip unsuccessful_handshake',
+    'the `ensemble` authentication scheme is not implemented',
+    'ensemble_auth_success ensemble_auth_fail ensemble_auth_skip',
   ],
   ['there is no Java virtual machine, and no Netty', 'jvm_pause_time_ms netty_queued_buffer_capacity'],
   [

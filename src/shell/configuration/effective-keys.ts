@@ -16,7 +16,6 @@ import {
   YES_NO,
 } from './codecs.js'
 import type { KeyRow } from './codecs.js'
-import { QUORUM_AUTH_KEYS } from './quorum-auth-keys.js'
 import { TLS_KEYS } from './tls-keys.js'
 
 /** Twenty ticks are the longest session unless told otherwise. */
@@ -243,7 +242,6 @@ export const EFFECTIVE_KEYS = {
   'enforce.auth.schemes': list('Schemes of which a client must use one: digest, sasl, x509.', []),
   sessionRequireClientSASLAuth: onlyTrue('The same with the scheme sasl alone.', false),
   ...TLS_KEYS,
-  ...QUORUM_AUTH_KEYS,
   '4lw.commands.whitelist': list(
     'Four-letter words that are answered, with commas between them; `*` is all. `srvr` always is.',
     ['srvr'],

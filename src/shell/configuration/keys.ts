@@ -52,6 +52,10 @@ const REASONS: readonly (readonly [why: string, keys: string])[] = [
   ['the audit log has one form', 'audit.impl.class'],
   ['a closed session always names the nodes that went with it', 'closeSessionTxn.enabled'],
   ['it renews tickets of Kerberos, which is not implemented', 'jaasLoginRenew'],
+  [
+    'SASL between servers is not supported',
+    'quorum.auth.kerberos.servicePrincipal quorum.auth.learner.saslLoginContext quorum.auth.server.saslLoginContext',
+  ],
   ['initLimit counts', 'connectToLearnerMasterLimit leader.maxTimeToWaitForEpoch'],
   ['directories that are missing are always made', 'datadir.autocreate'],
   ['digests of the tree are always kept', 'digest.enabled'],

@@ -2,7 +2,7 @@
 import { readFile, stat } from 'node:fs/promises'
 import path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
-import { chain, left, map, mapLeft, right } from 'fp-ts/lib/Either.js'
+import { left, map, mapLeft, right } from 'fp-ts/lib/Either.js'
 import { lefts } from 'fp-ts/lib/ReadonlyArray.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import { complete, warningsOf } from './complete.js'
@@ -11,14 +11,12 @@ import { dynamicFileIn } from './dynamic-file.js'
 import type { DynamicFile } from './dynamic-file.js'
 import type { ConfigurationError, ConfigurationWarning } from '../../service/configuration/error.js'
 import { parseProperties } from '../../service/configuration/properties.js'
-import { FOR_SERVERS } from '../../service/sasl/digest-md5.js'
 import type { Users } from '../../service/sasl/server.js'
-import type { QuorumSasl } from '../network/sasl/settings.js'
 import type { KeyFiles } from '../network/tls/key-files.js'
 import { readKeyFiles } from '../network/tls/key-files.js'
 import type { TlsSettings } from '../network/tls/settings.js'
 import { codeOf } from '../runtime/problem.js'
-import { credentialsOfJaas, hasSection, usersOfJaas, usersOfLines } from './sasl-users.js'
+import { usersOfJaas, usersOfLines } from './sasl-users.js'
 import { plaintextWarnings } from './plaintext.js'
 import type { Settings, StartConfiguration, TlsWithKeys } from './start-configuration.js'
 import { parse, withCauses } from './zoo-cfg.js'
@@ -51,8 +49,6 @@ export const readStartConfiguration = async (file: string): Promise<Either<reado
     return left(unusable)
   const saslUsers = await readSaslUsers(settings)
   if (saslUsers._tag === 'Left') return left([saslUsers.left])
-  const quorumSasl = await readQuorumSasl(settings)
-  if (quorumSasl._tag === 'Left') return left([quorumSasl.left])
   const myIdPath = path.join(settings.dataDir, 'myid')
   const myId = await readText(myIdPath)
   if (myId._tag === 'Left' && myId.left !== 'ENOENT') return left([unreadable(myIdPath, myId.left)])
@@ -68,7 +64,6 @@ export const readStartConfiguration = async (file: string): Promise<Either<reado
         adminServer: configuration.adminServer && { ...configuration.adminServer, tls: adminTls.right },
         ...(dynamic.right === undefined ? {} : { zooCfgToRewrite: path.resolve(file) }),
         ...(saslUsers.right === undefined ? {} : { saslUsers: saslUsers.right }),
-        ...(quorumSasl.right === undefined ? {} : { quorumSasl: quorumSasl.right }),
       },
       warnings: [
         ...warnings,
@@ -171,17 +166,9 @@ const readDynamicFile = async (
 
 /** Who is in both files has the password of the lines. Undefined when no file is named. */
 const readSaslUsers = async ({
-  quorumAuth,
-  requiredSchemes,
   saslFiles: { jaas, lines, section },
 }: Settings): Promise<Either<ConfigurationError, Users | undefined>> => {
-  // The file may be there for the servers alone.
-  const mayLackClients = quorumAuth !== undefined && section === undefined && !requiredSchemes.includes('sasl')
-  const ofJaas = await readFileWith(jaas, (text, file) =>
-    mayLackClients && !hasSection(text, CLIENTS_SECTION)
-      ? right(undefined)
-      : usersOfJaas(text, file, section ?? CLIENTS_SECTION),
-  )
+  const ofJaas = await readFileWith(jaas, (text, file) => usersOfJaas(text, file, section ?? CLIENTS_SECTION))
   if (ofJaas._tag === 'Left') return ofJaas
   const ofLines = await readFileWith(lines, usersOfLines)
   if (ofLines._tag === 'Left' || ofJaas.right === undefined) return ofLines
@@ -189,30 +176,6 @@ const readSaslUsers = async ({
 }
 
 const CLIENTS_SECTION = 'Server'
-
-/** Undefined where servers prove nothing to each other. */
-const readQuorumSasl = ({
-  quorumAuth,
-  saslFiles: { jaas },
-  standalone,
-}: Settings): Promise<Either<ConfigurationError, QuorumSasl | undefined>> =>
-  readFileWith(quorumAuth === undefined || standalone ? undefined : jaas, (text, file) =>
-    quorumAuth === undefined
-      ? right(undefined)
-      : pipe(
-          usersOfJaas(text, file, quorumAuth.usersSection, FOR_SERVERS),
-          chain((users) =>
-            pipe(
-              credentialsOfJaas(text, file, quorumAuth.ownSection),
-              map((credentials) => ({
-                users,
-                credentials: quorumAuth.provesSelf ? credentials : undefined,
-                isRequired: quorumAuth.isRequired,
-              })),
-            ),
-          ),
-        ),
-  )
 
 /** Undefined when no file is named. */
 const readFileWith = async <A>(

@@ -4,7 +4,6 @@ import { renderProperty } from '../../service/configuration/properties.js'
 import type { Settings } from './start-configuration.js'
 import { EFFECTIVE_KEYS } from './effective-keys.js'
 import { isSecretKey } from './keys.js'
-import { renderQuorumAuth } from './quorum-auth-settings.js'
 import { renderTls } from './tls-settings.js'
 import { valuesOf } from './values.js'
 import { NO_ENSEMBLE, PROMETHEUS, readSettings } from './zoo-cfg.js'
@@ -86,7 +85,6 @@ const tlsLines = (settings: Settings): readonly Line[] => [
   ['memberCertificatesMustNameTheirHost', settings.membersProveTheirHost ? 'yes' : 'no'],
   ...(settings.clientTls === undefined ? [] : renderTls(settings.clientTls)),
   ...renderServerTls(settings),
-  ...(settings.quorumAuth === undefined ? [] : renderQuorumAuth(settings.quorumAuth)),
 ]
 
 /** The admin server has the files of the quorum port, whether that uses them or not. */

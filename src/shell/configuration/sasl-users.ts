@@ -6,10 +6,9 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { chain, left, right } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import type { ConfigurationError } from '../../service/configuration/error.js'
-import { FOR_CLIENTS, secretOf } from '../../service/sasl/digest-md5.js'
+import { secretOf } from '../../service/sasl/digest-md5.js'
 import type { Users } from '../../service/sasl/server.js'
-import { type Secret, secret } from '../../service/secret.js'
-import type { OwnCredentials } from '../network/sasl/settings.js'
+import type { Secret } from '../../service/secret.js'
 
 /** Options of a login module that name a user begin so: `user_bob="secret"`. */
 const USER = 'user_'
@@ -27,12 +26,7 @@ export const usersOfLines = (text: string, file: string): Either<ConfigurationEr
 }
 
 /** The users of one section: `Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_bob="secret"; };` */
-export const usersOfJaas = (
-  text: string,
-  file: string,
-  section: string,
-  { realm } = FOR_CLIENTS,
-): Either<ConfigurationError, Users> =>
+export const usersOfJaas = (text: string, file: string, section: string): Either<ConfigurationError, Users> =>
   pipe(
     readSection(text, file, section),
     chain(({ line, options }) => {
@@ -40,39 +34,17 @@ export const usersOfJaas = (
         .filter(([name]) => name.startsWith(USER))
         .map(([name, password]) => [name.slice(USER.length), password] as const)
       return users.length === 0
-        ? left(withoutCredentials(file, line, section, 'names no user', `${USER}name="password"`))
-        : right(new Map(users.map(([user, password]) => [user, secretOf(user, password, realm)])))
+        ? left(withoutUsers(file, line, section))
+        : right(new Map(users.map(([user, password]) => [user, secretOf(user, password)])))
     }),
   )
 
-/** Whom one section says that we are: `QuorumLearner { … required username="bob" password="secret"; };` */
-export const credentialsOfJaas = (
-  text: string,
-  file: string,
-  section: string,
-): Either<ConfigurationError, OwnCredentials> =>
-  pipe(
-    readSection(text, file, section),
-    chain(({ line, options }) => {
-      const [user, password] = [options.get('username') ?? '', options.get('password') ?? '']
-      return user === '' || password === ''
-        ? left(withoutCredentials(file, line, section, 'names nobody', 'username="name" password="password"'))
-        : right({ user, password: secret(password) })
-    }),
-  )
-
-const withoutCredentials = (
-  file: string,
-  line: number,
-  section: string,
-  lacks: string,
-  options: string,
-): ConfigurationError =>
+const withoutUsers = (file: string, line: number, section: string): ConfigurationError =>
   wrong(
     file,
     line,
-    `the section ${section} ${lacks}; Kerberos is not implemented`,
-    `use org.apache.zookeeper.server.auth.DigestLoginModule with ${options}`,
+    `the section ${section} names no user; Kerberos is not implemented`,
+    `use org.apache.zookeeper.server.auth.DigestLoginModule with ${USER}name="password"`,
   )
 
 interface Section {
@@ -102,9 +74,6 @@ const readSection = (text: string, file: string, section: string): Either<Config
   }
   return right({ line: first.line, options })
 }
-
-/** Whether the file has that section, whatever is in it. */
-export const hasSection = (text: string, section: string): boolean => startOf(wordsOf(text), section) >= 0
 
 const startOf = (words: readonly Word[], section: string): number =>
   words.findIndex((word, at) => word.text === section && word.kind !== 'mark' && isMark(words[at + 1], '{'))

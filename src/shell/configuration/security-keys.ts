@@ -58,9 +58,9 @@ export const FAMILIES: readonly Family[] = [
     remedy: 'see the keys that begin with ssl in docs/configuration.md, then remove the line or switch it off',
   },
   {
-    beginnings: ['quorum.auth.kerberos'],
-    reason: 'servers do not speak Kerberos with each other here',
-    remedy: 'use org.apache.zookeeper.server.auth.DigestLoginModule in the JAAS file, and remove the line',
+    beginnings: ['quorum.auth'],
+    reason: 'SASL between servers is not supported',
+    remedy: 'use mutual TLS (sslQuorum=true), then remove the line; docs/migrate.md has the steps',
   },
   {
     beginnings: ['DigestAuthenticationProvider'],
@@ -97,6 +97,9 @@ const SASL_USERS: readonly string[] = ['java.security.auth.login.config', 'saslU
 /** Begin like keys of a family, and ask for nothing that would protect anybody. */
 const HARMLESS_KEYS: readonly string[] = [
   'jaasloginrenew',
+  'quorum.auth.kerberos.serviceprincipal',
+  'quorum.auth.learner.sasllogincontext',
+  'quorum.auth.server.sasllogincontext',
   ...['ssl.', 'ssl.quorum.'].flatMap((prefix) =>
     ['keystore.type', 'truststore.type', 'allowreversednslookup'].map((key) => `${prefix}${key}`),
   ),

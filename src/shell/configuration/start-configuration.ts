@@ -4,10 +4,8 @@ import type { Secret } from '../../service/secret.js'
 import type { Configuration, ServerId } from '../../core/configuration.js'
 import type { ReapingConfig, ServerConfig } from '../../server/config.js'
 import type { Address } from '../../service/configuration/server-line.js'
-import type { QuorumSasl } from '../network/sasl/settings.js'
 import type { KeyFiles } from '../network/tls/key-files.js'
 import type { TlsSettings } from '../network/tls/settings.js'
-import type { QuorumAuthSettings } from './quorum-auth-settings.js'
 
 export type { Address } from '../../service/configuration/server-line.js'
 
@@ -36,8 +34,6 @@ export interface Settings {
   readonly quorumTls: TlsSettings | undefined
   /** `memberCertificatesMustNameTheirHost=yes`: a member's id is bound to its certificate. */
   readonly membersProveTheirHost: boolean
-  /** `quorum.auth.*`; undefined where servers do not use SASL. */
-  readonly quorumAuth: QuorumAuthSettings | undefined
   /** `plaintextBeyondLoopback=no`: what others can reach speaks TLS, or nothing does. */
   readonly plaintextBeyondLoopback: boolean
   readonly tickTimeMs: number
@@ -165,6 +161,4 @@ export interface StartConfiguration extends OwnSettings {
   readonly zooCfgToRewrite?: string
   /** Who can prove to be whom by SASL; nobody unless there is a file of them. */
   readonly saslUsers?: Users
-  /** The same among servers, with what this one says of itself. */
-  readonly quorumSasl?: QuorumSasl
 }

@@ -21,7 +21,6 @@ import { plainKey, whyWithoutEffect } from './keys.js'
 import { isSecurityKey, refusedKeys } from './security-keys.js'
 import { sharedAddresses } from './shared-addresses.js'
 import { slipsOf } from './slips.js'
-import { readQuorumAuth } from './quorum-auth-settings.js'
 import type { TlsSettings } from '../network/tls/settings.js'
 import { readTls } from './tls-settings.js'
 import { nearestKey } from './suggest.js'
@@ -44,6 +43,19 @@ export const parse = (
   text: string,
   file: string,
   dynamic?: DynamicFile,
+): Either<readonly ConfigurationError[], Parsed> => parseWith(refusedKeys, text, file, dynamic)
+
+/** Like {@link parse}, but ignores unsupported features. For tools that read another server's files, never for starting one. */
+export const parseForInspection = (text: string, file: string): Either<readonly ConfigurationError[], Parsed> =>
+  parseWith(() => [], text, file)
+
+type KeyCheck = (properties: readonly Property[], file: string) => readonly ConfigurationError[]
+
+const parseWith = (
+  checkKeys: KeyCheck,
+  text: string,
+  file: string,
+  dynamic?: DynamicFile,
 ): Either<readonly ConfigurationError[], Parsed> => {
   const properties = parseProperties(text, file)
   if (properties._tag === 'Left') return properties
@@ -59,7 +71,7 @@ export const parse = (
     },
     (configuration) => configuration,
   )(parseEnsemble(latestOf(servers.right), version, dynamic?.path ?? file))
-  for (const refused of refusedKeys(properties.right, file)) errors.push(refused)
+  for (const refused of checkKeys(latestOf(properties.right), file)) errors.push(refused)
   const warnings: ConfigurationWarning[] = []
   const values = valuesOf(properties.right, file, { errors, warnings })
   if (dynamic === undefined) needDynamicFile(properties.right, values)
@@ -131,7 +143,6 @@ export const readSettings = (values: Values, ensemble: Configuration): Settings 
     dataLogDir: values.text('dataLogDir') ?? dataDir,
     clientAddress: readClientAddress(values, 'clientPort'),
     ...readTransports(values, standalone, quorumTls),
-    quorumAuth: readQuorumAuth(values),
     plaintextBeyondLoopback: values.read('plaintextBeyondLoopback'),
     tickTimeMs,
     initLimit: readLimit(values, 'initLimit', { standalone, tickTimeMs }),

@@ -202,7 +202,7 @@ class ElectionPort {
       if (server > this.options.self) endPolitely(socket)
       else this.attach(server, socket, NO_BYTES)
     })
-    // It comes before all else, also before what the transport has to agree on. What the link has to say may have waited for it.
+    // The handshake is sent first. Notifications may be waiting for this write to complete.
     socket.write(encodeHandshake({ id: this.options.self, addresses: [showAddress(this.options.address)] }), () => {
       for (const link of this.links.get(server) ?? []) this.flush(link)
     })

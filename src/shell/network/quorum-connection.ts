@@ -87,17 +87,13 @@ export class QuorumConnection {
       relieved: () => options.budgets?.output.set(this, this.output.pendingBytes),
       streamed: (bytes) => this.moved(bytes),
     })
+    socket.on('data', (chunk) => this.read(chunk))
     socket.on('error', (error) => (this.problem = problemOf(error)))
     socket.once('close', () => {
       options.budgets?.input.set(this, 0)
       options.budgets?.output.set(this, 0)
       this.onEnd(this.problem)
     })
-  }
-
-  /** Reads from now on. Until then others may: a transport that has to agree on something first. */
-  begin(): void {
-    this.socket.on('data', (chunk) => this.read(chunk))
   }
 
   send(packet: Packet): void {

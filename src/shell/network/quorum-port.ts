@@ -177,7 +177,6 @@ class QuorumConnections {
       const introduced = connection.name === server ? first : { ...first, packet: { ...packet, server } }
       this.receive(connection, connection.name, 'learner', [introduced, ...packets.slice(1)])
     }
-    connection.begin()
   }
 
   /** Learners that say they are this server: those in step, and those that are being admitted, the oldest first. */
@@ -218,7 +217,6 @@ class QuorumConnections {
     const socket = this.options.transport.dial(address, () => {
       clearTimeout(timeout)
       if (this.connectionTo(to, 'leader') !== connection) return
-      connection.begin()
       this.options.dispatch({ kind: 'Connected', from: to, side: 'leader' })
     })
     const connection = new QuorumConnection(socket, 'leader', this.options)

@@ -74,7 +74,7 @@ export const makePorts = (host: PortsHost): ServerPorts => {
     inProcess,
     quorum: makeQuorumPort({
       ...shared,
-      transport: transports.quorum,
+      transport: transports.servers,
       doorkeeper,
       address: { host: ownHost, port: member?.quorumPort ?? 0 },
       addressOf: inTurn((server) => (isBehindFollowers() ? behindFollowers : addresses('quorumPort'))(server)),
@@ -84,7 +84,7 @@ export const makePorts = (host: PortsHost): ServerPorts => {
     }),
     election: makeElectionLinks({
       ...shared,
-      transport: transports.election,
+      transport: transports.servers,
       doorkeeper,
       address: { host: member?.host ?? ownHost, port: member?.electionPort ?? 0 },
       listenHost: ownHost,

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { isRight, left, right } from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { describe, expect, it } from 'vitest'
-import { FOR_CLIENTS, secretOf } from '../../../src/service/sasl/digest-md5.js'
+import { secretOf } from '../../../src/service/sasl/digest-md5.js'
 import { begin, respond } from '../../../src/service/sasl/server.js'
 import type { Authentication, Users } from '../../../src/service/sasl/server.js'
 import { jsonOf } from '../../support/json.js'
@@ -27,7 +27,6 @@ const nonce = /nonce="([^"]+)"/.exec(proof)?.[1] ?? ''
 const challenged: Authentication = {
   kind: 'Challenged',
   nonce,
-  verifier: FOR_CLIENTS,
 }
 
 describe('the server of DIGEST-MD5', () => {
@@ -35,9 +34,7 @@ describe('the server of DIGEST-MD5', () => {
     const [first, challenge, answer, end] = tokens.map(({ text }) => text)
     const said = /nonce="([^"]+)"/.exec(challenge ?? '')?.[1] ?? ''
     const opened = respond(users, begin(said), bytes(first ?? ''))
-    expect(opened).toEqual(
-      right({ state: { kind: 'Challenged', nonce: said, verifier: FOR_CLIENTS }, token: bytes(challenge ?? '') }),
-    )
+    expect(opened).toEqual(right({ state: { kind: 'Challenged', nonce: said }, token: bytes(challenge ?? '') }))
     if (!isRight(opened)) return
     const closed = respond(users, opened.right.state, bytes(answer ?? ''))
     expect(closed).toEqual(right({ state: { kind: 'Done' }, token: bytes(end ?? ''), user }))

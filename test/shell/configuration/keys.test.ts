@@ -4,6 +4,7 @@ import { readText } from '../../../src/shell/configuration/codecs.js'
 import type { KeyRow } from '../../../src/shell/configuration/codecs.js'
 import { EFFECTIVE_KEYS, rowsByKey } from '../../../src/shell/configuration/effective-keys.js'
 import type { EffectiveKey, ValueOf } from '../../../src/shell/configuration/effective-keys.js'
+import { zooCfgOf } from '../../../src/shell/configuration/image-variables.js'
 import { whyWithoutEffect } from '../../../src/shell/configuration/keys.js'
 import { isSecurityKey } from '../../../src/shell/configuration/security-keys.js'
 import { valuesOf } from '../../../src/shell/configuration/values.js'
@@ -64,7 +65,6 @@ const REFUSED = [
   'ssl.quorum.context.supplier.class=x.Y',
   'client.secure=true',
   'authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider',
-  'quorum.auth.kerberos.servicePrincipal=zk/_HOST',
   'requireClientAuthScheme=sasl',
   'DigestAuthenticationProvider.enabled=false',
   'SASLAuthenticationProvider.superPassword=secret',
@@ -84,7 +84,6 @@ const keysRead = (): ReadonlySet<string> => {
     'enforce.auth.enabled=true',
     'localSessionsEnabled=true',
     `metricsProvider.className=${PROMETHEUS}`,
-    'quorum.auth.enableSasl=true',
     'audit.enable=true',
   ]
   const switches = lines.map((text, line) => {
@@ -188,5 +187,32 @@ describe('a key that asks for security that is not there', () => {
     expect(result).toMatchObject({ left: [{ line: 2 }, { line: 3 }] })
     if (result._tag === 'Left')
       expect(result.left.every(({ reason, remedy }) => reason !== '' && remedy !== '')).toBe(true)
+  })
+})
+
+describe('SASL between servers', () => {
+  const switches = ['enableSasl', 'learnerRequireSasl', 'serverRequireSasl'].flatMap((name) => [
+    `quorum.auth.${name}`,
+    `zookeeper.quorum.auth.${name}`,
+  ])
+
+  it.each(switches)('refuses %s=true and recommends TLS', (key) => {
+    const refusal = { kind: 'Unsupported', key, remedy: messageWith('TLS', 'sslQuorum', 'docs/migrate.md') }
+    expect(read(`${key}=true`)).toMatchObject({ left: [{ ...refusal, line: 2 }] })
+    expect(read(`${key}=false\n${key}=TRUE`)).toMatchObject({ left: [{ ...refusal, line: 3 }] })
+    expect(zooCfgOf({ ZOO_CFG_EXTRA: `${key}=true` })).toMatchObject({ left: [{ ...refusal, file: 'ZOO_CFG_EXTRA' }] })
+  })
+
+  it.each(switches)('accepts %s=false', (key) => {
+    expect(outcome(`${key}=false`)).toBe('fine')
+    expect(outcome(`${key}=true\n${key}=false`)).toBe('fine')
+  })
+
+  it.each([
+    'quorum.auth.learner.saslLoginContext',
+    'zookeeper.quorum.auth.server.saslLoginContext',
+    'quorum.auth.kerberos.servicePrincipal',
+  ])('accepts %s, which does not enable it', (key) => {
+    expect(outcome(`${key}=name`)).toBe(`note: ${key}`)
   })
 })

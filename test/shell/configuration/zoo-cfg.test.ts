@@ -19,7 +19,6 @@ const DEFAULTS: Settings = {
   clientAddress: undefined,
   secureClientAddress: undefined,
   clientsMaySpeakTls: false,
-  quorumAuth: undefined,
   auditFile: undefined,
   plaintextBeyondLoopback: true,
   clientTls: undefined,

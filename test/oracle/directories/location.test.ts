@@ -1,0 +1,14 @@
+/** The oracle reads the data of servers that use features which this server refuses. */
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { locate } from '../../../oracle/runners/directories/location.js'
+import { temporaryDirectory } from '../../support/ensemble.js'
+
+it.each(['quorum.auth.enableSasl=true'])('locates the data from a zoo.cfg with %s', (line) => {
+  const dataDir = temporaryDirectory()
+  const [file, dataDirectory] = [join(dataDir, 'zoo.cfg'), join(dataDir, 'version-2')]
+  mkdirSync(dataDirectory)
+  writeFileSync(file, `dataDir=${dataDir}\n${line}\n`)
+  expect(locate(file)).toMatchObject({ right: { dataDirectory } })
+})
