@@ -49,7 +49,7 @@ export interface Clause {
   readonly sources: readonly Source[]
   /** `must` binds every implementation; `may` is a freedom that a checker has to tolerate. */
   readonly force: 'must' | 'may'
-  readonly status: 'implemented' | 'later'
+  readonly status: 'implemented' | 'later' | 'withdrawn'
   /** Guards of the core, by their names in src/core/rules.ts. */
   readonly premises: readonly Premise[]
   /** Guards outside the core. */
@@ -160,11 +160,11 @@ const proseOf = (lines: readonly string[]): readonly string[] => {
 }
 
 const parseTags = (line: string): Pick<Clause, 'sources' | 'force' | 'status'> | undefined => {
-  const tags = /^((?:`(?:paper|zab-1\.0|today|ours)` )+)· `(must|may)` · `(implemented|later)`$/.exec(line)
+  const tags = /^((?:`(?:paper|zab-1\.0|today|ours)` )+)· `(must|may)` · `(implemented|later|withdrawn)`$/.exec(line)
   const force = tags?.[2]
   const status = tags?.[3]
   if (force !== 'must' && force !== 'may') return undefined
-  if (status !== 'implemented' && status !== 'later') return undefined
+  if (status !== 'implemented' && status !== 'later' && status !== 'withdrawn') return undefined
   const named = tags?.[1] ?? ''
   const sources = (['paper', 'zab-1.0', 'today', 'ours'] as const).filter((source) => named.includes(`\`${source}\``))
   return { sources, force, status }

@@ -37,8 +37,6 @@ export interface ServerConfig {
   readonly core: CoreConfig
   /** Orders the transactions in the place of the core, by the same contract: an implementation that is being judged (docs/node.md). */
   readonly stepCore?: StepCore
-  /** As a follower it stands between the leader and observers that come to it (OBS-4). */
-  readonly relaysToObservers?: boolean
   /** Length of an expiry bucket: sessions are looked at once a tick (SESS-2). */
   readonly tickTimeMs: number
   readonly minSessionTimeoutMs: number

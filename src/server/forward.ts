@@ -16,9 +16,7 @@ import { NO_SESSION, ofSession } from './clients/connections.js'
 import { MALFORMED, setSessions, submit } from './leader.js'
 import { isOrdered } from './clients/ordered.js'
 import { completeSync } from './clients/queue.js'
-import { revalidatedFor, syncedFor } from './relay.js'
 import { accept, reject } from './clients/settle.js'
-import type { Asker } from './state.js'
 import { hold } from './sync.js'
 import { cite, emit, sendToLeader } from './turn.js'
 import * as tracker from './tracker.js'
@@ -56,7 +54,7 @@ export const sync = (
     hold(turn, { kind: 'Client', connection })
     return
   }
-  server.syncs = Sequences.append<Asker>({ kind: 'Client', connection })(server.syncs)
+  server.syncs = Sequences.append(connection)(server.syncs)
   sendToLeader(turn, { type: 'REQUEST', request: { sessionId, cxid, request, ids: NO_IDS } })
 }
 
@@ -159,7 +157,6 @@ export const touched = (turn: Turn, learner: ServerId, touches: readonly Session
 // --- back at the accepting server
 
 export const revalidated = (turn: Turn, sessionId: SessionId, valid: boolean): void => {
-  if (revalidatedFor(turn, sessionId, valid)) return
   const connection = ofSession(turn, sessionId)
   if (connection?.phase !== 'validating') return
   cite(turn, 'SESS-4')
@@ -170,9 +167,8 @@ export const revalidated = (turn: Turn, sessionId: SessionId, valid: boolean): v
 /** READ-2: SYNCs come back in the order of the requests; all COMMITs before this one have been applied. */
 export const synced = (turn: Turn): void => {
   const { server } = turn
-  const from = Sequences.first(server.syncs)
-  if (from === undefined) return
+  const connection = Sequences.first(server.syncs)
+  if (connection === undefined) return
   server.syncs = Sequences.drop(1)(server.syncs)
-  if (from.kind === 'Client') completeSync(turn, from.connection)
-  else syncedFor(turn, from.learner)
+  completeSync(turn, connection)
 }

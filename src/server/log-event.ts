@@ -44,7 +44,6 @@ export const LOG_EVENTS = {
     means: 'A server said what cannot be, and was not believed.',
     remedy: 'See who speaks in its name; docs/repair.md.',
   },
-  'observer.refused': { level: 'info', means: 'An observer has to ask somebody else.' },
   'quorum.lost': {
     level: 'warn',
     means: 'This server leads no more, and why.',

@@ -15,7 +15,6 @@ import { withOutstanding } from './state.js'
 import type { Turn } from './turn.js'
 import { deliver, installSnapshot } from './deliver.js'
 import { noteLosses } from './quorum-lost.js'
-import { inform } from './relay.js'
 import { changeService } from './role.js'
 import { dropSyncsOf, release } from './sync.js'
 import { takeTouches } from './touch.js'
@@ -71,7 +70,6 @@ const perform = (turn: Turn, effect: Effect<Transaction>): void => {
     }
     case 'Deliver':
       deliver(turn, effect.entry)
-      inform(turn, effect.entry)
       // READ-2: a sync stands between two commits, also when one step brings both; what is read behind it must not see more.
       release(turn)
       break

@@ -5,7 +5,6 @@ import * as Zxids from '../core/zxid.js'
 import type { Leadership } from './state.js'
 import type { Turn } from './turn.js'
 import { closeAll } from './clients/connections.js'
-import { leaveObservers } from './relay.js'
 import { configured } from './reconfiguration.js'
 import { fromDatabase, untilNextBucket } from './tracker.js'
 import { cite, emit } from './turn.js'
@@ -36,7 +35,6 @@ const stopServing = (turn: Turn): void => {
   const { server } = turn
   cite(turn, 'FWD-4')
   closeAll(turn)
-  leaveObservers(turn)
   if (server.leadership !== undefined)
     for (const timer of ['session.expiry', 'node.reaping'] as const) emit(turn, { kind: 'CancelTimer', timer })
   server.leadership = undefined

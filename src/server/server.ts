@@ -29,16 +29,6 @@ import { noDigests } from './digest-log.js'
 import { requested, revalidate, revalidated, synced, touched } from './forward.js'
 import { closeNext, expireSessions } from './leader.js'
 import { run } from './protocol.js'
-import {
-  isRelay,
-  isRelayedTo,
-  NO_RELAY,
-  observerConnected,
-  observerLost,
-  observerProgressed,
-  pingObservers,
-  receivedFromObserver,
-} from './relay.js'
 import { configured, snapMessage, interpreted, recovered, unreadable } from './reconfiguration.js'
 import { dropSyncsOf } from './sync.js'
 import { begin, cite, emit } from './turn.js'
@@ -82,7 +72,6 @@ export const initial = (config: ServerConfig): Server => {
     pingRound: 0,
     touches: Sequences.empty(),
     syncs: Sequences.empty(),
-    relay: NO_RELAY,
     leadership: undefined,
     deliveredSinceSnapshot: 0,
     windowBytes: 0,
@@ -110,9 +99,10 @@ const handle = (turn: Turn, event: ServerEvent): void => {
       break
     case 'Connected':
     case 'Disconnected':
-    case 'Progressed':
-      connection(turn, event)
+      if (event.side === 'learner') dropSyncsOf(turn, event.from)
+      run(turn, event)
       break
+    case 'Progressed':
     case 'Notified':
     case 'Persisted':
     case 'LogSought':
@@ -161,21 +151,6 @@ const timerFired = (turn: Turn, timer: ServerTimer): void => {
   }
 }
 
-/** A learner that comes to a follower is none of the core's. OBS-4. */
-const connection = (
-  turn: Turn,
-  event: Extract<ServerEvent, { readonly kind: 'Connected' | 'Disconnected' | 'Progressed' }>,
-): void => {
-  const { from, kind, side } = event
-  if (side === 'learner' && isRelayedTo(turn, from)) {
-    if (kind === 'Progressed') return observerProgressed(turn, from)
-    observerLost(turn, from)
-  }
-  if (side === 'learner' && kind === 'Connected' && isRelay(turn)) return observerConnected(turn, from)
-  if (side === 'learner' && kind !== 'Progressed') dropSyncsOf(turn, from)
-  run(turn, event)
-}
-
 const started = (turn: Turn, stored: DurableState<Transaction>, snapshot: Database, applied: number): void => {
   const { server, config } = turn
   const durable = recovered(config, stored, snapshot)
@@ -206,10 +181,6 @@ const receivedFromLeader = (turn: Turn, from: ServerId, packet: Packet): void =>
     case 'SYNC':
       synced(turn)
       break
-    case 'PING':
-      receivedByCore(turn, from, 'leader', packet)
-      pingObservers(turn, packet.zxid)
-      break
     case 'SNAP':
       turn.server.snapshot = packet.snapshot
       run(turn, {
@@ -226,7 +197,6 @@ const receivedFromLeader = (turn: Turn, from: ServerId, packet: Packet): void =>
 
 /** What of the service comes from a learner. */
 const receivedFromLearner = (turn: Turn, from: ServerId, packet: Packet): void => {
-  if (isRelayedTo(turn, from)) return receivedFromObserver(turn, from, packet)
   switch (packet.type) {
     case 'REQUEST':
       requested(turn, from, packet.request)

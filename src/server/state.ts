@@ -128,7 +128,7 @@ export interface Outstanding {
 }
 
 /** Whose sync it is: a learner's, or that of a client of this very server. */
-export type Asker =
+type Asker =
   | { readonly kind: 'Learner'; readonly learner: ServerId }
   | { readonly kind: 'Client'; readonly connection: ConnectionId }
 
@@ -136,22 +136,6 @@ export type Asker =
 export interface PendingSync {
   readonly after: Zxid
   readonly from: Asker
-}
-
-/** An observer that this follower stands before. OBS-4. */
-export interface RelayedObserver {
-  /** Who it says it is. */
-  readonly server: ServerId
-  readonly stage: 'Connected' | 'Offered' | 'Synchronizing' | 'Synced'
-  /** PINGs of the leader since it was heard last. */
-  readonly unheard: number
-}
-
-export interface Relay {
-  /** By the names of their connections. */
-  readonly observers: ReadonlyMap<ServerId, RelayedObserver>
-  /** Sessions of which the leader has been asked whether they live, in that order, and for whom. */
-  readonly validations: Sequence<{ readonly sessionId: SessionId; readonly observer: ServerId }>
 }
 
 /** What only a leader has. Dropped when it stops leading. */
@@ -241,10 +225,8 @@ export interface Server {
   readonly pingRound: number
   /** Learner: sessions touched since the last PING, each once a connection. */
   readonly touches: Sequence<SessionTouch>
-  /** Learner: whose sync the leader has not answered, in the order in which it was asked. */
-  readonly syncs: Sequence<Asker>
-  /** Follower: the observers behind it. */
-  readonly relay: Relay
+  /** Learner: client connections with a sync pending at the leader, in request order. */
+  readonly syncs: Sequence<ConnectionId>
   /** Present exactly while the service is Leader. */
   readonly leadership: Leadership | undefined
   readonly deliveredSinceSnapshot: number

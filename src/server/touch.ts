@@ -46,12 +46,6 @@ const touchLocal = (turn: Turn, connection: Connection): Connection => {
   return connection
 }
 
-/** OBS-4: of clients of observers behind this learner. */
-export const touchFor = ({ server }: Turn, touches: readonly SessionTouch[]): void => {
-  const room = Math.max(0, MAXIMUM_TOUCHES_PER_PING - server.touches.length)
-  server.touches = Sequences.appendAll(touches.slice(0, room))(server.touches)
-}
-
 const noted = (turn: Turn, connection: Connection, lastTouch: LastTouch): Connection => {
   const after = withQueue(connection, connection, lastTouch)
   put(turn, after)

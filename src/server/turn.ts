@@ -113,7 +113,6 @@ const draftOf = (server: Server): ServerDraft => ({
   pingRound: server.pingRound,
   touches: server.touches,
   syncs: server.syncs,
-  relay: server.relay,
   leadership: server.leadership,
   deliveredSinceSnapshot: server.deliveredSinceSnapshot,
   windowBytes: server.windowBytes,

@@ -42,8 +42,6 @@ export interface EnsembleOptions {
   readonly ephemeralLimitBytes?: number
   /** Servers beside the ensemble, which it does not know; with them it may be reconfigured, by anybody. */
   readonly joiners?: number
-  /** Observers that go to that follower in place of the leader. */
-  readonly behind?: ReadonlyMap<ServerId, ServerId>
 }
 
 interface Node {
@@ -74,14 +72,10 @@ export class Ensemble {
   private readonly links = new Map<string, number>()
   private readonly clients = new Map<string, Client>()
   private nextLink = 1
-  private readonly behind: ReadonlyMap<ServerId, ServerId>
-  /** By which name such an observer calls its follower: that of the leader. */
-  private readonly dialled = new Map<ServerId, ServerId>()
   private nextConnection = 1
 
   constructor(options: EnsembleOptions) {
-    const { participants, observers = 0, joiners = 0, behind = new Map<ServerId, ServerId>() } = options
-    this.behind = behind
+    const { participants, observers = 0, joiners = 0 } = options
     const ids = Array.from({ length: participants + observers }, (_, index) => index + 1)
     const all = Array.from({ length: ids.length + joiners }, (_, index) => index + 1)
     const ensemble: Configuration = {
@@ -105,7 +99,6 @@ export class Ensemble {
           limits: defaultLimits,
           rules,
         },
-        relaysToObservers: behind.size > 0,
         tickTimeMs: 2000,
         minSessionTimeoutMs: 4000,
         maxSessionTimeoutMs: 40_000,
@@ -295,7 +288,7 @@ export class Ensemble {
     for (const link of [...this.links.keys()]) {
       const [learner, leader] = ends(link)
       if (learner === id) this.cut(link, leader, learner, 'learner')
-      if (leader === id) this.cut(link, learner, this.nameFor(learner, leader), 'leader')
+      if (leader === id) this.cut(link, learner, leader, 'leader')
     }
     this.run()
   }
@@ -333,16 +326,6 @@ export class Ensemble {
     this.queue.unshift(...held.map((event) => ({ to, event, isValid: () => true })))
   }
 
-  /** Who is at the other end. */
-  private otherEnd(id: ServerId, named: ServerId, side: ConnectionSide): ServerId {
-    return side === 'leader' ? (this.behind.get(id) ?? named) : named
-  }
-
-  /** What that learner calls the server that it is connected to. */
-  private nameFor(learner: ServerId, id: ServerId): ServerId {
-    return this.behind.get(learner) === id ? (this.dialled.get(learner) ?? id) : id
-  }
-
   private cut(link: string, told: ServerId, from: ServerId, side: ConnectionSide): void {
     this.links.delete(link)
     this.post(told, { kind: 'Disconnected', from, side })
@@ -367,20 +350,16 @@ export class Ensemble {
         this.dial(id, effect.to)
         break
       case 'Disconnect': {
-        const other = this.otherEnd(id, effect.from, effect.side)
-        const link = linkOf(id, other, effect.side)
-        const name = effect.side === 'learner' ? this.nameFor(other, id) : id
-        if (this.links.has(link)) this.cut(link, other, name, opposite(effect.side))
+        const link = linkOf(id, effect.from, effect.side)
+        if (this.links.has(link)) this.cut(link, effect.from, id, opposite(effect.side))
         break
       }
       case 'Send': {
-        const { packet, side } = effect
-        const to = this.otherEnd(id, effect.to, side)
+        const { packet, side, to } = effect
         const link = linkOf(id, to, side)
         const number = this.links.get(link)
         if (number === undefined) return
-        const from = side === 'learner' ? this.nameFor(to, id) : id
-        const event: ServerEvent = { kind: 'Received', from, side: opposite(side), packet }
+        const event: ServerEvent = { kind: 'Received', from: id, side: opposite(side), packet }
         this.post(to, event, () => this.links.get(link) === number)
         break
       }
@@ -428,11 +407,9 @@ export class Ensemble {
     }
   }
 
-  private dial(from: ServerId, named: ServerId): void {
-    const to = this.otherEnd(from, named, 'leader')
-    this.dialled.set(from, named)
+  private dial(from: ServerId, to: ServerId): void {
     if (!this.node(to).isUp) {
-      this.post(from, { kind: 'Disconnected', from: named, side: 'leader' })
+      this.post(from, { kind: 'Disconnected', from: to, side: 'leader' })
       return
     }
     const link = linkOf(from, to, 'leader')
@@ -440,7 +417,7 @@ export class Ensemble {
     const isValid = (): boolean => this.links.get(link) === number
     this.links.set(link, number)
     this.post(to, { kind: 'Connected', from, side: 'learner' }, isValid)
-    this.post(from, { kind: 'Connected', from: named, side: 'leader' }, isValid)
+    this.post(from, { kind: 'Connected', from: to, side: 'leader' }, isValid)
   }
 
   private nextTimer(): { readonly id: ServerId; readonly timer: ServerTimer; readonly atMs: number } | undefined {

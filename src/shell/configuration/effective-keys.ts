@@ -89,10 +89,6 @@ export const EFFECTIVE_KEYS = {
     'The ports for other servers listen on every address, not only on that of the server line.',
     false,
   ),
-  observerMasterPort: decimal(
-    'Followers listen there for observers too, and observers go to followers there before they go to the leader; 0 is off.',
-    { byDefault: 0, least: 0, greatest: 65_535, example: 2191 },
-  ),
   'multiAddress.enabled': flag('A server line may name several addresses of its server.', false),
   membersMayComeFromAnyAddress: choice(
     'Servers are known by their ids only, wherever they connect from. ZooKeeper does not have this key.',

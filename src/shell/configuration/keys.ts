@@ -67,7 +67,7 @@ const REASONS: readonly (readonly [why: string, keys: string])[] = [
   ],
   ['names of certificates are never looked up', 'ssl.allowReverseDnsLookup ssl.quorum.allowReverseDnsLookup'],
   ['observers always keep a log', 'observer.syncEnabled syncEnabled'],
-  ['a follower keeps for observers what it keeps for itself, `commitLogCount`', 'observerMaster.sizeLimit'],
+  ['observers connect to the leader; a port other than 0 is refused', 'observerMasterPort observerMaster.sizeLimit'],
 ]
 
 /** Keys that ZooKeeper knows and that have no effect here, by the reason. */

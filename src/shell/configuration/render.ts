@@ -61,7 +61,6 @@ const serverLines = (settings: Settings): readonly Line[] => {
     ['autopurge.snapRetainCount', autopurge.snapRetainCount],
     ['autopurge.purgeInterval', autopurge.purgeIntervalHours],
     ['quorumListenOnAllIPs', settings.quorumListenOnAllIPs],
-    ['observerMasterPort', settings.observerMasterPort],
     ['reconfigEnabled', settings.reconfigEnabled],
     ['db.autocreate', settings.autocreateDatabase],
     ['snapshot.trust.empty', settings.trustsEmptySnapshot],

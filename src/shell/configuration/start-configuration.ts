@@ -66,8 +66,6 @@ export interface Settings {
   readonly autopurge: { readonly snapRetainCount: number; readonly purgeIntervalHours: number }
   /** Bind the quorum and election port on all addresses, not only on that of the server line. */
   readonly quorumListenOnAllIPs: boolean
-  /** Where followers listen for observers, and where observers look for them; 0: nowhere. */
-  readonly observerMasterPort: number
   /**
    * `reconfigEnabled`: may the ensemble change its members while it runs? Then `ensemble` is only what it began with, or
    * whom a joiner asks first: the data directory keeps what was agreed on since. RECFG-1 … RECFG-10.

@@ -43,7 +43,7 @@ export const parse = (
   text: string,
   file: string,
   dynamic?: DynamicFile,
-): Either<readonly ConfigurationError[], Parsed> => parseWith(refusedKeys, text, file, dynamic)
+): Either<readonly ConfigurationError[], Parsed> => parseWith(unsupportedKeys, text, file, dynamic)
 
 /** Like {@link parse}, but ignores unsupported features. For tools that read another server's files, never for starting one. */
 export const parseForInspection = (text: string, file: string): Either<readonly ConfigurationError[], Parsed> =>
@@ -108,6 +108,24 @@ const latestOf = (properties: readonly Property[]): readonly Property[] => {
   return properties.filter((property) => latest.get(property.key) === property)
 }
 
+const unsupportedKeys: KeyCheck = (properties, file) => [
+  ...refusedKeys(properties, file),
+  ...refusedObserverMaster(properties, file),
+]
+
+/** Ignoring the port would strand Apache's observers, which would keep connecting to it. Port 0 disables the feature. */
+const refusedObserverMaster: KeyCheck = (properties, file) =>
+  properties
+    .filter(({ key, value }) => plainKey(key) === 'observerMasterPort' && value !== '' && parseWholeNumber(value) !== 0)
+    .map(({ key, line }) => ({
+      kind: 'Unsupported',
+      file,
+      line,
+      key,
+      reason: 'observer masters are not supported',
+      remedy: 'remove the line on every server, so that observers connect to the leader; docs/migrate.md has the steps',
+    }))
+
 /** Warnings told beside errors: a file that is something else altogether has as many as it has lines. */
 const MOST_CAUSES = 10
 
@@ -164,7 +182,6 @@ export const readSettings = (values: Values, ensemble: Configuration): Settings 
       purgeIntervalHours: values.read('autopurge.purgeInterval'),
     },
     quorumListenOnAllIPs: values.read('quorumListenOnAllIPs'),
-    observerMasterPort: values.read('observerMasterPort'),
     reconfigEnabled: values.read('reconfigEnabled'),
     autocreateDatabase: values.read('db.autocreate'),
     trustsEmptySnapshot: values.read('snapshot.trust.empty'),

@@ -45,8 +45,7 @@ export interface QuorumPortOptions {
 }
 
 export interface QuorumPort {
-  /** @param port another one than that of the options: for observers (OBS-4) */
-  readonly listen: (port?: number) => Promise<E.Either<ListenProblem, Listener>>
+  readonly listen: () => Promise<E.Either<ListenProblem, Listener>>
   /** Answered by Connected or Disconnected, side `leader`. */
   readonly connect: (to: ServerId) => void
   /** Closes; no Disconnected follows. */
@@ -231,9 +230,9 @@ class QuorumConnections {
 export const makeQuorumPort = (options: QuorumPortOptions): QuorumPort => {
   const port = new QuorumConnections(options)
   return {
-    listen: async (number = options.address.port) => {
+    listen: async () => {
       const accept = (socket: Socket): void => options.transport.accept(socket, (ready) => port.accept(ready))
-      const opened = await listen({ ...options.address, port: number }, accept, options.log)
+      const opened = await listen(options.address, accept, options.log)
       if (E.isRight(opened)) port.listeners.push(opened.right)
       return opened
     },

@@ -33,7 +33,6 @@ export const engineConfigOf = (
     },
     rules,
   },
-  relaysToObservers: configuration.observerMasterPort > 0,
   tickTimeMs: configuration.tickTimeMs,
   minSessionTimeoutMs: configuration.minSessionTimeoutMs,
   maxSessionTimeoutMs: configuration.maxSessionTimeoutMs,

@@ -1,6 +1,5 @@
 /** The three ports of a server: who may come in, where it listens, and where it finds the others. */
 import type { ServerId } from '../../core/configuration.js'
-import { votersOf } from '../../core/quorum.js'
 import type { ServerConfig } from '../../server/server.js'
 import type { StartConfiguration } from '../configuration/start-configuration.js'
 import { makeDoorkeeper } from '../network/admission.js'
@@ -8,7 +7,7 @@ import type { ClientPort, ClientPortOptions } from '../network/client-port.js'
 import { makeClientPort } from '../network/client-port.js'
 import type { ElectionLinks } from '../network/election-links.js'
 import { makeElectionLinks } from '../network/election-links.js'
-import { inTurn, memberAddresses, throughFollowers } from '../network/member-addresses.js'
+import { inTurn, memberAddresses } from '../network/member-addresses.js'
 import type { QuorumPort } from '../network/quorum-port.js'
 import { makeQuorumPort } from '../network/quorum-port.js'
 import { LARGEST_MAX_BUFFER_BYTES, limits } from '../runtime/limits.js'
@@ -54,10 +53,6 @@ export const makePorts = (host: PortsHost): ServerPorts => {
     const { committed, lastSeen } = engine.server().peer.configuration
     return [committed, lastSeen, ensemble]
   })
-  const { observerMasterPort } = configuration
-  const isBehindFollowers = (): boolean => observerMasterPort > 0 && engine.server().peer.role.kind === 'Observing'
-  const voters = (): readonly ServerId[] => votersOf(engine.server().peer.configuration.committed.quorums)
-  const behindFollowers = throughFollowers(self, observerMasterPort, voters, addresses('quorumPort'))
   const isChangeable = config.core.reconfiguration === 'Enabled'
   const doorkeeper = makeDoorkeeper({
     addressesOf: addresses('quorumPort'),
@@ -77,7 +72,7 @@ export const makePorts = (host: PortsHost): ServerPorts => {
       transport: transports.servers,
       doorkeeper,
       address: { host: ownHost, port: member?.quorumPort ?? 0 },
-      addressOf: inTurn((server) => (isBehindFollowers() ? behindFollowers : addresses('quorumPort'))(server)),
+      addressOf: inTurn(addresses('quorumPort')),
       firstPacketTimeoutMs,
       aliveMs: configuration.tickTimeMs,
       configurationText: config.configurationText,

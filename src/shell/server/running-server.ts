@@ -69,7 +69,7 @@ export interface RunningServer {
   readonly ports: { readonly [port in PortName]?: number }
 }
 
-type PortName = 'quorum' | 'election' | 'client' | 'secureClient' | 'observer' | 'admin' | 'metrics'
+type PortName = 'quorum' | 'election' | 'client' | 'secureClient' | 'admin' | 'metrics'
 
 /** What there is before the data is opened. */
 interface Host {
@@ -233,12 +233,7 @@ const openPorts = async (
 ): Promise<Either<number, RunningServer['ports']>> => {
   const { clientAddress, secureClientAddress } = configuration
   const wanted: readonly (readonly [PortName, () => Promise<Either<ListenProblem, Listener>>])[] = [
-    ...(configuration.standalone
-      ? []
-      : [['quorum', () => quorum.listen()] as const, ['election', election.listen] as const]),
-    ...(isObserverMaster(configuration)
-      ? [['observer', () => quorum.listen(configuration.observerMasterPort)] as const]
-      : []),
+    ...(configuration.standalone ? [] : [['quorum', quorum.listen] as const, ['election', election.listen] as const]),
     ...(clientAddress === undefined
       ? []
       : [['client', () => clients.listen(clientAddress, transports.clients)] as const]),
@@ -262,12 +257,6 @@ const openPorts = async (
 /** `leaderServes=no`: who leads others has enough to do. */
 const isServing = ({ configuration, engine }: Parts): boolean =>
   configuration.leaderServes || configuration.standalone || engine.server().service.kind !== 'Leader'
-
-/** OBS-4: an observer only looks for others that listen there. */
-const isObserverMaster = ({ ensemble, observerMasterPort, self, standalone }: StartConfiguration): boolean =>
-  !standalone &&
-  observerMasterPort > 0 &&
-  ensemble.members.some(({ id, role }) => id === self && role === 'participant')
 
 const viewOf = (parts: Parts): AdminView =>
   adminViewOf({

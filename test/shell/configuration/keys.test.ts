@@ -216,3 +216,15 @@ describe('SASL between servers', () => {
     expect(outcome(`${key}=name`)).toBe(`note: ${key}`)
   })
 })
+
+describe.each(['observerMasterPort', 'zookeeper.observerMasterPort'])('%s', (key) => {
+  it('is refused with a remedy that names the leader', () => {
+    const refused = { left: [{ kind: 'Unsupported', key, remedy: messageWith('leader', 'docs/migrate.md') }] }
+    expect(read(`${key}=2191`)).toMatchObject(refused)
+    expect(zooCfgOf({ ZOO_CFG_EXTRA: `${key}=2191` })).toMatchObject(refused)
+  })
+
+  it('is accepted with the value 0, which earlier versions wrote', () => {
+    expect(outcome(`${key}=0`)).toBe(`note: ${key}`)
+  })
+})

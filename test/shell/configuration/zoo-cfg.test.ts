@@ -38,7 +38,6 @@ const DEFAULTS: Settings = {
   ephemeralLimitBytes: undefined,
   snapCount: 100_000,
   commitLogCount: 500,
-  observerMasterPort: 0,
   snapshotSizeFactor: 0.33,
   preAllocSizeKiB: 4096,
   forceSync: true,
