@@ -81,13 +81,6 @@ export const LOG_EVENTS = {
     means: 'A client was cut off, for the reason in the line.',
     remedy: 'Mend the client, or raise the limit that is named.',
   },
-  'restore.begins': { level: 'warn', means: 'An administrator has a backup restored, while the servers run.' },
-  'restore.ends': { level: 'info', means: 'The tree is that of the backup.' },
-  'restore.failed': {
-    level: 'error',
-    means: 'It is not, or not wholly.',
-    remedy: 'Remove the reason in the line, and restore the same file again: it goes on from there.',
-  },
   'quota.exceeded': { level: 'warn', means: 'A soft quota is exceeded.', remedy: 'Delete nodes, or raise the quota.' },
 
   'storage.refused': {

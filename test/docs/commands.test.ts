@@ -160,11 +160,6 @@ const checks: Readonly<Record<string, Check>> = {
     by: 'test/interop/backup.test.ts',
     says: "runZab('backup', admin, '--auth', 'digest:super:secret', '--out', file)",
   },
-  'npm run zab -- backup 127.0.0.1:8080 --auth digest:super:secret --out before-restore.snapshot': {
-    kind: 'elsewhere',
-    by: 'test/interop/backup.test.ts',
-    says: "runZab('backup', admin, '--auth', 'digest:super:secret', '--out', file)",
-  },
   'npm run zab -- backup /var/lib/zookeeper --out monday.snapshot': {
     kind: 'elsewhere',
     by: 'test/interop/backup.test.ts',

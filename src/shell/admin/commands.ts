@@ -1,5 +1,5 @@
 /**
- * The commands of the admin server: names, and what each answers, as ZooKeeper 3.8 does (`snapshot` and `restore`: as 3.9). The
+ * The commands of the admin server: names, and what each answers, as ZooKeeper 3.8 does (`snapshot`: as 3.9). The
  * same data as that of the four-letter words, as JSON.
  */
 import { dataWatchCounts } from '../../service/watch-listings.js'
@@ -189,18 +189,13 @@ export const COMMANDS: readonly AdminCommand[] = [
 
 type NamedCommand = Pick<AdminCommand, 'names' | 'means'>
 
-export const RESTORE: NamedCommand = {
-  names: ['restore', 'rest'],
-  means: 'Makes all data like that of a snapshot file, which is sent with POST, for who may have one.',
-}
-
 export const SNAPSHOT: NamedCommand = {
   names: ['snapshot', 'snap'],
   means: 'The whole state as a snapshot file, for who proves to hold all permissions on `/`.',
 }
 
-/** With those that are about the whole state, and not told as JSON. By name. */
-export const ALL_COMMANDS: readonly NamedCommand[] = [...COMMANDS, RESTORE, SNAPSHOT].toSorted(
+/** The JSON commands and `snapshot`, sorted by name. */
+export const ALL_COMMANDS: readonly NamedCommand[] = [...COMMANDS, SNAPSHOT].toSorted(
   ({ names: [one] }, { names: [other] }) => (one < other ? -1 : 1),
 )
 

@@ -278,15 +278,11 @@ export const EFFECTIVE_KEYS = {
   'admin.portUnification': onlyTrue('It takes both HTTP and HTTPS.', false),
   'admin.needClientAuth': onlyTrue('Who asks it by HTTPS must have a certificate that is trusted there.', false),
   'admin.snapshot.enabled': onlyTrue('The command `snapshot` gives all data to who may do everything.', true),
-  'admin.restore.enabled': onlyTrue('The command `restore` makes all data like that of such a file.', true),
-  'admin.rateLimiterIntervalInMS': property(
-    'Milliseconds from one snapshot to the next, and from one restore to the next.',
-    {
-      byDefault: 300_000,
-      least: 0,
-      why: '0 is no limit',
-    },
-  ),
+  'admin.rateLimiterIntervalInMS': property('Milliseconds from one snapshot to the next.', {
+    byDefault: 300_000,
+    least: 0,
+    why: '0 is no limit',
+  }),
   'metricsProvider.className': textual(
     'With `org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider` metrics can be read at `/metrics`.',
     'name a class of ZooKeeper',

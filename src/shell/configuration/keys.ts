@@ -49,6 +49,7 @@ const REASONS: readonly (readonly [why: string, keys: string])[] = [
     `pathStats.* controllerPort emulate353TTLNodes enableEagerACLCheck forceSnapshotSync messageTracker.BufferSize
     messageTracker.Enabled oraclePath`,
   ],
+  ['backups are restored offline, with `zab restore`', 'admin.restore.enabled'],
   ['the audit log has one form', 'audit.impl.class'],
   ['a closed session always names the nodes that went with it', 'closeSessionTxn.enabled'],
   ['it renews tickets of Kerberos, which is not implemented', 'jaasLoginRenew'],

@@ -135,7 +135,6 @@ const httpLines = ({ adminServer, metricsAddress }: Settings): readonly Line[] =
         ['admin.portUnification', adminServer.maySpeakPlaintext && adminServer.tls !== undefined],
         ['admin.needClientAuth', adminServer.tls?.clientAuth === 'need'],
         ['admin.snapshot.enabled', adminServer.givesSnapshots],
-        ['admin.restore.enabled', adminServer.restores],
         ['admin.rateLimiterIntervalInMS', adminServer.intervalMs],
       ] as const)),
   ...(metricsAddress === undefined

@@ -128,9 +128,7 @@ export interface AdminServerSettings {
   readonly maySpeakPlaintext: boolean
   /** `admin.snapshot.enabled` */
   readonly givesSnapshots: boolean
-  /** `admin.restore.enabled` */
-  readonly restores: boolean
-  /** `admin.rateLimiterIntervalInMS`: from one to the next, of each of both. */
+  /** `admin.rateLimiterIntervalInMS`: minimum time between two snapshots. */
   readonly intervalMs: number
 }
 

@@ -223,7 +223,6 @@ const readAdminServer = (values: Values, quorumTls: TlsSettings): AdminServerSet
   commandUrl: values.text('admin.commandURL') === undefined ? '/commands' : values.read('admin.commandURL'),
   idleTimeoutMs: values.read('admin.idleTimeout'),
   givesSnapshots: values.read('admin.snapshot.enabled'),
-  restores: values.read('admin.restore.enabled'),
   intervalMs: values.read('admin.rateLimiterIntervalInMS'),
 })
 

@@ -1,6 +1,6 @@
 /** The admin server: commands as JSON, probes, and a page for people. What is asked is answered by src/shell/admin. */
 import type { AdminCommand } from '../admin/commands.js'
-import { ALL_COMMANDS, commandOf, RESTORE, SNAPSHOT } from '../admin/commands.js'
+import { ALL_COMMANDS, commandOf, SNAPSHOT } from '../admin/commands.js'
 import type { Administered } from '../admin/four-letter-words.js'
 import { NOT_SERVING } from '../admin/four-letter-words.js'
 import type { Rates } from '../admin/recent-rates.js'
@@ -18,8 +18,6 @@ export interface AdminServerHost {
   readonly rates: () => readonly Rates[]
   /** `snapshot`: the whole state as a file, for who may have it. */
   readonly snapshot: (request: HttpRequest) => HttpAnswer | Promise<HttpAnswer>
-  /** `restore`: that file is put back. */
-  readonly restore: (request: HttpRequest) => HttpAnswer | Promise<HttpAnswer>
 }
 
 export const answerAdmin =
@@ -62,13 +60,16 @@ const commandList = (commandUrl: string): HttpAnswer => ({
   body: ALL_COMMANDS.map(({ names: [name] }) => `<a href="${commandUrl}/${name}">${name}</a>\n<br/>\n`).join(''),
 })
 
+const RESTORE_UNSUPPORTED =
+  'Restoring into a running ensemble is not supported. Stop all servers and run zab restore, ' +
+  'or copy a subtree with zab dump and zab load. See docs/operate.md.'
+
 const answerCommand = (host: AdminServerHost, request: HttpRequest, name: string): HttpAnswer | Promise<HttpAnswer> => {
   if (SNAPSHOT.names.includes(name)) return host.snapshot(request)
-  const isRestore = RESTORE.names.includes(name)
+  if (name === 'restore' || name === 'rest') return failure('restore', RESTORE_UNSUPPORTED, 501)
   const command = commandOf(name)
-  if ((isRestore || command?.isChange === true) && isFromOtherSite(request.headers))
+  if (command?.isChange === true && isFromOtherSite(request.headers))
     return failure(name, 'this changes something, and is not done for a page of another site', 403)
-  if (isRestore) return host.restore(request)
   if (command === undefined) return failure(name, `Unknown command: ${name}`)
   const [primary] = command.names
   const answer = run(command, host.server, request.query)

@@ -17,21 +17,17 @@ import { limits } from '../runtime/limits.js'
 import type { Log } from '../runtime/log.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
 import { isAskedByOwnName } from './guard.js'
-import { bodyOf } from './request-body.js'
 import type { Readers } from './readers.js'
 import { makeReaders } from './readers.js'
 import { ignoreMore, untilHead } from './request-head.js'
 
 export interface HttpRequest {
-  readonly method: string
   readonly path: string
   readonly query: URLSearchParams
   readonly headers: IncomingHttpHeaders
   readonly remoteAddress: string
   /** Of the certificate that who asks has proved to have. */
   readonly subject?: string | undefined
-  /** What is sent behind the head, once it is asked for; undefined: nothing, or nobody says how much. */
-  readonly body?: AsyncIterable<Uint8Array> | undefined
 }
 
 export interface HttpAnswer {
@@ -101,8 +97,8 @@ export const text = (status: number, body: string, headers: HttpAnswer['headers'
 
 const makeServer = (options: HttpPortOptions, readers: Readers): Server => {
   const respond = (request: IncomingMessage, response: ServerResponse): void => {
-    const body = bodyOf(request, response, options.idleTimeoutMs)
-    if (body === undefined) ignoreMore(request.socket)
+    // No command takes a request body, so it is discarded.
+    ignoreMore(request.socket)
     // Whoever waits for us does not idle.
     request.socket.setTimeout(0)
     // Who has gone needs no answer.
@@ -114,7 +110,7 @@ const makeServer = (options: HttpPortOptions, readers: Readers): Server => {
       response.destroy()
     }
     // In a slice of the turn, as all that may take its time.
-    options.turn.later(() => void answerTo(options, readers, request, response, body).catch(fail))
+    options.turn.later(() => void answerTo(options, readers, request, response).catch(fail))
   }
   // Heads have their time before they come here, and Node's parser sees no body: it would take each for one that is late.
   const server = createServer({ maxHeaderSize: limits.httpHeaderBytes, requestTimeout: 0 }, respond)
@@ -131,12 +127,9 @@ const answerTo = async (
   readers: Readers,
   request: IncomingMessage,
   response: ServerResponse,
-  body: HttpRequest['body'],
 ): Promise<void> => {
   const { socket } = request
-  const answer = await answerOf(options, request, body)
-  // Of a body that nobody wanted, or not to its end, the rest is read and dropped: who still sends hears no answer.
-  ignoreMore(socket)
+  const answer = await answerOf(options, request)
   const given = (): void => readers.given(socket)
   socket.setTimeout(options.idleTimeoutMs)
   given()
@@ -152,24 +145,18 @@ const answerTo = async (
 
 const HEADERS = { Connection: 'close', 'Cache-Control': 'no-store', 'X-Content-Type-Options': 'nosniff' }
 
-const answerOf = (
-  { answer }: HttpPortOptions,
-  request: IncomingMessage,
-  body: HttpRequest['body'],
-): HttpAnswer | Promise<HttpAnswer> => {
-  const { headers, method = 'GET', socket, url = '/' } = request
+const answerOf = ({ answer }: HttpPortOptions, request: IncomingMessage): HttpAnswer | Promise<HttpAnswer> => {
+  const { headers, socket, url = '/' } = request
   if (!isAskedByOwnName(headers.host, socket.localAddress ?? ''))
     return text(403, `${JSON.stringify(headers.host)} is no name of this machine; ask for localhost or an address\n`)
   if (!URL.canParse(url, 'http://server')) return text(400, 'this is no path\n')
   const { pathname, searchParams } = new URL(url, 'http://server')
   return answer({
-    method,
     path: pathname,
     query: searchParams,
     headers,
     remoteAddress: plainIp(socket.remoteAddress ?? ''),
     subject: provenSubject(socket),
-    body,
   })
 }
 

@@ -8,10 +8,7 @@ import { limits } from '../runtime/limits.js'
 const END = '\r\n\r\n'
 const isLineEnd = (byte: number): boolean => byte === 0x0d || byte === 0x0a
 
-/**
- * Calls `ready` with a socket from which the first head is read next, and by itself: what came behind it follows as a chunk of its
- * own. Or with a socket that sends too much.
- */
+/** Calls `ready` once the first head is complete or exceeds the limit. Bytes received after the head are discarded. */
 export const untilHead = (socket: Socket, ready: () => void): void => {
   let bytes: Buffer = Buffer.alloc(0)
   const hear = (): void => {
@@ -24,9 +21,7 @@ export const untilHead = (socket: Socket, ready: () => void): void => {
     const end = bytes.indexOf(END)
     if (end < 0 && bytes.length <= limits.httpHeaderBytes) return
     socket.off('readable', hear)
-    const rest = end < 0 ? bytes.length : end + END.length
-    if (rest < bytes.length) socket.unshift(bytes.subarray(rest))
-    socket.unshift(bytes.subarray(0, rest))
+    socket.unshift(end < 0 ? bytes : bytes.subarray(0, end + END.length))
     ready()
   }
   socket.on('readable', hear)

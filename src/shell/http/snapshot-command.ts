@@ -1,5 +1,5 @@
 /**
- * The command `snapshot`, for who may do everything: the whole state as a file that a data directory takes, and `restore`, too.
+ * The command `snapshot`, for who may do everything: the whole state as a file that a data directory takes.
  *
  * It holds what any access list of the tree protects. So an open root, which every tree begins with, opens this to nobody: an
  * entry of its list must name who asks, or be the superuser. (ZooKeeper 3.9 gives it to whoever makes up a name.)
@@ -17,9 +17,8 @@ import { snapshotChunks } from '../storage/snapshots.js'
 import { failure } from './admin-server.js'
 import type { HttpAnswer, HttpRequest } from './http-port.js'
 
-/** What the commands about the whole state have in common. */
 export interface SnapshotHost {
-  readonly settings: Pick<AdminServerSettings, 'givesSnapshots' | 'intervalMs' | 'restores'>
+  readonly settings: Pick<AdminServerSettings, 'givesSnapshots' | 'intervalMs'>
   /** Undefined: it does not serve, and its state may be about to be given up. */
   readonly database: () => Database | undefined
   /** Who a credential proves to be; undefined: it is none. */
@@ -54,9 +53,9 @@ export const makeSnapshotCommand = (
   }
 }
 
-/** Why who asks may not have, or replace, what every access list protects. Undefined: he may. */
-export const whyNotAll = (
-  host: Pick<SnapshotHost, 'authenticate' | 'isEverythingAllowed'>,
+/** Returns the HTTP status and reason if the caller may not read the whole tree. */
+const whyNotAll = (
+  host: SnapshotHost,
   database: Database,
   request: HttpRequest,
 ): readonly [status: number, reason: string] | undefined => {
@@ -89,17 +88,9 @@ const idsOf = (
   authorization: string,
   request: HttpRequest,
 ): readonly Id[] | undefined => {
-  const credential = credentialIn(authorization)
-  return credential && host.authenticate(request, credential.scheme, credential.proof)
-}
-
-/** Undefined: it is none. */
-export const credentialIn = (
-  authorization: string,
-): { readonly scheme: string; readonly proof: Uint8Array | null } | undefined => {
   const [scheme = '', proof, ...more] = authorization.split(' ', 3)
   if (more.length > 0 || authorization.length > limits.httpCredentialCharacters) return undefined
-  return { scheme, proof: proof === undefined ? null : new TextEncoder().encode(proof) }
+  return host.authenticate(request, scheme, proof === undefined ? null : new TextEncoder().encode(proof))
 }
 
 /** Made twice, since its size is told before it: the first time it is only counted. */

@@ -63,16 +63,6 @@ export const limits = {
   rateEveryMs: 5_000,
   /** Elections that the status page tells of. */
   recentPeriods: 8,
-  /** A file that is restored may, uncompressed, take so many percent of the memory of the machine or the container; a longer one is refused. */
-  restoredPercent: 25,
-  /** Its differences to what there is are written in transactions of so many operations, each one step of the leader, in which it serves nobody … */
-  restoredOperations: 1_000,
-  /** … and so many bytes, or `jute.maxbuffer` if that is less. */
-  restoredBytes: 1 * MIB,
-  /** Nodes that are compared in one slice, or so many pieces of 4 KiB of their data. */
-  comparedPerSlice: 500,
-  /** So often it is compared again because others have written what is in the way; then the restore ends, and says so. */
-  restoreAttempts: 20,
   /** So often it is measured by how much the event loop is late, while somebody may ask for metrics. */
   loopDelayEveryMs: 50,
 
@@ -84,7 +74,7 @@ export const limits = {
   streamSocketBytes: 256 * KIB,
   /** … and at most this much of it in one slice, so that a large snapshot does not hold up the rest. */
   streamSliceBytes: 64 * KIB,
-  /** Who sends or takes so much of a snapshot within each initLimit is waited for; who has one restored over HTTP, within `admin.idleTimeout`. */
+  /** Who sends or takes so much of a snapshot within each initLimit is waited for. */
   progressBytes: 256 * KIB,
   /** Learners for which the log on disk is still to be looked through; who comes beyond them gets a snapshot. */
   logSearches: 16,

@@ -13,13 +13,4 @@ export const memoryForPeer = (): Amount => ({
   bytes: (limits.heldPercent / 100) * memoryBytes(),
 })
 
-/**
- * What a file may hold that an administrator has this server take, beside all that it has. What is written of it becomes objects, on
- * every server: no more nodes than may come from a leader.
- */
-export const memoryForFile = (): Amount => ({
-  records: Math.floor(memoryForPeer().records),
-  bytes: Math.floor((limits.restoredPercent / 100) * memoryBytes()),
-})
-
 const memoryBytes = (): number => Math.min(totalmem(), process.constrainedMemory() || Infinity)

@@ -13,17 +13,13 @@ import type { Scraped } from '../admin/prometheus.js'
 import { metricsText } from '../admin/prometheus.js'
 import type { Address, AdminServerSettings, StartConfiguration } from '../configuration/start-configuration.js'
 import { answerAdmin } from '../http/admin-server.js'
-import type { HttpPort, HttpPortOptions, HttpRequest } from '../http/http-port.js'
+import type { HttpPort, HttpPortOptions } from '../http/http-port.js'
 import { openHttpPort, text } from '../http/http-port.js'
-import type { SnapshotHost } from '../http/snapshot-command.js'
-import { makeRestoreCommand } from '../http/restore-command.js'
-import { credentialIn, makeSnapshotCommand } from '../http/snapshot-command.js'
+import { makeSnapshotCommand } from '../http/snapshot-command.js'
 import { plaintext } from '../network/transport.js'
 import type { Log } from '../runtime/log.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
 import { measurePauses } from '../runtime/pauses.js'
-import type { Applicant, InProcessClients } from './in-process-clients.js'
-import { restoreFor } from './restoration.js'
 import type { Transports } from './transports.js'
 
 export interface HttpPortsHost {
@@ -34,7 +30,6 @@ export interface HttpPortsHost {
   readonly count: () => Counted
   readonly turn: LoopTurn
   readonly log: Log
-  readonly inProcess: Pick<InProcessClients, 'connect'>
   readonly transports: Pick<Transports, 'admin'>
 }
 
@@ -65,9 +60,7 @@ const openAdmin = (host: HttpPortsHost, settings: AdminServerSettings): Promise<
   const { administered, config, configuration, count, server, turn } = host
   const recent = keepRates(count)
   const { address, commandUrl, idleTimeoutMs } = settings
-  const { maxBufferBytes } = configuration
-  const restoration = { ...host, database: () => server().database, maxBufferBytes }
-  const whole: SnapshotHost = {
+  const snapshot = makeSnapshotCommand({
     settings,
     database: () => (server().service.kind === 'NotServing' ? undefined : server().database),
     authenticate: ({ remoteAddress, subject }, scheme, proof) =>
@@ -77,18 +70,8 @@ const openAdmin = (host: HttpPortsHost, settings: AdminServerSettings): Promise<
     isEverythingAllowed: configuration.skipAcl,
     turn,
     nowMs: () => performance.now(),
-  }
-  const answer = answerAdmin({
-    server: administered,
-    commandUrl,
-    rates: recent.rates,
-    snapshot: makeSnapshotCommand(whole),
-    restore: makeRestoreCommand({
-      ...whole,
-      maxBufferBytes,
-      restore: (tree, request) => restoreFor(applicantOf(request), tree, restoration),
-    }),
   })
+  const answer = answerAdmin({ server: administered, commandUrl, rates: recent.rates, snapshot })
   return open(
     host,
     'the admin server',
@@ -96,12 +79,6 @@ const openAdmin = (host: HttpPortsHost, settings: AdminServerSettings): Promise<
     { address, transport: host.transports.admin, idleTimeoutMs, answer },
     recent.stop,
   )
-}
-
-/** As a client who asks would have to prove by the network what he has proved here. */
-const applicantOf = ({ headers, remoteAddress, subject }: HttpRequest): Applicant => {
-  const credential = credentialIn(headers.authorization ?? '')
-  return { address: remoteAddress, subject, credential: credential?.scheme === 'x509' ? undefined : credential }
 }
 
 const METRICS_IDLE_MS = 30_000

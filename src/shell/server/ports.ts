@@ -16,15 +16,12 @@ import type { LoopTurn } from '../runtime/loop-turn.js'
 import type { StatisticsRecorder } from '../runtime/statistics.js'
 import { descriptorShares, maxFileDescriptors } from './descriptors.js'
 import type { ServerEngine } from './engine.js'
-import type { InProcessClients } from './in-process-clients.js'
-import { makeInProcessClients } from './in-process-clients.js'
 import type { Transports } from './transports.js'
 
 export interface ServerPorts {
   readonly quorum: QuorumPort
   readonly election: ElectionLinks
   readonly clients: ClientPort
-  readonly inProcess: InProcessClients
 }
 
 /** What they stand in. */
@@ -64,9 +61,7 @@ export const makePorts = (host: PortsHost): ServerPorts => {
   })
   doorkeeper.expect(ensemble.members.map(({ id }) => id))
   const firstPacketTimeoutMs = limits.firstPacketTicks * configuration.tickTimeMs
-  const inProcess = makeInProcessClients(engine.dispatch, turn)
   return {
-    inProcess,
     quorum: makeQuorumPort({
       ...shared,
       transport: transports.servers,
@@ -88,16 +83,14 @@ export const makePorts = (host: PortsHost): ServerPorts => {
       handshakeTimeoutMs: firstPacketTimeoutMs,
       received: host.notified,
     }),
-    clients: inProcess.behind(
-      makeClientPort({
-        ...shared,
-        maxFrameBytes: Math.min(configuration.maxBufferBytes, LARGEST_MAX_BUFFER_BYTES),
-        maxConnectionsPerHost: configuration.maxClientCnxns,
-        maxConnections: descriptorShares(maxFileDescriptors(), configuration.maxCnxns).clients,
-        answerWord: host.answerWord,
-        isServing: host.isServing,
-      }),
-    ),
+    clients: makeClientPort({
+      ...shared,
+      maxFrameBytes: Math.min(configuration.maxBufferBytes, LARGEST_MAX_BUFFER_BYTES),
+      maxConnectionsPerHost: configuration.maxClientCnxns,
+      maxConnections: descriptorShares(maxFileDescriptors(), configuration.maxCnxns).clients,
+      answerWord: host.answerWord,
+      isServing: host.isServing,
+    }),
   }
 }
 

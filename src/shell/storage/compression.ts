@@ -62,37 +62,9 @@ const BEGINNING = 2
 export const compressionIn = async (file: File): Promise<Compression> => {
   const bytes = new Uint8Array(BEGINNING)
   await file.read(bytes, bytes.length, 0)
-  return compressionBy(bytes)
-}
-
-const compressionBy = (bytes: Uint8Array): Compression =>
-  (['gz', 'snappy'] as const).find((one) => BEGINNINGS[one].every((byte, index) => byte === bytes[index])) ?? 'none'
-
-/**
- * What a stream without a name stands for, compressed or not. Iterating throws as `uncompressed` does. Whoever stops early ends the
- * stream, too.
- */
-export async function* unpacked(chunks: Chunks): AsyncGenerator<Uint8Array, void> {
-  const rest = chunks[Symbol.asyncIterator]()
-  try {
-    let beginning: Uint8Array = new Uint8Array(0)
-    for (let next = await rest.next(); next.done !== true; next = await rest.next()) {
-      beginning = Buffer.concat([beginning, next.value])
-      if (beginning.length >= BEGINNING) break
-    }
-    yield* uncompressed(compressionBy(beginning), withBeginning(beginning, rest))
-  } finally {
-    // Not waited for: what unpacks looks ahead, and a generator ends when the chunk has come for which it is waiting.
-    rest.return?.().catch(() => undefined)
-  }
-}
-
-async function* withBeginning(
-  beginning: Uint8Array,
-  rest: AsyncIterator<Uint8Array, unknown>,
-): AsyncGenerator<Uint8Array, void> {
-  yield beginning
-  for (let next = await rest.next(); next.done !== true; next = await rest.next()) yield next.value
+  return (
+    (['gz', 'snappy'] as const).find((one) => BEGINNINGS[one].every((byte, index) => byte === bytes[index])) ?? 'none'
+  )
 }
 
 /** The name under which ZooKeeper looks for it. */

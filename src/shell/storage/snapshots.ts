@@ -7,23 +7,12 @@ import * as Zxids from '../../core/zxid.js'
 import type { Database } from '../../service/database.js'
 import { digestOf } from '../../service/database.js'
 import { databaseFold, itemsOf } from '../../service/snapshot.js'
-import type { DatabaseBuilder, SnapshotFold } from '../../service/snapshot.js'
 import { showWireError } from '../../wire/error.js'
-import type { Amount } from '../../wire/quorum.js'
 import type { DecodedSnapshotFile } from '../../wire/snapshot-file.js'
 import { encodeSnapshotFile, isCompleteSnapshotFile, SnapshotFileDecoder } from '../../wire/snapshot-file.js'
 import { limits } from '../runtime/limits.js'
-import { problemOf } from '../runtime/problem.js'
 import type { Compression } from './compression.js'
-import {
-  compressed,
-  compressionIn,
-  compressionOf,
-  uncompressed,
-  unpacked,
-  withoutSuffix,
-  withSuffix,
-} from './compression.js'
+import { compressed, compressionIn, compressionOf, uncompressed, withoutSuffix, withSuffix } from './compression.js'
 import { StorageFailure } from './error.js'
 import type { File, FileSystem } from './file-system.js'
 import { withFile } from './file-system.js'
@@ -104,43 +93,6 @@ export const giveName = async (
 ): Promise<void> => {
   const compression = await withFile(fileSystem, from, compressionIn)
   await fileSystem.rename(from, path.join(dataDirectory, withSuffix(fileName('snapshot', zxid), compression)))
-}
-
-/** Without the sessions: who comes with a file has not been let in for theirs. */
-const nodesFold: SnapshotFold<Database, DatabaseBuilder> = {
-  ...databaseFold,
-  add: (builder, item) => (item.kind === 'session' ? builder : databaseFold.add(builder, item)),
-}
-
-/**
- * The same from a stream, compressed or not, of the state of one moment. Left: in words, why it is none.
- *
- * @param most nodes, and bytes of what it stands for, uncompressed
- * @param longestField string or buffer in it
- */
-export const readSnapshotStream = async (
-  chunks: AsyncIterable<Uint8Array>,
-  most: Amount,
-  longestField: number,
-): Promise<Either<string, DecodedSnapshotFile<Database>>> => {
-  const decoder = new SnapshotFileDecoder(nodesFold, longestField)
-  let bytes = 0
-  try {
-    for await (const chunk of unpacked(chunks)) {
-      bytes += chunk.length
-      if (bytes > most.bytes) return left(`it is longer than ${most.bytes} bytes`)
-      const fed = decoder.feed(chunk)
-      if (isLeft(fed)) return left(showWireError(fed.left))
-    }
-  } catch (thrown) {
-    return left(problemOf(thrown))
-  }
-  const decoded = decoder.finish(Zxids.ZERO)
-  if (isLeft(decoded)) return left(showWireError(decoded.left))
-  // They are packed, outside the heap, until they are written.
-  if (decoded.right.database.tree.nodeCount > most.records) return left(`it has more than ${most.records} nodes`)
-  const exact = exactPointOf(decoded.right)
-  return isLeft(exact) ? exact : decoded
 }
 
 /**

@@ -228,3 +228,7 @@ describe.each(['observerMasterPort', 'zookeeper.observerMasterPort'])('%s', (key
     expect(outcome(`${key}=0`)).toBe(`note: ${key}`)
   })
 })
+
+it.each(['true', 'false'])('accepts admin.restore.enabled=%s as a key without effect', (value) => {
+  expect(outcome(`admin.restore.enabled=${value}`)).toBe('note: admin.restore.enabled')
+})

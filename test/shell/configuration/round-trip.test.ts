@@ -64,7 +64,6 @@ const settings: fc.Arbitrary<Settings> = fc
         commandUrl: fc.constantFrom('/commands', '/zk/admin'),
         idleTimeoutMs: fc.integer({ min: 1, max: 60_000 }),
         givesSnapshots: fc.boolean(),
-        restores: fc.boolean(),
         intervalMs: fc.nat(1000),
       }),
       { nil: undefined },

@@ -70,7 +70,6 @@ const DEFAULTS: Settings = {
     tls: undefined,
     maySpeakPlaintext: true,
     givesSnapshots: true,
-    restores: true,
     intervalMs: 300_000,
   },
   metricsAddress: undefined,

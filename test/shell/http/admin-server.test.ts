@@ -19,8 +19,7 @@ const ask = async (path: string, headers: Readonly<Record<string, string>> = {},
     commandUrl: '/commands',
     rates: () => [],
     snapshot: () => text(200, 'all of it'),
-    restore: () => text(501, 'not here'),
-  })({ method: 'GET', path, query: new URLSearchParams(), headers, remoteAddress: '127.0.0.1' })
+  })({ path, query: new URLSearchParams(), headers, remoteAddress: '127.0.0.1' })
   return { ...answer, body: Array.from(answer.body, String).join('') }
 }
 
@@ -32,13 +31,12 @@ describe('the admin server', () => {
       for (const name of names)
         expect(JSON.parse((await ask(`/commands/${name}`)).body)).toMatchObject({ command: names[0] })
     expect((await ask('/commands/snap')).body).toBe('all of it')
-    expect((await ask('/commands/rest')).body).toBe('not here')
   })
 
   it('lists them', async () => {
     const { body } = await ask('/commands')
     expect(body.startsWith('<a href="/commands/configuration">configuration</a>\n<br/>\n')).toBe(true)
-    expect(body.match(/<a /g)).toHaveLength(COMMANDS.length + 2)
+    expect(body.match(/<a /g)).toHaveLength(COMMANDS.length + 1)
   })
 
   it('has the errors of ZooKeeper', async () => {

@@ -38,11 +38,11 @@ const start = async (answer: HttpPortOptions['answer'], port = 0, idleTimeoutMs 
 
 describe('a port for HTTP', () => {
   it('hands on what is asked for, and closes each connection after its answer', async () => {
-    const { port } = await start(({ method, path, query, remoteAddress }) =>
-      text(200, JSON.stringify([method, path, query.get('b'), remoteAddress])),
+    const { port } = await start(({ path, query, remoteAddress }) =>
+      text(200, JSON.stringify([path, query.get('b'), remoteAddress])),
     )
     const answer = await get(port, '/a%20b?b=1')
-    expect(JSON.parse(answer.text)).toEqual(['GET', '/a%20b', '1', '127.0.0.1'])
+    expect(JSON.parse(answer.text)).toEqual(['/a%20b', '1', '127.0.0.1'])
     expect(answer.headers.get('connection')).toBe('close')
   })
 
@@ -95,42 +95,27 @@ describe('a port for HTTP', () => {
     expect(answer).not.toContain('secret')
   })
 
-  it('gives a body to who wants it, and takes no part of it for a request', async () => {
+  it('discards a request body without parsing it as further requests', async () => {
     const asked: string[] = []
-    const { port } = await start(async ({ body, path }) => {
+    const { port } = await start(({ path }) => {
       asked.push(path)
-      let text = ''
-      if (path === '/wanted') for await (const chunk of body ?? []) text += Buffer.from(chunk).toString()
-      return { status: 200, type: 'text/plain', body: `${text.length} ${text.slice(0, 5)}` }
+      return text(200, 'fine')
     })
     const hidden = 'GET /hidden HTTP/1.1\r\nHost: localhost\r\n\r\n'
-    const long = hidden.repeat(10_000)
-    for (const [path, answer] of [
-      ['/wanted', `${long.length} GET /`],
-      ['/unwanted', '0 '],
-    ] as const) {
-      const socket = await open(port)
-      const end = closed(socket)
-      socket.write(`POST ${path} HTTP/1.1\r\nHost: localhost\r\nContent-Length: ${long.length}\r\n\r\n${long}${hidden}`)
-      expect(await end).toMatch(new RegExp(`\r\n\r\n${answer}$`))
-    }
-    expect(asked).toEqual(['/wanted', '/unwanted'])
+    const body = hidden.repeat(10_000)
+    const socket = await open(port)
+    const end = closed(socket)
+    socket.write(`POST /first HTTP/1.1\r\nHost: localhost\r\nContent-Length: ${body.length}\r\n\r\n${body}${hidden}`)
+    expect(await end).toMatch(/\r\n\r\nfine$/)
+    expect(asked).toEqual(['/first'])
   })
 
-  it('asks for a body that is offered, and cuts off who sends it too slowly', async () => {
-    const { port } = await start(
-      async ({ body }) => {
-        for await (const chunk of body ?? []) expect(chunk.length).toBe(1)
-        return text(200, 'fine')
-      },
-      0,
-      200,
-    )
+  it('responds to Expect: 100-continue without requesting the body', async () => {
+    const { port } = await start(() => text(200, 'fine'))
     const socket = await open(port)
     const end = closed(socket)
     socket.write('POST / HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n')
-    socket.once('data', () => socket.write('x'))
-    expect(await end).toBe('HTTP/1.1 100 Continue\r\n\r\n')
+    expect(await end).toMatch(/^HTTP\/1\.1 200 /)
   })
 
   it('closes who sends too much, nonsense, or nothing for too long', async () => {

@@ -15,7 +15,7 @@ import { messageWith } from '../../support/messages.js'
 const ZOOKEEPER_NOT_AUTHORIZED = 'Not authorized'
 const ZOOKEEPER_NOT_SERVING = 'This ZooKeeper instance is not currently serving requests'
 
-const SETTINGS = { givesSnapshots: true, restores: true, intervalMs: 1000 }
+const SETTINGS = { givesSnapshots: true, intervalMs: 1000 }
 
 const ADMIN = { scheme: 'digest', id: 'admin:hash' }
 const OTHER = { scheme: 'digest', id: 'other:hash' }
@@ -46,7 +46,6 @@ const make = (changes: Partial<SnapshotHost> = {}) => {
 }
 
 const requestOf = (authorization?: string, others: Readonly<Record<string, string>> = {}): HttpRequest => ({
-  method: 'GET',
   path: '/commands/snapshot',
   query: new URLSearchParams(),
   headers: authorization === undefined ? others : { ...others, authorization },

@@ -16,7 +16,7 @@ import type { TestServer } from './support.js'
 import { startTestServer } from './support.js'
 import { secret } from '../../../src/service/secret.js'
 import { sharedDirectory, temporaryDirectory } from '../../support/ensemble.js'
-import { eventLine } from '../../support/messages.js'
+import { eventLine, messageWith } from '../../support/messages.js'
 
 const started: TestServer[] = []
 
@@ -38,7 +38,6 @@ const start = async (
       maySpeakPlaintext,
       tls: tls && (await withKeys(tls)),
       givesSnapshots: true,
-      restores: true,
       intervalMs: 0,
     },
     // The scheme x509 is served where clients speak TLS.
@@ -68,6 +67,16 @@ it('gives all data to the superuser, and to nobody else', async () => {
   expect(whole.text).toMatch(/^ZKSN[^]*\/zookeeper\/quota/)
   expect((await get(admin, '/zk/snapshot', { authorization: 'digest super:other' })).status).toBe(403)
   expect((await get(admin, '/zk/snapshot')).status).toBe(401)
+})
+
+it('refuses the restore command and names the alternatives', async () => {
+  const { admin = 0 } = (await start(0, 0)).ports
+  const error = messageWith('zab restore', 'zab dump', 'zab load')
+  for (const name of ['restore', 'rest'])
+    for (const options of [{ method: 'GET' }, { method: 'POST', body: 'ZKSN' }]) {
+      const response = await fetch(`http://127.0.0.1:${admin}/zk/${name}`, options)
+      expect([response.status, await response.json()]).toEqual([501, { command: 'restore', error }])
+    }
 })
 
 describe('by TLS', () => {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import * as path from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import fc from 'fast-check'
-import { isLeft, isRight, left } from 'fp-ts/lib/Either.js'
+import { isLeft, isRight } from 'fp-ts/lib/Either.js'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { zxid } from '../../../src/core/zxid.js'
 import { digestOf, empty } from '../../../src/service/database.js'
@@ -17,14 +17,7 @@ import {
   uncompress,
   uncompressedStream,
 } from '../../../src/shell/storage/snappy.js'
-import {
-  giveName,
-  looksComplete,
-  readSnapshot,
-  readSnapshotStream,
-  snapshotChunks,
-  writeSnapshot,
-} from '../../../src/shell/storage/snapshots.js'
+import { giveName, looksComplete, readSnapshot, writeSnapshot } from '../../../src/shell/storage/snapshots.js'
 import { messageWith } from '../../support/messages.js'
 
 async function* chunks(...all: readonly Uint8Array[]): AsyncGenerator<Uint8Array, void> {
@@ -94,39 +87,6 @@ describe('snappy', () => {
         },
       ),
     )
-  })
-})
-
-describe('a snapshot that comes as a stream', () => {
-  const most = { records: 10, bytes: 1_000_000 }
-
-  it.each([
-    ['none', (input: Uint8Array) => input],
-    ['gz', (input: Uint8Array) => gzipSync(input)],
-    ['snappy', (input: Uint8Array) => gather(compressedStream(chunks(input)))],
-  ] as const)('(%s) and is refused ends where it comes from', async (_, pack) => {
-    let ended: () => void = () => undefined
-    const hasEnded = new Promise<void>((resolve) => {
-      ended = resolve
-    })
-    async function* endless(): AsyncGenerator<Uint8Array, void> {
-      try {
-        yield await pack(new TextEncoder().encode('no snapshot, but long enough to be told'))
-        for (;;) yield Promise.resolve(new Uint8Array(10))
-      } finally {
-        ended()
-      }
-    }
-    expect(isLeft(await readSnapshotStream(endless(), most, 1000))).toBe(true)
-    await hasEnded
-  })
-
-  it('may have so many nodes, which all servers will hold, and so many bytes', async () => {
-    const read = (changes: Partial<typeof most>) =>
-      readSnapshotStream(chunks(...snapshotChunks(zxid(1, 5), empty)), { ...most, ...changes }, 1000)
-    expect(isRight(await read({}))).toBe(true)
-    expect(await read({ records: 1 })).toEqual(left(messageWith(1)))
-    expect(await read({ bytes: 10 })).toEqual(left(messageWith(10)))
   })
 })
 
