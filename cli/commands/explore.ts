@@ -72,10 +72,6 @@ export const addExplore: AddCommand = (program, finish) => {
     )
     .option('--max-seconds <number>', 'end after this time', integerBetween(1, 10_000_000))
     .option('--workers <number>', 'threads', integerBetween(1, 64), availableParallelism())
-    .option('--checkpoint <folder>', 'write a checkpoint there now and then, and when it has to end')
-    .option('--checkpoint-every <seconds>', 'how often', integerBetween(1, 1_000_000), 600)
-    .option('--resume <folder>', 'go on from the checkpoint there')
-    .option('--nightly <folder>', 'all bounds of the nightly exploration, with their checkpoints there')
     .option('--json', 'one JSON object instead of text')
     .action(async (flags: Flags) => {
       const { exploreCommand } = await import('../explore/explore.js')

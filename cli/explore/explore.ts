@@ -1,6 +1,4 @@
 /** What `zab explore` does. It is loaded when it is asked for. */
-import { rmSync } from 'node:fs'
-import { isLeft } from 'fp-ts/lib/Either.js'
 import type { Bounds } from '../../proofs/exploration/system/bounds.js'
 import { boundsOf, fastBoundsOf } from '../../proofs/exploration/system/bounds.js'
 import { MAXIMAL_SERVERS } from '../../proofs/exploration/system/configurations.js'
@@ -9,14 +7,8 @@ import { confirmed, explore, fewerAndFewer } from '../../proofs/exploration/expl
 import type { Reductions } from '../../proofs/exploration/reductions.js'
 import { allReductions, noReductions } from '../../proofs/exploration/reductions.js'
 import type { Rules } from '../../src/core/rules.js'
-import { makeDirectorySync } from '../../src/shell/storage/make-directory.js'
 import { EXIT } from '../exit-code.js'
 import type { Flags } from './flags.js'
-import type { NightlyRun, NightlyResult } from './nightly.js'
-import { nightlyRuns, nameOfRun, runNightly } from './nightly.js'
-import type { Header } from './parallel/checkpoint.js'
-import { readHeader } from './parallel/checkpoint.js'
-import { digestOfSources } from './sources.js'
 import type { ParallelOptions } from './parallel/explore.js'
 import { exploreInParallel } from './parallel/explore.js'
 import type { Finished } from './render.js'
@@ -24,7 +16,6 @@ import { renderJson, renderText } from './render.js'
 import { rulesNamed, variations } from './variations.js'
 import type { BudgetWatch } from './watch.js'
 import { watchFor } from './watch.js'
-import { problemOf } from '../../src/shell/runtime/problem.js'
 
 const exitCodes: Readonly<Record<Exploration['verdict'], number>> = {
   Held: EXIT.held,
@@ -33,13 +24,7 @@ const exitCodes: Readonly<Record<Exploration['verdict'], number>> = {
 }
 
 export const exploreCommand = async (flags: Flags): Promise<number> => {
-  const unwritable = [flags.checkpoint, flags.nightly].map(whyUnwritable).find((why) => why !== undefined)
-  if (unwritable !== undefined) {
-    process.stderr.write(`error: ${unwritable}\n`)
-    return EXIT.usage
-  }
-  if (flags.nightly !== undefined) return exploreNightly(flags, flags.nightly)
-  const plan = flags.resume === undefined ? planOf(flags) : resumedPlan(flags, flags.resume)
+  const plan = planOf(flags)
   if (typeof plan === 'string') {
     process.stderr.write(`error: ${plan}\n`)
     return EXIT.usage
@@ -47,18 +32,6 @@ export const exploreCommand = async (flags: Flags): Promise<number> => {
   const finished = await carryOut(plan, flags)
   process.stdout.write(`${flags.json === true ? renderJson(finished) : renderText(finished)}\n`)
   return exitCodes[finished.exploration.verdict]
-}
-
-/** Better now than after hours. */
-const whyUnwritable = (folder: string | undefined): string | undefined => {
-  if (folder === undefined) return undefined
-  try {
-    makeDirectorySync(`${folder}.partial`)
-    rmSync(`${folder}.partial`, { recursive: true })
-    return undefined
-  } catch (error) {
-    return `${folder} cannot be written: ${problemOf(error)}; choose another folder`
-  }
 }
 
 // --- plans
@@ -69,8 +42,6 @@ interface Plan {
   readonly rulesName: string | undefined
   readonly reductions: Reductions
   readonly workers: number
-  readonly checkpoint: string | undefined
-  readonly resume: { readonly folder: string; readonly header: Header } | undefined
 }
 
 /** Or what is wrong with the flags. */
@@ -84,26 +55,6 @@ const planOf = (flags: Flags): Plan | string => {
     rulesName: flags.rules,
     reductions: flags.reductions ? allReductions : noReductions,
     workers: flags.workers,
-    checkpoint: flags.checkpoint,
-    resume: undefined,
-  }
-}
-
-/** What the checkpoint is of; bounds and rules among the flags do not matter. */
-const resumedPlan = (flags: Flags, folder: string): Plan | string => {
-  const header = readHeader(folder)
-  if (isLeft(header)) return header.left
-  const { sources, bounds, rules, reductions, partitions } = header.right
-  if (sources !== digestOfSources())
-    return `${folder} is of other sources (${sources}) than these (${digestOfSources()}): explore anew`
-  return {
-    bounds,
-    rulesName: rules === 'zab' ? undefined : rules,
-    reductions,
-    // Each partition has its own states.
-    workers: partitions,
-    checkpoint: flags.checkpoint ?? folder,
-    resume: { folder, header: header.right },
   }
 }
 
@@ -149,10 +100,10 @@ const whyNotReconfigured = (flags: Flags): string | undefined => {
 
 const carryOut = async (plan: Plan, flags: Flags): Promise<Finished> => {
   const begunMs = performance.now()
-  const watch = watchFor(flags, !isAlone(plan), plan.checkpoint !== undefined, plan.resume?.header.seconds ?? 0)
+  const watch = watchFor(flags, !isAlone(plan))
   try {
     const exploration = await exploreAll(plan, flags, watch)
-    const seconds = (performance.now() - begunMs) / 1000 + (plan.resume?.header.seconds ?? 0)
+    const seconds = (performance.now() - begunMs) / 1000
     return {
       exploration,
       bounds: plan.bounds,
@@ -165,7 +116,7 @@ const carryOut = async (plan: Plan, flags: Flags): Promise<Finished> => {
   }
 }
 
-const isAlone = ({ workers, checkpoint }: Plan): boolean => workers === 1 && checkpoint === undefined
+const isAlone = ({ workers }: Plan): boolean => workers === 1
 
 /** In this thread if that is enough. What is found is walked again without reductions. */
 const exploreAll = async (plan: Plan, flags: Flags, watch: BudgetWatch): Promise<Exploration> => {
@@ -176,18 +127,12 @@ const exploreAll = async (plan: Plan, flags: Flags, watch: BudgetWatch): Promise
   for (const reductions of fewerAndFewer(plan.reductions)) {
     const exploration = confirmed(
       options,
-      await exploreInParallel(parallelOptions({ ...plan, ...begin(plan, reductions) }, rules, flags, watch)),
+      await exploreInParallel(parallelOptions({ ...plan, reductions }, rules, flags, watch)),
     )
     if (exploration !== undefined) return exploration
   }
   throw new Error('a path without reductions cannot be walked again')
 }
-
-/** A checkpoint is of no use with other reductions. */
-const begin = (plan: Plan, reductions: Reductions): Pick<Plan, 'reductions' | 'resume'> => ({
-  reductions,
-  resume: reductions === plan.reductions ? plan.resume : undefined,
-})
 
 const parallelOptions = (plan: Plan, rules: Rules, flags: Flags, watch: BudgetWatch): ParallelOptions => ({
   bounds: plan.bounds,
@@ -197,44 +142,5 @@ const parallelOptions = (plan: Plan, rules: Rules, flags: Flags, watch: BudgetWa
   maxStates: flags.maxStates,
   maxBytes: flags.maxMegabytes * 1e6,
   partitions: plan.workers,
-  sources: digestOfSources(),
   mayGoOn: watch.wish,
-  ...(plan.checkpoint === undefined
-    ? {}
-    : { checkpoint: { folder: plan.checkpoint, everySeconds: flags.checkpointEvery } }),
-  ...(plan.resume === undefined ? {} : { resume: plan.resume }),
 })
-
-// --- marks
-
-const exploreNightly = (flags: Flags, folder: string): Promise<number> =>
-  runNightly(nightlyRuns, folder, {
-    sources: digestOfSources(),
-    say: (line) => process.stdout.write(`${line}\n`),
-    explore: async (run, place) => {
-      const plan = planOfRun(run, flags, place)
-      if (typeof plan === 'string') throw new Error(`${nameOfRun(run)}: ${plan}`)
-      const finished = await carryOut(plan, flags)
-      const { verdict, states } = finished.exploration
-      if (verdict === 'Violated') process.stdout.write(`${renderText(finished)}\n`)
-      const result: NightlyResult = { verdict, states }
-      return result
-    },
-  })
-
-const planOfRun = ({ bounds }: NightlyRun, flags: Flags, place: string): Plan | string => {
-  const [servers, transactions, timeouts, restarts, joiners = 0, reconfigurations = 0] = bounds
-  const anew = planOf({
-    ...flags,
-    servers,
-    transactions,
-    timeouts,
-    restarts,
-    joiners,
-    reconfigurations,
-    checkpoint: place,
-  })
-  const header = readHeader(place)
-  const isOfThese = !isLeft(header) && header.right.sources === digestOfSources()
-  return isOfThese ? resumedPlan({ ...flags, checkpoint: place }, place) : anew
-}

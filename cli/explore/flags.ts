@@ -23,12 +23,5 @@ export interface Flags {
   readonly maxSeconds?: number
   /** Threads. */
   readonly workers: number
-  /** Folder for checkpoints, and seconds from one to the next. */
-  readonly checkpoint?: string
-  readonly checkpointEvery: number
-  /** Folder of the checkpoint to go on from. */
-  readonly resume?: string
-  /** Folder for the checkpoints of the nightly exploration. */
-  readonly nightly?: string
   readonly json?: true
 }

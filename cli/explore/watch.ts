@@ -9,24 +9,14 @@ export interface BudgetWatch {
   readonly end: () => void
 }
 
-/**
- * `isElsewhere`: other threads explore. `canPause`: what is asked to end, by the clock, by its memory or by Ctrl-C, ends with the level and a checkpoint; a second
- * Ctrl-C ends it at once. `before`: seconds that it has taken already.
- */
-export const watchFor = (
-  { maxSeconds, maxMegabytes }: Flags,
-  isElsewhere: boolean,
-  canPause: boolean,
-  before: number,
-): BudgetWatch => {
+/** `isElsewhere`: other threads explore. */
+export const watchFor = ({ maxSeconds, maxMegabytes }: Flags, isElsewhere: boolean): BudgetWatch => {
   const line = makeProgressLine(process.stderr)
   const begunMs = performance.now()
   let interrupts = 0
 
   const interrupt = (): void => {
     interrupts += 1
-    if (canPause && interrupts === 1)
-      line.note('a checkpoint will be written at the end of this level; once more to end at once')
   }
   // In one thread nobody would be there to hear the signal: it ends the process, as usual.
   const signals = isElsewhere ? (['SIGINT', 'SIGTERM'] as const) : []
@@ -34,11 +24,10 @@ export const watchFor = (
 
   return {
     wish: (progress) => {
-      line.tick((elapsedMs) => renderProgress(progress, before + elapsedMs / 1000, process.memoryUsage.rss()))
-      if (interrupts > (canPause ? 1 : 0)) return 'end'
+      line.tick((elapsedMs) => renderProgress(progress, elapsedMs / 1000, process.memoryUsage.rss()))
       const isOver = (performance.now() - begunMs) / 1000 >= (maxSeconds ?? Infinity) || interrupts > 0
       const isLarge = process.memoryUsage.rss() >= maxMegabytes * 1e6
-      return !isOver && !isLarge ? 'go on' : canPause ? 'pause' : 'end'
+      return !isOver && !isLarge ? 'go on' : 'end'
     },
     end: () => {
       for (const signal of signals) process.off(signal, interrupt)

@@ -1,4 +1,4 @@
-/** Checkpoints are marked with the release that wrote them, so it must be known, from the sources too. */
+/** The project version is available when running from source. */
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { projectVersion } from '../../cli/project-version.js'

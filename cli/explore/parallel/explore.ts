@@ -1,4 +1,4 @@
-/** An exploration by several threads, each with a partition of the states, with checkpoints to go on from. */
+/** An exploration by several threads, each with a partition of the states. */
 import { startThread as openThread } from '../../../oracle/runners/thread.js'
 import type { Bounds } from '../../../proofs/exploration/system/bounds.js'
 import { makeModel } from '../../../proofs/exploration/model.js'
@@ -7,13 +7,10 @@ import type { Coordination } from '../../../proofs/exploration/engine/parallel/s
 import {
   FIGURES,
   REASONS,
-  clearStop,
   isComplete,
   levelOf,
   makeCoordination,
-  reasonOf,
   rowWidth,
-  setLevel,
   stop,
 } from '../../../proofs/exploration/engine/parallel/searcher.js'
 import { makeRingMemory } from '../../../proofs/exploration/engine/parallel/ring.js'
@@ -22,8 +19,6 @@ import { makeSharedTable, tableBytes, tableSize } from '../../../proofs/explorat
 import type { Reductions } from '../../../proofs/exploration/reductions.js'
 import { pathOf } from '../../../proofs/exploration/engine/path.js'
 import type { Rules } from '../../../src/core/rules.js'
-import type { Header } from './checkpoint.js'
-import { readTables, writeCheckpoint } from './checkpoint.js'
 import type { Found, FromWorker, Start, ToWorker } from './protocol.js'
 
 // --- model
@@ -38,13 +33,7 @@ export interface ParallelOptions {
   /** Memory that may be used in all, about. */
   readonly maxBytes: number
   readonly partitions: number
-  readonly sources: string
-  /** Where to put checkpoints, and after how long the next one. */
-  readonly checkpoint?: { readonly folder: string; readonly everySeconds: number }
-  /** To go on from. */
-  readonly resume?: { readonly folder: string; readonly header: Header }
-  /** Asked now and then. `pause`: at the end of the level, with a checkpoint. */
-  readonly mayGoOn: (progress: Progress) => 'go on' | 'pause' | 'end'
+  readonly mayGoOn: (progress: Progress) => 'go on' | 'end'
 }
 
 /** Fractions of the memory that the tables get, and bytes that a value is reckoned with. */
@@ -70,17 +59,13 @@ const WORKER = new URL(`./worker${import.meta.url.endsWith('.ts') ? '.ts' : '.js
 // --- operations
 
 export const exploreInParallel = async (options: ParallelOptions): Promise<Exploration> => {
-  const { bounds, rules, reductions, partitions: count, resume } = options
+  const { bounds, rules, reductions, partitions: count } = options
   const model = makeModel({ bounds, rules, reductions })
   const tables = makeTables(options.maxBytes)
   const width = rowWidth(model.width)
   const coordination = makeCoordination(
     Array.from({ length: count }, () => Array.from({ length: count }, () => makeRingMemory(width))),
   )
-  if (resume !== undefined) {
-    readTables(resume.folder, resume.header, tables)
-    setLevel(coordination, resume.header.level)
-  }
   const found: Found[] = []
   const partitions = Array.from({ length: count }, (_, index) =>
     startThread(startOf(options, index, tables, coordination), (one) => found.push(one)),
@@ -114,7 +99,7 @@ export const exploreInParallel = async (options: ParallelOptions): Promise<Explo
 }
 
 const startOf = (
-  { bounds, rulesName, reductions, maxStates, partitions, resume }: ParallelOptions,
+  { bounds, rulesName, reductions, maxStates, partitions }: ParallelOptions,
   index: number,
   tables: Start['tables'],
   coordination: Coordination,
@@ -126,63 +111,23 @@ const startOf = (
   tables,
   coordination,
   maxStates: Math.ceil(maxStates / partitions),
-  from: resume?.folder,
 })
 
-/** Level after level, with a checkpoint now and then. */
 const runToTheEnd = async (
   options: ParallelOptions,
   partitions: readonly PartitionThread[],
   tables: Start['tables'],
   coordination: Coordination,
 ): Promise<void> => {
-  const { checkpoint, mayGoOn } = options
-  let savedMs = performance.now()
   const watch = setInterval(() => {
-    const wish = mayGoOn(progressOf(coordination, tables))
-    const isDue = checkpoint !== undefined && performance.now() - savedMs > checkpoint.everySeconds * 1000
-    if (wish === 'end') stop(coordination, REASONS.asked)
-    else if (wish === 'pause' || isDue) stop(coordination, REASONS.checkpoint)
+    if (options.mayGoOn(progressOf(coordination, tables)) === 'end') stop(coordination, REASONS.asked)
   }, LOOK_MS)
   try {
-    for (;;) {
-      await Promise.all(partitions.map(({ run }) => run()))
-      if (reasonOf(coordination) !== REASONS.checkpoint || isComplete(coordination)) return
-      if (checkpoint !== undefined) {
-        await save(options, checkpoint.folder, partitions, tables, coordination)
-        savedMs = performance.now()
-      }
-      if (mayGoOn(progressOf(coordination, tables)) !== 'go on') return
-      clearStop(coordination)
-    }
+    await Promise.all(partitions.map(({ run }) => run()))
   } finally {
     clearInterval(watch)
   }
 }
-
-const save = (
-  { sources, bounds, rulesName, reductions, partitions: count, resume }: ParallelOptions,
-  folder: string,
-  partitions: readonly PartitionThread[],
-  tables: Start['tables'],
-  coordination: Coordination,
-): Promise<void> =>
-  writeCheckpoint(
-    folder,
-    {
-      sources,
-      bounds,
-      rules: rulesName ?? 'zab',
-      reductions,
-      partitions: count,
-      level: levelOf(coordination),
-      seconds: performance.now() / 1000 + (resume?.header.seconds ?? 0),
-    },
-    tables,
-    async (where) => {
-      await Promise.all(partitions.map((partition) => partition.save(where)))
-    },
-  )
 
 const sizeOf = (tables: Start['tables'], name: keyof typeof TABLES): number => {
   const table = tables[name]
@@ -221,7 +166,6 @@ const stepsTo = async (partitions: readonly PartitionThread[], { parent, step }:
 interface PartitionThread {
   readonly ready: Promise<void>
   readonly run: () => Promise<void>
-  readonly save: (folder: string) => Promise<void>
   readonly parentOf: (state: number) => Promise<{ readonly parent: number; readonly step: number }>
   readonly end: () => Promise<void>
 }
@@ -240,7 +184,6 @@ const startThread = (start: Start, report: (found: Found) => void): PartitionThr
         return
       case 'Ready':
       case 'Stopped':
-      case 'Saved':
       case 'Parent':
         settle?.resolve(message)
     }
@@ -265,7 +208,6 @@ const startThread = (start: Start, report: (found: Found) => void): PartitionThr
   return {
     ready: done(answer()),
     run: () => done(ask({ kind: 'Run' })),
-    save: (folder) => done(ask({ kind: 'Save', folder })),
     parentOf: async (state) => {
       const reached = await ask({ kind: 'Parent', state })
       if (reached.kind !== 'Parent') throw new Error(`a thread answers ${reached.kind}`)

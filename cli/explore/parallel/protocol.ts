@@ -16,15 +16,12 @@ export interface Start {
   readonly tables: Readonly<Record<string, SharedTable>>
   readonly coordination: Coordination
   readonly maxStates: number
-  /** Folder of the checkpoint to go on from. */
-  readonly from: string | undefined
 }
 
 export type Found = FoundViolation<Violation>
 
 export type ToWorker =
   | { readonly kind: 'Run' }
-  | { readonly kind: 'Save'; readonly folder: string }
   /** How was the state reached? */
   | { readonly kind: 'Parent'; readonly state: number }
   | { readonly kind: 'End' }
@@ -32,7 +29,6 @@ export type ToWorker =
 export type FromWorker =
   | { readonly kind: 'Ready' }
   | { readonly kind: 'Stopped' }
-  | { readonly kind: 'Saved' }
   | { readonly kind: 'Parent'; readonly parent: number; readonly step: number }
   | { readonly kind: 'Found'; readonly found: Found }
   | { readonly kind: 'Failed'; readonly what: string }

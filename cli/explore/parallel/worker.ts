@@ -5,7 +5,6 @@ import { REASONS, makeSearcher, runSearcher, stop } from '../../../proofs/explor
 import { NoRoomError, shared } from '../../../proofs/exploration/engine/parallel/shared-table.js'
 import { parentOf, stepOf } from '../../../proofs/exploration/engine/seen.js'
 import { rulesNamed } from '../variations.js'
-import { readPartition, writePartition } from './checkpoint.js'
 import { codec } from './codec.js'
 import type { FromWorker, Start, ToWorker } from './protocol.js'
 
@@ -23,7 +22,6 @@ const searcher = makeSearcher(model, coordination, index, {
 const { partition } = searcher
 
 const begin = (): void => {
-  if (start.from !== undefined) return partition.restore(readPartition(start.from, index))
   partition.begin()
   partition.advance()
 }
@@ -43,9 +41,6 @@ parentPort?.on('message', (message: ToWorker) => {
   switch (message.kind) {
     case 'Run':
       return run()
-    case 'Save':
-      writePartition(message.folder, index, partition.save())
-      return say({ kind: 'Saved' })
     case 'Parent': {
       const place = Math.floor(message.state / coordination.rings.length)
       return say({ kind: 'Parent', parent: parentOf(partition.seen, place), step: stepOf(partition.seen, place) })

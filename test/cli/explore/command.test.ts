@@ -1,5 +1,4 @@
 // `zab explore`: its exit codes, what it prints for people and for programs, and the flags that it refuses.
-import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { addExplore } from '../../../cli/commands/explore.js'
 import { allReductions } from '../../../proofs/exploration/reductions.js'
@@ -72,16 +71,6 @@ describe('zab explore', () => {
       [2, '--election', '--leaderships'],
       [2, '--elections'],
     ])
-  })
-
-  it('2: nowhere to write a checkpoint, none to go on from', async () => {
-    const file = fileURLToPath(import.meta.url)
-    for (const flag of ['--checkpoint', '--nightly']) {
-      const { status, stderr } = await run(flag, `${file}/below`)
-      expect([status, stderr]).toEqual([2, expect.stringContaining(`${file}/below`)])
-    }
-    const { status, stderr } = await run('--resume', '/nowhere')
-    expect([status, stderr]).toEqual([2, expect.stringContaining('/nowhere/exploration.json')])
   })
 
   it('refuses flags that make no sense', async () => {

@@ -1,20 +1,14 @@
-/** Several threads see what one sees: the same states, a path of the same length; from a checkpoint, the same end. */
-import { existsSync, writeFileSync } from 'node:fs'
+/** Several threads see what one sees: the same states, a path of the same length. */
 import path from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { isLeft } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { boundsOf } from '../../../proofs/exploration/system/bounds.js'
 import type { Exploration } from '../../../proofs/exploration/explore.js'
 import { explore } from '../../../proofs/exploration/explore.js'
 import { allReductions } from '../../../proofs/exploration/reductions.js'
-import { readHeader } from '../../../cli/explore/parallel/checkpoint.js'
 import type * as Parallel from '../../../cli/explore/parallel/explore.js'
 import { rulesNamed } from '../../../cli/explore/variations.js'
 import { build, ROOT } from '../../support/server-process.js'
-import { sharedDirectory } from '../../support/ensemble.js'
-
-const root = sharedDirectory()
 
 build()
 /** As it is built: dozens of threads are started here, and each would have to translate the sources for itself. */
@@ -33,9 +27,6 @@ const reconfigured = boundsOf({
   restarts: 0,
 })
 
-/** Fewer states: from each checkpoint the threads begin anew, and slowly. */
-const fewer = boundsOf({ servers: 1, joiners: 1, reconfigurations: 1, transactions: 1, timeouts: 0, restarts: 0 })
-
 const optionsFor = (partitions: number, rulesName?: string, bounds = plain): Parallel.ParallelOptions => {
   const rules = rulesNamed(rulesName)
   if (rules === undefined) throw new Error(`no rules ${rulesName ?? ''}`)
@@ -47,7 +38,6 @@ const optionsFor = (partitions: number, rulesName?: string, bounds = plain): Par
     maxStates: 1_000_000,
     maxBytes: 2 ** 26,
     partitions,
-    sources: 'test',
     mayGoOn: () => 'go on',
   }
 }
@@ -88,41 +78,5 @@ describe('partitions', () => {
     const { verdict, queue } = await exploreInParallel({ ...optionsFor(2), maxStates: 200 })
     expect(verdict).toBe('Ended')
     expect(queue).toBeGreaterThan(0)
-  })
-})
-
-describe('a checkpoint', () => {
-  for (const [name, bounds, end] of [
-    ['plain', plain, expected],
-    ['reconfigured', fewer, figuresOf(alone(undefined, fewer))],
-  ] as const)
-    it(`goes on to the same end, again and again: ${name}`, async () => {
-      const folder = path.join(root, `checkpoint-${name}`)
-      const options = optionsFor(2, undefined, bounds)
-      const checkpoint = { folder, everySeconds: 1000 }
-      let level = 0
-      let exploration = await exploreInParallel({ ...options, checkpoint, mayGoOn: () => 'pause' })
-      for (let pauses = 0; exploration.verdict === 'Ended' && pauses < 100; pauses += 1) {
-        const header = readHeader(folder)
-        if (isLeft(header)) throw new Error(header.left)
-        expect(header.right.level).toBeGreaterThanOrEqual(level)
-        level = header.right.level
-        exploration = await exploreInParallel({
-          ...options,
-          checkpoint,
-          resume: { folder, header: header.right },
-          mayGoOn: ({ depth }) => (depth > level + 8 ? 'pause' : 'go on'),
-        })
-      }
-      expect(figuresOf(exploration)).toEqual(end)
-      expect(existsSync(`${folder}.partial`)).toBe(false)
-    })
-
-  it('that is none is told from one', () => {
-    const nothing = readHeader(path.join(root, 'nothing'))
-    expect(isLeft(nothing) && nothing.left).toContain(path.join(root, 'nothing', 'exploration.json'))
-    writeFileSync(path.join(root, 'exploration.json'), '{"format":1}')
-    const another = readHeader(root)
-    expect(isLeft(another) && another.left).toContain(root)
   })
 })

@@ -8,7 +8,9 @@ import { explore } from '../../../proofs/exploration/explore.js'
 import { story } from '../../../proofs/exploration/system/story.js'
 import type { Rules } from '../../../src/core/rules.js'
 import { rules } from '../../../src/core/rules.js'
+import { captured } from '../../cli/run-command.js'
 import { mentioning } from '../../support/messages.js'
+import { checkCounts, smallCounts } from './counts/counts.js'
 import type { Shown } from './pinned.js'
 import { itCounts, itFinds, rulesOf } from './pinned.js'
 
@@ -54,14 +56,7 @@ describe('every state is seen', () => {
     [[2, 2, 0, 1], 28_807, 1538],
     [[3, 1, 0, 0], 7909, 298],
   ]
-  // With reductions only. Larger ones are explored at night (cli/explore/nightly.ts).
-  const large: readonly (readonly [Small, number])[] = [
-    [[3, 2, 0, 0], 2061],
-    [[2, 2, 1, 1], 32_394],
-    [[3, 1, 1, 0], 24_932],
-    [[3, 1, 0, 1], 28_247],
-  ]
-  itCounts(run, counts, large)
+  itCounts<Small>(run, counts, smallCounts)
 
   it('counts states, transitions and depth of the smallest model as by hand', () => {
     // One server: told to lead, its promise durable, its epoch durable.
@@ -71,6 +66,17 @@ describe('every state is seen', () => {
 
   it('comes out the same each time', () => {
     expect(run([2, 1, 1, 0], allReductions)).toEqual(run([2, 1, 1, 0], allReductions))
+  })
+})
+
+describe('checkCounts', () => {
+  it.each([
+    { outcome: 'an equal count', states: 4, options: [], status: 0 },
+    { outcome: 'a different count', states: 5, options: [], status: 1 },
+    { outcome: 'an unfinished run', states: 2, options: ['--max-states', '2'], status: 3 },
+  ])('returns $status for $outcome', async ({ states, options, status }) => {
+    const result = await captured(async () => checkCounts([[[1, 0, 0, 0], states]], ['--no-reductions', ...options]))
+    expect(result.status).toBe(status)
   })
 })
 

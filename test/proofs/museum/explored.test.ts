@@ -56,7 +56,7 @@ describe('exploration finds', () => {
 })
 
 describe('the rules of ZAB hold', () => {
-  // (3,2,1,0) is explored to its end at night (cli/explore/nightly.ts); with real elections three servers of which one fails
+  // (3,2,1,0) is covered by test/proofs/exploration/counts; with real elections three servers of which one fails
   // have millions of states (proofs/README.md).
   const isExploredThere = ({ bounds: { servers, transactions, timeouts, elections } }: InSight): boolean =>
     servers === 3 && timeouts === 1 && (transactions === 2 || elections !== undefined)
