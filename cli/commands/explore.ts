@@ -5,7 +5,7 @@
  * Exit codes: 0 every state was seen and held, 1 violated, with a shortest path there, 2 there are no such rules or bounds, 3
  * time or memory ended first.
  */
-import { availableParallelism, totalmem } from 'node:os'
+import { totalmem } from 'node:os'
 import { InvalidArgumentError, Option } from 'commander'
 import type { AddCommand } from '../command.js'
 import { integerBetween, withExample } from '../command.js'
@@ -71,11 +71,10 @@ export const addExplore: AddCommand = (program, finish) => {
       MEGABYTES,
     )
     .option('--max-seconds <number>', 'end after this time', integerBetween(1, 10_000_000))
-    .option('--workers <number>', 'threads', integerBetween(1, 64), availableParallelism())
     .option('--json', 'one JSON object instead of text')
     .action(async (flags: Flags) => {
       const { exploreCommand } = await import('../explore/explore.js')
-      finish(await exploreCommand(flags))
+      finish(exploreCommand(flags))
     })
   withExample(command, 'zab explore --servers 3 --transactions 2 --timeouts 0 --restarts 0 --rules ZK-3911')
 }

@@ -21,7 +21,5 @@ export interface Flags {
   readonly maxStates: number
   readonly maxMegabytes: number
   readonly maxSeconds?: number
-  /** Threads. */
-  readonly workers: number
   readonly json?: true
 }

@@ -1,37 +1,33 @@
-/** Says how far an exploration is, and tells whether time, memory and the user allow to go on. */
-import type { ParallelOptions } from './parallel/explore.js'
-import type { Flags } from './flags.js'
+/** Reports the progress of an exploration and enforces its time and memory limits. */
+import v8 from 'node:v8'
+import type { Progress } from '../../proofs/exploration/explore.js'
 import { makeProgressLine } from '../progress-line.js'
+import type { Flags } from './flags.js'
 import { renderProgress } from './render.js'
 
 export interface BudgetWatch {
-  readonly wish: ParallelOptions['mayGoOn']
+  readonly mayGoOn: (progress: Progress) => boolean
+  /** Time since the start. */
+  readonly seconds: () => number
   readonly end: () => void
 }
 
-/** `isElsewhere`: other threads explore. */
-export const watchFor = ({ maxSeconds, maxMegabytes }: Flags, isElsewhere: boolean): BudgetWatch => {
+/** V8 aborts the process near its heap limit, which can be far below `--max-megabytes`. */
+const USABLE_HEAP_FRACTION = 0.75
+
+export const watchFor = ({ maxSeconds = Infinity, maxMegabytes }: Flags): BudgetWatch => {
   const line = makeProgressLine(process.stderr)
-  const begunMs = performance.now()
-  let interrupts = 0
-
-  const interrupt = (): void => {
-    interrupts += 1
+  const startMs = performance.now()
+  const seconds = (): number => (performance.now() - startMs) / 1000
+  const mayGoOn = (progress: Progress): boolean => {
+    const residentBytes = process.memoryUsage.rss()
+    line.tick(() => renderProgress(progress, seconds(), residentBytes))
+    const heap = v8.getHeapStatistics()
+    if (heap.used_heap_size > USABLE_HEAP_FRACTION * heap.heap_size_limit) {
+      line.note("Node's heap is nearly full. Raise its limit with NODE_OPTIONS=--max-old-space-size=<megabytes>.")
+      return false
+    }
+    return seconds() < maxSeconds && residentBytes < maxMegabytes * 1e6
   }
-  // In one thread nobody would be there to hear the signal: it ends the process, as usual.
-  const signals = isElsewhere ? (['SIGINT', 'SIGTERM'] as const) : []
-  for (const signal of signals) process.on(signal, interrupt)
-
-  return {
-    wish: (progress) => {
-      line.tick((elapsedMs) => renderProgress(progress, elapsedMs / 1000, process.memoryUsage.rss()))
-      const isOver = (performance.now() - begunMs) / 1000 >= (maxSeconds ?? Infinity) || interrupts > 0
-      const isLarge = process.memoryUsage.rss() >= maxMegabytes * 1e6
-      return !isOver && !isLarge ? 'go on' : 'end'
-    },
-    end: () => {
-      for (const signal of signals) process.off(signal, interrupt)
-      line.end()
-    },
-  }
+  return { mayGoOn, seconds, end: line.end }
 }

@@ -37,7 +37,7 @@ export const explore = (options: ExploreOptions): Exploration => {
 }
 
 /** The given ones, then those of them that rest on the least, then none. */
-export const fewerAndFewer = (reductions: Reductions): readonly Reductions[] => [
+const fewerAndFewer = (reductions: Reductions): readonly Reductions[] => [
   reductions,
   {
     ...reductions,
@@ -51,7 +51,7 @@ export const fewerAndFewer = (reductions: Reductions): readonly Reductions[] => 
 ]
 
 /** The exploration, with the violation that is on its path when it is walked without reductions. */
-export const confirmed = (setting: Omit<Setting, 'reductions'>, exploration: Exploration): Exploration | undefined => {
+const confirmed = (setting: Omit<Setting, 'reductions'>, exploration: Exploration): Exploration | undefined => {
   const { counterexample } = exploration
   if (counterexample === undefined) return exploration
   const violation = replay(makeModel({ ...setting, reductions: noReductions }), counterexample.path)

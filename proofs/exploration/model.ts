@@ -10,8 +10,6 @@ import { initialState, makeEnsemble } from './system/ensemble.js'
 import { deadVariables } from './reductions/dead-variables.js'
 import type { Transition } from './system/transition.js'
 import { renamedTransition, unpackedTransition } from './system/transition.js'
-import type { MakeInterner } from './engine/intern.js'
-import { makeInterner } from './engine/intern.js'
 import { successors } from './system/actions.js'
 import type { Violation } from '../refinement/violation.js'
 import type { Reductions } from './reductions.js'
@@ -24,14 +22,15 @@ import { makeHash, representAlike, representItself } from './reductions/symmetry
 
 export interface Model extends System<Transition, Violation> {
   readonly nodeStateOf: (state: State, server: ServerId) => NodeState
+  /** Equal for equal abstract states, also across models. */
+  readonly abstractTextOf: (state: State) => string
   /** Different servers with their disks, abstract states, and contents of channels. */
   readonly counts: () => Readonly<Record<'servers' | 'abstract' | 'channels', number>>
 }
 
-/** `make`: where what numbers stand for is kept. */
-export const makeModel = (setting: Setting, make: MakeInterner = makeInterner): Model => {
+export const makeModel = (setting: Setting): Model => {
   const reductions = setting.bounds.elections === undefined ? setting.reductions : withElections(setting.reductions)
-  const ensemble = makeEnsemble({ ...setting, reductions }, hooksOf(reductions), make)
+  const ensemble = makeEnsemble({ ...setting, reductions }, hooksOf(reductions))
   const { layout, channels, nodes, abstraction } = ensemble
   const { represent, imagesOf } = representationOf(ensemble)
   return {
@@ -43,6 +42,7 @@ export const makeModel = (setting: Setting, make: MakeInterner = makeInterner): 
     represent,
     renamed: (transition, renaming) => renamedTransition(transition, imagesOf(renaming)),
     nodeStateOf: (state, server) => nodes.valueOf(state[server - 1] ?? 0),
+    abstractTextOf: (state) => abstraction.textOf(state[layout.abstract] ?? 0),
     counts: () => ({ servers: nodes.size(), abstract: abstraction.size(), channels: channels.contents.size() }),
   }
 }

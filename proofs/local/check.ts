@@ -60,7 +60,7 @@ export const checkLocally = (
 }
 
 const begin = (setting: LocalSetting, subject: Subject): Work => {
-  const states = makeInterner<string>('abstract', (text) => text)
+  const states = makeInterner<string>((text) => text)
   const work: Work = {
     setting,
     steps: makeServerSteps(setting, subject),

@@ -32,9 +32,9 @@ export interface ServerSteps {
 }
 
 export const makeServerSteps = ({ bounds, config }: LocalSetting, { program = step }: Subject): ServerSteps => {
-  const nodes = makeInterner<NodeState>('servers', nodeText)
-  const events = makeInterner<LocalEvent>('events', textOf)
-  const lists = makeInterner<LocalStep['steps']>('steps', (list) => JSON.stringify(list))
+  const nodes = makeInterner<NodeState>(nodeText)
+  const events = makeInterner<LocalEvent>(textOf)
+  const lists = makeInterner<LocalStep['steps']>((list) => JSON.stringify(list))
   lists.numberOf([])
   const places = makePairs()
   const known: LocalServerStep[] = []

@@ -72,7 +72,6 @@ export const groups: readonly Group[] = [
     name: 'explore',
     summary: 'large explorations, long simulations, injected bugs, mutation testing',
     paths: [
-      'cli/explore/parallel',
       'cli/prove/command',
       'core/reconfiguring',
       'docs/commands',

@@ -1,9 +1,8 @@
 /** Breadth first through every state of a system, so that the first violation is on a shortest path. */
-import type { FoundViolation } from './partition.js'
-import { makePartition } from './partition.js'
+import { makeRows } from './rows.js'
 import type { Seen } from './seen.js'
-import { NONE, parentOf, stepOf } from './seen.js'
-import type { System } from './system.js'
+import { FULL, NONE, addSeen, makeSeen, parentOf, seal, seenBytes, stepOf } from './seen.js'
+import type { State, System, Visit } from './system.js'
 import { pathOf } from './path.js'
 
 // --- model
@@ -45,49 +44,73 @@ const ASK_EVERY = 2048
 
 // --- operations
 
-/** In this thread, with one partition (parallel/ has several). */
+/** Stops at the first violation, at the end of the budget, or when no new state remains. */
 export const search = <Transition, Violation>(
   system: System<Transition, Violation>,
   { maxStates, subsumes, mayGoOn = () => true }: SearchOptions,
 ): Search<Transition, Violation> => {
-  const partition = makePartition(system, { index: 0, count: 1, maxStates, subsumes, pass: nobody })
-  let depth = 0
-  const progress = (left: number): Progress => ({
-    states: partition.seen.size,
-    transitions: partition.transitions(),
+  const seen = makeSeen(maxStates, subsumes)
+  const fingerprint = new Int32Array(2)
+  const representative = new Int32Array(system.width)
+  let level = makeRows(system.width)
+  let nextLevel = makeRows(system.width)
+  let depth = -1
+  let transitions = 0
+  /** The state being expanded. States are numbered and expanded in the order of their discovery. */
+  let parent = NONE
+  /** Index of the current transition among those of `parent`. */
+  let step = 0
+  let isFull = false
+  let found: { readonly violation: Violation; readonly step: number } | undefined
+
+  const enqueue = (state: State): void => {
+    system.represent(state, representative, fingerprint)
+    const [high = 0, low = 0] = fingerprint
+    const number = addSeen(seen, high, low, system.budgetOf(representative), parent, step)
+    if (number === FULL) isFull = true
+    else if (number !== NONE) nextLevel.push(representative)
+  }
+  const visit: Visit<Violation> = (next, violation) => {
+    if (violation === undefined) enqueue(next)
+    else found ??= { violation, step }
+    step += 1
+    transitions += 1
+  }
+  const progress = (): Progress => ({
+    states: seen.size,
+    transitions,
     depth,
-    queue: left + partition.found(),
-    bytes: partition.bytes(),
+    queue: seen.size - parent,
+    bytes: seenBytes(seen) + level.bytes() + nextLevel.bytes(),
   })
 
-  partition.begin()
-  for (;;) {
-    partition.advance()
-    if (partition.length() === 0) {
-      depth -= 1
-      return { ...progress(0), verdict: 'Held' }
-    }
-    for (let index = 0; index < partition.length(); index += 1) {
-      const left = partition.length() - index
-      if (index % ASK_EVERY === 0 && !mayGoOn(progress(left))) return { ...progress(left), verdict: 'Ended' }
-      partition.expand(index)
-      const found = partition.violation()
-      if (found !== undefined) {
-        const path = pathOf(system, stepsTo(partition.seen, found))
-        return { ...progress(left), verdict: 'Violated', counterexample: { violation: found.violation, path } }
-      }
-      if (partition.isFull()) return { ...progress(left), verdict: 'Ended' }
-    }
+  enqueue(system.initial)
+  parent = 0
+  while (nextLevel.length() > 0) {
+    const expanded = level
+    level = nextLevel
+    nextLevel = expanded
+    nextLevel.clear()
+    seal(seen)
     depth += 1
+    for (let index = 0; index < level.length(); index += 1) {
+      if (index % ASK_EVERY === 0 && !mayGoOn(progress())) return { ...progress(), verdict: 'Ended' }
+      step = 0
+      system.successors(level.at(index), visit)
+      if (found !== undefined) {
+        const path = pathOf(system, [...stepsTo(seen, parent), found.step])
+        return { ...progress(), verdict: 'Violated', counterexample: { violation: found.violation, path } }
+      }
+      if (isFull) return { ...progress(), verdict: 'Ended' }
+      parent += 1
+    }
   }
+  return { ...progress(), verdict: 'Held' }
 }
 
 /** The steps from the initial state. */
-const stepsTo = (seen: Seen, { parent, step }: FoundViolation<unknown>): readonly number[] => {
-  const steps = [step]
-  for (let at = parent; parentOf(seen, at) !== NONE; at = parentOf(seen, at)) steps.push(stepOf(seen, at))
+const stepsTo = (seen: Seen, state: number): readonly number[] => {
+  const steps: number[] = []
+  for (let at = state; parentOf(seen, at) !== NONE; at = parentOf(seen, at)) steps.push(stepOf(seen, at))
   return steps.reverse()
 }
-
-/** There is no other partition. */
-const nobody = (): void => undefined

@@ -52,19 +52,6 @@ export const makeSeen = (maxStates: number, subsumes: boolean): Seen => {
   }
 }
 
-/** What is known of all states, to be restored. */
-export const recordsOf = ({ records, size }: Seen): Int32Array => records.slice(0, RECORD * size)
-
-/** In the place of nothing. */
-export const restoreSeen = (seen: Seen, records: Int32Array): void => {
-  seen.size = records.length / RECORD
-  seen.capacity = Math.max(seen.size, FIRST_CAPACITY)
-  seen.records = new Int32Array(RECORD * seen.capacity)
-  seen.records.set(records)
-  arrange(seen)
-  seal(seen)
-}
-
 // --- operations
 
 /** What is here now counts as earlier from now on. */

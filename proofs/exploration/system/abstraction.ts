@@ -11,7 +11,8 @@ import { isReconfigured } from './bounds.js'
 import type { Cells } from './cells.js'
 import { makeCells, permutedCells, readCells, writeCells } from './cells.js'
 import { renamedTransaction } from './configurations.js'
-import type { Interner, MakeInterner } from '../engine/intern.js'
+import type { Interner } from '../engine/intern.js'
+import { makeInterner } from '../engine/intern.js'
 import type { Violation } from '../../refinement/violation.js'
 
 // --- model
@@ -37,6 +38,8 @@ export interface Abstraction {
   readonly after: (state: number, steps: readonly AbstractStep[]) => number | Violation
   /** Number of the state in which the servers have other names: `images[n - 1]` for n. */
   readonly renamed: (state: number, images: readonly ServerId[]) => number
+  /** The text that identifies the state. */
+  readonly textOf: (state: number) => string
   /** Two hashes of the state. */
   readonly highOf: (state: number) => number
   readonly lowOf: (state: number) => number
@@ -63,16 +66,12 @@ interface Tables {
 
 // --- operations
 
-export const makeAbstraction = (
-  bounds: Bounds,
-  projection: Projection | undefined,
-  make: MakeInterner,
-): Abstraction => {
+export const makeAbstraction = (bounds: Bounds, projection: Projection | undefined): Abstraction => {
   const system = makeAbstractSystem(bounds)
   const { structure } = system.universe
   const isChanging = isReconfigured(bounds)
   const whole = makeCells(structure, new Set())
-  const states = make<Abstract>('abstract', ({ known }) => known)
+  const states = makeInterner<Abstract>(({ known }) => known)
   const tables: Tables = {
     system,
     projecting: projection?.of(structure, isChanging),
@@ -86,6 +85,7 @@ export const makeAbstraction = (
     initial: states.numberOf({ known: knownText(tables), whole: genesis }),
     after: (state, steps) => after(tables, state, steps),
     renamed: (state, images) => renamed(tables, state, images),
+    textOf: (state) => states.valueOf(state).known,
     highOf: states.highOf,
     lowOf: states.lowOf,
     size: states.size,

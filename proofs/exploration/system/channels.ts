@@ -5,8 +5,8 @@
  * What was sent before the sender closed may still arrive, or be lost with the connection: TCP promises no more.
  */
 import type { Notification, QuorumMessage } from '../../../src/core/message.js'
-import type { Interner, MakeInterner } from '../engine/intern.js'
-import { textOf } from '../engine/intern.js'
+import type { Interner } from '../engine/intern.js'
+import { makeInterner, textOf } from '../engine/intern.js'
 import { makePairs } from '../engine/pairs.js'
 import type { Transaction } from './node-state.js'
 
@@ -50,9 +50,9 @@ interface Facts {
 export const EMPTY = 0
 export const NO_ITEM = -1
 
-export const makeChannels = (make: MakeInterner): Channels => {
-  const items = make<Item>('items', textOf)
-  const contents = make<readonly Item[]>('channels', textOf)
+export const makeChannels = (): Channels => {
+  const items = makeInterner<Item>(textOf)
+  const contents = makeInterner<readonly Item[]>(textOf)
   const facts: (Facts | undefined)[] = []
   const appended = makePairs()
   contents.numberOf([])

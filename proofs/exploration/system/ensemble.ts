@@ -19,7 +19,8 @@ import { makeEvents } from './events.js'
 import { fast } from './fast-election.js'
 import type { CoreProgram, Grain } from './grain.js'
 import type { PackedTransition } from './transition.js'
-import type { Interner, MakeInterner } from '../engine/intern.js'
+import type { Interner } from '../engine/intern.js'
+import { makeInterner } from '../engine/intern.js'
 import type { Layout } from './layout.js'
 import { layoutOf } from './layout.js'
 import type { EnabledActions } from './enabled.js'
@@ -82,12 +83,7 @@ export interface Ensemble {
 
 // --- constructors
 
-/** `make`: where what numbers stand for is kept. */
-export const makeEnsemble = (
-  { bounds, rules, reductions, program }: Setting,
-  hooks: Hooks,
-  make: MakeInterner,
-): Ensemble => {
+export const makeEnsemble = ({ bounds, rules, reductions, program }: Setting, hooks: Hooks): Ensemble => {
   const ofCore = bounds.elections === undefined ? oracle : fast
   const grain: Grain = program === undefined ? ofCore : { ...ofCore, step: program }
   const { hasElections } = grain
@@ -105,9 +101,9 @@ export const makeEnsemble = (
   )
   const layout = layoutOf(servers, hasElections)
   const textOfNode = isChanging ? wholeNodeText : nodeText
-  const abstraction = makeAbstraction(bounds, hooks.projection, make)
-  const nodes = make<NodeState>('servers', textOfNode)
-  const channels = makeChannels(make)
+  const abstraction = makeAbstraction(bounds, hooks.projection)
+  const nodes = makeInterner<NodeState>(textOfNode)
+  const channels = makeChannels()
   const { classify, checkPremise } = hooks
   const steps = makeSteps({ configs, nodes, channels, layout, grain, textOfNode, classify, checkPremise })
 

@@ -51,7 +51,7 @@ export const makeEvents = (steps: Pick<KnownSteps, 'eventNumber'>, channels: Pic
     const kept = Math.floor(code / ENTRIES)
     return steps.eventNumber({ kind: 'Crash', kept, ...(entries === 0 ? {} : { entries }) })
   })
-  const configurations = makeInterner<Configuration>('configurations', textOf)
+  const configurations = makeInterner<Configuration>(textOf)
   const tellings = remembered((code) =>
     core(toldOf(code % SERVERS, configurations.valueOf(Math.floor(code / SERVERS)))),
   )

@@ -71,8 +71,8 @@ export interface StepsOptions {
 
 export const makeSteps = (options: StepsOptions): KnownSteps => {
   const { configs, nodes, channels, layout, grain, textOfNode, classify, checkPremise } = options
-  const events = makeInterner<LocalEvent>('events', textOf)
-  const lists = makeInterner<LocalStep['steps']>('steps', (list) => JSON.stringify(list))
+  const events = makeInterner<LocalEvent>(textOf)
+  const lists = makeInterner<LocalStep['steps']>((list) => JSON.stringify(list))
   const knowns: KnownStep[] = []
   const numbers = makePairs()
   lists.numberOf([])

@@ -1,14 +1,12 @@
 // `zab explore`: its exit codes, what it prints for people and for programs, and the flags that it refuses.
-import { describe, expect, it } from 'vitest'
+import v8 from 'node:v8'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { addExplore } from '../../../cli/commands/explore.js'
 import { allReductions } from '../../../proofs/exploration/reductions.js'
 import { runCommand } from '../run-command.js'
 import { firstLine, lastLine, numbersIn, optionsIn } from '../../support/messages.js'
 
-const run = (...flags: readonly string[]) => {
-  const workers = flags.includes('--workers') ? [] : ['--workers', '1']
-  return runCommand(addExplore, ['explore', ...flags, ...workers])
-}
+const run = (...flags: readonly string[]) => runCommand(addExplore, ['explore', ...flags])
 
 /** `2,1,0,0`: servers, transactions, timeouts, restarts. */
 const within = (bounds: string): readonly string[] => {
@@ -36,16 +34,6 @@ describe('zab explore', () => {
     const { states, transitions, depth, reductions } = JSON.parse((await run(...within('2,1,0,0'), '--json')).stdout)
     expect(figuresIn(stdout).slice(0, 4)).toEqual([states, transitions, depth, 0])
     expect(reductions).toEqual(allReductions)
-  })
-
-  it('says the same with several threads', async () => {
-    const untimed = async (workers: string) => {
-      const { status, stdout } = await run(...within('2,1,0,0'), '--json', '--workers', workers)
-      const { verdict, bounds, states, transitions, depth, queue, distinct } = JSON.parse(stdout)
-      const { servers, abstract } = distinct
-      return { status, verdict, bounds, states, transitions, depth, queue, servers, abstract }
-    }
-    expect(await untimed('2')).toEqual(await untimed('1'))
   })
 
   it('1: violated, with the path there', async () => {
@@ -84,6 +72,16 @@ describe('zab explore', () => {
     expect(firstLine(stdout)).not.toMatch(/^(?:held|violated)$/)
     expect(figuresIn(stdout)[0]).toBe(1000)
     expect((await run(...within('3,2,1,1'), '--max-megabytes', '128')).status).toBe(3)
+  })
+
+  it('exits with 3 before the heap is exhausted', async () => {
+    const heap = v8.getHeapStatistics()
+    const spy = vi
+      .spyOn(v8, 'getHeapStatistics')
+      .mockReturnValue({ ...heap, used_heap_size: 0.8 * heap.heap_size_limit })
+    onTestFinished(() => spy.mockRestore())
+    const { status, stderr } = await run(...within('2,1,0,0'))
+    expect([status, stderr]).toEqual([3, expect.stringContaining('--max-old-space-size')])
   })
 
   it('--reconfigurations: how many, and to what', async () => {

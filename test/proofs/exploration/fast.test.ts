@@ -8,8 +8,6 @@ import { makeModel } from '../../../proofs/exploration/model.js'
 import type { Exploration } from '../../../proofs/exploration/explore.js'
 import { explore } from '../../../proofs/exploration/explore.js'
 import { fast } from '../../../proofs/exploration/system/fast-election.js'
-import type { MakeInterner } from '../../../proofs/exploration/engine/intern.js'
-import { makeInterner } from '../../../proofs/exploration/engine/intern.js'
 import { takeStep } from '../../../proofs/exploration/system/node-step.js'
 import type { Reductions } from '../../../proofs/exploration/reductions.js'
 import { allReductions, noReductions, withElections } from '../../../proofs/exploration/reductions.js'
@@ -204,16 +202,7 @@ describe('whatever elections do, the oracle may do', () => {
   /** Texts of all abstract states, and of all servers with what only elections depend on left out. */
   const reached = (bounds: Bounds): { readonly abstract: Set<string>; readonly servers: Set<string> } => {
     const abstract = new Set<string>()
-    const make: MakeInterner = (name, textOf) => {
-      const interner = makeInterner(name, textOf)
-      if (name !== 'abstract') return interner
-      const numberOf: typeof interner.numberOf = (value) => {
-        abstract.add(textOf(value))
-        return interner.numberOf(value)
-      }
-      return { ...interner, numberOf }
-    }
-    const model = makeModel({ bounds, rules, reductions: noReductions }, make)
+    const model = makeModel({ bounds, rules, reductions: noReductions })
     const servers = new Set<string>()
     const states: Int32Array[] = []
     const seen = new Set<string>()
@@ -222,6 +211,7 @@ describe('whatever elections do, the oracle may do', () => {
       if (seen.has(key)) return
       seen.add(key)
       states.push(state.slice())
+      abstract.add(model.abstractTextOf(state))
       for (const server of serversOf(bounds)) {
         const node = model.nodeStateOf(state, server)
         const { role } = node.peer

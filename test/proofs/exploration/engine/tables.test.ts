@@ -3,32 +3,8 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { MAXIMAL_RECONFIGURATIONS, unitOf, used } from '../../../../proofs/exploration/system/spending.js'
 import { isWithin } from '../../../../proofs/exploration/engine/budget.js'
-import { makeInterner } from '../../../../proofs/exploration/engine/intern.js'
 import { makePairs } from '../../../../proofs/exploration/engine/pairs.js'
-import { REASONS, isComplete, makeCoordination, stop } from '../../../../proofs/exploration/engine/parallel/searcher.js'
-import { drainRows, makeRingMemory, pushRow, ROWS } from '../../../../proofs/exploration/engine/parallel/ring.js'
-import {
-  NoRoomError,
-  makeSharedTable,
-  restoreTable,
-  saveTable,
-  shared,
-} from '../../../../proofs/exploration/engine/parallel/shared-table.js'
-import {
-  NONE,
-  addSeen,
-  makeSeen,
-  parentOf,
-  recordsOf,
-  restoreSeen,
-  seal,
-  stepOf,
-} from '../../../../proofs/exploration/engine/seen.js'
-
-const codec = {
-  encode: (value: unknown) => new TextEncoder().encode(JSON.stringify(value)),
-  decode: (bytes: Uint8Array): unknown => JSON.parse(new TextDecoder().decode(bytes)),
-}
+import { NONE, addSeen, makeSeen, parentOf, seal, stepOf } from '../../../../proofs/exploration/engine/seen.js'
 
 describe('pairs', () => {
   it('are a map of pairs', () => {
@@ -80,9 +56,6 @@ describe('seen', () => {
     expect([parentOf(seen, 1234), stepOf(seen, 1234)]).toEqual([1233, 1234 % 512])
     expect(addSeen(seen, 0, 1, 3, 0, 0)).toBe(count)
     expect(() => addSeen(seen, 0, 2, 3, 0, 512)).toThrow(/\b512\b/)
-    const again = makeSeen(1_000_000, false)
-    restoreSeen(again, recordsOf(seen))
-    expect([again.size, addSeen(again, 6, 6, 3, 0, 0), stepOf(again, 99)]).toEqual([count + 1, NONE, 99])
   })
 
   it('lets an earlier state with less used stand for others, one of the same level not', () => {
@@ -104,74 +77,5 @@ describe('seen', () => {
     addSeen(seen, 2, 2, 0, 0, 0)
     expect(addSeen(seen, 3, 3, 0, 0, 0)).toBe(-2)
     expect(addSeen(seen, 2, 2, 0, 0, 0)).toBe(NONE)
-  })
-})
-
-describe('a ring', () => {
-  it('gives what was put into it, in order, and no more than it holds', () => {
-    const memory = makeRingMemory(2)
-    const row = new Int32Array(2)
-    let put = 0
-    let got = 0
-    let wrong = 0
-    for (let round = 0; round < 5; round += 1) {
-      while (pushRow(memory, Int32Array.of(put, -put))) put += 1
-      expect(put - got).toBe(ROWS)
-      drainRows(memory, row, () => {
-        if (row[0] !== got || row[1] !== (got === 0 ? 0 : -got)) wrong += 1
-        got += 1
-      })
-    }
-    expect([got, wrong]).toEqual([5 * ROWS, 0])
-  })
-})
-
-describe('shared tables', () => {
-  const value = fc.record({ a: fc.nat({ max: 50 }), b: fc.string({ maxLength: 3 }) })
-  const textOf = (one: unknown): string => JSON.stringify(one)
-
-  it('number as one thread does, whoever asks first', () => {
-    const tables = { values: makeSharedTable({ values: 2 ** 12, bytes: 2 ** 16 }) }
-    const [one, other] = [shared(tables, codec), shared(tables, codec)].map((make) =>
-      make<{ readonly a: number; readonly b: string }>('values', textOf),
-    )
-    const alone = makeInterner<{ readonly a: number; readonly b: string }>('values', textOf)
-    fc.assert(
-      fc.property(value, fc.boolean(), (each, isFirst) => {
-        const [asked, checked] = isFirst ? [one, other] : [other, one]
-        const number = asked?.numberOf(each) ?? -1
-        expect(number).toBe(alone.numberOf(each))
-        expect(checked?.valueOf(number)).toEqual(each)
-        expect(checked?.find(each)).toBe(number)
-        expect([checked?.highOf(number), checked?.lowOf(number)]).toEqual([alone.highOf(number), alone.lowOf(number)])
-      }),
-      { numRuns: 1000, seed: 1 },
-    )
-    const again = { values: makeSharedTable({ values: 2 ** 12, bytes: 2 ** 16 }) }
-    restoreTable(again.values, saveTable(tables.values))
-    const restored = shared(again, codec)<{ readonly a: number; readonly b: string }>('values', textOf)
-    expect(restored.size()).toBe(alone.size())
-    for (let number = 0; number < alone.size(); number += 1) expect(restored.find(alone.valueOf(number))).toBe(number)
-  })
-
-  it('say when they are full', () => {
-    const make = (size: { values: number; bytes: number }) =>
-      shared({ values: makeSharedTable(size) }, codec)<string>('values', (text) => text)
-    const few = make({ values: 2, bytes: 2 ** 10 })
-    few.numberOf('a')
-    few.numberOf('b')
-    expect(() => few.numberOf('c')).toThrow(NoRoomError)
-    expect(() => make({ values: 8, bytes: 4 }).numberOf('long')).toThrow(NoRoomError)
-  })
-})
-
-describe('threads that meet', () => {
-  it('have not seen every state when they had to end at once, whatever their sum says', () => {
-    const coordination = makeCoordination([])
-    expect(isComplete(coordination)).toBe(true)
-    stop(coordination, REASONS.checkpoint)
-    expect(isComplete(coordination)).toBe(true)
-    stop(coordination, REASONS.asked)
-    expect(isComplete(coordination)).toBe(false)
   })
 })
