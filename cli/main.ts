@@ -22,7 +22,6 @@ const commands: Readonly<Record<string, () => Promise<AddCommand>>> = {
   backup: async () => (await import('./commands/backup.js')).addBackup,
   restore: async () => (await import('./commands/restore.js')).addRestore,
   clauses: async () => (await import('./commands/clauses.js')).addClauses,
-  simulate: async () => (await import('./commands/simulate.js')).addSimulate,
   fuzz: async () => (await import('./commands/fuzz.js')).addFuzz,
   replay: async () => (await import('./commands/replay.js')).addReplay,
   prove: async () => (await import('./commands/prove.js')).addProve,
@@ -37,6 +36,9 @@ const commands: Readonly<Record<string, () => Promise<AddCommand>>> = {
   doctor: async () => (await import('./commands/doctor.js')).addDoctor,
   bench: async () => (await import('./commands/bench.js')).addBench,
 }
+
+/** Removed commands and their replacements. */
+const REPLACEMENTS: ReadonlyMap<string, string> = new Map([['simulate', 'fuzz --cases <number>']])
 
 const FIRST_STEPS = [
   ['start', 'three servers on this machine'],
@@ -67,8 +69,14 @@ const finish = (exitCode: number): void => {
   process.exit(exitCode)
 }
 
-/** A command that is named needs no other, and a server starts in half the time without them; help and slips need all. */
 const [word = ''] = process.argv.slice(2)
+const replacement = REPLACEMENTS.get(word)
+if (replacement !== undefined) {
+  process.stderr.write(`error: the command "${word}" was removed. Use: ${ZAB} ${replacement}\n`)
+  process.exit(EXIT.usage)
+}
+
+/** A command that is named needs no other, and a server starts in half the time without them; help and slips need all. */
 const needed = Object.hasOwn(commands, word) ? [commands[word]] : Object.values(commands)
 for (const load of needed) (await load?.())?.(program, finish)
 

@@ -18,7 +18,11 @@ export const addFuzz: AddCommand = (program, finish) => {
     .command('fuzz')
     .description('look for violations with random schedules and faults for a while; shrink and explain what is found')
     .addOption(time('--budget <time>', 'how long, as 90s, 10m or 2h', '60s'))
-    .option('--cases <number>', 'at most so many schedules', integerBetween(1, 1_000_000_000))
+    .addOption(
+      new Option('--cases <number>', 'number of schedules; no time limit unless --budget is given')
+        .argParser(integerBetween(1, 1_000_000_000))
+        .implies({ budget: Infinity }),
+    )
     .option('--seed <number>', 'same seed, same schedules', integerBetween(0, 0xffff_ffff), 1)
     .option('--servers <number>', 'voters', integerBetween(1, 9), 3)
     .option('--observers <number>', 'observers', integerBetween(0, 9), 1)

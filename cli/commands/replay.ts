@@ -13,7 +13,7 @@ export const addReplay: AddCommand = (program, finish) => {
   const command = program
     .command('replay')
     .description('run a schedule again, by its token or from a file, and show it')
-    .argument('<token|file>', 'what zab fuzz or zab simulate has printed, or a file of a corpus')
+    .argument('<token|file>', 'what zab fuzz has printed, or a file of a corpus')
     .option('--story', 'only the story')
     .option('--mermaid', 'only the sequence diagram')
     .option(

@@ -1,4 +1,4 @@
-/** What the command line of `zab fuzz` may say, read into values; the faults also for `zab simulate`. */
+/** What the command line of `zab fuzz` may say, read into values. */
 import type { Command } from 'commander'
 import { InvalidArgumentError, Option } from 'commander'
 import type { Shard } from '../../model/fuzzing/generation/generate.js'
@@ -8,7 +8,7 @@ import type { FaultName } from '../../model/simulator/atlas/atlas.js'
 import { atlas, everyFaultName, faultNames } from '../../model/simulator/atlas/atlas.js'
 
 export interface FuzzFlags {
-  /** Milliseconds. */
+  /** Milliseconds. Infinite if only `cases` limits the run. */
   readonly budget: number
   readonly cases?: number
   readonly seed: number

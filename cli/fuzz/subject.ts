@@ -15,6 +15,7 @@ import { nodeProgram } from '../../oracle/node/program.js'
 import { schedules } from '../../proofs/museum/schedules.js'
 import { together } from '../../proofs/museum/together.js'
 import { WHOLE_EVERY, situations, refinement } from '../../proofs/refinement.js'
+import { zab } from '../../spec/zab.js'
 
 export interface Planted {
   readonly subject: Subject
@@ -64,15 +65,24 @@ const findBug = (name: string): Bug | undefined => {
   return id === undefined ? undefined : catalogue[id]
 }
 
+/** Maps the events of the refinement checker to their names in the coverage report. */
+const probeNames: ReadonlyMap<string, string> = new Map([
+  ...[situations.withdrawn, situations.foreignCut].map((name) => [name, name] as const),
+  ...zab.actions.map(({ name }) => [name, `abstract action: ${name}`] as const),
+])
+
 /** The same checkers once more; what refinement finds remarkable is counted. */
 export const countingChecker: CountingChecker = {
-  names: [situations.withdrawn, situations.foreignCut],
+  names: [...probeNames.values()],
   observe: (count) => {
-    const isMark = (what: string): boolean => countingChecker.names.includes(what)
+    const countProbe = (event: string): void => {
+      const name = probeNames.get(event)
+      if (name !== undefined) count(name)
+    }
     return together<Transaction>([
       checkElections,
       checkVotes,
-      refinement({ wholeEvery: WHOLE_EVERY, count: (what) => isMark(what) && count(what) }),
+      refinement({ wholeEvery: WHOLE_EVERY, count: countProbe }),
     ])
   },
 }

@@ -53,8 +53,10 @@ const listed = (label: string, lines: readonly string[]): readonly string[] => {
 }
 
 /** While it lasts. */
-export const showProgress = ({ cases, steps, commits }: Progress, elapsedMs: number, budgetMs: number): string =>
-  `${Math.round(elapsedMs / 1000)} of ${Math.round(budgetMs / 1000)} s: ${cases} schedules, ${steps} steps, ${commits} commits`
+export const showProgress = ({ cases, steps, commits }: Progress, elapsedMs: number, budgetMs: number): string => {
+  const limit = Number.isFinite(budgetMs) ? ` of ${Math.round(budgetMs / 1000)}` : ''
+  return `${Math.round(elapsedMs / 1000)}${limit} s: ${cases} schedules, ${steps} steps, ${commits} commits`
+}
 
 const OUTCOMES = {
   held: 'held within the budget',

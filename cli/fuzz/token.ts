@@ -10,7 +10,7 @@ import { MAX_JSON_BYTES, PREFIX } from './token-form.js'
 export const packToken = (scenario: Scenario): string =>
   PREFIX + deflateRawSync(renderScenario(scenario), { level: 9 }).toString('base64url')
 
-/** A token, or the JSON that it stands for (`zab simulate` prints that). */
+/** A token, or the JSON that it stands for. */
 export const unpackToken = (text: string): Either<string, Scenario> =>
   text.startsWith('{')
     ? pipe(parseScenario(text), mapLeft(notAToken))

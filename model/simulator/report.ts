@@ -4,7 +4,6 @@ import type { Command } from './command.js'
 import { showCommand } from './command.js'
 import { diagram } from './reports/diagram.js'
 import type { JournalItem } from './reports/journal.js'
-import type { Program } from './machines/node.js'
 import type { WorldOptions } from './options.js'
 import { plainOptions } from './options.js'
 import type { Run } from './schedule.js'
@@ -54,8 +53,8 @@ export const showVerdict = ({ violation, steps, durationMs }: Account): string =
     : `violated: ${violation.clause} at ${violation.atMs} ms: ${violation.what}`
 
 /** Runs it again with a journal, and says what went wrong and how. */
-export const explain = (run: Run, program?: Program): string => {
-  const account = accountOf(runSchedule({ ...run.options, isRecorded: true }, run.commands, program))
+export const explain = (run: Run): string => {
+  const account = accountOf(runSchedule({ ...run.options, isRecorded: true }, run.commands))
   return [
     showVerdict(account),
     `replay: ${tokenOf(run.options, run.commands)}`,

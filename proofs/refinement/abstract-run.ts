@@ -28,7 +28,7 @@ export interface RefinementOptions {
   readonly system?: CompiledSystem
 }
 
-/** What `zab simulate` and `zab fuzz` ask for. A run of 60 commands has some hundreds of abstract steps. */
+/** The interval that `zab fuzz` uses. A run of 60 commands has some hundreds of abstract steps. */
 export const WHOLE_EVERY = 200
 
 /** Who is told of a violation. */

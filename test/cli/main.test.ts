@@ -20,6 +20,7 @@ describe('zab', () => {
 
   it.each([
     [['sta'], /\bstart\b/],
+    [['simulate', '--schedules', '5'], /fuzz --cases/],
     [['--nonsense'], /--nonsense/],
     [['server'], /zoo\.cfg/],
     [['server', '/nowhere/zoo.cfg'], /\/nowhere\/zoo\.cfg/],

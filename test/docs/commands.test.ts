@@ -91,7 +91,7 @@ const checks: Readonly<Record<string, Check>> = {
   'npm run explain': { kind: 'elsewhere', by: 'test/interop/explainer.test.ts', says: 'servePage(explainerPage()' },
   'npm run zab -- clauses': { kind: 'elsewhere', by: '.ci/run', says: 'npm run -s zab -- clauses' },
   'npm run zab -- prove': { kind: 'elsewhere', by: GROUPS, says: '${ZAB} prove' },
-  'npm run zab -- simulate --seed 1': { kind: 'run' },
+  'npm run zab -- fuzz --cases 100': { kind: 'run' },
   'npm run zab -- fuzz --budget 60s': { kind: 'elsewhere', by: GROUPS, says: '${ZAB} fuzz --budget' },
   'npm run zab -- explore --servers 2 --transactions 1 --timeouts 1': { kind: 'run' },
   'npm run zab -- explore --servers 2 --joiners 1 --reconfigurations 1 --transactions 0 --timeouts 0 --restarts 0': {

@@ -112,7 +112,7 @@ export const groups: readonly Group[] = [
     ],
     commands: [
       'vitest run --mode explore',
-      `${ZAB} simulate --observers 1 --schedules 500`,
+      `${ZAB} fuzz --observers 1 --cases 500 --seed 2`,
       `${ZAB} museum`,
       `${ZAB} fuzz --budget 30s`,
       'node .ci/mutation.mjs --mutate src/core/vote.ts,src/core/setbacks.ts',

@@ -11,13 +11,10 @@ export const EVIDENCE_STEPS = 80_000
 export const gatherVerdicts = (onSteps?: (steps: number) => void): ReadonlyMap<string, Verdicts> => {
   const { rules, verdicts } = recording()
   for (const scenario of Object.values(scenarios)) scenario(rules)
-  simulate({
-    seed: 1,
-    servers: 5,
-    observers: 1,
-    steps: EVIDENCE_STEPS,
-    rules,
-    ...(onSteps === undefined ? {} : { onSchedule: ({ steps }) => onSteps(steps) }),
-  })
+  let steps = 0
+  for (const { world } of simulate({ seed: 1, voters: 5, observers: 1, clients: 3, rules }, EVIDENCE_STEPS)) {
+    steps += world.steps()
+    onSteps?.(steps)
+  }
   return verdicts()
 }

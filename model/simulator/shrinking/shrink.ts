@@ -3,10 +3,8 @@
  * commands do less.
  */
 import type { Command } from '../command.js'
-import type { Program } from '../machines/node.js'
 import { plainOptions } from '../options.js'
 import type { Run, Trial } from '../schedule.js'
-import { runSchedule } from '../schedule.js'
 import type { Simplification, SimplerTrials } from './delta-debugging.js'
 import { halvingLengths, simplify, withoutRuns } from './delta-debugging.js'
 import { simplerCommands } from './simpler-commands.js'
@@ -14,18 +12,6 @@ import { smallerWorlds } from './smaller-worlds.js'
 
 /** Runs a schedule in the way in which the finding was made. */
 export type Execute = (options: Run['options'], commands: readonly Command[]) => Run
-
-/** Runs at most this many schedules; what has been reached by then is returned. */
-const MAX_TRIALS = 2000
-
-/** Keeps the clause of the violation; a run without one is returned as it is. */
-export const shrink = (run: Run, program?: Program): Run => {
-  let best = run
-  let trials = 0
-  for (best of shrinking(run, (options, commands) => runSchedule(options, commands, program)))
-    if ((trials += 1) === MAX_TRIALS) break
-  return best
-}
 
 /** Gives the best run so far after each trial. `isWorldFixed`: only the commands may change. */
 export function* shrinking(run: Run, execute: Execute, isWorldFixed = false): Generator<Run, void> {

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, watch, w
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { readClauseTitles } from '../../../cli/clauses/clause-titles.js'
 import { captured } from '../run-command.js'
 import { zab } from './program.js'
@@ -42,6 +42,23 @@ describe('zab fuzz', () => {
     expect(status).toBe(0)
     expect(readFileSync(inside('held.xml'), 'utf8')).toContain('failures="0" errors="0"')
     expect(readdirSync(inside('corpus')).length).toBeGreaterThan(0)
+  })
+
+  it('runs all --cases unless an explicit --budget ends first', async () => {
+    let nowMs = 0
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 40_000))
+    onTestFinished(() => clock.mockRestore())
+    const unlimited = await run(['fuzz', '--cases', '2', '--json', '-'])
+    const limited = await run(['fuzz', '--budget', '60s', '--cases', '2', '--json', '-'])
+    expect([unlimited, limited].map(({ stdout }) => Number(JSON.parse(stdout).progress.cases))).toEqual([2, 1])
+  })
+
+  it('injects only the selected faults, and counts abstract actions', async () => {
+    const crashes = async (faults: string): Promise<number> => {
+      const { stdout } = await run(['fuzz', '--cases', '3', '--faults', faults, '--json', '-'])
+      return Number(JSON.parse(stdout).reached.probes['abstract action: crash'])
+    }
+    expect(await crashes('process')).toBeGreaterThan(await crashes('none'))
   })
 
   it('begins with its corpus, and refuses one that is damaged', async () => {

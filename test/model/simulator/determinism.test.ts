@@ -3,7 +3,6 @@ import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
-import { simulate } from '../../../model/simulator/simulate.js'
 import { digestOf } from './digest.js'
 
 const SEED = 11
@@ -17,7 +16,7 @@ const elsewhere = async (): Promise<string> => {
 }
 
 it('agrees with itself in two other processes, and differs for another seed', async () => {
-  const here = digestOf(simulate, SEED)
+  const here = digestOf(SEED)
   expect([await elsewhere(), await elsewhere()]).toEqual([here, here])
-  expect(digestOf(simulate, SEED + 1)).not.toBe(here)
+  expect(digestOf(SEED + 1)).not.toBe(here)
 })

@@ -49,11 +49,11 @@ describe(`the world, ZAB_SEED=${seed} ZAB_RUNS=${runs}`, () => {
   })
 
   it('is the same for the same seed, and another for another', () => {
-    const fingerprintOf = (worldSeed: number): number => {
-      const report = simulate({ seed: worldSeed, servers: 3, observers: 1, steps: 3000 })
-      return report.fingerprint
-    }
-    expect(fingerprintOf(7)).toBe(fingerprintOf(7))
-    expect(fingerprintOf(7)).not.toBe(fingerprintOf(8))
+    const fingerprintsOf = (worldSeed: number): readonly number[] =>
+      Array.from(simulate({ seed: worldSeed, voters: 3, observers: 1, clients: 3 }, 3000), (run) =>
+        run.world.fingerprint(),
+      )
+    expect(fingerprintsOf(7)).toEqual(fingerprintsOf(7))
+    expect(fingerprintsOf(7)).not.toEqual(fingerprintsOf(8))
   })
 })
