@@ -33,12 +33,14 @@ const commands: Readonly<Record<string, () => Promise<AddCommand>>> = {
   tap: async () => (await import('./commands/tap.js')).addTap,
   conform: async () => (await import('./commands/conform.js')).addConform,
   record: async () => (await import('./commands/record.js')).addRecord,
-  doctor: async () => (await import('./commands/doctor.js')).addDoctor,
   bench: async () => (await import('./commands/bench.js')).addBench,
 }
 
 /** Removed commands and their replacements. */
-const REPLACEMENTS: ReadonlyMap<string, string> = new Map([['simulate', 'fuzz --cases <number>']])
+const REPLACEMENTS: ReadonlyMap<string, string> = new Map([
+  ['simulate', 'fuzz --cases <number>'],
+  ['doctor', 'check data --explain <directory>'],
+])
 
 const FIRST_STEPS = [
   ['start', 'three servers on this machine'],

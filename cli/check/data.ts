@@ -2,8 +2,9 @@
  * `zab check data`: the data directories of the members of one ensemble, after the fact.
  *
  * Exit codes: 0 consistent, 1 violation, 2 wrong usage or a directory that cannot be read, 4 inconclusive.
+ * With `--explain`: 0 a server can start from each directory, 1 a directory is damaged or recovery rejects it.
  */
-import { InvalidArgumentError } from 'commander'
+import { InvalidArgumentError, Option } from 'commander'
 import type { Zxid } from '../../src/core/zxid.js'
 import { parse } from '../../src/core/zxid.js'
 import type { AddCommand } from '../command.js'
@@ -23,6 +24,16 @@ export const addCheckData: AddCommand = (check, finish) => {
       (text: string, before: readonly Zxid[] | undefined) => [...(before ?? []), readZxid(text)],
     )
     .option('--running', 'the servers run, or ran while these copies were made')
+    .addOption(
+      new Option('--explain', 'describe each directory and what a restart would do').conflicts([
+        'voters',
+        'committed',
+        'running',
+        'junit',
+        'html',
+        'coverage',
+      ]),
+    )
     .action(async (directories: readonly string[], flags: DataFlags) => {
       const { judgeData } = await import('./judge-data.js')
       finish(await judgeData(directories, flags))

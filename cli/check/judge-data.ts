@@ -1,5 +1,7 @@
 /** Reads directories for `zab check data`, and says what is wrong with them. */
 import { isLeft, isRight } from 'fp-ts/lib/Either.js'
+import type { Diagnosis } from '../../oracle/runners/directories/diagnosis.js'
+import { diagnose } from '../../oracle/runners/directories/diagnosis.js'
 import type { DirectoryOptions } from '../../oracle/runners/directories/judge.js'
 import { judgeDirectories } from '../../oracle/runners/directories/judge.js'
 import type { Location } from '../../oracle/runners/directories/location.js'
@@ -8,15 +10,18 @@ import { readOnlyFiles } from '../../oracle/runners/directories/read-only.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import { showStorageError, StorageFailure } from '../../src/shell/storage/error.js'
-import { misused } from '../fuzz/output.js'
+import { EXIT } from '../exit-code.js'
+import { misused, say } from '../fuzz/output.js'
 import { makeProgressLine } from '../progress-line.js'
 import type { ReportFlags } from './publish.js'
 import { publish } from './publish.js'
+import { renderDiagnosis, renderDiagnosisJson } from './render-diagnosis.js'
 
 export interface DataFlags extends ReportFlags {
   readonly voters?: readonly ServerId[]
   readonly committed?: readonly Zxid[]
   readonly running?: true
+  readonly explain?: true
 }
 
 const MEBIBYTE = 2 ** 20
@@ -26,20 +31,28 @@ export const judgeData = async (names: readonly string[], flags: DataFlags): Pro
   const wrong = located.flatMap((each) => (isLeft(each) ? [each.left] : []))
   if (wrong.length > 0) return misused(wrong.join('\nerror: '))
   const locations = located.flatMap((each) => (isRight(each) ? [each.right] : []))
-  const twice = named(locations)
+  const twice = flags.explain === true ? undefined : named(locations)
   if (twice !== undefined) return misused(twice)
   const line = makeProgressLine(process.stderr)
   let read = 0
+  const progress = (bytes: number, name: string): void => {
+    read += bytes
+    line.tick(() => `${Math.floor(read / MEBIBYTE)} MiB of logs read, now of ${name}`)
+  }
   const options: DirectoryOptions = {
     ...(flags.voters === undefined ? {} : { voters: flags.voters }),
     acknowledged: flags.committed ?? [],
     isRunning: flags.running === true,
-    progress: (bytes, name) => {
-      read += bytes
-      line.tick(() => `${Math.floor(read / MEBIBYTE)} MiB of logs read, now of ${name}`)
-    },
+    progress,
   }
   try {
+    if (flags.explain === true) {
+      const diagnoses: Diagnosis[] = []
+      for (const location of locations)
+        diagnoses.push(await diagnose(location, (bytes) => progress(bytes, location.name)))
+      line.end()
+      return await printDiagnoses(diagnoses, flags)
+    }
     const verdict = await judgeDirectories(readOnlyFiles(), locations, options)
     line.end()
     return await publish([{ subject: names.join(', '), verdict }], flags)
@@ -48,6 +61,15 @@ export const judgeData = async (names: readonly string[], flags: DataFlags): Pro
     if (thrown instanceof StorageFailure) return misused(showStorageError(thrown.error))
     throw thrown
   }
+}
+
+/** Resolves to the exit code. A torn last record is not damage, because recovery truncates it. */
+const printDiagnoses = async (diagnoses: readonly Diagnosis[], { json }: DataFlags): Promise<number> => {
+  for (const diagnosis of diagnoses)
+    await say(json === true ? `${renderDiagnosisJson(diagnosis)}\n` : renderDiagnosis(diagnosis))
+  return diagnoses.some(({ start, doubts }) => start.kind === 'Refuses' || doubts.length > 0)
+    ? EXIT.violated
+    : EXIT.held
 }
 
 /** Two directories that cannot both be members. */

@@ -31,7 +31,7 @@ export const addRestore: AddCommand = (program, finish) => {
     )
     .option(
       '--reached <epoch>',
-      'when this backup has been restored before: the highest epoch since; ask zab doctor before you move the data',
+      'when this backup has been restored before: the highest epoch since; run zab check data --explain before you move the data',
       integerBetween(0, Zxids.MAX_EPOCH),
       0,
     )
@@ -85,7 +85,7 @@ const obstacleTo = async (configurations: readonly StartConfiguration[]): Promis
   for (const configuration of configurations) {
     const directory = await occupiedBy(configuration)
     if (directory !== undefined)
-      return `${directory} holds data, which is not written over. Move it aside first; if it began with this same backup, ask zab doctor before for its epoch, which --reached takes`
+      return `${directory} holds data, which is not written over. Move it aside first; if it began with this same backup, read its epoch with zab check data --explain before moving it, and pass that as --reached`
   }
   return undefined
 }

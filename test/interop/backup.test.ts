@@ -74,10 +74,10 @@ describe.each(mixtures)('an ensemble that is restored: %s', (_, kinds) => {
   })
 })
 
-/** As zab doctor tells it. */
+/** Reads the accepted epoch with the documented command. */
 const promisedEpoch = ({ dataDirectory }: ServerProcess): number => {
   const { acceptedEpoch }: { readonly acceptedEpoch: number } = JSON.parse(
-    runZab('doctor', dataDirectory, '--json').stdout,
+    runZab('check', 'data', '--explain', dataDirectory, '--json').stdout,
   )
   return acceptedEpoch
 }

@@ -4,12 +4,14 @@ import { readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
-import { renderDiagnosis } from '../../../cli/doctor/render.js'
+import { renderDiagnosis } from '../../../cli/check/render-diagnosis.js'
+import { addCheckData } from '../../../cli/check/data.js'
 import type { Diagnosis } from '../../../oracle/runners/directories/diagnosis.js'
 import { atStake, diagnose } from '../../../oracle/runners/directories/diagnosis.js'
 import { locate } from '../../../oracle/runners/directories/location.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { nodeFileSystem } from '../../../src/shell/storage/file-system.js'
+import { runCommand } from '../../cli/run-command.js'
 import { entries, open } from '../../shell/storage/support/harness.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 import { mentioning } from '../../support/messages.js'
@@ -54,6 +56,16 @@ it('a sound one: its epochs, its history, and what only it may have', async () =
   expect(renderDiagnosis(diagnosis).split('\n')).toContainEqual(
     expect.stringMatching(mentioning(1, '0x100000001', '0x10000000a')),
   )
+})
+
+it('check data --explain reports each directory, and exits with 1 if any is damaged', async () => {
+  const [intact, damaged] = [await directory(), await directory()]
+  writeFileSync(join(damaged, 'version-2/currentEpoch'), 'invalid')
+  const one = await runCommand(addCheckData, ['data', '--explain', '--json', intact])
+  expect([one.status, JSON.parse(one.stdout)]).toMatchObject([0, { directory: intact, acceptedEpoch: 1, end: '1:10' }])
+  const both = await runCommand(addCheckData, ['data', '--explain', intact, damaged])
+  expect(both.status).toBe(1)
+  for (const name of [intact, damaged]) expect(both.stdout).toContain(name)
 })
 
 it('a torn last record: a restart would cut it off, and asking does not', async () => {

@@ -1,9 +1,9 @@
-/** A diagnosis in words. */
+/** Renders a diagnosis as text or JSON. */
 import type { Diagnosis, Start } from '../../oracle/runners/directories/diagnosis.js'
 import { atStake } from '../../oracle/runners/directories/diagnosis.js'
 import type { Change } from '../../oracle/runners/directories/read-only.js'
 import type { LogFile } from '../../oracle/runners/directories/scan.js'
-import { toHex } from '../../src/core/zxid.js'
+import { show, toHex } from '../../src/core/zxid.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import { plainLine } from '../../src/wire/plain-text.js'
 
@@ -27,6 +27,19 @@ export const renderDiagnosis = (diagnosis: Diagnosis): string =>
   ]
     .map((line) => plainLine(line, LONGEST_LINE))
     .join('\n')
+
+/** Zxids as `epoch:counter`, as everywhere in our JSON. */
+export const renderDiagnosisJson = ({ location, ranges, logs, end, committed, ...rest }: Diagnosis): string =>
+  JSON.stringify({
+    directory: location.name,
+    server: location.server,
+    ...rest,
+    end: show(end),
+    committed: committed && show(committed),
+    ranges: ranges.map(({ first, last }) => ({ first: show(first), last: show(last) })),
+    logs: logs.map(({ first, last, ...log }) => ({ ...log, first: first && show(first), last: last && show(last) })),
+    snapshots: rest.snapshots.map(({ name, zxid }) => ({ name, zxid: show(zxid) })),
+  })
 
 const range = (first: Zxid | undefined, last: Zxid | undefined): string =>
   first === undefined || last === undefined ? 'no transaction' : `${toHex(first)} to ${toHex(last)}`
