@@ -8,32 +8,42 @@ import { EXIT } from './exit-code.js'
 import { keptByNpm } from './npm-options.js'
 import { problemOf } from '../src/shell/runtime/problem.js'
 
-/** In the order of the help. */
-const commands: Readonly<Record<string, () => Promise<AddCommand>>> = {
-  start: async () => (await import('./commands/start.js')).addStart,
-  init: async () => (await import('./commands/init.js')).addInit,
-  server: async () => (await import('./commands/server.js')).addServer,
-  container: async () => (await import('./commands/container.js')).addContainer,
-  'four-letter': async () => (await import('./commands/four-letter.js')).addFourLetter,
-  status: async () => (await import('./commands/status.js')).addStatus,
-  cli: async () => (await import('./commands/cli.js')).addCli,
-  dump: async () => (await import('./commands/dump.js')).addDump,
-  load: async () => (await import('./commands/load.js')).addLoad,
-  backup: async () => (await import('./commands/backup.js')).addBackup,
-  restore: async () => (await import('./commands/restore.js')).addRestore,
-  clauses: async () => (await import('./commands/clauses.js')).addClauses,
-  fuzz: async () => (await import('./commands/fuzz.js')).addFuzz,
-  replay: async () => (await import('./commands/replay.js')).addReplay,
-  prove: async () => (await import('./commands/prove.js')).addProve,
-  explore: async () => (await import('./commands/explore.js')).addExplore,
-  local: async () => (await import('./commands/local.js')).addLocal,
-  explain: async () => (await import('./commands/explain.js')).addExplain,
-  museum: async () => (await import('./commands/museum.js')).addMuseum,
-  check: async () => (await import('./commands/check.js')).addCheck,
-  tap: async () => (await import('./commands/tap.js')).addTap,
-  conform: async () => (await import('./commands/conform.js')).addConform,
-  record: async () => (await import('./commands/record.js')).addRecord,
-  bench: async () => (await import('./commands/bench.js')).addBench,
+type Loaders = Readonly<Record<string, () => Promise<AddCommand>>>
+
+/** Commands by help heading, in display order. */
+const groups: Readonly<Record<string, Loaders>> = {
+  Run: {
+    start: async () => (await import('./commands/start.js')).addStart,
+    init: async () => (await import('./commands/init.js')).addInit,
+    server: async () => (await import('./commands/server.js')).addServer,
+    container: async () => (await import('./commands/container.js')).addContainer,
+    backup: async () => (await import('./commands/backup.js')).addBackup,
+    restore: async () => (await import('./commands/restore.js')).addRestore,
+    load: async () => (await import('./commands/load.js')).addLoad,
+  },
+  Inspect: {
+    status: async () => (await import('./commands/status.js')).addStatus,
+    'four-letter': async () => (await import('./commands/four-letter.js')).addFourLetter,
+    cli: async () => (await import('./commands/cli.js')).addCli,
+    dump: async () => (await import('./commands/dump.js')).addDump,
+    bench: async () => (await import('./commands/bench.js')).addBench,
+  },
+  Verify: {
+    fuzz: async () => (await import('./commands/fuzz.js')).addFuzz,
+    replay: async () => (await import('./commands/replay.js')).addReplay,
+    prove: async () => (await import('./commands/prove.js')).addProve,
+    explore: async () => (await import('./commands/explore.js')).addExplore,
+    local: async () => (await import('./commands/local.js')).addLocal,
+    check: async () => (await import('./commands/check.js')).addCheck,
+    record: async () => (await import('./commands/record.js')).addRecord,
+    tap: async () => (await import('./commands/tap.js')).addTap,
+    conform: async () => (await import('./commands/conform.js')).addConform,
+  },
+  Learn: {
+    explain: async () => (await import('./commands/explain.js')).addExplain,
+    museum: async () => (await import('./commands/museum.js')).addMuseum,
+    clauses: async () => (await import('./commands/clauses.js')).addClauses,
+  },
 }
 
 /** Removed commands and their replacements. */
@@ -43,17 +53,18 @@ const REPLACEMENTS: ReadonlyMap<string, string> = new Map([
 ])
 
 const FIRST_STEPS = [
-  ['start', 'three servers on this machine'],
-  ['init --servers a,b,c', 'files for three hosts, with TLS'],
-  ['status 127.0.0.1:2181', 'does one of them serve?'],
-  ['cli 127.0.0.1:2181 ls /', 'ask for what they hold'],
-  ['fuzz --budget 60s', 'look for bugs; see them explained'],
-  ['explain', 'the protocol, in a browser'],
-  ['prove', 'why the protocol is safe'],
+  ['start', 'Start three local servers'],
+  ['init --servers a,b,c', 'Configure three hosts with TLS'],
+  ['status 127.0.0.1:2181', 'Check a server'],
+  ['cli 127.0.0.1:2181 ls /', 'List znodes'],
+  ['fuzz --budget 60s', 'Search for bugs'],
+  ['explain', 'Learn the protocol'],
+  ['prove', 'Run the safety proof'],
 ] as const
 
 const HELP = `
-Exit codes: 0 done, or what was asked holds; 1 violated or failed; 2 wrong usage; 3 the budget ended first; 4 unknown.
+Exit codes:
+  0 success, 1 violation or failure, 2 usage, 3 budget exhausted, 4 unknown
 
 First steps:
 ${inColumns(FIRST_STEPS.map(([command, what]) => [`${ZAB} ${command}`, what])).join('\n')}`
@@ -65,7 +76,7 @@ const program = new Command('zab')
   .showHelpAfterError('Add --help to see how it is used.')
 
 // Settings of the program are copied into each command when it is made: these come first.
-program.exitOverride().configureHelp({ sortSubcommands: false })
+program.exitOverride().configureHelp({ subcommandTerm: (command) => command.name() })
 
 const finish = (exitCode: number): void => {
   process.exit(exitCode)
@@ -79,8 +90,12 @@ if (replacement !== undefined) {
 }
 
 /** A command that is named needs no other, and a server starts in half the time without them; help and slips need all. */
-const needed = Object.hasOwn(commands, word) ? [commands[word]] : Object.values(commands)
-for (const load of needed) (await load?.())?.(program, finish)
+const isNamed = Object.values(groups).some((loaders) => Object.hasOwn(loaders, word))
+for (const [heading, loaders] of Object.entries(groups)) {
+  program.commandsGroup(`${heading}:`)
+  for (const [name, load] of Object.entries(loaders)) if (!isNamed || name === word) (await load())(program, finish)
+}
+program.helpCommand('help [command]', 'Show the options of a command')
 
 program.hook('preSubcommand', (_program, command) => {
   const problem = keptByNpm(command.name(), command.options, process.env)

@@ -15,7 +15,7 @@ import { withReportOptions } from './publish.js'
 export const addCheckData: AddCommand = (check, finish) => {
   const command = check
     .command('data')
-    .description('judge the data directories of the servers of one ensemble; they are only read')
+    .description('Compare or explain data directories without modifying them')
     .argument('<directory...>', 'of each server its dataDir, or dataDir:dataLogDir, or its zoo.cfg')
     .option('--voters <ids>', 'who votes, such as 1,2,3; mostly the directories tell', serversOf)
     .option(

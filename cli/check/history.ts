@@ -25,7 +25,7 @@ export const addCheckHistory: AddCommand = (check, finish) => {
   const command = check
     .command('history')
     .argument('<files...>', 'histories, one event a line, or operations of Jepsen’s registers; - for standard input')
-    .description('judge what clients asked and were told: order, sessions, ephemeral nodes, syncs, watches')
+    .description('Check a client history against the consistency guarantees')
     .option('--max-moves <n>', 'bounds the search for what was lost or not told', integerBetween(1, 1e9), MAXIMUM_MOVES)
     .option('--initial <value>', 'what a register of Jepsen’s holds at first', 'nil')
   withExample(withReportOptions(command), 'zab check history run.ndjson').action(

@@ -15,7 +15,7 @@ export const addCheckTrace: AddCommand = (check, finish) => {
   const command = check
     .command('trace')
     .argument('<files...>', 'of each server its trace, one event a line')
-    .description('judge what the servers of an ensemble say that they have done: messages, disks, deliveries')
+    .description('Check server traces of messages, disk writes and deliveries')
     .action(async (files: readonly string[], flags: ReportFlags) => {
       const problem = unreadable(files)
       if (problem !== undefined) return finish(misused(problem))

@@ -22,7 +22,7 @@ export const addCheckWire: AddCommand = (check, finish) => {
     .argument('<files...>', 'captures (pcap or pcapng) of the quorum and the election ports, each packet whole')
     .option('--config <zoo.cfg>', 'who the servers are; mostly they say it themselves')
     .addOption(exceptOption())
-    .description('judge what servers say to each other: captures of tcpdump, dumpcap or tshark')
+    .description('Check packet captures of the traffic between servers')
     .action(async (files: readonly string[], flags: WireFlags) => {
       const problem = unreadable([...files, ...(flags.config === undefined ? [] : [flags.config])])
       if (problem !== undefined) return finish(misused(problem))

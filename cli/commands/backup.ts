@@ -27,7 +27,7 @@ interface Flags extends AccessFlags {
 export const addBackup: AddCommand = (program, finish) => {
   const command = program
     .command('backup')
-    .description('save the state of an ensemble in one file, for zab restore')
+    .description('Save the state of an ensemble to a file')
     .argument(
       '<source>',
       'host:port of the admin server of one that runs; or the dataDir or zoo.cfg of one, which is only read',

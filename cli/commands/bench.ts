@@ -47,7 +47,7 @@ const COMPARISON_ROUNDS = 3
 export const addBench: AddCommand = (program, finish) => {
   const command = program
     .command('bench')
-    .description('measure an ensemble on this machine: three processes, real disk, fsync on')
+    .description('Benchmark an ensemble on this machine')
     .option('--only <names>', `some of ${PHASES.join(',')}`, parsePhases)
     .addOption(new Option('--write <kind>', 'what a write is').choices(['create', 'set']).default('create'))
     .option('--servers <n>', 'servers of the ensemble that vote', integerBetween(1, 31), 3)

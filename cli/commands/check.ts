@@ -12,8 +12,6 @@ import type { AddCommand } from '../command.js'
 const kinds: readonly AddCommand[] = [addCheckHistory, addCheckData, addCheckTrace, addCheckWire]
 
 export const addCheck: AddCommand = (program, finish) => {
-  const check = program
-    .command('check')
-    .description('judge an implementation by its traces, captures, files or clients')
+  const check = program.command('check').description('Check client histories, data directories, traces or captures')
   for (const add of kinds) add(check, finish)
 }

@@ -47,7 +47,7 @@ export const addClauses: AddCommand = (program, finish) => {
   const command = program
     .command('clauses')
     .argument('[id...]', 'clauses or invariants, such as SYNC-4 or H2, to be shown whole')
-    .description('show what carries out, tests and states each clause of spec/clauses, and what each premise decided')
+    .description('List specification clauses with their code and tests')
     .option('--json', 'print JSON', false)
     .option('--no-run', 'do not run the scenarios and the simulation that show premises true and false')
     .option('--root <directory>', 'a checkout of the project', '.')

@@ -21,7 +21,7 @@ export const addCli: AddCommand = (program, finish) => {
   program.enablePositionalOptions()
   const command = program
     .command('cli')
-    .description('ZooKeeper’s shell: ls, get, set, create, … as in zkCli.sh; one command, or a prompt')
+    .description('Read and write znodes with a zkCli-compatible shell')
     .argument(
       '[hosts]',
       `where clients connect, with a path behind it to begin there; ${DEFAULT_HOSTS} unless told otherwise`,

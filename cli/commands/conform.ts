@@ -13,9 +13,7 @@ import { millisecondsOf } from '../fuzz/flags.js'
 export const addConform: AddCommand = (program, finish) => {
   const command = program
     .command('conform')
-    .description(
-      'judge a live server: it is a member of an ensemble whose other members are played, with faults of all kinds',
-    )
+    .description('Test a live server against simulated peers with faults')
     .requiredOption('--server <command>', 'how it is started; {cfg} stands for its zoo.cfg')
     .addOption(
       new Option('--budget <time>', 'how long, as 90s, 10m or 2h').argParser(millisecondsOf).default(60_000, '60s'),

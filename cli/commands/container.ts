@@ -18,7 +18,8 @@ import { EXIT } from '../exit-code.js'
 export const addContainer: AddCommand = (program, finish) => {
   const command = program
     .command('container')
-    .description('write zoo.cfg and myid from ZOO_* variables, unless they are there, and run the server')
+    .summary('Run one server configured by ZOO_* environment variables')
+    .description('Run one server configured by ZOO_* environment variables. Writes zoo.cfg and myid unless they exist.')
     .action(async () => finish(await container(process.env)))
   withExample(command, 'ZOO_DATA_DIR=/data ZOO_MY_ID=1 zab container')
 }

@@ -23,7 +23,7 @@ const CHUNK_CHARACTERS = 1 << 16
 export const addDump: AddCommand = (program, finish) => {
   const command = program
     .command('dump')
-    .description('print all nodes below a path, a line of JSON each, for zab load')
+    .description('Export a subtree as JSON lines')
     .argument('<hosts>', HOSTS)
     .argument('[path]', 'where to begin', '/')
     .option('--json', 'the summary, which goes to standard error, as one JSON object')

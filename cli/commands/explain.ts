@@ -9,7 +9,7 @@ const MAX_PORT = 65_535
 export const addExplain: AddCommand = (program, finish) => {
   const command = program
     .command('explain')
-    .description('serve the explainer: real servers in a simulated network, step by step, in a browser')
+    .description('Step through the protocol in a browser')
     .option('--port <number>', 'on this machine; 0 for any that is free', integerBetween(0, MAX_PORT), PORT)
     .option('--out <directory>', 'write the page there for another host to serve, and end')
     .action(async ({ port, out }: { readonly port: number; readonly out?: string }) => {

@@ -19,7 +19,7 @@ const MEGABYTES = Math.max(1024, Math.floor(totalmem() / 2e6))
 export const addExplore: AddCommand = (program, finish) => {
   const command = program
     .command('explore')
-    .description('visit every state that a small ensemble of the real core can reach, and check every step')
+    .description('Check every reachable state of a small ensemble')
     .option('--servers <number>', 'voters', integerBetween(1, 5), 3)
     .option('--observers <number>', 'beside them', integerBetween(0, 3), 0)
     .option(

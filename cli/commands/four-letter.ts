@@ -14,7 +14,7 @@ const TIMEOUT_MS = 5000
 export const addFourLetter: AddCommand = (program, finish) => {
   const command = program
     .command('four-letter')
-    .description('ask a server a four-letter word: srvr, mntr, stat, ruok, conf, …')
+    .description('Send a four-letter command, such as srvr or mntr')
     .argument('<word>', 'four letters', readWord)
     .argument('[host:port]', CLIENT_ADDRESS, readAddress)
     .action(async (word: string, address: Address = LOCAL_SERVER, flags: TlsFlags) =>

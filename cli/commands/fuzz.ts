@@ -16,7 +16,7 @@ const time = (flag: string, description: string, usual: string): Option =>
 export const addFuzz: AddCommand = (program, finish) => {
   const command = program
     .command('fuzz')
-    .description('look for violations with random schedules and faults for a while; shrink and explain what is found')
+    .description('Search for violations in simulations with random faults')
     .addOption(time('--budget <time>', 'how long, as 90s, 10m or 2h', '60s'))
     .addOption(
       new Option('--cases <number>', 'number of schedules; no time limit unless --budget is given')

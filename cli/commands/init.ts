@@ -18,7 +18,7 @@ interface Flags {
 export const addInit: AddCommand = (program, finish) => {
   const command = program
     .command('init')
-    .description('write the files of a new ensemble: a folder for each server, an authority of its own, certificates')
+    .description('Generate configuration and certificates for a new ensemble')
     .option('--servers <hosts>', 'of the servers that vote, as in a,b,c; with ports if need be, as in a:2281:2888:3888')
     .option('--observers <hosts>', 'of servers that do not vote')
     .option('--out <directory>', 'where the files are written; it must be empty', 'ensemble')

@@ -22,7 +22,7 @@ interface LoadFlags extends AccessFlags {
 export const addLoad: AddCommand = (program, finish) => {
   const command = program
     .command('load')
-    .description('create the nodes that zab dump has printed')
+    .description('Import znodes from the output of dump')
     .argument('<hosts>', HOSTS)
     .argument('[file]', 'what zab dump has printed; - is standard input', STANDARD_OUTPUT)
     .option('--overwrite', 'nodes that are there get the data and the access list of the file')

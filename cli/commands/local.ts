@@ -12,7 +12,7 @@ import type { Flags } from '../local/local.js'
 export const addLocal: AddCommand = (program, finish) => {
   const command = program
     .command('local')
-    .description('one real server among any others: check every step, however late in a run it would come')
+    .description('Check every step of one server among arbitrary peers')
     .addOption(
       new Option('--decides <who>', 'a quorum without the other').choices(['others', 'server']).default('others'),
     )

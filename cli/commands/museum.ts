@@ -12,7 +12,7 @@ import type { Flags } from '../museum/museum.js'
 export const addMuseum: AddCommand = (program, finish) => {
   const command = program
     .command('museum')
-    .description('let historical bugs loose in the core and see who catches them; or tell the story of one')
+    .description('Inject known bugs and show which checker detects each')
     .argument('[id]', 'the bug to tell of, such as ZK-2845')
     .option('--seed <number>', 'of the schedules', integerBetween(0, 0x7fffffff), 1)
     .addOption(

@@ -12,7 +12,7 @@ import type { Flags } from '../prove/flags.js'
 export const addProve: AddCommand = (program, finish) => {
   const command = program
     .command('prove')
-    .description('prove the delivery properties of ZAB, for any number of servers, with Z3')
+    .description('Prove the delivery properties of ZAB with Z3')
     .option('--only <step>', "obligations of one action, or of 'initially' or 'properties'")
     .option('--conjunct <name>', 'obligations with this goal')
     .addOption(

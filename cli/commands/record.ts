@@ -26,7 +26,7 @@ const PATIENCE_MS = 15_000
 export const addRecord: AddCommand = (program, finish) => {
   const command = program
     .command('record')
-    .description('use a running ensemble for a while, and write down what its clients see, for zab check history')
+    .description('Record a client history from a running ensemble')
     .argument('<hosts>', 'where clients connect, as in 127.0.0.1:2181,127.0.0.1:2182')
     .option('--seconds <n>', 'how long', integerBetween(1, 86_400), 60)
     .option('--clients <n>', 'how many clients, each with a session', integerBetween(1, 1000), 8)

@@ -12,7 +12,7 @@ import type { ReplayFlags } from '../fuzz/replay.js'
 export const addReplay: AddCommand = (program, finish) => {
   const command = program
     .command('replay')
-    .description('run a schedule again, by its token or from a file, and show it')
+    .description('Replay a schedule from a token or file')
     .argument('<token|file>', 'what zab fuzz has printed, or a file of a corpus')
     .option('--story', 'only the story')
     .option('--mermaid', 'only the sequence diagram')

@@ -23,7 +23,8 @@ interface Flags {
 export const addRestore: AddCommand = (program, finish) => {
   const command = program
     .command('restore')
-    .description('make the data directories of new servers from what zab backup has saved; all servers must be stopped')
+    .summary('Create data directories from a backup')
+    .description('Create data directories from a backup. Stop all servers first.')
     .argument('<file>', 'the backup')
     .requiredOption(
       '--servers <zoo.cfg...>',

@@ -5,7 +5,7 @@ import { withExample } from '../command.js'
 export const addServer: AddCommand = (program, finish) => {
   const command = program
     .command('server')
-    .description('run one server, as its zoo.cfg and the myid in its dataDir say')
+    .description('Run one server from a zoo.cfg file')
     .argument('<zoo.cfg>', 'configuration file, in the format of ZooKeeper')
     .option('--trace <file>', 'write down what this server does, for zab check trace')
     .action(async (file: string, { trace }: { readonly trace?: string }) => {

@@ -21,7 +21,8 @@ const MOST_SERVERS = 31
 export const addStart: AddCommand = (program, finish) => {
   const command = program
     .command('start')
-    .description('start an ensemble on this machine, one process a server, and watch it; Ctrl-C stops it')
+    .summary('Start an ensemble on this machine')
+    .description('Start an ensemble on this machine. Each server is a process. Ctrl-C stops them.')
     .option('--servers <n>', 'servers that vote (default: what the data directory holds, else 3)', count(1))
     .option('--observers <n>', 'servers that do not vote', count(0), 0)
     .option(

@@ -19,8 +19,9 @@ const TIMEOUT_MS = 5000
 export const addStatus: AddCommand = (program, finish) => {
   const command = program
     .command('status')
+    .summary('Check whether servers are serving')
     .description(
-      'does a server serve? exit code 0: it does; 1: it is alive, and does not; 4: it does not answer; of several servers the highest, so 0: all serve',
+      'Check whether servers are serving. Exit codes: 0 serving, 1 alive but not serving, 4 no response. With several servers, the highest code applies.',
     )
     .argument(
       '[hosts]',

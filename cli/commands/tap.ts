@@ -13,8 +13,9 @@ const FIRST_PORT = 28_880
 export const addTap: AddCommand = (program, finish) => {
   const command = program
     .command('tap')
+    .summary('Record and check the traffic between running servers')
     .description(
-      'record and judge what the servers of an ensemble say to each other, by relays between them; Ctrl-C ends it',
+      'Record and check the traffic between running servers. The servers connect through relays. Ctrl-C stops the recording.',
     )
     .argument('<zoo.cfg...>', "of each server its own; or one for all, without its dataDir's myid")
     .option('--directory <directory>', 'for the capture and the changed zoo.cfg files', 'tap')

@@ -1,7 +1,7 @@
 /** The command line: help that teaches, usage errors that name the remedy, and the exit codes. */
 import { describe, expect, it } from 'vitest'
 import { runZab, runZabIn } from '../support/zab-process.js'
-import { lastLine, numbersIn } from '../support/messages.js'
+import { firstLine, lastLine, numbersIn } from '../support/messages.js'
 
 describe('zab', () => {
   it('explains itself', () => {
@@ -10,6 +10,15 @@ describe('zab', () => {
     for (const word of ['start', 'server', 'four-letter', 'npm run -s zab -- start']) expect(stdout).toContain(word)
     // The exit codes.
     expect(numbersIn(stdout).join()).toContain('0,1,2,3,4')
+  })
+
+  it('lists commands in four groups, with summaries of one line and at most ten words', () => {
+    const { stdout } = runZab('--help')
+    const groups = stdout.split('\n\n').filter((section) => /^\w+:\n {2}[a-z]/.test(section))
+    expect(groups.map(firstLine)).toEqual(['Run:', 'Inspect:', 'Verify:', 'Learn:'])
+    for (const line of groups.flatMap((group) => group.split('\n').slice(1)))
+      expect(line).toMatch(/^ {2}[a-z-]+ +(?: \S+){1,10}$/)
+    expect(stdout).not.toMatch(/^.{81}/m)
   })
 
   it.each(['start', 'server', 'four-letter'])('%s --help ends with an example', (command) => {
