@@ -1,4 +1,5 @@
 /** Simulated time: a heap of things to do, taken in order of time, then of their making. */
+import TinyQueue from 'tinyqueue'
 
 interface Due {
   readonly atMs: number
@@ -15,59 +16,31 @@ export interface Clock {
   readonly runNext: (untilMs: number) => boolean
 }
 
-const isSooner = (first: Due, second: Due): boolean =>
-  first.atMs === second.atMs ? first.sequence < second.sequence : first.atMs < second.atMs
+/** The heap is not stable, so the sequence number breaks ties. */
+const compare = (first: Due, second: Due): number =>
+  first.atMs === second.atMs ? first.sequence - second.sequence : first.atMs - second.atMs
 
 export const makeClock = (): Clock => {
-  const heap: Due[] = []
+  const heap = new TinyQueue<Due>([], compare)
   let now = 0
   let sequence = 0
 
   const schedule = (afterMs: number, run: () => void): void => {
     sequence += 1
-    siftUp(heap, { atMs: now + afterMs, sequence, run })
+    heap.push({ atMs: now + afterMs, sequence, run })
   }
 
   const runNext = (untilMs: number): boolean => {
-    const due = heap[0]
+    const due = heap.peek()
     if (due === undefined || due.atMs > untilMs) {
       now = Math.max(now, untilMs)
       return false
     }
-    const last = heap.pop()
-    if (last !== undefined && last !== due) siftDown(heap, last)
+    heap.pop()
     now = due.atMs
     due.run()
     return true
   }
 
-  return { nowMs: () => now, schedule, dueMs: () => heap[0]?.atMs, runNext }
-}
-
-const siftUp = (heap: Due[], due: Due): void => {
-  let index = heap.length
-  while (index > 0) {
-    const parentIndex = (index - 1) >> 1
-    const parent = heap[parentIndex]
-    if (parent === undefined || isSooner(parent, due)) break
-    heap[index] = parent
-    index = parentIndex
-  }
-  heap[index] = due
-}
-
-/** Puts `due` in the place of the root. */
-const siftDown = (heap: Due[], due: Due): void => {
-  let index = 0
-  for (;;) {
-    const left = heap[2 * index + 1]
-    const right = heap[2 * index + 2]
-    if (left === undefined) break
-    const isRight = right !== undefined && isSooner(right, left)
-    const child = isRight ? right : left
-    if (isSooner(due, child)) break
-    heap[index] = child
-    index = 2 * index + (isRight ? 2 : 1)
-  }
-  heap[index] = due
+  return { nowMs: () => now, schedule, dueMs: () => heap.peek()?.atMs, runNext }
 }
