@@ -1,16 +1,16 @@
 /** docs/schemas/history.schema.json says of every event what the codec says, also when something in it is wrong. */
 import { readFileSync } from 'node:fs'
+import { Ajv2020 } from 'ajv/dist/2020.js'
 import fc from 'fast-check'
 import * as E from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
 import { readEvent } from '../../../oracle/history/codec.js'
 import { changed, LIES, placesIn } from '../../support/alter.js'
-import { isValid } from '../../support/json-schema.js'
 import { linesOfRun } from './simulated.js'
 
 const file = new URL('../../../docs/schemas/history.schema.json', import.meta.url)
 const schema: Readonly<Record<string, unknown>> = JSON.parse(readFileSync(file, 'utf8'))
-const isEvent = (value: unknown): boolean => isValid(schema, schema, value)
+const isEvent = new Ajv2020().compile(schema)
 
 const lines = Array.from({ length: 6 }, (_, seed) => linesOfRun({}, seed)).flat()
 const written = [

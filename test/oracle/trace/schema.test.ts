@@ -1,11 +1,11 @@
 /** docs/schemas/trace.schema.json says of every line what the codec says, also when something in it is wrong. */
 import { readFileSync } from 'node:fs'
+import { Ajv2020 } from 'ajv/dist/2020.js'
 import fc from 'fast-check'
 import * as E from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
 import { readLine } from '../../../oracle/trace/codec.js'
 import { changed, LIES, placesIn } from '../../support/alter.js'
-import { isValid } from '../../support/json-schema.js'
 
 const read = (file: string): string => readFileSync(new URL(`../../../docs/${file}`, import.meta.url), 'utf8')
 const schema: Readonly<Record<string, unknown>> = JSON.parse(read('schemas/trace.schema.json'))
@@ -38,8 +38,10 @@ const lines: readonly unknown[] = [
   { ...stamp, event: 'snapshot', zxid: '1:2', entries: [entry] },
 ]
 
+const isValid = new Ajv2020().compile(schema)
+
 it('knows all that is written', () => {
-  expect(lines.filter((line) => E.isLeft(readLine(JSON.stringify(line))) || !isValid(schema, schema, line))).toEqual([])
+  expect(lines.filter((line) => E.isLeft(readLine(JSON.stringify(line))) || !isValid(line))).toEqual([])
 })
 
 it('refuses what the codec refuses', () => {
@@ -47,7 +49,7 @@ it('refuses what the codec refuses', () => {
     fc.property(fc.constantFrom(...lines), fc.nat(), fc.constantFrom(undefined, ...LIES), (line, at, lie) => {
       const places = placesIn(line)
       const text = JSON.stringify(changed(line, places[at % places.length] ?? [], lie))
-      expect({ text, is: isValid(schema, schema, JSON.parse(text)) }).toEqual({ text, is: E.isRight(readLine(text)) })
+      expect({ text, is: isValid(JSON.parse(text)) }).toEqual({ text, is: E.isRight(readLine(text)) })
     }),
     { seed: 1, numRuns: 5000 },
   )
