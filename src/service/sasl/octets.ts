@@ -1,8 +1,9 @@
 /**
  * Bytes as texts of which each character is one byte: what DIGEST-MD5 joins with colons and hashes need not be text at all.
  */
+import { md5 } from '@noble/hashes/legacy.js'
+import { bytesToHex } from '@noble/hashes/utils.js'
 import { textIn } from '../utf8.js'
-import { md5 } from './md5.js'
 
 /** Characters U+0000 to U+00FF only. */
 export type Octets = string
@@ -27,8 +28,7 @@ export const hashed = (text: string): Octets =>
 export const digest = (parts: readonly Octets[]): Octets => fromBytes(md5(toBytes(parts.join(':'))))
 
 /** HEX of RFC 2831: two lower-case digits a byte. */
-export const hexadecimal = (octets: Octets): string =>
-  Array.from(octets, (octet) => octet.charCodeAt(0).toString(16).padStart(2, '0')).join('')
+export const hexadecimal = (octets: Octets): string => bytesToHex(toBytes(octets))
 
 /** As long for any two texts of one length: how far they agree stays unknown. */
 export const isEqual = (one: Octets, other: Octets): boolean => {
