@@ -7,7 +7,7 @@
 import type { Entry } from '../../src/core/message.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
-import { feedInt, feedText, finish, START } from '../../src/service/crc32.js'
+import { crc32OfText } from '../../src/service/crc32.js'
 import type { Database } from '../../src/service/database.js'
 import { digestOf, sessionsOf } from '../../src/service/database.js'
 import { apply } from '../../src/service/apply.js'
@@ -34,14 +34,14 @@ export const stateDigestOf = (database: Database): StateDigest => {
   let accessLists = 0
   for (const [path, { acl }] of Trees.subtree('', database.tree.root)) {
     if (isLocal(path)) continue
-    const fed = acl.reduce(
-      (register, { permissions, id }) => feedText(feedText(feedInt(register, permissions), id.scheme), id.id),
-      feedText(START, path),
+    const checksum = acl.reduce(
+      (seed, { permissions, id }) => crc32OfText(` ${permissions} ${id.scheme}:${id.id}`, seed),
+      crc32OfText(path),
     )
-    accessLists = (accessLists + finish(fed)) % 2 ** 48
+    accessLists = (accessLists + checksum) % 2 ** 48
   }
   let sessions = 0
-  for (const [id] of sessionsOf(database)) sessions = (sessions + finish(feedText(START, id.toString()))) % 2 ** 48
+  for (const [id] of sessionsOf(database)) sessions = (sessions + crc32OfText(id.toString())) % 2 ** 48
   return { tree: digestOf(database), accessLists, sessions }
 }
 

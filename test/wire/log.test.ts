@@ -125,13 +125,15 @@ describe('damage', () => {
         bytes[at + 12] = 0x42
       }
       let count = 0
-      const counting = new Proxy(bytes, {
-        get: (target, key): unknown => {
-          count += 1
-          return Reflect.get(target, key, target)
-        },
-      })
-      expect(resynchronize(counting, 1, length)).toBeUndefined()
+      const counting = (part: Uint8Array): Uint8Array =>
+        new Proxy(part, {
+          get: (target, key): unknown => {
+            count += 1
+            if (key === 'subarray') return (start: number, end: number) => counting(target.subarray(start, end))
+            return Reflect.get(target, key, target)
+          },
+        })
+      expect(resynchronize(counting(bytes), 1, length)).toBeUndefined()
       return count
     }
     expect(reads(4096)).toBeLessThan(2.2 * reads(2048))
