@@ -4,6 +4,7 @@
  * Both come from strangers, at any length: they are read from left to right, once.
  */
 
+import ipaddr from 'ipaddr.js'
 import { parseDecimal } from '../whole-number.js'
 
 export type IpAddress =
@@ -78,6 +79,7 @@ const isWithin = ({ address: base, bits }: Range, address: IpAddress): boolean =
   return network6(address.groups, bits).every((group, index) => group === network[index])
 }
 
+/** Every part is decimal, as in Java. ipaddr.js would read `010.0.0.1` as 8.0.0.1, which changes an ACL. */
 const parseV4 = (text: string): number | undefined => {
   let value = 0
   let parts = 0
@@ -94,25 +96,11 @@ const parseV4 = (text: string): number | undefined => {
 }
 
 const parseV6 = (text: string): readonly number[] | undefined => {
-  const halves = text.length > LONGEST_V6 ? [] : text.split('::')
-  const [head, tail] = halves.map(parseGroups)
-  if (halves.length > 2 || head === undefined) return undefined
-  if (halves.length === 1) return head.length === 8 ? head : undefined
-  if (tail === undefined) return undefined
-  const missing = 8 - head.length - tail.length
-  return missing < 1 ? undefined : [...head, ...Array.from({ length: missing }, () => 0), ...tail]
-}
-
-/** Groups parted by single colons; the last one may be a dotted address. */
-const parseGroups = (text: string): readonly number[] | undefined => {
-  if (text === '') return []
-  const groups: number[] = []
-  const parts = text.split(':')
-  for (const [index, part] of parts.entries()) {
-    const dotted = index === parts.length - 1 && part.includes('.') ? parseV4(part) : undefined
-    if (dotted !== undefined) groups.push(dotted >>> 16, dotted & 0xffff)
-    else if (/^[0-9a-fA-F]{1,4}$/.test(part)) groups.push(parseInt(part, 16))
-    else return undefined
-  }
-  return groups
+  if (text.length > LONGEST_V6) return undefined
+  if (!text.includes('.')) return ipaddr.IPv6.isValid(text) ? ipaddr.IPv6.parse(text).parts : undefined
+  // Convert a dotted suffix first: ipaddr.js would read `::1.2.3.4` as `::ffff:1.2.3.4`.
+  const prefix = text.slice(0, text.lastIndexOf(':') + 1)
+  const suffix = parseV4(text.slice(prefix.length))
+  if (suffix === undefined) return undefined
+  return parseV6(`${prefix}${(suffix >>> 16).toString(16)}:${(suffix & 0xffff).toString(16)}`)
 }
