@@ -37,6 +37,18 @@ describe('properties', () => {
     expect(read('# a=1\\\nb=2\\\n#c')).toEqual([['b', '2#c', 2]])
   })
 
+  it.each(['\n', '\r\n', '\r'])('continue keys, separators and values across %j, and keep duplicates', (end) => {
+    expect(read(['a\\', ' b \\', ' =1\\', ' 2', 'ab=3'].join(end))).toEqual([
+      ['ab', '12', 1],
+      ['ab', '3', 5],
+    ])
+  })
+
+  it('reject a malformed Unicode escape, except in a comment', () => {
+    expect(read('a=C:\\users')).toMatchObject([{ kind: 'Malformed', line: 1, key: 'a' }])
+    expect(read('# C:\\users\na=C:\\\\users')).toEqual([['a', 'C:\\users', 2]])
+  })
+
   it('name the line of an escape that is cut short', () => {
     expect(read('a=1\nb=\\u12x')).toMatchObject([{ kind: 'Malformed', line: 2, key: 'b' }])
   })
