@@ -20,10 +20,14 @@ export default {
   input: 'dist/cli/serve.modules.js',
   platform: 'node',
   logLevel: 'warn',
+  // Most servers never need these packages, so they are loaded from node_modules on demand.
+  external: ['asn1js', 'hysnappy', 'pkijs'],
   plugins: [esModules],
   output: {
     file: 'dist/cli/serve.bundle.cjs',
     format: 'cjs',
+    // A vm.Script cannot call import(), so use require(), which also loads ES modules.
+    dynamicImportInCjs: false,
     charset: 'ascii',
     postBanner: '(function (require, exports) { "use strict";',
     postFooter: '})',

@@ -1,55 +1,58 @@
 /**
  * Whom a certificate names, written as Java does (RFC 2253): access lists with the scheme x509 compare these texts letter by letter.
  */
+import { bytesToHex } from '@noble/hashes/utils.js'
+import type * as Asn1 from 'asn1js'
 import type { Either } from 'fp-ts/lib/Either.js'
-import { chain, left, map, right, traverseArray } from 'fp-ts/lib/Either.js'
+import { chain, left, map, right, traverseArray, tryCatch } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
-import { derTag, dotted, type DerValue, valuesIn } from './der.js'
 import { wireError, type WireError } from './error.js'
 
-/** The subject of an X.509 certificate in DER, as in `CN=bob,OU=staff,O=example`. Total. */
-export const subjectOf = (certificate: Uint8Array): Either<WireError, string> =>
-  pipe(
-    valuesIn(certificate),
-    chain(([whole]) => valuesIn(whole?.content ?? NOTHING)),
-    chain(([signed]) => valuesIn(signed?.content ?? NOTHING)),
-    chain((fields) => {
-      // A certificate of the first version does not say so. Before the subject: serial number, algorithm, issuer, validity.
-      const subject = fields[fields[0]?.tag === derTag.CONTEXT_0 ? 5 : 4]
-      return subject?.tag === derTag.SEQUENCE ? right(subject.content) : left(wireError('BadValue', 'subject', 0))
+/**
+ * The subject of an X.509 certificate in DER, as in `CN=bob,OU=staff,O=example`. Total.
+ *
+ * @param asn1 the asn1js module, which the caller loads on demand
+ */
+export const subjectOf = (asn1: typeof Asn1, certificate: Uint8Array): Either<WireError, string> => {
+  const childrenOf = (value: Asn1.AsnType | undefined): readonly Asn1.AsnType[] =>
+    value instanceof asn1.Constructed ? value.valueBlock.value : []
+  const attributeOf = (attribute: Asn1.AsnType): Either<WireError, string> => {
+    const [type, value] = childrenOf(attribute)
+    return type instanceof asn1.ObjectIdentifier && value !== undefined
+      ? right(showAttribute(type.getValue(), value))
+      : left(wireError('BadValue', 'attribute', 0))
+  }
+  return pipe(
+    tryCatch(
+      () => asn1.fromBER(certificate, { parseEmbedded: false }),
+      () => wireError('BadValue', 'certificate', 0),
+    ),
+    chain(({ offset, result }) => {
+      const fields = offset < 0 ? [] : childrenOf(childrenOf(result)[0])
+      // The subject follows the optional version, the serial number, the algorithm, the issuer and the validity.
+      const subject = fields[fields[0] instanceof asn1.Integer ? 4 : 5]
+      return subject instanceof asn1.Sequence ? right(childrenOf(subject)) : left(wireError('BadValue', 'subject', 0))
     }),
-    chain(nameOf),
+    chain(traverseArray((part) => traverseArray(attributeOf)(childrenOf(part)))),
+    map((parts) =>
+      parts
+        .map((attributes) => attributes.join('+'))
+        .toReversed()
+        .join(','),
+    ),
   )
+}
 
-const NOTHING = new Uint8Array(0)
-
-/** The last part comes first. */
-const nameOf = (name: Uint8Array): Either<WireError, string> =>
-  pipe(
-    valuesIn(name),
-    chain(traverseArray(({ content }) => partOf(content))),
-    map((parts) => parts.toReversed().join(',')),
-  )
-
-/** Mostly one attribute. */
-const partOf = (part: Uint8Array): Either<WireError, string> =>
-  pipe(
-    valuesIn(part),
-    chain(traverseArray(({ content }) => valuesIn(content))),
-    chain(traverseArray(attributeOf)),
-    map((attributes) => attributes.join('+')),
-  )
-
-const attributeOf = ([type, value]: readonly DerValue[]): Either<WireError, string> => {
-  if (type?.tag !== derTag.OBJECT_IDENTIFIER || value === undefined) return left(wireError('BadValue', 'attribute', 0))
-  const identifier = dotted(type.content)
+/** A value is shown in hexadecimal unless it is a string and its type has a keyword. */
+const showAttribute = (
+  identifier: string,
+  { idBlock, lenBlock, valueBeforeDecodeView: bytes }: Asn1.AsnType,
+): string => {
   const keyword = KEYWORDS.get(identifier)
-  // Of a type without a keyword nobody knows that its value is a text.
-  return right(
-    keyword !== undefined && TEXTS.has(value.tag)
-      ? `${keyword}=${escaped(new TextDecoder('utf-8', { ignoreBOM: true }).decode(value.content))}`
-      : `${keyword ?? identifier}=#${hex(value.bytes)}`,
-  )
+  const content = bytes.subarray(idBlock.blockLength + lenBlock.blockLength)
+  return keyword !== undefined && TEXTS.has(bytes[0] ?? 0)
+    ? `${keyword}=${escaped(new TextDecoder('utf-8', { ignoreBOM: true }).decode(content))}`
+    : `${keyword ?? identifier}=#${bytesToHex(bytes)}`
 }
 
 /** Those of RFC 2253, and no others. */
@@ -67,8 +70,6 @@ const KEYWORDS: ReadonlyMap<string, string> = new Map([
 
 /** UTF8String, PrintableString, T61String, IA5String, GeneralString, UniversalString, BMPString. */
 const TEXTS: ReadonlySet<number> = new Set([0x0c, 0x13, 0x14, 0x16, 0x1b, 0x1c, 0x1e])
-
-const hex = (bytes: Uint8Array): string => Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')
 
 /** A backslash before what has a meaning, and before each blank at either end. */
 const escaped = (text: string): string => {

@@ -2,14 +2,20 @@
 import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { connect } from 'node:tls'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { secret } from '../../src/service/secret.js'
 import { readCredentials } from '../../src/shell/network/tls/credentials.js'
 import type { TlsSettings } from '../../src/shell/network/tls/settings.js'
+import { limits } from '../../src/shell/runtime/limits.js'
 import { settingsFor } from '../shell/network/tls/support.js'
+import { startAlone } from '../support/alone.js'
 import { Authority, storeAt } from '../support/certificates.js'
 import { sharedDirectory } from '../support/ensemble.js'
+import { messageWith } from '../support/messages.js'
+import { freePort } from '../support/ports.js'
 
 const directory = sharedDirectory()
 const at = (name: string): string => join(directory, name)
@@ -70,6 +76,61 @@ describe('a store from openssl', () => {
     for (const error of [missing, wrong])
       expect(error).toMatchObject({ kind: 'Invalid', file: store.path, key: 'ssl.keyStore.location' })
     expect([missing?.code, wrong?.code]).toEqual(['NoPassword', 'WrongPassword'])
+  })
+
+  it.each(['-nomac', '-nomaciter', '-macalg sha224', '-keypbe PBE-SHA1-3DES', '-keypbe NONE -certpbe NONE'])(
+    'is read when written with %s',
+    async (options) => {
+      const keyStore = { ...pkcs12('variant.p12', ...options.split(' ')), password }
+      expect(await credentialsOf({ keyStore })).toEqual(await credentialsOf({}))
+    },
+  )
+
+  it('is read with 1,500 certificates', async () => {
+    writeFileSync(at('many.pem'), readFileSync(authority.file, 'utf8').repeat(1499))
+    const trustStore = { ...pkcs12('many.p12', '-certfile', at('many.pem')), password }
+    expect((await credentialsOf({ trustStore })).ca).toHaveLength(1500)
+  })
+
+  it('is rejected if its MAC does not match', async () => {
+    const keyStore = { ...pkcs12('mac.p12', '-keypbe', 'NONE', '-certpbe', 'NONE'), password: secret('other') }
+    expect(await errorOf({ keyStore })).toMatchObject({ code: 'WrongPassword' })
+  })
+
+  it.each(['-legacy', '-certpbe DES-EDE3-CBC'])('is rejected as unsupported when written with %s', async (options) => {
+    const keyStore = { ...pkcs12('legacy.p12', ...options.split(' ')), password }
+    expect(await errorOf({ keyStore })).toMatchObject({ code: 'Damaged' })
+  })
+
+  it.each([
+    ['MAC', '-keypbe NONE -certpbe NONE'],
+    ['key', '-nomac -certpbe NONE'],
+    ['certificates', '-nomac -keypbe NONE -certpbe AES-256-CBC'],
+  ])('is rejected if the iteration count of its %s exceeds the limit', async (_, options) => {
+    const keyStore = { ...pkcs12('slow.p12', '-iter', '32768', ...options.split(' ')), password }
+    const bytes = readFileSync(keyStore.path)
+    // Patch the three-byte INTEGER, because openssl would take seconds to write such a store.
+    bytes.writeUIntBE(limits.keyStoreIterations + 1, bytes.indexOf('0203008000', 0, 'hex') + 2, 3)
+    writeFileSync(keyStore.path, bytes)
+    expect(await errorOf({ keyStore })).toMatchObject({
+      code: 'Damaged',
+      reason: messageWith(limits.keyStoreIterations),
+    })
+  })
+
+  it('is used by the built server', async () => {
+    const port = await freePort()
+    const server = await startAlone('zab', at('server'), [
+      `secureClientPort=${port}`,
+      'secureClientPortAddress=127.0.0.1',
+      `ssl.keyStore.location=${pkcs12('server.p12').path}`,
+      'ssl.keyStore.password=secret',
+      `ssl.trustStore.location=${authority.file}`,
+    ])
+    onTestFinished(() => server.kill())
+    const socket = connect({ host: '127.0.0.1', port, ...(await credentialsOf({})) })
+    socket.write('ruok')
+    expect(await text(socket)).toBe('imok')
   })
 })
 

@@ -3,6 +3,7 @@ import { X509Certificate } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import * as asn1 from 'asn1js'
 import fc from 'fast-check'
 import { isLeft, right } from 'fp-ts/lib/Either.js'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -35,18 +36,18 @@ const PRINTED: readonly (readonly [subject: string, printed: string])[] = [
 
 describe('the subject of a certificate', () => {
   it.each(PRINTED)('%s', (subject, printed) => {
-    expect(subjectOf(derOf(subject))).toEqual(right(printed))
+    expect(subjectOf(asn1, derOf(subject))).toEqual(right(printed))
   })
 
   it('is found or missed in any bytes, without a throw', () => {
     const bytes = derOf('/CN=bob')
     for (let length = 0; length < bytes.length; length += 1)
-      expect(isLeft(subjectOf(bytes.subarray(0, length)))).toBe(true)
+      expect(isLeft(subjectOf(asn1, bytes.subarray(0, length)))).toBe(true)
     fc.assert(
       fc.property(fc.nat(bytes.length - 1), fc.nat(255), (at, byte) => {
-        subjectOf(bytes.with(at, byte))
+        subjectOf(asn1, bytes.with(at, byte))
       }),
     )
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 60 }), (some) => void subjectOf(some)))
+    fc.assert(fc.property(fc.uint8Array({ maxLength: 60 }), (some) => void subjectOf(asn1, some)))
   })
 })

@@ -8,15 +8,17 @@ import { chain, isLeft, left, right, tryCatch } from 'fp-ts/lib/Either.js'
 import type { ConfigurationError } from '../../../service/configuration/error.js'
 import { problemOf } from '../../runtime/problem.js'
 import { opensslNames } from './cipher-suites.js'
+import { loadSubjectParser } from './names.js'
 import { BEGIN, readPem } from './pem.js'
 import { readPkcs12 } from './pkcs12.js'
 import type { StoreFile, TlsSettings } from './settings.js'
 import type { Store, StoreProblem } from './store.js'
 
-/** Never rejects. */
+/** Rejects only if asn1js is not installed. */
 export const readCredentials = async (
   settings: TlsSettings,
 ): Promise<Either<ConfigurationError & StoreProblem, SecureContextOptions>> => {
+  await loadSubjectParser()
   const own = await read(settings, 'keyStore', identityIn)
   if (isLeft(own)) return own
   const trusted = await read(settings, 'trustStore', (store) => authoritiesIn(store, settings.usesRevocationLists))

@@ -2,6 +2,7 @@
 import type { X509Certificate } from 'node:crypto'
 import { isIP, type Socket } from 'node:net'
 import { TLSSocket } from 'node:tls'
+import type * as Asn1 from 'asn1js'
 import { getOrElseW } from 'fp-ts/lib/Either.js'
 import { subjectOf } from '../../../wire/certificate.js'
 
@@ -9,10 +10,17 @@ import { subjectOf } from '../../../wire/certificate.js'
 export const provenCertificate = (socket: Socket): X509Certificate | undefined =>
   socket instanceof TLSSocket && socket.authorized ? socket.getPeerX509Certificate() : undefined
 
+let asn1: typeof Asn1 | undefined
+
+/** Loads the parser that `provenSubject` needs. `readCredentials` calls this, so it precedes every TLS connection. */
+export const loadSubjectParser = async (): Promise<void> => {
+  asn1 = await import('asn1js')
+}
+
 /** Its subject, as access lists name it. */
 export const provenSubject = (socket: Socket): string | undefined => {
   const certificate = provenCertificate(socket)
-  return certificate && getOrElseW(() => undefined)(subjectOf(certificate.raw))
+  return certificate && asn1 && getOrElseW(() => undefined)(subjectOf(asn1, certificate.raw))
 }
 
 /** @param host a name or an IP address; no name server is asked what else it may be called */

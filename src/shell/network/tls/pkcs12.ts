@@ -4,109 +4,131 @@
  * Node reads it too, but takes every certificate that comes with a key for an authority to be trusted, and reads no file without a
  * key. Here certificates are only found: who is trusted says the trust store.
  */
-import { createDecipheriv, createPrivateKey, type KeyObject, pbkdf2, X509Certificate } from 'node:crypto'
-import { promisify } from 'node:util'
+import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto'
+import type * as Asn1 from 'asn1js'
 import type { Either } from 'fp-ts/lib/Either.js'
-import { isLeft, left, right } from 'fp-ts/lib/Either.js'
-import { derTag, dotted, type DerValue, valuesIn } from '../../../wire/der.js'
+import { left, right } from 'fp-ts/lib/Either.js'
+import type * as Pki from 'pkijs'
 import { limits } from '../../runtime/limits.js'
+import { problemOf } from '../../runtime/problem.js'
 import { lockedWith, type Store, type StoreProblem } from './store.js'
 
-const identifier = {
-  encryptedData: '1.2.840.113549.1.7.6',
-  keyBag: '1.2.840.113549.1.12.10.1.1',
-  lockedKeyBag: '1.2.840.113549.1.12.10.1.2',
-  certificateBag: '1.2.840.113549.1.12.10.1.3',
-  passwordBased: '1.2.840.113549.1.5.13',
-} as const
+/** Loaded on demand, because they slow down a start and most servers do not need them. */
+interface Libraries {
+  readonly asn1: typeof Asn1
+  readonly pki: typeof Pki
+}
 
-/** Its checksum is not looked at: who may write the file could write another one in PEM, which has none. */
+const PBES2 = '1.2.840.113549.1.5.13'
+
+class PasswordError extends Error {}
+
+/** Never rejects. */
 export const readPkcs12 = async (bytes: Uint8Array, password: string): Promise<Either<StoreProblem, Store>> => {
-  const [, safe] = inside(partsOf(bytes)[0])
-  const [contents] = partsOf(contentOf(safe))
-  if (contents?.tag !== derTag.SEQUENCE) return left(UNREADABLE)
   try {
-    let bags: readonly DerValue[] = []
-    for (const content of inside(contents)) {
-      const isEncrypted = typeOf(content) === identifier.encryptedData
-      const opened = isEncrypted ? await decrypt(content, password) : contentOf(content)
-      if (opened === undefined) return left(UNREADABLE)
-      bags = bags.concat(inside(partsOf(opened)[0]))
-    }
-    return right({ keys: keysIn(bags, password), certificates: certificatesIn(bags), revocationLists: [] })
-  } catch {
-    return left(lockedWith(password))
+    return right(await readStore({ asn1: await import('asn1js'), pki: await import('pkijs') }, bytes, password))
+  } catch (error) {
+    if (error instanceof PasswordError) return left(lockedWith(password))
+    return left({
+      code: 'Damaged',
+      reason: `it is damaged or unsupported: ${problemOf(error)}`,
+      remedy:
+        'write its contents as PEM, with openssl pkcs12 -legacy -nodes -in FILE -out FILE.pem, and name that file',
+    })
   }
 }
 
-/** Throws what Node says of a key that the password does not open. */
-const keysIn = (bags: readonly DerValue[], passphrase: string): readonly KeyObject[] =>
-  [...valuesOf(bags, identifier.keyBag), ...valuesOf(bags, identifier.lockedKeyBag)].map(({ bytes }) =>
-    createPrivateKey({ key: Buffer.from(bytes), format: 'der', type: 'pkcs8', passphrase }),
-  )
-
-const certificatesIn = (bags: readonly DerValue[]): readonly X509Certificate[] =>
-  valuesOf(bags, identifier.certificateBag).map((value) => new X509Certificate(contentOf(value)))
-
-/** What the bags of that type hold. */
-const valuesOf = (bags: readonly DerValue[], type: string): readonly DerValue[] =>
-  bags.flatMap((bag) => (typeOf(bag) === type ? inside(inside(bag)[1]).slice(0, 1) : []))
-
-const UNREADABLE: StoreProblem = {
-  code: 'Damaged',
-  reason: 'it is damaged, or encrypted as nobody should any more',
-  remedy: 'write its contents as PEM, with openssl pkcs12 -legacy -nodes -in FILE -out FILE.pem, and name that file',
+const readStore = async (libraries: Libraries, bytes: Uint8Array, passphrase: string): Promise<Store> => {
+  const { pki } = libraries
+  const password = Uint8Array.from(Buffer.from(passphrase)).buffer
+  const { authSafe, macData } = new pki.PFX(decode(libraries, bytes))
+  const safe = octetsOf(libraries, authSafe.content)
+  // As in Java, unencrypted certificates are readable without a password, and the MAC is then not verified.
+  if (macData !== undefined && passphrase !== '') await verifyMac(libraries, macData, safe, password)
+  const keys: KeyObject[] = []
+  const certificates: X509Certificate[] = []
+  for (const content of new pki.AuthenticatedSafe(decode(libraries, safe)).safeContents) {
+    const plaintext = await decrypt(libraries, content, password)
+    for (const { bagValue: bag } of new pki.SafeContents(decode(libraries, plaintext)).safeBags) {
+      if (bag instanceof pki.CertBag)
+        certificates.push(new X509Certificate(Buffer.from(octetsOf(libraries, bag.certValue))))
+      if (bag instanceof pki.PKCS8ShroudedKeyBag) checkIterations(iterationsOf(libraries, bag.encryptionAlgorithm))
+      if (bag instanceof pki.PKCS8ShroudedKeyBag || bag instanceof pki.PrivateKeyInfo) {
+        const key = Buffer.from(bag.toSchema().toBER())
+        keys.push(await unlock(() => createPrivateKey({ key, format: 'der', type: 'pkcs8', passphrase })))
+      }
+    }
+  }
+  return { keys, certificates, revocationLists: [] }
 }
 
-// --- parts; what is not there has none
-
-const partsOf = (bytes: Uint8Array): readonly DerValue[] => {
-  const values = valuesIn(bytes)
-  return isLeft(values) ? [] : values.right
+/** The MAC is optional, so one that pkijs does not implement, such as PBMAC1, is ignored. */
+const verifyMac = async (
+  { pki }: Libraries,
+  { mac, macSalt, iterations = 1 }: Pki.MacData,
+  content: ArrayBuffer,
+  password: ArrayBuffer,
+): Promise<void> => {
+  const crypto = pki.getCrypto(true)
+  const hash = crypto.getAlgorithmByOID(mac.digestAlgorithm.algorithmId)
+  if (!('name' in hash)) return
+  checkIterations(iterations)
+  const isValid = await crypto.verifyDataStampedWithPassword({
+    password,
+    hashAlgorithm: hash.name,
+    salt: macSalt.getValue(),
+    iterationCount: iterations,
+    contentToVerify: content,
+    signatureToVerify: mac.digest.getValue(),
+  })
+  if (!isValid) throw new PasswordError()
 }
 
-const inside = (value: DerValue | undefined): readonly DerValue[] => (value === undefined ? [] : partsOf(value.content))
+const decrypt = async (libraries: Libraries, info: Pki.ContentInfo, password: ArrayBuffer): Promise<ArrayBuffer> => {
+  const { pki } = libraries
+  const schema: unknown = info.content
+  if (info.contentType !== pki.ContentInfo.ENCRYPTED_DATA) return octetsOf(libraries, schema)
+  const encrypted = new pki.EncryptedData({ schema })
+  const algorithm = encrypted.encryptedContentInfo.contentEncryptionAlgorithm
+  if (algorithm.algorithmId !== PBES2) throw new Error(`legacy encryption ${algorithm.algorithmId}`)
+  const parameters: unknown = algorithm.algorithmParams
+  // Throws for an unknown cipher, which must not be reported as a wrong password.
+  pki.getAlgorithmByOID(new pki.PBES2Params({ schema: parameters }).encryptionScheme.algorithmId, true)
+  checkIterations(iterationsOf(libraries, algorithm))
+  return unlock(() => encrypted.decrypt({ password }))
+}
 
-/** What begins with its type: an identifier. */
-const typeOf = (value: DerValue | undefined): string => dotted(inside(value)[0]?.content ?? NOTHING)
+/** Attributes a failed decryption to the password. */
+const unlock = async <A>(attempt: () => A | Promise<A>): Promise<A> => {
+  try {
+    return await attempt()
+  } catch {
+    throw new PasswordError()
+  }
+}
 
-/** `{ type, [0] { OCTET STRING } }` */
-const contentOf = (value: DerValue | undefined): Uint8Array => inside(inside(value)[1])[0]?.content ?? NOTHING
+/** The parameters of the legacy schemes, a salt and a count, are also valid PBKDF2 parameters. */
+const iterationsOf = ({ pki }: Libraries, algorithm: Pki.AlgorithmIdentifier): number => {
+  const outer: unknown = algorithm.algorithmParams
+  const schema: unknown =
+    algorithm.algorithmId === PBES2 ? new pki.PBES2Params({ schema: outer }).keyDerivationFunc.algorithmParams : outer
+  return new pki.PBKDF2Params({ schema }).iterationCount
+}
 
-const NOTHING = new Uint8Array(0)
+/** The lower bound also rejects very large counts, which asn1js reports as 0. */
+const checkIterations = (count: number): void => {
+  if (count < 1 || count > limits.keyStoreIterations)
+    throw new Error(`an iteration count is not between 1 and ${limits.keyStoreIterations}`)
+}
 
-// --- encryption
+/** The default limit of 10,000 nodes would reject large trust stores. */
+const decode = ({ asn1 }: Libraries, bytes: Uint8Array | ArrayBuffer): { readonly schema: Asn1.AsnType } => {
+  const { offset, result } = asn1.fromBER(bytes, { parseEmbedded: false, maxNodes: 100_000 })
+  if (offset < 0) throw new Error(result.error)
+  return { schema: result }
+}
 
-/** By the object identifier behind `2.16.840.1.101.3.4.1`. */
-const CIPHERS: ReadonlyMap<string, readonly [name: string, keyBytes: number]> = new Map([
-  ['2.16.840.1.101.3.4.1.2', ['aes-128-cbc', 16]],
-  ['2.16.840.1.101.3.4.1.22', ['aes-192-cbc', 24]],
-  ['2.16.840.1.101.3.4.1.42', ['aes-256-cbc', 32]],
-])
-
-const HASHES: ReadonlyMap<string, string> = new Map([
-  ['1.2.840.113549.2.7', 'sha1'],
-  ['1.2.840.113549.2.9', 'sha256'],
-  ['1.2.840.113549.2.10', 'sha384'],
-  ['1.2.840.113549.2.11', 'sha512'],
-])
-
-/** RFC 8018, PBES2 with PBKDF2. Undefined: it is encrypted otherwise. Rejects when the password does not fit. */
-const decrypt = async (content: DerValue, password: string): Promise<Uint8Array | undefined> => {
-  const [, encrypted] = inside(inside(inside(content)[1])[0])
-  const [, algorithm, secret] = inside(encrypted)
-  const [derivation, scheme] = inside(inside(algorithm)[1])
-  const [salt, iterations, ...options] = inside(inside(derivation)[1])
-  const cipher = CIPHERS.get(typeOf(scheme))
-  // Without a word about it the hash is SHA-1.
-  const hashing = options.find(({ tag }) => tag === derTag.SEQUENCE)
-  const hash = hashing === undefined ? 'sha1' : HASHES.get(typeOf(hashing))
-  const count = (iterations?.content ?? NOTHING).reduce((number, byte) => number * 256 + byte, 0)
-  const isKnown = typeOf(algorithm) === identifier.passwordBased && count > 0 && count <= limits.keyStoreIterations
-  if (!isKnown || cipher === undefined || hash === undefined || salt === undefined || secret === undefined)
-    return undefined
-  const [name, keyBytes] = cipher
-  const key = await promisify(pbkdf2)(password, salt.content, count, keyBytes, hash)
-  const decipher = createDecipheriv(name, key, inside(scheme)[1]?.content ?? NOTHING)
-  return Buffer.concat([decipher.update(secret.content), decipher.final()])
+const octetsOf = ({ asn1 }: Libraries, value: unknown): ArrayBuffer => {
+  if (value instanceof asn1.OctetString) return value.getValue()
+  throw new Error('expected an octet string')
 }
