@@ -1,8 +1,10 @@
 /** A server takes the compiled code that the build has kept for it, and starts without it when that is not for what would run. */
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeEach, expect, it, onTestFinished } from 'vitest'
+import { connect } from '../../src/shell/client/index.js'
+import { COMMITTED_ZXID } from '../../src/shell/storage/names.js'
 import { startAlone } from '../support/alone.js'
 import { build, ROOT } from '../support/server-process.js'
 
@@ -62,4 +64,32 @@ it('is not used when it is damaged', async () => {
 it('is not missed when there is none', async () => {
   rmSync(built(CODE))
   expect(await logOfServer()).toContain('refused: undefined')
+})
+
+// The servers above start without node_modules, so they cannot load a package that is not in the bundle.
+it('does not bundle rarely used packages', () => {
+  const text = readFileSync(built(TEXT), 'latin1')
+  for (const name of ['asn1js', 'hysnappy', 'pkijs']) expect(text).toContain(`require("${name}")`)
+})
+
+it('loads Snappy on demand to write and read snapshots', async () => {
+  const server = await startAlone('zab', checkout, ['snapshot.compression.method=snappy', 'snapCount=2'])
+  onTestFinished(() => server.kill())
+  const directory = join(server.dataDirectory, 'version-2')
+  const writer = await connect(server.address)
+  await writer.create('/kept', 'data')
+  // The node was created by the second transaction.
+  const hasNode = (name: string): boolean => /^snapshot\.[\da-f]*[2-9a-f]\.snappy$/.test(name)
+  for (let count = 0; count < 1000 && !readdirSync(directory).some(hasNode); count++)
+    await writer.create(`/n${count}`, '')
+  await writer.close()
+  await server.stop()
+  // Leave the snapshots as the only copy of the node.
+  for (const name of readdirSync(directory))
+    if (name.startsWith('log.') || name === COMMITTED_ZXID) rmSync(join(directory, name))
+  server.start()
+  await server.serves()
+  const reader = await connect(server.address)
+  await expect(reader.get('/kept')).resolves.toBeDefined()
+  await reader.close()
 })

@@ -10,13 +10,7 @@ import { zxid } from '../../../src/core/zxid.js'
 import { digestOf, empty } from '../../../src/service/database.js'
 import type { Compression } from '../../../src/shell/storage/compression.js'
 import { nodeFileSystem } from '../../../src/shell/storage/file-system.js'
-import {
-  compress,
-  compressedStream,
-  SnappyError,
-  uncompress,
-  uncompressedStream,
-} from '../../../src/shell/storage/snappy.js'
+import { compressedStream, SnappyError, uncompressedStream } from '../../../src/shell/storage/snappy.js'
 import { giveName, looksComplete, readSnapshot, writeSnapshot } from '../../../src/shell/storage/snapshots.js'
 import { messageWith } from '../../support/messages.js'
 
@@ -30,37 +24,24 @@ const gather = async (stream: AsyncIterable<Uint8Array>): Promise<Buffer> => {
   return Buffer.concat(all)
 }
 
-/** Repetitive, as snapshots are, and not. */
-const bytes = fc.oneof(
-  fc.uint8Array({ maxLength: 300 }),
-  fc
-    .array(fc.constantFrom('/node', '/a', 'x', 'abcd', '\0\0\0\0\0'), { maxLength: 400 })
-    .map((parts) => Buffer.from(parts.join(''))),
-)
-
 describe('snappy', () => {
-  it('blocks give back what went in', () => {
-    fc.assert(
-      fc.property(bytes, (input) => {
-        expect(Buffer.from(uncompress(compress(input))).equals(input)).toBe(true)
-      }),
-    )
-    const long = Buffer.from('/application/node-'.repeat(1800))
-    expect(compress(long).length).toBeLessThan(long.length / 15)
-    expect(Buffer.from(uncompress(compress(long))).equals(long)).toBe(true)
+  const readBlock = async (block: readonly number[]): Promise<Buffer> => {
+    const header = await gather(compressedStream(chunks()))
+    return gather(uncompressedStream(chunks(header, Uint8Array.of(0, 0, 0, block.length, ...block))))
+  }
+
+  it('rejects a block whose declared size exceeds the limit', async () => {
+    await expect(readBlock([0x81, 0x80, 0x40])).rejects.toMatchObject({ message: messageWith(2 ** 20 + 1) })
   })
 
-  it('blocks of every form are read', () => {
-    // "abcdabcdabcd": a literal, then copies with offsets of one, two and four bytes.
-    const literal = [12, 3 << 2, 0x61, 0x62, 0x63, 0x64]
-    for (const copy of [
-      [(4 << 2) | 1, 4],
-      [(7 << 2) | 2, 4, 0],
-      [(7 << 2) | 3, 4, 0, 0, 0],
-    ])
-      expect(Buffer.from(uncompress(Uint8Array.from([...literal, ...copy]))).toString()).toBe('abcdabcdabcd')
-    const long = Uint8Array.from([200, 1, 60 << 2, 199, ...new Uint8Array(200).fill(7)])
-    expect(uncompress(long)).toEqual(new Uint8Array(200).fill(7))
+  it.each([
+    ['an unterminated size', [0x80]],
+    ['less data than declared', [2, 0, 7]],
+    ['more data than declared', [1, 4, 7, 7]],
+    ['a truncated literal', [2, 4, 7]],
+    ['a copy from before its start', [5, 0, 7, 1, 2]],
+  ])('rejects a block with %s', async (_, block) => {
+    await expect(readBlock(block)).rejects.toBeInstanceOf(SnappyError)
   })
 
   it('streams are read in any pieces, and what is no such stream is an error and no more', async () => {
