@@ -1,9 +1,10 @@
-/** The files under deploy/ that run `zab fuzz` elsewhere: they are YAML as far as can be told, and their commands exist. */
+/** The files under deploy/ that run `zab fuzz` elsewhere: they are valid YAML, and their commands exist. */
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { Command } from 'commander'
 import * as t from 'io-ts'
 import { describe, expect, it } from 'vitest'
+import { parseDocument } from 'yaml'
 import { addFuzz } from '../../cli/commands/fuzz.js'
 import { addReplay } from '../../cli/commands/replay.js'
 import { jsonOf } from '../support/json.js'
@@ -28,30 +29,11 @@ const commandsIn = (text: string): readonly (readonly string[])[] => {
   ])
 }
 
-/** What of YAML is easy to get wrong: tabs, odd indentation, a key twice in one mapping. */
-const flawsOf = (text: string): readonly string[] => {
-  const flaws: string[] = []
-  const keys: { readonly indent: number; readonly seen: Set<string> }[] = []
-  for (const [index, line] of text.split('\n').entries()) {
-    if (line.trim() === '' || line.trim().startsWith('#')) continue
-    const [, spaces = '', dash = '', key] = /^(\s*)((?:- )*)(?:([\w./-]+):(?: |$))?/.exec(line) ?? []
-    if (spaces.includes('\t') || spaces.length % 2 === 1) flaws.push(`line ${index + 1}: indentation`)
-    const indent = spaces.length + dash.length
-    while ((keys.at(-1)?.indent ?? -1) > indent || (dash !== '' && keys.at(-1)?.indent === indent)) keys.pop()
-    if (keys.at(-1)?.indent !== indent) keys.push({ indent, seen: new Set() })
-    const seen = keys.at(-1)?.seen
-    if (key === undefined) continue
-    if (seen?.has(key) === true) flaws.push(`line ${index + 1}: ${key} stands twice`)
-    seen?.add(key)
-  }
-  return flaws
-}
-
 describe.each([WORKFLOW, JOB])('%s', (name) => {
   const text = read(name)
 
-  it('looks like YAML', () => {
-    expect(flawsOf(text)).toEqual([])
+  it('is valid YAML', () => {
+    expect(parseDocument(text).errors).toEqual([])
   })
 
   it('runs commands that exist, with options that exist', () => {
@@ -92,14 +74,5 @@ describe('the Job', () => {
     expect(text).toContain(`parallelism: ${count}`)
     expect(text).toMatch(new RegExp(`name: SHARDS\\s+value: '${count}'`))
     expect(text).toContain('$((JOB_COMPLETION_INDEX + 1))/$SHARDS')
-  })
-})
-
-describe('the check', () => {
-  it('sees a tab, a key twice, an odd indentation', () => {
-    expect(flawsOf('a:\n\tb: 1')).toEqual(['line 2: indentation'])
-    expect(flawsOf('a:\n  b: 1\n  b: 2')).toEqual(['line 3: b stands twice'])
-    expect(flawsOf('a:\n  - b: 1\n    c: 2\n  - b: 2\n    c: 3')).toEqual([])
-    expect(flawsOf('a:\n   b: 1')).toEqual(['line 2: indentation'])
   })
 })
