@@ -27,7 +27,6 @@ const PURE_PACKAGES = [
   'asn1js',
   'crc-32',
   'dot-properties',
-  'edn-data',
   'fp-ts',
   'io-ts',
   'ipaddr.js',

@@ -1,4 +1,8 @@
-/** Reports in the form of JUnit, which most CI systems read. */
+/**
+ * Reports in the form of JUnit, which most CI systems read.
+ *
+ * junit-report-builder 5.1 is no substitute: it escapes only the first `]]>` of a text, so evidence could inject markup.
+ */
 import { escapeAttribute, escapeText } from './markup.js'
 
 export interface TestSuite {

@@ -1,6 +1,8 @@
 /**
  * Reads the part of EDN that histories of Jepsen are written in: maps, vectors, lists, sets, keywords, symbols, texts and
  * numbers. Total; a tag (`#jepsen.history.Op`) is passed over.
+ *
+ * edn-data 1.2 is no substitute: it reads `1.0` as `1`, accepts `[1 2}`, and takes quadratic time on a long token.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'

@@ -53,6 +53,20 @@ describe('a history of Jepsen’s', () => {
   })
 
   it.each([
+    ['1', '1.0'],
+    ['9007199254740992', '9007199254740993'],
+  ])('distinguishes the values %s and %s', (written, read) => {
+    expect(
+      verdictOf(`
+{:process 0, :type :invoke, :f :write, :value ${written}}
+{:process 0, :type :ok, :f :write, :value ${written}}
+{:process 0, :type :invoke, :f :read, :value nil}
+{:process 0, :type :ok, :f :read, :value ${read}}`),
+    ).toBe('Violation')
+  })
+
+  it.each([
+    ['{:value [1 2}}', mentioning(/^1: /, 14)],
     ['{:process 7, :type :ok, :f :read, :value 1}', mentioning(/^1: /, 7)],
     ['{:process 0, :type :invoke', mentioning(/^1: /, 27)],
     ['{:a 1}', mentioning(/^1: /, ':process', ':type', ':f')],

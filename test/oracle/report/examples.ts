@@ -65,7 +65,7 @@ export const words: Words = new Map([
 export const HOSTILE = [
   '<script>alert(1)</script>',
   '"><img src=x onerror=alert(1)>',
-  ']]>&amp;<!--',
+  ']]>]]>&amp;<!--',
   '\u001b[2J\u001b]0;title\u0007\u009b31m',
   '\u202eright to left\u2066',
   '\n::error::planted\r\n##[error]planted',
