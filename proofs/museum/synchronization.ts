@@ -10,7 +10,7 @@ import type { ServerEvent } from '../../src/server/event.js'
 import type { Packet } from '../../src/server/packet.js'
 import type { Server } from '../../src/server/server.js'
 import * as Databases from '../../src/service/database.js'
-import * as Hamt from '../../src/service/hamt.js'
+import * as SortedMaps from '../../src/service/sorted-map.js'
 import { bending, ignoring, remembering } from './program.js'
 
 const isFromLeader = (event: ServerEvent, type: 'NEWLEADER' | 'UPTODATE' | 'INFORM'): boolean =>
@@ -75,9 +75,9 @@ export const sessionsForgotten = remembering<Zxid | undefined>(undefined, (befor
   const sessions = Histories.between(history, Histories.committedZxid(history), note).reduce(
     (table, { transaction: { sessionId, record } }) =>
       record.type === 'createSession'
-        ? Hamt.set(table, sessionId, record.timeoutMs)
+        ? SortedMaps.set(table, sessionId, record.timeoutMs)
         : record.type === 'closeSession'
-          ? Hamt.remove(table, sessionId)
+          ? SortedMaps.remove(table, sessionId)
           : table,
     before.database.sessions,
   )

@@ -2,8 +2,8 @@
 import type { Zxid } from '../core/zxid.js'
 import { errorCode } from '../service/error.js'
 import type { ErrorCode } from '../service/error.js'
-import type { Hamt } from '../service/hamt.js'
-import * as Hamts from '../service/hamt.js'
+import type { SortedMap } from '../service/sorted-map.js'
+import * as SortedMaps from '../service/sorted-map.js'
 import type { Reply, WatchEventType } from '../service/response.js'
 import type { NodeRead, SetWatches } from '../service/request.js'
 import { utf8Length } from '../service/utf8.js'
@@ -15,7 +15,7 @@ const KINDS = ['data', 'exist', 'child', 'persistent', 'recursive'] as const
 type WatchKind = (typeof KINDS)[number]
 
 /** The watched paths of each kind. */
-export type ClientWatches = Readonly<Record<WatchKind, Hamt<string, true>>>
+export type ClientWatches = Readonly<Record<WatchKind, SortedMap<string, true>>>
 
 const forEachKind = <A>(of: (kind: WatchKind) => A): Readonly<Record<WatchKind, A>> => ({
   data: of('data'),
@@ -25,7 +25,7 @@ const forEachKind = <A>(of: (kind: WatchKind) => A): Readonly<Record<WatchKind, 
   recursive: of('recursive'),
 })
 
-export const NO_WATCHES: ClientWatches = forEachKind(() => Hamts.empty())
+export const NO_WATCHES: ClientWatches = forEachKind(() => SortedMaps.empty())
 
 /** Servers refuse frames of a megabyte, so a hundred thousand watches are put back by several requests. */
 const REQUEST_BYTES = 128 * 1024
@@ -59,13 +59,13 @@ const withWatchOfRead = (watches: ClientWatches, { op, path }: NodeRead, error: 
 
 const add = (watches: ClientWatches, kind: WatchKind, path: string): ClientWatches => ({
   ...watches,
-  [kind]: Hamts.set(watches[kind], path, true),
+  [kind]: SortedMaps.set(watches[kind], path, true),
 })
 
 /** Where there is no watch for data, there is none for its coming either: for a server they are one. */
 const without = (watches: ClientWatches, kinds: readonly WatchKind[], path: string): ClientWatches =>
   forEachKind((kind) =>
-    kinds.includes(kind === 'exist' ? 'data' : kind) ? Hamts.remove(watches[kind], path) : watches[kind],
+    kinds.includes(kind === 'exist' ? 'data' : kind) ? SortedMaps.remove(watches[kind], path) : watches[kind],
   )
 
 /** Without those that an event of this type ends: persistent ones stay. */
@@ -90,7 +90,7 @@ export const restoring = (watches: ClientWatches, since: Zxid): readonly SetWatc
     bytes = 0
   }
   for (const kind of KINDS)
-    Hamts.forEach(watches[kind], (path) => {
+    SortedMaps.forEach(watches[kind], (path) => {
       const length = 4 + utf8Length(path)
       if (bytes + length > REQUEST_BYTES) next()
       paths[kind].push(path)

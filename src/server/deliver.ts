@@ -26,7 +26,7 @@ import { answerBefore, completeWrite } from './clients/queue.js'
 import { accept, reject } from './clients/settle.js'
 import { cite, emit, notify } from './turn.js'
 import * as tracker from './tracker.js'
-import * as Hamts from '../service/hamt.js'
+import * as SortedMaps from '../service/sorted-map.js'
 
 /** BCAST-6, FWD-3. */
 export const deliver = (turn: Turn, entry: Entry<Transaction>): void => {
@@ -44,19 +44,15 @@ export const deliver = (turn: Turn, entry: Entry<Transaction>): void => {
 
 const tellWatchers = (turn: Turn, changes: readonly NodeChange[]): void => {
   const { server, config } = turn
-  // Nobody sees the table before all changes have gone through it.
-  let owner: Hamts.Owner | undefined = changes.length > 1 ? { builder: 'deliver' } : undefined
   let events = 0
   for (const change of changes) {
     if (server.watches.size === 0) return
-    const { table, notifications } = Watches.fire(server.watches, change, owner)
+    const { table, notifications } = Watches.fire(server.watches, change)
     server.watches = table
     events += notifications.length
     if (notifications.length > 0) notify(turn, readable(turn, change, notifications))
     if (events <= config.limits.eventsPerTransaction || notifications.length === 0) continue
     closeLasting(turn, notifications)
-    // What the table of before is made of stays with the watches that are still to be taken away.
-    owner = { builder: 'deliver' }
   }
 }
 
@@ -205,7 +201,7 @@ const closeSession = (turn: Turn, sessionId: SessionId, cxid: number, outcome: R
 const trackSession = (turn: Turn, { sessionId }: Transaction, timeoutMs: number): void => {
   const { server, now, config } = turn
   const { leadership } = server
-  if (leadership === undefined || Hamts.get(leadership.sessions, sessionId) !== undefined) return
+  if (leadership === undefined || SortedMaps.get(leadership.sessions, sessionId) !== undefined) return
   const { sessions } = leadership
   const { tickTimeMs } = config
   server.leadership = {

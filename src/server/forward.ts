@@ -3,7 +3,7 @@ import type { ServerId } from '../core/configuration.js'
 import { isLeading, learnerOf, serverOf } from '../core/leader/learners.js'
 import { isListed } from '../core/membership.js'
 import * as Sequences from '../core/sequence.js'
-import * as Hamts from '../service/hamt.js'
+import * as SortedMaps from '../service/sorted-map.js'
 import { NO_IDS, SUPER } from '../service/acl.js'
 import type { Id } from '../service/acl.js'
 import { isSuper } from '../service/authentication.js'
@@ -82,7 +82,7 @@ const speakerOf = (turn: Turn, id: ServerId): ServerId | undefined => {
 const maySpeakFor = ({ server, config }: Turn, learner: ServerId, sessionId: SessionId, isOpening = false): boolean => {
   const { leadership, peer } = server
   if (leadership === undefined || isListed(peer, config.core.ensemble, learner)) return true
-  const session = Hamts.get(leadership.sessions, sessionId)
+  const session = SortedMaps.get(leadership.sessions, sessionId)
   return session === undefined ? isOpening : session.owner === learner
 }
 
@@ -128,7 +128,7 @@ export const reattach = (turn: Turn, sessionId: SessionId, timeoutMs: number, ow
   const { server, config, now } = turn
   const { leadership } = server
   if (leadership === undefined || sessionId === NO_SESSION) return false
-  const isAlive = tracker.standingOf(Hamts.get(leadership.sessions, sessionId), owner) !== 'expired'
+  const isAlive = tracker.standingOf(SortedMaps.get(leadership.sessions, sessionId), owner) !== 'expired'
   cite(turn, 'SESS-4')
   if (isAlive) {
     const nowMs = now.monotonicMs
@@ -145,11 +145,9 @@ export const touched = (turn: Turn, learner: ServerId, touches: readonly Session
   if (leadership === undefined || speaker === undefined || touches.length === 0) return
   const nowMs = turn.now.monotonicMs
   const { tickTimeMs } = turn.config
-  // All at once: a learner may have a hundred thousand, and nobody sees the versions between.
-  const builder: Hamts.Owner = { builder: 'touched' }
   let { sessions } = leadership
   for (const { id } of touches)
-    if (maySpeakFor(turn, speaker, id)) sessions = tracker.touch(sessions, id, nowMs, tickTimeMs, builder)
+    if (maySpeakFor(turn, speaker, id)) sessions = tracker.touch(sessions, id, nowMs, tickTimeMs)
   cite(turn, 'SESS-2')
   setSessions(turn, leadership, sessions)
 }

@@ -9,7 +9,7 @@ import type { Database } from '../service/database.js'
 import { ephemeralBytesOf, ephemeralCountOf, pathBytes, someEphemeralsOf } from '../service/database.js'
 import type { Applied } from '../service/apply.js'
 import { errorCode } from '../service/error.js'
-import * as Hamts from '../service/hamt.js'
+import * as SortedMaps from '../service/sorted-map.js'
 import { configurationOf } from '../service/configuration/data.js'
 import { expansionOf, prepare, prepareRemoval } from '../service/prepare/prepare.js'
 import type { Prepared } from '../service/prepare/prepare.js'
@@ -190,7 +190,7 @@ export const expireSessions = (turn: Turn): void => {
   if (server.leadership === undefined) return
   if (!hasListened(turn)) return awaitNextBucket(turn)
   const { expiring, sessions } = server.leadership
-  let search = expiring ?? Hamts.restOf(sessions)
+  let search = expiring ?? SortedMaps.restOf(sessions)
   let share = 0
   for (;;) {
     // Stepping down in the middle ends it: the next leader gives everybody the full timeout again.
@@ -226,7 +226,7 @@ const speculative = (database: Database, { outstanding }: Leadership): Database 
 /** Judges and touches the session; the first request through a server makes that server its owner. */
 const admit = (turn: Turn, leadership: Leadership, write: Write): tracker.Standing => {
   const { sessionId, request, through } = write
-  const known = Hamts.get(leadership.sessions, sessionId)
+  const known = SortedMaps.get(leadership.sessions, sessionId)
   const standing = standingFor(
     request,
     known === undefined && mayBeLocal(turn, sessionId) ? 'local' : tracker.standingOf(known, through),
@@ -242,7 +242,7 @@ const admit = (turn: Turn, leadership: Leadership, write: Write): tracker.Standi
 const mayBeLocal = ({ server, config }: Turn, sessionId: SessionId): boolean => {
   if (config.localSessions === 'Disabled' || sessionId === NO_SESSION) return false
   const isOwn = BigInt.asUintN(8, sessionId >> 56n) === BigInt(config.core.self & 0xff)
-  return !isOwn || Hamts.get(server.localSessions, sessionId) !== undefined
+  return !isOwn || SortedMaps.get(server.localSessions, sessionId) !== undefined
 }
 
 /**
@@ -280,7 +280,7 @@ export const setSessions = (turn: Turn, leadership: Leadership, sessions: Sessio
 
 const ownerOf = (turn: Turn, sessionId: SessionId): ServerId => {
   const { leadership } = turn.server
-  const session = leadership === undefined ? undefined : Hamts.get(leadership.sessions, sessionId)
+  const session = leadership === undefined ? undefined : SortedMaps.get(leadership.sessions, sessionId)
   return session?.owner ?? turn.config.core.self
 }
 

@@ -1,6 +1,6 @@
 /** Read-only figures of a server, for metrics and the four-letter words. */
 import * as Databases from '../service/database.js'
-import * as Hamts from '../service/hamt.js'
+import * as SortedMaps from '../service/sorted-map.js'
 import type { Epoch, Zxid } from '../core/zxid.js'
 import type { Server } from './state.js'
 import { REAPER } from '../service/stat.js'
@@ -52,7 +52,7 @@ export const metricsOf = (server: Server): ServerMetrics => {
 /** Walks over the sessions that own ephemerals. */
 const ephemeralCountOf = ({ ephemerals }: Databases.Database): number => {
   let count = 0
-  Hamts.forEach(ephemerals, (owner, { paths }) => {
+  SortedMaps.forEach(ephemerals, (owner, { paths }) => {
     if (owner !== REAPER) count += paths.size
   })
   return count

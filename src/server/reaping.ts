@@ -4,7 +4,7 @@
  */
 import { NO_IDS } from '../service/acl.js'
 import { reapableOf } from '../service/database.js'
-import * as Hamts from '../service/hamt.js'
+import * as SortedMaps from '../service/sorted-map.js'
 import { ttlMsOf } from '../service/stat.js'
 import { find } from '../service/tree.js'
 import type { Node } from '../service/tree.js'
@@ -18,8 +18,8 @@ export const reap = (turn: Turn): void => {
   const { config, server } = turn
   if (server.leadership === undefined) return
   let asked = 0
-  const round = server.leadership.reaping ?? Hamts.restOf(reapableOf(server.database))
-  const reaping = Hamts.walk(round, config.limits.reapedPerStep, (path) => {
+  const round = server.leadership.reaping ?? SortedMaps.restOf(reapableOf(server.database))
+  const reaping = SortedMaps.walk(round, config.limits.reapedPerStep, (path) => {
     const node = find(server.database.tree, path)
     if (node === undefined || !isDue(turn, node)) return
     asked += 1

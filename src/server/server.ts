@@ -11,7 +11,7 @@ import * as Core from '../core/peer.js'
 import * as Sequences from '../core/sequence.js'
 import * as Databases from '../service/database.js'
 import type { Database } from '../service/database.js'
-import * as Hamts from '../service/hamt.js'
+import * as SortedMaps from '../service/sorted-map.js'
 import { initialSessionId } from '../service/session.js'
 import type { Transaction } from '../service/transaction.js'
 import * as Watches from '../service/watch.js'
@@ -57,14 +57,14 @@ export const initial = (config: ServerConfig): Server => {
     database,
     lastProcessed: database.lastProcessed,
     snapshot: undefined,
-    connections: Hamts.empty(),
-    connectionOf: Hamts.empty(),
+    connections: SortedMaps.empty(),
+    connectionOf: SortedMaps.empty(),
     outstandingRequests: 0,
     outstandingBytes: 0,
     paused: Sequences.empty(),
     watches: Watches.empty,
     nextSessionId: initialSessionId(config.core.self, config.sessionIdStartMs),
-    localSessions: Hamts.empty(),
+    localSessions: SortedMaps.empty(),
     expiringLocal: undefined,
     timerFiredMs: 0,
     listensSinceMs: 0,

@@ -7,7 +7,7 @@ import type { Zxid } from '../core/zxid.js'
 import type { Id } from '../service/acl.js'
 import type { Applied, RequestResult } from '../service/apply.js'
 import type { Database } from '../service/database.js'
-import type { Hamt, Rest } from '../service/hamt.js'
+import type { SortedMap, Rest } from '../service/sorted-map.js'
 import type { Request } from '../service/request.js'
 import type { Authentication } from '../service/sasl/server.js'
 import type { SessionId } from '../service/session.js'
@@ -116,7 +116,7 @@ export interface TrackedSession {
   readonly isClosing: boolean
 }
 
-export type SessionTracker = Hamt<SessionId, TrackedSession>
+export type SessionTracker = SortedMap<SessionId, TrackedSession>
 
 /** Sessions that are still to be looked at, as they were when the search for those that have expired began. */
 export type ExpirySearch = Rest<SessionId, TrackedSession>
@@ -200,9 +200,9 @@ export interface Server {
   readonly lastProcessed: Zxid
   /** The snapshot that came with the last SNAP, until it is installed and handed to the disk. */
   readonly snapshot: Database | undefined
-  readonly connections: Hamt<ConnectionId, Connection>
+  readonly connections: SortedMap<ConnectionId, Connection>
   /** Which connection of this server carries a session. */
-  readonly connectionOf: Hamt<SessionId, ConnectionId>
+  readonly connectionOf: SortedMap<SessionId, ConnectionId>
   /** Requests that are not answered, of all connections. */
   readonly outstandingRequests: number
   /** Bytes of their frames. */

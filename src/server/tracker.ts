@@ -5,7 +5,7 @@
  * last touch, and a touch changes nothing until the bucket does.
  */
 import type { ServerId } from '../core/configuration.js'
-import * as Hamts from '../service/hamt.js'
+import * as SortedMaps from '../service/sorted-map.js'
 import { sessionsOf } from '../service/database.js'
 import type { Database } from '../service/database.js'
 import type { SessionId } from '../service/session.js'
@@ -20,15 +20,14 @@ export const untilNextBucket = (nowMs: number, tickTimeMs: number): number => de
 
 /** SESS-2: on becoming leader every session of the state gets its full timeout, and no owner yet. */
 export const fromDatabase = (database: Database, nowMs: number, tickTimeMs: number): SessionTracker => {
-  const builder: Hamts.Owner = { builder: 'tracker.fromDatabase' }
-  let sessions: SessionTracker = Hamts.empty()
+  let sessions: SessionTracker = SortedMaps.empty()
   for (const [id, timeoutMs] of sessionsOf(database)) {
-    sessions = track(sessions, id, timeoutMs, undefined, nowMs, tickTimeMs, builder)
+    sessions = track(sessions, id, timeoutMs, undefined, nowMs, tickTimeMs)
   }
   return sessions
 }
 
-/** A session that has just been asked for. With `builder`: as `Hamts.set`. */
+/** A session that has just been asked for. */
 export const track = (
   sessions: SessionTracker,
   id: SessionId,
@@ -36,24 +35,17 @@ export const track = (
   owner: ServerId | undefined,
   nowMs: number,
   tickTimeMs: number,
-  builder?: Hamts.Owner,
 ): SessionTracker => {
   const deadlineMs = deadlineOf(nowMs, timeoutMs, tickTimeMs)
-  return Hamts.set(sessions, id, { timeoutMs, deadlineMs, owner, isClosing: false }, builder)
+  return SortedMaps.set(sessions, id, { timeoutMs, deadlineMs, owner, isClosing: false })
 }
 
-/** The session showed signs of life. Unknown and closing sessions stay as they are. With `builder`: as `Hamts.set`. */
-export const touch = (
-  sessions: SessionTracker,
-  id: SessionId,
-  nowMs: number,
-  tickTimeMs: number,
-  builder?: Hamts.Owner,
-): SessionTracker => {
-  const session = Hamts.get(sessions, id)
+/** The session showed signs of life. Unknown and closing sessions stay as they are. */
+export const touch = (sessions: SessionTracker, id: SessionId, nowMs: number, tickTimeMs: number): SessionTracker => {
+  const session = SortedMaps.get(sessions, id)
   if (session === undefined || session.isClosing) return sessions
   const deadlineMs = deadlineOf(nowMs, session.timeoutMs, tickTimeMs)
-  return deadlineMs === session.deadlineMs ? sessions : Hamts.set(sessions, id, { ...session, deadlineMs }, builder)
+  return deadlineMs === session.deadlineMs ? sessions : SortedMaps.set(sessions, id, { ...session, deadlineMs })
 }
 
 export type Standing = 'valid' | 'local' | 'expired' | 'moved'
@@ -66,8 +58,10 @@ export const standingOf = (session: TrackedSession | undefined, through: ServerI
 
 /** SESS-4: from now on the session speaks through `owner`. */
 export const move = (sessions: SessionTracker, id: SessionId, owner: ServerId): SessionTracker => {
-  const session = Hamts.get(sessions, id)
-  return session === undefined || session.owner === owner ? sessions : Hamts.set(sessions, id, { ...session, owner })
+  const session = SortedMaps.get(sessions, id)
+  return session === undefined || session.owner === owner
+    ? sessions
+    : SortedMaps.set(sessions, id, { ...session, owner })
 }
 
 /** SESS-4: the client connected anew, perhaps with another timeout, through `owner`. */
@@ -79,19 +73,19 @@ export const reattach = (
   nowMs: number,
   tickTimeMs: number,
 ): SessionTracker =>
-  standingOf(Hamts.get(sessions, id), owner) === 'expired'
+  standingOf(SortedMaps.get(sessions, id), owner) === 'expired'
     ? sessions
     : track(sessions, id, timeoutMs, owner, nowMs, tickTimeMs)
 
 /** The session's closeSession has been submitted: it is not heard any more. */
 export const startClosing = (sessions: SessionTracker, id: SessionId): SessionTracker => {
-  const session = Hamts.get(sessions, id)
+  const session = SortedMaps.get(sessions, id)
   return session === undefined || session.isClosing
     ? sessions
-    : Hamts.set(sessions, id, { ...session, isClosing: true })
+    : SortedMaps.set(sessions, id, { ...session, isClosing: true })
 }
 
-export const forget = (sessions: SessionTracker, id: SessionId): SessionTracker => Hamts.remove(sessions, id)
+export const forget = (sessions: SessionTracker, id: SessionId): SessionTracker => SortedMaps.remove(sessions, id)
 
 /**
  * The next session whose bucket has passed, not closing yet, and where the search goes on behind it. The sessions may have changed
@@ -106,10 +100,9 @@ export const nextExpired = (
     session !== undefined && !session.isClosing && session.deadlineMs <= nowMs
   const found: SessionId[] = []
   const look = (id: SessionId, former: TrackedSession): void => {
-    if (isExpired(former) && isExpired(Hamts.get(sessions, id))) found.push(id)
+    if (isExpired(former) && isExpired(SortedMaps.get(sessions, id))) found.push(id)
   }
-  let rest = search
-  while (rest !== undefined && found.length === 0) rest = Hamts.walk(rest, 1, look)
+  const rest = SortedMaps.walkWhile(search, () => found.length === 0, look)
   const [id] = found
   return id === undefined ? undefined : { id, search: rest }
 }

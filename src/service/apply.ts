@@ -5,7 +5,7 @@
 import { ephemeralsOf, transient } from './database.js'
 import { perform, remove } from './effects.js'
 import { errorCode, errorCodeOf } from './error.js'
-import * as Hamts from './hamt.js'
+import * as SortedMaps from './sorted-map.js'
 import { persistent } from './tree.js'
 import type { Entry } from '../core/message.js'
 import type { Zxid } from '../core/zxid.js'
@@ -162,7 +162,7 @@ const createSession = (database: Database, scope: RecordContext, timeoutMs: numb
   database: {
     lastProcessed: scope.zxid,
     tree: database.tree,
-    sessions: Hamts.set(database.sessions, scope.sessionId, timeoutMs),
+    sessions: SortedMaps.set(database.sessions, scope.sessionId, timeoutMs),
     ephemerals: database.ephemerals,
   },
   result: SUCCESS,
@@ -187,7 +187,7 @@ const closeSession = (database: Database, scope: RecordContext, listed: readonly
     database: {
       lastProcessed: scope.zxid,
       tree: persistent(current.tree),
-      sessions: Hamts.remove(database.sessions, id),
+      sessions: SortedMaps.remove(database.sessions, id),
       ephemerals: current.ephemerals,
     },
     result: SUCCESS,

@@ -1,17 +1,17 @@
 /**
- * The children of a node, by name: a persistent map (hamt.ts), and under it those that a snapshot brought, if any. They lie packed
+ * The children of a node, by name: a persistent map (sorted-map.ts), and under it those that a snapshot brought, if any. They lie packed
  * (packed-nodes.ts) and never change: what takes the place of one, or takes it away, stands above it. Where there are many, those that
  * are created lie packed, too (leaves.ts).
  */
-import * as Hamts from './hamt.js'
+import * as SortedMaps from './sorted-map.js'
 import type { Acl } from './acl.js'
-import type { Hamt, Pair } from './hamt.js'
+import type { SortedMap, Pair } from './sorted-map.js'
 import { isOwn, ownText } from './own-text.js'
 
 export interface Children<V> {
   readonly size: number
   /** All that is not as it was packed; null: taken away. */
-  readonly changed: Hamt<string, V | null>
+  readonly changed: SortedMap<string, V | null>
   readonly packed: PackedChildren<V> | undefined
 }
 
@@ -57,13 +57,13 @@ export type Cursor<A> = () => A | undefined
 
 // --- constructors
 
-const NONE: Children<never> = { size: 0, changed: Hamts.empty(), packed: undefined }
+const NONE: Children<never> = { size: 0, changed: SortedMaps.empty(), packed: undefined }
 
 export const none = <V>(): Children<V> => NONE
 
 export const ofPacked = <V>(packed: PackedChildren<V>): Children<V> => ({
   size: packed.size,
-  changed: Hamts.empty(),
+  changed: SortedMaps.empty(),
   packed,
 })
 
@@ -81,34 +81,32 @@ const FEWEST_HELD = 128
 // --- operations
 
 export const get = <V>({ changed, packed }: Children<V>, name: string): V | undefined => {
-  const found = Hamts.get(changed, name)
+  const found = SortedMaps.get(changed, name)
   return found === undefined ? packed?.nodes.find(packed, name, 0) : (found ?? undefined)
 }
 
 export const has = <V>(children: Children<V>, name: string): boolean => get(children, name) !== undefined
 
-/** `owner`: as for any such map (hamt.ts). */
-export const set = <V>(children: Children<V>, name: string, value: V, owner?: Hamts.Owner): Children<V> => {
+export const set = <V>(children: Children<V>, name: string, value: V): Children<V> => {
   const { changed, packed } = children
-  // Asked before the map changes, which an owner may do in place.
   const more = packed === undefined || has(children, name) ? 0 : 1
-  const next = Hamts.set(changed, keyFor(changed, name), value, owner)
+  const next = SortedMaps.set(changed, keyFor(changed, name), value)
   return { size: packed === undefined ? next.size : children.size + more, changed: next, packed }
 }
 
 /** There is such a child. */
-export const remove = <V>(children: Children<V>, name: string, owner?: Hamts.Owner): Children<V> => {
+export const remove = <V>(children: Children<V>, name: string): Children<V> => {
   const { changed, packed } = children
   const next =
     packed?.nodes.find(packed, name, 0) === undefined
-      ? Hamts.remove(changed, name, owner)
-      : Hamts.set(changed, keyFor(changed, name), null, owner)
-  return withFewPacked(children.size - 1, next, packed, owner)
+      ? SortedMaps.remove(changed, name)
+      : SortedMaps.set(changed, keyFor(changed, name), null)
+  return withFewPacked(children.size - 1, next, packed)
 }
 
 /** The map keeps the key that it has. A new one is part of a path, which may be far longer. */
-const keyFor = <V>(changed: Hamt<string, V>, name: string): string =>
-  isOwn(name) || Hamts.has(changed, name) ? name : ownText(name)
+const keyFor = <V>(changed: SortedMap<string, V>, name: string): string =>
+  isOwn(name) || SortedMaps.has(changed, name) ? name : ownText(name)
 
 /**
  * The children without those of the packed ones that are too many to be passed. What is still there of them stands above from now on.
@@ -118,7 +116,6 @@ const withFewPacked = <V>(
   size: number,
   changed: Children<V>['changed'],
   packed: PackedChildren<V> | undefined,
-  owner: Hamts.Owner | undefined,
 ): Children<V> => {
   if (size === 0) return NONE
   let above = changed
@@ -126,9 +123,9 @@ const withFewPacked = <V>(
   const most = packed === undefined ? 0 : mostKept(packed, size)
   while (rest !== undefined && rest.size > most) {
     const [{ key, value }, others] = rest.nodes.divide(rest)
-    const known = Hamts.get(above, key)
-    if (known === undefined) above = Hamts.set(above, key, value, owner)
-    else if (known === null) above = Hamts.remove(above, key, owner)
+    const known = SortedMaps.get(above, key)
+    if (known === undefined) above = SortedMaps.set(above, key, value)
+    else if (known === null) above = SortedMaps.remove(above, key)
     rest = others
   }
   return { size, changed: above, packed: rest }
@@ -154,7 +151,7 @@ const PASSED_AT_ONCE = 1000
 /** As `cursor`; null when many have been passed that were taken away, so that whoever has others to serve can do so. */
 export const cursorWithPauses = <V>(children: Children<V>): Cursor<Pair<string, V> | null> => {
   const { changed, packed, size } = children
-  const above = Hamts.cursor(changed)
+  const above = SortedMaps.cursor(changed)
   const below = packed?.nodes.cursor(packed)
   const isWhole = isApart(children)
   let left = size
@@ -170,7 +167,7 @@ export const cursorWithPauses = <V>(children: Children<V>): Cursor<Pair<string, 
       if (++passed === PASSED_AT_ONCE) return null
     }
     for (let pair = below?.(); pair !== undefined; pair = below?.()) {
-      if (isWhole || Hamts.get(changed, pair.key) === undefined) {
+      if (isWhole || SortedMaps.get(changed, pair.key) === undefined) {
         left -= 1
         return pair
       }
@@ -190,7 +187,7 @@ export const cursor = <V>(children: Children<V>): Cursor<Pair<string, V>> => {
 }
 
 export const nameCursor = <V>({ changed, packed, size }: Children<V>): Cursor<string> => {
-  const above = Hamts.cursor(changed)
+  const above = SortedMaps.cursor(changed)
   const below = packed?.nodes.names(packed)
   let left = size
   return () => {
@@ -198,21 +195,21 @@ export const nameCursor = <V>({ changed, packed, size }: Children<V>): Cursor<st
     left -= 1
     for (let pair = above(); pair !== undefined; pair = above()) if (isThere(pair)) return pair.key
     for (let name = below?.(); name !== undefined; name = below?.())
-      if (Hamts.get(changed, name) === undefined) return name
+      if (SortedMaps.get(changed, name) === undefined) return name
     return undefined
   }
 }
 
 export const names = <V>({ changed, packed, size }: Children<V>): readonly string[] => {
   const found: string[] = []
-  Hamts.forEach(changed, (name, value) => {
+  SortedMaps.forEach(changed, (name, value) => {
     if (value !== null) found.push(name)
   })
   const next = packed?.nodes.names(packed)
   while (found.length < size) {
     const name = next?.()
     if (name === undefined) break
-    if (Hamts.get(changed, name) === undefined) found.push(name)
+    if (SortedMaps.get(changed, name) === undefined) found.push(name)
   }
   return found
 }

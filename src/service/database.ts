@@ -4,21 +4,21 @@
 import * as Zxids from '../core/zxid.js'
 import { OPEN, READ_ONLY } from './acl.js'
 import * as Childrens from './children.js'
-import * as Hamts from './hamt.js'
+import * as SortedMaps from './sorted-map.js'
 import { CONFIGURATION_PATH } from './path.js'
 import { utf8Length } from './utf8.js'
 import { modified, REAPER, ZERO_STAT } from './stat.js'
 import * as Trees from './tree.js'
 import type { Zxid } from '../core/zxid.js'
 import type { Acl } from './acl.js'
-import type { Hamt } from './hamt.js'
+import type { SortedMap } from './sorted-map.js'
 import type { SessionId } from './session.js'
 import type { PersistedStat } from './stat.js'
 import type { Tree } from './tree.js'
 
 /** What the table of ephemerals knows of one session, or of the reaper. Never empty. */
 export interface Ephemerals {
-  readonly paths: Hamt<string, true>
+  readonly paths: SortedMap<string, true>
   /** Bytes of the paths in the session's closeSession record: each with its length. Follows from the paths. */
   readonly bytes: number
 }
@@ -27,9 +27,9 @@ export interface Database {
   readonly lastProcessed: Zxid
   readonly tree: Tree
   /** Session → negotiated timeout, ms. */
-  readonly sessions: Hamt<SessionId, number>
+  readonly sessions: SortedMap<SessionId, number>
   /** Nodes that vanish by themselves: session → its ephemeral nodes, REAPER → containers and nodes with a time to live. */
-  readonly ephemerals: Hamt<SessionId, Ephemerals>
+  readonly ephemerals: SortedMap<SessionId, Ephemerals>
 }
 
 // --- constructors
@@ -66,8 +66,8 @@ export const empty: Database = {
       ZERO_STAT,
     ),
   ),
-  sessions: Hamts.empty(),
-  ephemerals: Hamts.empty(),
+  sessions: SortedMaps.empty(),
+  ephemerals: SortedMaps.empty(),
 }
 
 // --- operations
@@ -80,22 +80,22 @@ export const nodeCount = (database: Database): number => database.tree.nodeCount
 
 /** Sessions that exist, in no order. */
 export const sessionsOf = (database: Database): Iterable<readonly [id: SessionId, timeoutMs: number]> =>
-  Hamts.entries(database.sessions)
+  SortedMaps.entries(database.sessions)
 
 /** What the session owns. Of the reaper's number nothing: whoever opened a session of that number would close all containers. */
 const ownedBy = ({ ephemerals }: Database, id: SessionId): Ephemerals | undefined =>
-  id === REAPER ? undefined : Hamts.get(ephemerals, id)
+  id === REAPER ? undefined : SortedMaps.get(ephemerals, id)
 
 /** Paths of the nodes that vanish with the session, in no order. */
 export const ephemeralsOf = (database: Database, id: SessionId): readonly string[] => {
   const owned = ownedBy(database, id)
-  return owned === undefined ? [] : Hamts.keys(owned.paths)
+  return owned === undefined ? [] : SortedMaps.keys(owned.paths)
 }
 
 /** As many of them as there are, up to `most`. */
 export const someEphemeralsOf = (database: Database, id: SessionId, most: number): readonly string[] => {
   const paths: string[] = []
-  const next = Hamts.cursor(ownedBy(database, id)?.paths ?? Hamts.empty<string, true>())
+  const next = SortedMaps.cursor(ownedBy(database, id)?.paths ?? SortedMaps.empty<string, true>())
   for (let pair = next(); pair !== undefined && paths.length < most; pair = next()) paths.push(pair.key)
   return paths
 }
@@ -104,7 +104,7 @@ export const ephemeralCountOf = (database: Database, id: SessionId): number => o
 
 /** Containers and nodes with a time to live. */
 export const reapableOf = (database: Database): Ephemerals['paths'] =>
-  Hamts.get(database.ephemerals, REAPER)?.paths ?? Hamts.empty()
+  SortedMaps.get(database.ephemerals, REAPER)?.paths ?? SortedMaps.empty()
 
 /** What their paths take up in the record that will close the session. */
 export const ephemeralBytesOf = (database: Database, id: SessionId): number => ownedBy(database, id)?.bytes ?? 0
@@ -147,21 +147,20 @@ export const transient = ({ lastProcessed, tree, sessions, ephemerals }: Databas
 
 type Table = Database['ephemerals']
 
-/** `batch`: of a transient tree, to which the table belongs. */
-export const withEphemeral = (table: Table, owner: SessionId, path: string, batch?: Trees.TreeBatch): Table => {
-  const { paths, bytes } = Hamts.get(table, owner) ?? NONE
-  if (Hamts.has(paths, path)) return table
-  const more = { paths: Hamts.set(paths, path, true, batch?.owner), bytes: bytes + pathBytes(path) }
-  return Hamts.set(table, owner, more, batch?.owner)
+export const withEphemeral = (table: Table, owner: SessionId, path: string): Table => {
+  const { paths, bytes } = SortedMaps.get(table, owner) ?? NONE
+  if (SortedMaps.has(paths, path)) return table
+  const more = { paths: SortedMaps.set(paths, path, true), bytes: bytes + pathBytes(path) }
+  return SortedMaps.set(table, owner, more)
 }
 
-const NONE: Ephemerals = { paths: Hamts.empty(), bytes: 0 }
+const NONE: Ephemerals = { paths: SortedMaps.empty(), bytes: 0 }
 
-export const withoutEphemeral = (table: Table, owner: SessionId, path: string, batch?: Trees.TreeBatch): Table => {
-  const owned = Hamts.get(table, owner)
-  if (owned === undefined || !Hamts.has(owned.paths, path)) return table
-  const paths = Hamts.remove(owned.paths, path, batch?.owner)
+export const withoutEphemeral = (table: Table, owner: SessionId, path: string): Table => {
+  const owned = SortedMaps.get(table, owner)
+  if (owned === undefined || !SortedMaps.has(owned.paths, path)) return table
+  const paths = SortedMaps.remove(owned.paths, path)
   return paths.size === 0
-    ? Hamts.remove(table, owner, batch?.owner)
-    : Hamts.set(table, owner, { paths, bytes: owned.bytes - pathBytes(path) }, batch?.owner)
+    ? SortedMaps.remove(table, owner)
+    : SortedMaps.set(table, owner, { paths, bytes: owned.bytes - pathBytes(path) })
 }

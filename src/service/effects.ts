@@ -114,8 +114,7 @@ export const createUnder = (
   const added = Trees.addChild(database.tree, parent, statOfParent(parent, record, scope.zxid), name, path, child)
   const tree = Quotas.initialized(Quotas.counted(added, path, { count: 1, bytes: Trees.lengthOf(record.data) }), path)
   const taker = Stats.vanishesWith(owner)
-  const ephemerals =
-    taker === undefined ? database.ephemerals : withEphemeral(database.ephemerals, taker, path, tree.batch)
+  const ephemerals = taker === undefined ? database.ephemerals : withEphemeral(database.ephemerals, taker, path)
   return {
     database: { lastProcessed: database.lastProcessed, tree, sessions: database.sessions, ephemerals },
     result: record.type === 'create' ? { op: 'create', path } : { op: 'create2', path, stat: Trees.statOf(child) },
@@ -216,12 +215,12 @@ export const removeUnder = (
 }
 
 /** A node has children here in one case: the snapshot holds a later node of the same path. They are created again. */
-const withoutOwners = ({ ephemerals, tree }: Database, path: string, top: Trees.Node): Database['ephemerals'] => {
+const withoutOwners = ({ ephemerals }: Database, path: string, top: Trees.Node): Database['ephemerals'] => {
   if (top.children.size === 0 && top.stat.ephemeralOwner === 0n) return ephemerals
   let rest = ephemerals
   for (const [removedPath, removed] of Trees.subtree(path, top)) {
     const taker = Stats.vanishesWith(removed.stat.ephemeralOwner)
-    if (taker !== undefined) rest = withoutEphemeral(rest, taker, removedPath, tree.batch)
+    if (taker !== undefined) rest = withoutEphemeral(rest, taker, removedPath)
   }
   return rest
 }

@@ -7,12 +7,13 @@
  * it. Who adds to a version that is not the newest gets a map, as for few children; so does a node that is not plain, or that changes.
  */
 import * as Childrens from './children.js'
-import * as Hamts from './hamt.js'
+import { hashName } from './hash-name.js'
+import * as SortedMaps from './sorted-map.js'
 import { BYTES_PER_WORD, longAt, makePage, NO_PAGE, wordAt, writeLong } from './page.js'
 import { created } from './stat.js'
 import type { Acl } from './acl.js'
 import type { Children, Cursor, PackedChildren, PackedSource } from './children.js'
-import type { Pair } from './hamt.js'
+import type { Pair } from './sorted-map.js'
 import type { Node } from './node.js'
 import type { Page } from './page.js'
 import type { PersistedStat } from './stat.js'
@@ -74,7 +75,7 @@ export const withLeaf = (children: Children<Node>, name: string, node: Node): Ch
   if (size < WIDE || Childrens.isMostlyGone(children) || !isPlain(name, node)) return undefined
   const packed = children.packed?.nodes.growing === undefined ? over(children.packed, node.acl) : children.packed
   // Of that name there may have been one, that was taken away.
-  const isFree = Childrens.isApart(children) || Hamts.get(changed, name) === undefined
+  const isFree = Childrens.isApart(children) || SortedMaps.get(changed, name) === undefined
   const added = isFree ? packed.nodes.growing?.append(packed, name, node) : undefined
   return added && { size: size + 1, changed, packed: added }
 }
@@ -105,7 +106,7 @@ const over = (older: PackedChildren<Node> | undefined, acl: readonly Acl[]): Pac
 
 /** The number of the new node; undefined when it has no place here. */
 const add = (leaves: Leaves, name: string, { data, digest, stat }: Node): number | undefined => {
-  const hash = Hamts.hashOf(name)
+  const hash = hashName(name)
   if (leaves.end > MOST_WORDS || sizeOfBucket(leaves, hash) >= MOST_IN_BUCKET) return undefined
   const length = data === null ? 0 : data.length
   const number = placeFor(leaves, HEAD + Math.ceil((name.length + length) / BYTES_PER_WORD))
@@ -217,7 +218,7 @@ const sourceOf = (leaves: Leaves): PackedSource<Node> => {
 
 /** 0: there is none. */
 const numberOf = (leaves: Leaves, name: string): number => {
-  const hash = Hamts.hashOf(name)
+  const hash = hashName(name)
   let number = headOf(leaves, bucketOf(leaves, hash))
   while (number !== 0 && !(wordOf(leaves, number, HASH) === hash && isNamed(leaves, number, name)))
     number = wordOf(leaves, number, NEXT)

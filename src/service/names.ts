@@ -14,7 +14,8 @@ const MOST_COPIED = 1000
 const lazy = new WeakMap<Children<unknown>, ChildNames>()
 
 export const namesOf = (children: Children<unknown>): ChildNames => {
-  if (children.size <= MOST_COPIED) return Childrens.names(children)
+  // ZooKeeper promises no order. Ascending order would hide the bug of a client that does not sort sequential nodes.
+  if (children.size <= MOST_COPIED) return Childrens.names(children).toReversed()
   const known = lazy.get(children)
   if (known !== undefined) return known
   const names = { length: children.size, [Symbol.iterator]: () => walk(children) }

@@ -8,13 +8,13 @@
  */
 import * as Childrens from './children.js'
 import { digestOfWords, LONG_DATA } from './digest.js'
-import * as Hamts from './hamt.js'
+import { hashName } from './hash-name.js'
 import { BYTES_PER_WORD, longAt, makePage, NO_PAGE, wordAt, writeLong } from './page.js'
 import { CVERSION, CZXID, PZXID, STAT_WORDS, statAt } from './stat-words.js'
 import { lengthOf } from './tree.js'
 import type { Acl } from './acl.js'
 import type { Children, PackedRange, PackedSource } from './children.js'
-import type { Pair } from './hamt.js'
+import type { Pair } from './sorted-map.js'
 import type { Page } from './page.js'
 import type { StatWords } from './stat-words.js'
 import type { Node, Tree } from './tree.js'
@@ -411,12 +411,9 @@ const childrenFrom = <A>({ rows }: PackedNodes, first: number, make: (child: num
 const pageOf = ({ pages, rows }: PackedNodes, number: number): Page =>
   pages[wordAt(rows, number * ROW + PAGE)] ?? NO_PAGE
 
-const hashOf = (parent: number, name: string): number => Hamts.hashOf(name) ^ Math.imul(parent + 1, 0x9e3779b1)
+const hashOf = (parent: number, name: string): number => hashName(name) ^ Math.imul(parent + 1, 0x9e3779b1)
 
-/**
- * By the first bits. A snapshot of ours has the nodes in the order of the last ones (hamt.ts): by those, all would come to a few buckets
- * at first, and many could not be packed.
- */
+/** Uses the high bits: snapshots of earlier versions list nodes in the order of the low bits, which would overflow buckets. */
 const bucketOf = (buckets: Int32Array, hash: number): number => hash >>> Math.clz32(buckets.length - 1)
 
 const isNamed = (nodes: PackedNodes, number: number, name: string): boolean => {

@@ -6,7 +6,6 @@ import * as Zxids from '../core/zxid.js'
 import * as Trees from './tree.js'
 import * as Watches from './watch.js'
 import type { Database } from './database.js'
-import type { Owner } from './hamt.js'
 import type { SetWatches } from './request.js'
 import type { WatchEventType } from './response.js'
 import type { Node } from './tree.js'
@@ -33,12 +32,10 @@ export const restore = (
   const notifications: Watches.WatchNotice[] = []
   const next = Math.min(from + most, watchesOf(request))
   let current = table
-  // Nobody sees the table before this part is in it.
-  const owner: Owner = { builder: 'restore' }
   for (let index = from; index < next; index += 1) {
     const { kind, path, missed } = restored(request, index)
     const type = missed(Trees.find(database.tree, path), request.relativeZxid)
-    if (type === undefined) current = Watches.register(current, kind, path, connection, owner)
+    if (type === undefined) current = Watches.register(current, kind, path, connection)
     else notifications.push({ connection, type, path })
   }
   return { table: current, notifications, next }

@@ -4,7 +4,7 @@ import { pipe } from 'fp-ts/lib/function.js'
 import { shared } from './access/authorization.js'
 import { withEphemeral } from './database.js'
 import * as Childrens from './children.js'
-import * as Hamts from './hamt.js'
+import * as SortedMaps from './sorted-map.js'
 import * as Packed from './packed-nodes.js'
 import { nameOf, parentOf } from './path.js'
 import { vanishesWith } from './stat.js'
@@ -72,7 +72,7 @@ export const itemsOf = (database: Database): SnapshotItems => ({
 })
 
 function* sessionsOf({ sessions }: Database): Generator<SessionItem, void> {
-  for (const [id, timeoutMs] of Hamts.entries(sessions)) yield { kind: 'session', id, timeoutMs }
+  for (const [id, timeoutMs] of SortedMaps.entries(sessions)) yield { kind: 'session', id, timeoutMs }
 }
 
 function* headsOf(database: Database): Generator<SnapshotHead, void> {
@@ -98,7 +98,6 @@ interface Placed {
 
 /** A database in the making. Nobody else sees it before `finish`, and it is not used after. */
 export interface DatabaseBuilder {
-  readonly owner: Hamts.Owner
   readonly nodes: PackedNodes
   /** Nodes that could not be packed, and what stands under them. */
   readonly others: NodeItem[]
@@ -114,18 +113,17 @@ export interface DatabaseBuilder {
 /** Total: a wrong snapshot gives a path whose parent is missing, or that stands there twice. */
 export const databaseFold: Required<SnapshotFold<Database, DatabaseBuilder>> = {
   start: () => ({
-    owner: { builder: 'snapshot' },
     nodes: Packed.start(),
     others: [],
     last: undefined,
     lastParent: undefined,
-    sessions: Hamts.empty(),
-    ephemerals: Hamts.empty(),
+    sessions: SortedMaps.empty(),
+    ephemerals: SortedMaps.empty(),
     fault: undefined,
   }),
   add: (builder, item) => {
     if (builder.fault !== undefined) return builder
-    if (item.kind === 'session') builder.sessions = Hamts.set(builder.sessions, item.id, item.timeoutMs, builder.owner)
+    if (item.kind === 'session') builder.sessions = SortedMaps.set(builder.sessions, item.id, item.timeoutMs)
     else databaseFold.addNode(builder, item.path, item.data, item.acl, writeStat(words, item.stat))
     return builder
   },

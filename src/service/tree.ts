@@ -7,11 +7,11 @@
  */
 import { nodeDigest } from './digest.js'
 import * as Childrens from './children.js'
-import * as Hamts from './hamt.js'
+import * as SortedMaps from './sorted-map.js'
 import { withLeaf } from './leaves.js'
 import { clientStat } from './stat.js'
 import type { Acl } from './acl.js'
-import type { Owner, Pair } from './hamt.js'
+import type { Pair } from './sorted-map.js'
 import type { Children } from './children.js'
 import type { Node } from './node.js'
 import type { PersistedStat, Stat } from './stat.js'
@@ -35,8 +35,6 @@ export interface Tree {
 
 /** What the operations of one transaction have made, and nobody else can see yet. */
 export interface TreeBatch {
-  /** Of the branches of the maps of children. */
-  readonly owner: Owner
   /** With a node, all above it are in here. */
   readonly nodes: Set<Node>
 }
@@ -76,7 +74,7 @@ export const ofRoot = (data: Uint8Array | null, acl: readonly Acl[], stat: Persi
 }
 
 /** The same tree for many updates, one after the other. Each makes those before it invalid; `tree` itself stays as it is. */
-export const transient = (tree: Tree): Tree => withBatch(tree, { owner: { builder: 'transaction' }, nodes: new Set() })
+export const transient = (tree: Tree): Tree => withBatch(tree, { nodes: new Set() })
 
 /** A tree as any other: what it is made of changes no more. */
 export const persistent = (tree: Tree): Tree => (tree.batch === undefined ? tree : withBatch(tree, undefined))
@@ -108,7 +106,7 @@ export const find = (tree: Tree, path: string): Node | undefined => {
   for (let start = 1; ; ) {
     const slash = path.indexOf('/', start)
     const { changed, packed } = at.children
-    const found = Hamts.get(changed, slash < 0 ? path.slice(start) : path.slice(start, slash))
+    const found = SortedMaps.get(changed, slash < 0 ? path.slice(start) : path.slice(start, slash))
     // What has not changed is as it was packed, and so is all below it.
     if (found === undefined) return packed?.nodes.find(packed, path, start)
     if (found === null || slash < 0) return found ?? undefined
@@ -162,7 +160,7 @@ export const addChild = (
   // A batch may be given up again, and then what it has written would stand in the way of what comes next.
   const children =
     (tree.batch === undefined ? withLeaf(target.children, name, child) : undefined) ??
-    Childrens.set(target.children, name, child, tree.batch?.owner)
+    Childrens.set(target.children, name, child)
   const below = target.below + countOf(child)
   const dataBelow = target.dataBelow + dataOf(child)
   const parent = node(parentPathOf(path, name), target.data, target.acl, parentStat, children, below, dataBelow)
@@ -182,7 +180,7 @@ export const removeChild = (
   child: Node,
 ): Tree => {
   const { target } = trail
-  const children = Childrens.remove(target.children, name, tree.batch?.owner)
+  const children = Childrens.remove(target.children, name)
   const below = target.below - countOf(child)
   const dataBelow = target.dataBelow - dataOf(child)
   const parent = node(parentPathOf(path, name), target.data, target.acl, parentStat, children, below, dataBelow)
@@ -276,7 +274,7 @@ export function* accessLists({ packedLists, root }: Tree): Generator<FoundList, 
   const leaves = root.children.packed?.nodes.growing?.acl
   if (leaves !== undefined) yield { acl: leaves, nodes: 1 }
   let nodes = 0
-  const stack = [Hamts.cursor(root.children.changed)]
+  const stack = [SortedMaps.cursor(root.children.changed)]
   for (let next = stack.at(-1); next !== undefined; next = stack.at(-1)) {
     const pair = next()
     if (pair === undefined) {
@@ -294,7 +292,7 @@ export function* accessLists({ packedLists, root }: Tree): Generator<FoundList, 
       const { children } = pair.value
       const leaves = children.packed?.nodes.growing?.acl
       if (leaves !== undefined) yield { acl: leaves, nodes: 1 }
-      if (children.changed.size > 0) stack.push(Hamts.cursor(children.changed))
+      if (children.changed.size > 0) stack.push(SortedMaps.cursor(children.changed))
     }
   }
 }
@@ -330,7 +328,7 @@ const rootWith = ({ root, batch }: Tree, trail: Trail, replacement: Node): Node 
 }
 
 /** As far up as the batch has made nothing yet, nodes are copied; the first one that it has made is changed. */
-const rootInPlace = (root: Node, { owner, nodes }: TreeBatch, trail: Trail, replacement: Node): Node => {
+const rootInPlace = (root: Node, { nodes }: TreeBatch, trail: Trail, replacement: Node): Node => {
   // Before the target is overwritten.
   const addedNodes = countOf(replacement) - countOf(trail.target)
   const addedBytes = dataOf(replacement) - dataOf(trail.target)
@@ -343,7 +341,7 @@ const rootInPlace = (root: Node, { owner, nodes }: TreeBatch, trail: Trail, repl
     }
     nodes.add(below)
     if (above === undefined) return below
-    below = withChildren(above.target, Childrens.set(above.target.children, name, below, owner), addedNodes, addedBytes)
+    below = withChildren(above.target, Childrens.set(above.target.children, name, below), addedNodes, addedBytes)
   }
 }
 

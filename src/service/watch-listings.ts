@@ -1,6 +1,6 @@
 /** Who watches what, for administrators: the nodes themselves, not their children. As in Apache's table, persistent watches too. */
-import * as Hamts from './hamt.js'
-import type { Hamt } from './hamt.js'
+import * as SortedMaps from './sorted-map.js'
+import type { SortedMap } from './sorted-map.js'
 import type { WatcherId, WatchTable } from './watch.js'
 import { has } from './watch.js'
 
@@ -19,7 +19,7 @@ export interface WatchCounts {
 export const dataWatchCounts = (table: WatchTable): WatchCounts => {
   let connections = 0
   let watches = 0
-  const next = Hamts.cursor(table.byConnection)
+  const next = SortedMaps.cursor(table.byConnection)
   for (let pair = next(); pair !== undefined; pair = next()) {
     const size = sizeOf(pair.value)
     if (size > 0) connections += 1
@@ -32,7 +32,7 @@ export const dataWatchCounts = (table: WatchTable): WatchCounts => {
 export function* dataWatchesByConnection(
   table: WatchTable,
 ): Generator<readonly [connection: WatcherId, paths: Iterable<string>], void> {
-  for (const [connection, watched] of Hamts.entries(table.byConnection)) yield [connection, pathsOf(watched)]
+  for (const [connection, watched] of SortedMaps.entries(table.byConnection)) yield [connection, pathsOf(watched)]
 }
 
 /** The same by path: the connections that watch the node; none of them when all have left. */
@@ -44,7 +44,7 @@ export function* dataWatchesByPath(
 
 // --- parts
 
-type ByKind = Readonly<Record<Kind, Hamt<string, unknown>>>
+type ByKind = Readonly<Record<Kind, SortedMap<string, unknown>>>
 
 const sizeOf = (of: ByKind): number => OF_NODES.reduce((sum, kind) => sum + of[kind].size, 0)
 
@@ -53,16 +53,16 @@ const before = (kind: Kind): readonly Kind[] => OF_NODES.slice(0, OF_NODES.index
 /** Each once. */
 function* pathsOf(of: ByKind): Generator<string, void> {
   for (const kind of OF_NODES)
-    for (const [path] of Hamts.entries(of[kind]))
-      if (!before(kind).some((other) => Hamts.has(of[other], path))) yield path
+    for (const [path] of SortedMaps.entries(of[kind]))
+      if (!before(kind).some((other) => SortedMaps.has(of[other], path))) yield path
 }
 
 /** Each once, and nobody who has left. */
 function* connectionsOf(table: WatchTable, path: string): Generator<WatcherId, void> {
   for (const kind of OF_NODES) {
-    const watchers = Hamts.get(table[kind], path)
+    const watchers = SortedMaps.get(table[kind], path)
     if (watchers === undefined) continue
-    const all = typeof watchers === 'number' ? [[watchers] as const] : Hamts.entries(watchers)
+    const all = typeof watchers === 'number' ? [[watchers] as const] : SortedMaps.entries(watchers)
     for (const [connection] of all)
       if (has(table, kind, path, connection) && !before(kind).some((other) => has(table, other, path, connection)))
         yield connection

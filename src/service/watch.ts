@@ -4,11 +4,11 @@
  */
 import * as Sequences from '../core/sequence.js'
 import type { Sequence } from '../core/sequence.js'
-import * as Hamts from './hamt.js'
+import * as SortedMaps from './sorted-map.js'
 import { ownText } from './own-text.js'
-import { SLASH, watchedParentOf } from './path.js'
+import { watchedParentOf } from './path.js'
 import type { NodeChange } from './effects.js'
-import type { Hamt } from './hamt.js'
+import type { SortedMap } from './sorted-map.js'
 import type { WatchEventType } from './response.js'
 import type { Registrations, WatcherId, Watchers } from './watchers.js'
 import { watchersOf, withoutWatcher, withWatcher } from './watchers.js'
@@ -30,8 +30,8 @@ export interface WatchNotice {
   readonly path: string
 }
 
-/** Paths of one connection: each with its id, so that a path with one watcher has one leaf for both directions. */
-type Paths = Hamt<string, WatcherId>
+/** The paths that one connection watches. */
+type Paths = SortedMap<string, true>
 
 /** What one connection watches. */
 interface Watched extends Readonly<Record<WatchKind, Paths>> {
@@ -43,11 +43,11 @@ interface Watched extends Readonly<Record<WatchKind, Paths>> {
 interface Leaving {
   readonly kind: WatchKind
   readonly connection: WatcherId
-  readonly paths: Hamts.Rest<string, WatcherId>
+  readonly paths: SortedMaps.Rest<string, true>
 }
 
 export interface WatchTable extends WatchUsage, Readonly<Record<WatchKind, Registrations>> {
-  readonly byConnection: Hamt<WatcherId, Watched>
+  readonly byConnection: SortedMap<WatcherId, Watched>
   readonly leaving: Sequence<Leaving>
 }
 
@@ -67,16 +67,16 @@ export interface Fired {
 
 // --- constructors
 
-const NO_PATHS: Readonly<Record<WatchKind, Hamt<string, WatcherId>>> = {
-  data: Hamts.empty(),
-  child: Hamts.empty(),
-  persistent: Hamts.empty(),
-  recursive: Hamts.empty(),
+const NO_PATHS: Readonly<Record<WatchKind, SortedMap<string, never>>> = {
+  data: SortedMaps.empty(),
+  child: SortedMaps.empty(),
+  persistent: SortedMaps.empty(),
+  recursive: SortedMaps.empty(),
 }
 
 export const empty: WatchTable = {
   ...NO_PATHS,
-  byConnection: Hamts.empty(),
+  byConnection: SortedMaps.empty(),
   leaving: Sequences.empty(),
   size: 0,
   pathLength: 0,
@@ -86,65 +86,54 @@ const NOTHING_WATCHED: Watched = { ...NO_PATHS, pathLength: 0 }
 
 // --- operations
 
-/** Registering twice is registering once. The root is `/`. `owner`: of who registers many (hamt.ts). */
-export const register = (
-  table: WatchTable,
-  kind: WatchKind,
-  path: string,
-  connection: WatcherId,
-  owner?: Hamts.Owner,
-): WatchTable => {
-  const watched = Hamts.get(table.byConnection, connection) ?? NOTHING_WATCHED
-  const leaf = Hamts.leafOf(path, connection)
-  const paths = Hamts.put(watched[kind], leaf, owner)
+/** Registering twice is registering once. The root is `/`. */
+export const register = (table: WatchTable, kind: WatchKind, path: string, connection: WatcherId): WatchTable => {
+  const watched = SortedMaps.get(table.byConnection, connection) ?? NOTHING_WATCHED
+  const paths = SortedMaps.set(watched[kind], path, true)
   if (paths === watched[kind]) return table
   const more = withPaths(watched, kind, paths, watched.pathLength + path.length)
-  const byConnection = Hamts.set(table.byConnection, connection, more, owner)
-  return withRegistrations(table, kind, withWatcher(table[kind], leaf, owner), byConnection, 1, path.length)
+  const byConnection = SortedMaps.set(table.byConnection, connection, more)
+  return withRegistrations(table, kind, withWatcher(table[kind], path, connection), byConnection, 1, path.length)
 }
 
 /** The table itself when the connection has no such watch. */
 export const unregister = (table: WatchTable, kind: WatchKind, path: string, connection: WatcherId): WatchTable => {
   if (!has(table, kind, path, connection)) return table
-  const byConnection = withoutPath(table.byConnection, connection, kind, path, undefined)
+  const byConnection = withoutPath(table.byConnection, connection, kind, path)
   const registrations = withoutWatcher(table[kind], path, connection)
   return withRegistrations(table, kind, registrations, byConnection, -1, -path.length)
 }
 
 export const has = (table: WatchTable, kind: WatchKind, path: string, connection: WatcherId): boolean =>
-  Hamts.has((Hamts.get(table.byConnection, connection) ?? NOTHING_WATCHED)[kind], path)
+  SortedMaps.has((SortedMaps.get(table.byConnection, connection) ?? NOTHING_WATCHED)[kind], path)
 
 /**
  * SESS-6. What a change sets off, in order: watches of the node, told once a connection however many it has; then those of its
- * parent's children. `owner`: of who fires many (hamt.ts).
+ * parent's children.
  */
-export const fire = (
-  table: WatchTable,
-  { type, path }: Pick<NodeChange, 'type' | 'path'>,
-  owner?: Hamts.Owner,
-): Fired => {
+export const fire = (table: WatchTable, { type, path }: Pick<NodeChange, 'type' | 'path'>): Fired => {
   if (table.size === 0) return { table, notifications: NO_NOTIFICATIONS }
   switch (type) {
     case 'created':
-      return thenOfParent(trigger(table, OF_NODE, path, 'NodeCreated', owner), path, owner)
+      return thenOfParent(trigger(table, OF_NODE, path, 'NodeCreated'), path)
     case 'dataChanged':
-      return trigger(table, OF_NODE, path, 'NodeDataChanged', owner)
+      return trigger(table, OF_NODE, path, 'NodeDataChanged')
     case 'deleted':
-      return thenOfParent(trigger(table, OF_NODE_AND_CHILDREN, path, 'NodeDeleted', owner), path, owner)
+      return thenOfParent(trigger(table, OF_NODE_AND_CHILDREN, path, 'NodeDeleted'), path)
   }
 }
 
 /** The connection is gone: its watches are heard of no more. `sweep` takes them out of the table. */
 export const leave = (table: WatchTable, connection: WatcherId): WatchTable => {
-  const watched = Hamts.get(table.byConnection, connection)
+  const watched = SortedMaps.get(table.byConnection, connection)
   if (watched === undefined) return table
   const left = KINDS.flatMap((kind): readonly Leaving[] => {
-    const paths = Hamts.restOf(watched[kind])
+    const paths = SortedMaps.restOf(watched[kind])
     return paths === undefined ? [] : [{ kind, connection, paths }]
   })
   return {
     ...table,
-    byConnection: Hamts.remove(table.byConnection, connection),
+    byConnection: SortedMaps.remove(table.byConnection, connection),
     leaving: Sequences.appendAll(left)(table.leaving),
     size: table.size - sizeOf(watched),
     pathLength: table.pathLength - watched.pathLength,
@@ -162,7 +151,7 @@ export const sweep = (table: WatchTable, most: number): WatchTable => {
   ) {
     const { kind, connection } = first
     let registrations = current[kind]
-    const paths = Hamts.walk(first.paths, left, (path) => {
+    const paths = SortedMaps.walk(first.paths, left, (path) => {
       left -= 1
       registrations = withoutWatcher(registrations, path, connection)
     })
@@ -178,13 +167,13 @@ export const isSwept = (table: WatchTable): boolean => Sequences.isEmpty(table.l
 
 /** Does the connection have a watch that stays when it has fired? */
 export const isLasting = (table: WatchTable, connection: WatcherId): boolean => {
-  const watched = Hamts.get(table.byConnection, connection)
+  const watched = SortedMaps.get(table.byConnection, connection)
   return watched !== undefined && watched.persistent.size + watched.recursive.size > 0
 }
 
 /** What one connection takes of the table. */
 export const usageOf = (table: WatchTable, connection: WatcherId): WatchUsage => {
-  const watched = Hamts.get(table.byConnection, connection) ?? NOTHING_WATCHED
+  const watched = SortedMaps.get(table.byConnection, connection) ?? NOTHING_WATCHED
   return { size: sizeOf(watched), pathLength: watched.pathLength }
 }
 
@@ -192,7 +181,7 @@ export const usageOf = (table: WatchTable, connection: WatcherId): WatchUsage =>
 export const largest = (table: WatchTable): WatcherId | undefined => {
   let found: WatcherId | undefined
   let most = -1
-  for (const [connection, watched] of Hamts.entries(table.byConnection)) {
+  for (const [connection, watched] of SortedMaps.entries(table.byConnection)) {
     const cost = costOf({ size: sizeOf(watched), pathLength: watched.pathLength })
     if (cost > most) [found, most] = [connection, cost]
   }
@@ -204,7 +193,7 @@ export const costOf = ({ size, pathLength }: WatchUsage): number => size * BYTES
 
 /** Watches of one path; for metrics. */
 export const watcherCount = (table: WatchTable, kind: WatchKind, path: string): number => {
-  const watchers = Hamts.get(table[kind], path)
+  const watchers = SortedMaps.get(table[kind], path)
   return watchers === undefined ? 0 : watchersOf(watchers).length
 }
 
@@ -220,21 +209,15 @@ const OF_CHILDREN: readonly OneShot[] = ['child']
 const OF_NODE_AND_CHILDREN: readonly OneShot[] = ['data', 'child']
 
 /** One event: `ended` are the watches that it uses up; those that stay hear of it too. */
-const trigger = (
-  table: WatchTable,
-  ended: readonly OneShot[],
-  path: string,
-  type: WatchEventType,
-  owner: Hamts.Owner | undefined,
-): Fired => {
+const trigger = (table: WatchTable, ended: readonly OneShot[], path: string, type: WatchEventType): Fired => {
   let current = table
   let listeners = staying(table, path, type)
   for (const kind of ended) {
-    const watchers = Hamts.get(current[kind], path)
+    const watchers = SortedMaps.get(current[kind], path)
     if (watchers === undefined) continue
     const connections = present(table, watchers)
     listeners = [...listeners, connections]
-    current = usedUp(current, kind, path, connections, owner)
+    current = usedUp(current, kind, path, connections)
   }
   if (listeners.length === 0) return { table, notifications: NO_NOTIFICATIONS }
   // The parent's is a part of the child's, which may be far longer, and somebody may be slow to read.
@@ -246,15 +229,18 @@ const trigger = (
 const staying = (table: WatchTable, path: string, type: WatchEventType): Listeners => {
   const { persistent, recursive } = table
   // Nearly always.
-  if (persistent.root === undefined && recursive.root === undefined) return NOBODY
+  if (persistent.size === 0 && recursive.size === 0) return NOBODY
   const listeners: (readonly WatcherId[])[] = []
   const add = (watchers: Watchers | undefined): void => {
     if (watchers !== undefined) listeners.push(present(table, watchers))
   }
-  add(Hamts.get(persistent, path))
-  if (type === 'NodeChildrenChanged') return listeners
-  add(Hamts.get(recursive, '/'))
-  if (path !== '/') Hamts.forEachBeginning(recursive, path, SLASH, add)
+  add(SortedMaps.get(persistent, path))
+  if (type === 'NodeChildrenChanged' || recursive.size === 0) return listeners
+  add(SortedMaps.get(recursive, '/'))
+  // V8 does not copy long slices, and the map compares characters only with watched paths of the same length.
+  for (let end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1))
+    add(SortedMaps.get(recursive, path.slice(0, end)))
+  if (path !== '/') add(SortedMaps.get(recursive, path))
   return listeners
 }
 
@@ -265,31 +251,27 @@ const NOBODY: Listeners = []
 
 /** Who has left, and whose watches are not taken away yet, hears nothing. */
 const present = (table: WatchTable, watchers: Watchers): readonly WatcherId[] =>
-  isSwept(table) ? watchersOf(watchers) : watchersOf(watchers).filter((each) => Hamts.has(table.byConnection, each))
+  isSwept(table)
+    ? watchersOf(watchers)
+    : watchersOf(watchers).filter((each) => SortedMaps.has(table.byConnection, each))
 
 const onceEach = (listeners: Listeners): readonly WatcherId[] => {
   const [only = []] = listeners
   return listeners.length > 1 ? [...new Set(listeners.flat())] : only
 }
 
-const usedUp = (
-  table: WatchTable,
-  kind: OneShot,
-  path: string,
-  connections: readonly WatcherId[],
-  owner: Hamts.Owner | undefined,
-): WatchTable => {
+const usedUp = (table: WatchTable, kind: OneShot, path: string, connections: readonly WatcherId[]): WatchTable => {
   const byConnection = connections.reduce(
-    (all, connection) => withoutPath(all, connection, kind, path, owner),
+    (all, connection) => withoutPath(all, connection, kind, path),
     table.byConnection,
   )
-  const registrations = Hamts.remove(table[kind], path, owner)
+  const registrations = SortedMaps.remove(table[kind], path)
   const { length } = connections
   return withRegistrations(table, kind, registrations, byConnection, -length, -length * path.length)
 }
 
-const thenOfParent = (before: Fired, path: string, owner: Hamts.Owner | undefined): Fired => {
-  const after = trigger(before.table, OF_CHILDREN, watchedParentOf(path), 'NodeChildrenChanged', owner)
+const thenOfParent = (before: Fired, path: string): Fired => {
+  const after = trigger(before.table, OF_CHILDREN, watchedParentOf(path), 'NodeChildrenChanged')
   if (after.notifications.length === 0) return { table: after.table, notifications: before.notifications }
   if (before.notifications.length === 0) return after
   return { table: after.table, notifications: [...before.notifications, ...after.notifications] }
@@ -300,15 +282,14 @@ const withoutPath = (
   connection: WatcherId,
   kind: WatchKind,
   path: string,
-  owner: Hamts.Owner | undefined,
 ): WatchTable['byConnection'] => {
-  const watched = Hamts.get(byConnection, connection)
+  const watched = SortedMaps.get(byConnection, connection)
   if (watched === undefined) return byConnection
-  const paths = Hamts.remove(watched[kind], path, owner)
+  const paths = SortedMaps.remove(watched[kind], path)
   const rest = withPaths(watched, kind, paths, watched.pathLength - path.length)
   return sizeOf(rest) === 0
-    ? Hamts.remove(byConnection, connection, owner)
-    : Hamts.set(byConnection, connection, rest, owner)
+    ? SortedMaps.remove(byConnection, connection)
+    : SortedMaps.set(byConnection, connection, rest)
 }
 
 const sizeOf = ({

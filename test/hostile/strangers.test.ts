@@ -1,6 +1,6 @@
 /** What a server that no configuration lists can order in the name of others: nothing. FWD-5. */
 import { describe, expect, it } from 'vitest'
-import * as Hamts from '../../src/service/hamt.js'
+import * as SortedMaps from '../../src/service/sorted-map.js'
 import { lastZxid } from '../../src/core/history.js'
 import * as Zxids from '../../src/core/zxid.js'
 import type { Id } from '../../src/service/acl.js'
@@ -30,7 +30,7 @@ const tell = (ensemble: Ensemble, from: number, packet: Packet): void => {
 const ended = (ensemble: Ensemble): string => Zxids.show(lastZxid(ensemble.server(ensemble.leader).peer.history))
 
 const sessionsOf = (ensemble: Ensemble): NonNullable<ReturnType<Ensemble['server']>['leadership']>['sessions'] =>
-  ensemble.server(ensemble.leader).leadership?.sessions ?? Hamts.empty()
+  ensemble.server(ensemble.leader).leadership?.sessions ?? SortedMaps.empty()
 
 describe('a stranger', () => {
   const setting = (): { readonly ensemble: Ensemble; readonly sessionId: bigint } => {
@@ -53,7 +53,7 @@ describe('a stranger', () => {
   it('moves none, and keeps none alive', () => {
     const { ensemble, sessionId } = setting()
     tell(ensemble, STRANGER, { type: 'REVALIDATE', sessionId, timeoutMs: 10_000 })
-    expect(Hamts.get(sessionsOf(ensemble), sessionId)?.owner).toBe(1)
+    expect(SortedMaps.get(sessionsOf(ensemble), sessionId)?.owner).toBe(1)
     ensemble.nowMs += 5_000
     const sessions = sessionsOf(ensemble)
     const touched = [{ id: sessionId, timeoutMs: 10_000 }]

@@ -7,7 +7,7 @@ import type { ServerEffect } from '../../src/server/effect.js'
 import type { ServerLimits } from '../../src/server/limits.js'
 import { ephemeralCountOf, sessionsOf } from '../../src/service/database.js'
 import { errorCode } from '../../src/service/error.js'
-import * as Hamts from '../../src/service/hamt.js'
+import * as SortedMaps from '../../src/service/sorted-map.js'
 import type { TransactionRecord } from '../../src/service/transaction.js'
 import type { Client } from './client.js'
 import { Ensemble } from './ensemble.js'
@@ -118,8 +118,8 @@ describe('many sessions that expire at one time', () => {
       },
     }
     ensemble.alter(ensemble.leader, (server) => {
-      let sessions = server.leadership?.sessions ?? Hamts.empty()
-      for (let id = 1n; id <= 100n; id += 1n) sessions = Hamts.set(sessions, id << 40n, lasting)
+      let sessions = server.leadership?.sessions ?? SortedMaps.empty()
+      for (let id = 1n; id <= 100n; id += 1n) sessions = SortedMaps.set(sessions, id << 40n, lasting)
       return { ...server, leadership: server.leadership && { ...server.leadership, sessions } }
     })
     ensemble.advance(8000)

@@ -1,12 +1,12 @@
 /** What holds of every state of a server, whatever has happened to it. */
 import * as Sequences from '../../src/core/sequence.js'
-import * as Hamts from '../../src/service/hamt.js'
+import * as SortedMaps from '../../src/service/sorted-map.js'
 import { isUnfinished } from '../../src/server/clients/ordered.js'
 import type { Server } from '../../src/server/server.js'
 
 /** The invariants that this state breaks, in words; empty when all is well. */
 export const broken = (server: Server): readonly string[] => {
-  const connections = [...Hamts.entries(server.connections)].map(([, connection]) => connection)
+  const connections = [...SortedMaps.entries(server.connections)].map(([, connection]) => connection)
   const waiting = connections.flatMap(({ pending }) => Sequences.toArray(pending))
   const bytesOf = (some: readonly { readonly bytes: number }[]): number =>
     some.reduce((sum, { bytes }) => sum + bytes, 0)
@@ -26,14 +26,14 @@ export const broken = (server: Server): readonly string[] => {
     ],
     [
       'a session is found at the connection that has it',
-      [...Hamts.entries(server.connectionOf)].every(
-        ([session, id]) => Hamts.get(server.connections, id)?.sessionId === session,
+      [...SortedMaps.entries(server.connectionOf)].every(
+        ([session, id]) => SortedMaps.get(server.connections, id)?.sessionId === session,
       ),
     ],
     [
       'a connection with a session is found by it',
       connections.every(
-        ({ id, phase, sessionId }) => phase === 'opened' || Hamts.get(server.connectionOf, sessionId) === id,
+        ({ id, phase, sessionId }) => phase === 'opened' || SortedMaps.get(server.connectionOf, sessionId) === id,
       ),
     ],
     [

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import * as Sequences from '../../src/core/sequence.js'
 import * as Zxids from '../../src/core/zxid.js'
 import * as Databases from '../../src/service/database.js'
-import * as Hamts from '../../src/service/hamt.js'
+import * as SortedMaps from '../../src/service/sorted-map.js'
 import type { ClientMessage } from '../../src/service/response.js'
 import type { ServerEvent } from '../../src/server/event.js'
 import type { Packet } from '../../src/server/packet.js'
@@ -254,19 +254,19 @@ describe('one server, whatever comes', () => {
 
   it('would be caught breaking each invariant', () => {
     const server = ensemble.server(1)
-    const [first] = [...Hamts.entries(server.connections)]
+    const [first] = [...SortedMaps.entries(server.connections)]
     if (first === undefined) throw new Error('no connection')
     const [id, open] = first
     const done = { xid: 1, request: getData('/a'), outcome: undefined, bytes: 0 }
     const changed = (change: Partial<typeof open>): Server => ({
       ...server,
-      connections: Hamts.set(server.connections, id, { ...open, ...change }),
+      connections: SortedMaps.set(server.connections, id, { ...open, ...change }),
     })
     const faulty: readonly Server[] = [
       { ...server, outstandingRequests: 1 },
       { ...changed({ pending: Sequences.fromArray([done]) }), outstandingRequests: 1 },
-      { ...server, connections: Hamts.empty() },
-      { ...server, connectionOf: Hamts.empty() },
+      { ...server, connections: SortedMaps.empty() },
+      { ...server, connectionOf: SortedMaps.empty() },
       { ...server, service: { kind: 'NotServing' } },
       { ...server, service: { kind: 'Leader', epoch: 1 }, leadership: undefined },
       changed({ reading: 'busy' }),

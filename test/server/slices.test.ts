@@ -6,7 +6,7 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import * as Sequences from '../../src/core/sequence.js'
 import * as Zxids from '../../src/core/zxid.js'
-import * as Hamts from '../../src/service/hamt.js'
+import * as SortedMaps from '../../src/service/sorted-map.js'
 import type { Request } from '../../src/service/request.js'
 import * as Watches from '../../src/service/watch.js'
 import type { ServerEffect } from '../../src/server/effect.js'
@@ -117,7 +117,7 @@ describe('answers behind a write', () => {
     const read = ensemble.steps(1).flatMap(readsOf)
     // Two of them use up what may be answered; later ones are answered only before a write of the same client.
     expect(read.length).toBeLessThanOrEqual(20)
-    expect(Hamts.get(ensemble.server(1).connections, client.connection)?.answers).toBe('awaiting')
+    expect(SortedMaps.get(ensemble.server(1).connections, client.connection)?.answers).toBe('awaiting')
     ensemble.releaseAnswers()
     expect(repliesOf(client)).toHaveLength(31)
   })

@@ -1,18 +1,18 @@
 /** The session tracker: buckets of deadlines, owners, and sessions that are closing. */
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import * as Hamts from '../../src/service/hamt.js'
+import * as SortedMaps from '../../src/service/sorted-map.js'
 import type { SessionId } from '../../src/service/session.js'
 import type { SessionTracker } from '../../src/server/state.js'
 import * as Trackers from '../../src/server/tracker.js'
 
 const TICK = 2000
-const one = Trackers.track(Hamts.empty(), 1n, 4000, undefined, 10_000, TICK)
+const one = Trackers.track(SortedMaps.empty(), 1n, 4000, undefined, 10_000, TICK)
 
 /** All that one search finds. */
 const expired = (sessions: SessionTracker, nowMs: number): readonly SessionId[] => {
   const ids: SessionId[] = []
-  let next = Trackers.nextExpired(sessions, Hamts.restOf(sessions), nowMs)
+  let next = Trackers.nextExpired(sessions, SortedMaps.restOf(sessions), nowMs)
   for (; next !== undefined; next = Trackers.nextExpired(sessions, next.search, nowMs)) ids.push(next.id)
   return ids
 }
@@ -50,9 +50,9 @@ describe('deadlines', () => {
 
 describe('a search for sessions that have expired', () => {
   it('goes on where it was, and knows what has happened since it began', () => {
-    let sessions: SessionTracker = Hamts.empty()
+    let sessions: SessionTracker = SortedMaps.empty()
     for (let id = 1n; id <= 9n; id += 1n) sessions = Trackers.track(sessions, id, 4000, undefined, 0, TICK)
-    const first = Trackers.nextExpired(sessions, Hamts.restOf(sessions), 6000)
+    const first = Trackers.nextExpired(sessions, SortedMaps.restOf(sessions), 6000)
     const [second = 0n, third = 0n, ...others] = expired(sessions, 6000).slice(1)
     const changed = Trackers.startClosing(Trackers.touch(sessions, second, 4000, TICK), third)
     const found: SessionId[] = []
@@ -65,18 +65,20 @@ describe('a search for sessions that have expired', () => {
 
 describe('standing', () => {
   it('is valid through anybody until somebody owns the session, then through the owner only', () => {
-    expect(Trackers.standingOf(Hamts.get(one, 1n), 3)).toBe('valid')
+    expect(Trackers.standingOf(SortedMaps.get(one, 1n), 3)).toBe('valid')
     const owned = Trackers.move(one, 1n, 3)
-    expect(Trackers.standingOf(Hamts.get(owned, 1n), 3)).toBe('valid')
-    expect(Trackers.standingOf(Hamts.get(owned, 1n), 2)).toBe('moved')
-    expect(Trackers.standingOf(Hamts.get(Trackers.reattach(owned, 1n, 8000, 2, 10_000, TICK), 1n), 2)).toBe('valid')
+    expect(Trackers.standingOf(SortedMaps.get(owned, 1n), 3)).toBe('valid')
+    expect(Trackers.standingOf(SortedMaps.get(owned, 1n), 2)).toBe('moved')
+    expect(Trackers.standingOf(SortedMaps.get(Trackers.reattach(owned, 1n, 8000, 2, 10_000, TICK), 1n), 2)).toBe(
+      'valid',
+    )
   })
 
   it('is expired for closing and unknown sessions, which nobody can take over', () => {
     const closing = Trackers.startClosing(one, 1n)
-    expect(Trackers.standingOf(Hamts.get(closing, 1n), 1)).toBe('expired')
+    expect(Trackers.standingOf(SortedMaps.get(closing, 1n), 1)).toBe('expired')
     expect(Trackers.reattach(closing, 1n, 4000, 2, 10_000, TICK)).toBe(closing)
     expect(Trackers.reattach(one, 9n, 4000, 2, 10_000, TICK)).toBe(one)
-    expect(Trackers.standingOf(Hamts.get(Trackers.forget(one, 1n), 1n), 1)).toBe('expired')
+    expect(Trackers.standingOf(SortedMaps.get(Trackers.forget(one, 1n), 1n), 1)).toBe('expired')
   })
 })

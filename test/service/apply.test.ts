@@ -7,7 +7,7 @@ import { OPEN, READ_ONLY } from '../../src/service/acl.js'
 import { apply } from '../../src/service/apply.js'
 import { empty, ephemeralsOf, reapableOf, sessionsOf } from '../../src/service/database.js'
 import { errorCode } from '../../src/service/error.js'
-import * as Hamts from '../../src/service/hamt.js'
+import * as SortedMaps from '../../src/service/sorted-map.js'
 import { prepare } from '../../src/service/prepare/prepare.js'
 import { isEphemeral, ttlOwner } from '../../src/service/stat.js'
 import { find, statOf } from '../../src/service/tree.js'
@@ -61,7 +61,7 @@ describe('apply', () => {
     const replayed = apply(opened, entryOf(context, { type: 'closeSession', paths: undefined }, undefined))
     for (const { database } of [applied, replayed]) {
       expect(find(database.tree, '/c/x')).toBeDefined()
-      expect([...Hamts.keys(reapableOf(database))]).toEqual(['/c'])
+      expect([...SortedMaps.keys(reapableOf(database))]).toEqual(['/c'])
     }
   })
 
@@ -74,7 +74,7 @@ describe('apply', () => {
     const record = { type: 'createTTL', path: '/t', parentCversion: 2, ttlMs: 60_000n, ...common } as const
     const ttl = one(container.database, 2, record)
     expect(storedStat(ttl.database, '/t')).toMatchObject({ ephemeralOwner: ttlOwner(60_000n) })
-    expect(Hamts.keys(reapableOf(ttl.database))).toHaveLength(2)
+    expect(SortedMaps.keys(reapableOf(ttl.database))).toHaveLength(2)
     const node = find(ttl.database.tree, '/t')
     expect(node === undefined ? undefined : statOf(node).ephemeralOwner).toBe(0n)
     const gone = one(ttl.database, 3, { type: 'deleteContainer', path: '/c' })

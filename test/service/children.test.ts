@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import * as Childrens from '../../src/service/children.js'
 import type { Children, Cursor, PackedChildren, PackedSource } from '../../src/service/children.js'
-import type { Pair } from '../../src/service/hamt.js'
+import type { Pair } from '../../src/service/sorted-map.js'
 
 /** Children 0, 1, 2, … whose values are their names; `passed` counts the names that somebody has gone through. */
 const packed = (count: number): { readonly children: Children<string>; readonly passed: () => number } => {

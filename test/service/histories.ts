@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { OPEN } from '../../src/service/acl.js'
 import { apply } from '../../src/service/apply.js'
 import { digestOf, empty } from '../../src/service/database.js'
-import * as Hamts from '../../src/service/hamt.js'
+import * as SortedMaps from '../../src/service/sorted-map.js'
 import { prepare } from '../../src/service/prepare/prepare.js'
 import { subtree } from '../../src/service/tree.js'
 import type { SnapshotItem } from '../../src/service/snapshot.js'
@@ -140,8 +140,8 @@ export const rebuilt = (items: Iterable<SnapshotItem>, zxid: Zxid): Either<strin
 export const view = (database: Database): unknown => ({
   lastProcessed: database.lastProcessed,
   items: [...itemsOf(database)].sort((first, second) => (keyOf(first) < keyOf(second) ? -1 : 1)),
-  ephemerals: [...Hamts.entries(database.ephemerals)]
-    .map(([session, { paths, bytes }]) => `${String(session)} ${bytes} ${[...Hamts.keys(paths)].sort().join(' ')}`)
+  ephemerals: [...SortedMaps.entries(database.ephemerals)]
+    .map(([session, { paths, bytes }]) => `${String(session)} ${bytes} ${[...SortedMaps.keys(paths)].sort().join(' ')}`)
     .sort(),
   digest: digestOf(database),
   nodeCount: database.tree.nodeCount,

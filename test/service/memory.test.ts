@@ -12,6 +12,7 @@ import type { Database } from '../../src/service/database.js'
 import { empty } from '../../src/service/database.js'
 import type { SimpleRecord, TransactionRecord } from '../../src/service/transaction.js'
 import { ownText } from '../../src/service/own-text.js'
+import * as SortedMaps from '../../src/service/sorted-map.js'
 import * as Watches from '../../src/service/watch.js'
 import { decodeTransaction, encodeTransaction } from '../../src/wire/transaction.js'
 import { usedBytes } from '../support/used-bytes.js'
@@ -107,4 +108,10 @@ it('has no object for each counter of a zxid', () => {
   const zxids = Array.from({ length: 100_000 }, (_, counter) => zxid(1, counter))
   // An object of two fields, and its place in the list.
   expect((usedBytes() - before) / zxids.length).toBeLessThan(40 + 8 + 4)
+})
+
+it('keeps no spare capacity in a map of one entry', () => {
+  const before = usedBytes()
+  const maps = Array.from({ length: 50_000 }, (_, key) => SortedMaps.set(SortedMaps.empty<number, true>(), key, true))
+  expect((usedBytes() - before) / maps.length).toBeLessThan(250)
 })

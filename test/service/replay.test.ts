@@ -9,7 +9,7 @@ import { OPEN } from '../../src/service/acl.js'
 import { apply } from '../../src/service/apply.js'
 import { digestOf, empty, withLastProcessed } from '../../src/service/database.js'
 import * as Childrens from '../../src/service/children.js'
-import * as Hamts from '../../src/service/hamt.js'
+import * as SortedMaps from '../../src/service/sorted-map.js'
 import * as Replays from '../../src/service/replay.js'
 import { find } from '../../src/service/tree.js'
 import { encodeTransaction, openCreationIn } from '../../src/wire/transaction.js'
@@ -43,7 +43,7 @@ const fuzzySnapshot = (moments: readonly Moment[], label: number, pace: readonly
     done = Math.min(moments.length, done + more)
     return stateAfter(moments, done)
   }
-  const items: SnapshotItem[] = [...Hamts.entries(now().sessions)].map(([id, timeoutMs]) => ({
+  const items: SnapshotItem[] = [...SortedMaps.entries(now().sessions)].map(([id, timeoutMs]) => ({
     kind: 'session',
     id,
     timeoutMs,

@@ -93,15 +93,6 @@ describe('a transient tree', () => {
     }
     expect(() => changesOnlyItsOwn(greedy)).toThrow('Property failed')
   })
-
-  it('would be caught writing into branches that it has not made', () => {
-    const batch = transient(empty).tree.batch
-    const forgetful: Begin = (database) => {
-      const begun = transient(database)
-      return { ...begun, tree: { ...begun.tree, batch: batch && { owner: batch.owner, nodes: new Set() } } }
-    }
-    expect(() => changesOnlyItsOwn(forgetful)).toThrow('Property failed')
-  })
 })
 
 describe('a node', () => {

@@ -8,9 +8,8 @@ import { restore } from '../../src/service/set-watches.js'
 import * as Watches from '../../src/service/watch.js'
 import { contextAt } from './histories.js'
 import type { NodeChange } from '../../src/service/apply.js'
-import * as Hamts from '../../src/service/hamt.js'
+import * as SortedMaps from '../../src/service/sorted-map.js'
 import type { Database } from '../../src/service/database.js'
-import type { Owner } from '../../src/service/hamt.js'
 import type { WatchTable } from '../../src/service/watch.js'
 
 type Registration = readonly [kind: Watches.WatchKind, path: string, connection: Watches.WatcherId]
@@ -73,27 +72,22 @@ describe('fire', () => {
     expect(Watches.fire(Watches.empty, { type: 'created', path: '/b' }).table).toBe(Watches.empty)
   })
 
-  it('uses up many in place, and leaves the table of before as it was, unless that has the same owner', () => {
+  it('leaves the earlier table unchanged when watches fire', () => {
     const paths = Array.from({ length: 40 }, (_, index) => `/${index}`)
-    const first = { builder: 'first' }
     const table = paths
       .flatMap((path) => [1, 2, 3].map((connection) => ({ path, connection })))
-      .reduce((all, { path, connection }) => Watches.register(all, 'data', path, connection, first), Watches.empty)
-    const fireAll = (owner?: Owner): readonly string[] => {
+      .reduce((all, { path, connection }) => Watches.register(all, 'data', path, connection), Watches.empty)
+    const fireAll = (): readonly string[] => {
       let current = table
       return paths.flatMap((path) => {
-        const fired = Watches.fire(current, { type: 'deleted', path }, owner)
+        const fired = Watches.fire(current, { type: 'deleted', path })
         current = fired.table
         return told(fired)
       })
     }
     const expected = fireAll()
     expect(expected).toHaveLength(120)
-    expect(fireAll({ builder: 'second' })).toEqual(expected)
     expect(fireAll()).toEqual(expected)
-    // Planted fault: it may write into what was there before.
-    fireAll(first)
-    expect(fireAll()).not.toEqual(expected)
   })
 })
 
@@ -256,7 +250,7 @@ describe('restore', () => {
     }
     const { table, notifications, next } = restore(database, Watches.empty, 4, request)
     expect([notifications.map(({ path }) => path), next]).toEqual([['/old', '/parent'], 6])
-    expect(Watches.KINDS.map((kind) => Hamts.keys(table[kind]).toSorted())).toEqual([
+    expect(Watches.KINDS.map((kind) => SortedMaps.keys(table[kind]).toSorted())).toEqual([
       [],
       [],
       ['/gone', '/new'],

@@ -1,5 +1,5 @@
 /**
- * Names of nodes that have one hash in the unkeyed FNV-1a of src/service/hamt.ts, found as an attacker finds them: two
+ * Names of nodes that have one hash in the unkeyed FNV-1a of src/service/hash-name.ts, found as an attacker finds them: two
  * blocks of letters that lead to one state, then two more from there, and so on. n such pairs give 2^n names.
  */
 

@@ -16,7 +16,7 @@ import { isOrdered } from './ordered.js'
 import { enqueue } from './queue.js'
 import { memoryOf } from './queue-weight.js'
 import { touch } from '../touch.js'
-import * as Hamts from '../../service/hamt.js'
+import * as SortedMaps from '../../service/sorted-map.js'
 import { emit, replyAt } from '../turn.js'
 import { boundWatches } from './watching.js'
 import { localOutcome, upgrade } from './local-sessions.js'
@@ -87,7 +87,7 @@ const makeRoom = (turn: Turn, asking: Connection, bytes: number): boolean => {
   const { server, config } = turn
   if (server.outstandingBytes + bytes <= config.limits.outstandingBytesAtMost) return true
   let most = { ...asking, pendingBytes: asking.pendingBytes + bytes }
-  for (const [, each] of Hamts.entries(server.connections)) if (each.pendingBytes > most.pendingBytes) most = each
+  for (const [, each] of SortedMaps.entries(server.connections)) if (each.pendingBytes > most.pendingBytes) most = each
   closeForExcess(
     turn,
     most.id === asking.id ? asking : most,

@@ -3,7 +3,7 @@ import * as Zxids from '../../core/zxid.js'
 import type { ConnectRequest } from '../../service/request.js'
 import type { SessionId } from '../../service/session.js'
 import { isPasswordOf, negotiateTimeout } from '../../service/session.js'
-import * as Hamts from '../../service/hamt.js'
+import * as SortedMaps from '../../service/sorted-map.js'
 import type { ClientOpened, ConnectionId } from '../event.js'
 import type { Connection } from '../state.js'
 import type { Turn } from '../turn.js'
@@ -18,7 +18,7 @@ export const clientOpened = (turn: Turn, event: ClientOpened): void => {
   const { connection: id } = event
   const { service, isReadOnly } = turn.server
   if (service.kind === 'NotServing' && !isReadOnly) emit(turn, { kind: 'ClientClose', connection: id })
-  else if (Hamts.get(turn.server.connections, id) === undefined) put(turn, opened(turn, event))
+  else if (SortedMaps.get(turn.server.connections, id) === undefined) put(turn, opened(turn, event))
 }
 
 export const clientConnect = (turn: Turn, id: ConnectionId, request: ConnectRequest): void => {
@@ -64,7 +64,8 @@ const create = (turn: Turn, connection: Connection): void => {
 /** Ids begin at the time of a start, and a machine whose clock does not run while it is off may start at the same time again. */
 const newSessionId = ({ server }: Turn): SessionId => {
   let sessionId = server.nextSessionId
-  while (Hamts.get(server.database.sessions, sessionId) !== undefined) sessionId = BigInt.asIntN(64, sessionId + 1n)
+  while (SortedMaps.get(server.database.sessions, sessionId) !== undefined)
+    sessionId = BigInt.asIntN(64, sessionId + 1n)
   server.nextSessionId = BigInt.asIntN(64, sessionId + 1n)
   return sessionId
 }

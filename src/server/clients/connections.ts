@@ -2,7 +2,7 @@
 import * as Sequences from '../../core/sequence.js'
 import { addressId, SUPER } from '../../service/acl.js'
 import { withSuper } from '../../service/authentication.js'
-import * as Hamts from '../../service/hamt.js'
+import * as SortedMaps from '../../service/sorted-map.js'
 import * as Watches from '../../service/watch.js'
 import type { ClientOpened, ConnectionId } from '../event.js'
 import { UNTOUCHED, type Connection } from '../state.js'
@@ -37,30 +37,31 @@ export const opened = ({ config }: Turn, { address, connection: id, subject }: C
   lastTouch: UNTOUCHED,
 })
 
-export const find = (turn: Turn, id: ConnectionId): Connection | undefined => Hamts.get(turn.server.connections, id)
+export const find = (turn: Turn, id: ConnectionId): Connection | undefined =>
+  SortedMaps.get(turn.server.connections, id)
 
 /** The connection that carries the session, if it is one of this server. */
 export const ofSession = (turn: Turn, sessionId: SessionId): Connection | undefined => {
-  const id = Hamts.get(turn.server.connectionOf, sessionId)
+  const id = SortedMaps.get(turn.server.connectionOf, sessionId)
   return id === undefined ? undefined : find(turn, id)
 }
 
 export const put = (turn: Turn, connection: Connection): void => {
-  turn.server.connections = Hamts.set(turn.server.connections, connection.id, connection)
+  turn.server.connections = SortedMaps.set(turn.server.connections, connection.id, connection)
 }
 
 /** Gives the connection its session; from now on `ofSession` finds it. */
 export const bind = (turn: Turn, connection: Connection): void => {
   put(turn, connection)
-  turn.server.connectionOf = Hamts.set(turn.server.connectionOf, connection.sessionId, connection.id)
+  turn.server.connectionOf = SortedMaps.set(turn.server.connectionOf, connection.sessionId, connection.id)
 }
 
 /** Drops the connection, its watches and whatever it still waits for (FWD-4). Says nothing to anybody. */
 export const forget = (turn: Turn, connection: Connection): void => {
   const { server } = turn
-  server.connections = Hamts.remove(server.connections, connection.id)
-  if (Hamts.get(server.connectionOf, connection.sessionId) === connection.id) {
-    server.connectionOf = Hamts.remove(server.connectionOf, connection.sessionId)
+  server.connections = SortedMaps.remove(server.connections, connection.id)
+  if (SortedMaps.get(server.connectionOf, connection.sessionId) === connection.id) {
+    server.connectionOf = SortedMaps.remove(server.connectionOf, connection.sessionId)
   }
   server.outstandingRequests -= connection.pending.length
   server.outstandingBytes -= connection.pendingBytes
@@ -87,9 +88,9 @@ export const close = (turn: Turn, connection: Connection): void => {
 /** FWD-4: closes every connection. What their pending requests come to is unknown to their clients. */
 export const closeAll = (turn: Turn): void => {
   const { server } = turn
-  for (const [id] of Hamts.entries(server.connections)) emit(turn, { kind: 'ClientClose', connection: id })
-  server.connections = Hamts.empty()
-  server.connectionOf = Hamts.empty()
+  for (const [id] of SortedMaps.entries(server.connections)) emit(turn, { kind: 'ClientClose', connection: id })
+  server.connections = SortedMaps.empty()
+  server.connectionOf = SortedMaps.empty()
   server.watches = Watches.empty
   server.outstandingRequests = 0
   server.outstandingBytes = 0

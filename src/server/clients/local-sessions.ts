@@ -4,7 +4,7 @@
  */
 import type { RequestResult } from '../../service/apply.js'
 import { errorCode } from '../../service/error.js'
-import * as Hamts from '../../service/hamt.js'
+import * as SortedMaps from '../../service/sorted-map.js'
 import { isEphemeralMode } from '../../service/prepare/prepare-create.js'
 import type { MultiOperation, Request } from '../../service/request.js'
 import type { SessionId } from '../../service/session.js'
@@ -39,7 +39,7 @@ export const openLocal = (turn: Turn, connection: Connection): void => {
 }
 
 export const isLocal = ({ server }: Turn, sessionId: SessionId): boolean =>
-  Hamts.get(server.localSessions, sessionId) !== undefined
+  SortedMaps.get(server.localSessions, sessionId) !== undefined
 
 const forgetLocal = ({ server }: Turn, sessionId: SessionId): void => {
   server.localSessions = tracker.forget(server.localSessions, sessionId)
@@ -50,7 +50,7 @@ export const expireLocal = (turn: Turn): void => {
   const { server, config, now } = turn
   if (!hasListened(turn)) return watchExpiry(turn)
   const { expiringLocal } = server
-  let search = expiringLocal ?? Hamts.restOf(server.localSessions)
+  let search = expiringLocal ?? SortedMaps.restOf(server.localSessions)
   for (let count = 0; ; count += 1) {
     const next = tracker.nextExpired(server.localSessions, search, now.monotonicMs)
     server.expiringLocal = next === undefined ? undefined : search

@@ -3,7 +3,7 @@
  * would take that. Their sessions are local, and end when it finds one.
  */
 import type { Peer } from '../../core/peer.js'
-import * as Hamts from '../../service/hamt.js'
+import * as SortedMaps from '../../service/sorted-map.js'
 import type { Transaction } from '../../service/transaction.js'
 import { closeAll } from './connections.js'
 import type { Turn } from '../turn.js'
@@ -24,7 +24,7 @@ export const followSearch = (turn: Turn, before: Peer<Transaction>): void => {
   emit(turn, { kind: 'CancelTimer', timer: 'readOnly.begin' })
   if (!server.isReadOnly) return
   server.isReadOnly = false
-  server.localSessions = Hamts.empty()
+  server.localSessions = SortedMaps.empty()
   closeAll(turn)
   emit(turn, { kind: 'Log', line: ['info', 'read-only mode ends: there is a quorum again', 'read-only.ends'] })
 }

@@ -3,15 +3,15 @@
  * bytes ask for a list of sixty thousand, and a million nodes for that many copies of it.
  */
 import type { Acl } from '../acl.js'
-import * as Hamts from '../hamt.js'
+import * as SortedMaps from '../sorted-map.js'
 
 /** By their texts, which may be long: no Map (text-table.ts). */
-let lists = Hamts.empty<string, WeakRef<readonly Acl[]>>()
+let lists = SortedMaps.empty<string, WeakRef<readonly Acl[]>>()
 const members = new WeakSet<readonly Acl[]>()
 
 /** Nobody has the list any more, nor needs its text; but an equal one may have come since. */
 const unused = new FinalizationRegistry<string>((text) => {
-  if (Hamts.get(lists, text)?.deref() === undefined) lists = Hamts.remove(lists, text)
+  if (SortedMaps.get(lists, text)?.deref() === undefined) lists = SortedMaps.remove(lists, text)
 })
 
 /** Mostly the next node has the same one. */
@@ -26,9 +26,9 @@ export const interned = (acl: readonly Acl[]): readonly Acl[] => {
 
 const firstLike = (acl: readonly Acl[]): readonly Acl[] => {
   const text = textOf(acl)
-  const known = Hamts.get(lists, text)?.deref()
+  const known = SortedMaps.get(lists, text)?.deref()
   if (known !== undefined) return known
-  lists = Hamts.set(lists, text, new WeakRef(acl))
+  lists = SortedMaps.set(lists, text, new WeakRef(acl))
   members.add(acl)
   unused.register(acl, text)
   return acl

@@ -1,6 +1,6 @@
 /** What the admin server tells of connections, sessions and watches: the data of `cons`, `dump`, `wchc` and `wchp` as JSON. */
 import { toBigInt, UNTRUSTED } from '../../core/zxid.js'
-import * as Hamts from '../../service/hamt.js'
+import * as SortedMaps from '../../service/sorted-map.js'
 import { REAPER } from '../../service/stat.js'
 import { dataWatchesByConnection, dataWatchesByPath } from '../../service/watch-listings.js'
 import type { Field, Json } from './json.js'
@@ -31,7 +31,7 @@ const trafficOf = ({ outstanding, paused, received, remote, sent }: ConnectionVi
 
 /** None for a connection without a session. */
 const sessionFields = ({ machineClockMs, state }: AdminView, connection: ConnectionView): readonly Field[] => {
-  const session = Hamts.get(state.connections, connection.id)
+  const session = SortedMaps.get(state.connections, connection.id)
   if (session === undefined || session.sessionId === 0n) return []
   const { establishedAtMs, last, latency } = connection
   return [
@@ -58,14 +58,14 @@ export const dumpFields = (view: AdminView): readonly Field[] => [
 /** By the machine's monotonic clock, in milliseconds, as Java tells it. */
 function* expiringSessions({ machineClockMs, state: { leadership } }: AdminView): Generator<Field | undefined> {
   if (leadership === undefined) return
-  const sessions = mapped(Hamts.entries(leadership.sessions), ([id, { deadlineMs }]) => [deadlineMs, id] as const)
+  const sessions = mapped(SortedMaps.entries(leadership.sessions), ([id, { deadlineMs }]) => [deadlineMs, id] as const)
   for (const [atMs, ids] of yield* byExpiry(sessions, undefined))
     yield [String(Math.round(atMs + machineClockMs)), longArray(ids)]
 }
 
 function* ephemeralPaths({ state: { database } }: AdminView): Generator<Field> {
-  for (const [id, { paths }] of Hamts.entries(database.ephemerals))
-    if (id !== REAPER) yield [String(id), longArray(mapped(Hamts.entries(paths), ([path]) => path))]
+  for (const [id, { paths }] of SortedMaps.entries(database.ephemerals))
+    if (id !== REAPER) yield [String(id), longArray(mapped(SortedMaps.entries(paths), ([path]) => path))]
 }
 
 export function* watchesBySession(view: AdminView): Generator<Field> {

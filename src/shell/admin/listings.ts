@@ -9,7 +9,7 @@ import { deadlineOf } from '../../server/tracker.js'
 import { showSessionId } from '../../service/session.js'
 import type { SessionId } from '../../service/session.js'
 import { reapableOf } from '../../service/database.js'
-import * as Hamts from '../../service/hamt.js'
+import * as SortedMaps from '../../service/sorted-map.js'
 import { REAPER } from '../../service/stat.js'
 import { dataWatchesByConnection, dataWatchesByPath } from '../../service/watch-listings.js'
 import { plainLines } from '../../wire/plain-text.js'
@@ -58,7 +58,7 @@ export function* connectionLines(view: AdminView): Generator<string, void> {
 
 /** Empty for a connection that has no session. */
 const showSession = ({ machineClockMs, state }: AdminView, connection: ConnectionView): string => {
-  const session = Hamts.get(state.connections, connection.id)
+  const session = SortedMaps.get(state.connections, connection.id)
   if (session === undefined || session.sessionId === 0n) return ''
   const { establishedAtMs, last, latency } = connection
   return [
@@ -88,10 +88,10 @@ export function* dumpLines(view: AdminView): Generator<string, void> {
   yield 'ephemeral nodes dump:\n'
   const owners = database.ephemerals.size - (reapableOf(database).size > 0 ? 1 : 0)
   yield `Sessions with Ephemerals (${owners}):\n`
-  for (const [id, { paths }] of Hamts.entries(database.ephemerals)) {
+  for (const [id, { paths }] of SortedMaps.entries(database.ephemerals)) {
     if (id === REAPER) continue
     yield `${showSessionId(id)}:\n`
-    for (const [path] of Hamts.entries(paths)) yield `\t${path}\n`
+    for (const [path] of SortedMaps.entries(paths)) yield `\t${path}\n`
   }
   yield 'Connections dump:\n'
   yield* expirySets(view, 'Connections Sets', view.connectionCount, connectionsOf(view))
@@ -100,20 +100,20 @@ export function* dumpLines(view: AdminView): Generator<string, void> {
 /** A learner knows which sessions there are; when they expire is the leader's business. */
 function* globalSessions({ state: { database } }: AdminView): Generator<string, void> {
   yield `Global Sessions(${database.sessions.size}):\n`
-  for (const [id, timeoutMs] of Hamts.entries(database.sessions)) yield `${showSessionId(id)}\t${timeoutMs}ms\n`
+  for (const [id, timeoutMs] of SortedMaps.entries(database.sessions)) yield `${showSessionId(id)}\t${timeoutMs}ms\n`
 }
 
 /** When something expires, on the monotonic clock, and its line. */
 type Expiring<A = string> = readonly [atMs: number, of: A]
 
 function* sessionsOf(sessions: SessionTracker): Generator<Expiring, void> {
-  for (const [id, { deadlineMs }] of Hamts.entries(sessions)) yield [deadlineMs, `\t${showSessionId(id)}\n`]
+  for (const [id, { deadlineMs }] of SortedMaps.entries(sessions)) yield [deadlineMs, `\t${showSessionId(id)}\n`]
 }
 
 /** Who is not heard of for the time-out of its session; who has none, ten seconds after it came. */
 function* connectionsOf({ connections, now, state, tickTimeMs }: AdminView): Generator<Expiring, void> {
   for (const { establishedAtMs, heardAtMs, id, remote } of connections()) {
-    const session = Hamts.get(state.connections, id)
+    const session = SortedMaps.get(state.connections, id)
     const sinceMs = heardAtMs ?? establishedAtMs - now.wallMs + now.monotonicMs
     const atMs = deadlineOf(sinceMs, session?.timeoutMs ?? limits.sessionlessTimeoutMs, tickTimeMs)
     yield [atMs, `\tip: /${remote} sessionId: ${showSessionId(session?.sessionId ?? 0n)}\n`]
@@ -159,7 +159,7 @@ const showDate = (wallMs: number): string => {
 
 /** A connection has gone, and its watches are about to. */
 export const sessionOf = ({ state }: AdminView, connection: ConnectionId): SessionId =>
-  Hamts.get(state.connections, connection)?.sessionId ?? 0n
+  SortedMaps.get(state.connections, connection)?.sessionId ?? 0n
 
 export function* watchesBySession(view: AdminView): Generator<string, void> {
   for (const [connection, paths] of dataWatchesByConnection(view.state.watches)) {

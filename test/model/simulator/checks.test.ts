@@ -9,7 +9,7 @@ import { ZERO, zxid } from '../../../src/core/zxid.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import type { Database } from '../../../src/service/database.js'
 import { withEphemeral } from '../../../src/service/database.js'
-import * as Hamts from '../../../src/service/hamt.js'
+import * as SortedMaps from '../../../src/service/sorted-map.js'
 import { database, entry } from './fixtures.js'
 
 interface Bench {
@@ -227,7 +227,7 @@ describe('deliveries', () => {
     const { store, checks, found } = bench()
     const withSession = (timeoutMs: number): Database => ({
       ...database(1, 1),
-      sessions: Hamts.set(Hamts.empty<bigint, number>(), 7n, timeoutMs),
+      sessions: SortedMaps.set(SortedMaps.empty<bigint, number>(), 7n, timeoutMs),
     })
     store(append(entry(1, 1)), 1, 2, 3)
     checks.applied(1, withSession(4000))
@@ -239,7 +239,7 @@ describe('deliveries', () => {
 
   it('sees a table that changes while the other stays', () => {
     const { store, checks, found } = bench()
-    const owned = { ...database(1, 1), sessions: Hamts.set(Hamts.empty<bigint, number>(), 7n, 4000) }
+    const owned = { ...database(1, 1), sessions: SortedMaps.set(SortedMaps.empty<bigint, number>(), 7n, 4000) }
     store(append(entry(1, 1)), 1, 2, 3)
     checks.applied(1, owned)
     checks.applied(2, { ...owned, ephemerals: withEphemeral(owned.ephemerals, 7n, '/e') })

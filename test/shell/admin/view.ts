@@ -7,7 +7,7 @@ import { zxid } from '../../../src/core/zxid.js'
 import type { Connection, Leadership } from '../../../src/server/state.js'
 import { UNTOUCHED } from '../../../src/server/state.js'
 import { empty as emptyDatabase, withEphemeral } from '../../../src/service/database.js'
-import * as Hamts from '../../../src/service/hamt.js'
+import * as SortedMaps from '../../../src/service/sorted-map.js'
 import * as Watches from '../../../src/service/watch.js'
 import type { AdminView, ConnectionView } from '../../../src/shell/admin/view.js'
 import { Meter } from '../../../src/shell/runtime/meter.js'
@@ -76,7 +76,7 @@ const connectionOf = (id: number, sessionId: bigint, timeoutMs: number): Connect
 })
 
 const leadership: Leadership = {
-  sessions: Hamts.fromEntries([
+  sessions: SortedMaps.fromEntries([
     [FIRST, { timeoutMs: 4000, deadlineMs: 64_000, owner: 1, isClosing: false }],
     [SECOND, { timeoutMs: 6000, deadlineMs: 66_000, owner: 1, isClosing: false }],
   ]),
@@ -184,13 +184,13 @@ const withoutWatches: AdminView = {
   connectionCount: 3,
   connections: () => [client, idle, asking],
   state: {
-    connections: Hamts.fromEntries([
+    connections: SortedMaps.fromEntries([
       [1, connectionOf(1, FIRST, 4000)],
       [2, connectionOf(2, SECOND, 6000)],
     ]),
     database: {
       ...emptyDatabase,
-      sessions: Hamts.fromEntries([
+      sessions: SortedMaps.fromEntries([
         [FIRST, 4000],
         [SECOND, 6000],
       ]),

@@ -1,0 +1,133 @@
+/**
+ * A persistent sorted map, backed by the copy-on-write B+ tree of `sorted-btree`. Updates leave earlier versions valid.
+ *
+ * Numbers are ordered by value. Strings are ordered by length, then by UTF-16 code units. All keys of a map have one type,
+ * and no value is `undefined`. Functions are not curried, to avoid a closure per call on the write path.
+ *
+ * An update marks nodes of the earlier version as shared, and the tree's shape depends on the order of updates.
+ * Do not deep-freeze, clone, serialize or structurally compare a map: use its `entries`.
+ */
+import sortedBtree from 'sorted-btree'
+
+// --- model
+
+export type Key = string | number | bigint
+
+/** The non-mutating subset of the library's tree. Other modules read `size` and use the functions below. */
+export interface SortedMap<K extends Key, V> {
+  readonly size: number
+  get(key: K): V | undefined
+  getPairOrNextHigher(key: K): readonly [K, V] | undefined
+  minKey(): K | undefined
+  keysArray(): readonly K[]
+  entries(from?: K): IterableIterator<readonly [K, V]>
+  with(key: K, value: V, overwrite: true): SortedMap<K, V>
+  without(key: K): SortedMap<K, V>
+  greedyClone(): SortedMap<K, V>
+}
+
+export interface Pair<K extends Key, V> {
+  readonly key: K
+  readonly value: V
+}
+
+/** The unvisited entries of one version of a map. Unlike an iterator, it is immutable and can be part of a state. */
+export interface Rest<K extends Key, V> {
+  readonly map: SortedMap<K, V>
+  readonly from: K
+}
+
+// --- constructors
+
+/** The package is CommonJS. Node imports its `exports` object as the default, but Vitest imports `exports.default`. */
+const BTree = 'default' in sortedBtree ? sortedBtree.default : sortedBtree
+
+/** Lengths come first, so that comparing a deep path with its ancestors reads no characters. */
+const compare = (first: Key, second: Key): number => {
+  if (typeof first === 'string' && typeof second === 'string')
+    return first.length - second.length || (first < second ? -1 : first === second ? 0 : 1)
+  if (typeof first === 'number' && typeof second === 'number') return first - second
+  return first < second ? -1 : first === second ? 0 : 1
+}
+
+/** Keys per tree node. An update copies one node per level. */
+const FANOUT = 16
+
+export const fromEntries = <K extends Key, V>(pairs: Iterable<readonly [K, V]>): SortedMap<K, V> => {
+  const map = new BTree<K, V>(undefined, compare, FANOUT)
+  for (const [key, value] of pairs) map.set(key, value)
+  return map
+}
+
+const EMPTY = fromEntries<never, never>([])
+
+export const empty = <K extends Key, V>(): SortedMap<K, V> => EMPTY
+
+// --- operations
+
+export const get = <K extends Key, V>(map: SortedMap<K, V>, key: K): V | undefined => map.get(key)
+
+export const has = <K extends Key, V>(map: SortedMap<K, V>, key: K): boolean => map.get(key) !== undefined
+
+/** Returns the same map if the key already has this value. */
+export const set = <K extends Key, V>(map: SortedMap<K, V>, key: K, value: V): SortedMap<K, V> => {
+  const stored = map.getPairOrNextHigher(key)
+  // Reuse the stored key: the argument may be a slice that keeps a long path alive (own-text.ts).
+  if (stored?.[0] === key) return stored[1] === value ? map : map.with(stored[0], value, true)
+  const next = map.with(key, value, true)
+  // V8 adds spare capacity to an array that grows. A copy has none, which halves the size of a small map.
+  return next.size <= FANOUT ? next.greedyClone() : next
+}
+
+/** Returns the same map if the key is absent. */
+export const remove = <K extends Key, V>(map: SortedMap<K, V>, key: K): SortedMap<K, V> => {
+  const next = map.without(key)
+  return next.size === map.size ? map : next.size === 0 ? EMPTY : next
+}
+
+// --- iteration, in key order
+
+export const entries = <K extends Key, V>(map: SortedMap<K, V>): Iterable<readonly [K, V]> => map.entries()
+
+export const keys = <K extends Key, V>(map: SortedMap<K, V>): readonly K[] => map.keysArray()
+
+export const forEach = <K extends Key, V>(map: SortedMap<K, V>, visit: (key: K, value: V) => void): void => {
+  for (const [key, value] of map.entries()) visit(key, value)
+}
+
+/** Each call of the result returns the next entry, or `undefined` after the last. */
+export const cursor = <K extends Key, V>(map: SortedMap<K, V>): (() => Pair<K, V> | undefined) => {
+  const iterator = map.entries()
+  return () => {
+    const next = iterator.next()
+    return next.done === true ? undefined : { key: next.value[0], value: next.value[1] }
+  }
+}
+
+/** Starts a resumable iteration. Returns `undefined` for an empty map. */
+export const restOf = <K extends Key, V>(map: SortedMap<K, V>): Rest<K, V> | undefined => {
+  const from = map.minKey()
+  return from === undefined ? undefined : { map, from }
+}
+
+/** Visits entries while `canContinue` holds. Returns the unvisited entries, if any. */
+export const walkWhile = <K extends Key, V>(
+  rest: Rest<K, V> | undefined,
+  canContinue: (visited: number) => boolean,
+  visit: (key: K, value: V) => void,
+): Rest<K, V> | undefined => {
+  if (rest === undefined) return undefined
+  let visited = 0
+  for (const [key, value] of rest.map.entries(rest.from)) {
+    if (!canContinue(visited++)) return { map: rest.map, from: key }
+    visit(key, value)
+  }
+  return undefined
+}
+
+/** Visits at most `limit` entries. Returns the unvisited entries, if any. */
+export const walk = <K extends Key, V>(
+  rest: Rest<K, V> | undefined,
+  limit: number,
+  visit: (key: K, value: V) => void,
+): Rest<K, V> | undefined => walkWhile(rest, (visited) => visited < limit, visit)

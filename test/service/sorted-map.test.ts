@@ -1,0 +1,89 @@
+import fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import * as SortedMaps from '../../src/service/sorted-map.js'
+import type { Key, SortedMap } from '../../src/service/sorted-map.js'
+
+const KEYS = 1009
+
+/** A run of updates to a recent version. Long runs split and merge nodes on every level of a three-level tree. */
+const runs = fc.record({
+  age: fc.constantFrom(0, 0, 0, 1, 3),
+  isRemoval: fc.boolean(),
+  start: fc.nat(KEYS - 1),
+  stride: fc.oneof(fc.constantFrom(1, 2, KEYS - 1), fc.nat(KEYS - 1)),
+  length: fc.nat(KEYS),
+})
+
+/** Each function preserves the order of its argument. */
+const keyTypes: readonly (readonly [string, (index: number) => Key])[] = [
+  ['string', (index) => (index === 0 ? '' : `node-${index}`)],
+  ['number', (index) => index - 500],
+  ['bigint', (index) => (BigInt(index >> 1) - 250n) * 2n ** 55n + BigInt(index & 1)],
+]
+
+describe('a sorted map', () => {
+  it.each(keyTypes)('agrees with Map in every version, with %s keys', (_, keyOf) => {
+    const ordered = Array.from({ length: KEYS }, (_, index) => keyOf(index))
+    fc.assert(
+      fc.property(fc.array(runs, { minLength: 8, maxLength: 16 }), (history) => {
+        const versions: { readonly map: SortedMap<Key, number>; readonly model: ReadonlyMap<Key, number> }[] = []
+        for (const [value, { age, isRemoval, start, stride, length }] of history.entries()) {
+          const base = versions.at(-1 - age)
+          let map = base?.map ?? SortedMaps.empty<Key, number>()
+          const model = new Map(base?.model)
+          for (let left = length; left >= 0; left--) {
+            const key = keyOf((start + left * stride) % KEYS)
+            map = isRemoval ? SortedMaps.remove(map, key) : SortedMaps.set(map, key, value)
+            if (isRemoval) model.delete(key)
+            else model.set(key, value)
+            if (left % 300 === 0) versions.push({ map, model: new Map(model) })
+          }
+        }
+        for (const { map, model } of versions) {
+          expect(map.size).toBe(model.size)
+          expect(ordered.filter((key) => SortedMaps.get(map, key) !== model.get(key))).toEqual([])
+          expect(SortedMaps.keys(map).join()).toBe(ordered.filter((key) => model.has(key)).join())
+        }
+      }),
+      { numRuns: 10 },
+    )
+  })
+
+  it('yields the same entries in every kind of iteration', () => {
+    fc.assert(
+      fc.property(fc.nat(300), fc.integer({ min: 1, max: 40 }), (length, limit) => {
+        const pairs = Array.from({ length }, (_, key) => [key, `${key}`] as const)
+        const map = SortedMaps.fromEntries(pairs.toReversed())
+        expect([...SortedMaps.entries(map)]).toEqual(pairs)
+
+        const visited: (readonly [number, string])[] = []
+        const visit = (key: number, value: string): void => {
+          visited.push([key, value])
+        }
+        SortedMaps.forEach(map, visit)
+        expect(visited.splice(0)).toEqual(pairs)
+
+        const next = SortedMaps.cursor(map)
+        for (let pair = next(); pair !== undefined; pair = next()) visit(pair.key, pair.value)
+        expect(visited.splice(0)).toEqual(pairs)
+        expect(next()).toBeUndefined()
+
+        let rest = SortedMaps.restOf(map)
+        for (let start = 0; start < length; start += limit) {
+          rest = SortedMaps.walk(rest, limit, visit)
+          expect(visited.splice(0)).toEqual(pairs.slice(start, start + limit))
+        }
+        expect(rest).toBeUndefined()
+      }),
+      { numRuns: 20, examples: [[0, 1]] },
+    )
+  })
+
+  it('returns the same map when nothing changes, and shares the empty map', () => {
+    const map = SortedMaps.set(SortedMaps.empty<string, null>(), 'a', null)
+    expect(SortedMaps.has(map, 'a')).toBe(true)
+    expect(SortedMaps.set(map, 'a', null)).toBe(map)
+    expect(SortedMaps.remove(map, 'b')).toBe(map)
+    expect(SortedMaps.remove(map, 'a')).toBe(SortedMaps.empty())
+  })
+})
