@@ -200,7 +200,7 @@ export default tseslint.config(
   },
   {
     // Outside tsconfig.json, hence without types.
-    files: ['.ci/**/*.ts', '*.config.ts'],
+    files: ['.ci/**/*.ts', '*.config.ts', 'scripts/site/**/*.ts'],
     extends: [tseslint.configs.disableTypeChecked],
     languageOptions: { parserOptions: { projectService: false } },
   },

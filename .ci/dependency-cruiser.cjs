@@ -151,10 +151,9 @@ module.exports = {
     {
       name: 'no-development-packages-at-run-time',
       severity: 'error',
-      comment:
-        'This package is a devDependency: what is deployed cannot have it. (Proving, and making the site, is done in a checkout.)',
+      comment: 'This package is a devDependency: what is deployed cannot have it. (Proving is done in a checkout.)',
       // The page of the explainer is bundled with all that it runs.
-      from: { path: '^(src|cli|oracle)/', pathNot: '^cli/((prove/z3|site/markdown)\\.ts$|explain/page/)' },
+      from: { path: '^(src|cli|oracle)/', pathNot: '^cli/(prove/z3\\.ts$|explain/page/)' },
       to: { dependencyTypes: ['npm-dev', 'npm-no-pkg'], dependencyTypesNot: ['type-only'] },
     },
     {

@@ -270,6 +270,18 @@ const inTurn =
 
 const tool = (root, name) => path.join(root, 'node_modules', name)
 
+/** The site is a separate package, so that no other task installs its dependencies. Its type check needs them too. */
+const buildSite = (root, args) => {
+  const site = path.join(root, 'scripts', 'site')
+  try {
+    withLock(path.join(root, 'dist', LOCK), () => install(site))
+    quietly(process.execPath, [tool(root, '@typescript/native/bin/tsc'), '-p', site], root)
+  } catch (error) {
+    return fail(error.message)
+  }
+  return child('vitepress/bin/vitepress.js', 'build')(site, args)
+}
+
 const MAIN = 'dist/cli/main.js'
 const BIOME = ['@biomejs/biome/bin/biome', 'format']
 
@@ -278,6 +290,7 @@ const TASKS = {
   zab: { needsBuild: true, run: here(MAIN) },
   bench: { needsBuild: true, run: here(MAIN, 'bench') },
   build: { needsBuild: true, run: () => undefined },
+  'build:site': { needsBuild: true, run: buildSite },
   test: { needsBuild: true, run: child('vitest/vitest.mjs', 'run') },
   'test:all': { needsBuild: true, run: child('tsx/dist/cli.mjs', 'test/groups/main.ts') },
   typecheck: {

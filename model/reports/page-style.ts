@@ -1,6 +1,6 @@
 /** How the page of a run looks, by day and by night. */
 
-export const COLOURS = `
+const COLOURS = `
 :root {
   color-scheme: light dark; --ink: #1a1a1a; --paper: #fff; --shade: #f4f4f4; --rule: #bbb; --arrow: #2456a4;
   --server: #fff6d6; --server-rule: #b39b3a; --client: #e3edfa; --client-rule: #7d9cc7; --fault: #fbe4d5; --fault-rule: #c07f4d;
@@ -16,7 +16,7 @@ export const COLOURS = `
 `
 
 /** Of the pictures of sequence-svg.ts. */
-export const DIAGRAM_STYLE = `
+const DIAGRAM_STYLE = `
 svg { display: block }
 svg text { font: 12px ui-monospace, SFMono-Regular, Menlo, monospace; fill: var(--ink) }
 svg .head { font-weight: bold }

@@ -11,21 +11,8 @@ export type PictureItem =
   | (Extract<SequenceItem, { readonly kind: 'message' }> & { readonly when: string })
   | (Extract<SequenceItem, { readonly kind: 'note' }> & { readonly when: string; readonly look: Look })
 
-export interface Layout {
-  /** How wide a server's column is. */
-  readonly column: number
-  /** At both sides, for times and long notes. */
-  readonly margin: number
-  /** What is said to those who do not see the picture. */
-  readonly inWords: string
-}
-
-/** Few servers have more room, so that what they say fits. */
-const layoutFor = (servers: number): Layout => ({
-  column: servers <= 4 ? 270 : 210,
-  margin: 90,
-  inWords: 'the table of this page says the same in words',
-})
+/** Space at both sides, for times and long notes. */
+const MARGIN = 90
 const ROW = 24
 const LINE = 15
 const HEAD = 30
@@ -44,20 +31,20 @@ export const sequenceSvg = (
   servers: readonly ServerId[],
   items: readonly PictureItem[],
   id: string,
-  { column, margin, inWords }: Layout = layoutFor(servers.length),
 ): { readonly heads: string; readonly body: string } => {
-  const width = 2 * margin + column * servers.length
-  const place: Place = (server) => margin + column * (servers.indexOf(server) + 0.5)
+  const column = servers.length <= 4 ? 270 : 210
+  const width = 2 * MARGIN + column * servers.length
+  const place: Place = (server) => MARGIN + column * (servers.indexOf(server) + 0.5)
   const rows: string[] = []
   let y = 0
   for (const item of items) {
-    const lines = item.kind === 'note' ? wrapped(item.text, (width - 2 * margin) / LETTER - 2) : []
+    const lines = item.kind === 'note' ? wrapped(item.text, (width - 2 * MARGIN) / LETTER - 2) : []
     const height = ROW + LINE * Math.max(0, lines.length - 1)
     const time = `<text x="4" y="${y + ROW / 2 + 4}">${escapeText(item.when)}</text>`
     rows.push(
       item.kind === 'message'
         ? `<g>${time}${arrow(item, place, y + ROW / 2)}</g>`
-        : `<g>${time}${note(item, lines, place, { width, margin }, y)}</g>`,
+        : `<g>${time}${note(item, lines, place, width, y)}</g>`,
     )
     y += height
   }
@@ -70,7 +57,7 @@ export const sequenceSvg = (
   return {
     heads: picture(width, HEAD, 'aria-hidden="true"', heads),
     body: picture(width, y, `role="img" aria-labelledby="${id}"`, [
-      `<title id="${id}">Sequence diagram of servers ${servers.join(', ')}; ${escapeText(inWords)}</title>`,
+      `<title id="${id}">Sequence diagram of servers ${servers.join(', ')}; the table of this page says the same in words</title>`,
       ...columns,
       ...rows,
     ]),
@@ -99,18 +86,12 @@ const arrow = ({ from, to, text }: Extract<PictureItem, { readonly kind: 'messag
   )
 }
 
-const note = (
-  item: Note,
-  lines: readonly string[],
-  x: Place,
-  { width, margin }: { readonly width: number; readonly margin: number },
-  y: number,
-): string => {
+const note = (item: Note, lines: readonly string[], x: Place, width: number, y: number): string => {
   const longest = lines.reduce((most, line) => Math.max(most, line.length), 0) * LETTER + 12
   // What concerns no single server goes across all columns.
-  const box = item.server === undefined ? width - 2 * margin : longest
+  const box = item.server === undefined ? width - 2 * MARGIN : longest
   const middle = item.server === undefined ? width / 2 : x(item.server)
-  const left = Math.max(margin, Math.min(width - 4 - box, middle - box / 2))
+  const left = Math.max(MARGIN, Math.min(width - 4 - box, middle - box / 2))
   const words = lines.map(
     (line, index) =>
       `<tspan x="${left + (box - longest) / 2 + 6}" dy="${index === 0 ? 0 : LINE}">${escapeText(line)}</tspan>`,

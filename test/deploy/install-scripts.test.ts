@@ -35,9 +35,9 @@ it.each(['RUN npm ci && x', '- run: npm install', "const args = ['ci', '--no-aud
   expect(careless(`a\n${line}\nb`)).toEqual([line])
 })
 
-it('no package of the lock file needs one: those that bring one are known, and work without', () => {
+it.each(['package-lock.json', 'scripts/site/package-lock.json'])('no package of %s needs an install script', (file) => {
   const lockFile = t.type({ packages: t.record(t.string, t.partial({ hasInstallScript: t.boolean })) })
-  const { packages } = jsonOf(lockFile, readFileSync(path.join(root, 'package-lock.json'), 'utf8'))
+  const { packages } = jsonOf(lockFile, readFileSync(path.join(root, file), 'utf8'))
   const withScripts = Object.entries(packages).filter(([, { hasInstallScript }]) => hasInstallScript === true)
   // esbuild's only makes its start a little faster.
   expect(withScripts.map(([name]) => name)).toEqual(['node_modules/esbuild'])

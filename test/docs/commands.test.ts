@@ -180,7 +180,7 @@ const checks: Readonly<Record<string, Check>> = {
     by: GROUPS,
     says: 'interop/rolling/upgrade',
   },
-  'npm run build:site': { kind: 'elsewhere', by: 'test/cli/site/site.test.ts', says: 'buildSite(root' },
+  'npm run build:site': { kind: 'elsewhere', by: 'test/browser/site.test.ts', says: 'build:site' },
   'npx tsx cli/generate-pages.ts': { kind: 'elsewhere', by: 'test/docs/pages.test.ts', says: 'generatedFiles(root)' },
   'npx tsx cli/generate-clauses.ts': { kind: 'elsewhere', by: 'test/spec/clauses.test.ts', says: 'renderModule' },
   'npx vitest run test/spec/clauses.test.ts': { kind: 'run' },

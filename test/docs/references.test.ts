@@ -8,12 +8,12 @@ import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
-const IGNORED = ['.git', 'coverage', 'data', 'dist', 'node_modules']
+const IGNORED = ['.git', 'coverage', 'data', 'dist']
 
 const filesIn = (directory: string): readonly string[] =>
   readdirSync(join(root, directory), { withFileTypes: true }).flatMap((entry) => {
     const path = join(directory, entry.name)
-    if (IGNORED.includes(path)) return []
+    if (IGNORED.includes(path) || entry.name === 'node_modules') return []
     return entry.isDirectory() ? filesIn(path) : [path]
   })
 

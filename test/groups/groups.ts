@@ -121,7 +121,7 @@ export const groups: readonly Group[] = [
   },
   {
     name: 'browser',
-    summary: 'the explainer and the status page in Chromium',
+    summary: 'the explainer, the status page and the documentation site in Chromium',
     paths: ['browser/'],
     commands: ['vitest run --mode browser'],
     prerequisites: [debian('chromium')],

@@ -11,6 +11,10 @@ export interface BrowserPage {
   /** What it has asked for. */
   readonly requests: readonly string[]
   readonly show: (colorScheme: 'light' | 'dark', width: number) => Promise<void>
+  /** Requires `canNavigate`. */
+  readonly goto: (url: string) => Promise<unknown>
+  /** Waits for the first element that matches, and clicks it. */
+  readonly click: (selector: string) => Promise<void>
   /** A key by its name: `ArrowRight`. */
   readonly press: (key: string) => Promise<void>
   /** With the mouse, from one place of the window to another. */
@@ -22,4 +26,4 @@ export interface BrowserPage {
 }
 
 /** @param executablePath of Chromium */
-export const openPage: (executablePath: string, address: string) => Promise<BrowserPage>
+export const openPage: (executablePath: string, address: string, options?: { readonly canNavigate: boolean }) => Promise<BrowserPage>

@@ -1,7 +1,7 @@
 // JavaScript, since the types of playwright-core need those of a browser, which nothing else here may see.
 import { chromium } from 'playwright-core'
 
-export const openPage = async (executablePath, address) => {
+export const openPage = async (executablePath, address, { canNavigate = false } = {}) => {
   const browser = await chromium.launch({ executablePath, args: ['--no-sandbox'] })
   const page = await browser.newPage()
   const problems = []
@@ -11,7 +11,7 @@ export const openPage = async (executablePath, address) => {
   page.on('request', (request) => requests.push(request.url()))
   await page.goto(address)
   // A page that loads itself again stays what it is: 204 says that there is nothing new.
-  await page.route('**', (route) => route.fulfill({ status: 204 }))
+  if (!canNavigate) await page.route('**', (route) => route.fulfill({ status: 204 }))
   return {
     problems,
     requests,
@@ -19,6 +19,8 @@ export const openPage = async (executablePath, address) => {
       await page.emulateMedia({ colorScheme })
       await page.setViewportSize({ width, height: 900 })
     },
+    goto: (url) => page.goto(url),
+    click: (selector) => page.locator(selector).first().click(),
     press: (key) => page.keyboard.press(key),
     drag: async (from, to) => {
       await page.mouse.move(from.x, from.y)

@@ -1,0 +1,38 @@
+/** The default theme, plus Mermaid diagrams. Mermaid is loaded only by pages that have a diagram. */
+import mermaidUrl from '@mermaid-js/tiny/dist/mermaid.tiny.js?url'
+import type { Theme } from 'vitepress'
+import { useData } from 'vitepress'
+import DefaultTheme from 'vitepress/theme'
+import { defineComponent, h, ref, watchPostEffect } from 'vue'
+import './style.css'
+
+/** The prebuilt bundle is a classic script that defines this global. */
+declare const mermaid: {
+  readonly initialize: (config: object) => void
+  readonly render: (id: string, source: string) => Promise<{ readonly svg: string }>
+}
+
+let loaded: Promise<unknown> | undefined
+let nextId = 0
+
+const Diagram = defineComponent(
+  (props: { readonly source: string }) => {
+    const { isDark } = useData()
+    const svg = ref('')
+    watchPostEffect(async () => {
+      const theme = isDark.value ? 'dark' : 'neutral'
+      await (loaded ??= new Promise((onload, onerror) => {
+        document.head.append(Object.assign(document.createElement('script'), { src: mermaidUrl, onload, onerror }))
+      }))
+      mermaid.initialize({ startOnLoad: false, theme, sequence: { mirrorActors: false } })
+      svg.value = (await mermaid.render(`diagram-${nextId++}`, decodeURIComponent(props.source))).svg
+    })
+    return () => h('div', { class: 'diagram', innerHTML: svg.value })
+  },
+  { props: ['source'] },
+)
+
+export default {
+  extends: DefaultTheme,
+  enhanceApp: ({ app }) => void app.component('Diagram', Diagram),
+} satisfies Theme

@@ -1,0 +1,26 @@
+/** Checks the built site. VitePress itself checks only links between Markdown pages, and no anchors. */
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+
+/** Returns `page: URL` for every dead link, dead anchor, and resource on another host. */
+export const deadLinks = (outDir: string, base: string): readonly string[] => {
+  const read = (file: string) => (file.endsWith('.html') ? readFileSync(join(outDir, file), 'utf8') : '')
+  const names = readdirSync(outDir, { recursive: true, encoding: 'utf8' })
+  const files = new Map(names.map((file) => [base + file, read(file)]))
+  return [...files].flatMap(([page, html]) =>
+    [...html.matchAll(/<(a|img|link|script)\b[^<>]*? (?:href|src)="([^"]*)"/g)].flatMap(([, tag, href = '']) => {
+      const { protocol, host, pathname, hash } = new URL(href, `https://site.invalid${page}`)
+      const target = files.get(decodeURI(pathname).replace(/\/$/, '/index.html'))
+      const exists = target?.includes(hash === '' ? '' : ` id="${decodeURIComponent(hash.slice(1))}"`) === true
+      return (host === 'site.invalid' ? exists : tag === 'a' || protocol === 'data:') ? [] : [`${page}: ${href}`]
+    }),
+  )
+}
+
+interface Item {
+  readonly link?: string
+  readonly items?: readonly Item[]
+}
+
+export const isListed = (url: string, sidebar: readonly Item[]): boolean =>
+  sidebar.some(({ link, items = [] }) => link === url || isListed(url, items))

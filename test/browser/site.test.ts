@@ -1,0 +1,120 @@
+/** Builds the documentation site under a base path and uses it in Chromium. `ZAB_SCREENSHOTS=directory` saves images. */
+import { execFile } from 'node:child_process'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { promisify } from 'node:util'
+import * as t from 'io-ts'
+import { preview } from 'vite'
+import { beforeAll, expect, it } from 'vitest'
+import { deadLinks, isListed } from '../../scripts/site/check.js'
+import { findProgram } from '../groups/prerequisites.js'
+import type { BrowserPage } from '../support/browser.mjs'
+import { openPage } from '../support/browser.mjs'
+import { sharedDirectory } from '../support/ensemble.js'
+import { jsonOf } from '../support/json.js'
+
+const BASE = '/some/base/'
+const POLL = { timeout: 30_000 }
+const root = fileURLToPath(new URL('../..', import.meta.url))
+const outDir = join(sharedDirectory(), 'site')
+const screenshots = process.env['ZAB_SCREENSHOTS']
+
+let page: BrowserPage
+let address: string
+
+beforeAll(async () => {
+  const env = { ...process.env, NODE_ENV: 'production', ZAB_SITE_BASE: BASE }
+  await promisify(execFile)('npm', ['run', 'build:site', '--', '--outDir', outDir], { cwd: root, env })
+  const server = await preview({
+    base: BASE,
+    appType: 'mpa',
+    build: { outDir },
+    preview: { host: '127.0.0.1', port: 0 },
+  })
+  address = server.resolvedUrls?.local[0] ?? ''
+  page = await openPage(findProgram('chromium') ?? 'chromium', address, { canNavigate: true })
+  return async () => {
+    await page.close()
+    await server.close()
+  }
+}, 600_000)
+
+/** Polls an expression of `node` for all elements that match the selector. */
+const expectAll = (selector: string, value = 'node.textContent') =>
+  expect.poll(() => page.evaluate(`[...document.querySelectorAll('${selector}')].map((node) => ${value})`), POLL)
+
+/** Loads a page and waits until Vue has mounted it. */
+const visit = async (path: string): Promise<void> => {
+  await page.goto(address + path)
+  await expectAll('#app', '"__vue_app__" in node').toEqual([true])
+}
+
+const expectClean = async (name: string): Promise<void> => {
+  if (screenshots !== undefined) await page.screenshot(join(screenshots, `site-${name}.png`))
+  expect(page.problems).toEqual([])
+  expect(page.requests.filter((url) => !url.startsWith(address) && !url.startsWith('blob:'))).toEqual([])
+}
+
+it('finds a clause by search', async () => {
+  await visit('')
+  await page.click('#local-search button')
+  await page.click('#localsearch-input')
+  for (const key of 'DISC-4') await page.press(key)
+  await expectAll('a.result', 'node.hash').toContainEqual(expect.stringMatching(/^#disc-4-/))
+  await expectClean('search')
+  await page.click('a.result[href*="#disc-4-"]')
+  await expectAll('main [id^="disc-4-"]').toHaveLength(1)
+})
+
+it('renders diagrams in the light and the dark theme', async () => {
+  const diagrams = readFileSync(join(root, 'docs/one-change-of-leader.md'), 'utf8').match(/^```mermaid/gm) ?? []
+  expect(diagrams).not.toHaveLength(0)
+  await visit('docs/one-change-of-leader.html')
+  const hasLightText = 'parseInt(getComputedStyle(node).fill.slice(4)) > 128'
+  for (const theme of ['light', 'dark'] as const) {
+    await page.show(theme, 1280)
+    await expectAll('.diagram > svg:has(.actor)', hasLightText).toEqual(diagrams.map(() => theme === 'dark'))
+    await expectClean(theme)
+  }
+})
+
+it('links to a line of a source file', async () => {
+  await visit('docs/why-zab-is-safe.html')
+  await page.click('main a[href*="invariant.ts.html#L"]')
+  await expectAll('.line:target').toHaveLength(1)
+  await expectClean('source')
+})
+
+it('links to the explainer and back', async () => {
+  await visit('')
+  await page.click('header a[href$="/explain/"]')
+  await expectAll('header select option').not.toHaveLength(0)
+  await expectAll('a.home', 'node.href').toEqual([address])
+  await expectClean('explainer')
+})
+
+it('documents every entry point', async () => {
+  const { exports } = jsonOf(t.type({ exports: t.UnknownRecord }), readFileSync(join(root, 'package.json'), 'utf8'))
+  const names = Object.keys(exports).flatMap((name) => (name.endsWith('.json') ? [] : [join('zab', name)]))
+  await visit('')
+  await page.click('header a[href$="/api/"]')
+  await expectAll('.col-content a[href^="modules/"]').toEqual(names)
+  await page.click('.col-content a[href$="zab_core.html"]')
+  await page.click('.col-content a[href$="functions/zab_core.step.html"]')
+  await expectAll('.tsd-signature').toContainEqual(expect.stringContaining('Peer'))
+  await expectClean('api')
+})
+
+it('detects planted dead links, dead anchors and external resources', () => {
+  const dead = ['gone.html', '#gone', 'SECURITY.html#gone', '/SECURITY.html', 'source/LICENSE.html#L9999']
+  const live = ['./', 'source/LICENSE.html#L1', 'https://example.org/']
+  const script = 'https://example.org/cdn.js'
+  const links = [...dead, ...live].map((href) => `<a href="${href}"></a>`)
+  writeFileSync(join(outDir, 'planted.html'), `${links.join('')}<script src="${script}"></script>`)
+  expect(deadLinks(outDir, BASE)).toEqual([...dead, script].map((href) => `${BASE}planted.html: ${href}`))
+})
+
+it('detects a page that is missing from the sidebar', () => {
+  expect(['/old', '/new'].map((url) => isListed(url, [{ items: [{ link: '/old' }] }]))).toEqual([true, false])
+})
