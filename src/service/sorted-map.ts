@@ -40,7 +40,10 @@ export interface Rest<K extends Key, V> {
 // --- constructors
 
 /** The package is CommonJS. Node imports its `exports` object as the default, but Vitest imports `exports.default`. */
-const BTree = 'default' in sortedBtree ? sortedBtree.default : sortedBtree
+const defaultOf = <A extends object>(imported: A | { readonly default: A }): A =>
+  'default' in imported ? imported.default : imported
+
+const BTree = defaultOf(sortedBtree)
 
 /** Lengths come first, so that comparing a deep path with its ancestors reads no characters. */
 const compare = (first: Key, second: Key): number => {
