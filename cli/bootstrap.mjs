@@ -23,7 +23,6 @@ import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 
-const LEAST_NODE = [20, 19]
 const STAMP = '.stamp'
 const LOCK = '.lock'
 const LOCK_WAIT_MS = 600_000
@@ -47,10 +46,10 @@ const EXIT_USAGE = 2
 
 // --- what is missing
 
-/** Is this version of Node new enough? */
+/** The server loads ES modules with `require`, which Node 21 and early releases of 20 and 22 cannot do. */
 export const isSupported = (version) => {
   const [major, minor] = version.replace(/^v/, '').split('.').map(Number)
-  return major > LEAST_NODE[0] || (major === LEAST_NODE[0] && minor >= LEAST_NODE[1])
+  return (major === 20 && minor >= 19) || (major === 22 && minor >= 13) || major > 22
 }
 
 /**
@@ -345,7 +344,9 @@ const isProgram = () =>
 if (isProgram()) {
   if (isSupported(process.version)) await main(process.argv.slice(2))
   else {
-    const wanted = LEAST_NODE.join('.')
-    fail(`this is Node ${process.version}; Zab needs ${wanted} or newer (https://nodejs.org/en/download)`, EXIT_USAGE)
+    fail(
+      `this is Node ${process.version}; Zab needs 20.19+, 22.13+ or 24+ (https://nodejs.org/en/download)`,
+      EXIT_USAGE,
+    )
   }
 }

@@ -124,12 +124,10 @@ describe('the build', () => {
 
 describe('the script', () => {
   it('asks for a Node that is new enough', () => {
-    expect(['v18.20.0', 'v20.18.3', 'v20.19.0', 'v22.0.0'].map(bootstrap.isSupported)).toEqual([
-      false,
-      false,
-      true,
-      true,
-    ])
+    const supported = ['v20.19.0', 'v22.13.0', 'v24.0.0']
+    expect(['v18.20.0', 'v20.18.3', 'v21.7.3', 'v22.0.0', ...supported].filter(bootstrap.isSupported)).toEqual(
+      supported,
+    )
   })
 
   it('names the tasks when it does not know one, on stderr', () => {
