@@ -43,6 +43,7 @@ spec:
           protocol: UDP
         - port: 53
           protocol: TCP
+
 ---
 # Source: zab/templates/disruptions.yaml
 # Nodes are emptied one after the other: a majority of the servers stays.
@@ -59,6 +60,7 @@ spec:
     matchLabels:
       app.kubernetes.io/name: zab
       app.kubernetes.io/instance: zab
+
 ---
 # Source: zab/templates/services.yaml
 # For clients: the servers that serve.
@@ -100,6 +102,7 @@ spec:
       port: 2888
     - name: election
       port: 3888
+
 ---
 # Source: zab/templates/statefulset.yaml
 apiVersion: apps/v1
