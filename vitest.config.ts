@@ -1,4 +1,7 @@
-/** `npx vitest` runs the files of `npm test`. `--mode GROUP` selects a group from test/groups/groups.ts instead. */
+/**
+ * `npx vitest` runs the files of `npm test`. `--mode GROUP` selects a group from test/groups/groups.ts instead.
+ * `--mode any PATH` runs the files under a path, regardless of their group.
+ */
 import { availableParallelism } from 'node:os'
 import { defineConfig } from 'vitest/config'
 import { groupOf, groups, testFiles } from './test/groups/groups.js'
@@ -11,13 +14,14 @@ const SAMPLE = { ZAB_RUNS: process.env['ZAB_RUNS'] ?? '25' }
 const EXCLUSIVE = /^test\/(cli\/bench\/|faults\/chaos\/chaos|hostile\/processes\/impostor|interop\/conform)/
 
 /** Timeouts only detect hangs. They are long enough for a machine that is busy with other work. */
-const timeouts = { testTimeout: 180_000, hookTimeout: 120_000 }
+const common = { testTimeout: 300_000, hookTimeout: 300_000, setupFiles: 'test/support/seed.ts' }
 
 /** Workers are reused, because loading the sources takes longer than running most files. */
-const computing = { ...timeouts, isolate: false, maxWorkers: Math.min(8, availableParallelism()) }
+const computing = { ...common, isolate: false, maxWorkers: Math.min(8, availableParallelism()) }
 
 const optionsFor = (mode: string) => {
   const files = testFiles()
+  if (mode === 'any') return { ...computing, include: [...files] }
   if (!groups.some(({ name }) => name === mode)) {
     const exclude = files.filter((file) => groupOf(file) !== 'quick')
     return { ...computing, include: ['test/**/*.test.ts'], exclude, env: SAMPLE }
@@ -30,7 +34,7 @@ const optionsFor = (mode: string) => {
     { name: 'exclusive', include: own.filter((file) => EXCLUSIVE.test(file)), maxWorkers: 1 },
   ]
   return {
-    projects: stages.map((stage, groupOrder) => ({ test: { ...timeouts, ...stage, sequence: { groupOrder } } })),
+    projects: stages.map((stage, groupOrder) => ({ test: { ...common, ...stage, sequence: { groupOrder } } })),
   }
 }
 
