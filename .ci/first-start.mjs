@@ -32,15 +32,10 @@ client.connect()
 await once(client, 'connected')
 
 // If the default ports were taken, the servers chose others.
-const addresses = connectString.split(',')
+const [address] = connectString.split(',')
 const results = readFileSync('README.md', 'utf8')
   .match(/^npm run -s zab -- cli .*$/gm)
-  .map((command) =>
-    execSync(
-      command.replace(/127\.0\.0\.1:218(\d)/, (_, id) => addresses[id - 1]),
-      { encoding: 'utf8' },
-    ),
-  )
+  .map((command) => execSync(command.replace('127.0.0.1:2181', address), { encoding: 'utf8' }))
 assert.equal(results.at(-1), 'world\n')
 assert.equal(String(await promisify(client.getData.bind(client))('/hello')), 'world')
 client.close()

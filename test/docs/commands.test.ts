@@ -67,7 +67,7 @@ const checks: Readonly<Record<string, Check>> = {
     by: '.ci/first-start.mjs',
     says: 'README.md',
   },
-  'npm run -s zab -- cli 127.0.0.1:2182 get /hello': {
+  'npm run -s zab -- cli 127.0.0.1:2181 get /hello': {
     kind: 'elsewhere',
     by: '.ci/first-start.mjs',
     says: 'README.md',
@@ -88,7 +88,7 @@ const checks: Readonly<Record<string, Check>> = {
     says: "shell('writeBoth'",
   },
   sync: { kind: 'elsewhere', by: 'test/docs/repair.test.ts', says: "shell('write'" },
-  'npm run explain': { kind: 'elsewhere', by: 'test/interop/explainer.test.ts', says: 'servePage(explainerPage()' },
+  'npm run explain': { kind: 'elsewhere', by: 'test/browser/explainer.test.ts', says: 'servePage(explainerPage()' },
   'npm run zab -- clauses': { kind: 'elsewhere', by: '.ci/run', says: 'npm run -s zab -- clauses' },
   'npm run zab -- prove': { kind: 'elsewhere', by: GROUPS, says: '${ZAB} prove' },
   'npm run zab -- fuzz --cases 100': { kind: 'run' },
