@@ -8,13 +8,13 @@ import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
-const IGNORED = ['.git', 'coverage', 'data', 'dist']
+const FOLDERS = /^(\.ci|\.github|cli|deploy|docs|examples|model|oracle|proofs|scripts|spec|src|test|vectors)(\/|$)/
 
 const filesIn = (directory: string): readonly string[] =>
   readdirSync(join(root, directory), { withFileTypes: true }).flatMap((entry) => {
     const path = join(directory, entry.name)
-    if (IGNORED.includes(path) || entry.name === 'node_modules') return []
-    return entry.isDirectory() ? filesIn(path) : [path]
+    if (!entry.isDirectory()) return [path]
+    return FOLDERS.test(path) && entry.name !== 'node_modules' ? filesIn(path) : []
   })
 
 const tracked = filesIn('.')

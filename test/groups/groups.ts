@@ -22,7 +22,10 @@ const pythonModule = (name: string, file = name): Prerequisite =>
   debian(`python3-${name}`, `/usr/lib/python3/dist-packages/${file}`)
 const jar = (name: string, file: string): Prerequisite => debian(name, `/usr/share/java/${file}.jar`)
 const utilLinux = debian('util-linux', 'prlimit')
-const userNamespaces = capability('permission to create user namespaces', 'unshare --map-root-user --mount true')
+const userNamespaces = capability(
+  'permission to create user namespaces',
+  'unshare --map-root-user --fork --pid --net --mount-proc true',
+)
 
 const ZAB = 'node dist/cli/main.js'
 
@@ -30,7 +33,7 @@ export const groups: readonly Group[] = [
   {
     name: 'interop',
     summary: 'Apache ZooKeeper, third-party clients and tools, a second solver',
-    paths: ['interop/', 'vectors/api'],
+    paths: ['interop/', 'vectors/api', 'vectors/python'],
     commands: [
       'vitest run --mode interop',
       'tsx test/interop/kazoo-suite/main.ts',

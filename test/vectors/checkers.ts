@@ -17,7 +17,7 @@ const JUDGES = {
 }
 
 export const testCheckers = (program: string, extension: string): void => {
-  it('finds our core the same, and one with a fault not', () => {
+  it('accepts the core and rejects a faulty one', () => {
     const check = `vectors/steps/check.${extension}`
     expect(run([program, check, CORE])).toMatchObject({
       status: 0,
@@ -26,7 +26,7 @@ export const testCheckers = (program: string, extension: string): void => {
     expect(run([program, check, `${CORE} --acknowledge-early`]).status).toBe(1)
   })
 
-  it.each(Object.entries(JUDGES))('finds the verdicts of our judge on %s the same', (family, judge) => {
+  it.each(Object.entries(JUDGES))('accepts the verdicts of the oracle on %s', (family, judge) => {
     for (const part of ['held', 'ZK-115'])
       expect(run([program, `vectors/judge.${extension}`, family, judge, part])).toMatchObject({
         status: 0,
@@ -34,7 +34,7 @@ export const testCheckers = (program: string, extension: string): void => {
       })
   })
 
-  it.each(Object.keys(JUDGES))('finds those of a judge that never finds anything in %s others', (family) => {
+  it.each(Object.keys(JUDGES))('rejects a checker that accepts all %s', (family) => {
     expect(run([program, `vectors/judge.${extension}`, family, 'true {files}']).status).toBe(1)
   })
 }

@@ -106,7 +106,7 @@ sys.stdin.read()
 
 describe('a live owner', () => {
   it('is seen from other process and network namespaces', async () => {
-    const apart = ['unshare', '--pid', '--fork', '--kill-child', '--net', '--mount-proc']
+    const apart = ['unshare', '--map-root-user', '--pid', '--fork', '--kill-child', '--net', '--mount-proc']
     const first = await contender(apart)
     const second = await contender(apart)
     expect(await first.ask('take')).toBe('owner')

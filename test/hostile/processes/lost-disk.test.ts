@@ -264,7 +264,7 @@ describe('a server that owns its directory no more', () => {
     const ensemble = await makeEnsemble()
     await ensemble.start()
     const server = ensemble.server(1)
-    const apart = ['--pid', '--fork', '--net', '--mount-proc', process.execPath, MAIN, 'server']
+    const apart = ['--map-root-user', '--pid', '--fork', '--net', '--mount-proc', process.execPath, MAIN, 'server']
     const second = spawnSync('unshare', [...apart, join(server.directory, 'zoo.cfg')], { encoding: 'utf8' })
     expect(second.stderr).toContain(
       showStorageError({ kind: 'Locked', path: join(server.dataDirectory, 'zab.lock.1') }),

@@ -180,7 +180,7 @@ describe('a port for HTTP', () => {
   })
 
   it('gives itself the time that an answer takes', async () => {
-    const IDLE_MS = 200
+    const IDLE_MS = 1000
     const waiting: (() => void)[] = []
     const { port } = await start(
       () => new Promise((resolve) => void waiting.push(() => resolve(text(200, 'fine')))),

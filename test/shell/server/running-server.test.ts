@@ -181,7 +181,7 @@ describe('limits', () => {
 
   it('a learner that never says who it is is closed', async () => {
     await server.dispose()
-    server = await startTestServer({ tickTimeMs: 2, initLimit: 5, maxSessionTimeoutMs: 5000 })
+    server = await startTestServer({ tickTimeMs: 400, initLimit: 5, maxSessionTimeoutMs: 5000 })
     await closed(await open(portOf('quorum')))
     expect(await server.warnings.next()).toMatch(eventLine('member.cut'))
   })

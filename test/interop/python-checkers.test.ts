@@ -1,3 +1,0 @@
-import { testCheckers } from '../vectors/checkers.js'
-
-testCheckers('python3', 'py')

@@ -1,0 +1,3 @@
+import { testCheckers } from './checkers.js'
+
+testCheckers('python3', 'py')
