@@ -24,6 +24,8 @@ export const MAXIMUM_TEXT_LENGTH = 1 << 20
 export const MAXIMUM_PROPOSED_TEXT_BYTES = 500_000
 /** In one configuration text. No ensemble comes near. */
 export const MAXIMUM_MEMBERS = 1000
+/** The parser allocates per line, even for a blank one. A member needs at most three lines. */
+const MAXIMUM_LINES = 10 * MAXIMUM_MEMBERS
 
 /** A client address is written only for a member whose server line named one. */
 export const renderConfigurationText = (configuration: Configuration): string =>
@@ -36,14 +38,16 @@ export const renderConfigurationText = (configuration: Configuration): string =>
  * Inverse of renderConfigurationText. Any other key is an error; a text without `version` has version 0, one without a
  * server line has no members. Left: the first thing that is wrong, in one line.
  */
-export const parseConfigurationText = (text: string): Either<string, Configuration> =>
-  text.length > MAXIMUM_TEXT_LENGTH
-    ? left(`${SOURCE}: more than ${MAXIMUM_TEXT_LENGTH} characters`)
-    : pipe(
-        parseProperties(text, SOURCE),
-        chain(parseOnly),
-        mapLeft(([first]) => (first === undefined ? SOURCE : showError(first))),
-      )
+export const parseConfigurationText = (text: string): Either<string, Configuration> => {
+  if (text.length > MAXIMUM_TEXT_LENGTH) return left(`${SOURCE}: more than ${MAXIMUM_TEXT_LENGTH} characters`)
+  if (text.split(/\r\n?|\n/, MAXIMUM_LINES + 1).length > MAXIMUM_LINES)
+    return left(`${SOURCE}: more than ${MAXIMUM_LINES} lines`)
+  return pipe(
+    parseProperties(text, SOURCE),
+    chain(parseOnly),
+    mapLeft(([first]) => (first === undefined ? SOURCE : showError(first))),
+  )
+}
 
 /** For texts that others send beside something else: undefined when one cannot be read or names no member. */
 export const configurationFrom = (text: string): Configuration | undefined => {

@@ -93,6 +93,11 @@ describe('whatever arrives', () => {
     expect(why(`server.1=a:1:2\ngroup.1=${'1:'.repeat(MAXIMUM_MEMBERS)}1`)).toEqual(messageWith(1000))
   })
 
+  it.each(['\n', '\r', '\r\n'])('is rejected with more than 10,000 lines that end in %j', (end) => {
+    expect(parseConfigurationText(end.repeat(9_999))._tag).toBe('Right')
+    expect(why(end.repeat(10_000))).toEqual(messageWith(10_000))
+  })
+
   it('is not looked at when it is too long', () => {
     expect(parseConfigurationText(`#${'x'.repeat(MAXIMUM_TEXT_LENGTH - 1)}`)._tag).toBe('Right')
     expect(why(`#${'x'.repeat(MAXIMUM_TEXT_LENGTH)}`)).toEqual(messageWith(MAXIMUM_TEXT_LENGTH))
