@@ -46,10 +46,10 @@ const EXIT_USAGE = 2
 
 // --- what is missing
 
-/** The server loads ES modules with `require`, which Node 21 and early releases of 20 and 22 cannot do. */
+/** Matches `engines` in package.json. The server needs `require` to load ES modules. */
 export const isSupported = (version) => {
   const [major, minor] = version.replace(/^v/, '').split('.').map(Number)
-  return (major === 20 && minor >= 19) || (major === 22 && minor >= 13) || major > 22
+  return (major === 20 && minor >= 19) || (major === 22 && minor >= 13) || major >= 24
 }
 
 /**

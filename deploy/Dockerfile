@@ -1,6 +1,6 @@
 # One server, told what to do by the variables of ZooKeeper's official image. docs/install.md shows how to build and run it.
 #
-# The package brings all that it needs: nothing is downloaded but the base, which may be any image with Node 20.19 or newer
+# The package brings all that it needs: nothing is downloaded but the base, which may be any image with Node 20.19+, 22.13+ or 24+
 # and a user 1000.
 ARG BASE=docker.io/library/node:26-slim
 FROM ${BASE}
