@@ -1,4 +1,4 @@
-/** Extracts commands from the YAML files under deploy/. */
+/** Extracts commands from the YAML files in `deploy`. */
 import { isScalar, isSeq, parseDocument, visit } from 'yaml'
 
 /** The scalars under every occurrence of a key, in document order. */

@@ -151,6 +151,7 @@ export const groups: readonly Group[] = [
     prerequisites: [
       ...['git', 'curl', 'openssl', 'buildah', 'podman', 'runc', 'containerd'].map((name) => debian(name)),
       debian('containernetworking-plugins', '/usr/lib/cni/bridge'),
+      debian('default-jre-headless', 'keytool'),
       debian('iproute2', 'ip'),
       debian('iptables', '/usr/sbin/iptables'),
       debian('systemd', 'systemd-analyze'),

@@ -163,7 +163,7 @@ describe('a second opinion', () => {
     expect(exitCodeOf(opinion, names)).toBe(0)
     const linesOf = (excused: readonly string[]) => renderOpinion(opinion, excused).split('\n').slice(1)
     const lines = linesOf(names.slice(1))
-    expect(lines).toEqual(names.map((name) => expect.stringContaining(name)))
+    expect(lines).toEqual(names.map((name): unknown => expect.stringContaining(name)))
     expect(lines[0]).toContain(opinion.silent[0]?.reason)
     // Only the lines of excused obligations change.
     expect(lines.map((line) => linesOf([]).includes(line))).toEqual([true, false, false])
