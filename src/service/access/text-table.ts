@@ -11,7 +11,7 @@ export interface TextTable<V> {
   long: SortedMap<string, V>
 }
 
-/** Of characters: V8 hashes a text up to here by all of them. Longer ones stand in a map of ours. */
+/** Of characters: V8 hashes a text up to here by all of them. Longer texts go into a sorted map. */
 const LONGEST_HASHED = 16_383
 
 export const empty = <V>(): TextTable<V> => ({ short: new Map(), long: SortedMaps.empty() })

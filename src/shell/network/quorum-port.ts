@@ -64,7 +64,7 @@ class QuorumConnections {
   readonly learners = new Map<ServerId, QuorumConnection>()
   /** Of the learners those that no configuration lists, the oldest first. */
   readonly strangers = new Set<QuorumConnection>()
-  readonly listeners: Listener[] = []
+  listener: Listener | undefined
   leader: { readonly server: ServerId; readonly connection: QuorumConnection } | undefined
   nextNamelessServer: ServerId = -1
   stopped = false
@@ -233,7 +233,7 @@ export const makeQuorumPort = (options: QuorumPortOptions): QuorumPort => {
     listen: async () => {
       const accept = (socket: Socket): void => options.transport.accept(socket, (ready) => port.accept(ready))
       const opened = await listen(options.address, accept, options.log)
-      if (E.isRight(opened)) port.listeners.push(opened.right)
+      if (E.isRight(opened)) port.listener = opened.right
       return opened
     },
     connect: (to) => port.connect(to),
@@ -243,7 +243,7 @@ export const makeQuorumPort = (options: QuorumPortOptions): QuorumPort => {
     learners: () => [...port.learners.values()].map((connection) => connection.view()),
     stop: () => {
       port.stopped = true
-      for (const listener of port.listeners) listener.close()
+      port.listener?.close()
       for (const connection of port.pending.all()) connection.socket.destroy()
       // What they have been sent arrives: a COMMIT lets them answer a client before they look for another leader.
       for (const { socket } of port.learners.values()) endPolitely(socket)
