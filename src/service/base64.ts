@@ -4,11 +4,12 @@ import { base64 } from '@scure/base'
 /** Text in base64: whole groups of four. */
 export const BASE64 = /^(?:[A-Za-z\d+/]{4})*(?:[A-Za-z\d+/]{2}==|[A-Za-z\d+/]{3}=)?$/
 
-/** Decodes text that matches `BASE64`. */
+/** Decodes text that matches `BASE64`. Never throws: any other character counts as zero. */
 export const fromBase64 = (text: string): Uint8Array => {
   // The library throws if unused bits before the padding are set, as in `QR==`. Decode the padding as zeros instead.
   const [digits = ''] = text.split('=', 1)
-  return base64.decode(digits.padEnd(text.length, 'A')).slice(0, Math.floor((digits.length * 6) / 8))
+  const groups = digits.replace(/[^A-Za-z\d+/]/g, 'A').padEnd(4 * Math.ceil(digits.length / 4), 'A')
+  return base64.decode(groups).slice(0, Math.floor((digits.length * 6) / 8))
 }
 
 /** Encodes with padding. */
