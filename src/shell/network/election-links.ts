@@ -252,7 +252,8 @@ class ElectionPort {
       socket.removeListener('close', closedEarly)
       if (problem !== undefined) this.refuse(socket, problem)
     }
-    const closedEarly = (): void => settle('closed before the end of its handshake')
+    // A member that stops while it connects, or a TCP health check, closes without sending anything.
+    const closedEarly = (): void => settle(bytes.length === 0 ? undefined : 'closed before the end of its handshake')
     const read = (chunk: Uint8Array): void => {
       bytes = bytes.length === 0 ? chunk : Buffer.concat([bytes, chunk])
       const decoded = decodeHandshake(bytes)

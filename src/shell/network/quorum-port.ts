@@ -147,7 +147,13 @@ class QuorumConnections {
       clearTimeout(timeout)
       this.pending.delete(connection)
     })
-    connection.onEnd = (problem) => this.refuse(connection, problem ?? 'closed before its first packet')
+    connection.onEnd = (problem) => {
+      // A member that stops while it connects, or a TCP health check, closes without sending anything.
+      if (problem !== undefined || socket.bytesRead > 0)
+        this.refuse(connection, problem ?? 'closed before its first packet')
+      else if (!this.stopped)
+        this.options.log.info(`${connection.remote} disconnected without sending data`, 'member.gone')
+    }
     connection.onPackets = (packets) => {
       const [first] = packets
       if (first === undefined) return

@@ -150,6 +150,15 @@ describe('bad input is answered by closing with one line, and the server lives',
     expect(server.warnings.waiting).toEqual([])
   })
 
+  it.each(['quorum', 'election'] as const)(
+    'logs no warning if a peer closes the %s port without sending',
+    async (port) => {
+      await closed((await open(portOf(port))).end())
+      await serves()
+      expect(server.warnings.waiting).toEqual([])
+    },
+  )
+
   it('a request without a header, after a session was made', async () => {
     const client = await connectClient(portOf('client'))
     const end = closed(client.socket)
