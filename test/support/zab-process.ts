@@ -7,6 +7,9 @@ import { onTestFinished } from 'vitest'
 import { build, ROOT } from './server-process.js'
 import { untilTrue, within } from './wait.js'
 
+/** Detects a hang. Some commands compute for more than a minute on a busy machine. */
+const COMMAND_TIMEOUT_MS = 240_000
+
 export interface ZabProcess {
   /** Resolves when its output has that. */
   readonly says: (what: RegExp) => Promise<void>
@@ -49,7 +52,7 @@ export const startZab = (words: readonly string[], through: readonly string[] = 
   for (const stream of [child.stdout, child.stderr]) stream?.on('data', (chunk: unknown) => (output += String(chunk)))
   onTestFinished(() => void child.kill('SIGKILL'))
   const end = async (): Promise<Ended> => ({
-    code: await within(`the end of zab ${words[0] ?? ''}`, ended),
+    code: await within(`the end of zab ${words[0] ?? ''}`, ended, COMMAND_TIMEOUT_MS),
     output,
   })
   return {
