@@ -129,7 +129,7 @@ const tellEnd = (screen: Screen, plan: ServerPlan, how: string, isRestarted: boo
       ...log.map((line) => `  | ${line}`),
       isRestarted ? 'it will be started again' : `it is not restarted (--restart does that); by hand: ${again}`,
     ].join('\n'),
-    { server: plan.id, how, log, again },
+    { server: plan.id, how, log, again, isRestarted },
   )
 }
 

@@ -232,8 +232,8 @@ describe('a server that says what no server may say', () => {
   it.each([
     ['an answer out of order', replyTo(2), messageWith('FWD-2', 2, 1)],
     ['an answer to nothing', replyTo(9), messageWith('FWD-2', 9, 1)],
-    ['an answer to no credential', replyTo(-4), expect.not.stringContaining('FWD-2')],
-    ['watches put back that nobody has named', replyTo(-8), expect.not.stringContaining('FWD-2')],
+    ['an answer to no credential', replyTo(-4), expect.stringMatching(/^(?!.*FWD-2)./)],
+    ['an unsolicited setWatches response', replyTo(-8), expect.stringMatching(/^(?!.*FWD-2)./)],
     ['a second session', connectResponse(SESSION), messageWith('ConnectResponse', 'Connected')],
   ])('is left: %s', (_, message, reason: unknown) => {
     const driver = connected()

@@ -17,7 +17,7 @@ describe('tokens', () => {
   it('that are damaged are refused', async () => {
     const [story] = stories
     const token = story === undefined ? '' : packToken(story.scenario)
-    expect(await unpackInBrowser(token.slice(0, 30))).toEqual(left(expect.not.stringContaining('zab1.')))
+    expect(await unpackInBrowser(token.slice(0, 30))).toEqual(left(expect.stringMatching(/^(?!.*zab1\.)./)))
     expect(await unpackInBrowser('zab0.abc')).toEqual(left(expect.stringContaining('zab1.')))
   })
 })

@@ -137,6 +137,7 @@ describe('zab start', () => {
     const address = addressIn(await event('serving'))
     await fourLetter(address, 'die!', 1000)
     const { text, facts } = await event('ended')
+    expect(facts).toMatchObject({ isRestarted: true })
     expect(text).not.toContain(facts['again'])
     stop.abort()
     expect(await ended).toBe(0)
