@@ -1,5 +1,5 @@
 /**
- * Who may import whom: layers look down only. `npm run lint` checks it. Each comment is what an engineer reads when the
+ * Import rules: layers look down only. `npm run lint` checks it. Each comment is what an engineer reads when the
  * rule bites, so it says where the import belongs instead. Circles of rooms are looked for by imports.mjs.
  */
 

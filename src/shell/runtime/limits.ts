@@ -74,7 +74,7 @@ export const limits = {
   streamSocketBytes: 256 * KIB,
   /** … and at most this much of it in one slice, so that a large snapshot does not hold up the rest. */
   streamSliceBytes: 64 * KIB,
-  /** Who sends or takes so much of a snapshot within each initLimit is waited for. */
+  /** A snapshot transfer does not time out while it moves this many bytes per initLimit. */
   progressBytes: 256 * KIB,
   /** Learners for which the log on disk is still to be looked through; who comes beyond them gets a snapshot. */
   logSearches: 16,

@@ -28,7 +28,7 @@ export const introduction = (type: 'FOLLOWERINFO' | 'OBSERVERINFO', id: number, 
   return writer.written()
 }
 
-/** False: nobody listens there. */
+/** Resolves to false if the port is closed. */
 export const introduce = async (target: Ports, bytes: Uint8Array): Promise<boolean> => {
   const socket = await openSocket(target.quorum)
   if (socket === undefined) return false
