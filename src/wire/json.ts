@@ -1,5 +1,5 @@
 /**
- * Text ↔ values of ours, by io-ts codecs: tokens, jobs. What does not fit is told as a path with what was
+ * Converts between JSON text and values, such as tokens, with io-ts codecs. An error gives the path and what was
  * expected there, as `commands[1].ms: expected a whole number from 0 to 9, got "x"`. Total.
  */
 import type { Either } from 'fp-ts/lib/Either.js'

@@ -57,11 +57,11 @@ it('tells of each server of a connect string, all asked at once, and 0 says that
 it('gives the exit code of the worst, wherever it stands', async () => {
   const [one = '', two = ''] = await startServers([summary('read-only'), summary('follower')])
   expect((await status(one, two)).status).toBe(1)
-  const nobody = `127.0.0.1:${await freePort()}`
+  const unreachable = `127.0.0.1:${await freePort()}`
   const [alone = ''] = await startServers([summary('standalone')])
-  expect(await status(nobody, alone)).toMatchObject({
+  expect(await status(unreachable, alone)).toMatchObject({
     status: 4,
-    stdout: expect.stringMatching(new RegExp(`^${nobody}:.+\n${alone}:.*standalone.*\n$`)),
+    stdout: expect.stringMatching(new RegExp(`^${unreachable}:.+\n${alone}:.*standalone.*\n$`)),
   })
 })
 

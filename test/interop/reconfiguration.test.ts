@@ -124,7 +124,7 @@ describe('three servers that may be reconfigured', () => {
     await follows(ensemble, text)
   })
 
-  it('refuse a change that no quorum could follow yet, and one that nobody allowed', async () => {
+  it('refuse a change that lacks a quorum or is not permitted', async () => {
     const ensemble = await makeEnsemble({ kinds: ['zab', 'zab', 'zab', 'zab'], joiners: [4], settings: RECONFIGURABLE })
     for (const id of [1, 2]) ensemble.server(id).start()
     await ensemble.serves()

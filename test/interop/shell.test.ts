@@ -155,12 +155,12 @@ it('one command: its answer, and an exit code that tells', async () => {
     stderr: expect.stringMatching(mentioning(server.address, '--tls-ca', 'what')),
   })
   await server.kill()
-  const nobody = zab(['cli', server.address, 'ls', '/'])
-  expect(nobody).toMatchObject({
+  const unreachable = zab(['cli', server.address, 'ls', '/'])
+  expect(unreachable).toMatchObject({
     status: 4,
     stderr: expect.stringMatching(mentioning('CONNECTIONLOSS', server.address)),
   })
-  expect(nobody.stderr).not.toContain('--tls-ca')
+  expect(unreachable.stderr).not.toContain('--tls-ca')
 })
 
 it('ls -R shows what the user may see, names the rest on standard error, and fails', async () => {

@@ -33,7 +33,7 @@ describe('a planted fault', () => {
   it.each([
     ['nothing missing', ['// A-1.1', '// A-1.2: because'], []],
     ['two ways to one step', ['// A-1.1', '// A-1.1', '// A-1.2'], []],
-    ['a step that nobody does', ['// A-1.2'], [expect.stringMatching(mentioning('A-1.1'))]],
+    ['an unimplemented step', ['// A-1.2'], [expect.stringMatching(mentioning('A-1.1'))]],
     [
       'a step that does not exist',
       ['// A-1.1, A-1.2', '// A-1.3'],

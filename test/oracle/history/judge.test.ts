@@ -140,7 +140,7 @@ describe('a history by hand', () => {
     ['a number twice', [asks('a', 7, get), asks('a', 7, get)], mentioning(/^2: /, 'xid', 7)],
     ['a header in the middle', [asks('a', 1, get), '{"event":"history","version":1}'], /^2: /],
     ['no JSON', ['{'], mentioning(/^1: /, 'JSON')],
-    ['an operation that nobody knows', [asks('a', 1, { op: 'steal' })], mentioning(/^1: /, 'operation.op', 'create')],
+    ['an unknown operation', [asks('a', 1, { op: 'steal' })], mentioning(/^1: /, 'operation.op', 'create')],
   ])('says what is wrong: %s', (_, lines, message) => {
     expect(judge(lines)).toMatch(message)
   })

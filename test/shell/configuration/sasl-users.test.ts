@@ -36,7 +36,7 @@ describe('a JAAS file', () => {
       'Server { Krb5LoginModule required useKeyTab=true; };',
       problem('Invalid jaas.conf:1 users', 'Server', 'DigestLoginModule'),
     ],
-  ])('%j is told what it lacks', (text, expected) => {
+  ])('reports what %j lacks', (text, expected) => {
     const users = usersOfJaas(text, 'jaas.conf', 'Server')
     expect(isLeft(users) && summarize(users.left)).toEqual(expected)
     expect(JSON.stringify(users)).not.toContain('hidden')
@@ -51,8 +51,8 @@ describe('a file of lines', () => {
   it.each([
     ['bob:hidden\nhidden', problem('Invalid users:2 users')],
     [':hidden', problem('Invalid users:1 users')],
-    ['# nobody', problem('Invalid users:0 users')],
-  ])('%j is told what is wrong', (text, expected) => {
+    ['# no users', problem('Invalid users:0 users')],
+  ])('reports the error in %j', (text, expected) => {
     const users = usersOfLines(text, 'users')
     expect(isLeft(users) && summarize(users.left)).toEqual(expected)
     expect(JSON.stringify(users)).not.toContain('hidden')

@@ -85,7 +85,7 @@ describe('an epoch file that is none', () => {
     ['currentEpoch', '', 'BadEpochFile'],
     ['acceptedEpoch', 'x', 'BadEpochFile'],
     ['acceptedEpoch', '0', 'EpochsContradict'],
-  ])('stops a member, and nobody who is alone: %s %j', async (name, text, kind) => {
+  ])('stops an ensemble member but not a lone server: %s %j', async (name, text, kind) => {
     const member = await broken(name, text)
     expect(await told(member, { decidesAlone: true })).toEqual([['refused', messageWith(name), kind]])
     const alone = await broken(name, text)
