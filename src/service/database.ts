@@ -74,6 +74,25 @@ export const empty: Database = {
 /** Returns the data tree's digest (SM-5). It does not cover sessions or ACLs. */
 export const digestOf = (database: Database): bigint => database.tree.digest
 
+const MAX_NODE_DIGEST = 0xffff_ffffn
+
+/**
+ * Compares the tree with a digest from a transaction or a snapshot, in constant time (SM-5). Apache ZooKeeper hashes
+ * paths in the JVM's default charset, and does not record which one that is.
+ *
+ * - `Same`: the digest is that of this tree, with paths in UTF-8 or in ASCII.
+ * - `Different`: the digest is that of another tree, in every charset that extends ASCII.
+ * - `Unknown`: another charset, such as ISO-8859-1, could explain the mismatch. This requires a non-ASCII path.
+ */
+export const compareDigest = ({ tree }: Database, logged: bigint): 'Same' | 'Different' | 'Unknown' => {
+  if (logged === tree.digest) return 'Same'
+  const { count, inUtf8, inAscii } = tree.nonAscii
+  // If the trees are equal, this is the sum of `count` znode digests in the writer's charset.
+  const remainder = logged - (tree.digest - inUtf8)
+  if (remainder === inAscii) return 'Same'
+  return remainder >= 0n && remainder <= BigInt(count) * MAX_NODE_DIGEST ? 'Unknown' : 'Different'
+}
+
 /** Returns the number of znodes, including the root. */
 export const nodeCount = (database: Database): number => database.tree.nodeCount
 

@@ -1,10 +1,11 @@
 /**
  * Computes the digest of a znode (digest version 2), which is a CRC-32 of its path, data and stat. The data tree's
- * digest is the sum of all znode digests modulo 2^64 (SM-5). Every server, including Apache ZooKeeper, must compute the
- * same digest at the same zxid.
+ * digest is the sum of all znode digests modulo 2^64 (SM-5). Zab hashes paths in UTF-8. Apache ZooKeeper uses the JVM's
+ * default charset, so its digest of the same tree may differ if a path is not ASCII.
  */
 import CRC32 from 'crc-32'
 import { isLocal } from './path.js'
+import { isAscii } from './utf8.js'
 import type { PersistedStat } from './stat.js'
 
 /** Returns the CRC-32 as an unsigned integer. `seed` is the checksum of the preceding bytes. */
@@ -13,7 +14,8 @@ export const crc32 = (bytes: Uint8Array, seed = 0): number => CRC32.buf(bytes, s
 const LONE_SURROGATES = /\p{Surrogate}/gu
 
 /** Returns the CRC-32 of the text in UTF-8. A lone surrogate is encoded as `?`, as in Java. */
-export const crc32OfText = (text: string, seed = 0): number => CRC32.str(text.replace(LONE_SURROGATES, '?'), seed) >>> 0
+export const crc32OfText = (text: string, seed = 0): number =>
+  (isAscii(text) ? CRC32.bstr(text, seed) : CRC32.str(text.replace(LONE_SURROGATES, '?'), seed)) >>> 0
 
 /**
  * Returns a znode's digest as a signed 32-bit integer, which V8 stores unboxed. Returns 0 for paths under
@@ -23,6 +25,36 @@ export const nodeDigest = (path: string, data: Uint8Array | null, stat: Persiste
   if (isLocal(path)) return 0
   const ofPath = crc32OfText(path === '/' ? '' : path)
   return crc32(encodeStat(stat), data === null ? ofPath : extendChecksum(ofPath, data)) | 0
+}
+
+/** Totals over the znodes whose digest depends on the charset, because their path is not ASCII. */
+export interface NonAsciiTotals {
+  readonly count: number
+  /** The sum of their digests with paths in UTF-8. */
+  readonly inUtf8: bigint
+  /** The sum of their digests with paths in ASCII. */
+  readonly inAscii: bigint
+}
+
+export const NO_NON_ASCII: NonAsciiTotals = { count: 0, inUtf8: 0n, inAscii: 0n }
+
+/** Java's ASCII encoder writes one `?` per code point that it cannot encode, also for a surrogate pair. */
+const NON_ASCII_CODE_POINTS = /\P{ASCII}/gu
+
+/** Adds a znode to the totals, or subtracts it if `sign` is −1. Returns the same totals for an ASCII path. */
+export const withNonAscii = (
+  totals: NonAsciiTotals,
+  path: string,
+  { data, stat, digest }: { readonly data: Uint8Array | null; readonly stat: PersistedStat; readonly digest: number },
+  sign: 1 | -1,
+): NonAsciiTotals => {
+  if (isAscii(path) || isLocal(path)) return totals
+  const inAscii = nodeDigest(path.replace(NON_ASCII_CODE_POINTS, '?'), data, stat)
+  return {
+    count: totals.count + sign,
+    inUtf8: totals.inUtf8 + BigInt(sign * (digest >>> 0)),
+    inAscii: totals.inAscii + BigInt(sign * (inAscii >>> 0)),
+  }
 }
 
 // A scratch buffer, reused because every write computes digests.
@@ -57,7 +89,8 @@ interface CachedChecksum {
   readonly after: number
 }
 
-const checksumCache = new WeakMap<Uint8Array, CachedChecksum>()
+/** Holds the two latest checksums, because a non-ASCII path is hashed in two charsets. */
+const checksumCache = new WeakMap<Uint8Array, readonly CachedChecksum[]>()
 
 /**
  * Extends a checksum with the data, using the cache for large data. Creating a child changes the parent's stat and
@@ -65,9 +98,10 @@ const checksumCache = new WeakMap<Uint8Array, CachedChecksum>()
  */
 const extendChecksum = (checksum: number, data: Uint8Array): number => {
   if (data.length < LONG_DATA) return crc32(data, checksum)
-  const known = checksumCache.get(data)
-  if (known?.before === checksum) return known.after
+  const cached = checksumCache.get(data) ?? []
+  const known = cached.find(({ before }) => before === checksum)
+  if (known !== undefined) return known.after
   const after = crc32(data, checksum)
-  checksumCache.set(data, { before: checksum, after })
+  checksumCache.set(data, [{ before: checksum, after }, ...cached.slice(0, 1)])
   return after
 }

@@ -5,11 +5,12 @@
  * modifies the copy in place. One write therefore copies only the znodes on its path, and loading a snapshot copies
  * none. No function recurses, because a path may have thousands of components.
  */
-import { nodeDigest } from './digest.js'
+import { NO_NON_ASCII, nodeDigest, withNonAscii } from './digest.js'
 import { detachString, nameOf, parentOf } from './path.js'
 import * as SortedMaps from './sorted-map.js'
 import { clientStat } from './stat.js'
 import type { Acl } from './acl.js'
+import type { NonAsciiTotals } from './digest.js'
 import type { SortedMap } from './sorted-map.js'
 import type { PersistedStat, Stat } from './stat.js'
 
@@ -40,6 +41,8 @@ export interface Tree {
   readonly approximateDataSize: number
   /** The sum of all znode digests (SM-5). */
   readonly digest: bigint
+  /** The part of the digest that depends on the charset of paths. */
+  readonly nonAscii: NonAsciiTotals
 }
 
 type Mutable<A> = { -readonly [Field in keyof A]: A[Field] }
@@ -99,18 +102,19 @@ const nameAt = (path: string, start: number): string => {
 /** Creates a tree that contains only the root. */
 export const ofRoot = (content: NodeContent): Tree => {
   const root = makeLeaf('', content, 0)
-  return { root, nodeCount: 1, approximateDataSize: lengthOf(root.data), digest: BigInt(root.digest >>> 0) }
+  const digest = BigInt(root.digest >>> 0)
+  return { root, nodeCount: 1, approximateDataSize: lengthOf(root.data), digest, nonAscii: NO_NON_ASCII }
 }
 
 /** Starts a series of changes in constant time. They do not affect the original tree. */
 export const draftOf = (original: Tree): Draft => {
-  const { root, nodeCount, approximateDataSize, digest } = original
-  return { root, nodeCount, approximateDataSize, digest, original, generation: root.generation + 1 }
+  const { root, nodeCount, approximateDataSize, digest, nonAscii } = original
+  return { root, nodeCount, approximateDataSize, digest, nonAscii, original, generation: root.generation + 1 }
 }
 
 /** Returns the changed tree, or the original if nothing was written. The caller must not use the draft afterwards. */
-export const finish = ({ root, nodeCount, approximateDataSize, digest, original }: Draft): Tree =>
-  root === original.root ? original : { root, nodeCount, approximateDataSize, digest }
+export const finish = ({ root, nodeCount, approximateDataSize, digest, nonAscii, original }: Draft): Tree =>
+  root === original.root ? original : { root, nodeCount, approximateDataSize, digest, nonAscii }
 
 /** Adds a znode without children. Returns false if the znode already exists or has no parent. */
 export const insert = (draft: Draft, path: string, content: NodeContent): boolean => {
@@ -137,10 +141,12 @@ export const update = (draft: Draft, path: string, { data, acl, stat }: NodeCont
   draft.approximateDataSize += addedBytes
   // The tree's digest is the sum of all znode digests, read as unsigned. Replace this znode's term.
   draft.digest += BigInt((digest >>> 0) - (node.digest >>> 0))
+  const others = withNonAscii(draft.nonAscii, path, node, -1)
   node.data = data
   node.acl = acl
   node.stat = stat
   node.digest = digest
+  draft.nonAscii = withNonAscii(others, path, node, 1)
 }
 
 /** Removes a znode with its subtree and returns it. Returns `undefined` for the root or a missing znode. */
@@ -222,4 +228,5 @@ const addToTotals = (draft: Draft, path: string, node: Node, sign: 1 | -1): void
   draft.nodeCount += sign
   draft.approximateDataSize += sign * (path.length + lengthOf(node.data))
   draft.digest += BigInt(sign * (node.digest >>> 0))
+  draft.nonAscii = withNonAscii(draft.nonAscii, path, node, sign)
 }

@@ -18,7 +18,8 @@ export const utf8Length = (text: string): number => {
   return length
 }
 
-const isAscii = (text: string): boolean => {
+/** Returns whether all characters of a text are ASCII. */
+export const isAscii = (text: string): boolean => {
   for (let index = 0; index < text.length; index++) if (text.charCodeAt(index) >= 0x80) return false
   return true
 }

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { OPEN } from '../../src/service/acl.js'
 import { apply } from '../../src/service/apply.js'
-import { digestOf, empty, nodeCount, withConfigurationText } from '../../src/service/database.js'
+import { compareDigest, digestOf, empty, nodeCount, withConfigurationText } from '../../src/service/database.js'
 import { crc32, crc32OfText, nodeDigest } from '../../src/service/digest.js'
 import { ZERO_STAT } from '../../src/service/stat.js'
 import type { Database } from '../../src/service/database.js'
@@ -73,6 +73,51 @@ describe('digest', () => {
     expect(nodeDigest('/zookeeper/quota', null, ZERO_STAT)).toBe(0)
     expect(nodeDigest('/zookeeper', null, ZERO_STAT)).not.toBe(0)
     expect(nodeDigest('/', null, ZERO_STAT)).toBe(nodeDigest('', null, ZERO_STAT))
+  })
+})
+
+describe('compareDigest (SM-5)', () => {
+  const create = (database: Database, counter: number, path: string): Database =>
+    after(database, counter, 1000, {
+      type: 'create',
+      path,
+      data: Uint8Array.of(1),
+      acl: OPEN,
+      ephemeral: false,
+      parentCversion: 1,
+    })
+  const database = create(create(empty, 1, '/größe'), 2, '/größe/€\u{1f600}')
+
+  // Apache ZooKeeper 3.9.6 computed these digests for the same tree, with -Dfile.encoding set to each charset.
+  it.each([
+    ['UTF-8', 10691622995n, 'Same'],
+    ['US-ASCII', 8611184322n, 'Same'],
+    ['ISO-8859-1', 5809009978n, 'Unknown'],
+    ['windows-1252', 4637892857n, 'Unknown'],
+    ['GBK', 7432017657n, 'Unknown'],
+  ])('does not call the digest in %s different', (_charset, logged, verdict) => {
+    expect(compareDigest(database, logged)).toBe(verdict)
+  })
+
+  it('reports every mismatch if all paths are ASCII, also after a non-ASCII path was deleted', () => {
+    const changed = after(create(empty, 1, '/ä'), 2, 5, { type: 'setData', path: '/ä', data: null, version: 1 })
+    const deleted = after(changed, 3, 6, { type: 'delete', path: '/ä' })
+    expect(deleted.tree.nonAscii).toEqual(empty.tree.nonAscii)
+    const verdicts = [-1n, 0n, 1n].map((error) => compareDigest(deleted, digestOf(deleted) + error))
+    expect(verdicts).toEqual(['Different', 'Same', 'Different'])
+  })
+
+  it('reports a mismatch that is too large for any charset', () => {
+    const larger = Array.from({ length: 10 }).reduce<Database>(
+      (before, _, index) => create(before, 3 + index, `/${index}`),
+      database,
+    )
+    expect(compareDigest(database, digestOf(larger))).toBe('Different')
+    expect(compareDigest(larger, digestOf(database))).toBe('Different')
+  })
+
+  it('ignores non-ASCII paths under /zookeeper', () => {
+    expect(create(empty, 1, '/zookeeper/quota/ä').tree.nonAscii.count).toBe(0)
   })
 })
 

@@ -144,6 +144,7 @@ export const view = (database: Database): unknown => ({
     .map(([session, { paths, bytes }]) => `${String(session)} ${bytes} ${[...SortedMaps.keys(paths)].sort().join(' ')}`)
     .sort(),
   digest: digestOf(database),
+  nonAscii: database.tree.nonAscii,
   nodeCount: database.tree.nodeCount,
   below: [...subtree('', database.tree.root)]
     .map(([path, { descendantCount, descendantBytes }]) => `${path} ${descendantCount} ${descendantBytes}`)
