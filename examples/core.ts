@@ -51,7 +51,7 @@ const run = (queue: Input[]): void => {
 }
 
 const entries = Sequences.empty<never>()
-const emptyDisk: DurableState<string> = { acceptedEpoch: 0, currentEpoch: 0, base: Zxids.ZERO, entries, trusted: true }
+const emptyDisk: DurableState<string> = { acceptedEpoch: 0, currentEpoch: 0, base: Zxids.ZERO, entries }
 run(ids.map((id) => [id, { kind: 'Started', durable: emptyDisk }]))
 run([[3, { kind: 'Submitted', transaction: 'hello' }]]) // All histories are equal, so the highest id was elected.
 

@@ -60,7 +60,11 @@ const showLog = ({ path, bytes, records, first, last, end }: LogFile): string =>
 /** Returns the lines that say whether a restart would succeed, and which files its recovery would change. */
 const showStart = (start: Start): readonly string[] => {
   if (start.kind === 'Refuses') return [`  restart    would fail: ${start.reason}`]
-  return [...showChanges(start.changes), ...start.warnings.map((warning) => `  warning    ${warning}`)]
+  const outcome =
+    start.kind === 'Starts'
+      ? showChanges(start.changes)
+      : ['  restart    would find an incomplete history, which only the other servers can repair']
+  return [...outcome, ...start.warnings.map((warning) => `  warning    ${warning}`)]
 }
 
 const showChanges = (changes: readonly Change[]): readonly string[] =>

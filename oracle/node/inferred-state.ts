@@ -83,8 +83,14 @@ const applyEvent = <T>(inferred: InferredState<T>, event: Event<T>): InferredSta
 
 const onStarted = <T>(
   peer: Peer<T>,
-  { acceptedEpoch, currentEpoch, base, entries, trusted }: DurableState<T>,
-): Peer<T> => ({ ...peer, acceptedEpoch, currentEpoch, trusted, history: { base, entries, delivered: 0 } })
+  { acceptedEpoch, currentEpoch, base, entries, loss }: DurableState<T>,
+): Peer<T> => ({
+  ...peer,
+  acceptedEpoch,
+  currentEpoch,
+  incomplete: loss && { loss, reports: new Map() },
+  history: { base, entries, delivered: 0 },
+})
 
 /** Updates a learner's phase. LEADERINFO sets the epoch, and SNAP starts a snapshot transfer. */
 const onLeaderMessage = <T>(peer: Peer<T>, from: ServerId, message: QuorumMessage<T>): Peer<T> => {
@@ -312,6 +318,7 @@ const promiseEpoch = <T>(peer: Peer<T>, epoch: Epoch): Peer<T> => {
 const adoptEpoch = <T>(peer: Peer<T>, epoch: Epoch): Peer<T> => ({
   ...peer,
   currentEpoch: epoch,
+  incomplete: undefined,
   role: peer.role.kind === 'Leading' ? { ...peer.role, phase: { kind: 'CollectingAcks', epoch } } : peer.role,
 })
 

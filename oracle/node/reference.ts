@@ -77,11 +77,11 @@ const identity = (name: string): string => name
 
 const eventFromForm = (event: NodeEvent): Event<string> => {
   switch (event.kind) {
-    case 'Started':
-      return {
-        kind: event.kind,
-        durable: { ...event.durable, entries: Sequences.fromArray(event.durable.entries) },
-      }
+    case 'Started': {
+      const { entries, trusted, ...durable } = event.durable
+      const loss = trusted ? undefined : ({ kind: 'Unknown' } as const)
+      return { kind: event.kind, durable: { ...durable, entries: Sequences.fromArray(entries), loss } }
+    }
     case 'Notified':
       return { ...event, notification: notificationFromForm(event.notification) }
     case 'Received':

@@ -2,6 +2,7 @@
  * Hand-written scenarios for cases that random schedules rarely reach, such as faulty peers and invalid disk states.
  */
 import type { Rules } from '../../src/core/rules.js'
+import { UNTRUSTED } from '../../src/core/zxid.js'
 import {
   ackEpoch,
   broadcasting,
@@ -31,8 +32,20 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   'a candidate has weight 0': (rules) =>
     new Server(1, { rules, ensemble: weightless }).receivesVote(3, vote(3, '9:9', 9)).clauses,
   'a candidate is not a voter': (rules) => new Server(1, { rules, observers: [9] }).receivesVote(2, vote(9)).clauses,
-  'the data directory is unexpectedly empty': (rules) =>
-    new Server(1, { rules, disk: { trusted: false } }).receivesVote(2, vote(2)).clauses,
+  'a candidate has an unexpectedly empty data directory': (rules) =>
+    new Server(1, { rules }).receivesVote(2, { ...vote(2), zxid: UNTRUSTED }).clauses,
+  'a damaged server has the reports of two complete voters': (rules) =>
+    damaged(rules, '1:2')
+      .receivesVote(2, vote(2, '1:1', 1))
+      .receivesVote(3, vote(3, '1:2', 1)).clauses,
+  'an incomplete history covers the loss of a damaged server': (rules) =>
+    damaged(rules, '1:2')
+      .receivesVote(2, vote(2, '1:1', 1))
+      .receivesVote(3, vote(3, '1:2')).clauses,
+  'no history covers the loss of a damaged server': (rules) =>
+    damaged(rules, '1:3')
+      .receivesVote(2, vote(2, '1:1', 1))
+      .receivesVote(3, vote(3, '1:2')).clauses,
   'the leader offers an older epoch': (rules) =>
     following({ rules, disk: diskOf(3, 1) }).receives(3, 'leader', leaderInfo(2)).clauses,
   'a learner reports a newer configuration': (rules) =>
@@ -101,6 +114,10 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   },
   'the stored currentEpoch exceeds acceptedEpoch': (rules) => new Server(1, { rules, disk: diskOf(1, 2) }).clauses,
 }
+
+/** Returns server 1 after it has lost its log of epoch 1, with evidence that the log reached `upTo`. */
+const damaged = (rules: Rules, upTo: string): Server =>
+  new Server(1, { rules, disk: { ...diskOf(1, 1), loss: { kind: 'Bounded', upTo: z(upTo) } } })
 
 /**
  * Makes a leader search its on-disk log for a learner that is behind its snapshot, and returns the applied clauses.

@@ -27,7 +27,6 @@ export const emptyDisk: DurableState<never> = {
   currentEpoch: 0,
   base: Zxids.ZERO,
   entries: Sequences.empty(),
-  trusted: true,
 }
 
 /** Returns a configuration with majority quorums and placeholder addresses. */

@@ -37,7 +37,6 @@ export const emptyDisk: DurableState<never> = {
   currentEpoch: 0,
   base: Zxids.ZERO,
   entries: Sequences.empty(),
-  trusted: true,
 }
 
 /** Returns the disk contents after one write becomes durable. Equal contents get an equal memory layout. */
@@ -49,7 +48,7 @@ export const applyWrite = <T>(
     case 'AcceptedEpoch':
       return { ...disk, acceptedEpoch: durable.epoch }
     case 'CurrentEpoch':
-      return { ...disk, currentEpoch: durable.epoch }
+      return { ...disk, currentEpoch: durable.epoch, loss: undefined }
     case 'Append':
       return { ...disk, entries: Sequences.fromArray([...Sequences.toArray(disk.entries), ...durable.entries]) }
     case 'Truncate': {

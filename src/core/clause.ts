@@ -65,6 +65,7 @@ export const clauseIds = [
   'RECV-12',
   'RECV-13',
   'RECV-14',
+  'RECV-15',
   'SM-1',
   'SM-2',
   'SM-3',

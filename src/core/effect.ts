@@ -24,11 +24,23 @@ export interface DurableState<T> {
   readonly base: Zxid
   /** The log entries after `base`, in zxid order. */
   readonly entries: Sequence<Entry<T>>
-  /** False if the data directory was unexpectedly empty (ELEC-10). */
-  readonly trusted: boolean
+  /**
+   * Set if the history may lack transactions that this server has acknowledged (ELEC-10). The caller must report it at
+   * every start until a CurrentEpoch write is durable.
+   */
+  readonly loss?: Loss | undefined
   /** The newest configuration known to be committed, from the snapshot or a Configuration write (RECFG-4). */
   readonly configuration?: Configuration
 }
+
+/** What a server knows about the transactions that it may have lost. */
+export type Loss =
+  /** The storage is empty. The server is either new or has lost everything. */
+  | { readonly kind: 'Empty' }
+  /** The storage is damaged. `upTo` is the highest zxid of which it still holds evidence. */
+  | { readonly kind: 'Bounded'; readonly upTo: Zxid }
+  /** The server has lost data, and nothing shows how much. */
+  | { readonly kind: 'Unknown' }
 
 /** A write to stable storage. */
 export type Durable<T> =

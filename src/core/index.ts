@@ -22,7 +22,7 @@ export { rules } from './rules.js'
 // --- events, effects and messages
 
 export type { Event } from './event.js'
-export type { Durable, DurableState, Effect, ServiceState, Token } from './effect.js'
+export type { Durable, DurableState, Effect, Loss, ServiceState, Token } from './effect.js'
 export type { FoundLog, LogExtent, LogRange } from './log-range.js'
 export type {
   ConnectionSide,

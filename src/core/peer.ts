@@ -46,7 +46,7 @@ export const initial = <T>(config: CoreConfig): Peer<T> => ({
   acceptedEpoch: 0,
   currentEpoch: 0,
   history: Histories.fromBase(Zxids.ZERO),
-  trusted: true,
+  incomplete: undefined,
   round: 0n,
   failedLeaders: NO_FAILED_LEADERS,
   incarnation: 0,
@@ -108,7 +108,7 @@ const onRoleEvent = <T>(config: CoreConfig, peer: Peer<T>, event: RoleEvent<T>):
 
 /** Loads the recovered state and enters LOOKING. Emits `Fatal` if the epochs are inconsistent (RECV-10, RECV-12). */
 const onStarted = <T>(config: CoreConfig, peer: Peer<T>, durable: DurableState<T>): Outcome<T> => {
-  const { acceptedEpoch, currentEpoch, trusted } = durable
+  const { acceptedEpoch, currentEpoch, loss } = durable
   // RECV-10.5
   if (!config.rules.premises['RECV-10.consistent'](acceptedEpoch, currentEpoch)) {
     const reason = `acceptedEpoch ${acceptedEpoch} is less than currentEpoch ${currentEpoch}`
@@ -116,7 +116,8 @@ const onStarted = <T>(config: CoreConfig, peer: Peer<T>, durable: DurableState<T
   }
   const history: Histories.History<T> = { base: durable.base, entries: durable.entries, delivered: 0 }
   const configuration = fromLog(config, newerCommitted(config, config.ensemble, durable.configuration), history)
-  const recovered: Peer<T> = { ...peer, acceptedEpoch, currentEpoch, history, configuration, trusted }
+  const incomplete = loss && { loss, reports: new Map() }
+  const recovered: Peer<T> = { ...peer, acceptedEpoch, currentEpoch, history, configuration, incomplete }
   return become(recovered, { role: 'Looking' }, ['RECV-10', 'RECV-12', 'RECV-13'])
 }
 

@@ -4,7 +4,7 @@
  * The core reads the rules from its configuration. Tools can therefore wrap them to measure coverage or explain a
  * decision, and replace them to inject a bug.
  */
-import { gt } from 'fp-ts/lib/Ord.js'
+import { geq, gt } from 'fp-ts/lib/Ord.js'
 import type { QuorumSystem, ServerId } from './quorum.js'
 import { isQuorum } from './quorum.js'
 import type { LogExtent } from './log-range.js'
@@ -46,9 +46,17 @@ export const premises = {
     isSelf ? round === ownRound : reportsLeading,
   /** The sender and the candidate are both voters. */
   'ELEC-9.voters': (senderVotes: boolean, candidateVotes: boolean): boolean => senderVotes && candidateVotes,
-  /** Neither this server nor the candidate has an unexpectedly empty data directory. */
-  'ELEC-10.trusted': (own: Zxid, offered: Zxid): boolean =>
-    !Zxids.equals(own, Zxids.UNTRUSTED) && !Zxids.equals(offered, Zxids.UNTRUSTED),
+  /** The candidate does not report an unexpectedly empty data directory. */
+  'ELEC-10.trusted': (offered: Zxid): boolean => !Zxids.equals(offered, Zxids.UNTRUSTED),
+  /** The voters that are incomplete or have not reported form no quorum. */
+  'ELEC-10.intersects': (systems: readonly QuorumSystem[], isUncertain: (server: ServerId) => boolean): boolean =>
+    !systems.some((system) => isQuorum(system, isUncertain)),
+  /** Every voter has reported. */
+  'ELEC-10.allReported': (unreported: readonly ServerId[]): boolean => unreported.length === 0,
+  /** The most recent history reaches the last zxid that this server is known to have had. */
+  'ELEC-10.reaches': (best: Zxid, lost: Zxid): boolean => !Zxids.isBefore(best, lost),
+  /** The candidate's history is at least as recent as the one that the reports require. */
+  'ELEC-10.recent': geq(Summaries.Ord),
 
   /** The leader and the registered voters form a quorum. */
   'DISC-2.quorum': isQuorumOfEach,

@@ -1,6 +1,6 @@
 /** The state of one server. Roles and phases are discriminated unions, so invalid combinations do not type-check. */
 import type { Configuration, ServerId } from './configuration.js'
-import type { ServiceState, Token } from './effect.js'
+import type { Loss, ServiceState, Token } from './effect.js'
 import type { History } from './history.js'
 import type { Entry, ServerState } from './message.js'
 import type { Sequence } from './sequence.js'
@@ -24,8 +24,8 @@ export interface Peer<T, R extends Role<T> = Role<T>> {
   readonly currentEpoch: Epoch
   /** The accepted transactions. Invariant: no entry has an epoch above acceptedEpoch. */
   readonly history: History<T>
-  /** False if the data directory was unexpectedly empty. Becomes true when a snapshot is installed (ELEC-10). */
-  readonly trusted: boolean
+  /** Set while the history may lack acknowledged transactions. It ends when the server adopts an epoch (ELEC-10). */
+  readonly incomplete: Incomplete | undefined
 
   // Volatile state, which a restart resets (RECV-13).
   /** The logical clock of leader election. It is unrelated to the epoch. */
@@ -48,6 +48,13 @@ export interface Peer<T, R extends Role<T> = Role<T>> {
   readonly role: R
   /** Whether the server serves clients. It starts serving when its role enters the Broadcasting phase. */
   readonly service: ServiceState
+}
+
+/** The state of a server whose history is incomplete (ELEC-10). */
+export interface Incomplete {
+  readonly loss: Loss
+  /** The latest vote of each other voter in the current or last election. This field is volatile. */
+  readonly reports: ReadonlyMap<ServerId, Vote>
 }
 
 /** The failed leaders, most recent last. This server passes over the `Suspected` and `Unreachable` ones (ELEC-15). */
@@ -77,7 +84,7 @@ export const evolve = <T, R extends Role<T>>(
   acceptedEpoch: peer.acceptedEpoch,
   currentEpoch: peer.currentEpoch,
   history,
-  trusted: peer.trusted,
+  incomplete: peer.incomplete,
   round: peer.round,
   failedLeaders: peer.failedLeaders,
   incarnation: peer.incarnation,

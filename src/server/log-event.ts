@@ -121,14 +121,19 @@ export const LOG_EVENTS = {
     means: 'A disk operation failed, so the server exits. It has acknowledged only durable writes.',
     remedy: 'Free disk space or replace the disk.',
   },
+  'storage.damaged': {
+    level: 'warn',
+    means: 'A file is corrupt or missing. The server is incomplete until a leader repairs it.',
+    remedy: 'Check the disk. Keep the files. See docs/data-directory.md.',
+  },
+  'storage.set-aside': {
+    level: 'warn',
+    means: 'The server kept damaged files, or a replaced incomplete history, under new names.',
+    remedy: 'Delete them once `zab check data` finds that all servers agree.',
+  },
   'disk.empty': {
     level: 'info',
     means: 'The data directory is empty. The server is new or has lost its disk.',
-  },
-  'disk.lost': {
-    level: 'warn',
-    means: 'Only a minority of the voters has data. The ensemble uses the most recent copy.',
-    remedy: 'If disks were lost, check for missing recent writes.',
   },
   'initialize.unsafe': {
     level: 'warn',
@@ -140,22 +145,12 @@ export const LOG_EVENTS = {
     means: 'The server truncated an incomplete last record after a crash. It had not acknowledged that record.',
   },
   'log.removed': { level: 'info', means: 'The server deleted an empty transaction log.' },
-  'log.lost': {
-    level: 'warn',
-    means: 'Committed transactions are missing from the log.',
-    remedy: 'Stop the server and restore the log files.',
-  },
   'log.incomplete': {
     level: 'warn',
     means: 'The snapshots suggest that transaction logs are missing.',
     remedy: 'Stop the server and check dataLogDir.',
   },
-  'epoch.rewritten': { level: 'warn', means: 'A standalone server rewrote a damaged epoch file.' },
-  'epoch.behind': {
-    level: 'warn',
-    means: 'The log contains a newer epoch than the acceptedEpoch file.',
-    remedy: 'See docs/troubleshooting.md.',
-  },
+  'epoch.rewritten': { level: 'warn', means: 'The server restored an epoch file from its checked copy.' },
   'history.dropped': {
     level: 'warn',
     means: 'The server discarded records that the leader does not have.',

@@ -88,9 +88,10 @@ export const updateReadOnlyMode = (turn: Turn, before: Server['peer']): void => 
   })
 }
 
-/** Enters read-only mode if the server is still in the LOOKING state. */
+/** Enters read-only mode if the server is still in the LOOKING state. An incomplete history is never served. */
 export const beginReadOnly = (turn: Turn): void => {
-  if (turn.server.peer.role.kind !== 'Looking') return
+  const { role, incomplete } = turn.server.peer
+  if (role.kind !== 'Looking' || incomplete !== undefined) return
   turn.server.isReadOnly = true
   turn.effects.push({
     kind: 'Log',

@@ -5,12 +5,12 @@
  * The read functions work on a buffer, so callers can stream a file. `scanRecord` classifies the bytes at an offset,
  * and `resynchronize` searches for a valid record after a damaged one.
  *
- * The storage layer handles damage (see the RECV clauses). It truncates a torn last record and rejects a log that has
- * valid records after a damaged one.
+ * The storage layer handles damage (see the RECV clauses).
  */
 import ADLER32 from 'adler-32'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { map } from 'fp-ts/lib/Either.js'
+import { toBigInt, type Zxid, zxid } from '../core/zxid.js'
 import type { WireError } from './error.js'
 import type { Codec, Writer } from './jute.js'
 import { ignored, int, intAt, literal, long, struct } from './jute.js'
@@ -37,6 +37,20 @@ const header = fileHeader(0x5a4b4c47, 0n)
 
 /** Writes the header of a log file. */
 export const encodeLogHeader = (writer: Writer): void => header.write(writer, {})
+
+/**
+ * ZooKeeper writes a database id of zero into each header, and never reads it. This implementation stores the preceding
+ * zxid there if a file starts an epoch, because the counters cannot show that the previous epoch is whole (RECV-15).
+ */
+const DATABASE_ID_OFFSET = 8
+
+/** Stores the zxid that precedes the first record in an encoded file header. */
+export const setPreviousZxid = (bytes: Uint8Array, previous: Zxid): void =>
+  new DataView(bytes.buffer, bytes.byteOffset).setBigUint64(DATABASE_ID_OFFSET, toBigInt(previous))
+
+/** Returns the zxid that `setPreviousZxid` stored in a file header, or ZERO. */
+export const previousZxidIn = (bytes: Uint8Array): Zxid =>
+  zxid(intAt(bytes, DATABASE_ID_OFFSET), intAt(bytes, DATABASE_ID_OFFSET + 4) >>> 0)
 
 /** Returns the offset of the first record, or Left if the file header is invalid. */
 export const decodeLogHeader = (bytes: Uint8Array): Either<WireError, number> =>

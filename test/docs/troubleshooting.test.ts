@@ -8,6 +8,8 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import type { Log } from '../../src/shell/runtime/log.js'
 import { exitCode } from '../../src/shell/runtime/limits.js'
 import { startServer, type RunningServer } from '../../src/shell/server/running-server.js'
+import { writeEpochs } from '../../src/shell/storage/epoch-files.js'
+import { nodeFileSystem } from '../../src/shell/storage/file-system.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import { zxid } from '../../src/core/zxid.js'
 import { entry, open } from '../shell/storage/support/harness.js'
@@ -42,8 +44,13 @@ const shell = (name: string, variables: Readonly<Record<string, string>> = {}): 
   return stdout
 }
 
-const acceptedEpochFile = (): string => join(directory, 'version-2', 'acceptedEpoch')
-const currentEpochFile = (): string => join(directory, 'version-2', 'currentEpoch')
+/** Stores epochs as a server does after a forged message. */
+const storeEpochs = (acceptedEpoch: number, currentEpoch: number): Promise<void> =>
+  writeEpochs(
+    { fileSystem: nodeFileSystem, dataDirectory: join(directory, 'version-2') },
+    { acceptedEpoch, currentEpoch },
+    ['acceptedEpoch', 'currentEpoch'],
+  )
 
 /** Returns the bytes of a log file with one createSession record. */
 const logOf = async (at: Zxid): Promise<Uint8Array> => {
@@ -63,15 +70,13 @@ const logOf = async (at: Zxid): Promise<Uint8Array> => {
 const start = async (): Promise<{
   readonly server: RunningServer
   readonly lines: Mailbox<string>
-  readonly warnings: readonly string[]
 }> => {
   const lines = new Mailbox<string>()
-  const warnings: string[] = []
   const log: Log = {
     info: (text, event) => {
       if (event === 'election.leads') lines.put(tagged(text, event))
     },
-    warn: (text, event) => warnings.push(tagged(text, event)),
+    warn: () => undefined,
     error: (text, event) => lines.put(tagged(text, event)),
   }
   const configuration = configurationIn(directory)
@@ -79,7 +84,7 @@ const start = async (): Promise<{
   const members = configuration.ensemble.members.map((member) => ({ ...member, quorumPort, electionPort }))
   const started = await startServer({ ...configuration, ensemble: { ...configuration.ensemble, members } }, log)
   if (E.isLeft(started)) throw new Error(`exit code ${started.left}: ${lines.waiting.join('; ')}`)
-  return { server: started.right, lines, warnings }
+  return { server: started.right, lines }
 }
 
 const runUntilElected = async (): Promise<string> => {
@@ -93,7 +98,7 @@ describe('an ensemble with exhausted epochs', () => {
   it('stops with a link to the docs, and elects a leader after the documented repair', async () => {
     expect(await runUntilElected()).toMatch(eventLine('election.leads', 1))
     expect(await runUntilElected()).toMatch(eventLine('election.leads', 2))
-    await writeFile(acceptedEpochFile(), '2147483646')
+    await storeEpochs(2147483646, 2)
 
     const { server, lines } = await start()
     expect(await lines.next()).toMatch(eventLine('server.fails', 2147483646, 'docs/troubleshooting.md'))
@@ -106,20 +111,15 @@ describe('an ensemble with exhausted epochs', () => {
     expect(await runUntilElected()).toMatch(eventLine('election.leads', 3))
   })
 
-  it('recovers if currentEpoch is exhausted too, and warns if the epoch is reset below that of the log', async () => {
+  it('recovers if currentEpoch is exhausted too, even if the epoch is reset below that of the log', async () => {
     expect(await runUntilElected()).toMatch(eventLine('election.leads', 1))
-    const end = '2147483646'
-    await Promise.all([acceptedEpochFile(), currentEpochFile()].map((file) => writeFile(file, end)))
+    await storeEpochs(2147483646, 2147483646)
     const { server, lines } = await start()
     expect(await lines.next()).toMatch(eventLine('server.fails', 2147483646, 'docs/troubleshooting.md'))
     expect(await server.ended).toBe(exitCode.fatal)
 
     await writeFile(join(directory, 'version-2', 'log.700000001'), await logOf(zxid(7, 1)))
     shell('writeBoth', { EPOCH: '1' })
-    const wrong = await start()
-    expect(wrong.warnings).toContainEqual(expect.stringMatching(eventLine('epoch.behind', 'acceptedEpoch', 1, 7)))
-    await wrong.server.stop()
-    shell('writeBoth', { EPOCH: '7' })
     expect(await runUntilElected()).toMatch(eventLine('election.leads', 8))
   })
 })

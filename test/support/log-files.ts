@@ -6,7 +6,7 @@ import { Writer } from '../../src/wire/jute.js'
 import type { ServerProcess } from './server-process.js'
 
 /** Returns the server's log files, oldest first. */
-const logsOf = (server: ServerProcess): readonly string[] => {
+export const logsOf = (server: ServerProcess): readonly string[] => {
   const directory = join(server.dataDirectory, 'version-2')
   return readdirSync(directory)
     .filter((name) => name.startsWith('log.'))

@@ -123,8 +123,7 @@ export const recover = (contents: Contents, replayWindow: number): Recovered => 
   const { acceptedEpoch, currentEpoch, configuration, log } = contents
   const { zxid: base, database } = newestSnapshot(contents)
   const suffix = log.slice(indexAfter(log, base))
-  // `trusted` is false only for an unexpectedly empty disk. The simulator handles that case in disk-loss.ts instead.
-  const epochs = { acceptedEpoch, currentEpoch, trusted: true }
+  const epochs = { acceptedEpoch, currentEpoch }
   const metadata = configuration === undefined ? epochs : { ...epochs, configuration }
   const count = countToApply(suffix, replayWindow)
   if (count === 0) return { durable: { ...metadata, base, entries: Sequences.fromArray(suffix) }, database }

@@ -33,12 +33,12 @@ export const readEffects = <T>(
 const eventToForm = <T>(config: CoreConfig, event: Event<T>, nameOf: (transaction: T) => string): NodeEvent => {
   switch (event.kind) {
     case 'Started': {
-      const { acceptedEpoch, currentEpoch, base, entries, trusted } = event.durable
+      const { acceptedEpoch, currentEpoch, base, entries, loss } = event.durable
       const log = Sequences.toArray(entries).map((entry) => entryWith(entry, nameOf))
       return {
         kind: event.kind,
         config: configToForm(config),
-        durable: { acceptedEpoch, currentEpoch, base, entries: log, trusted },
+        durable: { acceptedEpoch, currentEpoch, base, entries: log, trusted: loss === undefined },
       }
     }
     case 'Notified':

@@ -31,8 +31,12 @@ export interface Diagnosis {
 
 /** The predicted outcome of starting a server from the directory. */
 export type Start =
-  /** `warnings` holds the messages that the server would log. */
-  | { readonly kind: 'Starts'; readonly changes: readonly Change[]; readonly warnings: readonly string[] }
+  /** `warnings` holds the messages that the server would log. An incomplete server needs its peers (ELEC-10). */
+  | {
+      readonly kind: 'Starts' | 'StartsIncomplete'
+      readonly changes: readonly Change[]
+      readonly warnings: readonly string[]
+    }
   | { readonly kind: 'Refuses'; readonly reason: string }
 
 /** Diagnoses a directory without modifying it. Rejects with a StorageFailure if the directory is unreadable. */
@@ -66,7 +70,9 @@ const tryStart = async ({ dataDirectory, directory }: Location): Promise<Start> 
     )
     const incomplete = missingLogWarning(directory, recovered)
     if (incomplete !== undefined) warnings.push(incomplete)
-    return { kind: 'Starts', changes: fileSystem.changes(), warnings }
+    const { loss } = recovered.durable
+    const isIncomplete = recovered.damage.length > 0 || (loss !== undefined && recovered.durable.currentEpoch > 0)
+    return { kind: isIncomplete ? 'StartsIncomplete' : 'Starts', changes: fileSystem.changes(), warnings }
   } catch (thrown) {
     if (!(thrown instanceof StorageFailure)) throw thrown
     return { kind: 'Refuses', reason: showStorageError(thrown.error) }

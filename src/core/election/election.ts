@@ -8,7 +8,6 @@ import { pipe } from 'fp-ts/lib/function.js'
 import type { ServerId } from '../configuration.js'
 import type { Effect } from '../effect.js'
 import type { CoreConfig } from '../config.js'
-import { lastZxid } from '../history.js'
 import { allVoters, isVotingMember, quorumSystems } from '../membership.js'
 import type { Notification } from '../message.js'
 import { isEnabled } from '../reconfiguration.js'
@@ -17,7 +16,7 @@ import type { Outcome } from '../step.js'
 import { andThen, become, outcome, roleFor, stay } from '../step.js'
 import type { Round, Vote } from '../vote.js'
 import * as Votes from '../vote.js'
-import { UNTRUSTED } from '../zxid.js'
+import { canVoteFor, recordReport, voteForSelf, withoutReports } from './incomplete.js'
 import { onDecidedPeer } from './join.js'
 import { notifyOne, notifyVoters } from './notify.js'
 import { adoptConfiguration, shouldReplyToNonVoter, weightOfCandidate } from './reconfiguration.js'
@@ -41,7 +40,7 @@ export const startElection = <T>(config: CoreConfig, peer: Peer<T>, waiting: Loo
     finalizing: false,
     waiting,
   }
-  const state: Peer<T> = { ...peer, round, role }
+  const state: Peer<T> = { ...withoutReports(peer), round, role }
   const started = outcome(
     state,
     [
@@ -55,10 +54,7 @@ export const startElection = <T>(config: CoreConfig, peer: Peer<T>, waiting: Loo
 }
 
 /** Returns this server's initial vote (ELEC-1, ELEC-10). */
-const ownVote = <T>(peer: Peer<T>): Vote =>
-  isVotingMember(peer, peer.self)
-    ? { leader: peer.self, zxid: peer.trusted ? lastZxid(peer.history) : UNTRUSTED, peerEpoch: peer.currentEpoch }
-    : Votes.MINIMAL_VOTE
+const ownVote = <T>(peer: Peer<T>): Vote => (isVotingMember(peer, peer.self) ? voteForSelf(peer) : Votes.MINIMAL_VOTE)
 
 /** Adds this server's current vote to `votes` if this server is a voter. */
 const recordOwnVote = <T>(
@@ -105,12 +101,13 @@ const onVote = <T>(config: CoreConfig, peer: Peer<T>, from: ServerId, notificati
   // Ignore a vote for a non-voter. `true` stands for the sender, which is known to be a voter here.
   if (!mayBeUnknown && !premises['ELEC-9.voters'](true, isVotingMember(peer, notification.vote.leader)))
     return stay(peer, ['ELEC-9'])
+  const informed = recordReport(peer, role, from, notification)
   switch (notification.state) {
     case 'LOOKING':
-      return onLookingPeer(config, peer, role, from, notification)
+      return onLookingPeer(config, informed, role, from, notification)
     case 'FOLLOWING':
     case 'LEADING':
-      return onDecidedPeer(config, peer, role, from, notification)
+      return onDecidedPeer(config, informed, role, from, notification)
     case 'OBSERVING':
       return stay(peer)
   }
@@ -131,8 +128,8 @@ const onLookingPeer = <T>(
     return isVotingMember(peer, peer.self)
       ? outcome(peer, notifyOne(config, peer, from), ['ELEC-4'])
       : stay(peer, ['ELEC-4'])
-  // ELEC-10: a server that unexpectedly lost its data reports zxid −1. It neither votes nor is voted for.
-  if (!premises['ELEC-10.trusted'](ownVote(peer).zxid, notification.vote.zxid)) return stay(peer, ['ELEC-10'])
+  // ELEC-10: a server that unexpectedly lost its data reports zxid −1. It is never voted for.
+  if (!premises['ELEC-10.trusted'](notification.vote.zxid)) return stay(peer, ['ELEC-10'])
   return countVote(config, peer, role, from, notification)
 }
 
@@ -152,8 +149,9 @@ const countVote = <T>(
   const current = isLater ? ownVote(peer) : role.proposal
   const kept = isLater ? new Map<ServerId, RecordedVote>() : role.received
   // ELEC-4.3, ELEC-15.2: adopt a better vote, unless its candidate recently failed to lead.
-  const isBetter = premises['ELEC-3.better'](vote, current, weightOfCandidate(config, peer, vote.leader))
-  const proposal = isBetter && !isSuspected(peer, vote.leader) ? vote : current
+  // An incomplete server also reconsiders the votes that it could not support before this report (ELEC-10).
+  const offered = peer.incomplete === undefined ? [vote] : [...[...kept.values()].map((each) => each.vote), vote]
+  const proposal = offered.reduce((best, each) => (shouldAdopt(config, peer, each, best) ? each : best), current)
   // ELEC-4.4: record this server's vote and the sender's.
   const received = new Map([
     ...recordOwnVote(inRound, kept, proposal, inRound.round),
@@ -167,6 +165,12 @@ const countVote = <T>(
     : repeatVote(config, peer, role, from, notification)
   return tryFinalize(config, outcome({ ...inRound, role: next }, effects, ['ELEC-3', 'ELEC-4']), next)
 }
+
+/** Returns whether this server switches from its `current` vote to the `offered` one (ELEC-3). */
+const shouldAdopt = <T>(config: CoreConfig, peer: Peer<T>, offered: Vote, current: Vote): boolean =>
+  config.rules.premises['ELEC-3.better'](offered, current, weightOfCandidate(config, peer, offered.leader)) &&
+  !isSuspected(peer, offered.leader) &&
+  canVoteFor(config.rules, peer, offered)
 
 /** Sends this voter's unchanged vote again, but only to a sender that has missed it (ELEC-4). */
 const repeatVote = <T>(
@@ -215,6 +219,8 @@ const SHORT_RESEND_FACTOR = 4
  */
 const tryFinalize = <T>(config: CoreConfig, before: Outcome<T>, role: Looking): Outcome<T> => {
   const peer = before.state
+  if (!canVoteFor(config.rules, peer, role.proposal))
+    return outcome(peer, before.effects, [...before.clauses, 'ELEC-10'])
   const agrees = agreesWithProposal(role, peer.round)
   const voters = allVoters(peer)
   // ELEC-5.1: a unanimous vote is final unless a reconfiguration could reveal another candidate.
@@ -240,7 +246,9 @@ const agreesWithProposal =
 
 /** Ends the election when finalizeWait expires, if a quorum still agrees with this server's vote (ELEC-5.3). */
 export const onFinalize = <T>(config: CoreConfig, peer: Peer<T>, role: Looking): Outcome<T> =>
-  role.finalizing && config.rules.premises['ELEC-5.quorum'](quorumSystems(peer), agreesWithProposal(role, peer.round))
+  role.finalizing &&
+  config.rules.premises['ELEC-5.quorum'](quorumSystems(peer), agreesWithProposal(role, peer.round)) &&
+  canVoteFor(config.rules, peer, role.proposal)
     ? decide(stay(peer), role.proposal)
     : stay({ ...peer, role: { ...role, finalizing: false } })
 

@@ -4,7 +4,7 @@ import type { ServerId } from '../configuration.js'
 import type { CoreConfig } from '../config.js'
 import { electionWeight, isVotingMember, quorumSystems } from '../membership.js'
 import type { Notification } from '../message.js'
-import { areSame } from '../quorum.js'
+import { areSame, isQuorum } from '../quorum.js'
 import { activate, isEnabled } from '../reconfiguration.js'
 import type { Peer } from '../state.js'
 import type { Outcome } from '../step.js'
@@ -27,6 +27,9 @@ export const adoptConfiguration = <T>(
     !config.rules.premises['RECFG-7.newer'](configuration.version, committed.version)
   )
     return stay(peer)
+  // ELEC-10: as the only voter, an incomplete server would elect itself, although the sender may have its lost data.
+  if (peer.incomplete !== undefined && isQuorum(configuration.quorums, (id) => id === peer.self))
+    return stay(peer, ['ELEC-10'])
   const systems = quorumSystems(peer)
   return pipe(
     // RECFG-7.1

@@ -5,6 +5,7 @@
 import { pipe } from 'fp-ts/lib/function.js'
 import type { ServerId } from '../configuration.js'
 import type { CoreConfig } from '../config.js'
+import { summaryOf, voteForSelf } from '../election/incomplete.js'
 import { isKnownMember, isVotingMember, quorumSystems } from '../membership.js'
 import { lastZxid } from '../history.js'
 import { runPlan } from '../plan.js'
@@ -30,7 +31,10 @@ export const startLeading = <T>(
   const role: Leading = {
     kind: 'Leading',
     finalVote,
-    summary: { currentEpoch: peer.currentEpoch, lastZxid: lastZxid(peer.history) },
+    summary:
+      peer.incomplete === undefined
+        ? { currentEpoch: peer.currentEpoch, lastZxid: lastZxid(peer.history) }
+        : summaryOf(voteForSelf(peer)),
     phase: { kind: 'CollectingEpochs' },
     learners: [],
     // The end of the initial history, which commits when this leader is established.
@@ -234,7 +238,7 @@ export const adoptEpoch = <T>(config: CoreConfig, peer: Leader<T>, epoch: Zxids.
   runPlan(peer, config.rules.plans['DISC-6'], next, {
     // DISC-6.1: persist currentEpoch.
     persistCurrentEpoch: (leader, completion) =>
-      persist({ ...leader, currentEpoch: epoch }, { kind: 'CurrentEpoch', epoch }, completion),
+      persist({ ...leader, currentEpoch: epoch, incomplete: undefined }, { kind: 'CurrentEpoch', epoch }, completion),
     // DISC-6.2: count the leader toward the NEWLEADER quorum.
     acknowledge: (leader) => startSynchronization(config, leader, epoch),
   })

@@ -1,10 +1,12 @@
 /** Phase 1, discovery, at a learner: connects to the leader and promises its epoch (DISC-1, DISC-4). */
 import type { CoreConfig } from '../config.js'
 import type { Effect } from '../effect.js'
+import { canSupport, voteForSelf } from '../election/incomplete.js'
 import { lastZxid } from '../history.js'
 import { isVotingMember } from '../membership.js'
 import { learnerRoleOf } from '../reconfiguration.js'
 import { runPlan } from '../plan.js'
+import type { Rules } from '../rules.js'
 import type { FinalVote, Learning, LearnerPhase, Peer } from '../state.js'
 import type { Outcome } from '../step.js'
 import { outcome, persist, stay } from '../step.js'
@@ -87,8 +89,9 @@ export const onReconnectTimer = <T>(peer: LearnerPeer<T>): Outcome<T, Learning<T
 export const onLeaderInfo = <T>(config: CoreConfig, peer: LearnerPeer<T>, epoch: Epoch): Outcome<T, Learning<T>> => {
   const { premises } = config.rules
   if (peer.role.phase.kind !== 'AwaitingLeaderInfo') return abandon(peer, ['DISC-4'])
-  // DISC-4.1: a new promise. Report the real currentEpoch.
-  if (premises['DISC-4.newer'](epoch, peer.acceptedEpoch)) return startPromise(config, peer, epoch, peer.currentEpoch)
+  // DISC-4.1: a new promise. Report the currentEpoch that this server votes with.
+  if (premises['DISC-4.newer'](epoch, peer.acceptedEpoch))
+    return startPromise(config, peer, epoch, voteForSelf(peer).peerEpoch)
   // DISC-4.2: a repeated promise. Report −1, so that the leader does not count it toward its quorum.
   if (premises['DISC-4.same'](epoch, peer.acceptedEpoch)) return startPromise(config, peer, epoch, -1)
   // DISC-4.3: this server has promised a later epoch, so the leader is stale.
@@ -120,14 +123,17 @@ export const promiseEpoch = <T>(
     persistAcceptedEpoch: (learner, completion) =>
       persist({ ...learner, acceptedEpoch: epoch }, { kind: 'AcceptedEpoch', epoch }, completion),
     // DISC-4.5: send ACKEPOCH.
-    acknowledge: (learner) => outcome(learner, [ackEpoch(learner, reported)], ['DISC-4', 'RECV-2']),
+    acknowledge: (learner) => outcome(learner, [ackEpoch(rules, learner, reported)], ['DISC-4', 'RECV-2']),
     afterwards: (learner) => stay(withPhase(learner, { kind: 'AwaitingSync', epoch })),
   })
 
-/** Returns the effect that sends ACKEPOCH. A server that may have lost its data reports the sentinel UNTRUSTED. */
-const ackEpoch = <T>(peer: LearnerPeer<T>, currentEpoch: Epoch): Effect<T> =>
+/**
+ * Returns the effect that sends ACKEPOCH. An incomplete server that could not vote for this leader reports UNTRUSTED.
+ * The leader then does not count its promise, and sends it a snapshot (ELEC-10.4).
+ */
+const ackEpoch = <T>(rules: Rules, peer: LearnerPeer<T>, currentEpoch: Epoch): Effect<T> =>
   sendToLeader(peer, {
     type: 'ACKEPOCH',
     currentEpoch,
-    lastZxid: peer.trusted ? lastZxid(peer.history) : UNTRUSTED,
+    lastZxid: canSupport(rules, peer, peer.role.finalVote.vote) ? lastZxid(peer.history) : UNTRUSTED,
   })

@@ -196,9 +196,9 @@ export const acceptHistory = <T>(
   return runPlan(peer, config.rules.plans['SYNC-2'], next, {
     // SYNC-2.1: persist the history.
     persistHistory: (learner, completion) => adoptHistory(config, learner, phase, completion),
-    // SYNC-2.2: persist currentEpoch.
+    // SYNC-2.2: persist currentEpoch. The history is now complete, whatever this server had lost (ELEC-10.5).
     persistCurrentEpoch: (learner, completion) =>
-      persist({ ...learner, currentEpoch: epoch }, { kind: 'CurrentEpoch', epoch }, completion),
+      persist({ ...learner, currentEpoch: epoch, incomplete: undefined }, { kind: 'CurrentEpoch', epoch }, completion),
     // SYNC-2.3: acknowledge NEWLEADER.
     acknowledge: (learner) =>
       outcome(
@@ -232,11 +232,7 @@ const adoptHistory = <T>(
   if (snapshot === undefined)
     return persist({ ...adopted, history, configuration }, { kind: 'Append', entries: committed }, completion)
   return pipe(
-    outcome(
-      { ...adopted, history, configuration, trusted: true },
-      [{ kind: 'InstallSnapshot', zxid: snapshot }],
-      ['SYNC-8'],
-    ),
+    outcome({ ...adopted, history, configuration }, [{ kind: 'InstallSnapshot', zxid: snapshot }], ['SYNC-8']),
     andThen((learner) => persist(learner, { kind: 'Snapshot', zxid: snapshot, entries: committed }, completion)),
   )
 }

@@ -10,10 +10,9 @@ import { isAfter, toHex } from '../../core/zxid.js'
 import type { LogEvent } from '../../server/log-event.js'
 import { apply } from '../../service/apply.js'
 import type { Database } from '../../service/database.js'
-import { digestOf } from '../../service/database.js'
 import { withFile } from '../storage/file-system.js'
-import { recover, type Recovered, showMissingLog } from '../storage/recovery.js'
-import { filesOf } from '../storage/names.js'
+import { recover, type Recovered, showAbsentLog } from '../storage/recovery.js'
+import { filesOf, INCOMPLETE } from '../storage/names.js'
 import { LOG_RECORD_OVERHEAD } from '../../wire/log.js'
 
 /** A server's directories as the source of a backup. */
@@ -33,23 +32,32 @@ export const readDirectory = async (source: DirectorySource): Promise<Database> 
   const { dataDirectory, directory } = location
   const fileSystem = readOnlyFiles()
   const reported: string[] = []
-  // Recovery reports evidence of missing writes through its log. Collect those lines, and forward other warnings.
+  // Collect the evidence of missing writes, and forward other warnings.
   const log = (level: string, text: string, event: LogEvent): void => {
-    if (event === 'log.lost' || event === 'snapshot.differs') reported.push(text)
+    if (event === 'storage.damaged' || event === 'snapshot.differs') reported.push(text)
     else if (level !== 'info') warn(text)
   }
   // List the files first, because a running server may create another log during recovery.
   const names = await fileSystem.list(directory)
   const recovered = await recover(
     { fileSystem, dataDirectory, directory, log },
-    { autocreate: true, decidesAlone: true },
+    { autocreate: true, decidesAlone: true, keepsMismatch: true },
   )
   if (recovered.found.state !== 'History')
     throw new Error(`${dataDirectory}: there is no snapshot. ${NAME_BOTH_DIRECTORIES}`)
-  const { database, mismatch } = applyLog(directory, recovered)
+  const database = toArray(recovered.durable.entries).reduce(
+    (state, entry) => apply(state, entry).database,
+    recovered.database,
+  )
   const truncated = await Promise.all(fileSystem.changes().map(findTruncation))
   const unread = findUnreadLog(directory, names, database.lastProcessed)
-  const evidence = [findMissingLog(location, recovered), ...reported, ...truncated, unread, mismatch]
+  const evidence = [
+    findMissingLog(location, recovered),
+    ...reported,
+    findRecordedLoss(location, recovered, database),
+    ...truncated,
+    unread,
+  ]
   const problems = evidence.filter((problem) => problem !== undefined)
   reportProblems(source, problems, database.lastProcessed)
   return database
@@ -76,11 +84,11 @@ const reportProblems = (
  */
 const findMissingLog = (
   { directory, isLogDirectoryAssumed }: Location,
-  { missingLog }: Recovered,
+  { absentLog }: Recovered,
 ): string | undefined => {
   // The `committedZxid` file can be a few seconds old. Newer transactions may therefore exist in another log directory.
-  const isExpected = missingLog?.kind === 'Absent' && missingLog.isNoted && isLogDirectoryAssumed !== true
-  return missingLog === undefined || isExpected ? undefined : showMissingLog(directory, missingLog)
+  const isExpected = absentLog?.isNoted === true && isLogDirectoryAssumed !== true
+  return absentLog === undefined || isExpected ? undefined : showAbsentLog(directory, absentLog)
 }
 
 /**
@@ -96,22 +104,15 @@ const findUnreadLog = (directory: string, names: readonly string[], end: Zxid): 
     : `${path.join(directory, name)}: this log begins after ${toHex(end)}, but it is empty, truncated or renamed, so writes may be missing`
 }
 
-/** Replays the log and verifies the last digest. Zxids alone cannot reveal a missing log at the end of an epoch. */
-const applyLog = (
-  directory: string,
-  recovered: Recovered,
-): { readonly database: Database; readonly mismatch: string | undefined } => {
-  const entries = toArray(recovered.durable.entries)
-  const checked = entries.findLast(({ transaction }) => transaction.digest !== undefined)
-  let { database } = recovered
-  let mismatch: string | undefined
-  for (const entry of entries) {
-    database = apply(database, entry).database
-    if (entry === checked && entry.transaction.digest !== digestOf(database))
-      mismatch = `${directory}: the state does not match the digest of transaction ${toHex(entry.zxid)}, so a log may be missing`
-  }
-  return { database, mismatch }
-}
+/** Describes a loss that the server recorded at an earlier start, and has not repaired yet. */
+const findRecordedLoss = (
+  { dataDirectory }: Location,
+  { damage, durable: { loss } }: Recovered,
+  { lastProcessed }: Database,
+): string | undefined =>
+  damage.length === 0 && (loss?.kind === 'Unknown' || (loss?.kind === 'Bounded' && isAfter(loss.upTo, lastProcessed)))
+    ? `${path.join(dataDirectory, INCOMPLETE)}: the server has recorded that its history is incomplete`
+    : undefined
 
 /** A record starts with an 8-byte checksum, followed by the length of its payload. */
 const LENGTH_OFFSET = 8

@@ -4,6 +4,8 @@
  * A configuration error must not make an ensemble member run alone. The member may lack writes that the other servers
  * have. Its new epoch would overwrite those writes when it rejoins the ensemble.
  */
+import type { Loss } from '../../core/effect.js'
+import { last } from '../../core/sequence.js'
 import { type Either, left, right } from 'fp-ts/lib/Either.js'
 import type { Configuration, Member, ServerId } from '../../core/configuration.js'
 import { isQuorum, type QuorumSystem, votersOf } from '../../core/quorum.js'
@@ -17,6 +19,8 @@ import { ensembleProperties } from '../../service/configuration/ensemble.js'
 import type { Log } from '../runtime/log.js'
 
 export interface Membership {
+  /** What the history may lack under this membership (ELEC-10). */
+  readonly loss: Loss | undefined
   /** The membership to store in the `lastEnsemble` file. */
   readonly mark: LastEnsemble
   /**
@@ -38,7 +42,7 @@ export interface Refusal {
 /** Returns the membership to run with, or a Left that explains why the server must not start and how to fix it. */
 export const checkMembership = (
   configuration: StartConfiguration,
-  { durable, found }: Pick<Recovered, 'durable' | 'found'>,
+  { damage, durable, found }: Pick<Recovered, 'damage' | 'durable' | 'found'>,
 ): Either<Refusal, Membership> => {
   // `now` is the membership that this start would use, and `before` is the one that last used this data.
   const now = effective(configuration, durable.configuration)
@@ -47,13 +51,37 @@ export const checkMembership = (
   if (!isAlone) {
     // `startAlone` is the operator's override for running alone. It must not stay set on a server that has peers.
     if (configuration.startAlone) return left({ reason: NOT_ALONE, code: exitCode.misconfigured })
-    return right(membershipWithPeers(before, now))
+    return right({
+      ...membershipWithPeers(before, now),
+      loss: durable.loss ?? lossByGrowth(configuration, before, now, durable),
+    })
   }
-  // An untrusted directory is empty and may have lost its data. A server without peers has no way to restore it.
-  if (!durable.trusted) return left({ reason: emptyDirectoryError(configuration), code: exitCode.fatal })
+  // A server without peers has no way to restore lost data.
+  const { loss } = durable
+  if (loss?.kind === 'Unknown' && found.state === 'Empty' && damage.length === 0)
+    return left({ reason: emptyDirectoryError(configuration), code: exitCode.fatal })
+  if (loss?.kind === 'Unknown' || (loss?.kind === 'Bounded' && Zxids.isAfter(loss.upTo, endOf(durable))))
+    return left({ reason: lostDataError(configuration, damage, endOf(durable)), code: exitCode.storage })
   const problem = configuration.startAlone ? undefined : checkFormerMember(configuration, before, found.acceptedEpoch)
   if (problem !== undefined) return left({ reason: problem, code: exitCode.fatal })
-  return right(membershipAlone(configuration, now, durable.acceptedEpoch))
+  return right({ ...membershipAlone(configuration, now, durable.acceptedEpoch), loss })
+}
+
+const endOf = ({ base, entries }: Recovered['durable']): Zxids.Zxid => last(entries)?.zxid ?? base
+
+/**
+ * Marks the history as incomplete if the voters that zoo.cfg has added are a quorum by themselves. They are empty, and
+ * would take a complete server as proof that they have lost data. Instead, all voters now compare histories (ELEC-10).
+ */
+const lossByGrowth = (
+  { self }: StartConfiguration,
+  before: LastEnsemble | undefined,
+  now: Configuration,
+  durable: Recovered['durable'],
+): Loss | undefined => {
+  if (before === undefined) return undefined
+  const former = before.kind === 'Alone' ? [self] : votersOf(before.configuration.quorums)
+  return isQuorum(now.quorums, (id) => !former.includes(id)) ? { kind: 'Bounded', upTo: endOf(durable) } : undefined
 }
 
 /** Returns an error message if the data belongs to an ensemble with other voters. */
@@ -70,7 +98,7 @@ const checkFormerMember = (
 }
 
 /** Returns the membership of a server that needs peers for a quorum. Warns if a change of voters can lose writes. */
-const membershipWithPeers = (before: LastEnsemble | undefined, now: Configuration): Membership => {
+const membershipWithPeers = (before: LastEnsemble | undefined, now: Configuration): Omit<Membership, 'loss'> => {
   const canLoseWrites = before?.kind === 'Ensemble' && hasDisjointQuorums(before.configuration.quorums, now.quorums)
   return {
     mark: { kind: 'Ensemble', configuration: now },
@@ -88,7 +116,7 @@ const membershipAlone = (
   configuration: StartConfiguration,
   now: Configuration,
   acceptedEpoch: Zxids.Epoch,
-): Membership => {
+): Omit<Membership, 'loss'> => {
   const { reconfigEnabled, standalone, startAlone } = configuration
   const replacesStored = isForcedAlone(configuration) && reconfigEnabled && !standalone
   return {
@@ -176,6 +204,11 @@ const formerMemberError = ({ dataDir }: StartConfiguration, others: readonly Ser
 const emptyDirectoryError = ({ dataDir, dataLogDir }: StartConfiguration): string =>
   `${dataDir} is empty, db.autocreate is false, and there is no other server to get the data from. Remedy: if this is a ` +
   `new server, create the empty file ${dataLogDir}/initialize; otherwise restore a backup`
+
+const lostDataError = ({ dataDir }: StartConfiguration, damage: readonly string[], end: Zxids.Zxid): string =>
+  `${damage[0] ?? `${dataDir} is marked as incomplete`}. Acknowledged writes after ${toHex(end)} may be lost, and there is no ` +
+  'other server to get them from. Remedy: restore the missing files, or check that dataLogDir is mounted. To continue ' +
+  `without those writes, run "touch ${dataDir}/initialize" and restart. The server then keeps the damaged files aside`
 
 const votersChangedWarning = (before: readonly ServerId[], now: Configuration): string =>
   `the voters changed from ${before.join(', ')} to ${votersOf(now.quorums).join(', ')}. Old and new quorums may not ` +

@@ -28,12 +28,12 @@ import { showStorageError } from '../storage/error.js'
 import { nodeFileSystem } from '../storage/file-system.js'
 import { adminViewOf } from './admin-view.js'
 import { type AuditFile, openAuditFile } from './audit-file.js'
-import { BootstrapGate } from './bootstrap-gate.js'
 import { type CommittedRecorder, startCommittedRecorder } from './committed-recorder.js'
 import { makeEngine, type ServerEngine } from './engine.js'
 import { engineConfigOf } from './engine-config.js'
 import { type HandOver, makeHandOver } from './hand-over.js'
 import { type HttpPorts, openHttpPorts } from './http-ports.js'
+import { describeIncomplete, makeOverrideCheck } from './incomplete-history.js'
 import { showConfiguration, warnIfOutdated } from './membership.js'
 import { listenOnPorts, makePorts, type PortName, type ServerPorts } from './ports.js'
 import { ProtocolMeters } from './protocol-meters.js'
@@ -102,7 +102,8 @@ class Shell {
   private readonly engine: ServerEngine
   private readonly transports: Transports
   private readonly ports: ServerPorts
-  private readonly gate: BootstrapGate
+  /** Set if the `initialize` file declared this empty server new. */
+  private readonly checkOverride: ReturnType<typeof makeOverrideCheck> | undefined
   private readonly handOver: HandOver
   private readonly waiting: WaitReporter
   private readonly committed: CommittedRecorder
@@ -149,16 +150,14 @@ class Shell {
       respondToWord: makeFourLetterHandler(words, this.administered),
       isServing: () => this.isServing(),
     })
-    this.gate = new BootstrapGate({
-      dataDir,
-      isInitialized: found.isInitialized,
-      startedEmpty: durable.currentEpoch === 0,
-      peer: () => engine.server().peer,
-      deliver: (from, notification) => this.deliverNotification(from, notification),
-      log,
-    })
+    if (found.isInitialized && durable.currentEpoch === 0)
+      this.checkOverride = makeOverrideCheck(dataDir, engine.server().peer, log)
     this.handOver = makeHandOver(engine, turn, (to, notification) => this.notify(to, notification))
-    this.waiting = makeWaitReporter(() => this.gate.describeWait() ?? describeWait(engine.server()), log, showStatus)
+    this.waiting = makeWaitReporter(
+      () => describeIncomplete(dataDir, engine.server().peer) ?? describeWait(engine.server()),
+      log,
+      showStatus,
+    )
     this.committed = startCommittedRecorder(engine.server, (zxid) => data.disk.noteCommitted(zxid))
     if (auditFile !== undefined) this.audit = openAuditFile(auditFile, log)
     if (zooCfgToRewrite !== undefined)
@@ -180,9 +179,9 @@ class Shell {
     const failure = await (this.ending ??
       listenOnPorts({ ...this.ports, configuration, log, transports }, listeners, stopping))
     if (failure !== undefined) return left(await this.shutDown(failure))
-    const { durable, database, applied } = data.disk.recovered
+    const { database, applied } = data.disk.recovered
     this.waiting.changed({ kind: 'NotServing' })
-    engine.dispatch({ kind: 'Started', durable, database, applied })
+    engine.dispatch({ kind: 'Started', durable: data.durable, database, applied })
     // Open the HTTP ports last, so that they never expose a server that has not started.
     const host = { administered, config, configuration, log, statistics, transports, turn }
     const http = await openHttpPorts({ ...host, server: engine.server, count: () => this.sampleCounters() })
@@ -244,6 +243,7 @@ class Shell {
         return this.audit?.write(effect.entries)
       case 'Log': {
         const [level, text, event] = effect.line
+        if (event === 'data.differs') disk.noteDifference(this.engine.server().lastProcessed)
         return logAtLevel(this.log)(level, text, event)
       }
       case 'HistoriesDiffer':
@@ -295,7 +295,7 @@ class Shell {
     this.ports.election.send(to, encodeNotification(notification, this.config.configurationText))
   }
 
-  /** Decodes an election message. It goes to the shutdown logic, and through the bootstrap gate to the core. */
+  /** Decodes an election message. It goes to the shutdown logic and to the core. */
   private receiveNotification(from: ServerId, payload: Uint8Array): void {
     const notification = decodeNotification(payload)
     if (isLeft(notification)) {
@@ -303,7 +303,8 @@ class Shell {
       return this.log.warn(`ignoring an invalid notification from server ${from}: ${reason}`, 'notification.refused')
     }
     this.handOver.onNotification(from, notification.right)
-    this.gate.receive(from, notification.right)
+    this.checkOverride?.(from, notification.right.vote)
+    this.deliverNotification(from, notification.right)
   }
 
   /** Passes an election message to the core. Stops the server if the result endangers former standalone data. */
@@ -316,14 +317,10 @@ class Shell {
 
   // --- Monitoring
 
-  /**
-   * False for a leader with `leaderServes=no`. Also false if read-only mode is enabled and the server has never
-   * synchronized, because clients must not read its tree.
-   */
+  /** False for a leader with `leaderServes=no`. */
   private isServing(): boolean {
-    const { leaderServes, readOnlyMode, standalone } = this.configuration
-    const isLeader = this.engine.server().service.kind === 'Leader'
-    return standalone || ((leaderServes || !isLeader) && !(readOnlyMode && this.gate.isActive()))
+    const { leaderServes, standalone } = this.configuration
+    return standalone || leaderServes || this.engine.server().service.kind !== 'Leader'
   }
 
   private view(): AdminView {

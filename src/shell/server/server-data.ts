@@ -1,6 +1,8 @@
 /** Opens this server's storage and verifies that the data belongs to the configured ensemble. */
 import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
+import type { DurableState } from '../../core/effect.js'
 import { isQuorum } from '../../core/quorum.js'
+import type { Transaction } from '../../service/transaction.js'
 import type { StartConfiguration } from '../configuration/start-configuration.js'
 import { exitCode } from '../runtime/limits.js'
 import { type Log, logAtLevel } from '../runtime/log.js'
@@ -13,6 +15,8 @@ import { isStandaloneDataInEnsemble } from './standalone-guard.js'
 
 export interface ServerData {
   readonly disk: Storage
+  /** The state that the core starts with. */
+  readonly durable: DurableState<Transaction>
   /** The membership for the `lastEnsemble` file. With `isMarkedLater`, it is written when the server starts serving. */
   readonly mark: LastEnsemble
   readonly isMarkedLater: boolean
@@ -72,11 +76,12 @@ const settleMembership = async (
 ): Promise<Either<number, Omit<ServerData, 'disk' | 'listen'>>> => {
   const membership = checkMembership(configuration, disk.recovered)
   if (isLeft(membership)) {
-    log.error(`refusing to start: ${membership.left.reason}`, 'membership.refused')
-    return left(membership.left.code)
+    const { code, reason } = membership.left
+    log.error(`refusing to start: ${reason}`, code === exitCode.storage ? 'storage.refused' : 'membership.refused')
+    return left(code)
   }
   logMembership(configuration, disk.recovered, membership.right, log)
-  const { forced, mark } = membership.right
+  const { forced, loss, mark } = membership.right
   const hasStandaloneData = isStandaloneDataInEnsemble(disk.recovered, mark)
   const isMarkedLater = membership.right.isMarkedLater || hasStandaloneData
   const marked = isMarkedLater ? right(undefined) : await disk.markEnsemble(mark, forced)
@@ -84,7 +89,7 @@ const settleMembership = async (
     log.error(`storage failed: ${showStorageError(marked.left)}`, 'storage.failed')
     return left(exitCode.storage)
   }
-  return right({ mark, isMarkedLater, hasStandaloneData })
+  return right({ durable: { ...disk.recovered.durable, loss }, mark, isMarkedLater, hasStandaloneData })
 }
 
 /** Logs a change of voters, and an ensemble member's empty data directory. */

@@ -17,7 +17,7 @@ import { makeRecordBatch } from './log-writer.js'
 import type { WindowLimits } from './replay-window.js'
 import { showStorageError, StorageFailure, toStorageError } from './error.js'
 import { type LogDirectory, planTruncation, truncateLogs } from './logs.js'
-import { fileName, filesOf, type NamedFile } from './names.js'
+import { DATA_DIFFERS, fileName, filesOf, INCOMPLETE, type NamedFile } from './names.js'
 import {
   contentEnd,
   isSnapshotName,
@@ -125,10 +125,7 @@ export const finishInstall = async (directories: Directories): Promise<void> => 
   if (installed !== undefined) {
     // After a restart, the rename may be visible but not durable. Sync it before deleting anything.
     await fileSystem.syncDirectory(dataDirectory)
-    for (const { name } of filesOf('log', await fileSystem.list(directory))) {
-      await fileSystem.remove(path.join(directory, name))
-    }
-    for (const name of names.filter(isSnapshotName)) await fileSystem.remove(path.join(dataDirectory, name))
+    await removeHistory(directories, names)
     // Old records must not reappear after the snapshot gets its final name.
     await fileSystem.syncDirectory(directory)
     await fileSystem.syncDirectory(dataDirectory)
@@ -141,6 +138,45 @@ export const finishInstall = async (directories: Directories): Promise<void> => 
   for (const { name, zxid } of logs)
     await fileSystem.rename(path.join(directory, name), path.join(directory, fileName('log', zxid)))
   await fileSystem.syncDirectory(directory)
+}
+
+/**
+ * Removes all logs and snapshots. Those of an incomplete history are kept aside, because they may hold the last copy of
+ * a transaction (RECV-15.3). `names` lists the data directory.
+ */
+const removeHistory = async (directories: Directories, names: readonly string[]): Promise<void> => {
+  const { fileSystem, dataDirectory, directory } = directories
+  const snapshots = names.filter(isSnapshotName)
+  const logs = filesOf('log', await fileSystem.list(directory)).map(({ name }) => name)
+  if (names.includes(INCOMPLETE)) await setAside(directories, snapshots, logs)
+  else {
+    for (const name of logs) await fileSystem.remove(path.join(directory, name))
+    for (const name of snapshots) await fileSystem.remove(path.join(dataDirectory, name))
+  }
+  if (names.includes(DATA_DIFFERS)) await fileSystem.remove(path.join(dataDirectory, DATA_DIFFERS))
+}
+
+/** Renames files of the data and log directories to `damaged-N.NAME`, with an unused N. No server reads or purges them. */
+export const setAside = async (
+  { fileSystem, dataDirectory, directory, log }: Directories,
+  dataFiles: readonly string[],
+  logFiles: readonly string[],
+): Promise<void> => {
+  const files = [
+    ...dataFiles.map((name) => [dataDirectory, name] as const),
+    ...logFiles.map((name) => [directory, name] as const),
+  ]
+  if (files.length === 0) return
+  const names = [...(await fileSystem.list(dataDirectory)), ...(await fileSystem.list(directory))]
+  const used = names.reduce(
+    (highest, name) => Math.max(highest, Number(/^damaged-(\d{1,9})\./.exec(name)?.[1] ?? 0)),
+    0,
+  )
+  const prefix = `damaged-${used + 1}`
+  for (const [parent, name] of files)
+    await fileSystem.rename(path.join(parent, name), path.join(parent, `${prefix}.${name}`))
+  const patterns = new Set(files.map(([parent]) => path.join(parent, `${prefix}.*`)))
+  log('warn', `kept the damaged or replaced files as ${[...patterns].join(' and ')}`, 'storage.set-aside')
 }
 
 /** Deletes partially written files and any snapshot installation that did not reach its commit point. */

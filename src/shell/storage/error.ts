@@ -2,17 +2,26 @@
 import type { Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
 
-export type StorageError =
-  /** A system call failed. `code` is the errno name, such as ENOSPC, EIO or EACCES. */
+/** A system call failed. `code` is the errno name, such as ENOSPC, EIO or EACCES. */
+interface IoError {
+  readonly kind: 'Io'
+  readonly operation: string
+  readonly path: string
+  readonly code: string
+  readonly reason: string
+}
+
+/** An error in the content of a file. Recovery continues with an incomplete history (RECV-15). */
+export type Damage =
+  | IoError
+  /** A log record is invalid. `hasLostSector` is true if an interrupted write to several sectors can explain that. */
   | {
-      readonly kind: 'Io'
-      readonly operation: string
+      readonly kind: 'CorruptLog'
       readonly path: string
-      readonly code: string
+      readonly offset: number
       readonly reason: string
+      readonly hasLostSector?: boolean
     }
-  /** A log record is corrupt in a way that a crash cannot explain. */
-  | { readonly kind: 'CorruptLog'; readonly path: string; readonly offset: number; readonly reason: string }
   /** Records are missing or out of order. */
   | {
       readonly kind: 'BrokenHistory'
@@ -21,19 +30,10 @@ export type StorageError =
       readonly previous: Zxid
       readonly zxid: Zxid
     }
-  /** The history ends before the last zxid recorded as committed. `path` is the `committedZxid` file. */
-  | { readonly kind: 'LostEnd'; readonly path: string; readonly end: Zxid; readonly committed: Zxid }
-  | { readonly kind: 'LogWithoutSnapshot'; readonly directory: string; readonly log: string }
-  | { readonly kind: 'NoValidSnapshot'; readonly directory: string; readonly reasons: readonly string[] }
-  | { readonly kind: 'BadEpochFile'; readonly path: string; readonly text: string }
-  | { readonly kind: 'BadConfigurationFile'; readonly path: string; readonly reason: string }
-  | { readonly kind: 'BadEnsembleFile'; readonly path: string; readonly reason: string }
-  | {
-      readonly kind: 'EpochsContradict'
-      readonly directory: string
-      readonly acceptedEpoch: number
-      readonly currentEpoch: number
-    }
+  | { readonly kind: 'CorruptFile'; readonly path: string; readonly reason: string }
+
+export type StorageError =
+  | Damage
   /** dataDir and dataLogDir differ, and a log or snapshot is in the wrong one. */
   | { readonly kind: 'MisplacedFile'; readonly path: string }
   | { readonly kind: 'Locked'; readonly path: string }
@@ -59,49 +59,43 @@ export const toStorageError = (thrown: unknown): StorageError =>
     ? thrown.error
     : { kind: 'Misused', reason: thrown instanceof Error ? (thrown.stack ?? thrown.message) : String(thrown) }
 
-const REJOIN =
-  "if the other servers are healthy, move this server's version-2 directories aside (keep myid) and restart it " +
-  'to resynchronize from the leader. Otherwise restore a backup, or see docs/data-directory.md'
+/** True if the content of a file caused the failure. Other I/O errors, such as missing permissions, need an operator. */
+export const isDamage = (thrown: unknown): thrown is StorageFailure & { readonly error: Damage } => {
+  if (!(thrown instanceof StorageFailure)) return false
+  const { error } = thrown
+  if (error.kind !== 'Io') return ['CorruptLog', 'BrokenHistory', 'CorruptFile'].includes(error.kind)
+  // File systems report a failed checksum as EBADMSG, and corrupt metadata as EUCLEAN.
+  return ['open', 'read'].includes(error.operation) && ['EIO', 'EISDIR', 'EBADMSG', 'EUCLEAN'].includes(error.code)
+}
+
+/** Formats damage as one line with the location and the reason. */
+export const showDamage = (error: Damage): string => {
+  switch (error.kind) {
+    case 'Io':
+      return `${error.path}: ${error.operation} failed: ${error.code}: ${error.reason}`
+    case 'CorruptLog':
+      return `${error.path}: offset ${error.offset}: corrupt record: ${error.reason}`
+    case 'BrokenHistory':
+      return (
+        `${error.path}: offset ${error.offset}: record ${Zxids.toHex(error.zxid)} does not follow ${Zxids.toHex(error.previous)}: ` +
+        'records are missing or out of order'
+      )
+    case 'CorruptFile':
+      return `${error.path}: corrupt file: ${error.reason}`
+  }
+}
+
+const RESTART = 'restart the server, which then checks its files. See docs/data-directory.md'
 
 /** Formats an error as one line with the location, the reason and the remedy. */
 export const showStorageError = (error: StorageError): string => {
   switch (error.kind) {
     case 'Io':
-      return `${error.path}: ${error.operation} failed: ${error.code}: ${error.reason}. ${remedyFor(error.code)}`
+      return `${showDamage(error)}. ${remedyFor(error.code)}`
     case 'CorruptLog':
-      return `${error.path}: offset ${error.offset}: corrupt record: ${error.reason}. Remedy: ${REJOIN}`
     case 'BrokenHistory':
-      return (
-        `${error.path}: offset ${error.offset}: record ${Zxids.toHex(error.zxid)} does not follow ${Zxids.toHex(error.previous)}: ` +
-        `records are missing or out of order. Remedy: ${REJOIN}`
-      )
-    case 'LostEnd':
-      return (
-        `${error.path}: ${showLostEnd(error.committed, error.end)}. Remedy: restore the missing files. Or, ${REJOIN}. ` +
-        'To start without those transactions, delete the committedZxid file'
-      )
-    case 'LogWithoutSnapshot':
-      return (
-        `${error.directory}: found a transaction log (${error.log}) but no snapshot, so earlier transactions may be missing. ` +
-        `Remedy: restore the snapshot. Or, ${REJOIN}. For data from ZooKeeper before 3.5, ` +
-        'start once with snapshot.trust.empty=true'
-      )
-    case 'NoValidSnapshot':
-      return `${error.directory}: no valid snapshot: ${error.reasons.join('; ')}. Remedy: ${REJOIN}`
-    case 'BadEpochFile':
-      return `${error.path}: invalid epoch ${JSON.stringify(error.text)}. Remedy: ${REJOIN}`
-    case 'BadConfigurationFile':
-      return `${error.path}: corrupt configuration file: ${error.reason}. Remedy: ${REJOIN}`
-    case 'BadEnsembleFile':
-      return (
-        `${error.path}: corrupt membership file: ${error.reason}. Remedy: check that zoo.cfg lists the servers ` +
-        'that share this data, then delete the corrupt file. The server recreates it at startup'
-      )
-    case 'EpochsContradict':
-      return (
-        `${error.directory}: acceptedEpoch ${error.acceptedEpoch} is less than currentEpoch ${error.currentEpoch}: ` +
-        `an epoch file is stale or corrupt. Remedy: ${REJOIN}`
-      )
+    case 'CorruptFile':
+      return `${showDamage(error)}. Remedy: ${RESTART}`
     case 'MisplacedFile':
       return (
         `${error.path}: the file is in the wrong directory, because dataDir and dataLogDir differ. ` +
@@ -121,19 +115,11 @@ export const showStorageError = (error: StorageError): string => {
         'uses the directory, then restart the server'
       )
     case 'CannotTruncate':
-      return `cannot truncate the history after ${Zxids.toHex(error.zxid)}: ${error.reason}. Remedy: ${REJOIN}`
+      return `cannot truncate the history after ${Zxids.toHex(error.zxid)}: ${error.reason}. Remedy: ${RESTART}`
     case 'Misused':
       return `internal error: ${error.reason}`
   }
 }
-
-/** Removes the remedy from a message of `showStorageError`. */
-export const withoutRemedy = (message: string): string => message.replace(/\. Remedy: .*$/, '')
-
-/** Describes a history that ends before the recorded committed zxid. */
-export const showLostEnd = (committed: Zxid, end: Zxid): string =>
-  `transactions up to ${Zxids.toHex(committed)} were committed, but the history ends at ${Zxids.toHex(end)}. Acknowledged writes ` +
-  'may be lost. Files are missing, or a volume is not mounted'
 
 /** Returns advice for the operator, given an errno name such as ENOSPC. */
 export const remedyFor = (code: string): string => {

@@ -7,7 +7,16 @@
 import { isLeft } from 'fp-ts/lib/Either.js'
 import type { Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
-import { decodeLogHeader, LOG_HEADER_SIZE, LOG_RECORD_OVERHEAD, type LogScan, scanRecord } from '../../wire/log.js'
+import {
+  decodeLogHeader,
+  LOG_HEADER_SIZE,
+  LOG_RECORD_OVERHEAD,
+  type LogScan,
+  MAXIMUM_LOG_PAYLOAD,
+  previousZxidIn,
+  resynchronize,
+  scanRecord,
+} from '../../wire/log.js'
 import { intAt } from '../../wire/jute.js'
 import { limits } from '../runtime/limits.js'
 import { StorageFailure } from './error.js'
@@ -54,7 +63,7 @@ export const scanLog = async (file: File, onRecord: (record: ScannedRecord) => b
   if (from > 0) return scanRecords(file, size, window, from, onRecord)
   const header = await window(0, LOG_HEADER_SIZE)
   // If the first write was torn, the header is short or still zero. Test the last byte of the version, which precedes
-  // the database id and is the last nonzero byte of a complete header.
+  // the database id and is never zero in a complete header.
   if (header.length < LOG_HEADER_SIZE || header[LOG_HEADER_SIZE - 1 - DATABASE_ID_SIZE] === 0) {
     return endAt(file, size, 0)
   }
@@ -119,7 +128,7 @@ const scanWindow = (
   }
 }
 
-/** A file header ends with an 8-byte database id of zero, which directly follows the version. */
+/** A file header ends with an 8-byte database id, which directly follows the version. */
 const DATABASE_ID_SIZE = 8
 
 /** In a transaction header the zxid follows session id (8 bytes) and cxid (4 bytes). */
@@ -140,24 +149,58 @@ const endAt = async (file: File, size: number, offset: number): Promise<LogEnd> 
     case 'Torn':
       return { kind: 'Torn', offset, reason: tail.reason }
     case 'Damaged':
-      throw new StorageFailure({ kind: 'CorruptLog', path: file.path, offset, reason: tail.reason })
+      throw new StorageFailure({
+        ...{ kind: 'CorruptLog', path: file.path, offset, reason: tail.reason },
+        hasLostSector: tail.hasLostSector && rest.length <= limits.syncBytes + MAXIMUM_LOG_PAYLOAD,
+      })
   }
+}
+
+/**
+ * Returns the last zxid that a damaged file held, or undefined if its end has no valid record. Bytes after the last
+ * valid record count as one more record.
+ */
+export const lastZxidIn = async (file: File): Promise<Zxid | undefined> => {
+  const end = await endOfContent(file, 0, await file.size())
+  const bytes = new Uint8Array(Math.min(end, 2 * MAXIMUM_LOG_PAYLOAD))
+  await file.read(bytes, bytes.length, end - bytes.length)
+  let last: { readonly zxid: Zxid; readonly next: number } | undefined
+  // Each search reads the whole buffer, so a file with many invalid records is read only in part.
+  for (let searches = 0, at = resynchronize(bytes, 0); at !== undefined && searches < MAX_SEARCHES; searches += 1) {
+    for (let scan = scanRecord(bytes, at, true); scan.kind === 'Record'; scan = scanRecord(bytes, scan.next, true))
+      last = { zxid: zxidOf(scan.payload), next: scan.next }
+    at = resynchronize(bytes, Math.max(at + 1, last?.next ?? 0))
+  }
+  return last !== undefined && last.next < bytes.length ? Zxids.next(last.zxid) : last?.zxid
+}
+
+const MAX_SEARCHES = 256
+
+/** Returns the zxid that precedes the file's first record, or ZERO if its header does not say. */
+export const previousZxidOf = async (file: File): Promise<Zxid> => {
+  const header = new Uint8Array(LOG_HEADER_SIZE)
+  await file.read(header, header.length, 0)
+  return previousZxidIn(header)
 }
 
 /** Reads from `offset` to the last non-zero byte. Returns undefined if that exceeds MAX_TAIL_BYTES. */
 const readTail = async (file: File, offset: number, size: number): Promise<Uint8Array | undefined> => {
-  const chunk = new Uint8Array(Math.min(WINDOW_BYTES, size - offset))
-  // The length of the tail without its trailing zeros.
-  let used = 0
-  for (let position = offset; position < size && used <= MAX_TAIL_BYTES; position += WINDOW_BYTES) {
-    const length = await file.read(chunk, Math.min(chunk.length, size - position), position)
-    const lastUsed = lastNonZero(chunk, length)
-    if (lastUsed >= 0) used = position - offset + lastUsed + 1
-  }
-  if (used > MAX_TAIL_BYTES) return undefined
-  const tail = new Uint8Array(used)
-  await file.read(tail, used, offset)
+  const length = (await endOfContent(file, offset, size)) - offset
+  if (length > MAX_TAIL_BYTES) return undefined
+  const tail = new Uint8Array(length)
+  await file.read(tail, length, offset)
   return tail
+}
+
+/** Returns the position after the last non-zero byte between `offset` and `size`, or `offset` if all are zero. */
+const endOfContent = async (file: File, offset: number, size: number): Promise<number> => {
+  const chunk = new Uint8Array(Math.min(WINDOW_BYTES, size - offset))
+  for (let end = size; end > offset; end -= chunk.length) {
+    const start = Math.max(offset, end - chunk.length)
+    const lastUsed = lastNonZero(chunk, await file.read(chunk, end - start, start))
+    if (lastUsed >= 0) return start + lastUsed + 1
+  }
+  return offset
 }
 
 const ZEROS = Buffer.alloc(WINDOW_BYTES)

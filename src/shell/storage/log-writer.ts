@@ -6,7 +6,7 @@
 import * as path from 'node:path'
 import type { Zxid } from '../../core/zxid.js'
 import { Writer } from '../../wire/jute.js'
-import { encodeLogHeader, encodeLogRecord, LOG_HEADER_SIZE } from '../../wire/log.js'
+import { encodeLogHeader, encodeLogRecord, LOG_HEADER_SIZE, setPreviousZxid } from '../../wire/log.js'
 import { limits } from '../runtime/limits.js'
 import type { File, FileSystem } from './file-system.js'
 import { fileName } from './names.js'
@@ -59,8 +59,8 @@ export interface LogWriterOptions {
 }
 
 export interface LogWriter {
-  /** Writes the batch and, with `forceSync`, makes it durable. `first` is the zxid of its first record. */
-  readonly append: (batch: RecordBatch, first: Zxid) => Promise<void>
+  /** Writes the batch and, with `forceSync`, makes it durable. Its first record is `first`, and follows `previous`. */
+  readonly append: (batch: RecordBatch, first: Zxid, previous: Zxid) => Promise<void>
   /** Closes the current file. The next append starts a new one. */
   readonly roll: () => Promise<void>
 }
@@ -93,12 +93,13 @@ class FileLogWriter implements LogWriter {
     private readonly statistics: StorageStatistics,
   ) {}
 
-  /** Writes the batch and, with `forceSync`, makes it durable. `first` is the zxid of its first record. */
-  async append(batch: RecordBatch, first: Zxid): Promise<void> {
+  /** Writes the batch and, with `forceSync`, makes it durable. Its first record is `first`, and follows `previous`. */
+  async append(batch: RecordBatch, first: Zxid, previous: Zxid): Promise<void> {
     const { directory, forceSync } = this.options
     const isNewFile = this.current === undefined
     const log = (this.current ??= await this.createLog(first))
     const bytes = isNewFile ? batch.withHeader() : batch.records()
+    if (isNewFile && first.epoch > previous.epoch) setPreviousZxid(bytes, previous)
     if (this.needsPreallocation(log, bytes.length)) await this.preallocate(log, bytes.length)
     await this.write(log, bytes)
     await this.sync(log.file)

@@ -4,9 +4,11 @@ import * as path from 'node:path'
 import { isNext } from '../../core/history.js'
 import type { Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
-import { StorageFailure } from './error.js'
-import { type FileSystem, removeDurably, withFile } from './file-system.js'
-import { type LogEnd, scanLog, type ScannedRecord } from './log-reader.js'
+import { LOG_HEADER_SIZE } from '../../wire/log.js'
+import { limits } from '../runtime/limits.js'
+import { type Damage, isDamage, StorageFailure } from './error.js'
+import { type File, type FileSystem, removeDurably, withFile } from './file-system.js'
+import { lastZxidIn, type LogEnd, previousZxidOf, scanLog, type ScannedRecord } from './log-reader.js'
 import { filesOf, type NamedFile } from './names.js'
 
 export interface LogDirectory {
@@ -28,43 +30,78 @@ export interface ReplayedLogs {
   readonly last: Zxid
   /** False if the logs are absent or end before `base`. */
   readonly reachesBase: boolean
-  /** Truncates torn tails and fsyncs the logs (RECV-11, RECV-12). */
+  /** The damage that ended the replay. `isTornBatch` is true if a crash during the last write can explain it. */
+  readonly failure: { readonly error: Damage; readonly isTornBatch: boolean } | undefined
+  /** Truncates torn tails and makes the logs durable (RECV-11, RECV-12). Must not be called after a failure. */
   readonly repairTails: () => Promise<void>
 }
 
-/** Passes every record after `base` to `onRecord`, in order. Rejects if a record is corrupt or missing. */
+/** Passes every record after `base` to `onRecord`, in order, until a record is corrupt or missing. */
 export const replayLogs = async (
   logs: LogDirectory,
   base: Zxid,
   onRecord: (record: ScannedRecord) => void,
 ): Promise<ReplayedLogs> => {
   let reachesBase = false
+  let failure: ReplayedLogs['failure']
   const history = makeHistory(base)
   const ends: FileEnd[] = []
-  for (const { name } of logsAfter(base, await logs.fileSystem.list(logs.directory))) {
-    const location = path.join(logs.directory, name)
-    let isEmpty = true
-    const end = await withFile(logs.fileSystem, location, (file) =>
-      scanLog(file, (record) => {
-        isEmpty = false
-        reachesBase ||= !Zxids.isBefore(record.zxid, base)
-        if (history.add(record)) onRecord(record)
-        return true
-      }),
-    )
-    ends.push({ location, end, isEmpty })
+  const files = logsAfter(base, await logs.fileSystem.list(logs.directory))
+  for (const file of files) {
+    try {
+      const end = await replayFile(logs, file, history, onRecord)
+      reachesBase ||= end.last !== undefined && !Zxids.isBefore(end.last.zxid, base)
+      ends.push(end)
+    } catch (thrown) {
+      if (!isDamage(thrown)) throw thrown
+      const { error } = thrown
+      failure = { error, isTornBatch: file === files.at(-1) && error.kind === 'CorruptLog' && !!error.hasLostSector }
+      break
+    }
   }
   const repairTails = async (): Promise<void> => {
-    for (const end of ends) await repairTail(logs, end)
+    const newest = ends.findLast(({ last }) => last !== undefined)
+    for (const end of ends) await repairTail(logs, end, end === newest)
     await logs.fileSystem.syncDirectory(logs.directory)
   }
-  return { last: history.last(), reachesBase, repairTails }
+  return { last: history.last(), reachesBase, failure, repairTails }
 }
 
 interface FileEnd {
   readonly location: string
   readonly end: LogEnd
-  readonly isEmpty: boolean
+  /** The last valid record, if the file has one. */
+  readonly last: Pick<ScannedRecord, 'zxid' | 'offset'> | undefined
+}
+
+/** Adds the records of one file to the history. Rejects with a StorageFailure if they do not continue it. */
+const replayFile = (
+  { fileSystem, directory }: LogDirectory,
+  { name, zxid }: NamedFile,
+  history: ReadHistory,
+  onRecord: (record: ScannedRecord) => void,
+): Promise<FileEnd> =>
+  withFile(fileSystem, path.join(directory, name), async (file) => {
+    const previous = history.last()
+    if (Zxids.isAfter(await previousZxidOf(file), previous) && Zxids.isAfter(zxid, previous))
+      throw new StorageFailure({ kind: 'BrokenHistory', path: file.path, offset: 0, previous, zxid })
+    let last: ScannedRecord | undefined
+    const end = await scanLog(file, (record) => {
+      last = record
+      if (history.add(record)) onRecord(record)
+      return true
+    })
+    return { location: file.path, end, last: last && { zxid: last.zxid, offset: last.offset } }
+  })
+
+/** Returns the last zxid that the logs held, despite any damage. Undefined if the newest log is unreadable. */
+export const lastLoggedZxid = async ({ fileSystem, directory }: LogDirectory): Promise<Zxid | undefined> => {
+  const newest = filesOf('log', await fileSystem.list(directory)).at(-1)
+  if (newest === undefined) return undefined
+  return withFile(fileSystem, path.join(directory, newest.name), lastZxidIn).catch((thrown: unknown) => {
+    if (!isDamage(thrown)) throw thrown
+    return undefined
+  })
 }
 
 interface ReadHistory {
@@ -100,7 +137,7 @@ export const makeHistory = (base: Zxid): ReadHistory => {
 }
 
 /** Truncates a torn record and fsyncs the file. Deletes a file without records, so that its name can be reused. */
-const repairTail = async (logs: LogDirectory, { location, end, isEmpty }: FileEnd): Promise<void> => {
+const repairTail = async (logs: LogDirectory, { location, end, last }: FileEnd, isNewest: boolean): Promise<void> => {
   if (end.kind === 'Torn') {
     logs.log(
       'warn',
@@ -108,14 +145,24 @@ const repairTail = async (logs: LogDirectory, { location, end, isEmpty }: FileEn
       'log.torn',
     )
   }
-  if (isEmpty) {
+  if (last === undefined) {
     logs.log('info', `${location}: deleting this log file because it has no records`, 'log.removed')
     return logs.fileSystem.remove(location)
   }
   await withFile(logs.fileSystem, location, async (file) => {
     if (end.kind === 'Torn') await file.truncate(end.offset)
+    if (isNewest) await rewrite(file, Math.max(0, last.offset - limits.syncBytes - LOG_HEADER_SIZE), end.offset)
     await file.sync()
   })
+}
+
+/**
+ * Writes a range of the file again, so that the next fsync stores it (RECV-12). After a failed fsync, Linux keeps the
+ * last batch readable in its cache, but treats it as already written.
+ */
+const rewrite = async (file: File, from: number, to: number): Promise<void> => {
+  const bytes = new Uint8Array(to - from)
+  await file.write(bytes, await file.read(bytes, bytes.length, from), from)
 }
 
 /** The file changes that truncate the history at a given zxid. */

@@ -6,7 +6,6 @@
  */
 import * as fs from 'node:fs'
 import * as path from 'node:path'
-import { StorageFailure } from './error.js'
 import { attempt, type File, type FileSystem, ioFailure, transfer } from './file-system.js'
 
 /** A change that the overlay recorded instead of applying it to the disk. */
@@ -91,7 +90,7 @@ const openExisting = async (overlay: Overlay, location: string): Promise<File> =
   return entry.kind === 'OnDisk' ? openOnDisk(overlay, location, entry) : openInMemory(location, entry)
 }
 
-/** Opens a real file through the overlay. A truncation only changes its apparent size, and writes are rejected. */
+/** Opens a real file through the overlay. A truncation only changes its apparent size, and writes are ignored. */
 const openOnDisk = async (
   { changes, entries }: Overlay,
   location: string,
@@ -103,7 +102,8 @@ const openOnDisk = async (
     path: location,
     size: () => Promise.resolve(size()),
     read: (target, length, position) => file.read(target, Math.max(0, Math.min(length, size() - position)), position),
-    write: () => Promise.reject(new StorageFailure({ kind: 'Misused', reason: `${location} is read-only` })),
+    // Recovery writes into an existing file only the bytes that it has just read there.
+    write: () => Promise.resolve(),
     truncate: (to) => {
       changes.push({ kind: 'Cut', path: location, from: size(), to })
       entry.size = to

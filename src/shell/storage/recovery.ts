@@ -1,58 +1,55 @@
 /**
- * Recovers a server's state from its data directory (RECV-10…12).
+ * Recovers a server's state from its data directory (RECV-10…12, RECV-15).
  *
- * `noted` is the zxid in the `committedZxid` file, up to which the history is known to be committed. A fuzzy snapshot,
- * as Apache ZooKeeper writes it, may contain transactions after the zxid in its name. An untrusted directory is an
- * empty one that may have lost its data.
+ * Damage never stops recovery. It returns the history that the files prove, and records that this history is
+ * incomplete. The damaged logs and snapshots stay in place until the server receives or confirms a complete history.
  */
 import * as path from 'node:path'
-import { isLeft } from 'fp-ts/lib/Either.js'
 import type { Configuration } from '../../core/configuration.js'
-import type { DurableState } from '../../core/effect.js'
-import type { Entry } from '../../core/message.js'
-import { fromArray } from '../../core/sequence.js'
+import type { DurableState, Loss } from '../../core/effect.js'
+import { fromArray, toArray } from '../../core/sequence.js'
 import type { Epoch, Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
 import type { Database } from '../../service/database.js'
-import * as Databases from '../../service/database.js'
 import type { Transaction } from '../../service/transaction.js'
-import { showWireError } from '../../wire/error.js'
-import { copyOf } from '../../wire/jute.js'
-import { decodeTransaction } from '../../wire/transaction.js'
-import { type Directories, discardUnfinished, finishInstall, purge } from './cleaning.js'
-import { showLostEnd, StorageFailure, withoutRemedy } from './error.js'
+import { type Directories, discardUnfinished, finishInstall, installSnapshot, purge, setAside } from './cleaning.js'
+import { type Epochs, recoverEpochs, type RecoveredEpochs, writeEpochs } from './epoch-files.js'
+import { StorageFailure } from './error.js'
 import { removeDurably } from './file-system.js'
-import type { ScannedRecord } from './log-reader.js'
-import { logsAfter, replayLogs } from './logs.js'
+import { lastLoggedZxid } from './logs.js'
 import {
-  ACCEPTED_EPOCH,
+  COMMITTED_CONFIGURATION,
   COMMITTED_ZXID,
   CURRENT_EPOCH,
+  DATA_DIFFERS,
   fileName,
   filesOf,
+  INCOMPLETE,
   INITIALIZE,
+  LAST_ENSEMBLE,
   type NamedFile,
 } from './names.js'
-import { makeReplayWindow, type Replayed } from './replay-window.js'
+import { isSnapshotName, renameToSnapshot, writeSnapshot } from './snapshots.js'
 import {
-  contentEnd,
-  renameToSnapshot,
-  hasWrongDigest,
-  isSnapshotName,
-  listSnapshots,
-  readSnapshot,
-  syncSnapshot,
-  writeSnapshot,
-} from './snapshots.js'
-import {
-  type Epochs,
   type LastEnsemble,
+  type RecordedLoss,
   recoverCommittedZxid,
   recoverConfiguration,
-  recoverEpochs,
   recoverLastEnsemble,
-  writeEpoch,
+  recoverLoss,
+  writeChecked,
+  writeLoss,
 } from './state-files.js'
+import {
+  damageOf,
+  findDigestMismatch,
+  type FoundSnapshot,
+  historyAt,
+  newestSnapshot,
+  NO_SNAPSHOT,
+  replayHistory,
+  type VerifiedHistory,
+} from './verified-history.js'
 
 export interface Recovered {
   readonly durable: DurableState<Transaction>
@@ -65,22 +62,21 @@ export interface Recovered {
   readonly snapshotZxid: Zxid
   /** Newer snapshots that could not be loaded. */
   readonly unusable: readonly NamedFile[]
-  readonly missingLog: MissingLog | undefined
+  /** One line per finding, with the file and the reason. */
+  readonly damage: readonly string[]
+  /** True if the logs and snapshots do not hold exactly `durable`. Call `rewriteHistory` before extending them. */
+  readonly needsRewrite: boolean
+  readonly absentLog: AbsentLog | undefined
 }
 
 /**
- * Evidence from snapshots that transaction logs are missing. It also exists in Apache ZooKeeper's directories, which
- * have no `committedZxid` file.
+ * No log extends up to the snapshot's zxid. Either the logs are elsewhere, or the server has logged nothing since it
+ * received the snapshot. `isNoted` is true if `committedZxid` matches the snapshot, which suggests the latter.
  */
-export type MissingLog =
-  /** A fuzzy or damaged snapshot shows that the server applied transactions after the end of the log. */
-  | { readonly kind: 'EndsEarly'; readonly end: Zxid; readonly applied: Zxid }
-  /**
-   * No log extends up to the snapshot's zxid. Either the logs are elsewhere, or the server has logged nothing since it
-   * received the snapshot. `isNoted` is true if `committedZxid` matches the snapshot, which suggests that nothing is
-   * missing.
-   */
-  | { readonly kind: 'Absent'; readonly snapshot: Zxid; readonly isNoted: boolean }
+export interface AbsentLog {
+  readonly snapshot: Zxid
+  readonly isNoted: boolean
+}
 
 /** The state of the directory before recovery. */
 export interface FoundDirectory {
@@ -94,33 +90,37 @@ export interface FoundDirectory {
 }
 
 export interface RecoveryOptions {
-  /**
-   * If false, an empty directory without an `initialize` file is treated as data loss (ELEC-10). Recovery then also
-   * rejects a history that ends before `committedZxid`.
-   */
+  /** If false, an empty directory without an `initialize` file has lost data, instead of possibly being new. */
   readonly autocreate: boolean
   /** Accepts a log without a snapshot as a complete history, as written by ZooKeeper before 3.5. */
   readonly trustsEmpty?: boolean
   /** True if this server alone is a quorum, so its whole log is committed. */
   readonly decidesAlone: boolean
+  /** If false, the operator accepts that a crash loses the end of the log. Defaults to true. */
+  readonly forceSync?: boolean
+  /** Returns a history whose digest does not match, instead of none. The mismatch still counts as damage. */
+  readonly keepsMismatch?: boolean
   /** The number of snapshots to keep when purging. Undefined disables purging. */
   readonly retain?: number | undefined
 }
 
-/** Recovers the state and makes it durable before returning it (RECV-10). Rejects with a StorageFailure. */
+/** Recovers the state and makes it durable before returning it (RECV-10). Rejects with a StorageFailure on I/O errors. */
 export const recover = async (directories: Directories, options: RecoveryOptions): Promise<Recovered> => {
   // RECV-10.1
   await prepareDirectories(directories)
-  // RECV-10.2
-  const start = await findStartingPoint(directories, options)
-  const files = await readStateFiles(directories)
-  // RECV-10.3
-  const history = await replayAndRepairLogs(directories, start, files.noted, options)
-  if (options.retain !== undefined) await purge(directories, options.retain, start.snapshot.unusable)
-  // RECV-10.4. This step may need free space, so it follows the purge.
-  const epochs = await recoverEpochsFor(directories, history, files, options)
-  await finishRecovery(directories, start)
-  return recoveredOf(start, files, history, epochs)
+  const initialized = await findInitializeFiles(directories)
+  const isInitialized = initialized.length > 0
+  // RECV-10.2, RECV-10.3, RECV-10.4
+  const findings = await inspect(directories, { ...options, keepsMismatch: isInitialized || !!options.keepsMismatch })
+  const inspected = recoveredOf(findings, isInitialized, options)
+  await store(directories, findings, inspected, options)
+  const recovered = isInitialized ? await acceptLoss(directories, findings, inspected) : inspected
+  // The entries of the directories may exist only in the page cache (RECV-12).
+  await directories.fileSystem.syncDirectory(directories.dataDirectory)
+  await directories.fileSystem.syncDirectory(directories.directory)
+  // A leftover `initialize` file would hide a later data loss.
+  for (const location of initialized) await removeDurably(directories.fileSystem, location, INITIALIZE)
+  return recovered
 }
 
 /** Creates and checks the directories. Completes or discards any operation that a crash interrupted. */
@@ -133,291 +133,6 @@ const prepareDirectories = async (directories: Directories): Promise<void> => {
   await finishInstall(directories)
 }
 
-/** The snapshot on which the log is replayed. */
-interface StartingPoint {
-  readonly snapshot: Snapshot
-  readonly state: FoundDirectory['state']
-  readonly trusted: boolean
-  /** The directories that contain the file `initialize`. */
-  readonly initialized: readonly string[]
-}
-
-/** Loads the newest valid snapshot. If the directory has none, starts from the empty state. */
-const findStartingPoint = async (
-  directories: Directories,
-  { autocreate, trustsEmpty = false }: RecoveryOptions,
-): Promise<StartingPoint> => {
-  const newest = await newestSnapshot(directories)
-  const initialized = await findInitializeFiles(directories)
-  if (newest !== undefined) return { snapshot: newest, state: 'History', trusted: true, initialized }
-  const isInitialized = initialized.length > 0
-  // The `initialize` file overrides a `committedZxid` left by an earlier run.
-  if (isInitialized) await removeDurably(directories.fileSystem, directories.dataDirectory, COMMITTED_ZXID)
-  const trusted = isInitialized || autocreate
-  const snapshot = await firstSnapshot(directories, trusted, trustsEmpty)
-  return { snapshot, state: isInitialized ? 'EmptyInitialized' : 'Empty', trusted, initialized }
-}
-
-interface StateFiles {
-  readonly hasAcceptedEpoch: boolean
-  readonly lastEnsemble: LastEnsemble | undefined
-  readonly configuration: Configuration | undefined
-  readonly noted: Zxid
-}
-
-/** Reads the small files next to the snapshots. The epochs are read later, because they depend on the log. */
-const readStateFiles = async (directories: Directories): Promise<StateFiles> => ({
-  hasAcceptedEpoch: (await directories.fileSystem.list(directories.dataDirectory)).includes(ACCEPTED_EPOCH),
-  lastEnsemble: await recoverLastEnsemble(directories),
-  configuration: await recoverConfiguration(directories),
-  noted: await recoverCommittedZxid(directories),
-})
-
-interface ReplayedHistory extends Replayed {
-  /** The last zxid of the history. */
-  readonly last: Zxid
-  /** True if the logs extend at least to the loaded snapshot. */
-  readonly reachesBase: boolean
-}
-
-/** Replays the logs on the snapshot. Truncates torn records, but only after all records have been validated. */
-const replayAndRepairLogs = async (
-  directories: Directories,
-  { snapshot, trusted }: StartingPoint,
-  noted: Zxid,
-  { autocreate, decidesAlone }: RecoveryOptions,
-): Promise<ReplayedHistory> => {
-  // If this server alone is a quorum, every record is committed.
-  const committed = decidesAlone ? LAST_ZXID : noted
-  const { database, base } = snapshot
-  const window = makeReplayWindow(database, base, decoderOf(snapshot), directories.replayWindow, committed)
-  const { last, reachesBase, repairTails } = await replayLogs(directories, base, window.add)
-  const replayed = window.end()
-  // A server with an untrusted data directory already assumes that it has lost data, and waits for a leader.
-  if (trusted && Zxids.isAfter(noted, last)) reportLostEnd(directories, noted, last, autocreate)
-  await repairTails()
-  return { ...replayed, last, reachesBase }
-}
-
-/**
- * Returns the epochs to start with. A history that lacks committed transactions has no claim to its epoch, and gets
- * currentEpoch 0. It then loses to every complete copy. The file is unchanged, so restored logs regain the epoch.
- */
-const recoverEpochsFor = async (
-  directories: Directories,
-  { last }: ReplayedHistory,
-  { lastEnsemble, noted }: StateFiles,
-  { decidesAlone }: RecoveryOptions,
-): Promise<Epochs> => {
-  const hasRunAlone = decidesAlone && lastEnsemble?.kind === 'Alone'
-  const epochs = await recoverAndCheckEpochs(directories, last.epoch, hasRunAlone)
-  const isIncomplete = !decidesAlone && Zxids.isAfter(noted, last)
-  // Epoch 0 also activates the bootstrap gate.
-  return isIncomplete ? { ...epochs, currentEpoch: 0 } : epochs
-}
-
-/** Fsyncs the directories, whose entries may exist only in the page cache (RECV-12). Then deletes `initialize`. */
-const finishRecovery = async (directories: Directories, { initialized, trusted }: StartingPoint): Promise<void> => {
-  const { fileSystem, dataDirectory, directory } = directories
-  await fileSystem.syncDirectory(dataDirectory)
-  await fileSystem.syncDirectory(directory)
-  // A leftover `initialize` file would make a later data loss look like a new installation.
-  if (trusted) for (const location of initialized) await removeDurably(fileSystem, location, INITIALIZE)
-}
-
-/** Combines the results of the recovery steps. */
-const recoveredOf = (
-  { initialized, snapshot, state, trusted }: StartingPoint,
-  { configuration, hasAcceptedEpoch, lastEnsemble, noted }: StateFiles,
-  { applied, base, database, entries, last, reachesBase }: ReplayedHistory,
-  { acceptedEpoch, currentEpoch }: Epochs,
-): Recovered => {
-  const durable = { acceptedEpoch, currentEpoch, base, entries: fromArray(entries), trusted }
-  const isInitialized = initialized.length > 0
-  return {
-    durable: configuration === undefined ? durable : { ...durable, configuration },
-    database,
-    applied,
-    found: { state, isInitialized, acceptedEpoch: hasAcceptedEpoch ? acceptedEpoch : 0, lastEnsemble },
-    snapshotZxid: snapshot.base,
-    unusable: snapshot.unusable,
-    missingLog: state === 'History' ? findMissingLog(snapshot, last, reachesBase, noted) : undefined,
-  }
-}
-
-/**
- * Returns the directories that contain the file `initialize`, by which the operator declares them new (ELEC-10).
- * ZooKeeper's server reads the file from dataLogDir, while its setup script creates it in dataDir.
- */
-const findInitializeFiles = async ({
-  fileSystem,
-  dataDirectory,
-  directory,
-}: Directories): Promise<readonly string[]> => {
-  const found: string[] = []
-  for (const location of new Set([path.dirname(directory), path.dirname(dataDirectory)]))
-    if ((await fileSystem.list(location)).includes(INITIALIZE)) found.push(location)
-  return found
-}
-
-/**
- * Reports that the history ends before the committed zxid. Throws, or only warns with `autocreate`, because a valid
- * backup of a running server can look the same.
- */
-const reportLostEnd = ({ dataDirectory, log }: Directories, committed: Zxid, end: Zxid, autocreate: boolean): void => {
-  const location = path.join(dataDirectory, COMMITTED_ZXID)
-  if (!autocreate) throw new StorageFailure({ kind: 'LostEnd', path: location, end, committed })
-  const remedy = 'Remedy: stop this server and restore any missing files'
-  log('warn', `${location}: ${showLostEnd(committed, end)}. ${remedy}`, 'log.lost')
-}
-
-/**
- * Returns evidence that logs are missing, if the snapshots provide any. `end` is the last zxid of the history.
- * `reachesBase` is true if the logs extend at least to the loaded snapshot.
- */
-const findMissingLog = (snapshot: Snapshot, end: Zxid, reachesBase: boolean, noted: Zxid): MissingLog | undefined => {
-  // Even an unreadable snapshot shows by its name how far the server had applied transactions.
-  const applied = snapshot.unusable.map(({ zxid }) => zxid).reduce(Zxids.max, snapshot.end)
-  if (Zxids.isAfter(applied, end)) return { kind: 'EndsEarly', end, applied }
-  if (reachesBase) return undefined
-  const isNoted = Zxids.equals(noted, snapshot.base) && !Zxids.equals(noted, Zxids.ZERO)
-  return { kind: 'Absent', snapshot: snapshot.base, isNoted }
-}
-
-/** Describes the evidence, without a remedy. `directory` is the log directory. */
-export const showMissingLog = (directory: string, missing: MissingLog): string =>
-  missing.kind === 'EndsEarly'
-    ? `${directory}: the history ends at ${Zxids.toHex(missing.end)}, but a snapshot shows that the server reached ${Zxids.toHex(missing.applied)}`
-    : `${directory}: no transaction log continues from snapshot ${Zxids.toHex(missing.snapshot)}, so later writes may be missing`
-
-/** Returns a startup warning if transaction logs seem to be missing from `directory`. */
-export const missingLogWarning = (directory: string, { found, missingLog }: Recovered): string | undefined => {
-  if (missingLog === undefined) return undefined
-  // If this implementation wrote the directory, rely on `committedZxid` instead. It detects missing logs without false
-  // alarms.
-  if (missingLog.kind === 'Absent' && (missingLog.isNoted || found.lastEnsemble !== undefined)) return undefined
-  return `${showMissingLog(directory, missingLog)}. Remedy: if the logs are elsewhere, stop this server and correct dataLogDir`
-}
-
-/**
- * Validates the newest snapshot and purges old files. Makes no other change to the directories. Rejects with a
- * StorageFailure.
- */
-export const purgeWithoutRecovery = async (directories: Directories, retain: number): Promise<void> => {
-  const snapshot = await newestSnapshot(directories)
-  if (snapshot !== undefined) await purge(directories, retain, snapshot.unusable)
-}
-
-/** Recovers the epoch files and checks them against `last`, the epoch of the last logged record. */
-const recoverAndCheckEpochs = async (directories: Directories, last: Epoch, isAlone: boolean): Promise<Epochs> => {
-  const { dataDirectory, log } = directories
-  const epochs = await recoverEpochs(directories, last).catch(async (thrown: unknown) => {
-    if (!isAlone || !isBadEpoch(thrown)) throw thrown
-    // A standalone server has made no promises to peers, so its epochs can be rebuilt from the log.
-    log(
-      'warn',
-      `rebuilding the epoch files because this server runs alone. No action is needed. Original error: ${withoutRemedy(thrown.message)}`,
-      'epoch.rewritten',
-    )
-    await writeEpoch(directories, ACCEPTED_EPOCH, last)
-    await writeEpoch(directories, CURRENT_EPOCH, last)
-    return { acceptedEpoch: last, currentEpoch: last }
-  })
-  // A server promises an epoch before it logs any record of that epoch (DISC-4, SYNC-2). A mismatch only causes a
-  // warning, because later appends are still checked.
-  if (epochs.acceptedEpoch < last) {
-    const text = `acceptedEpoch is ${epochs.acceptedEpoch}, and the log has records of epoch ${last}. The epoch file does not match the data`
-    log('warn', `${dataDirectory}: ${text}. See docs/troubleshooting.md`, 'epoch.behind')
-  }
-  return epochs
-}
-
-const isBadEpoch = (thrown: unknown): thrown is StorageFailure =>
-  thrown instanceof StorageFailure && (thrown.error.kind === 'BadEpochFile' || thrown.error.kind === 'EpochsContradict')
-
-const LAST_ZXID = Zxids.zxid(Zxids.MAX_EPOCH, Zxids.MAX_COUNTER)
-
-interface Snapshot {
-  readonly base: Zxid
-  /** The last zxid that the snapshot may contain. */
-  readonly end: Zxid
-  readonly database: Database
-  /** Newer snapshots that could not be loaded. */
-  readonly unusable: readonly NamedFile[]
-}
-
-/** Loads the newest valid snapshot. Returns undefined if there are no snapshots, and rejects if all are invalid. */
-const newestSnapshot = async (directories: Directories): Promise<Snapshot | undefined> => {
-  const { fileSystem, dataDirectory, log } = directories
-  const snapshots = listSnapshots(await fileSystem.list(dataDirectory))
-  const reasons: string[] = []
-  for (const { name, zxid } of snapshots.toReversed()) {
-    const snapshot = await readSnapshot(directories, name, zxid)
-    const location = path.join(dataDirectory, name)
-    if (isLeft(snapshot)) {
-      reasons.push(`${name}: ${snapshot.left}`)
-      const text = `${location}: cannot load the snapshot: ${snapshot.left}. Trying an older snapshot`
-      log('warn', text, 'snapshot.unusable')
-      continue
-    }
-    await syncSnapshot(directories, name)
-    if (hasWrongDigest(snapshot.right, zxid))
-      log('warn', `${location}: the snapshot's digest does not match its content`, 'snapshot.differs')
-    // Each newer snapshot has failed to load and left one reason.
-    const unusable = snapshots.slice(snapshots.length - reasons.length)
-    return { base: zxid, end: contentEnd(snapshot.right, zxid), database: snapshot.right.database, unusable }
-  }
-  if (reasons.length > 0) throw new StorageFailure({ kind: 'NoValidSnapshot', directory: dataDirectory, reasons })
-  return undefined
-}
-
-/**
- * Writes a snapshot of the empty state to a new directory, as ZooKeeper does. Skips an untrusted directory, which must
- * stay untrusted across restarts until a leader sends a snapshot.
- */
-const firstSnapshot = async (directories: Directories, trusted: boolean, trustsEmpty: boolean): Promise<Snapshot> => {
-  const { fileSystem, dataDirectory, directory } = directories
-  const logs = logsAfter(Zxids.ZERO, await fileSystem.list(directory))
-  const [log] = logs
-  if (log !== undefined && !trustsEmpty)
-    throw new StorageFailure({ kind: 'LogWithoutSnapshot', directory: dataDirectory, log: log.name })
-  if (log !== undefined)
-    directories.log(
-      'warn',
-      `${dataDirectory} has no snapshot. Recovering from ${log.name} because snapshot.trust.empty is set. Remove that key from zoo.cfg now`,
-      'snapshot.missing',
-    )
-  if (!trusted) return { base: Zxids.ZERO, end: Zxids.ZERO, database: Databases.empty, unusable: [] }
-  if (log === undefined) await resetOrphanedEpoch(directories)
-  const temporary = path.join(dataDirectory, fileName('saving-snapshot', Zxids.ZERO))
-  await writeSnapshot(directories, temporary, Zxids.ZERO, Databases.empty)
-  await renameToSnapshot(directories, temporary, Zxids.ZERO)
-  await fileSystem.syncDirectory(dataDirectory)
-  return { base: Zxids.ZERO, end: Zxids.ZERO, database: Databases.empty, unusable: [] }
-}
-
-/** Resets a currentEpoch that has outlived its history, unless `committedZxid` will reveal the loss at every start. */
-const resetOrphanedEpoch = async (directories: Directories): Promise<void> => {
-  const hasEpoch = (await directories.fileSystem.list(directories.dataDirectory)).includes(CURRENT_EPOCH)
-  if (hasEpoch && Zxids.equals(await recoverCommittedZxid(directories), Zxids.ZERO))
-    await writeEpoch(directories, CURRENT_EPOCH, 0)
-}
-
-/** Returns a decoder for the records that follow a snapshot. It throws if a record is corrupt. */
-const decoderOf =
-  (snapshot: Snapshot) =>
-  ({ offset, path: location, payload, zxid }: ScannedRecord): Entry<Transaction> => {
-    const decoded = decodeTransaction(copyOf(payload))
-    if (isLeft(decoded))
-      throw new StorageFailure({ kind: 'CorruptLog', path: location, offset, reason: showWireError(decoded.left) })
-    const { transaction } = decoded.right
-    // A fuzzy snapshot may already contain these transactions, so their digests do not match the tree during replay.
-    return {
-      zxid,
-      transaction: Zxids.isBefore(zxid, snapshot.end) ? { ...transaction, digest: undefined } : transaction,
-    }
-  }
-
 /** Rejects if the two directories differ and a log is among the snapshots, or a snapshot is among the logs. */
 const refuseMisplaced = async (directories: Directories): Promise<void> => {
   const { fileSystem, dataDirectory, directory } = directories
@@ -427,4 +142,239 @@ const refuseMisplaced = async (directories: Directories): Promise<void> => {
   const snapshots = names.filter(isSnapshotName).map((name) => path.join(directory, name))
   const [misplaced] = [...logs, ...snapshots]
   if (misplaced !== undefined) throw new StorageFailure({ kind: 'MisplacedFile', path: misplaced })
+}
+
+/**
+ * Returns the directories that contain the file `initialize`, by which the operator declares their history complete.
+ * ZooKeeper's server reads the file from dataLogDir, while its setup script creates it in dataDir.
+ */
+const findInitializeFiles = async ({ fileSystem, dataDirectory, directory }: Directories): Promise<string[]> => {
+  const found: string[] = []
+  for (const location of new Set([path.dirname(directory), path.dirname(dataDirectory)]))
+    if ((await fileSystem.list(location)).includes(INITIALIZE)) found.push(location)
+  return found
+}
+
+// --- Reading
+
+/** The content of all files that recovery reads. */
+interface Findings extends FoundSnapshot, Membership {
+  readonly history: VerifiedHistory
+  /** True if the directory has neither snapshots nor logs. */
+  readonly isEmpty: boolean
+  /** The zxid in the `committedZxid` file. */
+  readonly noted: Zxid
+  /** The zxid at which the history contradicts its digest, if it does. */
+  readonly mismatch: Zxid | undefined
+  readonly epochs: RecoveredEpochs
+  /** The loss that an earlier start has recorded. */
+  readonly recorded: RecordedLoss | undefined
+}
+
+/** Reads every file and checks it against the others (RECV-15.1). */
+const inspect = async (directories: Directories, options: RecoveryOptions): Promise<Findings> => {
+  const { fileSystem, dataDirectory, directory } = directories
+  const found = await newestSnapshot(directories)
+  const isEmpty = found.snapshot === undefined && found.unusable.length === 0 && !(await hasLogs(directories))
+  const noted = await recoverCommittedZxid(directories)
+  const readable = isEmpty ? historyAt(NO_SNAPSHOT) : await readHistory(directories, found, noted, options)
+  // After `data.differs`, the logged digests may come from a leader whose own data was wrong.
+  const hasDiffered = (await fileSystem.list(dataDirectory)).includes(DATA_DIFFERS)
+  const mismatch = hasDiffered ? undefined : findDigestMismatch(readable)
+  const epochs = await recoverEpochs(directories, { logged: readable.last.epoch, committed: noted.epoch })
+  const checked = withoutMismatch(directory, readable, mismatch, options)
+  const history = withEvidence(directories, checked, { ...found, isEmpty, noted, epochs }, options)
+  const recorded = await recoverLoss(directories)
+  return { ...found, ...(await readMembership(directories)), history, isEmpty, noted, mismatch, epochs, recorded }
+}
+
+const hasLogs = async ({ fileSystem, directory }: Directories): Promise<boolean> =>
+  filesOf('log', await fileSystem.list(directory)).length > 0
+
+const LAST_ZXID = Zxids.zxid(Zxids.MAX_EPOCH, Zxids.MAX_COUNTER)
+
+/** Replays the logs. Without a snapshot, nothing shows that they start at the first transaction. */
+const readHistory = async (
+  directories: Directories,
+  { snapshot, unusable }: FoundSnapshot,
+  noted: Zxid,
+  { decidesAlone, trustsEmpty = false }: RecoveryOptions,
+): Promise<VerifiedHistory> => {
+  const { dataDirectory, log } = directories
+  const committed = decidesAlone ? LAST_ZXID : noted
+  if (snapshot !== undefined) return replayHistory(directories, snapshot, committed)
+  if (trustsEmpty && unusable.length === 0) {
+    const text = `${dataDirectory} has no snapshot. Recovering from the log because snapshot.trust.empty is set`
+    log('warn', `${text}. Remove that key from zoo.cfg now`, 'snapshot.missing')
+    return replayHistory(directories, NO_SNAPSHOT, committed)
+  }
+  const hint =
+    unusable.length > 0 ? '' : '. For data from ZooKeeper before 3.5, start once with snapshot.trust.empty=true'
+  const damage = [`${dataDirectory}: no valid snapshot${hint}`]
+  return { ...historyAt(NO_SNAPSHOT), damage, reached: await lastLoggedZxid(directories) }
+}
+
+/** A digest does not show where the history went wrong, so a mismatch leaves none of it verified. */
+const withoutMismatch = (
+  directory: string,
+  history: VerifiedHistory,
+  mismatch: Zxid | undefined,
+  { keepsMismatch = false }: RecoveryOptions,
+): VerifiedHistory => {
+  if (mismatch === undefined) return history
+  const reason = `the state does not match the digest of transaction ${Zxids.toHex(mismatch)}, so a log may be missing`
+  const damage = [...history.damage, `${directory}: ${reason}`]
+  return { ...(keepsMismatch ? history : historyAt(NO_SNAPSHOT)), damage, reached: history.reached }
+}
+
+/** Adds the damage that other files reveal: each of them can show that the history was once longer. */
+const withEvidence = (
+  { dataDirectory }: Directories,
+  history: VerifiedHistory,
+  { snapshot, unusable, isEmpty, noted, epochs }: Pick<Findings, keyof FoundSnapshot | 'isEmpty' | 'noted' | 'epochs'>,
+  { forceSync = true }: RecoveryOptions,
+): VerifiedHistory => {
+  const { last } = history
+  // Even an unreadable snapshot shows by its name how far the server had applied transactions.
+  const applied = unusable.map(({ zxid }) => zxid).reduce(Zxids.max, snapshot?.end ?? Zxids.ZERO)
+  const known = Zxids.max(applied, noted)
+  if (Zxids.isAfter(known, last)) {
+    const witness = Zxids.equals(known, noted)
+      ? path.join(dataDirectory, COMMITTED_ZXID)
+      : `${dataDirectory}: a snapshot`
+    const reason = `${witness} shows that the server reached ${Zxids.toHex(known)}, but the history ends at ${Zxids.toHex(last)}`
+    const reached = history.reached && Zxids.max(history.reached, forceSync ? known : last)
+    return { ...history, damage: [...history.damage, reason], reached }
+  }
+  if (!isEmpty || epochs.epochs.currentEpoch === 0) return history
+  return { ...history, damage: [`${dataDirectory}: only the epoch files are left`], reached: undefined }
+}
+
+interface Membership {
+  readonly configuration: Configuration | undefined
+  readonly lastEnsemble: LastEnsemble | undefined
+  /** The names of the corrupt files, with the reasons. */
+  readonly corrupt: ReadonlyMap<string, string>
+}
+
+/** Reads the two files that list members. A corrupt one counts as missing. */
+const readMembership = async (directories: Directories): Promise<Membership> => {
+  const corrupt = new Map<string, string>()
+  const recordAs = (name: string) => (thrown: unknown) => void corrupt.set(name, damageOf(thrown))
+  return {
+    configuration: await recoverConfiguration(directories).catch(recordAs(COMMITTED_CONFIGURATION)),
+    lastEnsemble: await recoverLastEnsemble(directories).catch(recordAs(LAST_ENSEMBLE)),
+    corrupt,
+  }
+}
+
+// --- Deciding
+
+/** Combines the findings into the state that the server starts with. */
+const recoveredOf = (findings: Findings, isInitialized: boolean, options: RecoveryOptions): Recovered => {
+  const { configuration, corrupt, epochs, history, isEmpty, lastEnsemble, noted, snapshot, unusable } = findings
+  const { applied, base, database, entries, reachesBase } = history
+  const damage = [...history.damage, ...corrupt.values(), ...(epochs.damage === undefined ? [] : [epochs.damage])]
+  const loss = damage.length > 0 ? lossOf(findings) : (findings.recorded ?? lossBeforeFirstEpoch(findings, options))
+  const durable = { ...epochs.epochs, base, entries: fromArray(entries), loss }
+  const emptyState = isInitialized ? 'EmptyInitialized' : 'Empty'
+  const snapshotZxid = snapshot?.base ?? Zxids.ZERO
+  const isNoted = Zxids.equals(noted, snapshotZxid) && !Zxids.equals(noted, Zxids.ZERO)
+  return {
+    durable: configuration === undefined ? durable : { ...durable, configuration },
+    ...{ database, applied, snapshotZxid, unusable, damage },
+    found: {
+      state: isEmpty ? emptyState : 'History',
+      isInitialized,
+      acceptedEpoch: epochs.foundAccepted,
+      lastEnsemble,
+    },
+    needsRewrite: history.damage.length > 0 || (isEmpty && loss?.kind === 'Unknown'),
+    absentLog: reachesBase || damage.length > 0 ? undefined : { snapshot: snapshotZxid, isNoted },
+  }
+}
+
+/** Returns the loss of a damaged directory, which includes any loss from an earlier start. */
+const lossOf = ({ history: { reached, last }, recorded }: Findings): RecordedLoss =>
+  reached === undefined || recorded?.kind === 'Unknown'
+    ? { kind: 'Unknown' }
+    : { kind: 'Bounded', upTo: [reached, recorded?.upTo ?? last].reduce(Zxids.max, last) }
+
+/** A server that has never adopted an epoch cannot know what its ensemble has committed. */
+const lossBeforeFirstEpoch = (findings: Findings, { autocreate }: RecoveryOptions): Loss | undefined => {
+  const { epochs, history, isEmpty } = findings
+  if (epochs.epochs.currentEpoch > 0) return undefined
+  if (Zxids.isAfter(history.last, Zxids.ZERO)) return { kind: 'Bounded', upTo: history.last }
+  return isEmpty && !autocreate ? { kind: 'Unknown' } : { kind: 'Empty' }
+}
+
+// --- Writing
+
+/** Makes the files agree with the recovered state, except for damaged logs and snapshots. */
+const store = async (
+  directories: Directories,
+  findings: Findings,
+  { damage, needsRewrite }: Recovered,
+  { retain }: RecoveryOptions,
+): Promise<void> => {
+  const { corrupt, epochs, history, snapshot, unusable } = findings
+  // RECV-15.2: the later steps remove evidence of the damage.
+  if (damage.length > 0) await writeLoss(directories, lossOf(findings))
+  for (const reason of damage) directories.log('warn', reason, 'storage.damaged')
+  await setAside(directories, [...corrupt.keys(), ...epochs.invalid], [])
+  if (!needsRewrite) {
+    if (snapshot === undefined) await writeFirstSnapshot(directories)
+    // The later steps may need free space.
+    if (retain !== undefined) await purge(directories, retain, unusable)
+    await history.repairTails()
+  }
+  if (epochs.outdated.length > 0) await writeEpochs(directories, epochs.epochs, epochs.outdated)
+}
+
+/** Writes a snapshot of the empty state to a new directory, as ZooKeeper does. */
+const writeFirstSnapshot = async (directories: Directories): Promise<void> => {
+  const temporary = path.join(directories.dataDirectory, fileName('saving-snapshot', Zxids.ZERO))
+  await writeSnapshot(directories, temporary, Zxids.ZERO, NO_SNAPSHOT.database)
+  await renameToSnapshot(directories, temporary, Zxids.ZERO)
+  await directories.fileSystem.syncDirectory(directories.dataDirectory)
+}
+
+/** Atomically replaces the logs and snapshots with the verified history. The old files are kept aside (RECV-15). */
+export const rewriteHistory = async (directories: Directories, { database, durable }: Recovered): Promise<void> => {
+  await removeDurably(directories.fileSystem, directories.dataDirectory, COMMITTED_ZXID)
+  await installSnapshot(directories, durable.base, database, toArray(durable.entries))
+}
+
+/** Declares the verified history complete, because the operator has created the `initialize` file. */
+const acceptLoss = async (directories: Directories, findings: Findings, recovered: Recovered): Promise<Recovered> => {
+  const { acceptedEpoch, currentEpoch, loss } = recovered.durable
+  const { last } = findings.history
+  const isShort = loss?.kind === 'Unknown' || (loss?.kind === 'Bounded' && Zxids.isAfter(loss.upTo, last))
+  // A shortened history may lack part of what the server had when it adopted its epoch.
+  const epochs: Epochs = { acceptedEpoch, currentEpoch: isShort ? Math.min(currentEpoch, last.epoch) : currentEpoch }
+  if (epochs.currentEpoch < currentEpoch) await writeEpochs(directories, epochs, [CURRENT_EPOCH])
+  if (recovered.needsRewrite) await rewriteHistory(directories, recovered)
+  if (findings.mismatch !== undefined) await writeChecked(directories, DATA_DIFFERS, Zxids.toHex(findings.mismatch))
+  await removeDurably(directories.fileSystem, directories.dataDirectory, INCOMPLETE)
+  return { ...recovered, durable: { ...recovered.durable, ...epochs, loss: undefined }, needsRewrite: false }
+}
+
+/** Describes an absent log, without a remedy. `directory` is the log directory. */
+export const showAbsentLog = (directory: string, { snapshot }: AbsentLog): string =>
+  `${directory}: no transaction log continues from snapshot ${Zxids.toHex(snapshot)}, so later writes may be missing`
+
+/** Returns a startup warning if transaction logs seem to be missing from `directory`. */
+export const missingLogWarning = (directory: string, { found, absentLog }: Recovered): string | undefined =>
+  // If this implementation wrote the directory, `committedZxid` detects missing logs without false alarms.
+  absentLog === undefined || absentLog.isNoted || found.lastEnsemble !== undefined
+    ? undefined
+    : `${showAbsentLog(directory, absentLog)}. Remedy: if the logs are elsewhere, stop this server and correct dataLogDir`
+
+/**
+ * Validates the newest snapshot and purges old files. Makes no other change to the directories. Rejects with a
+ * StorageFailure.
+ */
+export const purgeWithoutRecovery = async (directories: Directories, retain: number): Promise<void> => {
+  const { snapshot, unusable } = await newestSnapshot(directories)
+  if (snapshot !== undefined) await purge(directories, retain, unusable)
 }

@@ -15,7 +15,7 @@ import { isNext } from '../../core/history.js'
 import { type FoundLog, type LogExtent, type LogRange, NOT_FOUND } from '../../core/log-range.js'
 import type { Entry } from '../../core/message.js'
 import { last } from '../../core/sequence.js'
-import type { Zxid } from '../../core/zxid.js'
+import type { Epoch, Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
 import type { Database } from '../../service/database.js'
 import type { Transaction } from '../../service/transaction.js'
@@ -23,21 +23,21 @@ import { limits } from '../runtime/limits.js'
 import type { LogAtLevel } from '../runtime/log.js'
 import { type Directories, installSnapshot, logReplacement, logTruncation, purge, truncateHistory } from './cleaning.js'
 import type { Compression } from './compression.js'
+import { type Epochs, writeEpochs } from './epoch-files.js'
 import { showStorageError, type StorageError, StorageFailure, toStorageError } from './error.js'
 import { type FileSystem, nodeFileSystem, removeDurably } from './file-system.js'
 import { acquireLocks, checkStillHeld, type Lock } from './lock.js'
 import { type LoggedTransaction, readLogRange, seekLogRange } from './log-range.js'
 import { type LogWriter, makeLogWriter, makeRecordBatch } from './log-writer.js'
-import { ACCEPTED_EPOCH, COMMITTED_ZXID, CURRENT_EPOCH, VERSION_DIRECTORY } from './names.js'
-import { purgeWithoutRecovery, recover, type Recovered } from './recovery.js'
+import { ACCEPTED_EPOCH, COMMITTED_ZXID, CURRENT_EPOCH, DATA_DIFFERS, INCOMPLETE, VERSION_DIRECTORY } from './names.js'
+import { purgeWithoutRecovery, recover, type Recovered, rewriteHistory } from './recovery.js'
 import type { WindowLimits } from './replay-window.js'
 import { Snapshotter } from './snapshotter.js'
 import {
   type LastEnsemble,
-  recoverCommittedZxid,
+  writeChecked,
   writeCommittedZxid,
   writeConfiguration,
-  writeEpoch,
   writeLastEnsemble,
 } from './state-files.js'
 import { StorageStatistics } from './statistics.js'
@@ -94,6 +94,9 @@ export class Storage {
   private state: 'open' | 'failed' | 'closed' = 'open'
   /** The last zxid of the history, including the group that is being written. */
   private end: Zxid
+  private epochs: Epochs
+  /** True until the damaged logs and snapshots have been replaced (RECV-15). */
+  private needsRewrite: boolean
   private readonly timers: readonly NodeJS.Timeout[]
   private lastSearch: Promise<unknown> = Promise.resolve()
   private searches = 0
@@ -109,6 +112,8 @@ export class Storage {
     const { fileSystem, directory } = directories
     const { forceSync, preAllocSizeKiB, purgeIntervalMs, snapRetainCount } = options
     this.end = last(recovered.durable.entries)?.zxid ?? recovered.durable.base
+    this.epochs = recovered.durable
+    this.needsRewrite = recovered.needsRewrite
     this.writer = makeLogWriter(fileSystem, { directory, preAllocBytes: preAllocSizeKiB * 1024, forceSync }, statistics)
     this.snapshotter = new Snapshotter(directories, statistics, (task) => this.enqueue(task))
     this.timers = [
@@ -119,6 +124,7 @@ export class Storage {
 
   /** Enqueues a write. Tokens complete in order. `snapshot` is required if `durable.kind` is Snapshot. */
   persist(token: Token, durable: Durable<Transaction>, snapshot: Database | undefined): void {
+    if (this.needsRewrite) this.replaceDamagedFiles(durable.kind)
     if (durable.kind === 'Append') this.enqueue({ token, entries: durable.entries, next: 0 })
     else this.enqueue(() => this.writeBarrier(durable, snapshot).then(() => this.report(token)))
   }
@@ -145,6 +151,11 @@ export class Storage {
       this.directories.log('warn', text, 'committed-zxid.unwritten')
     }
     this.enqueue(() => writeCommittedZxid(this.directories, zxid).catch(warn))
+  }
+
+  /** Records that a committed transaction contradicted the tree, so that recovery does not blame this disk (SM-5). */
+  noteDifference(zxid: Zxid): void {
+    this.enqueue(() => writeChecked(this.directories, DATA_DIFFERS, Zxids.toHex(zxid)))
   }
 
   /** Durably writes the `lastEnsemble` file, or returns the error. `forced` replaces the committed configuration. */
@@ -219,8 +230,9 @@ export class Storage {
 
   /** Writes the appends at the head of the queue, up to the size limit, and reports the last complete one. */
   private async commitGroup(): Promise<void> {
+    const previous = this.end
     const token = this.takeGroup()
-    if (this.batchStart !== undefined) await this.writer.append(this.batch, this.batchStart)
+    if (this.batchStart !== undefined) await this.writer.append(this.batch, this.batchStart, previous)
     if (token !== undefined) this.report(token)
     // A failed snapshot is retried after a number of new records, so check after each group.
     const retry = this.snapshotter.takeDueRetry()
@@ -285,9 +297,13 @@ export class Storage {
     const { directories, end } = this
     switch (durable.kind) {
       case 'AcceptedEpoch':
-        return writeEpoch(directories, ACCEPTED_EPOCH, durable.epoch)
+        return this.writeEpoch(ACCEPTED_EPOCH, durable.epoch)
       case 'CurrentEpoch':
-        return writeEpoch(directories, CURRENT_EPOCH, durable.epoch)
+        await this.writeEpoch(CURRENT_EPOCH, durable.epoch)
+        // RECV-15.4
+        if (this.recovered.durable.loss !== undefined)
+          await removeDurably(directories.fileSystem, directories.dataDirectory, INCOMPLETE)
+        return
       case 'Configuration':
         return writeConfiguration(directories, durable.configuration)
       case 'Truncate':
@@ -306,16 +322,25 @@ export class Storage {
     }
   }
 
+  private writeEpoch(name: keyof Epochs, epoch: Epoch): Promise<void> {
+    this.epochs = { ...this.epochs, [name]: epoch }
+    return writeEpochs(this.directories, this.epochs, [name])
+  }
+
+  /** Replaces damaged files with the verified history, before the first request that builds on that history. */
+  private replaceDamagedFiles(request: Durable<Transaction>['kind']): void {
+    if (request === 'AcceptedEpoch' || request === 'Configuration') return
+    this.needsRewrite = false
+    // A snapshot from the leader replaces the files by itself.
+    if (request !== 'Snapshot') this.enqueue(() => rewriteHistory(this.directories, this.recovered))
+  }
+
   /** Closes or removes everything that refers to the end of the history, before that end is discarded. */
   private async prepareToDiscard(): Promise<void> {
     const { directories } = this
     this.snapshotter.cancel()
     await checkStillHeld(this.lock)
     await this.writer.roll()
-    // A `committedZxid` beyond the end of the log shows that committed records were lost. That file is deleted below,
-    // so first record the loss as currentEpoch 0. After a crash, this server then loses elections to complete copies.
-    if (Zxids.isAfter(await recoverCommittedZxid(directories), this.end))
-      await writeEpoch(directories, CURRENT_EPOCH, 0)
     await removeDurably(directories.fileSystem, directories.dataDirectory, COMMITTED_ZXID)
   }
 
@@ -324,7 +349,7 @@ export class Storage {
     return new Promise((resolve) =>
       this.enqueue(async () => {
         await checkStillHeld(this.lock)
-        await purge(this.directories, retain, this.recovered.unusable)
+        if (!this.needsRewrite) await purge(this.directories, retain, this.recovered.unusable)
         // An error here only leaves the size metrics stale.
         resolve(await this.statistics.measureDirectories(this.directories).catch(() => undefined))
       }),
@@ -406,6 +431,7 @@ export const openStorageOn = async (
   const directories = directoriesOf(fileSystem, options)
   const recovered = await recover(directories, { ...options, retain: retainCountOf(options) })
   const statistics = new StorageStatistics()
-  await statistics.measureDirectories(directories)
+  // A damaged file may not even have a size.
+  if (!recovered.needsRewrite) await statistics.measureDirectories(directories)
   return new Storage(recovered, statistics, directories, options, on, lock)
 }

@@ -2,11 +2,11 @@
  * Classifies the bytes after the last valid log record as empty, torn or damaged (RECV-11).
  *
  * A torn record was never reported as durable, so recovery truncates it. A damaged record may have been acknowledged,
- * so the server refuses to start. Ambiguous cases count as damage.
+ * so the history becomes incomplete (RECV-15). Ambiguous cases count as damage.
  *
  * A crash leaves a prefix of a write or a subset of its sectors. The missing bytes are zero or lie beyond the end of
- * the file. Two patterns therefore count as damage:
- * - A valid record follows the bad one. Reordered sector writes can also cause this, but it is still rejected.
+ * the file. Two patterns count as damage:
+ * - A valid record follows the bad one. A crash explains this only if a sector before that record is zero.
  * - The record is complete, but some of its bytes are wrong.
  */
 import { adler32, LOG_RECORD_OVERHEAD, resynchronize, scanRecord } from '../../wire/log.js'
@@ -14,12 +14,14 @@ import { adler32, LOG_RECORD_OVERHEAD, resynchronize, scanRecord } from '../../w
 export type Tail =
   | { readonly kind: 'Empty' }
   | { readonly kind: 'Torn'; readonly reason: string }
-  | { readonly kind: 'Damaged'; readonly reason: string }
+  | { readonly kind: 'Damaged'; readonly reason: string; readonly hasLostSector: boolean }
 
 /** The number of bytes that a disk writes atomically. */
 const SECTOR = 512
 /** An 8-byte checksum and a 4-byte length precede the payload. A 1-byte end marker follows it. */
 const PAYLOAD_START = LOG_RECORD_OVERHEAD - 1
+/** The first four bytes of a record are always zero. */
+const CHECKSUM_START = 4
 const END_MARK = 0x42
 
 /**
@@ -32,10 +34,14 @@ export const classifyTail = (bytes: Uint8Array, offset: number): Tail => {
   const nextValidRecord = resynchronize(bytes, 1, bytes.length)
   const reason = describeBadRecord(bytes)
   if (nextValidRecord !== undefined) {
-    return { kind: 'Damaged', reason: `${reason}, and a valid record follows at offset ${offset + nextValidRecord}` }
+    return {
+      kind: 'Damaged',
+      reason: `${reason}, and a valid record follows at offset ${offset + nextValidRecord}`,
+      hasLostSector: hasZeroSector(bytes, offset, nextValidRecord, CHECKSUM_START + 1),
+    }
   }
   const damage = damageOfWholeRecord(bytes, offset)
-  return damage === undefined ? { kind: 'Torn', reason } : { kind: 'Damaged', reason: damage }
+  return damage === undefined ? { kind: 'Torn', reason } : { kind: 'Damaged', reason: damage, hasLostSector: false }
 }
 
 /** Describes why the record at the start of `bytes` is invalid. */
@@ -66,17 +72,19 @@ const damageOfWholeRecord = (bytes: Uint8Array, offset: number): string | undefi
   if (bytes[last] === END_MARK && checksumFits(last)) return 'its length does not match its content'
   const end = PAYLOAD_START + view.getUint32(8)
   // Missing bytes or a zeroed sector show an interrupted write, not damage.
-  if (end > last || hasZeroSector(bytes, offset, end)) return undefined
+  if (end > last || hasZeroSector(bytes, offset, end, SECTOR / 2)) return undefined
   if (bytes[end] === END_MARK) return 'its checksum does not match'
   return checksumFits(end) ? 'its end marker is wrong' : undefined
 }
 
-/** True if the bytes before offset `end` contain a zeroed sector. */
-const hasZeroSector = (bytes: Uint8Array, offset: number, end: number): boolean => {
+/**
+ * True if the bytes before offset `end` contain a zeroed sector. A partial sector must have at least `minimum` bytes,
+ * because valid records can start or end with a few zero bytes.
+ */
+const hasZeroSector = (bytes: Uint8Array, offset: number, end: number, minimum: number): boolean => {
   for (let start = 0; start < end; start = nextSector(start, offset)) {
     const stop = Math.min(nextSector(start, offset), end)
-    // Ignore short partial sectors, because valid records can start or end with a few zero bytes.
-    if (stop - start >= SECTOR / 2 && bytes.subarray(start, stop).every((byte) => byte === 0)) return true
+    if (stop - start >= minimum && bytes.subarray(start, stop).every((byte) => byte === 0)) return true
   }
   return false
 }

@@ -280,27 +280,6 @@ describe('ELEC-9: non-voters', () => {
   })
 })
 
-describe('ELEC-10: an unexpectedly empty data directory', () => {
-  it('the server votes with zxid −1 and ignores votes from LOOKING servers', () => {
-    const server = new Server(1, { disk: { trusted: false } })
-    expect(server.notified()[0]?.notification.vote.zxid).toEqual(Zxids.UNTRUSTED)
-    server.receivesVote(2, vote(2)).receivesVote(3, vote(3))
-    expect(receivedBy(server)).toEqual([1])
-  })
-
-  it('ignores a vote with zxid −1', () => {
-    const server = new Server(1).receivesVote(2, { leader: 2, zxid: Zxids.UNTRUSTED, peerEpoch: 9 })
-    expect(receivedBy(server)).toEqual([1])
-  })
-
-  it('the server can still join an established ensemble', () => {
-    const server = new Server(1, { disk: { trusted: false } })
-      .receivesVote(2, vote(3), 4, 'FOLLOWING')
-      .receivesVote(3, vote(3), 4, 'LEADING')
-    expect(server.role).toBe('Following')
-  })
-})
-
 describe('ELEC-11: resending notifications', () => {
   it('doubles the resend interval up to the maximum', () => {
     const server = new Server(1)

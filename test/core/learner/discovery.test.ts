@@ -107,7 +107,7 @@ describe('DISC-4: LEADERINFO', () => {
   })
 
   it('reports last zxid −1 after losing its data (ELEC-10)', () => {
-    const server = new Server(1, { disk: { trusted: false } })
+    const server = new Server(1, { disk: { loss: { kind: 'Unknown' } } })
       .receivesVote(2, vote(3), 4, 'FOLLOWING')
       .receivesVote(3, vote(3), 4, 'LEADING')
     server.connects(3, 'leader').receives(3, 'leader', leaderInfo(1)).syncs()

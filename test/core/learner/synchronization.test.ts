@@ -119,7 +119,7 @@ describe('SYNC-9: TRUNC', () => {
 describe('SYNC-8: SNAP', () => {
   /** A server that lost its data joins an established ensemble. */
   const lost = (): Server =>
-    new Server(1, { disk: { trusted: false } })
+    new Server(1, { disk: { loss: { kind: 'Unknown' } } })
       .receivesVote(2, vote(3), 4, 'FOLLOWING')
       .receivesVote(3, vote(3), 4, 'LEADING')
       .connects(3, 'leader')
@@ -158,20 +158,15 @@ describe('SYNC-8: SNAP', () => {
     ).toEqual(['1:1'])
   })
 
-  it('a server that lost its data trusts its own history again after SNAP', () => {
-    const server = lost().receives(3, 'leader', sync('SNAP', '1:7'))
-    expect(server.peer.trusted).toBe(false)
-    expect(server.receives(3, 'leader', newLeader(2)).peer.trusted).toBe(true)
-  })
-
-  it('a server that lost its data still does not trust its own history after DIFF', () => {
-    const server = lost()
-      .receives(3, 'leader', sync('DIFF', '0:0'), newLeader(2))
-      .syncs()
-      .receives(3, 'leader', upToDate)
-    expect(server.role).toBe('Following')
-    expect(server.peer.trusted).toBe(false)
-  })
+  it.each(['SNAP', 'DIFF'] as const)(
+    'an incomplete server becomes complete when it adopts the epoch after %s',
+    (mode) => {
+      const server = lost().receives(3, 'leader', sync(mode, '0:0'), proposal('1:1'), commit('1:1'), newLeader(2))
+      expect(server.peer.incomplete).toBeDefined()
+      expect(server.syncs().written()).toEqual(['CurrentEpoch'])
+      expect(server.peer.incomplete).toBeUndefined()
+    },
+  )
 })
 
 describe('SYNC-10, SYNC-11: the sync batch', () => {

@@ -18,7 +18,7 @@ const config: CoreConfig = {
   limits: defaultLimits,
   rules,
 }
-const emptyDisk = { acceptedEpoch: 0, currentEpoch: 0, base: ZERO, entries: empty<never>(), trusted: true }
+const emptyDisk = { acceptedEpoch: 0, currentEpoch: 0, base: ZERO, entries: empty<never>() }
 
 /** Submits one transaction to a single server and returns the delivered transactions. */
 export const run = (transaction: string): readonly string[] => {

@@ -141,7 +141,7 @@ export const startClientServer = async (limits: Partial<ServerLimits> = {}): Pro
     statistics: new StatisticsRecorder(0),
     log,
   })
-  const durable = { acceptedEpoch: 0, currentEpoch: 0, base: ZERO, entries: Sequences.empty<never>(), trusted: true }
+  const durable = { acceptedEpoch: 0, currentEpoch: 0, base: ZERO, entries: Sequences.empty<never>() }
   dispatch({ kind: 'Started', durable, database: Databases.empty, applied: 0 })
   await serving.next()
   const listener = await listenOnLoopback((socket) => clients.accept(socket, plaintext))

@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest'
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
 import type { QuorumSystem } from '../../../src/core/quorum.js'
 import { isQuorum } from '../../../src/core/quorum.js'
+import type { Loss } from '../../../src/core/effect.js'
 import * as Sequences from '../../../src/core/sequence.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { StartConfiguration } from '../../../src/shell/configuration/start-configuration.js'
@@ -19,20 +20,21 @@ interface Directory {
   readonly last?: LastEnsemble
   readonly committed?: Configuration
   readonly acceptedEpoch?: number
-  readonly trusted?: boolean
+  readonly loss?: Loss
 }
 
-const found = (directory: Directory): Pick<Recovered, 'durable' | 'found'> => ({
+const found = (directory: Directory): Pick<Recovered, 'damage' | 'durable' | 'found'> => ({
+  damage: [],
   durable: {
     acceptedEpoch: directory.acceptedEpoch ?? 0,
     currentEpoch: 0,
     base: Zxids.ZERO,
     entries: Sequences.empty(),
-    trusted: directory.trusted ?? true,
+    loss: directory.loss,
     ...(directory.committed === undefined ? {} : { configuration: directory.committed }),
   },
   found: {
-    state: 'History',
+    state: directory.loss?.kind === 'Unknown' ? 'Empty' : 'History',
     isInitialized: false,
     acceptedEpoch: directory.acceptedEpoch ?? 0,
     lastEnsemble: directory.last,
@@ -107,9 +109,15 @@ describe('a server configured to run alone', () => {
   })
 
   it('does not start after losing its data', () => {
-    expect(refusal(server([1]), { trusted: false })).toContain('db.autocreate')
-    expect(refusal(server([1], { startAlone: true }), { trusted: false })).toContain('db.autocreate')
-    expect(refusal(server([1, 2, 3]), { trusted: false })).toBe('')
+    expect(refusal(server([1]), { loss: { kind: 'Unknown' } })).toContain('db.autocreate')
+    expect(refusal(server([1], { startAlone: true }), { loss: { kind: 'Unknown' } })).toContain('db.autocreate')
+    expect(refusal(server([1, 2, 3]), { loss: { kind: 'Unknown' } })).toBe('')
+  })
+
+  it('starts with damaged files only if its history reaches every zxid that they show', () => {
+    const lostUpTo = (upTo: Zxids.Zxid): Directory => ({ loss: { kind: 'Bounded', upTo } })
+    expect(refusal(server([1]), lostUpTo(Zxids.zxid(1, 1)))).toContain('/data/initialize')
+    expect(refusal(server([1]), lostUpTo(Zxids.ZERO))).toBe('')
   })
 
   it('starts as a member if a committed configuration has added voters', () => {

@@ -24,7 +24,7 @@ const ALONE: LastEnsemble = { kind: 'Alone' }
 const isWritten = (last: LastEnsemble | undefined, base: Zxids.Zxid, now: LastEnsemble): boolean =>
   isStandaloneDataInEnsemble(
     {
-      durable: { acceptedEpoch: 1, currentEpoch: 1, base, entries: Sequences.empty(), trusted: true },
+      durable: { acceptedEpoch: 1, currentEpoch: 1, base, entries: Sequences.empty() },
       found: { state: 'History', isInitialized: false, acceptedEpoch: 1, lastEnsemble: last },
     },
     now,

@@ -120,6 +120,7 @@ const fullScenario: Scenario = {
     accepted(2),
     append(2, 1, 2),
     current(2),
+    accepted(5),
     install(Zxids.zxid(3, 4)),
     // This configuration is shorter than the previous one, so leftover bytes would be detected.
     committed(3, 4, 2),
@@ -134,13 +135,13 @@ const fullScenario: Scenario = {
     install(Zxids.zxid(3, 1), entries(4, 1, 3, 20, 2)),
     append(5, 1, 1),
   ],
-  saveAfter: [2, 5, 12, 16],
+  saveAfter: [2, 5, 12, 17],
   waitForSave: true,
   dataLogDir: '/data',
 }
 
 /** Background snapshots race with truncations, snapshot installation and appends. */
-const racing: Scenario = { ...fullScenario, saveAfter: [2, 6, 9, 13, 16], waitForSave: false }
+const racing: Scenario = { ...fullScenario, saveAfter: [2, 6, 9, 13, 17], waitForSave: false }
 
 const twoDirectories: Scenario = { ...fullScenario, dataLogDir: '/logs' }
 
@@ -193,6 +194,8 @@ const verdict = async (disk: SimulatedDisk, scenario: Scenario, { done, saved }:
   const error = await errorOf(open(disk, { dataLogDir: scenario.dataLogDir }).then((opened) => (each = opened)))
   if (error !== undefined || each === undefined)
     return `recovery failed: ${error === undefined ? '' : showStorageError(error)}`
+  const [damage] = each.storage.recovered.damage
+  if (damage !== undefined) return `step ${done}: a crash counts as damage: ${damage}`
   const found = JSON.stringify(memoryOf(each, saved))
   return allowed.some((memory) => JSON.stringify(memory) === found)
     ? undefined

@@ -1,13 +1,12 @@
-/** Recovery truncates torn records, rejects corrupt logs and never returns wrong data (RECV-11). */
+/** Recovery truncates torn records, reports corrupt logs and never returns wrong data (RECV-11). */
 import { describe, expect, test } from 'vitest'
 import * as Zxids from '../../../src/core/zxid.js'
-import { showStorageError, type StorageError } from '../../../src/shell/storage/error.js'
 import { classifyTail } from '../../../src/shell/storage/tail.js'
 import { encodeLogRecord } from '../../../src/wire/log.js'
 import { Writer } from '../../../src/wire/jute.js'
 import { messageWith } from '../../support/messages.js'
 import type { LoggedLine } from './support/harness.js'
-import { entries, entry, errorOf, nameOf, open } from './support/harness.js'
+import { entries, entry, nameOf, open } from './support/harness.js'
 import type { SimulatedDisk } from './support/simulated-disk.js'
 import { keepAll, makeDisk } from './support/simulated-disk.js'
 
@@ -22,6 +21,7 @@ const names = entries(1, 1, RECORDS, DATA).map(nameOf)
 const makeDiskWithLog = async (): Promise<SimulatedDisk> => {
   const disk = makeDisk()
   const each = await open(disk)
+  await each.persist({ kind: 'AcceptedEpoch', epoch: 2 })
   await each.append(entries(1, 1, RECORDS, DATA))
   // Simulate a crash, so that the log keeps its preallocated space.
   return disk.restart(keepAll)
@@ -40,10 +40,11 @@ const flipped = (bytes: Uint8Array, bit: number): Uint8Array => {
   return result
 }
 
-/** Returns the recovered record names, or the recovery error. */
-const outcome = async (disk: SimulatedDisk): Promise<{ names?: readonly string[]; error?: StorageError }> => {
-  const error = await errorOf(open(disk))
-  return error === undefined ? { names: (await open(disk)).names() } : { error }
+/** Returns the recovered record names, or the damage that recovery has found. */
+const outcome = async (disk: SimulatedDisk): Promise<{ names?: readonly string[]; error?: string }> => {
+  const opened = await open(disk)
+  const [error] = opened.storage.recovered.damage
+  return error === undefined ? { names: opened.names() } : { error }
 }
 
 describe('RECV-11: a torn last record', () => {
@@ -81,6 +82,7 @@ describe('RECV-11: a torn last record', () => {
   test('is truncated if a sector is missing, even with an intact end marker', async () => {
     const disk = makeDisk()
     const each = await open(disk)
+    await each.persist({ kind: 'AcceptedEpoch', epoch: 1 })
     await each.append(entries(1, 1, 1))
     await each.append([entry(1, 2, 3000)])
     const content = Uint8Array.from(disk.read(LOG)).fill(0, 1024, 1536)
@@ -106,7 +108,7 @@ describe('RECV-11: a torn last record', () => {
     }
     expect((await outcome(await later(1, RECORDS))).names).toEqual(['1:1', '1:2', '1:3', '1:4'])
     expect((await outcome(await later(2, 1))).names).toEqual(['1:1', '1:2', '1:3', '2:1'])
-    expect((await outcome(await later(1, RECORDS + 1))).error?.kind).toBe('BrokenHistory')
+    expect((await outcome(await later(1, RECORDS + 1))).error).toEqual(messageWith('0x100000003', '0x100000005'))
   })
 })
 
@@ -117,21 +119,21 @@ describe('RECV-11: a flipped bit', () => {
     // Every third bit of the second record.
     for (let bit = 8 * startOf(1); bit < 8 * startOf(2); bit += 3) {
       const { error } = await outcome(withLog(disk, flipped(content, bit)))
-      expect(error, `bit ${bit}`).toMatchObject({ kind: 'CorruptLog', path: LOG, offset: startOf(1) })
+      expect(error, `bit ${bit}`).toEqual(messageWith(LOG, startOf(1)))
     }
   })
 
-  test('anywhere in the last record makes recovery fail, because the record was acknowledged', async () => {
+  test('anywhere in the last record counts as damage, because the record may be acknowledged', async () => {
     const disk = await makeDiskWithLog()
     const content = disk.read(LOG)
     for (let bit = 8 * startOf(RECORDS - 1); bit < 8 * startOf(RECORDS); bit += 1) {
       const { error, names: recovered } = await outcome(withLog(disk, flipped(content, bit)))
       expect(recovered, `bit ${bit}`).toBeUndefined()
-      expect(error?.kind).toBe('CorruptLog')
+      expect(error).toEqual(messageWith(LOG))
     }
   })
 
-  test('in the file header either makes recovery fail or has no effect', async () => {
+  test('in the file header either counts as damage or has no effect', async () => {
     const disk = await makeDiskWithLog()
     const content = disk.read(LOG)
     for (let bit = 0; bit < 8 * 16; bit += 1) {
@@ -142,19 +144,19 @@ describe('RECV-11: a flipped bit', () => {
 })
 
 describe('recovery from other damage', () => {
-  test('leaves a rejected directory unchanged', async () => {
+  test('changes nothing but the record of the loss', async () => {
     const disk = await makeDiskWithLog()
     const damaged = withLog(disk, flipped(disk.read(LOG), 8 * startOf(1) + 200))
     const before = damaged.listing()
     expect((await outcome(damaged)).error).toBeDefined()
-    expect(damaged.listing()).toEqual(before)
+    expect(damaged.listing().filter((line) => !line.includes('/incomplete '))).toEqual(before)
   })
 
-  test('rejects a zeroed record that is followed by valid records', async () => {
+  test('reports a zeroed record that is followed by valid records', async () => {
     const disk = await makeDiskWithLog()
     const content = Uint8Array.from(disk.read(LOG)).fill(0, startOf(1), startOf(2))
     const { error } = await outcome(withLog(disk, content))
-    expect(error).toMatchObject({ kind: 'CorruptLog', offset: startOf(1), reason: messageWith(startOf(2)) })
+    expect(error).toEqual(messageWith(LOG, startOf(1), startOf(2)))
   })
 
   test('never reads trailing random bytes as a record', async () => {
@@ -168,15 +170,14 @@ describe('recovery from other damage', () => {
     }
   })
 
-  test('rejects records that are out of order', async () => {
+  test('reports records that are out of order', async () => {
     const disk = await makeDiskWithLog()
     const content = Uint8Array.from(disk.read(LOG))
     const [second, third] = [content.slice(startOf(1), startOf(2)), content.slice(startOf(2), startOf(3))]
     content.set(third, startOf(1))
     content.set(second, startOf(2))
     const { error } = await outcome(withLog(disk, content))
-    expect(error).toMatchObject({ kind: 'BrokenHistory', previous: Zxids.zxid(1, 1), zxid: Zxids.zxid(1, 3) })
-    expect(error && showStorageError(error)).toEqual(messageWith('0x100000001', '0x100000003'))
+    expect(error).toEqual(messageWith('0x100000001', '0x100000003'))
   })
 
   test('reads a record that exceeds the current size limit', async () => {

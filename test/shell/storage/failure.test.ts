@@ -46,10 +46,20 @@ describe('RECV-14: storage after an I/O error', () => {
     expect((await open(disk.restart(loseUnsynced))).names()).toEqual(['1:1', '1:2', '1:3'])
   })
 
+  test('stores the cached records of a failed fsync before it recovers them (RECV-12)', async () => {
+    const disk = makeDisk()
+    const each = await open(disk)
+    await each.append(entries(1, 1, 1))
+    disk.refuse('sync', 'log.', 'EIO')
+    await errorOf(each.append(entries(1, 2, 3)))
+    expect((await open(disk.nextProcess())).names()).toEqual(['1:1', '1:2', '1:3'])
+    expect((await open(disk.restart(loseUnsynced))).names()).toEqual(['1:1', '1:2', '1:3'])
+  })
+
   test.each([
-    ['write', 'acceptedEpoch.tmp'],
-    ['sync', 'acceptedEpoch.tmp'],
-    ['rename', 'acceptedEpoch.tmp'],
+    ['write', 'epochs.tmp'],
+    ['sync', 'epochs.tmp'],
+    ['rename', 'epochs.tmp'],
   ])('keeps the old epoch when %s on %s fails', async (operation, part) => {
     const disk = makeDisk()
     const each = await open(disk)

@@ -38,7 +38,7 @@ const setup = (forceSync: boolean) => {
   const append = async (bytes = 100): Promise<void> => {
     const batch = makeRecordBatch()
     batch.add(new Uint8Array(bytes).fill(1))
-    await writer.append(batch, zxid(1, ++counter))
+    await writer.append(batch, zxid(1, ++counter), zxid(1, counter - 1))
   }
   return { append, disk, takes, threads }
 }

@@ -8,7 +8,6 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import * as Zxids from '../../../src/core/zxid.js'
 import { showStorageError } from '../../../src/shell/storage/error.js'
 import type { LastEnsemble } from '../../../src/shell/storage/state-files.js'
-import type { StorageError } from '../../../src/shell/storage/error.js'
 import type { Storage, StorageOptions } from '../../../src/shell/storage/storage.js'
 import { openStorage } from '../../../src/shell/storage/storage.js'
 import { messageWith } from '../../support/messages.js'
@@ -43,24 +42,18 @@ const run = async <A>(options: Partial<StorageOptions>, use: (storage: Storage) 
   }
 }
 
-const refusal = async (): Promise<StorageError> => {
-  const opened = await openStorage({ ...defaultOptions, dataDir: dataDir(), dataLogDir: logDir() }, watch().on)
-  if (isLeft(opened)) return opened.left
-  await opened.right.close()
-  throw new Error('expected openStorage to fail')
-}
-
-const stateOf = (options: Partial<StorageOptions> = {}): Promise<readonly [string, boolean]> =>
-  run(options, ({ recovered }) => [recovered.found.state, recovered.durable.trusted] as const)
+const stateOf = (options: Partial<StorageOptions> = {}): Promise<readonly [string, string | undefined]> =>
+  run(options, ({ recovered }) => [recovered.found.state, recovered.durable.loss?.kind] as const)
 
 describe('an empty directory', () => {
-  test('is treated as new by default', async () => {
-    expect(await stateOf()).toEqual(['Empty', true])
-    expect(await stateOf({ autocreate: false })).toEqual(['History', true])
+  test('may be new by default', async () => {
+    expect(await stateOf()).toEqual(['Empty', 'Empty'])
+    expect(await stateOf({ autocreate: false })).toEqual(['History', 'Empty'])
   })
 
-  test('stays untrusted with db.autocreate=false until a leader sends a snapshot', async () => {
-    for (let start = 0; start < 3; start += 1) expect(await stateOf({ autocreate: false })).toEqual(['Empty', false])
+  test('has lost data with db.autocreate=false, until it adopts the epoch of a leader', async () => {
+    for (let start = 0; start < 3; start += 1)
+      expect(await stateOf({ autocreate: false })).toEqual(['Empty', 'Unknown'])
     const { on, bind } = watch()
     const opened = await openStorage(
       { ...defaultOptions, dataDir: dataDir(), dataLogDir: logDir(), autocreate: false },
@@ -68,9 +61,11 @@ describe('an empty directory', () => {
     )
     if (isLeft(opened)) throw new Error(showStorageError(opened.left))
     const bound = bind(opened.right)
+    await bound.persist({ kind: 'AcceptedEpoch', epoch: 1 })
     await bound.persist({ kind: 'Snapshot', zxid: Zxids.zxid(1, 7), entries: [] }, databaseAt(Zxids.zxid(1, 7)))
+    await bound.persist({ kind: 'CurrentEpoch', epoch: 1 })
     await opened.right.close()
-    expect(await stateOf({ autocreate: false })).toEqual(['History', true])
+    expect(await stateOf({ autocreate: false })).toEqual(['History', undefined])
   })
 
   test.each([
@@ -79,16 +74,16 @@ describe('an empty directory', () => {
   ])('is treated as new for a single start if %s contains the "initialize" file', async (_, location) => {
     fs.mkdirSync(location())
     fs.writeFileSync(path.join(location(), 'initialize'), '')
-    expect(await stateOf({ autocreate: false })).toEqual(['EmptyInitialized', true])
+    expect(await stateOf({ autocreate: false })).toEqual(['EmptyInitialized', undefined])
     expect(fs.existsSync(path.join(location(), 'initialize'))).toBe(false)
     fs.rmSync(version2(), { recursive: true })
-    expect(await stateOf({ autocreate: false })).toEqual(['Empty', false])
+    expect(await stateOf({ autocreate: false })).toEqual(['Empty', 'Unknown'])
   })
 
   test('deletes the "initialize" file even if the directory already has a history', async () => {
     await stateOf()
     fs.writeFileSync(path.join(logDir(), 'initialize'), '')
-    expect(await stateOf()).toEqual(['History', true])
+    expect(await stateOf()).toEqual(['History', undefined])
     expect(fs.existsSync(path.join(logDir(), 'initialize'))).toBe(false)
   })
 })
@@ -104,27 +99,33 @@ describe('the lastEnsemble file', () => {
     }
   })
 
-  test('is rejected if truncated or malformed, and the error gives the path and a fix', async () => {
+  const damageWith = (content: string | Uint8Array): Promise<readonly string[]> => {
+    fs.writeFileSync(version2('lastEnsemble'), content)
+    return run({}, ({ recovered }) => recovered.damage)
+  }
+
+  test('counts as damage if it is truncated, malformed or altered', async () => {
     await run({}, (storage) => storage.markEnsemble(ensemble))
     const whole = fs.readFileSync(version2('lastEnsemble'), 'utf8')
     const cuts = Array.from({ length: whole.length }, (_, length) => whole.slice(0, length))
-    for (const text of [...cuts, 'alone', 'alone\nalone\n', 'version=0\n', `${whole}more=1\n`, 'x'.repeat(4 << 20)]) {
-      fs.writeFileSync(version2('lastEnsemble'), text)
-      const error = await refusal()
-      expect(error).toMatchObject({ kind: 'BadEnsembleFile', path: version2('lastEnsemble') })
-      expect(showStorageError(error)).toEqual(messageWith(version2('lastEnsemble'), 'zoo.cfg'))
-    }
+    const others = ['alone', 'alone\nalone\n', 'version=0\n', `${whole}more=1\n`, whole.replace('2001', '2009')]
+    for (const text of [...cuts, ...others, 'x'.repeat(4 << 20)])
+      expect(await damageWith(text)).toEqual([messageWith(version2('lastEnsemble'))])
   })
 
-  test('is rejected if it contains random bytes', async () => {
+  test('counts as damage if it contains random bytes', async () => {
     await run({}, (storage) => storage.markEnsemble(ensemble))
     await fc.assert(
       fc.asyncProperty(fc.uint8Array({ maxLength: 200 }), async (bytes) => {
-        fs.writeFileSync(version2('lastEnsemble'), bytes)
-        expect((await refusal()).kind).toBe('BadEnsembleFile')
+        expect(await damageWith(bytes)).toHaveLength(1)
       }),
       { numRuns: 30 },
     )
+  })
+
+  test('is accepted without a checksum, as earlier versions wrote it', async () => {
+    await run({}, (storage) => storage.markEnsemble(ensemble))
+    expect(await damageWith(fs.readFileSync(version2('lastEnsemble'), 'utf8').replace(/^#.*\n/, ''))).toEqual([])
   })
 })
 
@@ -203,6 +204,6 @@ describe('dataDir and dataLogDir', () => {
   test('share one lock if they resolve to the same directory', async () => {
     fs.mkdirSync(dataDir())
     fs.symlinkSync(dataDir(), path.join(root, 'alias'))
-    expect(await stateOf({ dataLogDir: path.join(root, 'alias') })).toEqual(['Empty', true])
+    expect(await stateOf({ dataLogDir: path.join(root, 'alias') })).toEqual(['Empty', 'Empty'])
   })
 })

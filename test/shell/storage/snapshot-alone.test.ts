@@ -39,7 +39,7 @@ describe('recovery from a snapshot without a log', () => {
       const disk = await restored(zxid)
       const first = await open(disk)
       expect(epochsOf(first)).toEqual([zxid.epoch, zxid.epoch])
-      expect(first.storage.recovered.durable).toMatchObject({ base: zxid, trusted: true })
+      expect(first.storage.recovered.durable).toMatchObject({ base: zxid, loss: undefined })
       expect(first.names()).toEqual([])
       await first.storage.close()
       // The epochs survive a restart.
@@ -49,13 +49,13 @@ describe('recovery from a snapshot without a log', () => {
     },
   )
 
-  test('warns if the epoch files are behind the snapshot', async () => {
+  test('reports damage if the epoch files are behind the snapshot', async () => {
     const disk = await restored(Zxids.zxid(7, 5))
     for (const name of ['acceptedEpoch', 'currentEpoch'])
       disk.put(`${DIRECTORY}/${name}`, new TextEncoder().encode('0'))
     const lines: LoggedLine[] = []
     const each = await open(disk, { log: (...line) => void lines.push(line) })
-    expect(lines).toEqual([['warn', messageWith('acceptedEpoch', 0, 7), 'epoch.behind']])
+    expect(lines).toEqual([['warn', messageWith('acceptedEpoch', 0, 7), 'storage.damaged']])
     await each.storage.close()
   })
 })

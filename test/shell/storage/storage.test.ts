@@ -18,10 +18,7 @@ import { recordsOf, writeLog } from '../../support/log-files.js'
 import { messageWith } from '../../support/messages.js'
 import type { LoggedLine, Opened } from './support/harness.js'
 import { untilTrue } from '../../support/wait.js'
-import { configurationOf, databaseAt, defaultOptions, entries, errorOf, watch } from './support/harness.js'
-
-/** The documentation page that is linked from data corruption errors. */
-const RECOVERY_GUIDE = 'docs/data-directory.md'
+import { configurationOf, databaseAt, defaultOptions, entries, errorOf, watch, withDigest } from './support/harness.js'
 
 let root = ''
 const opened: Opened[] = []
@@ -59,6 +56,13 @@ const refusal = async (options: Partial<StorageOptions> = {}): Promise<StorageEr
   return result.left
 }
 
+/** Opens and closes storage, and returns the damage that recovery has found. */
+const damageFound = async (options: Partial<StorageOptions> = {}): Promise<readonly string[]> => {
+  const each = await open(options)
+  await close(each)
+  return each.storage.recovered.damage
+}
+
 const close = async (each: Opened): Promise<void> => {
   opened.splice(opened.indexOf(each), 1)
   await each.storage.close()
@@ -71,9 +75,9 @@ describe('a fresh directory', () => {
       acceptedEpoch: 0,
       currentEpoch: 0,
       base: Zxids.ZERO,
-      trusted: true,
+      loss: { kind: 'Empty' },
     })
-    expect(listing()).toEqual(['acceptedEpoch', 'currentEpoch', 'snapshot.0'])
+    expect(listing()).toEqual(['acceptedEpoch', 'currentEpoch', 'epochs', 'snapshot.0'])
     expect(fs.readFileSync(path.join(version2(), 'currentEpoch'), 'latin1')).toBe('0')
     await close(first)
     expect(fs.readdirSync(root)).toEqual(['version-2', 'zab.lock.1'])
@@ -113,20 +117,21 @@ describe('the transaction log', () => {
     await close(second)
     // A gap after duplicate records is still an error.
     write(1, 2, 3, 2, 5)
-    expect(await refusal()).toMatchObject({ kind: 'BrokenHistory', previous: Zxids.zxid(1, 3), zxid: Zxids.zxid(1, 5) })
+    expect(await damageFound()).toContainEqual(messageWith(file, '0x100000003', '0x100000005'))
   })
 
   test('drops the digests of records that a fuzzy snapshot already contains (SM-5)', async () => {
     const first = await open()
-    await first.append(entries(1, 1, 5))
+    const digest = Databases.digestOf(Databases.empty)
+    await first.append(entries(1, 1, 5).map((each) => withDigest(each, digest)))
     await close(first)
     const snapshot = encodeSnapshotFile(itemsOf(Databases.empty), { zxid: Zxids.zxid(1, 4), digest: 7n }, undefined)
     fs.writeFileSync(path.join(version2(), 'snapshot.100000002'), Buffer.concat([...snapshot]))
     const { entries: found } = (await open()).storage.recovered.durable
     expect(toArray(found).map(({ zxid, transaction }) => [zxid.counter, transaction.digest])).toEqual([
       [3, undefined],
-      [4, 7n],
-      [5, 7n],
+      [4, digest],
+      [5, digest],
     ])
   })
 
@@ -180,10 +185,10 @@ describe('the transaction log', () => {
     await each.append(entries(1, 1, 1))
     const file = path.join(version2(), 'log.100000001')
     expect(fs.statSync(file).size).toBe(16 + 64 * 1024)
-    for (let counter = 2; counter < 700; counter += 100) await each.append(entries(1, counter, counter + 99))
+    for (let counter = 2; counter < 900; counter += 100) await each.append(entries(1, counter, counter + 99))
     expect(fs.statSync(file).size).toBeGreaterThan(16 + 64 * 1024)
     await close(each)
-    expect(fs.statSync(file).size).toBe(16 + 701 * (13 + 32 + 37 + 12))
+    expect(fs.statSync(file).size).toBe(16 + 901 * (13 + 32 + 37))
   })
 
   test('rejects a non-consecutive zxid before writing it', async () => {
@@ -323,32 +328,30 @@ describe('snapshots', () => {
     }
   })
 
-  test('recovery fails if no snapshot is valid', async () => {
+  test('recovery reports damage if no snapshot is valid', async () => {
     await close(await open())
     fs.writeFileSync(path.join(version2(), 'snapshot.0'), 'nonsense')
-    const error = await refusal()
-    expect(error.kind).toBe('NoValidSnapshot')
-    expect(showStorageError(error)).toContain(RECOVERY_GUIDE)
+    expect(await damageFound()).toEqual([messageWith(version2())])
   })
 
-  test('recovery fails if an installed snapshot is corrupt, because no older one remains', async () => {
+  test('recovery reports a loss if an installed snapshot is corrupt, because no older one remains', async () => {
     const first = await open()
     await first.append(entries(1, 1, 4))
     await first.persist({ kind: 'Snapshot', zxid: Zxids.zxid(3, 7), entries: [] }, databaseAt(Zxids.zxid(3, 7)))
     await close(first)
     const file = path.join(version2(), 'snapshot.300000007')
     fs.writeFileSync(file, flipped(fs.readFileSync(file), 8 * 60))
-    expect((await refusal()).kind).toBe('NoValidSnapshot')
+    expect((await open()).storage.recovered.durable).toMatchObject({ base: Zxids.ZERO, loss: { kind: 'Unknown' } })
   })
 })
 
 describe('openStorage', () => {
-  test('rejects a log without a snapshot (RECV-10)', async () => {
+  test('reports a log without a snapshot as damage (RECV-15)', async () => {
     const first = await open()
     await first.append(entries(1, 1, 2))
     await close(first)
     fs.rmSync(path.join(version2(), 'snapshot.0'))
-    expect((await refusal()).kind).toBe('LogWithoutSnapshot')
+    expect(await damageFound()).toContainEqual(messageWith('snapshot.trust.empty'))
     // snapshot.trust.empty accepts a complete log, but not a log whose first records are missing.
     const whole = await open({ trustsEmpty: true })
     expect(whole.storage.recovered.durable.entries.length).toBe(2)
@@ -361,34 +364,7 @@ describe('openStorage', () => {
     await close(next)
     fs.rmSync(snapshot)
     fs.rmSync(path.join(version2(), 'log.100000001'))
-    expect((await refusal({ trustsEmpty: true })).kind).toBe('BrokenHistory')
-  })
-
-  test('rejects a history with a missing log file', async () => {
-    for (const [from, to] of [
-      [1, 2],
-      [3, 4],
-      [5, 6],
-    ] as const) {
-      const each = await open()
-      await each.append(entries(1, from, to))
-      await close(each)
-    }
-    fs.rmSync(path.join(version2(), 'log.100000003'))
-    expect(await refusal()).toMatchObject({
-      kind: 'BrokenHistory',
-      previous: Zxids.zxid(1, 2),
-      zxid: Zxids.zxid(1, 5),
-      offset: 16,
-    })
-  })
-
-  test('rejects inconsistent or malformed epoch files', async () => {
-    await close(await open())
-    fs.writeFileSync(path.join(version2(), 'currentEpoch'), '5')
-    expect(await refusal()).toMatchObject({ kind: 'EpochsContradict', acceptedEpoch: 0, currentEpoch: 5 })
-    fs.writeFileSync(path.join(version2(), 'currentEpoch'), 'five')
-    expect(await refusal()).toMatchObject({ kind: 'BadEpochFile', text: 'five' })
+    expect(await damageFound({ trustsEmpty: true })).toEqual([messageWith('log.100000003')])
   })
 
   test('rejects a snapshot in a separate log directory', async () => {
@@ -402,15 +378,6 @@ describe('openStorage', () => {
     fs.writeFileSync(path.join(root, 'file'), '')
     const error = await refusal({ dataDir: path.join(root, 'file'), dataLogDir: path.join(root, 'file') })
     expect(error.kind).toBe('Io')
-  })
-
-  test('reports the file, the offset and a remedy for a corrupt record', async () => {
-    const first = await open()
-    await first.append(entries(1, 1, 3, 100))
-    await close(first)
-    const file = path.join(version2(), 'log.100000001')
-    fs.writeFileSync(file, flipped(fs.readFileSync(file), 8 * 60))
-    expect(showStorageError(await refusal())).toEqual(messageWith(file, 16, RECOVERY_GUIDE))
   })
 })
 
@@ -436,7 +403,7 @@ describe('epoch recovery', () => {
     const leftovers = ['currentEpoch.tmp', 'saving-snapshot.5', 'installing-snapshot.6']
     for (const name of leftovers) fs.writeFileSync(path.join(version2(), name), '9')
     await open()
-    expect(listing()).toEqual(['acceptedEpoch', 'currentEpoch', 'snapshot.0'])
+    expect(listing()).toEqual(['acceptedEpoch', 'currentEpoch', 'epochs', 'snapshot.0'])
   })
 })
 
@@ -454,7 +421,7 @@ describe('the committed configuration', () => {
       first.persist({ kind: 'Configuration', configuration: committed }),
     ])
     expect(first.persisted).toEqual([2, 3, 4, 5])
-    expect(fs.readFileSync(file(), 'utf8').split('\n')).toEqual([
+    expect(fs.readFileSync(file(), 'utf8').split('\n').slice(1)).toEqual([
       ...[1, 2, 3].map((id) => `server.${id}=host:200${id}:300${id}:participant`),
       'version=100000002',
       '',
@@ -469,10 +436,10 @@ describe('the committed configuration', () => {
     await close(await open())
     fs.writeFileSync(path.join(version2(), 'committedConfiguration.tmp'), 'server.1=')
     expect((await open()).storage.recovered.durable).not.toHaveProperty('configuration')
-    expect(listing()).toEqual(['acceptedEpoch', 'currentEpoch', 'snapshot.0'])
+    expect(listing()).toEqual(['acceptedEpoch', 'currentEpoch', 'epochs', 'snapshot.0'])
   })
 
-  test('is rejected if its file is truncated or malformed, and the error gives the path and a fix', async () => {
+  test('counts as damage if its file is truncated, malformed or altered', async () => {
     const first = await open()
     await first.persist({ kind: 'Configuration', configuration: committed })
     await close(first)
@@ -480,16 +447,14 @@ describe('the committed configuration', () => {
     const bad = [
       ...Array.from({ length: whole.length }, (_, length) => whole.slice(0, length)),
       whole.replace('version=100000002\n', ''),
-      whole.replace('server.2', 'server.x'),
+      whole.replace('server.2', 'server.6'),
       whole.replace(/server.*\n/g, ''),
       `${whole}more=1\n`,
       `x=${'x'.repeat(4 << 20)}\n${whole}`,
     ]
     for (const text of bad) {
       fs.writeFileSync(file(), text)
-      const error = await refusal()
-      expect(error).toMatchObject({ kind: 'BadConfigurationFile', path: file() })
-      expect(showStorageError(error)).toContain(RECOVERY_GUIDE)
+      expect(await damageFound()).toEqual([messageWith(file())])
     }
     fs.writeFileSync(file(), whole)
     expect((await open()).storage.recovered.durable.configuration).toEqual(committed)

@@ -24,10 +24,16 @@ export const entry = (epoch: number, counter: number, size = 20, tag = 0): Entry
     cxid: tag,
     timeMs: 1_700_000_000_000 + counter,
     record: { type: 'setData', path: '/node', data, version: counter },
-    digest: 7n,
+    digest: undefined,
   } as const
   return { zxid, transaction: { ...fields, bytes: encodeTransaction(zxid, fields) } }
 }
+
+/** Returns the record with the digest that the tree should have after it. */
+export const withDigest = ({ zxid, transaction }: Entry<Transaction>, digest: bigint): Entry<Transaction> => ({
+  zxid,
+  transaction: { ...transaction, digest, bytes: encodeTransaction(zxid, { ...transaction, digest }) },
+})
 
 export const entries = (epoch: number, from: number, to: number, size = 20, tag = 0): readonly Entry<Transaction>[] =>
   Array.from({ length: to - from + 1 }, (_, index) => entry(epoch, from + index, size, tag))

@@ -123,8 +123,12 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
       sync: () =>
         perform('sync', location, () => {
           if (ignoredSyncs.has('files')) return
-          inode.durable = inode.current
+          inode.durable = inode.pending.reduce((content, apply) => apply(content, 1), inode.durable)
           inode.pending = []
+        }).catch((thrown: unknown) => {
+          // As on Linux, the writes stay readable after an I/O error, and no later fsync stores them.
+          if (operations < limit) inode.pending = []
+          throw thrown
         }),
       close: () => Promise.resolve(),
     }

@@ -1,0 +1,132 @@
+/**
+ * The rule for a server whose history is incomplete (ELEC-10).
+ *
+ * Such a server may have acknowledged transactions that it no longer has. Its own history therefore says nothing about
+ * what a leader must have, so it derives that bound from the votes of the other voters.
+ */
+import { max } from 'fp-ts/lib/Ord.js'
+import type { ServerId } from '../configuration.js'
+import { NO_SERVER } from '../configuration.js'
+import { lastZxid } from '../history.js'
+import { allVoters, isVotingMember, quorumSystems } from '../membership.js'
+import type { Notification } from '../message.js'
+import type { Rules } from '../rules.js'
+import type { Incomplete, Looking, Peer } from '../state.js'
+import type { Summary } from '../summary.js'
+import * as Summaries from '../summary.js'
+import type { Vote } from '../vote.js'
+import * as Votes from '../vote.js'
+import * as Zxids from '../zxid.js'
+
+/** The part of a server's state that the rule reads. */
+export type Voter = Pick<
+  Peer<unknown>,
+  'self' | 'configuration' | 'acceptedEpoch' | 'currentEpoch' | 'history' | 'incomplete'
+>
+
+/**
+ * Returns a voter's vote for itself. An incomplete server claims epoch 0, so it loses to every complete server
+ * (ELEC-10.1). If it has nothing and should have data, it reports zxid −1, as Apache ZooKeeper does.
+ */
+export const voteForSelf = ({ self, currentEpoch, history, incomplete }: Voter): Vote => {
+  const zxid = lastZxid(history)
+  if (incomplete === undefined) return { leader: self, zxid, peerEpoch: currentEpoch }
+  const hasNothing = incomplete.loss.kind === 'Unknown' && Zxids.equals(zxid, Zxids.ZERO)
+  return { leader: self, zxid: hasNothing ? Zxids.UNTRUSTED : zxid, peerEpoch: 0 }
+}
+
+/** Returns whether the vote names a candidate with a complete history. */
+export const isComplete = ({ peerEpoch, zxid }: Vote): boolean => peerEpoch > 0 && !Zxids.equals(zxid, Zxids.UNTRUSTED)
+
+/** Returns how recent the candidate's history is. An incomplete history vouches only for the epoch of its last zxid. */
+export const summaryOf = (vote: Vote): Summary => ({
+  currentEpoch: isComplete(vote) ? vote.peerEpoch : vote.zxid.epoch,
+  lastZxid: vote.zxid,
+})
+
+/**
+ * Records a voter's latest vote, which is at least as recent as that voter's history. This does not hold once the voter
+ * has a leader that may have committed more, so its report is then withdrawn.
+ */
+export const recordReport = <T>(
+  peer: Peer<T>,
+  { proposal }: Looking,
+  from: ServerId,
+  { state, vote }: Notification,
+): Peer<T> => {
+  const { incomplete } = peer
+  if (incomplete === undefined) return peer
+  // An established leader reports its new epoch, which is above 0 and above the epoch in the votes that elected it.
+  const isCurrent = state === 'LOOKING' || vote.peerEpoch === 0 || Votes.Ord.equals(vote, proposal)
+  const others = [...incomplete.reports].filter(([id]) => id !== from)
+  const reports = new Map(isCurrent && vote.leader !== NO_SERVER ? [...others, [from, vote]] : others)
+  return { ...peer, incomplete: { ...incomplete, reports } }
+}
+
+/** Discards the reports of an earlier election. */
+export const withoutReports = <T>(peer: Peer<T>): Peer<T> =>
+  peer.incomplete === undefined ? peer : { ...peer, incomplete: { ...peer.incomplete, reports: new Map() } }
+
+/** What the reports tell an incomplete server about the history that a leader needs. */
+export type Requirement =
+  /** Any history that is at least as recent as `best` contains what this server has lost. */
+  | { readonly kind: 'Known'; readonly best: Vote }
+  /** These voters have not reported, and may hold the only copy of a committed transaction. */
+  | { readonly kind: 'Unreported'; readonly voters: readonly ServerId[] }
+  /** All voters have reported, and even the most recent history may lack committed transactions. */
+  | { readonly kind: 'Unmet'; readonly best: Vote }
+
+/** Evaluates the reports that an incomplete server has received. */
+export const requirementOf = ({ premises }: Rules, peer: Voter, incomplete: Incomplete): Requirement => {
+  const own = voteForSelf(peer)
+  const reportOf = (id: ServerId): Vote | undefined => (id === peer.self ? own : incomplete.reports.get(id))
+  const voters = allVoters(peer)
+  const votes = voters.flatMap((id) => reportOf(id) ?? [])
+  // ELEC-10.2: every quorum contains a complete voter that has reported, so its report covers the quorum's commits.
+  const isUncertain = (id: ServerId): boolean => !isComplete(reportOf(id) ?? own)
+  if (premises['ELEC-10.intersects'](quorumSystems(peer), isUncertain))
+    return { kind: 'Known', best: votes.reduce(max(Votes.Ord), own) }
+  // ELEC-10.3: a quorum may have lost the same transactions. Compare all that is left with the evidence of the loss.
+  const unreported = voters.filter((id) => reportOf(id) === undefined)
+  if (!premises['ELEC-10.allReported'](unreported)) return { kind: 'Unreported', voters: unreported }
+  const best = votes.reduce((one, other) => (isMoreRecent(other, one) ? other : one), own)
+  return { kind: isLossCovered(premises, peer, incomplete, best, votes) ? 'Known' : 'Unmet', best }
+}
+
+const isMoreRecent = (vote: Vote, other: Vote): boolean => Summaries.Ord.compare(summaryOf(vote), summaryOf(other)) > 0
+
+/** Returns whether the most recent of all histories contains everything that this server is known to have lost. */
+const isLossCovered = (
+  premises: Rules['premises'],
+  { acceptedEpoch, currentEpoch, history }: Voter,
+  { loss }: Incomplete,
+  best: Vote,
+  votes: readonly Vote[],
+): boolean => {
+  switch (loss.kind) {
+    // The ensemble is new if no voter has data. A promise shows that this server has passed this test before.
+    case 'Empty':
+      return acceptedEpoch > 0 || !votes.some(isComplete)
+    case 'Bounded': {
+      // An epoch that this server's own epoch has superseded may lack transactions, although its zxids are higher.
+      const epoch = summaryOf(best).currentEpoch
+      const isSuperseded = lastZxid(history).epoch < epoch && epoch < currentEpoch
+      return premises['ELEC-10.reaches'](best.zxid, loss.upTo) && !isSuperseded
+    }
+    case 'Unknown':
+      return false
+  }
+}
+
+/** Returns whether this server may help to elect the vote's candidate. A complete server always may. */
+export const canSupport = (rules: Rules, peer: Voter, vote: Vote): boolean => {
+  if (peer.incomplete === undefined) return true
+  // Another voter may still vote for the history that this server had before the loss.
+  if (vote.leader === peer.self && !Votes.Ord.equals(vote, voteForSelf(peer))) return false
+  const requirement = requirementOf(rules, peer, peer.incomplete)
+  return requirement.kind === 'Known' && rules.premises['ELEC-10.recent'](summaryOf(vote), summaryOf(requirement.best))
+}
+
+/** Returns whether this server may adopt the vote or decide for it. A non-voter always may, as its vote never counts. */
+export const canVoteFor = (rules: Rules, peer: Voter, vote: Vote): boolean =>
+  canSupport(rules, peer, vote) || !isVotingMember(peer, peer.self)

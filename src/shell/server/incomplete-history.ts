@@ -1,0 +1,67 @@
+/** Explains to the operator why a server with an incomplete history waits, and when an override is unsafe (ELEC-10). */
+import { NO_SERVER, type ServerId } from '../../core/configuration.js'
+import { isComplete, requirementOf, type Voter } from '../../core/election/incomplete.js'
+import { lastZxid } from '../../core/history.js'
+import { allVoters, isVotingMember } from '../../core/membership.js'
+import { rules } from '../../core/rules.js'
+import type { Incomplete, Peer } from '../../core/state.js'
+import type { Vote } from '../../core/vote.js'
+import * as Zxids from '../../core/zxid.js'
+import type { Log } from '../runtime/log.js'
+
+/** If an incomplete history keeps this server from voting, returns the reason and the remedy. */
+export const describeIncomplete = (dataDir: string, peer: Peer<unknown>): string | undefined => {
+  const { incomplete, role, self } = peer
+  if (incomplete === undefined || role.kind !== 'Looking' || !isVotingMember(peer, self)) return undefined
+  const requirement = requirementOf(rules, peer, incomplete)
+  const command = `touch ${dataDir}/initialize`
+  const loss = showLoss(peer, incomplete)
+  switch (requirement.kind) {
+    case 'Known':
+      return undefined
+    case 'Unreported':
+      return (
+        `${loss}, and waits for the voters that may have the data: ${requirement.voters.join(', ')}. Remedy: start them ` +
+        'with the same server lines as this server. Only if they are lost for good, or have never had data, run ' +
+        `"${command}" and restart this server. That discards writes that only those voters have`
+      )
+    case 'Unmet': {
+      const { best } = requirement
+      const others = allVoters(peer).filter((id) => id !== self && !isComplete(incomplete.reports.get(id) ?? best))
+      return (
+        `${loss}, and no voter is known to have the data. Incomplete servers: ${[self, ...others].join(', ')}. ` +
+        `Server ${best.leader} has the most recent history, up to ${Zxids.toHex(Zxids.max(best.zxid, Zxids.ZERO))}. ` +
+        'Remedy: restore the missing files, and compare the servers with "zab check data --explain". To continue without ' +
+        `the missing writes, keep all voters running, run "${command}" on server ${isComplete(best) ? self : best.leader} ` +
+        'only, and restart that server. See docs/data-directory.md'
+      )
+    }
+  }
+}
+
+/** Describes the range of transactions that the server may lack. */
+const showLoss = ({ history }: Voter, { loss }: Incomplete): string => {
+  const last = lastZxid(history)
+  if (loss.kind === 'Empty') return 'this server is new or has lost all its data'
+  return loss.kind === 'Bounded' && Zxids.isAfter(loss.upTo, last)
+    ? `this server has lost the transactions after ${Zxids.toHex(last)}, up to at least ${Zxids.toHex(loss.upTo)}`
+    : `this server may lack transactions after ${Zxids.toHex(last)}`
+}
+
+/**
+ * Returns a check for the votes that reach an empty server after the `initialize` file declared it new. The check warns
+ * once if a vote shows that data exists. It reads only the first vote of each voter, because later votes may refer to
+ * data written since the bootstrap.
+ */
+export const makeOverrideCheck = (dataDir: string, peer: Voter, log: Pick<Log, 'warn'>) => {
+  const unseen = new Set(allVoters(peer))
+  return (from: ServerId, { leader, zxid }: Vote): void => {
+    if (!unseen.delete(from) || leader === NO_SERVER || leader === peer.self || !Zxids.isAfter(zxid, Zxids.ZERO)) return
+    unseen.clear()
+    log.warn(
+      `${dataDir} was declared new by an initialize file, but server ${leader} already has data. A majority of servers ` +
+        'with that file can overwrite the data. Remedy: check for missing writes, and remove the file from deployment images and templates',
+      'initialize.unsafe',
+    )
+  }
+}

@@ -1,0 +1,142 @@
+/**
+ * The two epochs on disk (RECV-1…5).
+ *
+ * ZooKeeper's files hold one decimal number each, so a flipped bit can leave another valid epoch. This implementation
+ * therefore writes both numbers to a checked copy first, which ZooKeeper ignores.
+ */
+import { isRight } from 'fp-ts/lib/Either.js'
+import type { Epoch } from '../../core/zxid.js'
+import { epochLimits } from '../../server/claims.js'
+import { decodeEpoch, encodeEpoch } from '../../wire/number-file.js'
+import type { Directories } from './cleaning.js'
+import { replaceFile } from './file-system.js'
+import { ACCEPTED_EPOCH, CURRENT_EPOCH, EPOCHS_COPY } from './names.js'
+import { type DataDirectory, readChecked, recoverFile, UNREADABLE, writeChecked } from './state-files.js'
+
+/** Each key is also the name of ZooKeeper's file. */
+export interface Epochs {
+  readonly acceptedEpoch: Epoch
+  readonly currentEpoch: Epoch
+}
+
+const NAMES = [ACCEPTED_EPOCH, CURRENT_EPOCH] as const
+
+/** Durably replaces the copy, and then the named files of ZooKeeper. */
+export const writeEpochs = async (
+  directory: DataDirectory,
+  epochs: Epochs,
+  names: readonly (keyof Epochs)[],
+): Promise<void> => {
+  await writeChecked(directory, EPOCHS_COPY, `${epochs.acceptedEpoch} ${epochs.currentEpoch}`)
+  for (const name of names)
+    await replaceFile(directory.fileSystem, directory.dataDirectory, name, encodeEpoch(epochs[name]))
+}
+
+/** The epochs that the other files prove. */
+export interface EpochEvidence {
+  /** The epoch of the last zxid. The server promised it before it logged that zxid (DISC-4). */
+  readonly logged: Epoch
+  /** The epoch of `committedZxid`. The server adopted it before it learned of that commit (SYNC-2). */
+  readonly committed: Epoch
+}
+
+export interface RecoveredEpochs {
+  readonly epochs: Epochs
+  /** ZooKeeper's files that do not hold these epochs. */
+  readonly outdated: readonly (keyof Epochs)[]
+  /** The files that hold no epoch at all. */
+  readonly invalid: readonly (keyof Epochs)[]
+  /** The content of the acceptedEpoch file, or 0 if it has none. */
+  readonly foundAccepted: Epoch
+  /** Describes a contradiction that no crash explains. The epochs are then only lower bounds. */
+  readonly damage: string | undefined
+}
+
+/** The content of an epoch file. */
+type Stored = Epoch | 'missing' | 'invalid'
+type Files = Readonly<Record<keyof Epochs, Stored>>
+
+/** Reads the epochs, and checks them against each other, their copy and the evidence (RECV-15). Changes no file. */
+export const recoverEpochs = async (directory: Directories, evidence: EpochEvidence): Promise<RecoveredEpochs> => {
+  const files = {
+    acceptedEpoch: await readEpoch(directory, ACCEPTED_EPOCH),
+    currentEpoch: await readEpoch(directory, CURRENT_EPOCH),
+  }
+  const copy = await readCopy(directory)
+  // The copy is outdated if Apache ZooKeeper has used the directory since.
+  const isCurrent = copy !== undefined && contradictionOf(copy, evidence) === undefined
+  const { epochs, problem } = isCurrent ? withCopy(files, copy) : withoutCopy(files, evidence)
+  const found = NAMES.map((name) => `${name} is ${files[name]}`).join(' and ')
+  const outdated = NAMES.filter((name) => files[name] !== epochs[name])
+  const summary = `${directory.dataDirectory}: ${found}`
+  if (isCurrent && problem === undefined && outdated.length > 0)
+    directory.log(
+      'warn',
+      `${summary}. Restoring ${outdated.join(' and ')} from the file ${EPOCHS_COPY}`,
+      'epoch.rewritten',
+    )
+  return {
+    epochs,
+    outdated,
+    invalid: NAMES.filter((name) => files[name] === 'invalid'),
+    foundAccepted: numberOr(files.acceptedEpoch, 0),
+    damage: problem && `${summary}, ${problem}`,
+  }
+}
+
+interface Checked {
+  readonly epochs: Epochs
+  readonly problem: string | undefined
+}
+
+/** The copy replaces a file that is lower or unreadable. A higher file is damaged, or comes from Apache ZooKeeper. */
+const withCopy = (files: Files, copy: Epochs): Checked => {
+  if (NAMES.every((name) => numberOr(files[name], 0) <= copy[name])) return { epochs: copy, problem: undefined }
+  // A higher promise is safe to keep, unless it is so high that every leader would refuse this server (EDGE-2).
+  const promised = Math.max(copy.acceptedEpoch, numberOr(files.acceptedEpoch, 0))
+  return {
+    epochs: promised > copy.acceptedEpoch + epochLimits.step ? copy : { ...copy, acceptedEpoch: promised },
+    problem: `but this server wrote ${copy.acceptedEpoch} and ${copy.currentEpoch}`,
+  }
+}
+
+/** Derives missing files from the last zxid, because a standalone ZooKeeper server and `zab restore` write none. */
+const withoutCopy = (files: Files, evidence: EpochEvidence): Checked => {
+  const proven = Math.max(evidence.logged, evidence.committed)
+  const found = {
+    acceptedEpoch: numberOr(files.acceptedEpoch, evidence.logged),
+    currentEpoch: numberOr(files.currentEpoch, evidence.logged),
+  }
+  const isLost = files.acceptedEpoch === 'missing' && numberOr(files.currentEpoch, 0) > 0
+  const problem =
+    isLost || NAMES.some((name) => files[name] === 'invalid')
+      ? 'and no valid copy exists'
+      : // A crash within SYNC-2 also leaves currentEpoch behind the log, but only the copy can confirm that.
+        contradictionOf(found, { ...evidence, committed: proven })
+  if (problem === undefined) return { epochs: found, problem }
+  return { epochs: { acceptedEpoch: Math.max(found.acceptedEpoch, proven), currentEpoch: evidence.logged }, problem }
+}
+
+const contradictionOf = ({ acceptedEpoch, currentEpoch }: Epochs, evidence: EpochEvidence): string | undefined => {
+  if (acceptedEpoch < currentEpoch) return 'but a server promises an epoch before it adopts it'
+  return acceptedEpoch < evidence.logged || currentEpoch < evidence.committed
+    ? `but the history reaches epoch ${Math.max(evidence.logged, evidence.committed)}`
+    : undefined
+}
+
+const numberOr = (stored: Stored, otherwise: Epoch): Epoch => (typeof stored === 'number' ? stored : otherwise)
+
+/** An epoch file is read up to this length. */
+const EPOCH_BYTES = 64
+
+const readEpoch = async (directory: DataDirectory, name: keyof Epochs): Promise<Stored> => {
+  const content = await recoverFile(directory, name)
+  if (content === undefined) return 'missing'
+  const epoch = content === UNREADABLE ? undefined : decodeEpoch(content.subarray(0, EPOCH_BYTES))
+  return epoch !== undefined && isRight(epoch) ? epoch.right : 'invalid'
+}
+
+const readCopy = async (directory: DataDirectory): Promise<Epochs | undefined> => {
+  const numbers = /^(\d{1,10}) (\d{1,10})$/.exec(readChecked(await recoverFile(directory, EPOCHS_COPY)) ?? '')
+  return numbers === null ? undefined : { acceptedEpoch: Number(numbers[1]), currentEpoch: Number(numbers[2]) }
+}

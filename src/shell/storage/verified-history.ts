@@ -1,0 +1,132 @@
+/**
+ * Reads as much of the history as the files prove, and describes the damage that ends it (RECV-15). Changes no log or
+ * snapshot.
+ *
+ * A fuzzy snapshot, as Apache ZooKeeper writes it, may contain transactions after the zxid in its name.
+ */
+import * as path from 'node:path'
+import { isLeft, left } from 'fp-ts/lib/Either.js'
+import type { Entry } from '../../core/message.js'
+import type { Zxid } from '../../core/zxid.js'
+import * as Zxids from '../../core/zxid.js'
+import { apply } from '../../service/apply.js'
+import type { Database } from '../../service/database.js'
+import * as Databases from '../../service/database.js'
+import type { Transaction } from '../../service/transaction.js'
+import { showWireError } from '../../wire/error.js'
+import { copyOf } from '../../wire/jute.js'
+import { decodeTransaction } from '../../wire/transaction.js'
+import type { Directories } from './cleaning.js'
+import { isDamage, showDamage, StorageFailure } from './error.js'
+import type { ScannedRecord } from './log-reader.js'
+import { lastLoggedZxid, type ReplayedLogs, replayLogs } from './logs.js'
+import type { NamedFile } from './names.js'
+import { makeReplayWindow, type Replayed } from './replay-window.js'
+import { contentEnd, hasWrongDigest, listSnapshots, readSnapshot, syncSnapshot } from './snapshots.js'
+
+export interface Snapshot {
+  readonly base: Zxid
+  /** The last zxid that the snapshot may contain. */
+  readonly end: Zxid
+  readonly database: Database
+}
+
+/** The state before the first transaction. */
+export const NO_SNAPSHOT: Snapshot = { base: Zxids.ZERO, end: Zxids.ZERO, database: Databases.empty }
+
+export interface FoundSnapshot {
+  /** The newest valid snapshot, if there is one. */
+  readonly snapshot: Snapshot | undefined
+  /** The newer snapshots, which could not be loaded. */
+  readonly unusable: readonly NamedFile[]
+}
+
+/** Loads the newest valid snapshot. */
+export const newestSnapshot = async (directories: Directories): Promise<FoundSnapshot> => {
+  const { fileSystem, dataDirectory, log } = directories
+  const unusable: NamedFile[] = []
+  for (const { name, zxid } of listSnapshots(await fileSystem.list(dataDirectory)).toReversed()) {
+    const read = await readSnapshot(directories, name, zxid).catch((thrown: unknown) => left(damageOf(thrown)))
+    const location = path.join(dataDirectory, name)
+    if (isLeft(read)) {
+      unusable.unshift({ name, zxid })
+      log('warn', `${location}: cannot load the snapshot: ${read.left}. Trying an older snapshot`, 'snapshot.unusable')
+      continue
+    }
+    await syncSnapshot(directories, name)
+    if (hasWrongDigest(read.right, zxid))
+      log('warn', `${location}: the snapshot's digest does not match its content`, 'snapshot.differs')
+    return { snapshot: { base: zxid, end: contentEnd(read.right, zxid), database: read.right.database }, unusable }
+  }
+  return { snapshot: undefined, unusable }
+}
+
+/** Describes an error that damaged files cause, and rethrows any other. */
+export const damageOf = (thrown: unknown): string => {
+  if (!isDamage(thrown)) throw thrown
+  return showDamage(thrown.error)
+}
+
+export interface VerifiedHistory extends Omit<Replayed, 'largest'>, Omit<ReplayedLogs, 'failure'> {
+  /** The reasons why transactions may be missing after `last`. */
+  readonly damage: readonly string[]
+  /** The highest zxid of which the logs and snapshots hold evidence. Undefined if the end of the log is unreadable. */
+  readonly reached: Zxid | undefined
+}
+
+/** Returns the history that consists of a snapshot alone. */
+export const historyAt = ({ base, database }: Snapshot): VerifiedHistory => ({
+  ...{ base, database, applied: 0, entries: [], last: base, reachesBase: true },
+  ...{ damage: [], reached: base, repairTails: () => Promise.resolve() },
+})
+
+/**
+ * Replays the logs on the snapshot, up to the first damaged or missing record.
+ * @param committed the highest zxid known to be committed
+ */
+export const replayHistory = async (
+  directories: Directories,
+  snapshot: Snapshot,
+  committed: Zxid,
+): Promise<VerifiedHistory> => {
+  const { database, base } = snapshot
+  const window = makeReplayWindow(database, base, decoderOf(snapshot), directories.replayWindow, committed)
+  try {
+    const { failure, ...logs } = await replayLogs(directories, base, window.add)
+    const history = { ...logs, ...window.end(), damage: [], reached: logs.last }
+    if (failure === undefined) return history
+    // The records of a torn batch were never acknowledged, so they are no evidence of a loss (RECV-11).
+    const reached = failure.isTornBatch ? logs.last : await lastLoggedZxid(directories)
+    return { ...history, damage: [showDamage(failure.error)], reached }
+  } catch (thrown) {
+    // The window decodes records late, so the state before an undecodable record is no longer available.
+    return { ...historyAt(snapshot), damage: [damageOf(thrown)], reached: await lastLoggedZxid(directories) }
+  }
+}
+
+/** Returns a decoder for the records that follow a snapshot. It throws if a record is corrupt. */
+const decoderOf =
+  (snapshot: Snapshot) =>
+  ({ offset, path: location, payload, zxid }: ScannedRecord): Entry<Transaction> => {
+    const decoded = decodeTransaction(copyOf(payload))
+    if (isLeft(decoded))
+      throw new StorageFailure({ kind: 'CorruptLog', path: location, offset, reason: showWireError(decoded.left) })
+    const { transaction } = decoded.right
+    // A fuzzy snapshot may already contain these transactions, so their digests do not match the tree during replay.
+    return {
+      zxid,
+      transaction: Zxids.isBefore(zxid, snapshot.end) ? { ...transaction, digest: undefined } : transaction,
+    }
+  }
+
+/**
+ * Compares the replayed tree with the last digest in the log, and returns that digest's zxid if they differ. This finds
+ * what checksums and counters cannot, such as the missing end of an epoch or a file from another ensemble (SM-5).
+ */
+export const findDigestMismatch = ({ database, entries }: VerifiedHistory): Zxid | undefined => {
+  const count = 1 + entries.findLastIndex(({ transaction }) => transaction.digest !== undefined)
+  const checked = entries[count - 1]
+  if (checked?.transaction.digest === undefined) return undefined
+  const state = entries.slice(0, count).reduce((before, entry) => apply(before, entry).database, database)
+  return Databases.compareDigest(state, checked.transaction.digest) === 'Different' ? checked.zxid : undefined
+}
