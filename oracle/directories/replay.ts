@@ -8,7 +8,7 @@ import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { crc32OfText } from '../../src/service/digest.js'
 import type { Database } from '../../src/service/database.js'
-import { digestOf, sessionsOf } from '../../src/service/database.js'
+import { compareDigest, digestOf, sessionsOf } from '../../src/service/database.js'
 import { apply } from '../../src/service/apply.js'
 import { isLocal } from '../../src/service/path.js'
 import type { Transaction } from '../../src/service/transaction.js'
@@ -66,6 +66,8 @@ export interface ReplayResult {
   readonly wrong: DigestMismatch | undefined
   /** The number of transactions whose digest was compared. */
   readonly compared: number
+  /** The number of digests that do not match, but that the charset of the leader could explain. */
+  readonly undecided: number
   /** False if the log ends while the state may still be fuzzy. */
   readonly isExact: boolean
 }
@@ -98,7 +100,9 @@ class LogReplay implements Replay {
   private isExact: boolean
   private last: Zxid
   private wrong: DigestMismatch | undefined
+  private hasMatched = false
   private compared = 0
+  private undecided = 0
   private readonly states = new Map<string, StateDigest>()
 
   constructor(
@@ -113,11 +117,12 @@ class LogReplay implements Replay {
 
   /** Applies the next record, unless the state already includes it. Returns false if no more records are needed. */
   add(entry: Entry<Transaction>): boolean {
-    const { zxid, transaction } = entry
+    const { zxid } = entry
+    const { digest } = entry.transaction
     // A matching digest at the snapshot's own zxid shows that the snapshot is not fuzzy.
-    if (!this.isExact && Zxids.equals(zxid, this.start.label) && transaction.digest === digestOf(this.database)) {
-      this.isExact = true
-      this.recordState(zxid)
+    if (!this.isExact && Zxids.equals(zxid, this.start.label) && digest !== undefined) {
+      this.isExact = compareDigest(this.database, digest) === 'Same'
+      if (this.isExact) this.recordState(zxid)
     }
     if (!this.isDone() && Zxids.isAfter(zxid, this.last)) this.advance(entry)
     return !this.isDone()
@@ -125,10 +130,10 @@ class LogReplay implements Replay {
 
   /** Records the final state if it is exact, and returns the result. */
   end(): ReplayResult {
-    const { states, wrong, compared, isExact } = this
+    const { states, wrong, compared, undecided, isExact } = this
     const name = Zxids.show(this.last)
     if (!states.has(name) && isExact) states.set(name, stateDigestOf(this.database))
-    return { states, wrong, compared, isExact }
+    return { states, wrong, compared, undecided, isExact }
   }
 
   /** Applies a record. Once the state is exact, also compares the logged digests, up to the first mismatch. */
@@ -138,12 +143,28 @@ class LogReplay implements Replay {
     this.last = zxid
     this.isExact ||= Zxids.isAfter(zxid, this.start.contentEnd)
     if (!this.isExact) return
+    this.checkDigest(entry)
     this.recordState(zxid)
+  }
+
+  /**
+   * Records the first mismatch. A learner stores the fuzzy snapshot of an Apache ZooKeeper leader as if it were exact,
+   * so mismatches directly after the snapshot count only if they persist.
+   */
+  private checkDigest(entry: Entry<Transaction>): void {
     const expected = entry.transaction.digest
-    if (expected === undefined || this.wrong !== undefined) return
-    this.compared += 1
-    const found = digestOf(this.database)
-    if (found !== expected) this.wrong = { zxid, expected, found }
+    if (expected === undefined || (this.hasMatched && this.wrong !== undefined)) return
+    const verdict = compareDigest(this.database, expected)
+    const wasFuzzy = this.wrong === undefined ? verdict === 'Same' && this.undecided > 0 : verdict !== 'Different'
+    if (!this.hasMatched && wasFuzzy) {
+      this.wrong = undefined
+      this.undecided = 0
+      this.states.clear()
+    }
+    this.hasMatched ||= verdict === 'Same'
+    if (verdict === 'Unknown') this.undecided += 1
+    else this.compared += 1
+    if (verdict === 'Different') this.wrong ??= { zxid: entry.zxid, expected, found: digestOf(this.database) }
   }
 
   private recordState(zxid: Zxid): void {

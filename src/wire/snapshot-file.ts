@@ -34,11 +34,13 @@ const SEAL_END = '/'
 
 const seal = struct<{ readonly seal: number }>({ seal: safeLong, _seal: literal(string, SEAL_END) })
 
-/** Digests before version 2 are strings. They read as undefined, because they cannot be compared with current ones. */
+/** Digests of other versions read as undefined, because they cannot be compared. Before version 2, they are strings. */
 const versionedDigest = new Codec<bigint | undefined>(
   (reader, what) => {
-    if (reader.int('digestVersion') >= DIGEST_VERSION) return reader.long(what)
-    reader.string(what)
+    const version = reader.int('digestVersion')
+    if (version === DIGEST_VERSION) return reader.long(what)
+    if (version > DIGEST_VERSION) reader.long(what)
+    else reader.string(what)
     return undefined
   },
   (writer, digest = 0n) => {

@@ -1,4 +1,5 @@
 // Tests that snapshot files round-trip for any chunking, and that any changed byte is detected.
+import ADLER32 from 'adler-32'
 import fc from 'fast-check'
 import { isLeft, left } from 'fp-ts/lib/Either.js'
 import { describe, expect, test } from 'vitest'
@@ -118,6 +119,16 @@ describe('damaged snapshot files', () => {
     for (let size = 0; size <= bytes.length; size++) {
       expect([size, isRefused(bytes.subarray(0, size))]).toEqual([size, !whole.includes(size)])
     }
+  })
+
+  test('ignores a digest of a later version', () => {
+    const bytes = Buffer.from(file(digest, undefined))
+    // The version follows the zxid. The checksum follows the digest.
+    const versionAt = file(undefined, undefined).length + 8
+    const checksumAt = versionAt + 12
+    bytes.writeInt32BE(3, versionAt)
+    bytes.writeBigInt64BE(BigInt(ADLER32.buf(bytes.subarray(0, checksumAt)) >>> 0), checksumAt)
+    expect(decode([bytes]).digest).toBeUndefined()
   })
 
   test('rejects trailing bytes and oversized trailers', () => {

@@ -145,8 +145,14 @@ const checkRebuiltStates = async (fileSystem: FileSystem, { outcomes }: States):
       compared += 1
     }
   const digests = outcomes.reduce((sum, { replayed }) => sum + replayed.compared, 0)
-  return { kind: 'Consistent', coverage: statesCoverage(compared, digests, outcomes.length) }
+  const coverage = statesCoverage(compared, digests, outcomes.length)
+  const reasons = [...new Set(outcomes.filter(({ replayed }) => replayed.undecided > 0).map(undecidedReason))]
+  return reasons.length === 0 ? { kind: 'Consistent', coverage } : { kind: 'Inconclusive', reasons, coverage }
 }
+
+const undecidedReason = ({ scanned }: RebuiltState): string =>
+  `${scanned.location.directory}: some digests do not match the replayed tree, which has non-ASCII names. Either ` +
+  'Apache ZooKeeper hashed them in a charset other than UTF-8 or ASCII, or this server or its leader lacks transactions'
 
 /** Reads the log record with this zxid, to cite it as evidence. */
 const recordAt = async (

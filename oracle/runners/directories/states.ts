@@ -6,7 +6,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, isRight, right } from 'fp-ts/lib/Either.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Zxid } from '../../../src/core/zxid.js'
-import { digestOf } from '../../../src/service/database.js'
+import { compareDigest } from '../../../src/service/database.js'
 import type { Configuration } from '../../../src/core/configuration.js'
 import type { Database } from '../../../src/service/database.js'
 import { CONFIGURATION_PATH } from '../../../src/service/path.js'
@@ -87,7 +87,8 @@ const load = async (
   if (isLeft(read)) return read
   const { database, digest } = read.right
   // A snapshot is exact (not fuzzy) if its stored digest belongs to its own zxid and matches its data tree.
-  const isExact = digest !== undefined && Zxids.equals(digest.zxid, zxid) && digest.digest === digestOf(database)
+  const isExact =
+    digest !== undefined && Zxids.equals(digest.zxid, zxid) && compareDigest(database, digest.digest) === 'Same'
   return right({ database, label: zxid, isExact, contentEnd: contentEnd(read.right, zxid) })
 }
 

@@ -3,7 +3,7 @@ import * as path from 'node:path'
 import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
-import { type Database, digestOf } from '../../service/database.js'
+import { compareDigest, type Database, digestOf } from '../../service/database.js'
 import { itemsOf } from '../../service/snapshot.js'
 import { showWireError } from '../../wire/error.js'
 import { Writer } from '../../wire/jute.js'
@@ -180,11 +180,16 @@ async function* contentOf(file: File, size: number, compression: Compression): A
  */
 export const exactPointOf = ({ database, digest }: DecodedSnapshotFile<Database>): Either<string, Zxid> => {
   if (digest === undefined) return left('the snapshot has no digest, so its exact zxid is unknown')
-  return digest.digest === digestOf(database)
-    ? right(digest.zxid)
-    : left(
-        'the digest does not match the content. The snapshot is corrupt, or Apache ZooKeeper wrote it while applying transactions',
-      )
+  const verdict = compareDigest(database, digest.digest)
+  return verdict === 'Same' ? right(digest.zxid) : left(UNCONFIRMED[verdict])
+}
+
+const UNCONFIRMED = {
+  Different:
+    'the digest does not match the content. The snapshot is corrupt, or Apache ZooKeeper wrote it while applying transactions',
+  Unknown:
+    'the digest does not confirm the content. Apache ZooKeeper may have hashed non-ASCII names in a charset other ' +
+    'than UTF-8 or ASCII, or written the snapshot while applying transactions',
 }
 
 /**
@@ -196,7 +201,7 @@ export const hasWrongDigest = ({ digest, database }: DecodedSnapshotFile<Databas
   digest !== undefined &&
   Zxids.equals(digest.zxid, label) &&
   !Zxids.equals(label, Zxids.ZERO) &&
-  digest.digest !== digestOf(database)
+  compareDigest(database, digest.digest) === 'Different'
 
 /**
  * Returns the last zxid that the snapshot may contain. For a fuzzy snapshot, this is later than the zxid in its name.
