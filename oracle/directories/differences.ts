@@ -124,7 +124,9 @@ export const digestViolation = (
   kind: 'Violation',
   property: 'SM-5',
   clauses: ['SM-5', 'SM-1', 'SM-3'],
-  what: `The leader's data tree after ${show(zxid)} differs from the tree replayed from the files of ${nameOf(files)}.`,
+  what:
+    `The leader's data tree after ${show(zxid)} differs from the tree replayed from the files of ${nameOf(files)}. ` +
+    'The digest does not show which of the two is wrong, so keep the data of both.',
   loss: 'Clients of this server and clients of the leader see different data.',
   instead: [`the digest ${expected}`],
   evidence: [

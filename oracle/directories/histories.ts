@@ -72,7 +72,7 @@ const compare = (ensemble: EnsembleFiles): Verdict => {
   let pairs = 0
   for (const [index, one] of servers.entries())
     for (const other of servers.slice(index + 1)) {
-      const match = matchHistories(one, other)
+      const match = matchHistories(ensemble, one, other)
       // An object is a violation. The other results are strings.
       if (typeof match === 'object') return match
       if (match === 'Equal') pairs += 1

@@ -4,10 +4,12 @@
  * later epoch must have all of these records (K1). It must have no other records from epochs before e (K2). If e has no
  * transactions, two servers are compared only if both adopted e and promised no later epoch.
  */
-import type { Epoch } from '../../src/core/zxid.js'
+import type { Epoch, Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import type { Evidence, Violation } from '../verdict.js'
-import { endOf, lastCounter, runOf } from './lineage.js'
+import type { EnsembleFiles } from './ensemble-files.js'
+import { quorumHolds } from './ensemble-files.js'
+import { endOf, includes, lastCounter, runOf } from './lineage.js'
 import type { ServerFiles } from './server-files.js'
 import { nameOf, ofEnd, ofEpoch, ofRecord, show } from './server-files.js'
 
@@ -18,14 +20,14 @@ export type Match = Violation | 'Equal' | 'NoOverlap'
  * Checks that two servers have identical histories before each epoch that both have reached. Returns a violation,
  * `Equal`, or `NoOverlap` if the logs have nothing to compare.
  */
-export const matchHistories = (one: ServerFiles, other: ServerFiles): Match => {
+export const matchHistories = (ensemble: EnsembleFiles, one: ServerFiles, other: ServerFiles): Match => {
   const results = [
     // A transaction of epoch e in one log fixes the history before e for any server that has reached e. Either server
     // may hold such a transaction, so try both.
-    ...matchBelow(one, other, sharedEpoch(one, other)),
-    ...matchBelow(other, one, sharedEpoch(other, one)),
+    ...matchBelow(ensemble, one, other, sharedEpoch(one, other)),
+    ...matchBelow(ensemble, other, one, sharedEpoch(other, one)),
     // An epoch that both servers have adopted fixes the earlier history too, even if it has no transactions.
-    ...matchBelow(one, other, adoptedEpoch(one, other)),
+    ...matchBelow(ensemble, one, other, adoptedEpoch(one, other)),
   ]
   const violation = results.find((result) => typeof result === 'object')
   return violation ?? (results.includes('Equal') ? 'Equal' : 'NoOverlap')
@@ -54,7 +56,12 @@ const settledEpoch = ({ acceptedEpoch, currentEpoch }: ServerFiles): Epoch | und
  * Checks that both servers have the same number of transactions in each epoch before `epoch`. A shorter history is
  * excused if it is partly unreadable. Returns one result, or none without an epoch.
  */
-const matchBelow = (one: ServerFiles, other: ServerFiles, epoch: Epoch | undefined): readonly Match[] => {
+const matchBelow = (
+  ensemble: EnsembleFiles,
+  one: ServerFiles,
+  other: ServerFiles,
+  epoch: Epoch | undefined,
+): readonly Match[] => {
   if (epoch === undefined) return []
   // A base is the zxid before a log's first record. Only the records after both bases can be compared.
   const laterBase = Zxids.max(one.lineage.base, other.lineage.base)
@@ -73,7 +80,9 @@ const matchBelow = (one: ServerFiles, other: ServerFiles, epoch: Epoch | undefin
     const count = Math.max(lastCounter(one.lineage, at) ?? 0, minimumCounter(at))
     const otherCount = Math.max(lastCounter(other.lineage, at) ?? 0, minimumCounter(at))
     if (count === otherCount || (count < otherCount ? one : other).isPartial) continue
-    return [count > otherCount ? mismatch(one, other, at, otherCount) : mismatch(other, one, at, count)]
+    return [
+      count > otherCount ? mismatch(ensemble, one, other, at, otherCount) : mismatch(ensemble, other, one, at, count),
+    ]
   }
   return ['Equal']
 }
@@ -82,11 +91,18 @@ const matchBelow = (one: ServerFiles, other: ServerFiles, epoch: Epoch | undefin
  * Returns the violation for two servers that have different numbers of transactions in the same past epoch. `count` is
  * the last counter in the shorter history.
  */
-const mismatch = (longer: ServerFiles, shorter: ServerFiles, at: Epoch, count: number): Violation => {
+const mismatch = (
+  ensemble: EnsembleFiles,
+  longer: ServerFiles,
+  shorter: ServerFiles,
+  at: Epoch,
+  count: number,
+): Violation => {
   // The first transaction that only the longer history has.
   const extra = Zxids.zxid(at, count + 1)
   const [after, otherAfter] = [runAfter(longer, at), runAfter(shorter, at)]
   const { property, clauses, premise } = violatedRuleOf(after?.epoch, otherAfter?.epoch)
+  const isShorterWrong = isKeptByQuorum(ensemble, extra)
   return {
     kind: 'Violation',
     property,
@@ -94,7 +110,9 @@ const mismatch = (longer: ServerFiles, shorter: ServerFiles, at: Epoch, count: n
     what:
       `${nameOf(longer)} has ${show(extra)} and ${nameOf(shorter)} does not, although both have reached a later epoch: ` +
       `${describeContinuation(longer, at)}, ${describeContinuation(shorter, at)}.`,
-    loss: 'Clients of the two servers see different data. One server lost a committed write or kept an uncommitted one.',
+    loss: isShorterWrong
+      ? `${nameOf(shorter)} lacks a committed transaction that a quorum has, so its data is wrong.`
+      : 'Clients of the two servers see different data. One server lost a committed write or kept an uncommitted one.',
     instead: ['identical histories before any epoch that both servers have reached'],
     ...(premise === undefined ? {} : { premise }),
     evidence: [
@@ -104,6 +122,15 @@ const mismatch = (longer: ServerFiles, shorter: ServerFiles, at: Epoch, count: n
     ],
   }
 }
+
+/** True if a quorum has the transaction and treats it as committed: each has recorded so, or logged a later epoch. */
+const isKeptByQuorum = (ensemble: EnsembleFiles, zxid: Zxid): boolean =>
+  quorumHolds(
+    ensemble,
+    (files) =>
+      includes(files.lineage, zxid) &&
+      (runAfter(files, zxid.epoch) !== undefined || !Zxids.isBefore(files.committed?.zxid ?? Zxids.ZERO, zxid)),
+  ) === 'Yes'
 
 interface ViolatedRule {
   readonly property: string

@@ -117,6 +117,15 @@ describe('inconsistent directories', () => {
   })
 })
 
+it.each([
+  ['names the server that lacks a transaction that a quorum has', ['1:1', '1:2'], ['server 3']],
+  ['names no server if only one has the transaction', [...FIRST, '1:4'], []],
+])('%s', async (_, third, named) => {
+  const same = at(2, 2, ...FIRST, '2:1')
+  const verdict = await check([same, same, at(2, 2, ...third, '2:1')])
+  expect(verdict.kind === 'Violation' && (verdict.loss.match(/server \d/g) ?? [])).toEqual(named)
+})
+
 it('reports a gap if a log file is missing', async () => {
   const disk = makeDisk()
   for (const text of FIRST) await write(disk, 1, at(1, 1, text))
