@@ -31,7 +31,7 @@ export const reportUsageError = (why: string): number => reportError(why, EXIT.u
 /** Returns an error message if the file exists and is not empty. This protects the output of an earlier run. */
 export const checkNoOverwrite = (flag: string, file: string): string | undefined =>
   (statSync(file, { throwIfNoEntry: false })?.size ?? 0) > 0
-    ? `${flag}: ${file} already exists. Remove it, or choose another name`
+    ? `${flag}: ${file} already exists. Choose another name`
     : undefined
 
 /** Returns an error message if the file cannot be written. */

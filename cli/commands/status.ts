@@ -22,7 +22,7 @@ export const addStatus: AddCommand = (program, finish) => {
     .command('status')
     .summary('Check whether servers are serving')
     .description(
-      'Check whether servers are serving. Exit codes: 0 serving, 1 alive but not serving, 4 no response. With several servers, the highest code applies.',
+      'Check whether servers are serving. Exit codes: 0 serving, 1 alive but not ready, 4 no response. With several servers, the highest code applies.',
     )
     .argument('[hosts]', 'comma-separated client addresses (default: 127.0.0.1:2181)', readServers)
     .action(async (servers: readonly Address[] = [LOCAL_SERVER], flags: TlsFlags) => {
@@ -62,12 +62,13 @@ export const interpretStatus = (
       text: `${CLOSED_WITHOUT_RESPONSE}. Otherwise, check that this is the client port and not the admin port`,
     }
   const mode = /^Mode: ([a-z-]+)$/m.exec(response.right)?.[1]
-  // A server that is not serving may add a `Reason:` line. Only bounded, printable ASCII is passed on.
+  // A server that is not ready may add a `Reason:` line. Only bounded, printable ASCII is passed on.
   const reason = /^Reason(: [ -~]{1,500})$/m.exec(response.right)?.[1] ?? ''
   if (mode === undefined)
     return response.right.startsWith(NOT_SERVING)
       ? { exitCode: EXIT.violated, text: `alive but not serving${reason}` }
       : { exitCode: EXIT.unknown, text: 'not a ZooKeeper response. Check that this is the client port' }
   if (mode === 'read-only') return { exitCode: EXIT.violated, text: 'serving reads only (no quorum)' }
+  if (reason !== '') return { exitCode: EXIT.violated, text: `serving as ${mode}, but not ready${reason}` }
   return { exitCode: EXIT.held, text: `serving as ${mode}` }
 }

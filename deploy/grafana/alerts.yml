@@ -50,11 +50,11 @@ groups:
           remedy: Find the failing check on the status page or at /readyz.
 
       - alert: ZabDataDiffers
-        expr: digest_mismatches_count > 0
+        expr: zab_ready{check="data"} == 0
         labels: { severity: critical }
         annotations:
-          summary: 'the data of {{ $labels.instance }} differs from the data of the leader'
-          remedy: Stop the server, move its version-2 directories aside and restart it. It then synchronizes from the leader.
+          summary: 'the data of {{ $labels.instance }} differs from the data of the leader, and either may be wrong'
+          remedy: Keep all data, and run zab check data on the directories of all servers. Replace the data of a server only if that check shows that it lacks committed transactions. See "Diverged histories" in docs/troubleshooting.md.
 
       - alert: ZabNoSnapshots
         expr: increase(snapshot_error_count[1h]) > 0

@@ -63,7 +63,8 @@ const describeRefusal = (peer: LearnerPeer<Transaction>, message: QuorumMessage<
   if ('entry' in message && last !== undefined && !isNext(last, message.entry.zxid)) {
     const text =
       `refused the history of leader ${leader}: it has a gap between ${toHex(last)} and ${toHex(message.entry.zxid)}. ` +
-      `Restart server ${leader} with snapshotSizeFactor=-1; see docs/troubleshooting.md`
+      'Other servers may have accepted the gap, so run `zab check data` on the directories of all servers before you ' +
+      `restart server ${leader} with snapshotSizeFactor=-1. See docs/troubleshooting.md`
     return ['warn', text, 'history.gap']
   }
   const text =

@@ -13,6 +13,11 @@ interface EventDescription {
   readonly remedy?: string
 }
 
+/** The remedy for every disagreement between servers. The server that reports one may hold the only correct copy. */
+export const COMPARE_FIRST =
+  'Keep all data, and run `zab check data` on the directories of all servers. Replace the data of a server only if ' +
+  'that check shows that it lacks committed transactions. See "Diverged histories" in docs/troubleshooting.md'
+
 /** All log events, roughly in the order in which an operator encounters them. */
 export const LOG_EVENTS = {
   'server.starts': { level: 'info', means: 'The server has read its configuration and is starting.' },
@@ -119,7 +124,7 @@ export const LOG_EVENTS = {
   'storage.failed': {
     level: 'error',
     means: 'A disk operation failed, so the server exits. It has acknowledged only durable writes.',
-    remedy: 'Free disk space or replace the disk.',
+    remedy: 'Free disk space, or copy the data to another disk.',
   },
   'storage.damaged': {
     level: 'warn',
@@ -154,7 +159,7 @@ export const LOG_EVENTS = {
   'history.dropped': {
     level: 'warn',
     means: 'The server discarded records that the leader does not have.',
-    remedy: 'This is normal after a leader crash. Otherwise, restore a backup.',
+    remedy: `This is normal after a leader crash. If writes are missing, stop all servers. ${COMPARE_FIRST}.`,
   },
   'history.replaced': { level: 'info', means: 'The server replaced its data with a snapshot from the leader.' },
   'history.gap': {
@@ -165,12 +170,12 @@ export const LOG_EVENTS = {
   'history.differs': {
     level: 'error',
     means: "This server's committed transactions differ from the leader's history.",
-    remedy: 'See docs/troubleshooting.md.',
+    remedy: `${COMPARE_FIRST}.`,
   },
   'data.differs': {
     level: 'warn',
-    means: "This server's data tree differs from the leader's.",
-    remedy: "Stop the server, move its data aside, and restart it to copy the leader's data.",
+    means: "This server's data tree differs from the leader's, so the server is not ready. Either may be wrong.",
+    remedy: `${COMPARE_FIRST}.`,
   },
   'history.purged': { level: 'info', means: 'Autopurge deleted old snapshots and logs.' },
   'purge.failed': {
@@ -198,7 +203,7 @@ export const LOG_EVENTS = {
   'snapshot.differs': {
     level: 'warn',
     means: 'A snapshot does not match its digest.',
-    remedy: 'Follow the remedy for the event data.differs.',
+    remedy: `${COMPARE_FIRST}.`,
   },
   'snapshot.missing': {
     level: 'warn',
@@ -236,7 +241,7 @@ export const LOG_EVENTS = {
     level: 'warn',
     means:
       'The server could not record its new membership. At the next start, it checks the voters against the old membership.',
-    remedy: 'Free disk space or replace the disk.',
+    remedy: 'Free disk space, or copy the data to another disk.',
   },
   'membership.refused': {
     level: 'error',

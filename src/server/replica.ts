@@ -22,6 +22,7 @@ import { checkedStep } from './claims.js'
 import type { ServerConfig } from './config.js'
 import { accept, close, connectionOfSession, reject } from './connections.js'
 import { reportLeaderLoss, reportQuorumLoss, reportSynchronization } from './diagnostics.js'
+import { checkDigest } from './divergence.js'
 import type { Packet } from './packet.js'
 import { completeSync, completeWrite, replyBeforeWrite } from './replies.js'
 import { changeService, updateReadOnlyMode } from './role.js'
@@ -152,25 +153,12 @@ const takePrepared = ({ server: { leadership } }: Turn, zxid: Zxid): ApplyResult
   return head.applied
 }
 
-/** Applies an entry even if its digest does not match. Counts every mismatch and logs the first. SM-5. */
+/** Applies an entry even if its digest does not match. SM-5. */
 const applyEntry = (turn: Turn, entry: Entry<Transaction>): ApplyResult => {
-  const { server } = turn
-  const applied = apply(server.database, entry)
-  const { digest } = entry.transaction
-  if (digest !== undefined && digest !== digestOf(applied.database)) {
-    turn.clauses.push('SM-5')
-    if (server.digestMismatches === 0) {
-      const text = `the digest of the tree after ${Zxids.toHex(entry.zxid)} differs from the leader's: ${DIVERGENCE_REMEDY}`
-      turn.effects.push({ kind: 'Log', line: ['warn', text, 'data.differs'] })
-    }
-    server.digestMismatches += 1
-  }
+  const applied = apply(turn.server.database, entry)
+  checkDigest(turn, entry, applied.database)
   return applied
 }
-
-const DIVERGENCE_REMEDY =
-  'the data has diverged. Remedy: if a majority of servers lost their data, stop all servers and restore that data. ' +
-  'Otherwise stop this server, move its version-2 directories aside, and restart it'
 
 /** Updates the leader's session tracker. It already has the sessions that this leader has created. */
 const trackSessions = ({ server: { leadership }, config, now }: Turn, { sessionId, record }: Transaction): void => {
@@ -269,6 +257,7 @@ export const dropSyncsOf = ({ server: { leadership } }: Turn, learner: ServerId)
 const installSnapshot = ({ server, config }: Turn, zxid: Zxid): void => {
   server.database = withLastProcessed(server.snapshot ?? server.database, zxid)
   server.lastProcessed = zxid
+  server.divergedAt = undefined
   server.deliveredSinceSnapshot = 0
   server.snapshotDueAfter = snapshotDueAfter(config, server.database)
 }

@@ -4,6 +4,7 @@ import * as Sequences from '../core/sequence.js'
 import * as Zxids from '../core/zxid.js'
 import * as SortedMaps from '../service/sorted-map.js'
 import { closeAll } from './connections.js'
+import { reportDivergence } from './divergence.js'
 import { withConfigurationNode } from './reconfiguration.js'
 import type { Server, Turn } from './state.js'
 import * as Trackers from './tracker.js'
@@ -31,6 +32,7 @@ const stopServing = (turn: Turn): void => {
   server.leadership = undefined
   server.touches = Sequences.empty()
   server.syncs = Sequences.empty()
+  server.leaderDigest = undefined
 }
 
 /** The zxid ⟨epoch, 0⟩ counts as processed once the epoch is established. */
@@ -41,6 +43,7 @@ const startServing = (turn: Turn, epoch: number): void => {
   // Synchronization has succeeded, so drop the received snapshot and the last reason for refusing a leader.
   server.snapshot = undefined
   server.leaderRefusal = undefined
+  reportDivergence(turn)
 }
 
 /** Creates the leader-only state, and starts the timers that expire sessions and container and TTL nodes. */

@@ -75,6 +75,8 @@ export const initial = (config: ServerConfig): Server => {
     windowBytes: 0,
     snapshotDueAfter: snapshotDueAfter(config, database),
     digestMismatches: 0,
+    divergedAt: undefined,
+    leaderDigest: undefined,
     digests: Sequences.empty(),
     isContinuing: false,
   }
@@ -255,6 +257,8 @@ const draftOf = (server: Server): Turn['server'] => ({
   windowBytes: server.windowBytes,
   snapshotDueAfter: server.snapshotDueAfter,
   digestMismatches: server.digestMismatches,
+  divergedAt: server.divergedAt,
+  leaderDigest: server.leaderDigest,
   digests: server.digests,
   isContinuing: server.isContinuing,
 })

@@ -197,8 +197,15 @@ export interface Server {
   readonly windowBytes: number
   /** The number of delivered transactions that triggers the next snapshot. */
   readonly snapshotDueAfter: number
-  /** The number of transactions whose digest did not match the local tree. SM-5. */
+  /** The number of transactions whose digest did not match the local tree, except during SNAP. SM-5. */
   readonly digestMismatches: number
+  /**
+   * The zxid since which the tree differs from the digests in the transactions. A matching digest or a snapshot from
+   * the leader clears it. While it is defined, the server is not ready. SM-5.
+   */
+  readonly divergedAt: Zxid | undefined
+  /** The latest digest from the current leader. Defined only while this server serves as a learner. */
+  readonly leaderDigest: bigint | undefined
   /** Recent tree digests, which let an operator compare servers. */
   readonly digests: Sequence<DigestEntry>
   /** True if a Continue effect is pending. */

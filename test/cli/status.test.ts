@@ -8,6 +8,7 @@ import { makeFourLetterHandler } from '../../src/shell/admin/four-letter-words.j
 import { readinessOf } from '../../src/shell/admin/ensemble.js'
 import type { AdminView } from '../../src/shell/admin/view.js'
 import { view } from '../shell/admin/view.js'
+import { messageWith } from '../support/messages.js'
 import { freePort } from '../support/ports.js'
 import { runCommand } from './run-command.js'
 
@@ -27,15 +28,27 @@ it.each([
   expect(interpretStatus(response)).toEqual({ exitCode, text })
 })
 
+const statusOf = (shown: AdminView) => {
+  const resets = { resetStatistics: () => undefined, resetConnections: () => undefined }
+  const response = makeFourLetterHandler([], { view: () => shown, traceMask: { current: 0n }, ...resets })('srvr')
+  return typeof response === 'string' && interpretStatus(right(response))
+}
+
+it('fails for a server whose data differs, and names the check to run (SM-5)', () => {
+  expect(statusOf(view)).toMatchObject({ exitCode: 0 })
+  expect(statusOf({ ...view, state: { ...view.state, divergedAt: { epoch: 5, counter: 1 } } })).toEqual({
+    exitCode: 1,
+    text: messageWith('0x500000001', 'zab check data'),
+  })
+})
+
 it('shows why a server refused its leader, as the readiness check does', () => {
   const refusing: AdminView = {
     ...view,
     metrics: { ...view.metrics, mode: 'not serving' },
     state: { ...view.state, leaderRefusal: 'REASON' },
   }
-  const resets = { resetStatistics: () => undefined, resetConnections: () => undefined }
-  const response = makeFourLetterHandler([], { view: () => refusing, traceMask: { current: 0n }, ...resets })('srvr')
-  expect(typeof response === 'string' && interpretStatus(right(response))).toEqual({
+  expect(statusOf(refusing)).toEqual({
     exitCode: 1,
     text: expect.stringContaining('REASON'),
   })

@@ -7,7 +7,7 @@ tests:
     input_series:
       - { series: 'up{job="zab",instance="a"}', values: '0x60' }
       - { series: 'zab_ready{job="zab",instance="a",check="quorum"}', values: '0x60' }
-      - { series: 'digest_mismatches_count{job="zab",instance="a"}', values: '1x60' }
+      - { series: 'zab_ready{job="zab",instance="a",check="data"}', values: '0x60' }
       - { series: 'snapshot_error_count{job="zab",instance="a"}', values: '0+1x60' }
       - { series: 'zab_lag_transactions{job="zab",instance="a",server="2"}', values: '20000x60' }
       - { series: 'zab_fsync_seconds_bucket{job="zab",instance="a",le="0.25"}', values: '0x60' }
@@ -40,7 +40,7 @@ tests:
       - { series: 'up{job="zab",instance="a"}', values: '1x60' }
       - { series: 'zab_ready{job="zab",instance="a",check="quorum"}', values: '1x60' }
       - { series: 'zab_ready{job="zab",instance="b",check="quorum"}', values: '0x4 1x56' }
-      - { series: 'digest_mismatches_count{job="zab",instance="a"}', values: '0x60' }
+      - { series: 'zab_ready{job="zab",instance="a",check="data"}', values: '1x60' }
       - { series: 'snapshot_error_count{job="zab",instance="a"}', values: '3x60' }
       - { series: 'zab_lag_transactions{job="zab",instance="a",server="2"}', values: '0x30 20000 0x30' }
       - { series: 'zab_fsync_seconds_bucket{job="zab",instance="a",le="0.25"}', values: '0+9x60' }

@@ -6,7 +6,7 @@ import * as Sequences from '../../core/sequence.js'
 import { toBigInt } from '../../core/zxid.js'
 import { dataWatchCounts } from '../../service/watch-listings.js'
 import { plainLines } from '../../wire/plain-text.js'
-import { leaderJson, observersJson, votersJson, zabStateJson } from './ensemble.js'
+import { divergenceOf, leaderJson, observersJson, votersJson, zabStateJson } from './ensemble.js'
 import { environmentProperties } from './environment.js'
 import type { Json, JsonObject } from './json.js'
 import { Decimal } from './json.js'
@@ -117,9 +117,13 @@ const watchCountsText = ({ state }: AdminView): string => {
   return `${connections} connections watching ${paths} paths\nTotal watches:${watches}\n`
 }
 
-/** Returns the `srvr` response of a server that is not serving. The `Reason` line is added for `zab status`. */
-const notServingText = ({ state: { leaderRefusal } }: AdminView): string =>
-  `${NOT_SERVING}\n${leaderRefusal === undefined ? '' : `Reason: ${leaderRefusal}\n`}`
+/** Returns the line of `srvr` that tells `zab status` why the server is not ready. Apache ZooKeeper has no such line. */
+const reasonLine = (reason: string | undefined): string => (reason === undefined ? '' : `Reason: ${reason}\n`)
+
+const servingText = (view: AdminView): string =>
+  headerText(view) + statisticsText(view) + reasonLine(divergenceOf(view))
+
+const notServingText = ({ state }: AdminView): string => `${NOT_SERVING}\n${reasonLine(state.leaderRefusal)}`
 
 /** Converts a numeric string to a JSON number, and leaves other values unchanged. */
 const numberOrText = (value: string | number): Json =>
@@ -232,7 +236,7 @@ export const COMMANDS: readonly AdminCommand[] = [
     names: ['server_stats', 'srvr'],
     description: 'Show version, latency, packets, last zxid, role and node count.',
     json: statisticsJson,
-    word: ['srvr', whileServing((view) => headerText(view) + statisticsText(view), notServingText)],
+    word: ['srvr', whileServing(servingText, notServingText)],
   },
   {
     names: ['set_trace_mask', 'stmk'],

@@ -2,6 +2,7 @@
 import type { Member, ServerId } from '../../core/configuration.js'
 import { isQuorum, isVoter } from '../../core/quorum.js'
 import { toHex } from '../../core/zxid.js'
+import { showDivergence } from '../../server/divergence.js'
 import { showAddress } from '../../service/configuration/host.js'
 import { addressesOf } from '../../service/configuration/server-line.js'
 import type { JsonObject } from './json.js'
@@ -68,16 +69,21 @@ const findSyncedLearner = (role: Role, id: ServerId) =>
   role.kind === 'Leading' ? role.learners.find((each) => each.id === id && each.stage.kind === 'Synced') : undefined
 
 export interface ReadinessCheck {
-  readonly name: 'serving' | 'synced' | 'quorum'
+  readonly name: 'serving' | 'synced' | 'quorum' | 'data'
   readonly holds: boolean
   /** The reason to report if the check fails. */
   readonly why: string
 }
 
+/** Describes how the server's data differs, if it does. Before the server serves, a mismatch may be temporary. */
+export const divergenceOf = ({ metrics, state: { divergedAt } }: AdminView): string | undefined =>
+  divergedAt === undefined || metrics.mode === 'not serving' ? undefined : showDivergence(divergedAt)
+
 /** Returns the checks that must pass before clients are routed to this server. */
 export const readinessOf = (view: AdminView): readonly ReadinessCheck[] => {
   const { metrics, state } = view
   const { role } = state.peer
+  const divergence = divergenceOf(view)
   return [
     {
       name: 'serving',
@@ -90,6 +96,7 @@ export const readinessOf = (view: AdminView): readonly ReadinessCheck[] => {
       why: state.leaderRefusal ?? `the server has not finished synchronization (${metrics.peerState})`,
     },
     { name: 'quorum', holds: hasQuorum(view), why: 'the server is not connected to an active quorum' },
+    { name: 'data', holds: divergence === undefined, why: divergence ?? '' },
   ]
 }
 

@@ -146,7 +146,7 @@ const ALWAYS = {
   ),
   auth_failed_count: gauge('Failed authentication attempts.', ({ statistics }) => statistics.authenticationFailures),
   digest_mismatches_count: counter(
-    'Digest mismatches with the leader. A nonzero value means that the data has diverged.',
+    'Digest mismatches with the leader. They do not show which of the two servers is wrong.',
     ({ metrics }) => metrics.digestMismatches,
   ),
   looking_count: counter('Elections in which this server took part.', ({ protocol }) => protocol.elections),

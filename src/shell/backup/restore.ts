@@ -97,7 +97,8 @@ const findConflict = async (
     const directory = await findExistingData(server)
     if (directory !== undefined)
       return (
-        `${directory} already contains data. Move it aside first. If that data was restored from this same backup, ` +
+        `${directory} already contains data. Move it aside and keep it, because it may hold the only copy of ` +
+        'writes made after the backup. If that data was restored from this same backup, ' +
         'run zab check data --explain before moving it, and pass its epoch as --reached'
       )
   }

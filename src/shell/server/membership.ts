@@ -232,7 +232,7 @@ export const overrideWarning = (
   stored === undefined || reconfigEnabled || linesOf(stored) === linesOf(ensemble)
     ? undefined
     : `ignoring committed configuration ${showConfiguration(stored)}. With reconfigEnabled=false, the server lines in ` +
-      'zoo.cfg apply instead. Remedy: make those lines identical on all servers, or set reconfigEnabled=true'
+      'zoo.cfg apply instead. Remedy: list the current members in zoo.cfg on all servers, or set reconfigEnabled=true'
 
 /**
  * Warns if the voters in zoo.cfg are not a quorum of `committed`. If those voters lost their disks, they would form a

@@ -9,6 +9,7 @@ import type { ServiceState } from '../../core/effect.js'
 import type { Notification } from '../../core/message.js'
 import type { ServerEffect } from '../../server/effect.js'
 import type { ServerTimer } from '../../server/event.js'
+import { COMPARE_FIRST } from '../../server/log-event.js'
 import type { ServerConfig } from '../../server/server.js'
 import { decodeNotification, encodeNotification } from '../../wire/election.js'
 import { showWireError } from '../../wire/error.js'
@@ -247,7 +248,7 @@ class Shell {
         return logAtLevel(this.log)(level, text, event)
       }
       case 'HistoriesDiffer':
-        return this.log.error(effect.reason, 'history.differs')
+        return this.log.error(`${effect.reason}. ${COMPARE_FIRST}`, 'history.differs')
       case 'Fatal':
         return this.fail(effect.reason)
     }

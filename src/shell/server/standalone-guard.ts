@@ -49,8 +49,9 @@ export interface StandaloneGuard {
  */
 export const makeStandaloneGuard = ({ dataDir }: Pick<StartConfiguration, 'dataDir'>): StandaloneGuard => {
   const remedy =
-    `and ${dataDir} holds standalone data. Continuing would delete one of the two histories. Remedy: to keep this ` +
-    "server's data, stop the other servers, move their version-2 directories aside, and start all servers. To " +
+    `and ${dataDir} holds standalone data. Continuing would delete one of the two histories. Remedy: first save ` +
+    "both with `zab backup`, because each may be the only copy of its writes. To keep this server's " +
+    'data, stop the other servers, move their version-2 directories aside, and start all servers. To ' +
     "discard it, move this server's version-2 directory aside"
   const formedWithout = (leader: ServerId): string =>
     `server ${leader} leads an ensemble that formed without this server, ${remedy}`

@@ -10,6 +10,7 @@ import { isNext } from '../../core/history.js'
 import type { Entry } from '../../core/message.js'
 import type { Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
+import { COMPARE_FIRST } from '../../server/log-event.js'
 import type { Database } from '../../service/database.js'
 import type { Transaction } from '../../service/transaction.js'
 import { removeDurably, replaceFile } from './file-system.js'
@@ -287,4 +288,4 @@ export const logReplacement = ({ log }: Directories, end: Zxid, snapshot: Zxid, 
 
 const DATA_LOSS_ADVICE =
   'However, if a majority of the servers lost their data and formed a new ensemble, acknowledged writes are lost. ' +
-  'Remedy: in that case, stop all servers and restore from a backup or from a server with intact data'
+  `Remedy: in that case, stop all servers. ${COMPARE_FIRST}`

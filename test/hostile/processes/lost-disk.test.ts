@@ -10,6 +10,7 @@ import type { ServerProcess } from '../../support/server-process.js'
 import { ROOT } from '../../support/server-process.js'
 import { showStorageError } from '../../../src/shell/storage/error.js'
 import { eventLine, lineWith } from '../../support/messages.js'
+import { runZab } from '../../support/zab-process.js'
 
 /** Starts three servers, creates /x, and stops them. */
 const stoppedEnsembleWithData = async (settings: Readonly<Record<string, string | number>> = {}): Promise<Ensemble> => {
@@ -109,7 +110,8 @@ describe('two of three servers that have lost their data', () => {
     await third.waitUntilServing()
     await client.create('/last')
     await client.close()
-    await third.waitForLog(eventLine('data.differs'))
+    await third.waitForLog(eventLine('data.differs', 'zab check data'))
+    expect(runZab('status', third.address).status).toBe(1)
   })
 
   it('cause no loss of writes when db.autocreate is false', async () => {

@@ -39,7 +39,7 @@ const failedOf = (seen: AdminView): readonly string[] =>
 describe('readiness', () => {
   it('check passes when the server is serving, is synchronized and has a quorum', () => {
     expect(failedOf(view)).toEqual([])
-    expect(showReadiness(readinessOf(view))).toBe('serving: yes\nsynced: yes\nquorum: yes\n')
+    expect(showReadiness(readinessOf(view))).toBe('serving: yes\nsynced: yes\nquorum: yes\ndata: yes\n')
     expect(failedOf(as(following, { kind: 'Follower', leader: 2, epoch: 5 }, 'follower'))).toEqual([])
   })
 
@@ -61,6 +61,12 @@ describe('readiness', () => {
     expect(failedOf(left)).toEqual(['quorum'])
     const checks = readinessOf(left)
     expect(showReadiness(checks)).toContain(`\nquorum: no, ${checks[2]?.why ?? expect.unreachable()}\n`)
+  })
+
+  it('check fails while the data differs, but not because of a mismatch during synchronization (SM-5)', () => {
+    const diverged = { ...view, state: { ...view.state, divergedAt: { epoch: 5, counter: 1 } } }
+    expect(failedOf(diverged)).toEqual(['data'])
+    expect(failedOf({ ...diverged, metrics: { ...view.metrics, mode: 'not serving' } })).toEqual(['serving'])
   })
 
   it('check fails while the server is read-only or not serving', () => {

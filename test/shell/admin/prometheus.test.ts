@@ -54,7 +54,7 @@ describe('metrics', () => {
   it('report server identity, readiness, follower lag and queue sizes', () => {
     expect(linesOf('zab_server_info')[1]).toMatch(/^zab_server_info\{server="1",state="leader",version="3[^"]*"\} 1$/)
     expect(linesOf('zab_ready').slice(1)).toEqual(
-      ['serving', 'synced', 'quorum'].map((check) => `zab_ready{check="${check}"} 1`),
+      ['serving', 'synced', 'quorum', 'data'].map((check) => `zab_ready{check="${check}"} 1`),
     )
     expect(linesOf('zab_lag_transactions').slice(1)).toEqual(['zab_lag_transactions{server="2"} 2'])
     expect(

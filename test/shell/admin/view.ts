@@ -199,6 +199,7 @@ const withoutWatches: AdminView = {
       { zxid: zxid(5, 0), digest: -12n },
       { zxid: zxid(5, 128), digest: 34n },
     ]),
+    divergedAt: undefined,
     leaderRefusal: undefined,
     leadership,
     peer: { role: leading },

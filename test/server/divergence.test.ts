@@ -1,0 +1,101 @@
+/** A server reports that its tree differs from the leader's, keeps its data, and ignores harmless mismatches (SM-5). */
+import { describe, expect, it } from 'vitest'
+import { checkDigest } from '../../src/server/divergence.js'
+import type { Server, Turn } from '../../src/server/state.js'
+import { digestOf, draftOf, finish } from '../../src/service/database.js'
+import * as Trees from '../../src/service/tree.js'
+import { contextAt, entryOf } from '../service/histories.js'
+import { Ensemble } from './ensemble.js'
+import { create, remove, setData } from './requests.js'
+
+/** Changes the data of a znode without a transaction. */
+const damaged =
+  (path: string) =>
+  (server: Server): Server => {
+    const draft = draftOf(server.database)
+    const node = Trees.find(draft.tree, path) ?? expect.unreachable()
+    Trees.update(draft.tree, path, { ...node, data: Uint8Array.of(1) })
+    return { ...server, database: finish(draft) }
+  }
+
+const startWith = (...paths: readonly string[]) => {
+  const ensemble = Ensemble.started({ participants: 3 })
+  const client = ensemble.connect(ensemble.leader)
+  for (const path of paths) client.request(create(path))
+  const [follower = 0, other = 0] = ensemble.followers
+  const warnings = (id: number): number =>
+    ensemble.effects(id).filter((effect) => effect.kind === 'Log' && effect.line[2] === 'data.differs').length
+  return { ensemble, client, follower, other, warnings }
+}
+
+describe('a follower whose tree differs', () => {
+  it('warns once, and stays diverged until a digest matches again', () => {
+    const { ensemble, client, follower, other, warnings } = startWith('/a')
+    ensemble.alter(follower, damaged('/a'))
+    client.request(create('/b'))
+    const first = ensemble.server(follower).lastProcessed
+    client.request(create('/c'))
+    expect(ensemble.server(follower)).toMatchObject({ divergedAt: first, digestMismatches: 2 })
+    expect([warnings(follower), warnings(other)]).toEqual([1, 0])
+    client.request(remove('/a'))
+    expect(ensemble.server(follower).divergedAt).toBeUndefined()
+  })
+
+  it('keeps its data if the leader is the damaged server', () => {
+    const { ensemble, client, follower } = startWith('/a')
+    ensemble.alter(ensemble.leader, damaged('/a'))
+    client.request(create('/b'))
+    ensemble.advance(5000)
+    const { database, divergedAt } = ensemble.server(follower)
+    expect(divergedAt).toBeDefined()
+    expect(Trees.find(database.tree, '/a')?.data).toHaveLength(0)
+  })
+
+  it('stays diverged after an election', () => {
+    const { ensemble, client, follower, warnings } = startWith('/a')
+    ensemble.alter(follower, damaged('/a'))
+    client.request(create('/b'))
+    ensemble.crash(ensemble.leader)
+    ensemble.advance(5000)
+    expect(ensemble.server(follower).divergedAt).toBeDefined()
+    expect(warnings(follower)).toBe(2)
+  })
+
+  it('is detected despite non-ASCII names, once a write changes the difference', () => {
+    const { ensemble, client, follower } = startWith('/a', ...Array.from({ length: 30 }, (_, index) => `/ä${index}`))
+    ensemble.alter(follower, damaged('/a'))
+    client.request(create('/b'))
+    expect(ensemble.server(follower).divergedAt).toBeUndefined()
+    client.request(create('/a/child'))
+    expect(ensemble.server(follower).divergedAt).toEqual(ensemble.server(follower).lastProcessed)
+  })
+})
+
+describe('a healthy follower', () => {
+  it('accepts the digests of a leader that hashes a non-ASCII name differently', () => {
+    const { ensemble, client, follower } = startWith('/a', '/ä')
+    ensemble.alter(ensemble.leader, damaged('/ä'))
+    for (const request of [create('/ä/child'), setData('/a', 'x'), create('/ä/second'), create('/b')])
+      client.request(request)
+    expect(digestOf(ensemble.server(follower).database)).not.toBe(digestOf(ensemble.server(ensemble.leader).database))
+    expect(ensemble.server(follower)).toMatchObject({ divergedAt: undefined, digestMismatches: 0 })
+  })
+
+  it('ignores mismatches that end while it replays over a fuzzy snapshot', () => {
+    const { ensemble, follower } = startWith('/a')
+    const { database } = ensemble.server(follower)
+    const turn: Turn = {
+      config: ensemble.configuration(follower),
+      now: { monotonicMs: 0, wallMs: 0 },
+      server: { ...ensemble.server(follower), service: { kind: 'NotServing' }, snapshot: database },
+      effects: [],
+      clauses: [],
+    }
+    const replay = (digest: bigint): void =>
+      checkDigest(turn, entryOf(contextAt(9, 1n), { type: 'createSession', timeoutMs: 1 }, digest), database)
+    replay(digestOf(database) + 1n)
+    expect(turn.server.divergedAt).toBeDefined()
+    replay(digestOf(database))
+    expect(turn).toMatchObject({ effects: [], server: { divergedAt: undefined, digestMismatches: 0 } })
+  })
+})
