@@ -86,13 +86,18 @@ describe('a store from openssl', () => {
       )
   })
 
-  it.each(['-nomac', '-nomaciter', '-macalg sha224', '-keypbe PBE-SHA1-3DES', '-keypbe NONE -certpbe NONE'])(
-    'can be read when written with %s',
-    async (options) => {
-      const keyStore = { ...pkcs12('variant.p12', ...options.split(' ')), password }
-      expect(await credentialsOf({ keyStore })).toEqual(await credentialsOf({}))
-    },
-  )
+  it.each([
+    '-nomac',
+    '-nomaciter',
+    '-macalg sha224',
+    '-keypbe PBE-SHA1-3DES',
+    '-keypbe NONE -certpbe NONE',
+    '-legacy',
+    '-certpbe PBE-SHA1-3DES',
+  ])('can be read when written with %s', async (options) => {
+    const keyStore = { ...pkcs12('variant.p12', ...options.split(' ')), password }
+    expect(await credentialsOf({ keyStore })).toEqual(await credentialsOf({}))
+  })
 
   it('can be read if it has 1,500 certificates', async () => {
     writeFileSync(at('many.pem'), readFileSync(authority.file, 'utf8').repeat(1499))
@@ -105,15 +110,28 @@ describe('a store from openssl', () => {
     expect(await errorOf({ keyStore })).toMatchObject({ code: 'WrongPassword' })
   })
 
-  it.each(['-legacy', '-certpbe DES-EDE3-CBC'])('is rejected as unsupported when written with %s', async (options) => {
-    const keyStore = { ...pkcs12('legacy.p12', ...options.split(' ')), password }
-    expect(await errorOf({ keyStore })).toMatchObject({ code: 'Damaged' })
+  it.each(['PBE-SHA1-RC2-40', 'PBE-SHA1-3DES'])('checks the password of %s without a MAC', async (scheme) => {
+    // This password has non-ASCII characters, and spans two blocks of the key derivation.
+    const long = 'é€'.repeat(20)
+    const options = ['-legacy', '-nomac', '-keypbe', 'NONE', '-certpbe', scheme, '-passout', `pass:${long}`]
+    const store = pkcs12('long.p12', ...options)
+    expect(await credentialsOf({ keyStore: { ...store, password: secret(long) } })).toEqual(await credentialsOf({}))
+    expect(await errorOf({ keyStore: { ...store, password } })).toMatchObject({ code: 'WrongPassword' })
+  })
+
+  it.each(['PBE-SHA1-RC4-128', 'DES-EDE3-CBC'])('must be converted to PEM if it uses %s', async (scheme) => {
+    const keyStore = { ...pkcs12('other.p12', '-legacy', '-certpbe', scheme), password }
+    const command = 'pkcs12 -legacy -nodes'
+    expect(await errorOf({ keyStore })).toMatchObject({ code: 'Damaged', remedy: messageWith(command) })
+    run('openssl', ...command.split(' '), '-in', keyStore.path, '-out', at('other.pem'), '-passin', 'pass:secret')
+    expect(await credentialsOf({ keyStore: storeAt(at('other.pem')) })).toEqual(await credentialsOf({}))
   })
 
   it.each([
     ['MAC', '-keypbe NONE -certpbe NONE'],
     ['key', '-nomac -certpbe NONE'],
     ['certificates', '-nomac -keypbe NONE -certpbe AES-256-CBC'],
+    ['legacy certificates', '-nomac -keypbe NONE -certpbe PBE-SHA1-3DES'],
   ])('is rejected if the iteration count of its %s exceeds the limit', async (_, options) => {
     const keyStore = { ...pkcs12('slow.p12', '-iter', '32768', ...options.split(' ')), password }
     const bytes = readFileSync(keyStore.path)
@@ -143,14 +161,19 @@ describe('a store from openssl', () => {
 })
 
 describe('a trust store from keytool', () => {
-  const importAuthority = (name: string, type: string) => {
+  const importAuthority = (name: string, type: string, ...options: readonly string[]) => {
     const args = ['-importcert', '-noprompt', '-alias', 'a', '-file', authority.file, '-storepass', 'secret']
-    run('keytool', ...args, '-keystore', at(name), '-storetype', type)
+    run('keytool', ...args, '-keystore', at(name), '-storetype', type, ...options)
     return storeAt(at(name))
   }
 
   it('gives the same credentials from PKCS#12 as from PEM', async () => {
     const trustStore = { ...importAuthority('trust.p12', 'PKCS12'), password }
+    expect(await credentialsOf({ trustStore })).toEqual(await credentialsOf({}))
+  })
+
+  it('can be read with the encryption of Java 8', async () => {
+    const trustStore = { ...importAuthority('java8.p12', 'PKCS12', '-J-Dkeystore.pkcs12.legacy'), password }
     expect(await credentialsOf({ trustStore })).toEqual(await credentialsOf({}))
   })
 

@@ -14,6 +14,7 @@ import { left, right } from 'fp-ts/lib/Either.js'
 import type * as Pki from 'pkijs'
 import { limits } from '../../runtime/limits.js'
 import { problemOf } from '../../runtime/problem.js'
+import { LEGACY_SCHEMES } from './legacy-encryption.js'
 import { passwordProblem, type Store, type StoreProblem } from './store.js'
 
 /** These libraries load on demand, because they slow down startup and most servers do not need them. */
@@ -89,20 +90,33 @@ const verifyMac = async (
   if (!isValid) throw new PasswordError()
 }
 
-/** Returns the bags of one safe, after decrypting it if necessary. Only PBES2 encryption is supported. */
+/** Returns the bags of one safe, after decrypting it if necessary. */
 const readBags = async (
   libraries: Libraries,
   info: Pki.ContentInfo,
   password: ArrayBuffer,
 ): Promise<readonly Pki.SafeBag[]> => {
   const { pki } = libraries
-  const parse = (plaintext: ArrayBuffer) => new pki.SafeContents(decode(libraries, plaintext)).safeBags
+  const parse = (plaintext: Uint8Array | ArrayBuffer) => new pki.SafeContents(decode(libraries, plaintext)).safeBags
   const schema: unknown = info.content
   if (info.contentType !== pki.ContentInfo.ENCRYPTED_DATA) return parse(octetsOf(libraries, schema))
   const encrypted = new pki.EncryptedData({ schema })
   const algorithm = encrypted.encryptedContentInfo.contentEncryptionAlgorithm
-  if (algorithm.algorithmId !== PBES2) throw new Error(`legacy encryption ${algorithm.algorithmId}`)
   const parameters: unknown = algorithm.algorithmParams
+  if (algorithm.algorithmId !== PBES2) {
+    const decrypt = LEGACY_SCHEMES.get(algorithm.algorithmId)
+    if (decrypt === undefined) throw new Error(`unknown encryption ${algorithm.algorithmId}`)
+    const iterations = iterationsOf(libraries, algorithm)
+    const salt: unknown = new pki.PBKDF2Params({ schema: parameters }).salt
+    checkIterations(iterations)
+    const derivation = {
+      password: Buffer.from(password).toString(),
+      salt: new Uint8Array(octetsOf(libraries, salt)),
+      iterations,
+    }
+    const ciphertext = new Uint8Array(encrypted.encryptedContentInfo.getEncryptedContent())
+    return unlock(() => parse(decrypt(ciphertext, derivation)))
+  }
   // Throws for an unknown cipher, which must not be reported as a wrong password.
   pki.getAlgorithmByOID(new pki.PBES2Params({ schema: parameters }).encryptionScheme.algorithmId, true)
   checkIterations(iterationsOf(libraries, algorithm))
