@@ -222,6 +222,11 @@ export const LOG_EVENTS = {
     means: 'The voters in zoo.cfg are no longer a quorum. After a disk loss, they could form a second ensemble.',
     remedy: 'List all current members in zoo.cfg.',
   },
+  'configuration.wildcard': {
+    level: 'warn',
+    means: 'The committed configuration lists a member with a wildcard host, such as 0.0.0.0.',
+    remedy: 'Send a reconfig request that adds the member again with its host name.',
+  },
   'configuration.ignored': {
     level: 'warn',
     means: 'The members in zoo.cfg differ from the stored configuration.',

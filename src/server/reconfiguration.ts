@@ -3,8 +3,9 @@
  * RECFG-9.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import type { Configuration } from '../core/configuration.js'
+import type { Configuration, Member } from '../core/configuration.js'
 import type { DurableState } from '../core/effect.js'
+import { isKnownMember } from '../core/membership.js'
 import type { Entry, LeaderMessage } from '../core/message.js'
 import * as Core from '../core/peer.js'
 import * as Reconfiguration from '../core/reconfiguration.js'
@@ -12,12 +13,15 @@ import * as Sequences from '../core/sequence.js'
 import * as Zxids from '../core/zxid.js'
 import type { Zxid } from '../core/zxid.js'
 import { configurationIn, configurationOf } from '../service/configuration/data.js'
+import { isLoopbackHost } from '../service/configuration/host.js'
+import { hasWildcardHost } from '../service/configuration/server-line.js'
 import { renderConfigurationText } from '../service/configuration/text.js'
 import type { Database } from '../service/database.js'
 import { withConfigurationText } from '../service/database.js'
 import type { EnsembleView } from '../service/reconfigure.js'
 import type { Transaction } from '../service/transaction.js'
 import type { ServerConfig } from './config.js'
+import type { ServerEvent } from './event.js'
 import type { Server } from './state.js'
 
 const isEnabled = ({ core }: ServerConfig): boolean => Reconfiguration.isEnabled(core)
@@ -62,6 +66,36 @@ export const withRecoveredConfigurations = (
   )
   const configuration = Reconfiguration.newest(durable.configuration, configurationIn(snapshot))
   return configuration === undefined ? { ...durable, entries } : { ...durable, entries, configuration }
+}
+
+/**
+ * Replaces this server's wildcard or loopback address with the address that a member's notification lists for it.
+ *
+ * The first leader commits the lines of its own zoo.cfg (RECFG-9), in which its own line may be only a listen address.
+ * A leader with other voters has received a vote before then, so it commits an address that the sender dials.
+ */
+export const withDialledAddress = (
+  config: ServerConfig,
+  peer: Server['peer'],
+  { from, notification }: Extract<ServerEvent, { readonly kind: 'Notified' }>,
+): Server['peer'] => {
+  const { committed, lastSeen } = peer.configuration
+  const isProvisional = isEnabled(config) && Zxids.equals(lastSeen.version, Zxids.ZERO)
+  if (!isProvisional || !isKnownMember(peer, config.core.ensemble, from)) return peer
+  const own = committed.members.find(({ id }) => id === peer.self)
+  const dialled = notification.configuration?.members.find(({ id }) => id === peer.self)
+  if (own === undefined || dialled === undefined || scopeOf(dialled) <= scopeOf(own)) return peer
+  const { host, quorumPort, electionPort } = dialled
+  const { otherAddresses: _, ...rest } = own
+  const members = committed.members.map((each) => (each === own ? { ...rest, host, quorumPort, electionPort } : each))
+  const corrected = { ...committed, members }
+  return { ...peer, configuration: { committed: corrected, lastSeen: corrected } }
+}
+
+/** Ranks a member's address by the peers that can dial it: none, those on the same machine, or all. */
+const scopeOf = (member: Member): 0 | 1 | 2 => {
+  if (hasWildcardHost(member)) return 0
+  return isLoopbackHost(member.host) ? 1 : 2
 }
 
 /**

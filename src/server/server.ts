@@ -25,6 +25,7 @@ import {
   snapMessage,
   withConfiguration,
   withConfigurationNode,
+  withDialledAddress,
   withRecoveredConfigurations,
 } from './reconfiguration.js'
 import { dropSyncsOf, runCore, snapshotDueAfter } from './replica.js'
@@ -102,8 +103,10 @@ const handle = (turn: Turn, event: ServerEvent): void => {
       // Both events end the learner's previous connection, to which its pending syncs belong.
       if (event.side === 'learner') dropSyncsOf(turn, event.from)
       return runCore(turn, event)
-    case 'Progressed':
     case 'Notified':
+      turn.server.peer = withDialledAddress(turn.config, turn.server.peer, event)
+      return runCore(turn, event)
+    case 'Progressed':
     case 'Persisted':
     case 'LogSought':
       return runCore(turn, event)

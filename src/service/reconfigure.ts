@@ -9,7 +9,13 @@ import { permission } from './acl.js'
 import { isAllowed } from './access/authorization.js'
 import { decodeConfiguration, encodeConfiguration } from './configuration/data.js'
 import { canonicalHost } from './configuration/host.js'
-import { allAddressesOf, hasSameAddresses, parseId, parseMemberLine } from './configuration/server-line.js'
+import {
+  allAddressesOf,
+  hasSameAddresses,
+  hasWildcardHost,
+  parseId,
+  parseMemberLine,
+} from './configuration/server-line.js'
 import {
   MAX_MEMBERS,
   MAX_PROPOSED_TEXT_BYTES,
@@ -142,8 +148,9 @@ const parseNewMembers = (newMembers: string): Configuration | undefined => {
 /** Every member needs a client address, because its peers cannot read `clientPort` from its zoo.cfg. */
 const hasClientAddress = ({ clientAddress }: Member): boolean => clientAddress !== undefined
 
-/** Checks that the configuration has a voter, has no conflicting addresses and survives serialization. */
+/** Checks that the configuration has a voter, has no wildcard or conflicting addresses, and survives serialization. */
 const isValidConfiguration = (proposed: Configuration): boolean => {
+  if (proposed.members.some(hasWildcardHost)) return false
   const addresses = proposed.members.flatMap(listenersOf)
   return votersOf(proposed.quorums).length > 0 && new Set(addresses).size === addresses.length && canRoundTrip(proposed)
 }
@@ -179,13 +186,13 @@ const canRoundTrip = (proposed: Configuration): boolean => {
 /**
  * Checks that existing members keep their quorum and election addresses. ZooKeeper allows such a change. Here, open
  * connections and the choice of the next leader (RECFG-5) rely on the server id alone. To move a server, remove it and
- * add it again in a second reconfig.
+ * add it again in a second reconfig. Replacing a wildcard is allowed, because it does not move the server.
  */
 const hasUnchangedAddresses = (committed: Configuration, proposed: Configuration): boolean => {
   const before = new Map(committed.members.map((member) => [member.id, member]))
   return proposed.members.every((member) => {
     const old = before.get(member.id)
-    return old === undefined || hasSameAddresses(old, member)
+    return old === undefined || hasWildcardHost(old) || hasSameAddresses(old, member)
   })
 }
 

@@ -1,5 +1,5 @@
-/** Runs the configuration from `zab init` on three virtual hosts, with partitions and address changes. */
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
+/** Runs an ensemble on three virtual hosts, with partitions, address changes and wildcard addresses. */
+import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, it, onTestFinished } from 'vitest'
 import { connect } from '../../src/shell/client/index.js'
@@ -95,5 +95,44 @@ it('reconnects to each server after it restarts with a new IP address', async ()
   for (const server of servers) {
     await untilDone(server, 'sync', '/')
     expect(await untilDone(server, 'get', '/')).toBe('by 3\n')
+  }
+})
+
+it.each([
+  { name: 'nothing is committed', stored: undefined },
+  { name: 'a wildcard is already committed', stored: 3 },
+])('survives restarts with a wildcard in each server’s own line if $name', async ({ stored }) => {
+  const hosts = makeHosts(3)
+  const linesOf = (wildcard: number): string =>
+    hosts
+      .map(
+        ({ address }, index) => `server.${index + 1}=${index + 1 === wildcard ? '0.0.0.0' : address}:2888:3888;2181\n`,
+      )
+      .join('')
+  const servers = hosts.map(({ address, wrapper }, index) => {
+    const directory = temporaryDirectory()
+    const file = join(directory, 'zoo.cfg')
+    const keys = 'tickTime=500\ninitLimit=20\nsyncLimit=10\nreconfigEnabled=true\nadmin.enableServer=false\n'
+    writeFileSync(file, `dataDir=${directory}\n${keys}${linesOf(index + 1)}`)
+    writeFileSync(join(directory, 'myid'), String(index + 1))
+    if (stored !== undefined) {
+      mkdirSync(join(directory, 'version-2'))
+      writeFileSync(join(directory, 'version-2/committedConfiguration'), `${linesOf(stored)}version=100000000\n`)
+    }
+    const start = (): ZabProcess => startZab(['server', file], wrapper)
+    return { address, start, process: start() }
+  })
+  const wildcardsAt = async (address: string): Promise<readonly string[]> => {
+    const { output } = await until(`${address} serves`, async () => {
+      const result = await startZab(['cli', `${address}:2181`, 'get', '/zookeeper/config']).waitForExit()
+      return result.code === 0 ? result : undefined
+    })
+    return output.match(/\d(?==0\.0\.0\.0)/g) ?? []
+  }
+  for (const { address } of servers) await wildcardsAt(address)
+  for (const { address, process, start } of servers) {
+    await process.interrupt()
+    start()
+    expect(await wildcardsAt(address)).toEqual(stored === undefined ? [] : [String(stored)])
   }
 })

@@ -41,9 +41,11 @@ export interface EnsembleOptions {
   readonly ephemeralLimitBytes?: number
   /** The number of extra servers outside the configuration. A positive value enables reconfiguration and skips ACLs. */
   readonly joiners?: number
+  /** Returns the host of `member` in the zoo.cfg of `server`. */
+  readonly hostOf?: (member: ServerId, server: ServerId) => string
 }
 
-const configOf = (options: EnsembleOptions, id: ServerId): ServerConfig => {
+const configOf = (options: EnsembleOptions, self: ServerId): ServerConfig => {
   const { participants, observers = 0, joiners = 0 } = options
   const ids = Array.from({ length: participants + observers }, (_, index) => index + 1)
   const ensemble: Configuration = {
@@ -51,7 +53,7 @@ const configOf = (options: EnsembleOptions, id: ServerId): ServerConfig => {
     members: ids.map((id) => ({
       id,
       role: id <= participants ? 'participant' : 'observer',
-      host: '127.0.0.1',
+      host: options.hostOf?.(id, self) ?? '127.0.0.1',
       quorumPort: 2888 + id,
       electionPort: 3888 + id,
     })),
@@ -59,7 +61,7 @@ const configOf = (options: EnsembleOptions, id: ServerId): ServerConfig => {
   }
   return {
     core: {
-      self: id,
+      self,
       ensemble,
       reconfiguration: joiners > 0 ? 'Enabled' : 'Disabled',
       timing: defaultTiming,

@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import * as Zxids from '../../src/core/zxid.js'
 import type { Request } from '../../src/service/request.js'
+import { renderConfigurationText } from '../../src/service/configuration/text.js'
 import { errorCode } from '../../src/service/error.js'
 import type { Learning } from '../../src/core/state.js'
 import type { ForwardedRequest, Packet } from '../../src/server/packet.js'
@@ -199,5 +200,23 @@ describe('a reconfig request', () => {
     ensemble.releasePersisted()
     expect(client.replyTo(first)).toMatchObject({ error: OK })
     expect(client.replyTo(second)).toMatchObject({ error: RECONFIGINPROGRESS })
+  })
+})
+
+describe('the first committed configuration (RECFG-9)', () => {
+  it.each([
+    { own: '0.0.0.0', others: 'host', leader: 'host' },
+    { own: '::', others: '127.0.0.1', leader: '127.0.0.1' },
+    { own: 'localhost', others: 'host', leader: 'host' },
+    { own: 'host', others: 'alias', leader: 'host' },
+  ])('lists the leader as $leader if it lists itself as $own and its peers as $others', ({ own, others, leader }) => {
+    const hostOf = (member: number, server: number): string => (member === server ? own : others)
+    const ensemble = Ensemble.started({ participants: 3, joiners: 1, hostOf })
+    const hosts = [1, 2, 3].map((id) => (id === ensemble.leader ? leader : others))
+    for (const server of [1, 2, 3, 4]) {
+      const { committed } = ensemble.server(server).peer.configuration
+      expect(committed.members.map(({ host }) => host)).toEqual(hosts)
+      expect(textAt(ensemble, server)).toBe(renderConfigurationText(committed))
+    }
   })
 })

@@ -166,6 +166,7 @@ describe('reconfig argument validation', () => {
     ['an unknown key', { newMembers: `${line(1)},dataDir=/d` }],
     ['a duplicate server', { newMembers: `${line(1)},${line(1)}` }],
     ['a voter without a group', { newMembers: `${line(1)},${line(2)},group.1=1` }],
+    ['a wildcard host', { joining: 'server.4=0.0.0.0:2888:3888;2181' }],
     ['a changed host', { joining: 'server.2=elsewhere:2888:3888;2181' }],
     ['a changed quorum port', { joining: 'server.2=h2:2889:3888;2181' }],
     ['a changed election port', { newMembers: `${line(1)},server.2=h2:2888:3889;2181` }],
@@ -184,6 +185,12 @@ describe('reconfig argument validation', () => {
     ['too many members', { joining: Array.from({ length: 1000 }, (_, index) => line(index + 4)).join(',') }],
   ])('rejects %s (%#)', (_name, wanted) => {
     expect(propose(wanted)).toBe(errorCode.BADARGUMENTS)
+  })
+
+  it('requires a committed wildcard host to be replaced', () => {
+    const committed = of(line(1), line(2), 'server.3=[::]:2888:3888;2181', 'version=5')
+    expect(propose({ joining: line(4) }, committed)).toBe(errorCode.BADARGUMENTS)
+    expect(propose({ joining: line(3) }, committed)).toEqual({ ...of(line(1), line(2), line(3)), version: AT })
   })
 
   it('accepts the same wildcard or loopback client address on different hosts', () => {

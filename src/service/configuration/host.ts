@@ -92,8 +92,8 @@ export const canonicalHost = (host: string): string => {
 /** Returns whether two hosts are equal after normalization. DNS aliases count as different hosts. */
 export const isSameHost = (one: string, other: string): boolean => canonicalHost(one) === canonicalHost(other)
 
-/** Returns whether the host is a wildcard address (`0.0.0.0` or `::`). */
-export const isWildcardHost = (host: string): boolean => WILDCARDS.has(canonicalHost(host))
+/** Returns whether the host is a wildcard address (`0.0.0.0` or `::`) in any notation. */
+export const isWildcardHost = (host: string): boolean => WILDCARD.test(canonicalHost(host))
 
 /** Returns whether the host is `localhost` or a loopback address. Other names are not resolved. */
 export const isLoopbackHost = (host: string): boolean => {
@@ -105,7 +105,8 @@ const LOOPBACK_6 = '0:0:0:0:0:0:0:1'
 const isLiteral4 = (host: string): boolean => parseIpAddress(host)?.family === 4
 
 const MAPPED = '0:0:0:0:0:65535:0:0'
-const WILDCARDS: ReadonlySet<string> = new Set(['0.0.0.0', '0:0:0:0:0:0:0:0'])
+/** Resolvers accept one to four IPv4 parts in any base, as in `0` and `0x0.00`. An IPv6 address may have a zone. */
+const WILDCARD = /^(?:(?:0x)?0+(?:\.(?:0x)?0+){0,3}|0(?::0){7}(?:%.*)?)$/
 /** Limit on colon-separated fields. Every valid address or server line has fewer. */
 const MAX_FIELDS = 8
 

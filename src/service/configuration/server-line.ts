@@ -6,7 +6,16 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { Member, MemberAddress, MemberRole, ServerId } from '../../core/configuration.js'
 import { parseNatural } from '../whole-number.js'
-import { ANY_HOST, canonicalHost, parseHostAndPort, parsePort, showAddress, splitHost, withBrackets } from './host.js'
+import {
+  ANY_HOST,
+  canonicalHost,
+  isWildcardHost,
+  parseHostAndPort,
+  parsePort,
+  showAddress,
+  splitHost,
+  withBrackets,
+} from './host.js'
 import type { Address } from './host.js'
 
 /** The reason for a parse error and a suggested fix. */
@@ -78,6 +87,10 @@ export const allAddressesOf = ({
 
 /** Returns whether two members have the same quorum and election addresses after normalization. */
 export const hasSameAddresses = (one: Member, other: Member): boolean => addressesKey(one) === addressesKey(other)
+
+/** Returns whether the member's host is a wildcard. A server can listen on it, but its peers cannot dial it. */
+export const hasWildcardHost = (member: Member): boolean =>
+  allAddressesOf(member).some(({ host }) => isWildcardHost(host))
 
 const KEY = 'server.'
 

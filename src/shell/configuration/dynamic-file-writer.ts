@@ -7,11 +7,12 @@
  */
 import { readFile } from 'node:fs/promises'
 import * as path from 'node:path'
-import type { Configuration, ServerId } from '../../core/configuration.js'
+import type { Configuration } from '../../core/configuration.js'
+import { hasWildcardHost } from '../../service/configuration/server-line.js'
 import type { Log } from '../runtime/log.js'
 import type { FileSystem } from '../storage/file-system.js'
 import { replaceFile } from '../storage/file-system.js'
-import { dynamicFileName, renderDynamicFile, repoint } from './dynamic-file.js'
+import { dynamicFileName, renderDynamicFile, repoint, type StartLines } from './dynamic-file.js'
 import { problemOf } from '../runtime/problem.js'
 
 export interface DynamicFileWriter {
@@ -24,7 +25,7 @@ export interface DynamicFileWriter {
 /** Creates a writer for the zoo.cfg at the given path. Only the first failed write is logged. */
 export const makeDynamicFileWriter = (
   zooCfg: string,
-  self: ServerId,
+  start: StartLines,
   fileSystem: FileSystem,
   log: Pick<Log, 'warn'>,
 ): DynamicFileWriter => {
@@ -34,10 +35,12 @@ export const makeDynamicFileWriter = (
   /** Writes the dynamic file, and then points zoo.cfg to it. */
   const write = async (configuration: Configuration): Promise<void> => {
     // A removed server keeps its old files, because it cannot start without its own server line.
-    if (!configuration.members.some(({ id }) => id === self)) return
+    if (!configuration.members.some(({ id }) => id === start.self)) return
+    // The old files may hold the only address of a member that is committed with a wildcard host.
+    if (configuration.members.some(hasWildcardHost)) return
     const directory = path.dirname(zooCfg)
     const name = dynamicFileName(path.basename(zooCfg), configuration)
-    const text = repoint(await readFile(zooCfg, 'utf8'), path.join(directory, name), configuration, self)
+    const text = repoint(await readFile(zooCfg, 'utf8'), path.join(directory, name), configuration, start)
     if (text === undefined) throw new Error(`${zooCfg} can no longer be read`)
     await replaceFile(fileSystem, directory, name, new TextEncoder().encode(renderDynamicFile(configuration)))
     await replaceFile(fileSystem, directory, path.basename(zooCfg), new TextEncoder().encode(text))

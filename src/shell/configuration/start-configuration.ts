@@ -2,9 +2,11 @@
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isRight, left, right } from 'fp-ts/lib/Either.js'
 import type { Member, ServerId } from '../../core/configuration.js'
+import { isQuorum } from '../../core/quorum.js'
 import type { ConfigurationError, ConfigurationWarning } from '../../service/configuration/error.js'
 import type { Address } from '../../service/configuration/host.js'
 import { ANY_HOST, isLoopbackHost, isSameHost, isWildcardHost, showAddress } from '../../service/configuration/host.js'
+import { hasWildcardHost } from '../../service/configuration/server-line.js'
 import type { Users } from '../../service/sasl/server.js'
 import { decodeMyId } from '../../wire/number-file.js'
 import type { KeyFiles } from '../network/tls/key-files.js'
@@ -44,7 +46,7 @@ const STANDALONE_ID: ServerId = 1
 
 /**
  * Returns the settings with this server's id and client address. Returns an error if `myid` is missing or invalid, the
- * client addresses conflict, or a port violates `plaintextBeyondLoopback`.
+ * client addresses conflict, a wildcard host would be committed, or a port violates `plaintextBeyondLoopback`.
  */
 export const resolveSettings = (
   settings: Settings,
@@ -57,7 +59,7 @@ export const resolveSettings = (
   const ensemble = isAmongServers(settings, id) ? settings.ensemble : ensembleOfOne(settings, id)
   const member = ensemble.members.find((one) => one.id === id)
   if (member === undefined) return left([unlistedIdError(id, ensemble.members, file, myId)])
-  const conflict = clientConflict(settings, member, file)
+  const conflict = clientConflict(settings, member, file) ?? wildcardConflict(settings, id, file)
   if (conflict !== undefined) return left([conflict])
   const clientAddress = member.clientAddress ?? settings.clientAddress
   const configuration = { ...settings, ensemble, self: id, clientAddress }
@@ -157,6 +159,27 @@ const clientConflict = (
         reason: `${showAddress(fromKey)} conflicts with ${showAddress(fromLine)} in server.${id}`,
         remedy: 'remove clientPort, or use the same address in both lines',
       }
+
+/**
+ * Returns an error if this server, as the first leader, would commit a wildcard host to its peers (RECFG-9). Its own
+ * line may have one if it needs a vote, because that vote carries its real address.
+ */
+const wildcardConflict = (settings: Settings, self: ServerId, file: string): ConfigurationError | undefined => {
+  const { members, quorums } = settings.ensemble
+  if (!settings.reconfigEnabled || settings.standalone || members.length === 1) return undefined
+  const needsVote = !isQuorum(quorums, (id) => id === self)
+  const member = members.find((each) => hasWildcardHost(each) && !(each.id === self && needsVote))
+  return (
+    member && {
+      kind: 'Conflict',
+      file,
+      line: 0,
+      key: `server.${member.id}`,
+      reason: 'reconfigEnabled=true would commit this wildcard host, which peers cannot dial',
+      remedy: "write that server's host name instead. To listen on all addresses, set quorumListenOnAllIPs=true",
+    }
+  )
+}
 
 const PLAINTEXT_KEY = 'plaintextBeyondLoopback'
 

@@ -1,7 +1,7 @@
 /** The addresses of members, from the current configuration (RECFG-5) or from an election handshake. */
 import type { Configuration, ServerId } from '../../core/configuration.js'
 import { type Address, isWildcardHost, parseHostAndPort } from '../../service/configuration/host.js'
-import { addressesOf } from '../../service/configuration/server-line.js'
+import { addressesOf, hasWildcardHost } from '../../service/configuration/server-line.js'
 
 export { showAddress, type Address } from '../../service/configuration/host.js'
 
@@ -20,18 +20,16 @@ export type AddressesOf = (server: ServerId) => readonly Address[]
 
 /**
  * Returns a function that looks up a server's addresses. If several configurations list the server, the first takes
- * precedence.
+ * precedence. A wildcard host comes last, because it reaches only servers on this machine.
  * @param configurations returns the current configurations, highest priority first
  */
 export const memberAddresses =
   (configurations: () => readonly Configuration[]) =>
   (port: 'quorumPort' | 'electionPort'): AddressesOf =>
   (server) => {
-    for (const { members } of configurations()) {
-      const member = members.find(({ id }) => id === server)
-      if (member !== undefined) return addressesOf(member, port)
-    }
-    return []
+    const listed = configurations().flatMap(({ members }) => members.find(({ id }) => id === server) ?? [])
+    const member = listed.find((each) => !hasWildcardHost(each)) ?? listed[0]
+    return member === undefined ? [] : addressesOf(member, port)
   }
 
 /** Returns a lookup that cycles through a server's addresses, so that each retry uses the next address. */

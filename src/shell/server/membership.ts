@@ -16,6 +16,7 @@ import type { LastEnsemble } from '../storage/state-files.js'
 import type { Recovered } from '../storage/recovery.js'
 import { toHex } from '../../core/zxid.js'
 import { ensembleProperties } from '../../service/configuration/ensemble.js'
+import { hasWildcardHost } from '../../service/configuration/server-line.js'
 import type { Log } from '../runtime/log.js'
 
 export interface Membership {
@@ -251,6 +252,21 @@ export const warnIfOutdated = (
       'a second ensemble. Remedy: list all current members in zoo.cfg; no restart is needed',
     'configuration.outdated',
   )
+}
+
+/** Warns about each wildcard host in `committed`. An Apache ZooKeeper leader or a sole member can commit one. */
+export const warnAboutWildcards = (
+  configuration: StartConfiguration,
+  { members, version }: Configuration,
+  log: Pick<Log, 'warn'>,
+): void => {
+  if (!isReconfigurable(configuration) || Zxids.equals(version, Zxids.ZERO)) return
+  for (const { id } of members.filter(hasWildcardHost))
+    log.warn(
+      `configuration ${toHex(version)} lists server ${id} with a wildcard host, so only peers that list it in zoo.cfg ` +
+        `can reach it. Remedy: send a reconfig request that adds server.${id} again with its host name`,
+      'configuration.wildcard',
+    )
 }
 
 /** Renders the members and quorums, without client addresses. */

@@ -35,7 +35,7 @@ import { engineConfigOf } from './engine-config.js'
 import { type HandOver, makeHandOver } from './hand-over.js'
 import { type HttpPorts, openHttpPorts } from './http-ports.js'
 import { describeIncomplete, makeOverrideCheck } from './incomplete-history.js'
-import { showConfiguration, warnIfOutdated } from './membership.js'
+import { showConfiguration, warnAboutWildcards, warnIfOutdated } from './membership.js'
 import { listenOnPorts, makePorts, type PortName, type ServerPorts } from './ports.js'
 import { ProtocolMeters } from './protocol-meters.js'
 import { openServerData, type ServerData } from './server-data.js'
@@ -126,7 +126,7 @@ class Shell {
     private readonly showStatus: (text: string) => void,
     startedAtMs: number,
   ) {
-    const { auditFile, dataDir, fourLetterWords, readOnlyMode, self, zooCfgToRewrite } = configuration
+    const { auditFile, dataDir, fourLetterWords, readOnlyMode, zooCfgToRewrite } = configuration
     const { durable, found } = data.disk.recovered
     const { turn } = this
     this.loadingTime.add(performance.now() - startedAtMs)
@@ -162,7 +162,7 @@ class Shell {
     this.committed = startCommittedRecorder(engine.server, (zxid) => data.disk.noteCommitted(zxid))
     if (auditFile !== undefined) this.audit = openAuditFile(auditFile, log)
     if (zooCfgToRewrite !== undefined)
-      this.dynamicFile = makeDynamicFileWriter(zooCfgToRewrite, self, nodeFileSystem, log)
+      this.dynamicFile = makeDynamicFileWriter(zooCfgToRewrite, configuration, nodeFileSystem, log)
     if (data.hasStandaloneData) this.standaloneGuard = makeStandaloneGuard(configuration)
   }
 
@@ -276,6 +276,7 @@ class Shell {
     if (service.kind === 'NotServing') this.committed.onServiceEnd()
     else {
       this.standaloneGuard = undefined
+      warnAboutWildcards(this.configuration, this.engine.server().peer.configuration.committed, this.log)
       if (this.data.isMarkedLater) void this.markEnsemble()
     }
     const status = showService(service)

@@ -133,9 +133,20 @@ describe('a host', () => {
   })
 
   it('recognizes the wildcard address in any notation', () => {
-    for (const host of ['0.0.0.0', '::', '0:0:0:0:0:0:0:0', '::0', '::ffff:0.0.0.0'])
+    for (const host of [
+      '0.0.0.0',
+      '::',
+      '0:0:0:0:0:0:0:0',
+      '::0',
+      '::ffff:0.0.0.0',
+      '0',
+      '0X0.00',
+      '000.0.0.0',
+      '::%eth0',
+    ])
       expect(isWildcardHost(host), host).toBe(true)
-    for (const host of ['::1', '10.0.0.0', 'a']) expect(isWildcardHost(host), host).toBe(false)
+    for (const host of ['::1', '10.0.0.0', 'a', '0.0.0.0.0', '0.example.org'])
+      expect(isWildcardHost(host), host).toBe(false)
   })
 
   it('may omit IPv6 brackets if it has no port', () => {

@@ -73,6 +73,8 @@ describe('dynamic configuration on disk', () => {
     return configuration
   }
 
+  const startOf = (self: number, servers = SERVERS) => ({ self, ensemble: parseConfiguration(servers) })
+
   it('rejects a dynamicConfigFile that is missing or has an empty path', async () => {
     const missing = path.join(directory, 'none')
     expect(await readStartConfiguration(zooCfg(`dynamicConfigFile=${missing}`))).toMatchObject({
@@ -91,7 +93,7 @@ describe('dynamic configuration on disk', () => {
     expect(before).toMatchObject({ right: { configuration: { self: 1, zooCfgToRewrite: file } } })
 
     const agreed = parseConfiguration(`${SERVERS}server.4=d:1:2;2181\nversion=200000007`)
-    const writer = makeDynamicFileWriter(file, 1, nodeFileSystem, { warn: (text) => expect.unreachable(text) })
+    const writer = makeDynamicFileWriter(file, startOf(1), nodeFileSystem, { warn: (text) => expect.unreachable(text) })
     writer.enqueue(parseConfiguration(`${SERVERS}version=200000005`))
     writer.enqueue(agreed)
     await writer.flush()
@@ -124,15 +126,28 @@ describe('dynamic configuration on disk', () => {
 
   it('the dynamic file is left unchanged when this server is removed from the ensemble', async () => {
     const file = zooCfg('dynamicConfigFile=x')
-    const writer = makeDynamicFileWriter(file, 9, nodeFileSystem, { warn: (text) => expect.unreachable(text) })
+    const writer = makeDynamicFileWriter(file, startOf(9), nodeFileSystem, { warn: (text) => expect.unreachable(text) })
     writer.enqueue(parseConfiguration(`${SERVERS}version=1`))
     await writer.flush()
     expect(readdirSync(directory)).toEqual(['myid', 'zoo.cfg'])
   })
 
+  it('keeps a server with a wildcard host listening on all addresses, and never writes that host', async () => {
+    const file = zooCfg('dynamicConfigFile=x', 'quorumListenOnAllIPs=false')
+    const start = startOf(1, SERVERS.replace('=a:', '=0.0.0.0:'))
+    const writer = makeDynamicFileWriter(file, start, nodeFileSystem, { warn: (text) => expect.unreachable(text) })
+    const agreed = parseConfiguration(`${SERVERS}version=1`)
+    writer.enqueue(agreed)
+    writer.enqueue(parseConfiguration(`${SERVERS.replace('=c:', '=0.0.0.0:')}version=2`))
+    await writer.flush()
+    expect(await readStartConfiguration(file)).toMatchObject({
+      right: { configuration: { ensemble: agreed, quorumListenOnAllIPs: true } },
+    })
+  })
+
   it('warns only once when writes to the dynamic file fail', async () => {
     const events: string[] = []
-    const writer = makeDynamicFileWriter(path.join(directory, 'none', 'zoo.cfg'), 1, nodeFileSystem, {
+    const writer = makeDynamicFileWriter(path.join(directory, 'none', 'zoo.cfg'), startOf(1), nodeFileSystem, {
       warn: (_, event) => void events.push(event),
     })
     for (const version of [1, 2]) writer.enqueue(parseConfiguration(`${SERVERS}version=${version}`))

@@ -341,6 +341,17 @@ describe('myid', () => {
     ])
   })
 
+  it('rejects a wildcard host that reconfiguration would commit to peers', () => {
+    const common = ['dataDir=/d', 'initLimit=10', 'syncLimit=5', 'standaloneEnabled=false', 'server.1=0.0.0.0:1:2']
+    const problems = (id: string, ...lines: readonly string[]) => errorsIn(self(id, ...common, ...lines))
+    const refusal = [problem('Conflict zoo.cfg:0 server.1', 'quorumListenOnAllIPs=true')]
+    expect(problems('2', 'server.2=b:1:2', 'reconfigEnabled=true')).toEqual(refusal)
+    expect(problems('1', 'server.2=b:1:2:observer', 'reconfigEnabled=true')).toEqual(refusal)
+    expect(problems('1', 'server.2=b:1:2', 'reconfigEnabled=true')).toEqual([])
+    expect(problems('1', 'reconfigEnabled=true')).toEqual([])
+    expect(problems('2', 'server.2=b:1:2')).toEqual([])
+  })
+
   it('rejects a clientPort that contradicts the server line', () => {
     expect(self('3', ...quorum, 'clientPort=2181')._tag).toBe('Right')
     expect(errorsIn(self('3', ...quorum, 'clientPort=2182'))).toEqual([

@@ -4,7 +4,12 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
 import { ZERO } from '../../../src/core/zxid.js'
-import { overrideWarning, showConfiguration, warnIfOutdated } from '../../../src/shell/server/membership.js'
+import {
+  overrideWarning,
+  showConfiguration,
+  warnAboutWildcards,
+  warnIfOutdated,
+} from '../../../src/shell/server/membership.js'
 import { closed, open } from '../network/support.js'
 import { configurationIn, startTestServer, type TestServer } from './support.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
@@ -103,4 +108,17 @@ it.each([
   const configuration = { ...configurationIn('/d'), ensemble: listed(...inFile), reconfigEnabled: true }
   warnIfOutdated(configuration, listed(...voters), { warn })
   expect(warn).toHaveBeenCalledTimes(warnings)
+})
+
+it.each([
+  { host: '0.0.0.0', epoch: 1, events: ['configuration.wildcard'] },
+  { host: '0.0.0.0', epoch: 0, events: [] },
+  { host: 'host', epoch: 1, events: [] },
+])('logs $events for the host $host in a configuration of epoch $epoch', ({ host, epoch, events }) => {
+  const logged: string[] = []
+  const members = listed(1).members.map((member) => ({ ...member, host }))
+  const configuration = { ...configurationIn('/d'), ensemble: listed(1, 2), reconfigEnabled: true }
+  const committed = { ...listed(1), members, version: { epoch, counter: 0 } }
+  warnAboutWildcards(configuration, committed, { warn: (_, event) => void logged.push(event) })
+  expect(logged).toEqual(events)
 })
