@@ -202,7 +202,8 @@ const checkStores = (settings: Settings, { error, warn }: Report): void => {
     if (tls.trustStore !== undefined) continue
     const key = `${tls.prefix}trustStore.location`
     // Quorum TLS always needs a trust store to verify peers on outgoing connections.
-    if (tls.clientAuth === 'need' || tls === quorumTls) error('Missing', key, REQUIRED, 'specify a file')
+    if (tls.clientAuth === 'need' || tls === quorumTls)
+      error('Missing', key, REQUIRED, 'specify a file with the trusted CA certificates')
     else if (tls.clientAuth === 'want') warn(key, 'no trust store is set, so no client certificate is trusted')
   }
   if (membersProveTheirHost && !(serversSpeakTls && quorumTls?.verifiesHost !== false))

@@ -107,7 +107,7 @@ const wrongAddress = (
   const expected = ipsPerHost.flatMap((ips) => (ips === 'Resolving' ? 'not resolved yet' : ips))
   const reason =
     `the peer claims to be server ${server}, but the address of ${hosts.join(', ')} is ${expected.join(', ')}. ` +
-    'If members connect from other addresses (NAT, virtual addresses), set membersMayComeFromAnyAddress=yes'
+    'If members connect from other addresses (NAT, sidecar proxies), set membersMayComeFromAnyAddress=yes'
   return { kind: 'Refused', reason }
 }
 

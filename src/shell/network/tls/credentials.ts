@@ -114,7 +114,7 @@ const checkWithOpenSsl = (part: SecureContextOptions): Part =>
     (thrown) => ({
       code: 'RejectedByOpenSsl',
       reason: `OpenSSL rejected the file: ${problemOf(thrown)}`,
-      remedy: 'regenerate the file',
+      remedy: 'regenerate the file, with at least 2048 bits for an RSA key',
     }),
   )
 

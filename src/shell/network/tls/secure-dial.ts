@@ -17,7 +17,7 @@ export const secureDial =
       ...(isIP(host) === 0 && { servername: host }),
       checkServerIdentity: (_, { raw }) =>
         verifiesHost && !isValidForHost(new X509Certificate(raw), host)
-          ? new Error(`the server's certificate is not valid for ${host} (subjectAltName)`)
+          ? new Error(`the server's certificate is not valid for ${host} (subjectAltName); reissue it with that name`)
           : undefined,
     })
     return socket.once('connect', () => socket.setNoDelay()).once('secureConnect', ready)

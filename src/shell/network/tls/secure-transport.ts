@@ -155,7 +155,8 @@ class Handshakes {
     if (!socket.authorized) return `the peer's certificate was rejected: ${String(socket.authorizationError)}`
     return !verifiesClientHost || isValidForHost(certificate, plainIp(socket.remoteAddress ?? ''))
       ? undefined
-      : "the peer's certificate is not valid for its source address (subjectAltName)"
+      : "the peer's certificate is not valid for its source address (subjectAltName); reissue it with that IP " +
+          'address, or set clientHostnameVerification=false'
   }
 }
 
