@@ -77,7 +77,7 @@ const unlistedIdError = (id: ServerId, members: readonly Member[], file: string,
   remedy: `set myid to one of ${members.map((member) => member.id).join(', ')}, or add the missing line`,
 })
 
-/** Returns warnings about an ignored server line, a missing client port and plaintext ports. */
+/** Returns warnings about an ignored server line, a missing client port, plaintext ports and unverified peers. */
 export const warningsOf = (
   settings: Settings,
   file: string,
@@ -103,7 +103,22 @@ export const warningsOf = (
       PLAINTEXT_KEY,
       `plaintext traffic for ${open} can be read and modified in transit; see docs/configuration.md to enable TLS`,
     )
+  const weakKey = whyPeersAreUnverified(resolved)
+  if (weakKey !== undefined)
+    warn(
+      weakKey,
+      'a host that reaches the quorum and election ports can impersonate a member and destroy acknowledged writes; ' +
+        'require mutual TLS (sslQuorum=true, portUnification=false, ssl.quorum.clientAuth=need), see SECURITY.md',
+    )
   return warnings
+}
+
+/** Returns the key that lets another host connect to the quorum and election ports without a certificate, if any. */
+const whyPeersAreUnverified = (settings: ResolvedSettings): string | undefined => {
+  if (peerListenAddresses(settings).every(({ host }) => isLoopbackHost(host))) return undefined
+  if (!settings.serversSpeakTls) return 'sslQuorum'
+  if (settings.serversMaySpeakEither) return 'portUnification'
+  return settings.quorumTls?.clientAuth === 'need' ? undefined : 'ssl.quorum.clientAuth'
 }
 
 /**
@@ -187,7 +202,8 @@ const PLAINTEXT_KEY = 'plaintextBeyondLoopback'
 export const plaintextPorts = (configuration: ResolvedSettings): readonly string[] =>
   Object.entries({
     clients: [configuration.clientAddress],
-    'other servers': memberAddresses(configuration),
+    'other servers':
+      configuration.serversSpeakTls && !configuration.serversMaySpeakEither ? [] : peerListenAddresses(configuration),
     'the admin server':
       configuration.adminServer?.maySpeakPlaintext === true ? [configuration.adminServer.address] : [],
     metrics: [configuration.metricsAddress],
@@ -205,12 +221,17 @@ const forbiddenPorts = (configuration: ResolvedSettings): readonly string[] => {
   return plaintextPorts(allowed === 'metrics' ? { ...configuration, metricsAddress: undefined } : configuration)
 }
 
-/** Returns this server's quorum and election addresses if they accept plaintext. */
-const memberAddresses = (configuration: ResolvedSettings): readonly Address[] => {
-  const { ensemble, quorumListenOnAllIPs, self, serversMaySpeakEither, serversSpeakTls, standalone } = configuration
+/** Returns the listen addresses of the quorum port and the election port. A standalone server has neither. */
+export const peerListenAddresses = ({
+  ensemble,
+  quorumListenOnAllIPs,
+  self,
+  standalone,
+}: ResolvedSettings): readonly Address[] => {
   const own = ensemble.members.find(({ id }) => id === self)
-  if (standalone || own === undefined || (serversSpeakTls && !serversMaySpeakEither)) return []
-  const host = quorumListenOnAllIPs ? ANY_HOST : own.host
+  if (standalone || own === undefined) return []
+  // A server with several addresses uses the same port for all of them, so it listens on every interface.
+  const host = quorumListenOnAllIPs || own.otherAddresses !== undefined ? ANY_HOST : own.host
   return [own.quorumPort, own.electionPort].map((port) => ({ host, port }))
 }
 

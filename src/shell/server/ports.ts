@@ -3,7 +3,7 @@ import type { Socket } from 'node:net'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import type { Configuration, ServerId } from '../../core/configuration.js'
 import type { ServerConfig } from '../../server/server.js'
-import type { StartConfiguration } from '../configuration/start-configuration.js'
+import { peerListenAddresses, type StartConfiguration } from '../configuration/start-configuration.js'
 import { type Address, type AddressesOf, memberAddresses, roundRobin } from '../network/address.js'
 import { type AdmissionControl, makeAdmissionControl } from '../network/admission.js'
 import { ClientPort, type ClientPortOptions } from '../network/client-port.js'
@@ -139,25 +139,14 @@ interface Endpoint {
 /** Returns the address and the connection handler of each port, in the order in which the ports are opened. */
 const endpointsOf = ({ clients, configuration, election, quorum, transports }: ListenContext): readonly Endpoint[] => {
   const { clientAddress, secureClientAddress } = configuration
+  const [quorumAddress, electionAddress] = peerListenAddresses(configuration)
   const acceptPeer = (port: QuorumPort | ElectionPort) => (socket: Socket) =>
     transports.servers.accept(socket, (ready) => port.accept(ready))
   const acceptClient = (transport: Transports['clients']) => (socket: Socket) => clients.accept(socket, transport)
   return [
-    { name: 'quorum', address: peerListenAddress(configuration, 'quorumPort'), accept: acceptPeer(quorum) },
-    { name: 'election', address: peerListenAddress(configuration, 'electionPort'), accept: acceptPeer(election) },
+    { name: 'quorum', address: quorumAddress, accept: acceptPeer(quorum) },
+    { name: 'election', address: electionAddress, accept: acceptPeer(election) },
     { name: 'client', address: clientAddress, accept: acceptClient(transports.clients) },
     { name: 'secureClient', address: secureClientAddress, accept: acceptClient(transports.secureClients) },
   ]
-}
-
-/** Returns the listen address of the quorum or election port. A standalone server has neither. */
-const peerListenAddress = (
-  { ensemble, quorumListenOnAllIPs, self, standalone }: StartConfiguration,
-  port: 'quorumPort' | 'electionPort',
-): Address | undefined => {
-  if (standalone) return undefined
-  const member = ensemble.members.find(({ id }) => id === self)
-  // A server with several addresses uses the same port for all of them, so it listens on every interface.
-  const usesAllInterfaces = quorumListenOnAllIPs || member?.otherAddresses !== undefined
-  return { host: usesAllInterfaces ? '0.0.0.0' : (member?.host ?? LOOPBACK), port: member?.[port] ?? 0 }
 }

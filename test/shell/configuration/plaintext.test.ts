@@ -1,11 +1,12 @@
 /** Tests that a plaintext port on a non-loopback address causes a warning or prevents startup. */
 import { describe, expect, it } from 'vitest'
 import { PROMETHEUS } from '../../../src/shell/configuration/keys.js'
-import { plaintextPorts, resolveSettings } from '../../../src/shell/configuration/start-configuration.js'
+import { plaintextPorts, resolveSettings, warningsOf } from '../../../src/shell/configuration/start-configuration.js'
 import { parse } from '../../../src/shell/configuration/zoo-cfg.js'
 import { messageWith } from '../../support/messages.js'
 
 const ENSEMBLE = ['initLimit=10', 'syncLimit=5', 'server.1=a:1:2', 'server.2=b:1:2']
+const LOCAL = [...ENSEMBLE, 'server.1=localhost:1:2']
 const TLS = ['sslQuorum=true', 'ssl.quorum.keyStore.location=k', 'ssl.quorum.trustStore.location=t']
 
 const configurationOf = (lines: readonly string[]) => {
@@ -54,4 +55,20 @@ describe('the plaintext check', () => {
     })
     expect(configurationOf([safe, 'clientPort=2181', 'clientPortAddress=::1'])._tag).toBe('Right')
   })
+})
+
+it.each<[lines: readonly string[], keys: readonly string[]]>([
+  [ENSEMBLE, ['sslQuorum']],
+  [[...ENSEMBLE, ...TLS], []],
+  [[...ENSEMBLE, ...TLS, 'portUnification=true'], ['portUnification']],
+  [[...ENSEMBLE, ...TLS, 'ssl.quorum.clientAuth=want'], ['ssl.quorum.clientAuth']],
+  [LOCAL, []],
+  [[...LOCAL, 'quorumListenOnAllIPs=true'], ['sslQuorum']],
+  [[...ENSEMBLE, 'multiAddress.enabled=true', 'server.1=localhost:1:2|a:1:2'], ['sslQuorum']],
+  [['server.1=a:1:2'], []],
+])('warns that %j admits peers without a certificate because of %j', (lines, keys) => {
+  const resolved = configurationOf([...lines, 'clientPort=2181', 'clientPortAddress=localhost'])
+  if (resolved._tag === 'Left') throw new Error(JSON.stringify(resolved.left))
+  const warnings = warningsOf(resolved.right, 'zoo.cfg', { path: 'myid', text: '1' }, resolved.right)
+  expect(warnings.map(({ key }) => key).filter((key) => key !== 'plaintextBeyondLoopback')).toEqual(keys)
 })
