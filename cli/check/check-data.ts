@@ -102,7 +102,7 @@ const confirmLayout = async (locations: readonly Location[]): Promise<readonly L
 const printDiagnoses = async (diagnoses: readonly Diagnosis[], { json }: DataFlags): Promise<number> => {
   for (const diagnosis of diagnoses)
     await printText(json === true ? `${renderDiagnosisJson(diagnosis)}\n` : renderDiagnosis(diagnosis))
-  return diagnoses.some(({ start, problems }) => start.kind === 'Refuses' || problems.length > 0)
+  return diagnoses.some(({ start, problems }) => start.kind !== 'Starts' || problems.length > 0)
     ? EXIT.violated
     : EXIT.held
 }

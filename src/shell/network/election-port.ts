@@ -115,6 +115,14 @@ export class ElectionPort {
     this.dial(peer)
   }
 
+  /**
+   * Stops repeating the messages sent so far. Once this server serves, its votes no longer describe its history, and
+   * would mislead a peer that restarts with an incomplete one (ELEC-10).
+   */
+  forgetMessages(): void {
+    for (const peer of this.peers.values()) peer.latestMessage = undefined
+  }
+
   /** Reads the handshake of an incoming connection. */
   accept(socket: Socket): void {
     const connection = new Connection(socket, this.options)

@@ -204,7 +204,7 @@ const formerMemberError = ({ dataDir }: StartConfiguration, others: readonly Ser
 
 const emptyDirectoryError = ({ dataDir, dataLogDir }: StartConfiguration): string =>
   `${dataDir} is empty, db.autocreate is false, and there is no other server to get the data from. Remedy: if this is a ` +
-  `new server, create the empty file ${dataLogDir}/initialize; otherwise restore a backup`
+  `new server, create the empty file ${dataLogDir}/initialize; otherwise check that its volume is mounted`
 
 const lostDataError = ({ dataDir }: StartConfiguration, damage: readonly string[], end: Zxids.Zxid): string =>
   `${damage[0] ?? `${dataDir} is marked as incomplete`}. Acknowledged writes after ${toHex(end)} may be lost, and there is no ` +

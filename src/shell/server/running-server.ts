@@ -275,6 +275,7 @@ class Shell {
     this.waiting.changed(service)
     if (service.kind === 'NotServing') this.committed.onServiceEnd()
     else {
+      this.ports.election.forgetMessages()
       this.standaloneGuard = undefined
       warnAboutWildcards(this.configuration, this.engine.server().peer.configuration.committed, this.log)
       if (this.data.isMarkedLater) void this.markEnsemble()

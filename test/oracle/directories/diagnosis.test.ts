@@ -87,6 +87,9 @@ it('explains why a corrupt log would prevent a restart', async () => {
   const diagnosis = await diagnosisOf(dataDir)
   const end = diagnosis.logs[0]?.end ?? expect.fail('no log was found')
   expect(end.kind).toBe('Damaged')
-  expect(diagnosis.start).toMatchObject({ kind: 'Refuses', reason: expect.stringMatching(mentioning(LOG, end.offset)) })
+  expect(diagnosis.start).toMatchObject({
+    kind: 'StartsIncomplete',
+    warnings: expect.arrayContaining([expect.stringMatching(mentioning(LOG, end.offset))]),
+  })
   expect(diagnosis.problems).toContainEqual(expect.stringMatching(mentioning(LOG, end.offset, 'RECV-11')))
 })

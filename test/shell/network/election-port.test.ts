@@ -145,6 +145,20 @@ describe('election links', () => {
     expect(two.received.waiting).toEqual([])
   })
 
+  it('do not resend a forgotten message after reconnecting', async () => {
+    const one = await start(1)
+    const two = await start(2)
+    two.links.send(1, frame('stale'))
+    expect(await one.received.next()).toBe('2: stale')
+    two.links.forgetMessages()
+    one.stop()
+    const again = await start(1)
+    again.links.send(2, frame('restarted'))
+    expect(await two.received.next()).toBe('1: restarted')
+    two.links.send(1, frame('fresh'))
+    expect(await again.received.next()).toBe('2: fresh')
+  })
+
   it('resend the latest message after reconnecting', async () => {
     const one = await start(1)
     const two = await start(2)
