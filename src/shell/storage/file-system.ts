@@ -35,8 +35,8 @@ export interface File {
   readonly size: () => Promise<number>
   /** Returns the number of bytes read, which is less than `length` only at the end of the file. */
   readonly read: (target: Uint8Array, length: number, position: number) => Promise<number>
-  /** Writes all `length` bytes. With `thread` set to `here`, the write is synchronous and blocks the event loop. */
-  readonly write: (source: Uint8Array, length: number, position: number, thread?: 'here' | 'another') => Promise<void>
+  /** Writes all `length` bytes. */
+  readonly write: (source: Uint8Array, length: number, position: number) => Promise<void>
   /** Sets the file size, padding with zeros if the file grows. */
   readonly truncate: (size: number) => Promise<void>
   /** Makes the content and the size durable. */
@@ -131,7 +131,7 @@ const fdatasync = promisify(fs.fdatasync)
 
 /**
  * Wraps an open file descriptor as a `File`. `path` is used in errors. `transfer` repeats a partial read or write from
- * offset `at`. A write with `thread` set to `here` blocks the event loop instead of using Node's thread pool.
+ * offset `at`. Every call uses Node's thread pool, because a server with a blocked event loop cannot report a hung disk.
  */
 const nodeFile = (path: string, descriptor: number): File => ({
   path,
@@ -143,11 +143,12 @@ const nodeFile = (path: string, descriptor: number): File => ({
       length,
       async (at) => (await read(descriptor, target, at, length - at, position + at)).bytesRead,
     ),
-  write: async (source, length, position, thread = 'another') => {
-    const written = await transfer('write', path, length, async (at) =>
-      thread === 'here'
-        ? fs.writeSync(descriptor, source, at, length - at, position + at)
-        : (await write(descriptor, source, at, length - at, position + at)).bytesWritten,
+  write: async (source, length, position) => {
+    const written = await transfer(
+      'write',
+      path,
+      length,
+      async (at) => (await write(descriptor, source, at, length - at, position + at)).bytesWritten,
     )
     if (written < length)
       throw ioFailure('write', path, { code: 'EIO', message: `wrote only ${written} of ${length} bytes` })

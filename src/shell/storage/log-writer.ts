@@ -85,7 +85,6 @@ export const makeLogWriter = (
 
 class FileLogWriter implements LogWriter {
   private current: OpenLog | undefined
-  private lastWriteMs = 0
 
   constructor(
     private readonly fileSystem: FileSystem,
@@ -101,7 +100,7 @@ class FileLogWriter implements LogWriter {
     const bytes = isNewFile ? batch.withHeader() : batch.records()
     if (isNewFile && first.epoch > previous.epoch) setPreviousZxid(bytes, previous)
     if (this.needsPreallocation(log, bytes.length)) await this.preallocate(log, bytes.length)
-    await this.write(log, bytes)
+    await log.file.write(bytes, bytes.length, log.position)
     await this.sync(log.file)
     // The name of a new file must be durable too.
     if (isNewFile && forceSync) await this.fileSystem.syncDirectory(directory)
@@ -148,19 +147,6 @@ class FileLogWriter implements LogWriter {
   private recordSize(log: OpenLog, size: number): void {
     this.statistics.logBytes += size - log.size
     log.size = size
-  }
-
-  /**
-   * Writes small batches synchronously, because a copy to the page cache is faster than waking a thread. The kernel
-   * blocks writers when the disk falls behind. After a slow write or fsync, the next write therefore uses the thread
-   * pool.
-   */
-  private async write({ file, position }: OpenLog, bytes: Uint8Array): Promise<void> {
-    const isDiskFast = Math.max(this.lastWriteMs, this.statistics.fsyncTimes.last) <= 2 * limits.sliceMs
-    const thread = isDiskFast && bytes.length <= limits.smallBytes ? 'here' : 'another'
-    const startedMs = performance.now()
-    await file.write(bytes, bytes.length, position, thread)
-    this.lastWriteMs = performance.now() - startedMs
   }
 
   /** Fsyncs the file and records the duration, unless `forceSync` is off. */
