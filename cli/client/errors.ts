@@ -96,6 +96,8 @@ const messageFor = (code: string, { command, path, words = [] }: FailedCommand):
       return `KeeperErrorCode = Session closed because client failed to authenticate for ${path}; use --auth sasl:user:password or digest:user:password`
     case 'QUOTAEXCEEDED':
       return `Quota has exceeded : ${path}; use listquota to see the limits`
+    case 'SYSTEMERROR':
+      return `KeeperErrorCode = SystemError for ${path}; if the leader logs tree.full, its data tree is full`
     case 'ABORTED':
       return `${command} interrupted`.trimStart()
     default:

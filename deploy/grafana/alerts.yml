@@ -79,12 +79,27 @@ groups:
           summary: 'the p99 fsync latency of {{ $labels.instance }} is {{ $value | humanizeDuration }}'
           remedy: Put dataLogDir on a dedicated disk.
 
+      - alert: ZabDiskStalled
+        # The server exits after 30 s, so one sample must suffice, and the alert must outlast the process.
+        expr: max_over_time(zab_disk_operation_age_seconds[5m]) > 5
+        labels: { severity: critical }
+        annotations:
+          summary: 'the disk of {{ $labels.instance }} has not responded for {{ $value | humanizeDuration }}'
+          remedy: Check the device and the kernel log. See "Hung disk" in docs/troubleshooting.md.
+
       - alert: ZabManyElections
         expr: increase(looking_count[15m]) > 4
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} has started {{ $value | humanize }} leader elections in 15 minutes'
           remedy: Check for network outages and for long pauses on the leader.
+
+      - alert: ZabTreeFull
+        expr: zab_tree_bytes / zab_tree_limit_bytes > 0.8
+        labels: { severity: warning }
+        annotations:
+          summary: 'the data tree of {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its limit, at which writes fail'
+          remedy: Delete unneeded nodes, or enlarge the heap of every server. See "Full tree" in docs/troubleshooting.md.
 
       - alert: ZabHeapFull
         expr: zab_heap_used_bytes / zab_heap_limit_bytes > 0.85

@@ -5,8 +5,9 @@ import { secret } from '../../src/service/secret.js'
 import { encodeTransaction } from '../../src/wire/transaction.js'
 import { saslSettings } from './sasl-logins.js'
 
+/** The memory limits are omitted, because the sequential model does not estimate memory. */
 export type LimitName =
-  | keyof ServerLimits
+  | Exclude<keyof ServerLimits, 'treeBytes' | 'sessions'>
   | keyof ReapingConfig
   | 'globalOutstandingLimit'
   | 'maximumTransactionBytes'

@@ -157,6 +157,7 @@ const renderFixedLimits = (): string =>
       ['Connections per HTTP port', showCount(limits.httpConnections), 'closes the longest idle connection'],
       ['Log lines per severity level', `${limits.logLines} per second`, 'drops lines and logs their count'],
       ['Audit log', `${AUDIT_FILES} files of ${showBytes(limits.auditFileBytes)}`, 'deletes the oldest file'],
+      ['One disk operation', `${limits.diskTimeoutMs / 1000} s`, 'exits'],
       ['Graceful shutdown', `${limits.stopTimeoutMs / 1000} s`, 'exits'],
     ],
   )

@@ -74,6 +74,13 @@ export interface ServerLimits {
    */
   readonly windowBytes: number
 
+  // --- The replicated state. The shell derives these limits from the heap size.
+
+  /** The footprint of the data tree. Beyond it, the leader refuses writes that enlarge the tree. */
+  readonly treeBytes: number
+  /** The number of sessions. It is a separate limit, so that an operator can connect while the tree is full. */
+  readonly sessions: number
+
   // --- Hard limits. The server logs a warning and closes a connection.
 
   /** Bytes of pending requests across all connections. The connection with the largest share is closed. */
@@ -101,6 +108,8 @@ export const serverLimits: ServerLimits = {
   pendingBytes: bufferBytes / 4,
   outstandingBytes: bufferBytes,
   windowBytes: bufferBytes,
+  treeBytes: Infinity,
+  sessions: Infinity,
   outstandingBytesAtMost: 2 * bufferBytes,
   watchBytesPerConnection: 0.75 * bufferBytes,
   eventsPerTransaction: 50 * queueItems,

@@ -32,6 +32,11 @@ export const LOG_EVENTS = {
     means: 'The server hit an internal bug and exits.',
     remedy: 'Restart the server and report the message.',
   },
+  'server.killed': {
+    level: 'error',
+    means: 'A hung disk operation prevents a normal exit, so the process ends by a signal.',
+    remedy: 'Check the disk.',
+  },
   'signal.ignored': { level: 'info', means: 'The server ignored a signal.' },
 
   'election.begins': {
@@ -115,6 +120,11 @@ export const LOG_EVENTS = {
     means: 'A write exceeded a soft quota.',
     remedy: 'Delete nodes, or raise the quota.',
   },
+  'tree.full': {
+    level: 'warn',
+    means: 'The data tree has reached its memory limit, so the leader refuses writes that enlarge it.',
+    remedy: 'Delete nodes, or enlarge the heap of every server. See docs/troubleshooting.md.',
+  },
 
   'storage.refused': {
     level: 'error',
@@ -123,7 +133,7 @@ export const LOG_EVENTS = {
   },
   'storage.failed': {
     level: 'error',
-    means: 'A disk operation failed, so the server exits. It has acknowledged only durable writes.',
+    means: 'A disk operation failed or timed out, so the server exits. It has acknowledged only durable writes.',
     remedy: 'Free disk space, or copy the data to another disk.',
   },
   'storage.damaged': {
@@ -136,6 +146,12 @@ export const LOG_EVENTS = {
     means: 'The server kept damaged files, or a replaced incomplete history, under new names.',
     remedy: 'Delete them once `zab check data` finds that all servers agree.',
   },
+  'disk.stalled': {
+    level: 'warn',
+    means: 'A disk operation is overdue. The server is not ready, and exits if the stall continues.',
+    remedy: 'Check the disk. See docs/troubleshooting.md.',
+  },
+  'disk.resumed': { level: 'info', means: 'The disk responds again after a stall.' },
   'disk.empty': {
     level: 'info',
     means: 'The data directory is empty. The server is new or has lost its disk.',

@@ -58,6 +58,7 @@ const startLeading = (turn: Turn): void => {
     closing: Sequences.empty(),
     reaping: undefined,
     expiring: undefined,
+    treeFullAtMs: undefined,
   }
   turn.effects.push(
     { kind: 'SetTimer', timer: 'node.reaping', afterMs: config.reaping.checkIntervalMs },

@@ -255,6 +255,7 @@ const draftOf = (server: Server): Turn['server'] => ({
     closing: server.leadership.closing,
     reaping: server.leadership.reaping,
     expiring: server.leadership.expiring,
+    treeFullAtMs: server.leadership.treeFullAtMs,
   },
   deliveredSinceSnapshot: server.deliveredSinceSnapshot,
   windowBytes: server.windowBytes,

@@ -13,7 +13,16 @@ import type { ConnectRequest } from '../service/request.js'
 import { isPasswordOf, negotiateTimeout } from '../service/session.js'
 import type { SessionId } from '../service/session.js'
 import * as SortedMaps from '../service/sorted-map.js'
-import { accept, close, connectionOfSession, findConnection, NO_SESSION, putConnection, reject } from './connections.js'
+import {
+  accept,
+  close,
+  closeOverLimit,
+  connectionOfSession,
+  findConnection,
+  NO_SESSION,
+  putConnection,
+  reject,
+} from './connections.js'
 import type { ClientOpened, ConnectionId } from './event.js'
 import type { SessionTouch } from './packet.js'
 import { UNTOUCHED } from './state.js'
@@ -71,6 +80,9 @@ export const onClientConnect = (turn: Turn, id: ConnectionId, request: ConnectRe
   }
   const timeoutMs = negotiateTimeout(request.timeoutMs, config.minSessionTimeoutMs, config.maxSessionTimeoutMs)
   const isNew = request.sessionId === NO_SESSION
+  const sessions = server.database.sessions.size + server.localSessions.size
+  if (isNew && sessions >= config.limits.sessions)
+    return closeOverLimit(turn, connection, `the heap is too small for more than ${sessions} sessions`)
   const sessionId = isNew ? newSessionId(turn) : request.sessionId
   const arriving: Connection = { ...connection, sessionId, timeoutMs, readOnly: request.readOnly }
   // Read no requests until the session is granted.

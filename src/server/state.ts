@@ -135,6 +135,8 @@ export interface Leadership {
   readonly reaping: Rest<string, true> | undefined
   /** The expiry scan in progress, if it needs more than one step. */
   readonly expiring: ExpirySearch | undefined
+  /** The time of the last warning about a full tree, on the monotonic clock. */
+  readonly treeFullAtMs: number | undefined
 }
 
 /** A closeSession that the leader proposes after deleting most of the session's ephemeral nodes. */

@@ -166,6 +166,7 @@ export const prepareAndPropose = (turn: Turn, write: Write): void => {
     session: admit(turn, server.leadership, write),
     settings: config.service,
     ephemeralLimitBytes: config.ephemeralLimitBytes,
+    treeLimitBytes: config.limits.treeBytes,
     ...(request.op === 'reconfig' && ensembleOf(config, server)),
   }
   const database = speculative(turn)
@@ -174,9 +175,23 @@ export const prepareAndPropose = (turn: Turn, write: Write): void => {
   const prepared = prepare(database, context, isTooLong ? MALFORMED : request)
   if (prepared.exceeds !== undefined)
     turn.effects.push({ kind: 'Log', line: ['warn', `${prepared.exceeds} exceeds its soft quota`, 'quota.exceeded'] })
+  if (prepared.isTreeFull === true) reportFullTree(turn, server.leadership, database)
   const proposal = encode(turn, context, prepared)
   // Neither learners nor a restarted server could read an oversized transaction, so the client gets an error instead.
   propose(turn, isWritable(turn, proposal) ? proposal : encode(turn, context, prepare(database, context, MALFORMED)))
+}
+
+/** The minimum time between two warnings about a full tree. */
+const TREE_FULL_INTERVAL_MS = 60_000
+
+/** Warns that a write was refused because the tree is full, unless the last warning is recent. */
+const reportFullTree = ({ config, effects, now }: Turn, leadership: Draft<Leadership>, { tree }: Database): void => {
+  if (now.monotonicMs - (leadership.treeFullAtMs ?? -Infinity) < TREE_FULL_INTERVAL_MS) return
+  leadership.treeFullAtMs = now.monotonicMs
+  const text =
+    `refusing writes that enlarge the data tree, with SYSTEMERROR: it uses ${tree.footprint.bytes} of ` +
+    `${config.limits.treeBytes} bytes. Remedy: delete unneeded nodes, or raise --max-old-space-size on every server`
+  effects.push({ kind: 'Log', line: ['warn', text, 'tree.full'] })
 }
 
 /** An encoded transaction and the result of applying it. */

@@ -44,6 +44,8 @@ export interface WriteContext extends RecordContext {
   readonly ensemble?: EnsembleView
   /** Maximum size of a session's ephemeral paths in its closeSession record. Unlimited if absent. */
   readonly ephemeralLimitBytes?: number
+  /** The footprint beyond which a write may not enlarge the tree. Unlimited if absent. */
+  readonly treeLimitBytes?: number
 }
 
 /** The record for a request. It is an error record if validation failed. */
@@ -58,6 +60,8 @@ export interface PreparedTransaction extends Validated<TransactionRecord> {
   readonly digest: bigint | undefined
   /** The result of applying the record. */
   readonly applied: ApplyResult
+  /** Set if the write was refused because of `treeLimitBytes`. */
+  readonly isTreeFull?: true
 }
 
 type Write = WriteRequest | { readonly op: 'malformed' }
@@ -66,8 +70,30 @@ type Write = WriteRequest | { readonly op: 'malformed' }
  * Converts a request into a transaction record (SM-1). `database` must include all outstanding proposals. A failed
  * request becomes an error transaction, which also consumes a zxid.
  */
-export const prepare = (database: Database, context: WriteContext, request: Write): PreparedTransaction =>
-  withOutcome(database, context, validate(database, context, request))
+export const prepare = (database: Database, context: WriteContext, request: Write): PreparedTransaction => {
+  const prepared = withOutcome(database, context, validate(database, context, request))
+  const bytes = prepared.applied.database.tree.footprint.bytes
+  const fits = bytes <= (context.treeLimitBytes ?? Infinity) || bytes <= database.tree.footprint.bytes
+  // A reconfiguration may be the way to servers with more memory.
+  if (fits || request.op === 'reconfig') return prepared
+  return { ...withOutcome(database, context, refuseGrowth(prepared.record)), isTreeFull: true }
+}
+
+/**
+ * Returns the error record for a write that does not fit. A multi fails at its first operation that stores data.
+ *
+ * The error is SYSTEMERROR, which every client knows. QUOTAEXCEEDED is newer, and makes node-zookeeper-client throw and
+ * older releases of kazoo drop the connection.
+ */
+const refuseGrowth = (record: TransactionRecord): Validated<TransactionRecord> => {
+  if (record.type !== 'multi') return reject(errorCode.SYSTEMERROR)
+  const first = record.records.findIndex((each) => 'data' in each)
+  const failed = (index: number): SimpleRecord =>
+    reject(index === first ? errorCode.SYSTEMERROR : errorCode.RUNTIMEINCONSISTENCY).record
+  return {
+    record: { type: 'multi', records: record.records.map((each, index) => (index < first ? each : failed(index))) },
+  }
+}
 
 /**
  * Prepares a multi that deletes some of a closing session's ephemeral znodes (SESS-1). This is needed when one

@@ -6,6 +6,7 @@
  * none. No function recurses, because a path may have thousands of components.
  */
 import { NO_NON_ASCII, nodeDigest, withNonAscii } from './digest.js'
+import { type Footprint, NO_FOOTPRINT, withChange, withNode } from './footprint.js'
 import { detachString, nameOf, parentOf } from './path.js'
 import * as SortedMaps from './sorted-map.js'
 import { clientStat } from './stat.js'
@@ -37,6 +38,8 @@ export interface Tree {
   readonly root: Node
   /** The number of znodes, including the root. */
   readonly nodeCount: number
+  /** The estimated memory of the tree. */
+  readonly footprint: Footprint
   /** The total size of all data (in bytes) and all paths (in UTF-16 code units). */
   readonly approximateDataSize: number
   /** The sum of all znode digests (SM-5). */
@@ -102,19 +105,29 @@ const nameAt = (path: string, start: number): string => {
 /** Creates a tree that contains only the root. */
 export const ofRoot = (content: NodeContent): Tree => {
   const root = makeLeaf('', content, 0)
+  const footprint = withNode(NO_FOOTPRINT, '', root, 1)
   const digest = BigInt(root.digest >>> 0)
-  return { root, nodeCount: 1, approximateDataSize: lengthOf(root.data), digest, nonAscii: NO_NON_ASCII }
+  return { root, nodeCount: 1, footprint, approximateDataSize: lengthOf(root.data), digest, nonAscii: NO_NON_ASCII }
 }
 
 /** Starts a series of changes in constant time. They do not affect the original tree. */
 export const draftOf = (original: Tree): Draft => {
-  const { root, nodeCount, approximateDataSize, digest, nonAscii } = original
-  return { root, nodeCount, approximateDataSize, digest, nonAscii, original, generation: root.generation + 1 }
+  const { root, nodeCount, footprint, approximateDataSize, digest, nonAscii } = original
+  return {
+    root,
+    nodeCount,
+    footprint,
+    approximateDataSize,
+    digest,
+    nonAscii,
+    original,
+    generation: root.generation + 1,
+  }
 }
 
 /** Returns the changed tree, or the original if nothing was written. The caller must not use the draft afterwards. */
-export const finish = ({ root, nodeCount, approximateDataSize, digest, nonAscii, original }: Draft): Tree =>
-  root === original.root ? original : { root, nodeCount, approximateDataSize, digest, nonAscii }
+export const finish = ({ root, nodeCount, footprint, approximateDataSize, digest, nonAscii, original }: Draft): Tree =>
+  root === original.root ? original : { root, nodeCount, footprint, approximateDataSize, digest, nonAscii }
 
 /** Adds a znode without children. Returns false if the znode already exists or has no parent. */
 export const insert = (draft: Draft, path: string, content: NodeContent): boolean => {
@@ -138,6 +151,7 @@ export const update = (draft: Draft, path: string, { data, acl, stat }: NodeCont
   const addedBytes = lengthOf(data) - lengthOf(node.data)
   const digest = nodeDigest(path, data, stat)
   addToDescendants(trail, 0, addedBytes)
+  draft.footprint = withChange(draft.footprint, path, node, { data, acl, stat })
   draft.approximateDataSize += addedBytes
   // The tree's digest is the sum of all znode digests, read as unsigned. Replace this znode's term.
   draft.digest += BigInt((digest >>> 0) - (node.digest >>> 0))
@@ -226,6 +240,7 @@ const addToDescendants = (ancestors: readonly Mutable<Node>[], count: number, by
 /** Adds one znode to the tree's count, size and digest, or subtracts it if `sign` is −1. */
 const addToTotals = (draft: Draft, path: string, node: Node, sign: 1 | -1): void => {
   draft.nodeCount += sign
+  draft.footprint = withNode(draft.footprint, path, node, sign)
   draft.approximateDataSize += sign * (path.length + lengthOf(node.data))
   draft.digest += BigInt(sign * (node.digest >>> 0))
   draft.nonAscii = withNonAscii(draft.nonAscii, path, node, sign)

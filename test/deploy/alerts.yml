@@ -14,6 +14,8 @@ tests:
       - { series: 'zab_fsync_seconds_bucket{job="zab",instance="a",le="0.5"}', values: '0+9x60' }
       - { series: 'zab_fsync_seconds_bucket{job="zab",instance="a",le="+Inf"}', values: '0+9x60' }
       - { series: 'looking_count{job="zab",instance="a"}', values: '0+1x60' }
+      - { series: 'zab_tree_bytes{job="zab",instance="a"}', values: '81x60' }
+      - { series: 'zab_tree_limit_bytes{job="zab",instance="a"}', values: '100x60' }
       - { series: 'zab_heap_used_bytes{job="zab",instance="a"}', values: '90x60' }
       - { series: 'zab_heap_limit_bytes{job="zab",instance="a"}', values: '100x60' }
       - { series: 'open_file_descriptor_count{job="zab",instance="a"}', values: '90x60' }
@@ -30,6 +32,7 @@ tests:
           - { labels: '{alertname="ZabFollowerBehind"}', value: 1 }
           - { labels: '{alertname="ZabDiskSlow"}', value: 1 }
           - { labels: '{alertname="ZabManyElections"}', value: 1 }
+          - { labels: '{alertname="ZabTreeFull"}', value: 1 }
           - { labels: '{alertname="ZabHeapFull"}', value: 1 }
           - { labels: '{alertname="ZabFewDescriptors"}', value: 1 }
 
@@ -49,6 +52,9 @@ tests:
       - { series: 'looking_count{job="zab",instance="a"}', values: '1x30 2x30' }
       - { series: 'process_start_time_seconds{job="zab",instance="a"}', values: '0x15 1x15 2x15 3x15' }
       - { series: 'zab_certificate_expiry_timestamp_seconds{job="zab",instance="a"}', values: '2700000x60' }
+      - { series: 'zab_disk_operation_age_seconds{job="zab",instance="a"}', values: '2x60' }
+      - { series: 'zab_tree_bytes{job="zab",instance="a"}', values: '79x60' }
+      - { series: 'zab_tree_limit_bytes{job="zab",instance="a"}', values: '100x60' }
       - { series: 'zab_heap_used_bytes{job="zab",instance="a"}', values: '50x60' }
       - { series: 'zab_heap_limit_bytes{job="zab",instance="a"}', values: '100x60' }
       - { series: 'open_file_descriptor_count{job="zab",instance="a"}', values: '30x60' }
@@ -57,6 +63,20 @@ tests:
       - expr: max_over_time(count(ALERTS{alertstate="firing"})[15m:15s])
         eval_time: 15m
         exp_samples: []
+
+  - name: a disk that hangs until the server exits
+    interval: 15s
+    input_series:
+      - { series: 'zab_disk_operation_age_seconds{job="zab",instance="a"}', values: '0 0 14 29 stale' }
+    promql_expr_test:
+      - expr: group by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30s
+        exp_samples:
+          - { labels: '{alertname="ZabDiskStalled"}', value: 1 }
+      - expr: group by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - { labels: '{alertname="ZabDiskStalled"}', value: 1 }
 
   - name: all servers are down
     interval: 15s

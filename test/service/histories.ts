@@ -150,6 +150,7 @@ export const view = (database: Database): unknown => ({
     .map(([path, { descendantCount, descendantBytes }]) => `${path} ${descendantCount} ${descendantBytes}`)
     .sort(),
   approximateDataSize: database.tree.approximateDataSize,
+  footprintBytes: database.tree.footprint.bytes,
 })
 
 const keyOf = (item: SnapshotItem): string => (item.kind === 'session' ? `session ${String(item.id)}` : item.path)

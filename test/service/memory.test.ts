@@ -126,3 +126,50 @@ it('does not keep spare capacity in a map of one entry', () => {
   const maps = Array.from({ length: 50_000 }, (_, key) => SortedMaps.set(SortedMaps.empty<number, true>(), key, true))
   expect((usedBytes() - before) / maps.length).toBeLessThan(250)
 })
+
+const digestAcl = (index: number, entries: number, name = 'user'): readonly Acl[] =>
+  Array.from({ length: entries }, (_, entry) => ({
+    permissions: 31,
+    id: { scheme: 'digest', id: `${name}-${index}-${entry}:${'h'.repeat(28)}` },
+  }))
+
+/** Each prefix length needs its own lookup table. */
+const networkAcl = (index: number): readonly Acl[] =>
+  Array.from({ length: 24 }, (_, entry) => ({
+    permissions: 31,
+    id: { scheme: 'ip', id: `10.${index >> 8}.${index & 255}.0/${entry + 8}` },
+  }))
+
+/** Returns the path of a znode in a chain of ten, in which no znode has a second child. */
+const chainPath = (index: number): string => `/${Math.floor(index / 10)}${'/a'.repeat(index % 10)}`
+
+const ephemeral = (path: string): SimpleRecord => ({
+  ...{ type: 'create', path, data: null, acl: OPEN },
+  ...{ ephemeral: true, parentCversion: -1 },
+})
+
+it.each<[string, count: number, (index: number) => SimpleRecord]>([
+  ['empty znodes', 30_000, (index) => create(`/${index}`)],
+  ['small values', 30_000, (index) => create(`/${index}`, new Uint8Array(64))],
+  ['large values', 500, (index) => create(`/${index}`, new Uint8Array(LONG))],
+  ['only children', 30_000, (index) => create(chainPath(index), new Uint8Array(64))],
+  ['long names', 10_000, (index) => create(`/${index}`.padEnd(900, 'n'))],
+  ['non-ASCII names', 10_000, (index) => create(`/${index}`.padEnd(900, '€'))],
+  ['ephemeral znodes', 30_000, (index) => ephemeral(`/${index}`)],
+  ['ephemeral znodes with non-ASCII names', 10_000, (index) => ephemeral(`/${index}`.padEnd(900, '€'))],
+  ['a shared ACL', 10_000, (index) => create(`/${index}`, undefined, digestAcl(0, 20))],
+  ['distinct ACLs', 10_000, (index) => create(`/${index}`, undefined, digestAcl(index, 1))],
+  ['distinct non-ASCII ACLs', 3_000, (index) => create(`/${index}`, undefined, digestAcl(index, 1, '€'.repeat(900)))],
+  ['distinct long ACLs', 2_000, (index) => create(`/${index}`, undefined, digestAcl(index, 20))],
+  ['distinct network ACLs', 2_000, (index) => create(`/${index}`, undefined, networkAcl(index))],
+])('estimates the memory of %s', async (_, count, recordOf) => {
+  // Let the interning table release the ACLs of earlier tests.
+  for (let times = 0; times < 3; times++) await new Promise((resolve) => setImmediate(resolve, usedBytes()))
+  const before = usedBytes()
+  let database = empty
+  for (let index = 0; index < count; index++) database = applyEncoded(database, 1 + index, recordOf(index))
+  const share = (usedBytes() - before) / database.tree.footprint.bytes
+  expect(database.tree.nodeCount).toBe(empty.tree.nodeCount + count)
+  expect(share).toBeLessThan(1.05)
+  expect(share).toBeGreaterThan(0.3)
+})

@@ -7,7 +7,8 @@ import * as SortedMaps from '../sorted-map.js'
 
 /** ACLs by their serialized form. A `Map` would be slow, because V8 hashes very long strings by length alone. */
 let aclsByKey = SortedMaps.empty<string, WeakRef<readonly Acl[]>>()
-const internedAcls = new WeakSet<readonly Acl[]>()
+/** The serialized form of each interned ACL. */
+const internedAcls = new WeakMap<readonly Acl[], string>()
 
 /** Removes the entry of a garbage-collected ACL, unless an equal ACL has been interned since. */
 const unused = new FinalizationRegistry<string>((text) => {
@@ -24,12 +25,15 @@ export const intern = (acl: readonly Acl[]): readonly Acl[] => {
   return latest
 }
 
+/** Returns a string that identifies the ACL. Takes constant time if the argument is canonical. */
+export const textOf = (acl: readonly Acl[]): string => internedAcls.get(acl) ?? acl.map(keyOf).join('')
+
 const findOrInsert = (acl: readonly Acl[]): readonly Acl[] => {
-  const text = acl.map(keyOf).join('')
+  const text = textOf(acl)
   const known = SortedMaps.get(aclsByKey, text)?.deref()
   if (known !== undefined) return known
   aclsByKey = SortedMaps.set(aclsByKey, text, new WeakRef(acl))
-  internedAcls.add(acl)
+  internedAcls.set(acl, text)
   unused.register(acl, text)
   return acl
 }

@@ -69,7 +69,7 @@ const findSyncedLearner = (role: Role, id: ServerId) =>
   role.kind === 'Leading' ? role.learners.find((each) => each.id === id && each.stage.kind === 'Synced') : undefined
 
 export interface ReadinessCheck {
-  readonly name: 'serving' | 'synced' | 'quorum' | 'data'
+  readonly name: 'serving' | 'synced' | 'quorum' | 'data' | 'disk'
   readonly holds: boolean
   /** The reason to report if the check fails. */
   readonly why: string
@@ -97,6 +97,7 @@ export const readinessOf = (view: AdminView): readonly ReadinessCheck[] => {
     },
     { name: 'quorum', holds: hasQuorum(view), why: 'the server is not connected to an active quorum' },
     { name: 'data', holds: divergence === undefined, why: divergence ?? '' },
+    { name: 'disk', holds: !view.disk.isStalled, why: 'the disk does not respond' },
   ]
 }
 

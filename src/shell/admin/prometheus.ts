@@ -20,6 +20,7 @@ export interface ScrapeData {
     readonly residentBytes: number
     readonly heapUsedBytes: number
     readonly heapLimitBytes: number
+    readonly treeLimitBytes: number
     readonly cpuSeconds: number
     /** The wall-clock time at which the process started. It does not change between scrapes. */
     readonly startedAtMs: number
@@ -114,13 +115,17 @@ export const ADDITIONAL_METRICS: readonly Family[] = [
       lag === undefined ? [] : [{ labels: { server: member.id }, value: lag }],
     ),
   ),
-  gauge('zab_queue_bytes', 'Bytes queued from clients, to clients and to learners.', ({ view }) => [
+  gauge('zab_queue_bytes', 'Bytes queued from clients, to clients, to learners and for the disk.', ({ view }) => [
     { labels: { queue: 'client_input' }, value: view.clientQueues.inputBytes },
     { labels: { queue: 'client_output' }, value: view.clientQueues.outputBytes },
     {
       labels: { queue: 'learner_output' },
       value: view.learnerConnections.reduce((bytes, { queuedBytes }) => bytes + queuedBytes, 0),
     },
+    { labels: { queue: 'disk' }, value: view.disk.backlogBytes },
+  ]),
+  gauge('zab_disk_operation_age_seconds', 'Age of the oldest disk operation in progress, or 0.', ({ view }) => [
+    { value: view.disk.operationAgeMs / MS_PER_SECOND },
   ]),
   histogram('zab_fsync_seconds', 'Time to fsync the transaction log.', ({ view }) => [
     [{}, view.disk.syncTimes.distribution],
@@ -142,6 +147,12 @@ export const ADDITIONAL_METRICS: readonly Family[] = [
   ]),
   gauge('zab_heap_limit_bytes', 'Maximum heap size.', ({ process }) => [{ value: process.heapLimitBytes }]),
   gauge('zab_heap_used_bytes', 'Heap memory in use.', ({ process }) => [{ value: process.heapUsedBytes }]),
+  gauge('zab_tree_bytes', 'Estimated memory of the data tree.', ({ view }) => [
+    { value: view.state.database.tree.footprint.bytes },
+  ]),
+  gauge('zab_tree_limit_bytes', 'Tree size beyond which this server, as leader, refuses growth.', ({ process }) => [
+    { value: process.treeLimitBytes },
+  ]),
   gauge(
     'zab_certificate_expiry_timestamp_seconds',
     'Expiry of each certificate, CA and revocation list in use, as Unix time.',

@@ -47,6 +47,12 @@ export interface DiskMetrics {
   readonly loadingTime: Measurements
   /** The number of failed snapshot writes. */
   readonly failedSnapshots: number
+  /** The age of the oldest disk operation in progress, or 0. */
+  readonly operationAgeMs: number
+  /** True while a disk operation is overdue. */
+  readonly isStalled: boolean
+  /** The estimated memory of the transactions that wait for the disk. */
+  readonly backlogBytes: number
   /** The total file sizes in the snapshot directory and the log directory, which may be the same directory. */
   readonly dataDirBytes: number
   readonly dataLogDirBytes: number

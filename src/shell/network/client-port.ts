@@ -18,6 +18,7 @@ import { FrameSplitter } from '../../wire/frame.js'
 import type { ConnectionView } from '../admin/view.js'
 import type { FourLetterResponse } from '../admin/commands.js'
 import { ARGUMENT_BYTES, type FourLetterWord, TELNET_CLOSE, wordOf } from '../admin/four-letter-words.js'
+import type { Backlog } from '../runtime/backlog.js'
 import { limits } from '../runtime/limits.js'
 import { type Log, throttleMessages } from '../runtime/log.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
@@ -40,6 +41,8 @@ export interface ClientPortOptions {
   readonly isServing: () => boolean
   /** Returns the response to a four-letter word. Only `stmk` uses `argument`. */
   readonly respondToWord: (word: FourLetterWord, argument: bigint) => FourLetterResponse
+  /** While it is full, only pings are dispatched. */
+  readonly backlog: Backlog
   readonly turn: LoopTurn
   readonly statistics: StatisticsRecorder
   readonly log: Log
@@ -138,6 +141,7 @@ class ClientConnection {
   private isSliceScheduled = false
   /** True while a ClientReady event waits for the output to drain. */
   private isReadyPending = false
+  private readonly onBacklogFree = (): void => this.dispatchFrames()
 
   constructor(
     private readonly id: ConnectionId,
@@ -284,9 +288,12 @@ class ClientConnection {
    */
   private dispatchFrames(isSlice = false): void {
     const { connection } = this
+    const { backlog } = this.options
     for (let frame = this.frames[this.next]; frame !== undefined; frame = this.frames[this.next]) {
-      // Pings pass even if the client is slow to read its responses.
-      const isBlocked = !connection.isOpen || this.isPausedByServer || (connection.isCongested && !isPing(frame))
+      // Pings pass even if the disk is slow, or the client is slow to read its responses.
+      const mustWait = (connection.isCongested || backlog.isFull) && !isPing(frame)
+      if (mustWait && backlog.isFull) backlog.whenFree(this.onBacklogFree)
+      const isBlocked = !connection.isOpen || this.isPausedByServer || mustWait
       if (isBlocked || !this.spendAllowance(frame, isSlice)) break
       this.next += 1
       this.statistics.recordReceived(PREFIX_BYTES + frame.length)

@@ -5,7 +5,6 @@
  * connections are dropped.
  */
 import type { Socket } from 'node:net'
-import { totalmem } from 'node:os'
 import { getHeapStatistics } from 'node:v8'
 import type { ServerId } from '../../core/configuration.js'
 import type { ConnectionSide } from '../../core/message.js'
@@ -25,9 +24,11 @@ import {
 } from '../../wire/quorum.js'
 import { Writer } from '../../wire/jute.js'
 import type { LearnerView } from '../admin/view.js'
+import type { Backlog } from '../runtime/backlog.js'
 import { limits } from '../runtime/limits.js'
 import type { Log } from '../runtime/log.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
+import { machineBytes } from '../runtime/memory.js'
 import { snapshotFold } from '../runtime/snapshot-fold.js'
 import type { LoggedTransaction } from '../storage/log-range.js'
 import type { Address } from './address.js'
@@ -42,6 +43,7 @@ export interface QuorumPortOptions extends PeerAdmissionOptions, PacketContext {
   /** A learner that has been sent NEWLEADER keeps its id against new connections if it sent data within this time. */
   readonly aliveMs: number
   readonly dispatch: (event: ServerEvent) => void
+  readonly backlog: Backlog
   readonly turn: LoopTurn
   readonly log: Log
 }
@@ -150,13 +152,13 @@ export class QuorumPort {
 
   /** Routes the events of a connection to the server. */
   private register(link: Link, from: ServerId): void {
-    const { dispatch, log } = this.options
+    const { backlog, dispatch, log } = this.options
     const { connection, side } = link
     this.links[side].set(from, link)
+    const receive = withBackPressure(link, backlog, (packet) => dispatch({ kind: 'Received', from, side, packet }))
     link.onPackets = (packets) => {
       for (const [index, { packet }] of packets.entries())
-        if (connection.isOpen && !isRedundantAck(packet, packets[index + 1]?.packet))
-          dispatch({ kind: 'Received', from, side, packet })
+        if (connection.isOpen && !isRedundantAck(packet, packets[index + 1]?.packet)) receive(packet)
     }
     link.onProgress = () => dispatch({ kind: 'Progressed', from, side })
     connection.onClose = (reason = connection.error) => {
@@ -177,6 +179,34 @@ export class QuorumPort {
     )
     if (nonMembers.length >= limits.unverifiedPeers)
       nonMembers[0]?.connection.close('evicted because too many non-members are connected')
+  }
+}
+
+/**
+ * Returns a function that delivers a link's packets, and applies back-pressure while the backlog is full. A learner
+ * stops reading from its leader. A leader holds back only forwarded requests, because it needs the other packets to
+ * keep its quorum. The learner's own limits bound those requests. Beyond `queueItems`, the leader stops reading too.
+ */
+const withBackPressure = (
+  { connection, side }: Link,
+  backlog: Backlog,
+  deliver: (packet: Packet) => void,
+): ((packet: Packet) => void) => {
+  const held: Packet[] = []
+  const release = (): void => {
+    while (connection.isOpen && !backlog.isFull) {
+      const packet = held.shift()
+      if (packet === undefined) return void connection.socket.resume()
+      deliver(packet)
+    }
+    if (connection.isOpen) backlog.whenFree(release)
+  }
+  return (packet) => {
+    if (packet.type === 'REQUEST' && (backlog.isFull || held.length > 0)) held.push(packet)
+    else deliver(packet)
+    if (!backlog.isFull) return
+    backlog.whenFree(release)
+    if (side === 'leader' || held.length >= limits.queueItems) connection.socket.pause()
   }
 }
 
@@ -297,7 +327,6 @@ const memoryForPeer = (): Amount => {
   const share = limits.memoryPercent / 100
   return {
     records: (share * getHeapStatistics().heap_size_limit) / RECORD_BYTES,
-    // `constrainedMemory` is falsy if no container limit applies.
-    bytes: share * Math.min(totalmem(), process.constrainedMemory() || Infinity),
+    bytes: share * machineBytes(),
   }
 }

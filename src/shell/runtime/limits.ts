@@ -12,7 +12,7 @@ export const limits = {
 
   // --- Sizes
 
-  /** A request or log write up to this size is handled at once. A larger one gets its own slice or thread. */
+  /** A request up to this size is handled at once. A larger one gets its own slice. */
   smallBytes: sliceBytes / 4,
   /** Input or output in transit on one connection or file. Beyond it, back-pressure applies. */
   transitBytes: 16 * sliceBytes,
@@ -45,6 +45,12 @@ export const limits = {
   addressWaitMs: 120 * intervalMs,
   /** Time after which the process exits even if its graceful shutdown is incomplete. */
   stopTimeoutMs: 2 * timeoutMs,
+  /** Time after which a disk operation is reported, and the server is no longer ready. */
+  diskStallMs: timeoutMs,
+  /** Time after which a disk operation counts as failed. It is independent of `syncLimit`, which may be a second. */
+  diskTimeoutMs: 6 * timeoutMs,
+  /** Replaces `diskTimeoutMs` while a full backlog holds up writes that the other servers could commit. */
+  fullBacklogTimeoutMs: 2 * timeoutMs,
 
   // --- Key stores and the audit log
 

@@ -13,6 +13,7 @@ import type { Measurements } from '../runtime/meter.js'
 import type { Statistics } from '../runtime/statistics.js'
 import { VERSION_DIRECTORY } from '../storage/names.js'
 import type { StorageStatistics } from '../storage/statistics.js'
+import type { Storage } from '../storage/storage.js'
 import { maxFileDescriptors, openFileDescriptors } from './descriptors.js'
 import { readdirSync, statSync } from 'node:fs'
 import { listSnapshots } from '../storage/snapshots.js'
@@ -23,7 +24,7 @@ export interface AdminSources {
   /** False for a leader that rejects clients. As in ZooKeeper, four-letter words then report "not serving". */
   readonly isServing: boolean
   readonly statistics: Statistics
-  readonly storage: StorageStatistics
+  readonly storage: Pick<Storage, 'backlog' | 'statistics' | 'watch'>
   readonly loadingTime: Measurements
   readonly protocol: ProtocolMetrics
   readonly clients: ClientPort
@@ -53,7 +54,8 @@ export const adminViewOf = (sources: AdminSources): AdminView => {
     ...countMembers(committed, sources.learners),
     learnerConnections: sources.learners,
     expiries: sources.expiries,
-    newestSnapshot: () => newestSnapshotOf(configuration),
+    // The lookup is synchronous, so a stalled disk would block the server.
+    newestSnapshot: () => (disk.isStalled ? undefined : newestSnapshotOf(configuration)),
     own: {
       id: configuration.self,
       configuration: committed,
@@ -86,13 +88,20 @@ const countMembers = ({ quorums }: Configuration, learners: readonly LearnerView
 }
 
 /** Selects the storage statistics that admin commands report. */
-const diskMetricsOf = ({ configuration, loadingTime, storage }: AdminSources): DiskMetrics => ({
-  syncTimes: storage.fsyncTimes,
-  batchSizes: storage.groupSizes,
-  snapshotTimes: storage.snapshotTimes,
+const diskMetricsOf = ({
+  configuration,
   loadingTime,
-  failedSnapshots: storage.failedSnapshots,
-  ...sizesOf(configuration, storage),
+  storage: { backlog, statistics, watch },
+}: AdminSources): DiskMetrics => ({
+  syncTimes: statistics.fsyncTimes,
+  batchSizes: statistics.groupSizes,
+  snapshotTimes: statistics.snapshotTimes,
+  loadingTime,
+  failedSnapshots: statistics.failedSnapshots,
+  operationAgeMs: watch.ageMs,
+  isStalled: watch.isStalled,
+  backlogBytes: backlog.bytes,
+  ...sizesOf(configuration, statistics),
 })
 
 const NANOSECONDS_PER_MS = 1_000_000n

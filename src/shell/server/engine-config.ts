@@ -6,6 +6,7 @@ import type { ServerConfig } from '../../server/server.js'
 import { serverLimits } from '../../server/limits.js'
 import { encodeTransaction } from '../../wire/transaction.js'
 import { ephemeralLimitBytes, maximumTransactionBytes } from '../runtime/limits.js'
+import { memoryLimits } from '../runtime/memory.js'
 import type { StartConfiguration } from '../configuration/start-configuration.js'
 import { renderConfigurationText } from '../../service/configuration/text.js'
 import { isReconfigurable } from './membership.js'
@@ -34,7 +35,7 @@ export const engineConfigOf = (
   isAudited: configuration.auditFile !== undefined,
   configurationText: configurationTextOf(configuration),
   encodeTransaction,
-  limits: serverLimits,
+  limits: { ...serverLimits, ...memoryLimits },
   maximumTransactionBytes: maximumTransactionBytes(configuration.maxBufferBytes),
   ephemeralLimitBytes: ephemeralLimitBytes(configuration.maxBufferBytes, configuration.ephemeralLimitBytes),
 })

@@ -93,7 +93,7 @@ const openMetrics = (host: HttpPortsHost, address: Address): Promise<HttpPort | 
       ? {
           status: 200,
           type: 'text/plain; version=0.0.4; charset=utf-8',
-          body: metricsText({ view: host.administered.view(), pauses, process: processFigures() }),
+          body: metricsText({ view: host.administered.view(), pauses, process: processFigures(host.config) }),
         }
       : text(404, 'metrics are at /metrics\n')
   return open(
@@ -132,13 +132,14 @@ const open = async (
 const MICROSECONDS = 1_000_000
 
 /** Returns this process's memory use, CPU time and start time. */
-const processFigures = (): ScrapeData['process'] => {
+const processFigures = ({ limits }: ServerConfig): ScrapeData['process'] => {
   const { system, user } = process.cpuUsage()
   const heap = getHeapStatistics()
   return {
     residentBytes: process.memoryUsage.rss(),
     heapUsedBytes: heap.used_heap_size,
     heapLimitBytes: heap.heap_size_limit,
+    treeLimitBytes: limits.treeBytes,
     cpuSeconds: (system + user) / MICROSECONDS,
     startedAtMs: Math.round(performance.timeOrigin),
   }

@@ -10,6 +10,7 @@ import { ClientPort, type ClientPortOptions } from '../network/client-port.js'
 import { ElectionPort } from '../network/election-port.js'
 import { listen, type Listener, listenWithRetry } from '../network/listener.js'
 import { QuorumPort } from '../network/quorum-port.js'
+import type { Backlog } from '../runtime/backlog.js'
 import { exitCode, LARGEST_MAX_BUFFER_BYTES } from '../runtime/limits.js'
 import type { Log } from '../runtime/log.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
@@ -31,6 +32,7 @@ export interface PortsHost {
   readonly configuration: StartConfiguration
   readonly config: ServerConfig
   readonly engine: ServerEngine
+  readonly backlog: Backlog
   readonly turn: LoopTurn
   readonly log: Log
   readonly statistics: StatisticsRecorder
@@ -43,9 +45,9 @@ export interface PortsHost {
 
 /** Creates the quorum, election and client ports. They are not yet listening. */
 export const makePorts = (host: PortsHost): ServerPorts => {
-  const { configuration, config, engine, turn, log, statistics, transports } = host
+  const { backlog, configuration, config, engine, turn, log, statistics, transports } = host
   const { self, ensemble } = configuration
-  const shared = { self, dispatch: engine.dispatch, turn, log, statistics }
+  const shared = { self, dispatch: engine.dispatch, backlog, turn, log, statistics }
   const member = ensemble.members.find(({ id }) => id === self)
   const addresses = memberAddresses(() => knownConfigurations(host))
   const admissionControl = startAdmissionControl(host, addresses('quorumPort'))

@@ -2,7 +2,7 @@
 import { isatty } from 'node:tty'
 import * as E from 'fp-ts/lib/Either.js'
 import type { StartConfiguration } from '../configuration/start-configuration.js'
-import { exitCode } from '../runtime/limits.js'
+import { exitCode, limits } from '../runtime/limits.js'
 import type { Log } from '../runtime/log.js'
 import { makeLog } from '../runtime/process-log.js'
 import { makeServiceManager } from '../runtime/service-manager.js'
@@ -27,9 +27,19 @@ export const runServer = async (configuration: StartConfiguration, trace?: strin
   if (E.isLeft(started)) return started.left
   const server = started.right
   manager.ready()
-  if (stopping.aborted) return server.stop()
-  stopping.addEventListener('abort', () => void server.stop(), { once: true })
-  return server.ended
+  if (stopping.aborted) void server.stop()
+  else stopping.addEventListener('abort', () => void server.stop(), { once: true })
+  const code = await server.ended
+  if (server.view().disk.operationAgeMs >= limits.diskStallMs) killProcess(log)
+  return code
+}
+
+/** Ends the process while a disk operation hangs. A normal exit would wait for the thread that runs the operation. */
+const killProcess = (log: Log): void => {
+  log.error('a disk operation prevents a normal exit, so the process kills itself', 'server.killed')
+  process.kill(process.pid, 'SIGKILL')
+  // The first process of a container is immune to its own SIGKILL.
+  process.abort()
 }
 
 /** Exits on an uncaught error, because the server state is then unknown. */

@@ -147,6 +147,7 @@ class Shell {
     const words = fourLetterWords === 'all' || !readOnlyMode ? fourLetterWords : [...fourLetterWords, 'isro']
     this.ports = makePorts({
       ...{ configuration, config, engine, log, statistics, transports, turn },
+      backlog: data.disk.backlog,
       notified: (from, payload) => this.receiveNotification(from, payload),
       respondToWord: makeFourLetterHandler(words, this.administered),
       isServing: () => this.isServing(),
@@ -332,7 +333,7 @@ class Shell {
       ...{ configuration, loadingTime, protocol, statistics },
       isServing: this.isServing(),
       server: this.engine.server(),
-      storage: this.data.disk.statistics,
+      storage: this.data.disk,
       clients: this.ports.clients,
       learners: this.ports.quorum.learners(),
       expiries: this.transports.expiries,
@@ -378,7 +379,8 @@ class Shell {
     this.listeners.get('election')?.close()
     this.ports.election.stop()
     this.transports.stop()
-    await Promise.race([saved, delay(limits.stopTimeoutMs, undefined, { ref: false })])
+    const waitMs = this.data.disk.watch.isStalled ? limits.intervalMs : limits.stopTimeoutMs
+    await Promise.race([saved, delay(waitMs, undefined, { ref: false })])
     this.trace?.close()
     this.audit?.close()
     this.onEnd(code)

@@ -21,7 +21,7 @@ import * as Zxids from '../../core/zxid.js'
 import { applyToDraft } from '../../service/apply.js'
 import { type Database, draftOf, finish } from '../../service/database.js'
 import type { Transaction } from '../../service/transaction.js'
-import { limits } from '../runtime/limits.js'
+import { memoryLimits } from '../runtime/memory.js'
 import type { ScannedRecord } from './log-reader.js'
 
 /**
@@ -33,7 +33,7 @@ export interface WindowLimits {
   readonly bytes: number
 }
 
-export const REPLAY_WINDOW: WindowLimits = { records: 500, bytes: limits.bufferBytes / 2 }
+export const REPLAY_WINDOW: WindowLimits = { records: 500, bytes: memoryLimits.windowBytes / 2 }
 
 export interface ReplayWindow {
   readonly add: (record: ScannedRecord) => void

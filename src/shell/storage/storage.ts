@@ -19,10 +19,13 @@ import type { Epoch, Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
 import type { Database } from '../../service/database.js'
 import type { Transaction } from '../../service/transaction.js'
+import { Backlog } from '../runtime/backlog.js'
 import { limits } from '../runtime/limits.js'
 import type { LogAtLevel } from '../runtime/log.js'
+import { memoryLimits } from '../runtime/memory.js'
 import { type Directories, installSnapshot, logReplacement, logTruncation, purge, truncateHistory } from './cleaning.js'
 import type { Compression } from './compression.js'
+import { DiskWatch, watchedFileSystem } from './disk-watch.js'
 import { type Epochs, writeEpochs } from './epoch-files.js'
 import { showStorageError, type StorageError, StorageFailure, toStorageError } from './error.js'
 import { type FileSystem, nodeFileSystem, removeDurably } from './file-system.js'
@@ -82,12 +85,23 @@ interface Append {
 
 type Barrier = () => Promise<void>
 
+/** The memory of a queued transaction's objects, apart from its encoding. */
+const ENTRY_BYTES = 1000
+
+const weightOf = ({ transaction }: Entry<Transaction>): number => ENTRY_BYTES + transaction.bytes.length
+
 export class Storage {
+  readonly backlog = new Backlog(memoryLimits.backlogBytes)
+  readonly watch: DiskWatch
+  private readonly directories: Directories
+  private readonly lock: Lock
   private readonly writer: LogWriter
   private readonly snapshotter: Snapshotter
   private readonly batch = makeRecordBatch()
   /** The zxid of the first record in `batch`. Undefined if the batch is empty. */
   private batchStart: Zxid | undefined
+  /** The share of `backlog` that is in `batch`. */
+  private batchWeight = 0
   private readonly queue: (Append | Barrier)[] = []
   /** Set while the queue is being processed. Resolves when it is empty. */
   private working: Promise<void> | undefined
@@ -104,12 +118,19 @@ export class Storage {
   constructor(
     readonly recovered: Recovered,
     readonly statistics: StorageStatistics,
-    private readonly directories: Directories,
+    unwatched: Directories,
     options: StorageOptions,
     private readonly on: StorageEvents,
-    private readonly lock: Lock,
+    lock: Lock,
   ) {
-    const { fileSystem, directory } = directories
+    const { directory, log } = unwatched
+    const watch = (this.watch = new DiskWatch(log))
+    const fileSystem = watchedFileSystem(unwatched.fileSystem, watch)
+    const directories = (this.directories = { ...unwatched, fileSystem })
+    this.lock = {
+      check: () => watch.track('check the lock', directory, lock.check()),
+      release: () => watch.track('release the lock', directory, lock.release()),
+    }
     const { forceSync, preAllocSizeKiB, purgeIntervalMs, snapRetainCount } = options
     this.end = last(recovered.durable.entries)?.zxid ?? recovered.durable.base
     this.epochs = recovered.durable
@@ -117,7 +138,8 @@ export class Storage {
     this.writer = makeLogWriter(fileSystem, { directory, preAllocBytes: preAllocSizeKiB * 1024, forceSync }, statistics)
     this.snapshotter = new Snapshotter(directories, statistics, (task) => this.enqueue(task))
     this.timers = [
-      every(limits.timeoutMs, () => checkStillHeld(lock).catch((thrown: unknown) => this.fail(thrown))),
+      every(limits.timeoutMs, () => checkStillHeld(this.lock).catch((thrown: unknown) => this.fail(thrown))),
+      setInterval(() => this.checkDisk(options), limits.intervalMs).unref(),
       ...(purgeIntervalMs > 0 ? [every(purgeIntervalMs, () => this.purge(snapRetainCount))] : []),
     ]
   }
@@ -125,8 +147,10 @@ export class Storage {
   /** Enqueues a write. Tokens complete in order. `snapshot` is required if `durable.kind` is Snapshot. */
   persist(token: Token, durable: Durable<Transaction>, snapshot: Database | undefined): void {
     if (this.needsRewrite) this.replaceDamagedFiles(durable.kind)
-    if (durable.kind === 'Append') this.enqueue({ token, entries: durable.entries, next: 0 })
-    else this.enqueue(() => this.writeBarrier(durable, snapshot).then(() => this.report(token)))
+    if (durable.kind !== 'Append')
+      return this.enqueue(() => this.writeBarrier(durable, snapshot).then(() => this.report(token)))
+    for (const entry of durable.entries) this.backlog.add(weightOf(entry))
+    this.enqueue({ token, entries: durable.entries, next: 0 })
   }
 
   /** Rolls the log and writes this snapshot in the background. Skipped while another one is being written. */
@@ -234,6 +258,7 @@ export class Storage {
     const token = this.takeGroup()
     if (this.batchStart !== undefined) await this.writer.append(this.batch, this.batchStart, previous)
     if (token !== undefined) this.report(token)
+    this.backlog.remove(this.batchWeight)
     // A failed snapshot is retried after a number of new records, so check after each group.
     const retry = this.snapshotter.takeDueRetry()
     if (retry !== undefined) this.saveSnapshot(retry.zxid, retry.database)
@@ -246,6 +271,7 @@ export class Storage {
   private takeGroup(): Token | undefined {
     this.batch.reset()
     this.batchStart = undefined
+    this.batchWeight = 0
     let token: Token | undefined
     let completed = 0
     for (const item of this.queue) {
@@ -265,6 +291,7 @@ export class Storage {
       // Never write a log that recovery would reject.
       if (!isNext(this.end, entry.zxid)) throw outOfOrder(this.end, entry.zxid)
       this.batch.add(entry.transaction.bytes)
+      this.batchWeight += weightOf(entry)
       this.batchStart ??= entry.zxid
       this.end = entry.zxid
       append.next += 1
@@ -276,6 +303,15 @@ export class Storage {
   private report(token: Token): void {
     // If the lock was lost during the write, another process may now own the directory.
     if (this.state === 'open') this.on.persisted(token)
+  }
+
+  /** Reports a stalled disk, and fails if the stall lasts too long. */
+  private checkDisk({ decidesAlone }: StorageOptions): void {
+    try {
+      this.watch.check(this.backlog.isFull && !decidesAlone ? limits.fullBacklogTimeoutMs : limits.diskTimeoutMs)
+    } catch (thrown) {
+      this.fail(thrown)
+    }
   }
 
   /** Reports the error and stops all further writes. */

@@ -15,6 +15,7 @@ import type { Request } from '../../../src/service/request.js'
 import { ClientPort } from '../../../src/shell/network/client-port.js'
 import { plaintext } from '../../../src/shell/network/transport.js'
 import { makeEngine } from '../../../src/shell/server/engine.js'
+import { Backlog } from '../../../src/shell/runtime/backlog.js'
 import { StatisticsRecorder } from '../../../src/shell/runtime/statistics.js'
 import { makeLoopTurn } from '../../../src/shell/runtime/loop-turn.js'
 import { intAt } from '../../../src/wire/jute.js'
@@ -131,6 +132,7 @@ export const startClientServer = async (limits: Partial<ServerLimits> = {}): Pro
     engine.dispatch(event)
   }
   const clients = new ClientPort({
+    backlog: new Backlog(Infinity),
     maxFrameBytes: 1_048_575,
     maxConnectionsPerHost: 0,
     maxConnections: Infinity,

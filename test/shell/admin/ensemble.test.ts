@@ -39,7 +39,7 @@ const failedOf = (seen: AdminView): readonly string[] =>
 describe('readiness', () => {
   it('check passes when the server is serving, is synchronized and has a quorum', () => {
     expect(failedOf(view)).toEqual([])
-    expect(showReadiness(readinessOf(view))).toBe('serving: yes\nsynced: yes\nquorum: yes\ndata: yes\n')
+    expect(showReadiness(readinessOf(view))).toBe('serving: yes\nsynced: yes\nquorum: yes\ndata: yes\ndisk: yes\n')
     expect(failedOf(as(following, { kind: 'Follower', leader: 2, epoch: 5 }, 'follower'))).toEqual([])
   })
 

@@ -11,7 +11,14 @@ for (const ms of [1, 20, 300]) delays.add(ms)
 const scraped: ScrapeData = {
   view: { ...view, statistics: { ...view.statistics, operations: new Map([['GETD', delays]]) } },
   pauses: { loopDelays: delays, collections: new Histogram([10, 100]) },
-  process: { residentBytes: 4, heapUsedBytes: 1, heapLimitBytes: 2, cpuSeconds: 1.5, startedAtMs: 2500 },
+  process: {
+    residentBytes: 4,
+    heapUsedBytes: 1,
+    heapLimitBytes: 2,
+    treeLimitBytes: 1,
+    cpuSeconds: 1.5,
+    startedAtMs: 2500,
+  },
 }
 
 const linesOf = (name: string, of = scraped): readonly string[] =>
@@ -54,14 +61,14 @@ describe('metrics', () => {
   it('report server identity, readiness, follower lag and queue sizes', () => {
     expect(linesOf('zab_server_info')[1]).toMatch(/^zab_server_info\{server="1",state="leader",version="3[^"]*"\} 1$/)
     expect(linesOf('zab_ready').slice(1)).toEqual(
-      ['serving', 'synced', 'quorum', 'data'].map((check) => `zab_ready{check="${check}"} 1`),
+      ['serving', 'synced', 'quorum', 'data', 'disk'].map((check) => `zab_ready{check="${check}"} 1`),
     )
     expect(linesOf('zab_lag_transactions').slice(1)).toEqual(['zab_lag_transactions{server="2"} 2'])
     expect(
       linesOf('zab_queue_bytes')
         .slice(1)
         .map((line) => line.split(' ')[1]),
-    ).toEqual(['7', '900', '128'])
+    ).toEqual(['7', '900', '128', '0'])
   })
 
   it('are omitted if they do not apply, and are NaN for quantiles without samples', () => {

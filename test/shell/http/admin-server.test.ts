@@ -62,7 +62,7 @@ describe('the admin server', () => {
     expect([(await request('/livez')).status, (await request('/readyz')).status]).toEqual([200, 200])
     const unready = await request('/readyz', {}, notServing)
     expect(unready.status).toBe(503)
-    expect(unready.body).toMatch(/^serving: no, .+\nsynced: yes\nquorum: yes\ndata: yes\n$/)
+    expect(unready.body).toMatch(/^serving: no, .+\nsynced: yes\nquorum: yes\ndata: yes\ndisk: yes\n$/)
     expect((await request('/livez', {}, notServing)).status).toBe(200)
     expect((await request('/none')).status).toBe(404)
   })

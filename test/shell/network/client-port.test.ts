@@ -5,6 +5,7 @@ import type { Request } from '../../../src/service/request.js'
 import type { ClientMessage } from '../../../src/service/response.js'
 import { UNTRUSTED } from '../../../src/core/zxid.js'
 import { ClientPort } from '../../../src/shell/network/client-port.js'
+import { Backlog } from '../../../src/shell/runtime/backlog.js'
 import { limits } from '../../../src/shell/runtime/limits.js'
 import { plaintext } from '../../../src/shell/network/transport.js'
 import { StatisticsRecorder } from '../../../src/shell/runtime/statistics.js'
@@ -37,12 +38,14 @@ const start = async (
   options: {
     readonly maxConnections?: number
     readonly turn?: LoopTurn
+    readonly backlog?: Backlog
     readonly respondToWord?: (word: string) => string | Iterable<string>
   } = {},
 ): Promise<Setup> => {
   const events = new Mailbox<ServerEvent>()
   const log = recordingLog()
   const port: ClientPort = new ClientPort({
+    backlog: options.backlog ?? new Backlog(Infinity),
     maxFrameBytes: 1 << 20,
     maxConnectionsPerHost: 0,
     maxConnections: options.maxConnections ?? Infinity,
@@ -85,6 +88,18 @@ it('dispatches events when a client requests a session and when it disconnects',
   expect(await events.next()).toMatchObject({ kind: 'ClientConnect', connection: 1, request: { timeoutMs: 5000 } })
   socket.end()
   expect(await events.next()).toEqual({ kind: 'ClientClosed', connection: 1 })
+})
+
+it('dispatches only pings while the disk backlog is full', async () => {
+  const backlog = new Backlog(1)
+  const fillOnConnect = ({ kind }: ServerEvent): void => backlog.add(kind === 'ClientConnect' ? 1 : 0)
+  const { number, events } = await start(fillOnConnect, { backlog })
+  const socket = await open(number)
+  socket.write(Buffer.concat([hello, pings(-2, 1), pings(1, 2)]))
+  expect([await events.next(), await events.next(), await events.next()].at(-1)).toMatchObject({ request: { xid: -2 } })
+  expect(events.waiting).toEqual([])
+  backlog.remove(1)
+  expect([await events.next(), await events.next()]).toMatchObject([{ request: { xid: 1 } }, { request: { xid: 2 } }])
 })
 
 it('does not dispatch any requests while paused, even if they are already buffered', async () => {

@@ -7,6 +7,7 @@ import type { Packet } from '../../../src/server/packet.js'
 import { empty } from '../../../src/service/database.js'
 import { isRedundantAck, QuorumPort, type QuorumPortOptions } from '../../../src/shell/network/quorum-port.js'
 import { plaintext } from '../../../src/shell/network/transport.js'
+import { Backlog } from '../../../src/shell/runtime/backlog.js'
 import { limits } from '../../../src/shell/runtime/limits.js'
 import { makeLoopTurn } from '../../../src/shell/runtime/loop-turn.js'
 import type { LoggedTransaction } from '../../../src/shell/storage/log-range.js'
@@ -33,6 +34,7 @@ const start = async (
   const events = new Mailbox<ServerEvent>()
   const log = recordingLog()
   const port: QuorumPort = new QuorumPort({
+    backlog: new Backlog(Infinity),
     self,
     addressOf: (server) => {
       const number = numbers.get(server)

@@ -1,0 +1,65 @@
+/**
+ * Estimates the memory of a data tree. The estimate depends only on the tree's content, so all servers agree on it. The
+ * constants are upper bounds for 64-bit V8, which test/service/memory.test.ts compares with measurements.
+ */
+import { textOf } from './access/interned-acls.js'
+import { type Acl, OPEN } from './acl.js'
+import * as SortedMaps from './sorted-map.js'
+import type { SortedMap } from './sorted-map.js'
+import type { PersistedStat } from './stat.js'
+
+export interface Footprint {
+  readonly bytes: number
+  /** The number of znodes per ACL, except the open one. Znodes share equal ACLs, so each ACL counts once. */
+  readonly aclUses: SortedMap<string, number>
+}
+
+export const NO_FOOTPRINT: Footprint = { bytes: 0, aclUses: SortedMaps.empty() }
+
+/** A znode with its stat, the object for its data, and its entry in the parent's map, which may have no other. */
+const NODE_BYTES = 700
+/** An entry in the table of ephemeral, container and TTL znodes. */
+const OWNED_BYTES = 150
+/** An ACL with its compiled form and its entries in the interning tables. */
+const ACL_BYTES = 1400
+/** An ACL entry, which may have its own lookup table in a compiled ACL. */
+const ACL_ENTRY_BYTES = 750
+/** V8 stores a string with two bytes per character unless it is Latin-1. */
+const CHARACTER_BYTES = 2
+
+/** A session with its deadline on the leader and its table of ephemeral znodes. Sessions have a limit of their own. */
+export const SESSION_BYTES = 600
+
+interface Content {
+  readonly data: Uint8Array | null
+  readonly acl: readonly Acl[]
+  readonly stat: PersistedStat
+}
+
+/** Adds a znode to the footprint, or subtracts it if `sign` is −1. */
+export const withNode = (footprint: Footprint, path: string, { data, acl, stat }: Content, sign: 1 | -1): Footprint => {
+  const name = CHARACTER_BYTES * (path.length - path.lastIndexOf('/'))
+  const owned = stat.ephemeralOwner === 0n ? 0 : OWNED_BYTES + CHARACTER_BYTES * path.length
+  return withAcl(plus(footprint, sign * (NODE_BYTES + name + owned + (data?.length ?? 0))), acl, sign)
+}
+
+/** Returns the footprint after the content of a znode has changed. */
+export const withChange = (footprint: Footprint, path: string, before: Content, after: Content): Footprint =>
+  before.acl === after.acl && before.stat.ephemeralOwner === after.stat.ephemeralOwner
+    ? plus(footprint, (after.data?.length ?? 0) - (before.data?.length ?? 0))
+    : withNode(withNode(footprint, path, before, -1), path, after, 1)
+
+const plus = (footprint: Footprint, bytes: number): Footprint =>
+  bytes === 0 ? footprint : { bytes: footprint.bytes + bytes, aclUses: footprint.aclUses }
+
+/** Counts one more or one less use of an ACL. Only the first and the last use change the size. */
+const withAcl = (footprint: Footprint, acl: readonly Acl[], sign: 1 | -1): Footprint => {
+  if (acl === OPEN) return footprint
+  const { bytes, aclUses } = footprint
+  const text = textOf(acl)
+  const uses = (SortedMaps.get(aclUses, text) ?? 0) + sign
+  // The characters are stored twice: in the entries and in `text`.
+  const size = ACL_BYTES + ACL_ENTRY_BYTES * acl.length + 2 * CHARACTER_BYTES * text.length
+  if (uses === 0) return { bytes: bytes - size, aclUses: SortedMaps.remove(aclUses, text) }
+  return { bytes: uses === 1 && sign === 1 ? bytes + size : bytes, aclUses: SortedMaps.set(aclUses, text, uses) }
+}
