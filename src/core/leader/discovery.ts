@@ -193,7 +193,7 @@ export const onAckEpoch = <T>(
   learner: Learner,
   reported: Summary,
 ): Outcome<T, Leading> => {
-  const { phase, summary } = peer.role
+  const { phase } = peer.role
   if (learner.stage.kind !== 'Offered' || phase.kind === 'CollectingEpochs') return stay(peer)
   // Whether this ACKEPOCH counts toward the quorum. It does not if the follower had already promised this epoch, which
   // it reports as currentEpoch −1 (DISC-4, DISC-7), or if it has lost its data, which it reports as UNTRUSTED.
@@ -208,7 +208,7 @@ export const onAckEpoch = <T>(
       return stay(acknowledged, ['DISC-5'])
     case 'CollectingAckEpochs':
       // DISC-5.2: the leader never fetches a follower's history, so it steps down if a voter is ahead.
-      return counts && learner.isCounted && config.rules.premises['DISC-5.followerAhead'](reported, summary)
+      return counts && learner.isCounted && mayBeAhead(config, peer.role, reported)
         ? become(acknowledged, { role: 'Looking' }, ['DISC-5'])
         : tryEndDiscovery(config, acknowledged)
     case 'CollectingAcks':
@@ -216,6 +216,15 @@ export const onAckEpoch = <T>(
       return synchronize(config, acknowledged, learner.id)
   }
 }
+
+/**
+ * Returns whether the follower may have acknowledged a transaction that the leader lacks (DISC-5). An incomplete
+ * follower reports epoch 0 and relies on the winning vote. That vote can name writes that the leader has since lost in
+ * a crash (ELEC-10.4).
+ */
+const mayBeAhead = ({ rules }: CoreConfig, { summary, finalVote }: Leading, reported: Summary): boolean =>
+  rules.premises['DISC-5.followerAhead'](reported, summary) ||
+  (reported.currentEpoch === 0 && Zxids.isAfter(finalVote.vote.zxid, summary.lastZxid))
 
 /**
  * Ends discovery once a quorum has sent ACKEPOCH. The leader's history becomes the initial history (DISC-5, DISC-6).

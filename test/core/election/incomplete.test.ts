@@ -255,6 +255,17 @@ describe('ELEC-10.4: ACKEPOCH', () => {
     const leader = discovering(damaged('1:1', diskOf(3, 3, '1:1')), vote(1, '1:1'), reported)
     expect([leader.phase, leader.peer.incomplete === undefined]).toEqual([phase, phase !== 'Looking'])
   })
+
+  it.each([
+    [vote(1, '1:2', 1), ackEpoch(0, '0:0'), 'Looking'],
+    [vote(1, '1:2', 1), ackEpoch(1, '1:1'), 'StoringCurrentEpoch'],
+    [vote(1, '1:1', 1), ackEpoch(0, '0:0'), 'StoringCurrentEpoch'],
+  ])(
+    'a leader counts an incomplete follower only if it has the elected history (case %#)',
+    (voted, reported, phase) => {
+      expect(discovering(diskOf(1, 1, '1:1'), voted, reported).phase).toBe(phase)
+    },
+  )
 })
 
 /** Starts one real core per disk. The refinement check is off, because it starts from empty disks. */
@@ -351,5 +362,20 @@ describe('ELEC-10 in an ensemble', () => {
   it('elects a damaged server if all other voters are empty', () => {
     const network = ensembleWith([damaged('1:1', diskOf(1, 1, '1:1')), empty, empty]).elect()
     expect([network.leader(), network.deliveredBy(3)]).toEqual([1, ['1:1']])
+  })
+
+  it('keeps a transaction that the candidate loses in a crash after its vote', () => {
+    const network = ensembleWith([diskOf(1, 1), diskOf(2, 2), diskOf(1, 1)]).elect()
+    // Servers 1 and 2 commit the transaction. Server 3 has it only in memory.
+    network.autoSync = false
+    network.submit(2, 'a').settle()
+    for (const id of [1, 2]) network.sync(id)
+    expect(network.settle().deliveredBy(2)).toEqual(['a'])
+    network.crash(1).crash(2).settle().node(1).disk = empty
+    network.start(1, 2)
+    while (network.node(1).peer.role.kind === 'Looking') network.fire(3, 'election.resend').deliver(() => 0)
+    // Server 1 has elected server 3, which now restarts without the transaction.
+    network.crash(3).partition(2, 3).start(3).autoSync = true
+    expect(electInOrder(network.elect().heal(), []).deliveredBy(3)).toEqual(['a'])
   })
 })
