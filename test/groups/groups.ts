@@ -130,6 +130,7 @@ export const groups: readonly Group[] = [
       'oracle/protocol/checker',
       'oracle/report/formats',
       'oracle/trace/checker',
+      'proofs/exploration/damage',
       'proofs/exploration/ensemble',
       'proofs/exploration/explore',
       'proofs/exploration/fast',

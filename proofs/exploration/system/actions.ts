@@ -35,6 +35,7 @@ export const successors = (ensemble: EnsembleModel, state: State, visit: Success
     else if (isLeader(enabled.role)) lead(ensemble, state, server, enabled, visit)
     sync(ensemble, state, server, enabled, visit)
     crash(ensemble, state, server, enabled, visit)
+    damage(ensemble, state, server, enabled, visit)
     for (const other of servers) {
       if (other === server) continue
       // Receive from `other` as a learner (true), then as a leader (false).
@@ -311,6 +312,30 @@ const crash = (
       beginTransition(ensemble, state, unitOf.restarts, 'Crash', server, kept, entries)
       ensemble.network.closeAll(ensemble.next, server)
       finishTransition(ensemble, server, ensemble.events.crashed(kept, entries), visit)
+    }
+}
+
+/**
+ * Generates the restarts from a wiped or damaged disk, if the bounds allow them. Damage occurs after the `kept` oldest
+ * unsynced writes have reached the disk. It leaves the first `entries` entries of the log.
+ */
+const damage = (
+  ensemble: EnsembleModel,
+  state: State,
+  server: ServerId,
+  { writes }: EnabledActions,
+  visit: Successors,
+): void => {
+  const { bounds, events, network, next } = ensemble
+  if (bounds.damaged?.includes(server) !== true || !hasBudget(ensemble, state, 'restarts')) return
+  beginTransition(ensemble, state, unitOf.restarts, 'Wipe', server)
+  network.closeAll(next, server)
+  finishTransition(ensemble, server, events.wiped, visit)
+  for (let kept = 0; kept <= writes; kept += 1)
+    for (let entries = 0; entries <= bounds.transactions; entries += 1) {
+      beginTransition(ensemble, state, unitOf.restarts, 'Damage', server, kept, entries)
+      network.closeAll(next, server)
+      finishTransition(ensemble, server, events.damaged(kept, entries), visit)
     }
 }
 

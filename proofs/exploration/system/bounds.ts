@@ -17,6 +17,11 @@ export interface Bounds {
   readonly timeouts: number
   /** Maximum number of restarts. Each crash loses an arbitrary suffix of the unsynced writes. */
   readonly restarts: number
+  /**
+   * The servers whose disks may be damaged or wiped at a restart (ELEC-10). Requires the real election. If set, the
+   * model checks only that delivered transactions survive (ledger.ts).
+   */
+  readonly damaged?: readonly number[]
   /** Maximum total number of attempts to lead. */
   readonly leaderships: number
   /**

@@ -46,6 +46,10 @@ export const showTransition = (transition: Transition): string => {
       return `${server} syncs ${transition.count === 1 ? 'its oldest pending write' : `its ${transition.count} oldest pending writes`} to disk`
     case 'Crash':
       return `${server} crashes and restarts, keeping ${transition.kept} of its unsynced writes${showPartialAppend(transition.entries)}`
+    case 'Damage':
+      return `${server} completes ${transition.kept} of its unsynced writes and restarts with a damaged log, keeping at most ${transition.entries} of its entries`
+    case 'Wipe':
+      return `${server} restarts with an empty disk`
     case 'Drop':
       return `${server} loses the connection to learner ${transition.learner}`
     case 'Lost':

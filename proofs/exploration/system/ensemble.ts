@@ -26,6 +26,7 @@ import type { PackedTransition } from './transition.js'
 import type { Interner } from '../engine/intern.js'
 import type { Layout } from './layout.js'
 import { layoutOf } from './layout.js'
+import { makeLedger } from './ledger.js'
 import type { EnabledActions } from './enabled.js'
 import { readEnabledActions } from './enabled.js'
 import type { Network, NetworkOperation } from './network.js'
@@ -107,7 +108,7 @@ export const makeEnsembleModel = (options: ModelOptions, hooks: Hooks): Ensemble
   const configs = configsOf(options, semantics)
   const layout = layoutOf(servers, hasElections)
   const textOfNode = hasReconfigurations(bounds) ? serializeNodeWithConfiguration : serializeNode
-  const abstraction = makeAbstraction(bounds, hooks.projection)
+  const abstraction = bounds.damaged === undefined ? makeAbstraction(bounds, hooks.projection) : makeLedger()
   const channels = makeChannels()
   const summarize = makeSummarizer(channels, layout, semantics, textOfNode, hooks)
   const steps = makeStepCache({ configs, semantics, textOfNode, summarize, applyStep: abstraction.applyStep })

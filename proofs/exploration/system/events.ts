@@ -27,6 +27,9 @@ export interface Events {
    * `entries` is the number of its entries that also survive.
    */
   readonly crashed: (kept: number, entries: number) => number
+  /** A crash that damages the log. `entries` is the number of log entries that survive. */
+  readonly damaged: (kept: number, entries: number) => number
+  readonly wiped: number
   /** The arrival of a channel item from a leader or a learner. */
   readonly arrived: (item: number, from: ServerId, isFromLearner: boolean) => number
   readonly announced: (configuration: number, from: ServerId) => number
@@ -81,6 +84,8 @@ export const makeEvents = (
     crashed: memoizePair(ENTRY_RADIX, (kept, entries) =>
       steps.internEvent({ kind: 'Crash', kept, ...(entries === 0 ? {} : { entries }) }),
     ),
+    damaged: memoizePair(ENTRY_RADIX, (kept, entries) => steps.internEvent({ kind: 'Damage', kept, entries })),
+    wiped: steps.internEvent({ kind: 'Wipe' }),
     arrived: (item, from, isFromLearner) => (isFromLearner ? fromLearner(item, from) : fromLeader(item, from)),
     announced: memoizePair(SERVER_RADIX, (configuration, from) =>
       core(configurationNotification(from, configurations.valueOf(configuration))),

@@ -41,6 +41,10 @@ export type LocalEvent =
    * write is an append, `entries` is the number of its entries that also survive.
    */
   | { readonly kind: 'Crash'; readonly kept: number; readonly entries?: number }
+  /** Like `Crash`, but only the first `entries` entries of the whole log survive. */
+  | { readonly kind: 'Damage'; readonly kept: number; readonly entries: number }
+  /** The server crashes and restarts with an empty disk. */
+  | { readonly kind: 'Wipe' }
 
 export type Output =
   | {
@@ -96,6 +100,15 @@ export const takeStep = (
       // next append. The server loses the other writes and restarts from its disk.
       persistOldestWrites(builder, event.kept)
       persistPartOfAppend(builder, event.entries ?? 0)
+      restart(config, builder)
+      break
+    case 'Damage':
+      persistOldestWrites(builder, event.kept)
+      builder.disk = damageLog(builder.disk, event.entries)
+      restart(config, builder)
+      break
+    case 'Wipe':
+      builder.disk = { ...emptyDisk, loss: { kind: 'Empty' } }
       restart(config, builder)
       break
   }
@@ -203,7 +216,7 @@ const executeEffect = (builder: StepBuilder, effect: Effect<Transaction>, contex
       builder.isLinked = true
       builder.outputs.push({ kind: 'Open', to: effect.to })
       return
-    // No disk is damaged in this model, so diverging histories mean that a committed transaction was lost.
+    // Every disk holds a verified history, so diverging histories mean that a committed transaction was lost.
     case 'HistoriesDiffer':
     case 'Fatal':
       builder.violation = {
@@ -263,6 +276,12 @@ const persistPartOfAppend = (builder: StepBuilder, count: number): void => {
   const [oldest] = builder.writes
   if (count === 0 || oldest?.durable.kind !== 'Append') return
   complete(builder, { ...oldest, durable: { kind: 'Append', entries: oldest.durable.entries.slice(0, count) } })
+}
+
+/** Keeps the first `count` log entries. The evidence of the loss is the weakest possible: the last surviving zxid. */
+const damageLog = (disk: NodeState['disk'], count: number): NodeState['disk'] => {
+  const damaged = { ...disk, entries: Sequences.fromArray(Sequences.toArray(disk.entries).slice(0, count)) }
+  return { ...damaged, loss: { kind: 'Bounded', upTo: lastZxidOn(damaged) } }
 }
 
 /** Discards the unsynced writes and the connection to the leader, records the crash, and starts from the disk. */

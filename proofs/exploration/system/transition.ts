@@ -29,6 +29,9 @@ export type Transition =
    * `entries` is the number of its entries that also survive.
    */
   | { readonly kind: 'Crash'; readonly server: ServerId; readonly kept: number; readonly entries?: number }
+  /** Like `Crash`, but only the first `entries` entries of the whole log survive. */
+  | { readonly kind: 'Damage'; readonly server: ServerId; readonly kept: number; readonly entries: number }
+  | { readonly kind: 'Wipe'; readonly server: ServerId }
   | { readonly kind: 'Drop'; readonly server: ServerId; readonly learner: ServerId }
   | { readonly kind: 'Arrive'; readonly server: ServerId; readonly from: ServerId; readonly item: Item }
   | { readonly kind: 'Lost'; readonly server: ServerId; readonly from: ServerId }
@@ -55,6 +58,7 @@ export const unpackTransition = (
     case 'Finalize':
     case 'Resend':
     case 'TimeOut':
+    case 'Wipe':
       return { kind, server }
     case 'Follow':
     case 'Dial':
@@ -70,6 +74,8 @@ export const unpackTransition = (
       return { kind, server, count: other }
     case 'Crash':
       return { kind, server, kept: other, ...(item === 0 ? {} : { entries: item }) }
+    case 'Damage':
+      return { kind, server, kept: other, entries: item }
     case 'Drop':
       return { kind, server, learner: other }
     case 'Arrive':
@@ -91,6 +97,8 @@ export const permuteTransition = (transition: Transition, images: readonly Serve
     case 'Submit':
     case 'Sync':
     case 'Crash':
+    case 'Damage':
+    case 'Wipe':
       return { ...transition, server }
     case 'Follow':
     case 'Dial':

@@ -196,9 +196,9 @@ describe('the election guards', () => {
       [3, 0, 0, 0],
     ] as const)
       run(tuple, allReductions, recorded.rules)
-    const names = Object.keys(rules.premises).filter((name) => name.startsWith('ELEC'))
-    // The model has no non-voters or damaged disks.
-    expect(unseen(names, recorded.verdicts())).toEqual(['ELEC-9.voters: false', 'ELEC-10.trusted: false'])
+    const names = Object.keys(rules.premises).filter((name) => /^ELEC-(?!10)/.test(name))
+    // The model has no non-voters. damage.test.ts explores ELEC-10.
+    expect(unseen(names, recorded.verdicts())).toEqual(['ELEC-9.voters: false'])
   })
 })
 

@@ -1,0 +1,101 @@
+/**
+ * Explores three servers with the real election and one bad disk (ELEC-10). Each search starts after a write that one
+ * server lacks, because a search from the empty state is too large.
+ */
+import { describe, expect, it } from 'vitest'
+import { search } from '../../../proofs/exploration/engine/search.js'
+import type { Model } from '../../../proofs/exploration/model.js'
+import { makeModel } from '../../../proofs/exploration/model.js'
+import { allReductions } from '../../../proofs/exploration/reductions.js'
+import { fastBoundsOf } from '../../../proofs/exploration/system/bounds.js'
+import { showTransition } from '../../../proofs/exploration/system/counterexample.js'
+import { makeLedger } from '../../../proofs/exploration/system/ledger.js'
+import type { Transition } from '../../../proofs/exploration/system/transition.js'
+import type { Observation } from '../../../proofs/refinement/mapping.js'
+import type { Rules } from '../../../src/core/rules.js'
+import { rules } from '../../../src/core/rules.js'
+import { z } from '../../core/support/server.js'
+import { mentioning } from '../../support/messages.js'
+
+type Filter = (transition: Transition) => boolean
+
+/** Takes the first transition that passes the filter, until none does. */
+const advance = (model: Model, state: Int32Array, isAllowed: Filter): Int32Array => {
+  const index = model.transitionsFrom(state).findIndex((transitions) => transitions.slice(0, 1).some(isAllowed))
+  const successors: Int32Array[] = []
+  model.successors(state, (next) => successors.push(next.slice()))
+  const next = successors[index]
+  return next === undefined ? state : advance(model, next, isAllowed)
+}
+
+const isProgress: Filter = ({ kind }) => kind === 'Arrive' || kind === 'Dial' || kind === 'Sync'
+
+interface Setting {
+  readonly damaged: number
+  /** The follower that has not yet received the write. Server 3 leads. */
+  readonly lagging: number
+  readonly timeouts: number
+  readonly elections: number
+  /** The transitions to take before the search, after the write has committed. */
+  readonly prefix?: Filter
+}
+
+const run = ({ damaged, lagging, timeouts, elections, prefix = () => false }: Setting, chosen: Rules = rules) => {
+  const bounds = {
+    ...fastBoundsOf({ servers: 3, transactions: 1, timeouts, restarts: 1 }, elections),
+    damaged: [damaged],
+  }
+  const model = makeModel({ bounds, rules: chosen, reductions: allReductions })
+  const isWriting: Filter = (each) => each.kind === 'Submit' || (isProgress(each) && each.server !== lagging)
+  const initial = [isProgress, isWriting, prefix].reduce((state, each) => advance(model, state, each), model.initial)
+  return search({ ...model, initial }, { maxStates: 1_000_000, subsumes: true })
+}
+
+const follower: Setting = { damaged: 1, lagging: 2, timeouts: 1, elections: 5 }
+const leader: Setting = { damaged: 3, lagging: 1, timeouts: 0, elections: 5 }
+/** All three servers enter a new election. */
+const wipedLeader: Setting = { ...leader, elections: 6, prefix: ({ kind }) => kind === 'Wipe' }
+
+describe('exhaustive search with one bad disk', () => {
+  it.each([
+    ['a follower is damaged or wiped', follower, 43_470],
+    ['the leader is damaged or wiped', leader, 9389],
+    ['the leader is wiped and all servers vote again', wipedLeader, 330_666],
+  ])('loses no delivered transaction if %s', (_, setting, states) => {
+    expect(run(setting)).toMatchObject({ verdict: 'Held', states })
+  })
+
+  it.each(['ELEC-10.intersects', 'ELEC-10.allReported'])('finds a lost transaction if %s always holds', (premise) => {
+    const { counterexample } = run(follower, { ...rules, premises: { ...rules.premises, [premise]: () => true } })
+    expect(counterexample?.violation.id).toBe('lost transaction')
+  })
+
+  it('shows the damage in a trace', () => {
+    expect(showTransition({ kind: 'Damage', server: 3, kept: 1, entries: 2 })).toMatch(mentioning(3, 1, 2))
+    expect(showTransition({ kind: 'Wipe', server: 3 })).toMatch(mentioning(3))
+  })
+})
+
+describe('the ledger', () => {
+  const delivers = (zxid: string): Observation => ({
+    kind: 'Delivered',
+    zxid: z(zxid),
+    entries: [],
+    hasSnapshot: false,
+  })
+  const establishes = (epoch: number, last: string): readonly Observation[] => [
+    { kind: 'Established', epoch, among: [] },
+    delivers(last),
+  ]
+
+  it.each<[string, readonly Observation[], string | undefined]>([
+    ['accepts a later epoch that has the transaction', [delivers('1:2'), ...establishes(2, '1:2')], undefined],
+    ['reports a later epoch that lacks it', [delivers('1:2'), ...establishes(2, '1:1')], 'lost transaction'],
+    ['reports a late delivery by a stale leader', [...establishes(2, '1:1'), delivers('1:2')], 'lost transaction'],
+    ['reports an epoch with two leaders', [...establishes(2, '1:1'), ...establishes(2, '1:1')], 'duplicate epoch'],
+  ])('%s', (_, observations, id) => {
+    const ledger = makeLedger()
+    const result = ledger.applyStep(ledger.initial, { server: 1, observations })
+    expect(typeof result === 'number' ? undefined : result.id).toBe(id)
+  })
+})
