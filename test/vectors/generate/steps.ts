@@ -17,6 +17,7 @@ import { makeRandom, pick } from '../../../model/simulator/random.js'
 import type { QuorumSystem } from '../../../src/core/quorum.js'
 import type { PremiseId, Rules } from '../../../src/core/rules.js'
 import { rules } from '../../../src/core/rules.js'
+import { UNTRUSTED } from '../../../src/core/zxid.js'
 
 const SIMULATIONS = 400
 const FILE = new URL('../../../vectors/steps/steps.json', import.meta.url)
@@ -174,6 +175,10 @@ const directedRuns = (): readonly ServerRun[] => [
     zxidOf(2, 0),
   ),
   leads({ last: zxidOf(2, 2), acceptedEpoch: 2_147_483_646 }, zxidOf(0, 0)),
+  // A server with an unknown loss: the other voters are complete, or one of them has also lost its data.
+  directed({ trusted: false }, [votes(2, voteFor(3)), votes(3, voteFor(3))]),
+  directed({ trusted: false }, [votes(2, voteFor(2)), votes(3, { leader: 3, zxid: UNTRUSTED, peerEpoch: 0 })]),
+  directed({ trusted: false }, [votes(2, { leader: 2, zxid: zxidOf(1, 1), peerEpoch: 1 }), votes(3, voteFor(3))]),
   follows([], { type: 'LEADERINFO', epoch: 1 }),
   follows([entryOf(1, 1), entryOf(1, 3)], { type: 'LEADERINFO', epoch: 3 }, { type: 'TRUNC', zxid: zxidOf(1, 2) }),
 ]
@@ -277,6 +282,8 @@ const DIFF_LIMIT = { share: 0.33, transactions: 1000 }
 
 /** The arguments for direct premise calls. A set of servers is written as an array. */
 const directCalls: readonly (readonly [PremiseId, ...(readonly unknown[])])[] = [
+  ['ELEC-10.reaches', zxidOf(1, 3), zxidOf(1, 3)],
+  ['ELEC-10.reaches', zxidOf(1, 2), zxidOf(1, 3)],
   ['DISC-8.newerConfiguration', NEW_CONFIGURATION, zxidOf(1, 3)],
   ['SYNC-4.joined', true],
   ['SYNC-4.small', { share: 0.1, transactions: 400 }, DIFF_LIMIT],
