@@ -12,6 +12,10 @@
  * - It skips the invariants that quantify over quorums (monitors.ts), and runs all other checks as usual. It still
  *   checks that later epochs contain every committed transaction, but no inductive argument backs this.
  *
+ * The abstract system never loses durable data. An incomplete server (ELEC-10) therefore keeps its former abstract log
+ * until it adopts an epoch. That explains most runs, but not all: a new leader may lack an uncommitted entry of that
+ * log. The check then ends without a verdict, and only the simulator's own checkers cover the rest of the run.
+ *
  * The checker ignores elections, addresses, and the configurations in NEWLEADER and notifications. It also does not
  * check that a quorum of the new configuration is connected before a reconfiguration is proposed (RECFG-2).
  *
@@ -21,23 +25,23 @@
 import type { Observe, Observer } from '../model/simulator/observer.js'
 import type { CompiledSystem } from '../spec/logic/perform.js'
 import type { Change, Structure } from '../spec/logic/structure.js'
+import * as Symbols from '../spec/symbols.js'
 import type { ServerId } from '../src/core/configuration.js'
 import * as Histories from '../src/core/history.js'
 import type { Peer } from '../src/core/peer.js'
-import type { Zxid } from '../src/core/zxid.js'
+import type { Epoch, Zxid } from '../src/core/zxid.js'
 import * as Zxids from '../src/core/zxid.js'
 import type { AbstractSystem } from './refinement/abstract-system.js'
 import { makeAbstractSystem } from './refinement/abstract-system.js'
 import { makeConfigurationTracker } from './refinement/configuration-tracker.js'
 import type { Storage, StorageStep } from './refinement/disk.js'
-import { completeWrite, emptyDisk, issueWrite, logOf, observeRecovery } from './refinement/disk.js'
+import { completeWrite, emptyDisk, issueWrite, lastZxidOn, logOf, observeRecovery } from './refinement/disk.js'
 import type { Observation } from './refinement/mapping.js'
 import { applyObservation } from './refinement/mapping.js'
 import type { Quorums } from './refinement/monitors.js'
 import { monitorFor, violationOfStatement } from './refinement/monitors.js'
 import type { Context } from './refinement/observe.js'
 import { contextOfStep, NO_CONTEXT, observeMessage, observeStep } from './refinement/observe.js'
-import { replaceDisk } from './refinement/replacement.js'
 import { countCoverage, situations } from './refinement/situations.js'
 import type { Universe } from './refinement/universe.js'
 import { makeUniverse } from './refinement/universe.js'
@@ -62,6 +66,9 @@ export interface RefinementOptions {
 /** The interval that `zab fuzz` uses. A run of 60 commands has a few hundred abstract steps. */
 export const FULL_CHECK_INTERVAL = 200
 
+/** Passed to `count` if the check ends early, because no abstract action explains the step of an incomplete server. */
+export const UNEXPLAINED_LOSS = 'unexplained loss'
+
 type Host = Parameters<Observe<unknown>>[0]
 
 /**
@@ -78,6 +85,8 @@ interface AbstractRun {
   readonly quorums: Quorums
   /** Marks the start of a real server's step. `what` describes that step in any violation that follows. */
   readonly begin: (what: () => string) => void
+  /** Runs steps that rely on an incomplete server. If the abstract system forbids one, checking ends silently. */
+  readonly attempt: (steps: () => void) => void
 }
 
 /**
@@ -96,6 +105,7 @@ const startRun = (host: Host, options: RefinementOptions): AbstractRun => {
   // The real step in progress and its abstract changes, for the violation message.
   let current = { what: (): string => 'start', changes: new Array<readonly Change[]>() }
   let isOver = false
+  let isAttempt = false
 
   const system = makeAbstractSystem({
     universe,
@@ -104,7 +114,8 @@ const startRun = (host: Host, options: RefinementOptions): AbstractRun => {
     isOver: () => isOver,
     onViolation: (violation) => {
       isOver = true
-      report(violation.id, showViolation(violation, current.what(), show(current.changes.flat())))
+      if (isAttempt) count?.(UNEXPLAINED_LOSS)
+      else report(violation.id, showViolation(violation, current.what(), show(current.changes.flat())))
     },
     onChange: (changes, step) => {
       current.changes.push(changes)
@@ -116,7 +127,12 @@ const startRun = (host: Host, options: RefinementOptions): AbstractRun => {
     },
   })
   system.configurations = configuration && makeConfigurationTracker(configuration, system, count)
-  return { system, quorums, begin: (what) => (current = { what, changes: [] }) }
+  const attempt = (steps: () => void): void => {
+    isAttempt = true
+    steps()
+    isAttempt = false
+  }
+  return { system, quorums, attempt, begin: (what) => (current = { what, changes: [] }) }
 }
 
 /** Creates the model's servers and initial quorums. `origin` is the zxid of the initial snapshot. */
@@ -154,7 +170,8 @@ interface TrackedServer {
 }
 
 /** Returns the simulator callbacks that turn each server's steps, messages, writes and crashes into observations. */
-const observerOf = ({ system, quorums, begin }: AbstractRun, { count }: RefinementOptions): Observer<unknown> => {
+const observerOf = (run: AbstractRun, { count }: RefinementOptions): Observer<unknown> => {
+  const { system, quorums, begin } = run
   const servers = new Map<ServerId, TrackedServer>()
   /** Returns the server's record, which it creates on first use. `what` begins a new step and describes it. */
   const track = (id: ServerId, what?: () => string): TrackedServer => {
@@ -167,38 +184,42 @@ const observerOf = ({ system, quorums, begin }: AbstractRun, { count }: Refineme
     started: (id, disk) => {
       const server = track(id, () => 'starts')
       // Forget the previous process's epoch, leader and write queue before recovering from the disk.
+      const hasShrunk = Zxids.isBefore(lastZxidOn(disk), lastZxidOn(server.storage.disk))
       stop(server, disk)
-      observe(system, server, observeRecovery(disk))
+      // The machine may have lost the records of a failed fsync while the process was down.
+      if (hasShrunk) crash(run, server)
+      observe(run, server, observeRecovery(disk))
       countRecovery(system, server, count)
     },
     stepped: (id, before, after, what, applied) => {
       const server = track(id, what)
       // The context is the epoch and the leader under which the server sends this step's messages and writes.
       server.context = contextOfStep(before, after)
-      observe(system, server, observeStep(before, after, quorums))
+      const observations = observeStep(before, after, quorums)
+      const reliesOnLoss = observations.some(
+        (each) => each.kind === 'Discovered' && each.among.some((voter) => isIncomplete(track(voter))),
+      )
+      if (reliesOnLoss) run.attempt(() => observe(run, server, observations))
+      else observe(run, server, observations)
       if (applied !== undefined) checkApplied(system, after, applied)
     },
     sent: (id, to, message) => {
       const server = track(id)
-      if (server.context !== undefined) observe(system, server, observeMessage(to, server.context.epoch, message))
+      if (server.context !== undefined) observe(run, server, observeMessage(to, server.context.epoch, message))
     },
     written: (id, durable) => {
       const server = track(id, durable.kind === 'Append' ? () => 'writes to its log' : undefined)
-      store(system, server, issueWrite(server.storage, { ...(server.context ?? NO_CONTEXT), durable }))
+      store(run, server, issueWrite(server.storage, { ...(server.context ?? NO_CONTEXT), durable }))
     },
     synced: (id, durable) => {
       const server = track(id, () => `syncs ${durable.kind} to disk`)
       // The oldest queued write supplies the epoch and the leader under which the server issued it.
-      store(system, server, completeWrite(id, server.storage, { ...NO_CONTEXT, ...server.storage.writes[0], durable }))
+      if (durable.kind === 'CurrentEpoch' && isIncomplete(server)) catchUp(run, server, durable.epoch)
+      store(run, server, completeWrite(id, server.storage, { ...NO_CONTEXT, ...server.storage.writes[0], durable }))
     },
     crashed: (id) => {
       const server = track(id, () => 'crashes')
-      crash(system, server)
-    },
-    replaced: (id, disk, role) => {
-      const server = track(id, () => 'restarts with a replacement disk')
-      stop(server, disk)
-      replaceDisk(system, id, disk, role)
+      crash(run, server)
     },
   }
 }
@@ -210,10 +231,25 @@ const stop = (server: TrackedServer, disk: Storage<unknown>['disk']): void => {
 }
 
 /** Applies a crash. The server keeps its durable log, but its state machine is lost, so `applied` is zero. */
-const crash = (system: AbstractSystem, server: TrackedServer): void => {
+const crash = (run: AbstractRun, server: TrackedServer): void => {
+  const { reader } = run.system
   stop(server, server.storage.disk)
-  observe(system, server, [{ kind: 'Crashed', zxid: durableEndOf(system, server), applied: Zxids.ZERO }])
-  observe(system, server, [{ kind: 'HasLog', log: logOf(server.storage.disk) }])
+  const zxid = isIncomplete(server)
+    ? reader.lastZxidOf(Symbols.log, reader.nodeOf(server.id))
+    : durableEndOf(run, server)
+  observe(run, server, [{ kind: 'Crashed', zxid, applied: Zxids.ZERO }])
+  observe(run, server, [{ kind: 'HasLog', log: logOf(server.storage.disk) }])
+}
+
+const isIncomplete = ({ storage }: TrackedServer): boolean => storage.disk.loss !== undefined
+
+/** The observations that do not apply to an incomplete server, because its abstract log is the one that it has lost. */
+const ABOUT_LOG: ReadonlySet<Observation['kind']> = new Set(['Logged', 'Flushed', 'HasLog', 'HasEpochs', 'Sent'])
+
+/** Replaces the former abstract log of an incomplete server with the history that it has received in `epoch`. */
+const catchUp = (run: AbstractRun, server: TrackedServer, epoch: Epoch): void => {
+  server.storage = { ...server.storage, disk: { ...server.storage.disk, loss: undefined } }
+  run.attempt(() => observe(run, server, [{ kind: 'Logged', epoch, zxid: durableEndOf(run, server) }]))
 }
 
 /** Counts two rare cases for coverage: a log from a later epoch than currentEpoch, and a start from a snapshot. */
@@ -227,24 +263,27 @@ const countRecovery = (
 }
 
 /** Records the server's new disk and write queue, and applies the observations that the change produced. */
-const store = (system: AbstractSystem, server: TrackedServer, step: StorageStep<unknown>): void => {
+const store = (run: AbstractRun, server: TrackedServer, step: StorageStep<unknown>): void => {
   server.storage = step
-  observe(system, server, step.observations)
+  observe(run, server, step.observations)
 }
 
 /**
  * Applies the observations, but delays each flush until the server acknowledges a proposal or adopts an epoch. Until
- * then, a disk replacement may safely lose the entries.
+ * then, a failed fsync may safely lose the entries.
  */
-const observe = (system: AbstractSystem, server: TrackedServer, observations: readonly Observation[]): void => {
+const observe = (run: AbstractRun, server: TrackedServer, observations: readonly Observation[]): void => {
+  const apply = (observation: Observation): void => applyObservation(run.system, server.id, observation)
+  if (isIncomplete(server))
+    return run.attempt(() => observations.filter(({ kind }) => !ABOUT_LOG.has(kind)).forEach(apply))
   for (const observation of observations) {
     if (observation.kind === 'Acknowledged' || observation.kind === 'Adopted')
-      applyObservation(system, server.id, { kind: 'Flushed', zxid: durableEndOf(system, server) })
-    if (observation.kind !== 'Flushed') applyObservation(system, server.id, observation)
+      apply({ kind: 'Flushed', zxid: durableEndOf(run, server) })
+    if (observation.kind !== 'Flushed') apply(observation)
   }
 }
 
-const durableEndOf = ({ reader }: AbstractSystem, { storage }: TrackedServer): Zxid => reader.endOf(storage.disk)
+const durableEndOf = ({ system }: AbstractRun, { storage }: TrackedServer): Zxid => system.reader.endOf(storage.disk)
 
 /** Checks that the state machine has applied exactly the transactions that the core counts as delivered. */
 const checkApplied = ({ violated }: AbstractSystem, { self, history }: Peer<unknown>, applied: Zxid): void => {

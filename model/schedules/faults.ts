@@ -72,9 +72,8 @@ export const faults: Readonly<Record<FaultName, (targets: Targets) => fc.Arbitra
   /** The process pauses, then handles all queued events at once, timers first. */
   pause: ({ server }) => objects({ kind: 'pause' }, { server, ms: pauseMs }),
   /**
-   * The machine restarts from a backup that lacks the latest writes. An observer may lose any data (OBS-1), and a voter
-   * may lose unacknowledged data (RECV-4, RECV-6). A voter that loses acknowledged data runs as an observer until it
-   * adopts an epoch higher than any it promised (DISC-4, SYNC-2). A quorum of voters always remains (disk-loss.ts).
+   * The machine restarts without a suffix of its history, and recovery reports the loss (ELEC-10). A quorum of complete
+   * voters always remains (disk-loss.ts).
    */
   olderDisk: ({ server }) => objects({ kind: 'replaceDisk' }, { server, lost: fc.constantFrom(1, 1, 2, 3, 5, 10, 30) }),
   /** The machine restarts with an empty disk, under the same rules as `olderDisk`. */
@@ -89,11 +88,11 @@ export const faults: Readonly<Record<FaultName, (targets: Targets) => fc.Arbitra
    * not yet sent any message that relies on the new epoch (RECV-1…5).
    */
   lostRename: ({ server }) => objects({ kind: 'crash', at: 'rename' }, { server }),
-  /** A crash leaves a gap in the log, because records reach the disk out of order. Recovery rejects the log. */
+  /** A crash leaves a gap in the log, because records reach the disk out of order. Recovery reports a loss. */
   scatteredWrites: ({ server }) => objects({ kind: 'crash', effect: 1, loss: 'scattered' }, { server }),
-  /** A bit flips in checksummed data. At its next start, the server loads an older snapshot or refuses to run. */
+  /** A bit flips in checksummed data. At its next start, the server loads an older snapshot or reports a loss. */
   flip: ({ server }) => objects({ kind: 'flip' }, { server, where: fc.constantFrom('snapshot', 'snapshot', 'log') }),
-  /** An fsync fails with EIO, although some of its data may reach the disk. The server stops (RECV-14). */
+  /** An fsync fails with EIO, but its data stays readable until the next crash. The server stops (RECV-14). */
   ioError: ({ server }) => objects({ kind: 'failDisk', error: 'EIO' }, { server }),
   /** Every fsync fails with ENOSPC until space is freed. The server stops each time (RECV-14). */
   full: ({ server }) => objects({ kind: 'failDisk', error: 'ENOSPC' }, { server }),

@@ -43,8 +43,8 @@ export type ClientAction =
 export type CrashPoint = 'unsynced' | 'synced' | 'rename'
 
 /**
- * Specifies which unsynced writes a crash loses. `scattered` leaves a gap in the log, which recovery rejects. By
- * default, a random prefix survives.
+ * Specifies which unsynced writes a crash loses. `scattered` leaves a gap in the log, which recovery reports as a
+ * loss. By default, a random prefix survives.
  */
 export type Loss = 'all' | 'none' | 'scattered'
 
@@ -123,9 +123,8 @@ export type Command =
     }
   | { readonly kind: 'restart'; readonly server: ServerId }
   /**
-   * Restarts the machine with an outdated or empty disk. `lost` is the number of recent writes to remove, and the
-   * default is all writes. A voter that loses acknowledged data restarts as an observer. The command is ignored if no
-   * quorum would remain.
+   * Restarts the machine without its last `lost` log records, or by default with an empty disk. The server is then
+   * incomplete (ELEC-10). The command is ignored if no quorum of complete voters would remain.
    */
   | { readonly kind: 'replaceDisk'; readonly server: ServerId; readonly lost?: number }
   /** Pauses the process for the given time. It then handles all queued events, timers first. */
@@ -161,7 +160,10 @@ export type Command =
   // --- disks
   /** Multiplies the fsync latency by `factor`. */
   | { readonly kind: 'slowDisk'; readonly server: ServerId; readonly factor: number }
-  /** Fails the next fsync. With ENOSPC, every fsync fails until the machine is repaired. */
+  /**
+   * Fails the next fsync. With EIO, its records stay readable until the next crash. With ENOSPC, every fsync fails
+   * until the machine is repaired.
+   */
   | { readonly kind: 'failDisk'; readonly server: ServerId; readonly error: 'EIO' | 'ENOSPC' }
   /** Flips a bit in the log or the newest snapshot. The server detects it at the next start. */
   | { readonly kind: 'flip'; readonly server: ServerId; readonly where: 'log' | 'snapshot' }
@@ -331,7 +333,7 @@ export const showCommand = (command: Command): string => {
     case 'restart':
       return `restart server ${command.server}`
     case 'replaceDisk': {
-      const disk = command.lost === undefined ? 'an empty disk' : `a disk that lacks its last ${command.lost} writes`
+      const disk = command.lost === undefined ? 'an empty disk' : `a disk that lacks its last ${command.lost} records`
       return `restart server ${command.server} with ${disk}`
     }
     case 'pause':

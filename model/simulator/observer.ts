@@ -10,7 +10,7 @@ import type { QuorumSystem } from '../../src/core/quorum.js'
 import type { Zxid } from '../../src/core/zxid.js'
 
 export interface Observer<T> {
-  /** Called when a process starts from its recovered state. */
+  /** Called when a process starts from its recovered state. If the disk was damaged, `durable.loss` is set. */
   readonly started: (server: ServerId, durable: DurableState<T>) => void
   /**
    * Called after a server handles an event, before the effects run. The `what` callback returns a short description of
@@ -28,11 +28,6 @@ export interface Observer<T> {
   readonly synced: (server: ServerId, durable: Durable<T>) => void
   /** Called when a process stops and loses its volatile state. */
   readonly crashed: (server: ServerId) => void
-  /**
-   * Called when a stopped server gets a new disk or role. A voter that restarts as `observer` does not count toward any
-   * quorum until it restarts as `member`.
-   */
-  readonly replaced: (server: ServerId, durable: DurableState<T>, by: 'member' | 'observer') => void
 }
 
 /** Creates the hooks for one run. The hooks call `report` with the id of any violated clause, action or property. */
@@ -66,6 +61,5 @@ export const combineCheckers =
       written: (server, durable) => each((checker) => checker.written(server, durable)),
       synced: (server, durable) => each((checker) => checker.synced(server, durable)),
       crashed: (server) => each((checker) => checker.crashed(server)),
-      replaced: (server, durable, by) => each((checker) => checker.replaced(server, durable, by)),
     }
   }

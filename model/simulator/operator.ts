@@ -18,7 +18,7 @@ import * as Impostors from './impostors/impostors.js'
 
 /** Executes one command on the simulated world. */
 export const perform = (world: WorldState, command: Command): void => {
-  const { network, impostors, replacement } = world
+  const { network, impostors } = world
   switch (command.kind) {
     case 'advance':
       advance(world, command.ms)
@@ -51,9 +51,6 @@ export const perform = (world: WorldState, command: Command): void => {
       return world.rawClients[command.slot]?.send(command)
     case 'storm':
       storm(world.clients, command.path, command.count)
-      return
-    case 'replaceDisk':
-      replacement.replaceDisk(command.server, command.lost)
       return
     case 'cut':
       network.links.cut(command.from, command.to, command.port)
@@ -114,6 +111,7 @@ type MachineCommand = Extract<
     readonly kind:
       | 'crash'
       | 'restart'
+      | 'replaceDisk'
       | 'flush'
       | 'fire'
       | 'pause'
@@ -135,6 +133,9 @@ const performOnMachine = (node: MachineNode, command: MachineCommand): void => {
       return
     case 'restart':
       Nodes.start(node)
+      return
+    case 'replaceDisk':
+      Nodes.replaceDisk(node, command.lost)
       return
     case 'flush':
       flushNow(node.queue)
@@ -216,7 +217,7 @@ export const isNoteworthy = (world: WorldState, command: Command): boolean => {
     case 'restart':
       return isUp(command.server) === false
     case 'replaceDisk':
-      return world.replacement.canReplaceDisk(command.server, command.lost)
+      return world.nodes.get(command.server)?.host.canLoseDisk(command.server) === true
     case 'crash':
     case 'pause':
     case 'impostor':

@@ -58,7 +58,10 @@ export interface WorldOptions extends EnsembleAge {
   readonly faults?: readonly FaultName[]
   /** Replaces ZAB's rules with those of a mutant. */
   readonly rules?: Rules
-  /** Lets a voter keep its vote after any data loss. This breaks ZAB's assumptions in order to test the checkers. */
+  /**
+   * Makes recovery trust whatever it reads: it reports no loss and does not rewrite cached records. Any server may lose
+   * its disk. This breaks ZAB's assumptions in order to test the checkers.
+   */
   readonly isReckless?: boolean
   /** Ignores all violations except livelock. Used to record complete traces of buggy servers. */
   readonly isUnchecked?: boolean
@@ -169,12 +172,11 @@ const configurationWith = (
 
 /**
  * Returns a server's static configuration. For a joining server, this lists the initial voters plus the server itself.
- * The ensemble must never adopt such a configuration (RECFG-9). `hasVote` is false for a voter that is temporarily
- * demoted to observer.
+ * The ensemble must never adopt such a configuration (RECFG-9).
  */
-const staticOf = (options: WorldOptions, self: ServerId, hasVote: boolean): Configuration => {
+const staticOf = (options: WorldOptions, self: ServerId): Configuration => {
   const { members } = ensembleOf(options)
-  const voters = votersOf(options).filter((voter) => hasVote || voter !== self)
+  const voters = votersOf(options)
   const listed = members.map(({ id }) => id)
   return listed.includes(self)
     ? configurationWith(options, listed, voters)
@@ -213,9 +215,9 @@ const coreConfigOf = (options: WorldOptions, self: ServerId, ensemble: Configura
   rules: agedRules(options.rules ?? rules, options),
 })
 
-/** Returns the configuration of one process. `hasVote` is false for a voter that is temporarily demoted to observer. */
-export const configOf = (options: WorldOptions, self: ServerId, nowMs: number, hasVote = true): ServerConfig => {
-  const ensemble = staticOf(options, self, hasVote)
+/** Returns the configuration of one process. */
+export const configOf = (options: WorldOptions, self: ServerId, nowMs: number): ServerConfig => {
+  const ensemble = staticOf(options, self)
   const config: ServerConfig = {
     core: coreConfigOf(options, self, ensemble),
     tickTimeMs: worldTiming.tickTimeMs,

@@ -28,6 +28,16 @@ export const settle = (world: World): void => {
     )
 }
 
+/** Checks that every incomplete voter becomes complete within `LIVENESS_MS` (ELEC-10). Call this after `settle`. */
+export const checkRepairs = (world: World, options: WorldOptions): void => {
+  const incomplete = (): readonly ServerId[] =>
+    votersOf(options).filter((voter) => world.stateOf(voter)?.peer.incomplete !== undefined)
+  for (let waitedMs = 0; waitedMs < LIVENESS_MS && incomplete().length > 0; waitedMs += STEP_MS)
+    world.run({ kind: 'advance', ms: STEP_MS })
+  for (const voter of incomplete())
+    world.report('LIVE-1', `server ${voter} is still incomplete ${LIVENESS_MS} ms after the last fault`)
+}
+
 /**
  * Retries a write while keeping the given servers running. Returns true if the write commits before the deadline, or if
  * a violation ends the run.
@@ -101,9 +111,8 @@ const checkLeaderIsStable = (world: World, connected: readonly ServerId[], why: 
 }
 
 /**
- * Returns a maximal set of voters that can fail while a quorum remains. The set must include all demoted voters and all
- * voters with damaged disks. Returns an empty list if that is impossible. A demoted voter has lost its disk and runs as
- * an observer. The seed selects the other voters.
+ * Returns a maximal set of voters that can fail while a quorum remains. The set must include all voters with damaged
+ * disks. Returns an empty list if that is impossible. The seed selects the other voters.
  */
 const minorityOf = (world: World, options: WorldOptions): readonly ServerId[] => {
   const voters = votersOf(options)
@@ -111,7 +120,7 @@ const minorityOf = (world: World, options: WorldOptions): readonly ServerId[] =>
   const from = options.seed % voters.length
   const rotated = [...voters.slice(from), ...voters.slice(0, from)]
   const unsound = rotated.filter((voter) => !world.isSound(voter))
-  // Add each voter if the others still form a quorum. Demoted and damaged (`unsound`) voters go first.
+  // Add each voter if the others still form a quorum. Damaged (`unsound`) voters go first.
   const faulty = [...unsound, ...rotated.filter(world.isSound)].reduce<readonly ServerId[]>((chosen, voter) => {
     const extended = [...chosen, voter]
     return isQuorum(voters.filter((other) => !extended.includes(other))) ? extended : chosen

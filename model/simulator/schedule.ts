@@ -5,7 +5,7 @@ import type { Command } from './command.js'
 import { checkFailover } from './failover.js'
 import type { Program } from './machines/node.js'
 import type { WorldOptions } from './options.js'
-import { checkMinorityFault, settle } from './progress.js'
+import { checkMinorityFault, checkRepairs, settle } from './progress.js'
 import type { Violation } from './state.js'
 import type { World } from './world.js'
 import { makeWorld } from './world.js'
@@ -33,6 +33,7 @@ export const runSchedule = (options: WorldOptions, commands: readonly Command[],
 export const finish = (world: World, options: WorldOptions): void => {
   if (world.violation() === undefined) checkMinorityFault(world, options)
   if (world.violation() === undefined) settle(world)
+  if (world.violation() === undefined) checkRepairs(world, options)
   if (world.violation() === undefined) checkFailover(world, options)
   // A run with a service profile uses features that the sequential model lacks. It has its own per-step checks.
   if (world.violation() === undefined && options.profile === undefined) checkClients(world)

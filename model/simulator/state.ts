@@ -9,7 +9,6 @@ import type { ClientEndpoint } from './clients/client-link.js'
 import type { Clock } from './clock.js'
 import type { MachineNode } from './machines/node.js'
 import * as Nodes from './machines/node.js'
-import type { Replacement } from './machines/replacement.js'
 import type { Network } from './network/network.js'
 import type { Random } from './random.js'
 import type { Fingerprint } from './reports/fingerprint.js'
@@ -34,7 +33,6 @@ export interface WorldState {
   readonly clients: readonly Client[]
   readonly rawClients: readonly RawClient[]
   readonly impostors: Impostors
-  readonly replacement: Replacement
   /** The client endpoint and the server of each client connection. */
   readonly clientConnections: Map<ConnectionId, { readonly endpoint: ClientEndpoint; readonly server: ServerId }>
   connectionCount: number

@@ -31,8 +31,7 @@ import { makeClock } from './clock.js'
 import type { Command, Port } from './command.js'
 import { showCommand } from './command.js'
 import { commitsOf } from './commits.js'
-import type { DiskLossPolicy } from './disks/disk-loss.js'
-import { makeDiskLossPolicy } from './disks/disk-loss.js'
+import { canLoseDisk } from './disks/disk-loss.js'
 import type { Disk } from './disks/disk.js'
 import { makeDisk } from './disks/disk.js'
 import { makeTear, reread } from './disks/codec.js'
@@ -41,7 +40,6 @@ import { agedProgram } from './machines/aged-program.js'
 import { makeMachineClock } from './machines/machine-clock.js'
 import type { NodeHost, Program } from './machines/node.js'
 import * as Nodes from './machines/node.js'
-import { makeReplacement } from './machines/replacement.js'
 import { originOf, initialWrites } from './ensemble-age.js'
 import { makeCodec } from './network/codec.js'
 import type { NetworkHost } from './network/network.js'
@@ -85,7 +83,7 @@ export interface World {
   readonly servers: readonly ServerId[]
   readonly clients: readonly Pick<Client, 'log' | 'server'>[]
   readonly isUp: (server: ServerId) => boolean
-  /** Returns whether the server's disk is undamaged and the server is not currently demoted because of disk loss. */
+  /** Returns whether the server's disk is complete (ELEC-10) and has no undetected corruption. */
   readonly isSound: (server: ServerId) => boolean
   readonly stateOf: (server: ServerId) => Server | undefined
   readonly diskOf: (server: ServerId) => Pick<Disk, 'has' | 'lastZxid' | 'acceptedEpoch' | 'currentEpoch'> | undefined
@@ -142,7 +140,7 @@ export const makeWorld = (options: WorldOptions, program: Program = server): Wor
     servers: world.servers,
     clients: world.clients,
     isUp: (id) => isUp(world, id),
-    isSound: (id) => world.replacement.hasVote(id) && nodes.get(id)?.disk.damage() === undefined,
+    isSound: (id) => isSound(world, id),
     stateOf: (id) => nodes.get(id)?.process?.server,
     diskOf: (id) => nodes.get(id)?.disk,
     isPaused: (id) => nodes.get(id)?.pausing.isPaused() === true,
@@ -152,6 +150,11 @@ export const makeWorld = (options: WorldOptions, program: Program = server): Wor
     isRecovering: () => world.budgets?.isRecovering() === true,
     driver: driverOf(world),
   }
+}
+
+const isSound = ({ nodes }: WorldState, id: ServerId): boolean => {
+  const node = nodes.get(id)
+  return node !== undefined && Nodes.isSound(node)
 }
 
 /** Starts every server for the first time. */
@@ -230,7 +233,6 @@ const initialState = (options: WorldOptions, program: Program): WorldState => {
     clients: makeClients(options, clientHost),
     rawClients: makeRawClients(options, clientHost),
     impostors: { options, host: { ...environment, network, nodeOf, receive: clientHost.receive }, active: new Set() },
-    replacement: makeReplacement({ ...checkers, nodeOf, note: (id, what) => note(world, 'essential', id, what) }),
     checks: checkers.checks,
     configurations: checkers.configurations,
     budgets: options.hasBudgets === true ? makeBudgetMonitor(budgetHost) : undefined,
@@ -299,40 +301,29 @@ const makeRawClients = ({ profile }: WorldOptions, host: ClientHost): readonly R
 interface Checkers {
   readonly disk: (id: ServerId) => Disk
   readonly observer: Observer<Transaction> | undefined
-  readonly diskLoss: DiskLossPolicy
   readonly checks: Checks
   readonly configurations: ConfigurationsCheck
 }
 
-/** Creates the disks, the checkers that inspect them, and the policy that limits disk loss to what ZAB tolerates. */
+/** Creates the disks and the checkers that inspect them. */
 const makeCheckers = (options: WorldOptions, environment: Environment, world: () => WorldState): Checkers => {
   const voters = votersOf(options)
   const isDynamic = isReconfigurable(options)
   const extraChecker = makeExtraChecker(options, environment)
   const disk = makeDisks(options, extraChecker)
   const configurations = makeConfigurations(voters, isDynamic, environment.report)
-  // Without weighted groups, both users of this predicate default to a majority.
-  const weightedQuorum = options.groups && quorumPredicateOf(voters, options.groups)
-  const diskLoss = makeDiskLossPolicy({
-    voters,
-    disk,
-    everVoters: isDynamic ? configurations.everVoters : undefined,
-    decide: weightedQuorum,
-    isReckless: options.isReckless,
-  })
   const checks = makeChecks({
     voters,
     disk,
-    diskLoss,
     configurations,
     ensemble: isDynamic ? ensembleOf(options) : undefined,
-    decide: weightedQuorum,
+    decide: options.groups && quorumPredicateOf(voters, options.groups),
     past: options,
     isLeading: (id) => world().nodes.get(id)?.process?.server.peer.role.kind === 'Leading',
     digestOf: Databases.digestOf,
     report: environment.report,
   })
-  return { disk, observer: extraChecker, diskLoss, checks, configurations }
+  return { disk, observer: extraChecker, checks, configurations }
 }
 
 /** Creates the caller's own checker, if `options.observe` provides one, and describes the ensemble to it. */
@@ -372,16 +363,16 @@ const nodeHostOf = (
   options: WorldOptions,
   program: Program,
   environment: Environment,
-  { checks, observer, diskLoss }: Checkers,
+  { checks, observer, configurations }: Checkers,
   world: () => WorldState,
 ): NodeHost => ({
   ...environment,
   program: options.profile === undefined ? program : withServiceChecks(program, environment.report),
   checks,
   observer,
-  configAt: (id, wallMs) => configOf(options, id, wallMs - WALL_START_MS, world().replacement.hasVoteAtStart(id)),
-  canLoseDisk: diskLoss.canLoseDisk,
-  recordAck: diskLoss.recordAck,
+  configAt: (id, wallMs) => configOf(options, id, wallMs - WALL_START_MS),
+  canLoseDisk: (id) => canLoseDisk(options, configurations.everVoters(), (voter) => isSound(world(), voter), id),
+  isReckless: options.isReckless === true,
   isImpostor: (id, learner) => Networks.isImpostor(world().network, id, learner),
   tear: options.codecs === true ? makeTear(environment.random, environment.report) : undefined,
   reread: (stored) => (options.codecs === true ? reread(environment.report, stored) : stored),
@@ -427,7 +418,7 @@ const act = (world: WorldState, id: ServerId, effect: ServerEffect): void => {
   const { network, clientConnections, clock, random, journal } = world
   switch (effect.kind) {
     case 'Notify':
-      Networks.notify(network, id, effect.to, world.replacement.maskVote(id, effect.notification))
+      Networks.notify(network, id, effect.to, effect.notification)
       return
     case 'Connect':
       Networks.dial(network, id, effect.to)

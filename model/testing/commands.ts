@@ -48,7 +48,7 @@ export const worldCommand = (command: Command): FastCheck.Command<WorldModel, Wo
     const isImmediateCrash = command.kind === 'crash' && command.effect === undefined && command.at === undefined
     if (isImmediateCrash && world.isUp(command.server))
       throw new Error(`server ${command.server} is still running after a crash command`)
-    // A server may refuse to start after a fatal error, such as a corrupt log.
+    // A server may stop again at once after a fatal error.
     if (command.kind === 'restart' && !world.isUp(command.server) && world.fatals().length === 0)
       throw new Error(`server ${command.server} is not running after a restart command`)
     up.clear()

@@ -141,6 +141,13 @@ export const faults = {
   // --- recovery
   'server recovers acceptedEpoch as currentEpoch': patchCore(Core.recoversPromiseAsEpoch),
   'server refuses a history newer than currentEpoch': patchCore(Core.refusesNewerHistory),
+  'incomplete server supports any candidate': premises({
+    'ELEC-10.allReported': () => true,
+    'ELEC-10.intersects': () => true,
+    'ELEC-10.recent': () => true,
+  }),
+  'incomplete server does not wait for enough reports': premises({ 'ELEC-10.allReported': () => true }),
+  'incomplete server never becomes complete': patchCore(Core.staysIncomplete),
 
   // --- reconfiguration
   'commit uses only the old configuration': premises({ 'BCAST-5.quorum': oldQuorum }),

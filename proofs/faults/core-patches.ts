@@ -183,6 +183,12 @@ export const recoversPromiseAsEpoch: CoreProgram = (config, before, event) =>
     ? step(config, before, { ...event, durable: { ...event.durable, currentEpoch: event.durable.acceptedEpoch } })
     : step(config, before, event)
 
+/** An incomplete server stays incomplete after it has adopted an epoch. */
+export const staysIncomplete = rewriteState((state, { incomplete }) => ({
+  ...state,
+  incomplete: state.incomplete ?? incomplete,
+}))
+
 // --- quorums and zxids
 
 /** Counts each learner that registered during the election as if it had sent ACKEPOCH. */

@@ -271,14 +271,12 @@ export const counterexamples: Readonly<Record<CatalogueId, BugCounterexample>> =
     ],
   },
   'window-ignored': {
-    seed: 798864034,
+    seed: 1788458062,
     checkedBy: 'world',
-    check: 'LIVENESS',
+    check: 'LIVE-1',
     commands: [
-      { kind: 'cut', from: 2, to: 3 },
-      { kind: 'advance', ms: 1000 },
-      { kind: 'flip', server: 3, where: 'snapshot' },
-      { kind: 'crash', server: 3, loss: 'all' },
+      { kind: 'advance', ms: 30 },
+      { kind: 'replaceDisk', server: 2 },
     ],
   },
 }

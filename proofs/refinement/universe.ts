@@ -19,7 +19,6 @@ import {
   makeStructure,
   offsetOf,
   setRelation,
-  sizeOf,
 } from '../../spec/logic/structure.js'
 import type { Change, Structure } from '../../spec/logic/structure.js'
 import type { RelationSymbol } from '../../spec/logic/formula.js'
@@ -38,10 +37,6 @@ export interface Universe {
   readonly nodeOf: (server: ServerId) => number | undefined
   /** Adds a node for an unknown server. The node is in the initial state and in no quorum. */
   readonly admit: (server: ServerId) => void
-  /** After a disk replacement, maps the server to a new node that is in the initial state and in no quorum. */
-  readonly renew: (server: ServerId) => void
-  /** Undoes `renew` when the server votes again: maps it back to the node that its quorums contain. */
-  readonly resume: (server: ServerId) => void
   /** Returns the epoch's index, or undefined if it is out of range. Adds the epoch and all lower ones if needed. */
   readonly epochOf: (epoch: Epoch) => number | undefined
   /** Converts an index back to an epoch number. Index 0 stands for all epochs before the run, and gives 0. */
@@ -88,9 +83,7 @@ export const makeUniverse = (
     quorums,
     quorumsOf: makeQuorumsOf(quorums, (members) => nodes.addQuorum(members)),
     nodeOf: (server) => nodes.nodeOf(server),
-    admit: (server) => void nodes.originalOf(server),
-    renew: (server) => nodes.renew(server),
-    resume: (server) => nodes.resume(server),
+    admit: (server) => void nodes.admit(server),
     epochOf: (epoch) => history.epochOf(epoch),
     numberOf: (epoch) => history.numberOf(epoch),
     transactionOf: (zxid) => history.transactionOf(zxid),
@@ -106,14 +99,9 @@ export const makeUniverse = (
 
 type OnGrowth = (change: Change) => void
 
-/** Maps servers to nodes. No abstract action loses a disk, so a server with a replaced disk gets a new node. */
+/** Maps servers to nodes. */
 class NodeTable {
-  /** The node that represents each server in quorums. */
-  private readonly originals: Map<ServerId, number>
-  /** The node as which each server currently runs. It differs from the original after `renew`. */
-  private readonly current: Map<ServerId, number>
-  /** The servers that belong to at least one quorum. */
-  private readonly voters: Set<ServerId>
+  private readonly nodes: Map<ServerId, number>
 
   /** Gives each server the node at its index in `servers`, and records the members of each quorum in `structure`. */
   constructor(
@@ -122,52 +110,34 @@ class NodeTable {
     quorums: readonly QuorumElement[],
     private readonly onGrowth: OnGrowth,
   ) {
-    this.originals = new Map(servers.map((server, id) => [server, id]))
-    this.current = new Map(this.originals)
-    this.voters = new Set(quorums.flatMap(({ members }) => members))
-    for (const { id, members } of quorums) this.setMembers(id, this.originalsOf(members))
+    this.nodes = new Map(servers.map((server, id) => [server, id]))
+    for (const { id, members } of quorums) this.setMembers(id, this.admitAll(members))
   }
 
   nodeOf(server: ServerId): number | undefined {
-    return this.current.get(server)
+    return this.nodes.get(server)
   }
 
-  /** Returns the node that represents the server in quorums, and adds it on first use. */
-  originalOf(server: ServerId): number {
-    const known = this.originals.get(server)
+  /** Returns the server's node, and adds it on first use. */
+  admit(server: ServerId): number {
+    const known = this.nodes.get(server)
     if (known !== undefined) return known
     const id = addNode(this.structure, String(server), this.onGrowth)
-    this.originals.set(server, id)
-    this.current.set(server, id)
+    this.nodes.set(server, id)
     return id
   }
 
   /** Adds a quorum of a later configuration to the model, announces the new element, and returns its id. */
   addQuorum(members: readonly ServerId[]): number {
-    const nodes = this.originalsOf(members)
-    for (const voter of members) this.voters.add(voter)
+    const nodes = this.admitAll(members)
     const id = grow(this.structure, 'quorum', members.join('+'))
     this.setMembers(id, nodes)
     this.onGrowth({ kind: 'Element', sort: 'quorum', id })
     return id
   }
 
-  /** Maps a server whose disk was replaced to a new node. The first replacement in the run is named "disk 2". */
-  renew(server: ServerId): void {
-    const earlierReplacements = sizeOf(this.structure, 'node') - this.originals.size
-    const id = addNode(this.structure, `${server} (disk ${earlierReplacements + 2})`, this.onGrowth)
-    this.current.set(server, id)
-    // This server has never been a voter. If it is promoted later, quorums will use its new node (RECFG-10).
-    if (!this.voters.has(server)) this.originals.set(server, id)
-  }
-
-  resume(server: ServerId): void {
-    const original = this.originals.get(server)
-    if (original !== undefined) this.current.set(server, original)
-  }
-
-  private originalsOf(servers: readonly ServerId[]): readonly number[] {
-    return servers.map((server) => this.originalOf(server))
+  private admitAll(servers: readonly ServerId[]): readonly number[] {
+    return servers.map((server) => this.admit(server))
   }
 
   private setMembers(quorum: number, nodes: readonly number[]): void {

@@ -249,7 +249,6 @@ const noopObserver: Observer<Transaction> = {
   written: noop,
   synced: noop,
   crashed: noop,
-  replaced: noop,
 }
 
 /** Returns the caption for a server's role, such as `follows 2`. */

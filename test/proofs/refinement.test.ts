@@ -28,7 +28,7 @@ const ENSEMBLES = Number(process.env['ZAB_ENSEMBLES'] ?? 90)
  * checker detects the bug.
  */
 const BUG_SCHEDULES = 40
-const BUG_SEEDS = seedsFrom(1, 3)
+const BUG_SEEDS = [1, 2, 3, 12]
 
 /** Simulates one run and returns its first refinement violation as `id: text`. */
 const checkWorld = (seed: number, using: Rules, observe: Observe<unknown>, voters = 3): string | undefined => {

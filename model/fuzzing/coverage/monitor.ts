@@ -43,9 +43,9 @@ export const makeCoverageMonitor = (hit: Hit): CoverageMonitor => {
       run.rareStates(config, before, event, now, result)
     },
     // The simulator calls `observe` once at the start of each run.
-    observe: ({ voters }) => {
+    observe: () => {
       run = freshRun(hit)
-      return { ...monitorDisks(hit, run), replaced: monitorReplacements(hit, voters) }
+      return monitorDisks(hit, run)
     },
   }
 }
@@ -220,17 +220,22 @@ const isOwnRecordPending = ({ pending }: State, zxid: Zxid): boolean =>
   Sequences.toArray(pending).some((completion) => completion.kind === 'Entry' && !Zxids.isAfter(completion.zxid, zxid))
 
 /** Tracks each server's unsynced writes and last durable write, to classify the data loss in a crash. */
-const monitorDisks = (hit: Hit, run: RunState): Omit<Observer<Transaction>, 'replaced'> => {
+const monitorDisks = (hit: Hit, run: RunState): Observer<Transaction> => {
   const pending = new Map<ServerId, readonly Durable<Transaction>[]>()
   const last = new Map<ServerId, Durable<Transaction>['kind']>()
   const pendingOf = (server: ServerId): readonly Durable<Transaction>[] => pending.get(server) ?? []
   return {
-    started: (server, { base }) => {
+    started: (server, { base, loss }) => {
       run.roles.delete(server)
       run.rounds.delete(server)
       if (!Zxids.equals(base, Zxids.ZERO)) hit('snapshotRestart')
+      if (loss !== undefined) hit(loss.kind === 'Empty' ? 'emptyDisk' : 'damagedDisk')
     },
-    stepped: () => undefined,
+    stepped: (_, { incomplete, role }, after) => {
+      if (incomplete === undefined) return
+      if (after.incomplete === undefined) hit('completeAgain')
+      if (role.kind === 'Looking' && role.finalizing && after.role.kind === 'Following') hit('incompleteVotes')
+    },
     sent: () => undefined,
     written: (server, durable) => pending.set(server, [...pendingOf(server), durable]),
     synced: (server, durable) => {
@@ -257,18 +262,4 @@ const onCrash = (hit: Hit, run: RunState, server: ServerId): void => {
   if (run.roles.get(server)?.kind === 'Leading') hit(run.leaders.has(server) ? 'leaderCrash' : 'prospectiveCrash')
   run.leaders.delete(server)
   run.reconfigurations.crashed(server)
-}
-
-/** Records disk replacements, and tracks the voters that must not vote until they have recovered. */
-const monitorReplacements = (hit: Hit, voters: readonly ServerId[]): Observer<Transaction>['replaced'] => {
-  const suspended = new Set<ServerId>()
-  return (server, { acceptedEpoch, base, entries }, restartsAs) => {
-    // A suspended voter that restarts as a member has recovered and keeps its disk.
-    if (restartsAs === 'member' && suspended.delete(server)) return hit('votesAgain')
-    const isEmpty = acceptedEpoch === 0 && Zxids.equals(base, Zxids.ZERO) && Sequences.isEmpty(entries)
-    hit(isEmpty ? 'emptyDisk' : 'olderDisk')
-    // A voter keeps its vote only if it lost no acknowledged record. Otherwise it restarts as an observer.
-    if (restartsAs === 'member') hit('unacknowledgedLost')
-    else if (voters.includes(server)) suspended.add(server)
-  }
 }

@@ -44,10 +44,10 @@ export const probes = {
   promiseLost: 'a crash loses an unsynced acceptedEpoch',
   suffixLost: 'a crash loses un-synced log records',
   snapshotRestart: 'a server starts from a stored snapshot',
-  olderDisk: 'a restart with an older disk',
+  damagedDisk: 'a restart with a damaged history',
   emptyDisk: 'a restart with an empty disk',
-  unacknowledgedLost: 'a server remains a voter after losing only unacknowledged records',
-  votesAgain: 'a server becomes a voter again after recovering from disk loss',
+  incompleteVotes: 'an incomplete server helps to elect a leader',
+  completeAgain: 'an incomplete server becomes complete',
   snapshotStored: 'a snapshot is stored in the background',
   // reconfiguration
   reconfigured: 'a reconfiguration commits',

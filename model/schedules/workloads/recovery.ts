@@ -6,6 +6,7 @@
  * messages until `heal`.
  */
 import fc from 'fast-check'
+import type { ServerId } from '../../../src/core/configuration.js'
 import { between, objects } from '../combinators.js'
 import type { Episode, Participants, Steps } from '../episodes.js'
 import { append, crash, either, episodes, heal, isolate, moveClient } from '../episodes.js'
@@ -77,17 +78,36 @@ export const interruptedSnapshot: Episode = ({ server, other, third, client }) =
   ]
 }
 
-/** Restarts servers with a stale or empty disk. They rejoin as voters or observers. */
+/** Damages the disk of a server in any way, and restarts the server. */
+const damage = (server: ServerId): Steps =>
+  either({ kind: 'replaceDisk', server }, objects({ kind: 'replaceDisk', server }, { lost: between(1, 10) }), [
+    objects({ kind: 'flip', server }, { where: fc.constantFrom('log', 'snapshot') }),
+    crash(server),
+    restart(server),
+  ])
+
+/** Restarts servers with damaged or empty disks (ELEC-10), and after failed fsyncs (RECV-14). */
 export const lostDisks = episodes(
-  // A server crashes after syncing a record but before acknowledging it, and restarts without that record.
-  ({ server, client }) => [
-    [wait(1000), { kind: 'crash', server, at: 'synced' }, repeat(2, append(client)), wait(5, 300)],
-    [{ kind: 'replaceDisk', server, lost: 1 }, append(client), wait(1000)],
+  // A server restarts after a failed fsync and acknowledges the cached records. Then it loses power.
+  ({ server, other, third, client }) => [
+    [wait(1000), isolate(third), { kind: 'failDisk', server, error: 'EIO' }, repeat(2, append(client)), wait(5, 300)],
+    [restart(server), wait(1, 2000), crash(other), crash(server), heal, restart(server), wait(1000), restart(other)],
   ],
-  // A server loses all or part of its log. It recovers in a new epoch and can then vote again.
+  // A server loses a write that a lagging server never had. The only other copy is unavailable for a while.
+  ({ server, other, third, client }) => [
+    [moveClient(client, other), crash(third), wait(1000), repeat(2, append(client)), wait(5, 300)],
+    [either(crash(other), isolate(other)), damage(server), restart(third), wait(1, 3000)],
+    [heal, restart(other), wait(1, 2000)],
+  ],
+  // A server loses data during an election, possibly after it has promised an epoch.
+  ({ server, other, third, client }) => [
+    [wait(1000), append(client), crash(other), crash(third), restart(other), either([], restart(third))],
+    [wait(1, 400), damage(server), restart(third), append(client), wait(1, 1000)],
+  ],
+  // A server loses all or part of its log. It recovers, and later elections rely on it.
   ({ server, other, third, client, ownRequest }) => [
     [wait(1000), ownRequest],
-    either({ kind: 'replaceDisk', server }, objects({ kind: 'replaceDisk', server }, { lost: between(1, 10) })),
+    damage(server),
     [append(client), wait(1, 1000)],
     [crash(other), restart(other), crash(third), restart(third), wait(2000), append(client)],
     [crash(server), restart(server), wait(2000), append(client)],

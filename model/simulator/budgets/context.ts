@@ -3,7 +3,6 @@ import type { Configuration, ServerId } from '../../../src/core/configuration.js
 import type { Server } from '../../../src/server/state.js'
 import type { Checks } from '../checks/checks.js'
 import type { Report } from '../checks/configurations.js'
-import type { DiskLossPolicy } from '../disks/disk-loss.js'
 import type { WorldOptions } from '../options.js'
 import { quorumPredicateOf } from '../quorums.js'
 import type { Activity } from './activity.js'
@@ -12,7 +11,6 @@ import type { Health, HealthHost } from './health.js'
 /** The parts of the world that the checks read. */
 export interface BudgetHost extends HealthHost {
   readonly options: WorldOptions
-  readonly diskLoss: Pick<DiskLossPolicy, 'hasVote'>
   readonly checks: Pick<Checks, 'committed'>
   readonly report: Report
 }

@@ -26,15 +26,15 @@ export const healthyGroup = (context: Context): HealthyGroup | undefined => {
   for (const first of running) {
     // Try the servers that `first` can reach, in any direction and on any port.
     const group = running.filter((other) => canTalk(first, other))
-    // A server that is demoted after disk loss does not count toward a quorum.
-    const undemoted = group.filter(({ id }) => context.diskLoss.hasVote(id))
-    if (!isQuorumForAll(context, undemoted)) continue
+    // An incomplete server may have to wait for voters outside the group (ELEC-10), so it does not count.
+    const complete = group.filter(({ server }) => server.peer.incomplete === undefined)
+    if (!isQuorumForAll(context, complete)) continue
     const hasOutsideLink = running.some(
       (other) => !group.includes(other) && group.some((member) => canTalk(member, other)),
     )
     if (hasOutsideLink) continue
     const leader = group.find(({ server }) => server.service.kind === 'Leader')
-    const waiting = undemoted.filter(
+    const waiting = group.filter(
       (member) => member.server.service.kind === 'NotServing' && (leader === undefined || canJoin(member, leader)),
     )
     return { sinceMs: undisturbedSinceMs(context, group), waiting }

@@ -54,9 +54,11 @@ const checkBackoff = ({ report }: Context, step: ObservedStep): void => {
 
 /** Checks that a server enters an election in a new round. A voter must first vote for itself (ELEC-1). */
 const checkFirstVote = ({ report }: Context, { own, before, after }: ObservedStep, { proposal }: Looking): void => {
-  const { history, currentEpoch, round } = after.peer
+  const { history, currentEpoch, round, incomplete } = after.peer
   const voteForItself = { leader: own.id, zxid: lastZxid(history), peerEpoch: currentEpoch }
-  const hasWrongVote = isVoter(after, own.id) && !isSameValue(proposal, voteForItself)
+  // An incomplete server claims epoch 0, and may withhold its zxid (ELEC-10.1).
+  const expected = incomplete === undefined ? voteForItself : { leader: own.id, zxid: proposal.zxid, peerEpoch: 0 }
+  const hasWrongVote = isVoter(after, own.id) && !isSameValue(proposal, expected)
   if (round === before.peer.round || hasWrongVote)
     report(
       'ELEC-1',

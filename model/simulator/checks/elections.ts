@@ -20,7 +20,6 @@ export const checkElections = <T>({ voters, report }: Parameters<Observe<T>>[0])
   written: nothing,
   synced: nothing,
   crashed: nothing,
-  replaced: nothing,
 })
 
 /**
@@ -44,7 +43,6 @@ export const checkVotes = <T>({ report }: Parameters<Observe<T>>[0]): ReturnType
   written: nothing,
   synced: nothing,
   crashed: nothing,
-  replaced: nothing,
 })
 
 /** Compares votes by epoch, then zxid, then server id. The result is negative if `first` is worse. */

@@ -1,7 +1,6 @@
 /** The parts of the simulator that the invariant checkers read. */
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
 import type { Database } from '../../../src/service/database.js'
-import type { DiskLossPolicy } from '../disks/disk-loss.js'
 import type { Disk } from '../disks/disk.js'
 import type { EnsembleAge } from '../ensemble-age.js'
 import type { QuorumPredicate } from '../quorums.js'
@@ -12,8 +11,6 @@ import { makeConfigurations } from './configurations.js'
 export interface ChecksHost {
   readonly voters: readonly ServerId[]
   readonly disk: (server: ServerId) => Disk
-  /** Needed only if disks can be replaced. */
-  readonly diskLoss?: Pick<DiskLossPolicy, 'hasVote' | 'effectiveDisk'>
   /** The initial configuration, if reconfiguration is enabled. */
   readonly ensemble?: Configuration | undefined
   /** Needed only if reconfiguration is enabled. */
@@ -31,30 +28,22 @@ export interface ChecksHost {
 /** Evaluates quorums over the voters' disks. */
 export interface Electorate {
   readonly configurations: ConfigurationsCheck
-  /**
-   * Returns whether the server is a voter in any configuration proposed so far. Returns false while the server is
-   * demoted because of disk loss.
-   */
+  /** Returns whether the server is complete (ELEC-10), and a voter in any configuration proposed so far. */
   readonly isVoter: (server: ServerId) => boolean
-  /**
-   * Returns the voters whose disks satisfy the predicate. If a voter was demoted after disk loss, the predicate is
-   * applied to its old disk.
-   */
-  readonly votersWhere: (predicate: (disk: Disk) => boolean) => Voters
+  /** Returns the voters whose disks satisfy the predicate. An incomplete voter counts with its former disk. */
+  readonly votersWhere: (predicate: (disk: ReturnType<Disk['vouched']>) => boolean) => Voters
   readonly isQuorum: (some: Voters, voterSets: readonly Voters[]) => boolean
 }
 
 /** Creates the quorum evaluator that the checkers share. */
-export const makeElectorate = ({ voters, disk, diskLoss, configurations, decide, report }: ChecksHost): Electorate => {
+export const makeElectorate = ({ voters, disk, configurations, decide, report }: ChecksHost): Electorate => {
   // The host supplies a tracker only if reconfiguration is enabled. Otherwise the voters are fixed.
   const isReconfigurable = false
   const tracker = configurations ?? makeConfigurations(voters, isReconfigurable, report)
   return {
     configurations: tracker,
-    // Without a disk-loss policy, no server loses its vote.
-    isVoter: (server) => tracker.everVoters().includes(server) && diskLoss?.hasVote(server) !== false,
-    votersWhere: (predicate) =>
-      tracker.everVoters().filter((voter) => predicate(diskLoss?.effectiveDisk(voter) ?? disk(voter))),
+    isVoter: (server) => tracker.everVoters().includes(server) && disk(server).isComplete(),
+    votersWhere: (predicate) => tracker.everVoters().filter((voter) => predicate(disk(voter).vouched())),
     // Without a custom predicate (`decide`) there are no weighted groups, so each set needs a plain majority.
     isQuorum: (ids, voterSets) => voterSets.every((set) => (decide ?? quorumPredicateOf(set, undefined))(ids)),
   }

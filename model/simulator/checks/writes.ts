@@ -84,7 +84,7 @@ const checkStillDurable = (context: Context, server: ServerId, point: Zxid, lost
   // The caller passes no voters for an entry that is not a reconfiguration.
   if (voters.length === 0) return
   const { votersWhere, isVoter, isQuorum } = context.electorate
-  // Exclude this server's copy. If it was demoted after disk loss, its old disk counts and is unaffected.
+  // Exclude this server's copy. If it is incomplete, its former disk counts and is unaffected.
   const holders = votersWhere((disk) => disk.has(lost)).filter((voter) => voter !== server || !isVoter(server))
   if (!isQuorum(holders, [voters]))
     context.report(

@@ -1,9 +1,6 @@
-/**
- * The durable contents of a simulated disk: epochs, snapshots and the log. A disk counts as damaged if possibly
- * acknowledged data is unreadable. A server refuses to start from a damaged disk.
- */
+/** The durable contents of a simulated disk: epochs, snapshots and the log. */
 import type { Configuration } from '../../../src/core/configuration.js'
-import type { Durable, DurableState, Token } from '../../../src/core/effect.js'
+import type { Durable, DurableState, Loss, Token } from '../../../src/core/effect.js'
 import type { LogRange } from '../../../src/core/log-range.js'
 import type { Entry } from '../../../src/core/message.js'
 import * as Sequences from '../../../src/core/sequence.js'
@@ -40,10 +37,8 @@ export interface Contents {
   readonly noSnapshot: Snapshot
   log: Entry<Transaction>[]
   configuration: Configuration | undefined
-  /** The reason why recovery fails, if the disk is damaged. */
-  damage: string | undefined
-  /** Every write that has become durable, in order. */
-  readonly stored: DiskWrite[]
+  /** What the disk has lost, until the server adopts an epoch (ELEC-10). */
+  loss: Loss | undefined
 }
 
 export interface Recovered {
@@ -61,8 +56,7 @@ export const contentsOf = (emptyDatabase: Database, writes: readonly DiskWrite[]
     noSnapshot,
     log: [],
     configuration: undefined,
-    damage: undefined,
-    stored: [],
+    loss: undefined,
   }
   for (const write of writes) store(contents, write)
   return contents
@@ -72,7 +66,6 @@ const newestSnapshot = ({ snapshots, noSnapshot }: Contents): Snapshot => snapsh
 
 /** Makes one write durable, updating `contents` in place. */
 export const store = (contents: Contents, write: DiskWrite): void => {
-  contents.stored.push(write)
   if (write.kind === 'persist') storeDurable(contents, write.durable, write.snapshot)
   // Keep a background snapshot unless a newer one exists. Writes complete in order, so it cannot undo a truncation.
   else if (!Zxids.isBefore(write.snapshot.zxid, newestSnapshot(contents).zxid))
@@ -87,6 +80,7 @@ const storeDurable = (contents: Contents, durable: Durable<Transaction>, snapsho
       return
     case 'CurrentEpoch':
       contents.currentEpoch = durable.epoch
+      contents.loss = undefined
       return
     case 'Append':
       for (const entry of durable.entries) contents.log.push(entry)
@@ -106,13 +100,17 @@ const storeDurable = (contents: Contents, durable: Durable<Transaction>, snapsho
   }
 }
 
-/** Simulates a bit flip. A corrupt snapshot is dropped if an older one exists. Other corruption damages the disk. */
-export const flip = (contents: Contents, where: 'log' | 'snapshot'): void => {
-  const { snapshots, log } = contents
-  if (where === 'snapshot' && snapshots.length > 1) contents.snapshots = snapshots.slice(0, -1)
-  // The only snapshot is corrupt, or the log is. An empty log has no bit to flip.
-  else if (where === 'snapshot' || log.length > 0)
-    contents.damage = `the checksum of ${where === 'log' ? 'a record' : 'the snapshot'} does not match`
+/** Returns a copy without the last `count` log records. A larger count than the log holds leaves no history at all. */
+export const withoutLast = (contents: Contents, count: number): Contents => {
+  const { log, snapshots, noSnapshot } = contents
+  if (count > log.length) return { ...contents, log: [], snapshots: [noSnapshot] }
+  const firstLost = log[log.length - count]
+  return {
+    ...contents,
+    log: log.slice(0, log.length - count),
+    // A later snapshot would contain the lost records.
+    snapshots: snapshots.filter(({ zxid }) => firstLost === undefined || Zxids.isBefore(zxid, firstLost.zxid)),
+  }
 }
 
 /**
@@ -120,11 +118,10 @@ export const flip = (contents: Contents, where: 'log' | 'snapshot'): void => {
  * recent `replayWindow` records.
  */
 export const recover = (contents: Contents, replayWindow: number): Recovered => {
-  const { acceptedEpoch, currentEpoch, configuration, log } = contents
+  const { acceptedEpoch, currentEpoch, configuration, log, loss } = contents
   const { zxid: base, database } = newestSnapshot(contents)
   const suffix = log.slice(indexAfter(log, base))
-  const epochs = { acceptedEpoch, currentEpoch }
-  const metadata = configuration === undefined ? epochs : { ...epochs, configuration }
+  const metadata = { acceptedEpoch, currentEpoch, ...(configuration && { configuration }), ...(loss && { loss }) }
   const count = countToApply(suffix, replayWindow)
   if (count === 0) return { durable: { ...metadata, base, entries: Sequences.fromArray(suffix) }, database }
   const replayed = suffix.slice(0, count).reduce((state, entry) => apply(state, entry).database, database)

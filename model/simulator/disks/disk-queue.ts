@@ -101,9 +101,12 @@ const complete = (queue: DiskQueue, count: number): void => {
 
 /** Stops the process after a failed fsync (RECV-14). Some of the data may still reach the disk. */
 const fail = (queue: DiskQueue, error: 'EIO' | 'ENOSPC'): void => {
-  // EIO strikes once. A full disk stays full until it is repaired.
-  if (error === 'EIO') queue.failure = undefined
-  queue.host.stop(`fsync failed: ${error}`, undefined)
+  // A full disk stays full until it is repaired.
+  if (error === 'ENOSPC') return queue.host.stop('fsync failed: ENOSPC', undefined)
+  // EIO strikes once. As on Linux, the data stays readable although the kernel will never write it.
+  queue.failure = undefined
+  queue.disk.failSync()
+  queue.host.stop('fsync failed: EIO', 'none')
 }
 
 /**

@@ -2,19 +2,21 @@
  * A simulated disk, with durable contents and a queue of unsynced writes.
  *
  * An fsync completes writes in order. After a crash, a prefix of the unsynced writes survives. A torn record may follow
- * that prefix, and recovery drops it (RECV-11).
+ * that prefix, and recovery drops it (RECV-11). After damage, recovery keeps a prefix of the history and reports the
+ * loss (ELEC-10).
  *
  * A `persist` write has a token, the id by which the server recognizes its completion. A `save` write is a background
  * snapshot and has none.
  */
-import type { Durable, Token } from '../../../src/core/effect.js'
+import type { Durable, Loss, Token } from '../../../src/core/effect.js'
 import type { FoundLog, LogRange } from '../../../src/core/log-range.js'
 import type { Entry } from '../../../src/core/message.js'
 import type { Epoch, Zxid } from '../../../src/core/zxid.js'
+import * as Zxids from '../../../src/core/zxid.js'
 import type { Database } from '../../../src/service/database.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import type { Contents, DiskWrite, Recovered } from './contents.js'
-import { contentsOf, flip, has, isLogged, lastZxid, entriesInRange, recover, store } from './contents.js'
+import { contentsOf, has, isLogged, lastZxid, entriesInRange, recover, store, withoutLast } from './contents.js'
 
 /**
  * Simulates a torn append: some records reach the disk completely, and the next record reaches it only in part. Returns
@@ -24,6 +26,16 @@ export type Tear = (
   kept: readonly Entry<Transaction>[],
   torn: Entry<Transaction> | undefined,
 ) => readonly Entry<Transaction>[]
+
+/** Damage to the disk of a stopped server. All kinds except `Wiped` leave the epochs intact. */
+export type Damage =
+  /** The last `records` records vanish. The files hold no evidence of how far the log reached. */
+  | { readonly kind: 'Shortened'; readonly records: number }
+  /** The first of the last `records` records is corrupt. The others still show how far the log reached. */
+  | { readonly kind: 'CorruptLog'; readonly records: number }
+  /** No snapshot is readable, so the log is useless too. */
+  | { readonly kind: 'CorruptSnapshots' }
+  | { readonly kind: 'Wiped' }
 
 export interface Disk {
   readonly write: (operation: DiskWrite) => void
@@ -42,17 +54,22 @@ export interface Disk {
    * reordered. Does nothing and returns false unless the pending writes start with at least two log records.
    */
   readonly scatter: () => boolean
-  /**
-   * Reverts the disk to an earlier state and clears any damage. `count` is the number of durable writes to keep. No
-   * write may be pending.
-   */
-  readonly revert: (count: number) => void
-  readonly flip: (where: 'log' | 'snapshot') => void
-  /** Returns the reason why recovery fails, if the disk is damaged. */
-  readonly damage: () => string | undefined
+  /** Drops the newest snapshot, as recovery does if it is corrupt. Returns false if no older snapshot exists. */
+  readonly dropSnapshot: () => boolean
+  readonly damage: (damage: Damage) => void
+  /** Returns whether the disk holds everything that the server has acknowledged. */
+  readonly isComplete: () => boolean
+  /** Returns the contents that count in quorums. For an incomplete disk, these are its contents before the loss. */
+  readonly vouched: () => Pick<Disk, 'has' | 'currentEpoch'>
+  /** Fails the fsync of the pending appends. They become readable, but only from the page cache. */
+  readonly failSync: () => void
+  /** Loses the records that are only in the page cache, and all later ones. */
+  readonly losePower: () => void
+  /** Rewrites and syncs the cached records, as recovery must do after a failed fsync (RECV-14). */
+  readonly rewriteTail: () => void
+  /** Makes recovery treat an incomplete history as complete. This is a bug, for tests of the checkers. */
+  readonly concealLoss: () => void
   readonly recover: () => Recovered
-  /** Returns every write that has become durable, in order. Used to copy the disk. */
-  readonly stored: () => readonly DiskWrite[]
   readonly acceptedEpoch: () => Epoch
   readonly currentEpoch: () => Epoch
   readonly has: (zxid: Zxid) => boolean
@@ -76,11 +93,20 @@ export const makeDisk = (
   replayWindow = Infinity,
 ): Disk => {
   let contents = contentsOf(emptyDatabase, writes)
+  /** The contents before the latest loss. */
+  let former = contents
+  /** After a failed fsync, the number of log records that have really reached the disk. */
+  let writtenRecords: number | undefined
   const pending: DiskWrite[] = []
 
   const complete = (write: DiskWrite): void => {
     store(contents, write)
     if (write.kind === 'persist') completed(write.durable)
+  }
+
+  const replaceWith = (damaged: Contents): void => {
+    if (contents.loss === undefined) former = contents
+    contents = damaged
   }
 
   return {
@@ -94,22 +120,36 @@ export const makeDisk = (
     },
     // `kept` pending records survive the crash. `tear` can add a partly written record and simulate its recovery.
     crash: (kept, tear = (whole) => whole) => firstRecordsOf(pending.splice(0), kept, tear).forEach(complete),
-    // Damages the log as if a record had reached the disk without its predecessor. Returns whether that is possible.
     scatter: () => {
-      if (!canReorder(pending)) return false
+      const [, ...survivors] = leadingEntriesOf(pending)
+      const upTo = survivors.at(-1)?.zxid
+      if (upTo === undefined) return false
       pending.length = 0
-      contents.damage = 'a valid log record follows a corrupt one'
+      replaceWith({ ...withoutLast(contents, 0), loss: boundedLoss(contents, upTo) })
       return true
     },
-    // Rolls the disk back to its first `count` durable writes.
-    revert: (count) => {
-      contents = contentsOf(emptyDatabase, contents.stored.slice(0, count))
+    dropSnapshot: () => {
+      if (contents.snapshots.length <= 1) return false
+      contents.snapshots = contents.snapshots.slice(0, -1)
+      return true
     },
-    // Flips a bit in the log or in a snapshot.
-    flip: (where) => flip(contents, where),
-    damage: () => contents.damage,
+    damage: (damage) => replaceWith(afterDamage(contents, damage)),
+    isComplete: () => contents.loss === undefined,
+    vouched: () => {
+      const vouched = contents.loss === undefined ? contents : former
+      return { has: (zxid) => has(vouched, zxid), currentEpoch: () => vouched.currentEpoch }
+    },
+    failSync: () => {
+      if (pending.every(isAppend)) writtenRecords ??= contents.log.length
+    },
+    losePower: () => {
+      if (writtenRecords === undefined) return
+      contents = withoutLast(contents, Math.max(0, contents.log.length - writtenRecords))
+      writtenRecords = undefined
+    },
+    rewriteTail: () => void (writtenRecords = undefined),
+    concealLoss: () => void (contents.loss = undefined),
     recover: () => recover(contents, replayWindow),
-    stored: () => contents.stored,
     acceptedEpoch: () => contents.acceptedEpoch,
     currentEpoch: () => contents.currentEpoch,
     has: (zxid) => has(contents, zxid),
@@ -119,12 +159,32 @@ export const makeDisk = (
   }
 }
 
-/** Returns whether the writes start with at least two log records. Only such records can be reordered. */
-const canReorder = (writes: readonly DiskWrite[]): boolean => {
-  const barrier = writes.findIndex((write) => write.kind === 'save' || write.durable.kind !== 'Append')
-  const leadingAppends = barrier < 0 ? writes : writes.slice(0, barrier)
-  return leadingAppends.reduce((sum, write) => sum + recordsOf(write), 0) >= 2
+/** Returns what recovery keeps of the damaged contents, and the loss that it reports. */
+const afterDamage = (contents: Contents, damage: Damage): Contents => {
+  switch (damage.kind) {
+    case 'Shortened':
+    case 'CorruptLog': {
+      const kept = withoutLast(contents, damage.records)
+      return { ...kept, loss: boundedLoss(contents, lastZxid(damage.kind === 'Shortened' ? kept : contents)) }
+    }
+    case 'CorruptSnapshots':
+      return { ...withoutLast(contents, Infinity), loss: { kind: 'Unknown' } }
+    case 'Wiped':
+      return { ...contentsOf(contents.noSnapshot.database, []), loss: { kind: 'Empty' } }
+  }
 }
+
+/** Returns the loss of records up to `upTo`. It never claims less than an earlier loss that is still unrepaired. */
+const boundedLoss = ({ loss }: Contents, upTo: Zxid): Loss =>
+  loss === undefined || loss.kind === 'Bounded' ? { kind: 'Bounded', upTo: Zxids.max(upTo, loss?.upTo ?? upTo) } : loss
+
+const isAppend = (write: DiskWrite): boolean => write.kind === 'persist' && write.durable.kind === 'Append'
+
+/** Returns the entries of the appends that precede any other kind of write. Only these can be reordered. */
+const leadingEntriesOf = ([first, ...rest]: readonly DiskWrite[]): readonly Entry<Transaction>[] =>
+  first?.kind === 'persist' && first.durable.kind === 'Append'
+    ? [...first.durable.entries, ...leadingEntriesOf(rest)]
+    : []
 
 /** Returns the size of a log range, and whether the log covers all of it. */
 const seek = (contents: Contents, range: LogRange): FoundLog => {

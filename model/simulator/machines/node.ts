@@ -18,7 +18,7 @@ import type { Loss } from '../command.js'
 import type { Recovered } from '../disks/contents.js'
 import type { DiskQueue } from '../disks/disk-queue.js'
 import * as DiskQueues from '../disks/disk-queue.js'
-import type { Disk, Tear } from '../disks/disk.js'
+import type { Damage, Disk, Tear } from '../disks/disk.js'
 import type { Observer } from '../observer.js'
 import type { Random } from '../random.js'
 import { showEvent } from '../reports/show.js'
@@ -46,10 +46,10 @@ export interface NodeHost {
   readonly checks: Checks
   /** An additional checker that observes the run. */
   readonly observer: Observer<Transaction> | undefined
-  /** Returns whether a quorum would remain without this server's disk. */
+  /** Returns whether the fault model lets this server lose acknowledged data (disk-loss.ts). */
   readonly canLoseDisk: (server: ServerId) => boolean
-  /** Called when the process acknowledges its durable writes, either to a leader or as the leader. */
-  readonly recordAck: (server: ServerId) => void
+  /** See `WorldOptions`. */
+  readonly isReckless: boolean
   /** Returns whether the learner is an impostor. Messages to impostors are discarded. */
   readonly isImpostor: (server: ServerId, learner: ServerId) => boolean
   /** Simulates a torn log write at the byte level, if codecs are enabled. */
@@ -80,6 +80,8 @@ export interface MachineNode {
    * fewer effects complete normally.
    */
   crashing: { readonly effect: number; readonly loss: Loss | undefined } | undefined
+  /** Damage that the next start will find. */
+  corruption: Damage | undefined
 }
 
 /** Creates a machine whose process has not started yet. */
@@ -104,7 +106,8 @@ export const makeNode = (id: ServerId, disk: Disk, clock: MachineClock, host: No
     persisted: (token) => pausing.whenAwake(() => receive(node, { kind: 'Persisted', token })),
     stop: (reason, loss) => stop(node, reason, loss),
   })
-  const node: MachineNode = { id, host, disk, clock, pausing, timers, queue, process: undefined, crashing: undefined }
+  const parts = { id, host, disk, clock, pausing, timers, queue }
+  const node: MachineNode = { ...parts, process: undefined, crashing: undefined, corruption: undefined }
   return node
 }
 
@@ -128,8 +131,6 @@ export const receive = (node: MachineNode, event: ServerEvent): void => {
   host.observer?.stepped(id, before.peer, peer, () => showEvent(event), database.lastProcessed)
   if (event.kind === 'Received') host.checks.received(id, event.packet)
   if (event.kind === 'Started') host.checks.recovered(id, step.effects)
-  // The leader sends itself no ACK: its own durable write counts as an acknowledgement (BCAST-4).
-  if (event.kind === 'Persisted' && before.peer.role.kind === 'Leading') host.recordAck(id)
   // Skip the remaining checks if the process has stopped in the middle of the step.
   if (!performAll(node, step.effects)) return
   host.checks.applied(id, step.server.database)
@@ -220,8 +221,6 @@ const sendLog = (node: MachineNode, { to, range }: EffectOf<'SendLog'>): void =>
 /** Shows an outgoing packet to the checkers. */
 const checkSend = ({ id, host }: MachineNode, { to, side, packet }: EffectOf<'Send'>): void => {
   host.checks.sending(id, packet)
-  // Acknowledged writes limit which disk faults may be injected later (disk-loss.ts).
-  if (packet.type === 'ACK' || packet.type === 'ACKEPOCH') host.recordAck(id)
   // The extra checker models only the core protocol between real servers.
   if (!isCorePacket(packet)) return
   const isToImpostor = side === 'learner' && host.isImpostor(id, to)
@@ -243,12 +242,16 @@ export const isCorePacket = (
   }
 }
 
-/** Cancels any pending crash. Then starts the process, unless it is running or its disk is damaged. */
+/** Cancels any pending crash. Then starts the process, unless it is running. */
 export const start = (node: MachineNode): void => {
   const { id, host, disk } = node
   node.crashing = undefined
   node.queue.crash = undefined
-  if (isUp(node) || disk.damage() !== undefined) return
+  if (isUp(node)) return
+  if (node.corruption !== undefined && host.canLoseDisk(id)) disk.damage(node.corruption)
+  node.corruption = undefined
+  if (host.isReckless) disk.concealLoss()
+  else disk.rewriteTail()
   const config = host.configAt(id, node.clock.startMs())
   node.process = { config, server: host.program.initial(config) }
   const { durable, database } = disk.recover()
@@ -262,6 +265,16 @@ export const start = (node: MachineNode): void => {
 /** Crashes the machine immediately. By default, a random prefix of the unsynced writes survives. */
 export const crash = (node: MachineNode, loss?: Loss): void => {
   stop(node, undefined, loss)
+  // A machine also loses its page cache if the process has already exited.
+  node.disk.losePower()
+}
+
+/** Restarts the machine without its last `lost` log records, or with an empty disk, if the fault model allows it. */
+export const replaceDisk = (node: MachineNode, lost: number | undefined): void => {
+  if (!node.host.canLoseDisk(node.id)) return
+  crash(node, 'all')
+  node.disk.damage(lost === undefined ? { kind: 'Wiped' } : { kind: 'Shortened', records: lost })
+  start(node)
 }
 
 /**
@@ -276,6 +289,7 @@ const stop = (node: MachineNode, reason: string | undefined, loss?: Loss): void 
   node.pausing.forget()
   DiskQueues.stop(node.queue)
   loseWrites(node, loss)
+  if (reason === undefined) node.disk.losePower()
   node.host.observer?.crashed(node.id)
   node.host.stopped(node.id, reason)
 }
@@ -301,10 +315,19 @@ export const pauseFor = (node: MachineNode, ms: number): void => {
   node.host.schedule(ms, node.pausing.resume)
 }
 
-/** Flips a bit in the log or snapshot, if the fault model allows this disk to be lost. */
-export const flip = ({ id, host, disk }: MachineNode, where: 'log' | 'snapshot'): void => {
-  if (host.canLoseDisk(id)) disk.flip(where)
+/** A flipped bit hits one of this many log records, counted from the end. */
+const FLIPPED_RECORDS = 8
+
+/** Flips a bit in the log or the newest snapshot, if the fault model allows this disk to be lost. */
+export const flip = (node: MachineNode, where: 'log' | 'snapshot'): void => {
+  const { id, host, disk } = node
+  if (!host.canLoseDisk(id)) return
+  if (where === 'log') node.corruption = { kind: 'CorruptLog', records: host.random.between(1, FLIPPED_RECORDS) }
+  else if (!disk.dropSnapshot()) node.corruption = { kind: 'CorruptSnapshots' }
 }
+
+/** Returns whether the disk is complete and holds no corruption that the next start would find. */
+export const isSound = ({ disk, corruption }: MachineNode): boolean => disk.isComplete() && corruption === undefined
 
 /** Ends any clock drift, timer stall, disk slowdown, disk error or pause. */
 export const repair = ({ clock, timers, queue, pausing }: MachineNode): void => {

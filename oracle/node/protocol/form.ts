@@ -54,6 +54,7 @@ export interface NodeDurableState {
   /** The zxid of the snapshot; `entries` follow it. */
   readonly base: Zxid
   readonly entries: readonly NodeEntry[]
+  /** False if the history may lack acknowledged transactions (ELEC-10). */
   readonly trusted: boolean
 }
 

@@ -19,7 +19,7 @@ import * as Zxids from '../../../src/core/zxid.js'
 export const seedsFrom = (first: number, count: number): readonly number[] =>
   Array.from({ length: count }, (_, index) => first + index)
 
-/** Faults that damage a disk. They are left out, so that no server has a reason to stop itself or to stay down. */
+/** Faults that damage a disk. They are left out, so that no server has a reason to stop itself or to lose data. */
 const DAMAGE: readonly FaultName[] = ['flip', 'ioError', 'full', 'olderDisk', 'emptyDisk']
 const isHarmless = isAllowed(faultNames.filter((fault) => !DAMAGE.includes(fault)))
 

@@ -1,9 +1,11 @@
 // Unit tests for the simulator's random number generator, clock, disk and network.
 import { describe, expect, it } from 'vitest'
 import { makeClock } from '../../../model/simulator/clock.js'
+import type { Damage } from '../../../model/simulator/disks/disk.js'
 import { makeDisk } from '../../../model/simulator/disks/disk.js'
 import * as Networks from '../../../model/simulator/network/network.js'
 import { makeRandom } from '../../../model/simulator/random.js'
+import type { Loss } from '../../../src/core/effect.js'
 import * as Sequences from '../../../src/core/sequence.js'
 import { show, zxid } from '../../../src/core/zxid.js'
 import { append, database, showEvent } from './fixtures.js'
@@ -106,34 +108,41 @@ describe('disk', () => {
     expect([show(disk.lastZxid()), zxids(disk).length, disk.has(zxid(2, 4))]).toEqual(['2:5', 0, true])
   })
 
-  it('reverts to any earlier state and then accepts new writes', () => {
+  it.each<readonly [Damage, string, Loss]>([
+    [{ kind: 'Shortened', records: 1 }, '1:2  epoch 4', { kind: 'Bounded', upTo: zxid(1, 2) }],
+    [{ kind: 'Shortened', records: 2 }, '0:0 1:1 epoch 4', { kind: 'Bounded', upTo: zxid(1, 1) }],
+    [{ kind: 'CorruptLog', records: 2 }, '0:0 1:1 epoch 4', { kind: 'Bounded', upTo: zxid(1, 3) }],
+    [{ kind: 'CorruptLog', records: 9 }, '0:0  epoch 4', { kind: 'Bounded', upTo: zxid(1, 3) }],
+    [{ kind: 'CorruptSnapshots' }, '0:0  epoch 4', { kind: 'Unknown' }],
+    [{ kind: 'Wiped' }, '0:0  epoch 0', { kind: 'Empty' }],
+  ])('keeps a prefix after %j, and reports the loss until it stores a currentEpoch', (damage, kept, loss) => {
     const disk = makeDisk(database(0, 0))
-    disk.write(append(1, 1, 2))
+    disk.write(append(1, 1, 2, 3))
     disk.write(epoch(2, 4))
     disk.write({ kind: 'save', snapshot: { zxid: zxid(1, 2), database: database(1, 2) } })
-    disk.write({ kind: 'persist', token: 3, durable: { kind: 'Truncate', zxid: zxid(1, 1) }, snapshot: undefined })
-    disk.write(append(4, 2, 3))
-    disk.sync(4)
-    // Only the first record of the last write survives the crash.
-    disk.crash(1)
-    disk.flip('log')
-    const seen = Array.from({ length: 6 }, (_, lost) => {
-      const copy = makeDisk(database(0, 0), undefined, disk.stored())
-      copy.revert(disk.stored().length - lost)
-      return `${show(copy.recover().durable.base)} ${zxids(copy).join(' ')} epoch ${copy.currentEpoch()}`
-    })
-    expect(seen).toEqual([
-      '0:0 1:1 1:2 epoch 4',
-      '0:0 1:1 epoch 4',
-      '1:2  epoch 4',
-      '0:0 1:1 1:2 epoch 4',
-      '0:0 1:1 1:2 epoch 0',
-      '0:0  epoch 0',
-    ])
-    disk.revert(1)
-    disk.write(append(5, 3))
+    disk.sync(3)
+    disk.damage(damage)
+    expect(`${show(disk.recover().durable.base)} ${zxids(disk).join(' ')} epoch ${disk.currentEpoch()}`).toBe(kept)
+    expect([disk.recover().durable.loss, disk.vouched().has(zxid(1, 3))]).toEqual([loss, true])
+    disk.write(epoch(3, 5))
     disk.sync(1)
-    expect([disk.damage(), zxids(disk).join(' '), disk.stored().length]).toEqual([undefined, '1:1 1:2 1:3', 2])
+    expect([disk.recover().durable.loss, disk.vouched().has(zxid(1, 3))]).toEqual([undefined, false])
+  })
+
+  it.each([
+    [false, ['1:1']],
+    [true, ['1:1', '1:2']],
+  ])('keeps the records of a failed fsync only until a power loss (rewritten: %s)', (isRewritten, kept) => {
+    const disk = makeDisk(database(0, 0))
+    disk.write(append(1, 1))
+    disk.sync(1)
+    disk.write(append(2, 2))
+    disk.failSync()
+    disk.crash(Infinity)
+    expect(zxids(disk)).toEqual(['1:1', '1:2'])
+    if (isRewritten) disk.rewriteTail()
+    disk.losePower()
+    expect(zxids(disk)).toEqual(kept)
   })
 })
 

@@ -85,15 +85,16 @@ describe('fault effects', () => {
     expect(world.fatals()[0]).toContain('ENOSPC')
   })
 
-  it('log corruption prevents a restart and affects at most a minority of the voters', () => {
+  it('log corruption affects at most a minority of the voters, which then recovers', () => {
     const world = after(settled, write, { kind: 'advance', ms: 500 })
     for (const server of world.servers) world.run({ kind: 'flip', server, where: 'log' })
     for (const server of world.servers) {
       world.run({ kind: 'crash', server })
       world.run({ kind: 'restart', server })
     }
+    expect(world.servers.map(world.isSound)).toEqual([false, true, true])
     world.run(settled)
-    expect(world.servers.map(world.isUp)).toEqual([false, true, true])
+    expect(world.servers.map(world.isSound)).toEqual([true, true, true])
     expect(leaderOf(world)).toBeDefined()
   })
 

@@ -161,12 +161,12 @@ describe('the disk loss policy', () => {
     expect(world.violation()).toBeUndefined()
   })
 
-  it('does not allow disk corruption', () => {
+  it('does not corrupt the disk of a voter', () => {
     const world = after(options, wait(2000), write, wait(500))
     for (const server of world.servers) world.run({ kind: 'flip', server, where: 'log' })
     for (const server of world.servers) world.run({ kind: 'crash', server, loss: 'scattered' })
     for (const server of world.servers) world.run({ kind: 'restart', server })
-    expect(world.servers.map(world.isUp)).toEqual([true, true, true, true, true])
+    expect(world.servers.map(world.isSound)).toEqual([true, true, true, false, false])
   })
 })
 

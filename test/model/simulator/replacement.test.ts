@@ -1,4 +1,4 @@
-// Restarts servers with stale or empty disks. ZAB stays safe if a voter that lost acknowledged data stops voting.
+// Restarts servers with damaged or empty disks (ELEC-10), and after a failed fsync (RECV-14).
 import { describe, expect, it } from 'vitest'
 import { drawCommands } from '../../../model/schedules/workloads/workloads.js'
 import type { Command } from '../../../model/simulator/command.js'
@@ -8,6 +8,7 @@ import { explain } from '../../../model/simulator/report.js'
 import { runSchedule } from '../../../model/simulator/schedule.js'
 import type { World } from '../../../model/simulator/world.js'
 import { makeWorld } from '../../../model/simulator/world.js'
+import { faults } from '../../../proofs/faults/catalogue.js'
 import { refinement } from '../../../proofs/refinement.js'
 
 const options: WorldOptions = { seed: 5, voters: 3, observers: 1, clients: 1, isRecorded: true }
@@ -33,39 +34,30 @@ describe('tolerated disk loss', () => {
     expect(world.violation()).toBeUndefined()
   })
 
-  it('a wiped voter rejoins as an observer and votes again after synchronizing in a later epoch', () => {
+  it.each([undefined, 1, 3])('a voter rejoins its leader and then helps to replace it (lost: %s)', (lost) => {
     const world = after()
-    const follower = followerOf(world)
-    world.run({ kind: 'replaceDisk', server: follower })
-    world.run(wait(5000))
-    expect(serviceOf(world, follower)).toBe('Observer')
+    const [follower, leader] = [followerOf(world), leaderOf(world)]
+    world.run({ kind: 'replaceDisk', server: follower, ...(lost === undefined ? {} : { lost }) })
     expect(world.isSound(follower)).toBe(false)
-    // The server is in sync, but it promised this epoch before losing its disk, so it remains an observer.
-    world.run({ kind: 'crash', server: follower })
-    world.run({ kind: 'restart', server: follower })
+    world.run(wait(3000))
+    expect([serviceOf(world, follower), world.isSound(follower)]).toEqual(['Follower', true])
+    world.run({ kind: 'crash', server: leader })
     world.run(wait(5000))
-    expect(serviceOf(world, follower)).toBe('Observer')
-    const leader = leaderOf(world)
-    for (const kind of ['crash', 'restart'] as const) world.run({ kind, server: leader })
-    world.run(wait(10_000))
-    for (const kind of ['crash', 'restart'] as const) world.run({ kind, server: follower })
-    world.run(wait(10_000))
-    expect(['Follower', 'Leader']).toContain(serviceOf(world, follower))
-    expect(world.isSound(follower)).toBe(true)
+    expect(leaderOf(world)).not.toBe(0)
     expect(world.violation()).toBeUndefined()
   })
 
-  it('a voter that loses only an unacknowledged record keeps its vote', () => {
-    const world = after()
-    const follower = followerOf(world)
-    for (const command of [{ kind: 'crash', server: follower, at: 'synced' } as const, write, wait(100)])
-      world.run(command)
-    expect(world.isUp(follower)).toBe(false)
-    world.run({ kind: 'replaceDisk', server: follower, lost: 1 })
-    expect(world.isSound(follower)).toBe(true)
-    world.run(wait(5000))
-    expect(['Follower', 'Leader']).toContain(serviceOf(world, follower))
-    expect(world.violation()).toBeUndefined()
+  it('a voter waits for the only server that still has its lost write', () => {
+    const world = after({ kind: 'crash', server: 1 }, wait(3000), write, wait(3000))
+    const written = world.commits().length
+    world.run({ kind: 'crash', server: 3 })
+    world.run({ kind: 'replaceDisk', server: 2, lost: 1 })
+    world.run({ kind: 'restart', server: 1 })
+    world.run(wait(10_000))
+    expect([leaderOf(world), world.commits().length]).toEqual([0, written])
+    world.run({ kind: 'restart', server: 3 })
+    world.run(wait(10_000))
+    expect([leaderOf(world), world.isSound(2), world.violation()]).toEqual([3, true, undefined])
   })
 
   it('the simulator refuses to wipe two of three voters', () => {
@@ -96,8 +88,8 @@ describe('tolerated disk loss', () => {
   })
 })
 
-describe('voting after disk loss', () => {
-  /** Runs schedules in which voters keep voting after disk loss. Returns the violated clauses. */
+describe('a recovery that conceals disk loss', () => {
+  /** Runs schedules in which recovery reports no loss. Returns the violated clauses. */
   const found = (schedules: number): readonly string[] => {
     const random = makeRandom(1)
     return Array.from({ length: schedules }).flatMap(() => {
@@ -114,6 +106,48 @@ describe('voting after disk loss', () => {
   }
 
   it('causes two leaders in one epoch and the loss of committed transactions', () => {
-    expect(found(120)).toEqual(expect.arrayContaining(['LEADERSHIP', 'COMMITTED-DURABLE']))
+    expect(found(30)).toEqual(expect.arrayContaining(['LEADERSHIP', 'PRIMARY-INTEGRITY']))
+  })
+})
+
+describe('a failed fsync', () => {
+  /** Server 2 acknowledges a record that it has recovered from the page cache. It then loses power, and leads. */
+  const commands: readonly Command[] = [
+    ...[wait(3000), { kind: 'move', client: 0, server: 3 } as const, write, wait(500)],
+    { kind: 'crash', server: 1 },
+    { kind: 'failDisk', server: 2, error: 'EIO' },
+    ...[write, wait(100), { kind: 'restart', server: 2 } as const, wait(3000)],
+    ...[2, 3].map((server) => ({ kind: 'crash', server }) as const),
+    ...[1, 2].map((server) => ({ kind: 'restart', server }) as const),
+    wait(3000),
+  ]
+
+  it.each([
+    ['is harmless if recovery rewrites the cached records', false, undefined],
+    ['loses a committed write if recovery trusts the cache', true, 'PRIMARY-INTEGRITY'],
+  ])('%s', (_, isReckless, clause) => {
+    const { world, violation } = runSchedule({ ...options, isReckless }, commands)
+    expect([world.fatals().length, violation?.clause]).toEqual([1, clause])
+  })
+})
+
+describe('the fuzzer', () => {
+  it.each([
+    ['incomplete server supports any candidate', /^(PRIMARY-INTEGRITY|COMMITTED-DURABLE)$/],
+    ['incomplete server does not wait for enough reports', /^(PRIMARY-INTEGRITY|COMMITTED-DURABLE)$/],
+    ['incomplete server never becomes complete', /^LIVE-1$/],
+  ] as const)('detects the fault "%s", and accepts the same schedule without it', (name, clause) => {
+    const { rules, program } = faults[name]
+    const scheduleOf = (seed: number): readonly [WorldOptions, readonly Command[]] => {
+      const world: WorldOptions = { seed, voters: 3, observers: 0, clients: 2 }
+      return [world, drawCommands(world, 'lostDisks')]
+    }
+    const violationAt = (seed: number): string | undefined => {
+      const [world, commands] = scheduleOf(seed)
+      return runSchedule({ ...world, rules }, commands, program).violation?.clause
+    }
+    const seed = Array.from({ length: 40 }, (_, index) => index).find((each) => violationAt(each) !== undefined) ?? 0
+    expect(violationAt(seed)).toMatch(clause)
+    expect(runSchedule(...scheduleOf(seed)).violation).toBeUndefined()
   })
 })

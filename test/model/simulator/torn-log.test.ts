@@ -75,8 +75,8 @@ describe('disk corruption', () => {
     disk.sync(3)
     disk.write(append(3, 3))
     disk.write(append(4, 4))
-    expect([disk.damage(), disk.scatter()]).toEqual([undefined, true])
-    expect(disk.damage()).toBeDefined()
+    expect([disk.isComplete(), disk.scatter()]).toEqual([true, true])
+    expect(disk.recover().durable.loss).toEqual({ kind: 'Bounded', upTo: entry(1, 4).zxid })
   })
 
   it('in a snapshot is recoverable only if an older snapshot exists', () => {
@@ -84,10 +84,8 @@ describe('disk corruption', () => {
     disk.write(append(1, 1, 2))
     disk.write({ kind: 'save', snapshot: { zxid: entry(1, 2).zxid, database: database(1, 2) } })
     disk.sync(2)
-    disk.flip('snapshot')
-    expect(disk.damage()).toBeUndefined()
+    expect(disk.dropSnapshot()).toBe(true)
     expect(Sequences.toArray(disk.recover().durable.entries)).toHaveLength(2)
-    disk.flip('snapshot')
-    expect(disk.damage()).toContain('snapshot')
+    expect(disk.dropSnapshot()).toBe(false)
   })
 })

@@ -67,7 +67,7 @@ const SYN = 0x02
 const connectionOf = (record: Uint8Array | undefined): string => [...endsOf(record)].sort().join(' ')
 
 describe('a damaged capture', () => {
-  const { name, records } = captureRun({}, 1)
+  const { name, records } = captureRun({}, 20)
   const check = (some: readonly Uint8Array[]): Promise<Verdict> => checkCaptures([{ name, chunks: () => some }])
 
   it('is not accepted if a record is missing in the middle of a connection', async () => {
@@ -121,7 +121,7 @@ describe('a damaged capture', () => {
       kind: 'Inconclusive',
       reasons: [messageWith('10.0.0.3:2891', '--config'), messageWith('--config')],
     })
-    const configuration = ensembleOf(worldOf({}, 1))
+    const configuration = ensembleOf(worldOf({}, 20))
     const late = new StartingPointSearch()
     late.trackOlderConnection(true)
     expect(await checkCaptures(rest, { configuration })).toMatchObject({

@@ -107,7 +107,6 @@ const record = (program: Program, text: string): CaptureRecording => {
       written: () => undefined,
       synced: () => undefined,
       crashed: close,
-      replaced: () => undefined,
     }),
   }
 }

@@ -68,7 +68,6 @@ const makeRecorder = (
           recording.events.push({ kind: 'Stored', server: id, write })
         },
         crashed: () => undefined,
-        replaced: () => undefined,
       }
     },
   }

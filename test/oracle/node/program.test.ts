@@ -4,6 +4,7 @@ import { drawCommands } from '../../../model/schedules/workloads/workloads.js'
 import { makeReference } from '../../../oracle/node/reference.js'
 import type { LineHandler } from '../../../oracle/node/reference.js'
 import { nodeProgram } from '../../../oracle/node/program.js'
+import { rewriteEvents } from '../../../proofs/faults/fault.js'
 import { refinement } from '../../../proofs/refinement.js'
 import type { WorldOptions } from '../../../model/simulator/options.js'
 import { canSyncFromLog } from '../../../model/simulator/options.js'
@@ -22,6 +23,13 @@ const inProcess = (): ((server: ServerId, line: string) => ReturnType<LineHandle
   }
 }
 
+/** The protocol does not describe a loss, so a node has to treat every loss as one of unknown size. */
+const direct = rewriteEvents((event) =>
+  event.kind === 'Started' && event.durable.loss !== undefined
+    ? { ...event, durable: { ...event.durable, loss: { kind: 'Unknown' } } }
+    : event,
+)
+
 describe('the reference core, driven through the protocol for external programs', () => {
   it('passes all checks and behaves as it does when called directly', () => {
     const program = nodeProgram(inProcess(), () => true)
@@ -39,7 +47,7 @@ describe('the reference core, driven through the protocol for external programs'
       const commands = drawCommands(options)
       const node = runSchedule({ ...options, observe: refinement({}) }, commands, program)
       expect(node.violation, `seed ${seed}`).toBeUndefined()
-      expect(node.world.fingerprint(), `seed ${seed}`).toBe(runSchedule(options, commands).world.fingerprint())
+      expect(node.world.fingerprint(), `seed ${seed}`).toBe(runSchedule(options, commands, direct).world.fingerprint())
     }
   })
 })

@@ -129,14 +129,12 @@ describe('the protocol checker', () => {
   })
 
   it('rejects a premature COMMIT and names the violated clauses', () => {
-    const at = recording.events.findIndex(({ detail }) => detail.kind === 'Sent' && detail.message.type === 'COMMIT')
     const late = recording.events.findLastIndex(
       ({ detail }) => detail.kind === 'Sent' && detail.message.type === 'PROPOSAL',
     )
-    const [commit, proposal] = [recording.events[at]?.detail, recording.events[late]?.detail]
-    if (commit?.kind !== 'Sent' || proposal?.kind !== 'Sent' || !('entry' in proposal.message))
-      throw new Error('no writes')
-    const early: EventDetail = { ...commit, message: { type: 'COMMIT', zxid: proposal.message.entry.zxid } }
+    const proposal = recording.events[late]?.detail
+    if (proposal?.kind !== 'Sent' || !('entry' in proposal.message)) throw new Error('no writes')
+    const early: EventDetail = { ...proposal, message: { type: 'COMMIT', zxid: proposal.message.entry.zxid } }
     const events = recording.events.toSpliced(late + 1, 0, {
       place: { source: 'run', unit: 'event', position: 0 },
       detail: early,

@@ -5,12 +5,14 @@ import { checkProtocol } from '../../../oracle/protocol/checker.js'
 import type { Variation } from '../../../proofs/museum/bug.js'
 import { worldOf } from '../../../proofs/museum/variation-world.js'
 import type { Command } from '../../../model/simulator/command.js'
+import { faultOf } from '../../../model/simulator/faults.js'
 import { runSchedule } from '../../../model/simulator/schedule.js'
 import type { Recording } from './simulated.js'
 import { onTheWire, makeRecorder } from './simulated.js'
 
-/** Returns false for disk replacements and impostors, which traces cannot represent. */
-export const isTraceable = ({ kind }: Command): boolean => !['replaceDisk', 'impostor'].includes(kind)
+/** Returns false for disk damage and impostors, which traces cannot represent. */
+export const isTraceable = (command: Command): boolean =>
+  !['olderDisk', 'emptyDisk', 'flip', 'scatteredWrites', 'impostor'].includes(faultOf(command) ?? '')
 
 /** Records one run. The simulator's checks are disabled, so the run continues after a violation. */
 export const run = (variation: Variation, seed: number): Recording => {

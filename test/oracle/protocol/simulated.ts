@@ -80,7 +80,6 @@ export const makeRecorder = (
       crashed: (server) => {
         record({ kind: 'Stopped', server })
       },
-      replaced: () => undefined,
     }
   }
   return { recording, observe, program: instrumented }

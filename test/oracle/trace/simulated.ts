@@ -125,8 +125,6 @@ const makeRecorder = ({ initial, step }: Program): Recorder => {
       crashed: () => {
         pending = undefined
       },
-      // Traces cannot represent a disk replacement.
-      replaced: (server) => note(server, { event: 'gap' }),
     }),
     events: () => {
       settle()

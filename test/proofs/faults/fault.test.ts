@@ -76,6 +76,7 @@ describe('the catalogue', () => {
     'proofs/museum/synthetic-bugs.ts',
     'proofs/museum/exploration-targets.ts',
     'test/core/reconfiguring.test.ts',
+    'test/model/simulator/replacement.test.ts',
     'test/proofs/exploration/core-faults.test.ts',
     'test/proofs/exploration/reconfiguration.test.ts',
     'test/proofs/local/faults.test.ts',

@@ -51,14 +51,4 @@ describe('quorumsOf', () => {
     expect(universe.nodeOf(7)).toBe(3)
     expect(universe.takeGrowth()).toContainEqual({ kind: 'Element', sort: 'node', id: 3 })
   })
-
-  it('models a server with a replaced disk as a new node, but quorums keep the old node of a voter', () => {
-    const universe = makeUniverse([1, 2, 3, 4], majority(1, 2, 3))
-    universe.renew(4)
-    universe.renew(3)
-    const [quorum] = universe.quorumsOf([majority(3), majority(4)])
-    const has = (node: number): boolean => holds(universe.structure, member.symbol, [node, quorum?.id ?? -1])
-    expect([2, 3, 4, 5].map(has)).toEqual([true, false, true, false])
-    expect([universe.nodeOf(4), universe.nodeOf(3)]).toEqual([4, 5])
-  })
 })

@@ -1,19 +1,19 @@
 // Tests that the refinement checker accepts safe disk replacements and rejects unsafe ones.
 import { describe, expect, it } from 'vitest'
-import type { Observe } from '../../../model/simulator/observer.js'
 import type { Command } from '../../../model/simulator/command.js'
 import type { WorldOptions } from '../../../model/simulator/options.js'
 import type { World } from '../../../model/simulator/world.js'
 import { makeWorld } from '../../../model/simulator/world.js'
-import { refinement } from '../../../proofs/refinement.js'
+import { refinement, UNEXPLAINED_LOSS } from '../../../proofs/refinement.js'
 import { mentioning } from '../../support/messages.js'
 
 const OBSERVER = 4
 const wait = (ms: number): Command => ({ kind: 'advance', ms })
 const write: Command = { kind: 'request', client: 0, action: { op: 'createSequential', path: '/a', value: 1 } }
 
-/** Returns an ensemble that has committed one write. The flag lets voters keep their votes after a disk replacement. */
-const ensemble = (isReckless: boolean, observe: Observe<unknown> = refinement()): World => {
+/** Returns an ensemble that has committed one write. The flag makes recovery conceal a loss. */
+const ensemble = (isReckless: boolean, counted: string[] = []): World => {
+  const observe = refinement({ count: (what) => counted.push(what) })
   const options: WorldOptions = { seed: 5, voters: 3, observers: 1, clients: 1, isReckless, observe }
   const world = makeWorld(options)
   for (const command of [wait(3000), write, wait(500)]) world.run(command)
@@ -39,41 +39,14 @@ describe('an unsafe disk replacement', () => {
     const world = ensemble(true)
     expect(violationOf(world, { kind: 'replaceDisk', server: followerOf(world) })).toMatch(/^crash: /)
   })
-
-  it('is rejected at startup even if the voter loses only its promised epoch', () => {
-    // Crash the leader, then wait until a follower has promised the next epoch but not adopted it.
-    const world = ensemble(true)
-    const leader = world.servers.find((id) => world.stateOf(id)?.service.kind === 'Leader') ?? 0
-    world.run({ kind: 'crash', server: leader })
-    const promised = (): number | undefined =>
-      [1, 2, 3].find((id) => {
-        const peer = world.stateOf(id)?.peer
-        return peer !== undefined && peer.acceptedEpoch > 1 && peer.currentEpoch === 1 && peer.role.kind === 'Following'
-      })
-    for (let count = 0; count < 3000 && promised() === undefined; count += 1) world.run(wait(1))
-    world.run(wait(3))
-    const voter = promised() ?? 0
-    expect(violationOf(world, { kind: 'replaceDisk', server: voter, lost: 1 })).toMatch(
-      mentioning(/^epochs: /, 'acceptedEpoch 1', 'currentEpoch 1', 2),
-    )
-  })
-
-  it('is rejected if a voter resumes voting before it has caught up', () => {
-    /** Reports the server to the checker as a voter, although the simulator restarts it as an observer. */
-    const earlyVote: Observe<unknown> = (host) => {
-      const checker = refinement()(host)
-      return { ...checker, replaced: (server, durable) => checker.replaced(server, durable, 'member') }
-    }
-    const world = ensemble(false, earlyVote)
-    expect(violationOf(world, { kind: 'replaceDisk', server: followerOf(world) })).toMatch(/^crash: /)
-  })
 })
 
 describe('a safe disk replacement', () => {
   it.each([undefined, 1, 2])(
-    'is accepted for an observer, and for a voter that restarts as an observer (lost writes: %s)',
+    'is accepted for an observer, and for a voter that reports its loss (lost writes: %s)',
     (lost) => {
-      const world = ensemble(false)
+      const counted: string[] = []
+      const world = ensemble(false, counted)
       const follower = followerOf(world)
       const replace = (server: number): Command => ({
         kind: 'replaceDisk',
@@ -90,7 +63,29 @@ describe('a safe disk replacement', () => {
         wait(3000),
       ]
       expect(violationOf(world, ...commands)).toBeUndefined()
-      expect(world.stateOf(follower)?.service.kind).toBe('Observer')
+      expect(world.stateOf(follower)?.service.kind).toBe('Follower')
+      expect(counted).not.toContain(UNEXPLAINED_LOSS)
     },
   )
+
+  it('ends the check without a violation if a voter loses an acknowledged entry that never commits', () => {
+    const counted: string[] = []
+    const world = ensemble(false, counted)
+    const commands: readonly Command[] = [
+      // Only server 2 stores the write. Leader 3 never syncs it.
+      ...[{ kind: 'move', client: 0, server: 3 } as const, wait(500)],
+      { kind: 'crash', server: 1 },
+      { kind: 'slowDisk', server: 3, factor: 1000 },
+      ...[write, wait(100)],
+      { kind: 'crash', server: 3, loss: 'all' },
+      { kind: 'replaceDisk', server: 2, lost: 1 },
+      // The promise of server 2 completes discovery, because the disk of server 1 is slow.
+      { kind: 'repair', server: 3 },
+      { kind: 'slowDisk', server: 1, factor: 1000 },
+      ...[1, 3].map((server) => ({ kind: 'restart', server }) as const),
+      wait(5000),
+    ]
+    expect(violationOf(world, ...commands)).toBeUndefined()
+    expect(counted.at(-1)).toBe(UNEXPLAINED_LOSS)
+  })
 })
