@@ -82,13 +82,14 @@ export const requirementOf = ({ premises }: Rules, peer: Voter, incomplete: Inco
   const reportOf = (id: ServerId): Vote | undefined => (id === peer.self ? own : incomplete.reports.get(id))
   const voters = allVoters(peer)
   const votes = voters.flatMap((id) => reportOf(id) ?? [])
-  // ELEC-10.2: every quorum contains a complete voter that has reported, so its report covers the quorum's commits.
+  // ELEC-10.2: a silent voter may be a leader that still counts an acknowledgement from before the loss.
+  const unreported = voters.filter((id) => reportOf(id) === undefined)
+  if (!premises['ELEC-10.allReported'](unreported)) return { kind: 'Unreported', voters: unreported }
+  // If every quorum contains a complete voter, that voter's report covers the quorum's commits.
   const isUncertain = (id: ServerId): boolean => !isComplete(reportOf(id) ?? own)
   if (premises['ELEC-10.intersects'](quorumSystems(peer), isUncertain))
     return { kind: 'Known', best: votes.reduce(max(Votes.Ord), own) }
   // ELEC-10.3: a quorum may have lost the same transactions. Compare all that is left with the evidence of the loss.
-  const unreported = voters.filter((id) => reportOf(id) === undefined)
-  if (!premises['ELEC-10.allReported'](unreported)) return { kind: 'Unreported', voters: unreported }
   const best = votes.reduce((one, other) => (isMoreRecent(other, one) ? other : one), own)
   return { kind: isLossCovered(premises, peer, incomplete, best, votes) ? 'Known' : 'Unmet', best }
 }

@@ -10,6 +10,7 @@ import type { World } from '../../../model/simulator/world.js'
 import { makeWorld } from '../../../model/simulator/world.js'
 import { faults } from '../../../proofs/faults/catalogue.js'
 import { refinement } from '../../../proofs/refinement.js'
+import { rules } from '../../../src/core/rules.js'
 
 const options: WorldOptions = { seed: 5, voters: 3, observers: 1, clients: 1, isRecorded: true }
 const OBSERVER = 4
@@ -110,6 +111,35 @@ describe('a recovery that conceals disk loss', () => {
   })
 })
 
+describe('a leader that still counts a lost acknowledgement', () => {
+  const cut = (from: number, to: number): Command => ({ kind: 'cut', from, to })
+  const commands: readonly Command[] = [
+    ...[wait(3000), { kind: 'move', client: 0, server: 5 } as const, write, wait(500)],
+    // Only server 1 acknowledges the write. It then loses the write, and leader 5 does not notice.
+    ...[2, 3].map((to) => ({ kind: 'cut', from: 5, to, port: 'quorum' }) as const),
+    { kind: 'crash', server: 4 },
+    ...[write, wait(50), cut(1, 5), cut(5, 1)],
+    { kind: 'replaceDisk', server: 1, lost: 1 },
+    // Server 4 reports a history without the write. It then joins the leader, which commits the write.
+    { kind: 'restart', server: 4 },
+    ...[wait(20), cut(4, 1), wait(500)],
+    { kind: 'partition', group: [4, 5] },
+    wait(5000),
+  ]
+
+  it.each([
+    ['keeps the incomplete server from electing another leader', rules, undefined],
+    [
+      'loses the write if the incomplete server does not wait for its report',
+      faults['incomplete server does not wait for enough reports'].rules,
+      'PRIMARY-INTEGRITY',
+    ],
+  ])('%s', (_, changed, clause) => {
+    const world: WorldOptions = { seed: 5, voters: 5, observers: 0, clients: 1, rules: changed }
+    expect(runSchedule(world, commands).violation?.clause).toBe(clause)
+  })
+})
+
 describe('a failed fsync', () => {
   /** Server 2 acknowledges a record that it has recovered from the page cache. It then loses power, and leads. */
   const commands: readonly Command[] = [
@@ -137,14 +167,14 @@ describe('the fuzzer', () => {
     ['incomplete server does not wait for enough reports', /^(PRIMARY-INTEGRITY|COMMITTED-DURABLE)$/],
     ['incomplete server never becomes complete', /^LIVE-1$/],
   ] as const)('detects the fault "%s", and accepts the same schedule without it', (name, clause) => {
-    const { rules, program } = faults[name]
+    const fault = faults[name]
     const scheduleOf = (seed: number): readonly [WorldOptions, readonly Command[]] => {
       const world: WorldOptions = { seed, voters: 3, observers: 0, clients: 2 }
       return [world, drawCommands(world, 'lostDisks')]
     }
     const violationAt = (seed: number): string | undefined => {
       const [world, commands] = scheduleOf(seed)
-      return runSchedule({ ...world, rules }, commands, program).violation?.clause
+      return runSchedule({ ...world, rules: fault.rules }, commands, fault.program).violation?.clause
     }
     const seed = Array.from({ length: 40 }, (_, index) => index).find((each) => violationAt(each) !== undefined) ?? 0
     expect(violationAt(seed)).toMatch(clause)
