@@ -38,6 +38,9 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     damaged(rules, '1:2')
       .receivesVote(2, vote(2, '1:1', 1))
       .receivesVote(3, vote(3, '1:2', 1)).clauses,
+  'the only other voter of an empty server is complete': (rules) =>
+    new Server(1, { rules, voters: [1, 2], disk: { loss: { kind: 'Empty' } } }).receivesVote(2, vote(2, '1:1', 1))
+      .clauses,
   'an incomplete history covers the loss of a damaged server': (rules) =>
     damaged(rules, '1:2')
       .receivesVote(2, vote(2, '1:1', 1))

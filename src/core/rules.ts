@@ -48,11 +48,13 @@ export const premises = {
   'ELEC-9.voters': (senderVotes: boolean, candidateVotes: boolean): boolean => senderVotes && candidateVotes,
   /** The candidate does not report an unexpectedly empty data directory. */
   'ELEC-10.trusted': (offered: Zxid): boolean => !Zxids.equals(offered, Zxids.UNTRUSTED),
-  /** The voters that are incomplete or have not reported form no quorum. */
-  'ELEC-10.intersects': (systems: readonly QuorumSystem[], isUncertain: (server: ServerId) => boolean): boolean =>
-    !systems.some((system) => isQuorum(system, isUncertain)),
+  /** The voters that report a complete history form a quorum. */
+  'ELEC-10.completeQuorum': isQuorumOfEach,
   /** Every voter has reported. */
   'ELEC-10.allReported': (unreported: readonly ServerId[]): boolean => unreported.length === 0,
+  /** Every quorum contains a complete voter. */
+  'ELEC-10.intersects': (systems: readonly QuorumSystem[], isComplete: (server: ServerId) => boolean): boolean =>
+    !systems.some((system) => isQuorum(system, (server) => !isComplete(server))),
   /** The most recent history reaches the last zxid that this server is known to have had. */
   'ELEC-10.reaches': (best: Zxid, lost: Zxid): boolean => !Zxids.isBefore(best, lost),
   /** The candidate's history is at least as recent as the one that the reports require. */

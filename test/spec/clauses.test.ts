@@ -37,7 +37,7 @@ describe('clauses', () => {
       DISC: 12,
       SYNC: 15,
       BCAST: 9,
-      RECV: 14,
+      RECV: 15,
       SM: 5,
       OBS: 4,
       FWD: 5,

@@ -58,6 +58,9 @@ export const recordReport = <T>(
   if (incomplete === undefined) return peer
   // An established leader reports its new epoch, which is above 0 and above the epoch in the votes that elected it.
   const isCurrent = state === 'LOOKING' || vote.peerEpoch === 0 || Votes.Ord.equals(vote, proposal)
+  const before = incomplete.reports.get(from)
+  // An incomplete voter does not become complete by voting for a complete candidate.
+  if (isCurrent && before !== undefined && !isComplete(before) && isComplete(vote) && vote.leader !== from) return peer
   const others = [...incomplete.reports].filter(([id]) => id !== from)
   const reports = new Map(isCurrent && vote.leader !== NO_SERVER ? [...others, [from, vote]] : others)
   return { ...peer, incomplete: { ...incomplete, reports } }
@@ -69,6 +72,8 @@ export const withoutReports = <T>(peer: Peer<T>): Peer<T> =>
 
 /** What the reports tell an incomplete server about the history that a leader needs. */
 export type Requirement =
+  /** The complete voters are a quorum. Their promises decide, and `best` only speeds up the election. */
+  | { readonly kind: 'Delegated'; readonly best: Vote }
   /** Any history that is at least as recent as `best` contains what this server has lost. */
   | { readonly kind: 'Known'; readonly best: Vote }
   /** These voters have not reported, and may hold the only copy of a committed transaction. */
@@ -82,14 +87,16 @@ export const requirementOf = ({ premises }: Rules, peer: Voter, incomplete: Inco
   const reportOf = (id: ServerId): Vote | undefined => (id === peer.self ? own : incomplete.reports.get(id))
   const voters = allVoters(peer)
   const votes = voters.flatMap((id) => reportOf(id) ?? [])
-  // ELEC-10.2: a silent voter may be a leader that still counts an acknowledgement from before the loss.
+  const isIntact = (id: ServerId): boolean => isComplete(reportOf(id) ?? own)
+  const bestComplete = votes.reduce(max(Votes.Ord), own)
+  // ELEC-10.2
+  if (premises['ELEC-10.completeQuorum'](quorumSystems(peer), isIntact))
+    return { kind: 'Delegated', best: bestComplete }
+  // ELEC-10.3: a silent voter may have the last copy of a transaction, or still count a lost acknowledgement.
   const unreported = voters.filter((id) => reportOf(id) === undefined)
   if (!premises['ELEC-10.allReported'](unreported)) return { kind: 'Unreported', voters: unreported }
-  // If every quorum contains a complete voter, that voter's report covers the quorum's commits.
-  const isUncertain = (id: ServerId): boolean => !isComplete(reportOf(id) ?? own)
-  if (premises['ELEC-10.intersects'](quorumSystems(peer), isUncertain))
-    return { kind: 'Known', best: votes.reduce(max(Votes.Ord), own) }
-  // ELEC-10.3: a quorum may have lost the same transactions. Compare all that is left with the evidence of the loss.
+  if (premises['ELEC-10.intersects'](quorumSystems(peer), isIntact)) return { kind: 'Known', best: bestComplete }
+  // A quorum may have lost the same transactions. Compare all that is left with the evidence of the loss.
   const best = votes.reduce((one, other) => (isMoreRecent(other, one) ? other : one), own)
   return { kind: isLossCovered(premises, peer, incomplete, best, votes) ? 'Known' : 'Unmet', best }
 }
@@ -119,15 +126,22 @@ const isLossCovered = (
   }
 }
 
-/** Returns whether this server may help to elect the vote's candidate. A complete server always may. */
-export const canSupport = (rules: Rules, peer: Voter, vote: Vote): boolean => {
+/** Returns whether the reports allow this server to vote for the candidate, and have one of the given outcomes. */
+const isAcceptable = (rules: Rules, peer: Voter, vote: Vote, kinds: readonly Requirement['kind'][]): boolean => {
   if (peer.incomplete === undefined) return true
   // Another voter may still vote for the history that this server had before the loss.
   if (vote.leader === peer.self && !Votes.Ord.equals(vote, voteForSelf(peer))) return false
   const requirement = requirementOf(rules, peer, peer.incomplete)
-  return requirement.kind === 'Known' && rules.premises['ELEC-10.recent'](summaryOf(vote), summaryOf(requirement.best))
+  return (
+    requirement.kind !== 'Unreported' &&
+    kinds.includes(requirement.kind) &&
+    rules.premises['ELEC-10.recent'](summaryOf(vote), summaryOf(requirement.best))
+  )
 }
+
+/** Returns whether this server may count toward the quorum of the vote's candidate. A complete server always may. */
+export const canSupport = (rules: Rules, peer: Voter, vote: Vote): boolean => isAcceptable(rules, peer, vote, ['Known'])
 
 /** Returns whether this server may adopt the vote or decide for it. A non-voter always may, as its vote never counts. */
 export const canVoteFor = (rules: Rules, peer: Voter, vote: Vote): boolean =>
-  canSupport(rules, peer, vote) || !isVotingMember(peer, peer.self)
+  isAcceptable(rules, peer, vote, ['Known', 'Delegated']) || !isVotingMember(peer, peer.self)

@@ -128,7 +128,7 @@ export const promiseEpoch = <T>(
   })
 
 /**
- * Returns the effect that sends ACKEPOCH. An incomplete server that could not vote for this leader reports UNTRUSTED.
+ * Returns the effect that sends ACKEPOCH. An incomplete server that cannot support this leader reports UNTRUSTED.
  * The leader then does not count its promise, and sends it a snapshot (ELEC-10.4).
  */
 const ackEpoch = <T>(rules: Rules, peer: LearnerPeer<T>, currentEpoch: Epoch): Effect<T> =>

@@ -17,6 +17,7 @@ export const describeIncomplete = (dataDir: string, peer: Peer<unknown>): string
   const command = `touch ${dataDir}/initialize`
   const loss = showLoss(peer, incomplete)
   switch (requirement.kind) {
+    case 'Delegated':
     case 'Known':
       return undefined
     case 'Unreported':

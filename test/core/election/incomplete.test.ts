@@ -84,26 +84,32 @@ describe('ELEC-10.1: votes and reports', () => {
     expect(server.peer.incomplete?.reports.get(2)).toEqual(isKept ? latest : undefined)
   })
 
+  it('keeps a voter incomplete until it votes for itself as a complete server', () => {
+    const server = informed(unknown(), [vote(2), vote(3)]).receivesVote(2, vote(3, '1:1', 1))
+    expect(server.peer.incomplete?.reports.get(2)).toEqual(vote(2))
+    expect(server.receivesVote(2, vote(2, '1:2', 1)).peer.incomplete?.reports.get(2)).toEqual(vote(2, '1:2', 1))
+  })
+
   it('discards the reports when it starts a new election', () => {
     const server = informed(empty, [vote(3, '1:1', 1), vote(3, '1:1', 1)]).fires('phase.limit')
     expect([server.role, requirement(server)]).toEqual(['Looking', { kind: 'Unreported', voters: [2, 3] }])
   })
 })
 
-describe('ELEC-10.2: every quorum contains a complete report', () => {
+describe('ELEC-10.2: the complete voters are a quorum', () => {
   const [lagging, recent] = [vote(3, '1:1', 1), vote(2, '1:2', 1)]
 
-  it.each([empty, unknown(), damaged('9:9')])('supports the most recent report after the loss $loss.kind', (disk) => {
+  it.each([empty, unknown(), damaged('9:9')])('votes for the most recent report after the loss $loss.kind', (disk) => {
     const server = new Server(1, { disk }).receivesVote(2, recent)
     expect([requirement(server), proposalOf(server)?.leader]).toEqual([{ kind: 'Unreported', voters: [3] }, 1])
     server.receivesVote(3, lagging)
-    expect([requirement(server), decide(server)]).toEqual([{ kind: 'Known', best: recent }, 2])
+    expect([requirement(server), decide(server)]).toEqual([{ kind: 'Delegated', best: recent }, 2])
   })
 
   it.each([
     [2, 1],
     [3, 2],
-    [4, 2],
+    [4, 3],
     [5, 3],
   ])('in an ensemble of %i, needs %i complete reports', (count, needed) => {
     const leaderAfter = (reports: number): number | undefined =>
@@ -230,8 +236,13 @@ describe('ELEC-10.4: ACKEPOCH', () => {
   const promise = (server: Server) => server.connects(3, 'leader').receives(3, 'leader', leaderInfo(2)).syncs().effects
 
   it('reports epoch 0 and the verified zxid to a leader that it supports', () => {
-    const server = informed(disk, [vote(3, '1:2', 1), vote(3, '1:2', 1)])
+    const server = informed(disk, [vote(2), vote(3, '1:2', 1)]).receivesVote(2, vote(3, '1:2', 1))
     expect(promise(server)).toMatchObject([{ message: ackEpoch(0, '1:1') }])
+  })
+
+  it('reports zxid −1 to a leader that it has elected together with a complete quorum', () => {
+    const server = informed(disk, [vote(3, '1:2', 1), vote(3, '1:2', 1)])
+    expect(promise(server)).toMatchObject([{ message: { type: 'ACKEPOCH', lastZxid: Zxids.UNTRUSTED } }])
   })
 
   it('reports zxid −1 to a leader that other voters have elected', () => {

@@ -60,13 +60,16 @@ describe('exhaustive search with one bad disk', () => {
   it.each([
     ['a follower is damaged or wiped', follower, 43_470],
     ['the leader is damaged or wiped', leader, 9389],
-    ['the leader is wiped and all servers vote again', wipedLeader, 330_666],
+    ['the leader is wiped and all servers vote again', wipedLeader, 316_576],
   ])('loses no delivered transaction if %s', (_, setting, states) => {
     expect(run(setting)).toMatchObject({ verdict: 'Held', states })
   })
 
-  it.each(['ELEC-10.intersects', 'ELEC-10.allReported'])('finds a lost transaction if %s always holds', (premise) => {
-    const { counterexample } = run(follower, { ...rules, premises: { ...rules.premises, [premise]: () => true } })
+  it('finds a lost transaction if an incomplete server does not wait for all reports', () => {
+    const { counterexample } = run(follower, {
+      ...rules,
+      premises: { ...rules.premises, 'ELEC-10.allReported': () => true },
+    })
     expect(counterexample?.violation.id).toBe('lost transaction')
   })
 

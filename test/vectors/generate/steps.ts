@@ -93,7 +93,7 @@ const entryOf = (epoch: number, counter: number) => ({
 const voteFor = (leader: number) => ({ leader, zxid: zxidOf(9, 9), peerEpoch: 9 })
 
 /** Runs server 1 of three from the given durable state. Every write becomes durable immediately. */
-const directed = (durable: object, events: readonly object[]): ServerRun => {
+const directed = (durable: object, events: readonly object[], voters = [1, 2, 3]): ServerRun => {
   const run: ServerRun = { lines: [], reached: new Map() }
   const answer = makeReference({ rules: instrumentedRules(run) })
   const feed = (event: object): void => {
@@ -111,7 +111,7 @@ const directed = (durable: object, events: readonly object[]): ServerRun => {
   }
   feed({
     kind: 'Started',
-    config: { self: 1, voters: [1, 2, 3], observers: [], timing },
+    config: { self: 1, voters, observers: [], timing },
     durable: { acceptedEpoch: 2, currentEpoch: 2, base: zxidOf(0, 0), entries: [], trusted: true, ...durable },
   })
   for (const event of events) feed(event)
@@ -179,6 +179,8 @@ const directedRuns = (): readonly ServerRun[] => [
   directed({ trusted: false }, [votes(2, voteFor(3)), votes(3, voteFor(3))]),
   directed({ trusted: false }, [votes(2, voteFor(2)), votes(3, { leader: 3, zxid: UNTRUSTED, peerEpoch: 0 })]),
   directed({ trusted: false }, [votes(2, { leader: 2, zxid: zxidOf(1, 1), peerEpoch: 1 }), votes(3, voteFor(3))]),
+  // With two voters, the only quorum contains the complete one.
+  directed({ trusted: false }, [votes(2, { leader: 2, zxid: zxidOf(1, 1), peerEpoch: 1 })], [1, 2]),
   follows([], { type: 'LEADERINFO', epoch: 1 }),
   follows([entryOf(1, 1), entryOf(1, 3)], { type: 'LEADERINFO', epoch: 3 }, { type: 'TRUNC', zxid: zxidOf(1, 2) }),
 ]
