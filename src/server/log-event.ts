@@ -144,7 +144,8 @@ export const LOG_EVENTS = {
   'storage.set-aside': {
     level: 'warn',
     means: 'The server kept damaged files, or a replaced incomplete history, under new names.',
-    remedy: 'Delete them once `zab check data` finds that all servers agree.',
+    remedy:
+      'Keep them if you have accepted a loss. Otherwise, delete them once `zab check data` finds that all servers agree.',
   },
   'disk.stalled': {
     level: 'warn',
@@ -158,8 +159,9 @@ export const LOG_EVENTS = {
   },
   'initialize.unsafe': {
     level: 'warn',
-    means: 'An empty server started with an `initialize` file, but another voter has data.',
-    remedy: 'Check for missing writes. Remove `initialize` from deployment images and templates.',
+    means: 'An `initialize` file declared a damaged history complete, or an empty one although another voter has data.',
+    remedy:
+      'This is expected after you accept a loss. Otherwise, check for missing writes, and remove `initialize` from deployment images and templates.',
   },
   'log.torn': {
     level: 'warn',
@@ -228,7 +230,7 @@ export const LOG_EVENTS = {
   },
   'committed-zxid.unwritten': {
     level: 'warn',
-    means: 'The server could not record its last committed zxid. The next start needs more memory.',
+    means: 'The server could not record its last committed zxid. The next start cannot detect a shortened log.',
     remedy: 'Free disk space.',
   },
 

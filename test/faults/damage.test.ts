@@ -155,6 +155,13 @@ const DAMAGES: Readonly<Record<string, Damage>> = {
   'a deleted log that holds only a session': (server) => fs.rmSync(olderLog(server, 2)),
   'a wrong value with a valid checksum': alterValue,
   'a bit in the newest snapshot': (server) => flip(snapshotsOf(server).at(-1) ?? '', 1000),
+  'a bit in the name of the newest snapshot': (server) => {
+    const file = snapshotsOf(server).at(-1) ?? ''
+    fs.renameSync(file, file.replace('snapshot.1', 'snapshot.9'))
+  },
+  'no logs and no committedZxid': both(remove('committedZxid'), (server) =>
+    logsOf(server).forEach((file) => fs.rmSync(file)),
+  ),
   'no snapshot': (server) => snapshotsOf(server).forEach((file) => fs.rmSync(file)),
   'a lower currentEpoch': lowerEpoch,
   "a lower currentEpoch in Apache ZooKeeper's format": both(asApache, lowerEpoch),
@@ -236,8 +243,14 @@ describe('two damaged servers beside one that lags', () => {
     ['wiped directories', wipe],
   ])('wait after %s, until the operator accepts the loss on the named server', async (_, damage) => {
     const ensemble = await startWith(damage)
-    const first = ensemble.server(1)
-    await first.waitForLog(eventLine('quorum.awaited', 1, 3, join(first.dataDirectory, 'initialize'), /zab check data/))
+    const lines = await Promise.all(
+      [1, 3].map((id) => ensemble.server(id).waitForLog(eventLine('quorum.awaited', 1, 3))),
+    )
+    const named = ensemble.servers.filter(({ dataDirectory }) =>
+      lines.join().includes(join(dataDirectory, 'initialize')),
+    )
+    expect(named).toHaveLength(1)
+    const first = named[0] ?? expect.fail('no server is named')
     expect(await Promise.all(ensemble.servers.map((server) => server.mode()))).toEqual([
       undefined,
       undefined,

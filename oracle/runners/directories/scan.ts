@@ -112,7 +112,7 @@ const readMetadata = async (
     if (!(thrown instanceof StorageFailure)) throw thrown
     problems.push(reasonOf(thrown))
   }
-  const zxid = await recoverCommittedZxid(directories)
+  const zxid = (await recoverCommittedZxid(directories).catch(recordProblem)) ?? Zxids.ZERO
   const last = await recoverLastEnsemble(directories).catch(recordProblem)
   const agreed = await recoverConfiguration(directories).catch(recordProblem)
   const file = path.join(directories.dataDirectory, COMMITTED_ZXID)

@@ -4,7 +4,7 @@
  * Such a server may have acknowledged transactions that it no longer has. Its own history therefore says nothing about
  * what a leader must have, so it derives that bound from the votes of the other voters.
  */
-import { max } from 'fp-ts/lib/Ord.js'
+import { contramap, getSemigroup, max } from 'fp-ts/lib/Ord.js'
 import type { ServerId } from '../configuration.js'
 import { NO_SERVER } from '../configuration.js'
 import { lastZxid } from '../history.js'
@@ -38,7 +38,7 @@ export const voteForSelf = ({ self, currentEpoch, history, incomplete }: Voter):
 /** Returns whether the vote names a candidate with a complete history. */
 export const isComplete = ({ peerEpoch, zxid }: Vote): boolean => peerEpoch > 0 && !Zxids.equals(zxid, Zxids.UNTRUSTED)
 
-/** Returns how recent the candidate's history is. An incomplete history vouches only for the epoch of its last zxid. */
+/** Returns how recent the candidate's history is. An incomplete history counts with the epoch of its last zxid. */
 export const summaryOf = (vote: Vote): Summary => ({
   currentEpoch: isComplete(vote) ? vote.peerEpoch : vote.zxid.epoch,
   lastZxid: vote.zxid,
@@ -97,11 +97,12 @@ export const requirementOf = ({ premises }: Rules, peer: Voter, incomplete: Inco
   if (!premises['ELEC-10.allReported'](unreported)) return { kind: 'Unreported', voters: unreported }
   if (premises['ELEC-10.intersects'](quorumSystems(peer), isIntact)) return { kind: 'Known', best: bestComplete }
   // A quorum may have lost the same transactions. Compare all that is left with the evidence of the loss.
-  const best = votes.reduce((one, other) => (isMoreRecent(other, one) ? other : one), own)
+  const best = votes.reduce(max(BY_HISTORY), own)
   return { kind: isLossCovered(premises, peer, incomplete, best, votes) ? 'Known' : 'Unmet', best }
 }
 
-const isMoreRecent = (vote: Vote, other: Vote): boolean => Summaries.Ord.compare(summaryOf(vote), summaryOf(other)) > 0
+/** Orders votes by their histories. Ties are broken as in an election, so all servers name the same candidate. */
+const BY_HISTORY = getSemigroup<Vote>().concat(contramap(summaryOf)(Summaries.Ord), Votes.Ord)
 
 /** Returns whether the most recent of all histories contains everything that this server is known to have lost. */
 const isLossCovered = (
@@ -112,9 +113,9 @@ const isLossCovered = (
   votes: readonly Vote[],
 ): boolean => {
   switch (loss.kind) {
-    // The ensemble is new if no voter has data. A promise shows that this server has passed this test before.
+    // The ensemble is new if no voter is complete, or if this server has seen it begin and nothing has been written.
     case 'Empty':
-      return acceptedEpoch > 0 || !votes.some(isComplete)
+      return !votes.some(isComplete) || (acceptedEpoch > 0 && Zxids.equals(best.zxid, Zxids.ZERO))
     case 'Bounded': {
       // An epoch that this server's own epoch has superseded may lack transactions, although its zxids are higher.
       const epoch = summaryOf(best).currentEpoch

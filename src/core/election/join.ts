@@ -28,7 +28,7 @@ export const onDecidedPeer = <T>(
   const looking: Peer<T> = { ...peer, role: { ...role, received, outOfElection } }
   // ELEC-15.2: do not join a leader that recently failed to synchronize this server.
   if (isSuspected(peer, vote.leader)) return stay(looking, ['ELEC-6', 'ELEC-15'])
-  // ELEC-10: an incomplete server may join any other leader, but must not become one on the word of its followers.
+  // ELEC-10: an incomplete server may join any other leader, but must not lead only because other servers follow it.
   if (vote.leader === peer.self && !canSupport(config.rules, peer, vote)) return stay(looking, ['ELEC-6', 'ELEC-10'])
   // ELEC-6.3, ELEC-6.4
   return (round === peer.round && isElected(config, peer, received, recorded)) ||

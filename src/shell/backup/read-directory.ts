@@ -41,7 +41,7 @@ export const readDirectory = async (source: DirectorySource): Promise<Database> 
   const names = await fileSystem.list(directory)
   const recovered = await recover(
     { fileSystem, dataDirectory, directory, log },
-    { autocreate: true, decidesAlone: true, keepsMismatch: true },
+    { autocreate: true, decidesAlone: true, keepsSuspect: true },
   )
   if (recovered.found.state !== 'History')
     throw new Error(`${dataDirectory}: there is no snapshot. ${NAME_BOTH_DIRECTORIES}`)

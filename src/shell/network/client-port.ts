@@ -290,7 +290,7 @@ class ClientConnection {
     const { connection } = this
     const { backlog } = this.options
     for (let frame = this.frames[this.next]; frame !== undefined; frame = this.frames[this.next]) {
-      // Pings pass even if the disk is slow, or the client is slow to read its responses.
+      // A ping passes even if the disk or the client is slow, unless a blocked request precedes it.
       const mustWait = (connection.isCongested || backlog.isFull) && !isPing(frame)
       if (mustWait && backlog.isFull) backlog.whenFree(this.onBacklogFree)
       const isBlocked = !connection.isOpen || this.isPausedByServer || mustWait

@@ -14,7 +14,7 @@ export const describeIncomplete = (dataDir: string, peer: Peer<unknown>): string
   const { incomplete, role, self } = peer
   if (incomplete === undefined || role.kind !== 'Looking' || !isVotingMember(peer, self)) return undefined
   const requirement = requirementOf(rules, peer, incomplete)
-  const command = `touch ${dataDir}/initialize`
+  const command = `run "touch ${dataDir}/initialize" and restart this server`
   const loss = showLoss(peer, incomplete)
   switch (requirement.kind) {
     case 'Delegated':
@@ -23,18 +23,23 @@ export const describeIncomplete = (dataDir: string, peer: Peer<unknown>): string
     case 'Unreported':
       return (
         `${loss}, and waits for the voters that may have the data: ${requirement.voters.join(', ')}. Remedy: start them ` +
-        'with the same server lines as this server. Only if they are lost for good, or have never had data, run ' +
-        `"${command}" and restart this server. That discards writes that only those voters have`
+        `with the same server lines as this server. Only if they are lost for good, or have never had data, ${command}. ` +
+        'That discards writes that only those voters have'
       )
     case 'Unmet': {
       const { best } = requirement
-      const others = allVoters(peer).filter((id) => id !== self && !isComplete(incomplete.reports.get(id) ?? best))
+      const lacking = allVoters(peer).filter((id) => id === self || !isComplete(incomplete.reports.get(id) ?? best))
+      // All waiting servers name the same one. Its history must be the best one, or lose to the best one.
+      const chosen = isComplete(best) ? Math.min(...lacking) : best.leader
+      const action =
+        chosen === self
+          ? command
+          : `create the file "initialize" in the dataDir of server ${chosen}, not here, and restart that server`
       return (
-        `${loss}, and no voter is known to have the data. Incomplete servers: ${[self, ...others].join(', ')}. ` +
+        `${loss}, and no voter is known to have the data. Incomplete servers: ${lacking.join(', ')}. ` +
         `Server ${best.leader} has the most recent history, up to ${Zxids.toHex(Zxids.max(best.zxid, Zxids.ZERO))}. ` +
-        'Remedy: restore the missing files, and compare the servers with "zab check data --explain". To continue without ' +
-        `the missing writes, keep all voters running, run "${command}" on server ${isComplete(best) ? self : best.leader} ` +
-        'only, and restart that server. See docs/data-directory.md'
+        'Remedy: put back any missing files, and compare the servers with "zab check data --explain". To continue without ' +
+        `the missing writes, keep all voters running, ${action}. See docs/data-directory.md`
       )
     }
   }

@@ -208,7 +208,7 @@ const emptyDirectoryError = ({ dataDir, dataLogDir }: StartConfiguration): strin
 
 const lostDataError = ({ dataDir }: StartConfiguration, damage: readonly string[], end: Zxids.Zxid): string =>
   `${damage[0] ?? `${dataDir} is marked as incomplete`}. Acknowledged writes after ${toHex(end)} may be lost, and there is no ` +
-  'other server to get them from. Remedy: restore the missing files, or check that dataLogDir is mounted. To continue ' +
+  'other server to get them from. Remedy: check that dataLogDir is mounted, and put back any missing files. To continue ' +
   `without those writes, run "touch ${dataDir}/initialize" and restart. The server then keeps the damaged files aside`
 
 const votersChangedWarning = (before: readonly ServerId[], now: Configuration): string =>

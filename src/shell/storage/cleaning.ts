@@ -18,7 +18,7 @@ import { makeRecordBatch } from './log-writer.js'
 import type { WindowLimits } from './replay-window.js'
 import { showStorageError, StorageFailure, toStorageError } from './error.js'
 import { type LogDirectory, planTruncation, truncateLogs } from './logs.js'
-import { DATA_DIFFERS, fileName, filesOf, INCOMPLETE, type NamedFile } from './names.js'
+import { fileName, filesOf, INCOMPLETE, type NamedFile } from './names.js'
 import {
   contentEnd,
   isSnapshotName,
@@ -154,7 +154,6 @@ const removeHistory = async (directories: Directories, names: readonly string[])
     for (const name of logs) await fileSystem.remove(path.join(directory, name))
     for (const name of snapshots) await fileSystem.remove(path.join(dataDirectory, name))
   }
-  if (names.includes(DATA_DIFFERS)) await fileSystem.remove(path.join(dataDirectory, DATA_DIFFERS))
 }
 
 /** Renames files of the data and log directories to `damaged-N.NAME`, with an unused N. No server reads or purges them. */

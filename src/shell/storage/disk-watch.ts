@@ -40,7 +40,7 @@ export class DiskWatch {
 
   /**
    * Logs the start and the end of a stall, and throws a StorageFailure once an operation has taken `timeoutMs`. Call it
-   * every `limits.intervalMs`. It counts calls instead of reading a clock, so a paused process does not blame its disk.
+   * every `limits.intervalMs`. It counts calls instead of reading a clock, so a pause of the process does not count.
    */
   check(timeoutMs: number): void {
     const [oldest] = this.operations

@@ -45,7 +45,9 @@ export interface RecoveredEpochs {
   /** ZooKeeper's files that do not hold these epochs. */
   readonly outdated: readonly (keyof Epochs)[]
   /** The files that hold no epoch at all. */
-  readonly invalid: readonly (keyof Epochs)[]
+  readonly invalid: readonly string[]
+  /** True if the copy shows that this implementation was the last to use the directory. */
+  readonly isOwn: boolean
   /** The content of the acceptedEpoch file, or 0 if it has none. */
   readonly foundAccepted: Epoch
   /** Describes a contradiction that no crash explains. The epochs are then only lower bounds. */
@@ -62,14 +64,15 @@ export const recoverEpochs = async (directory: Directories, evidence: EpochEvide
     acceptedEpoch: await readEpoch(directory, ACCEPTED_EPOCH),
     currentEpoch: await readEpoch(directory, CURRENT_EPOCH),
   }
-  const copy = await readCopy(directory)
+  const stored = await readCopy(directory)
   // The copy is outdated if Apache ZooKeeper has used the directory since.
-  const isCurrent = copy !== undefined && contradictionOf(copy, evidence) === undefined
-  const { epochs, problem } = isCurrent ? withCopy(files, copy) : withoutCopy(files, evidence)
+  const copy = typeof stored === 'object' && contradictionOf(stored, evidence) === undefined ? stored : undefined
+  const { epochs, problem } = copy === undefined ? withoutCopy(files, evidence) : withCopy(files, copy, evidence)
+  const isOwn = copy !== undefined && problem === undefined
   const found = NAMES.map((name) => `${name} is ${files[name]}`).join(' and ')
   const outdated = NAMES.filter((name) => files[name] !== epochs[name])
   const summary = `${directory.dataDirectory}: ${found}`
-  if (isCurrent && problem === undefined && outdated.length > 0)
+  if (isOwn && outdated.length > 0)
     directory.log(
       'warn',
       `${summary}. Restoring ${outdated.join(' and ')} from the file ${EPOCHS_COPY}`,
@@ -78,7 +81,8 @@ export const recoverEpochs = async (directory: Directories, evidence: EpochEvide
   return {
     epochs,
     outdated,
-    invalid: NAMES.filter((name) => files[name] === 'invalid'),
+    invalid: [...NAMES.filter((name) => files[name] === 'invalid'), ...(stored === 'invalid' ? [EPOCHS_COPY] : [])],
+    isOwn,
     foundAccepted: numberOr(files.acceptedEpoch, 0),
     damage: problem && `${summary}, ${problem}`,
   }
@@ -90,31 +94,40 @@ interface Checked {
 }
 
 /** The copy replaces a file that is lower or unreadable. A higher file is damaged, or comes from Apache ZooKeeper. */
-const withCopy = (files: Files, copy: Epochs): Checked => {
+const withCopy = (files: Files, copy: Epochs, evidence: EpochEvidence): Checked => {
+  const problem = `but the file ${EPOCHS_COPY} has ${copy.acceptedEpoch} and ${copy.currentEpoch}`
+  // A crash leaves at most one file behind the copy. Two such files outvote it.
+  if (NAMES.every((name) => numberOr(files[name], Infinity) < copy[name]))
+    return { ...withoutCopy(files, evidence), problem }
   if (NAMES.every((name) => numberOr(files[name], 0) <= copy[name])) return { epochs: copy, problem: undefined }
   // A higher promise is safe to keep, unless it is so high that every leader would refuse this server (EDGE-2).
   const promised = Math.max(copy.acceptedEpoch, numberOr(files.acceptedEpoch, 0))
   return {
     epochs: promised > copy.acceptedEpoch + epochLimits.step ? copy : { ...copy, acceptedEpoch: promised },
-    problem: `but this server wrote ${copy.acceptedEpoch} and ${copy.currentEpoch}`,
+    problem,
   }
 }
 
 /** Derives missing files from the last zxid, because a standalone ZooKeeper server and `zab restore` write none. */
 const withoutCopy = (files: Files, evidence: EpochEvidence): Checked => {
-  const proven = Math.max(evidence.logged, evidence.committed)
+  const { logged } = evidence
   const found = {
-    acceptedEpoch: numberOr(files.acceptedEpoch, evidence.logged),
-    currentEpoch: numberOr(files.currentEpoch, evidence.logged),
+    acceptedEpoch: numberOr(files.acceptedEpoch, logged),
+    currentEpoch: numberOr(files.currentEpoch, logged),
   }
+  if (Math.max(found.acceptedEpoch, found.currentEpoch) > logged + epochLimits.catchUp)
+    return {
+      epochs: { acceptedEpoch: logged, currentEpoch: logged },
+      problem: `but the history ends in epoch ${logged}`,
+    }
   const isLost = files.acceptedEpoch === 'missing' && numberOr(files.currentEpoch, 0) > 0
   const problem =
     isLost || NAMES.some((name) => files[name] === 'invalid')
       ? 'and no valid copy exists'
       : // A crash within SYNC-2 also leaves currentEpoch behind the log, but only the copy can confirm that.
-        contradictionOf(found, { ...evidence, committed: proven })
+        contradictionOf(found, { logged, committed: Math.max(logged, evidence.committed) })
   if (problem === undefined) return { epochs: found, problem }
-  return { epochs: { acceptedEpoch: Math.max(found.acceptedEpoch, proven), currentEpoch: evidence.logged }, problem }
+  return { epochs: { acceptedEpoch: Math.max(found.acceptedEpoch, logged), currentEpoch: logged }, problem }
 }
 
 const contradictionOf = ({ acceptedEpoch, currentEpoch }: Epochs, evidence: EpochEvidence): string | undefined => {
@@ -136,7 +149,9 @@ const readEpoch = async (directory: DataDirectory, name: keyof Epochs): Promise<
   return epoch !== undefined && isRight(epoch) ? epoch.right : 'invalid'
 }
 
-const readCopy = async (directory: DataDirectory): Promise<Epochs | undefined> => {
-  const numbers = /^(\d{1,10}) (\d{1,10})$/.exec(readChecked(await recoverFile(directory, EPOCHS_COPY)) ?? '')
-  return numbers === null ? undefined : { acceptedEpoch: Number(numbers[1]), currentEpoch: Number(numbers[2]) }
+const readCopy = async (directory: DataDirectory): Promise<Epochs | 'missing' | 'invalid'> => {
+  const content = await recoverFile(directory, EPOCHS_COPY)
+  if (content === undefined) return 'missing'
+  const numbers = /^(\d{1,10}) (\d{1,10})$/.exec(readChecked(content) ?? '')
+  return numbers === null ? 'invalid' : { acceptedEpoch: Number(numbers[1]), currentEpoch: Number(numbers[2]) }
 }

@@ -64,8 +64,10 @@ export const isDamage = (thrown: unknown): thrown is StorageFailure & { readonly
   if (!(thrown instanceof StorageFailure)) return false
   const { error } = thrown
   if (error.kind !== 'Io') return ['CorruptLog', 'BrokenHistory', 'CorruptFile'].includes(error.kind)
-  // File systems report a failed checksum as EBADMSG, and corrupt metadata as EUCLEAN.
-  return ['open', 'read'].includes(error.operation) && ['EIO', 'EISDIR', 'EBADMSG', 'EUCLEAN'].includes(error.code)
+  // File systems report a failed checksum as EBADMSG, and corrupt metadata as EUCLEAN. ENOENT is a broken link.
+  return (
+    ['open', 'read'].includes(error.operation) && ['EIO', 'EISDIR', 'ENOENT', 'EBADMSG', 'EUCLEAN'].includes(error.code)
+  )
 }
 
 /** Formats damage as one line with the location and the reason. */

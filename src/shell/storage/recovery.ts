@@ -98,8 +98,8 @@ export interface RecoveryOptions {
   readonly decidesAlone: boolean
   /** If false, the operator accepts that a crash loses the end of the log. Defaults to true. */
   readonly forceSync?: boolean
-  /** Returns a history whose digest does not match, instead of none. The mismatch still counts as damage. */
-  readonly keepsMismatch?: boolean
+  /** Returns a history that may be wrong, instead of none. The finding still counts as damage. */
+  readonly keepsSuspect?: boolean
   /** The number of snapshots to keep when purging. Undefined disables purging. */
   readonly retain?: number | undefined
 }
@@ -111,7 +111,7 @@ export const recover = async (directories: Directories, options: RecoveryOptions
   const initialized = await findInitializeFiles(directories)
   const isInitialized = initialized.length > 0
   // RECV-10.2, RECV-10.3, RECV-10.4
-  const findings = await inspect(directories, { ...options, keepsMismatch: isInitialized || !!options.keepsMismatch })
+  const findings = await inspect(directories, { ...options, keepsSuspect: isInitialized || !!options.keepsSuspect })
   const inspected = recoveredOf(findings, isInitialized, options)
   await store(directories, findings, inspected, options)
   const recovered = isInitialized ? await acceptLoss(directories, findings, inspected) : inspected
@@ -158,14 +158,14 @@ const findInitializeFiles = async ({ fileSystem, dataDirectory, directory }: Dir
 // --- Reading
 
 /** The content of all files that recovery reads. */
-interface Findings extends FoundSnapshot, Membership {
+interface Findings extends FoundSnapshot, StateFiles {
   readonly history: VerifiedHistory
   /** True if the directory has neither snapshots nor logs. */
   readonly isEmpty: boolean
-  /** The zxid in the `committedZxid` file. */
-  readonly noted: Zxid
   /** The zxid at which the history contradicts its digest, if it does. */
   readonly mismatch: Zxid | undefined
+  /** True if the readable history may be wrong, and not only short. */
+  readonly isSuspect: boolean
   readonly epochs: RecoveredEpochs
   /** The loss that an earlier start has recorded. */
   readonly recorded: RecordedLoss | undefined
@@ -173,20 +173,31 @@ interface Findings extends FoundSnapshot, Membership {
 
 /** Reads every file and checks it against the others (RECV-15.1). */
 const inspect = async (directories: Directories, options: RecoveryOptions): Promise<Findings> => {
-  const { fileSystem, dataDirectory, directory } = directories
   const found = await newestSnapshot(directories)
   const isEmpty = found.snapshot === undefined && found.unusable.length === 0 && !(await hasLogs(directories))
-  const noted = await recoverCommittedZxid(directories)
+  const stateFiles = await readStateFiles(directories)
+  const { noted } = stateFiles
   const readable = isEmpty ? historyAt(NO_SNAPSHOT) : await readHistory(directories, found, noted, options)
-  // After `data.differs`, the logged digests may come from a leader whose own data was wrong.
-  const hasDiffered = (await fileSystem.list(dataDirectory)).includes(DATA_DIFFERS)
-  const mismatch = hasDiffered ? undefined : findDigestMismatch(readable)
   const epochs = await recoverEpochs(directories, { logged: readable.last.epoch, committed: noted.epoch })
-  const checked = withoutMismatch(directory, readable, mismatch, options)
-  const history = withEvidence(directories, checked, { ...found, isEmpty, noted, epochs }, options)
+  const mismatch = findDigestMismatch(readable)
+  const files = { ...found, isEmpty, noted, epochs }
+  const suspect = await findSuspectHistory(directories, readable, mismatch, files)
+  // The findings do not show where a suspect history went wrong, so none of it is verified.
+  const kept = suspect === undefined || options.keepsSuspect === true ? readable : historyAt(NO_SNAPSHOT)
+  const history = withEvidence(directories, { ...kept, ...suspect }, files, options)
   const recorded = await recoverLoss(directories)
-  return { ...found, ...(await readMembership(directories)), history, isEmpty, noted, mismatch, epochs, recorded }
+  return {
+    ...files,
+    ...stateFiles,
+    history,
+    mismatch,
+    isSuspect: suspect !== undefined,
+    recorded,
+  }
 }
+
+/** The files that the history is checked against. */
+type OtherFiles = Pick<Findings, keyof FoundSnapshot | 'isEmpty' | 'noted' | 'epochs'>
 
 const hasLogs = async ({ fileSystem, directory }: Directories): Promise<boolean> =>
   filesOf('log', await fileSystem.list(directory)).length > 0
@@ -202,11 +213,11 @@ const readHistory = async (
 ): Promise<VerifiedHistory> => {
   const { dataDirectory, log } = directories
   const committed = decidesAlone ? LAST_ZXID : noted
-  if (snapshot !== undefined) return replayHistory(directories, snapshot, committed)
+  if (snapshot !== undefined) return replayHistory(directories, snapshot, committed, !decidesAlone)
   if (trustsEmpty && unusable.length === 0) {
     const text = `${dataDirectory} has no snapshot. Recovering from the log because snapshot.trust.empty is set`
     log('warn', `${text}. Remove that key from zoo.cfg now`, 'snapshot.missing')
-    return replayHistory(directories, NO_SNAPSHOT, committed)
+    return replayHistory(directories, NO_SNAPSHOT, committed, !decidesAlone)
   }
   const hint =
     unusable.length > 0 ? '' : '. For data from ZooKeeper before 3.5, start once with snapshot.trust.empty=true'
@@ -214,24 +225,32 @@ const readHistory = async (
   return { ...historyAt(NO_SNAPSHOT), damage, reached: await lastLoggedZxid(directories) }
 }
 
-/** A digest does not show where the history went wrong, so a mismatch leaves none of it verified. */
-const withoutMismatch = (
-  directory: string,
-  history: VerifiedHistory,
+/** Returns the damage if the readable history may contain wrong data, although all its checksums match. */
+const findSuspectHistory = async (
+  directories: Directories,
+  { damage, reached, reachesBase, last }: VerifiedHistory,
   mismatch: Zxid | undefined,
-  { keepsMismatch = false }: RecoveryOptions,
-): VerifiedHistory => {
-  if (mismatch === undefined) return history
-  const reason = `the state does not match the digest of transaction ${Zxids.toHex(mismatch)}, so a log may be missing`
-  const damage = [...history.damage, `${directory}: ${reason}`]
-  return { ...(keepsMismatch ? history : historyAt(NO_SNAPSHOT)), damage, reached: history.reached }
+  { epochs, noted }: OtherFiles,
+): Promise<Pick<VerifiedHistory, 'damage' | 'reached'> | undefined> => {
+  const { fileSystem, dataDirectory, directory } = directories
+  const names = await fileSystem.list(dataDirectory)
+  // After `data.differs`, the logged digests may come from a leader whose own data was wrong.
+  if (mismatch !== undefined && !names.includes(DATA_DIFFERS)) {
+    const reason = `the state does not match the digest of transaction ${Zxids.toHex(mismatch)}, so a log may be missing`
+    return { damage: [...damage, `${directory}: ${reason}`], reached }
+  }
+  // This implementation logs every transaction of its own snapshots, and a leader's snapshot replaces all other files.
+  const isAhead = !reachesBase && damage.length === 0 && last.counter > 0 && !Zxids.equals(noted, last)
+  if (!isAhead || !epochs.isOwn) return undefined
+  if (names.filter(isSnapshotName).length === 1 && !(await hasLogs(directories))) return undefined
+  return { damage: [`${directory}: no log leads to snapshot ${Zxids.toHex(last)}`], reached: undefined }
 }
 
 /** Adds the damage that other files reveal: each of them can show that the history was once longer. */
 const withEvidence = (
   { dataDirectory }: Directories,
   history: VerifiedHistory,
-  { snapshot, unusable, isEmpty, noted, epochs }: Pick<Findings, keyof FoundSnapshot | 'isEmpty' | 'noted' | 'epochs'>,
+  { snapshot, unusable, isEmpty, noted, epochs }: OtherFiles,
   { forceSync = true }: RecoveryOptions,
 ): VerifiedHistory => {
   const { last } = history
@@ -250,18 +269,21 @@ const withEvidence = (
   return { ...history, damage: [`${dataDirectory}: only the epoch files are left`], reached: undefined }
 }
 
-interface Membership {
+interface StateFiles {
+  /** The zxid in the `committedZxid` file. */
+  readonly noted: Zxid
   readonly configuration: Configuration | undefined
   readonly lastEnsemble: LastEnsemble | undefined
   /** The names of the corrupt files, with the reasons. */
   readonly corrupt: ReadonlyMap<string, string>
 }
 
-/** Reads the two files that list members. A corrupt one counts as missing. */
-const readMembership = async (directories: Directories): Promise<Membership> => {
+/** Reads the small files that do not depend on the history. A corrupt one counts as missing. */
+const readStateFiles = async (directories: Directories): Promise<StateFiles> => {
   const corrupt = new Map<string, string>()
   const recordAs = (name: string) => (thrown: unknown) => void corrupt.set(name, damageOf(thrown))
   return {
+    noted: (await recoverCommittedZxid(directories).catch(recordAs(COMMITTED_ZXID))) ?? Zxids.ZERO,
     configuration: await recoverConfiguration(directories).catch(recordAs(COMMITTED_CONFIGURATION)),
     lastEnsemble: await recoverLastEnsemble(directories).catch(recordAs(LAST_ENSEMBLE)),
     corrupt,
@@ -323,12 +345,15 @@ const store = async (
   for (const reason of damage) directories.log('warn', reason, 'storage.damaged')
   await setAside(directories, [...corrupt.keys(), ...epochs.invalid], [])
   if (!needsRewrite) {
+    if (findings.mismatch === undefined)
+      await directories.fileSystem.remove(path.join(directories.dataDirectory, DATA_DIFFERS))
     if (snapshot === undefined) await writeFirstSnapshot(directories)
     // The later steps may need free space.
     if (retain !== undefined) await purge(directories, retain, unusable)
     await history.repairTails()
   }
-  if (epochs.outdated.length > 0) await writeEpochs(directories, epochs.epochs, epochs.outdated)
+  if (epochs.outdated.length > 0 || epochs.damage !== undefined)
+    await writeEpochs(directories, epochs.epochs, epochs.outdated)
 }
 
 /** Writes a snapshot of the empty state to a new directory, as ZooKeeper does. */
@@ -350,8 +375,13 @@ const acceptLoss = async (directories: Directories, findings: Findings, recovere
   const { acceptedEpoch, currentEpoch, loss } = recovered.durable
   const { last } = findings.history
   const isShort = loss?.kind === 'Unknown' || (loss?.kind === 'Bounded' && Zxids.isAfter(loss.upTo, last))
-  // A shortened history may lack part of what the server had when it adopted its epoch.
-  const epochs: Epochs = { acceptedEpoch, currentEpoch: isShort ? Math.min(currentEpoch, last.epoch) : currentEpoch }
+  // A shortened history may lack part of its epoch's initial history. A suspect one must lose to every other.
+  const claimed = isShort ? Math.min(currentEpoch, last.epoch) : currentEpoch
+  const epochs: Epochs = { acceptedEpoch, currentEpoch: findings.isSuspect ? 0 : claimed }
+  if (recovered.damage.length > 0 || findings.recorded !== undefined) {
+    const text = `treating the history up to ${Zxids.toHex(last)} as complete, because the file ${INITIALIZE} exists`
+    directories.log('warn', `${directories.dataDirectory}: ${text}. Later writes may be lost`, 'initialize.unsafe')
+  }
   if (epochs.currentEpoch < currentEpoch) await writeEpochs(directories, epochs, [CURRENT_EPOCH])
   if (recovered.needsRewrite) await rewriteHistory(directories, recovered)
   if (findings.mismatch !== undefined) await writeChecked(directories, DATA_DIFFERS, Zxids.toHex(findings.mismatch))

@@ -145,7 +145,7 @@ export const recoverLoss = async (directory: DataDirectory): Promise<RecordedLos
 // --- The committed zxid (RECV-10). Recovery uses it to apply records early and to detect missing log files.
 
 /**
- * Replaces the `committedZxid` file. It is only a hint, so it is not fsynced. The caller must have written the log
+ * Replaces the `committedZxid` file. An older value is still true, so it is not fsynced. The caller must have written the log
  * record first, and must delete the file before it truncates or replaces the history.
  */
 export const writeCommittedZxid = ({ fileSystem, dataDirectory }: DataDirectory, zxid: Zxid): Promise<void> => {
@@ -154,8 +154,13 @@ export const writeCommittedZxid = ({ fileSystem, dataDirectory }: DataDirectory,
   return replaceFile(fileSystem, dataDirectory, COMMITTED_ZXID, Buffer.from(line + line), { isDurable: false })
 }
 
-/** Returns the recorded zxid, or ZERO if the file is missing or corrupt. */
+/** Returns the recorded zxid, or ZERO if the file is missing or a crash has torn it. Rejects if it is corrupt. */
 export const recoverCommittedZxid = async (directory: DataDirectory): Promise<Zxid> => {
-  const digits = /^([0-9a-f]{16})\n\1\n$/.exec((await recoverFile(directory, COMMITTED_ZXID))?.toString() ?? '')?.[1]
-  return digits === undefined ? Zxids.ZERO : Zxids.fromBigInt(BigInt(`0x${digits}`))
+  const text = (await recoverFile(directory, COMMITTED_ZXID))?.toString() ?? ''
+  const digits = /^([0-9a-f]{16})\n\1\n$/.exec(text)?.[1]
+  if (digits !== undefined) return Zxids.fromBigInt(BigInt(`0x${digits}`))
+  // A crash leaves a prefix of the two lines, which zeros may follow.
+  if (/^(?:[0-9a-f]{16}\n)?[0-9a-f]{0,16}\0*$/.test(text)) return Zxids.ZERO
+  const location = path.join(directory.dataDirectory, COMMITTED_ZXID)
+  throw new StorageFailure({ kind: 'CorruptFile', path: location, reason: 'its two lines differ' })
 }

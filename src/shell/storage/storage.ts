@@ -34,6 +34,7 @@ import { type LoggedTransaction, readLogRange, seekLogRange } from './log-range.
 import { type LogWriter, makeLogWriter, makeRecordBatch } from './log-writer.js'
 import { ACCEPTED_EPOCH, COMMITTED_ZXID, CURRENT_EPOCH, DATA_DIFFERS, INCOMPLETE, VERSION_DIRECTORY } from './names.js'
 import { purgeWithoutRecovery, recover, type Recovered, rewriteHistory } from './recovery.js'
+import { damageOf } from './verified-history.js'
 import type { WindowLimits } from './replay-window.js'
 import { Snapshotter } from './snapshotter.js'
 import {
@@ -167,17 +168,17 @@ export class Storage {
     })
   }
 
-  /** Records the committed zxid for the next recovery. A failure is not fatal, because the file is only a hint. */
+  /** Records the committed zxid for the next recovery. A failure is not fatal, because the log has the same data. */
   noteCommitted(zxid: Zxid): void {
     const warn = (thrown: unknown): void => {
       const reason = showStorageError(toStorageError(thrown))
-      const text = `cannot write committedZxid, so the next start may need more memory: ${reason}`
+      const text = `cannot write committedZxid, so the next start cannot detect a shortened log: ${reason}`
       this.directories.log('warn', text, 'committed-zxid.unwritten')
     }
     this.enqueue(() => writeCommittedZxid(this.directories, zxid).catch(warn))
   }
 
-  /** Records that a committed transaction contradicted the tree, so that recovery does not blame this disk (SM-5). */
+  /** Records that a committed transaction contradicted the tree, so that recovery does not report it as damage (SM-5). */
   noteDifference(zxid: Zxid): void {
     this.enqueue(() => writeChecked(this.directories, DATA_DIFFERS, Zxids.toHex(zxid)))
   }
@@ -352,6 +353,7 @@ export class Storage {
         if (snapshot === undefined) throw misused('a Snapshot request has no snapshot data to install')
         await this.prepareToDiscard()
         await installSnapshot(directories, durable.zxid, snapshot, durable.entries)
+        await removeDurably(directories.fileSystem, directories.dataDirectory, DATA_DIFFERS)
         this.statistics.snapshots += 1
         this.end = durable.entries.at(-1)?.zxid ?? durable.zxid
         logReplacement(directories, end, durable.zxid, this.end)
@@ -467,7 +469,7 @@ export const openStorageOn = async (
   const directories = directoriesOf(fileSystem, options)
   const recovered = await recover(directories, { ...options, retain: retainCountOf(options) })
   const statistics = new StorageStatistics()
-  // A damaged file may not even have a size.
-  if (!recovered.needsRewrite) await statistics.measureDirectories(directories)
+  // A damaged file may not even have a size, which only leaves the metrics at zero.
+  await statistics.measureDirectories(directories).catch(damageOf)
   return new Storage(recovered, statistics, directories, options, on, lock)
 }

@@ -5,7 +5,7 @@
  * A fuzzy snapshot, as Apache ZooKeeper writes it, may contain transactions after the zxid in its name.
  */
 import * as path from 'node:path'
-import { isLeft, left } from 'fp-ts/lib/Either.js'
+import { filterOrElse, isLeft, left } from 'fp-ts/lib/Either.js'
 import type { Entry } from '../../core/message.js'
 import type { Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
@@ -15,6 +15,7 @@ import * as Databases from '../../service/database.js'
 import type { Transaction } from '../../service/transaction.js'
 import { showWireError } from '../../wire/error.js'
 import { copyOf } from '../../wire/jute.js'
+import type { DecodedSnapshotFile } from '../../wire/snapshot-file.js'
 import { decodeTransaction } from '../../wire/transaction.js'
 import type { Directories } from './cleaning.js'
 import { isDamage, showDamage, StorageFailure } from './error.js'
@@ -46,7 +47,10 @@ export const newestSnapshot = async (directories: Directories): Promise<FoundSna
   const { fileSystem, dataDirectory, log } = directories
   const unusable: NamedFile[] = []
   for (const { name, zxid } of listSnapshots(await fileSystem.list(dataDirectory)).toReversed()) {
-    const read = await readSnapshot(directories, name, zxid).catch((thrown: unknown) => left(damageOf(thrown)))
+    const read = await readSnapshot(directories, name, zxid).then(
+      filterOrElse(reaches(zxid), () => 'its content ends before the zxid in its name'),
+      (thrown: unknown) => left(damageOf(thrown)),
+    )
     const location = path.join(dataDirectory, name)
     if (isLeft(read)) {
       unusable.unshift({ name, zxid })
@@ -60,6 +64,12 @@ export const newestSnapshot = async (directories: Directories): Promise<FoundSna
   }
   return { snapshot: undefined, unusable }
 }
+
+/** A file name has no checksum. Snapshots from before ZooKeeper 3.9 do not store their last zxid. */
+const reaches =
+  (label: Zxid) =>
+  ({ lastZxid }: DecodedSnapshotFile<Database>): boolean =>
+    !Zxids.isBefore(lastZxid ?? label, label)
 
 /** Describes an error that damaged files cause, and rethrows any other. */
 export const damageOf = (thrown: unknown): string => {
@@ -83,11 +93,13 @@ export const historyAt = ({ base, database }: Snapshot): VerifiedHistory => ({
 /**
  * Replays the logs on the snapshot, up to the first damaged or missing record.
  * @param committed the highest zxid known to be committed
+ * @param hasPeers true if other servers can show whether a batch that looks torn was acknowledged
  */
 export const replayHistory = async (
   directories: Directories,
   snapshot: Snapshot,
   committed: Zxid,
+  hasPeers: boolean,
 ): Promise<VerifiedHistory> => {
   const { database, base } = snapshot
   const window = makeReplayWindow(database, base, decoderOf(snapshot), directories.replayWindow, committed)
@@ -96,7 +108,7 @@ export const replayHistory = async (
     const history = { ...logs, ...window.end(), damage: [], reached: logs.last }
     if (failure === undefined) return history
     // The records of a torn batch were never acknowledged, so they are no evidence of a loss (RECV-11).
-    const reached = failure.isTornBatch ? logs.last : await lastLoggedZxid(directories)
+    const reached = failure.isTornBatch && hasPeers ? logs.last : await lastLoggedZxid(directories)
     return { ...history, damage: [showDamage(failure.error)], reached }
   } catch (thrown) {
     // The window decodes records late, so the state before an undecodable record is no longer available.

@@ -160,7 +160,9 @@ describe('ELEC-10.3: a quorum is incomplete', () => {
     ['a damaged server accepts its current epoch', superseding, vote(2, '1:1', 3), 'Known'],
     ['a damaged server accepts the epoch of its last zxid', superseding, vote(2, '1:2'), 'Known'],
     ['an empty server rejects an ensemble with a complete voter', empty, vote(2, '1:1', 1), 'Unmet'],
-    ['an empty server accepts it after a promise', { ...empty, acceptedEpoch: 1 }, vote(2, '1:1', 1), 'Known'],
+    ['an empty server rejects it after a promise too', { ...empty, acceptedEpoch: 1 }, vote(2, '1:1', 1), 'Unmet'],
+    ['an empty server rejects a complete voter without transactions', empty, vote(2, '0:0', 1), 'Unmet'],
+    ['an empty server accepts that voter after a promise', { ...empty, acceptedEpoch: 1 }, vote(2, '0:0', 1), 'Known'],
     ['an empty server accepts an ensemble without a complete voter', empty, vote(2, '1:1'), 'Known'],
     ['no history covers an unknown loss', unknown(), vote(2, '9:9', 9), 'Unmet'],
   ])('%s', (_, disk, best, kind) => {

@@ -2,6 +2,8 @@
 import { describe, expect, test } from 'vitest'
 import type { Loss } from '../../../src/core/effect.js'
 import * as Zxids from '../../../src/core/zxid.js'
+import { snapshotChunks } from '../../../src/shell/storage/snapshots.js'
+import { writeChecked } from '../../../src/shell/storage/state-files.js'
 import type { StorageOptions } from '../../../src/shell/storage/storage.js'
 import { databaseAt, entries, entry, errorOf, nameOf, open, type Opened, withDigest } from './support/harness.js'
 import { keepAll, keepSome, makeDisk, type SimulatedDisk } from './support/simulated-disk.js'
@@ -41,6 +43,12 @@ const fill =
   (disk) =>
     disk.put(at(name), Uint8Array.from(disk.read(at(name))).fill(value, from, to))
 
+const foreignSnapshot: Damage = (disk) =>
+  disk.put(
+    at('snapshot.200000009'),
+    Buffer.concat([...snapshotChunks(Zxids.zxid(2, 9), databaseAt(Zxids.zxid(2, 9)))].map((chunk) => chunk.slice())),
+  )
+
 const damagedBy = async (...damages: readonly Damage[]): Promise<SimulatedDisk> => {
   const disk = await makeDiskWithLogs()
   for (const damage of damages) await damage(disk)
@@ -61,6 +69,8 @@ describe('the verified history and the loss', () => {
   test.each<[string, readonly Damage[], string | undefined, string | undefined]>([
     ['intact files', [], '2:3', undefined],
     ['no committedZxid and no copy of the epochs', [remove('committedZxid'), put('epochs', 'x')], '2:3', undefined],
+    ['a torn committedZxid', [fill('committedZxid', 0, 20)], '2:3', undefined],
+    ['a corrupt committedZxid', [fill('committedZxid', 57, 20, 21)], '2:3', '2:3'],
     ['a deleted newest log', [remove(NEWER)], '1:3', '2:1'],
     ['an empty newest log', [put(NEWER, '')], '1:3', '2:1'],
     ['a deleted older log', [remove(OLDER)], undefined, '2:3'],
@@ -74,6 +84,13 @@ describe('the verified history and the loss', () => {
     ['no snapshot', [remove('snapshot.0')], undefined, '2:3'],
     ['only the small files', [remove('snapshot.0', OLDER, NEWER)], undefined, '2:1'],
     ['only the epochs', [remove('snapshot.0', OLDER, NEWER, 'committedZxid')], undefined, 'Unknown'],
+    [
+      'a snapshot with a wrong name',
+      [(disk) => disk.rename(at('snapshot.0'), at('snapshot.200000009'))],
+      undefined,
+      '2:9',
+    ],
+    ['a snapshot that no log leads to', [foreignSnapshot], undefined, 'Unknown'],
     ['a corrupt record of a loss', [put('incomplete', 'x')], '2:3', 'Unknown'],
   ])('are the same at every start with %s', async (_, damages, last, loss) => {
     const disk = await damagedBy(...damages)
@@ -83,6 +100,10 @@ describe('the verified history and the loss', () => {
   test('need an operator if a file lacks permissions', async () => {
     const disk = await damagedBy((each) => each.refuse('open', NEWER, 'EACCES'))
     expect(await errorOf(open(disk))).toMatchObject({ kind: 'Io', code: 'EACCES' })
+  })
+
+  test('include the records after a lost sector if the server has no peers', async () => {
+    expect(await start(await damagedBy(fill(NEWER, 0, 1536, 2048)), { decidesAlone: true })).toEqual(['2:1', '2:3'])
   })
 
   test('exclude committedZxid from the loss with forceSync=no', async () => {
@@ -116,10 +137,11 @@ describe('a tree that does not match the last digest', () => {
     expect(await start(await withWrongDigest(true))).toEqual(['2:4', undefined])
   })
 
-  test('is kept for good if the operator creates the "initialize" file', async () => {
+  test('is kept with epoch 0 if the operator creates the "initialize" file', async () => {
     const disk = await withWrongDigest(false)
     disk.put('/data/initialize', new Uint8Array())
-    for (let count = 0; count < 2; count += 1) expect(await start(disk)).toEqual(['2:4', undefined])
+    expect((await open(disk)).storage.recovered.durable).toMatchObject({ currentEpoch: 0, loss: undefined })
+    expect(await start(disk)).toEqual(['2:4', '2:4'])
   })
 })
 
@@ -131,6 +153,14 @@ describe('the epochs', () => {
     ['deleted epoch files', [remove('acceptedEpoch', 'currentEpoch')], 2, 2, false],
     ['two higher epochs', [put('acceptedEpoch', '3'), put('currentEpoch', '3')], 3, 2, true],
     ['a huge acceptedEpoch', [put('acceptedEpoch', '2000000000')], 2, 2, true],
+    ['a huge acceptedEpoch and no copy', [noCopy, put('acceptedEpoch', '2000000000')], 2, 2, true],
+    [
+      'a copy from another ensemble',
+      [(disk) => writeChecked({ fileSystem: disk, dataDirectory: '/data/version-2' }, 'epochs', '7 7')],
+      2,
+      2,
+      true,
+    ],
     ['a lower currentEpoch and no copy', [noCopy, put('currentEpoch', '1')], 2, 2, true],
     ['a lower acceptedEpoch and no copy', [noCopy, put('acceptedEpoch', '1')], 2, 2, true],
     ['an empty currentEpoch and no copy', [noCopy, put('currentEpoch', '')], 2, 2, true],
