@@ -13,8 +13,9 @@
  *   checks that later epochs contain every committed transaction, but no inductive argument backs this.
  *
  * The abstract system never loses durable data. An incomplete server (ELEC-10) therefore keeps its former abstract log
- * until it adopts an epoch. That explains most runs, but not all: a new leader may lack an uncommitted entry of that
- * log. The check then ends without a verdict, and only the simulator's own checkers cover the rest of the run.
+ * until it adopts an epoch. That explains every run in which complete servers form the quorum of discovery. Otherwise a
+ * new leader may lack an uncommitted entry of that log. The check then ends without a verdict, and only the
+ * simulator's own checkers cover the rest of the run.
  *
  * The checker ignores elections, addresses, and the configurations in NEWLEADER and notifications. It also does not
  * check that a quorum of the new configuration is connected before a reconfiguration is proposed (RECFG-2).

@@ -10,7 +10,7 @@ import type { World } from '../../../model/simulator/world.js'
 import { makeWorld } from '../../../model/simulator/world.js'
 import { faults } from '../../../proofs/faults/catalogue.js'
 import { refinement } from '../../../proofs/refinement.js'
-import { rules } from '../../../src/core/rules.js'
+import { type Rules, rules } from '../../../src/core/rules.js'
 
 const options: WorldOptions = { seed: 5, voters: 3, observers: 1, clients: 1, isRecorded: true }
 const OBSERVER = 4
@@ -127,13 +127,14 @@ describe('a leader that still counts a lost acknowledgement', () => {
     wait(5000),
   ]
 
+  const counting: Rules = {
+    ...rules,
+    premises: { ...rules.premises, 'ELEC-10.completeQuorum': () => false, 'ELEC-10.allReported': () => true },
+  }
+
   it.each([
-    ['keeps the incomplete server from electing another leader', rules, undefined],
-    [
-      'loses the write if the incomplete server does not wait for its report',
-      faults['incomplete server does not wait for enough reports'].rules,
-      'PRIMARY-INTEGRITY',
-    ],
+    ['keeps the write, because only complete servers count in discovery', rules, undefined],
+    ['loses the write if the incomplete server counts after a quorum has reported', counting, 'PRIMARY-INTEGRITY'],
   ])('%s', (_, changed, clause) => {
     const world: WorldOptions = { seed: 5, voters: 5, observers: 0, clients: 1, rules: changed }
     expect(runSchedule(world, commands).violation?.clause).toBe(clause)

@@ -5,6 +5,7 @@ import type { WorldOptions } from '../../../model/simulator/options.js'
 import type { World } from '../../../model/simulator/world.js'
 import { makeWorld } from '../../../model/simulator/world.js'
 import { refinement, UNEXPLAINED_LOSS } from '../../../proofs/refinement.js'
+import { rules } from '../../../src/core/rules.js'
 import { mentioning } from '../../support/messages.js'
 
 const OBSERVER = 4
@@ -12,9 +13,9 @@ const wait = (ms: number): Command => ({ kind: 'advance', ms })
 const write: Command = { kind: 'request', client: 0, action: { op: 'createSequential', path: '/a', value: 1 } }
 
 /** Returns an ensemble that has committed one write. The flag makes recovery conceal a loss. */
-const ensemble = (isReckless: boolean, counted: string[] = []): World => {
+const ensemble = (isReckless: boolean, counted: string[] = [], chosen = rules): World => {
   const observe = refinement({ count: (what) => counted.push(what) })
-  const options: WorldOptions = { seed: 5, voters: 3, observers: 1, clients: 1, isReckless, observe }
+  const options: WorldOptions = { seed: 5, voters: 3, observers: 1, clients: 1, isReckless, observe, rules: chosen }
   const world = makeWorld(options)
   for (const command of [wait(3000), write, wait(500)]) world.run(command)
   return world
@@ -70,7 +71,11 @@ describe('a safe disk replacement', () => {
 
   it('ends the check without a violation if a voter loses an acknowledged entry that never commits', () => {
     const counted: string[] = []
-    const world = ensemble(false, counted)
+    // The changed premise lets the promise of an incomplete server count, as it does if a second server is new.
+    const world = ensemble(false, counted, {
+      ...rules,
+      premises: { ...rules.premises, 'ELEC-10.completeQuorum': () => false },
+    })
     const commands: readonly Command[] = [
       // Only server 2 stores the write. Leader 3 never syncs it.
       ...[{ kind: 'move', client: 0, server: 3 } as const, wait(500)],
