@@ -240,7 +240,7 @@ const findSuspectHistory = async (
     return { damage: [...damage, `${directory}: ${reason}`], reached }
   }
   // This implementation logs every transaction of its own snapshots, and a leader's snapshot replaces all other files.
-  const isAhead = !reachesBase && damage.length === 0 && last.counter > 0 && !Zxids.equals(noted, last)
+  const isAhead = !reachesBase && damage.length === 0 && last.counter > 0 && Zxids.isBefore(noted, last)
   if (!isAhead || !epochs.isOwn) return undefined
   if (names.filter(isSnapshotName).length === 1 && !(await hasLogs(directories))) return undefined
   return { damage: [`${directory}: no log leads to snapshot ${Zxids.toHex(last)}`], reached: undefined }
