@@ -87,6 +87,7 @@ it('loads Snappy on demand to write and read snapshots', async () => {
   // Leave the snapshots as the only copy of the node.
   for (const name of readdirSync(directory))
     if (name.startsWith('log.') || name === COMMITTED_ZXID) rmSync(join(directory, name))
+  writeFileSync(join(server.dataDirectory, 'initialize'), '')
   server.start()
   await server.waitUntilServing()
   const reader = await connect(server.address)

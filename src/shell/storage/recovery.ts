@@ -242,7 +242,11 @@ const findSuspectHistory = async (
   // This implementation logs every transaction of its own snapshots, and a leader's snapshot replaces all other files.
   const isAhead = !reachesBase && damage.length === 0 && last.counter > 0 && Zxids.isBefore(noted, last)
   if (!isAhead || !epochs.isOwn) return undefined
-  if (names.filter(isSnapshotName).length === 1 && !(await hasLogs(directories))) return undefined
+  const newestLog = filesOf('log', await fileSystem.list(directory)).at(-1)
+  // A crash can leave an empty log after the snapshot. Replay then skips the logs before it.
+  const isExplained =
+    newestLog === undefined ? names.filter(isSnapshotName).length === 1 : Zxids.isAfter(newestLog.zxid, last)
+  if (isExplained) return undefined
   return { damage: [`${directory}: no log leads to snapshot ${Zxids.toHex(last)}`], reached: undefined }
 }
 
