@@ -2,7 +2,7 @@
  * Tests mixed ensembles with Apache ZooKeeper in each role, including failover. Also moves data directories between
  * the two implementations.
  */
-import { readdirSync } from 'node:fs'
+import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import type { Client } from '../support/client.js'
@@ -133,6 +133,8 @@ describe('digests', () => {
     // The mismatch must be reported even if the Apache ZooKeeper log also contains duplicate records.
     rewriteLog(ensemble.server(1), (payloads) => [...payloads, ...payloads].map(wrong))
     rewriteLog(ensemble.server(2), (payloads) => payloads.map(wrong))
+    // Without this file, recovery would find the mismatch and the leader would repair the server.
+    writeFileSync(join(ensemble.server(2).dataDirectory, 'initialize'), '')
     await startWithLeader(ensemble, 3)
     await expect(expectNoMismatch(ensemble)).rejects.toThrow(
       /server 1 \(apache\): \d+\D+0x1[^]*server 2 \(zab\): \d+\D+0x1/,

@@ -119,15 +119,18 @@ describe('the documented procedures for an ensemble from zab init', () => {
     return { cli, fileOf, original, out, start }
   }
 
-  it('replace two lost hosts while the surviving server is down', async () => {
+  it('replace two lost hosts, once the operator accepts the loss', async () => {
     const { cli, original, out, start } = await makeUsedServers()
     for (const name of ['server.2', 'server.3']) {
       rmSync(join(out, name), { recursive: true })
       cpSync(join(original, name), join(out, name), { recursive: true })
     }
-    const replaced = [2, 3].map(start)
-    for (const server of replaced) await server.waitForOutput(eventLine('quorum.awaited'))
-    for (const server of [start(1), ...replaced]) await server.waitForOutput(SERVES)
+    const [first, second, third] = [start(1), start(2), start(3)]
+    const initialize = join(out, 'server.2/initialize')
+    await second.waitForOutput(eventLine('quorum.awaited', initialize))
+    await second.interrupt()
+    writeFileSync(initialize, '')
+    for (const server of [first, start(2), third]) await server.waitForOutput(SERVES)
     expect(cli(3, 'get', '/kept').stdout).toBe('yes\n')
   })
 
