@@ -96,12 +96,14 @@ describe('node-zookeeper-client', () => {
 
 describe('kill -9 of the leader under load', () => {
   it('does not lose any acknowledged write, and leaves all trees equal after recovery', async () => {
-    const ensemble = await makeEnsemble()
+    // The session that is pinned to the killed server must outlast a slow restart.
+    const sessionTimeoutMs = 120_000
+    const ensemble = await makeEnsemble({ settings: { maxSessionTimeout: sessionTimeoutMs } })
     await ensemble.start()
     const client = await connect(ensemble.connectString)
     await client.create('/load')
     // The first client can fail over. Each of the others is pinned to one server.
-    const others = await Promise.all(ensemble.servers.map(({ address }) => connect(address)))
+    const others = await Promise.all(ensemble.servers.map(({ address }) => connect(address, { sessionTimeoutMs })))
     const writers = await Promise.all(
       [client, ...others].map(async (each, index) => {
         await each.create(`/load/${index}`)

@@ -1,4 +1,5 @@
 /** Generates a continuous write load and records which writes were acknowledged. */
+import { onTestFinished } from 'vitest'
 import type { Client } from './client.js'
 import { nameOf } from './client.js'
 
@@ -12,7 +13,8 @@ export interface Writer {
 }
 
 /**
- * Creates nodes under the parent path until stopped. `pipelined` is the number of requests to keep in flight. Each node
+ * Creates nodes under the parent path until stopped, or until the test ends.
+ * `pipelined` is the number of requests to keep in flight. Each node
  * has a number as its name and the same number as its data.
  */
 export const startWriting = (client: Client, parent: string, pipelined: number): Writer => {
@@ -20,6 +22,8 @@ export const startWriting = (client: Client, parent: string, pipelined: number):
   let unknown = 0
   let next = 0
   let stopped = false
+  // A closed client rejects every write at once, so a loop that outlived a failed test would never yield.
+  onTestFinished(() => void (stopped = true))
   const loop = async (): Promise<void> => {
     while (!stopped) {
       const name = String(next++)

@@ -23,7 +23,7 @@ export const describeIncomplete = (dataDir: string, peer: Peer<unknown>): string
     case 'Unreported':
       return (
         `${loss}, and waits for the voters that may have the data: ${requirement.voters.join(', ')}. Remedy: start them ` +
-        `with the same server lines as this server. Only if they are lost for good, or have never had data, ${command}. ` +
+        `with the same server lines as this server. Only if they are permanently lost, or have never had data, ${command}. ` +
         'That discards writes that only those voters have'
       )
     case 'Unmet': {
