@@ -13,9 +13,8 @@ export interface Writer {
 }
 
 /**
- * Creates nodes under the parent path until stopped, or until the test ends.
- * `pipelined` is the number of requests to keep in flight. Each node
- * has a number as its name and the same number as its data.
+ * Creates nodes under the parent path until stopped, or until the test ends. `pipelined` is the number of requests to
+ * keep in flight. Each node has a number as its name and the same number as its data.
  */
 export const startWriting = (client: Client, parent: string, pipelined: number): Writer => {
   const acknowledged: string[] = []

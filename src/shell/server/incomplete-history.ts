@@ -30,7 +30,7 @@ export const describeIncomplete = (dataDir: string, peer: Peer<unknown>): string
       const { best } = requirement
       const lacking = allVoters(peer).filter((id) => id === self || !isComplete(incomplete.reports.get(id) ?? best))
       // All waiting servers name the same one. Its history must be the best one, or lose to the best one.
-      const chosen = isComplete(best) ? Math.min(...lacking) : best.leader
+      const chosen = isComplete(best) ? lacking.reduce((one, other) => Math.min(one, other), self) : best.leader
       const action =
         chosen === self
           ? command
