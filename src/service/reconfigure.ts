@@ -148,9 +148,10 @@ const parseNewMembers = (newMembers: string): Configuration | undefined => {
 /** Every member needs a client address, because its peers cannot read `clientPort` from its zoo.cfg. */
 const hasClientAddress = ({ clientAddress }: Member): boolean => clientAddress !== undefined
 
-/** Checks that the configuration has a voter, has no wildcard or conflicting addresses, and survives serialization. */
+/** Checks that the configuration has a voter, has dialable voters and distinct addresses, and survives serialization. */
 const isValidConfiguration = (proposed: Configuration): boolean => {
-  if (proposed.members.some(hasWildcardHost)) return false
+  // An observer opens its own connections, and kazoo's tests add one with a wildcard host.
+  if (proposed.members.some((member) => member.role === 'participant' && hasWildcardHost(member))) return false
   const addresses = proposed.members.flatMap(listenersOf)
   return votersOf(proposed.quorums).length > 0 && new Set(addresses).size === addresses.length && canRoundTrip(proposed)
 }

@@ -187,6 +187,10 @@ describe('reconfig argument validation', () => {
     expect(propose(wanted)).toBe(errorCode.BADARGUMENTS)
   })
 
+  it('accepts an observer with a wildcard host', () => {
+    expect(propose({ joining: 'server.4=0.0.0.0:2888:3888:observer;2181' })).toMatchObject({ version: AT })
+  })
+
   it('requires a committed wildcard host to be replaced', () => {
     const committed = of(line(1), line(2), 'server.3=[::]:2888:3888;2181', 'version=5')
     expect(propose({ joining: line(4) }, committed)).toBe(errorCode.BADARGUMENTS)
