@@ -49,7 +49,6 @@ const storeEpochs = (acceptedEpoch: number, currentEpoch: number): Promise<void>
   writeEpochs(
     { fileSystem: nodeFileSystem, dataDirectory: join(directory, 'version-2') },
     { acceptedEpoch, currentEpoch },
-    ['acceptedEpoch', 'currentEpoch'],
   )
 
 /** Returns the bytes of a log file with one createSession record. */

@@ -21,15 +21,15 @@ export interface Epochs {
 
 const NAMES = [ACCEPTED_EPOCH, CURRENT_EPOCH] as const
 
-/** Durably replaces the copy, and then the named files of ZooKeeper. */
-export const writeEpochs = async (
-  directory: DataDirectory,
-  epochs: Epochs,
-  names: readonly (keyof Epochs)[],
-): Promise<void> => {
-  await writeChecked(directory, EPOCHS_COPY, `${epochs.acceptedEpoch} ${epochs.currentEpoch}`)
-  for (const name of names)
-    await replaceFile(directory.fileSystem, directory.dataDirectory, name, encodeEpoch(epochs[name]))
+/** Durably stores one changed epoch. The copy changes only once nothing but a rename is left to do. */
+export const writeEpoch = (directory: DataDirectory, epochs: Epochs, name: keyof Epochs): Promise<void> =>
+  replaceFile(directory.fileSystem, directory.dataDirectory, name, encodeEpoch(epochs[name]), {
+    beforeRename: () => writeChecked(directory, EPOCHS_COPY, `${epochs.acceptedEpoch} ${epochs.currentEpoch}`),
+  })
+
+/** Durably replaces both of ZooKeeper's files and the copy. */
+export const writeEpochs = async (directory: DataDirectory, epochs: Epochs): Promise<void> => {
+  for (const name of NAMES) await writeEpoch(directory, epochs, name)
 }
 
 /** The epochs that the other files prove. */

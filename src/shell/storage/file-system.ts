@@ -71,13 +71,14 @@ export const replaceFile = async (
   directory: string,
   name: string,
   bytes: Uint8Array,
-  { isDurable = true, temporary = temporaryOf(name) } = {},
+  { isDurable = true, temporary = temporaryOf(name), beforeRename = (): Promise<void> => Promise.resolve() } = {},
 ): Promise<void> => {
   const write = async (file: File): Promise<void> => {
     await file.write(bytes, bytes.length, 0)
     if (isDurable) await file.sync()
   }
   await withFile(fileSystem, path.join(directory, temporary), write, 'replace')
+  await beforeRename()
   await fileSystem.rename(path.join(directory, temporary), path.join(directory, name))
   if (isDurable) await fileSystem.syncDirectory(directory)
 }

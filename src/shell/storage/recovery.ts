@@ -20,7 +20,6 @@ import { lastLoggedZxid } from './logs.js'
 import {
   COMMITTED_CONFIGURATION,
   COMMITTED_ZXID,
-  CURRENT_EPOCH,
   DATA_DIFFERS,
   fileName,
   filesOf,
@@ -356,8 +355,7 @@ const store = async (
     if (retain !== undefined) await purge(directories, retain, unusable)
     await history.repairTails()
   }
-  if (epochs.outdated.length > 0 || epochs.damage !== undefined)
-    await writeEpochs(directories, epochs.epochs, epochs.outdated)
+  if (epochs.outdated.length > 0 || epochs.damage !== undefined) await writeEpochs(directories, epochs.epochs)
 }
 
 /** Writes a snapshot of the empty state to a new directory, as ZooKeeper does. */
@@ -386,7 +384,7 @@ const acceptLoss = async (directories: Directories, findings: Findings, recovere
     const text = `treating the history up to ${Zxids.toHex(last)} as complete, because the file ${INITIALIZE} exists`
     directories.log('warn', `${directories.dataDirectory}: ${text}. Later writes may be lost`, 'initialize.unsafe')
   }
-  if (epochs.currentEpoch < currentEpoch) await writeEpochs(directories, epochs, [CURRENT_EPOCH])
+  if (epochs.currentEpoch < currentEpoch) await writeEpochs(directories, epochs)
   if (recovered.needsRewrite) await rewriteHistory(directories, recovered)
   if (findings.mismatch !== undefined) await writeChecked(directories, DATA_DIFFERS, Zxids.toHex(findings.mismatch))
   await removeDurably(directories.fileSystem, directories.dataDirectory, INCOMPLETE)

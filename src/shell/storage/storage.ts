@@ -26,7 +26,7 @@ import { memoryLimits } from '../runtime/memory.js'
 import { type Directories, installSnapshot, logReplacement, logTruncation, purge, truncateHistory } from './cleaning.js'
 import type { Compression } from './compression.js'
 import { DiskWatch, watchedFileSystem } from './disk-watch.js'
-import { type Epochs, writeEpochs } from './epoch-files.js'
+import { type Epochs, writeEpoch } from './epoch-files.js'
 import { showStorageError, type StorageError, StorageFailure, toStorageError } from './error.js'
 import { type FileSystem, nodeFileSystem, removeDurably } from './file-system.js'
 import { acquireLocks, checkStillHeld, type Lock } from './lock.js'
@@ -362,7 +362,7 @@ export class Storage {
 
   private writeEpoch(name: keyof Epochs, epoch: Epoch): Promise<void> {
     this.epochs = { ...this.epochs, [name]: epoch }
-    return writeEpochs(this.directories, this.epochs, [name])
+    return writeEpoch(this.directories, this.epochs, name)
   }
 
   /** Replaces damaged files with the verified history, before the first request that builds on that history. */
