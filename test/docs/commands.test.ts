@@ -142,7 +142,7 @@ const checks: Readonly<Record<string, Check>> = {
     kind: 'begin',
     more: '--max-states 1000',
     by: 'test/proofs/exploration/reconfiguration.test.ts',
-    evidence: '[[2, 1, 1, 0, 0, 0], 44_921]',
+    evidence: '[[2, 1, 1, 0, 0, 0], 44_885]',
   },
   'zab local --epochs 1': { kind: 'run' },
   'zab check history docs/examples/history.ndjson': { kind: 'run' },

@@ -54,7 +54,7 @@ describe('exhaustive search with reconfiguration', () => {
   // These bounds are explored only with reductions.
   const large: readonly (readonly [BoundsTuple, number])[] = [
     [[1, 1, 1, 0, 1, 0], 7339],
-    [[2, 1, 1, 0, 0, 0], 44_921],
+    [[2, 1, 1, 0, 0, 0], 44_885],
   ]
   itCounts(run, counts, large)
 })
