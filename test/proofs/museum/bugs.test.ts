@@ -42,7 +42,7 @@ const foundByWorld: Readonly<Record<Exclude<CatalogueId, (typeof needsRefinement
   'follower-ahead-ignored': { by: ['COMMITTED-DURABLE', 'H4'], within: 150 },
   'commit-without-quorum': { by: ['Q2'], within: 20 },
   'established-without-quorum': { by: ['Q1'], within: 20 },
-  'window-ignored': { by: ['RECV-3', 'H3', 'H4'], within: 150 },
+  'window-ignored': { by: ['RECV-3', 'H3', 'H4', 'LIVE-1'], within: 150 },
 }
 
 /** The number of schedules that the unmodified core must pass per bug. */
