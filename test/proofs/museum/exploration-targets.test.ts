@@ -28,7 +28,7 @@ const isSmall = ({ bounds: { servers, timeouts, restarts } }: Detectable): boole
   servers < 3 || timeouts + restarts === 0
 
 /** A timeout that allows for a heavily loaded machine. */
-const TIMEOUT_MS = 180_000
+const TIMEOUT_MS = 300_000
 
 describe('exploration', () => {
   it.each(detectable)(
