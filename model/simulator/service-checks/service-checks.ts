@@ -85,12 +85,14 @@ class ProcessCheck {
     else this.changeRole(step)
     expectEqual(step, 'SESS-1', 'local sessions', after.localSessions.size, this.local.live.size)
     // With read-only mode enabled, a server without a leader must be in that mode or have its timer set.
-    const mayBeReadOnly = step.config.readOnlyMode && after.peer.role.kind === 'Looking'
+    // An incomplete server must never enter that mode, whatever its timer (ELEC-10).
+    const isComplete = after.peer.incomplete === undefined
+    const mayBeReadOnly = step.config.readOnlyMode && after.peer.role.kind === 'Looking' && isComplete
     expectEqual(
       step,
       'FWD-4',
       'whether read-only mode is on or scheduled',
-      after.isReadOnly || this.timers.delayMs('readOnly.begin') < Infinity,
+      after.isReadOnly || (isComplete && this.timers.delayMs('readOnly.begin') < Infinity),
       mayBeReadOnly,
     )
     this.local.check(step)
