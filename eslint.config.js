@@ -123,7 +123,7 @@ export default tseslint.config(
     },
   },
   {
-    files: ['src/**/*.ts', '{cli,explainer,bench,scripts}/**/*.ts'],
+    files: ['src/**/*.ts', 'tools/**/*.ts'],
     rules: { 'no-restricted-syntax': ['error', SPREAD, RECURSIVE] },
   },
   { files: ['oracle/**/*.ts'], rules: { 'no-restricted-syntax': ['error', RECURSIVE] } },
@@ -185,7 +185,7 @@ export default tseslint.config(
   {
     // These rules protect all code that may parse untrusted text. With a quadratic regular expression, one megabyte of
     // input can block the server for minutes.
-    files: ['src/**/*.ts', 'spec/**/*.ts', 'model/**/*.ts', 'proofs/**/*.ts', '{cli,explainer,bench,scripts}/**/*.ts'],
+    files: ['src/**/*.ts', 'spec/**/*.ts', 'model/**/*.ts', 'proofs/**/*.ts', 'tools/**/*.ts'],
     plugins: { regexp },
     rules: {
       'regexp/no-super-linear-backtracking': ['error', { report: 'potential' }],
@@ -209,7 +209,7 @@ export default tseslint.config(
   },
   {
     // These files are outside tsconfig.json and have no type information.
-    files: ['.ci/**/*.ts', '*.config.ts', 'scripts/site/**/*.ts'],
+    files: ['.ci/**/*.ts', '*.config.ts', 'tools/scripts/site/**/*.ts'],
     extends: [tseslint.configs.disableTypeChecked],
     languageOptions: { parserOptions: { projectService: false } },
   },

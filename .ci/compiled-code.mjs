@@ -1,15 +1,15 @@
 /**
- * Saves the V8 code cache next to the server bundle, which speeds up startup (cli/serve.bundled.ts). V8 compiles a
+ * Saves the V8 code cache next to the server bundle, which speeds up startup (tools/cli/serve.bundled.ts). V8 compiles a
  * function on its first call, so this script runs an in-process ensemble and sends it requests.
  */
 import { writeFileSync } from 'node:fs'
 import path from 'node:path'
 
-import { compiledCode, serve } from '../dist/cli/serve.js'
-import { zooCfgFile } from '../dist/src/shell/local/child.js'
-import { prepareDirectory } from '../dist/src/shell/local/directories.js'
-import { planEnsemble } from '../dist/src/shell/local/layout.js'
-import { choosePorts, isPortFree } from '../dist/src/shell/local/ports.js'
+import { compiledCode, serve } from '../dist/tools/cli/serve.js'
+import { zooCfgFile } from '../dist/tools/local/child.js'
+import { prepareDirectory } from '../dist/tools/local/directories.js'
+import { planEnsemble } from '../dist/tools/local/layout.js'
+import { choosePorts, isPortFree } from '../dist/tools/local/ports.js'
 import { connect } from '../dist/src/shell/client/index.js'
 
 /** Three servers exercise both the leader code and the follower code. */
@@ -37,5 +37,5 @@ for (const { client: address } of plans) {
   await session.close()
 }
 
-writeFileSync(path.resolve(import.meta.dirname, '../dist/cli/serve.bundle.code'), compiledCode())
+writeFileSync(path.resolve(import.meta.dirname, '../dist/tools/cli/serve.bundle.code'), compiledCode())
 process.exit()

@@ -38,7 +38,7 @@ export default {
     '**/*.{md,ts,tsx,mts,js,mjs,cjs,py,lean,java,c,css,html,svg,txt,yaml,yml}',
     '.ci/*',
     'deploy/**',
-    'scripts/*',
+    'tools/scripts/*',
   ],
   ignorePaths: ['node_modules', '.lake', '/dist', '/data', '/.git', '/.ci/cspell.config.mjs'],
   // The changelog quotes former names in code spans. Its prose is checked.

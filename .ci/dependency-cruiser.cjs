@@ -3,10 +3,10 @@
  * message. imports.mjs also checks for cycles between folders.
  */
 
-const LAYERS = '^(src|spec|model|proofs|oracle|cli|explainer|bench|scripts|test)/'
+const LAYERS = '^(src|spec|model|proofs|oracle|tools|test)/'
 
 /** The top layer, and the tests above it. */
-const TOP = '^(cli|explainer|bench|scripts|test)/'
+const TOP = '^(tools|test)/'
 
 /** Builds a rule that lets `from` import only itself and `folders`. Paths are regular expressions. */
 const only = (name, from, folders, comment) => ({
@@ -95,10 +95,10 @@ module.exports = {
       to: { pathNot: ['^proofs/exploration/engine/', 'node_modules/fp-ts/'] },
     },
     only(
-      'oracle-below-cli',
+      'oracle-below-tools',
       '^oracle/',
       ['^src/', '^spec/', '^model/', '^proofs/'],
-      'oracle may import proofs, model, spec and src, not cli.',
+      'oracle may import proofs, model, spec and src, not tools.',
     ),
     {
       name: 'shell-is-the-edge',
@@ -110,9 +110,9 @@ module.exports = {
     {
       name: 'cli-is-the-top',
       severity: 'error',
-      comment: 'Only scripts and tests may import cli.',
-      from: { pathNot: '^(cli|scripts|test)/' },
-      to: { path: '^cli/' },
+      comment: 'Only tools/scripts and tests may import tools/cli.',
+      from: { pathNot: '^(tools/(cli|scripts)|test)/' },
+      to: { path: '^tools/cli/' },
     },
     {
       name: 'tests-are-leaves',
@@ -154,7 +154,7 @@ module.exports = {
       severity: 'error',
       comment: 'This package is a devDependency, so it is not available to deployed code.',
       // Proofs run only in a checkout, and the explainer page bundles its dependencies.
-      from: { path: '^(src|oracle|cli|explainer|bench)/', pathNot: '^explainer/page/' },
+      from: { path: '^(src|oracle|tools)/', pathNot: '^tools/(explainer/page|scripts)/' },
       to: { dependencyTypes: ['npm-dev', 'npm-no-pkg'], dependencyTypesNot: ['type-only'] },
     },
     {
@@ -181,6 +181,8 @@ module.exports = {
   ],
   options: {
     doNotFollow: { path: 'node_modules' },
+    // The site is a separate package, and the checkers of the vectors are standalone programs.
+    exclude: { path: '^(tools/scripts/site|spec/vectors)/' },
     // Type-only imports also count as dependencies.
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.json' },

@@ -1,5 +1,5 @@
 /**
- * Bundles the explainer (explainer/page) into one self-contained file, dist/explainer/explainer.html. `zab explain`
+ * Bundles the explainer (tools/explainer/page) into one self-contained file, dist/tools/explainer/explainer.html. `zab explain`
  * serves this file, and `zab replay --html` embeds a run in it.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -7,7 +7,7 @@ import path from 'node:path'
 import { build } from 'vite'
 
 const root = path.resolve(import.meta.dirname, '..')
-const page = path.join(root, 'explainer/page')
+const page = path.join(root, 'tools/explainer/page')
 
 // Under a test runner, NODE_ENV is "test". Vite would then embed source paths for debugging.
 process.env.NODE_ENV = 'production'
@@ -41,6 +41,6 @@ const html = readFileSync(path.join(page, 'page.html'), 'utf8').replace(
   (_, name) => parts[name],
 )
 
-const out = path.join(root, 'dist/explainer')
+const out = path.join(root, 'dist/tools/explainer')
 mkdirSync(out, { recursive: true })
 writeFileSync(path.join(out, 'explainer.html'), html)

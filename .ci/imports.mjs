@@ -10,14 +10,14 @@ import path from 'node:path'
 import { cruise } from 'dependency-cruiser'
 import extractTSConfig from 'dependency-cruiser/config-utl/extract-ts-config'
 
-import { FOLDERS } from '../cli/bootstrap.mjs'
+import { FOLDERS } from '../tools/cli/bootstrap.mjs'
 import { findFolderCycles } from './folder-cycles.mjs'
 
 const { forbidden, options } = createRequire(import.meta.url)('./dependency-cruiser.cjs')
 const root = path.resolve(process.argv[2] ?? path.join(import.meta.dirname, '..'))
 process.chdir(root)
 
-const folders = [...FOLDERS, 'scripts/pages', 'test'].filter((folder) => existsSync(folder))
+const folders = [...FOLDERS, 'test'].filter((folder) => existsSync(folder))
 const { output } = await cruise(
   folders,
   { ...options, baseDir: root, ruleSet: { forbidden }, validate: true },

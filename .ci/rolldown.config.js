@@ -1,7 +1,7 @@
 /**
  * Bundles the server into one file, which halves startup time. Names and line breaks are kept for readable stack
  * traces.
- * The bundle is one function that cli/serve.bundled.ts calls, because V8 exposes a code cache for scripts but not for
+ * The bundle is one function that tools/cli/serve.bundled.ts calls, because V8 exposes a code cache for scripts but not for
  * ES modules. The unbundled entry point remains as `serve.modules.js`, for tests that replace a module.
  */
 
@@ -18,14 +18,14 @@ const esModules = {
 }
 
 export default {
-  input: 'dist/cli/serve.modules.js',
+  input: 'dist/tools/cli/serve.modules.js',
   platform: 'node',
   logLevel: 'warn',
   // Most servers never need these packages, so they are loaded from node_modules on demand.
   external: ['asn1js', 'hysnappy', 'pkijs'],
   plugins: [esModules],
   output: {
-    file: 'dist/cli/serve.bundle.cjs',
+    file: 'dist/tools/cli/serve.bundle.cjs',
     format: 'cjs',
     // A vm.Script cannot call import(), so use require(), which also loads ES modules.
     dynamicImportInCjs: false,

@@ -3,7 +3,7 @@
  *
  * `createService` is the sequential model: it executes one operation at a time. `checkHistory` checks a concurrent
  * history against that model and ZooKeeper's ordering guarantees. Use `checkWithoutZxids` if the responses carry no
- * zxids. Operations and histories are plain data. See examples/history.ts for a complete program.
+ * zxids. Operations and histories are plain data. See docs/examples/history.ts for a complete program.
  */
 
 // --- sequential model

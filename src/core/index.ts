@@ -4,7 +4,7 @@
  *     step(config, peer, event) → { state, effects, clauses }
  *
  * Create a peer with `initial(config)`, and pass `Started` as its first event. Execute the effects of each step in
- * order. Report `Persisted` only after the write is durable. See examples/core.ts for a complete program.
+ * order. Report `Persisted` only after the write is durable. See docs/examples/core.ts for a complete program.
  */
 export { initial, step } from './peer.js'
 export type { Step } from './step.js'

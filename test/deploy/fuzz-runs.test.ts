@@ -20,7 +20,7 @@ import path from 'node:path'
 import { fileURLToPath } from 'node:url'
 import * as t from 'io-ts'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { FOLDERS } from '../../cli/bootstrap.mjs'
+import { FOLDERS } from '../../tools/cli/bootstrap.mjs'
 import { jsonOf } from '../support/json.js'
 import { commandOf, stepsOf } from './files.js'
 import { firstLine, numbersIn } from '../support/messages.js'
@@ -163,7 +163,7 @@ describe('the Kubernetes Job', () => {
     expect(status).toBe(1)
     expect(readFileSync(reports, 'utf8')).toContain('failures="1"')
     const token = /npm run -s zab -- replay (\S+)\n$/.exec(stdout)?.[1] ?? ''
-    expect(run(['node', 'cli/bootstrap.mjs', 'zab', 'replay', token]).status).toBe(1)
+    expect(run(['node', 'tools/cli/bootstrap.mjs', 'zab', 'replay', token]).status).toBe(1)
   })
 
   it('reports partial results on SIGTERM', async () => {

@@ -5,8 +5,8 @@ import { Command } from 'commander'
 import * as t from 'io-ts'
 import { describe, expect, it } from 'vitest'
 import { parseDocument } from 'yaml'
-import { addFuzz } from '../../cli/commands/fuzz.js'
-import { addReplay } from '../../cli/commands/replay.js'
+import { addFuzz } from '../../tools/cli/commands/fuzz.js'
+import { addReplay } from '../../tools/cli/commands/replay.js'
 import { jsonOf } from '../support/json.js'
 
 const read = (name: string): string => readFileSync(fileURLToPath(new URL(`../../${name}`, import.meta.url)), 'utf8')

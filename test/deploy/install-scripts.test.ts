@@ -9,7 +9,7 @@ import { jsonOf } from '../support/json.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
-const LOCATIONS = ['README.md', 'CONTRIBUTING.md', 'package.json', 'docs', 'deploy', 'src', 'cli', '.ci']
+const LOCATIONS = ['README.md', 'CONTRIBUTING.md', 'package.json', 'docs', 'deploy', 'src', 'tools/cli', '.ci']
 
 const filesIn = (location: string): readonly string[] =>
   /\.\w+$/.test(path.basename(location)) && !path.basename(location).startsWith('.')
@@ -39,10 +39,13 @@ it.each(['RUN npm ci && x', '- run: npm install', "const args = ['ci', '--no-aud
   },
 )
 
-it.each(['package-lock.json', 'scripts/site/package-lock.json'])('no package in %s needs an install script', (file) => {
-  const lockFile = t.type({ packages: t.record(t.string, t.partial({ hasInstallScript: t.boolean })) })
-  const { packages } = jsonOf(lockFile, readFileSync(path.join(root, file), 'utf8'))
-  const withScripts = Object.entries(packages).filter(([, { hasInstallScript }]) => hasInstallScript === true)
-  // The install script of esbuild is only a startup optimization.
-  expect(withScripts.map(([name]) => name)).toEqual(['node_modules/esbuild'])
-})
+it.each(['package-lock.json', 'tools/scripts/site/package-lock.json'])(
+  'no package in %s needs an install script',
+  (file) => {
+    const lockFile = t.type({ packages: t.record(t.string, t.partial({ hasInstallScript: t.boolean })) })
+    const { packages } = jsonOf(lockFile, readFileSync(path.join(root, file), 'utf8'))
+    const withScripts = Object.entries(packages).filter(([, { hasInstallScript }]) => hasInstallScript === true)
+    // The install script of esbuild is only a startup optimization.
+    expect(withScripts.map(([name]) => name)).toEqual(['node_modules/esbuild'])
+  },
+)

@@ -59,14 +59,12 @@ describe('the package', () => {
     for (const name of ['test', 'src', '.ci', 'vectors']) expect(existsSync(join(installed, name)), name).toBe(false)
     // In a checkout, dist also contains tools and older versions, which must not be packed.
     expect(readdirSync(join(installed, 'dist')).toSorted()).toEqual([
-      'bench',
-      'cli',
-      'explainer',
       'model',
       'oracle',
       'proofs',
       'spec',
       'src',
+      'tools',
     ])
   })
 
@@ -90,7 +88,7 @@ const ENTRY_POINTS = Object.keys(manifest.exports)
   .filter((path) => path !== './package.json')
   .map((path) => `zab${path.slice(1)}`)
 
-const EXAMPLES = readdirSync(join(ROOT, 'examples')).filter((name) => name.endsWith('.ts'))
+const EXAMPLES = readdirSync(join(ROOT, 'docs/examples')).filter((name) => name.endsWith('.ts'))
 
 const node = (...args: readonly string[]) =>
   spawnSync(process.execPath, args, { cwd: project, encoding: 'utf8', timeout: 120_000 })
@@ -136,7 +134,7 @@ describe('a project that also has fast-check and @types/node', () => {
   beforeAll(() => {
     mkdirSync(join(project, 'node_modules/@types'), { recursive: true })
     for (const link of links) symlinkSync(join(ROOT, link), join(project, link))
-    cpSync(join(project, 'node_modules/zab/examples'), project, { recursive: true })
+    cpSync(join(project, 'node_modules/zab/docs/examples'), project, { recursive: true })
     writeFileSync(join(project, 'entries.ts'), reexport(ENTRY_POINTS))
     expect(compile(['entries.ts', ...EXAMPLES], { types: ['node'], lib: ['es2022'] })).toEqual(COMPILED)
   })

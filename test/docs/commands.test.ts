@@ -14,7 +14,7 @@ const pages = [
   'CONTRIBUTING.md',
   'SECURITY.md',
   'CHANGELOG.md',
-  'examples/README.md',
+  'docs/examples/README.md',
   'proofs/README.md',
   'spec/clauses/README.md',
   'src/core/README.md',
@@ -82,14 +82,14 @@ const checks: Readonly<Record<string, Check>> = {
   'npm start': { kind: 'elsewhere', by: 'test/faults/lifecycle.test.ts', evidence: 'bootstrap.mjs' },
   'npm test': { kind: 'elsewhere', by: '.ci/run', evidence: 'npm test' },
   'npm run build': { kind: 'run' },
-  'npx tsx examples/core.ts': { kind: 'run' },
+  'npx tsx docs/examples/core.ts': { kind: 'run' },
   'npm run typecheck': { kind: 'elsewhere', by: '.ci/run', evidence: 'npm run -s typecheck' },
   'npm run test:all browser': { kind: 'elsewhere', by: '.ci/run', evidence: 'npm run -s test:all' },
   'npm run test:all -- --install interop apps': { kind: 'elsewhere', by: '.ci/run', evidence: 'test:all -- --install' },
   'npm run test:all interop apps': { kind: 'elsewhere', by: '.ci/run', evidence: 'npm run -s test:all' },
   'npm run test:all -- --install lean': { kind: 'elsewhere', by: '.ci/run', evidence: 'test:all -- --install' },
   'npm run test:all lean': { kind: 'elsewhere', by: '.ci/run', evidence: 'npm run -s test:all' },
-  'zab prove --lean': { kind: 'elsewhere', by: 'test/cli/prove/lean.test.ts', evidence: "'--lean'" },
+  'zab prove --lean': { kind: 'elsewhere', by: 'test/tools/cli/prove/lean.test.ts', evidence: "'--lean'" },
   'npx vitest run test/proofs/induction/audit.test.ts': { kind: 'run' },
   'npx vitest run --mode hostile test/hostile/records.test.ts': { kind: 'run' },
   'zab cli 127.0.0.1:2181 create /hello world': {
@@ -104,7 +104,7 @@ const checks: Readonly<Record<string, Check>> = {
   },
   'npm run lint': { kind: 'elsewhere', by: '.ci/run', evidence: 'npm run -s lint' },
   'npm run format': { kind: 'elsewhere', by: '.ci/run', evidence: 'npm run -s lint' },
-  'npm run bench': { kind: 'elsewhere', by: 'test/bench/run.test.ts', evidence: 'runBench' },
+  'npm run bench': { kind: 'elsewhere', by: 'test/tools/bench/run.test.ts', evidence: 'runBench' },
   'cat "$DATA/version-2/currentEpoch"': {
     kind: 'elsewhere',
     by: 'test/docs/troubleshooting.test.ts',
@@ -227,7 +227,7 @@ const checks: Readonly<Record<string, Check>> = {
   'zab server /etc/zookeeper/zoo.cfg': {
     kind: 'elsewhere',
     by: 'test/support/server-process.ts',
-    evidence: "join(this.checkout, 'dist/cli/main.js')",
+    evidence: "executableOf(this.checkout)",
   },
   'zab status --tls-ca authority.pem --tls-key program.pem one.example.org:2281,two.example.org:2281,three.example.org:2281':
     TLS_CLIENTS,
@@ -237,12 +237,12 @@ const checks: Readonly<Record<string, Check>> = {
   'zkCli.sh -client-configuration client.properties -server one.example.org:2281 ls /': TLS_CLIENTS,
   'java Connect.java': TLS_CLIENTS,
   'npm run build:site': { kind: 'elsewhere', by: 'test/browser/site.test.ts', evidence: 'build:site' },
-  'npx tsx scripts/generate-pages.ts': {
+  'npx tsx tools/scripts/generate-pages.ts': {
     kind: 'elsewhere',
     by: 'test/docs/pages.test.ts',
     evidence: 'generatedFiles(root)',
   },
-  'npx tsx scripts/generate-clauses.ts': {
+  'npx tsx tools/scripts/generate-clauses.ts': {
     kind: 'elsewhere',
     by: 'test/spec/clauses.test.ts',
     evidence: 'renderModule',
@@ -342,7 +342,7 @@ describe('npm scripts', () => {
 
   // npm forwards signals only to its child shell. Without exec, the shell exits and the servers keep running.
   it('use exec so that they stop with npm', () => {
-    const bootstrapped = Object.values(scripts()).filter((script) => script.includes('cli/bootstrap.mjs'))
+    const bootstrapped = Object.values(scripts()).filter((script) => script.includes('tools/cli/bootstrap.mjs'))
     expect(bootstrapped).not.toEqual([])
     expect(bootstrapped.filter((script) => !script.startsWith('exec node '))).toEqual([])
   })
@@ -357,7 +357,7 @@ describe('npm scripts', () => {
   })
 
   it('every zab subcommand that the docs mention exists', () => {
-    const main = read('cli/main.ts')
+    const main = read('tools/cli/main.ts')
     const named = Array.from(
       text.matchAll(/\bnpm (?:run zab -- ([\w-]+)|(start)\b|run (bench)\b)|^zab ([a-z][\w-]*) /gm),
       (found) => found.slice(1).join(''),

@@ -7,7 +7,7 @@ import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
-import { FOLDERS } from '../../cli/bootstrap.mjs'
+import { FOLDERS } from '../../tools/cli/bootstrap.mjs'
 import { sharedDirectory } from '../support/ensemble.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
@@ -54,7 +54,7 @@ const run = ({ change, command }: Exercise): string => {
       text.replace(`${change.from}\n`, () => `${change.to}\n`),
     )
   }
-  const { stdout, stderr, error } = spawnSync(join('node_modules', '.bin', 'tsx'), ['cli/main.ts', ...command], {
+  const { stdout, stderr, error } = spawnSync(join('node_modules', '.bin', 'tsx'), ['tools/cli/main.ts', ...command], {
     cwd: copy,
     encoding: 'utf8',
     timeout: 50_000,

@@ -4,12 +4,12 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
-import { readClauseTexts } from '../../cli/clauses/clause-files.js'
-import { attackPresets } from '../../explainer/run/scenarios.js'
-import { changeOfLeader } from '../../scripts/pages/change-of-leader.js'
-import { generatedFiles } from '../../scripts/pages/generated.js'
-import { logsSvg } from '../../scripts/pages/logs-svg.js'
-import { anchorOf, withReferences } from '../../scripts/pages/references.js'
+import { readClauseTexts } from '../../tools/cli/clauses/clause-files.js'
+import { attackPresets } from '../../tools/explainer/run/scenarios.js'
+import { changeOfLeader } from '../../tools/scripts/pages/change-of-leader.js'
+import { generatedFiles } from '../../tools/scripts/pages/generated.js'
+import { logsSvg } from '../../tools/scripts/pages/logs-svg.js'
+import { anchorOf, withReferences } from '../../tools/scripts/pages/references.js'
 import { runSchedule } from '../../model/simulator/schedule.js'
 import { parseClauses } from '../../spec/clauses/parse.js'
 import { monitorText } from '../../src/shell/admin/metrics.js'
@@ -19,9 +19,12 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 const read = (file: string): string => readFileSync(join(root, file), 'utf8')
 
 describe('generated files', () => {
-  it.each(generatedFiles(root))('$file is up to date: run npx tsx scripts/generate-pages.ts', ({ file, text }) => {
-    expect(read(file)).toBe(text)
-  })
+  it.each(generatedFiles(root))(
+    '$file is up to date: run npx tsx tools/scripts/generate-pages.ts',
+    ({ file, text }) => {
+      expect(read(file)).toBe(text)
+    },
+  )
 
   it('the pages have no unresolved links', () => {
     const pages = generatedFiles(root).filter(({ file }) => file.endsWith('.md'))

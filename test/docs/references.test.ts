@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
-const FOLDERS = /^(\.ci|\.github|cli|deploy|docs|examples|model|oracle|proofs|scripts|spec|src|test|vectors)(\/|$)/
+const FOLDERS = /^(\.ci|\.github|deploy|docs|model|oracle|proofs|spec|src|test|tools)(\/|$)/
 
 const filesIn = (directory: string): readonly string[] =>
   readdirSync(join(root, directory), { withFileTypes: true }).flatMap((entry) => {

@@ -4,7 +4,7 @@
  * the machine.
  */
 import { expect, it } from 'vitest'
-import { writeUntil } from '../../bench/probe.js'
+import { writeUntil } from '../../tools/bench/probe.js'
 import { connect } from '../support/client.js'
 import { makeEnsemble } from '../support/ensemble.js'
 import { WAIT_TIMEOUT_MS, untilTrue } from '../support/wait.js'

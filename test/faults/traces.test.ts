@@ -21,9 +21,13 @@ const write = async (ensemble: Ensemble, name: string): Promise<void> => {
 }
 
 const check = (files: readonly string[]) => {
-  const { status, stdout } = spawnSync(process.execPath, [join(ROOT, 'dist/cli/main.js'), 'check', 'trace', ...files], {
-    encoding: 'utf8',
-  })
+  const { status, stdout } = spawnSync(
+    process.execPath,
+    [join(ROOT, 'dist/tools/cli/main.js'), 'check', 'trace', ...files],
+    {
+      encoding: 'utf8',
+    },
+  )
   return { status, stdout }
 }
 

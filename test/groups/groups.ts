@@ -32,7 +32,7 @@ export const LEAN_VERSION = readFileSync(new URL('../../proofs/lean/lean-toolcha
   .trim()
   .replace(/^.*:v/, '')
 
-const ZAB = 'node dist/cli/main.js'
+const ZAB = 'node dist/tools/cli/main.js'
 
 /** The files of the interop group that also run against ZooKeeper 3.8.0. The whole group runs against 3.9.6. */
 export const SHORT_INTEROP = [
@@ -59,7 +59,7 @@ export const groups: readonly Group[] = [
     prerequisites: [
       debian('default-jre-headless', '/usr/bin/java'),
       debian('zookeeper', '/usr/share/zookeeper/bin/zkCli.sh'),
-      script('scripts/install-zookeeper', 'dist/zookeeper/version'),
+      script('tools/scripts/install-zookeeper', 'dist/zookeeper/version'),
       jar('libslf4j-java', 'slf4j-simple'),
       jar('libnetty-java', 'netty-codec'),
       jar('libeclipse-jdt-core-java', 'eclipse-jdt-core'),
@@ -92,7 +92,7 @@ export const groups: readonly Group[] = [
   {
     name: 'faults',
     summary: 'real servers that are killed, paused, partitioned and repaired',
-    paths: ['faults/', 'bench/run', 'docs/troubleshooting', 'interop/conform', 'interop/scenarios'],
+    paths: ['faults/', 'tools/bench/run', 'docs/troubleshooting', 'interop/conform', 'interop/scenarios'],
     commands: ['vitest run --mode faults'],
     prerequisites: [utilLinux],
   },
@@ -107,7 +107,7 @@ export const groups: readonly Group[] = [
     name: 'explore',
     summary: 'large explorations, long simulations, injected bugs, mutation testing',
     paths: [
-      'cli/prove/command',
+      'tools/cli/prove/command',
       'core/reconfiguring',
       'docs/commands',
       'docs/exercises',
@@ -159,7 +159,7 @@ export const groups: readonly Group[] = [
   {
     name: 'lean',
     summary: "the safety proof in Lean's kernel",
-    paths: ['proofs/lean/faults', 'cli/prove/lean'],
+    paths: ['proofs/lean/faults', 'tools/cli/prove/lean'],
     commands: ['vitest run --mode lean'],
     prerequisites: [conda(`lean4=${LEAN_VERSION}`, 'lake')],
   },
@@ -176,7 +176,7 @@ export const groups: readonly Group[] = [
     paths: [
       'deploy/',
       'architecture/',
-      'cli/main',
+      'tools/cli/main',
       'model/testing/example',
       'faults/installed',
       'interop/hosts',

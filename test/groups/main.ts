@@ -1,7 +1,7 @@
 /** The command behind `npm run test:all`. */
 import { execSync } from 'node:child_process'
 import { Argument, Command } from 'commander'
-import { EXIT } from '../../cli/exit-code.js'
+import { EXIT } from '../../tools/cli/exit-code.js'
 import { inColumns } from '../../model/reports/columns.js'
 import { groups } from './groups.js'
 import { installCommands } from './prerequisites.js'

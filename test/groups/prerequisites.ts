@@ -63,7 +63,7 @@ export const installCommands = (missing: readonly Prerequisite[]): readonly stri
   const sudo = process.getuid?.() === 0 ? '' : 'sudo '
   const verb = existsSync(join(TOOLS, 'conda-meta')) ? 'install' : 'create'
   return [
-    ...command('debian', `${sudo}scripts/install-packages`),
+    ...command('debian', `${sudo}tools/scripts/install-packages`),
     ...command('conda', `micromamba ${verb} -y -q -p '${TOOLS}' --override-channels -c conda-forge`),
     ...new Set(missing.filter(({ kind }) => kind === 'script').map(({ name }) => name)),
   ]

@@ -1,7 +1,7 @@
 /** Runs one test group. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { EXIT } from '../../cli/exit-code.js'
+import { EXIT } from '../../tools/cli/exit-code.js'
 import type { Group } from './groups.js'
 import type { Prerequisite } from './prerequisites.js'
 

@@ -3,7 +3,7 @@
  * order and format must match, as must all values that do not depend on timing.
  */
 import { describe, expect, it } from 'vitest'
-import { OMITTED_METRICS } from '../../scripts/pages/omitted-metrics.js'
+import { OMITTED_METRICS } from '../../tools/scripts/pages/omitted-metrics.js'
 import { FOUR_LETTER_WORDS } from '../../src/shell/admin/four-letter-words.js'
 import { startStandalone } from '../support/standalone.js'
 import type { Client } from '../support/client.js'

@@ -1,7 +1,7 @@
 /** Every property that a checker can report has a description of its impact on clients. */
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
-import { readInvariants } from '../../cli/clauses/clause-files.js'
+import { readInvariants } from '../../tools/cli/clauses/clause-files.js'
 import { impactOf } from '../../oracle/impact.js'
 import { zab } from '../../spec/zab.js'
 import { clauseIds } from '../../src/core/clause.js'

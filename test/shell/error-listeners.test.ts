@@ -12,9 +12,9 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 /** The source code of the server and of `zab start`. */
 const SOURCE_PATHS = [
   'src/shell',
-  'cli/start',
-  'cli/commands/start.ts',
-  'cli/serve.ts',
+  'tools/cli/start',
+  'tools/cli/commands/start.ts',
+  'tools/cli/serve.ts',
   'src/shell/client/four-letter.ts',
 ]
 
@@ -67,13 +67,13 @@ const TABLE: Readonly<Record<string, Entry>> = {
     ],
   },
   'src/shell/storage/compression.ts': { makers: 1, listens: [/pipeline\(.*, \(\) => undefined\)/] },
-  'src/shell/local/child.ts': { makers: 1, listens: [/child\.on\('error'/, /child\.stdin\?\.on\('error'/] },
-  'src/shell/local/ports.ts': { makers: 2, listens: [/server\.once\('error'/] },
-  'src/shell/backup/restore.ts': { makers: 1, listens: [/\.on\('error'/] },
+  'tools/local/child.ts': { makers: 1, listens: [/child\.on\('error'/, /child\.stdin\?\.on\('error'/] },
+  'tools/local/ports.ts': { makers: 2, listens: [/server\.once\('error'/] },
+  'tools/backup/restore.ts': { makers: 1, listens: [/\.on\('error'/] },
   // The HTTP request receives the errors of its socket.
-  'src/shell/backup/sources.ts': { makers: 1, listens: [/outgoing\.on\('response', resolve\)\.on\('error'/] },
-  'cli/serve.ts': { makers: 1, listens: [/surviveBrokenStreams\(\)/] },
-  'cli/commands/start.ts': { makers: 1, listens: [/surviveBrokenStreams\(\)/] },
+  'tools/backup/sources.ts': { makers: 1, listens: [/outgoing\.on\('response', resolve\)\.on\('error'/] },
+  'tools/cli/serve.ts': { makers: 1, listens: [/surviveBrokenStreams\(\)/] },
+  'tools/cli/commands/start.ts': { makers: 1, listens: [/surviveBrokenStreams\(\)/] },
   'src/shell/client/four-letter.ts': { makers: 1, listens: [/\.on\('error'/] },
 }
 

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { citationsIn, coverageOf, unknownCitationsIn, uncited, untested } from '../../spec/clauses/citations.js'
 import type { Clause, SourceText } from '../../spec/clauses/parse.js'
 import { familyOf, parseClauses } from '../../spec/clauses/parse.js'
-import { readClauseTexts, readSources } from '../../cli/clauses/clause-files.js'
+import { readClauseTexts, readSources } from '../../tools/cli/clauses/clause-files.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const code = readSources(root, ['src'])

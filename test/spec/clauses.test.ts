@@ -10,7 +10,7 @@ import { familyOf, parseClauses, renderModule, topics } from '../../spec/clauses
 import type { ClauseId } from '../../src/core/clause.js'
 import { clauseIds } from '../../src/core/clause.js'
 import { rules } from '../../src/core/rules.js'
-import { readClauseTexts } from '../../cli/clauses/clause-files.js'
+import { readClauseTexts } from '../../tools/cli/clauses/clause-files.js'
 import { mentioning } from '../support/messages.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
@@ -50,7 +50,7 @@ describe('clauses', () => {
     })
   })
 
-  it('match src/core/clause.ts (to update, run npx tsx scripts/generate-clauses.ts)', () => {
+  it('match src/core/clause.ts (to update, run npx tsx tools/scripts/generate-clauses.ts)', () => {
     expect(readFileSync(join(root, 'src/core/clause.ts'), 'utf8')).toBe(renderModule(read()))
     expect(clauseIds).toEqual(read().map((clause) => clause.id))
   })

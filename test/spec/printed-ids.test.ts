@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
-import { readClauseTexts, readInvariants, readSources } from '../../cli/clauses/clause-files.js'
+import { readClauseTexts, readInvariants, readSources } from '../../tools/cli/clauses/clause-files.js'
 import { describeCheck } from '../../proofs/museum/checks.js'
 import type { SourceText } from '../../spec/clauses/parse.js'
 import { parseClauses } from '../../spec/clauses/parse.js'

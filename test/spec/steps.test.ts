@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
-import { readClauseTexts, readSources } from '../../cli/clauses/clause-files.js'
+import { readClauseTexts, readSources } from '../../tools/cli/clauses/clause-files.js'
 import type { Clause } from '../../spec/clauses/parse.js'
 import { parseClauses } from '../../spec/clauses/parse.js'
 import { stepErrors } from '../../spec/clauses/steps.js'

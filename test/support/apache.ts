@@ -1,7 +1,7 @@
 /** The Apache ZooKeeper releases that tests compare with. */
 import { readFileSync } from 'node:fs'
 
-/** 3.9 is the reference, from `scripts/install-zookeeper`. 3.8 is the package of Debian 12. */
+/** 3.9 is the reference, from `tools/scripts/install-zookeeper`. 3.8 is the package of Debian 12. */
 export type Release = '3.9' | '3.8'
 
 const parseRelease = (text = '3.9'): Release => {

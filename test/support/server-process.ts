@@ -14,12 +14,20 @@ export const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 
 export type Kind = 'zab' | 'apache'
 
+/** Returns the path of `zab` in a built checkout. The path differs between versions. */
+const executableOf = (checkout: string): string => {
+  const { bin }: { readonly bin: { readonly zab: string } } = JSON.parse(
+    readFileSync(join(checkout, 'package.json'), 'utf8'),
+  )
+  return join(checkout, bin.zab)
+}
+
 let buildError: string | undefined
 
 /** Builds dist/ once per process, in case the tests were not started through `npm test`. */
 export const build = (): void => {
   if (buildError === undefined) {
-    const { status, stderr } = spawnSync(process.execPath, [join(ROOT, 'cli/bootstrap.mjs'), 'build'])
+    const { status, stderr } = spawnSync(process.execPath, [join(ROOT, 'tools/cli/bootstrap.mjs'), 'build'])
     buildError = status === 0 ? '' : stderr.toString()
   }
   if (buildError !== '') throw new Error(`the build failed: ${buildError}`)
@@ -87,14 +95,7 @@ export class ServerProcess {
     const trace = this.isTraced ? ['--trace', this.traceFile] : []
     const command: readonly string[] =
       this.kind === 'zab'
-        ? [
-            ...this.wrapper,
-            process.execPath,
-            join(this.checkout, 'dist/cli/main.js'),
-            'server',
-            configuration,
-            ...trace,
-          ]
+        ? [...this.wrapper, process.execPath, executableOf(this.checkout), 'server', configuration, ...trace]
         : [...this.wrapper, 'setpriv', '--pdeathsig', 'KILL', ...apacheCommand(), configuration]
     const [program = '', ...rest] = command
     const child = spawn(program, rest, {

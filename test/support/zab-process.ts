@@ -27,7 +27,7 @@ export interface ExitResult {
 /** Returns the Node arguments that run a program of the `cli` folder. `name` is its file name without the extension. */
 export const programOf = (name: string): readonly string[] => {
   build()
-  return [join(ROOT, 'dist/cli', `${name}.js`)]
+  return [join(ROOT, 'dist/tools/cli', `${name}.js`)]
 }
 
 /** Runs a command synchronously. */

@@ -1,5 +1,5 @@
 /**
- * Tests that this implementation and Apache ZooKeeper pass the scenarios in vectors/api, and that both checker scripts
+ * Tests that this implementation and Apache ZooKeeper pass the scenarios in spec/vectors/api, and that both checker scripts
  * detect mismatches.
  */
 import { execFile } from 'node:child_process'
@@ -21,7 +21,7 @@ import { NOT_IN_3_8 } from './generate/api/scenario.js'
 import { scenarios } from './generate/api/scenarios.js'
 import { sharedDirectory } from '../support/ensemble.js'
 
-const FOLDER = join(ROOT, 'vectors/api')
+const FOLDER = join(ROOT, 'spec/vectors/api')
 
 interface Verdict {
   readonly status: number | string | null | undefined

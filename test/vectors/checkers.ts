@@ -1,4 +1,4 @@
-/** Tests of the checker scripts in `vectors`, shared by their JavaScript and Python versions. */
+/** Tests of the checker scripts in `spec/vectors`, shared by their JavaScript and Python versions. */
 import { spawnSync } from 'node:child_process'
 import { expect, it } from 'vitest'
 import { build, ROOT } from '../support/server-process.js'
@@ -12,13 +12,13 @@ const run = (command: readonly string[]): { readonly status: number | null; read
 
 const CORE = 'node dist/oracle/runners/node/reference.js'
 const CHECKERS = {
-  traces: 'node dist/cli/main.js check trace {files}',
-  directories: 'node dist/cli/main.js check data --voters 1,2,3 {files}',
+  traces: 'node dist/tools/cli/main.js check trace {files}',
+  directories: 'node dist/tools/cli/main.js check data --voters 1,2,3 {files}',
 }
 
 export const testCheckers = (program: string, extension: string): void => {
   it('accepts the reference core and rejects a core that acknowledges too early', () => {
-    const check = `vectors/steps/check.${extension}`
+    const check = `spec/vectors/steps/check.${extension}`
     expect(run([program, check, CORE])).toMatchObject({
       status: 0,
       output: expect.stringMatching(/\b([1-9]\d*)\D+\1\b/),
@@ -28,13 +28,13 @@ export const testCheckers = (program: string, extension: string): void => {
 
   it.each(Object.entries(CHECKERS))('accepts the verdicts of the oracle on %s', (family, checker) => {
     for (const part of ['held', 'ZK-115'])
-      expect(run([program, `vectors/check-verdicts.${extension}`, family, checker, part])).toMatchObject({
+      expect(run([program, `spec/vectors/check-verdicts.${extension}`, family, checker, part])).toMatchObject({
         status: 0,
         output: expect.stringMatching(/^same: .*\nsame: /),
       })
   })
 
   it.each(Object.keys(CHECKERS))('rejects a faulty checker that accepts all %s', (family) => {
-    expect(run([program, `vectors/check-verdicts.${extension}`, family, 'true {files}']).status).toBe(1)
+    expect(run([program, `spec/vectors/check-verdicts.${extension}`, family, 'true {files}']).status).toBe(1)
   })
 }

@@ -1,4 +1,4 @@
-/** The core and the oracle agree with the recorded steps, traces and data directories in `vectors`. */
+/** The core and the oracle agree with the recorded steps, traces and data directories in `spec/vectors`. */
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { rules } from '../../src/core/rules.js'
@@ -8,7 +8,7 @@ import { testCheckers } from './checkers.js'
 testCheckers(process.execPath, 'mjs')
 
 it('the test vectors make every premise both true and false, either in a run or by calling it directly', () => {
-  const { vectors, answers } = JSON.parse(readFileSync(`${ROOT}/vectors/steps/steps.json`, 'utf8')) as {
+  const { vectors, answers } = JSON.parse(readFileSync(`${ROOT}/spec/vectors/steps/steps.json`, 'utf8')) as {
     readonly vectors: readonly { readonly premises: readonly string[] }[]
     readonly answers: readonly { readonly premise: string; readonly holds: boolean }[]
   }

@@ -1,8 +1,8 @@
 // Tests the sanitizing of untrusted text, which appears in `zab start` output and in four-letter word responses.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { makeScreen, type ScreenKind } from '../../cli/start/screen.js'
-import { firstSample } from '../../src/shell/local/status.js'
+import { makeScreen, type ScreenKind } from '../../tools/cli/start/screen.js'
+import { firstSample } from '../../tools/local/status.js'
 import { plainLine, plainLines } from '../../src/wire/plain-text.js'
 
 /** Matches unprintable characters other than newline and tab. */

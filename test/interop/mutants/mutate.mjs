@@ -1,6 +1,6 @@
 /**
  * Injects a museum bug into the built server:
- * `ZAB_BUG=ZK-4643 node --import ./test/interop/mutants/mutate.mjs dist/cli/main.js server zoo.cfg`
+ * `ZAB_BUG=ZK-4643 node --import ./test/interop/mutants/mutate.mjs dist/tools/cli/main.js server zoo.cfg`
  * It redirects only the shell's import of src/server to program.mjs.
  */
 import { register } from 'node:module'

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 import { ROOT } from '../../support/server-process.js'
 
-const MAIN = join(ROOT, 'dist/cli/main.js')
+const MAIN = join(ROOT, 'dist/tools/cli/main.js')
 
 /** Returns the command that starts the mutant. `{cfg}` is the placeholder for its zoo.cfg. */
 export const mutantCommand = (id: CatalogueId): string =>

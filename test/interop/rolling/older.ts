@@ -27,7 +27,7 @@ export const buildOlder = (version: string): Either<string, string> => {
   const isSame = readFileSync(join(checkout, 'package-lock.json')).equals(readFileSync(join(ROOT, 'package-lock.json')))
   if (isSame && !existsSync(join(checkout, 'node_modules')))
     symlinkSync(join(ROOT, 'node_modules'), join(checkout, 'node_modules'))
-  const built = spawnSync(process.execPath, ['cli/bootstrap.mjs', 'build'], { cwd: checkout, encoding: 'utf8' })
+  const built = spawnSync('npm', ['run', '-s', 'build'], { cwd: checkout, encoding: 'utf8' })
   return built.status === 0 ? right(checkout) : left(`version ${version} cannot be built: ${built.stderr}`)
 }
 

@@ -12,9 +12,9 @@ import { plainOptions } from '../../../model/simulator/options.js'
 import type { Run, Schedule } from '../../../model/simulator/schedule.js'
 import { makeWorld } from '../../../model/simulator/world.js'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
-import { failureOf } from '../../../cli/fuzz/diagnose.js'
+import { failureOf } from '../../../tools/cli/fuzz/diagnose.js'
 import { subjectOf } from '../../../oracle/fuzzing/subject.js'
-import { unpackToken } from '../../../cli/fuzz/token.js'
+import { unpackToken } from '../../../tools/cli/fuzz/token.js'
 
 const options: WorldOptions = {
   seed: 1,

@@ -1,4 +1,4 @@
-// Runs examples/lock.ts in the checkout, where `zab/testing` resolves to dist/.
+// Runs docs/examples/lock.ts in the checkout, where `zab/testing` resolves to dist/.
 import { spawnSync } from 'node:child_process'
 import { beforeAll, expect, it } from 'vitest'
 import { build, ROOT } from '../../support/server-process.js'
@@ -6,7 +6,7 @@ import { build, ROOT } from '../../support/server-process.js'
 beforeAll(build)
 
 const runExample = (...options: readonly string[]) =>
-  spawnSync(process.execPath, ['--import', 'tsx', 'examples/lock.ts', ...options], {
+  spawnSync(process.execPath, ['--import', 'tsx', 'docs/examples/lock.ts', ...options], {
     cwd: ROOT,
     encoding: 'utf8',
     timeout: 60_000,

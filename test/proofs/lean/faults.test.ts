@@ -1,6 +1,6 @@
 /** Tests that Lean rejects the proof after a fault is injected. */
 import { beforeAll, describe, expect, it } from 'vitest'
-import { projectOf } from '../../../cli/prove/lean.js'
+import { projectOf } from '../../../tools/cli/prove/lean.js'
 import { buildWithLake } from '../../../proofs/solvers/lake.js'
 import { obligationsOf } from '../../../proofs/induction/obligations.js'
 import type { Files } from '../../../proofs/lean/modules.js'

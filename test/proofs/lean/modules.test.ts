@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
-import { findOutdated } from '../../../cli/prove/lean.js'
+import { findOutdated } from '../../../tools/cli/prove/lean.js'
 import { generateModules, HANDWRITTEN, zabInduction } from '../../../proofs/lean/modules.js'
 import { identifierOf } from '../../../proofs/lean/syntax.js'
 

@@ -12,7 +12,7 @@ import { counterexamples } from '../../../proofs/museum/counterexamples.js'
 import { withoutBug } from '../../../proofs/museum/fuzz-mutant.js'
 import { isReproducible, renderCounterexamples } from '../../../proofs/museum/record.js'
 import { renderFuzzingReport } from '../../../proofs/museum/report.js'
-import { readClauseTitles } from '../../../cli/clauses/clause-files.js'
+import { readClauseTitles } from '../../../tools/cli/clauses/clause-files.js'
 
 const golden = fileURLToPath(new URL('./golden/', import.meta.url))
 const generated = fileURLToPath(new URL('../../../proofs/museum/counterexamples.ts', import.meta.url))

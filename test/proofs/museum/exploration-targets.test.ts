@@ -12,7 +12,7 @@ import { exploreBug, exploreWithoutBug } from '../../../proofs/museum/exploratio
 import type { Detectable } from '../../../proofs/museum/exploration-targets.js'
 import { explorationTargets } from '../../../proofs/museum/exploration-targets.js'
 import { renderExplorationReport } from '../../../proofs/museum/exploration-report.js'
-import { readClauseTitles } from '../../../cli/clauses/clause-files.js'
+import { readClauseTitles } from '../../../tools/cli/clauses/clause-files.js'
 
 const golden = fileURLToPath(new URL('../../../proofs/museum/shortest/', import.meta.url))
 const titles = readClauseTitles()

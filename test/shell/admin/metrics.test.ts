@@ -1,6 +1,6 @@
 // Tests the mntr output that exporters and dashboards read.
 import { describe, expect, it } from 'vitest'
-import { OMITTED_METRICS } from '../../../scripts/pages/omitted-metrics.js'
+import { OMITTED_METRICS } from '../../../tools/scripts/pages/omitted-metrics.js'
 import { METRICS, monitorText } from '../../../src/shell/admin/metrics.js'
 import { version } from '../../../src/shell/admin/view.js'
 import type { AdminView } from '../../../src/shell/admin/view.js'

@@ -1,4 +1,4 @@
-/** Generates `vectors/api` by running client scenarios against Apache ZooKeeper 3.9.6. */
+/** Generates `spec/vectors/api` by running client scenarios against Apache ZooKeeper 3.9.6. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -6,7 +6,7 @@ import { startStandalone } from '../../support/standalone.js'
 import { record } from './api/record.js'
 import { scenarios } from './api/scenarios.js'
 
-const FILE = new URL('../../../vectors/api/api.json', import.meta.url)
+const FILE = new URL('../../../spec/vectors/api/api.json', import.meta.url)
 
 const directory = mkdtempSync(join(tmpdir(), 'zab-api-'))
 const server = await startStandalone('apache', directory)

@@ -1,5 +1,5 @@
 /**
- * Generates `vectors/directories`. Each case has the data directories of a simulated ensemble after all servers crash
+ * Generates `spec/vectors/directories`. Each case has the data directories of a simulated ensemble after all servers crash
  * at once, and the expected verdict. The cases cover correct runs and the known bugs that are visible on disk.
  */
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
@@ -10,7 +10,7 @@ import type { Disks } from '../../oracle/directories/simulated.js'
 import { disksOf, checkFiles } from '../../oracle/directories/simulated.js'
 import { refutedBy } from '../../oracle/protocol/refuted.js'
 
-const FOLDER = new URL('../../../vectors/directories/', import.meta.url)
+const FOLDER = new URL('../../../spec/vectors/directories/', import.meta.url)
 const SEEDS = 60
 const COMMANDS = 25
 const SERVERS = 3

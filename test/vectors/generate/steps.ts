@@ -1,5 +1,5 @@
 /**
- * Generates `vectors/steps`. Each vector is one run of one server, with its events and the core's effects.
+ * Generates `spec/vectors/steps`. Each vector is one run of one server, with its events and the core's effects.
  *
  * The runs are selected so that each premise evaluates to true at least once and to false at least once. If no run
  * produces an outcome, a direct call of the premise covers it.
@@ -20,7 +20,7 @@ import { rules } from '../../../src/core/rules.js'
 import { UNTRUSTED } from '../../../src/core/zxid.js'
 
 const SIMULATIONS = 400
-const FILE = new URL('../../../vectors/steps/steps.json', import.meta.url)
+const FILE = new URL('../../../spec/vectors/steps/steps.json', import.meta.url)
 
 interface Line {
   readonly event: unknown

@@ -1,5 +1,5 @@
 /**
- * Generates `vectors/traces`. Each case has the server traces of a simulated run, and the expected verdict. The cases
+ * Generates `spec/vectors/traces`. Each case has the server traces of a simulated run, and the expected verdict. The cases
  * cover correct runs and known bugs. The trace of a bug ends at the first violation.
  */
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
@@ -10,7 +10,7 @@ import type { Bug } from '../../../proofs/museum/bug.js'
 import { catalogue } from '../../../proofs/museum/catalogue.js'
 import { simulateFiles } from '../../oracle/trace/simulated.js'
 
-const FOLDER = new URL('../../../vectors/traces/', import.meta.url)
+const FOLDER = new URL('../../../spec/vectors/traces/', import.meta.url)
 const SEEDS = 40
 const COMMANDS = 25
 /** Longer counterexamples are omitted because they are too hard to read. */

@@ -4,7 +4,7 @@
  */
 import { spawnSync } from 'node:child_process'
 import { totalmem } from 'node:os'
-import { EXIT } from '../../../../cli/exit-code.js'
+import { EXIT } from '../../../../tools/cli/exit-code.js'
 import { programOf } from '../../../support/zab-process.js'
 
 const BOUND_OPTIONS = ['--servers', '--transactions', '--timeouts', '--restarts', '--joiners', '--reconfigurations']

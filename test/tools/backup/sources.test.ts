@@ -1,0 +1,43 @@
+/** Tests backups from an admin server that requires TLS and a client certificate. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { writeBackup } from '../../../tools/backup/backup-file.js'
+import { writeSource } from '../../../tools/backup/sources.js'
+import { dialByTls } from '../../../src/shell/client/tls.js'
+import { defaultSettings } from '../../../src/shell/configuration/settings.js'
+import { plaintext } from '../../../src/shell/network/transport.js'
+import { settingsFor, withKeys } from '../../shell/network/tls/support.js'
+import { startTestServer } from '../../shell/server/support.js'
+import { Authority, storeAt } from '../../support/certificates.js'
+import { temporaryDirectory } from '../../support/ensemble.js'
+
+it('allows only the superuser to download a backup', async () => {
+  const directory = temporaryDirectory()
+  const authority = new Authority(directory)
+  const { adminServer } = defaultSettings(directory)
+  if (adminServer === undefined) throw new Error('expected an admin server in the default settings')
+  const tls = await withKeys(settingsFor({ keyStore: storeAt(authority.issue()), trustStore: storeAt(authority.file) }))
+  const server = await startTestServer({
+    adminServer: { ...adminServer, address: { host: '127.0.0.1', port: 0 }, tls, maySpeakPlaintext: false },
+    clientTls: await withKeys(settingsFor({ prefix: 'ssl.' })),
+    superSubject: 'CN=admin',
+  })
+  onTestFinished(server.dispose)
+  const address = { host: '127.0.0.1', port: server.ports.admin ?? 0 }
+  const save = (name: string, dial = plaintext.dial) =>
+    writeBackup(join(directory, name), writeSource({ address, credential: { scheme: 'x509', auth: '' }, dial }))
+  const as = (subject: string) => {
+    const store = readFileSync(authority.issue({ subject }))
+    return dialByTls({ ca: readFileSync(authority.file), cert: store, key: store })
+  }
+  expect(await save('plain').catch(String)).toContain('--tls-ca')
+  const forbidden = await save('other', as('/CN=other')).catch(String)
+  for (const value of ['superDigest', '--auth']) expect(forbidden).toContain(value)
+  expect(forbidden).not.toContain('}')
+  expect(await save('own', as('/CN=admin'))).toMatchObject({ _tag: 'Right' })
+  // The repeated request fails on the rate limit, so the error must not suggest different credentials.
+  const limited = await save('again', as('/CN=admin')).catch(String)
+  expect(limited).toContain(`${address.host}:${address.port}`)
+  expect(limited).not.toMatch(/--auth|--tls-ca/)
+})

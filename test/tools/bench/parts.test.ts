@@ -1,0 +1,110 @@
+/** Tests command parsing, CPU accounting, profile summaries and usage errors. */
+import * as E from 'fp-ts/lib/Either.js'
+import { describe, expect, it } from 'vitest'
+import { parseCommand } from '../../../tools/bench/parse-command.js'
+import { leaderAmong } from '../../../tools/bench/ensemble.js'
+import { selfTimes } from '../../../tools/bench/profile.js'
+import { parseProcStat, usageOf } from '../../../tools/bench/usage.js'
+import { runZab } from '../../support/zab-process.js'
+
+describe('parseCommand', () => {
+  const parse = (text: string): unknown => {
+    const parsed = parseCommand(text)
+    return E.isLeft(parsed) ? parsed.left : parsed.right('/tmp/zoo.cfg')
+  }
+
+  it.each([
+    ['server {cfg}', ['server', '/tmp/zoo.cfg']],
+    ['  java  -cp "a b:c" x={cfg}', ['java', '-cp', 'a b:c', 'x=/tmp/zoo.cfg']],
+    ["sh -c 'exec run {cfg}'", ['sh', '-c', 'exec run /tmp/zoo.cfg']],
+  ])('parses %j', (text, expected) => {
+    expect(parse(text)).toEqual(expected)
+  })
+
+  it.each(['server zoo.cfg', ''])('rejects %j', (text) => {
+    expect(parseCommand(text)).toEqual(E.left(expect.stringContaining('{cfg}')))
+  })
+
+  it('rejects an unclosed quote', () => {
+    expect(E.isRight(parseCommand('server "{cfg}"'))).toBe(true)
+    expect(E.isLeft(parseCommand('server "{cfg}'))).toBe(true)
+  })
+})
+
+describe('resource usage', () => {
+  it('parses a stat line whose program name contains parentheses', () => {
+    const stat = '12 (a) b (c) S 1 77 77 0 -1 4194304 100 0 0 0 250 50 0 0 20 0 1 0 100 1 1'
+    expect(parseProcStat(stat, 5)).toEqual({ group: 77, cpuUs: 3_000_000, residentBytes: 5 })
+  })
+
+  it('is zero for an empty process group', () => {
+    expect(usageOf([999_999_999])).toEqual([{ cpuUs: 0, residentBytes: 0 }])
+  })
+})
+
+describe('leaderAmong', () => {
+  const response = (mode: string) => ({ mode, zxid: 1n })
+
+  it.each([
+    ['the only leader', [response('follower'), response('leader'), response('follower')], 2],
+    ['a standalone server', [response('standalone')], 1],
+    ['undefined if a server does not respond', [response('leader'), undefined, response('follower')], undefined],
+    [
+      'undefined if two servers report that they lead',
+      [response('leader'), response('follower'), response('leader')],
+      undefined,
+    ],
+    ['undefined if all servers are followers', [response('follower'), response('follower')], undefined],
+  ])('returns %s', (_, responses, leader) => {
+    const servers = responses.map((_one, index) => index + 1)
+    expect(leaderAmong(servers, responses)).toBe(leader)
+  })
+})
+
+describe('profile', () => {
+  it('sums the CPU time per function and excludes idle time', () => {
+    const node = (id: number, functionName: string, url: string) => ({
+      id,
+      callFrame: { functionName, url, lineNumber: 9 },
+    })
+    const profile = {
+      nodes: [
+        node(1, 'step', 'file:///x/y/src/core/step.js'),
+        node(2, '(idle)', ''),
+        node(3, '', 'file:///x/node_modules/p/i.js'),
+        node(4, 'step', 'file:///x/y/src/core/step.js'),
+      ],
+      samples: [1, 2, 3, 4],
+      timeDeltas: [10, 1000, 20, 50],
+    }
+    expect(selfTimes(profile)).toEqual([
+      ['step src/core/step.js:10', 0.75],
+      ['(anonymous) node_modules/p/i.js:10', 0.25],
+    ])
+  })
+})
+
+describe('zab bench', () => {
+  it.each([
+    [
+      ['--only', 'writes,nonsense'],
+      ['nonsense', 'start, memory, writes, reads'],
+    ],
+    [
+      ['--against', 'server'],
+      ['--against', '{cfg}'],
+    ],
+    [
+      ['--write', 'delete'],
+      ['--write', 'create, set'],
+    ],
+    [
+      ['--seconds', '0'],
+      ['--seconds', '3600'],
+    ],
+  ])('rejects %j with a usage error', (args, values) => {
+    const { status, stderr } = runZab('bench', ...args)
+    for (const value of values) expect(stderr).toContain(value)
+    expect(status).toBe(2)
+  })
+})

@@ -1,0 +1,52 @@
+// Fixtures for a minimal benchmark of the built server.
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import path from 'node:path'
+import { onTestFinished } from 'vitest'
+import type { BenchOptions, Contender } from '../../../tools/bench/options.js'
+import { PHASES } from '../../../tools/bench/options.js'
+import { freeRange } from '../../support/ports.js'
+import { programOf } from '../../support/zab-process.js'
+
+export const firstPort = await freeRange()
+
+export const temporaryData = (): string => {
+  const dataDir = mkdtempSync(path.join(tmpdir(), 'zab-bench-test-'))
+  onTestFinished(() => rmSync(dataDir, { recursive: true, force: true }))
+  return dataDir
+}
+
+/** Returns this implementation as a benchmark target. It calls `onStart` with the zoo.cfg path of each server. */
+export const zabContender = (name: string, onStart: (zooCfg: string) => void): Contender => ({
+  name,
+  command: (zooCfg) => {
+    onStart(zooCfg)
+    return [process.execPath, ...programOf('main'), 'server', zooCfg]
+  },
+})
+
+export const shortBench = (change: Pick<BenchOptions, 'ours' | 'dataDir'> & Partial<BenchOptions>): BenchOptions => ({
+  phases: new Set(PHASES),
+  theirs: undefined,
+  rounds: 1,
+  servers: 3,
+  observers: 0,
+  sessions: 4,
+  outstanding: 16,
+  sizeBytes: 100,
+  write: 'create',
+  operations: 500,
+  seconds: 1,
+  warmupSeconds: 0,
+  // With fewer operations, the CPU time could be below the kernel's resolution.
+  latencyOperations: 300,
+  kills: 1,
+  starts: 1,
+  nodes: 300,
+  explain: true,
+  firstPort,
+  load: programOf('../bench/load/main'),
+  progress: { step: () => undefined, tick: () => undefined, note: () => undefined, end: () => undefined },
+  stop: new AbortController().signal,
+  ...change,
+})

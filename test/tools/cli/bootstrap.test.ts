@@ -1,0 +1,138 @@
+/** Tests that the npm scripts install packages and build only when necessary. */
+import { spawnSync } from 'node:child_process'
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import path from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+
+interface LockFile {
+  readonly packages: Readonly<Record<string, Readonly<Record<string, unknown>>>>
+}
+
+interface Bootstrap {
+  readonly isSupported: (version: string) => boolean
+  readonly missingPackages: (lockFile: LockFile, installed: LockFile) => readonly string[]
+  readonly sourceDigest: (root: string) => string
+  readonly installReason: (root: string) => string | undefined
+  readonly buildReason: (root: string) => string | undefined
+  readonly withLock: <A>(file: string, work: () => A) => A
+  readonly removeOrphans: (root: string, dist: string) => void
+}
+
+const script = fileURLToPath(new URL('../../../tools/cli/bootstrap.mjs', import.meta.url))
+
+// The script is plain JavaScript so that it runs before installation. Its types are declared above.
+const bootstrap = (await import(script)) as Bootstrap
+
+let root: string
+
+const write = (name: string, text: string): void => {
+  mkdirSync(path.dirname(path.join(root, name)), { recursive: true })
+  writeFileSync(path.join(root, name), text)
+}
+
+beforeEach(() => {
+  root = mkdtempSync(path.join(tmpdir(), 'zab-bootstrap-'))
+})
+
+afterEach(() => rmSync(root, { recursive: true, force: true }))
+
+describe('package installation', () => {
+  const lock = { packages: { '': {}, 'node_modules/a': { version: '1.0.0' }, 'node_modules/b': { version: '2.0.0' } } }
+
+  it('installation is required when packages are missing or have the wrong version', () => {
+    write('package-lock.json', JSON.stringify(lock))
+    expect(bootstrap.installReason(root)).toContain('node_modules')
+    write('node_modules/.package-lock.json', JSON.stringify({ packages: { 'node_modules/a': { version: '1.0.1' } } }))
+    expect(bootstrap.installReason(root)).toMatch(/\b2\b/)
+    write('node_modules/.package-lock.json', JSON.stringify(lock))
+    expect(bootstrap.installReason(root)).toBeUndefined()
+  })
+
+  it('ignores missing optional and extraneous packages', () => {
+    const withOptional = {
+      packages: {
+        ...lock.packages,
+        'node_modules/b/node_modules/@x/darwin': { version: '1.0.0', optional: true },
+        'node_modules/c': { version: '1.0.0', extraneous: true },
+      },
+    }
+    expect(bootstrap.missingPackages(withOptional, lock)).toEqual([])
+    expect(bootstrap.missingPackages(withOptional, { packages: {} })).toEqual(['a', 'b'])
+  })
+})
+
+describe('the build', () => {
+  it('is stale after a source file is added, changed or deleted', () => {
+    write('src/a.ts', 'a')
+    const seen = new Set([bootstrap.sourceDigest(root)])
+    expect(bootstrap.buildReason(root)).toBeDefined()
+    write('dist/.stamp', bootstrap.sourceDigest(root))
+    expect(bootstrap.buildReason(root)).toBeUndefined()
+    write('src/b.ts', 'b')
+    expect(bootstrap.buildReason(root)).toBeDefined()
+    seen.add(bootstrap.sourceDigest(root))
+    utimesSync(path.join(root, 'src/b.ts'), 1, 1)
+    seen.add(bootstrap.sourceDigest(root))
+    rmSync(path.join(root, 'src/a.ts'))
+    seen.add(bootstrap.sourceDigest(root))
+    expect(seen.size).toBe(4)
+  })
+
+  it('removes compiled files whose source was deleted', () => {
+    write('src/a.ts', '')
+    for (const name of ['a.js', 'a.js.map', 'b.js', 'b.js.map']) write(`dist/src/${name}`, '')
+    bootstrap.removeOrphans(root, path.join(root, 'dist'))
+    expect(readdirSync(path.join(root, 'dist/src'))).toEqual(['a.js', 'a.js.map'])
+  })
+
+  it('holds an exclusive lock and removes stale locks', () => {
+    const file = path.join(root, 'dist/.lock')
+    const dead = spawnSync(process.execPath, ['-e', '']).pid
+    for (const stale of [String(dead), 'nonsense', '']) {
+      write('dist/.lock', stale)
+      expect(bootstrap.withLock(file, () => existsSync(file))).toBe(true)
+      expect(readdirSync(path.join(root, 'dist'))).toEqual([])
+    }
+    // Three processes increment a counter non-atomically. The total is correct only if the lock is exclusive.
+    write('count', '0')
+    const add = `
+      import { readFileSync, writeFileSync } from 'node:fs'
+      import { spawn } from 'node:child_process'
+      const { withLock } = await import(${JSON.stringify(script)})
+      if (process.argv[1] === 'child') for (let i = 0; i < 5; i += 1) withLock('dist/.lock', () => {
+        const count = Number(readFileSync('count', 'utf8'))
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2)
+        writeFileSync('count', String(count + 1))
+      })
+      else for (let i = 0; i < 3; i += 1)
+        spawn(process.execPath, [...process.execArgv, 'child'], { stdio: 'inherit' })`
+    spawnSync(process.execPath, ['--input-type=module', '-e', add], { cwd: root })
+    expect(readFileSync(path.join(root, 'count'), 'utf8')).toBe('15')
+  })
+})
+
+describe('bootstrap.mjs', () => {
+  it('accepts only supported Node versions', () => {
+    const supported = ['v20.19.0', 'v22.13.0', 'v24.0.0']
+    expect(['v18.20.0', 'v20.18.3', 'v21.7.3', 'v22.0.0', ...supported].filter(bootstrap.isSupported)).toEqual(
+      supported,
+    )
+  })
+
+  it('lists the valid tasks on stderr for an unknown task', () => {
+    const { status, stderr, stdout } = spawnSync(process.execPath, [script, 'toString'], { encoding: 'utf8' })
+    for (const name of ['toString', 'start', 'test:all']) expect(stderr).toContain(name)
+    expect([status, stdout]).toEqual([2, ''])
+  })
+})

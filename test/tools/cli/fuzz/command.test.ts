@@ -1,0 +1,282 @@
+/** Tests the exit codes, reports, replay tokens and signal handling of `zab fuzz` and `zab replay`. */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, watch, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import path from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { readClauseTitles } from '../../../../tools/cli/clauses/clause-files.js'
+import { captureOutput } from '../run-command.js'
+import { zab } from './program.js'
+import { sharedDirectory } from '../../../support/ensemble.js'
+import { firstLine, lastLine, numbersIn, unwrap } from '../../../support/messages.js'
+
+const root = fileURLToPath(new URL('../../../..', import.meta.url))
+const directory = sharedDirectory()
+const inside = (name: string): string => path.join(directory, name)
+const command = ['--import', 'tsx', 'test/tools/cli/fuzz/main.ts']
+
+/** Runs a command. The GitHub Actions variables are unset unless `environment` sets them. */
+const run = async (args: readonly string[], environment: Readonly<Record<string, string>> = {}) => {
+  for (const name of ['GITHUB_ACTIONS', 'GITHUB_STEP_SUMMARY']) vi.stubEnv(name, environment[name])
+  try {
+    return await captureOutput(() => zab(args))
+  } finally {
+    vi.unstubAllEnvs()
+  }
+}
+
+/** Matches a probe name that appears in every coverage report. */
+const SITUATION = / a commit$/m
+
+/** Returns the seed, shard index, shard count and number of schedules from the headline. */
+const campaignIn = (text: string): readonly number[] => numbersIn(firstLine(text)).slice(0, 4)
+
+describe('zab fuzz', () => {
+  it('exits with 0 and prints coverage when it finds no violation', async () => {
+    const args = ['fuzz', '--cases', '5', '--seed', '3', '--corpus', inside('corpus'), '--junit', inside('held.xml')]
+    const { status, stdout } = await run(args)
+    expect(campaignIn(stdout)).toEqual([3, 1, 1, 5])
+    expect(stdout).toMatch(SITUATION)
+    expect(status).toBe(0)
+    expect(readFileSync(inside('held.xml'), 'utf8')).toContain('failures="0" errors="0"')
+    expect(readdirSync(inside('corpus')).length).toBeGreaterThan(0)
+  })
+
+  it('runs as many schedules as --cases specifies, unless an explicit --budget expires first', async () => {
+    let nowMs = 0
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 40_000))
+    onTestFinished(() => clock.mockRestore())
+    const unlimited = await run(['fuzz', '--cases', '2', '--json', '-'])
+    const limited = await run(['fuzz', '--budget', '60s', '--cases', '2', '--json', '-'])
+    expect([unlimited, limited].map(({ stdout }) => Number(JSON.parse(stdout).progress.cases))).toEqual([2, 1])
+  })
+
+  it('injects only the selected faults, and counts the actions of the abstract specification', async () => {
+    const crashes = async (faults: string): Promise<number> => {
+      const { stdout } = await run(['fuzz', '--cases', '3', '--faults', faults, '--json', '-'])
+      return Number(JSON.parse(stdout).reached.probes['abstract action: crash'])
+    }
+    expect(await crashes('process')).toBeGreaterThan(await crashes('none'))
+  })
+
+  it('loads an existing corpus and rejects a damaged one', async () => {
+    const kept = readdirSync(inside('corpus')).length
+    const { stdout } = await run(['fuzz', '--cases', '1', '--corpus', inside('corpus'), '--json', '-'])
+    expect(JSON.parse(stdout)).toMatchObject({ corpus: kept })
+    writeFileSync(inside('corpus/damaged.json'), '{"seed":1}')
+    const { status, stderr } = await run(['fuzz', '--cases', '1', '--corpus', inside('corpus')])
+    expect(stderr).toMatch(/damaged\.json.*voters.*\b31\b/)
+    expect(status).toBe(2)
+  })
+
+  it('reports an injected bug with a token that reproduces it', async () => {
+    const args = [
+      'fuzz',
+      '--bug',
+      'ZOOKEEPER-4643',
+      '--cases',
+      '50',
+      '--shrink',
+      '2m',
+      '--json',
+      inside('violated.json'),
+    ]
+    const { status, stdout } = await run(args, { GITHUB_ACTIONS: 'true' })
+    expect(status).toBe(1)
+    expect(firstLine(stdout)).toContain('SYNC-2')
+    for (const part of ['ZK-4643', readClauseTitles().get('SYNC-2'), 'src/core/learner/synchronization.ts:'])
+      expect(unwrap(stdout)).toContain(part)
+    expect(stdout).not.toMatch(SITUATION)
+    expect(stdout).not.toContain('DISC-6')
+    expect(stdout).not.toContain('sequenceDiagram')
+    expect(stdout).toMatch(/\n::error file=src\/core\/\S+,line=\d+,title=zab fuzz%3A /)
+    const summary = stdout.match(/^ +\d+\. /gm) ?? []
+    expect(summary.length).toBeGreaterThan(3)
+    expect(summary.length).toBeLessThanOrEqual(20)
+    const { failure } = JSON.parse(readFileSync(inside('violated.json'), 'utf8'))
+    expect(stdout.replace(/^::error.*/m, '')).toContain(`npm run -s zab -- replay ${failure.token}\n`)
+    const again = await run(['replay', failure.token, '--json', '--html', inside('run.html')])
+    expect(again.status).toBe(1)
+    const replayed = JSON.parse(again.stdout)
+    expect([replayed.fingerprint, replayed.violation]).toEqual([failure.account.fingerprint, failure.account.violation])
+    expect(readFileSync(inside('run.html'), 'utf8')).toContain(`id="run">run=${failure.token}</script>`)
+  })
+
+  it('prints coverage after a failure with --coverage', async () => {
+    const args = ['fuzz', '--bug', 'ZK-1291', '--cases', '9', '--shrink', '2m', '--coverage']
+    expect((await run(args)).stdout).toMatch(SITUATION)
+  })
+
+  it.each([
+    [['--budget', '60'], /--budget.*90s/],
+    [['--shard', '5/4'], /--shard.*i\/n/],
+    [['--faults', 'nonsense'], /--faults.*nonsense.*network/],
+    [['--bug', 'nonsense'], /nonsense.*ZK-335/],
+  ])('rejects %j as a usage error', async (args, values) => {
+    const { status, stderr } = await run(['fuzz', ...args])
+    expect(stderr).toMatch(values)
+    expect(status).toBe(2)
+  })
+
+  it.each([
+    [['--corpus', fileURLToPath(import.meta.url)]],
+    [['--junit', inside('none/a.xml')]],
+    [['--json', inside('.')]],
+    [['--html', fileURLToPath(import.meta.url) + '/a.html']],
+    [['--html', '-']],
+    [['--json', '-', '--junit', '-']],
+  ])('rejects %j before fuzzing starts', async (args) => {
+    const { status, stdout, stderr } = await run(['fuzz', '--budget', '1h', ...args])
+    for (const arg of args) expect(stderr).toContain(arg)
+    expect([status, stdout]).toEqual([2, ''])
+  })
+
+  it('exits with 2 if a report cannot be written, but a violation takes precedence', async () => {
+    const file = path.join(directory, 'gone', 'fuzz.json')
+    mkdirSync(path.dirname(file))
+    const args = (bug: readonly string[]) => ['fuzz', '--cases', '2', '--json', file, ...bug]
+    const removing = { GITHUB_STEP_SUMMARY: path.join(directory, 'none', 'summary.md') }
+    const { status, stdout, stderr } = await run(args([]), removing)
+    expect(campaignIn(stdout)).toEqual([1, 1, 1, 2])
+    expect(stderr).toMatch(/^.*GITHUB_STEP_SUMMARY.*ENOENT.*\n$/)
+    expect([status, existsSync(file)]).toEqual([2, true])
+    expect((await run(args(['--bug', 'ZK-1291', '--shrink', '2m']), removing)).status).toBe(1)
+  })
+
+  it('moves its text output to stderr with --json -', async () => {
+    const { status, stdout, stderr } = await run(['fuzz', '--cases', '2', '--json', '-'])
+    expect(JSON.parse(stdout)).toMatchObject({ outcome: 'held', progress: { cases: 2 }, failure: null })
+    expect(campaignIn(stderr)).toEqual([1, 1, 1, 2])
+    expect(status).toBe(0)
+  })
+
+  it('writes an HTML page and a GitHub job summary', async () => {
+    const summary = inside('summary.md')
+    const args = ['fuzz', '--bug', 'ZK-1291', '--cases', '9', '--html', inside('failure.html'), '--shrink', '2m']
+    expect((await run(args, { GITHUB_STEP_SUMMARY: summary })).status).toBe(1)
+    expect(readFileSync(inside('failure.html'), 'utf8')).toMatch(/<title>[^<]*RECV-1/)
+    expect(readFileSync(summary, 'utf8')).toMatch(/^### zab fuzz: DISC-3\n[^]*\n```mermaid\nsequenceDiagram\n/)
+  })
+
+  it('exits normally when standard output is closed', async () => {
+    const child = spawn(process.execPath, [...command, 'fuzz', '--cases', '2', '--seed', '3'], {
+      cwd: root,
+      stdio: ['ignore', 'pipe', 'pipe'],
+    })
+    child.stdout.destroy()
+    let errors = ''
+    child.stderr.setEncoding('utf8').on('data', (part: string) => (errors += part))
+    expect(await once(child, 'close')).toEqual([0, null])
+    expect(errors).toBe('')
+  })
+
+  it('prints partial results and exits with 4 on Ctrl-C', async () => {
+    const corpus = mkdtempSync(path.join(directory, 'interrupted-'))
+    const watcher = watch(corpus)
+    const child = spawn(process.execPath, [...command, 'fuzz', '--budget', '1h', '--seed', '3', '--corpus', corpus], {
+      cwd: root,
+      stdio: ['ignore', 'pipe', 'inherit'],
+    })
+    let text = ''
+    child.stdout.setEncoding('utf8').on('data', (part: string) => (text += part))
+    // The first corpus file shows that fuzzing has started.
+    await once(watcher, 'change')
+    watcher.close()
+    child.kill('SIGINT')
+    const [status] = await once(child, 'close')
+    expect(campaignIn(text)).toEqual([3, 1, 1, expect.any(Number)])
+    expect(status).toBe(4)
+  })
+})
+
+describe('a saved schedule that the node protocol cannot express', () => {
+  const SILENT_NODE = "while read -r line; do echo '[]'; done"
+
+  it.each([
+    [{ groups: [[1, 2, 3].map((voter) => ({ voter, weight: voter }))] }],
+    [{ epochsUsed: 2, countersUsed: 100 }],
+    [{ reconfiguration: true }],
+    [{ joiners: 1 }],
+  ])('is a usage error with --node if it has %j', async (options) => {
+    const source = JSON.stringify({ seed: 1, voters: 3, observers: 0, clients: 1, ...options, commands: [] })
+    const corpus = mkdtempSync(inside('unsupported-'))
+    writeFileSync(path.join(corpus, 'saved.json'), source)
+    for (const args of [
+      ['fuzz', '--cases', '1', '--corpus', corpus],
+      ['replay', source],
+    ]) {
+      const { status, stdout, stderr } = await run([...args, '--node', SILENT_NODE])
+      expect([status, stdout]).toEqual([2, ''])
+      expect(stderr).toMatch(args.includes('--corpus') ? /--node.*--corpus/ : /--node/)
+    }
+  })
+})
+
+describe('zab replay', () => {
+  const held = JSON.stringify({
+    seed: 1,
+    voters: 3,
+    observers: 0,
+    clients: 1,
+    commands: [{ kind: 'advance', ms: 100 }],
+  })
+
+  it('replays a passing run from an argument or a file', async () => {
+    writeFileSync(inside('scenario.json'), held)
+    const { steps, durationMs, summary } = JSON.parse((await run(['replay', held, '--json'])).stdout)
+    expect(summary).toContain('LEADS')
+    for (const source of [held, inside('scenario.json')]) {
+      const { status, stdout } = await run(['replay', source])
+      expect(numbersIn(firstLine(stdout))).toEqual([steps, durationMs])
+      expect(unwrap(stdout)).toContain(unwrap(String(summary)))
+      expect(status).toBe(0)
+    }
+  })
+
+  it('prints only the selected section with --mermaid or --summary', async () => {
+    expect((await run(['replay', held, '--mermaid'])).stdout).toMatch(/^sequenceDiagram\n/)
+    expect((await run(['replay', held, '--summary'])).stdout).toMatch(/^ +1\. +\d+ ms /)
+  })
+
+  it.each([
+    ['zab1.nonsense', ['zab fuzz']],
+    ['zab2.nonsense', ['zab2', 'zab1', 'zab fuzz']],
+    ['nonsense', ['nonsense', 'zab fuzz']],
+    [tmpdir(), [tmpdir()]],
+    [fileURLToPath(import.meta.url), [fileURLToPath(import.meta.url), 'zab1.', 'zab fuzz']],
+    [JSON.stringify({ ...JSON.parse(held), bug: 'nonsense' }), ['nonsense', 'ZK-335']],
+  ])('rejects %s as a usage error', async (source, values) => {
+    const { status, stderr } = await run(['replay', source])
+    for (const value of values) expect(stderr).toContain(value)
+    expect(status).toBe(2)
+  })
+
+  it('replays a schedule with an impostor, except on external nodes', async () => {
+    const impostor = { kind: 'impostor', server: 1, port: 'quorum', seed: 1, ms: 50 }
+    const source = JSON.stringify({ ...JSON.parse(held), commands: [impostor] })
+    expect((await run(['replay', source])).status).toBe(0)
+    const { status, stderr } = await run(['replay', source, '--node', 'exit 1'])
+    expect(status).toBe(2)
+    expect(stderr).toContain('--node')
+  })
+
+  it('warns when the run differs from the recorded one', async () => {
+    const changed = JSON.stringify({ ...JSON.parse(held), fingerprint: 1 })
+    expect(JSON.parse((await run(['replay', changed, '--json'])).stdout)).toMatchObject({ isAnotherRun: true })
+    const { token } = JSON.parse((await run(['replay', held, '--json'])).stdout)
+    expect(JSON.parse((await run(['replay', token, '--json'])).stdout)).toMatchObject({ isAnotherRun: false })
+    expect((await run(['replay', changed])).stdout.length).toBeGreaterThan((await run(['replay', token])).stdout.length)
+  })
+
+  it('reports an unwritable --html path', async () => {
+    const { status, stdout, stderr } = await run(['replay', held, '--html', inside('none/run.html')])
+    for (const value of ['--html', inside('none')]) expect(stderr).toContain(value)
+    expect([status, stdout]).toEqual([2, ''])
+  })
+
+  it.each(['fuzz', 'replay'])('%s ends its help with an example', async (name) => {
+    expect(lastLine((await run([name, '--help'])).stdout)).toContain(`npm run -s zab -- ${name} `)
+  })
+})

@@ -1,0 +1,282 @@
+/** Tests the pure parts of `zab fuzz`: flag parsing, replay tokens, source locations and reports. */
+import { fileURLToPath } from 'node:url'
+import { isRight } from 'fp-ts/lib/Either.js'
+import { describe, expect, it } from 'vitest'
+import type { Scenario } from '../../../../model/simulator/scenario/scenario.js'
+import type { RunReport } from '../../../../model/simulator/report.js'
+import { readSources } from '../../../../tools/cli/clauses/clause-files.js'
+import { clausesOf, codeLine } from '../../../../oracle/fuzzing/code-line.js'
+import type { Failure } from '../../../../tools/cli/fuzz/failure.js'
+import { notesOf, renderFailure, settingOf } from '../../../../tools/cli/fuzz/failure.js'
+import { faultsOf, millisecondsOf, shardOf } from '../../../../tools/cli/fuzz/flags.js'
+import { annotation, stepSummary } from '../../../../tools/cli/fuzz/github.js'
+import { renderJunit } from '../../../../tools/cli/fuzz/junit.js'
+import { headline, renderSummary, summaryToJson } from '../../../../tools/cli/fuzz/summary.js'
+import { packToken, unpackToken } from '../../../../tools/cli/fuzz/token.js'
+import type { CampaignSummary } from '../../../../oracle/fuzzing/fuzz.js'
+import { catalogue } from '../../../../proofs/museum/catalogue.js'
+import { clauseIds, withdrawnClauseIds } from '../../../../src/core/clause.js'
+import { isWellFormedXml } from '../../../support/markup.js'
+import { firstLine, numbersIn, unwrap } from '../../../support/messages.js'
+
+describe('flag parsing', () => {
+  it('parses durations, shards and fault lists', () => {
+    expect([millisecondsOf('90s'), millisecondsOf('10m'), millisecondsOf('2h')]).toEqual([90_000, 600_000, 7_200_000])
+    expect(shardOf('2/4')).toEqual({ index: 2, count: 4 })
+    expect(faultsOf('crash,clock')).toEqual(['crash', 'drift', 'jump', 'stalledTimers'])
+    expect(faultsOf('none')).toEqual([])
+    expect(faultsOf('operators')).toEqual(['reconfigure'])
+  })
+
+  it.each(['60', '0s', '1d', 's', '-1s'])('rejects the duration %j', (text) => {
+    expect(() => millisecondsOf(text)).toThrow('90s')
+  })
+
+  it.each(['0/4', '5/4', '1', '1/0', 'a/b'])('rejects the shard %j', (text) => {
+    expect(() => shardOf(text)).toThrow('2/4')
+  })
+
+  it('lists the valid names for an unknown fault', () => {
+    expect(() => faultsOf('nonsense')).toThrow(/nonsense.*all, none.*network/)
+  })
+})
+
+const scenario: Scenario = {
+  options: { seed: 1, voters: 3, observers: 0, clients: 1 },
+  commands: [{ kind: 'crash', server: 1 }, { kind: 'heal' }],
+  bug: 'ZK-335',
+}
+
+describe('a replay token', () => {
+  it('round-trips a scenario and needs no shell quoting', () => {
+    const token = packToken(scenario)
+    expect(token).toMatch(/^zab1\.[\w-]+$/)
+    const back = unpackToken(token)
+    expect(isRight(back) && back.right).toEqual(scenario)
+  })
+
+  it.each([
+    ['', ['zab1']],
+    ['zab9.AAAA', ['zab9', 'zab1']],
+    [packToken(scenario).slice(0, -9), []],
+    ['zab1.!!', []],
+    ['{"seed":1,"voters":3,"observers":0,"clients":1}', ['commands']],
+  ])('is rejected if invalid: %j', (text, values) => {
+    const result = unpackToken(text)
+    expect(isRight(result) ? result : new Set(result.left.match(/zab\d|commands/g))).toEqual(new Set(values))
+  })
+})
+
+const sources = [
+  {
+    file: 'src/core/a.ts',
+    text: "/** SYNC-2. */\nexport type Phase = 'x'\n\n/** SYNC-2. */\nexport const early = () => 1\n",
+  },
+  {
+    file: 'src/core/b.ts',
+    text: "const BOTH = ['SYNC-2', 'RECV-3'] as const\n\nexport const late = (a: number) => [a, BOTH]\n",
+  },
+]
+
+describe('the source location of a violation', () => {
+  const core = readSources(fileURLToPath(new URL('../../../..', import.meta.url)), ['src/core'])
+
+  it.each([
+    ['ZK-4643', 'src/core/learner/synchronization.ts', 'acceptHistory'],
+    ['ZK-1514', 'src/core/election/join.ts', 'isElected'],
+    ['ZK-1277', 'src/core/leader/broadcast.ts', 'nextZxid'],
+    ['older-epoch-accepted', 'src/core/learner/discovery.ts', 'onLeaderInfo'],
+    ['established-without-quorum', 'src/core/leader/synchronization.ts', 'tryEstablish'],
+  ] as const)('points to the function that bug %s affects', (id, file, name) => {
+    expect(codeLine(core, catalogue[id].breaks)).toMatchObject({ file, name })
+  })
+
+  it('points to the function that cites the largest number of the violated clauses', () => {
+    expect(codeLine(sources, ['SYNC-2'])).toEqual({ file: 'src/core/a.ts', line: 5, name: 'early', clause: 'SYNC-2' })
+    expect(codeLine(sources, ['RECV-3', 'SYNC-2'])).toMatchObject({ file: 'src/core/b.ts', line: 3, name: 'late' })
+    expect(codeLine(sources, ['DISC-4'])).toBeUndefined()
+  })
+
+  it('is derived from the violated clauses, and falls back to the clauses that the last step applied', () => {
+    expect(clausesOf({ clause: 'RECV-6', what: 'of DISC-4', atMs: 0 })).toEqual(['RECV-6', 'DISC-4'])
+    expect(clausesOf({ clause: 'adopt', what: 'clauses: SYNC-2, RECV-3, X-9', atMs: 0 })).toEqual(['SYNC-2', 'RECV-3'])
+    expect(clausesOf({ clause: 'Q2', what: 'lost', atMs: 0 }, ['ELEC-1'])).toEqual(['BCAST-5'])
+    expect(clausesOf({ clause: 'TOTAL', what: 'threw', atMs: 0 }, ['ELEC-1'])).toEqual(['ELEC-1'])
+  })
+})
+
+const account: RunReport = {
+  violation: { clause: 'Q2', what: '1:2 is <lost> & "gone"\nsecond line\u0007', atMs: 12 },
+  durationMs: 20,
+  steps: 5,
+  fingerprint: 7,
+  servers: [1, 2],
+  commands: ['crash server 1'],
+  summary: '   1.  12 ms  server 1: crashes',
+  diagram: 'sequenceDiagram',
+  items: [
+    { kind: 'message', atMs: 3, from: 1, to: 2, text: 'ACK 1:2 <&>' },
+    { kind: 'note', atMs: 4, weight: 'essential', text: 'crash server 1' },
+    { kind: 'note', atMs: 4, weight: 'essential', server: 1, text: 'crashes' },
+  ],
+}
+
+const failure: Failure = {
+  account,
+  check: 'Q2 (A transaction is durable on a quorum when it commits)',
+  planted: undefined,
+  loss: 'A write can be lost.',
+  broken: ['BCAST-5 (A quorum of acknowledgements commits)'],
+  clauses: ['BCAST-5'],
+  token: 'zab1.abc',
+  options: { seed: 1, voters: 2, observers: 0, clients: 1 },
+  codeLine: { file: 'src/core/a,b.ts', line: 3, name: 'f', clause: 'BCAST-5' },
+  commandsBefore: 60,
+  isAnotherRun: false,
+}
+
+const summary: CampaignSummary = {
+  outcome: 'violated',
+  seed: 1,
+  shard: { index: 1, count: 2 },
+  elapsedMs: 1500,
+  progress: { cases: 10, steps: 100, commits: 5, simulatedMs: 3_600_000 },
+  reached: {
+    probes: new Map([
+      ['a commit', 3],
+      ['TRUNC', 0],
+    ]),
+    clauses: new Map([['BCAST-5', 4]]),
+    premises: new Map([['ELEC-3.better', { true: 1, false: 0 }]]),
+    requests: new Map([
+      ['create', 5],
+      ['reconfig', 1],
+    ]),
+  },
+  corpus: 2,
+}
+
+describe('a failure report', () => {
+  it('lists the violation, client impact, clauses, source location, trace and evidence in order', () => {
+    const text = renderFailure(failure)
+    expect(firstLine(text)).toContain('Q2')
+    const [what, evidence] = account.violation?.what.split('\n') ?? []
+    const parts = [
+      what,
+      failure.loss,
+      ...failure.broken,
+      failure.check,
+      'src/core/a,b.ts:3 f (BCAST-5)',
+      settingOf(failure),
+      account.summary,
+      evidence,
+    ]
+    expect(text).not.toContain('sequenceDiagram')
+    const positions = parts.map((part) => unwrap(text).indexOf(unwrap(String(part))))
+    expect(positions).not.toContain(-1)
+    expect(positions).toEqual(positions.toSorted((a, b) => a - b))
+    expect(notesOf(failure).flatMap(numbersIn)).toContain(account.violation?.atMs)
+    expect(numbersIn(settingOf(failure))).toEqual([2, 0, 1, 1, 60])
+  })
+
+  it('cites the clauses that an injected bug breaks, not the clauses that the last step applied', () => {
+    const violation = { clause: 'adopt', what: 'too early\nat this step: x\nclauses: RECV-4, DISC-6', atMs: 12 }
+    const planted = { id: 'ZK-4643', title: 'the epoch comes first' }
+    const report = renderFailure({ ...failure, account: { ...account, violation }, planted, clauses: ['SYNC-2'] })
+    expect(report).toMatch(/^.*SYNC-2.*\n {2}too early\n/)
+    for (const value of [planted.id, planted.title]) expect(unwrap(report)).toContain(value)
+    expect(report).not.toMatch(/RECV-4|DISC-6/)
+  })
+
+  it('reports an inconclusive check as unknown, even with an injected bug', () => {
+    const violation = { clause: 'UNKNOWN', what: 'no order was found', atMs: 12 }
+    const planted = { id: 'ZK-4643', title: 'the epoch comes first' }
+    const report = renderFailure({
+      ...failure,
+      account: { ...account, violation },
+      planted,
+      clauses: [],
+      loss: undefined,
+    })
+    expect(report.split('\n').slice(0, 3)).toEqual([expect.stringMatching(/^unknown\b/), `  ${violation.what}`, ''])
+  })
+
+  it('renders as one escaped GitHub annotation', () => {
+    expect(annotation(failure).split('%0A')).toEqual([
+      '::error file=src/core/a%2Cb.ts,line=3,title=zab fuzz%3A Q2::1:2 is <lost> & "gone"',
+      failure.loss,
+      'npm run -s zab -- replay zab1.abc',
+    ])
+    expect(annotation({ ...failure, codeLine: undefined })).toMatch(/^::error title=/)
+  })
+
+  it('renders as a GitHub job summary with statistics, trace and diagram', () => {
+    const text = stepSummary(summary, failure)
+    const [title, figures, probes] = text.split('\n\n')
+    expect([title, figures]).toEqual(['### zab fuzz: Q2', headline(summary)])
+    expect(numbersIn(probes)).toEqual([1, 2])
+    expect(probes).toContain('TRUNC')
+    expect(text).toMatch(
+      /\n```\n.*Q2[^]*npm run -s zab -- replay zab1\.abc\n```\n\n```mermaid\nsequenceDiagram\n```\n$/,
+    )
+    expect(stepSummary({ ...summary, outcome: 'held' }, undefined)).toMatch(/^### zab fuzz: held\n/)
+  })
+
+  it('adds a note when the run differs from the recorded one', () => {
+    const another = { ...failure, isAnotherRun: true }
+    expect(notesOf(another)).toEqual([...notesOf(failure), expect.any(String)])
+    expect(renderFailure(another).length).toBeGreaterThan(renderFailure(failure).length)
+  })
+})
+
+describe('the campaign summary', () => {
+  it('lists the coverage probes and the true or false premise outcomes that no run reached', () => {
+    const text = renderSummary(summary)
+    const lines = text.split('\n')
+    expect(lines).toEqual(expect.arrayContaining(['    TRUNC', '    ELEC-3.better: false']))
+    const [campaign, situations, clauses, premises] = lines.filter((line) => !line.startsWith(' ')).map(numbersIn)
+    expect({ campaign, situations, clauses, premises }).toEqual({
+      campaign: [1, 1, 2, 10, 100, 5, 1, 1.5, 2400, 2],
+      situations: [1, 2],
+      clauses: [1, clauseIds.length - withdrawnClauseIds.length],
+      premises: [1, 1, 2],
+    })
+  })
+
+  it('has a different headline for each outcome', () => {
+    const outcomes = ['held', 'violated', 'unknown', 'interrupted'] as const
+    expect(new Set(outcomes.map((outcome) => headline({ ...summary, outcome }))).size).toBe(outcomes.length)
+  })
+
+  it('is a single line if coverage is omitted', () => {
+    expect(renderSummary(summary, false)).not.toContain('\n')
+  })
+
+  it('serializes coverage and the failure as JSON', () => {
+    const json = JSON.parse(summaryToJson(summary, failure))
+    expect(json.reached.probes).toEqual({ 'a commit': 3, TRUNC: 0 })
+    expect(json.neverReached).toEqual(['TRUNC'])
+    expect(json.failure.token).toBe('zab1.abc')
+  })
+})
+
+describe('the JUnit report', () => {
+  it('is well-formed and lists the failure and the unreached probes', () => {
+    const xml = renderJunit(summary, failure)
+    expect(isWellFormedXml(xml)).toBe(true)
+    expect(xml).toContain('tests="3" failures="1" errors="0" skipped="1" time="1.500"')
+    expect(xml).toContain(`<failure type="Q2" message="1:2 is &lt;lost&gt; &amp; &quot;gone&quot; ${failure.loss}`)
+    expect(xml).toContain('name="TRUNC"><skipped')
+  })
+
+  it('does not show a failure for a passing run, but shows an error for an interrupted run', () => {
+    expect(renderJunit({ ...summary, outcome: 'held' }, undefined)).toContain('failures="0" errors="0"')
+    expect(renderJunit({ ...summary, outcome: 'interrupted' }, undefined)).toContain('failures="0" errors="1"')
+  })
+
+  it('the XML check used by these tests rejects malformed XML', () => {
+    expect(isWellFormedXml('<a><b></a>')).toBe(false)
+    expect(isWellFormedXml('<a>&nbsp</a>')).toBe(false)
+    expect(isWellFormedXml('<a>\u0007</a>')).toBe(false)
+  })
+})

@@ -1,0 +1,23 @@
+// A test program with only the `fuzz` and `replay` commands.
+import { Command, CommanderError } from 'commander'
+import { addFuzz } from '../../../../tools/cli/commands/fuzz.js'
+import { addReplay } from '../../../../tools/cli/commands/replay.js'
+import { EXIT } from '../../../../tools/cli/exit-code.js'
+
+/** Runs a command line and returns its exit code. */
+export const zab = async (args: readonly string[]): Promise<number> => {
+  let status = -1
+  const program = new Command('zab').exitOverride()
+  const finish = (exitCode: number): void => {
+    status = exitCode
+  }
+  addFuzz(program, finish)
+  addReplay(program, finish)
+  try {
+    await program.parseAsync(args, { from: 'user' })
+  } catch (error) {
+    if (!(error instanceof CommanderError)) throw error
+    status = error.exitCode === 0 ? EXIT.held : EXIT.usage
+  }
+  return status
+}

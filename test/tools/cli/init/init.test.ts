@@ -1,0 +1,126 @@
+/** Tests the files that `zab init` generates. */
+import { X509Certificate } from 'node:crypto'
+import { readdirSync, readFileSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { isRight, left, mapLeft } from 'fp-ts/lib/Either.js'
+import { beforeAll, describe, expect, it } from 'vitest'
+import { init, type InitOptions } from '../../../../tools/cli/init/run.js'
+import { readStartConfiguration } from '../../../../src/shell/configuration/read.js'
+import { sharedDirectory } from '../../../support/ensemble.js'
+import { optionsIn } from '../../../support/messages.js'
+
+const directory = sharedDirectory()
+
+const out = join(directory, 'ensemble')
+const run = (options: Partial<InitOptions> = {}) =>
+  init({
+    servers: 'one.example.org,[::1]',
+    observers: undefined,
+    out,
+    home: undefined,
+    isPlaintext: false,
+    isRenewal: false,
+    isAddition: false,
+    ...options,
+  })
+
+const certificate = (file: string): X509Certificate => new X509Certificate(readFileSync(join(out, file)))
+
+describe('zab init', () => {
+  beforeAll(async () => {
+    expect(isRight(await run())).toBe(true)
+  })
+
+  it('generates TLS configurations that load without warnings', async () => {
+    for (const id of [1, 2])
+      expect(await readStartConfiguration(join(out, `server.${id}/zoo.cfg`))).toMatchObject({
+        right: {
+          warnings: [],
+          notes: [],
+          configuration: {
+            self: id,
+            clientAddress: undefined,
+            serversSpeakTls: true,
+            membersProveTheirHost: true,
+            plaintextBeyondLoopback: 'metrics',
+            clientTls: { clientAuth: 'need' },
+            metricsAddress: { host: '127.0.0.1', port: 7000 },
+            autopurge: { purgeIntervalMs: 3_600_000 },
+          },
+        },
+      })
+  })
+
+  it('puts a host name in server certificates but not in client certificates', () => {
+    const authority = certificate('authority/certificate.pem')
+    expect(certificate('server.1/server.pem').checkHost('one.example.org')).toBe('one.example.org')
+    expect(certificate('server.2/server.pem').checkIP('::1')).toBe('::1')
+    for (const file of ['server.1/server.pem', 'clients/admin.pem', 'clients/program.pem'])
+      expect(certificate(file).verify(authority.publicKey)).toBe(true)
+    expect(certificate('clients/admin.pem')).toMatchObject({ subject: 'CN=admin', subjectAltName: undefined })
+  })
+
+  it('makes all files readable only by their owner', () => {
+    const files = readdirSync(out, { recursive: true, withFileTypes: true })
+    expect(files.length).toBeGreaterThan(10)
+    for (const file of files)
+      expect(statSync(join(file.parentPath, file.name)).mode & 0o777).toBe(file.isDirectory() ? 0o700 : 0o600)
+  })
+
+  it('refuses a non-empty directory, but replaces certificates with --renew', async () => {
+    expect(await run()).toEqual(left(expect.stringContaining(out)))
+    const before = certificate('server.1/server.pem')
+    const authority = readFileSync(join(out, 'authority/certificate.pem'))
+    expect(isRight(await run({ servers: undefined, isRenewal: true }))).toBe(true)
+    const after = certificate('server.1/server.pem')
+    expect(after.serialNumber).not.toBe(before.serialNumber)
+    expect(after).toMatchObject({ subject: before.subject, subjectAltName: before.subjectAltName })
+    expect(certificate('server.2/server.pem').checkIP('::1')).toBe('::1')
+    expect(readFileSync(join(out, 'authority/certificate.pem'))).toEqual(authority)
+  })
+
+  it('gives added servers no "initialize" file, and lists all members in every zoo.cfg', async () => {
+    const kept = readFileSync(join(out, 'server.1/zoo.cfg'), 'utf8')
+    const added = await run({ servers: 'four.example.org', observers: '[::1]', isAddition: true })
+    expect(added).toMatchObject({ right: { text: expect.stringContaining("reconfig -add 'server.3=") } })
+    expect(readFileSync(join(out, 'server.1/zoo.cfg'), 'utf8')).toContain(kept)
+    expect(certificate('server.3/server.pem').checkHost('four.example.org')).toBe('four.example.org')
+    expect(readdirSync(join(out, 'server.4')).toSorted()).toEqual(['authority.pem', 'myid', 'server.pem', 'zoo.cfg'])
+    const read = await readStartConfiguration(join(out, 'server.4/zoo.cfg'))
+    expect(read).toMatchObject({ right: { warnings: [], configuration: { self: 4 } } })
+    const members = isRight(read) ? read.right.configuration.ensemble.members : []
+    expect(members.map(({ id, role }) => [id, role])).toEqual([
+      [1, 'participant'],
+      [2, 'participant'],
+      [3, 'participant'],
+      [4, 'observer'],
+    ])
+    // The operator may use any generated folder to replace a lost host, so each folder must list all members.
+    for (const id of [1, 2, 3])
+      expect(await readStartConfiguration(join(out, `server.${id}/zoo.cfg`))).toMatchObject({
+        right: { warnings: [], configuration: { ensemble: { members } } },
+      })
+  })
+
+  it('allows plaintext only on loopback addresses', async () => {
+    const plain = { out: join(directory, 'plain'), isPlaintext: true }
+    expect(await run(plain)).toEqual(left(expect.stringMatching(/one\.example\.org.*--insecure-loopback/)))
+    expect(isRight(await run({ ...plain, servers: '127.0.0.1,127.0.0.1,127.0.0.1' }))).toBe(true)
+    expect(await readStartConfiguration(join(plain.out, 'server.3/zoo.cfg'))).toMatchObject({
+      right: {
+        warnings: [],
+        configuration: { self: 3, clientAddress: { port: 2183 }, metricsAddress: { port: 7002 } },
+      },
+    })
+  })
+
+  it('reports missing options and a missing CA', async () => {
+    const suggested = mapLeft(optionsIn)
+    expect(suggested(await run({ servers: undefined }))).toEqual(left(['--servers']))
+    expect(suggested(await run({ isRenewal: true }))).toEqual(left(['--add', '--renew']))
+    expect(suggested(await run({ servers: undefined, isAddition: true }))).toEqual(left(['--observers', '--servers']))
+    const noAuthority = left(expect.stringContaining(join(directory, 'authority/certificate.pem')))
+    expect(await run({ out: directory, isAddition: true })).toEqual(noAuthority)
+    expect(await run({ out: directory, servers: undefined, isRenewal: true })).toEqual(noAuthority)
+  })
+})

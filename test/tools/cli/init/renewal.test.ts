@@ -1,0 +1,34 @@
+/** Tests certificate expiry and renewal as described in docs/troubleshooting.md. */
+import { X509Certificate } from 'node:crypto'
+import { cpSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { addInit } from '../../../../tools/cli/commands/init.js'
+import { temporaryDirectory } from '../../../support/ensemble.js'
+import { runCommand } from '../run-command.js'
+
+it('renews all certificates after the certificate authority is replaced', async () => {
+  const [ensemble, next] = [temporaryDirectory(), temporaryDirectory()]
+  for (const out of [ensemble, next]) await runCommand(addInit, ['init', '--servers', 'localhost', '--out', out])
+  cpSync(join(next, 'authority'), join(ensemble, 'authority'), { recursive: true })
+  await runCommand(addInit, ['init', '--renew', '--out', ensemble])
+  const { publicKey } = new X509Certificate(readFileSync(join(next, 'authority/certificate.pem')))
+  for (const file of ['server.1/server.pem', 'clients/admin.pem', 'clients/program.pem'])
+    expect(new X509Certificate(readFileSync(join(ensemble, file))).verify(publicKey), file).toBe(true)
+})
+
+it('staggers expiry dates so that server certificates expire first, and reports the earliest date', async () => {
+  const out = temporaryDirectory()
+  const expiryOf = (file: string): number => Date.parse(new X509Certificate(readFileSync(join(out, file))).validTo)
+  const shortestGapDays = (files: readonly string[]): number =>
+    Math.min(...files.slice(1).map((file, index) => (expiryOf(file) - expiryOf(files[index] ?? '')) / 86_400_000))
+  const servers = [1, 2, 3].map((id) => `server.${id}/server.pem`)
+  for (const options of [['--servers', 'a,b,c'], ['--renew']]) {
+    const { stdout } = await runCommand(addInit, ['init', ...options, '--out', out, '--json'])
+    expect(shortestGapDays([...servers, 'clients/admin.pem', 'clients/program.pem'])).toBeGreaterThan(13)
+    const certificatesEnd = new Date(expiryOf('server.1/server.pem')).toISOString().slice(0, 10)
+    expect(JSON.parse(stdout)).toMatchObject({ certificatesEnd })
+  }
+  await runCommand(addInit, ['init', '--add', '--servers', 'd', '--out', out])
+  expect(shortestGapDays([...servers, 'server.4/server.pem'])).toBeGreaterThan(13)
+})

@@ -1,0 +1,58 @@
+/** Tests `zab prove --lean`. */
+import type { ChildProcess } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { beforeAll, expect, it } from 'vitest'
+import { LEAN_VERSION } from '../../../groups/groups.js'
+import { temporaryDirectory } from '../../../support/ensemble.js'
+import { addLeanToPath } from '../../../groups/lean.js'
+import { ROOT } from '../../../support/server-process.js'
+
+const PROVE = [join(ROOT, 'dist/tools/cli/main.js'), 'prove', '--lean']
+
+beforeAll(addLeanToPath)
+
+it('prints the theorems and their axioms as proofs/README.md shows them', () => {
+  const { status, stdout, stderr } = spawnSync(process.execPath, PROVE, { encoding: 'utf8' })
+  expect(status, `${stdout}${stderr}`).toBe(0)
+  const documented = readFileSync(join(ROOT, 'proofs/README.md'), 'utf8').match(/(?<=```text\n)Zab\.[^`]+/g)
+  expect(documented).toHaveLength(2)
+  for (const text of documented ?? []) expect(stdout).toContain(text)
+})
+
+it('names the pinned version and exits with 2 if Lean is missing', () => {
+  const { status, stderr } = spawnSync(process.execPath, PROVE, {
+    encoding: 'utf8',
+    env: { PATH: temporaryDirectory() },
+  })
+  expect(stderr).toContain(`lean4=${LEAN_VERSION}`)
+  expect(status).toBe(2)
+})
+
+const interruptUntilExit = (child: ChildProcess): void => {
+  if (child.kill('SIGINT')) setImmediate(interruptUntilExit, child)
+}
+
+it.each<readonly [string, (child: ChildProcess) => unknown]>([
+  ['it is interrupted', (child) => child.kill('SIGINT')],
+  ['its standard error is closed', (child) => child.stderr?.destroy()],
+])('removes its files and exits with 4 if %s', async (_, disturb) => {
+  expect(await disturbed(disturb)).toEqual({ status: 4, files: [] })
+})
+
+it('removes its files if it is interrupted repeatedly', async () => {
+  expect((await disturbed(interruptUntilExit)).files).toEqual([])
+})
+
+/** Disturbs a running proof, and returns its exit code and the temporary files that remain. */
+const disturbed = async (disturb: (child: ChildProcess) => unknown) => {
+  const TMPDIR = temporaryDirectory()
+  const child = spawn(process.execPath, PROVE, { env: { ...process.env, TMPDIR }, stdio: ['ignore', 'ignore', 'pipe'] })
+  child.stderr.on('data', (text: Buffer) => {
+    if (text.includes('Zab.Specification')) disturb(child)
+  })
+  await once(child, 'close')
+  return { status: child.exitCode, files: readdirSync(TMPDIR) }
+}

@@ -1,0 +1,64 @@
+/** Tests the parsing of `zab init --servers`. */
+import { left, right } from 'fp-ts/lib/Either.js'
+import { describe, expect, it } from 'vitest'
+import { parseServerSpecs } from '../../../tools/provision/server-specs.js'
+
+const voter = { role: 'participant' } as const
+
+describe('host list parsing', () => {
+  it('assigns default ports, and consecutive ports on a shared host', () => {
+    expect(parseServerSpecs('a,b:2300,A', '[::1]')).toEqual(
+      right([
+        { id: 1, ...voter, host: 'a', client: 2281, quorum: 2888, election: 3888, admin: 8080, metrics: 7000 },
+        { id: 2, ...voter, host: 'b', client: 2300, quorum: 2888, election: 3888, admin: 8080, metrics: 7000 },
+        { id: 3, ...voter, host: 'A', client: 2282, quorum: 2889, election: 3889, admin: 8081, metrics: 7001 },
+        {
+          id: 4,
+          role: 'observer',
+          host: '::1',
+          client: 2281,
+          quorum: 2888,
+          election: 3888,
+          admin: 8080,
+          metrics: 7000,
+        },
+      ]),
+    )
+  })
+
+  it('gives added servers unused ids and ports', () => {
+    const present = {
+      ...voter,
+      id: 7,
+      host: 'a',
+      client: 2281,
+      quorum: 2888,
+      election: 3888,
+      admin: 8080,
+      metrics: 7000,
+    }
+    expect(parseServerSpecs('a', undefined, 2281, [present])).toEqual(
+      right([{ ...voter, id: 8, host: 'a', client: 2282, quorum: 2889, election: 3889, admin: 8081, metrics: 7001 }]),
+    )
+    expect(parseServerSpecs('a:2281', undefined, 2281, [present])).toEqual(left(expect.stringContaining('a:2281')))
+  })
+
+  // The example of valid input that each kind of error must show.
+  const EXAMPLES = { host: 'one.example.org', ports: 'host:2281:2888:3888', duplicate: 'host:2282:2889:3889' }
+
+  it.each([
+    ['a,,b', '""', EXAMPLES.host],
+    ['0.0.0.0', '0.0.0.0', EXAMPLES.host],
+    ['$(id)', '$(id)', EXAMPLES.host],
+    ['-oProxyCommand=x', '-oProxyCommand=x', EXAMPLES.host],
+    ['1.2.3', '1.2.3', EXAMPLES.host],
+    [`${'a'.repeat(70)}.org`, 'aaa.org', EXAMPLES.host],
+    ['a:0', 'a:0', EXAMPLES.ports],
+    ['a:1:2:3:4', 'a:1:2:3:4', EXAMPLES.ports],
+    ['a:2281,a:2281', 'a:2281', EXAMPLES.duplicate],
+    ['a:2888', 'a:2888', EXAMPLES.duplicate],
+  ])('rejects %s and shows a valid example', (servers, invalid, example) => {
+    for (const value of [invalid, example])
+      expect(parseServerSpecs(servers)).toEqual(left(expect.stringContaining(value)))
+  })
+})

@@ -1,0 +1,70 @@
+/**
+ * Reads and writes backups. A backup is one snapshot file that holds the exact state at a known zxid.
+ *
+ * A running Apache ZooKeeper server writes fuzzy snapshots, which contain parts of later transactions. They are not
+ * backups, because they are consistent only together with the log.
+ */
+import { lstatSync } from 'node:fs'
+import * as path from 'node:path'
+import type { Either } from 'fp-ts/lib/Either.js'
+import { isLeft, left, right } from 'fp-ts/lib/Either.js'
+import { readOnlyFiles } from '../../src/shell/storage/read-only.js'
+import type { Zxid } from '../../src/core/zxid.js'
+import * as Zxids from '../../src/core/zxid.js'
+import type { Database } from '../../src/service/database.js'
+import type { FileSystem } from '../../src/shell/storage/file-system.js'
+import { privateFileSystem } from '../../src/shell/storage/file-system.js'
+import { exactPointOf, readSnapshot } from '../../src/shell/storage/snapshots.js'
+
+export interface Backup {
+  readonly database: Database
+  /** The last transaction that the backup contains. */
+  readonly zxid: Zxid
+}
+
+/**
+ * Reads a backup and verifies its checksums and tree digest. Returns Left if the file is damaged or fuzzy. Rejects on a
+ * storage error.
+ */
+export const readBackup = async (file: string): Promise<Either<string, Backup>> => {
+  const directory = { fileSystem: readOnlyFiles(), dataDirectory: path.dirname(file) }
+  const read = await readSnapshot(directory, path.basename(file), Zxids.ZERO)
+  if (isLeft(read)) return left(`${file}: not a complete snapshot: ${read.left}. Use another backup`)
+  const exact = exactPointOf(read.right)
+  return isLeft(exact)
+    ? left(`${file}: ${exact.left}. Use another backup, or back up the whole data directory with its log`)
+    : right({ database: read.right.database, zxid: exact.right })
+}
+
+/** Returns the temporary name of a backup in progress. A killed process leaves this file behind. */
+export const partOf = (file: string): string => `${file}.part`
+
+/** Returns true if `file` is absent or an empty regular file. A backup never replaces a device, pipe or link. */
+export const isReplaceable = (file: string): boolean => {
+  const found = lstatSync(file, { throwIfNoEntry: false })
+  return found === undefined || (found.isFile() && found.size === 0)
+}
+
+/**
+ * Calls `write` on a temporary file, verifies the result and renames it to `file`. Returns Left if verification fails
+ * or `file` was created in the meantime.
+ */
+export const writeBackup = async (
+  file: string,
+  write: (temporary: string, fileSystem: FileSystem) => Promise<void>,
+): Promise<Either<string, Backup>> => {
+  const temporary = partOf(file)
+  // Exclusive creation keeps two backups with the same name from writing to one file.
+  await (await privateFileSystem.open(temporary, 'create')).close()
+  try {
+    await write(temporary, privateFileSystem)
+    const backup = await readBackup(temporary)
+    if (isLeft(backup)) return backup
+    if (!isReplaceable(file)) return left(`${file} was created during the backup. Choose another name`)
+    await privateFileSystem.rename(temporary, file)
+    await privateFileSystem.syncDirectory(path.dirname(path.resolve(file)))
+    return backup
+  } finally {
+    await privateFileSystem.remove(temporary)
+  }
+}

@@ -1,0 +1,93 @@
+/** Locates a server's files, given its dataDir, its zoo.cfg or a copy of either. */
+import * as fs from 'node:fs'
+import * as path from 'node:path'
+import type { Either } from 'fp-ts/lib/Either.js'
+import { isLeft, left, right } from 'fp-ts/lib/Either.js'
+import type { Configuration, ServerId } from '../../src/core/configuration.js'
+import { showError } from '../../src/service/configuration/error.js'
+import { parseForInspection } from '../../src/shell/configuration/zoo-cfg.js'
+import { VERSION_DIRECTORY } from '../../src/shell/storage/names.js'
+import { decodeMyId } from '../../src/wire/number-file.js'
+
+export interface Location {
+  /** The path as the user wrote it. */
+  readonly name: string
+  /** The directory that holds the snapshots and epoch files. */
+  readonly dataDirectory: string
+  /** The directory that holds the transaction logs. */
+  readonly directory: string
+  /** The user named only the dataDir, so the logs may be elsewhere. */
+  readonly isLogDirectoryAssumed?: boolean
+  readonly server: ServerId | undefined
+  /** The ensemble configuration, if the user passed a zoo.cfg. */
+  readonly configuration: Configuration | undefined
+}
+
+/** Separates dataDir from dataLogDir in an argument. */
+const SEPARATOR = ':'
+
+/** Resolves a zoo.cfg, a dataDir or `dataDir:dataLogDir`. Returns an error message if a directory is missing. */
+export const locate = (name: string): Either<string, Location> => {
+  if (isFile(name)) return fromZooCfg(name)
+  const [data = '', logs, ...rest] = isDirectory(name) ? [name] : name.split(SEPARATOR)
+  if (rest.length > 0) return left(`${name}: expected a dataDir or dataDir:dataLogDir`)
+  return locationOf(name, data, logs ?? data, undefined)
+}
+
+/** Like {@link locate}, but for a command-line argument, in which the user may have forgotten the dataLogDir. */
+export const locateArgument = (name: string): Either<string, Location> => {
+  const located = locate(name)
+  return isLeft(located) ? located : right({ ...located.right, isLogDirectoryAssumed: isDirectory(name) })
+}
+
+/** The advice to show if the transaction logs may be in another directory. */
+export const NAME_BOTH_DIRECTORIES = "Pass the server's zoo.cfg, or both directories as dataDir:dataLogDir"
+
+/** Resolves the directories and the ensemble that a zoo.cfg names. */
+const fromZooCfg = (file: string): Either<string, Location> => {
+  const parsed = parseForInspection(fs.readFileSync(file, 'utf8'), file)
+  if (isLeft(parsed)) {
+    const reason = parsed.left.map(showError).join('; ')
+    return left(`${file}: neither a data directory nor a valid zoo.cfg: ${reason}`)
+  }
+  const { dataDir, dataLogDir, ensemble } = parsed.right.settings
+  return locationOf(file, dataDir, dataLogDir, ensemble.members.length > 0 ? ensemble : undefined)
+}
+
+/** Builds a location from both directories. Returns an error message if either has no version-2 directory. */
+const locationOf = (
+  name: string,
+  dataDir: string,
+  dataLogDir: string,
+  configuration: Configuration | undefined,
+): Either<string, Location> => {
+  const [dataDirectory, directory] = [versionDirectory(dataDir), versionDirectory(dataLogDir)]
+  if (dataDirectory === undefined)
+    return left(`${name}: there is no ${VERSION_DIRECTORY} in ${dataDir}. Pass the server's dataDir.`)
+  if (directory === undefined)
+    return left(`${name}: there is no ${VERSION_DIRECTORY} in ${dataLogDir}. Pass the server's dataLogDir.`)
+  return right({ name, dataDirectory, directory, server: myIdOf(path.dirname(dataDirectory)), configuration })
+}
+
+/** Returns the absolute path of the version-2 directory, given that directory or its parent. */
+const versionDirectory = (directory: string): string | undefined => {
+  const inside = path.join(directory, VERSION_DIRECTORY)
+  if (isDirectory(inside)) return path.resolve(inside)
+  return path.basename(path.resolve(directory)) === VERSION_DIRECTORY && isDirectory(directory)
+    ? path.resolve(directory)
+    : undefined
+}
+
+const MAX_MYID_BYTES = 64
+
+/** Returns the server id in the `myid` file, or undefined if that file is missing or invalid. */
+const myIdOf = (dataDir: string): ServerId | undefined => {
+  const file = path.join(dataDir, 'myid')
+  if (!isFile(file) || fs.statSync(file).size > MAX_MYID_BYTES) return undefined
+  const id = decodeMyId(fs.readFileSync(file, 'utf8'))
+  return isLeft(id) ? undefined : id.right
+}
+
+const isFile = (location: string): boolean => fs.statSync(location, { throwIfNoEntry: false })?.isFile() === true
+const isDirectory = (location: string): boolean =>
+  fs.statSync(location, { throwIfNoEntry: false })?.isDirectory() === true

@@ -1,0 +1,105 @@
+/** Backup sources: a running server, or a server's files. */
+import type { IncomingMessage } from 'node:http'
+import { request } from 'node:http'
+import { text } from 'node:stream/consumers'
+import { isRight } from 'fp-ts/lib/Either.js'
+import * as t from 'io-ts'
+import { showAddress } from '../../src/service/configuration/host.js'
+import type { ClientCredential } from '../../src/shell/client/index.js'
+import type { Address } from '../../src/shell/network/address.js'
+import { problemOf } from '../../src/shell/runtime/problem.js'
+import type { Transport } from '../../src/shell/network/transport.js'
+import type { FileSystem } from '../../src/shell/storage/file-system.js'
+import { writeSnapshot } from '../../src/shell/storage/snapshots.js'
+import { readJson } from '../../src/wire/json.js'
+import { plainLine } from '../../src/wire/plain-text.js'
+import type { DirectorySource } from './read-directory.js'
+import { readDirectory } from './read-directory.js'
+
+/** The address of an admin server and the credential to send to it. */
+export interface AdminSource {
+  readonly address: Address
+  readonly credential: ClientCredential | undefined
+  /** Opens a TLS or plaintext connection. */
+  readonly dial: Transport['dial']
+}
+
+/**
+ * Returns a function that saves the source's state to a snapshot file. That function rejects if the source cannot be
+ * read.
+ */
+export const writeSource =
+  (source: AdminSource | DirectorySource) =>
+  async (file: string, fileSystem: FileSystem): Promise<void> => {
+    if ('address' in source) return save(fileSystem, file, await requestSnapshot(source))
+    const database = await readDirectory(source)
+    const directory = { fileSystem, dataDirectory: source.location.dataDirectory }
+    await writeSnapshot(directory, file, database.lastProcessed, database)
+  }
+
+const MAX_REASON_LENGTH = 500
+
+/** A server may serialize its whole tree before it sends the first byte. */
+const IDLE_TIMEOUT_MS = 300_000
+
+/** Advice to append to an error, by HTTP status. */
+const REMEDIES: Readonly<Record<number, string>> = {
+  401: '. Authenticate with --auth digest:user:password',
+  403: ". Authenticate as the superuser with --auth, or pass the server's zoo.cfg instead of its address",
+  429: '. Retry later, or use another server',
+}
+
+/** Requests a snapshot from an admin server and returns its content. Rejects with advice if the server sends none. */
+const requestSnapshot = async ({ address, credential, dial }: AdminSource): Promise<AsyncIterable<Uint8Array>> => {
+  const name = showAddress(address)
+  const headers = credential === undefined ? {} : { Authorization: `${credential.scheme} ${textOf(credential.auth)}` }
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    const outgoing = request({ ...address, path: '/commands/snapshot', headers, createConnection: () => dial(address) })
+    outgoing.setTimeout(IDLE_TIMEOUT_MS, () =>
+      outgoing.destroy(new Error(`no response for ${IDLE_TIMEOUT_MS / 1000} s`)),
+    )
+    outgoing.on('response', resolve).on('error', reject).end()
+  }).catch((error: unknown) => {
+    const port = 'Use the admin port (admin.serverPort, default 8080), and add --tls-ca if it requires TLS'
+    throw new Error(`${name}: ${problemOf(error)}. ${port}`)
+  })
+  if (response.headers['content-type'] !== 'application/octet-stream')
+    throw new Error(
+      `${name}: ${plainLine(reasonIn(await text(response)), MAX_REASON_LENGTH)}${REMEDIES[response.statusCode ?? 0] ?? ''}`,
+    )
+  return download(name, response)
+}
+
+/** Passes a response body through. If the transfer fails, the error names the server and a remedy. */
+async function* download(name: string, body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
+  try {
+    yield* body
+  } catch (cause) {
+    throw new Error(`${name}: the download ended early: ${problemOf(cause)}. Retry, or use another server`, { cause })
+  }
+}
+
+const errorResponse = t.type({ error: t.string })
+
+/** Returns the `error` field of an admin server's response, or the whole body if it has no such field. */
+const reasonIn = (response: string): string => {
+  const read = readJson(errorResponse, response)
+  return isRight(read) ? read.right.error : response
+}
+
+const textOf = (auth: string | Uint8Array): string => (typeof auth === 'string' ? auth : new TextDecoder().decode(auth))
+
+/** Writes `chunks` to a file and fsyncs it. */
+const save = async (fileSystem: FileSystem, location: string, chunks: AsyncIterable<Uint8Array>): Promise<void> => {
+  const file = await fileSystem.open(location, 'replace')
+  try {
+    let position = 0
+    for await (const chunk of chunks) {
+      await file.write(chunk, chunk.length, position)
+      position += chunk.length
+    }
+    await file.sync()
+  } finally {
+    await file.close()
+  }
+}

@@ -1,0 +1,123 @@
+/** Load generation loops. Each loop stops at its operation limit or time limit, then waits for outstanding requests. */
+import { performance } from 'node:perf_hooks'
+import type { ClientOperation } from '../../../src/client/protocol.js'
+import type { LoadOutcome } from './job.js'
+import type { Session } from './session.js'
+
+export interface Bounds {
+  readonly operations: number
+  readonly seconds: number
+}
+
+/** Keeps a fixed number of requests in flight per session and returns the totals. Rejects if a connection is lost. */
+export const drivePipeline = (
+  sessions: readonly Session[],
+  outstanding: number,
+  next: () => ClientOperation,
+  bounds: Bounds,
+  onProgress: (acknowledged: number) => void,
+): Promise<LoadOutcome> =>
+  new Promise((resolve, reject) => {
+    const pipeline = new Pipeline(next, bounds, onProgress)
+    for (const session of sessions) {
+      session.onReply = (error) => {
+        pipeline.countReply(error)
+        pipeline.sendNext(session)
+        // Each response triggers a new request, so nothing is in flight only after a limit has been reached.
+        if (pipeline.inFlight === 0) resolve(pipeline.finish())
+      }
+      session.onClose = (reason) => {
+        pipeline.stopTimers()
+        reject(new Error(reason))
+      }
+      for (let count = 0; count < outstanding; count += 1) pipeline.sendNext(session)
+    }
+  })
+
+/** The counters and timers of one pipelined run. */
+class Pipeline {
+  inFlight = 0
+  private remaining: number
+  private acknowledged = 0
+  private errors = 0
+  private readonly cpuBefore = process.cpuUsage()
+  private readonly startMs = performance.now()
+  private readonly deadline: NodeJS.Timeout
+  private readonly ticker: NodeJS.Timeout
+
+  /** Starts the time limit and the progress reports. `next` returns the next request to send. */
+  constructor(
+    private readonly next: () => ClientOperation,
+    { operations, seconds }: Bounds,
+    onProgress: (acknowledged: number) => void,
+  ) {
+    this.remaining = operations
+    this.deadline = setTimeout(() => (this.remaining = 0), seconds * 1000)
+    this.ticker = setInterval(() => onProgress(this.acknowledged), 500)
+  }
+
+  /** Sends the session's next request, unless a limit has been reached. */
+  sendNext(session: Session): void {
+    if (this.remaining <= 0) return
+    this.remaining -= 1
+    this.inFlight += 1
+    session.send(this.next())
+  }
+
+  /** Counts a response. An error code of 0 means success. */
+  countReply(error: number): void {
+    this.inFlight -= 1
+    if (error === 0) this.acknowledged += 1
+    else this.errors += 1
+  }
+
+  stopTimers(): void {
+    clearTimeout(this.deadline)
+    clearInterval(this.ticker)
+  }
+
+  /** Stops the timers and returns the totals. */
+  finish(): LoadOutcome {
+    this.stopTimers()
+    const { acknowledged, errors } = this
+    const seconds = (performance.now() - this.startMs) / 1000
+    return { acknowledged, errors, seconds, cpuUs: cpuSince(this.cpuBefore), latenciesMs: [] }
+  }
+}
+
+/** Sends one request at a time and returns the latencies. Each session in turn sends an equal share of the requests. */
+export const driveOneByOne = async (
+  sessions: readonly Session[],
+  next: () => ClientOperation,
+  { operations, seconds }: Bounds,
+  onProgress: (acknowledged: number) => void,
+): Promise<LoadOutcome> => {
+  const cpuBefore = process.cpuUsage()
+  const start = performance.now()
+  const latenciesMs: number[] = []
+  let errors = 0
+  for (const [index, session] of sessions.entries()) {
+    // The fraction of both limits that is used up when this session's turn ends.
+    const share = (index + 1) / sessions.length
+    while (latenciesMs.length < operations * share) {
+      const before = performance.now()
+      if (before - start >= seconds * 1000 * share) break
+      const { error } = await session.call(next())
+      if (error === 0) latenciesMs.push(Number((performance.now() - before).toFixed(4)))
+      else errors += 1
+    }
+    onProgress(latenciesMs.length)
+  }
+  return {
+    acknowledged: latenciesMs.length,
+    errors,
+    seconds: (performance.now() - start) / 1000,
+    cpuUs: cpuSince(cpuBefore),
+    latenciesMs,
+  }
+}
+
+const cpuSince = (before: NodeJS.CpuUsage): number => {
+  const { system, user } = process.cpuUsage(before)
+  return system + user
+}

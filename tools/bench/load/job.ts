@@ -1,0 +1,69 @@
+/** The JSON messages between the benchmark and the load process. */
+import * as t from 'io-ts'
+import type { Address } from '../../../src/service/configuration/host.js'
+import { oneOf, record, taggedUnion } from '../../../src/wire/json.js'
+
+export type LoadOperation = 'create' | 'set' | 'read'
+
+export interface Job {
+  /** A `latency` job sends one request at a time and records each latency. */
+  readonly kind: 'pipeline' | 'latency'
+  readonly operation: LoadOperation
+  /** Sessions are distributed evenly across these servers. */
+  readonly addresses: readonly Address[]
+  readonly sessions: number
+  readonly outstanding: number
+  readonly sizeBytes: number
+  readonly operations: number
+  readonly seconds: number
+  readonly warmupSeconds: number
+}
+
+export interface LoadOutcome {
+  /** The number of successful responses. */
+  readonly acknowledged: number
+  readonly errors: number
+  /** The time from the first request to the last response. */
+  readonly seconds: number
+  /** The CPU time of the load process during the measurement. */
+  readonly cpuUs: number
+  /** The latency of each operation. Empty for a `pipeline` job. */
+  readonly latenciesMs: readonly number[]
+}
+
+export type LoadReport =
+  /** The warm-up is complete. The next input line starts the measurement. */
+  | { readonly event: 'ready' }
+  | { readonly event: 'progress'; readonly acknowledged: number }
+  /** All requests have completed. The next input line closes the sessions. */
+  | { readonly event: 'done'; readonly outcome: LoadOutcome }
+  | { readonly event: 'failed'; readonly reason: string }
+
+const address = record<Address>('an address', { host: t.string, port: t.number })
+
+export const loadJob = record<Job>('a load job', {
+  kind: oneOf('pipeline', 'latency'),
+  operation: oneOf('create', 'set', 'read'),
+  addresses: t.readonlyArray(address, 'a list of addresses'),
+  sessions: t.number,
+  outstanding: t.number,
+  sizeBytes: t.number,
+  operations: t.number,
+  seconds: t.number,
+  warmupSeconds: t.number,
+})
+
+export const loadReport = taggedUnion<LoadReport, 'event'>('a load report', 'event', {
+  ready: {},
+  progress: { acknowledged: t.number },
+  done: {
+    outcome: record<LoadOutcome>('an outcome', {
+      acknowledged: t.number,
+      errors: t.number,
+      seconds: t.number,
+      cpuUs: t.number,
+      latenciesMs: t.readonlyArray(t.number, 'a list of latencies'),
+    }),
+  },
+  failed: { reason: t.string },
+})

@@ -1,0 +1,96 @@
+/** Measures recovery time, both for a full restart and for a follower that missed writes. */
+import type { BenchServer, Ensemble } from './ensemble.js'
+import { queryStatus, awaitLeader, awaitZxid, pidsOf, restart } from './ensemble.js'
+import { awaitFirstWrite } from './first-write.js'
+import { jobOf } from './under-load.js'
+import { runLoad } from './load-process.js'
+import type { Samples } from './metric.js'
+import type { BenchOptions } from './options.js'
+import { cpuUsOf, largestMiB } from './usage.js'
+import { showCount } from '../../src/service/format.js'
+
+/** Timeout for building or recovering the tree: ten minutes, plus one millisecond per node. */
+const timeoutMs = ({ nodes }: BenchOptions): number => 600_000 + nodes
+
+/** A follower must synchronize within `initLimit` ticks, so the limit grows by one tick per 10,000 nodes. */
+export const recoverySettings = ({ nodes }: BenchOptions): readonly string[] => [
+  `initLimit=${Math.max(10, Math.ceil(nodes / 10_000))}`,
+]
+
+/**
+ * Kills and restarts all servers, and measures the time to the first write. CPU time and memory are sampled once every
+ * server is serving, so slow servers are included.
+ */
+export const measureRestart = async (ensemble: Ensemble, options: BenchOptions): Promise<Samples> => {
+  const { progress, stop } = options
+  const { contender, servers } = ensemble
+  await createNodes(ensemble, servers, options)
+  progress.step(`${contender.name}: restart after a full crash`)
+  await kill(servers)
+  const beforeMs = performance.now()
+  for (const server of servers) await restart(ensemble, server)
+  const writtenMs = await awaitFirstWrite(ensemble, timeoutMs(options), stop)
+  await awaitLeader(ensemble, stop, timeoutMs(options))
+  const pids = pidsOf(ensemble)
+  return {
+    restartMs: [writtenMs - beforeMs],
+    restartCpuMs: [cpuUsOf(pids) / 1000],
+    restartedMiB: [largestMiB(pids)],
+  }
+}
+
+/** Measures how long a restarted follower takes to apply the writes that it missed. */
+export const measureCatchUp = async (ensemble: Ensemble, options: BenchOptions): Promise<Samples> => {
+  const { progress, stop } = options
+  const leader = await awaitLeader(ensemble, stop)
+  const follower = ensemble.servers.find((server) => server !== leader)
+  if (follower === undefined) throw new Error('there is no follower')
+  const others = ensemble.servers.filter((server) => server !== follower)
+  await kill([follower])
+  await createNodes(ensemble, others, options)
+  const zxid = (await queryStatus(leader))?.zxid
+  if (zxid === undefined) throw new Error('the leader does not respond')
+  progress.step(`${ensemble.contender.name}: follower catch-up`)
+  const cpuBeforeUs = cpuUsOf(others.map(({ process }) => process.pid))
+  const beforeMs = performance.now()
+  await restart(ensemble, follower)
+  await awaitZxid(ensemble, zxid, stop, timeoutMs(options))
+  return {
+    catchUpMs: [performance.now() - beforeMs],
+    catchUpCpuMs: [(cpuUsOf(pidsOf(ensemble)) - cpuBeforeUs) / 1000],
+  }
+}
+
+const kill = async (servers: readonly BenchServer[]): Promise<void> => {
+  for (const { process } of servers) process.signal('SIGKILL')
+  await Promise.all(servers.map(({ process }) => process.ended))
+}
+
+/** Creates the nodes through the given servers. Rejects unless every create succeeds. */
+const createNodes = async (
+  ensemble: Ensemble,
+  servers: readonly BenchServer[],
+  options: BenchOptions,
+): Promise<void> => {
+  const { load, nodes, progress, stop } = options
+  progress.step(`${ensemble.contender.name}: ${showCount(nodes)} nodes`)
+  const { acknowledged } = await runLoad(
+    load,
+    {
+      ...jobOf(ensemble, options),
+      kind: 'pipeline',
+      operation: 'create',
+      addresses: servers.map(({ plan }) => plan.client),
+      operations: nodes,
+      seconds: Math.ceil(timeoutMs(options) / 1000),
+      warmupSeconds: 0,
+    },
+    {
+      onReady: () => Promise.resolve(),
+      onProgress: (created) => progress.tick(`${showCount(created)} created`),
+      onDone: () => Promise.resolve(),
+    },
+    stop,
+  )
+  if (acknowledged !== nodes) throw new Error(`only ${acknowledged} of ${nodes} nodes were created`)
+}

@@ -1,0 +1,82 @@
+/** Formats a benchmark report. */
+import type { Machine } from './machine.js'
+import { showMachine } from './machine.js'
+import { summarize } from './metric.js'
+import type { Phase } from './options.js'
+import type { BenchReport } from './run.js'
+import { renderMarkdown, renderText } from './table.js'
+import { pluralize, showCount } from '../../src/service/format.js'
+
+/** The command-line options that are printed with the results. */
+export interface BenchSetting {
+  readonly phases: ReadonlySet<Phase>
+  readonly servers: number
+  readonly observers: number
+  readonly sessions: number
+  readonly outstanding: number
+  readonly size: number
+  readonly write: 'create' | 'set'
+  readonly seconds: number
+  readonly operations: number
+  readonly nodes: number
+  readonly markdown: boolean
+}
+
+interface Rendered {
+  readonly text: string
+  readonly json: string
+}
+
+/** Returns the report both as a table with notes and as JSON. */
+export const render = (report: BenchReport, machine: Machine, setting: BenchSetting): Rendered => {
+  const notes = [
+    showMachine(machine),
+    describe(setting),
+    ...report.written.flatMap(writeCountWarnings),
+    ...diskWarnings(report),
+  ]
+  const text = setting.markdown
+    ? renderMarkdown(report, notes)
+    : `${renderText(report)}\n${notes.map((note) => `${note}\n`).join('')}`
+  return { text, json: `${JSON.stringify(toJson(report, machine, setting), undefined, 2)}\n` }
+}
+
+/** Describes only the settings that apply to the selected phases. */
+const describe = (setting: BenchSetting): string => {
+  const { nodes, observers, outstanding, phases, servers, sessions, size, write } = setting
+  const creates = `${showCount(nodes)} creates`
+  const details: readonly (readonly [about: readonly Phase[], text: string])[] = [
+    [['memory', 'writes', 'reads'], `${sessions} sessions with ${outstanding} outstanding requests each`],
+    [['memory', 'writes', 'reads', 'latency', 'restart', 'catch-up'], `nodes of ${size} bytes`],
+    [['memory', 'writes', 'latency'], `a write is a ${write === 'create' ? 'create' : 'setData'}`],
+    [['restart'], `${creates} before all servers are killed`],
+    [['catch-up'], `${creates} while a follower is down`],
+  ]
+  const ensemble = `${servers} servers${observers === 0 ? '' : ` and ${pluralize(observers, 'observer')}`}, fsync on`
+  const ran = details.flatMap(([about, text]) => (about.some((phase) => phases.has(phase)) ? [text] : []))
+  return `${[ensemble, ...ran].join('; ')}. Figures are medians.`
+}
+
+/** Warns if the number of logged writes differs from the number of acknowledged writes. */
+const writeCountWarnings = ({ acknowledged, zxidGrowth }: BenchReport['written'][number]): readonly string[] =>
+  acknowledged === zxidGrowth
+    ? []
+    : [`Warning: ${acknowledged} writes were acknowledged, but the zxid increased by ${zxidGrowth}.`]
+
+const diskWarnings = ({ isInMemory }: BenchReport): readonly string[] =>
+  isInMemory ? ['Warning: the data was on an in-memory file system, where fsync has no effect.'] : []
+
+/**
+ * Returns the value that `--json` prints. `ours` is this implementation, and `theirs` is the one it is compared with.
+ */
+const toJson = (report: BenchReport, machine: Machine, setting: BenchSetting) => {
+  const { nodes, observers, operations, outstanding, seconds, servers, sessions, size, write } = setting
+  const { ours, theirs } = report
+  return {
+    machine,
+    setting: { servers, observers, sessions, outstanding, size, write, operations, seconds, nodes },
+    isInMemory: report.isInMemory,
+    ours: { medians: summarize(ours), samples: ours, written: report.written },
+    theirs: theirs && { name: theirs.name, medians: summarize(theirs.samples), samples: theirs.samples },
+  }
+}

@@ -1,0 +1,371 @@
+/**
+ * Entry point of `npm start`, `npm test` and the other npm scripts. It installs packages and builds `dist/` if
+ * necessary, then runs the task. It has no dependencies and prints its own messages to stderr.
+ *
+ *   node tools/cli/bootstrap.mjs <task> [argument…]
+ */
+import { spawn, spawnSync } from 'node:child_process'
+import { createHash } from 'node:crypto'
+import {
+  existsSync,
+  linkSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import path from 'node:path'
+import { fileURLToPath, pathToFileURL } from 'node:url'
+
+const STAMP = '.stamp'
+const LOCK = '.lock'
+const LOCK_WAIT_MS = 600_000
+const LOCK_POLL_MS = 100
+const COMPILED_CODE_MS = 30_000
+
+/** The source folders that are compiled into dist/. */
+export const FOLDERS = ['src', 'spec', 'model', 'proofs', 'oracle', 'tools']
+const BUILDERS = [
+  'tsconfig.json',
+  '.ci/tsconfig.build.json',
+  '.ci/explainer.mjs',
+  '.ci/rolldown.config.js',
+  '.ci/compiled-code.mjs',
+  'package-lock.json',
+]
+const SOURCES = [...FOLDERS, ...BUILDERS]
+/** These folders are inside `FOLDERS`, but the build does not read them. */
+const NOT_BUILT = ['spec/vectors', 'tools/scripts']
+
+const EXIT_VIOLATED = 1
+const EXIT_USAGE = 2
+
+/**
+ * Returns true if this Node version satisfies `engines` in package.json. The server needs a version in which
+ * `require()` can load ES modules.
+ */
+export const isSupported = (version) => {
+  const [major, minor] = version.replace(/^v/, '').split('.').map(Number)
+  return (major === 20 && minor >= 19) || (major === 22 && minor >= 13) || major >= 24
+}
+
+/**
+ * Returns the packages that package-lock.json lists but that are not installed at the listed version. `installed` is
+ * the content of node_modules/.package-lock.json. Optional packages may be missing, because most are for other
+ * platforms. Packages marked as extraneous are ignored, because npm never installs them.
+ */
+export const missingPackages = (lockFile, installed) =>
+  Object.entries(lockFile.packages)
+    .filter(([where, wanted]) => {
+      if (where === '' || wanted.extraneous === true) return false
+      const found = installed.packages[where]
+      const dispensable = wanted.optional === true || wanted.devOptional === true
+      return found === undefined ? !dispensable : found.version !== wanted.version
+    })
+    .map(([where]) => where.replace(/^.*node_modules\//, ''))
+
+/** Returns a hash of the names, sizes and modification times of all build inputs. */
+export const sourceDigest = (root) => {
+  const hash = createHash('sha256')
+  const add = (name) => {
+    if (NOT_BUILT.includes(name)) return
+    const file = path.join(root, name)
+    const stat = statSync(file, { throwIfNoEntry: false })
+    if (stat?.isDirectory()) {
+      for (const child of readdirSync(file).sort()) add(`${name}/${child}`)
+    } else if (stat !== undefined && /\.(tsx?|m?js|json|css|html|md|txt)$/.test(name))
+      hash.update(`${name}\0${stat.size}\0${stat.mtimeMs}\n`)
+  }
+  SOURCES.forEach(add)
+  return hash.digest('hex')
+}
+
+/** Returns the reason to install packages, or undefined if they are up to date. */
+export const installReason = (root) => {
+  const installed = readJson(path.join(root, 'node_modules', '.package-lock.json'))
+  if (installed === undefined) return 'node_modules is missing'
+  const missing = missingPackages(readJson(path.join(root, 'package-lock.json')) ?? { packages: {} }, installed)
+  if (missing.length === 0) return undefined
+  return `node_modules differs from package-lock.json in ${missing.length} packages, such as ${missing[0]}`
+}
+
+/** Returns the reason to build dist/, or undefined if it is up to date. */
+export const buildReason = (root) => {
+  const stamp = readText(path.join(root, 'dist', STAMP))
+  if (stamp === undefined) return 'no build found'
+  return stamp === sourceDigest(root) ? undefined : 'the sources have changed'
+}
+
+/**
+ * Runs `work` while holding a lock file that contains this process's id. If a running process holds the lock, waits for
+ * up to `LOCK_WAIT_MS` and then throws. Removes a lock whose holder has died.
+ */
+export const withLock = (file, work) => {
+  mkdirSync(path.dirname(file), { recursive: true })
+  const deadline = Date.now() + LOCK_WAIT_MS
+  for (let hasLogged = false; !tryLock(file); ) {
+    const holder = readText(file)
+    if (holder !== undefined && !isAlive(Number(holder))) breakLock(file, holder)
+    else if (Date.now() > deadline)
+      throw new Error(`${file} is held by process ${holder}. Stop that process or remove the file`)
+    else {
+      if (!hasLogged) log(`waiting for process ${holder ?? '?'}, which is preparing this checkout`)
+      hasLogged = true
+      pause(LOCK_POLL_MS)
+    }
+  }
+  try {
+    return work()
+  } finally {
+    rmSync(file, { force: true })
+  }
+}
+
+/** Creates the lock as a hard link to a complete file, so that no process reads a partial process id. */
+const tryLock = (file) => {
+  const own = `${file}.${process.pid}.new`
+  try {
+    writeFileSync(own, String(process.pid))
+    linkSync(own, file)
+    return true
+  } catch (error) {
+    if (error.code === 'EEXIST') return false
+    throw error
+  } finally {
+    rmSync(own, { force: true })
+  }
+}
+
+/**
+ * Removes a stale lock by renaming it, so only one of several competing processes succeeds. If the renamed file turns
+ * out to be a newer lock, it is restored.
+ */
+const breakLock = (file, holder) => {
+  const aside = `${file}.${process.pid}`
+  try {
+    renameSync(file, aside)
+    if (readText(aside) !== holder && !existsSync(file)) renameSync(aside, file)
+  } catch {
+    // Another process removed the lock first.
+  }
+  rmSync(aside, { force: true })
+}
+
+/** Returns true if the process exists. EPERM means that it belongs to another user. */
+const isAlive = (pid) => {
+  if (!Number.isInteger(pid) || pid <= 0) return false
+  try {
+    process.kill(pid, 0)
+    return true
+  } catch (error) {
+    return error.code === 'EPERM'
+  }
+}
+
+const pause = (ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
+
+/** Installs the locked dependencies if they are missing or stale. */
+const install = (root) => {
+  const reason = installReason(root)
+  if (reason === undefined) return
+  log(`npm ci --ignore-scripts: ${reason}`)
+  const npm = process.env.npm_execpath
+  // Install scripts are a security risk, and no dependency needs one.
+  const args = ['ci', '--ignore-scripts', '--include=dev', '--no-audit', '--no-fund']
+  runSetup(npm === undefined ? 'npm' : process.execPath, npm === undefined ? args : [npm, ...args], root)
+}
+
+/** Rebuilds dist/ if it is stale. The stamp is written last, so the next run repeats an interrupted build. */
+const build = (root) => {
+  const reason = buildReason(root)
+  if (reason === undefined) return
+  log(`building dist/: ${reason}`)
+  const dist = path.join(root, 'dist')
+  const digest = sourceDigest(root)
+  rmSync(path.join(dist, STAMP), { force: true })
+  runSetup(process.execPath, [tool(root, '@typescript/native/bin/tsc'), '-p', '.ci/tsconfig.build.json'], root)
+  runSetup(process.execPath, ['.ci/explainer.mjs'], root)
+  removeOrphans(root, dist)
+  // One bundle starts faster than many modules. Move the compiled server aside, and bundle it.
+  renameSync(path.join(dist, 'tools/cli/serve.js'), path.join(dist, 'tools/cli/serve.modules.js'))
+  runSetup(process.execPath, [tool(root, 'rolldown/bin/cli.mjs'), '--config', '.ci/rolldown.config.js'], root, 'ignore')
+  // serve.bundled.js loads that bundle, and becomes the server's entry point.
+  renameSync(path.join(dist, 'tools/cli/serve.bundled.js'), path.join(dist, 'tools/cli/serve.js'))
+  writeCodeCache(root, path.join(dist, 'tools/cli/serve.bundle.code'))
+  writeFileSync(path.join(dist, STAMP), digest)
+}
+
+/**
+ * Writes V8's code cache for the server bundle. A failure only slows down server startup. NODE_OPTIONS is cleared
+ * because V8 rejects a cache that was created with different flags.
+ */
+const writeCodeCache = (root, file) => {
+  rmSync(file, { force: true })
+  const env = { ...process.env, NODE_OPTIONS: '', ZAB_EXIT_ON_STDIN_END: '' }
+  const limits = { timeout: COMPILED_CODE_MS, killSignal: 'SIGKILL' }
+  const data = mkdtempSync(path.join(tmpdir(), 'zab-build-'))
+  const { status } = spawnSync(process.execPath, ['.ci/compiled-code.mjs', data], {
+    cwd: root,
+    env,
+    stdio: 'ignore',
+    ...limits,
+  })
+  rmSync(data, { recursive: true, force: true })
+  if (status !== 0) log('could not run an ensemble to create the code cache, so servers will start more slowly')
+}
+
+/** Removes compiled files whose source file no longer exists. */
+export const removeOrphans = (root, dist) => {
+  for (const folder of FOLDERS.filter((name) => existsSync(path.join(dist, name))))
+    for (const entry of readdirSync(path.join(dist, folder), { recursive: true, withFileTypes: true })) {
+      if (!entry.isFile() || !/\.js(\.map)?$/.test(entry.name)) continue
+      const built = path.join(entry.parentPath ?? entry.path, entry.name)
+      const source = path.join(root, path.relative(dist, built).replace(/\.js(\.map)?$/, '.ts'))
+      if (!existsSync(source)) rmSync(built)
+    }
+}
+
+/** Installs and builds as needed. A lock keeps concurrent npm scripts from doing so at the same time. */
+const prepare = (root, needsBuild) => {
+  if (installReason(root) === undefined && (!needsBuild || buildReason(root) === undefined)) return
+  withLock(path.join(root, 'dist', LOCK), () => {
+    install(root)
+    if (needsBuild) build(root)
+  })
+}
+
+/** Runs a setup command with its output redirected to stderr. Throws if the command fails. */
+const runSetup = (command, args, cwd, output = 2) => {
+  const { status, error } = spawnSync(command, args, { cwd, stdio: ['ignore', output, 2] })
+  if (status === 0) return
+  throw new Error(`${[command, ...args].join(' ')} failed${error === undefined ? '' : `: ${error.message}`}`)
+}
+
+/** Returns a task that runs in this process, so that it controls signals, standard streams and the exit code. */
+const inProcess =
+  (file, ...first) =>
+  async (root, args) => {
+    const program = path.join(root, file)
+    process.argv = [process.execPath, program, ...first, ...args]
+    await import(pathToFileURL(program).href)
+  }
+
+/**
+ * Returns a task that runs a tool as a child process. The task forwards signals to the child and exits with the child's
+ * exit code.
+ */
+const child =
+  (program, ...first) =>
+  (root, args) => {
+    const started = spawn(process.execPath, [tool(root, program), ...first, ...args], { cwd: root, stdio: 'inherit' })
+    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => started.kill(signal))
+    return new Promise((resolve) => {
+      started.on('error', (error) => resolve(fail(error.message)))
+      started.on('exit', (code, signal) => resolve((process.exitCode = code ?? (signal === null ? 1 : 128))))
+    })
+  }
+
+/** Returns a task that runs `tasks` in order and stops at the first failure. */
+const inSequence =
+  (...tasks) =>
+  async (root, args) => {
+    for (const task of tasks) if (!process.exitCode) await task(root, args)
+  }
+
+const tool = (root, name) => path.join(root, 'node_modules', name)
+
+/**
+ * Installs, type-checks and builds the documentation site. The site is a separate package, so that other tasks do not
+ * install its dependencies.
+ */
+const buildSite = (root, args) => {
+  const site = path.join(root, 'tools/scripts/site')
+  try {
+    withLock(path.join(root, 'dist', LOCK), () => install(site))
+    runSetup(process.execPath, [tool(root, '@typescript/native/bin/tsc'), '-p', site], root)
+  } catch (error) {
+    return fail(error.message)
+  }
+  return child('vitepress/bin/vitepress.js', 'build')(site, args)
+}
+
+const MAIN = 'dist/tools/cli/main.js'
+const BIOME = ['@biomejs/biome/bin/biome', 'format']
+const CSPELL = ['cspell/bin.mjs', '--config', '.ci/cspell.config.mjs', '--no-progress']
+
+const TASKS = {
+  start: { needsBuild: true, run: inProcess(MAIN, 'start') },
+  zab: { needsBuild: true, run: inProcess(MAIN) },
+  bench: { needsBuild: true, run: inProcess(MAIN, 'bench') },
+  build: { needsBuild: true, run: () => undefined },
+  'build:site': { needsBuild: true, run: buildSite },
+  test: { needsBuild: true, run: child('vitest/vitest.mjs', 'run') },
+  'test:all': { needsBuild: true, run: child('tsx/dist/cli.mjs', 'test/groups/main.ts') },
+  typecheck: {
+    needsBuild: false,
+    // Browser code has different globals from Node code, so it is a separate TypeScript project.
+    run: inSequence(
+      ...['.', 'tools/explainer/page'].map((project) => child('@typescript/native/bin/tsc', '--noEmit', '-p', project)),
+    ),
+  },
+  lint: {
+    needsBuild: false,
+    run: inSequence(child(...BIOME), child(...CSPELL), child('../.ci/imports.mjs'), child('eslint/bin/eslint.js')),
+  },
+  format: { needsBuild: false, run: child(...BIOME, '--write') },
+}
+
+const log = (text) => process.stderr.write(`zab: ${text}\n`)
+
+const fail = (text, code = EXIT_VIOLATED) => {
+  log(text)
+  process.exitCode = code
+}
+
+const main = async ([name, ...args]) => {
+  const task = Object.hasOwn(TASKS, name ?? '') ? TASKS[name] : undefined
+  if (task === undefined)
+    return fail(`unknown task "${name ?? ''}". Choose from ${Object.keys(TASKS).join(', ')}`, EXIT_USAGE)
+  const root = fileURLToPath(new URL('../..', import.meta.url))
+  try {
+    prepare(root, task.needsBuild)
+  } catch (error) {
+    return fail(error.message)
+  }
+  await task.run(root, args)
+}
+
+function readText(file) {
+  try {
+    return readFileSync(file, 'utf8')
+  } catch {
+    return undefined
+  }
+}
+
+function readJson(file) {
+  const text = readText(file)
+  return text === undefined ? undefined : JSON.parse(text)
+}
+
+/** Returns false when a test imports this file. Node resolves symbolic links in `import.meta.url` but not in argv. */
+const isProgram = () =>
+  process.argv[1] !== undefined &&
+  existsSync(process.argv[1]) &&
+  realpathSync(process.argv[1]) === fileURLToPath(import.meta.url)
+
+if (isProgram()) {
+  if (isSupported(process.version)) await main(process.argv.slice(2))
+  else {
+    fail(
+      `Node ${process.version} is not supported. Install 20.19+, 22.13+ or 24+ (https://nodejs.org/en/download)`,
+      EXIT_USAGE,
+    )
+  }
+}

@@ -1,0 +1,119 @@
+/** Reads the directories for `zab check data` and reports the findings. */
+import { separate } from 'fp-ts/lib/ReadonlyArray.js'
+import type { Diagnosis } from '../../../oracle/runners/directories/diagnosis.js'
+import { diagnose } from '../../../oracle/runners/directories/diagnosis.js'
+import type { DirectoryOptions } from '../../../oracle/runners/directories/check.js'
+import { checkDirectories } from '../../../oracle/runners/directories/check.js'
+import type { Location } from '../../backup/location.js'
+import { locateArgument, NAME_BOTH_DIRECTORIES } from '../../backup/location.js'
+import { readOnlyFiles } from '../../../src/shell/storage/read-only.js'
+import type { ServerId } from '../../../src/core/configuration.js'
+import type { Zxid } from '../../../src/core/zxid.js'
+import { showStorageError, StorageFailure } from '../../../src/shell/storage/error.js'
+import { filesOf } from '../../../src/shell/storage/names.js'
+import { EXIT } from '../exit-code.js'
+import { reportUsageError, printText } from '../output.js'
+import { makeProgressLine, type ProgressLine } from '../progress-line.js'
+import type { ReportFlags } from './publish.js'
+import { publish } from './publish.js'
+import { renderDiagnosis, renderDiagnosisJson } from './render-diagnosis.js'
+
+export interface DataFlags extends ReportFlags {
+  readonly voters?: readonly ServerId[]
+  readonly committed?: readonly Zxid[]
+  readonly running?: true
+  readonly explain?: true
+}
+
+const MEBIBYTE = 2 ** 20
+
+/** Checks or explains the named directories and prints the result. Resolves to the exit code. */
+export const checkData = async (names: readonly string[], flags: DataFlags): Promise<number> => {
+  const { left: errors, right: locations } = separate(names.map(locateArgument))
+  if (errors.length > 0) return reportUsageError(errors.join('\nerror: '))
+  // `--explain` describes each directory separately, so duplicates are harmless there.
+  const duplicate = flags.explain === true ? undefined : findDuplicate(locations)
+  if (duplicate !== undefined) return reportUsageError(duplicate)
+  const line = makeProgressLine(process.stderr)
+  try {
+    if (flags.explain === true) return await explainEach(locations, flags, line)
+    const verdict = await checkDirectories(readOnlyFiles(), await confirmLayout(locations), optionsOf(flags, line))
+    line.end()
+    return await publish([{ subject: names.join(', '), verdict }], flags)
+  } catch (thrown) {
+    line.end()
+    if (thrown instanceof StorageFailure) return reportUsageError(showStorageError(thrown.error))
+    throw thrown
+  }
+}
+
+/** Diagnoses each directory separately and prints the results. Resolves to the exit code. */
+const explainEach = async (locations: readonly Location[], flags: DataFlags, line: ProgressLine): Promise<number> => {
+  const progress = showBytesRead(line)
+  const diagnoses: Diagnosis[] = []
+  for (const location of locations) diagnoses.push(await diagnose(location, (bytes) => progress(bytes, location.name)))
+  line.end()
+  return printDiagnoses(diagnoses, flags)
+}
+
+/** Translates the flags into the options of the directory check. */
+const optionsOf = ({ committed = [], running, voters }: DataFlags, line: ProgressLine): DirectoryOptions => ({
+  ...(voters === undefined ? {} : { voters }),
+  acknowledged: committed,
+  timing: running === true ? 'Running' : 'Stopped',
+  progress: showBytesRead(line),
+})
+
+/** Returns a callback that adds up the bytes read, and shows the total with the name of the current directory. */
+const showBytesRead = (line: ProgressLine): ((bytes: number, name: string) => void) => {
+  let total = 0
+  return (bytes, name) => {
+    total += bytes
+    line.tick(() => `${Math.floor(total / MEBIBYTE)} MiB of logs read, now reading ${name}`)
+  }
+}
+
+/**
+ * Decides whether the transaction logs belong in the dataDir, for the members whose log directory was not given.
+ *
+ * If such a member has no logs there, they may be elsewhere, which makes the verdict inconclusive. But members normally
+ * share one layout. If another member has logs in its dataDir, the first has probably just received a snapshot. This
+ * function then prints a warning and clears `isLogDirectoryAssumed`, which allows a definite verdict.
+ */
+const confirmLayout = async (locations: readonly Location[]): Promise<readonly Location[]> => {
+  const assumed = locations.filter(({ isLogDirectoryAssumed }) => isLogDirectoryAssumed === true)
+  const withoutLogs: string[] = []
+  for (const { directory, name } of assumed)
+    if (filesOf('log', await readOnlyFiles().list(directory)).length === 0) withoutLogs.push(name)
+  // If no member has logs in its dataDir, the layout remains unconfirmed.
+  if (withoutLogs.length === assumed.length) return locations
+  for (const name of withoutLogs)
+    await printText(
+      `warning: ${name} has no transaction logs. ${NAME_BOTH_DIRECTORIES}, if the logs are elsewhere\n`,
+      process.stderr,
+    )
+  return locations.map((location) => ({ ...location, isLogDirectoryAssumed: false }))
+}
+
+/**
+ * Prints the diagnoses. Resolves to exit code 1 if a directory is damaged or a server would refuse to start from it. A
+ * torn last record is not damage, because recovery truncates it.
+ */
+const printDiagnoses = async (diagnoses: readonly Diagnosis[], { json }: DataFlags): Promise<number> => {
+  for (const diagnosis of diagnoses)
+    await printText(json === true ? `${renderDiagnosisJson(diagnosis)}\n` : renderDiagnosis(diagnosis))
+  return diagnoses.some(({ start, problems }) => start.kind !== 'Starts' || problems.length > 0)
+    ? EXIT.violated
+    : EXIT.held
+}
+
+/** Returns an error message if two locations have the same directory or the same server id. */
+const findDuplicate = (locations: readonly Location[]): string | undefined => {
+  for (const [index, one] of locations.entries())
+    for (const other of locations.slice(index + 1)) {
+      if (one.dataDirectory === other.dataDirectory) return `${one.name} and ${other.name} are the same directory`
+      if (one.server !== undefined && one.server === other.server)
+        return `${one.name} and ${other.name} both belong to server ${one.server}. Pass one directory per server.`
+    }
+  return undefined
+}

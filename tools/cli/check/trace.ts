@@ -1,0 +1,29 @@
+/** `zab check trace` checks the protocol events that the servers of an ensemble recorded. */
+import { checkTraces } from '../../../oracle/trace/checker.js'
+import type { AddCommand } from '../command.js'
+import { withExample } from '../command.js'
+import { reportUsageError, checkReadable } from '../output.js'
+import type { ReportFlags } from './publish.js'
+import { publish, withReportOptions } from './publish.js'
+import { problemOf } from '../../../src/shell/runtime/problem.js'
+import { openTrace } from '../../../oracle/runners/files.js'
+
+/** Registers `zab check trace`. */
+export const addCheckTrace: AddCommand = (check, finish) => {
+  const command = check
+    .command('trace')
+    .argument('<files...>', 'one NDJSON trace file per server')
+    .description('Check server traces of messages, disk writes and deliveries')
+    .action(async (files: readonly string[], flags: ReportFlags) => {
+      const problem = checkReadable(files)
+      if (problem !== undefined) return finish(reportUsageError(problem))
+      try {
+        const verdict = await checkTraces(files.map(openTrace))
+        finish(await publish([{ subject: files.join(', '), verdict }], flags))
+      } catch (error) {
+        finish(reportUsageError(problemOf(error)))
+      }
+    })
+  withReportOptions(command)
+  withExample(command, 'zab check trace server.1.ndjson server.2.ndjson server.3.ndjson')
+}

@@ -1,0 +1,135 @@
+/** Command-line options for authentication and TLS. */
+import { readFileSync } from 'node:fs'
+import type { Command } from 'commander'
+import { InvalidArgumentError, Option } from 'commander'
+import type { ClientCredential, ClientTls, ConnectOptions } from '../../../src/shell/client/index.js'
+import { dialByTls } from '../../../src/shell/client/tls.js'
+import type { Transport } from '../../../src/shell/network/transport.js'
+import { problemOf } from '../../../src/shell/runtime/problem.js'
+
+export interface TlsFlags {
+  readonly tlsCa?: Buffer
+  readonly tlsKey?: Buffer
+}
+
+/** A credential from the command line, which is always text. */
+interface TextCredential extends ClientCredential {
+  readonly auth: string
+}
+
+export interface AuthFlags {
+  readonly auth?: readonly TextCredential[]
+  readonly passwordFile?: string
+}
+
+export interface AccessFlags extends TlsFlags, AuthFlags {}
+
+/**
+ * Adds `--auth` and `--password-file`. A password file is safer, because all local users can read command-line
+ * arguments in the process list.
+ */
+export const withAuth = (command: Command, examples: string): Command =>
+  command
+    .hook('preAction', (_program, invoked) => {
+      const problem = passwordProblem(invoked.opts<AuthFlags>())
+      if (problem !== undefined) invoked.error(`error: ${problem}`)
+    })
+    .addOption(new Option('--auth <scheme:auth>', `authenticate as ${examples}`).argParser(collectCredential))
+    .option('--password-file <file>', 'read the password for --auth scheme:user from this file', readPassword)
+
+/**
+ * Returns an error message if a user name is given without a password, or a password file without a user name. Servers
+ * accept any digest password, so the error would otherwise appear only later as a denied request.
+ */
+export const passwordProblem = ({ auth = [], passwordFile }: AuthFlags): string | undefined => {
+  const incomplete = auth.find(
+    (credential) => ['digest', 'sasl'].includes(credential.scheme) && lacksPassword(credential),
+  )
+  if (passwordFile === undefined)
+    return (
+      incomplete &&
+      `--auth ${incomplete.scheme}:${incomplete.auth} has no password. Add --password-file FILE, or append :PASSWORD`
+    )
+  return incomplete === undefined
+    ? '--password-file requires a user name. Pass --auth digest:USER without a password'
+    : undefined
+}
+
+/** Adds the authentication and TLS options to a command. */
+export const withAccess = (command: Command): Command =>
+  withTls(withAuth(command, 'digest:user:password or sasl:user:password'))
+
+/** Returns the credentials, with missing passwords filled in. `passwordFile` holds the content of the file. */
+export const credentialsOf = ({ auth = [], passwordFile }: AuthFlags): readonly ClientCredential[] =>
+  passwordFile === undefined
+    ? auth
+    : auth.map((credential) =>
+        lacksPassword(credential) ? { ...credential, auth: `${credential.auth}:${passwordFile}` } : credential,
+      )
+
+const lacksPassword = ({ auth }: TextCredential): boolean => !auth.includes(':')
+
+/** Adds `--tls-ca` and `--tls-key` to a command. */
+export const withTls = (command: Command): Command =>
+  command
+    .option('--tls-ca <file>', 'use TLS and trust these CA certificates (PEM)', readTrustStore)
+    .option('--tls-key <file>', 'use TLS with this client certificate and key (PEM)', readKeyStore)
+
+/** Converts the authentication and TLS flags to client options. */
+export const accessOf = (flags: AccessFlags): Pick<ConnectOptions, 'credentials' | 'tls'> => ({
+  credentials: credentialsOf(flags),
+  tls: tlsOf(flags),
+})
+
+/** Returns the TLS settings, or undefined for plaintext. */
+const tlsOf = ({ tlsCa, tlsKey }: TlsFlags): ClientTls | undefined =>
+  (tlsCa ?? tlsKey) && { ca: tlsCa, cert: tlsKey, key: tlsKey }
+
+/** Returns a TLS dial function for commands that need no session, or undefined for plaintext. */
+export const dialOf = (flags: TlsFlags): Transport['dial'] | undefined => {
+  const tls = tlsOf(flags)
+  return tls && dialByTls(tls)
+}
+
+/** Parses `scheme:auth` and appends it to the credentials from earlier `--auth` options. */
+const collectCredential = (text: string, before: readonly TextCredential[] | undefined): readonly TextCredential[] => {
+  const colon = text.indexOf(':')
+  if (colon < 1) throw new InvalidArgumentError('Expected scheme:auth, such as digest:user:password.')
+  return [...(before ?? []), { scheme: text.slice(0, colon), auth: text.slice(colon + 1) }]
+}
+
+const readPassword = (file: string): string =>
+  contentOf(file)
+    .toString()
+    .replace(/\r?\n$/, '')
+
+/** Reads a file that an option names. A failure becomes a usage error. */
+const contentOf = (file: string): Buffer => {
+  try {
+    return readFileSync(file)
+  } catch (error) {
+    throw new InvalidArgumentError(problemOf(error))
+  }
+}
+
+/** Reads the file for `--tls-ca`. Creating a dial function validates the PEM data and opens no connection. */
+const readTrustStore = (file: string): Buffer => {
+  const ca = contentOf(file)
+  try {
+    dialByTls({ ca })
+    return ca
+  } catch {
+    throw new InvalidArgumentError('Expected a PEM file with CA certificates.')
+  }
+}
+
+/** Reads the file for `--tls-key`. Creating a dial function validates the PEM data and opens no connection. */
+const readKeyStore = (file: string): Buffer => {
+  const store = contentOf(file)
+  try {
+    dialByTls({ cert: store, key: store })
+    return store
+  } catch {
+    throw new InvalidArgumentError('Expected a PEM file with a certificate and its private key.')
+  }
+}

@@ -1,0 +1,18 @@
+/** Reads input lines so that Ctrl-C can interrupt a blocked read. */
+import { linesOf, STANDARD_INPUT } from '../../../oracle/runners/lines.js'
+
+/** Yields the lines of a file or standard input. Ends without an error when `stop` is aborted. */
+export async function* linesUntil(stop: AbortSignal, file: string): AsyncGenerator<string, void> {
+  const end = (): void => void process.stdin.destroy()
+  if (file === STANDARD_INPUT) stop.addEventListener('abort', end)
+  try {
+    for await (const line of linesOf(file)) {
+      if (stop.aborted) return
+      yield line
+    }
+  } catch (error) {
+    if (!stop.aborted) throw error
+  } finally {
+    stop.removeEventListener('abort', end)
+  }
+}

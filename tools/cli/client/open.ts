@@ -1,0 +1,62 @@
+/** Opens a client session for a command, and fails fast if no server is running. */
+import type { Client, ConnectOptions } from '../../../src/shell/client/index.js'
+import { connect, isError, ZooKeeperError } from '../../../src/shell/client/index.js'
+import { CONNECTION_CLOSED } from '../../../src/shell/client/session.js'
+import { EXIT } from '../exit-code.js'
+import { reportUsageError } from '../output.js'
+
+/** This timeout leaves enough time for a leader election. */
+const CONNECT_TIMEOUT_MS = 10_000
+
+export const HOSTS_HELP = 'connect string, such as 127.0.0.1:2181,127.0.0.1:2182 or 127.0.0.1:2181/app'
+
+/**
+ * Calls `connect`, but rejects with CONNECTIONLOSS as soon as every host has refused the connection or failed to
+ * resolve.
+ */
+export const open = async (hosts: string, options: ConnectOptions = {}): Promise<Client> => {
+  const allRefused = new AbortController()
+  const refusing = new Map<string, string>()
+  const count = hosts.split(',').length
+  /** Records the servers that are certainly not running, and aborts once that covers all of them. */
+  const onConnectionLost = (server: string, reason: string): void => {
+    options.onConnectionLost?.(server, reason)
+    if (/ECONNREFUSED|ENOTFOUND/.test(reason)) refusing.set(server, reason)
+    if (refusing.size === count) allRefused.abort()
+  }
+  const signal = options.signal === undefined ? allRefused.signal : AbortSignal.any([options.signal, allRefused.signal])
+  try {
+    return await connect(hosts, { connectTimeoutMs: CONNECT_TIMEOUT_MS, ...options, onConnectionLost, signal })
+  } catch (error) {
+    // Only the abort by `allRefused` becomes a connection error. `unsent` means that no request reached a server.
+    if (!isError(error, 'ABORTED') || !allRefused.signal.aborted) throw error
+    throw new ZooKeeperError('CONNECTIONLOSS', 'unsent', {
+      reason: `cannot connect to ${hosts}: ${[...refusing.values()].join('; ')}`,
+    })
+  }
+}
+
+/** Prints a connection error with advice, and returns the exit code. Rethrows anything but a ZooKeeperError. */
+export const reportConnectError = (error: unknown): number => {
+  if (!isError(error)) throw error
+  if (error.code === 'BADARGUMENTS') return reportUsageError(error.message.replace(`${error.code}: `, ''))
+  process.stderr.write(`error: ${error.message}${remedyOf(error)}\n`)
+  return error.code === 'CONNECTIONLOSS' ? EXIT.unknown : EXIT.violated
+}
+
+/** Returns advice to append to a connection error, or an empty string if there is none. */
+const remedyOf = ({ code, message }: ZooKeeperError): string => {
+  if (code === 'CONNECTIONLOSS') return `; ${connectionLossRemedy(message)}`
+  // In `--auth bob:secret`, `bob` is parsed as the scheme. The client cannot reject an unknown scheme, because servers
+  // may define their own.
+  return code === 'AUTHFAILED' ? '; use --auth digest:user:password or sasl:user:password' : ''
+}
+
+/**
+ * Returns advice for a lost connection. A server without a quorum closes client connections, unless both sides allow
+ * read-only mode.
+ */
+const connectionLossRemedy = (message: string): string =>
+  message.includes(CONNECTION_CLOSED)
+    ? 'the server may have no leader (run zab status) or require TLS (add --tls-ca and --tls-key)'
+    : 'check that a server is running at that address'

@@ -1,0 +1,76 @@
+/**
+ * Formats values as zkCli.sh text and as JSON. Control characters from the server are always escaped (plain-text.ts).
+ */
+import { showAcl, showPermissions } from '../../../src/client/acl-text.js'
+import { show, toHex } from '../../../src/core/zxid.js'
+import type { Acl } from '../../../src/service/acl.js'
+import { showSessionId } from '../../../src/service/session.js'
+import type { Stat } from '../../../src/service/stat.js'
+import { plainLine, plainLines } from '../../../src/wire/plain-text.js'
+
+/** Formats a stat with one field per line. */
+export const showStat = (stat: Stat): string =>
+  [
+    `cZxid = ${toHex(stat.czxid)}`,
+    `ctime = ${showTime(stat.ctimeMs)}`,
+    `mZxid = ${toHex(stat.mzxid)}`,
+    `mtime = ${showTime(stat.mtimeMs)}`,
+    `pZxid = ${toHex(stat.pzxid)}`,
+    `cversion = ${stat.cversion}`,
+    `dataVersion = ${stat.version}`,
+    `aclVersion = ${stat.aversion}`,
+    `ephemeralOwner = ${showSessionId(stat.ephemeralOwner)}`,
+    `dataLength = ${stat.dataLength}`,
+    `numChildren = ${stat.childCount}`,
+  ].join('\n')
+
+const DAYS = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat']
+const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec']
+
+/** Formats Unix milliseconds in the local time zone, as in `Tue Dec 22 11:22:32 UTC 2026`. */
+export const showTime = (timeMs: number): string => {
+  const time = new Date(timeMs)
+  // A server can send a timestamp outside the range of `Date`.
+  if (Number.isNaN(time.getTime())) return `${timeMs} ms`
+  const two = (part: number): string => String(part).padStart(2, '0')
+  const clock = [time.getHours(), time.getMinutes(), time.getSeconds()].map(two).join(':')
+  const zone = new Intl.DateTimeFormat('en-US', { timeZoneName: 'short' })
+    .formatToParts(time)
+    .find(({ type }) => type === 'timeZoneName')?.value
+  return `${DAYS[time.getDay()]} ${MONTHS[time.getMonth()]} ${two(time.getDate())} ${clock} ${zone} ${time.getFullYear()}`
+}
+
+/** Decodes node data as UTF-8 and escapes control characters, except newlines and tabs. */
+export const showData = (data: Uint8Array | null): string =>
+  data === null ? 'null' : plainLines(new TextDecoder().decode(data))
+
+/** Formats a name as one escaped line, without truncating it. */
+export const showName = (name: string): string => plainLine(name, Infinity)
+
+/** Formats names as `[a, b]`. */
+export const showNames = (names: readonly string[]): string => `[${names.map(showName).join(', ')}]`
+
+/** Formats an ACL as `getAcl` prints it, with two lines per entry. */
+export const showAcls = (acls: readonly Acl[]): string =>
+  acls
+    .map(({ id, permissions }) => `'${showName(id.scheme)},'${showName(id.id)}\n: ${showPermissions(permissions)}`)
+    .join('\n')
+
+/** Appends the stat to `text` if the user passed `-s`. */
+export const withStat = (text: string, stat: Stat, includesStat: boolean): string =>
+  includesStat ? `${text}${text === '' ? '' : '\n'}${showStat(stat)}` : text
+
+/** Formats a value as one line of JSON, with terminal control characters escaped. */
+export const showJson = (value: unknown): string => plainLines(JSON.stringify(value))
+
+/** Converts a stat to JSON, with zxids as `epoch:counter`. */
+export const statJson = (stat: Stat): unknown => ({
+  ...stat,
+  czxid: show(stat.czxid),
+  mzxid: show(stat.mzxid),
+  pzxid: show(stat.pzxid),
+  ephemeralOwner: showSessionId(stat.ephemeralOwner),
+})
+
+/** Returns one `scheme:id:perm` string per ACL entry. */
+export const aclJson = (acls: readonly Acl[]): readonly string[] => acls.map(showAcl)

@@ -1,0 +1,54 @@
+/** Connection handling, progress output and error reporting for `zab dump` and `zab load`. */
+import type { Client, ConnectOptions } from '../../../src/shell/client/index.js'
+import { failureOf } from './errors.js'
+import { reportConnectError, open } from './open.js'
+import { EXIT } from '../exit-code.js'
+import { makeProgressLine } from '../progress-line.js'
+import { stopOnSignal } from '../command.js'
+import { reportError } from '../output.js'
+import { DumpFailure } from '../../transfer/dump.js'
+import { InvalidDump } from '../../transfer/load.js'
+
+export interface Transfer {
+  readonly client: Client
+  readonly signal: AbortSignal
+  /** Updates the progress line. */
+  readonly tick: () => void
+}
+
+/**
+ * Connects, runs `work` and closes the session. Returns undefined on success. Otherwise prints the error and returns
+ * the exit code. `count` returns the number of nodes transferred so far, for the progress line.
+ */
+export const transfer = async (
+  hosts: string,
+  access: Pick<ConnectOptions, 'credentials' | 'tls'>,
+  count: () => number,
+  work: (transfer: Transfer) => Promise<void>,
+): Promise<number | undefined> => {
+  const stop = stopOnSignal('once')
+  const line = makeProgressLine(process.stderr)
+  let client: Client
+  try {
+    client = await open(hosts, { ...access, signal: stop.signal })
+  } catch (error) {
+    return reportConnectError(error)
+  }
+  try {
+    await work({
+      client,
+      signal: stop.signal,
+      tick: () => line.tick((elapsedMs) => `${count()} nodes, ${Math.round(count() / (elapsedMs / 1000))} per second`),
+    })
+    return undefined
+  } catch (error) {
+    line.end()
+    if (error instanceof DumpFailure) return reportError(error.message, EXIT.violated)
+    if (error instanceof InvalidDump) return reportError(error.message, EXIT.usage)
+    const { text, exitCode } = failureOf(error, { command: '', path: '/' })
+    return reportError(text, exitCode)
+  } finally {
+    line.end()
+    await client.close()
+  }
+}

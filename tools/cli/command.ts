@@ -1,0 +1,80 @@
+/** Helpers for defining commands. Each file in commands/ exports an `AddCommand`, which main.ts registers. */
+import path from 'node:path'
+import type { Command } from 'commander'
+import { InvalidArgumentError, Option } from 'commander'
+import { clauseIds } from '../../src/core/clause.js'
+import type { ServerId } from '../../src/core/configuration.js'
+import type { Address } from '../../src/service/configuration/host.js'
+import { parseHostAndPort, parsePort } from '../../src/service/configuration/host.js'
+
+/** Adds a command to the program. The command calls `finish` once with its exit code (exit-code.ts). */
+export type AddCommand = (program: Command, finish: (exitCode: number) => void) => void
+
+/** Returns the command that starts `zab` for this kind of installation: global, project dependency or checkout. */
+export const invocationOf = (program = ''): string => {
+  if (path.basename(program) !== 'zab') return 'npm run -s zab --'
+  return path.basename(path.dirname(program)) === '.bin' ? 'npx zab' : 'zab'
+}
+
+export const ZAB = invocationOf(process.argv[1])
+
+/**
+ * Returns a controller that aborts on SIGINT, SIGTERM or SIGHUP. With `once`, a second signal of the same kind kills
+ * the process.
+ */
+export const stopOnSignal = (listen: 'on' | 'once' = 'on'): AbortController => {
+  const stop = new AbortController()
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process[listen](signal, () => stop.abort())
+  return stop
+}
+
+/** Quotes an argument for a POSIX shell. */
+export const shellQuote = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`
+
+/** Appends an example to a command's help. A leading `zab` is adapted to the kind of installation. */
+export const withExample = (command: Command, example: string): Command =>
+  command.addHelpText('after', `\nExample:\n  ${example.replace(/^zab /, `${ZAB} `)}`)
+
+/** Returns an option parser for integers in an inclusive range. */
+export const integerBetween =
+  (min: number, max: number) =>
+  (text: string): number => {
+    const value = Number(text)
+    if (/^\d+$/.test(text) && value >= min && value <= max) return value
+    throw new InvalidArgumentError(`Expected an integer from ${min} to ${max}.`)
+  }
+
+/** Validates a clause id and appends it to the ids already collected for this option. */
+const collectClause = (text: string, before: readonly string[] | undefined): readonly string[] => {
+  if (clauseIds.some((id) => id === text)) return [...(before ?? []), text]
+  throw new InvalidArgumentError(`Expected clause ids, such as SYNC-2 SYNC-10. To list them, run: ${ZAB} clauses`)
+}
+
+/** Help text for an argument that selects one server. */
+export const CLIENT_ADDRESS = 'client address of the server (default: 127.0.0.1:2181)'
+export const LOCAL_SERVER: Address = { host: '127.0.0.1', port: 2181 }
+
+/** Parses `host:port`, or a bare port on 127.0.0.1. Returns undefined for other text. */
+export const addressIn = (text: string): Address | undefined => {
+  const port = parsePort(text)
+  return port === undefined ? parseHostAndPort(text) : { ...LOCAL_SERVER, port }
+}
+
+/** Parses an address argument. Throws an InvalidArgumentError if it is invalid. */
+export const readAddress = (text: string): Address => {
+  const address = addressIn(text)
+  if (address === undefined) throw new InvalidArgumentError('Expected host:port, such as 127.0.0.1:2181.')
+  return address
+}
+
+/** Returns the `--except` option of the commands that check traffic between servers. */
+export const exceptOption = (): Option =>
+  new Option('--except <clauses...>', 'count violations of these clauses and continue checking').argParser(
+    collectClause,
+  )
+
+/** Parses server ids such as `1,3` and removes duplicates. Throws an InvalidArgumentError for other text. */
+export const serversOf = (text: string): readonly ServerId[] => {
+  if (/^\d{1,9}(?:,\d{1,9})*$/.test(text)) return [...new Set(text.split(',').map(Number))]
+  throw new InvalidArgumentError('Expected server ids, such as 1,2,3.')
+}

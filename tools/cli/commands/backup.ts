@@ -1,0 +1,109 @@
+/**
+ * `zab backup <source> --out <file>` saves a consistent snapshot from a running server or from its files.
+ *
+ * Exit codes: 0 written and verified, 1 failed, 2 usage error.
+ */
+import { existsSync } from 'node:fs'
+import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
+import { locateArgument } from '../../backup/location.js'
+import type { DirectorySource } from '../../backup/read-directory.js'
+import type { AdminSource } from '../../backup/sources.js'
+import * as Zxids from '../../../src/core/zxid.js'
+import { nodeCount } from '../../../src/service/database.js'
+import { compressionOf } from '../../../src/shell/storage/compression.js'
+import { plaintext } from '../../../src/shell/network/transport.js'
+import type { AccessFlags } from '../client/credentials.js'
+import { credentialsOf, dialOf, withAuth, withTls } from '../client/credentials.js'
+import type { AddCommand } from '../command.js'
+import { addressIn, withExample } from '../command.js'
+import { EXIT } from '../exit-code.js'
+import {
+  reportError,
+  reportUsageError,
+  checkNoOverwrite,
+  printText,
+  STANDARD_OUTPUT,
+  checkWritable,
+} from '../output.js'
+import { problemOf } from '../../../src/shell/runtime/problem.js'
+
+interface Flags extends AccessFlags {
+  readonly out: string
+  readonly allowIncomplete?: true
+  readonly json?: true
+}
+
+/** Registers `zab backup`. */
+export const addBackup: AddCommand = (program, finish) => {
+  const command = program
+    .command('backup')
+    .description('Save the state of an ensemble to a file')
+    .argument('<source>', 'host:port of an admin server, or a zoo.cfg, dataDir or dataDir:dataLogDir')
+    .requiredOption('--out <file>', 'write the backup to this new file')
+    .option('--allow-incomplete', 'save the state even if logs seem to be missing')
+    .option('--json', 'print the summary as JSON')
+  withTls(withAuth(command, 'digest:user:password (needs explicit full permissions on /)')).action(
+    async (source: string, flags: Flags) => finish(await backUp(source, flags)),
+  )
+  withExample(
+    command,
+    'zab backup 127.0.0.1:8080 --auth digest:admin --password-file data/admin.password --out monday.snapshot',
+  )
+}
+
+/** Validates the arguments, writes the backup and returns the exit code. */
+const backUp = async (source: string, flags: Flags): Promise<number> => {
+  const { json, out } = flags
+  const problem = await checkOutput(out)
+  if (problem !== undefined) return reportUsageError(problem)
+  const { writeBackup } = await import('../../backup/backup-file.js')
+  const { writeSource } = await import('../../backup/sources.js')
+  const from = chooseSource(source, flags)
+  if (isLeft(from)) return reportUsageError(from.left)
+  try {
+    const written = await writeBackup(out, writeSource(from.right))
+    if (isLeft(written)) return reportFailure(written.left)
+    const { database, zxid } = written.right
+    const summary = { file: out, zxid: Zxids.show(zxid), nodes: nodeCount(database) }
+    await printText(
+      json === true
+        ? `${JSON.stringify(summary)}\n`
+        : `${out}: saved ${summary.nodes} nodes, with all writes up to zxid ${Zxids.toHex(zxid)}\n`,
+    )
+    return EXIT.held
+  } catch (thrown) {
+    return reportFailure(problemOf(thrown))
+  }
+}
+
+/** Returns a usage error unless `out` names a new, uncompressed regular file. */
+const checkOutput = async (out: string): Promise<string | undefined> => {
+  const { isReplaceable, partOf } = await import('../../backup/backup-file.js')
+  // The backup is first written to the temporary file `partOf(out)`, which must not be overwritten either.
+  const problem =
+    checkWritable('--out', out) ?? checkNoOverwrite('--out', out) ?? checkNoOverwrite('--out', partOf(out))
+  if (problem !== undefined) return problem
+  if (out === STANDARD_OUTPUT || !isReplaceable(out)) return `--out ${out}: not a regular file. Specify a new file`
+  if (compressionOf(out) === 'none') return undefined
+  return `--out ${out}: compressed output is not supported. Remove the extension, and compress the file afterwards`
+}
+
+/**
+ * Interprets the argument as local files if it exists or has the form `dataDir:dataLogDir`. Otherwise it is the address
+ * of an admin server, which receives the last `--auth` credential. Returns Left for a usage error.
+ */
+const chooseSource = (source: string, flags: Flags): Either<string, DirectorySource | AdminSource> => {
+  const address = addressIn(source)
+  const isPath = existsSync(source) || (address === undefined && source.includes(':'))
+  const located = isPath ? locateArgument(source) : undefined
+  if (located !== undefined && isLeft(located)) return located
+  const dial = dialOf(flags) ?? plaintext.dial
+  if (located !== undefined)
+    return right({ location: located.right, allowsIncomplete: flags.allowIncomplete === true, warn })
+  if (address !== undefined) return right({ address, credential: credentialsOf(flags).at(-1), dial })
+  return left(`${source}: not found. Specify a dataDir, a zoo.cfg, or the host:port of an admin server`)
+}
+
+const warn = (text: string): void => void process.stderr.write(`warning: ${text}\n`)
+
+const reportFailure = (why: string): number => reportError(`backup failed: ${why}`, EXIT.violated)

@@ -1,0 +1,59 @@
+/**
+ * `zab dump <hosts> [path]` exports a subtree for `zab load`, with one line of JSON per node.
+ *
+ * Exit codes: 0 success, 1 a read or write failed, 2 usage error, 4 no response or connection lost.
+ */
+import { isRight } from 'fp-ts/lib/Either.js'
+import { parseConnectString } from '../../../src/client/connect-string.js'
+import type { AccessFlags } from '../client/credentials.js'
+import { accessOf, withAccess } from '../client/credentials.js'
+import { HOSTS_HELP } from '../client/open.js'
+import type { AddCommand } from '../command.js'
+import { withExample } from '../command.js'
+import { EXIT } from '../exit-code.js'
+import { printText } from '../output.js'
+import { dump, writeLines } from '../../transfer/dump.js'
+import { transfer } from '../client/transfer.js'
+
+interface DumpFlags extends AccessFlags {
+  readonly omitAcls?: true
+  readonly json?: true
+}
+
+const NOT_EXPORTED =
+  'A dump omits quotas, versions and sequence counters. Container and TTL nodes become persistent nodes.'
+
+/** Registers `zab dump`. */
+export const addDump: AddCommand = (program, finish) => {
+  const command = program
+    .command('dump')
+    .description('Export a subtree as JSON lines')
+    .argument('<hosts>', HOSTS_HELP)
+    .argument('[path]', 'root of the subtree', '/')
+    .option('--omit-acls', 'export only data; loaded nodes are open to all clients')
+    .option('--json', 'print the summary to standard error as JSON')
+    .action(async (hosts: string, path: string, flags: DumpFlags) => {
+      finish(await dumpSubtree(hosts, path, flags))
+    })
+  withExample(withAccess(command), 'zab dump 127.0.0.1:2181 /app > app.ndjson')
+}
+
+/** Writes the subtree to standard output and a summary to standard error. Returns the exit code. */
+const dumpSubtree = async (hosts: string, path: string, flags: DumpFlags): Promise<number> => {
+  const counts = { nodes: 0, ephemerals: 0 }
+  const target = parseConnectString(hosts)
+  // Without a chroot, the client sees the whole tree.
+  const isWhole = isRight(target) && target.right.chroot === ''
+  const nodes = (): number => counts.nodes
+  const scope = { root: path, isWhole, omitsAcls: flags.omitAcls === true }
+  const errorExitCode = await transfer(hosts, accessOf(flags), nodes, ({ client, signal, tick }) =>
+    writeLines(process.stdout, dump(client, scope, counts, { signal }), tick),
+  )
+  const complete = errorExitCode === undefined
+  const aclWarning = scope.omitsAcls ? '\nACLs were omitted: loading this dump opens its nodes to all clients.' : ''
+  const text = complete
+    ? `Exported ${counts.nodes} nodes and skipped ${counts.ephemerals} ephemeral nodes.\n${NOT_EXPORTED}${aclWarning}`
+    : 'The dump failed. Its output is incomplete: discard it.'
+  await printText(`${flags.json === true ? JSON.stringify({ ...counts, complete }) : text}\n`, process.stderr)
+  return errorExitCode ?? EXIT.held
+}

@@ -1,0 +1,70 @@
+/**
+ * `zab record <hosts>` sends random requests to a running ensemble and saves the client history.
+ *
+ * Exit codes: 0 success, 1 no server responded, 2 usage error.
+ */
+import { parseAddress } from '../../../src/shell/network/address.js'
+import type { Address } from '../../../src/shell/network/address.js'
+import type { AddCommand } from '../command.js'
+import { integerBetween, stopOnSignal, withExample, ZAB } from '../command.js'
+import { EXIT } from '../exit-code.js'
+import { reportError, reportUsageError, checkNoOverwrite, printText, checkWritable } from '../output.js'
+import { makeProgressLine } from '../progress-line.js'
+
+interface RecordFlags {
+  readonly seconds: number
+  readonly clients: number
+  readonly seed: number
+  readonly out: string
+}
+
+const CLIENT_PORT = 2181
+
+/** Registers `zab record`. */
+export const addRecord: AddCommand = (program, finish) => {
+  const command = program
+    .command('record')
+    .description('Record a client history from a running ensemble')
+    .argument('<hosts>', 'client addresses, such as 127.0.0.1:2181,127.0.0.1:2182')
+    .option('--seconds <n>', 'duration of the recording', integerBetween(1, 86_400), 60)
+    .option('--clients <n>', 'number of client sessions', integerBetween(1, 1000), 8)
+    .option('--seed <n>', 'random seed for the requests', integerBetween(0, 2 ** 31), Date.now() % 1_000_000)
+    .option('--out <file>', 'write the client history to this file', 'history.ndjson')
+    .action(async (hosts: string, flags: RecordFlags) => {
+      finish(await recordHistory(hosts, flags))
+    })
+  withExample(command, 'zab record 127.0.0.1:2181,127.0.0.1:2182 --seconds 30')
+}
+
+/**
+ * Sends random requests under a temporary znode until the time limit or a signal, and saves them with their responses.
+ * Returns the exit code.
+ */
+const recordHistory = async (hosts: string, { seconds, clients, seed, out }: RecordFlags): Promise<number> => {
+  const servers = hosts.split(',').map(addressOf)
+  const known = servers.flatMap((server) => server ?? [])
+  if (known.length < servers.length)
+    return reportUsageError(`${hosts}: expected a comma-separated list of host:port addresses`)
+  const problem = checkWritable('--out', out) ?? checkNoOverwrite('--out', out)
+  if (problem !== undefined) return reportUsageError(problem)
+  const { recordToFile } = await import('../../../oracle/runners/record/history-file.js')
+  const stop = stopOnSignal()
+  setTimeout(() => stop.abort(), seconds * 1000)
+  const line = makeProgressLine(process.stderr)
+  const root = `/zab-record-${Date.now()}-${seed}`
+  const protocolViolated = (reason: string): void => line.note(`a server violated the client protocol: ${reason}`)
+  const options = { servers: known, clients, seed, root, stop: stop.signal, protocolViolated }
+  const { isRemoved, lastProblem, requests, responses } = await recordToFile(out, options, (counts) =>
+    line.tick(() => `${counts.requests} requests, ${counts.responses} responses, ${counts.lost} connections lost`),
+  )
+  line.end()
+  if (responses === 0) return reportError(`no server responded at ${hosts}: ${lastProblem}`, EXIT.violated)
+  if (!isRemoved) process.stderr.write(`Could not delete ${root}. Delete it when the ensemble is available again.\n`)
+  await printText(
+    `Saved ${requests} requests and ${responses} responses to ${out}. To check them, run: ${ZAB} check history ${out}\n`,
+  )
+  return EXIT.held
+}
+
+/** Parses `host` or `host:port`. The default port is 2181. */
+const addressOf = (text: string): Address | undefined => parseAddress(text) ?? parseAddress(`${text}:${CLIENT_PORT}`)

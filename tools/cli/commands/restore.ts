@@ -1,0 +1,71 @@
+/**
+ * `zab restore <file> --servers <zoo.cfg…>` creates data directories from a backup.
+ *
+ * Exit codes: 0 success, 1 invalid backup, running server or existing data, 2 usage error.
+ */
+import { isLeft } from 'fp-ts/lib/Either.js'
+import * as Zxids from '../../../src/core/zxid.js'
+import { showError } from '../../../src/service/configuration/error.js'
+import { readStartConfiguration } from '../../../src/shell/configuration/read.js'
+import type { StartConfiguration } from '../../../src/shell/configuration/start-configuration.js'
+import type { AddCommand } from '../command.js'
+import { integerBetween, withExample } from '../command.js'
+import { EXIT } from '../exit-code.js'
+import { reportError, reportUsageError, printText, checkReadable } from '../output.js'
+
+interface Flags {
+  readonly servers: readonly string[]
+  readonly reached: number
+}
+
+/** Registers `zab restore`. */
+export const addRestore: AddCommand = (program, finish) => {
+  const command = program
+    .command('restore')
+    .summary('Create data directories from a backup')
+    .description('Create data directories from a backup. Stop all servers first.')
+    .argument('<file>', 'file written by zab backup')
+    .requiredOption('--servers <zoo.cfg...>', 'zoo.cfg of each local server (data directories must be empty)')
+    .option(
+      '--reached <epoch>',
+      'highest epoch reached since an earlier restore of this backup',
+      integerBetween(0, Zxids.MAX_EPOCH),
+      0,
+    )
+    .action(async (file: string, flags: Flags) => finish(await restoreBackup(file, flags)))
+  withExample(command, 'zab restore monday.snapshot --servers /etc/zookeeper/zoo.cfg')
+}
+
+/**
+ * Restores the backup into the data directory of each given zoo.cfg, and prints the next steps. Returns the exit code.
+ */
+const restoreBackup = async (file: string, { reached, servers }: Flags): Promise<number> => {
+  const problem = checkReadable([file, ...servers])
+  if (problem !== undefined) return reportUsageError(problem)
+  const configurations: StartConfiguration[] = []
+  for (const server of servers) {
+    const read = await readStartConfiguration(server)
+    if (isLeft(read)) return reportUsageError(read.left.map(showError).join('\n'))
+    configurations.push(read.right.configuration)
+  }
+  const { ownedByRoot, restore } = await import('../../backup/restore.js')
+  const restored = await restore(file, configurations, reached)
+  if (isLeft(restored)) return reportError(`restore failed: ${restored.left}`, EXIT.violated)
+  const { backupZxid, nodes, otherServers, zxid } = restored.right
+  const directories = configurations.map(({ dataDir }) => dataDir).join(', ')
+  const nextStep =
+    otherServers.length > 0
+      ? `Before you start any server, restore the same file on the other servers: ${otherServers.join(', ')}.`
+      : `You can start the ${servers.length === 1 ? 'server' : 'servers'} now.`
+  await printText(
+    `${directories}: restored ${nodes} nodes from zxid ${Zxids.toHex(backupZxid)}. ` +
+      `The new zxid is ${Zxids.toHex(zxid)}.\n${nextStep}\n`,
+  )
+  for (const directory of configurations.flatMap(ownedByRoot))
+    await printText(
+      'warning: the restored files belong to root. ' +
+        `If the server runs as another user, run: chown -R USER: ${directory}\n`,
+      process.stderr,
+    )
+  return EXIT.held
+}

@@ -1,0 +1,216 @@
+/**
+ * The implementation of `zab conform`.
+ *
+ * The command tests a live server (the *subject*) against simulated peers. A *scenario* is a short sequence of faults.
+ * The *walk* is a long random run, whose *moves* are saved as a *script* for `--replay`.
+ */
+import { existsSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import type { Either } from 'fp-ts/lib/Either.js'
+import { isLeft, left, mapLeft, right, traverseArray } from 'fp-ts/lib/Either.js'
+import { makeDirectorySync } from '../../../src/shell/storage/make-directory.js'
+import type { Conformance, ConformOptions } from '../../../oracle/runners/conform/options.js'
+import { shrinkSchedule, shrinkSequence } from '../../../oracle/runners/conform/shrink.js'
+import { conform } from '../../../oracle/runners/conform/conform.js'
+import type { ScenarioResult, Selection } from '../../../oracle/runners/conform/scenarios/run.js'
+import { findingOf, showSelection } from '../../../oracle/runners/conform/scenarios/run.js'
+import { parseSequence } from '../../../oracle/runners/conform/scenarios/steps.js'
+import { isScenarioName, scenarioNames } from '../../../oracle/runners/conform/scenarios/scenarios.js'
+import { readScript } from '../../../oracle/runners/conform/walk.js'
+import type { ReportFlags } from '../check/publish.js'
+import { ZAB, shellQuote } from '../command.js'
+import { publish } from '../check/publish.js'
+import { reportUsageError, printText } from '../output.js'
+import { makeProgressLine, type ProgressLine } from '../progress-line.js'
+import { reservePorts } from '../../local/ports.js'
+import { problemOf } from '../../../src/shell/runtime/problem.js'
+
+export interface ConformFlags extends ReportFlags {
+  readonly server: string
+  /** The time limit for the run, in milliseconds. */
+  readonly budget: number
+  readonly seed: number
+  /** The time limit for shrinking each failure, in milliseconds. */
+  readonly shrink?: number
+  readonly replay?: string
+  readonly directory?: string
+  readonly except?: readonly string[]
+  readonly scenario?: readonly string[]
+  /** The maximum number of generated scenarios, or true for no limit. */
+  readonly generate?: number | true
+}
+
+/** The default time limit for shrinking a generated scenario. */
+const SHRINK_MS = 180_000
+
+const CLI = fileURLToPath(new URL(import.meta.url.endsWith('.js') ? '../main.js' : '../main.ts', import.meta.url))
+
+/** Reads the seed and the moves that an earlier run saved. Returns Left if the file is unreadable or invalid. */
+const loadScript = (file: string): ReturnType<typeof readScript> => {
+  try {
+    return readScript(readFileSync(file, 'utf8'))
+  } catch (error) {
+    return left(problemOf(error))
+  }
+}
+
+/** Returns the command line that starts a server of this implementation. */
+const ownCommand = (zooCfg: string): readonly string[] => [process.execPath, ...process.execArgv, CLI, 'server', zooCfg]
+
+/** Parses a `--scenario` value: a scenario name, or a sequence of steps such as `3:sync,write,lead`. */
+const parseSelection = (text: string): Either<string, Selection> => {
+  if (isScenarioName(text)) return right(text)
+  const parsed = text.includes(':')
+    ? parseSequence(text)
+    : left(`unknown scenario. Choose from ${scenarioNames.join(', ')}`)
+  return mapLeft((problem: string) => `--scenario ${text}: ${problem}`)(parsed)
+}
+
+/** What to run, and the seed for its random choices. */
+type SeededPlan = Pick<ConformOptions, 'plan' | 'seed'>
+
+/** Returns the plan and the seed that the flags select, or a usage error. */
+const planOf = ({ replay, scenario, generate, seed }: ConformFlags): Either<string, SeededPlan> => {
+  if (replay !== undefined) {
+    const saved = loadScript(replay)
+    if (isLeft(saved)) return left(`--replay ${replay}: ${saved.left}`)
+    return right({ plan: { kind: 'Replay', script: saved.right.moves }, seed: saved.right.seed })
+  }
+  if (scenario !== undefined) {
+    const selections = traverseArray(parseSelection)(scenario)
+    return isLeft(selections) ? selections : right({ plan: { kind: 'Scenarios', selections: selections.right }, seed })
+  }
+  if (generate === undefined) return right({ plan: { kind: 'All' }, seed })
+  return right({ plan: { kind: 'Generated', limit: generate === true ? Infinity : generate }, seed })
+}
+
+/** Runs the conformance test, prints the verdicts and saves the schedule. Resolves to the exit code. */
+export const runConform = async (flags: ConformFlags): Promise<number> => {
+  const prepared = await prepareRun(flags)
+  if (isLeft(prepared)) return reportUsageError(prepared.left)
+  const line = makeProgressLine(process.stderr)
+  const settings: ConformOptions = { ...prepared.right, ...progressCallbacks(line) }
+  const conformance = await conform(settings)
+  const { failures, moves } = await shrinkFailures(conformance, settings, flags.shrink, line)
+  line.end()
+  // Save the script for `--replay`.
+  writeFileSync(join(settings.directory, 'moves.json'), `${JSON.stringify({ seed: settings.seed, moves })}\n`)
+  const exitCode = await publish([...failures.map(checkResultOf), ...conformance.results], flags)
+  if (flags.json !== true) await printText(renderSummary({ ...conformance, failures }, settings, flags))
+  return exitCode
+}
+
+/** Validates the flags, reserves ports and creates the output directory. Returns the settings or a usage error. */
+const prepareRun = async (
+  flags: ConformFlags,
+): Promise<Either<string, Omit<ConformOptions, keyof ProgressCallbacks>>> => {
+  if (!flags.server.includes('{cfg}'))
+    return left('--server: the command must contain {cfg} as a placeholder for the path of zoo.cfg')
+  const planned = planOf(flags)
+  if (isLeft(planned)) return planned
+  const problem = flags.directory === undefined ? undefined : checkDirectory(flags.directory)
+  if (problem !== undefined) return left(problem)
+  const ports = await reservePorts()
+  if (ports === undefined) return left('cannot reserve free ports for the ensemble')
+  const directory = flags.directory ?? mkdtempSync(join(tmpdir(), 'zab-conform-'))
+  makeDirectorySync(directory)
+  return right({
+    ...planned.right,
+    budgetMs: flags.budget,
+    directory,
+    ports,
+    subjectCommand: (zooCfg) => flags.server.replaceAll('{cfg}', () => shellQuote(zooCfg)),
+    ownCommand,
+    except: flags.except ?? [],
+    stop: abortOnSignals(),
+  })
+}
+
+/** Returns a usage error if the path cannot be the output directory. */
+const checkDirectory = (directory: string): string | undefined => {
+  if (isFile(directory)) return `--directory ${directory} is not a directory`
+  if (!hasEarlierRun(directory)) return undefined
+  return `--directory ${directory} contains data from an earlier run. Remove it or choose another directory.`
+}
+
+/** The servers have their own process groups, so a repeated signal must not end this process before it stops them. */
+const abortOnSignals = (): AbortSignal => {
+  const stop = new AbortController()
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => stop.abort())
+  return stop.signal
+}
+
+type ProgressCallbacks = Pick<ConformOptions, 'progress' | 'onFinding'>
+
+/** Returns the callbacks that show the progress of the run, and each finding as it occurs. */
+const progressCallbacks = (line: ProgressLine): ProgressCallbacks => {
+  const startMs = performance.now()
+  return {
+    progress: (count, what) => {
+      line.tick((elapsedMs) => `${count} done in ${Math.round(elapsedMs / 1000)} s, now: ${what}`)
+    },
+    onFinding: ({ verdict, selection }) => {
+      const seconds = Math.round((performance.now() - startMs) / 1000)
+      line.note(`found ${findingOf(verdict) ?? ''} after ${seconds} s: --scenario ${showSelection(selection)}`)
+    },
+  }
+}
+
+/**
+ * Shrinks the failed scenarios and the moves of the walk. Scenarios that the user named, and the walk, are shrunk only
+ * if `--shrink` sets `requestedMs`.
+ */
+const shrinkFailures = async (
+  { failures: found, results, script }: Conformance,
+  settings: ConformOptions,
+  requestedMs: number | undefined,
+  line: ProgressLine,
+) => {
+  const limitMs = requestedMs ?? (settings.plan.kind === 'Scenarios' ? 0 : SHRINK_MS)
+  const onTrial = (text: string): void => line.tick(() => text)
+  const failures: ScenarioResult[] = []
+  for (const failure of found) failures.push(await shrinkSequence(failure, { settings, limitMs, onTrial }))
+  const moves = await shrinkSchedule(results, script, { settings, limitMs: requestedMs ?? 0, onTrial: line.note })
+  return { failures, moves }
+}
+
+const checkResultOf = ({ selection, verdict }: ScenarioResult) => ({
+  subject: `scenario ${showSelection(selection)}`,
+  verdict,
+})
+
+const isFile = (path: string): boolean => existsSync(path) && !statSync(path).isDirectory()
+
+const hasEarlierRun = (directory: string): boolean =>
+  existsSync(directory) && readdirSync(directory).some((name) => /^(?:server\.|scenario-)/.test(name))
+
+/** Returns the final summary: event counts, the commands that repeat the run, and the output directory. */
+const renderSummary = (
+  { eventCounts, failures, script, subject, walkMs }: Conformance,
+  { directory, seed, except }: ConformOptions,
+  { server }: ConformFlags,
+): string => {
+  const common = [`--server ${shellQuote(server)}`, ...(except.length === 0 ? [] : ['--except', ...except])].join(' ')
+  /**
+   * Returns the commands that repeat a run with the options `rerun`, and that check the capture in the directory
+   * `capture`.
+   */
+  const commands = (rerun: string, capture: string): readonly string[] => [
+    `repeat the run: ${ZAB} conform ${rerun} ${common}`,
+    `check the capture: ${ZAB} check wire ${join(capture, 'ensemble.pcap')} --config ${join(capture, 'ensemble.cfg')} --complete`,
+  ]
+  // Only the walk writes a capture here. Each scenario has its own subdirectory.
+  const hasWalked = existsSync(join(directory, 'ensemble.pcap'))
+  return [
+    `${hasWalked ? `${script.length} steps in ${(walkMs / 1000).toFixed(0)} s; ` : ''}the server under test was server ${subject}`,
+    ...[...eventCounts].map(([what, count]) => `${String(count).padStart(8)}  ${what}`),
+    ...failures.flatMap((each) =>
+      commands(`--scenario ${showSelection(each.selection)} --seed ${seed}`, each.directory),
+    ),
+    ...(hasWalked ? commands(`--replay ${join(directory, 'moves.json')}`, directory) : []),
+    `output directory: ${directory}`,
+    '',
+  ].join('\n')
+}

@@ -1,0 +1,136 @@
+/**
+ * Implements `zab explore`. This module is loaded on demand.
+ *
+ * The command visits every reachable state of a small ensemble. *Bounds* limit the servers, transactions and faults.
+ * The *election oracle* replaces the real election with an arbitrary choice. `--rules` names a bug to inject.
+ */
+import type { Bounds } from '../../../proofs/exploration/system/bounds.js'
+import { boundsOf, fastBoundsOf, hasReconfigurations, showBounds } from '../../../proofs/exploration/system/bounds.js'
+import { candidatesOf, MAX_SERVERS } from '../../../proofs/exploration/system/configurations.js'
+import { showCounterexample, showTransition } from '../../../proofs/exploration/system/counterexample.js'
+import type { Exploration } from '../../../proofs/exploration/explore.js'
+import { explore } from '../../../proofs/exploration/explore.js'
+import { allReductions, noReductions } from '../../../proofs/exploration/reductions.js'
+import { noFault } from '../../../proofs/faults/fault.js'
+import { coreFaults } from '../../../proofs/museum/catalogue.js'
+import { reportUsageError } from '../output.js'
+import type { SearchFlags, SearchReport } from './search.js'
+import { runSearch } from './search.js'
+import { pluralize, showCount, showDuration } from '../../../src/service/format.js'
+
+export interface Flags extends SearchFlags {
+  readonly servers: number
+  readonly observers: number
+  /** Number of additional servers that are not in the initial configuration. */
+  readonly joiners: number
+  readonly transactions: number
+  readonly timeouts: number
+  readonly restarts: number
+  readonly reconfigurations: number
+  /** The voter sets that a leader may propose. */
+  readonly reconfigureTo?: readonly (readonly number[])[]
+  readonly leaderships?: number
+  readonly election: 'oracle' | 'fast'
+  readonly elections?: number
+  /** Number of committed entries that a server keeps in memory. */
+  readonly window?: number
+  readonly reductions: boolean
+  readonly rules?: string
+  readonly maxStates: number
+}
+
+/** Runs the search, prints the result and returns the exit code. */
+export const exploreCommand = (flags: Flags): number => {
+  const bounds = boundsOfFlags(flags)
+  if (typeof bounds === 'string') return reportUsageError(bounds)
+  const fault = flags.rules === undefined ? noFault : coreFaults.get(flags.rules)
+  if (fault === undefined)
+    return reportUsageError(`unknown rules '${flags.rules ?? ''}'. Choose one of: ${[...coreFaults.keys()].join(', ')}`)
+  const reductions = flags.reductions ? allReductions : noReductions
+  return runSearch(
+    flags,
+    (shouldContinue) => explore({ ...fault, bounds, reductions, maxStates: flags.maxStates, shouldContinue }),
+    (exploration, seconds) => reportOf(exploration, bounds, flags.rules ?? 'zab', seconds),
+  )
+}
+
+/** Formats the verdict, bounds and statistics of a finished search as text and as JSON. */
+const reportOf = (
+  { counterexample, ...statistics }: Exploration,
+  bounds: Bounds,
+  rules: string,
+  seconds: number,
+): SearchReport => {
+  const { verdict, states, transitions, depth, queue, distinct, reductions } = statistics
+  const changes = hasReconfigurations(bounds) ? `, ${renderReconfigurations(bounds)}` : ''
+  const attempts =
+    bounds.elections === undefined
+      ? `election oracle, at most ${bounds.leaderships} attempts to lead`
+      : `fast leader election, started at most ${bounds.elections} times`
+  const isReduced = Object.values(reductions).includes(true)
+  const failure = counterexample && {
+    violation: counterexample.violation,
+    steps: counterexample.path.map(showTransition),
+  }
+  return {
+    verdict,
+    counterexample: counterexample && showCounterexample(counterexample),
+    details: [
+      `${showBounds(bounds)}${changes}; ${attempts}; rules: ${rules}; ${isReduced ? 'with' : 'without'} reductions`,
+      `${showCount(states)} states, ${showCount(transitions)} transitions, depth ${depth}, queue ${showCount(queue)}; ` +
+        `${showCount(distinct.servers)} server states, ${showCount(distinct.abstract)} abstract states; ` +
+        showDuration(seconds * 1000),
+    ],
+    json: { bounds, rules, seconds, ...statistics, ...failure },
+  }
+}
+
+/** Returns a text such as `1 joiner, 2 reconfigurations, each to one of 7 sets of voters`. */
+const renderReconfigurations = (bounds: Bounds): string => {
+  const { joiners = 0, reconfigurations = 0 } = bounds
+  return [
+    ...(joiners === 0 ? [] : [pluralize(joiners, 'joiner')]),
+    pluralize(reconfigurations, 'reconfiguration'),
+    `each to one of ${pluralize(candidatesOf(bounds).length, 'set')} of voters`,
+  ].join(', ')
+}
+
+/** Returns the bounds of the search, or an error message if the flags conflict. */
+const boundsOfFlags = (flags: Flags): Bounds | string => {
+  const { election, elections, leaderships, servers, observers, reconfigureTo, window } = flags
+  const error = validateReconfigurationFlags(flags)
+  if (error !== undefined) return error
+  const optionalBounds = {
+    ...(observers === 0 ? {} : { observers }),
+    ...(reconfigureTo === undefined ? {} : { reconfigureTo }),
+    ...(window === undefined ? {} : { window }),
+  }
+  switch (election) {
+    case 'oracle':
+      if (elections !== undefined) return '--elections requires --election fast'
+      return { ...boundsOf(flags), ...optionalBounds, ...(leaderships === undefined ? {} : { leaderships }) }
+    case 'fast':
+      if (leaderships !== undefined) return '--leaderships requires --election oracle'
+      if (elections !== undefined && elections < servers + observers)
+        return '--elections must be at least the number of servers and observers, because each starts an election'
+      return { ...fastBoundsOf(flags, elections), ...optionalBounds }
+  }
+}
+
+/** Returns an error message if the reconfiguration options are invalid. */
+const validateReconfigurationFlags = (flags: Flags): string | undefined => {
+  const { election, servers, observers, joiners, reconfigurations, reconfigureTo = [] } = flags
+  const serverCount = servers + observers + joiners
+  if (reconfigurations === 0) {
+    if (joiners > 0)
+      return '--joiners requires --reconfigurations, because only a reconfiguration makes a joiner a voter'
+    return reconfigureTo.length > 0 ? '--reconfigure-to requires --reconfigurations' : undefined
+  }
+  if (election === 'fast') return '--reconfigurations requires --election oracle'
+  if (observers > 0) return '--reconfigurations cannot be combined with --observers. Use --joiners instead'
+  if (serverCount > MAX_SERVERS) return `--reconfigurations supports at most ${MAX_SERVERS} servers, including joiners`
+  const unknownServer = reconfigureTo.flat().find((server) => server > serverCount)
+  return unknownServer === undefined
+    ? undefined
+    : `--reconfigure-to names server ${unknownServer}, but the highest server id is ${serverCount}, including joiners`
+}

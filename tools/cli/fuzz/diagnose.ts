@@ -1,0 +1,80 @@
+/**
+ * Replays a scenario and collects the facts for its failure report.
+ *
+ * A *scenario* is a simulator configuration with a schedule of commands. A *clause* is a numbered rule of the
+ * specification. The *fingerprint* identifies a run, so that a replay can detect divergence.
+ */
+import { existsSync } from 'node:fs'
+import path from 'node:path'
+import type { FuzzTarget } from '../../../model/fuzzing/execute.js'
+import type { Scenario } from '../../../model/simulator/scenario/scenario.js'
+import { makeExecutor } from '../../../model/fuzzing/execute.js'
+import type { Command } from '../../../model/simulator/command.js'
+import type { PlainOptions } from '../../../model/simulator/options.js'
+import type { RunReport } from '../../../model/simulator/report.js'
+import { runReportOf } from '../../../model/simulator/report.js'
+import { impactOf } from '../../../oracle/impact.js'
+import { NO_DESCRIPTIONS, describeId } from '../../../oracle/report/descriptions.js'
+import type { ClauseId } from '../../../src/core/clause.js'
+import { readClauseDescriptions } from '../clauses/clause-descriptions.js'
+import { readSources } from '../clauses/clause-files.js'
+import { clausesOf, codeLine } from '../../../oracle/fuzzing/code-line.js'
+import type { Failure } from './failure.js'
+import type { FuzzSetup } from '../../../oracle/fuzzing/subject.js'
+import { packToken } from './token.js'
+
+/** Runs a schedule with event recording. Returns its report and the clauses that its last step cited. */
+const recordRun = (
+  subject: FuzzTarget,
+  options: PlainOptions,
+  commands: readonly Command[],
+): { readonly account: RunReport; readonly lastStep: readonly ClauseId[] } => {
+  let lastStep: readonly ClauseId[] = []
+  const execute = makeExecutor(subject, (_config, _before, _event, _now, { clauses }) => {
+    lastStep = clauses
+  })
+  return { account: runReportOf(execute({ ...options, isRecorded: true }, commands)), lastStep }
+}
+
+/**
+ * Runs a scenario and returns its report. If `root` is a checkout, the report includes a source location. `bug` is the
+ * injected bug, if any, and `commandsBefore` is the length of the schedule before shrinking.
+ */
+export const failureOf = (
+  { subject, bug, nodeFlags }: Pick<FuzzSetup, 'subject' | 'bug' | 'nodeFlags'>,
+  scenario: Scenario,
+  root: string,
+  commandsBefore?: number,
+): Failure => {
+  const { account, lastStep } = recordRun(subject, scenario.options, scenario.commands)
+  const { fingerprint, violation } = account
+  // If the check was inconclusive, the report lists neither violated clauses nor an effect on clients.
+  const definiteViolation = violation?.clause === 'UNKNOWN' ? undefined : violation
+  // An injected bug declares the clauses that it breaks. Otherwise they are inferred from the violation.
+  const clauses = definiteViolation === undefined ? [] : (bug?.breaks ?? clausesOf(definiteViolation, lastStep))
+  const titles = violation === undefined ? NO_DESCRIPTIONS : readClauseDescriptions()
+  return {
+    account,
+    planted: bug === undefined ? undefined : { id: bug.id, title: bug.title },
+    check: violation === undefined ? undefined : describeId(violation.clause, titles),
+    // The effect on clients.
+    loss: definiteViolation === undefined ? undefined : (bug?.impact ?? impactOf(definiteViolation.clause)),
+    clauses,
+    // The same clauses, each with its title.
+    broken: clauses.map((clause) => describeId(clause, titles)),
+    token: packToken({ ...scenario, fingerprint }),
+    ...(nodeFlags === undefined ? {} : { nodeFlags }),
+    options: scenario.options,
+    codeLine: clauses.length > 0 && isCheckout(root) ? codeLine(readSources(root, FOLDERS), clauses) : undefined,
+    commandsBefore: commandsBefore ?? scenario.commands.length,
+    // A fingerprint that differs from the recorded one means that the replay has diverged.
+    isAnotherRun: scenario.fingerprint !== undefined && scenario.fingerprint !== fingerprint,
+  }
+}
+
+const FOLDERS = ['src/core', 'src/server', 'src/service']
+
+/** Source folders alone do not identify a checkout of this project, so the specification must be present too. */
+const isCheckout = (root: string): boolean =>
+  existsSync(path.join(root, 'spec', 'clauses', 'README.md')) &&
+  FOLDERS.every((folder) => existsSync(path.join(root, folder)))

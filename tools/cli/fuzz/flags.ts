@@ -1,0 +1,85 @@
+/** Parses the options of `zab fuzz`. */
+import type { Command } from 'commander'
+import { InvalidArgumentError, Option } from 'commander'
+import type { Shard } from '../../../model/fuzzing/campaign.js'
+import type { FuzzOptions } from '../../../oracle/fuzzing/fuzz.js'
+import type { ServerId } from '../../../src/core/configuration.js'
+import { serversOf } from '../command.js'
+import type { FaultName } from '../../../model/simulator/faults.js'
+import { everyFaultName, faultGroups, faultNames } from '../../../model/simulator/faults.js'
+
+export interface FuzzFlags extends FuzzOptions {
+  readonly corpus?: string
+  readonly junit?: string
+  readonly json?: string
+  readonly html?: string
+  readonly bug?: string
+  /** Prints coverage even after a failure. */
+  readonly coverage?: true
+  /** The shell command that starts an external implementation. */
+  readonly node?: string
+  /** The servers that run the external implementation. The default is all servers. */
+  readonly nodeServers?: readonly ServerId[]
+  readonly root: string
+}
+
+const UNIT_MS: ReadonlyMap<string, number> = new Map([
+  ['s', 1000],
+  ['m', 60_000],
+  ['h', 3_600_000],
+])
+
+/** Converts a duration such as `90s`, `10m` or `2h` to milliseconds. Throws an InvalidArgumentError for other text. */
+export const millisecondsOf = (text: string): number => {
+  const [, digits, unit] = /^(\d{1,6})([smh])$/.exec(text) ?? []
+  const unitMs = UNIT_MS.get(unit ?? '')
+  if (digits === undefined || unitMs === undefined || Number(digits) === 0)
+    throw new InvalidArgumentError('Expected a duration such as 90s, 10m or 2h.')
+  return Number(digits) * unitMs
+}
+
+/** Parses a shard such as `2/4`, the second of four. Throws an InvalidArgumentError for other text. */
+export const shardOf = (text: string): Shard => {
+  const [, first, second] = /^(\d{1,5})\/(\d{1,5})$/.exec(text) ?? []
+  const index = Number(first)
+  const count = Number(second)
+  if (first === undefined || second === undefined || index < 1 || index > count)
+    throw new InvalidArgumentError('Expected i/n with 1 ≤ i ≤ n, such as 2/4.')
+  return { index, count }
+}
+
+const groups = Object.keys(faultGroups)
+
+/** The faults that each word of `--faults` stands for. */
+const faultsByWord = new Map<string, readonly FaultName[]>([
+  ['all', faultNames],
+  ...Object.entries(faultGroups),
+  ...everyFaultName.map((name) => [name, [name]] as const),
+])
+
+/**
+ * Parses `none` or a comma-separated list of faults, fault groups and `all`. Attacks by unauthenticated peers are not
+ * part of `all`. Throws an InvalidArgumentError for an unknown name.
+ */
+export const faultsOf = (text: string): readonly FaultName[] => {
+  if (text === 'none') return []
+  const words = text.split(',')
+  const unknown = words.find((word) => !faultsByWord.has(word))
+  const selected = words.flatMap((word) => faultsByWord.get(word) ?? [])
+  if (unknown === undefined) return everyFaultName.filter((name) => selected.includes(name))
+  throw new InvalidArgumentError(
+    `Unknown fault "${unknown}". Choose all, none, a group (${groups.join(', ')}) or a single fault (${everyFaultName.join(', ')}).`,
+  )
+}
+
+/** Returns the `--faults` option, which defaults to `all`. */
+export const faultsOption = (): Option =>
+  new Option('--faults <list>', `faults to inject: all, none, fault names or groups (${groups.join(',')})`)
+    .argParser(faultsOf)
+    .default(faultNames, 'all')
+
+/** Adds the options that select an external implementation to `zab fuzz` or `zab replay`. */
+export const withNodeOptions = (command: Command): Command =>
+  command
+    .option('--node <command>', 'test an external implementation (see docs/node.md)')
+    .option('--node-servers <ids>', 'servers that run --node, such as 1,3 (default: all)', serversOf)

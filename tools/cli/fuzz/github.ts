@@ -1,0 +1,45 @@
+/**
+ * Formats fuzzing results as a GitHub Actions annotation and job summary.
+ *
+ * A *probe* is a named situation that the fuzzer should reach.
+ */
+import { codeBlock, renderAnnotation } from '../../../model/reports/github.js'
+import type { CampaignSummary } from '../../../oracle/fuzzing/fuzz.js'
+import type { Failure } from './failure.js'
+import { violatedIdOf, renderFailure, replayCommandOf, describeViolation } from './failure.js'
+import { headline } from './summary.js'
+import { unreachedProbes } from '../../../oracle/fuzzing/coverage-gaps.js'
+
+/** Returns a workflow command that annotates the source line of a failure. */
+export const annotation = (failure: Failure): string => {
+  const { codeLine } = failure
+  return renderAnnotation({
+    level: 'error',
+    title: `zab fuzz: ${violatedIdOf(failure)}`,
+    text: [...describeViolation(failure), replayCommandOf(failure)].join('\n'),
+    ...(codeLine === undefined ? {} : { file: codeLine.file, line: codeLine.line }),
+  })
+}
+
+/** Returns the job summary as Markdown. GitHub renders its Mermaid diagram. */
+export const stepSummary = (summary: CampaignSummary, failure: Failure | undefined): string => {
+  const missed = unreachedProbes(summary.reached)
+  const { probes } = summary.reached
+  return [
+    `### zab fuzz: ${failure === undefined ? summary.outcome : violatedIdOf(failure)}`,
+    '',
+    headline(summary),
+    '',
+    `${probes.size - missed.length} of ${probes.size} probes reached${missed.length === 0 ? '' : `; not reached: ${missed.join(', ')}`}`,
+    '',
+    ...(failure === undefined ? [] : failureBlocks(failure)),
+  ].join('\n')
+}
+
+/** Returns the failure report and the sequence diagram as separate code blocks. */
+const failureBlocks = (failure: Failure): readonly string[] => [
+  codeBlock(`${renderFailure(failure).trimEnd()}\n\nto reproduce: ${replayCommandOf(failure)}`),
+  '',
+  codeBlock(failure.account.diagram, 'mermaid'),
+  '',
+]

@@ -1,0 +1,78 @@
+/** Manages the processes of the external implementation that `--node` selects. */
+import { isLeft } from 'fp-ts/lib/Either.js'
+import type { PlainOptions } from '../../../model/simulator/options.js'
+import { isReconfigurable, worldTiming } from '../../../model/simulator/options.js'
+import type { Scenario } from '../../../model/simulator/scenario/scenario.js'
+import type { NodeEvent } from '../../../oracle/node/protocol/form.js'
+import { openNodes } from '../../../oracle/runners/node/processes.js'
+import { shellQuote } from '../command.js'
+import type { FuzzFlags } from './flags.js'
+import type { ExternalNodes } from '../../../oracle/fuzzing/subject.js'
+
+const RESPONSE_TIMEOUT_MS = 10_000
+
+/** Returns the external nodes, if `--node` is given, and a function that stops their processes. */
+export const nodesOf = ({
+  node,
+  nodeServers,
+}: Pick<FuzzFlags, 'node' | 'nodeServers'>): { readonly nodes?: ExternalNodes; readonly close: () => void } => {
+  if (node === undefined) return { close: () => undefined }
+  const { callNode, close } = openNodes(node, RESPONSE_TIMEOUT_MS)
+  const flags = `--node ${shellQuote(node)}`
+  return {
+    nodes:
+      nodeServers === undefined
+        ? { ask: callNode, flags }
+        : { ask: callNode, flags: `${flags} --node-servers ${nodeServers.join(',')}`, servers: nodeServers },
+    close,
+  }
+}
+
+const START_EVENT: NodeEvent = {
+  kind: 'Started',
+  config: { self: 1, voters: [1, 2, 3], observers: [], timing: worldTiming },
+  durable: { acceptedEpoch: 0, currentEpoch: 0, base: { epoch: 0, counter: 0 }, entries: [], trusted: true },
+}
+
+/**
+ * Returns an error message if the `--node` options are invalid or the program does not respond. Without this check, a
+ * setup error could be reported as a violation or go unnoticed.
+ */
+export const validateNodes = (
+  { node, nodeServers = [], servers, observers, faults }: FuzzFlags,
+  nodes: ExternalNodes | undefined,
+): string | undefined => {
+  if (nodes === undefined) return nodeServers.length > 0 ? '--node-servers requires --node' : undefined
+  // The node protocol cannot express forged values, and a core need not defend itself against them.
+  if (faults.includes('impostor')) return '--node does not support impostors. Remove them from --faults'
+  const unknownId = nodeServers.find((id) => id < 1 || id > servers + observers)
+  if (unknownId !== undefined)
+    return `--node-servers: unknown server ${unknownId}. Use ids from 1 to ${servers + observers}`
+  // Send a start event to server 1 to check that the program responds.
+  const response = nodes.ask(1, JSON.stringify(START_EVENT))
+  return isLeft(response)
+    ? `--node ${node ?? ''}: ${response.left}. See docs/node.md for the expected responses`
+    : undefined
+}
+
+/** Returns an error message if external nodes cannot replay the schedule. */
+export const validateReplayOnNodes = ({ options, commands }: Scenario): string | undefined => {
+  const feature = commands.some(({ kind }) => kind === 'impostor') ? 'impostors' : unsupportedOption(options)
+  return feature && `--node does not support ${feature}, which this schedule uses. Replay it without --node`
+}
+
+/**
+ * Returns an error message if external nodes cannot replay the corpus. Only the options need a check, because a
+ * campaign removes disabled faults, such as impostors, from saved schedules.
+ */
+export const validateCorpusOnNodes = (corpus: readonly Scenario[]): string | undefined => {
+  const feature = corpus.map(({ options }) => unsupportedOption(options)).find((found) => found !== undefined)
+  return feature && `--node does not support ${feature}, which the corpus uses. Choose another directory with --corpus`
+}
+
+/** Names a feature that the node protocol cannot express. Using it would make a correct node appear faulty. */
+const unsupportedOption = (options: PlainOptions): string | undefined => {
+  if (options.groups !== undefined) return 'weighted quorums'
+  if (options.countersUsed !== undefined) return 'preset zxid counters'
+  return isReconfigurable(options) || (options.joiners ?? 0) > 0 ? 'reconfiguration' : undefined
+}

@@ -1,0 +1,97 @@
+/** Implements `zab replay`. */
+import { readFileSync, statSync } from 'node:fs'
+import type { Either } from 'fp-ts/lib/Either.js'
+import { isLeft, left, mapLeft } from 'fp-ts/lib/Either.js'
+import type { Scenario } from '../../../model/simulator/scenario/scenario.js'
+import type { RunReport } from '../../../model/simulator/report.js'
+import { wrapNumbered } from '../../../model/reports/columns.js'
+import { EXIT } from '../exit-code.js'
+import type { FuzzFlags } from './flags.js'
+import type { Failure } from './failure.js'
+import { failureToJson, renderFailure, verdictOf } from './failure.js'
+import { STANDARD_OUTPUT, reportUsageError, printText, checkWritable, writeOut } from '../output.js'
+import { failureOf } from './diagnose.js'
+import { nodesOf, validateReplayOnNodes } from './nodes.js'
+import { runPage } from './report.js'
+import type { ExternalNodes } from '../../../oracle/fuzzing/subject.js'
+import { subjectOf } from '../../../oracle/fuzzing/subject.js'
+import { TOKEN_HINT, unpackToken } from './token.js'
+import { problemOf } from '../../../src/shell/runtime/problem.js'
+
+export interface ReplayFlags extends Pick<FuzzFlags, 'node' | 'nodeServers'> {
+  readonly summary?: true
+  readonly mermaid?: true
+  readonly html?: string
+  readonly json?: true
+  readonly root: string
+}
+
+/** Replays the schedule in a token or file, prints the result and returns the exit code. */
+export const replay = async (source: string, flags: ReplayFlags): Promise<number> => {
+  const { nodes, close } = nodesOf(flags)
+  try {
+    return await replayWith(nodes, source, flags)
+  } finally {
+    close()
+  }
+}
+
+/**
+ * Runs the schedule, prints the result and writes any HTML report. Returns the exit code. `nodes` is the external
+ * implementation, if `--node` selects one.
+ */
+const replayWith = async (nodes: ExternalNodes | undefined, source: string, flags: ReplayFlags): Promise<number> => {
+  const scenario = scenarioOf(source)
+  if (isLeft(scenario)) return reportUsageError(scenario.left)
+  const unsupported = nodes && validateReplayOnNodes(scenario.right)
+  if (unsupported !== undefined) return reportUsageError(unsupported)
+  const target = subjectOf(scenario.right.bug, nodes)
+  if (isLeft(target)) return reportUsageError(target.left)
+  const htmlProblem =
+    flags.html === STANDARD_OUTPUT
+      ? '--html -: cannot write HTML to standard output. Specify a file'
+      : checkWritable('--html', flags.html)
+  if (htmlProblem !== undefined) return reportUsageError(htmlProblem)
+  const failure = failureOf(target.right, scenario.right, flags.root)
+  await printText(`${render(failure, flags)}\n`)
+  const writeError =
+    flags.html === undefined ? undefined : await writeOut('--html', flags.html, runPage(failure, flags))
+  return writeError === undefined ? exitCodeOf(failure.account) : reportUsageError(writeError)
+}
+
+const MAX_FILE_BYTES = 16 << 20
+
+const isToken = (source: string): boolean => /^\s*(\{|zab\d+\.)/.test(source)
+
+/** Reads a scenario from a replay token or from a file that contains one. */
+const scenarioOf = (source: string): Either<string, Scenario> => {
+  if (isToken(source)) return unpackToken(source.trim())
+  try {
+    const found = statSync(source, { throwIfNoEntry: false })
+    if (found === undefined) return left(`${source} is neither a file nor a replay token. ${TOKEN_HINT}`)
+    if (found.isDirectory()) return left(`${source}: is a directory. Specify a file`)
+    if (found.size > MAX_FILE_BYTES) return left(`${source}: too large to be a schedule. ${TOKEN_HINT}`)
+    return mapLeft((why: string) => `${source}: ${why}`)(unpackToken(readFileSync(source, 'utf8').trim()))
+  } catch (error) {
+    return left(`${source}: ${problemOf(error)}. Specify a readable file`)
+  }
+}
+
+/** Formats the run as the flags request: JSON, only the summary or diagram, or the full report. */
+const render = (failure: Failure, { summary, mermaid, json }: ReplayFlags): string => {
+  const { account } = failure
+  if (json === true) {
+    const { account: details, ...rest } = failureToJson(failure)
+    return JSON.stringify({ ...details, ...rest }, undefined, 2)
+  }
+  if (summary === true || mermaid === true)
+    return [...(summary === true ? [account.summary] : []), ...(mermaid === true ? [account.diagram] : [])].join('\n\n')
+  return account.violation === undefined
+    ? [...verdictOf(failure), '', 'trace:', ...account.summary.split('\n').flatMap(wrapNumbered)].join('\n')
+    : renderFailure(failure)
+}
+
+const exitCodeOf = ({ violation }: RunReport): number => {
+  if (violation === undefined) return EXIT.held
+  return violation.clause === 'UNKNOWN' ? EXIT.unknown : EXIT.violated
+}

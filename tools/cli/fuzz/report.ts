@@ -1,0 +1,58 @@
+/** Writes fuzzing results to the terminal, to report files and to GitHub Actions. */
+import { explainerPage } from '../../explainer/load-page.js'
+import { renderPage, titleOf } from '../../../model/fuzzing/page.js'
+import type { CampaignSummary } from '../../../oracle/fuzzing/fuzz.js'
+import type { Failure } from './failure.js'
+import { notesOf, renderFailure, replayCommandOf, settingOf } from './failure.js'
+import type { FuzzFlags } from './flags.js'
+import { annotation, stepSummary } from './github.js'
+import { renderJunit } from './junit.js'
+import { STANDARD_OUTPUT, appendOutput, printText, checkWritable, writeOut } from '../output.js'
+import { renderSummary, summaryToJson } from './summary.js'
+
+type Files = Pick<FuzzFlags, 'junit' | 'json' | 'html'>
+
+/** Returns an error message if a requested report cannot be written. This check runs before fuzzing starts. */
+export const checkReportPaths = ({ junit, json, html }: Files): string | undefined => {
+  if (junit === STANDARD_OUTPUT && json === STANDARD_OUTPUT)
+    return '--junit - --json -: only one report can go to standard output. Specify a file for the other'
+  if (html === STANDARD_OUTPUT) return '--html -: cannot write HTML to standard output. Specify a file'
+  return checkWritable('--junit', junit) ?? checkWritable('--json', json) ?? checkWritable('--html', html)
+}
+
+/** Prints the results and writes all requested reports. Returns one error message per failed write. */
+export const publish = async (
+  flags: Files & Pick<FuzzFlags, 'node' | 'coverage'>,
+  summary: CampaignSummary,
+  failure: Failure | undefined,
+): Promise<readonly string[]> => {
+  const { junit, json, html, coverage } = flags
+  const isStdoutTaken = junit === STANDARD_OUTPUT || json === STANDARD_OUTPUT
+  const textStream = isStdoutTaken ? process.stderr : process.stdout
+  const { GITHUB_ACTIONS, GITHUB_STEP_SUMMARY } = process.env
+  if (failure !== undefined) await printText(`${renderFailure(failure)}\n\n`, textStream)
+  await printText(`${renderSummary(summary, failure === undefined || coverage === true)}\n`, textStream)
+  // Print the replay command last, where it is easy to find in a CI log.
+  if (failure !== undefined) await printText(`to reproduce: ${replayCommandOf(failure)}\n`, textStream)
+  if (failure !== undefined && GITHUB_ACTIONS === 'true') await printText(`${annotation(failure)}\n`, textStream)
+  const problems = [
+    GITHUB_STEP_SUMMARY === undefined || GITHUB_STEP_SUMMARY === ''
+      ? undefined
+      : appendOutput('GITHUB_STEP_SUMMARY', GITHUB_STEP_SUMMARY, stepSummary(summary, failure)),
+    junit === undefined ? undefined : await writeOut('--junit', junit, renderJunit(summary, failure)),
+    json === undefined ? undefined : await writeOut('--json', json, `${summaryToJson(summary, failure)}\n`),
+    html === undefined || failure === undefined ? undefined : await writeOut('--html', html, runPage(failure, flags)),
+  ]
+  return problems.flatMap((problem) => problem ?? [])
+}
+
+/**
+ * Returns the explainer with the run embedded. An external implementation cannot run in a browser, so it gets a static
+ * report instead.
+ */
+export const runPage = (failure: Failure, { node }: Pick<FuzzFlags, 'node'>): string => {
+  const { account, token } = failure
+  return node === undefined
+    ? explainerPage({ token, title: titleOf(account) })
+    : renderPage(account, replayCommandOf(failure), [...notesOf(failure), settingOf(failure)])
+}

@@ -1,0 +1,97 @@
+/**
+ * Formats the statistics and coverage of a fuzzing campaign.
+ *
+ * Coverage counts *probes* (situations that the fuzzer should reach), *clauses* (numbered rules of the specification)
+ * and *premises* (conditions of clauses, each of which should be seen both true and false).
+ */
+import type { CampaignCoverage, Progress } from '../../../model/fuzzing/campaign.js'
+import { inColumns, wrapIndented } from '../../../model/reports/columns.js'
+import {
+  currentClauseIds,
+  renderCoverageGaps,
+  uncitedClauses,
+  unreachedProbes,
+  unseenPremiseOutcomes,
+} from '../../../oracle/fuzzing/coverage-gaps.js'
+import type { CampaignSummary } from '../../../oracle/fuzzing/fuzz.js'
+import type { Failure } from './failure.js'
+import { failureToJson } from './failure.js'
+import { pluralize, showDuration } from '../../../src/service/format.js'
+
+/** Returns the headline, followed by the coverage or the coverage gaps if requested. */
+export const renderSummary = (summary: CampaignSummary, withCoverage = true): string => {
+  const { reached, blindness } = summary
+  // `blindness` holds the coverage gaps, and is present only with `--blind`.
+  if (blindness !== undefined) return `${headline(summary)}\n${renderCoverageGaps(blindness)}`
+  return withCoverage ? [headline(summary), ...renderCoverage(reached)].join('\n') : headline(summary)
+}
+
+/** Returns the lines that count the reached probes, clauses and premise outcomes, and list those not reached. */
+const renderCoverage = (reached: CampaignCoverage): readonly string[] => {
+  const seen = [...reached.probes].filter(([, count]) => count > 0)
+  const unseen = unseenPremiseOutcomes(reached)
+  // Each premise has two possible outcomes: true and false.
+  const outcomeCount = 2 * reached.premises.size
+  return [
+    `situations: ${seen.length} of ${reached.probes.size} reached`,
+    ...inColumns(seen.map(([name, count]) => [String(count).padStart(COUNT_WIDTH), name])),
+    ...renderList('not reached within the budget', unreachedProbes(reached)),
+    `clauses: ${reached.clauses.size} of ${currentClauseIds.length} exercised`,
+    ...renderList('not exercised', [uncitedClauses(reached).join(', ')]),
+    `premises: ${reached.premises.size}, with ${outcomeCount - unseen.length} of ${outcomeCount} true/false outcomes seen`,
+    ...renderList('not seen', [unseen.join(', ')]),
+  ]
+}
+
+/** A fixed column width makes the output of different runs easy to compare. */
+const COUNT_WIDTH = 7
+
+/** Lists one item per line, because probe names can contain commas. */
+const renderList = (label: string, lines: readonly string[]): readonly string[] => {
+  const items = lines.filter((line) => line !== '')
+  return items.length === 0 ? [] : [`  ${label}:`, ...items.flatMap((line) => wrapIndented(line, '    '))]
+}
+
+/** Formats the progress line of a running campaign. */
+export const showProgress = ({ cases, steps, commits }: Progress, elapsedMs: number, budgetMs: number): string => {
+  const limit = Number.isFinite(budgetMs) ? ` of ${Math.round(budgetMs / 1000)}` : ''
+  return `${Math.round(elapsedMs / 1000)}${limit} s: ${cases} schedules, ${steps} steps, ${commits} commits`
+}
+
+const OUTCOMES = {
+  held: 'held within the budget',
+  violated: 'violated',
+  unknown: 'unknown',
+  interrupted: 'interrupted with no violation found',
+} as const
+
+/** Returns the outcome and statistics of a campaign on one line. */
+export const headline = ({ outcome, seed, shard, elapsedMs, progress, corpus }: CampaignSummary): string => {
+  const seconds = elapsedMs / 1000
+  const hours = progress.simulatedMs / 3_600_000
+  return (
+    `${OUTCOMES[outcome]}: seed ${seed}, shard ${shard.index}/${shard.count}: ` +
+    `${pluralize(progress.cases, 'schedule')}, ` +
+    `${progress.steps} steps, ${progress.commits} commits, ` +
+    `${hours.toFixed(2)} simulated hours in ${showDuration(seconds * 1000)} ` +
+    `(${((hours * 3600) / seconds).toFixed(0)} times real time); ${corpus} schedules in the corpus`
+  )
+}
+
+/** Returns the report for `--json`. */
+export const summaryToJson = (summary: CampaignSummary, failure: Failure | undefined): string =>
+  JSON.stringify(
+    {
+      ...summary,
+      reached: {
+        probes: Object.fromEntries(summary.reached.probes),
+        clauses: Object.fromEntries(summary.reached.clauses),
+        premises: Object.fromEntries(summary.reached.premises),
+        requests: Object.fromEntries(summary.reached.requests),
+      },
+      neverReached: unreachedProbes(summary.reached),
+      failure: failure === undefined ? null : failureToJson(failure),
+    },
+    undefined,
+    2,
+  )

@@ -1,0 +1,118 @@
+/** Formats the result of `zab init` as text and as JSON. */
+import { showAddress } from '../../../src/service/configuration/host.js'
+import { renderServerLine } from '../../../src/service/configuration/server-line.js'
+import { pluralize } from '../../../src/service/format.js'
+import { ZAB } from '../command.js'
+import type { ServerSpec, ServerPlan } from '../../local/layout.js'
+import { connectString, ensembleOf } from '../../local/layout.js'
+import { FILES } from '../../provision/files.js'
+import type { ExistingEnsemble } from '../../provision/existing-ensemble.js'
+
+export interface InitReport {
+  readonly text: string
+  readonly facts: Readonly<Record<string, unknown>>
+}
+
+/**
+ * Returns the instructions for starting a new ensemble.
+ *
+ * @param home the directory that will contain the server's folder on each host
+ * @param expiryDate the earliest certificate expiry date, or undefined without TLS
+ */
+export const reportOf = (plans: readonly ServerPlan[], out: string, home: string, expiryDate?: string): InitReport => {
+  const servers = describeServers(plans, home)
+  const access = expiryDate === undefined ? '' : ` --tls-ca ${out}/${FILES.trusted} --tls-key ${out}/${FILES.admin}`
+  const clientCommand = `${ZAB} cli${access} ${connectString(plans)} ls /`
+  const text = [
+    ...startInstructions(servers, out),
+    '',
+    'The first election needs all voters. Once they are running, connect a client:',
+    `  ${clientCommand}`,
+    'Check that all servers are serving:',
+    `  ${ZAB} status${access} ${connectString(plans)}`,
+    ...(expiryDate === undefined
+      ? ['', 'The servers do not use TLS and accept only local connections.']
+      : secretsAdvice(out, expiryDate)),
+  ].join('\n')
+  const facts = {
+    servers,
+    client: clientCommand,
+    ...(expiryDate !== undefined && {
+      certificatesEnd: expiryDate,
+      authority: `${out}/authority`,
+    }),
+  }
+  return { text, facts }
+}
+
+/** Returns each server's address, its generated `folder`, the `place` to copy that folder to, and its start command. */
+const describeServers = (plans: readonly ServerPlan[], home: string) =>
+  plans.map(({ client, directory, id }) => {
+    const place = `${home}/server.${id}`
+    return {
+      id,
+      address: showAddress(client),
+      host: client.host,
+      folder: directory,
+      place,
+      start: `${ZAB} server ${place}/zoo.cfg`,
+    }
+  })
+
+/** Returns the lines that explain where to copy each server's folder and how to start the server. */
+const startInstructions = (servers: ReturnType<typeof describeServers>, out: string): readonly string[] => [
+  `Created ${pluralize(servers.length, 'server')} in ${out}. Copy each folder to its host and start the server:`,
+  ...servers.flatMap(({ folder, host, id, place, start }) => [
+    '',
+    `  server ${id}: copy ${folder} to ${host} as ${place}`,
+    `    ${start}`,
+  ]),
+]
+
+/** Returns the instructions for adding servers to a running ensemble. `plans` and `specs` describe the new servers. */
+export const reportAdded = (
+  plans: readonly ServerPlan[],
+  specs: readonly ServerSpec[],
+  existing: ExistingEnsemble,
+  out: string,
+): InitReport => {
+  const servers = describeServers(plans, existing.home)
+  const voters = existing.specs.filter(({ role }) => role === 'participant')
+  const voterAddresses = voters.map(({ client, host }) => showAddress({ host, port: client })).join(',')
+  const access = `--tls-ca ${out}/${FILES.trusted} --tls-key ${out}/${FILES.admin}`
+  const admin = asAdmin(out)
+  const joins = ensembleOf(specs).members.map(
+    (member, index) =>
+      `${ZAB} cli ${access} ${admin} ${voterAddresses} reconfig -add 'server.${member.id}=${renderServerLine(member)};${specs[index]?.client ?? 0}'`,
+  )
+  const text = [
+    ...startInstructions(servers, out),
+    '',
+    'Wait until each new server logs that it is following a leader. Then add it to the membership:',
+    ...joins.map((line) => `  ${line}`),
+    '',
+    `The other folders in ${out} now list the new servers. Add those lines to zoo.cfg on their hosts; no restart is needed.`,
+  ].join('\n')
+  return { text, facts: { servers, joins } }
+}
+
+const asAdmin = (out: string): string => `--auth digest:admin --password-file ${out}/${FILES.adminPassword}`
+
+/** Returns the lines that explain the generated keys and passwords. `expiryDate` is the earliest certificate expiry. */
+const secretsAdvice = (out: string, expiryDate: string): readonly string[] => [
+  '',
+  `Keep ${out}/authority off the servers, because its key can impersonate any server or the admin. Only --renew and --add need it.`,
+  `Applications authenticate with ${out}/${FILES.program} and trust ${out}/${FILES.trusted}.`,
+  `To change the membership, authenticate as the admin: ${asAdmin(out)}`,
+  `The earliest certificate expiry is on ${expiryDate}. Servers warn a month in advance. To renew, run: ${ZAB} init --renew --out ${out}`,
+]
+
+/** Returns the instructions for deploying renewed certificates. `expiryDate` is the earliest expiry date. */
+export const reportRenewed = (files: readonly string[], expiryDate: string): InitReport => ({
+  text: [
+    `Renewed these certificates (earliest expiry: ${expiryDate}):`,
+    ...files.map((file) => `  ${file}`),
+    'Copy each server.pem to its host. Running servers reload it within seconds. Distribute the other files to clients.',
+  ].join('\n'),
+  facts: { files, certificatesEnd: expiryDate },
+})

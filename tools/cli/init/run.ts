@@ -1,0 +1,112 @@
+/** Implements `zab init`. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import path from 'node:path'
+import type { Either } from 'fp-ts/lib/Either.js'
+import { left, right } from 'fp-ts/lib/Either.js'
+import { isLoopbackHost } from '../../../src/service/configuration/host.js'
+import { prepareDirectory } from '../../local/directories.js'
+import type { ServerSpec } from '../../local/layout.js'
+import { planOnLoopback } from '../../local/layout.js'
+import { FILES, SERVER_FILES } from '../../provision/files.js'
+import { parseServerSpecs } from '../../provision/server-specs.js'
+import type { InitReport } from './report.js'
+import { reportAdded, reportOf, reportRenewed } from './report.js'
+import { readExistingEnsemble } from '../../provision/existing-ensemble.js'
+
+const CLIENT_PORT = 2181
+const TLS_CLIENT_PORT = 2281
+
+export interface InitOptions {
+  readonly servers: string | undefined
+  readonly observers: string | undefined
+  /** The output directory. */
+  readonly out: string
+  /**
+   * The installation directory on the hosts. For an existing ensemble, the default is the directory that its servers
+   * use. For a new ensemble, the default is the output directory.
+   */
+  readonly home: string | undefined
+  readonly isPlaintext: boolean
+  readonly isRenewal: boolean
+  /** If true, adds the given servers to an existing ensemble. */
+  readonly isAddition: boolean
+}
+
+/**
+ * Creates or extends an ensemble, or renews its certificates. If the options are invalid, returns Left and writes no
+ * files.
+ */
+export const init = async (options: InitOptions): Promise<Either<string, InitReport>> => {
+  const { out, servers = '' } = options
+  if (options.isRenewal)
+    return servers === '' && options.observers === undefined && !options.isAddition
+      ? renew(out)
+      : left('--renew applies to all existing servers and takes no hosts. To add servers, run --add separately')
+  if (options.isAddition)
+    return options.isPlaintext
+      ? left('--add requires a TLS ensemble. Without TLS, add the new server line to each zoo.cfg by hand')
+      : addServers(options)
+  if (servers === '') return left('no servers given. List their hosts, as in --servers a,b,c')
+  const specs = parseServerSpecs(servers, options.observers, options.isPlaintext ? CLIENT_PORT : TLS_CLIENT_PORT)
+  if (specs._tag === 'Left') return specs
+  if (existsSync(out) && readdirSync(out).length > 0)
+    return left(
+      `${out} is not empty. Use --out to choose another directory, --renew to renew certificates, or --add to add servers`,
+    )
+  return options.isPlaintext ? writePlaintext(specs.right, out) : writeSecure(specs.right, options)
+}
+
+/** Writes the server folders of an ensemble without TLS. Returns Left unless every host is a loopback address. */
+const writePlaintext = (specs: readonly ServerSpec[], out: string): Either<string, InitReport> => {
+  const remote = specs.find(({ host }) => !isLoopbackHost(host))
+  if (remote !== undefined)
+    return left(`${remote.host} is not a loopback address. Use 127.0.0.1, or remove --insecure-loopback`)
+  const plans = planOnLoopback(specs, (id) => path.join(out, `server.${id}`))
+  for (const plan of plans) prepareDirectory(plan)
+  return right(reportOf(plans, out, out))
+}
+
+/** Writes the server folders and certificates of a TLS ensemble, and returns the instructions for starting it. */
+const writeSecure = async (
+  specs: readonly ServerSpec[],
+  { out, home = out }: InitOptions,
+): Promise<Either<string, InitReport>> => {
+  const { writeSecureEnsemble } = await import('../../provision/folders.js')
+  const { expiryDateOf } = await import('../../provision/certificates.js')
+  const plans = await writeSecureEnsemble(specs, out, home)
+  const firstToExpire = path.join(plans[0]?.directory ?? '', SERVER_FILES.own)
+  return right(reportOf(plans, out, home, expiryDateOf(readFileSync(firstToExpire, 'utf8'))))
+}
+
+/** Renews the certificates of the ensemble in `out`. Returns Left if the CA's files are missing. */
+const renew = async (out: string): Promise<Either<string, InitReport>> => {
+  const { renewCertificates } = await import('../../provision/folders.js')
+  const missing = checkAuthorityFiles(out)
+  if (missing !== undefined) return left(missing)
+  const { expiryDateOf } = await import('../../provision/certificates.js')
+  const files = await renewCertificates(out)
+  return right(reportRenewed(files, expiryDateOf(readFileSync(files[0] ?? '', 'utf8'))))
+}
+
+/** Writes the folders of new servers for the TLS ensemble in `out`, and returns the instructions for adding them. */
+const addServers = async ({ home, observers, out, servers = '' }: InitOptions): Promise<Either<string, InitReport>> => {
+  const missing = checkAuthorityFiles(out)
+  if (missing !== undefined) return left(missing)
+  const existing = readExistingEnsemble(out)
+  if (existing._tag === 'Left') return existing
+  const specs = parseServerSpecs(servers, observers, TLS_CLIENT_PORT, existing.right.specs)
+  if (specs._tag === 'Left') return specs
+  if (specs.right.length === 0) return left('no servers to add. List their hosts with --servers or --observers')
+  const { writeAddedServers } = await import('../../provision/folders.js')
+  const ensemble = { ...existing.right, home: home ?? existing.right.home }
+  const plans = await writeAddedServers(specs.right, ensemble, out)
+  return right(reportAdded(plans, specs.right, ensemble, out))
+}
+
+/** Returns an error message if the CA's certificate or key is missing. */
+const checkAuthorityFiles = (out: string): string | undefined => {
+  const missing = [FILES.authority, FILES.authorityKey].find((name) => !existsSync(path.join(out, name)))
+  return missing === undefined
+    ? undefined
+    : `${path.join(out, missing)} is missing. Point --out to the output of zab init, including its authority folder`
+}

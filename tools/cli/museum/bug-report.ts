@@ -1,0 +1,94 @@
+/**
+ * Builds the report that `zab museum ID` prints.
+ *
+ * The *museum* is a catalogue of known bugs that can be injected. *Exploration* is an exhaustive search of a small
+ * ensemble.
+ */
+import { wrap } from '../../../model/reports/columns.js'
+import type { Bug } from '../../../proofs/museum/bug.js'
+import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
+import { catalogue } from '../../../proofs/museum/catalogue.js'
+import { counterexamples } from '../../../proofs/museum/counterexamples.js'
+import { exploreBug } from '../../../proofs/museum/exploration.js'
+import { explorationTargets } from '../../../proofs/museum/exploration-targets.js'
+import type { Detectable } from '../../../proofs/museum/exploration-targets.js'
+import { renderExplorationReport } from '../../../proofs/museum/exploration-report.js'
+import { isReproducible } from '../../../proofs/museum/record.js'
+import { renderFuzzingReport } from '../../../proofs/museum/report.js'
+import { ZAB } from '../command.js'
+import type { ProgressSteps } from '../progress-line.js'
+import { readSources } from '../clauses/clause-files.js'
+import { codeLine } from '../../../oracle/fuzzing/code-line.js'
+import { showCodeLine } from '../fuzz/failure.js'
+import { readClauseTitles } from '../clauses/clause-files.js'
+import { checkout } from '../../../src/shell/runtime/project.js'
+
+export type SearchMethod = 'exploration' | 'fuzzing'
+
+export interface BugReport {
+  readonly text: string
+  /** Whether the counterexample still reproduces the bug. */
+  readonly isReproduced: boolean
+}
+
+/** Progress is shown only after this delay, because most explorations finish sooner. */
+const PROGRESS_DELAY_MS = 1000
+
+/**
+ * Returns the report for one bug. The `by` parameter selects whether the counterexample comes from exploration or
+ * fuzzing. The default is exploration, unless only fuzzing can detect the bug.
+ */
+export const bugReportOf = (
+  id: CatalogueId,
+  by: SearchMethod | undefined,
+  progress: ProgressSteps,
+  hasDiagram: boolean,
+): BugReport => {
+  const bug: Bug = catalogue[id]
+  const target = explorationTargets[id]
+  const report =
+    target.kind === 'Detectable' && by !== 'fuzzing'
+      ? byExploration(bug, target, progress, hasDiagram)
+      : byFuzzing(id, bug, hasDiagram)
+  const line = codeLine(readSources(checkout(), ['src/core', 'src/server', 'src/service']), bug.breaks)
+  const notes = [
+    ...(line === undefined ? [] : [`Code: ${showCodeLine(line)}`]),
+    ...(target.kind === 'Undetectable'
+      ? wrap(`Exploration cannot detect this bug: ${target.reason}`)
+      : [
+          by === 'fuzzing'
+            ? `Exploration trace: ${ZAB} museum ${id}`
+            : `Fuzzing trace: ${ZAB} museum ${id} --by fuzzing`,
+        ]),
+  ]
+  return { ...report, text: `${report.text}\n${notes.join('\n')}\n` }
+}
+
+/** Searches for the shortest counterexample to the bug, and reports it. */
+const byExploration = (bug: Bug, target: Detectable, progress: ProgressSteps, hasDiagram: boolean): BugReport => {
+  const titles = readClauseTitles()
+  const startMs = performance.now()
+  let isShowing = false
+  // The callback only shows progress. It always returns true, which lets the search continue.
+  const exploration = exploreBug(bug, target, 'shortest', ({ states, depth }) => {
+    if (performance.now() - startMs < PROGRESS_DELAY_MS) return true
+    if (!isShowing) progress.step(`searching for ${bug.id}`)
+    isShowing = true
+    progress.tick(`${states} states, depth ${depth}`)
+    return true
+  })
+  if (isShowing) progress.end()
+  return {
+    text: renderExplorationReport(bug, target, exploration, (clause) => titles.get(clause), hasDiagram),
+    isReproduced: exploration.counterexample !== undefined,
+  }
+}
+
+/** Reports the counterexample that was recorded from fuzzing, and checks that it still reproduces the bug. */
+const byFuzzing = (id: CatalogueId, bug: Bug, hasDiagram: boolean): BugReport => {
+  const titles = readClauseTitles()
+  return {
+    text: renderFuzzingReport(bug, counterexamples[id], (clause) => titles.get(clause), hasDiagram),
+    isReproduced: isReproducible(bug, counterexamples[id]),
+  }
+}

@@ -1,0 +1,89 @@
+/** Writes command output, and validates the files named on the command line. */
+import { accessSync, appendFileSync, constants, statSync, writeFileSync } from 'node:fs'
+import path from 'node:path'
+import { EXIT } from './exit-code.js'
+import { problemOf } from '../../src/shell/runtime/problem.js'
+
+/** The file name that stands for standard output. */
+export const STANDARD_OUTPUT = '-'
+
+/** Streams that already have a handler to ignore errors such as a closed pipe. */
+const guardedStreams = new WeakSet<NodeJS.WriteStream>()
+
+/** Writes text and waits until it is flushed. Ignores errors, so that a closed pipe does not change the exit code. */
+export const printText = (text: string, stream: NodeJS.WriteStream = process.stdout): Promise<void> =>
+  new Promise((resolve) => {
+    if (!guardedStreams.has(stream)) guardedStreams.add(stream.on('error', () => undefined))
+    stream.write(text, () => {
+      resolve()
+    })
+  })
+
+/** Prints an error and returns `exitCode`. */
+export const reportError = (why: string, exitCode: number): number => {
+  process.stderr.write(`error: ${why}\n`)
+  return exitCode
+}
+
+/** Prints a usage error and returns exit code 2. */
+export const reportUsageError = (why: string): number => reportError(why, EXIT.usage)
+
+/** Returns an error message if the file exists and is not empty. This protects the output of an earlier run. */
+export const checkNoOverwrite = (flag: string, file: string): string | undefined =>
+  (statSync(file, { throwIfNoEntry: false })?.size ?? 0) > 0
+    ? `${flag}: ${file} already exists. Choose another name`
+    : undefined
+
+/** Returns an error message if the file cannot be written. */
+export const checkWritable = (flag: string, file: string | undefined): string | undefined => {
+  if (file === undefined || file === STANDARD_OUTPUT) return undefined
+  const directory = path.dirname(file)
+  try {
+    const found = statSync(file, { throwIfNoEntry: false })
+    if (found?.isDirectory() === true) return `${flag} ${file}: is a directory. Specify a file`
+    if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true)
+      return `${flag} ${file}: directory ${directory} does not exist. Create it, or choose another path`
+    accessSync(found === undefined ? directory : file, constants.W_OK)
+    return undefined
+  } catch (error) {
+    return `${flag} ${file}: ${problemOf(error)}. Specify a writable file`
+  }
+}
+
+/** Returns an error message for the first unreadable file, if any. */
+export const checkReadable = (files: readonly string[]): string | undefined => {
+  for (const file of files.filter((each) => each !== STANDARD_OUTPUT))
+    try {
+      const found = statSync(file, { throwIfNoEntry: false })
+      if (found === undefined) return `${file}: no such file`
+      if (found.isDirectory()) return `${file}: is a directory. Specify the files in it`
+      accessSync(file, constants.R_OK)
+    } catch (error) {
+      return `${file}: ${problemOf(error)}. Specify a readable file`
+    }
+  return undefined
+}
+
+/** Writes text to a file or to standard output. Returns an error message on failure. */
+export const writeOut = async (flag: string, file: string, text: string): Promise<string | undefined> => {
+  if (file === STANDARD_OUTPUT) {
+    await printText(text)
+    return undefined
+  }
+  try {
+    writeFileSync(file, text)
+    return undefined
+  } catch (error) {
+    return `${flag} ${file}: ${problemOf(error)}. Specify a writable file`
+  }
+}
+
+/** Appends text to a file. Returns an error message on failure. */
+export const appendOutput = (name: string, file: string, text: string): string | undefined => {
+  try {
+    appendFileSync(file, text)
+    return undefined
+  } catch (error) {
+    return `${name} ${file}: ${problemOf(error)}. Specify a writable file`
+  }
+}

@@ -1,0 +1,21 @@
+/** The parsed options of `zab prove`. */
+import type { EngineName } from '../../../proofs/solvers/choose.js'
+
+export interface Flags {
+  readonly only?: string
+  readonly conjunct?: string
+  readonly engine?: EngineName
+  readonly jobs: number
+  readonly seed: number
+  readonly seeds: number
+  readonly timeout: number
+  readonly full?: true
+  readonly crossCheck?: 'cvc5'
+  readonly unconfirmed?: readonly string[]
+  readonly record?: true
+  readonly root: string
+  readonly smtlib?: string
+  readonly lean?: true
+  readonly tla?: true
+  readonly json?: true
+}

@@ -1,0 +1,90 @@
+/** Implements `zab prove --lean`, which builds the Lean proof in a temporary directory. */
+import { spawnSync } from 'node:child_process'
+import { existsSync, readFileSync } from 'node:fs'
+import path from 'node:path'
+import { renderGuarantees } from '../../../proofs/induction/report.js'
+import type { Files } from '../../../proofs/lean/modules.js'
+import { generateModules, HANDWRITTEN, zabInduction } from '../../../proofs/lean/modules.js'
+import type { Problem, Verdict } from '../../../proofs/lean/verdict.js'
+import { showProblem, verdictOf } from '../../../proofs/lean/verdict.js'
+import { properties } from '../../../spec/properties.js'
+import { checkout } from '../../../src/shell/runtime/project.js'
+import { EXIT } from '../exit-code.js'
+import { makeSteps } from '../progress-line.js'
+import type { Flags } from './flags.js'
+import { buildWithLake } from '../../../proofs/solvers/lake.js'
+
+const read = (file: string): string => readFileSync(path.join(checkout(), 'proofs/lean', file), 'utf8')
+
+/** Returns the generated modules together with the hand-written files. Throws if one of the latter is missing. */
+export const projectOf = (modules: Files): Files =>
+  new Map([...HANDWRITTEN.map((file) => [file, read(file)] as const), ...modules])
+
+/** Generates the proof from the specification, checks it with Lean, prints the verdict and returns the exit code. */
+export const proveWithLean = async ({ jobs, json }: Pick<Flags, 'jobs' | 'json'>): Promise<number> => {
+  const version = findLean()
+  if (version === undefined) return EXIT.usage
+  const stop = new AbortController()
+  // The handlers stay installed, because under npm one Ctrl-C arrives twice: from the terminal and from npm.
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const) process.on(signal, () => stop.abort())
+  // A closed terminal or pipe also stops the build.
+  process.stderr.on('error', () => stop.abort())
+  const progress = makeSteps(process.stderr)
+  progress.step(`checking the proof with Lean ${version}, which takes about a minute`)
+  const startMs = performance.now()
+  const modules = generateModules(zabInduction)
+  const files = projectOf(modules)
+  const build = await buildWithLake(files, { jobs, signal: stop.signal, onProgress: progress.step })
+  progress.end()
+  if (stop.signal.aborted) {
+    process.stderr.write('interrupted: the proof is incomplete\n')
+    return EXIT.unknown
+  }
+  const { theorems, problems } = verdictOf(files, build)
+  const verdict = { theorems, problems: [...problems, ...findOutdated(modules)] }
+  const proved = verdict.problems.length === 0
+  const seconds = Math.round((performance.now() - startMs) / 1000)
+  const count = zabInduction.obligations.length
+  const summary = `${count} obligations and the induction in ${seconds} s, with Lean ${version}`
+  const text = json === true ? JSON.stringify({ proved, lean: version, seconds, ...verdict }) : render(verdict, summary)
+  process.stdout.write(`${text}\n`)
+  // A failed build does not refute the theorem, so the result is inconclusive.
+  return proved ? EXIT.held : EXIT.unknown
+}
+
+/** Returns the version of Lean on PATH. Unless that is the pinned version, prints how to install the pinned one. */
+const findLean = (): string | undefined => {
+  // The toolchain file holds a name of the form `leanprover/lean4:vVERSION`.
+  const pinned = read('lean-toolchain').trim().replace(/^.*:v/, '')
+  // If Lean was installed with elan, the file lean-toolchain in this directory selects the version.
+  const { stdout, status } = spawnSync('lake', ['--version'], { cwd: path.join(checkout(), 'proofs/lean') })
+  const version = status === 0 ? /Lean version ([\w.-]+)/.exec(String(stdout))?.[1] : undefined
+  if (version === pinned) return version
+  const problem =
+    version === undefined
+      ? "error: Lean's build tool, lake, is not on PATH or does not start."
+      : `warning: the proof may fail with Lean ${version}, because its tactics change between versions.`
+  const remedy = [`micromamba create -y -p ~/lean -c conda-forge lean4=${pinned}`, 'export PATH="$HOME/lean/bin:$PATH"']
+  process.stderr.write(`${problem} Install Lean ${pinned} (4 GB) with elan, or run:\n  ${remedy.join('\n  ')}\n`)
+  return version
+}
+
+/** Returns a problem for each module whose checked-in file is missing or different. */
+export const findOutdated = (modules: Files): readonly Problem[] =>
+  [...modules]
+    .filter(([file, text]) => !existsSync(path.join(checkout(), 'proofs/lean', file)) || read(file) !== text)
+    .map(([file]) => ({ kind: 'Outdated', file }))
+
+/**
+ * Lists the problems if there are any. Otherwise lists the proved theorems with their axioms, and what they guarantee.
+ */
+const render = ({ theorems, problems }: Verdict, summary: string): string =>
+  problems.length > 0
+    ? [...problems.map(showProblem), '', 'NOT proved. To look for a counterexample, run without --lean.'].join('\n')
+    : [
+        ...theorems.map(
+          ({ name, statement, axioms }) => `${statement}\n'${name}' depends on axioms: [${axioms.join(', ')}]`,
+        ),
+        `proved: ${summary}`,
+        renderGuarantees(properties),
+      ].join('\n\n')

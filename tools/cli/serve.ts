@@ -1,0 +1,42 @@
+/**
+ * Implements `zab server`. The build bundles this module with its roughly 300 imports (.ci/rolldown.config.js), which
+ * halves the startup time.
+ */
+import { stat } from 'node:fs/promises'
+import { showError, showWarning } from '../../src/service/configuration/error.js'
+import { readStartConfiguration } from '../../src/shell/configuration/read.js'
+import { exitCode } from '../../src/shell/runtime/limits.js'
+import { codeOf } from '../../src/shell/runtime/problem.js'
+import { surviveBrokenStreams } from '../../src/shell/runtime/standard-streams.js'
+import { runServer } from '../../src/shell/server/run.js'
+import { plainLines } from '../../src/wire/plain-text.js'
+
+/** Runs a server from a zoo.cfg until SIGINT, SIGTERM or a fatal error. Resolves to the exit code. */
+export const serve = async (file: string, trace?: string): Promise<number> => {
+  surviveBrokenStreams()
+  const read = await readStartConfiguration(file)
+  if (read._tag === 'Left') {
+    for (const error of read.left) report('error', showError(error))
+    if (await isWrongPath(file)) return exitCode.misconfigured
+    // An error in the text of zoo.cfg is permanent. Other errors may be temporary, such as an unmounted volume, a
+    // missing secret or a wrong clock.
+    const canRecover = read.left.some((error) => error.kind === 'Unreadable' || error.file !== file)
+    return canRecover ? exitCode.unavailable : exitCode.misconfigured
+  }
+  for (const warning of read.right.warnings) report('warning', showWarning(warning))
+  for (const note of read.right.notes) report('note', showWarning(note))
+  return runServer(read.right.configuration, trace)
+}
+
+const report = (kind: string, text: string): void => {
+  process.stderr.write(plainLines(`${kind}: ${text}\n`))
+}
+
+/**
+ * Returns true if the path is missing or a directory. Other failures, such as a denied permission, may be temporary.
+ */
+const isWrongPath = (file: string): Promise<boolean> =>
+  stat(file).then(
+    (found) => found.isDirectory(),
+    (error: unknown) => ['ENOENT', 'ENOTDIR'].includes(codeOf(error)),
+  )

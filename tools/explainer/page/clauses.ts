@@ -1,0 +1,22 @@
+/** The specification's clauses, bundled with the page as Markdown and parsed on load. */
+import { isRight } from 'fp-ts/lib/Either.js'
+import type { Clause } from '../../../spec/clauses/parse.js'
+import { parseClauses, topics } from '../../../spec/clauses/parse.js'
+
+const files = import.meta.glob<string>(['../../spec/clauses/*.md', '!../../spec/clauses/README.md'], {
+  query: '?raw',
+  import: 'default',
+  eager: true,
+})
+
+const parsed = parseClauses(
+  topics.map((topic) => ({ file: `${topic}.md`, text: files[`../../spec/clauses/${topic}.md`] ?? '' })),
+)
+
+export const clauses: ReadonlyMap<string, Clause> = new Map(
+  (isRight(parsed) ? parsed.right : []).map((clause) => [clause.id, clause]),
+)
+
+/** Returns the description of a premise such as `DISC-4.newer`, or the name itself if the premise is unknown. */
+export const textOfPremise = (name: string): string =>
+  clauses.get(name.slice(0, name.indexOf('.')))?.premises.find((premise) => premise.name === name)?.text ?? name

@@ -1,0 +1,12 @@
+/** Violations as the explainer shows them. */
+import type { Violation } from '../../../model/simulator/state.js'
+
+/** A violation and the kind of check that found it. */
+export interface Finding extends Violation {
+  /**
+   * - `property`: a check of disks, deliveries or client histories failed.
+   * - `step`: the abstract system does not allow the step.
+   * - `axiom`: an assumption of the proof does not hold.
+   */
+  readonly kind: 'property' | 'step' | 'axiom'
+}

@@ -1,0 +1,120 @@
+/** The data recorded at each step, so that the user can go back. States are immutable and need no copying. */
+import type { Command, Port } from '../../../model/simulator/command.js'
+import type { PendingEvent } from '../../../model/simulator/pending-events.js'
+import type { ServerId } from '../../../src/core/configuration.js'
+import type { Entry } from '../../../src/core/message.js'
+import type { Epoch, Zxid } from '../../../src/core/zxid.js'
+import type { ServerConfig } from '../../../src/server/config.js'
+import type { Now, ServerEvent } from '../../../src/server/event.js'
+import type { ServerStep } from '../../../src/server/server.js'
+import type { Server } from '../../../src/server/state.js'
+import type { Transaction } from '../../../src/service/transaction.js'
+import type { Finding } from './finding.js'
+import type { ViolatedStatements } from './statements.js'
+
+/** An event that a server handled, with the premises that it evaluated. */
+export interface HandledEvent {
+  readonly server: ServerId
+  readonly event: ServerEvent
+  readonly before: Server
+  readonly result: ServerStep
+  /** The result of the most recent evaluation of each premise. */
+  readonly premises: ReadonlyMap<string, boolean>
+}
+
+/** An abstract action that corresponds to part of a concrete step. */
+export interface AbstractStep {
+  readonly action: string
+  /** A description of the concrete step. */
+  readonly what: string
+  readonly changes: readonly string[]
+}
+
+export interface ServerFrame {
+  readonly id: ServerId
+  readonly isUp: boolean
+  readonly isPaused: boolean
+  /** The state of the current or most recent process. Undefined before the first start. */
+  readonly state: Server | undefined
+  readonly config: ServerConfig | undefined
+  readonly now: Now | undefined
+  /** `durableZxid` is the last zxid that is both in the in-memory history and on disk. */
+  readonly disk: { readonly durableZxid: Zxid; readonly acceptedEpoch: Epoch; readonly currentEpoch: Epoch }
+}
+
+/** A link that is partitioned in one direction on one port. */
+export interface Cut {
+  readonly from: ServerId
+  readonly to: ServerId
+  readonly port: Port
+}
+
+/** A request that changes the data tree: a create, setData, delete or multi. */
+export interface ClientWrite {
+  /** The index in `Frame.writes`. */
+  readonly id: number
+  readonly client: number
+  /** The server to which the client sent the write. */
+  readonly server: ServerId
+  /** The operation and its path, such as `create /a`. */
+  readonly what: string
+  /** Undefined until a leader has proposed the write. */
+  readonly zxid: Zxid | undefined
+  /**
+   * - `failed`: the response was an error.
+   * - `unknown`: the connection was lost before a response arrived.
+   * - `lost`: the write was acknowledged, but the established leader of the latest epoch does not have it.
+   */
+  readonly outcome: 'pending' | 'acknowledged' | 'failed' | 'unknown' | 'lost'
+}
+
+export interface ClientFrame {
+  readonly id: number
+  /** Undefined while the client is not connected. */
+  readonly server: ServerId | undefined
+}
+
+/** A completed `getData`. */
+export interface ClientRead {
+  readonly client: number
+  readonly server: ServerId
+  readonly path: string
+  readonly isFound: boolean
+}
+
+/** A write was sent or changed its outcome, a read completed, or a client connected or disconnected. */
+export type ClientChange =
+  | { readonly kind: 'write'; readonly write: ClientWrite }
+  | { readonly kind: 'read'; readonly read: ClientRead }
+  | { readonly kind: 'connection'; readonly client: ClientFrame }
+
+export interface Frame {
+  readonly atMs: number
+  /** The command that caused this frame, or undefined if only time advanced. */
+  readonly command: Command | undefined
+  readonly handled: readonly HandledEvent[]
+  readonly abstract: readonly AbstractStep[]
+  readonly servers: readonly ServerFrame[]
+  readonly clients: readonly ClientFrame[]
+  /** All writes that clients have sent so far, oldest first. */
+  readonly writes: readonly ClientWrite[]
+  /** What has happened at the clients since the previous frame. */
+  readonly clientChanges: readonly ClientChange[]
+  readonly pendingEvents: readonly PendingEvent[]
+  readonly cuts: readonly Cut[]
+  /** The properties and invariants that the abstract state violates after this step. */
+  readonly broken: ViolatedStatements
+  /** False once the history is too long to compare with the abstract system. `abstract` and `broken` then stop. */
+  readonly isAbstractChecked: boolean
+  /** All violations found so far. */
+  readonly findings: readonly Finding[]
+  /** Returns whether an established leader has committed this transaction at this zxid, up to this frame. */
+  readonly isCommitted: (entry: Entry<Transaction>) => boolean
+  /** The number of completed commands, and the number of scheduled events processed since the last command. */
+  readonly point: PointInRun
+}
+
+export interface PointInRun {
+  readonly commands: number
+  readonly events: number
+}

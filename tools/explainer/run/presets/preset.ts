@@ -1,0 +1,67 @@
+/** The description of a preset, and the groups of the menu. */
+import type { Scenario } from '../../../../model/simulator/scenario/scenario.js'
+import type { ClientLoss } from './client-loss.js'
+
+/** The groups, in the order of the menu. */
+export const groups = {
+  basics: { title: 'The basics', about: 'How correct servers elect a leader and recover from failures.' },
+  today: {
+    title: 'In ZooKeeper today',
+    about: 'Defects of Apache ZooKeeper 3.9.6, injected into the servers of this project.',
+  },
+  disks: { title: 'Bugs: disk writes', about: 'A server relies on data that is not on its disk.' },
+  elections: { title: 'Bugs: elections and epochs', about: 'The wrong server leads, or no server does.' },
+  quorums: { title: 'Bugs: quorums', about: 'A leader proceeds without a majority of the voters.' },
+  catchUp: { title: 'Bugs: catching up', about: 'A returning server ends up with the wrong history.' },
+  promises: { title: 'Rules: promises', about: 'The specification without one of its rules on promising an epoch.' },
+  histories: {
+    title: 'Rules: choosing a history',
+    about: 'The specification without one of its rules on the history with which an epoch starts.',
+  },
+  synchronization: {
+    title: 'Rules: synchronization',
+    about: "The specification without one of its rules on copying the leader's history.",
+  },
+  commits: { title: 'Rules: commits', about: 'The specification without one of its rules on committing a write.' },
+  order: {
+    title: 'Rules: order',
+    about: 'The specification without one of its rules on proposing and applying writes in order.',
+  },
+} as const
+
+export interface PresetInfo {
+  readonly id: string
+  readonly title: string
+  /** The description shown below the title. */
+  readonly about: string
+  /** The title of the preset's group. */
+  readonly group: string
+  /** What a client has lost at the end of the run, or what is at risk. */
+  readonly ending?: string
+}
+
+/** A chapter of a preset. The page shows it at the first frame at or after `atMs`. */
+export interface Note {
+  readonly atMs: number
+  /** One or two words. */
+  readonly title: string
+  readonly text: string
+}
+
+export interface Preset extends PresetInfo {
+  readonly scenario: Scenario
+  /** The simulated time at which the page opens. Other presets cover the earlier steps. */
+  readonly fromMs: number
+  readonly notes?: readonly Note[]
+  /** The run continues after its commands, and the client keeps writing. */
+  readonly isLive?: true
+  /** The facts that `ending` states. */
+  readonly loss?: ClientLoss
+}
+
+/** A preset that runs the attack on the named mutant of the abstract system. */
+export interface AttackPreset extends PresetInfo {
+  readonly mutant: string
+  /** The zxid of the committed transaction that `ending` reports as lost, if any. */
+  readonly lostZxid?: string
+}

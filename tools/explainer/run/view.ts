@@ -1,0 +1,289 @@
+/** The view model of one frame. It is a pure function of the run and the position. */
+import { showCommand } from '../../../model/simulator/command.js'
+import type { InFlightMessage } from '../../../model/simulator/network/network.js'
+import type { PendingEvent } from '../../../model/simulator/pending-events.js'
+import { properties } from '../../../spec/properties.js'
+import type { ServerId } from '../../../src/core/configuration.js'
+import type { Epoch } from '../../../src/core/zxid.js'
+import * as Zxids from '../../../src/core/zxid.js'
+import { showMessage } from './choices.js'
+import type { Logs } from './logs.js'
+import { logsOf } from './logs.js'
+import type { Finding } from './finding.js'
+import type {
+  AbstractStep,
+  ClientChange,
+  ClientFrame,
+  ClientWrite,
+  Cut,
+  HandledEvent,
+  Frame,
+  ServerFrame,
+} from './frame.js'
+import type { ViolatedStatements } from './statements.js'
+import type { Standing } from './standing.js'
+import { standingOf } from './standing.js'
+import { describeEvent, describeOutcome } from './describe-step.js'
+
+export type RoleView = 'down' | 'looking' | 'following' | 'observing' | 'leading'
+
+export interface ServerView {
+  readonly id: ServerId
+  readonly name: string
+  readonly role: RoleView
+  readonly standing: Standing
+  /** The core's name for the phase, such as `Receiving` or `CollectingAcks`. */
+  readonly phase: string | undefined
+  readonly leader: string | undefined
+  readonly isFrozen: boolean
+  /** The server's current vote, if it is in the LOOKING state. */
+  readonly vote: string | undefined
+  /** The votes received from other servers in the current round. */
+  readonly receivedVotes: readonly string[]
+  readonly round: string
+  /** The `acceptedEpoch` on disk. */
+  readonly promised: Epoch
+  readonly adopted: Epoch
+}
+
+export interface MessageView {
+  /** Identifies the message in every frame in which it is in flight. */
+  readonly key: string
+  readonly from: ServerId
+  readonly to: ServerId
+  readonly port: 'election' | 'quorum'
+  readonly what: string
+  /** The packet type, `VOTE` for a notification, `CLOSE` for the end of a stream, or `BYTES` for encoded data. */
+  readonly type: string
+  /** The zxid that the message carries, if any. */
+  readonly zxid: string | undefined
+  readonly sentAtMs: number
+  /** Undefined while the message is held back. */
+  readonly arrivesAtMs: number | undefined
+  /** The position in the link's queue. The message at index 0 arrives next. */
+  readonly queueIndex: number
+  readonly isHeldBack: boolean
+}
+
+export interface StepView {
+  readonly title: string
+  readonly outcome: readonly string[]
+  readonly clauses: readonly string[]
+  readonly premises: readonly (readonly [name: string, verdict: boolean])[]
+}
+
+export interface View {
+  /** Undefined for attacks, because the abstract system has no clock. */
+  readonly atMs: number | undefined
+  readonly title: string
+  readonly steps: readonly StepView[]
+  readonly abstract: readonly AbstractStep[]
+  readonly servers: readonly ServerView[]
+  readonly clients: readonly ClientFrame[]
+  readonly writes: readonly ClientWrite[]
+  readonly logs: Logs
+  readonly messages: readonly MessageView[]
+  readonly cuts: readonly Cut[]
+  /** The delivery properties and invariants that are violated after this step. */
+  readonly broken: ViolatedStatements
+  /** False once the run is too long for `abstract` and `broken` to be updated. */
+  readonly isAbstractChecked: boolean
+  readonly findings: readonly Finding[]
+  /** Returns whether a finding first appeared in this step. */
+  readonly isNew: (finding: Finding) => boolean
+}
+
+/** The number of transactions that fit next to the server names. */
+const MAX_COLUMNS = 10
+
+/** Returns the view of the frame at `position`, or undefined if there is no such frame. */
+export const viewAt = (frames: readonly Frame[], position: number): View | undefined => {
+  const frame = frames[position]
+  if (frame === undefined) return undefined
+  const { atMs, handled, abstract, servers, pendingEvents, cuts, isCommitted, broken, findings } = frame
+  // Findings accumulate, so those beyond the previous frame's count are new.
+  const earlierFindingCount = frames[position - 1]?.findings.length ?? 0
+  return {
+    atMs,
+    title: titleOf(frame),
+    steps: handled.map(stepOf),
+    abstract,
+    servers: servers.map((server) => ({ ...serverOf(server), standing: standingOf(server, frame) })),
+    clients: frame.clients,
+    writes: frame.writes,
+    logs: logsOf(servers, isCommitted, MAX_COLUMNS),
+    messages: messagesOf(pendingEvents),
+    cuts,
+    broken,
+    isAbstractChecked: frame.isAbstractChecked,
+    findings,
+    isNew: (finding) => findings.indexOf(finding) >= earlierFindingCount,
+  }
+}
+
+export type Verdict = { readonly kind: 'holds' } | { readonly kind: 'violated'; readonly summary: string }
+
+/** Returns whether any check has failed up to this step. The summary is one sentence on the most serious violation. */
+export const verdictOf = ({ findings, broken, writes }: Pick<View, 'findings' | 'broken' | 'writes'>): Verdict => {
+  const lost = writes.filter(({ outcome }) => outcome === 'lost').length
+  const property = properties.find(({ name }) => broken.has(name))
+  const finding = findings.find(({ kind }) => kind === 'property') ?? findings[0]
+  const [invariant] = broken.keys()
+  if (lost > 0) return violated(lost === 1 ? 'An acknowledged write is lost.' : `${lost} acknowledged writes are lost.`)
+  if (property !== undefined) return violated(`The guarantee "${property.name}" no longer holds.`)
+  if (finding !== undefined) return violated(summaryOf(finding))
+  return invariant === undefined ? { kind: 'holds' } : violated(`The invariant "${invariant}" no longer holds.`)
+}
+
+/** Describes a finding in one sentence. */
+const summaryOf = ({ kind, clause }: Finding): string => {
+  switch (kind) {
+    case 'property':
+      return `A server has broken a rule of the protocol (${clause}).`
+    case 'step':
+      return 'A server has taken a step that the specification forbids.'
+    case 'axiom':
+      return 'An assumption of the proof does not hold.'
+  }
+}
+
+const violated = (summary: string): Verdict => ({ kind: 'violated', summary })
+
+/** Returns a one-line title for a frame. */
+export const titleOf = (frame: Frame): string => {
+  const { command, handled } = frame
+  if (command !== undefined) return `Command: ${showCommand(command)}`
+  if (handled.length > 1 && handled.every(({ event }) => event.kind === 'Started')) return 'All servers start'
+  // A Connected event and the connection's first packet are in the same frame. The title describes the packet, which is
+  // more informative.
+  const last = handled.at(-1)
+  if (last !== undefined) return titleOfStep(last)
+  const change = frame.clientChanges.findLast(({ kind }) => kind === 'write') ?? frame.clientChanges.at(-1)
+  if (change !== undefined) return titleOfChange(change)
+  // A frame without a command or a step holds the result of the final checks.
+  return 'The client history is checked'
+}
+
+/** Describes a change at a client in one line. */
+const titleOfChange = (change: ClientChange): string => {
+  if (change.kind === 'connection') {
+    const { id, server } = change.client
+    return server === undefined ? `Client ${id} loses its connection` : `Client ${id} connects to server ${server}`
+  }
+  if (change.kind === 'read') {
+    const { client, server, path, isFound } = change.read
+    return `Client ${client} reads ${path} on server ${server}: it ${isFound ? 'exists' : 'does not exist'}`
+  }
+  const { client, server, what, outcome } = change.write
+  const titles: Readonly<Record<ClientWrite['outcome'], string>> = {
+    pending: `Client ${client} sends "${what}" to server ${server}`,
+    acknowledged: `Client ${client} receives the acknowledgement of "${what}"`,
+    failed: `Client ${client} receives an error for "${what}"`,
+    unknown: `Client ${client} loses its connection before "${what}" completes`,
+    lost: `The leader lacks the acknowledged write "${what}"`,
+  }
+  return titles[outcome]
+}
+
+const titleOfStep = ({ server, event, before }: HandledEvent): string =>
+  `Server ${server} ${describeEvent(event, before)}`
+
+/** Returns the clause id of a premise, such as DISC-4 for `DISC-4.newer`. */
+const clauseOfPremise = (name: string): string => name.slice(0, name.indexOf('.'))
+
+/** Describes one handled event, with the clauses that justify it and the premises (guards) that it evaluated. */
+const stepOf = (handled: HandledEvent): StepView => ({
+  title: titleOfStep(handled),
+  outcome: describeOutcome(handled.before, handled.result.server, handled.result.effects),
+  clauses: [...new Set([...handled.result.clauses, ...[...handled.premises.keys()].map(clauseOfPremise)])],
+  premises: [...handled.premises],
+})
+
+const DOWN = {
+  role: 'down',
+  phase: undefined,
+  leader: undefined,
+  vote: undefined,
+  receivedVotes: [],
+  round: '',
+} as const satisfies Partial<ServerView>
+
+/** Returns a server's role, vote and on-disk epochs for display. A crashed or stopped server appears as down. */
+const serverOf = ({ id, isUp, isPaused, state, disk }: ServerFrame): Omit<ServerView, 'standing'> => {
+  const durable = { promised: disk.acceptedEpoch, adopted: disk.currentEpoch }
+  const down = { id, name: String(id), isFrozen: isPaused, ...DOWN, ...durable }
+  if (state === undefined || !isUp) return down
+  const { role, round } = state.peer
+  const up = { ...down, round: String(round) }
+  switch (role.kind) {
+    case 'Stopped':
+      return down
+    case 'Looking': {
+      const { leader, peerEpoch, zxid } = role.proposal
+      const receivedVotes = [...role.received].flatMap(([from, { vote }]) =>
+        from === id ? [] : [`${from} for ${vote.leader}`],
+      )
+      return {
+        ...up,
+        role: 'looking',
+        // Server id 0 means that the vote names no server.
+        vote: leader === 0 ? 'no candidate' : `${leader} (epoch ${peerEpoch}, ${Zxids.show(zxid)})`,
+        receivedVotes,
+      }
+    }
+    case 'Following':
+    case 'Observing':
+      return {
+        ...up,
+        role: role.kind === 'Following' ? 'following' : 'observing',
+        phase: role.phase.kind,
+        leader: String(role.leader),
+      }
+    case 'Leading':
+      return { ...up, role: 'leading', phase: role.phase.kind, leader: String(id) }
+  }
+}
+
+/** Returns the in-flight messages except heartbeats, each with its position in the queue of its link. */
+const messagesOf = (pendingEvents: readonly PendingEvent[]): readonly MessageView[] => {
+  const queueLengths = new Map<string, number>()
+  return pendingEvents.flatMap((pending): readonly MessageView[] => {
+    if (pending.kind !== 'message' || isPing(pending)) return []
+    const link = `${pending.port} ${pending.from} ${pending.to}`
+    const queueIndex = queueLengths.get(link) ?? 0
+    queueLengths.set(link, queueIndex + 1)
+    const { from, to, port } = pending
+    return [
+      {
+        key: String(pending.id),
+        from,
+        to,
+        port,
+        what: showMessage(pending),
+        ...contentOf(pending),
+        sentAtMs: pending.sentAtMs,
+        arrivesAtMs: pending.atMs,
+        queueIndex,
+        // A message without an arrival time is blocked on its link.
+        isHeldBack: pending.atMs === undefined,
+      },
+    ]
+  })
+}
+
+/** Returns the type of a message and the zxid that it carries. */
+const contentOf = (message: InFlightMessage): Pick<MessageView, 'type' | 'zxid'> => {
+  if (message.port === 'election') return { type: 'VOTE', zxid: Zxids.show(message.what.vote.zxid) }
+  const { what } = message
+  if (what === 'closed') return { type: 'CLOSE', zxid: undefined }
+  if (what instanceof Uint8Array) return { type: 'BYTES', zxid: undefined }
+  const zxid =
+    'entry' in what ? what.entry.zxid : 'lastZxid' in what ? what.lastZxid : 'zxid' in what ? what.zxid : undefined
+  return { type: what.type, zxid: zxid === undefined ? undefined : Zxids.show(zxid) }
+}
+
+const isPing = (pending: PendingEvent): boolean =>
+  pending.kind === 'message' &&
+  typeof pending.what === 'object' &&
+  'type' in pending.what &&
+  pending.what.type === 'PING'

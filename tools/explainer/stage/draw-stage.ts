@@ -1,0 +1,223 @@
+/** Draws everything that stands still: servers, links, clients, quorums and logs. Styles are in page/stage.css. */
+import type { ClientWrite } from '../run/frame.js'
+import type { Cell, Logs } from '../run/logs.js'
+import type { ServerView, View } from '../run/view.js'
+import * as Zxids from '../../../src/core/zxid.js'
+import type { Layout } from './layout.js'
+import { LOG_ROW_HEIGHT, NETWORK_HEIGHT, STAGE_WIDTH, layoutOf } from './layout.js'
+import type { Moment } from './narration.js'
+import type { Overlap } from './quorums.js'
+import { isKnownCommitted } from './quorums.js'
+import type { Point, Shape } from './shape.js'
+import { between, box, circle, group, line, pill, text, widthOf } from './shape.js'
+
+/** Returns the shapes of a moment, from back to front. If `overlap` is given, both of its quorums light up. */
+export const drawStage = ({ view, struck }: Moment, overlap: Overlap | undefined): readonly Shape[] => {
+  const layout = layoutOf(view)
+  return [
+    ...(overlap === undefined ? [] : drawQuorums(layout, overlap)),
+    ...drawLinks(layout, view),
+    ...drawClients(layout, view),
+    ...view.servers.map((server) => drawServer(layout, server, overlap?.shared.includes(server.id) === true)),
+    ...(overlap === undefined ? [] : drawQuorumLabels(overlap)),
+    ...view.servers.flatMap((server, row) => drawLog(view, server, row, struck.get(server.id) ?? [])),
+    ...drawLegend(view.servers.length),
+  ]
+}
+
+// --- servers and links
+
+/** Returns the word that describes a server's role. */
+export const showStanding = ({ standing, isFrozen, vote }: ServerView): string => {
+  if (isFrozen) return 'frozen'
+  switch (standing) {
+    case 'down':
+      return 'crashed'
+    case 'looking':
+      // A vote starts with the id of its candidate.
+      return vote === undefined || Number.isNaN(Number.parseInt(vote)) ? 'looking' : `vote: ${Number.parseInt(vote)}`
+    case 'stale-leader':
+      return 'no quorum'
+    default:
+      return standing
+  }
+}
+
+/** Returns the epoch that a server has adopted, and its promise if that is newer. */
+export const showEpochs = ({ adopted, promised }: ServerView): readonly string[] => [
+  `epoch ${adopted}`,
+  ...(promised > adopted ? [`promised epoch ${promised}`] : []),
+]
+
+const drawServer = ({ serverAt, serverRadius: r }: Layout, server: ServerView, isShared: boolean): Shape =>
+  group(`server ${server.id}`, `node ${server.isFrozen ? 'frozen' : server.standing}`, serverAt(server.id), [
+    circle(isShared ? 'ring shared' : 'ring', r + 4),
+    circle('body', r),
+    text('name', 0, server.name),
+    text('standing', 14, showStanding(server)),
+    ...showEpochs(server).map((label, row) =>
+      pill(`epoch ${row}`, row === 0 ? 'adopted' : 'promise', { x: 0, y: r + 16 * row }, label),
+    ),
+  ])
+
+/** Draws one line per pair of servers, and a cross on each direction that is blocked. */
+const drawLinks = ({ serverAt }: Layout, { servers, cuts }: View): readonly Shape[] => {
+  const isCut = (from: number, to: number): boolean => cuts.some((cut) => cut.from === from && cut.to === to)
+  const pairs = servers.flatMap(({ id }) =>
+    servers.filter((other) => other.id > id).map((other) => [id, other.id] as const),
+  )
+  return pairs.flatMap(([one, other]) => {
+    const key = `link ${one} ${other}`
+    const [from, to] = [serverAt(one), serverAt(other)]
+    if (!isCut(one, other) && !isCut(other, one)) return [line(key, 'link', [from, to])]
+    const oneWay = isCut(one, other) ? `cut to ${other}` : `cut to ${one}`
+    const label = isCut(one, other) && isCut(other, one) ? '✕' : oneWay
+    return [line(key, 'link cut', [from, to]), pill(`${key} cut`, 'blocked', between(from, to, 0.5), label)]
+  })
+}
+
+// --- clients
+
+/** The number of clients that fit on the stage. */
+const MAX_CLIENTS = 3
+
+/** Returns the ids of the clients to draw: the first that have written, or else the first client. */
+export const shownClients = ({ clients, writes }: View): readonly number[] => {
+  const writers = [...new Set(writes.map(({ client }) => client))]
+  return (writers.length === 0 ? clients.slice(0, 1).map(({ id }) => id) : writers).slice(0, MAX_CLIENTS)
+}
+
+const MARKS: Readonly<Record<ClientWrite['outcome'], string>> = {
+  pending: 'sent',
+  acknowledged: '✓',
+  failed: 'failed',
+  unknown: 'unknown',
+  lost: 'lost',
+}
+
+/** Describes a write by its zxid and its outcome, such as "1:2 ✓". */
+const showWrite = ({ outcome, zxid }: ClientWrite): string =>
+  `${zxid === undefined ? 'write' : Zxids.show(zxid)} ${MARKS[outcome]}`
+
+/** Draws each client, its connection, and the outcomes of its newest writes. */
+const drawClients = ({ clientAt, serverAt }: Layout, view: View): readonly Shape[] => {
+  const shown = shownClients(view)
+  return shown.flatMap((id, index) => {
+    const at = clientAt(index)
+    const server = view.clients.find((client) => client.id === id)?.server
+    const writes = view.writes.filter(({ client }) => client === id)
+    return [
+      ...(server === undefined ? [] : [line(`connection ${id}`, 'link connection', [at, serverAt(server)])]),
+      group(`client ${id}`, 'client', at, [
+        box(60, 30, 7),
+        text('label', 4, view.clients.length > 1 ? `client ${id}` : 'client'),
+      ]),
+      ...drawOutcomes(at, writes, shown.length > 1 ? 2 : 4),
+    ]
+  })
+}
+
+/** Lists a client's newest writes below it. Lost writes come first, and several of them share one row. */
+const drawOutcomes = ({ x, y }: Point, writes: readonly ClientWrite[], rows: number): readonly Shape[] => {
+  const lost = writes.filter(({ outcome }) => outcome === 'lost')
+  const others = writes.filter(({ outcome }) => outcome !== 'lost').toReversed()
+  return [...lost.slice(0, 1), ...others].slice(0, rows).map((write, row) => {
+    const label = row === 0 && lost.length > 1 ? `${lost.length} lost` : showWrite(write)
+    return pill(`write ${write.id}`, `write ${write.outcome}`, { x, y: y + 28 + 19 * row }, label)
+  })
+}
+
+// --- quorums
+
+/** Describes both quorums. Their margins differ, so that one never hides the other. */
+const quorumsOf = ({ commit, promisers, epoch }: Overlap) => [
+  { name: 'stored', members: commit.storedBy, label: `stored ${commit.zxid}`, margin: 13 },
+  { name: 'promised', members: promisers.map(({ id }) => id), label: `promised epoch ${epoch}`, margin: 7 },
+]
+
+/** Draws each quorum as a thick closed line through its members. */
+const drawQuorums = ({ serverAt, serverRadius }: Layout, overlap: Overlap): readonly Shape[] =>
+  quorumsOf(overlap).map(({ name, members, margin }) => {
+    const points = members.toSorted((one, other) => one - other).map(serverAt)
+    const outline = line(`quorum ${name}`, `quorum ${name}`, [...points, ...points.slice(0, 1)])
+    return { ...outline, attributes: { ...outline.attributes, 'stroke-width': 2 * (serverRadius + margin) } }
+  })
+
+/** Names both quorums in the top right corner, in their colours. */
+const drawQuorumLabels = (overlap: Overlap): readonly Shape[] =>
+  quorumsOf(overlap).map(({ name, label }, row) =>
+    pill(
+      `quorum label ${name}`,
+      `quorum-label ${name}`,
+      { x: STAGE_WIDTH - widthOf(label) / 2 - 2, y: 14 + 20 * row },
+      label,
+    ),
+  )
+
+// --- logs
+
+const LOG_X = 68
+const CELL_WIDTH = 43
+/** The number of newest entries that fit in a row. */
+const MAX_CELLS = 8
+
+const rowY = (row: number): number => NETWORK_HEIGHT + LOG_ROW_HEIGHT * (row + 0.5)
+
+/** Returns how far an entry has progressed on its server. A crashed server no longer knows what is committed. */
+export const progressOf = (cell: Cell, { standing }: ServerView): 'unsynced' | 'stored' | 'committed' | 'known' => {
+  if (standing !== 'down' && isKnownCommitted(cell)) return 'known'
+  if (cell.stage === 'received' || cell.stage === 'written') return 'unsynced'
+  return cell.isCommitted ? 'committed' : 'stored'
+}
+
+/** Draws the newest entries of a server's log. Equal zxids share a column, and an ellipsis stands for older ones. */
+const drawLog = ({ logs }: View, server: ServerView, row: number, struck: readonly string[]): readonly Shape[] => {
+  const cells = logs.rows.get(server.id) ?? new Map<string, Cell>()
+  const columns = logs.columns.slice(-MAX_CELLS)
+  const entries = columns.flatMap((zxid, column) => {
+    const cell = cells.get(zxid)
+    const at = { x: LOG_X + CELL_WIDTH * (column + 0.5), y: rowY(row) }
+    const draw = (look: string, label: string, extra: readonly Shape[] = []): Shape =>
+      group(`entry ${server.id} ${zxid}`, `entry ${look}${server.standing === 'down' ? ' down' : ''}`, at, [
+        box(CELL_WIDTH - 4, 19, 4),
+        text('label', 3.6, label),
+        ...extra,
+      ])
+    if (cell === undefined) return isGap(logs, cells, zxid) ? draw('gap', 'gap') : []
+    if (struck.includes(zxid)) return draw('struck', zxid, [STRIKE])
+    return draw(progressOf(cell, server), cell.stage === 'snapshot' ? `≤${zxid}` : zxid)
+  })
+  const hasOlder = [...cells.keys()].some((zxid) => !columns.includes(zxid))
+  const title = text('title', 3.8, `Log of ${server.name}${hasOlder ? ' …' : ''}`)
+  return [group(`log ${server.id}`, 'log', { x: 4, y: rowY(row) }, [title]), ...entries]
+}
+
+const STRIKE = line('strike', 'strike', [
+  { x: -22, y: 6 },
+  { x: 22, y: -6 },
+])
+
+/** Returns whether a log skips a committed entry: it has a later committed entry, and no snapshot covers this one. */
+const isGap = ({ columns, rows }: Logs, log: ReadonlyMap<string, Cell>, zxid: string): boolean => {
+  const later = columns.slice(columns.indexOf(zxid)).flatMap((column) => log.get(column) ?? [])
+  return (
+    [...rows.values()].some((row) => row.get(zxid)?.isCommitted) &&
+    later.some(({ isCommitted }) => isCommitted) &&
+    later.every(({ stage }) => stage !== 'snapshot')
+  )
+}
+
+const LEGEND = [
+  { progress: 'unsynced', label: 'in memory', x: 12 },
+  { progress: 'stored', label: 'on disk', x: 92 },
+  { progress: 'committed', label: 'committed', x: 160 },
+  { progress: 'known', label: 'committed, and the server knows it', x: 242 },
+] as const
+
+const drawLegend = (rows: number): readonly Shape[] =>
+  LEGEND.map(({ progress, label, x }) =>
+    group(`legend ${progress}`, `key ${progress}`, { x, y: rowY(rows) + 2 }, [
+      box(11, 11, 3),
+      text('note', 3.3, label, 10),
+    ]),
+  )

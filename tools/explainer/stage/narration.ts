@@ -1,0 +1,181 @@
+/** Decides what the page says and highlights at each position of a timeline. */
+import type { ServerId } from '../../../src/core/configuration.js'
+import * as Zxids from '../../../src/core/zxid.js'
+import type { AttackPreset, Preset } from '../run/scenarios.js'
+import type { Timeline } from '../run/timeline.js'
+import { lastOf, viewOf } from '../run/timeline.js'
+import type { View } from '../run/view.js'
+import { verdictOf } from '../run/view.js'
+import type { Caption } from './captions.js'
+import { capitalize, captionOf, captionOfText, factOf } from './captions.js'
+import type { ProtocolEvent, SyncStarted } from './events.js'
+import { eventsOf } from './events.js'
+import type { Commit, Overlap } from './quorums.js'
+import { lastCommitIn, overlapOf } from './quorums.js'
+
+/** One position of a timeline, with its narration. */
+export interface Moment {
+  readonly view: View
+  /** The caption that starts here, if any. It stays on the page until the next one starts. */
+  readonly caption: Caption | undefined
+  /** The entries that each synchronizing server is about to discard. */
+  readonly struck: ReadonlyMap<ServerId, readonly string[]>
+  /** True if nothing but repeated votes or timers distinguishes this moment from the previous one. */
+  readonly isRoutine: boolean
+  readonly lastCommit: Commit | undefined
+  /** The quorums of the most recent change of leader. */
+  readonly overlap: Overlap | undefined
+}
+
+/** The captions that the author of a preset wrote. All other captions are generated from the run. */
+export interface Script {
+  /** The captions by position. */
+  readonly captions: ReadonlyMap<number, Caption>
+  /** The position of the last note. No events are described before it, because the notes cover them. */
+  readonly lastNote: number
+}
+
+export const NO_SCRIPT: Script = { captions: new Map(), lastNote: 0 }
+
+/** Places a preset's introduction at `start`, its notes at their times, and its ending at the last position. */
+export const scriptOf = (preset: Preset | AttackPreset, timeline: Timeline, start: number): Script => {
+  const captions = new Map<number, Caption>([[start, { headline: preset.title, detail: preset.about }]])
+  let lastNote = start
+  for (const { atMs, title, text } of 'mutant' in preset ? [] : (preset.notes ?? [])) {
+    const due = timeline.kind === 'Run' ? timeline.run.frames.findIndex((frame) => frame.atMs >= atMs) : 0
+    lastNote = Math.max(due, lastNote + 1)
+    captions.set(lastNote, { ...captionOfText(text), chapter: title })
+  }
+  if (preset.ending !== undefined) {
+    const view = viewOf(timeline, lastOf(timeline))
+    const isViolated = view !== undefined && verdictOf(view).kind === 'violated'
+    // A run of a single step has no room for the introduction, so the ending repeats it.
+    const text = start === lastOf(timeline) ? `${preset.ending} ${preset.about}` : preset.ending
+    const ending = { ...captionOfText(text), chapter: 'outcome' }
+    captions.set(lastOf(timeline), isViolated ? { ...ending, isViolation: true } : ending)
+  }
+  return { captions, lastNote }
+}
+
+/** Returns the part of a script that stays true when the user changes the run after `position`. */
+export const scriptUpTo = ({ captions, lastNote }: Script, position: number): Script => ({
+  captions: new Map([...captions].filter(([at]) => at <= position)),
+  lastNote: Math.min(lastNote, position),
+})
+
+/** A run only grows, so its moments are computed once. The key is the list of frames or views. */
+const cache = new WeakMap<object, Moment[]>()
+
+/** Returns one moment per position. Moments that an earlier call returned do not change. */
+export const narrate = (timeline: Timeline, script: Script): readonly Moment[] => {
+  const steps = timeline.kind === 'Run' ? timeline.run.frames : timeline.attack.views
+  const moments = cache.get(steps) ?? []
+  cache.set(steps, moments)
+  const describe = timeline.kind === 'Run' && timeline.run.bug !== undefined ? factOf : captionOf
+  for (let position = moments.length; position < steps.length; position += 1) {
+    const view = viewOf(timeline, position)
+    if (view === undefined) break
+    const previous = moments.at(-1)
+    const frame = timeline.kind === 'Run' ? timeline.run.frames[position] : undefined
+    const moment =
+      previous === undefined || frame === undefined
+        ? plainMoment(previous, view)
+        : nextMoment(previous, view, eventsOf(previous.view, frame, view), describe)
+    moments.push(withScript(moment, position, script))
+  }
+  return moments
+}
+
+/** Returns the first moment of a run, or a step of an attack. The caption is the title of the step. */
+const plainMoment = (previous: Moment | undefined, view: View): Moment => ({
+  view,
+  caption: violationCaption(previous?.view, view) ?? { headline: view.title },
+  struck: new Map(),
+  isRoutine: false,
+  lastCommit: undefined,
+  overlap: undefined,
+})
+
+/** Returns the moment after `previous`. Its caption reports a new violation, or else the most important event. */
+const nextMoment = (
+  previous: Moment,
+  view: View,
+  events: readonly ProtocolEvent[],
+  describe: typeof captionOf,
+): Moment => {
+  const lastCommit = lastCommitIn(view, previous.lastCommit)
+  const promise = events.find((event) => event.kind === 'Promised')
+  const newOverlap =
+    promise === undefined || lastCommit === undefined ? undefined : overlapOf(view, lastCommit, promise)
+  const overlap = promise === undefined ? previous.overlap : newOverlap
+  const caption =
+    violationCaption(previous.view, view) ??
+    events
+      .filter((event) => !isRepetition(event, view))
+      .map((event) => describe(event, previous.view, view, overlap))
+      .findLast((each) => each !== undefined)
+  return {
+    view,
+    caption,
+    struck: struckAfter(previous.struck, events, view),
+    isRoutine: caption === undefined && appearanceOf(view) === appearanceOf(previous.view),
+    lastCommit,
+    overlap,
+  }
+}
+
+/** Replaces the generated caption with the author's. A violation is reported even between two notes. */
+const withScript = (moment: Moment, position: number, { captions, lastNote }: Script): Moment => {
+  const authored = captions.get(position)
+  if (authored !== undefined) return { ...moment, caption: authored, isRoutine: false }
+  return position < lastNote && moment.caption?.isViolation !== true ? { ...moment, caption: undefined } : moment
+}
+
+/** Reports the first violation of a run, with the checker's explanation. */
+const violationCaption = (before: View | undefined, view: View): Caption | undefined => {
+  const verdict = verdictOf(view)
+  if (verdict.kind === 'holds' || (before !== undefined && verdictOf(before).kind === 'violated')) return undefined
+  // The first line of a finding says what happened. Only an attack's finding does not name the step.
+  const finding = view.findings.at(-1)?.what.split('\n', 1) ?? []
+  const sentences = view.atMs === undefined || finding.length === 0 ? [view.title, ...finding] : finding
+  const detail = sentences.map((sentence) => `${capitalize(sentence)}.`).join(' ')
+  return { chapter: 'violation', headline: verdict.summary, detail, isViolation: true }
+}
+
+/** Returns whether another server has just done the same, so that a second caption would add nothing. */
+const isRepetition = (event: ProtocolEvent, { servers }: View): boolean => {
+  if (event.kind === 'ElectionStarted') return servers.filter(({ standing }) => standing === 'looking').length > 1
+  if (event.kind !== 'Synchronized') return false
+  return servers.filter(({ role, adopted }) => role === 'following' && adopted === event.epoch).length > 1
+}
+
+/** Strikes out the entries that TRUNC or SNAP will remove, for as long as their server is synchronizing. */
+const struckAfter = (struck: Moment['struck'], events: readonly ProtocolEvent[], view: View): Moment['struck'] => {
+  const added = events.flatMap((event) =>
+    event.kind === 'SyncStarted' && event.mode !== 'DIFF' ? [[event.learner, doomedBy(event, view)] as const] : [],
+  )
+  const isSynchronizing = (server: ServerId): boolean =>
+    view.servers.some(({ id, standing }) => id === server && standing === 'joining')
+  return new Map([...struck, ...added].filter(([server]) => isSynchronizing(server)))
+}
+
+/** Returns the entries that the learner will discard. A snapshot contains the committed entries that it replaces. */
+const doomedBy = ({ leader, learner, mode, zxid }: SyncStarted, view: View): readonly string[] => {
+  const log = [...(view.logs.rows.get(learner)?.values() ?? [])]
+  const doomed =
+    mode === 'TRUNC'
+      ? log.slice(log.findIndex((cell) => cell.zxid === Zxids.show(zxid)) + 1)
+      : log.filter((cell) => !cell.isCommitted && view.logs.rows.get(leader)?.has(cell.zxid) !== true)
+  return doomed.map((cell) => cell.zxid)
+}
+
+/** Returns a string that changes whenever anything visible changes, except for votes in flight. */
+const appearanceOf = ({ servers, logs, messages, cuts, writes }: View): string =>
+  JSON.stringify([
+    servers.map(({ standing, vote, promised, adopted, isFrozen }) => [standing, vote, promised, adopted, isFrozen]),
+    [...logs.rows.values()].map((row) => [...row.values()]),
+    messages.filter(({ port }) => port === 'quorum').map(({ key }) => key),
+    cuts.length,
+    writes.length,
+    writes.filter(({ outcome }) => outcome === 'pending').length,
+  ])

@@ -1,0 +1,48 @@
+/** Encodes and decodes replay tokens with browser APIs. The format is the same as in tools/cli/fuzz/token.ts. */
+import type { Either } from 'fp-ts/lib/Either.js'
+import { left } from 'fp-ts/lib/Either.js'
+import type { Scenario } from '../../model/simulator/scenario/scenario.js'
+import { parseScenario, renderScenario } from '../../model/simulator/scenario/scenario.js'
+import { MAX_JSON_BYTES, PREFIX } from '../../model/simulator/scenario/token-format.js'
+
+/** Encodes a scenario as a token for `zab replay`. */
+export const packInBrowser = async (scenario: Scenario): Promise<string> => {
+  const text = new Blob([renderScenario(scenario)]).stream()
+  const bytes = await bytesOf(text.pipeThrough(new CompressionStream('deflate-raw')), MAX_JSON_BYTES)
+  const binary = Array.from(bytes, (byte) => String.fromCharCode(byte)).join('')
+  // `btoa` produces standard base64. Tokens use the URL-safe alphabet without padding.
+  return PREFIX + btoa(binary).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '')
+}
+
+/** Decodes a replay token. Returns Left if the token is malformed or too large. */
+export const unpackInBrowser = async (token: string): Promise<Either<string, Scenario>> => {
+  if (!token.startsWith(PREFIX)) return left(`The link is invalid: its replay token must start with "${PREFIX}".`)
+  try {
+    // Convert the URL-safe alphabet back to standard base64, which `atob` requires.
+    const binary = atob(token.slice(PREFIX.length).replaceAll('-', '+').replaceAll('_', '/'))
+    const packed = new Blob([Uint8Array.from(binary, (character) => character.charCodeAt(0))]).stream()
+    const bytes = await bytesOf(packed.pipeThrough(new DecompressionStream('deflate-raw')), MAX_JSON_BYTES)
+    return parseScenario(new TextDecoder().decode(bytes))
+  } catch {
+    return left('The replay token is corrupt or truncated. Copy the whole link again.')
+  }
+}
+
+/** Reads the whole stream. Throws a RangeError if it exceeds `maxBytes`. */
+const bytesOf = async (stream: ReadableStream<Uint8Array>, maxBytes: number): Promise<Uint8Array> => {
+  const chunks: Uint8Array[] = []
+  let length = 0
+  const reader = stream.getReader()
+  for (let read = await reader.read(); !read.done; read = await reader.read()) {
+    chunks.push(read.value)
+    length += read.value.length
+    if (length > maxBytes) throw new RangeError(`the stream exceeds ${maxBytes} bytes`)
+  }
+  const all = new Uint8Array(length)
+  let at = 0
+  for (const chunk of chunks) {
+    all.set(chunk, at)
+    at += chunk.length
+  }
+  return all
+}

@@ -1,0 +1,114 @@
+/** Runs an ensemble on this machine: locks its directory, chooses ports, writes the files and supervises the servers. */
+import path from 'node:path'
+import type { Either } from 'fp-ts/lib/Either.js'
+import { isLeft, left, right } from 'fp-ts/lib/Either.js'
+import { showStorageError, toStorageError } from '../../src/shell/storage/error.js'
+import { DIRECTORY_MODE } from '../../src/shell/storage/file-system.js'
+import { acquireLock } from '../../src/shell/storage/lock.js'
+import { makeDirectorySync } from '../../src/shell/storage/make-directory.js'
+import { prepareDirectory, replaceFile, votersOnDisk } from './directories.js'
+import type { Ports } from './layout.js'
+import { DEFAULT_CLIENT_PORT, planEnsemble } from './layout.js'
+import { choosePorts, isPortFree, reserveRange } from './ports.js'
+import { makeSuperuser } from './superuser.js'
+import type { SuperviseOptions } from './supervise.js'
+import { supervise } from './supervise.js'
+
+export interface EnsembleOptions extends SuperviseOptions {
+  /** The number of voters. The default matches the existing data, or is 3 for a new ensemble. */
+  readonly voters: number | undefined
+  readonly observers: number
+  readonly firstPort: number
+  readonly dataDir: string
+}
+
+/** Each server has a client, quorum, election and admin port. */
+const PORTS_PER_SERVER = 4
+
+/** Resolves after all servers have stopped. Returns Left if no server was started. */
+export const runLocalEnsemble = async (options: EnsembleOptions): Promise<Either<string, 'stopped' | 'failed'>> => {
+  const lock = await lockDirectory(options.dataDir)
+  if (isLeft(lock)) return lock
+  const unlock = lock.right
+  try {
+    const onDisk = votersOnDisk(options.dataDir)
+    const voters = options.voters ?? onDisk ?? 3
+    // Additional voters would start without data. They could form a quorum without the existing servers and lose
+    // committed writes.
+    if (onDisk !== undefined && onDisk !== voters)
+      return left(
+        `${options.dataDir} contains data for ${onDisk} voters, not ${voters}. ` +
+          `Pass --servers ${onDisk}, or choose another directory with --data`,
+      )
+    return await runOnFreePorts(options, voters, onDisk !== undefined)
+  } finally {
+    await unlock()
+  }
+}
+
+/** Reserves ports, writes the servers' files and supervises the servers. Returns Left if too few ports are free. */
+const runOnFreePorts = async (
+  options: EnsembleOptions,
+  voters: number,
+  hasData: boolean,
+): Promise<Either<string, 'stopped' | 'failed'>> => {
+  const { dataDir, firstPort, observers } = options
+  const count = voters + observers
+  const range = await reserveRange(firstPort, count, PORTS_PER_SERVER * count)
+  try {
+    const ports = range && (await findPorts(range.ports))
+    if (ports === undefined)
+      return left(`not enough free ports at or above ${firstPort}. Choose a lower port with --port`)
+    const { plans, passwordFile } = writeFiles(dataDir, voters, ports)
+    options.onEvent({ kind: 'Starting', plans, hasData, passwordFile })
+    return right(await supervise(plans, voters, options))
+  } finally {
+    range?.release()
+  }
+}
+
+/** Writes each server's files and the superuser's password. The password is new, in case the old one leaked. */
+const writeFiles = (dataDir: string, voters: number, ports: Ports) => {
+  const { password, superDigest } = makeSuperuser()
+  const plans = planEnsemble(voters, ports, dataDir, (directory, name) => path.join(directory, name), superDigest)
+  for (const plan of plans) prepareDirectory(plan)
+  const passwordFile = path.join(dataDir, 'admin.password')
+  replaceFile(passwordFile, `${password}\n`)
+  return { plans, passwordFile }
+}
+
+/** Keeps two ensembles from sharing a directory. Returns a function that releases the lock. */
+const lockDirectory = async (directory: string): Promise<Either<string, () => Promise<void>>> => {
+  makeDirectorySync(directory, DIRECTORY_MODE)
+  try {
+    return right((await acquireLock(directory, 'start.lock')).release)
+  } catch (thrown) {
+    const error = toStorageError(thrown)
+    return left(
+      error.kind === 'Locked'
+        ? `another zab start is using ${directory}. Stop it, or choose another directory with --data`
+        : showStorageError(error),
+    )
+  }
+}
+
+/**
+ * Chooses the quorum, election and admin ports. With the default client port, they start at ZooKeeper's usual numbers.
+ * Otherwise they follow the client ports, so that concurrent ensembles do not collide.
+ */
+const findPorts = async (client: readonly number[]): Promise<Ports | undefined> => {
+  const taken = new Set(client)
+  const first = client[0] ?? DEFAULT_CLIENT_PORT
+  /** Takes one free port per server. Returns undefined if too few are free. */
+  const choose = async (defaultPort: number): Promise<readonly number[] | undefined> => {
+    const from = first === DEFAULT_CLIENT_PORT ? defaultPort : first
+    const ports = await choosePorts(from, client.length, taken, isPortFree)
+    for (const port of ports ?? []) taken.add(port)
+    return ports
+  }
+  const quorum = await choose(2888)
+  const election = await choose(3888)
+  const admin = await choose(8080)
+  if (quorum === undefined || election === undefined) return undefined
+  return { client, quorum, election, ...(admin === undefined ? {} : { admin }) }
+}

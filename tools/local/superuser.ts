@@ -1,0 +1,21 @@
+/** Generates the superuser credentials of a new ensemble. */
+import { createHash, randomBytes } from 'node:crypto'
+import type { Secret } from '../../src/service/secret.js'
+import { secret } from '../../src/service/secret.js'
+
+const NAME = 'admin'
+const PASSWORD_BYTES = 24
+
+export interface Superuser {
+  /** The password, to be stored in a file that only its owner can read. */
+  readonly password: string
+  /** The `superDigest` value for each zoo.cfg. */
+  readonly superDigest: Secret
+}
+
+/** Returns a random password for the user `admin`, and its ZooKeeper digest. */
+export const makeSuperuser = (): Superuser => {
+  const password = randomBytes(PASSWORD_BYTES).toString('base64url')
+  const digest = createHash('sha1').update(`${NAME}:${password}`).digest('base64')
+  return { password, superDigest: secret(`${NAME}:${digest}`) }
+}

@@ -1,0 +1,48 @@
+/** Reads back an ensemble that `zab init` generated. A server whose folder was deleted counts as removed. */
+import { readdirSync, readFileSync } from 'node:fs'
+import path from 'node:path'
+import type { Either } from 'fp-ts/lib/Either.js'
+import { left, right, tryCatch } from 'fp-ts/lib/Either.js'
+import { showError } from '../../src/service/configuration/error.js'
+import type { Secret } from '../../src/service/secret.js'
+import { parse } from '../../src/shell/configuration/zoo-cfg.js'
+import { problemOf } from '../../src/shell/runtime/problem.js'
+import type { ServerSpec } from '../local/layout.js'
+
+export interface ExistingEnsemble {
+  readonly specs: readonly ServerSpec[]
+  /** The directory that contains the server's folder on each host. */
+  readonly home: string
+  readonly superDigest: Secret
+}
+
+/** Returns the names of the server folders in `out`, such as `server.3`. */
+export const serverFolders = (out: string): readonly string[] =>
+  readdirSync(out).filter((name) => /^server\.\d+$/.test(name))
+
+/**
+ * Reads every server's zoo.cfg from the output directory. Returns Left if no zoo.cfg exists, or if any is invalid or
+ * incomplete.
+ */
+export const readExistingEnsemble = (out: string): Either<string, ExistingEnsemble> => {
+  const specs: ServerSpec[] = []
+  let shared: Omit<ExistingEnsemble, 'specs'> | undefined
+  for (const folder of serverFolders(out)) {
+    const file = path.join(out, folder, 'zoo.cfg')
+    const text = tryCatch(() => readFileSync(file, 'utf8'), problemOf)
+    if (text._tag === 'Left') return text
+    const parsed = parse(text.right, file)
+    if (parsed._tag === 'Left') return left(parsed.left.map(showError).join('\n'))
+    const { adminServer, dataDir, ensemble, metricsAddress, secureClientAddress, superDigest } = parsed.right.settings
+    const own = ensemble.members.find(({ id }) => folder === `server.${id}`)
+    if (own === undefined || secureClientAddress === undefined || superDigest === undefined)
+      return left(
+        `${file} lacks a setting that zab init wrote. Restore secureClientPort, superDigest and the server.N line for this server`,
+      )
+    const { electionPort: election, host, id, quorumPort: quorum, role } = own
+    const [admin, metrics] = [adminServer?.address.port, metricsAddress?.port]
+    specs.push({ id, role, host, client: secureClientAddress.port, quorum, election, admin, metrics })
+    shared = { home: path.dirname(dataDir), superDigest }
+  }
+  return shared === undefined ? left(`no server folders found in ${out}`) : right({ specs, ...shared })
+}

@@ -1,0 +1,97 @@
+/** Writes the output of `zab init`: one folder per server, one for clients and one for the CA. */
+import { appendFileSync, existsSync, readFileSync } from 'node:fs'
+import path from 'node:path'
+import { ensembleProperties } from '../../src/service/configuration/ensemble.js'
+import { renderProperties } from '../../src/service/configuration/properties.js'
+import { prepareDirectory, replaceFile } from '../local/directories.js'
+import type { ServerSpec, ServerPlan } from '../local/layout.js'
+import { ensembleOf } from '../local/layout.js'
+import { makeSuperuser } from '../local/superuser.js'
+import type { Identity } from './certificates.js'
+import { issue, makeAuthority, reissue } from './certificates.js'
+import { FILES, SERVER_FILES } from './files.js'
+import type { ExistingEnsemble } from './existing-ensemble.js'
+import { serverFolders } from './existing-ensemble.js'
+import { ADMIN, secureZooCfg } from './zoo-cfg.js'
+
+/**
+ * Writes the files of a new TLS ensemble to `out`, and returns one plan per server.
+ *
+ * @param home the directory that will contain the server's folder on each host
+ */
+export const writeSecureEnsemble = async (
+  specs: readonly ServerSpec[],
+  out: string,
+  home: string,
+): Promise<readonly ServerPlan[]> => {
+  const authority = await makeAuthority()
+  const { password, superDigest } = makeSuperuser()
+  const plans = specs.map(planIn({ specs, home, superDigest }, out))
+  for (const [rank, plan] of plans.entries()) await writeServer(plan, authority, rank)
+  replaceFile(path.join(out, FILES.authorityKey), authority.key)
+  replaceFile(path.join(out, FILES.authority), authority.certificate)
+  replaceFile(path.join(out, FILES.trusted), authority.certificate)
+  replaceFile(path.join(out, FILES.adminPassword), `${password}\n`)
+  // Client certificates expire last, because no metric monitors their expiry and all applications share the same
+  // certificate.
+  writeStore(path.join(out, FILES.admin), await issue(authority, plans.length, ADMIN))
+  writeStore(path.join(out, FILES.program), await issue(authority, plans.length + 1, 'CN=program'))
+  return plans
+}
+
+/**
+ * Writes folders for new servers, and adds those servers to the zoo.cfg in every existing folder.
+ * An existing folder may later be used to rebuild a lost host. A rebuilt server has no data and knows only the voters
+ * in its zoo.cfg, so that file must list them all.
+ */
+export const writeAddedServers = async (
+  added: readonly ServerSpec[],
+  existing: ExistingEnsemble,
+  out: string,
+): Promise<readonly ServerPlan[]> => {
+  const plans = added.map(planIn({ ...existing, specs: [...existing.specs, ...added] }, out))
+  const authority = readAuthority(out)
+  for (const [index, plan] of plans.entries()) await writeServer(plan, authority, existing.specs.length + index)
+  const lines = renderProperties(ensembleProperties(ensembleOf(added)))
+  for (const { id } of existing.specs) appendFileSync(path.join(out, `server.${id}/zoo.cfg`), `\n${lines}`)
+  return plans
+}
+
+/** Returns a function that plans one server: its folder in `out`, and a zoo.cfg with the paths on its future host. */
+const planIn =
+  ({ home, specs, superDigest }: ExistingEnsemble, out: string) =>
+  (spec: ServerSpec): ServerPlan => {
+    const name = `server.${spec.id}`
+    return {
+      id: spec.id,
+      directory: path.join(out, name),
+      client: { host: spec.host, port: spec.client },
+      statusPage: undefined,
+      zooCfg: secureZooCfg(spec, ensembleOf(specs), superDigest, (file) => path.join(home, name, file)),
+    }
+  }
+
+/** Writes a server's folder with a new certificate. `rank` is the certificate's position in the order of expiry. */
+const writeServer = async (plan: ServerPlan, authority: Identity, rank: number): Promise<void> => {
+  prepareDirectory(plan)
+  replaceFile(path.join(plan.directory, SERVER_FILES.authority), authority.certificate)
+  const own = await issue(authority, rank, `CN=server-${plan.id}`, plan.client.host)
+  writeStore(path.join(plan.directory, SERVER_FILES.own), own)
+}
+
+const readAuthority = (out: string): Identity => {
+  const read = (name: string): string => readFileSync(path.join(out, name), 'utf8')
+  return { certificate: read(FILES.authority), key: read(FILES.authorityKey) }
+}
+
+/** Replaces all server and client certificates in `out`, and returns their paths. */
+export const renewCertificates = async (out: string): Promise<readonly string[]> => {
+  const authority = readAuthority(out)
+  const servers = serverFolders(out).map((name) => `${name}/${SERVER_FILES.own}`)
+  const stores = [...servers, FILES.admin, FILES.program].filter((name) => existsSync(path.join(out, name)))
+  for (const [rank, name] of stores.entries())
+    writeStore(path.join(out, name), await reissue(authority, rank, readFileSync(path.join(out, name), 'utf8')))
+  return stores.map((name) => path.join(out, name))
+}
+
+const writeStore = (file: string, { certificate, key }: Identity): void => replaceFile(file, `${certificate}${key}`)

@@ -1,0 +1,97 @@
+/** Builds the pages and pictures that are fully or partly generated. A test checks that they are up to date. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { isLeft } from 'fp-ts/lib/Either.js'
+import { renderScenario } from '../../../model/simulator/scenario/scenario.js'
+import { parseClauses } from '../../../spec/clauses/parse.js'
+import { properties } from '../../../spec/properties.js'
+import { readClauseTexts } from '../../cli/clauses/clause-files.js'
+import { centralStep } from './central-step.js'
+import { beforeAndAfter, changeOfLeader } from './change-of-leader.js'
+import { failoverAnimation } from './failover-animation.js'
+import type { Picture } from './logs-svg.js'
+import { logsSvg } from './logs-svg.js'
+import { lostWrites } from './lost-writes.js'
+import { renderMessages } from './messages.js'
+import { configurationTables, limitTables, logEventTables, monitoringTables } from './reference-tables.js'
+import type { Targets } from './references.js'
+import { targetsOf, withReferences } from './references.js'
+import { theoremSections } from './theorem.js'
+import { markdownTable } from '../../../src/service/format.js'
+
+export interface GeneratedFile {
+  /** The path relative to the repository root. */
+  readonly file: string
+  readonly text: string
+}
+
+/** Returns the expected contents of each generated file. Throws if a page lacks the markers of a generated section. */
+export const generatedFiles = (root: string): readonly GeneratedFile[] => {
+  const read = (file: string): string => readFileSync(join(root, file), 'utf8')
+  const targets = readTargets(root, read)
+  /** Returns a Markdown file with each marked section replaced by the entry of `parts` with that name. */
+  const withParts = (name: string, parts: Readonly<Record<string, string>>, folder = 'docs'): GeneratedFile => {
+    const file = `${folder}/${name}.md`
+    const filled = Object.entries(parts).reduce(
+      (text, [mark, part]) => replaceSection(file, text, mark, part),
+      read(file),
+    )
+    return { file, text: filled }
+  }
+  /** Like `withParts`, but also fills in the links to clauses and invariants. */
+  const page = (name: string, parts: Readonly<Record<string, string>> = {}): GeneratedFile => {
+    const { file, text } = withParts(name, parts)
+    return { file, text: withReferences(text, targets) }
+  }
+  const { phases, scenario } = changeOfLeader()
+  const picture = (name: string, what: Picture): GeneratedFile => ({
+    file: `docs/pictures/${name}.svg`,
+    text: logsSvg(what),
+  })
+  return [
+    picture('central-step', centralStep()),
+    { file: 'docs/pictures/failover.svg', text: failoverAnimation(read('tools/explainer/page/stage.css')) },
+    picture('diff', beforeAndAfter('DIFF: the follower receives missing transactions', phases.lastWrites, phases.diff)),
+    picture('trunc', beforeAndAfter('TRUNC: the follower discards extra transactions', phases.diff, phases.trunc)),
+    picture('snap', beforeAndAfter('SNAP: a snapshot replaces the log', phases.away, phases.snap)),
+    picture('lost-writes', lostWrites),
+    { file: 'docs/examples/change-of-leader.json', text: `${renderScenario(scenario)}\n` },
+    withParts('configuration', configurationTables()),
+    withParts('limits', limitTables()),
+    withParts('monitoring', monitoringTables()),
+    withParts('operate', logEventTables()),
+    withParts('README', theoremSections(), 'proofs'),
+    page('why-zab-is-safe', { properties: renderProperties() }),
+    page('zab-and-raft'),
+    page('reads'),
+    page('zab-in-one-page', { messages: renderMessages() }),
+    page(
+      'one-change-of-leader',
+      Object.fromEntries(
+        Object.entries(phases).map(([name, { diagram }]) => [name, `\`\`\`mermaid\n${diagram}\n\`\`\``]),
+      ),
+    ),
+  ]
+}
+
+/** Replaces the text between `<!-- mark -->` and `<!-- /mark -->` with `part`. Throws if a marker is missing. */
+const replaceSection = (file: string, text: string, mark: string, part: string): string => {
+  const [opening, closing] = [`<!-- ${mark} -->`, `<!-- /${mark} -->`]
+  const begin = text.indexOf(opening)
+  const end = text.indexOf(closing)
+  if (begin < 0 || end < begin) throw new Error(`${file} lacks the markers ${opening} and ${closing}`)
+  return `${text.slice(0, begin + opening.length)}\n\n${part}\n\n${text.slice(end)}`
+}
+
+/** Returns the link target of each clause, invariant and invariant conjunct, by name. */
+const readTargets = (root: string, read: (file: string) => string): Targets => {
+  const clauses = parseClauses(readClauseTexts(root))
+  if (isLeft(clauses)) throw new Error(clauses.left.join('\n'))
+  return targetsOf(clauses.right, read('spec/clauses/invariants.md'), read('proofs/induction/invariant.ts'))
+}
+
+const renderProperties = (): string =>
+  markdownTable(
+    ['Property', 'Definition', 'Example of a violation'],
+    properties.map(({ name, why, otherwise }) => [`**${name}**`, why, otherwise]),
+  )

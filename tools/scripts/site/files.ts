@@ -1,0 +1,53 @@
+/** Maps repository files to URLs. There is no public repository to link to, so the site hosts linked source files. */
+import { cpSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { dirname, extname, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { bundledLanguages, codeToHtml } from 'shiki'
+import { escapeText } from '../../../model/reports/markup.js'
+import { makeDirectorySync } from '../../../src/shell/storage/make-directory.js'
+
+export const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
+
+/** Markdown in these folders is not documentation. */
+export const EXCLUDED = ['test/', 'data/', 'coverage/']
+
+/** Returns whether the site renders this repository file as a documentation page. */
+export const isPage = (file: string): boolean => file.endsWith('.md') && !EXCLUDED.some((top) => file.startsWith(top))
+
+const isDownload = (file: string): boolean => /\.(?:pcap|png|svg)$/.test(file)
+
+/** Returns a file's URL without the base path. A leading dot is replaced because static hosts hide dotfiles. */
+export const urlOf = (file: string): string => {
+  if (isPage(file)) return file === 'README.md' ? '/' : `/${file.replace(/\.md$/, '.html')}`
+  return `/source/${file}${isDownload(file) ? '' : '.html'}`.replaceAll('/.', '/dot-')
+}
+
+const STYLE = `:root { color-scheme: light dark; font: 16px/1.5 system-ui } h1 { font-size: 1.2rem } body { margin: 1rem }
+.line span { color: light-dark(var(--shiki-light), var(--shiki-dark)) } :target { background: #fc04; scroll-margin: 5rem }
+.line::before { counter-increment: n; content: counter(n); display: inline-block; width: 6ch; color: gray }
+code { counter-reset: n }`
+
+/** Lines have the same anchors as on GitHub: #L12. */
+const highlight = (path: string): Promise<string> =>
+  codeToHtml(readFileSync(path, 'utf8').trimEnd(), {
+    lang: Object.keys(bundledLanguages).find((name) => extname(path) === `.${name}`) ?? 'text',
+    themes: { light: 'github-light', dark: 'github-dark-default' },
+    defaultColor: false,
+    transformers: [{ line: (node, line) => ({ ...node, properties: { ...node.properties, id: `L${line}` } }) }],
+  })
+
+/** Publishes a file, or a folder with its contents. Skips a missing file, which the link check then reports. */
+export const writeSource = async (file: string, outDir: string, base: string): Promise<void> => {
+  const [from, to] = [join(ROOT, file), join(outDir, urlOf(file))]
+  if (isPage(file) || file.startsWith('..') || !existsSync(from)) return
+  if (isDownload(file)) return cpSync(from, to)
+  const children = statSync(from).isDirectory() ? readdirSync(from).map((name) => join(file, name)) : undefined
+  for (const child of children ?? []) await writeSource(child, outDir, base)
+  const link = (child: string) => `<a href="${encodeURI(join(base, urlOf(child)))}">${escapeText(child)}</a>`
+  const html = `<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
+<title>${escapeText(file)}</title><link rel="icon" href="data:,"><style>${STYLE}</style>
+<h1><a href="${base}">Zab</a> / ${escapeText(file)}</h1>
+${children?.map(link).join('<br>') ?? (await highlight(from))}`
+  makeDirectorySync(dirname(to))
+  writeFileSync(to, html)
+}

@@ -1,0 +1,34 @@
+/** The sidebar has the same sections as docs/README.md. The build fails if a page is missing here. */
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { DefaultTheme } from 'vitepress'
+import { ROOT, urlOf } from './files.js'
+
+const page = (file: string): DefaultTheme.SidebarItem => ({
+  text: /^# (.*)/m.exec(readFileSync(join(ROOT, file), 'utf8'))?.[1]?.replaceAll('`', '') ?? file,
+  link: urlOf(file),
+})
+
+const docs = (...names: readonly string[]) => names.map((name) => page(`docs/${name}.md`))
+
+/** Returns an entry for a folder's README, with the folder's other pages as children. */
+const folder = (path: string): DefaultTheme.SidebarItem => {
+  const items = readdirSync(join(ROOT, path), { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.md') && name !== 'README.md')
+    .sort()
+    .map((name) => page(`${path}/${name}`))
+  return { ...page(`${path}/README.md`), items, collapsed: true }
+}
+
+export const sidebar: DefaultTheme.SidebarItem[] = Object.entries({
+  Start: ['README.md', 'docs/README.md'].map(page),
+  Learn: docs('why-zab-is-safe', 'one-change-of-leader', 'zab-in-one-page', 'zab-and-raft', 'reads', 'exercises'),
+  Test: [...docs('testing'), folder('docs/examples')],
+  Check: [...docs('check', 'instrument', 'node'), ...['docs/findings', 'spec/vectors'].map(folder)],
+  Operate: docs('install', 'client', 'operate', 'monitoring', 'reconfiguration', 'troubleshooting', 'migrate'),
+  Reference: [
+    ...['spec/clauses', 'src/core', 'proofs'].map(folder),
+    ...docs('glossary', 'configuration', 'compatibility', 'limits', 'data-directory', 'benchmarks', 'cost'),
+    ...['SECURITY.md', 'CONTRIBUTING.md', 'CHANGELOG.md'].map(page),
+  ],
+}).map(([text, items]) => ({ text, items }))

@@ -1,0 +1,190 @@
+/**
+ * Creates nodes from the output of `zab dump`. Requests are pipelined. The server executes them in order, so parents
+ * are created before their children.
+ */
+import { isLeft } from 'fp-ts/lib/Either.js'
+import type { Client, RequestOptions } from '../../src/shell/client/index.js'
+import { isError, OPEN, ZooKeeperError } from '../../src/shell/client/index.js'
+import type { StoredNode } from './node-line.js'
+import { readNodeLine } from './node-line.js'
+
+/** The input is malformed or incomplete. */
+export class InvalidDump extends Error {}
+
+/** A node and the length of its line. */
+export interface InputNode {
+  readonly node: StoredNode
+  readonly length: number
+}
+
+/**
+ * Yields the nodes of the input, which may contain several dumps or lines without markers. Throws an InvalidDump at the
+ * first invalid or missing line.
+ */
+export async function* readNodes(
+  lines: AsyncIterable<string>,
+  allowsIncomplete: boolean,
+): AsyncGenerator<InputNode, void> {
+  const checker = new CompletenessChecker(allowsIncomplete)
+  let lineNumber = 0
+  for await (const line of lines) {
+    lineNumber += 1
+    if (line.trim() === '') continue
+    const node = readNodeLine(line)
+    if (isLeft(node)) throw new InvalidDump(`line ${lineNumber}: ${node.left}`)
+    checker.onNode(node.right, lineNumber)
+    yield { node: node.right, length: line.length }
+  }
+  checker.onEnd(lineNumber)
+}
+
+/** Detects missing lines. The first node of a dump has the marker `begin`, and the last node has the node count. */
+class CompletenessChecker {
+  private total = 0
+  /** The number of nodes read before the current dump began. Undefined while no dump is being read. */
+  private dumpStart: number | undefined
+
+  constructor(private readonly allowsIncomplete: boolean) {}
+
+  /** Counts a node, and checks its markers against the nodes before it. */
+  onNode({ begin, count }: StoredNode, lineNumber: number): void {
+    if (begin === true) {
+      if (this.dumpStart !== undefined) this.report(`line ${lineNumber}: the previous dump is truncated`)
+      this.dumpStart = this.total
+    }
+    this.total += 1
+    if (count === undefined) return
+    if (this.dumpStart === undefined) this.report(`line ${lineNumber}: the first line of this dump is missing`)
+    else if (this.total - this.dumpStart !== count)
+      this.report(`line ${lineNumber}: the dump has ${this.total - this.dumpStart} nodes instead of ${count}`)
+    this.dumpStart = undefined
+  }
+
+  onEnd(lastLineNumber: number): void {
+    if (this.dumpStart !== undefined) this.report(`the dump is truncated after line ${lastLineNumber}`)
+    if (this.total === 0) this.report('the input is empty')
+  }
+
+  private report(reason: string): void {
+    if (this.allowsIncomplete) return
+    throw new InvalidDump(`${reason}. Repeat the dump, or add --allow-incomplete to load it as it is`)
+  }
+}
+
+/** The policy for nodes that already exist. */
+export type ConflictPolicy = 'refuse' | 'skip' | 'overwrite'
+
+export interface LoadCounts {
+  created: number
+  skipped: number
+  overwritten: number
+}
+
+const MAX_REQUESTS_IN_FLIGHT = 1000
+/** A single request may exceed this limit if no other request is in flight. */
+const MAX_BYTES_IN_FLIGHT = 8 * 1024 * 1024
+
+/**
+ * Creates the nodes and updates `counts` as responses arrive. On failure, waits for all requests in flight and then
+ * rejects with the first error.
+ */
+export const load = async (
+  client: Client,
+  nodes: AsyncIterable<InputNode>,
+  existing: ConflictPolicy,
+  counts: LoadCounts,
+  options: RequestOptions = {},
+  tick: (node: StoredNode) => void = () => undefined,
+): Promise<void> => {
+  const failures: unknown[] = []
+  const inFlight = new InFlightLimiter(MAX_REQUESTS_IN_FLIGHT, MAX_BYTES_IN_FLIGHT)
+  try {
+    for await (const { node, length: bytes } of nodes) {
+      await inFlight.enter(bytes)
+      // Failures arrive in input order, so the first one is the root cause.
+      if (failures.length > 0) {
+        inFlight.leave(bytes)
+        break
+      }
+      void store(client, node, existing, counts, options)
+        .then(() => tick(node))
+        .catch((error: unknown) => failures.push(error))
+        .finally(() => inFlight.leave(bytes))
+    }
+  } catch (error) {
+    // An interrupt ends the input early. Do not report that as a truncated dump.
+    if (options.signal?.aborted !== true) failures.push(error)
+  }
+  await inFlight.drain()
+  if (options.signal?.aborted === true) failures.push(new ZooKeeperError('ABORTED', 'unsent'))
+  if (failures.length > 0) throw failures[0]
+}
+
+/**
+ * Creates one node and counts the outcome. If the node exists, the policy `existing` rejects, skips or overwrites it.
+ */
+const store = async (
+  client: Client,
+  node: StoredNode,
+  existing: ConflictPolicy,
+  counts: LoadCounts,
+  options: RequestOptions,
+): Promise<void> => {
+  const { path, data, acl, kind, ttlMs } = node
+  try {
+    await client.create(path, data, {
+      ...options,
+      container: kind === 'container',
+      ...(acl && { acl }),
+      ...(ttlMs !== undefined && { ttlMs }),
+    })
+    counts.created += 1
+  } catch (error) {
+    // The root always exists. It counts as a conflict only if the dump specifies data or an ACL for the root.
+    const isEmptyRoot = path === '/' && (data?.length ?? 0) === 0 && acl === undefined
+    if (!isError(error, 'NODEEXISTS') || (existing === 'refuse' && !isEmptyRoot)) throw error
+    if (existing !== 'overwrite' || isEmptyRoot) {
+      counts.skipped += 1
+      return
+    }
+    await Promise.all([client.set(path, data, options), client.setAcl(path, acl ?? OPEN, options)])
+    counts.overwritten += 1
+  }
+}
+
+/** Limits the number and total size of requests in flight. */
+class InFlightLimiter {
+  private count = 0
+  private size = 0
+  private wake: () => void = () => undefined
+
+  constructor(
+    private readonly maxCount: number,
+    private readonly maxSize: number,
+  ) {}
+
+  /** Waits until a request of this size fits within both limits, and counts it. A single request always fits. */
+  async enter(size: number): Promise<void> {
+    while (this.count >= this.maxCount || (this.count > 0 && this.size + size > this.maxSize)) await this.change()
+    this.count += 1
+    this.size += size
+  }
+
+  /** Releases a completed request, and wakes the waiting caller. */
+  leave(size: number): void {
+    this.count -= 1
+    this.size -= size
+    this.wake()
+  }
+
+  async drain(): Promise<void> {
+    while (this.count > 0) await this.change()
+  }
+
+  /** Resolves when the next request completes. Only one caller may wait at a time. */
+  private change(): Promise<void> {
+    return new Promise((resolve) => {
+      this.wake = resolve
+    })
+  }
+}

@@ -1,0 +1,135 @@
+/**
+ * The format of `zab dump` and `zab load`, with one line of JSON per node:
+ *
+ *     {"path":"/app/color","data":"red"}
+ *     {"path":"/app/key","base64":"AP8=","acl":["digest:bob:…=:cdrwa"]}
+ *
+ * The first and last lines of a dump also carry {@link Markers}.
+ */
+import type { Either } from 'fp-ts/lib/Either.js'
+import { isLeft, left, right } from 'fp-ts/lib/Either.js'
+import * as t from 'io-ts'
+import { findMaskedDigest, parseAcl, showAcl } from '../../src/client/acl-text.js'
+import type { Acl } from '../../src/service/acl.js'
+import { isAnyone, permission } from '../../src/service/acl.js'
+import { BASE64, fromBase64, toBase64 } from '../../src/service/base64.js'
+import { MAX_TTL_MS, ttlMsOf } from '../../src/service/stat.js'
+import type { Stat } from '../../src/service/stat.js'
+import { oneOf, optional, readJson, record, wholeNumber } from '../../src/wire/json.js'
+import { textIn } from '../../src/service/utf8.js'
+import { plainLines } from '../../src/wire/plain-text.js'
+
+/** Fields that delimit a dump, so that `zab load` detects missing lines. Handwritten files may omit both. */
+export interface Markers {
+  /** True on the first line. */
+  readonly begin?: boolean | undefined
+  /** On the last line: the number of nodes in the dump. */
+  readonly count?: number | undefined
+}
+
+export interface StoredNode extends Markers {
+  readonly path: string
+  readonly data: Uint8Array | null
+  /** Undefined means the open ACL, `world:anyone:cdrwa`. */
+  readonly acl: readonly Acl[] | undefined
+  readonly kind: 'container' | undefined
+  readonly ttlMs: number | undefined
+}
+
+interface NodeLine extends Markers {
+  readonly path: string
+  /** The data as text, or null for a node without data. Exactly one of `data` and `base64` is present. */
+  readonly data?: string | null | undefined
+  readonly base64?: string | undefined
+  /** ACL entries as `scheme:id:perm`. The default is the open ACL. */
+  readonly acl?: readonly string[] | undefined
+  readonly kind?: 'container' | undefined
+  readonly ttlMs?: number | undefined
+}
+
+const nodeLine: t.Type<NodeLine> = record<NodeLine>('a node', {
+  path: t.string,
+  data: optional(t.union([t.string, t.null], 'a string or null')),
+  base64: optional(t.string),
+  acl: optional(t.readonlyArray(t.string, 'an array of strings')),
+  kind: optional(oneOf('container')),
+  ttlMs: optional(wholeNumber(1, Number(MAX_TTL_MS))),
+  begin: optional(t.boolean),
+  count: optional(wholeNumber(1, Number.MAX_SAFE_INTEGER)),
+})
+
+/** Node data in JSON output. */
+export type DataJson = { readonly data: string | null } | { readonly base64: string }
+
+/** Returns node data as text if it is valid UTF-8, and as base64 otherwise. */
+export const dataJson = (data: Uint8Array | null): DataJson => {
+  if (data === null) return { data }
+  const text = textIn(data)
+  return text === undefined ? { base64: toBase64(data) } : { data: text }
+}
+
+/**
+ * Formats a node as one line of JSON. The client API does not reveal whether a node is a container. It reveals a TTL
+ * only if the server exposes the TTL in `ephemeralOwner`.
+ */
+export const showNodeLine = (
+  path: string,
+  data: Uint8Array | null,
+  acl: readonly Acl[],
+  stat: Stat,
+  markers: Markers = {},
+): string => {
+  const line: NodeLine = {
+    path,
+    ...dataJson(data),
+    acl: isOpen(acl) ? undefined : acl.map(showAcl),
+    ttlMs: ttlMsOf(stat.ephemeralOwner),
+    ...markers,
+  }
+  return plainLines(JSON.stringify(line)).replaceAll(REPLACEMENT_CHARACTER, '\\ufffd')
+}
+
+/** Decoding puts this character in place of invalid UTF-8. A dump escapes it, so a literal one indicates damage. */
+const REPLACEMENT_CHARACTER = '\ufffd'
+const LONE_SURROGATE = /\p{Surrogate}/u
+
+const isOpen = ([first, ...others]: readonly Acl[]): boolean =>
+  others.length === 0 && first?.permissions === permission.ALL && isAnyone(first.id)
+
+/** Parses one line of a dump. Returns Left with an error message if the line is invalid. */
+export const readNodeLine = (text: string): Either<string, StoredNode> => {
+  if (text.includes(REPLACEMENT_CHARACTER))
+    return left('invalid UTF-8. Convert the file to UTF-8, use base64 for binary data, and write U+FFFD as \\ufffd')
+  const line = readJson(nodeLine, text)
+  if (isLeft(line)) return line
+  const { path, data, base64, acl: texts, kind, ttlMs, begin, count } = line.right
+  if ((data === undefined) === (base64 === undefined)) return left('a node must have exactly one of data and base64')
+  if (LONE_SURROGATE.test(data ?? ''))
+    return left('data: UTF-8 cannot encode a lone surrogate. Use base64 for binary data')
+  if (base64 !== undefined && !BASE64.test(base64)) return left('base64: invalid encoding')
+  if (kind !== undefined && ttlMs !== undefined) return left('a container node cannot have a TTL')
+  const acls = texts === undefined ? right(undefined) : aclsOf(texts)
+  if (isLeft(acls)) return left(`acl: ${acls.left}`)
+  const bytes = base64 === undefined ? (data ?? null) : fromBase64(base64)
+  return right({
+    path,
+    data: typeof bytes === 'string' ? new TextEncoder().encode(bytes) : bytes,
+    acl: acls.right,
+    kind,
+    ttlMs,
+    begin,
+    count,
+  })
+}
+
+/** Parses each ACL entry separately, because an id may contain a comma. */
+const aclsOf = (texts: readonly string[]): Either<string, readonly Acl[]> => {
+  const acls: Acl[] = []
+  for (const text of texts) {
+    const acl = parseAcl(text)
+    if (isLeft(acl)) return acl
+    acls.push(acl.right)
+  }
+  const masked = findMaskedDigest(acls)
+  return masked === undefined ? right(acls) : left(masked)
+}
