@@ -1,4 +1,4 @@
-/** Every injected fault, by name. The museum, the explorer, the local check and the tests select from this list. */
+/** Every injected fault, by name. The museum, the explorer and the tests select from this list. */
 import type { ServerId } from '../../src/core/configuration.js'
 import { isQuorum, votersOf } from '../../src/core/quorum.js'
 import type { Plans, Premises } from '../../src/core/rules.js'

@@ -17,7 +17,7 @@ export const findId = (name: string): CatalogueId | undefined => {
   return catalogueIds.find((id) => id.toLowerCase() === wanted)
 }
 
-/** The faults that the explorer and the local check can inject, by museum id or by name. */
+/** The faults that the explorer can inject, by museum id or by name. */
 export const coreFaults: ReadonlyMap<string, Fault> = new Map(
   [...catalogueIds.map((id): [string, Fault] => [id, catalogue[id].variation]), ...Object.entries(faults)].filter(
     ([, fault]) => isInCore(fault),

@@ -68,7 +68,7 @@ export interface AbstractSystem {
   ) => number | undefined
 }
 
-export const compiledZab = compileSystem(zab)
+const compiledZab = compileSystem(zab)
 
 const clausesOf = (action: string): readonly string[] => zab.actions.find(({ name }) => name === action)?.clauses ?? []
 

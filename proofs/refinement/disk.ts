@@ -79,7 +79,7 @@ export const logOf = ({ base, entries }: Pick<DurableState<unknown>, 'base' | 'e
 export const lastZxidOn = ({ base, entries }: DurableState<unknown>): Zxid => Sequences.last(entries)?.zxid ?? base
 
 /** Returns the log on disk, followed by the appends at the front of the write queue. */
-export const visibleLog = ({ disk, writes }: Storage<unknown>): readonly Zxid[] => [
+const visibleLog = ({ disk, writes }: Storage<unknown>): readonly Zxid[] => [
   ...logOf(disk),
   ...writes
     .slice(0, visibleCount(writes))

@@ -2,8 +2,8 @@
  * The refinement mapping: the abstract actions (spec/zab.ts) for each fact that can be observed about a server. This is
  * the only place that performs those actions for a real server, so it is part of the trusted base.
  *
- * Checkers differ only in how they obtain the observations. The simulator's checker, the explorer and the local check
- * read them from the core's state and writes (observe.ts, disk.ts). The oracle infers them from messages and traces.
+ * Checkers differ only in how they obtain the observations. The simulator's checker and the explorer read them from the
+ * core's state and writes (observe.ts, disk.ts). The oracle infers them from messages and traces.
  * Elections, timers, pings and connections produce no observation, so they are stuttering steps.
  */
 import type { Configuration, ServerId } from '../../src/core/configuration.js'

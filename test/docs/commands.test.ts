@@ -144,7 +144,6 @@ const checks: Readonly<Record<string, Check>> = {
     by: 'test/proofs/exploration/reconfiguration.test.ts',
     evidence: '[[2, 1, 1, 0, 0, 0], 44_885]',
   },
-  'zab local --epochs 1': { kind: 'run' },
   'zab check history docs/examples/history.ndjson': { kind: 'run' },
   'python3 docs/findings/reproduce.py lost-writes': finding('lost_writes=50'),
   'python3 docs/findings/reproduce.py lost-writes --set snapshotSizeFactor=-1': finding('lost_writes=0'),
@@ -227,7 +226,7 @@ const checks: Readonly<Record<string, Check>> = {
   'zab server /etc/zookeeper/zoo.cfg': {
     kind: 'elsewhere',
     by: 'test/support/server-process.ts',
-    evidence: "executableOf(this.checkout)",
+    evidence: 'executableOf(this.checkout)',
   },
   'zab status --tls-ca authority.pem --tls-key program.pem one.example.org:2281,two.example.org:2281,three.example.org:2281':
     TLS_CLIENTS,

@@ -33,7 +33,6 @@ const groups: Readonly<Record<string, Loaders>> = {
     replay: async () => (await import('./commands/replay.js')).addReplay,
     prove: async () => (await import('./commands/prove.js')).addProve,
     explore: async () => (await import('./commands/explore.js')).addExplore,
-    local: async () => (await import('./commands/local.js')).addLocal,
     check: async () => (await import('./commands/check.js')).addCheck,
     record: async () => (await import('./commands/record.js')).addRecord,
     tap: async () => (await import('./commands/tap.js')).addTap,

@@ -7,13 +7,9 @@ import type { Counterexample } from '../engine/search.js'
 import { showConfiguration, showMessage, showServers } from '../../refinement/show.js'
 
 /** Formats a counterexample as numbered steps, followed by the violation. */
-export const showCounterexample = ({ violation, path }: Counterexample<Transition, Violation>): string =>
-  showTrace(path.map(showTransition), violation)
-
-/** Numbers the steps of a trace and appends the violation. */
-export const showTrace = (path: readonly string[], violation: Violation): string => {
+export const showCounterexample = ({ violation, path }: Counterexample<Transition, Violation>): string => {
   const width = String(path.length).length
-  const steps = path.map((step, index) => `${String(index + 1).padStart(width)}. ${step}`)
+  const steps = path.map((step, index) => `${String(index + 1).padStart(width)}. ${showTransition(step)}`)
   const clauses = violation.clauses.length === 0 ? '' : ` (${violation.clauses.join(', ')})`
   return [...steps, `violated: ${violation.id}${clauses}`, `  ${violation.what}`].join('\n')
 }

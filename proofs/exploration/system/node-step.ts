@@ -1,6 +1,6 @@
 /**
- * The host of the core for the explorer and the local check. It runs the core's `step` on one event and executes the
- * effects on a model of the disk and the connections. The caller is the scheduler: it chooses the next event.
+ * The host of the core for the explorer. It runs the core's `step` on one event and executes the effects on a model of
+ * the disk and the connections. The caller is the scheduler: it chooses the next event.
  *
  * The result depends only on the server state and the event, so callers can memoize it.
  *

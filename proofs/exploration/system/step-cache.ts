@@ -1,5 +1,5 @@
 /**
- * Memoizes server steps and their abstract successors. The explorer and the local check both run on this cache.
+ * Memoizes server steps and their abstract successors.
  *
  * A `node` is a server's state, or the id of that state. A step's *observations* determine how it changes the
  * *abstract* state, which is the state of the specification. A *stuttering* step has no observations.

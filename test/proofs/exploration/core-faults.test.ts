@@ -1,6 +1,6 @@
 /**
- * Regression tests for bugs that the explorer once missed. To find them, it must model stale write completions and
- * waiting learners. It must also check the core's effects.
+ * Tests that injected faults of the core are detected. The museum's tests cover the faults that are museum bugs
+ * (test/proofs/museum).
  */
 import { describe, expect, it } from 'vitest'
 import type { FaultName } from '../../../proofs/faults/catalogue.js'
@@ -11,6 +11,7 @@ import type { Reductions } from '../../../proofs/exploration/reductions.js'
 import { allReductions, noReductions } from '../../../proofs/exploration/reductions.js'
 import type { Bounds } from '../../../proofs/exploration/system/bounds.js'
 import { boundsOf } from '../../../proofs/exploration/system/bounds.js'
+import { fuzzMutant } from '../../../proofs/museum/fuzz-mutant.js'
 
 type PartialBounds = Partial<Bounds> & Pick<Bounds, 'servers'>
 
@@ -24,6 +25,20 @@ const run = (name: FaultName, overrides: PartialBounds, reductions: Reductions):
 const cases: readonly (readonly [FaultName, PartialBounds, string])[] = [
   ['server acts on a stale write completion', { servers: 2, timeouts: 1 }, 'LEADERINFO'],
   ['leader offers an unsynced epoch to waiting learners', { servers: 2 }, 'LEADERINFO'],
+  ['leader counts itself before currentEpoch is durable', { servers: 1 }, 'establish'],
+  ['leader counts a waiting learner without its ACKEPOCH', { servers: 2 }, 'startEpoch'],
+  ['leader completes discovery without a quorum', { servers: 2 }, 'startEpoch'],
+  ['leader establishes an epoch without a quorum', { servers: 2 }, 'establish'],
+  ['leader commits without a quorum', { servers: 2, transactions: 1 }, 'commit'],
+  ['leader ignores that a follower is ahead', { servers: 2, timeouts: 1 }, 'startEpoch'],
+  ['leader counts the ACK of NEWLEADER for outstanding proposals', { servers: 3, transactions: 1 }, 'commit'],
+  ['learner promises the same epoch twice', { servers: 2, timeouts: 1 }, 'ACKEPOCH'],
+  ['learner reports a zxid beyond its log', { servers: 2 }, 'universe'],
+  ['server recovers acceptedEpoch as currentEpoch', { servers: 2, restarts: 1 }, 'ACKEPOCH'],
+  ['sync batch omits commits', { servers: 2, transactions: 1, timeouts: 1 }, 'adopt'],
+  ['learner truncates its log only in memory', { servers: 2, transactions: 1, timeouts: 1 }, 'log'],
+  ['learner delivers uncommitted entries on UPTODATE', { servers: 3, transactions: 1 }, 'deliver'],
+  ['server drops the last delivery of a step', { servers: 1, transactions: 1 }, 'deliveries'],
   ['server drops all deliveries', { servers: 1, transactions: 1 }, 'deliveries'],
   ['server delivers each entry twice', { servers: 1, transactions: 1 }, 'deliveries'],
   ['server delivers entries in reverse order', { servers: 1, transactions: 2 }, 'deliveries'],
@@ -32,7 +47,7 @@ const cases: readonly (readonly [FaultName, PartialBounds, string])[] = [
   ['leader omits the Proposed effect', { servers: 1, transactions: 1 }, 'proposals'],
 ]
 
-describe('detection of injected core faults', () => {
+describe('the explorer', () => {
   for (const [name, overrides, violation] of cases)
     it(`finds "${name}"`, () => {
       expect(run(name, overrides, allReductions).counterexample?.violation.id).toBe(violation)
@@ -43,5 +58,13 @@ describe('detection of injected core faults', () => {
       .slice(0, 2)
       .map(([name, overrides]) => run(name, overrides, noReductions).counterexample?.path.length)
     expect(paths).toEqual([11, 4])
+  })
+})
+
+describe('the fuzzer', () => {
+  // The learner detects the gap and abandons its leader. That is safe, so only a check of progress finds this fault.
+  it('finds "sync batch omits outstanding proposals"', () => {
+    const found = fuzzMutant(faults['sync batch omits outstanding proposals'], { seed: 1, schedules: 60 })
+    expect(found?.clause).toBe('LIVENESS')
   })
 })

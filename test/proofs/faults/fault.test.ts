@@ -79,7 +79,6 @@ describe('the catalogue', () => {
     'test/model/simulator/replacement.test.ts',
     'test/proofs/exploration/core-faults.test.ts',
     'test/proofs/exploration/reconfiguration.test.ts',
-    'test/proofs/local/faults.test.ts',
   ].map((file) => readFileSync(new URL(`../../../${file}`, import.meta.url), 'utf8'))
 
   it('contains only faults that a checker is tested with', () => {

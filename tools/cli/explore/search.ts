@@ -1,4 +1,4 @@
-/** The parts that `zab explore` and `zab local` share: progress, resource limits, verdicts and exit codes. */
+/** Runs the search of `zab explore`: progress, resource limits, verdicts and exit codes. */
 import v8 from 'node:v8'
 import type { Exploration, Progress } from '../../../proofs/exploration/explore.js'
 import { EXIT } from '../exit-code.js'
