@@ -28,7 +28,7 @@ const CLEAN: Readonly<Record<string, string>> = {
   'proofs/museum.ts': "import { k } from '../model/simulator/net.js'\nexport const l = k\n",
   'proofs/exploration/engine/search.ts': "import { right } from 'fp-ts/lib/Either.js'\nexport const p = right(1)\n",
   'proofs/exploration/model.ts': "import { p } from './engine/search.js'\nexport const q = p\n",
-  'test/x.test.ts': "import 'vitest'\nimport { g } from '../cli/main.js'\nexport const m = g\n",
+  'test/x.test.ts': "import 'vitest'\nimport { g } from '../tools/cli/main.js'\nexport const m = g\n",
 }
 
 let tree: string

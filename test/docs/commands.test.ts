@@ -266,7 +266,7 @@ const linksIn = (markdown: string): readonly string[] =>
 const pathsIn = (page: string, markdown: string): readonly string[] => [
   ...linksIn(markdown).map((target) => join(dirname(page), target)),
   ...Array.from(
-    markdown.matchAll(/`((?:src|spec|model|proofs|test|deploy|docs|\.ci)(?:\/[\w.-]+)*\/?)`/g),
+    markdown.matchAll(/`((?:src|spec|model|proofs|oracle|tools|test|deploy|docs|\.ci)(?:\/[\w.-]+)*\/?)`/g),
     ([, path]) => path ?? '',
   ),
 ]

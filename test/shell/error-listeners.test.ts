@@ -12,6 +12,8 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 /** The source code of the server and of `zab start`. */
 const SOURCE_PATHS = [
   'src/shell',
+  'tools/backup',
+  'tools/local',
   'tools/cli/start',
   'tools/cli/commands/start.ts',
   'tools/cli/serve.ts',

@@ -3,7 +3,7 @@ import { isRight } from 'fp-ts/lib/Either.js'
 import type { Clause } from '../../../spec/clauses/parse.js'
 import { parseClauses, topics } from '../../../spec/clauses/parse.js'
 
-const files = import.meta.glob<string>(['../../spec/clauses/*.md', '!../../spec/clauses/README.md'], {
+const files = import.meta.glob<string>(['../../../spec/clauses/*.md', '!../../../spec/clauses/README.md'], {
   query: '?raw',
   import: 'default',
   eager: true,
