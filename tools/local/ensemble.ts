@@ -1,7 +1,7 @@
 /** Runs an ensemble on this machine: locks its directory, chooses ports, writes the files and supervises the servers. */
 import path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
-import { isLeft, left, right } from 'fp-ts/lib/Either.js'
+import { fromNullable, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { showStorageError, toStorageError } from '../../src/shell/storage/error.js'
 import { DIRECTORY_MODE } from '../../src/shell/storage/file-system.js'
 import { acquireLock } from '../../src/shell/storage/lock.js'
@@ -9,6 +9,7 @@ import { makeDirectorySync } from '../../src/shell/storage/make-directory.js'
 import { prepareDirectory, replaceFile, votersOnDisk } from './directories.js'
 import type { Ports } from './layout.js'
 import { DEFAULT_CLIENT_PORT, planEnsemble } from './layout.js'
+import type { PortRange } from './ports.js'
 import { choosePorts, isPortFree, reserveRange } from './ports.js'
 import { makeSuperuser } from './superuser.js'
 import type { SuperviseOptions } from './supervise.js'
@@ -18,7 +19,8 @@ export interface EnsembleOptions extends SuperviseOptions {
   /** The number of voters. The default matches the existing data, or is 3 for a new ensemble. */
   readonly voters: number | undefined
   readonly observers: number
-  readonly firstPort: number
+  /** The first client port. The default is ZooKeeper's usual port, or a higher one if that is in use. */
+  readonly firstPort: number | undefined
   readonly dataDir: string
 }
 
@@ -54,17 +56,31 @@ const runOnFreePorts = async (
 ): Promise<Either<string, 'stopped' | 'failed'>> => {
   const { dataDir, firstPort, observers } = options
   const count = voters + observers
-  const range = await reserveRange(firstPort, count, PORTS_PER_SERVER * count)
+  const range = await claimClientPorts(firstPort, count)
+  if (isLeft(range)) return range
   try {
-    const ports = range && (await findPorts(range.ports))
-    if (ports === undefined)
-      return left(`not enough free ports at or above ${firstPort}. Choose a lower port with --port`)
+    const ports = await findPorts(range.right.ports)
+    if (ports === undefined) return left(TOO_FEW_PORTS)
     const { plans, passwordFile } = writeFiles(dataDir, voters, ports)
     options.onEvent({ kind: 'Starting', plans, hasData, passwordFile })
     return right(await supervise(plans, voters, options))
   } finally {
-    range?.release()
+    range.right.release()
   }
+}
+
+const TOO_FEW_PORTS = 'not enough free ports. Choose a lower port with --port'
+
+/** Returns consecutive client ports. Only the default range moves if one of its ports is in use. */
+const claimClientPorts = async (first: number | undefined, count: number): Promise<Either<string, PortRange>> => {
+  if (first === undefined)
+    return fromNullable(TOO_FEW_PORTS)(await reserveRange(DEFAULT_CLIENT_PORT, count, PORTS_PER_SERVER * count))
+  const ports = await choosePorts(first, count, new Set(), isPortFree)
+  if (ports === undefined) return left(TOO_FEW_PORTS)
+  const skipped = ports.findIndex((port, index) => port !== first + index)
+  return skipped === -1
+    ? right({ ports, release: () => undefined })
+    : left(`port ${first + skipped} is in use or not permitted. Choose another port with --port`)
 }
 
 /** Writes each server's files and the superuser's password. The password is new, in case the old one leaked. */

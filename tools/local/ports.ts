@@ -28,6 +28,11 @@ export const isPortFree = (port: number): Promise<boolean> =>
     server.listen({ host: '127.0.0.1', port }, () => server.close(() => resolve(true)))
   })
 
+export interface PortRange {
+  readonly ports: readonly number[]
+  readonly release: () => void
+}
+
 /**
  * Reserves a port range, searching upwards from the given port. `width` is the size of the range, and `count` is the
  * number of ports at its start that must be free. Returns those ports and a release function, or undefined if no range
@@ -39,7 +44,7 @@ export const reserveRange = async (
   first: number,
   count: number,
   width: number,
-): Promise<{ readonly ports: readonly number[]; readonly release: () => void } | undefined> => {
+): Promise<PortRange | undefined> => {
   for (let start = first; start + width <= LAST_PORT; start += width + 1) {
     const guard = await listenOn(start + width)
     if (guard === undefined) continue

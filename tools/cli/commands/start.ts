@@ -9,7 +9,7 @@ import { integerBetween, stopOnSignal, withExample } from '../command.js'
 interface Flags {
   readonly servers?: number
   readonly observers: number
-  readonly port: number
+  readonly port?: number
   readonly data: string
   readonly json: boolean
   readonly restart: boolean
@@ -26,7 +26,7 @@ export const addStart: AddCommand = (program, finish) => {
     .description('Start an ensemble on this machine. Each server is a process. Ctrl-C stops them.')
     .option('--servers <n>', 'number of voters (default: match the existing data, or 3)', count(1))
     .option('--observers <n>', 'number of observers', count(0), 0)
-    .option('--port <port>', 'first client port (changing it also moves the other ports)', port, DEFAULT_CLIENT_PORT)
+    .option('--port <port>', `first client port (default: ${DEFAULT_CLIENT_PORT}, or higher if that is in use)`, port)
     .option('--data <directory>', 'store server data in this directory', 'data')
     .option('--json', 'print one JSON object per line', false)
     .option('--restart', 'restart servers that exit', false)

@@ -4,7 +4,7 @@ import { pluralize } from '../../../src/service/format.js'
 import { lastLogLines, logFile, zooCfgFile } from '../../local/child.js'
 import type { EnsembleOptions } from '../../local/ensemble.js'
 import { runLocalEnsemble } from '../../local/ensemble.js'
-import { connectString } from '../../local/layout.js'
+import { connectString, DEFAULT_CLIENT_PORT } from '../../local/layout.js'
 import type { EnsembleEvent } from '../../local/supervise.js'
 import { ZAB } from '../command.js'
 import { EXIT } from '../exit-code.js'
@@ -51,8 +51,8 @@ const showEvent = (options: StartOptions, event: EnsembleEvent): void => {
 
 type EventOf<Kind> = Extract<EnsembleEvent, { readonly kind: Kind }>
 
-/** Prints the data directory and how to connect. Also reports if the requested ports were in use. */
-const showStart = ({ dataDir, firstPort, screen }: StartOptions, event: EventOf<'Starting'>): void => {
+/** Prints the data directory and how to connect. Also reports if the default ports were in use. */
+const showStart = ({ dataDir, firstPort = DEFAULT_CLIENT_PORT, screen }: StartOptions, event: EventOf<'Starting'>): void => {
   const { hasData, passwordFile, plans } = event
   // The first client port that was actually free.
   const given = plans[0]?.client.port

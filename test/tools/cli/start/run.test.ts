@@ -1,8 +1,10 @@
 /** Tests how `zab start` starts, monitors and stops fake servers. */
+import { once } from 'node:events'
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs'
+import { createServer } from 'node:net'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { fourLetter } from '../../../../src/shell/client/four-letter.js'
 import { runEnsemble } from '../../../../tools/cli/start/run.js'
 import type { Screen } from '../../../../tools/cli/start/screen.js'
@@ -149,6 +151,16 @@ describe('zab start', () => {
     const { ended, event } = start({ voters: 1 })
     expect((await event('ended')).text).toContain(FAKE_SERVER_ERROR)
     expect(await ended).toBe(1)
+  })
+
+  it('refuses to start if a requested client port is in use', async () => {
+    const blocker = createServer().listen(firstPort + 1, '127.0.0.1')
+    onTestFinished(() => void blocker.close())
+    await once(blocker, 'listening')
+    const { ended, event } = start()
+    expect(await ended).toBe(2)
+    const { text } = await event('refused')
+    expect([numbersIn(text), optionsIn(text)]).toEqual([[firstPort + 1], ['--port']])
   })
 
   it('refuses a data directory while another process holds its lock', async () => {
