@@ -23,8 +23,8 @@ export const addExplore: AddCommand = (program, finish) => {
     .option('--servers <number>', 'number of voters', integerBetween(1, 5), 3)
     .option('--observers <number>', 'number of observers', integerBetween(0, 3), 0)
     .option('--joiners <number>', 'number of spare servers that --reconfigurations can add', integerBetween(0, 4), 0)
-    .option('--transactions <number>', 'number of submitted transactions', integerBetween(0, 9), 2)
-    .option('--timeouts <number>', 'maximum number of timeouts and lost connections', integerBetween(0, 9), 1)
+    .option('--transactions <number>', 'number of submitted transactions', integerBetween(0, 9), 1)
+    .option('--timeouts <number>', 'maximum number of timeouts and lost connections', integerBetween(0, 9), 0)
     .option('--restarts <number>', 'maximum number of crashes, which may lose unsynced writes', integerBetween(0, 9), 1)
     .option(
       '--reconfigurations <number>',

@@ -3,6 +3,7 @@ import v8 from 'node:v8'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { addExplore } from '../../../../tools/cli/commands/explore.js'
 import { allReductions } from '../../../../proofs/exploration/reductions.js'
+import { smallCounts } from '../../../proofs/exploration/counts/counts.js'
 import { runCommand } from '../run-command.js'
 import { firstLine, lastLine, numbersIn, optionsIn } from '../../../support/messages.js'
 
@@ -38,6 +39,13 @@ describe('zab explore', () => {
     )
     expect(statisticsIn(stdout).slice(0, 4)).toEqual([states, transitions, depth, 0])
     expect(reductions).toEqual(allReductions)
+  })
+
+  it('has default bounds whose complete search is part of the quick tests', async () => {
+    const { servers, transactions, timeouts, restarts } = JSON.parse(
+      (await run('--max-states', '1', '--json')).stdout,
+    ).bounds
+    expect(smallCounts.map(([bounds]) => bounds)).toContainEqual([servers, transactions, timeouts, restarts])
   })
 
   it('exits with 1 and prints the counterexample on a violation', async () => {
