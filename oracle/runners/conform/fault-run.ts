@@ -1,6 +1,6 @@
 /**
- * Tests a live server (the subject) in an ensemble under client load. The run delays and closes connections, and kills,
- * pauses and restarts processes.
+ * Tests a live server (the subject) in an ensemble under client load. The run delays and drops traffic, closes
+ * connections, and kills, pauses and restarts processes.
  *
  * Traffic between servers is checked live. The subject's disk is checked after each kill, and the client history is
  * checked at the end.
@@ -151,32 +151,33 @@ const injectFaults = async ({
 
 const showMove = (move: Move): string => ('server' in move ? `${move.kind} server ${move.server}` : move.kind)
 
-/**
- * Injects or ends one fault. `cut` closes the connections to a server, and `hold` buffers their traffic until
- * `release`. Killing the subject also checks its disk.
- */
+/** Injects or ends one fault. Killing the subject also checks its disk. */
 const applyMove = async (
   { members, relaysOf, recorder }: RelayedEnsemble,
   move: Move,
   subject: ServerId,
 ): Promise<void> => {
   if (!('server' in move)) return
-  const { kind, server } = move
+  const { server } = move
   const member = members.get(server)
-  switch (kind) {
+  switch (move.kind) {
     case 'kill':
       return server === subject ? member?.killAndInspect(recorder) : member?.kill().then(() => pause(DRAIN_MS))
     case 'start':
       return member?.start()
     case 'pause':
     case 'resume':
-      return member?.pause(kind === 'pause')
+      return member?.pause(move.kind === 'pause')
     case 'cut':
       for (const relay of relaysOf(server)) relay.cut()
       return
     case 'hold':
+    case 'drop':
+    case 'delay':
+      for (const relay of relaysOf(server)) relay.setFault(move)
+      return
     case 'release':
-      for (const relay of relaysOf(server)) relay.hold(kind === 'hold')
+      for (const relay of relaysOf(server)) relay.setFault(undefined)
   }
 }
 
@@ -187,11 +188,11 @@ const heal = async (
   responseCount: () => number,
   shouldStop: () => boolean,
 ): Promise<boolean> => {
-  // Resume paused servers, start killed servers and release buffered traffic.
+  // Resume paused servers, start killed servers and end network faults.
   for (const id of IDS) {
     members.get(id)?.pause(false)
     members.get(id)?.start()
-    for (const relay of relaysOf(id)) relay.hold(false)
+    for (const relay of relaysOf(id)) relay.setFault(undefined)
   }
   const before = responseCount()
   const endMs = performance.now() + RECOVERY_TIMEOUT_MS

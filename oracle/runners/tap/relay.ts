@@ -5,6 +5,8 @@ import { once } from 'node:events'
 import type { Endpoint } from '../../capture/network/segment.js'
 import type { Side } from '../../capture/tcp/connection.js'
 import { dial } from './dial.js'
+import type { Direction, LinkFault, Route } from './gate.js'
+import { Gate } from './gate.js'
 import type { ConnectionRecorder } from './recorder.js'
 
 /** Rewrites the first bytes of an incoming connection. Returns undefined if more bytes are needed. */
@@ -25,57 +27,21 @@ export interface RelayOptions {
 export interface TapRelay {
   /** Closes all connections but keeps accepting new ones. */
   readonly cut: () => void
-  /** Buffers the traffic in both directions while `isHeld` is true. */
-  readonly hold: (isHeld: boolean) => void
+  /** Ends the current fault, and applies `fault` to all open and future connections. */
+  readonly setFault: (fault: LinkFault | undefined) => void
   /** Closes all connections and stops listening. */
   readonly close: () => void
 }
 
-/**
- * The maximum number of bytes that a paused relay buffers, for both directions together. Above this limit, the relay
- * applies back-pressure.
- */
-const MAX_QUEUED_BYTES = 16 * 1024 * 1024
-
-/** Forwards recorded data, or queues it while the relay is paused. */
-class Gate {
-  readonly sockets = new Set<Socket>()
-  private isHeld = false
-  private waiting: (() => void)[] = []
-  private waitingBytes = 0
-  private readonly paused = new Set<Socket>()
-
-  /**
-   * Calls `send` now, or queues it while traffic is held.
-   * @param bytes the size of the data that `send` writes
-   * @param source the socket to pause when the queue is full
-   */
-  pass(send: () => void, bytes = 0, source?: Socket): void {
-    if (!this.isHeld) return send()
-    this.waiting.push(send)
-    this.waitingBytes += bytes
-    if (this.waitingBytes <= MAX_QUEUED_BYTES || source === undefined) return
-    source.pause()
-    this.paused.add(source)
-  }
-
-  /** Starts or stops holding traffic. Stopping resumes the paused sockets and sends the queued data in order. */
-  hold(isHeld: boolean): void {
-    this.isHeld = isHeld
-    if (isHeld) return
-    const waiting = this.waiting
-    this.waiting = []
-    this.waitingBytes = 0
-    for (const source of this.paused) source.resume()
-    this.paused.clear()
-    for (const send of waiting) send()
-  }
-}
+type Gates = Readonly<Record<Direction, Gate>>
 
 /** Starts a relay. Rejects if its port is unavailable. */
 export const openRelay = async (options: RelayOptions): Promise<TapRelay> => {
-  const gate = new Gate()
-  const { sockets } = gate
+  const gates: Gates = { inbound: new Gate('inbound'), outbound: new Gate('outbound') }
+  const sockets = new Set<Socket>()
+  const setFault = (fault: LinkFault | undefined): void => {
+    for (const gate of Object.values(gates)) gate.setFault(fault)
+  }
   const cut = (): void => {
     for (const socket of sockets) socket.destroy()
   }
@@ -84,24 +50,23 @@ export const openRelay = async (options: RelayOptions): Promise<TapRelay> => {
     return socket.on('close', () => sockets.delete(socket))
   }
   const server: Server = createServer({ allowHalfOpen: true, noDelay: true }, (caller) => {
-    dial(track(caller), options.target, options.retryMs ?? 0, (member) => relay(caller, track(member), gate, options))
+    dial(track(caller), options.target, options.retryMs ?? 0, (member) => relay(caller, track(member), gates, options))
   })
   server.listen(options.port, options.host)
   await once(server, 'listening')
   return {
     cut,
-    hold: (isHeld) => {
-      gate.hold(isHeld)
-    },
+    setFault,
     close: () => {
       server.close()
+      setFault(undefined)
       cut()
     },
   }
 }
 
 /** Records and forwards both directions between an incoming socket and the member. An error closes both sockets. */
-const relay = (caller: Socket, member: Socket, gate: Gate, { rewriteHandshake, open }: RelayOptions): void => {
+const relay = (caller: Socket, member: Socket, gates: Gates, { rewriteHandshake, open }: RelayOptions): void => {
   const end = (): void => {
     caller.destroy()
     member.destroy()
@@ -112,8 +77,8 @@ const relay = (caller: Socket, member: Socket, gate: Gate, { rewriteHandshake, o
     endpoint(caller.remoteAddress, caller.remotePort),
     endpoint(member.remoteAddress, member.remotePort),
   )
-  forward(caller, member, gate, recorderOf(recorded, 'dialler'), rewriteHandshake)
-  forward(member, caller, gate, recorderOf(recorded, 'listener'))
+  forward({ source: caller, destination: member }, gates.inbound, recorderOf(recorded, 'dialler'), rewriteHandshake)
+  forward({ source: member, destination: caller }, gates.outbound, recorderOf(recorded, 'listener'))
 }
 
 interface DirectionRecorder {
@@ -136,28 +101,28 @@ const recorderOf = (recorded: ConnectionRecorder, from: Side): DirectionRecorder
 
 /** Records one direction, including its close, and sends it through the gate. A full destination pauses the source. */
 const forward = (
-  source: Socket,
-  destination: Socket,
+  route: Route,
   gate: Gate,
   { recordData, recordClose }: DirectionRecorder,
   rewrite?: HandshakeRewriter,
 ): void => {
+  const { source, destination } = route
   const send = (bytes: Uint8Array): void => {
     recordData(bytes)
     const write = (): void => {
       if (!destination.write(bytes)) source.pause()
     }
-    gate.pass(write, bytes.length, source)
+    gate.pass(route, write, bytes.length)
   }
   destination.on('drain', () => source.resume())
   source.on('data', rewrite === undefined ? send : withRewrittenHandshake(rewrite, send))
   source.on('end', () => {
     recordClose()
-    gate.pass(() => destination.end())
+    gate.pass(route, () => destination.end())
   })
   source.on('close', () => {
     recordClose()
-    gate.pass(() => destination.destroySoon())
+    gate.pass(route, () => destination.destroySoon())
   })
   source.resume()
 }
