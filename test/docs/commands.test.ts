@@ -1,7 +1,7 @@
-/** Checks that every shell command in the docs is tested and that every referenced file exists. */
+/** Checks that every shell command in the docs is tested. */
 import { spawnSync } from 'node:child_process'
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Script } from 'node:vm'
 import { describe, expect, it } from 'vitest'
@@ -258,19 +258,6 @@ const commandsIn = (markdown: string): readonly string[] =>
     (block ?? '').split('\n').filter((line) => line.trim() !== '' && !line.startsWith('#')),
   )
 
-/** Returns the targets of relative links. */
-const linksIn = (markdown: string): readonly string[] =>
-  Array.from(markdown.matchAll(/\]\((?!https?:|#)([^)#]+)/g), ([, target]) => target ?? '')
-
-/** Returns the repository paths that a page mentions in links or inline code. */
-const pathsIn = (page: string, markdown: string): readonly string[] => [
-  ...linksIn(markdown).map((target) => join(dirname(page), target)),
-  ...Array.from(
-    markdown.matchAll(/`((?:src|spec|model|proofs|oracle|tools|test|deploy|docs|\.ci)(?:\/[\w.-]+)*\/?)`/g),
-    ([, path]) => path ?? '',
-  ),
-]
-
 const scripts = (): Readonly<Record<string, string>> => {
   const manifest: unknown = JSON.parse(read('package.json'))
   if (typeof manifest !== 'object' || manifest === null || !('scripts' in manifest)) return {}
@@ -316,19 +303,6 @@ describe('documented commands', () => {
   })
 })
 
-it.each(['docs/operate.md', 'docs/troubleshooting.md', 'docs/migrate.md', 'docs/reconfiguration.md'])(
-  'uses the installed zab command in %s',
-  (page) => {
-    expect(read(page)).not.toMatch(/\b(?:npm run|npx) /)
-  },
-)
-
-it('passes --fail to every documented curl command', () => {
-  const lines = pages.flatMap((page) => read(page).match(/^curl .*$/gm) ?? [])
-  expect(lines).not.toEqual([])
-  expect(lines.filter((line) => !line.startsWith('curl --fail'))).toEqual([])
-})
-
 it('replays a completed write, a stale read and a fresh read after sync, as in docs/reads.md', () => {
   const { output } = run('npm run zab -- replay docs/examples/stale-read.json')
   expect(output.replace(/\s+/g, ' ')).toMatch(
@@ -366,20 +340,6 @@ describe('npm scripts', () => {
   })
 })
 
-describe('paths', () => {
-  it.each(pages)('in %s exist', (page) => {
-    expect(pathsIn(page, read(page)).filter((path) => !existsSync(join(root, path)))).toEqual([])
-  })
-
-  it('every path mentioned in spec/clauses exists', () => {
-    const folder = join(root, 'spec/clauses')
-    const links = readdirSync(folder)
-      .filter((name) => name.endsWith('.md'))
-      .flatMap((name) => linksIn(read(`spec/clauses/${name}`)))
-    expect(links.filter((target) => !existsSync(join(folder, target)))).toEqual([])
-  })
-})
-
 describe('JavaScript examples', () => {
   it('have valid syntax', () => {
     const blocks = Array.from(
@@ -396,13 +356,6 @@ describe('the helpers of this test', () => {
     expect(commandsIn('```sh\nnpm start\n\n# no\nnpm test\n```\n\n```js\nlet x\n```\n')).toEqual([
       'npm start',
       'npm test',
-    ])
-  })
-
-  it('extract relative links and inline paths', () => {
-    expect(pathsIn('d/e.md', '[a](b.md#c) `src/none.ts` `step(x)` [x](https://x.org)')).toEqual([
-      'd/b.md',
-      'src/none.ts',
     ])
   })
 

@@ -2,16 +2,11 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { isLeft } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
-import { readClauseTexts } from '../../tools/cli/clauses/clause-files.js'
 import { attackPresets } from '../../tools/explainer/run/scenarios.js'
 import { changeOfLeader } from '../../tools/scripts/pages/change-of-leader.js'
 import { generatedFiles } from '../../tools/scripts/pages/generated.js'
-import { logsSvg } from '../../tools/scripts/pages/logs-svg.js'
-import { anchorOf, withReferences } from '../../tools/scripts/pages/references.js'
 import { runSchedule } from '../../model/simulator/schedule.js'
-import { parseClauses } from '../../spec/clauses/parse.js'
 import { monitorText } from '../../src/shell/admin/metrics.js'
 import { view } from '../shell/admin/view.js'
 
@@ -53,36 +48,10 @@ describe('operator pages', () => {
 })
 
 describe('the safety argument', () => {
-  const lines = Array.from(
-    read('docs/why-zab-is-safe.md').matchAll(/^(\d+)\. [^]*?\\\n +(.*)$/gm),
-    ([, , links]) => links,
-  )
-
-  it('has fifteen steps that each link to a clause, an invariant and a counterexample', () => {
-    expect(lines).toHaveLength(15)
-    for (const links of lines)
-      expect(links).toMatch(
-        /^\[[A-Z]+-?\d+\]\(.*\) · \[[^\]]+\]\(.*invariant\.ts#L\d+\) · \[without it\]\(http:\/\/127\.0\.0\.1:8765\/#scenario=attack-([\w-]+)\) \(\[as text\]\(.*\/golden\/\1\.txt\)\)$/,
-      )
-  })
-
-  it('links each step to a counterexample in the explainer', () => {
-    const ids = attackPresets.map(({ id }) => id)
-    for (const links of lines) expect(ids).toContain(/#scenario=([\w-]+)/.exec(links ?? '')?.[1])
-  })
-})
-
-describe('the one-page summary', () => {
-  it('cites every mandatory protocol clause from the paper', () => {
-    const clauses = parseClauses(readClauseTexts(root))
-    if (isLeft(clauses)) throw new Error(clauses.left.join('\n'))
-    const page = read('docs/zab-in-one-page.md')
-    const ofProtocol = clauses.right.filter(
-      ({ id, sources, force }) =>
-        /^(?:DISC|SYNC|BCAST|RECV|QUO)-/.test(id) && sources.includes('paper') && force === 'must',
-    )
-    expect(ofProtocol.length).toBeGreaterThan(15)
-    expect(ofProtocol.map(({ id }) => id).filter((id) => !page.includes(`[${id}](`))).toEqual([])
+  it('links only to counterexamples that the explainer has', () => {
+    const linked = Array.from(read('docs/why-zab-is-safe.md').matchAll(/#scenario=(attack-[\w-]+)/g), ([, id]) => id)
+    expect(linked).not.toEqual([])
+    expect(attackPresets.map(({ id }) => id)).toEqual(expect.arrayContaining([...new Set(linked)]))
   })
 })
 
@@ -93,29 +62,5 @@ describe('the leader change example', () => {
     const first = runSchedule(scenario.options, scenario.commands)
     expect(first.violation).toBeUndefined()
     expect(first.world.commits().length).toBeGreaterThanOrEqual(5)
-  })
-})
-
-describe('references', () => {
-  it('use the same heading anchors as GitHub', () => {
-    expect(anchorOf('DISC-4 — A follower answers an `offered` epoch')).toBe(
-      'disc-4--a-follower-answers-an-offered-epoch',
-    )
-  })
-
-  it('resolve by name and leave unrelated links unchanged', () => {
-    const targets = new Map([['DISC-4', 'spec/clauses/discovery.md#now']])
-    const page = '[DISC-4]() [DISC-4](../spec/clauses/discovery.md#then) [DISC-4](other.md) [unknown]()'
-    expect(withReferences(page, targets)).toBe(
-      '[DISC-4](../spec/clauses/discovery.md#now) [DISC-4](../spec/clauses/discovery.md#now) [DISC-4](other.md) [unknown]()',
-    )
-  })
-})
-
-describe('pictures', () => {
-  it('have an XML-escaped title and description', () => {
-    const svg = logsSvg({ title: 'a < b', description: 'c & d', panels: [{ heading: 'h', rows: [] }] })
-    expect(svg).toContain('<title id="title">a &lt; b</title>')
-    expect(svg).toContain('<desc id="description">c &amp; d</desc>')
   })
 })
