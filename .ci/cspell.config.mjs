@@ -41,8 +41,6 @@ export default {
     'tools/scripts/*',
   ],
   ignorePaths: ['node_modules', '.lake', '/dist', '/data', '/.git', '/.ci/cspell.config.mjs'],
-  // The changelog quotes former names in code spans. Its prose is checked.
-  overrides: [{ filename: '**/CHANGELOG.md', ignoreRegExpList: ['/`[^`\\n]+`/g'] }],
   enableGlobDot: true,
   loadDefaultConfiguration: false,
   unknownWords: 'report-flagged',

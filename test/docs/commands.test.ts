@@ -33,7 +33,6 @@ const pages = [
   'docs/compatibility.md',
   'docs/client.md',
   'docs/benchmarks.md',
-  'docs/cost.md',
   'docs/install.md',
   'docs/instrument.md',
   'docs/findings/README.md',

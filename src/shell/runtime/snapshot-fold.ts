@@ -5,8 +5,8 @@ import { type DatabaseBuilder, databaseFold, type SnapshotFold } from '../../ser
 
 /**
  * Builds a database like `databaseFold`, and meanwhile collects the young generation on one thread. Every znode
- * survives these collections, and copying them on several threads costs more CPU time (docs/cost.md). After an
- * abandoned load, the setting stays in effect until the next load finishes, which only affects the length of pauses.
+ * survives these collections, and copying them on several threads costs more CPU time. After an abandoned load,
+ * the setting stays in effect until the next load finishes, which only affects the length of pauses.
  */
 export const snapshotFold: SnapshotFold<Database, DatabaseBuilder> = {
   ...databaseFold,

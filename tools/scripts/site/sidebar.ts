@@ -28,7 +28,7 @@ export const sidebar: DefaultTheme.SidebarItem[] = Object.entries({
   Operate: docs('install', 'client', 'operate', 'monitoring', 'reconfiguration', 'troubleshooting', 'migrate'),
   Reference: [
     ...['spec/clauses', 'src/core', 'proofs'].map(folder),
-    ...docs('glossary', 'configuration', 'compatibility', 'limits', 'data-directory', 'benchmarks', 'cost'),
+    ...docs('glossary', 'configuration', 'compatibility', 'limits', 'data-directory', 'benchmarks'),
     ...['SECURITY.md', 'CONTRIBUTING.md', 'CHANGELOG.md'].map(page),
   ],
 }).map(([text, items]) => ({ text, items }))
