@@ -1,6 +1,6 @@
 /**
  * The abstract syntax of many-sorted first-order logic. evaluate.ts evaluates formulas in finite structures. smt-lib.ts
- * and tla.ts print them for solvers and model checkers.
+ * prints them for solvers.
  *
  * A *sort* is a type, such as `node` or `epoch`. Passing a term of the wrong sort is a TypeScript compile error.
  */

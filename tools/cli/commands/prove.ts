@@ -10,8 +10,9 @@ import type { AddCommand } from '../command.js'
 import { integerBetween, withExample } from '../command.js'
 import type { Flags } from '../prove/flags.js'
 
-const SOLVER_OPTIONS =
-  'only conjunct engine seed seeds timeout full crossCheck unconfirmed smtlib tla record root'.split(' ')
+const SOLVER_OPTIONS = 'only conjunct engine seed seeds timeout full crossCheck unconfirmed smtlib record root'.split(
+  ' ',
+)
 
 /** Registers `zab prove`. */
 export const addProve: AddCommand = (program, finish) => {
@@ -34,7 +35,6 @@ export const addProve: AddCommand = (program, finish) => {
     )
     .option('--unconfirmed <obligation...>', 'allow --cross-check to leave these obligations unconfirmed')
     .option('--smtlib <directory>', 'export the obligations as SMT-LIB files instead of proving them')
-    .option('--tla', 'print the abstract system as TLA+ and exit')
     .option('--record', 'recompute and save the hypotheses that each obligation needs')
     .option('--root <directory>', 'project checkout that --record writes to', '.')
     .option('--json', 'print one JSON object per seed')

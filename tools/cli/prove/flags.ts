@@ -16,6 +16,5 @@ export interface Flags {
   readonly root: string
   readonly smtlib?: string
   readonly lean?: true
-  readonly tla?: true
   readonly json?: true
 }

@@ -40,8 +40,6 @@ import { countDown } from '../progress-line.js'
 import { nativeCvc5 } from '../../../proofs/solvers/native-engine.js'
 import { crossCheck, renderCrossCheck } from '../../../proofs/solvers/cross-check.js'
 import { findCore } from '../../../proofs/solvers/record.js'
-import { showModule } from '../../../spec/logic/tla.js'
-import { smallInstance } from '../../../spec/small-instance.js'
 import type { CrossCheckResult } from '../../../proofs/solvers/cross-check.js'
 import { proveWithLean } from './lean.js'
 
@@ -52,7 +50,6 @@ const CROSS_CHECK_MS = 20_000
 
 /** Runs `zab prove` on the complete list of obligations and returns the exit code. */
 export const prove = async (flags: Flags, all = obligationsOf(zab, invariant, properties, cuts)): Promise<number> => {
-  if (flags.tla === true) return printModule()
   // The audit checks that the obligations together form a complete induction proof.
   const gaps = audit(zab, invariant, all)
   if (gaps.length > 0) return reportGaps(gaps, flags)
@@ -203,10 +200,5 @@ const exportSmtLib = (directory: string, obligations: readonly Obligation[], cor
     writeFileSync(path.join(directory, smtFileName(obligation)), smtFile(zab, obligation, hypotheses))
   }
   process.stdout.write(`wrote ${obligations.length} files to ${directory}\n`)
-  return EXIT.held
-}
-
-const printModule = (): number => {
-  process.stdout.write(showModule(zab, properties, invariant, smallInstance))
   return EXIT.held
 }
