@@ -74,7 +74,7 @@ export const nonessentialGuards: Readonly<Record<string, string>> = {
     'A proposal that a server acknowledges after a later promise was already in its log, and so in its report. ' +
     'The server could therefore have acknowledged it just before the promise. ' +
     'Without this guard, choosable and K3a must also cover proposals that a member has logged in an adopted epoch. ' +
-    'With that change, Z3 and cvc5 discharge all obligations.',
+    'With that change, the invariant is inductive again.',
 }
 
 const server = variable('server', 'node')

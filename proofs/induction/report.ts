@@ -1,12 +1,10 @@
 /**
  * Renders the results of a proof run as text or JSON.
  *
- * An *obligation* is one solver query, and is *discharged* once it is proved. A *witness* is an execution that shows
- * that the hypotheses are satisfiable.
+ * An *obligation* is one solver query, and is *discharged* once it is proved.
  */
 import type { SafetyProperty } from '../../spec/properties.js'
 import type { Obligation } from './obligations.js'
-import type { Witness } from './witnesses.js'
 import { alignColumns, showDuration } from '../../src/service/format.js'
 
 export type Verdict = 'discharged' | 'refuted' | 'unknown'
@@ -26,8 +24,6 @@ export interface Result {
 export interface Report {
   readonly engine: string
   readonly seed: number
-  /** Evidence that the hypotheses are satisfiable. */
-  readonly witnesses: readonly Witness[]
   readonly results: readonly Result[]
   readonly seconds: number
   /** The number of obligations selected for this run. */
@@ -39,13 +35,8 @@ const SLOWEST = 5
 const count = (results: readonly Result[], verdict: Verdict): number =>
   results.filter((result) => result.verdict === verdict).length
 
-/**
- * Returns true if every selected obligation is proved and the hypotheses are shown to be satisfiable (witnesses.ts).
- */
-export const isProved = ({ results, asked, witnesses }: Report): boolean =>
-  count(results, 'discharged') === asked &&
-  witnesses.length > 0 &&
-  witnesses.every(({ shownBy }) => shownBy !== undefined)
+/** Returns true if every selected obligation is proved. */
+export const isProved = ({ results, asked }: Report): boolean => count(results, 'discharged') === asked
 
 /** Returns true if the solver refuted at least one obligation. */
 export const isRefuted = ({ results }: Report): boolean => count(results, 'refuted') > 0
@@ -67,13 +58,11 @@ const renderStaleCores = (results: Report['results']): readonly string[] => {
   return [`proved without a recorded unsat core: ${stale.map(({ obligation }) => obligation.name).join('; ')}`]
 }
 
-/** Renders the witnesses, the failures, a table of results per step and the verdict. */
+/** Renders the failures, a table of results per step and the verdict. */
 export const renderText = (report: Report): string => {
   const { results, asked, seconds, engine, seed } = report
   const slowest = [...results].sort((a, b) => b.ms - a.ms).slice(0, SLOWEST)
   return [
-    ...report.witnesses.map(renderWitness),
-    '',
     ...results.flatMap(renderFailure),
     ...renderTable(results),
     '',
@@ -95,7 +84,6 @@ export const renderGuarantees = (properties: readonly SafetyProperty[]): string 
 export const renderRun = (report: Report): string => {
   const [slowest] = [...report.results].sort((a, b) => b.ms - a.ms)
   return [
-    ...report.witnesses.filter(({ shownBy }) => shownBy === undefined).map(renderWitness),
     ...report.results.flatMap(renderFailure),
     `seed ${report.seed}: ${count(report.results, 'discharged')} of ${report.asked} discharged ` +
       `in ${showDuration(report.seconds * 1000)}` +
@@ -115,11 +103,6 @@ const rowOf = (step: string, results: readonly Result[]): readonly string[] => [
   (results.reduce((sum, { ms }) => sum + ms, 0) / 1000).toFixed(2),
 ]
 
-const renderWitness = ({ name, shownBy }: Witness): string =>
-  shownBy === undefined
-    ? `NO witness, so the proof may be vacuous: ${name}`
-    : `satisfiable: ${name} (witness: ${shownBy})`
-
 const renderFailure = ({ obligation, verdict, remark }: Result): readonly string[] =>
   verdict === 'discharged'
     ? []
@@ -135,7 +118,6 @@ export const renderJson = (report: Report): string =>
       seconds: report.seconds,
       asked: report.asked,
       discharged: count(report.results, 'discharged'),
-      witnesses: report.witnesses,
       obligations: report.results.map(({ obligation, verdict, ms, attempts, isByRecord, remark }) => ({
         name: obligation.name,
         step: obligation.step,

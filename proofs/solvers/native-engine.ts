@@ -1,51 +1,18 @@
-/** Runs a solver from PATH in one process per check. Z3 runs the proof and cvc5 runs the cross-check. */
+/** Runs Z3 from PATH in one process per check. */
 import type { ChildProcess } from 'node:child_process'
 import { spawn, spawnSync } from 'node:child_process'
 import type { SolverResponse, Check, Engine, SolverVerdict } from './engine.js'
 import { GRACE_MS } from './engine.js'
 
-interface Solver {
-  readonly command: string
-  readonly name: string
-  readonly options: (check: Check) => readonly string[]
-}
-
-const z3: Solver = {
-  command: 'z3',
-  name: 'Z3',
-  options: ({ seed, timeoutMs }) => ['-in', `-t:${timeoutMs}`, `smt.random_seed=${seed}`, `sat.random_seed=${seed}`],
-}
-
-/** `--full-saturate-quant` falls back to enumerative instantiation, which is refutation-complete for this fragment. */
-const cvc5: Solver = {
-  command: 'cvc5',
-  name: 'cvc5',
-  options: ({ seed, timeoutMs }) => [
-    '--lang=smt2',
-    '--full-saturate-quant',
-    '--produce-unsat-assumptions',
-    `--seed=${seed}`,
-    `--tlimit-per=${timeoutMs}`,
-  ],
-}
-
-/** Returns the solver's version, or undefined if the solver is not on PATH. */
-const versionOf = ({ command }: Solver): string | undefined => {
-  const { status, stdout } = spawnSync(command, ['--version'], { encoding: 'utf8', timeout: GRACE_MS })
+/** Returns Z3's version, or undefined if z3 is not on PATH. */
+const findVersion = (): string | undefined => {
+  const { status, stdout } = spawnSync('z3', ['--version'], { encoding: 'utf8', timeout: GRACE_MS })
   return status === 0 ? /(?<!\d)\d+\.\d+(\.\d+)*/.exec(stdout)?.[0] : undefined
 }
 
-/** Returns an engine that runs a bounded number of z3 processes, or undefined if z3 is not on PATH. */
-export const nativeZ3 = (processes: number): Engine | undefined => engineOf(z3, processes, GRACE_MS)
-/** Returns an engine that runs a bounded number of cvc5 processes, or undefined if cvc5 is not on PATH. */
-export const nativeCvc5 = (processes: number, graceMs = GRACE_MS): Engine | undefined =>
-  engineOf(cvc5, processes, graceMs)
-
-/**
- * Returns an engine that queues checks and runs at most `processes` at once, or undefined if the solver is not on PATH.
- */
-const engineOf = (solver: Solver, processes: number, graceMs: number): Engine | undefined => {
-  const version = versionOf(solver)
+/** Returns an engine that queues checks and runs at most `processes` at once, or undefined if z3 is not on PATH. */
+export const nativeZ3 = (processes: number, graceMs = GRACE_MS): Engine | undefined => {
+  const version = findVersion()
   if (version === undefined) return undefined
   const children = new Set<ChildProcess>()
   const queue: (() => void)[] = []
@@ -58,11 +25,11 @@ const engineOf = (solver: Solver, processes: number, graceMs: number): Engine | 
     }
   }
   return {
-    name: `${solver.name} ${version} (${solver.command} on PATH, ${processes} in parallel)`,
+    name: `Z3 ${version} (z3 on PATH, ${processes} in parallel)`,
     check: (check) =>
       new Promise((resolve) => {
         queue.push(() => {
-          const { child, response } = runSolver(solver, check, graceMs)
+          const { child, response } = runSolver(check, graceMs)
           children.add(child)
           void response.then((given) => {
             children.delete(child)
@@ -80,12 +47,11 @@ const engineOf = (solver: Solver, processes: number, graceMs: number): Engine | 
 
 /** Starts a solver process for one check. Kills it if it overruns its own timeout by `graceMs`. */
 const runSolver = (
-  solver: Solver,
   check: Check,
   graceMs: number,
 ): { readonly child: ChildProcess; readonly response: Promise<SolverResponse> } => {
   const startMs = performance.now()
-  const child = spawn(solver.command, solver.options(check), { stdio: ['pipe', 'pipe', 'ignore'] })
+  const child = spawn('z3', optionsOf(check), { stdio: ['pipe', 'pipe', 'ignore'] })
   const response = new Promise<SolverResponse>((resolve) => {
     let output = ''
     const guard = setTimeout(() => {
@@ -109,6 +75,13 @@ const runSolver = (
   })
   return { child, response }
 }
+
+const optionsOf = ({ seed, timeoutMs }: Check): readonly string[] => [
+  '-in',
+  `-t:${timeoutMs}`,
+  `smt.random_seed=${seed}`,
+  `sat.random_seed=${seed}`,
+]
 
 /** Returns the SMT-LIB script for a check. With assumptions, the script also requests the unsat core. */
 const scriptOf = ({ text, assumptions }: Check): string =>

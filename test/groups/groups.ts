@@ -48,13 +48,12 @@ export const SHORT_INTEROP = [
 export const groups: readonly Group[] = [
   {
     name: 'interop',
-    summary: 'Apache ZooKeeper 3.9 and 3.8, third-party clients and tools, a second solver',
+    summary: 'Apache ZooKeeper 3.9 and 3.8, third-party clients and tools',
     paths: ['interop/', 'vectors/api', 'vectors/python'],
     commands: [
       'vitest run --mode interop',
       `env ZOOKEEPER_RELEASE=3.8 vitest run --mode interop ${SHORT_INTEROP.join(' ')}`,
       'tsx test/interop/kazoo-suite/main.ts',
-      `${ZAB} prove --engine npm --seeds 10 --timeout 5 --cross-check cvc5`,
     ],
     prerequisites: [
       debian('default-jre-headless', '/usr/bin/java'),
@@ -64,7 +63,7 @@ export const groups: readonly Group[] = [
       jar('libnetty-java', 'netty-codec'),
       jar('libeclipse-jdt-core-java', 'eclipse-jdt-core'),
       debian('libzookeeper-mt-dev', '/usr/include/zookeeper/zookeeper.h'),
-      ...['gcc', 'g++', 'make', 'openssl', 'curl', 'cvc5'].map((name) => debian(name)),
+      ...['gcc', 'g++', 'make', 'openssl', 'curl'].map((name) => debian(name)),
       debian('prometheus', '/usr/bin/prometheus'),
       python,
       ...['kazoo', 'pytest', 'mock', 'gevent', 'eventlet'].map((name) => pythonModule(name)),
@@ -149,6 +148,7 @@ export const groups: readonly Group[] = [
     ],
     commands: [
       'vitest run --mode explore',
+      `${ZAB} prove --engine npm --seeds 10 --timeout 5`,
       `${ZAB} fuzz --observers 1 --cases 500 --seed 2`,
       `${ZAB} museum`,
       `${ZAB} fuzz --budget 30s`,

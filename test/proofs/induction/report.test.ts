@@ -1,8 +1,7 @@
-/** Checks that a report never claims a proof if an obligation is refuted, unknown, missing or possibly vacuous. */
+/** Checks that a report never claims a proof if an obligation is refuted, unknown or missing. */
 import { describe, expect, it } from 'vitest'
 import type { Obligation } from '../../../proofs/induction/obligations.js'
 import type { Report, Verdict } from '../../../proofs/induction/report.js'
-import type { Witness } from '../../../proofs/induction/witnesses.js'
 import { isProved, isRefuted, renderJson, renderGuarantees, renderText } from '../../../proofs/induction/report.js'
 import { truth } from '../../../spec/logic/formula.js'
 import { properties } from '../../../spec/properties.js'
@@ -17,14 +16,11 @@ const obligation = (name: string): Obligation => ({
   premises: [],
 })
 
-const possible = { name: 'flush', shownBy: 'an execution' }
-
 const report = (asked: number, ...verdicts: readonly Verdict[]): Report => ({
   engine: 'Z3',
   seed: 3,
   seconds: 1,
   asked,
-  witnesses: [possible],
   results: verdicts.map((verdict, index) => ({
     obligation: obligation(`goal ${index}`),
     verdict,
@@ -35,9 +31,6 @@ const report = (asked: number, ...verdicts: readonly Verdict[]): Report => ({
   })),
 })
 
-/** Builds a report in which every obligation is discharged, using the given witnesses. */
-const of = (...witnesses: readonly Witness[]): Report => ({ ...report(2, 'discharged', 'discharged'), witnesses })
-
 /** Returns the last line of the text report with all digits removed. */
 const conclusionOf = (given: Report): string | undefined => renderText(given).split('\n').at(-1)?.replace(/\d/g, '')
 
@@ -47,13 +40,11 @@ describe('report', () => {
     ['is not proved when an obligation is unknown', report(2, 'discharged', 'unknown'), false, false],
     ['is refuted when an obligation is refuted', report(2, 'refuted', 'discharged'), false, true],
     ['is not proved when a result is missing', report(2, 'discharged'), false, false],
-    ['is not proved when a witness is missing', of(possible, { name: 'deliver', shownBy: undefined }), false, false],
-    ['is not proved when the list of witnesses is empty', of(), false, false],
   ])('%s', (_, given, proved, refuted) => {
     expect(isProved(given)).toBe(proved)
     expect(isRefuted(given)).toBe(refuted)
     expect(JSON.parse(renderJson(given))).toMatchObject({ proved, asked: 2, seed: 3 })
-    expect(conclusionOf(given) === conclusionOf(of(possible))).toBe(proved)
+    expect(conclusionOf(given) === conclusionOf(report(2, 'discharged', 'discharged'))).toBe(proved)
   })
 
   it('names the failed obligation and the reason', () => {

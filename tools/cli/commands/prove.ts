@@ -10,9 +10,7 @@ import type { AddCommand } from '../command.js'
 import { integerBetween, withExample } from '../command.js'
 import type { Flags } from '../prove/flags.js'
 
-const SOLVER_OPTIONS = 'only conjunct engine seed seeds timeout full crossCheck unconfirmed smtlib record root'.split(
-  ' ',
-)
+const SOLVER_OPTIONS = 'only conjunct engine seed seeds timeout full smtlib record root'.split(' ')
 
 /** Registers `zab prove`. */
 export const addProve: AddCommand = (program, finish) => {
@@ -30,10 +28,6 @@ export const addProve: AddCommand = (program, finish) => {
     .option('--seeds <number>', 'repeat the proof with this many consecutive seeds', integerBetween(1, 1000), 1)
     .option('--timeout <seconds>', 'time limit per solver call', integerBetween(1, 3600), 20)
     .option('--full', 'use all hypotheses, not just those saved by --record')
-    .addOption(
-      new Option('--cross-check <solver>', 'confirm the proof with a second solver from PATH').choices(['cvc5']),
-    )
-    .option('--unconfirmed <obligation...>', 'allow --cross-check to leave these obligations unconfirmed')
     .option('--smtlib <directory>', 'export the obligations as SMT-LIB files instead of proving them')
     .option('--record', 'recompute and save the hypotheses that each obligation needs')
     .option('--root <directory>', 'project checkout that --record writes to', '.')

@@ -10,8 +10,6 @@ export interface Flags {
   readonly seeds: number
   readonly timeout: number
   readonly full?: true
-  readonly crossCheck?: 'cvc5'
-  readonly unconfirmed?: readonly string[]
   readonly record?: true
   readonly root: string
   readonly smtlib?: string

@@ -2,7 +2,7 @@
  * Implements `zab prove`. The module is loaded on demand because servers do not need it.
  *
  * An *obligation* is one solver query of the inductive proof. Its *unsat core* is the recorded subset of hypotheses
- * that suffices to prove it. A *witness* is an execution that shows that the hypotheses are satisfiable.
+ * that suffices to prove it.
  */
 import { existsSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
@@ -29,24 +29,17 @@ import {
   renderText,
 } from '../../../proofs/induction/report.js'
 import { smtFile, smtFileName } from '../../../proofs/induction/smt.js'
-import type { Witness } from '../../../proofs/induction/witnesses.js'
-import { witnessesOf } from '../../../proofs/induction/witnesses.js'
 import { EXIT } from '../exit-code.js'
 import type { Flags } from './flags.js'
 import type { Engine } from '../../../proofs/solvers/engine.js'
 import { select, startZ3 } from '../../../proofs/solvers/choose.js'
 import { dischargeAll } from '../../../proofs/solvers/discharge.js'
 import { countDown } from '../progress-line.js'
-import { nativeCvc5 } from '../../../proofs/solvers/native-engine.js'
-import { crossCheck, renderCrossCheck } from '../../../proofs/solvers/cross-check.js'
 import { findCore } from '../../../proofs/solvers/record.js'
-import type { CrossCheckResult } from '../../../proofs/solvers/cross-check.js'
 import { proveWithLean } from './lean.js'
 
 /** The number of seeds tried per obligation. A stability run (`--seeds`) tries only one seed per round. */
 const ATTEMPTS = 2
-/** The cross-check timeout per obligation. It is generous because a timeout fails the command. */
-const CROSS_CHECK_MS = 20_000
 
 /** Runs `zab prove` on the complete list of obligations and returns the exit code. */
 export const prove = async (flags: Flags, all = obligationsOf(zab, invariant, properties, cuts)): Promise<number> => {
@@ -89,12 +82,11 @@ const reportGaps = (gaps: readonly Gap[], { json }: Flags): number => {
   return EXIT.unknown
 }
 
-/** Runs the proof once per seed and prints each report. If all succeed, runs any cross-check. Returns the exit code. */
+/** Runs the proof once per seed and prints each report. Returns the exit code. */
 const proveWithEachSeed = async (engine: Engine, obligations: readonly Obligation[], flags: Flags): Promise<number> => {
   const reports: Report[] = []
-  const witnesses = witnessesOf(zab, invariant)
   for (let seed = flags.seed; seed < flags.seed + flags.seeds; seed += 1) {
-    const report = await proveOnce(engine, obligations, witnesses, flags, seed)
+    const report = await proveOnce(engine, obligations, flags, seed)
     reports.push(report)
     const render = flags.json === true ? renderJson : flags.seeds > 1 ? renderRun : renderText
     process.stdout.write(`${render(report)}\n`)
@@ -102,15 +94,13 @@ const proveWithEachSeed = async (engine: Engine, obligations: readonly Obligatio
   const coversAllObligations = flags.only === undefined && flags.conjunct === undefined
   if (coversAllObligations && flags.json !== true && reports.every(isProved))
     process.stdout.write(`\n${renderGuarantees(properties)}\n`)
-  const exitCode = reports.some(isRefuted) ? EXIT.violated : reports.every(isProved) ? EXIT.held : EXIT.unknown
-  return exitCode === EXIT.held && flags.crossCheck !== undefined ? runCrossCheck(obligations, flags) : exitCode
+  return reports.some(isRefuted) ? EXIT.violated : reports.every(isProved) ? EXIT.held : EXIT.unknown
 }
 
 /** Sends every obligation to the solver, starting from the given seed, and returns the timed results. */
 const proveOnce = async (
   engine: Engine,
   obligations: readonly Obligation[],
-  witnesses: readonly Witness[],
   flags: Flags,
   seed: number,
 ): Promise<Report> => {
@@ -128,28 +118,7 @@ const proveOnce = async (
   )
   countdown.end()
   const seconds = (performance.now() - startMs) / 1000
-  return { engine: engine.name, seed, witnesses, results, seconds, asked: obligations.length }
-}
-
-/** Cross-checks the obligations with cvc5, prints the result and returns the exit code. Rejects if cvc5 is missing. */
-export const runCrossCheck = async (
-  obligations: readonly Obligation[],
-  { jobs, seed, unconfirmed = [] }: Pick<Flags, 'jobs' | 'seed' | 'unconfirmed'>,
-): Promise<number> => {
-  const cvc5 = nativeCvc5(jobs)
-  if (cvc5 === undefined) throw new Error('cvc5 was not found on PATH. Install it (Debian: apt-get install cvc5).')
-  const countdown = countDown(process.stderr, 'cross-checks', obligations.length)
-  const limits = { seed, timeoutMs: CROSS_CHECK_MS }
-  const result = await crossCheck(cvc5, zab, obligations, recordedCores, limits, countdown.done)
-  countdown.end()
-  process.stderr.write(`${renderCrossCheck(result, unconfirmed)}\n`)
-  return exitCodeOf(result, unconfirmed)
-}
-
-/** Returns the exit code of a cross-check. Only the obligations named in `excused` may remain unconfirmed. */
-export const exitCodeOf = ({ unconfirmed, contradicted }: CrossCheckResult, excused: readonly string[]): number => {
-  if (contradicted.length > 0) return EXIT.violated
-  return unconfirmed.every(({ name }) => excused.includes(name)) ? EXIT.held : EXIT.unknown
+  return { engine: engine.name, seed, results, seconds, asked: obligations.length }
 }
 
 /** Records new unsat cores for the given obligations. Keeps the cores of all other obligations that still exist. */

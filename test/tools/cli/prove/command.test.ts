@@ -26,8 +26,8 @@ describe('zab prove', () => {
 
   it('proves the selected obligations and reports the solver and seed', () => {
     const { status, stdout } = prove('--only', 'flush', '--engine', 'npm', '--jobs', '1', '--seed', '1')
-    const [witnesses] = stdout.split('\n\n')
-    expect(witnesses).toContain('flush')
+    const [table] = stdout.split('\n\n')
+    expect(table).toContain('flush')
     expect(lastLine(stdout)).toMatch(/Z3.*z3-solver/)
     const [discharged, asked, ...rest] = numbersIn(lastLine(stdout))
     expect({ discharged, seed: rest.at(-1) }).toEqual({ discharged: asked, seed: 1 })

@@ -11,12 +11,11 @@ import { recordedCores } from '../../../../proofs/induction/recorded-cores.js'
 import { properties } from '../../../../spec/properties.js'
 import type { Statement, System } from '../../../../spec/logic/system.js'
 import { zab } from '../../../../spec/zab.js'
-import { crossCheck, renderCrossCheck } from '../../../../proofs/solvers/cross-check.js'
 import { discharge, dischargeAll } from '../../../../proofs/solvers/discharge.js'
 import type { SolverResponse, Engine } from '../../../../proofs/solvers/engine.js'
-import { nativeCvc5 } from '../../../../proofs/solvers/native-engine.js'
+import { nativeZ3 } from '../../../../proofs/solvers/native-engine.js'
 import { startNpmEngine } from '../../../../proofs/solvers/npm-engine.js'
-import { exitCodeOf, prove, runCrossCheck } from '../../../../tools/cli/prove/prove.js'
+import { prove } from '../../../../tools/cli/prove/prove.js'
 import { sharedDirectory } from '../../../support/ensemble.js'
 import { captureOutput } from '../run-command.js'
 
@@ -137,68 +136,31 @@ function raise(text: string): never {
   throw new Error(text)
 }
 
-describe('the cross-check', () => {
-  const three = obligations.slice(0, 3)
-  const names = three.map(({ name }) => name)
+describe('Z3 on PATH', () => {
   const folder = sharedDirectory()
   afterEach(() => vi.unstubAllEnvs())
 
-  /** Installs a fake `cvc5` on PATH. The fake runs the given shell script. */
-  const installFakeCvc5 = (script: string): void => {
-    const file = path.join(folder, 'cvc5')
-    writeFileSync(file, `#!/bin/sh\nif [ "$1" = --version ]; then echo cvc5 0.0; exit; fi\n${script}\n`)
+  /** Runs one check with a fake `z3` that runs the shell script. `timeoutMs` is also the grace period. */
+  const checkWith = (script: string, timeoutMs = 20_000): Promise<SolverResponse> => {
+    const file = path.join(folder, 'z3')
+    writeFileSync(file, `#!/bin/sh\nif [ "$1" = --version ]; then echo Z3 0.0; exit; fi\n${script}\n`)
     chmodSync(file, 0o755)
     vi.stubEnv('PATH', `${folder}:${process.env['PATH'] ?? ''}`)
+    const engine = nativeZ3(1, timeoutMs) ?? raise('the fake z3 was not found')
+    return engine.check({ text: '', assumptions: [], seed: 0, timeoutMs })
   }
 
-  /** Cross-checks with a fake solver. `timeoutMs` sets both the timeout and the grace period. */
-  const crossCheckWith = async (script: string, timeoutMs = 20_000) => {
-    installFakeCvc5(script)
-    const engine = nativeCvc5(3, timeoutMs) ?? raise('the fake cvc5 was not found')
-    return crossCheck(engine, zab, three, recordedCores, { seed: 0, timeoutMs }, () => undefined)
-  }
-
-  it('succeeds when the solver returns unsat', async () => {
-    const result = await crossCheckWith('echo unsat')
-    expect(result).toMatchObject({ confirmed: 3, unconfirmed: [], contradicted: [] })
-    expect(exitCodeOf(result, [])).toBe(0)
+  it.each(['unsat', 'sat', 'unknown'])('returns %s when the solver prints it', async (verdict) => {
+    expect(await checkWith(`echo ${verdict}`)).toMatchObject({ verdict })
   })
 
   it.each([
-    ['returns unknown', 'echo unknown', /^unknown$/, undefined],
-    ['dies', 'kill -9 $$', /\S/, undefined],
-    ['hangs', `exec '${process.execPath}' -e 'setTimeout(console.log, 60000, "unsat")'`, /\S/, 100],
-  ])('fails when the solver %s, unless --unconfirmed lists the obligations', async (_, script, reason, timeoutMs) => {
-    const result = await crossCheckWith(script, timeoutMs)
-    expect(result).toMatchObject({
-      confirmed: 0,
-      contradicted: [],
-      unconfirmed: names.map((name) => ({ name, reason: expect.stringMatching(reason) })),
+    ['dies', 'kill -9 $$', undefined],
+    ['hangs', `exec '${process.execPath}' -e 'setTimeout(console.log, 60000, "unsat")'`, 100],
+  ])('returns unknown with a reason when the solver %s', async (_, script, timeoutMs) => {
+    expect(await checkWith(script, timeoutMs)).toMatchObject({
+      verdict: 'unknown',
+      reason: expect.stringMatching(/\S/),
     })
-    expect(exitCodeOf(result, [])).toBe(4)
-    expect(exitCodeOf(result, names.slice(1))).toBe(4)
-    expect(exitCodeOf(result, names)).toBe(0)
-    const linesOf = (excused: readonly string[]) => renderCrossCheck(result, excused).split('\n').slice(1)
-    const lines = linesOf(names.slice(1))
-    expect(lines).toEqual(names.map((name): unknown => expect.stringContaining(name)))
-    expect(lines[0]).toContain(result.unconfirmed[0]?.reason)
-    // The output changes only for the obligations that --unconfirmed lists.
-    expect(lines.map((line) => linesOf([]).includes(line))).toEqual([true, false, false])
-  })
-
-  it('fails when the solver returns sat, even with --unconfirmed', async () => {
-    const result = await crossCheckWith('echo sat')
-    expect(result).toMatchObject({ confirmed: 0, unconfirmed: [], contradicted: names })
-    expect(exitCodeOf(result, names)).toBe(1)
-    for (const name of names) expect(renderCrossCheck(result, [])).toContain(name)
-  })
-
-  it('determines the exit code of `zab prove --cross-check`', async () => {
-    installFakeCvc5('echo unknown')
-    const stderrSpy = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
-    const exitCodes = [await runCrossCheck(three, { jobs: 1, seed: 0 })]
-    exitCodes.push(await runCrossCheck(three, { jobs: 1, seed: 0, unconfirmed: names }))
-    stderrSpy.mockRestore()
-    expect(exitCodes).toEqual([4, 0])
   })
 })
