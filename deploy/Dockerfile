@@ -18,4 +18,4 @@ VOLUME ["/data", "/datalog"]
 EXPOSE 2181 2888 3888 8080
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["zab"]
-CMD ["container"]
+CMD ["server", "--from-env"]

@@ -46,7 +46,7 @@ it('starts from the installed package and notifies systemd of readiness and shut
   if (UNPRIVILEGED_USER.uid !== undefined) chownSync(join(home, 'volume'), UNPRIVILEGED_USER.uid, UNPRIVILEGED_USER.gid)
   const notifications = await listen(join(home, 'notify'))
   const [port = 0, quorum = 0, election = 0] = await freePorts(3)
-  const server = spawn(zab, ['container'], {
+  const server = spawn(zab, ['server', '--from-env'], {
     ...UNPRIVILEGED_USER,
     cwd: '/',
     stdio: ['ignore', 'inherit', 'inherit'],

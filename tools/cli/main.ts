@@ -16,7 +16,6 @@ const groups: Readonly<Record<string, Loaders>> = {
     start: async () => (await import('./commands/start.js')).addStart,
     init: async () => (await import('./commands/init.js')).addInit,
     server: async () => (await import('./commands/server.js')).addServer,
-    container: async () => (await import('./commands/container.js')).addContainer,
     backup: async () => (await import('./commands/backup.js')).addBackup,
     restore: async () => (await import('./commands/restore.js')).addRestore,
     load: async () => (await import('./commands/load.js')).addLoad,

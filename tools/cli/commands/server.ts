@@ -1,9 +1,20 @@
-/** `zab server <zoo.cfg>` runs one server in the foreground. */
+/**
+ * `zab server <zoo.cfg>` runs one server in the foreground. With `--from-env`, the environment variables of the official
+ * ZooKeeper image configure the server.
+ */
 import { setFlagsFromString } from 'node:v8'
 import type { Command } from 'commander'
+import { showError } from '../../../src/service/configuration/error.js'
 import { exitCode } from '../../../src/shell/runtime/limits.js'
+import { plainLines } from '../../../src/wire/plain-text.js'
 import type { AddCommand } from '../command.js'
 import { withExample } from '../command.js'
+import { reportUsageError } from '../output.js'
+
+interface Flags {
+  readonly fromEnv?: true
+  readonly trace?: string
+}
 
 const MEANINGS: Readonly<Record<(typeof exitCode)[keyof typeof exitCode], string>> = {
   [exitCode.stopped]: 'stopped on request',
@@ -15,7 +26,7 @@ const MEANINGS: Readonly<Record<(typeof exitCode)[keyof typeof exitCode], string
 }
 
 /** Adds the exit codes of a server to the help of a command. */
-export const withExitCodes = (command: Command): Command => {
+const withExitCodes = (command: Command): Command => {
   const lines = Object.entries(MEANINGS).map(([code, meaning]) => `  ${code.padEnd(4)}${meaning}`)
   return command.addHelpText('after', `\nExit codes:\n${lines.join('\n')}`)
 }
@@ -26,7 +37,7 @@ export const withExitCodes = (command: Command): Command => {
  * Node 20 optimizes the write path only after about ten thousand sequential writes, so this lowers V8's threshold.
  * Later versions lack the flag. It is set after loading, because V8 rejects a code cache made with other flags.
  */
-export const loadAndServe = async (file: string, trace?: string): Promise<number> => {
+const loadAndServe = async (file: string, trace?: string): Promise<number> => {
   const { serve } = await import('../serve.js')
   if (process.version.startsWith('v20.')) setFlagsFromString('--interrupt-budget=8192')
   return serve(file, trace)
@@ -37,10 +48,30 @@ export const addServer: AddCommand = (program, finish) => {
   const command = program
     .command('server')
     .description('Run one server from a zoo.cfg file')
-    .argument('<zoo.cfg>', 'ZooKeeper configuration file')
+    .argument('[zoo.cfg]', 'ZooKeeper configuration file')
+    .option('--from-env', 'create missing zoo.cfg and myid from ZOO_* environment variables')
     .option('--trace <file>', 'record protocol events for zab check trace')
-    .action(async (file: string, { trace }: { readonly trace?: string }) => {
-      finish(await loadAndServe(file, trace))
-    })
+    .action(async (file: string | undefined, flags: Flags) => finish(await runServer(file, flags)))
   withExample(withExitCodes(command), 'zab server data/server.1/zoo.cfg')
+}
+
+/** Runs the server with the configuration that the arguments select. Returns the exit code. */
+const runServer = async (file: string | undefined, { fromEnv, trace }: Flags): Promise<number> => {
+  if (fromEnv === undefined)
+    return file === undefined
+      ? reportUsageError('no configuration given. Pass a zoo.cfg, or --from-env')
+      : loadAndServe(file, trace)
+  return file === undefined
+    ? serveFromEnvironment(trace)
+    : reportUsageError(`--from-env cannot be combined with ${file}. Pass only one of them`)
+}
+
+/** Writes the configuration files from the environment, then runs the server. Returns the exit code. */
+const serveFromEnvironment = async (trace: string | undefined): Promise<number> => {
+  const { writeImageFiles } = await import('../../../src/shell/configuration/image-files.js')
+  const zooCfg = await writeImageFiles(process.env)
+  if (zooCfg._tag === 'Right') return loadAndServe(zooCfg.right, trace)
+  for (const error of zooCfg.left) process.stderr.write(plainLines(`error: ${showError(error)}\n`))
+  // An inaccessible file may be a temporary problem, but an invalid setting is permanent.
+  return zooCfg.left.every(({ kind }) => kind === 'Unreadable') ? exitCode.unavailable : exitCode.misconfigured
 }
