@@ -172,10 +172,10 @@ const checks: Readonly<Record<string, Check>> = {
     by: 'test/interop/node.test.ts',
     evidence: 'docs/examples/silent-node.py',
   },
-  'zab four-letter srvr 127.0.0.1:2181': {
+  'zab status 127.0.0.1:2181 --send srvr': {
     kind: 'elsewhere',
     by: 'test/faults/lifecycle.test.ts',
-    evidence: "'four-letter', 'srvr'",
+    evidence: "'--send', 'srvr'",
   },
   'zab status 127.0.0.1:2181': {
     kind: 'elsewhere',

@@ -29,7 +29,7 @@ describe('SIGTERM', () => {
 
 describe('zab start', () => {
   /** Printed once the ensemble serves. */
-  const SUGGESTED_COMMAND = 'four-letter srvr'
+  const SUGGESTED_COMMAND = '--send srvr'
   const CONNECT_STRING = /[\w.]+:\d+(?:,[\w.]+:\d+)+/
 
   it('runs three servers with plain-text output, exits with 0 on SIGTERM, and keeps data across restarts', async () => {
@@ -42,7 +42,7 @@ describe('zab start', () => {
       const connectString = CONNECT_STRING.exec(started.output())?.[0] ?? ''
       expect(connectString.split(',')).toHaveLength(3)
       const [first = ''] = connectString.split(',')
-      expect(await outputOf(['four-letter', 'srvr', first])).toMatch(
+      expect(await outputOf(['status', first, '--send', 'srvr'])).toMatch(
         /^Zookeeper version: .*\nMode: (leader|follower)$/ms,
       )
       expect(await outputOf(['status', first])).toMatch(/^.*\b(?:leader|follower)\b.*\n$/)

@@ -147,7 +147,7 @@ it('prints the result of a single command and sets the exit code', async () => {
   await shell.close()
   // Flags after the address belong to the shell command.
   expect(zab(['cli', `${server.address}/a`, 'ls', '-R', '/'])).toMatchObject({ status: 0, stdout: '/\n' })
-  expect(zab(['four-letter', 'what', server.address])).toMatchObject({
+  expect(zab(['status', server.address, '--send', 'what'])).toMatchObject({
     status: 1,
     stderr: expect.stringMatching(mentioning(server.address, '--tls-ca', 'what')),
   })

@@ -50,21 +50,12 @@ const collectClause = (text: string, before: readonly string[] | undefined): rea
   throw new InvalidArgumentError(`Expected clause ids, such as SYNC-2 SYNC-10. To list them, run: ${ZAB} clauses`)
 }
 
-/** Help text for an argument that selects one server. */
-export const CLIENT_ADDRESS = 'client address of the server (default: 127.0.0.1:2181)'
 export const LOCAL_SERVER: Address = { host: '127.0.0.1', port: 2181 }
 
 /** Parses `host:port`, or a bare port on 127.0.0.1. Returns undefined for other text. */
 export const addressIn = (text: string): Address | undefined => {
   const port = parsePort(text)
   return port === undefined ? parseHostAndPort(text) : { ...LOCAL_SERVER, port }
-}
-
-/** Parses an address argument. Throws an InvalidArgumentError if it is invalid. */
-export const readAddress = (text: string): Address => {
-  const address = addressIn(text)
-  if (address === undefined) throw new InvalidArgumentError('Expected host:port, such as 127.0.0.1:2181.')
-  return address
 }
 
 /** Returns the `--except` option of the commands that check traffic between servers. */

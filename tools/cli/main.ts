@@ -22,7 +22,6 @@ const groups: Readonly<Record<string, Loaders>> = {
   },
   Inspect: {
     status: async () => (await import('./commands/status.js')).addStatus,
-    'four-letter': async () => (await import('./commands/four-letter.js')).addFourLetter,
     cli: async () => (await import('./commands/cli.js')).addCli,
     dump: async () => (await import('./commands/dump.js')).addDump,
     bench: async () => (await import('./commands/bench.js')).addBench,

@@ -7,7 +7,7 @@ describe('zab', () => {
   it('lists commands, examples and exit codes in its help', () => {
     const { status, stdout } = runZab('--help')
     expect(status).toBe(0)
-    for (const word of ['start', 'server', 'four-letter', 'npm run -s zab -- start']) expect(stdout).toContain(word)
+    for (const word of ['start', 'server', 'status', 'npm run -s zab -- start']) expect(stdout).toContain(word)
     expect(numbersIn(stdout).join()).toContain('0,1,2,3,4')
   })
 
@@ -20,7 +20,7 @@ describe('zab', () => {
     expect(stdout).not.toMatch(/^.{81}/m)
   })
 
-  it.each(['start', 'server', 'four-letter'])('%s --help ends with an example', (command) => {
+  it.each(['start', 'server', 'status'])('%s --help ends with an example', (command) => {
     const { status, stdout } = runZab(command, '--help')
     expect(status).toBe(0)
     expect(lastLine(stdout)).toContain(`npm run -s zab -- ${command} `)
@@ -37,8 +37,8 @@ describe('zab', () => {
     [['server', '/dev/null'], /\/dev\/null.*dataDir/],
     [['start', '--servers', '0'], /--servers.*\b1\b.*\b31\b/],
     [['start', '--port', 'x'], /--port.*\b1\b.*\b65535\b/],
-    [['four-letter', 'hello'], /hello.*srvr/],
-    [['four-letter', 'srvr', 'nowhere'], /nowhere.*host:port/],
+    [['status', '--send', 'hello'], /hello.*srvr/],
+    [['status', 'nowhere:x', '--send', 'srvr'], /nowhere:x/],
     [[], /Usage: zab/],
   ])('rejects %j with a specific usage error', (args, values) => {
     const { status, stderr, stdout } = runZab(...args)
@@ -61,7 +61,7 @@ describe('zab', () => {
   })
 
   it('exits with 4 when the server is unreachable', () => {
-    const { status, stderr } = runZab('four-letter', 'srvr', '127.0.0.1:1')
+    const { status, stderr } = runZab('status', '127.0.0.1:1', '--send', 'srvr')
     expect(stderr).toContain('127.0.0.1:1')
     expect(status).toBe(4)
     expect(runZab('status', '127.0.0.1:1')).toMatchObject({ status: 4 })

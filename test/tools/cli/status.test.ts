@@ -8,6 +8,7 @@ import { makeFourLetterHandler } from '../../../src/shell/admin/four-letter-word
 import { readinessOf } from '../../../src/shell/admin/ensemble.js'
 import type { AdminView } from '../../../src/shell/admin/view.js'
 import { view } from '../../shell/admin/view.js'
+import { startTestServer } from '../../shell/server/support.js'
 import { messageWith } from '../../support/messages.js'
 import { freePort } from '../../support/ports.js'
 import { runCommand } from './run-command.js'
@@ -110,4 +111,19 @@ it('rejects an invalid connect string and shows the expected syntax', async () =
 it('treats a --tls-ca file without certificates as a usage error', async () => {
   const run = runCommand(addStatus, ['status', `127.0.0.1:${await freePort()}`, '--tls-ca', '/dev/null'])
   await expect(run).rejects.toMatchObject({ code: 'commander.invalidArgument' })
+})
+
+it('prints the response to --send, and names the whitelist setting for a disabled word', async () => {
+  const server = await startTestServer({ fourLetterWords: ['ruok'] })
+  onTestFinished(server.dispose)
+  const address = `127.0.0.1:${server.ports.client}`
+  const send = (word: string, hosts = address) => runCommand(addStatus, ['status', hosts, '--send', word])
+  expect(await send('ruok')).toEqual({ status: 0, stdout: 'imok\n', stderr: '' })
+  expect(await send('mntr')).toEqual({ status: 1, stdout: '', stderr: messageWith('4lw.commands.whitelist') })
+  const down = `127.0.0.1:${await freePort()}`
+  expect(await send('ruok', `${down},${address}`)).toEqual({
+    status: 4,
+    stdout: `${address}:\nimok\n`,
+    stderr: messageWith(down),
+  })
 })

@@ -1,8 +1,11 @@
 /**
  * `zab status [hosts]` is a health check for probes and scripts. It sends `srvr`, which ZooKeeper servers always allow.
  * `ruok` is unsuitable, because a server without a quorum also responds with `imok`.
+ *
+ * `--send` sends any four-letter word instead, like `echo mntr | nc host port`, and prints the response.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
+import { left, right } from 'fp-ts/lib/Either.js'
 import { InvalidArgumentError } from 'commander'
 import { parseConnectString } from '../../../src/client/connect-string.js'
 import { showAddress } from '../../../src/service/configuration/host.js'
@@ -12,7 +15,12 @@ import { dialOf, withTls } from '../client/credentials.js'
 import type { AddCommand } from '../command.js'
 import { addressIn, LOCAL_SERVER, withExample } from '../command.js'
 import { EXIT } from '../exit-code.js'
-import { fourLetter, CLOSED_WITHOUT_RESPONSE } from '../../../src/shell/client/four-letter.js'
+import { printText, reportError } from '../output.js'
+import { fourLetter, isNotOnWhitelist, CLOSED_WITHOUT_RESPONSE } from '../../../src/shell/client/four-letter.js'
+
+interface Flags extends TlsFlags {
+  readonly send?: string
+}
 
 const TIMEOUT_MS = 5000
 
@@ -25,18 +33,67 @@ export const addStatus: AddCommand = (program, finish) => {
       'Check whether servers are serving. Exit codes: 0 serving, 1 alive but not ready, 4 no response. With several servers, the highest code applies.',
     )
     .argument('[hosts]', 'comma-separated client addresses (default: 127.0.0.1:2181)', readServers)
-    .action(async (servers: readonly Address[] = [LOCAL_SERVER], flags: TlsFlags) => {
-      const connect = dialOf(flags)
-      const query = async (server: Address) => {
-        const { exitCode, text } = interpretStatus(await fourLetter(server, 'srvr', TIMEOUT_MS, connect))
-        return { exitCode, line: `${showAddress(server)}: ${text}\n` }
-      }
-      const results = await Promise.all(servers.map(query))
-      process.stdout.write(results.map(({ line }) => line).join(''))
+    .option('--send <word>', 'print the response to this four-letter word, such as mntr', readWord)
+    .action(async (servers: readonly Address[] = [LOCAL_SERVER], flags: Flags) => {
+      const exitCodes = await (flags.send === undefined
+        ? printStatus(servers, flags)
+        : printResponses(flags.send, servers, flags))
       // Report the worst status, so that a rolling restart proceeds only when all servers are serving.
-      finish(results.reduce<number>((worst, { exitCode }) => Math.max(worst, exitCode), EXIT.held))
+      finish(Math.max(EXIT.held, ...exitCodes))
     })
   withExample(withTls(command), 'zab status 127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183')
+}
+
+/** Sends a word to all servers at once. A response is Left after a connection error. */
+const askAll = (word: string, servers: readonly Address[], flags: TlsFlags) =>
+  Promise.all(
+    servers.map(async (server) => ({
+      address: showAddress(server),
+      response: await fourLetter(server, word, TIMEOUT_MS, dialOf(flags)),
+    })),
+  )
+
+/** Prints one line per server. Returns one exit code per server. */
+const printStatus = async (servers: readonly Address[], flags: Flags): Promise<readonly number[]> => {
+  const responses = await askAll('srvr', servers, flags)
+  const results = responses.map(({ address, response }) => ({ address, ...interpretStatus(response) }))
+  await printText(results.map(({ address, text }) => `${address}: ${text}\n`).join(''))
+  return results.map(({ exitCode }) => exitCode)
+}
+
+/** Prints each response, below its address if there are several servers. Returns the exit codes of the failures. */
+const printResponses = async (word: string, servers: readonly Address[], flags: Flags): Promise<readonly number[]> => {
+  const exitCodes: number[] = []
+  for (const { address, response } of await askAll(word, servers, flags)) {
+    const text = interpretResponse(word, response)
+    if (text._tag === 'Left') exitCodes.push(reportError(`${address}: ${text.left.why}`, text.left.exitCode))
+    else await printText(servers.length > 1 ? `${address}:\n${text.right}` : text.right)
+  }
+  return exitCodes
+}
+
+/** Returns the response to `word` with a final newline, or Left with an error message and its exit code. */
+const interpretResponse = (
+  word: string,
+  response: Either<string, string>,
+): Either<{ readonly why: string; readonly exitCode: number }, string> => {
+  if (response._tag === 'Left')
+    return left({ why: `${response.left}. Check that a server is running at that address`, exitCode: EXIT.unknown })
+  if (response.right === '')
+    return left({
+      why: `${CLOSED_WITHOUT_RESPONSE}. Otherwise, check that the server supports ${word}`,
+      exitCode: EXIT.violated,
+    })
+  if (isNotOnWhitelist(response.right)) {
+    const remedy = 'Add it to 4lw.commands.whitelist in zoo.cfg and restart the server'
+    return left({ why: `${response.right.trimEnd()} ${remedy}`, exitCode: EXIT.violated })
+  }
+  return right(response.right.endsWith('\n') ? response.right : `${response.right}\n`)
+}
+
+const readWord = (text: string): string => {
+  if (/^[a-z]{4}$/.test(text)) return text
+  throw new InvalidArgumentError('Expected four lowercase letters, such as srvr.')
 }
 
 /** Parses a connect string or a local port number. Ignores a chroot path. */

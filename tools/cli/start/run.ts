@@ -78,7 +78,7 @@ const showStart = ({ dataDir, firstPort = DEFAULT_CLIENT_PORT, screen }: StartOp
 /** Announces that the ensemble is ready. `first` is the status of the leader or the standalone server. */
 const showServing = (screen: Screen, { first, plans }: EventOf<'Serving'>): void => {
   const leader = first.role === 'leader' ? first.id : undefined
-  const command = `${ZAB} four-letter srvr ${first.address}`
+  const command = `${ZAB} status ${first.address} --send srvr`
   const text =
     `the ensemble is ready${leader === undefined ? '' : `, led by server ${leader}`}. ` +
     `Connect any ZooKeeper client to ${connectString(plans)}\ntry: ${command}`
