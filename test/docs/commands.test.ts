@@ -197,15 +197,15 @@ const checks: Readonly<Record<string, Check>> = {
     by: 'test/interop/init.test.ts',
     evidence: "runZab('init', '--servers'",
   },
-  'zab dump 127.0.0.1:2181 /app > app.ndjson': {
+  'zab cli 127.0.0.1:2181 dump /app > app.ndjson': {
     kind: 'elsewhere',
     by: 'test/interop/shell.test.ts',
-    evidence: "zab(['dump', server.address",
+    evidence: "zab(['cli', server.address, 'dump'",
   },
-  'zab load 127.0.0.1:2181/copy app.ndjson': {
+  'zab cli 127.0.0.1:2181/copy load app.ndjson': {
     kind: 'elsewhere',
     by: 'test/interop/shell.test.ts',
-    evidence: "zab(['load', server.address, file",
+    evidence: "zab(['cli', server.address, 'load', file",
   },
   'zab backup 127.0.0.1:8080 --auth digest:admin --password-file admin.password --out monday.snapshot': {
     kind: 'elsewhere',

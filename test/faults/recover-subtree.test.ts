@@ -55,13 +55,13 @@ it('restores a deleted subtree with its ACLs, without losing later writes to oth
   ]
   writeFileSync(join(directory, 'scratch.cfg'), settings.join('\n'))
   const commands = code.filter((text) => text.startsWith('zab ')).map((text) => text.split(' ').slice(1))
-  expect(commands.map(([name]) => name)).toEqual(['restore', 'server', 'dump', 'load'])
+  expect(commands.map(([name]) => name)).toEqual(['restore', 'server', 'cli', 'cli'])
   const [restore = [], serve = [], dump = [], load = []] = commands
   run(restore)
   const scratch = startZab(serve)
   await scratch.waitForOutput(/\[election\.leads]/)
-  writeFileSync(dump.at(-1) ?? '', run([...dump.slice(0, dump.indexOf('>')), ...AUTH]))
-  run([...load, ...AUTH])
+  writeFileSync(dump.at(-1) ?? '', run(dump.slice(0, dump.indexOf('>')).toSpliced(1, 0, ...AUTH)))
+  run(load.toSpliced(1, 0, ...AUTH))
   expect(await scratch.interrupt()).toEqual({ code: 0, output: expect.not.stringContaining('[log.incomplete]') })
 
   const after = await connect(server.address, access)

@@ -1,4 +1,4 @@
-/** Tests `zab cli`, `zab dump` and `zab load` on a real server, and compares the shell's output with zkCli.sh. */
+/** Tests `zab cli` with `dump` and `load` on a real server, and compares the shell's output with zkCli.sh. */
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -273,9 +273,10 @@ it('dumps and loads a subtree, and skips or overwrites existing nodes on request
   ]
   writeFileSync(file, lines.join('\n'))
   const created = lines.length - 1
-  const load = (...args: readonly string[]): CommandResult => zab(['load', server.address, file, '--json', ...args])
+  const load = (...args: readonly string[]): CommandResult =>
+    zab(['cli', server.address, 'load', file, '--json', ...args])
   expect(JSON.parse(load().stdout)).toEqual({ created, skipped: 0, overwritten: 0 })
-  const dumped = zab(['dump', server.address, '--json'])
+  const dumped = zab(['cli', server.address, 'dump', '--json'])
   const counted = readFileSync(file, 'utf8').replace(/}\n$/, `,"count":${created + 1}}\n`)
   expect(dumped.stdout).toBe(`{"path":"/","data":"","begin":true}\n${counted}`)
   expect(JSON.parse(dumped.stderr)).toEqual({ nodes: created + 1, ephemerals: 0, complete: true })
@@ -288,9 +289,12 @@ it('dumps and loads a subtree, and skips or overwrites existing nodes on request
   expect((await client.get('/app/n0001')).data).toEqual(new TextEncoder().encode('other'))
   await client.close()
   expect(JSON.parse(load('--overwrite').stdout)).toEqual({ created: 0, skipped: 0, overwritten: created })
-  expect(zab(['dump', server.address]).stdout).toBe(dumped.stdout)
+  expect(zab(['cli', server.address, 'dump']).stdout).toBe(dumped.stdout)
 
-  const wrong = zab(['load', server.address], '{"path":"/new","data":""}\n{"path":5}\n{"path":"/newer","data":""}\n')
+  const wrong = zab(
+    ['cli', server.address, 'load'],
+    '{"path":"/new","data":""}\n{"path":5}\n{"path":"/newer","data":""}\n',
+  )
   expect(wrong).toMatchObject({ status: 2, stderr: expect.stringMatching(mentioning(2, 'path', 'string', 5)) })
   await server.kill()
 })

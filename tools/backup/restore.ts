@@ -43,7 +43,9 @@ export const restoredZxid = (backup: Zxid, reached: Epoch): Either<string, Zxid>
   const epoch = Math.max(backup.epoch, reached) + epochLimits.step
   return epoch < RESERVED_EPOCH
     ? right(Zxids.zxid(epoch, backup.counter))
-    : left(`epoch ${epoch} is too close to the maximum. Copy the data to a new ensemble with zab dump and zab load`)
+    : left(
+        `epoch ${epoch} is too close to the maximum. Copy the data to a new ensemble with zab cli dump and zab cli load`,
+      )
 }
 
 export interface Restored {

@@ -18,12 +18,10 @@ const groups: Readonly<Record<string, Loaders>> = {
     server: async () => (await import('./commands/server.js')).addServer,
     backup: async () => (await import('./commands/backup.js')).addBackup,
     restore: async () => (await import('./commands/restore.js')).addRestore,
-    load: async () => (await import('./commands/load.js')).addLoad,
   },
   Inspect: {
     status: async () => (await import('./commands/status.js')).addStatus,
     cli: async () => (await import('./commands/cli.js')).addCli,
-    dump: async () => (await import('./commands/dump.js')).addDump,
     bench: async () => (await import('./commands/bench.js')).addBench,
   },
   Verify: {
@@ -96,7 +94,8 @@ for (const [heading, loaders] of Object.entries(groups)) {
 program.helpCommand('help [command]', 'Show the options of a command')
 
 program.hook('preSubcommand', (_program, command) => {
-  const problem = checkNpmOptions(command.name(), command.options, process.env)
+  const options = [command, ...command.commands].flatMap((each) => each.options)
+  const problem = checkNpmOptions(command.name(), options, process.env)
   if (problem !== undefined) command.error(`error: ${problem}`)
 })
 

@@ -23,5 +23,5 @@ export const checkNpmOptions = (
     script === 'zab' ? `run zab -- ${command}` : `${script === 'start' ? script : `run ${script}`} --`
   return consumed.length === 0
     ? undefined
-    : `npm did not pass on ${consumed.join(', ')}. Put options after --, as in npm ${npmArguments} ${consumed[0] ?? ''}`
+    : `npm did not pass on ${[...new Set(consumed)].join(', ')}. Put options after --, as in npm ${npmArguments} ${consumed[0] ?? ''}`
 }

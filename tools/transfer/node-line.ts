@@ -1,5 +1,5 @@
 /**
- * The format of `zab dump` and `zab load`, with one line of JSON per node:
+ * The format of `zab cli dump` and `zab cli load`, with one line of JSON per node:
  *
  *     {"path":"/app/color","data":"red"}
  *     {"path":"/app/key","base64":"AP8=","acl":["digest:bob:…=:cdrwa"]}
@@ -19,7 +19,7 @@ import { oneOf, optional, readJson, record, wholeNumber } from '../../src/wire/j
 import { textIn } from '../../src/service/utf8.js'
 import { plainLines } from '../../src/wire/plain-text.js'
 
-/** Fields that delimit a dump, so that `zab load` detects missing lines. Handwritten files may omit both. */
+/** Fields that delimit a dump, so that `zab cli load` detects missing lines. Handwritten files may omit both. */
 export interface Markers {
   /** True on the first line. */
   readonly begin?: boolean | undefined

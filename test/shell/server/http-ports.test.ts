@@ -72,7 +72,7 @@ it('serves snapshots only to the superuser', async () => {
 
 it('refuses the restore command and names the alternatives', async () => {
   const { admin = 0 } = (await start(0, 0)).ports
-  const error = messageWith('zab restore', 'zab dump', 'zab load')
+  const error = messageWith('zab restore', 'zab cli dump', 'zab cli load')
   for (const name of ['restore', 'rest'])
     for (const options of [{ method: 'GET' }, { method: 'POST', body: 'ZKSN' }]) {
       const response = await fetch(`http://127.0.0.1:${admin}/zk/${name}`, options)

@@ -1,4 +1,4 @@
-/** Tests the line format of `zab dump` and `zab load`. */
+/** Tests the line format of `zab cli dump` and `zab cli load`. */
 import { isRight, left } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
 import { readNodeLine, showNodeLine } from '../../../tools/transfer/node-line.js'

@@ -30,9 +30,9 @@ export interface AccessFlags extends TlsFlags, AuthFlags {}
  */
 export const withAuth = (command: Command, examples: string): Command =>
   command
-    .hook('preAction', (_program, invoked) => {
-      const problem = passwordProblem(invoked.opts<AuthFlags>())
-      if (problem !== undefined) invoked.error(`error: ${problem}`)
+    .hook('preAction', () => {
+      const problem = passwordProblem(command.opts<AuthFlags>())
+      if (problem !== undefined) command.error(`error: ${problem}`)
     })
     .addOption(new Option('--auth <scheme:auth>', `authenticate as ${examples}`).argParser(collectCredential))
     .option('--password-file <file>', 'read the password for --auth scheme:user from this file', readPassword)

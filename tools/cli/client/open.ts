@@ -8,8 +8,6 @@ import { reportUsageError } from '../output.js'
 /** This timeout leaves enough time for a leader election. */
 const CONNECT_TIMEOUT_MS = 10_000
 
-export const HOSTS_HELP = 'connect string, such as 127.0.0.1:2181,127.0.0.1:2182 or 127.0.0.1:2181/app'
-
 /**
  * Calls `connect`, but rejects with CONNECTIONLOSS as soon as every host has refused the connection or failed to
  * resolve.

@@ -40,9 +40,11 @@ const BUILTINS: Readonly<Record<string, string>> = {
   version: '',
 }
 
-/** Hints for commands from other shells or from older releases of zkCli.sh. */
+/** Hints for commands that belong to the command line, to other shells or to older releases of zkCli.sh. */
 const HINTS: ReadonlyMap<string, string> = new Map([
+  ['dump', 'leave this shell and run zab cli HOSTS dump'],
   ['exit', 'use quit'],
+  ['load', 'leave this shell and run zab cli HOSTS load'],
   ['ls2', 'use ls -s'],
   ['rmr', 'use deleteall'],
 ])

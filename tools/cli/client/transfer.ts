@@ -1,4 +1,5 @@
-/** Connection handling, progress output and error reporting for `zab dump` and `zab load`. */
+/** Connection handling, progress output and error reporting for `zab cli dump` and `zab cli load`. */
+import type { Command } from 'commander'
 import type { Client, ConnectOptions } from '../../../src/shell/client/index.js'
 import { failureOf } from './errors.js'
 import { reportConnectError, open } from './open.js'
@@ -8,6 +9,15 @@ import { stopOnSignal } from '../command.js'
 import { reportError } from '../output.js'
 import { DumpFailure } from '../../transfer/dump.js'
 import { InvalidDump } from '../../transfer/load.js'
+
+/** The ensemble to connect to, and the credentials and TLS settings for it. */
+export interface Target {
+  readonly hosts: string
+  readonly access: Pick<ConnectOptions, 'credentials' | 'tls'>
+}
+
+/** Adds a subcommand to `zab cli`. `targetOf` returns the target that the arguments before the subcommand select. */
+export type AddTransfer = (cli: Command, targetOf: () => Target, finish: (exitCode: number) => void) => void
 
 export interface Transfer {
   readonly client: Client
@@ -21,8 +31,7 @@ export interface Transfer {
  * the exit code. `count` returns the number of nodes transferred so far, for the progress line.
  */
 export const transfer = async (
-  hosts: string,
-  access: Pick<ConnectOptions, 'credentials' | 'tls'>,
+  { hosts, access }: Target,
   count: () => number,
   work: (transfer: Transfer) => Promise<void>,
 ): Promise<number | undefined> => {

@@ -1,5 +1,6 @@
 /**
- * `zab cli [hosts] [command…]` is a zkCli.sh-compatible shell that needs no Java. See docs/client.md.
+ * `zab cli [hosts] [command…]` is a zkCli.sh-compatible shell that needs no Java. Its subcommands `dump` and `load`
+ * copy a subtree. See docs/client.md.
  *
  * Exit codes: 0 success, 1 request rejected, 2 usage error, 4 no response or unknown outcome.
  */
@@ -8,6 +9,9 @@ import { integerBetween, stopOnSignal, withExample } from '../command.js'
 import type { ShellSettings } from '../client/interactive.js'
 import type { AccessFlags } from '../client/credentials.js'
 import { accessOf, withAccess } from '../client/credentials.js'
+import { addDump } from '../client/dump.js'
+import { addLoad } from '../client/load.js'
+import type { Target } from '../client/transfer.js'
 
 interface CliFlags extends AccessFlags {
   readonly json?: true
@@ -23,25 +27,36 @@ export const addCli: AddCommand = (program, finish) => {
   const command = program
     .command('cli')
     .description('Read and write znodes with a zkCli-compatible shell')
+    .usage('[options] [hosts] [command...]')
     .argument('[hosts]', `connect string with an optional chroot path (default: ${DEFAULT_HOSTS})`)
     .argument('[command...]', 'command to run (default: start an interactive shell)')
     .option('--json', 'print each result as a JSON object')
     .option('--timeout <ms>', 'session timeout', integerBetween(1000, 3_600_000))
     .passThroughOptions()
-    .action(async (hosts: string | undefined, words: readonly string[], flags: CliFlags) => {
-      finish(await runShell(hosts, words, flags))
-    })
+  let hosts = DEFAULT_HOSTS
+  const targetOf = (): Target => ({ hosts, access: accessOf(command.opts<CliFlags>()) })
+  for (const add of [addDump, addLoad]) add(command, targetOf, finish)
+  command.action(async (first: string | undefined, words: readonly string[], flags: CliFlags) => {
+    // Commander recognizes a subcommand only as the first argument, and not after the connect string.
+    const subcommand = command.commands.find((each) => each.name() === words[0])
+    if (subcommand === undefined || first === undefined || (await isShellCommand(first)))
+      return finish(await runShell(first, words, flags))
+    hosts = first
+    await subcommand.parseAsync(words.slice(1), { from: 'user' })
+  })
   withExample(withAccess(command), 'zab cli 127.0.0.1:2181 ls -R /')
 }
+
+const isShellCommand = async (word: string): Promise<boolean> =>
+  (await import('../client/shell.js')).commandNames.includes(word)
 
 /**
  * Runs the given command, or else an interactive shell or the script on standard input. Returns the exit code. `first`
  * is the connect string, unless it names a command.
  */
 const runShell = async (first: string | undefined, rest: readonly string[], flags: CliFlags): Promise<number> => {
-  const { commandNames } = await import('../client/shell.js')
   // In `zab cli ls /`, treat `ls` as a command and not as a host name.
-  const isCommand = first !== undefined && commandNames.includes(first)
+  const isCommand = first !== undefined && (await isShellCommand(first))
   const words = isCommand ? [first, ...rest] : rest
   const settings: ShellSettings = {
     hosts: isCommand ? DEFAULT_HOSTS : (first ?? DEFAULT_HOSTS),

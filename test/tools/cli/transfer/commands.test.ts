@@ -5,8 +5,7 @@ import { Readable, Writable } from 'node:stream'
 import { expect, it, onTestFinished } from 'vitest'
 import { readAcls } from '../../../../tools/cli/client/nodes.js'
 import { UsageError } from '../../../../tools/cli/client/shell-command.js'
-import { addDump } from '../../../../tools/cli/commands/dump.js'
-import { addLoad } from '../../../../tools/cli/commands/load.js'
+import { addCli } from '../../../../tools/cli/commands/cli.js'
 import { connect } from '../../../../src/shell/client/index.js'
 import { startTestServer } from '../../../shell/server/support.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
@@ -25,13 +24,16 @@ const setUp = async () => {
   const owner = await connect(address, { credentials: [{ scheme: 'digest', auth: 'bob:secret' }] })
   onTestFinished(() => owner.close())
   for (const path of ['/copy', '/app', '/app/a', '/app/b']) await owner.create(path)
-  const dump = (...flags: readonly string[]) => runCommand(addDump, ['dump', `${address}/app`, ...flags])
-  const load = (text: string, ...flags: readonly string[]) => {
-    const file = join(temporaryDirectory(), 'dump')
-    writeFileSync(file, text)
-    return runCommand(addLoad, ['load', `${address}/copy`, file, ...flags])
-  }
-  return { owner, dump, load }
+  /** Returns both commands, with the options `access` before the connect string. */
+  const commandsWith = (...access: readonly string[]) => ({
+    dump: (...flags: readonly string[]) => runCommand(addCli, ['cli', ...access, `${address}/app`, 'dump', ...flags]),
+    load: (text: string, ...flags: readonly string[]) => {
+      const file = join(temporaryDirectory(), 'dump')
+      writeFileSync(file, text)
+      return runCommand(addCli, ['cli', ...access, `${address}/copy`, 'load', file, ...flags])
+    },
+  })
+  return { owner, ...commandsWith(), commandsWith }
 }
 
 it.each([
@@ -39,13 +41,19 @@ it.each([
   ['/b', 'auth::cdrwa'],
   ['', 'world:anyone:r,auth::cdrwa'],
 ])('copying /app%s with the ACL %s requires the credentials of its owner', async (path, acl) => {
-  const { owner, dump, load } = await setUp()
+  const { owner, dump, load, commandsWith } = await setUp()
   await owner.setAcl(`/app${path}`, readAcls(acl))
   const refused = await dump('--json')
   expect([refused.status, JSON.parse(lastLine(refused.stderr))]).toMatchObject([1, { complete: false }])
   expect((await load(refused.stdout)).status).toBe(2)
-  expect((await load((await dump(...AS_OWNER)).stdout, '--overwrite', ...AS_OWNER)).status).toBe(0)
+  const asOwner = commandsWith(...AS_OWNER)
+  expect((await asOwner.load((await asOwner.dump()).stdout, '--overwrite')).status).toBe(0)
   expect((await owner.getAcl(`/copy${path}`)).acl).toEqual((await owner.getAcl(`/app${path}`)).acl)
+})
+
+it('accepts --json before the connect string', async () => {
+  const { commandsWith } = await setUp()
+  expect(JSON.parse((await commandsWith('--json').dump()).stderr)).toEqual({ nodes: 3, ephemerals: 0, complete: true })
 })
 
 it('omits ACLs on request, and refuses to import a digest ACL whose password hash is masked', async () => {

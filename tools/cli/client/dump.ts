@@ -1,21 +1,18 @@
 /**
- * `zab dump <hosts> [path]` exports a subtree for `zab load`, with one line of JSON per node.
+ * `zab cli [hosts] dump [path]` exports a subtree for `load`, with one line of JSON per node.
  *
  * Exit codes: 0 success, 1 a read or write failed, 2 usage error, 4 no response or connection lost.
  */
 import { isRight } from 'fp-ts/lib/Either.js'
 import { parseConnectString } from '../../../src/client/connect-string.js'
-import type { AccessFlags } from '../client/credentials.js'
-import { accessOf, withAccess } from '../client/credentials.js'
-import { HOSTS_HELP } from '../client/open.js'
-import type { AddCommand } from '../command.js'
 import { withExample } from '../command.js'
 import { EXIT } from '../exit-code.js'
 import { printText } from '../output.js'
 import { dump, writeLines } from '../../transfer/dump.js'
-import { transfer } from '../client/transfer.js'
+import type { AddTransfer, Target } from './transfer.js'
+import { transfer } from './transfer.js'
 
-interface DumpFlags extends AccessFlags {
+interface DumpFlags {
   readonly omitAcls?: true
   readonly json?: true
 }
@@ -23,30 +20,29 @@ interface DumpFlags extends AccessFlags {
 const NOT_EXPORTED =
   'A dump omits quotas, versions and sequence counters. Container and TTL nodes become persistent nodes.'
 
-/** Registers `zab dump`. */
-export const addDump: AddCommand = (program, finish) => {
-  const command = program
+/** Registers `zab cli dump`. */
+export const addDump: AddTransfer = (cli, targetOf, finish) => {
+  const command = cli
     .command('dump')
     .description('Export a subtree as JSON lines')
-    .argument('<hosts>', HOSTS_HELP)
     .argument('[path]', 'root of the subtree', '/')
     .option('--omit-acls', 'export only data; loaded nodes are open to all clients')
     .option('--json', 'print the summary to standard error as JSON')
-    .action(async (hosts: string, path: string, flags: DumpFlags) => {
-      finish(await dumpSubtree(hosts, path, flags))
+    .action(async (path: string) => {
+      finish(await dumpSubtree(targetOf(), path, command.optsWithGlobals()))
     })
-  withExample(withAccess(command), 'zab dump 127.0.0.1:2181 /app > app.ndjson')
+  withExample(command, 'zab cli 127.0.0.1:2181 dump /app > app.ndjson')
 }
 
 /** Writes the subtree to standard output and a summary to standard error. Returns the exit code. */
-const dumpSubtree = async (hosts: string, path: string, flags: DumpFlags): Promise<number> => {
+const dumpSubtree = async (target: Target, path: string, flags: DumpFlags): Promise<number> => {
   const counts = { nodes: 0, ephemerals: 0 }
-  const target = parseConnectString(hosts)
+  const parsed = parseConnectString(target.hosts)
   // Without a chroot, the client sees the whole tree.
-  const isWhole = isRight(target) && target.right.chroot === ''
+  const isWhole = isRight(parsed) && parsed.right.chroot === ''
   const nodes = (): number => counts.nodes
   const scope = { root: path, isWhole, omitsAcls: flags.omitAcls === true }
-  const errorExitCode = await transfer(hosts, accessOf(flags), nodes, ({ client, signal, tick }) =>
+  const errorExitCode = await transfer(target, nodes, ({ client, signal, tick }) =>
     writeLines(process.stdout, dump(client, scope, counts, { signal }), tick),
   )
   const complete = errorExitCode === undefined

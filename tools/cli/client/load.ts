@@ -1,45 +1,41 @@
 /**
- * `zab load <hosts> [file]` creates the nodes that `zab dump` exported. `--skip-existing` resumes a failed load.
+ * `zab cli [hosts] load [file]` creates the nodes that `dump` exported. `--skip-existing` resumes a failed load.
  *
  * Exit codes: 0 success, 1 a write was rejected, 2 usage error or invalid or incomplete input, 4 no response or
  * connection lost.
  */
 import { statSync } from 'node:fs'
-import type { AccessFlags } from '../client/credentials.js'
-import { accessOf, withAccess } from '../client/credentials.js'
-import { HOSTS_HELP } from '../client/open.js'
-import { showName } from '../client/show.js'
-import type { AddCommand } from '../command.js'
+import { showName } from './show.js'
 import { withExample } from '../command.js'
 import { EXIT } from '../exit-code.js'
 import { reportUsageError, printText, STANDARD_OUTPUT, checkReadable } from '../output.js'
 import type { LoadCounts } from '../../transfer/load.js'
 import { load, readNodes } from '../../transfer/load.js'
-import { transfer } from '../client/transfer.js'
-import { linesUntil } from '../client/input.js'
+import type { AddTransfer, Target } from './transfer.js'
+import { transfer } from './transfer.js'
+import { linesUntil } from './input.js'
 
-interface LoadFlags extends AccessFlags {
+interface LoadFlags {
   readonly overwrite?: true
   readonly skipExisting?: true
   readonly allowIncomplete?: true
   readonly json?: true
 }
 
-/** Registers `zab load`. */
-export const addLoad: AddCommand = (program, finish) => {
-  const command = program
+/** Registers `zab cli load`. */
+export const addLoad: AddTransfer = (cli, targetOf, finish) => {
+  const command = cli
     .command('load')
     .description('Import znodes from the output of dump')
-    .argument('<hosts>', HOSTS_HELP)
-    .argument('[file]', 'output of zab dump (- for standard input)', STANDARD_OUTPUT)
+    .argument('[file]', 'output of dump (- for standard input)', STANDARD_OUTPUT)
     .option('--overwrite', 'replace the data and ACLs of existing nodes')
     .option('--skip-existing', 'leave existing nodes unchanged, to resume an interrupted load')
     .option('--allow-incomplete', 'load a dump even if lines are missing')
     .option('--json', 'print the summary as JSON')
-    .action(async (hosts: string, file: string, flags: LoadFlags) => {
-      finish(await loadDump(hosts, file, flags))
+    .action(async (file: string) => {
+      finish(await loadDump(targetOf(), file, command.optsWithGlobals()))
     })
-  withExample(withAccess(command), 'zab load 127.0.0.1:2181 app.ndjson --skip-existing')
+  withExample(command, 'zab cli 127.0.0.1:2181 load app.ndjson --skip-existing')
 }
 
 const SEQUENCE_SUFFIX = /\d{10}$/
@@ -56,7 +52,7 @@ const validate = async (nodes: AsyncIterable<unknown>, signal: AbortSignal): Pro
 }
 
 /** Creates the nodes of a dump, and prints the counts and any warnings. Returns the exit code. */
-const loadDump = async (hosts: string, file: string, flags: LoadFlags): Promise<number> => {
+const loadDump = async (target: Target, file: string, flags: LoadFlags): Promise<number> => {
   const { overwrite = false, skipExisting = false, json = false } = flags
   if (overwrite && skipExisting) return reportUsageError('--overwrite cannot be combined with --skip-existing')
   const problem = checkReadable([file])
@@ -66,7 +62,7 @@ const loadDump = async (hosts: string, file: string, flags: LoadFlags): Promise<
   const onExisting = conflictPolicyOf(flags)
   // The first path that looks like a sequential node, for the warning below.
   let sequentialPath: string | undefined
-  const errorExitCode = await transfer(hosts, accessOf(flags), done, async ({ client, signal, tick }) => {
+  const errorExitCode = await transfer(target, done, async ({ client, signal, tick }) => {
     const read = () => readNodes(linesUntil(signal, file), flags.allowIncomplete === true)
     // Validate a regular file before the first write. This is impossible for a pipe, which can be read only once.
     if (file !== STANDARD_OUTPUT && statSync(file).isFile()) await validate(read(), signal)
