@@ -1,4 +1,4 @@
-/** Runs `zab record` on real ensembles. The client history must be consistent despite a leader crash. */
+/** Runs `zab check record` on real ensembles. The client history must be consistent despite a leader crash. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
@@ -26,7 +26,7 @@ it.each<{ readonly kind: Kind; readonly observers: number; readonly clients: num
   const history = join(temporaryDirectory(), 'history.ndjson')
   await ensemble.start()
   const options = ['--clients', String(clients), '--seconds', '600', '--seed', '1', '--out', history]
-  const record = startZab(['record', hosts.join(','), ...options])
+  const record = startZab(['check', 'record', hosts.join(','), ...options])
   // Poll the file, because the command reports progress only every ten seconds.
   await untilTrue(`the client history has ${RESPONSES} responses`, () => countResponses(history) >= RESPONSES)
   const leader = await ensemble.leader()

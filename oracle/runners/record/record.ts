@@ -24,7 +24,12 @@ const PAUSE_MS = [0, 20] as const
 
 /** Runs and records the workload. Resolves after `stop` fires and every request has completed or failed. */
 export const record = async ({ clients, seed, root, stop, ...others }: RecordOptions): Promise<void> => {
-  others.write({ event: 'history', version: 1, records: ['connections', 'watches'], note: `zab record, seed ${seed}` })
+  others.write({
+    event: 'history',
+    version: 1,
+    records: ['connections', 'watches'],
+    note: `zab check record, seed ${seed}`,
+  })
   const first = new RecordedClient(others)
   const stopped = once(stop, 'abort').then(() => undefined)
   // Create the root before the other clients start. The call may never complete, so `stop` also ends the wait.

@@ -1,15 +1,17 @@
 /**
- * `zab check` checks the recorded behaviour of an implementation. It has one subcommand per kind of input.
+ * `zab check` checks the recorded behaviour of an implementation. It has one subcommand per kind of input, and
+ * `record` creates a client history.
  *
  * Exit codes: 0 consistent, 1 violation, 2 usage error or unreadable file, 4 inconclusive.
  */
 import { addCheckData } from '../check/data.js'
 import { addCheckHistory } from '../check/history.js'
+import { addCheckRecord } from '../check/record.js'
 import { addCheckTrace } from '../check/trace.js'
 import { addCheckWire } from '../check/wire.js'
 import type { AddCommand } from '../command.js'
 
-const kinds: readonly AddCommand[] = [addCheckHistory, addCheckData, addCheckTrace, addCheckWire]
+const kinds: readonly AddCommand[] = [addCheckRecord, addCheckHistory, addCheckData, addCheckTrace, addCheckWire]
 
 /** Registers `zab check`. */
 export const addCheck: AddCommand = (program, finish) => {

@@ -1,5 +1,5 @@
 /**
- * `zab record <hosts>` sends random requests to a running ensemble and saves the client history.
+ * `zab check record <hosts>` sends random requests to a running ensemble and saves the client history.
  *
  * Exit codes: 0 success, 1 no server responded, 2 usage error.
  */
@@ -20,9 +20,9 @@ interface RecordFlags {
 
 const CLIENT_PORT = 2181
 
-/** Registers `zab record`. */
-export const addRecord: AddCommand = (program, finish) => {
-  const command = program
+/** Registers `zab check record`. */
+export const addCheckRecord: AddCommand = (check, finish) => {
+  const command = check
     .command('record')
     .description('Record a client history from a running ensemble')
     .argument('<hosts>', 'client addresses, such as 127.0.0.1:2181,127.0.0.1:2182')
@@ -33,7 +33,7 @@ export const addRecord: AddCommand = (program, finish) => {
     .action(async (hosts: string, flags: RecordFlags) => {
       finish(await recordHistory(hosts, flags))
     })
-  withExample(command, 'zab record 127.0.0.1:2181,127.0.0.1:2182 --seconds 30')
+  withExample(command, 'zab check record 127.0.0.1:2181,127.0.0.1:2182 --seconds 30')
 }
 
 /**
