@@ -5,7 +5,7 @@
 # To fuzz an application that uses ZooKeeper, see docs/testing.md instead.
 #
 # A failure appears as a code annotation and in the run summary. Reproduce it with its replay token:
-# npm run -s zab -- replay TOKEN --html run.html
+# npm run -s zab -- fuzz --replay TOKEN --html run.html
 name: zab-fuzz
 
 on:
@@ -58,7 +58,7 @@ jobs:
       - name: fuzz
         run: >-
           npm run -s zab -- fuzz --budget "$BUDGET" --seed "$SEED" --shard "$SHARD/4"
-          --corpus corpus --junit fuzz.xml --json fuzz.json --html fuzz.html
+          --corpus corpus --junit fuzz.xml --html fuzz.html --json > fuzz.json
       - uses: actions/upload-artifact@v4
         if: always()
         with:

@@ -4,7 +4,7 @@
 #   kubectl logs -l app.kubernetes.io/name=zab-fuzz --prefix --tail=-1
 #
 # A pod fails if it finds a violation. Its log then ends with a command that reproduces the failure:
-# npm run -s zab -- replay TOKEN
+# npm run -s zab -- fuzz --replay TOKEN
 #
 # The image must contain a built checkout of this project, or of your fork, at /zab:
 #

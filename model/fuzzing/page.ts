@@ -30,7 +30,7 @@ const outcomeOf = ({ violation }: RunReport): string =>
   violation === undefined ? 'held' : `violated: ${violation.clause}`
 
 /** Returns the page title for a run. */
-export const titleOf = (report: RunReport): string => `zab replay: ${outcomeOf(report)}`
+export const titleOf = (report: RunReport): string => `zab fuzz: ${outcomeOf(report)}`
 
 /** Lists with more items than this start collapsed. */
 const MAX_OPEN = 25

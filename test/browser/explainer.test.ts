@@ -163,7 +163,7 @@ describe('links', () => {
     expect(gzipSync(readFileSync(new URL(PAGE))).length).toBeLessThan(MAX_COMPRESSED_BYTES)
   })
 
-  it("contain the user's faults as a token that zab replay accepts", async () => {
+  it("contain the user's faults as a token that zab fuzz --replay accepts", async () => {
     const page = await openExplainer(PAGE)
     await page.click('[data-server="1"]')
     await page.click(CRASH)

@@ -108,9 +108,9 @@ describe('the GitHub Actions workflow', () => {
 
   it('fuzzes its shard and writes the reports', () => {
     const summary = path.join(work, 'held.md')
-    const { status, stdout } = step(fuzz ?? '', { ...environment, GITHUB_STEP_SUMMARY: summary })
-    expect(campaignIn(stdout)).toEqual([7, 2, 4])
-    expect(stdout).not.toContain('::error')
+    const { status, stderr } = step(fuzz ?? '', { ...environment, GITHUB_STEP_SUMMARY: summary })
+    expect(campaignIn(stderr)).toEqual([7, 2, 4])
+    expect(stderr).not.toContain('::error')
     expect(status).toBe(0)
     expect(readFileSync(path.join(checkout, 'fuzz.xml'), 'utf8')).toContain('failures="0" errors="0"')
     expect(JSON.parse(readFileSync(path.join(checkout, 'fuzz.json'), 'utf8'))).toMatchObject({ outcome: 'held' })
@@ -120,7 +120,7 @@ describe('the GitHub Actions workflow', () => {
 
   it('reports a violation with a code annotation, an HTML page and a replay token', () => {
     const summary = path.join(work, 'violated.md')
-    const { status, stdout } = step(injectBug(fuzz ?? ''), {
+    const { status, stderr } = step(injectBug(fuzz ?? ''), {
       ...environment,
       BUDGET: '60s',
       GITHUB_STEP_SUMMARY: summary,
@@ -131,9 +131,9 @@ describe('the GitHub Actions workflow', () => {
     const { failure } = jsonOf(report, readFileSync(path.join(checkout, 'fuzz.json'), 'utf8'))
     expect(readFileSync(path.join(checkout, 'fuzz.html'), 'utf8')).toContain(`run=${failure.token}`)
     const { file, line, name } = failure.codeLine
-    expect(stdout).toContain(`\n::error file=${file},line=${line},title=zab fuzz%3A ${failure.clauses[0] ?? ''}::`)
+    expect(stderr).toContain(`\n::error file=${file},line=${line},title=zab fuzz%3A ${failure.clauses[0] ?? ''}::`)
     expect(readFileSync(path.join(checkout, file), 'utf8').split('\n')[line - 1]).toContain(name)
-    const again = step(`npm run -s zab -- replay ${failure.token} --json`)
+    const again = step(`npm run -s zab -- fuzz --replay ${failure.token} --json`)
     expect([again.status, JSON.parse(again.stdout).fingerprint]).toEqual([1, failure.account.fingerprint])
   })
 
@@ -162,8 +162,8 @@ describe('the Kubernetes Job', () => {
     const { status, stdout } = run([shell, flag, injectBug(script)], { ...environment, BUDGET: '60s' })
     expect(status).toBe(1)
     expect(readFileSync(reports, 'utf8')).toContain('failures="1"')
-    const token = /npm run -s zab -- replay (\S+)\n$/.exec(stdout)?.[1] ?? ''
-    expect(run(['node', 'tools/cli/bootstrap.mjs', 'zab', 'replay', token]).status).toBe(1)
+    const token = /npm run -s zab -- fuzz --replay (\S+)\n$/.exec(stdout)?.[1] ?? ''
+    expect(run(['node', 'tools/cli/bootstrap.mjs', 'zab', 'fuzz', '--replay', token]).status).toBe(1)
   })
 
   it('reports partial results on SIGTERM', async () => {

@@ -6,7 +6,6 @@ import * as t from 'io-ts'
 import { describe, expect, it } from 'vitest'
 import { parseDocument } from 'yaml'
 import { addFuzz } from '../../tools/cli/commands/fuzz.js'
-import { addReplay } from '../../tools/cli/commands/replay.js'
 import { jsonOf } from '../support/json.js'
 
 const read = (name: string): string => readFileSync(fileURLToPath(new URL(`../../${name}`, import.meta.url)), 'utf8')
@@ -16,14 +15,13 @@ const JOB = 'deploy/kubernetes/zab-fuzz-job.yaml'
 
 const program = new Command('zab')
 addFuzz(program, () => undefined)
-addReplay(program, () => undefined)
 const optionsOf = (name: string): readonly string[] =>
   program.commands.find((command) => command.name() === name)?.options.flatMap(({ long }) => long ?? []) ?? []
 
-/** Returns the name and flags of each `zab fuzz` or `zab replay` command, including multi-line commands. */
+/** Returns the name and flags of each `zab fuzz` command, including multi-line commands. */
 const commandsIn = (text: string): readonly (readonly string[])[] => {
   const joined = text.replaceAll(/^ *#.*\n/gm, '').replaceAll(/\n\s*(?=--)/g, ' ')
-  return Array.from(joined.matchAll(/\bzab (?:-- )?(fuzz|replay)\b(.*)/g)).map(([, name, rest]) => [
+  return Array.from(joined.matchAll(/\bzab (?:-- )?(fuzz)\b(.*)/g)).map(([, name, rest]) => [
     name ?? '',
     ...Array.from((rest ?? '').matchAll(/--[a-z]+/g)).map(([flag]) => flag),
   ])

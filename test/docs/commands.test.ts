@@ -165,8 +165,8 @@ const checks: Readonly<Record<string, Check>> = {
     by: 'test/docs/exercises.test.ts',
     evidence: 'docs/exercises.md',
   },
-  'zab replay docs/examples/change-of-leader.json': { kind: 'run' },
-  'zab replay docs/examples/stale-read.json': { kind: 'run' },
+  'zab fuzz --replay docs/examples/change-of-leader.json': { kind: 'run' },
+  'zab fuzz --replay docs/examples/stale-read.json': { kind: 'run' },
   'zab fuzz --budget 5s --faults none --node-servers 1 --node "python3 -u docs/examples/silent-node.py"': {
     kind: 'elsewhere',
     by: 'test/interop/node.test.ts',
@@ -303,7 +303,7 @@ describe('documented commands', () => {
 })
 
 it('replays a completed write, a stale read and a fresh read after sync, as in docs/reads.md', () => {
-  const { output } = run('npm run zab -- replay docs/examples/stale-read.json')
+  const { output } = run('npm run zab -- fuzz --replay docs/examples/stale-read.json')
   expect(output.replace(/\s+/g, ' ')).toMatch(
     /create2 \/ready → OK .*@1:3 .*client 1: exists .*→ NONODE @1:2 .*client 1: sync .*exists \/ready → OK /,
   )

@@ -19,10 +19,10 @@ it('does not find a violation in the reference core', async () => {
 it('detects an injected bug and names the violated clause', async () => {
   const { code, output } = await fuzz(`${CORE} --acknowledge-early`)
   expect({ code, output }).toMatchObject({ code: 1, output: expect.stringMatching(/^\S+ RECV-6/m) })
-  const [, replayCommand = '', token = ''] = /^[^:\n]*: (.* replay (zab\d\S+).*)$/m.exec(output) ?? []
+  const [, replayCommand = '', token = ''] = /^[^:\n]*: (.* --replay (zab\d\S+).*)$/m.exec(output) ?? []
   // Run the printed command verbatim. If it lacked --node, it would replay on the correct core and pass.
   expect(spawnSync('sh', ['-c', replayCommand], { cwd: ROOT }).status).toBe(1)
-  expect((await startZab(['replay', token, '--node', CORE]).waitForExit()).code).toBe(0)
+  expect((await startZab(['fuzz', '--replay', token, '--node', CORE]).waitForExit()).code).toBe(0)
 })
 
 it('treats a program that sends no messages as a stopped server', async () => {

@@ -26,7 +26,6 @@ const groups: Readonly<Record<string, Loaders>> = {
   },
   Verify: {
     fuzz: async () => (await import('./commands/fuzz.js')).addFuzz,
-    replay: async () => (await import('./commands/replay.js')).addReplay,
     prove: async () => (await import('./commands/prove.js')).addProve,
     explore: async () => (await import('./commands/explore.js')).addExplore,
     check: async () => (await import('./commands/check.js')).addCheck,

@@ -5,7 +5,7 @@ import type { Scenario } from '../../model/simulator/scenario/scenario.js'
 import { parseScenario, renderScenario } from '../../model/simulator/scenario/scenario.js'
 import { MAX_JSON_BYTES, PREFIX } from '../../model/simulator/scenario/token-format.js'
 
-/** Encodes a scenario as a token for `zab replay`. */
+/** Encodes a scenario as a token for `zab fuzz --replay`. */
 export const packInBrowser = async (scenario: Scenario): Promise<string> => {
   const text = new Blob([renderScenario(scenario)]).stream()
   const bytes = await bytesOf(text.pipeThrough(new CompressionStream('deflate-raw')), MAX_JSON_BYTES)

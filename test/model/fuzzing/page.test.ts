@@ -46,16 +46,20 @@ const count = (text: string, part: RegExp): number => text.match(part)?.length ?
 
 describe('renderPage', () => {
   it('does not reference any external resources', () => {
-    const page = renderPage(reportWith(few), 'zab replay zab1.abc')
+    const page = renderPage(reportWith(few), 'zab fuzz --replay zab1.abc')
     expect(page).not.toMatch(/<script|<link|@import|\burl\(|src=|href="[^#]/)
     expect(page.replaceAll('http://www.w3.org/2000/svg', '')).not.toContain('http:')
     expect(page).not.toContain('https:')
   })
 
   it('shows the events, notes and replay token with HTML escaping', () => {
-    const page = renderPage(reportWith(few), 'zab replay zab1.abc', ['code: a.ts:1'])
+    const page = renderPage(reportWith(few), 'zab fuzz --replay zab1.abc', ['code: a.ts:1'])
     expect(page).not.toContain('<lost>')
-    for (const part of ['1:2 is &lt;lost&gt; &amp; &quot;gone&quot;', 'ACK 1:2 &lt;&amp;&gt;', 'zab replay zab1.abc'])
+    for (const part of [
+      '1:2 is &lt;lost&gt; &amp; &quot;gone&quot;',
+      'ACK 1:2 &lt;&amp;&gt;',
+      'zab fuzz --replay zab1.abc',
+    ])
       expect(page).toContain(part)
     for (const part of [
       'code: a.ts:1',
@@ -65,7 +69,7 @@ describe('renderPage', () => {
       '<td>server 1</td><td>crashes</td>',
     ])
       expect(page).toContain(part)
-    expect(renderPage(reportWith(few, []), 'zab replay zab1.abc')).not.toContain('<ol>')
+    expect(renderPage(reportWith(few, []), 'zab fuzz --replay zab1.abc')).not.toContain('<ol>')
   })
 
   it.each([
@@ -73,11 +77,11 @@ describe('renderPage', () => {
     ['thousands of events', many],
     ['no events', []],
   ])('produces well-formed HTML for %s', (_, items) => {
-    expect(isWellFormedHtml(renderPage(reportWith(items), 'zab replay zab1.abc'))).toBe(true)
+    expect(isWellFormedHtml(renderPage(reportWith(items), 'zab fuzz --replay zab1.abc'))).toBe(true)
   })
 
   it('keeps boxes with long text inside the diagram', () => {
-    const page = renderPage(reportWith(few), 'zab replay zab1.abc')
+    const page = renderPage(reportWith(few), 'zab fuzz --replay zab1.abc')
     const width = Number(/viewBox="0 0 ([\d.]+)/.exec(page)?.[1])
     const boxes = Array.from(page.matchAll(/<rect class="\w+" x="([-\d.]+)" y="[-\d.]+" width="([\d.]+)"/g))
     expect(boxes).toHaveLength(6)
@@ -93,7 +97,7 @@ describe('renderPage', () => {
         many,
         Array.from({ length: 200 }, () => 'heal all links'),
       ),
-      'zab replay zab1.abc',
+      'zab fuzz --replay zab1.abc',
     )
     expect(count(page, /<g>/g)).toBe(MAX_ROWS)
     expect(page).toContain('3998 ms')
@@ -101,7 +105,7 @@ describe('renderPage', () => {
     expect(page.match(/<summary>.*<\/summary>/g)).toContainEqual(expect.stringMatching(mentioning(3000, 1000)))
     expect(count(page, /<details>/g)).toBe(2)
     expect(page.length).toBeLessThan(500_000)
-    expect(count(renderPage(reportWith(few), 'zab replay zab1.abc'), /<details open>/g)).toBe(2)
+    expect(count(renderPage(reportWith(few), 'zab fuzz --replay zab1.abc'), /<details open>/g)).toBe(2)
   })
 })
 

@@ -122,7 +122,7 @@ describe('the limits that detect a lack of progress', () => {
     expect(fingerprint(true)).toBe(fingerprint(false))
   })
 
-  it('apply to zab fuzz and zab replay', () => {
+  it('apply to zab fuzz', () => {
     expect(subjectOf(undefined)).toMatchObject({ right: { subject: { hasBudgets: true } } })
   })
 })

@@ -1,4 +1,4 @@
-/** Tests that the explainer and `zab replay` accept each other's tokens. */
+/** Tests that the explainer and `zab fuzz --replay` accept each other's tokens. */
 import { left, right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { packInBrowser, unpackInBrowser } from '../../../tools/explainer/token.js'

@@ -27,7 +27,7 @@ export const addConform: AddCommand = (program, finish) => {
       'time limit for shrinking each failure (default: 3m if generated, else 0)',
       millisecondsOf,
     )
-    .addOption(new Option('--replay <file>', 'replay the schedule that an earlier run saved').conflicts('scenario'))
+    .addOption(new Option('--replay <schedule>', 'replay the file that an earlier run saved').conflicts('scenario'))
     .option('--scenario <names...>', 'run only these scenarios or sequences, such as 3:sync,write,lead')
     .addOption(
       new Option('--generate [count]', 'run only generated scenarios')

@@ -1,5 +1,6 @@
 /**
- * `zab fuzz` runs random schedules with faults until the budget ends. It shrinks and reports the first failure.
+ * `zab fuzz` runs random schedules with faults until the budget ends. It shrinks and reports the first failure. With
+ * `--replay`, it reruns one schedule and prints its events.
  *
  * Exit codes:
  * - 0: no violation was found. Using up the budget is a success, so the exit code is never 3.
@@ -9,9 +10,18 @@
  */
 import { Option } from 'commander'
 import type { AddCommand } from '../command.js'
-import { integerBetween, withExample } from '../command.js'
+import { integerBetween, serversOf, withExample } from '../command.js'
 import type { FuzzFlags } from '../fuzz/flags.js'
-import { faultsOption, millisecondsOf, shardOf, withNodeOptions } from '../fuzz/flags.js'
+import { faultsOption, millisecondsOf, shardOf } from '../fuzz/flags.js'
+import type { ReplayFlags } from '../fuzz/replay.js'
+import { reportUsageError } from '../output.js'
+
+interface Flags extends FuzzFlags, ReplayFlags {
+  readonly replay?: string
+}
+
+/** The options that apply only to a search. A replayed schedule contains its own settings. */
+const SEARCH_OPTIONS = 'budget cases seed servers observers clients faults shard junit bug coverage shrink'.split(' ')
 
 const time = (flag: string, description: string, defaultValue: string): Option =>
   new Option(flag, description).argParser(millisecondsOf).default(millisecondsOf(defaultValue), defaultValue)
@@ -39,17 +49,28 @@ export const addFuzz: AddCommand = (program, finish) => {
     )
     .option('--corpus <directory>', 'load saved schedules, and save those that add coverage')
     .option('--junit <file>', 'write a JUnit report (- for standard output)')
-    .option('--json <file>', 'write a JSON report (- for standard output)')
-    .option('--html <file>', 'save a failure as a self-contained HTML page')
+    .option('--json', 'print the result as JSON, and all other text to standard error')
+    .option('--html <file>', 'save a failure or a replay as a self-contained HTML page')
     .option('--bug <id>', 'inject this bug from zab museum')
     .option('--blind', 'list coverage gaps and unchecked responses')
     .option('--coverage', 'print coverage even after a failure')
     .addOption(time('--shrink <time>', 'time limit for shrinking a failing schedule', '20s'))
     .option('--root <directory>', 'project checkout, used to locate the failing code', '.')
-    .action(async (flags: FuzzFlags) => {
-      const { fuzz } = await import('../fuzz/fuzz.js')
-      finish(await fuzz(flags))
-    })
-  withNodeOptions(command)
+    .option('--node <command>', 'test an external implementation (see docs/node.md)')
+    .option('--node-servers <ids>', 'servers that run --node, such as 1,3 (default: all)', serversOf)
+    .addOption(
+      new Option('--replay <schedule>', 'replay a token, or a file that contains a schedule').conflicts(SEARCH_OPTIONS),
+    )
+    .option('--summary', 'with --replay, print only the numbered events')
+    .option('--mermaid', 'with --replay, print only the sequence diagram as Mermaid source')
+    .action(async (flags: Flags) => finish(await fuzzOrReplay(flags)))
   withExample(command, 'zab fuzz --budget 10m --shard 2/4 --corpus corpus --junit fuzz.xml')
+}
+
+/** Loads and runs the search or the replay. Returns the exit code. */
+const fuzzOrReplay = async (flags: Flags): Promise<number> => {
+  if (flags.replay !== undefined) return (await import('../fuzz/replay.js')).replay(flags.replay, flags)
+  if (flags.summary === true || flags.mermaid === true)
+    return reportUsageError('--summary and --mermaid require --replay')
+  return (await import('../fuzz/fuzz.js')).fuzz(flags)
 }

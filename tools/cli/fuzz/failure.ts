@@ -53,7 +53,7 @@ export const renderFailure = (failure: Failure): string => {
 
 /** Returns the command line that replays the failure. */
 export const replayCommandOf = ({ token, nodeFlags }: Pick<Failure, 'token' | 'nodeFlags'>): string =>
-  [ZAB, 'replay', token, ...(nodeFlags === undefined ? [] : [nodeFlags])].join(' ')
+  [ZAB, 'fuzz', '--replay', token, ...(nodeFlags === undefined ? [] : [nodeFlags])].join(' ')
 
 /** Returns the header lines of a report: the verdict and its details. */
 export const verdictOf = (failure: Failure): readonly string[] => {

@@ -1,17 +1,15 @@
 /** Parses the options of `zab fuzz`. */
-import type { Command } from 'commander'
 import { InvalidArgumentError, Option } from 'commander'
 import type { Shard } from '../../../model/fuzzing/campaign.js'
 import type { FuzzOptions } from '../../../oracle/fuzzing/fuzz.js'
 import type { ServerId } from '../../../src/core/configuration.js'
-import { serversOf } from '../command.js'
 import type { FaultName } from '../../../model/simulator/faults.js'
 import { everyFaultName, faultGroups, faultNames } from '../../../model/simulator/faults.js'
 
 export interface FuzzFlags extends FuzzOptions {
   readonly corpus?: string
   readonly junit?: string
-  readonly json?: string
+  readonly json?: true
   readonly html?: string
   readonly bug?: string
   /** Prints coverage even after a failure. */
@@ -77,9 +75,3 @@ export const faultsOption = (): Option =>
   new Option('--faults <list>', `faults to inject: all, none, fault names or groups (${groups.join(',')})`)
     .argParser(faultsOf)
     .default(faultNames, 'all')
-
-/** Adds the options that select an external implementation to `zab fuzz` or `zab replay`. */
-export const withNodeOptions = (command: Command): Command =>
-  command
-    .option('--node <command>', 'test an external implementation (see docs/node.md)')
-    .option('--node-servers <ids>', 'servers that run --node, such as 1,3 (default: all)', serversOf)

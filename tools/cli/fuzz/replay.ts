@@ -1,4 +1,4 @@
-/** Implements `zab replay`. */
+/** Implements `zab fuzz --replay`. */
 import { readFileSync, statSync } from 'node:fs'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, mapLeft } from 'fp-ts/lib/Either.js'

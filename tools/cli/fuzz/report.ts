@@ -14,10 +14,10 @@ type Files = Pick<FuzzFlags, 'junit' | 'json' | 'html'>
 
 /** Returns an error message if a requested report cannot be written. This check runs before fuzzing starts. */
 export const checkReportPaths = ({ junit, json, html }: Files): string | undefined => {
-  if (junit === STANDARD_OUTPUT && json === STANDARD_OUTPUT)
-    return '--junit - --json -: only one report can go to standard output. Specify a file for the other'
+  if (junit === STANDARD_OUTPUT && json === true)
+    return '--junit - --json: only one report can go to standard output. Specify a file for --junit'
   if (html === STANDARD_OUTPUT) return '--html -: cannot write HTML to standard output. Specify a file'
-  return checkWritable('--junit', junit) ?? checkWritable('--json', json) ?? checkWritable('--html', html)
+  return checkWritable('--junit', junit) ?? checkWritable('--html', html)
 }
 
 /** Prints the results and writes all requested reports. Returns one error message per failed write. */
@@ -27,7 +27,7 @@ export const publish = async (
   failure: Failure | undefined,
 ): Promise<readonly string[]> => {
   const { junit, json, html, coverage } = flags
-  const isStdoutTaken = junit === STANDARD_OUTPUT || json === STANDARD_OUTPUT
+  const isStdoutTaken = junit === STANDARD_OUTPUT || json === true
   const textStream = isStdoutTaken ? process.stderr : process.stdout
   const { GITHUB_ACTIONS, GITHUB_STEP_SUMMARY } = process.env
   if (failure !== undefined) await printText(`${renderFailure(failure)}\n\n`, textStream)
@@ -35,12 +35,12 @@ export const publish = async (
   // Print the replay command last, where it is easy to find in a CI log.
   if (failure !== undefined) await printText(`to reproduce: ${replayCommandOf(failure)}\n`, textStream)
   if (failure !== undefined && GITHUB_ACTIONS === 'true') await printText(`${annotation(failure)}\n`, textStream)
+  if (json === true) await printText(`${summaryToJson(summary, failure)}\n`)
   const problems = [
     GITHUB_STEP_SUMMARY === undefined || GITHUB_STEP_SUMMARY === ''
       ? undefined
       : appendOutput('GITHUB_STEP_SUMMARY', GITHUB_STEP_SUMMARY, stepSummary(summary, failure)),
     junit === undefined ? undefined : await writeOut('--junit', junit, renderJunit(summary, failure)),
-    json === undefined ? undefined : await writeOut('--json', json, `${summaryToJson(summary, failure)}\n`),
     html === undefined || failure === undefined ? undefined : await writeOut('--html', html, runPage(failure, flags)),
   ]
   return problems.flatMap((problem) => problem ?? [])

@@ -28,7 +28,7 @@ export type PhaseName = 'lastWrites' | 'election' | 'discovery' | 'diff' | 'trun
 
 export interface ChangeOfLeader {
   readonly phases: Readonly<Record<PhaseName, Phase>>
-  /** The same run, for `zab replay`. */
+  /** The same run, for `zab fuzz --replay`. */
   readonly scenario: Scenario
 }
 

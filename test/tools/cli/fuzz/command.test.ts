@@ -1,4 +1,4 @@
-/** Tests the exit codes, reports, replay tokens and signal handling of `zab fuzz` and `zab replay`. */
+/** Tests the exit codes, reports, replay tokens and signal handling of `zab fuzz`. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, watch, writeFileSync } from 'node:fs'
@@ -48,14 +48,14 @@ describe('zab fuzz', () => {
     let nowMs = 0
     const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 40_000))
     onTestFinished(() => clock.mockRestore())
-    const unlimited = await run(['fuzz', '--cases', '2', '--json', '-'])
-    const limited = await run(['fuzz', '--budget', '60s', '--cases', '2', '--json', '-'])
+    const unlimited = await run(['fuzz', '--cases', '2', '--json'])
+    const limited = await run(['fuzz', '--budget', '60s', '--cases', '2', '--json'])
     expect([unlimited, limited].map(({ stdout }) => Number(JSON.parse(stdout).progress.cases))).toEqual([2, 1])
   })
 
   it('injects only the selected faults, and counts the actions of the abstract specification', async () => {
     const crashes = async (faults: string): Promise<number> => {
-      const { stdout } = await run(['fuzz', '--cases', '3', '--faults', faults, '--json', '-'])
+      const { stdout } = await run(['fuzz', '--cases', '3', '--faults', faults, '--json'])
       return Number(JSON.parse(stdout).reached.probes['abstract action: crash'])
     }
     expect(await crashes('process')).toBeGreaterThan(await crashes('none'))
@@ -63,7 +63,7 @@ describe('zab fuzz', () => {
 
   it('loads an existing corpus and rejects a damaged one', async () => {
     const kept = readdirSync(inside('corpus')).length
-    const { stdout } = await run(['fuzz', '--cases', '1', '--corpus', inside('corpus'), '--json', '-'])
+    const { stdout } = await run(['fuzz', '--cases', '1', '--corpus', inside('corpus'), '--json'])
     expect(JSON.parse(stdout)).toMatchObject({ corpus: kept })
     writeFileSync(inside('corpus/damaged.json'), '{"seed":1}')
     const { status, stderr } = await run(['fuzz', '--cases', '1', '--corpus', inside('corpus')])
@@ -72,32 +72,22 @@ describe('zab fuzz', () => {
   })
 
   it('reports an injected bug with a token that reproduces it', async () => {
-    const args = [
-      'fuzz',
-      '--bug',
-      'ZOOKEEPER-4643',
-      '--cases',
-      '50',
-      '--shrink',
-      '2m',
-      '--json',
-      inside('violated.json'),
-    ]
-    const { status, stdout } = await run(args, { GITHUB_ACTIONS: 'true' })
+    const args = ['fuzz', '--bug', 'ZOOKEEPER-4643', '--cases', '50', '--shrink', '2m', '--json']
+    const { status, stdout, stderr } = await run(args, { GITHUB_ACTIONS: 'true' })
     expect(status).toBe(1)
-    expect(firstLine(stdout)).toContain('SYNC-2')
+    expect(stderr).toMatch(/^\S+ SYNC-2$/m)
     for (const part of ['ZK-4643', readClauseTitles().get('SYNC-2'), 'src/core/learner/synchronization.ts:'])
-      expect(unwrap(stdout)).toContain(part)
-    expect(stdout).not.toMatch(SITUATION)
-    expect(stdout).not.toContain('DISC-6')
-    expect(stdout).not.toContain('sequenceDiagram')
-    expect(stdout).toMatch(/\n::error file=src\/core\/\S+,line=\d+,title=zab fuzz%3A /)
-    const summary = stdout.match(/^ +\d+\. /gm) ?? []
+      expect(unwrap(stderr)).toContain(part)
+    expect(stderr).not.toMatch(SITUATION)
+    expect(stderr).not.toContain('DISC-6')
+    expect(stderr).not.toContain('sequenceDiagram')
+    expect(stderr).toMatch(/\n::error file=src\/core\/\S+,line=\d+,title=zab fuzz%3A /)
+    const summary = stderr.match(/^ +\d+\. /gm) ?? []
     expect(summary.length).toBeGreaterThan(3)
     expect(summary.length).toBeLessThanOrEqual(20)
-    const { failure } = JSON.parse(readFileSync(inside('violated.json'), 'utf8'))
-    expect(stdout.replace(/^::error.*/m, '')).toContain(`npm run -s zab -- replay ${failure.token}\n`)
-    const again = await run(['replay', failure.token, '--json', '--html', inside('run.html')])
+    const { failure } = JSON.parse(stdout)
+    expect(stderr.replace(/^::error.*/m, '')).toContain(`npm run -s zab -- fuzz --replay ${failure.token}\n`)
+    const again = await run(['fuzz', '--replay', failure.token, '--json', '--html', inside('run.html')])
     expect(again.status).toBe(1)
     const replayed = JSON.parse(again.stdout)
     expect([replayed.fingerprint, replayed.violation]).toEqual([failure.account.fingerprint, failure.account.violation])
@@ -113,6 +103,8 @@ describe('zab fuzz', () => {
     [['--budget', '60'], /--budget.*90s/],
     [['--shard', '5/4'], /--shard.*i\/n/],
     [['--faults', 'nonsense'], /--faults.*nonsense.*network/],
+    [['--replay', 'run.json', '--seed', '2'], /--replay.*--seed/],
+    [['--mermaid'], /--mermaid.*--replay/],
     [['--bug', 'nonsense'], /nonsense.*ZK-335/],
   ])('rejects %j as a usage error', async (args, values) => {
     const { status, stderr } = await run(['fuzz', ...args])
@@ -123,10 +115,10 @@ describe('zab fuzz', () => {
   it.each([
     [['--corpus', fileURLToPath(import.meta.url)]],
     [['--junit', inside('none/a.xml')]],
-    [['--json', inside('.')]],
+    [['--junit', inside('.')]],
     [['--html', fileURLToPath(import.meta.url) + '/a.html']],
     [['--html', '-']],
-    [['--json', '-', '--junit', '-']],
+    [['--json', '--junit', '-']],
   ])('rejects %j before fuzzing starts', async (args) => {
     const { status, stdout, stderr } = await run(['fuzz', '--budget', '1h', ...args])
     for (const arg of args) expect(stderr).toContain(arg)
@@ -134,9 +126,9 @@ describe('zab fuzz', () => {
   })
 
   it('exits with 2 if a report cannot be written, but a violation takes precedence', async () => {
-    const file = path.join(directory, 'gone', 'fuzz.json')
+    const file = path.join(directory, 'gone', 'fuzz.xml')
     mkdirSync(path.dirname(file))
-    const args = (bug: readonly string[]) => ['fuzz', '--cases', '2', '--json', file, ...bug]
+    const args = (bug: readonly string[]) => ['fuzz', '--cases', '2', '--junit', file, ...bug]
     const removing = { GITHUB_STEP_SUMMARY: path.join(directory, 'none', 'summary.md') }
     const { status, stdout, stderr } = await run(args([]), removing)
     expect(campaignIn(stdout)).toEqual([1, 1, 1, 2])
@@ -145,8 +137,8 @@ describe('zab fuzz', () => {
     expect((await run(args(['--bug', 'ZK-1291', '--shrink', '2m']), removing)).status).toBe(1)
   })
 
-  it('moves its text output to stderr with --json -', async () => {
-    const { status, stdout, stderr } = await run(['fuzz', '--cases', '2', '--json', '-'])
+  it('moves its text output to stderr with --json', async () => {
+    const { status, stdout, stderr } = await run(['fuzz', '--cases', '2', '--json'])
     expect(JSON.parse(stdout)).toMatchObject({ outcome: 'held', progress: { cases: 2 }, failure: null })
     expect(campaignIn(stderr)).toEqual([1, 1, 1, 2])
     expect(status).toBe(0)
@@ -205,7 +197,7 @@ describe('a saved schedule that the node protocol cannot express', () => {
     writeFileSync(path.join(corpus, 'saved.json'), source)
     for (const args of [
       ['fuzz', '--cases', '1', '--corpus', corpus],
-      ['replay', source],
+      ['fuzz', '--replay', source],
     ]) {
       const { status, stdout, stderr } = await run([...args, '--node', SILENT_NODE])
       expect([status, stdout]).toEqual([2, ''])
@@ -214,7 +206,7 @@ describe('a saved schedule that the node protocol cannot express', () => {
   })
 })
 
-describe('zab replay', () => {
+describe('zab fuzz --replay', () => {
   const held = JSON.stringify({
     seed: 1,
     voters: 3,
@@ -225,10 +217,10 @@ describe('zab replay', () => {
 
   it('replays a passing run from an argument or a file', async () => {
     writeFileSync(inside('scenario.json'), held)
-    const { steps, durationMs, summary } = JSON.parse((await run(['replay', held, '--json'])).stdout)
+    const { steps, durationMs, summary } = JSON.parse((await run(['fuzz', '--replay', held, '--json'])).stdout)
     expect(summary).toContain('LEADS')
     for (const source of [held, inside('scenario.json')]) {
-      const { status, stdout } = await run(['replay', source])
+      const { status, stdout } = await run(['fuzz', '--replay', source])
       expect(numbersIn(firstLine(stdout))).toEqual([steps, durationMs])
       expect(unwrap(stdout)).toContain(unwrap(String(summary)))
       expect(status).toBe(0)
@@ -236,8 +228,8 @@ describe('zab replay', () => {
   })
 
   it('prints only the selected section with --mermaid or --summary', async () => {
-    expect((await run(['replay', held, '--mermaid'])).stdout).toMatch(/^sequenceDiagram\n/)
-    expect((await run(['replay', held, '--summary'])).stdout).toMatch(/^ +1\. +\d+ ms /)
+    expect((await run(['fuzz', '--replay', held, '--mermaid'])).stdout).toMatch(/^sequenceDiagram\n/)
+    expect((await run(['fuzz', '--replay', held, '--summary'])).stdout).toMatch(/^ +1\. +\d+ ms /)
   })
 
   it.each([
@@ -248,7 +240,7 @@ describe('zab replay', () => {
     [fileURLToPath(import.meta.url), [fileURLToPath(import.meta.url), 'zab1.', 'zab fuzz']],
     [JSON.stringify({ ...JSON.parse(held), bug: 'nonsense' }), ['nonsense', 'ZK-335']],
   ])('rejects %s as a usage error', async (source, values) => {
-    const { status, stderr } = await run(['replay', source])
+    const { status, stderr } = await run(['fuzz', '--replay', source])
     for (const value of values) expect(stderr).toContain(value)
     expect(status).toBe(2)
   })
@@ -256,27 +248,31 @@ describe('zab replay', () => {
   it('replays a schedule with an impostor, except on external nodes', async () => {
     const impostor = { kind: 'impostor', server: 1, port: 'quorum', seed: 1, ms: 50 }
     const source = JSON.stringify({ ...JSON.parse(held), commands: [impostor] })
-    expect((await run(['replay', source])).status).toBe(0)
-    const { status, stderr } = await run(['replay', source, '--node', 'exit 1'])
+    expect((await run(['fuzz', '--replay', source])).status).toBe(0)
+    const { status, stderr } = await run(['fuzz', '--replay', source, '--node', 'exit 1'])
     expect(status).toBe(2)
     expect(stderr).toContain('--node')
   })
 
   it('warns when the run differs from the recorded one', async () => {
     const changed = JSON.stringify({ ...JSON.parse(held), fingerprint: 1 })
-    expect(JSON.parse((await run(['replay', changed, '--json'])).stdout)).toMatchObject({ isAnotherRun: true })
-    const { token } = JSON.parse((await run(['replay', held, '--json'])).stdout)
-    expect(JSON.parse((await run(['replay', token, '--json'])).stdout)).toMatchObject({ isAnotherRun: false })
-    expect((await run(['replay', changed])).stdout.length).toBeGreaterThan((await run(['replay', token])).stdout.length)
+    expect(JSON.parse((await run(['fuzz', '--replay', changed, '--json'])).stdout)).toMatchObject({
+      isAnotherRun: true,
+    })
+    const { token } = JSON.parse((await run(['fuzz', '--replay', held, '--json'])).stdout)
+    expect(JSON.parse((await run(['fuzz', '--replay', token, '--json'])).stdout)).toMatchObject({ isAnotherRun: false })
+    expect((await run(['fuzz', '--replay', changed])).stdout.length).toBeGreaterThan(
+      (await run(['fuzz', '--replay', token])).stdout.length,
+    )
   })
 
   it('reports an unwritable --html path', async () => {
-    const { status, stdout, stderr } = await run(['replay', held, '--html', inside('none/run.html')])
+    const { status, stdout, stderr } = await run(['fuzz', '--replay', held, '--html', inside('none/run.html')])
     for (const value of ['--html', inside('none')]) expect(stderr).toContain(value)
     expect([status, stdout]).toEqual([2, ''])
   })
 
-  it.each(['fuzz', 'replay'])('%s ends its help with an example', async (name) => {
-    expect(lastLine((await run([name, '--help'])).stdout)).toContain(`npm run -s zab -- ${name} `)
+  it('ends its help with an example', async () => {
+    expect(lastLine((await run(['fuzz', '--help'])).stdout)).toContain('npm run -s zab -- fuzz ')
   })
 })

@@ -205,7 +205,7 @@ describe('a failure report', () => {
     expect(annotation(failure).split('%0A')).toEqual([
       '::error file=src/core/a%2Cb.ts,line=3,title=zab fuzz%3A Q2::1:2 is <lost> & "gone"',
       failure.loss,
-      'npm run -s zab -- replay zab1.abc',
+      'npm run -s zab -- fuzz --replay zab1.abc',
     ])
     expect(annotation({ ...failure, codeLine: undefined })).toMatch(/^::error title=/)
   })
@@ -217,7 +217,7 @@ describe('a failure report', () => {
     expect(numbersIn(probes)).toEqual([1, 2])
     expect(probes).toContain('TRUNC')
     expect(text).toMatch(
-      /\n```\n.*Q2[^]*npm run -s zab -- replay zab1\.abc\n```\n\n```mermaid\nsequenceDiagram\n```\n$/,
+      /\n```\n.*Q2[^]*npm run -s zab -- fuzz --replay zab1\.abc\n```\n\n```mermaid\nsequenceDiagram\n```\n$/,
     )
     expect(stepSummary({ ...summary, outcome: 'held' }, undefined)).toMatch(/^### zab fuzz: held\n/)
   })

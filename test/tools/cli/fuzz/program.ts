@@ -1,7 +1,6 @@
-// A test program with only the `fuzz` and `replay` commands.
+// A test program with only the `fuzz` command.
 import { Command, CommanderError } from 'commander'
 import { addFuzz } from '../../../../tools/cli/commands/fuzz.js'
-import { addReplay } from '../../../../tools/cli/commands/replay.js'
 import { EXIT } from '../../../../tools/cli/exit-code.js'
 
 /** Runs a command line and returns its exit code. */
@@ -12,7 +11,6 @@ export const zab = async (args: readonly string[]): Promise<number> => {
     status = exitCode
   }
   addFuzz(program, finish)
-  addReplay(program, finish)
   try {
     await program.parseAsync(args, { from: 'user' })
   } catch (error) {
