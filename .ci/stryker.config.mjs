@@ -11,7 +11,7 @@ export default {
   coverageAnalysis: 'perTest',
   ignoreStatic: true,
   mutator: {
-    // Error texts and clause ids do not affect behaviour. `zab clauses` checks the ids.
+    // Error texts and clause ids do not affect behaviour. test/spec/citations.test.ts checks the ids.
     excludedMutations: ['StringLiteral'],
   },
   concurrency: 1,

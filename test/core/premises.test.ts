@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { rules } from '../../src/core/rules.js'
 import { recording, unseen } from '../../model/simulator/recording.js'
-import { scenarios } from '../../proofs/premises/scenarios.js'
+import { scenarios } from './support/scenarios.js'
 import { reconfiguringSchedule, seedsFrom, simulate, staticSchedule } from './support/simulation.js'
 
 const SCHEDULES = [
@@ -52,6 +52,13 @@ describe('premise coverage', () => {
       'ELEC-3.unused: true',
       'ELEC-3.unused: false',
     ])
+  })
+
+  it('counts how often a premise is true and false without changing its result', () => {
+    const counted = recording()
+    const results = [2, 1, 0].map((offered) => counted.rules.premises['DISC-4.newer'](offered, 1))
+    expect(results).toEqual([true, false, false])
+    expect(counted.verdicts().get('DISC-4.newer')).toEqual({ true: 1, false: 2 })
   })
 })
 

@@ -69,7 +69,6 @@ const report = t.type({
   failure: t.type({
     token: t.string,
     clauses: t.readonlyArray(t.string),
-    codeLine: t.type({ file: t.string, line: t.number, name: t.string }),
     account: t.type({ fingerprint: t.number, violation: t.type({ clause: t.string }) }),
   }),
 })
@@ -118,7 +117,7 @@ describe('the GitHub Actions workflow', () => {
     expect(existsSync(path.join(checkout, 'corpus'))).toBe(true)
   })
 
-  it('reports a violation with a code annotation, an HTML page and a replay token', () => {
+  it('reports a violation with an annotation, an HTML page and a replay token', () => {
     const summary = path.join(work, 'violated.md')
     const { status, stderr } = step(injectBug(fuzz ?? ''), {
       ...environment,
@@ -130,9 +129,7 @@ describe('the GitHub Actions workflow', () => {
     expect(readFileSync(summary, 'utf8')).toContain('\n```mermaid\nsequenceDiagram\n')
     const { failure } = jsonOf(report, readFileSync(path.join(checkout, 'fuzz.json'), 'utf8'))
     expect(readFileSync(path.join(checkout, 'fuzz.html'), 'utf8')).toContain(`run=${failure.token}`)
-    const { file, line, name } = failure.codeLine
-    expect(stderr).toContain(`\n::error file=${file},line=${line},title=zab fuzz%3A ${failure.clauses[0] ?? ''}::`)
-    expect(readFileSync(path.join(checkout, file), 'utf8').split('\n')[line - 1]).toContain(name)
+    expect(stderr).toContain(`\n::error title=zab fuzz%3A ${failure.clauses[0] ?? ''}::`)
     const again = step(`npm run -s zab -- fuzz --replay ${failure.token} --json`)
     expect([again.status, JSON.parse(again.stdout).fingerprint]).toEqual([1, failure.account.fingerprint])
   })

@@ -132,7 +132,6 @@ const checks: Readonly<Record<string, Check>> = {
   sync: { kind: 'elsewhere', by: 'test/docs/troubleshooting.test.ts', evidence: "shell('write'" },
   'npm run explain': { kind: 'elsewhere', by: 'test/browser/explainer.test.ts', evidence: 'servePage(explainerPage(' },
   'npm run build:explainer': { kind: 'elsewhere', by: 'test/browser/explainer.test.ts', evidence: 'build:explainer' },
-  'zab clauses': { kind: 'elsewhere', by: '.ci/run', evidence: 'npm run -s zab -- clauses' },
   'zab prove': { kind: 'elsewhere', by: GROUPS, evidence: '${ZAB} prove' },
   'zab fuzz --cases 100': { kind: 'run' },
   'zab fuzz --budget 60s': { kind: 'elsewhere', by: GROUPS, evidence: '${ZAB} fuzz --budget' },

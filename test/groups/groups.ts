@@ -137,7 +137,6 @@ export const groups: readonly Group[] = [
       'proofs/exploration/reconfiguration',
       'proofs/museum/bugs',
       'proofs/museum/exploration-targets',
-      'proofs/premises/coverage',
       'proofs/refinement.test',
       'proofs/refinement/configuration-tracker',
       'proofs/refinement/reconfiguration',

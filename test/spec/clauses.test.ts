@@ -2,25 +2,18 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { isLeft, left } from 'fp-ts/lib/Either.js'
+import { left } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
-import { declarationsIn } from '../../spec/clauses/declarations.js'
-import type { Clause } from '../../spec/clauses/parse.js'
 import { familyOf, parseClauses, renderModule, topics } from '../../spec/clauses/parse.js'
 import type { ClauseId } from '../../src/core/clause.js'
 import { clauseIds } from '../../src/core/clause.js'
 import { rules } from '../../src/core/rules.js'
 import { readClauseTexts } from '../../tools/cli/clauses/clause-files.js'
 import { mentioning } from '../support/messages.js'
+import { readClauses } from './sources.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const texts = readClauseTexts(root)
-
-const read = (): readonly Clause[] => {
-  const parsed = parseClauses(texts)
-  if (isLeft(parsed)) throw new Error(parsed.left.join('\n'))
-  return parsed.right
-}
 
 /** Builds a small clause file for the parser tests. */
 const text = (...lines: readonly string[]) => [{ file: 'x.md', text: lines.join('\n') }]
@@ -28,7 +21,7 @@ const tags = '`paper` `zab-1.0` · `must` · `implemented`'
 
 describe('clauses', () => {
   it('have the expected count for each id prefix', () => {
-    const sizes = read().reduce<Readonly<Record<string, number>>>(
+    const sizes = readClauses().reduce<Readonly<Record<string, number>>>(
       (counts, { id }) => ({ ...counts, [familyOf(id)]: (counts[familyOf(id)] ?? 0) + 1 }),
       {},
     )
@@ -51,8 +44,8 @@ describe('clauses', () => {
   })
 
   it('match src/core/clause.ts (to update, run npx tsx tools/scripts/generate-clauses.ts)', () => {
-    expect(readFileSync(join(root, 'src/core/clause.ts'), 'utf8')).toBe(renderModule(read()))
-    expect(clauseIds).toEqual(read().map((clause) => clause.id))
+    expect(readFileSync(join(root, 'src/core/clause.ts'), 'utf8')).toBe(renderModule(readClauses()))
+    expect(clauseIds).toEqual(readClauses().map((clause) => clause.id))
   })
 
   it('have an id type that rejects unknown ids at compile time', () => {
@@ -65,14 +58,14 @@ describe('clauses', () => {
   })
 
   it('list exactly the premises of the core', () => {
-    const written = read().flatMap((clause) => clause.premises.map((premise) => premise.name))
+    const written = readClauses().flatMap((clause) => clause.premises.map((premise) => premise.name))
     expect([...written].sort()).toEqual(Object.keys(rules.premises).sort())
   })
 
   it('list only existing functions under "Decided by"', () => {
-    const absent = read().flatMap(({ id, decisions }) =>
+    const absent = readClauses().flatMap(({ id, decisions }) =>
       decisions.flatMap(({ name, file }) =>
-        declarationsIn(readFileSync(join(root, file), 'utf8')).some((declaration) => declaration.name === name)
+        new RegExp(`^(?:export )?const ${name}\\b`, 'm').test(readFileSync(join(root, file), 'utf8'))
           ? []
           : [`${id}: ${name} in ${file}`],
       ),
@@ -82,12 +75,12 @@ describe('clauses', () => {
 
   it('contain no guard entry that the parser skips', () => {
     const bullets = texts.flatMap(({ text }) => text.split('\n').filter((line) => /^- `[^`]*`( in `| — )/.test(line)))
-    const guards = read().flatMap(({ premises, decisions }) => [...premises, ...decisions])
+    const guards = readClauses().flatMap(({ premises, decisions }) => [...premises, ...decisions])
     expect(bullets).toHaveLength(guards.length)
   })
 
   it('include every clause id used in `rules.plans`', () => {
-    const ids = new Set(read().map((clause) => clause.id))
+    const ids = new Set(readClauses().map((clause) => clause.id))
     expect(Object.keys(rules.plans).filter((plan) => !ids.has(plan))).toEqual([])
   })
 
@@ -97,8 +90,8 @@ describe('clauses', () => {
   })
 
   it('refer only to clauses that exist', () => {
-    const ids = new Set(read().map((clause) => clause.id))
-    const families = new Set(read().map((clause) => familyOf(clause.id)))
+    const ids = new Set(readClauses().map((clause) => clause.id))
+    const families = new Set(readClauses().map((clause) => familyOf(clause.id)))
     const named = texts.flatMap(({ text }) => Array.from(text.matchAll(/\b([A-Z]+)-\d+\b/g)))
     expect(named.flatMap(([id, family]) => (families.has(family ?? '') && !ids.has(id) ? [id] : []))).toEqual([])
   })

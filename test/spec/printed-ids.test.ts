@@ -1,16 +1,14 @@
 /** Checks that every id that a checker prints is a documented clause or invariant. */
 import { fileURLToPath } from 'node:url'
-import { isLeft } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
-import { readClauseTexts, readInvariants, readSources } from '../../tools/cli/clauses/clause-files.js'
+import { readInvariants } from '../../tools/cli/clauses/clause-files.js'
 import { describeCheck } from '../../proofs/museum/checks.js'
 import type { SourceText } from '../../spec/clauses/parse.js'
-import { parseClauses } from '../../spec/clauses/parse.js'
+import { readClauses, readSources } from './sources.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
-const clauses = parseClauses(readClauseTexts(root))
 const invariants = readInvariants(root)
-const known = new Set([...(isLeft(clauses) ? [] : clauses.right), ...invariants].map(({ id }) => id))
+const known = new Set([...readClauses(), ...invariants].map(({ id }) => id))
 
 /** Ids that denote an inconclusive check rather than a violation. */
 const VERDICTS = new Set(['UNKNOWN'])
@@ -35,7 +33,7 @@ const unknownIn = (sources: readonly SourceText[]): readonly string[] =>
 
 describe('ids that checkers print', () => {
   it('are clauses or invariants', () => {
-    expect(unknownIn(readSources(root, ['model', 'proofs', 'oracle']))).toEqual([])
+    expect(unknownIn(readSources('model', 'proofs', 'oracle'))).toEqual([])
   })
 
   it('are recognized in every supported syntax', () => {

@@ -35,7 +35,6 @@ const groups: Readonly<Record<string, Loaders>> = {
   Learn: {
     explain: async () => (await import('./commands/explain.js')).addExplain,
     museum: async () => (await import('./commands/museum.js')).addMuseum,
-    clauses: async () => (await import('./commands/clauses.js')).addClauses,
   },
 }
 

@@ -6,7 +6,7 @@
  * whose timers fire on their own. The explorer's host (proofs/exploration/system/node-step.ts) discards timers and
  * deliveries, and erases the successor of an outgoing leader. The scripts assert all of these.
  */
-import { emptyDisk, ensembleOf } from '../../../proofs/premises/single-core.js'
+import { emptyDisk, ensembleOf } from './server.js'
 import type { Observer } from '../../../model/simulator/observer.js'
 import { refinement } from '../../../proofs/refinement.js'
 import { applyWrite } from '../../../proofs/refinement/disk.js'

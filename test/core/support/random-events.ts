@@ -1,5 +1,5 @@
 /** Generates arbitrary events. Numbers are small, so that some events are valid by chance. */
-import { emptyDisk } from '../../../proofs/premises/single-core.js'
+import { emptyDisk } from './server.js'
 import type { Event } from '../../../src/core/event.js'
 import type { ConnectionSide, QuorumMessage, ServerState } from '../../../src/core/message.js'
 import * as Sequences from '../../../src/core/sequence.js'

@@ -163,7 +163,6 @@ describe('shrinking', () => {
     const failure = failureOf(
       { subject, bug: undefined },
       { options: plainOptions(best.options), commands: best.commands, bug },
-      '.',
     )
     const { summary, violation, fingerprint } = failure.account
     expect(violation).toEqual(best.violation)
@@ -171,7 +170,7 @@ describe('shrinking', () => {
     // Every line has a step number, except the line that marks omitted steps.
     expect(summary.split('\n').filter((line) => !/^ *\d+\. /.test(line))).toEqual([])
     const token = unpackToken(failure.token)
-    const again = isRight(token) ? failureOf({ subject, bug: undefined }, token.right, '.') : undefined
+    const again = isRight(token) ? failureOf({ subject, bug: undefined }, token.right) : undefined
     expect([again?.account.violation, again?.account.fingerprint, again?.isAnotherRun]).toEqual([
       violation,
       fingerprint,

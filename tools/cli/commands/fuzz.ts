@@ -55,7 +55,6 @@ export const addFuzz: AddCommand = (program, finish) => {
     .option('--blind', 'list coverage gaps and unchecked responses')
     .option('--coverage', 'print coverage even after a failure')
     .addOption(time('--shrink <time>', 'time limit for shrinking a failing schedule', '20s'))
-    .option('--root <directory>', 'project checkout, used to locate the failing code', '.')
     .option('--node <command>', 'test an external implementation (see docs/node.md)')
     .option('--node-servers <ids>', 'servers that run --node, such as 1,3 (default: all)', serversOf)
     .addOption(

@@ -4,8 +4,6 @@
  * A *scenario* is a simulator configuration with a schedule of commands. A *clause* is a numbered rule of the
  * specification. The *fingerprint* identifies a run, so that a replay can detect divergence.
  */
-import { existsSync } from 'node:fs'
-import path from 'node:path'
 import type { FuzzTarget } from '../../../model/fuzzing/execute.js'
 import type { Scenario } from '../../../model/simulator/scenario/scenario.js'
 import { makeExecutor } from '../../../model/fuzzing/execute.js'
@@ -17,8 +15,7 @@ import { impactOf } from '../../../oracle/impact.js'
 import { NO_DESCRIPTIONS, describeId } from '../../../oracle/report/descriptions.js'
 import type { ClauseId } from '../../../src/core/clause.js'
 import { readClauseDescriptions } from '../clauses/clause-descriptions.js'
-import { readSources } from '../clauses/clause-files.js'
-import { clausesOf, codeLine } from '../../../oracle/fuzzing/code-line.js'
+import { clausesOf } from '../../../oracle/fuzzing/related-clauses.js'
 import type { Failure } from './failure.js'
 import type { FuzzSetup } from '../../../oracle/fuzzing/subject.js'
 import { packToken } from './token.js'
@@ -37,13 +34,12 @@ const recordRun = (
 }
 
 /**
- * Runs a scenario and returns its report. If `root` is a checkout, the report includes a source location. `bug` is the
- * injected bug, if any, and `commandsBefore` is the length of the schedule before shrinking.
+ * Runs a scenario and returns its report. `bug` is the injected bug, if any, and `commandsBefore` is the length of the
+ * schedule before shrinking.
  */
 export const failureOf = (
   { subject, bug, nodeFlags }: Pick<FuzzSetup, 'subject' | 'bug' | 'nodeFlags'>,
   scenario: Scenario,
-  root: string,
   commandsBefore?: number,
 ): Failure => {
   const { account, lastStep } = recordRun(subject, scenario.options, scenario.commands)
@@ -65,16 +61,8 @@ export const failureOf = (
     token: packToken({ ...scenario, fingerprint }),
     ...(nodeFlags === undefined ? {} : { nodeFlags }),
     options: scenario.options,
-    codeLine: clauses.length > 0 && isCheckout(root) ? codeLine(readSources(root, FOLDERS), clauses) : undefined,
     commandsBefore: commandsBefore ?? scenario.commands.length,
     // A fingerprint that differs from the recorded one means that the replay has diverged.
     isAnotherRun: scenario.fingerprint !== undefined && scenario.fingerprint !== fingerprint,
   }
 }
-
-const FOLDERS = ['src/core', 'src/server', 'src/service']
-
-/** Source folders alone do not identify a checkout of this project, so the specification must be present too. */
-const isCheckout = (root: string): boolean =>
-  existsSync(path.join(root, 'spec', 'clauses', 'README.md')) &&
-  FOLDERS.every((folder) => existsSync(path.join(root, folder)))

@@ -13,7 +13,6 @@ import type { Bug } from '../../../proofs/museum/bug.js'
 import { linesWithoutClauses } from '../../../proofs/refinement/violation.js'
 import type { ClauseId } from '../../../src/core/clause.js'
 import { ZAB } from '../command.js'
-import type { CodeLine } from '../../../oracle/fuzzing/code-line.js'
 import { pluralize } from '../../../src/service/format.js'
 
 export interface Failure {
@@ -32,7 +31,6 @@ export interface Failure {
   /** The flags that select an external implementation. The replay token does not include them. */
   readonly nodeFlags?: string
   readonly options: PlainOptions
-  readonly codeLine: CodeLine | undefined
   /** The number of commands before shrinking. */
   readonly commandsBefore: number
   /** True if this run's fingerprint differs from the one in the replay token. */
@@ -105,26 +103,13 @@ export const settingOf = ({ account, options, commandsBefore }: Failure): string
 const showGroup = (group: Groups[number]): string =>
   group.map(({ voter, weight }) => `server ${voter} has ${weight}`).join(', ')
 
-/** Formats a source location as `file:line function (clause)`. */
-export const showCodeLine = ({ file, line, name, clause }: CodeLine): string => `${file}:${line} ${name} (${clause})`
-
-/**
- * Returns the `[label, text]` pairs below the verdict: the injected bug, the clauses, the failed check and the code.
- */
-const remarksOn = ({
-  account: { violation },
-  check,
-  planted,
-  broken,
-  codeLine,
-  isAnotherRun,
-}: Failure): readonly Remark[] => [
+/** Returns the `[label, text]` pairs below the verdict: the injected bug, the clauses and the failed check. */
+const remarksOn = ({ account: { violation }, check, planted, broken, isAnotherRun }: Failure): readonly Remark[] => [
   ...(planted === undefined ? [] : [['injected bug', `${planted.id}: ${planted.title}`] as const]),
   ...broken.map((clause) => ['clause', clause] as const),
   ...(violation === undefined
     ? []
     : [['found by', `the check ${check ?? violation.clause}, at ${violation.atMs} ms`] as const]),
-  ...(codeLine === undefined ? [] : [['code', showCodeLine(codeLine)] as const]),
   ...(isAnotherRun ? [['note', DIVERGENCE_NOTE] as const] : []),
 ]
 

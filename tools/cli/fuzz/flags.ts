@@ -18,7 +18,6 @@ export interface FuzzFlags extends FuzzOptions {
   readonly node?: string
   /** The servers that run the external implementation. The default is all servers. */
   readonly nodeServers?: readonly ServerId[]
-  readonly root: string
 }
 
 const UNIT_MS: ReadonlyMap<string, number> = new Map([

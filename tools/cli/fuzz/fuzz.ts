@@ -76,8 +76,7 @@ const searchAndReport = async (flags: FuzzFlags, target: FuzzSetup, corpus: read
     const { summary, failed } = await search(target, flags, corpus, host)
     line.end()
     const failure =
-      failed &&
-      failureOf(target, await shrinkFailure(target, failed, flags.shrink, host), flags.root, failed.commands.length)
+      failed && failureOf(target, await shrinkFailure(target, failed, flags.shrink, host), failed.commands.length)
     const writeErrors = [corpusError ?? [], await publish(flags, summary, failure)].flat()
     for (const why of writeErrors) reportUsageError(why)
     // A violation determines the exit code even if a report could not be written.

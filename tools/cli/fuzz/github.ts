@@ -10,16 +10,13 @@ import { violatedIdOf, renderFailure, replayCommandOf, describeViolation } from 
 import { headline } from './summary.js'
 import { unreachedProbes } from '../../../oracle/fuzzing/coverage-gaps.js'
 
-/** Returns a workflow command that annotates the source line of a failure. */
-export const annotation = (failure: Failure): string => {
-  const { codeLine } = failure
-  return renderAnnotation({
+/** Returns a workflow command that reports the failure as an error. */
+export const annotation = (failure: Failure): string =>
+  renderAnnotation({
     level: 'error',
     title: `zab fuzz: ${violatedIdOf(failure)}`,
     text: [...describeViolation(failure), replayCommandOf(failure)].join('\n'),
-    ...(codeLine === undefined ? {} : { file: codeLine.file, line: codeLine.line }),
   })
-}
 
 /** Returns the job summary as Markdown. GitHub renders its Mermaid diagram. */
 export const stepSummary = (summary: CampaignSummary, failure: Failure | undefined): string => {

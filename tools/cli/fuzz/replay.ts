@@ -23,7 +23,6 @@ export interface ReplayFlags extends Pick<FuzzFlags, 'node' | 'nodeServers'> {
   readonly mermaid?: true
   readonly html?: string
   readonly json?: true
-  readonly root: string
 }
 
 /** Replays the schedule in a token or file, prints the result and returns the exit code. */
@@ -52,7 +51,7 @@ const replayWith = async (nodes: ExternalNodes | undefined, source: string, flag
       ? '--html -: cannot write HTML to standard output. Specify a file'
       : checkWritable('--html', flags.html)
   if (htmlProblem !== undefined) return reportUsageError(htmlProblem)
-  const failure = failureOf(target.right, scenario.right, flags.root)
+  const failure = failureOf(target.right, scenario.right)
   await printText(`${render(failure, flags)}\n`)
   const writeError =
     flags.html === undefined ? undefined : await writeOut('--html', flags.html, runPage(failure, flags))

@@ -17,11 +17,7 @@ import { isReproducible } from '../../../proofs/museum/record.js'
 import { renderFuzzingReport } from '../../../proofs/museum/report.js'
 import { ZAB } from '../command.js'
 import type { ProgressSteps } from '../progress-line.js'
-import { readSources } from '../clauses/clause-files.js'
-import { codeLine } from '../../../oracle/fuzzing/code-line.js'
-import { showCodeLine } from '../fuzz/failure.js'
 import { readClauseTitles } from '../clauses/clause-files.js'
-import { checkout } from '../../../src/shell/runtime/project.js'
 
 export type SearchMethod = 'exploration' | 'fuzzing'
 
@@ -50,17 +46,10 @@ export const bugReportOf = (
     target.kind === 'Detectable' && by !== 'fuzzing'
       ? byExploration(bug, target, progress, hasDiagram)
       : byFuzzing(id, bug, hasDiagram)
-  const line = codeLine(readSources(checkout(), ['src/core', 'src/server', 'src/service']), bug.breaks)
-  const notes = [
-    ...(line === undefined ? [] : [`Code: ${showCodeLine(line)}`]),
-    ...(target.kind === 'Undetectable'
-      ? wrap(`Exploration cannot detect this bug: ${target.reason}`)
-      : [
-          by === 'fuzzing'
-            ? `Exploration trace: ${ZAB} museum ${id}`
-            : `Fuzzing trace: ${ZAB} museum ${id} --by fuzzing`,
-        ]),
-  ]
+  const otherTrace =
+    by === 'fuzzing' ? `Exploration trace: ${ZAB} museum ${id}` : `Fuzzing trace: ${ZAB} museum ${id} --by fuzzing`
+  const notes =
+    target.kind === 'Undetectable' ? wrap(`Exploration cannot detect this bug: ${target.reason}`) : [otherTrace]
   return { ...report, text: `${report.text}\n${notes.join('\n')}\n` }
 }
 

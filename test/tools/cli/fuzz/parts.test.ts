@@ -1,11 +1,9 @@
-/** Tests the pure parts of `zab fuzz`: flag parsing, replay tokens, source locations and reports. */
-import { fileURLToPath } from 'node:url'
+/** Tests the pure parts of `zab fuzz`: flag parsing, replay tokens and reports. */
 import { isRight } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import type { Scenario } from '../../../../model/simulator/scenario/scenario.js'
 import type { RunReport } from '../../../../model/simulator/report.js'
-import { readSources } from '../../../../tools/cli/clauses/clause-files.js'
-import { clausesOf, codeLine } from '../../../../oracle/fuzzing/code-line.js'
+import { clausesOf } from '../../../../oracle/fuzzing/related-clauses.js'
 import type { Failure } from '../../../../tools/cli/fuzz/failure.js'
 import { notesOf, renderFailure, settingOf } from '../../../../tools/cli/fuzz/failure.js'
 import { faultsOf, millisecondsOf, shardOf } from '../../../../tools/cli/fuzz/flags.js'
@@ -14,7 +12,6 @@ import { renderJunit } from '../../../../tools/cli/fuzz/junit.js'
 import { headline, renderSummary, summaryToJson } from '../../../../tools/cli/fuzz/summary.js'
 import { packToken, unpackToken } from '../../../../tools/cli/fuzz/token.js'
 import type { CampaignSummary } from '../../../../oracle/fuzzing/fuzz.js'
-import { catalogue } from '../../../../proofs/museum/catalogue.js'
 import { clauseIds, withdrawnClauseIds } from '../../../../src/core/clause.js'
 import { isWellFormedXml } from '../../../support/markup.js'
 import { firstLine, numbersIn, unwrap } from '../../../support/messages.js'
@@ -67,37 +64,8 @@ describe('a replay token', () => {
   })
 })
 
-const sources = [
-  {
-    file: 'src/core/a.ts',
-    text: "/** SYNC-2. */\nexport type Phase = 'x'\n\n/** SYNC-2. */\nexport const early = () => 1\n",
-  },
-  {
-    file: 'src/core/b.ts',
-    text: "const BOTH = ['SYNC-2', 'RECV-3'] as const\n\nexport const late = (a: number) => [a, BOTH]\n",
-  },
-]
-
-describe('the source location of a violation', () => {
-  const core = readSources(fileURLToPath(new URL('../../../..', import.meta.url)), ['src/core'])
-
-  it.each([
-    ['ZK-4643', 'src/core/learner/synchronization.ts', 'acceptHistory'],
-    ['ZK-1514', 'src/core/election/join.ts', 'isElected'],
-    ['ZK-1277', 'src/core/leader/broadcast.ts', 'nextZxid'],
-    ['older-epoch-accepted', 'src/core/learner/discovery.ts', 'onLeaderInfo'],
-    ['established-without-quorum', 'src/core/leader/synchronization.ts', 'tryEstablish'],
-  ] as const)('points to the function that bug %s affects', (id, file, name) => {
-    expect(codeLine(core, catalogue[id].breaks)).toMatchObject({ file, name })
-  })
-
-  it('points to the function that cites the largest number of the violated clauses', () => {
-    expect(codeLine(sources, ['SYNC-2'])).toEqual({ file: 'src/core/a.ts', line: 5, name: 'early', clause: 'SYNC-2' })
-    expect(codeLine(sources, ['RECV-3', 'SYNC-2'])).toMatchObject({ file: 'src/core/b.ts', line: 3, name: 'late' })
-    expect(codeLine(sources, ['DISC-4'])).toBeUndefined()
-  })
-
-  it('is derived from the violated clauses, and falls back to the clauses that the last step applied', () => {
+describe('the clauses in a failure report', () => {
+  it('are derived from the violation, and fall back to the clauses that the last step applied', () => {
     expect(clausesOf({ clause: 'RECV-6', what: 'of DISC-4', atMs: 0 })).toEqual(['RECV-6', 'DISC-4'])
     expect(clausesOf({ clause: 'adopt', what: 'clauses: SYNC-2, RECV-3, X-9', atMs: 0 })).toEqual(['SYNC-2', 'RECV-3'])
     expect(clausesOf({ clause: 'Q2', what: 'lost', atMs: 0 }, ['ELEC-1'])).toEqual(['BCAST-5'])
@@ -130,7 +98,6 @@ const failure: Failure = {
   clauses: ['BCAST-5'],
   token: 'zab1.abc',
   options: { seed: 1, voters: 2, observers: 0, clients: 1 },
-  codeLine: { file: 'src/core/a,b.ts', line: 3, name: 'f', clause: 'BCAST-5' },
   commandsBefore: 60,
   isAnotherRun: false,
 }
@@ -157,20 +124,11 @@ const summary: CampaignSummary = {
 }
 
 describe('a failure report', () => {
-  it('lists the violation, client impact, clauses, source location, trace and evidence in order', () => {
+  it('lists the violation, client impact, clauses, trace and evidence in order', () => {
     const text = renderFailure(failure)
     expect(firstLine(text)).toContain('Q2')
     const [what, evidence] = account.violation?.what.split('\n') ?? []
-    const parts = [
-      what,
-      failure.loss,
-      ...failure.broken,
-      failure.check,
-      'src/core/a,b.ts:3 f (BCAST-5)',
-      settingOf(failure),
-      account.summary,
-      evidence,
-    ]
+    const parts = [what, failure.loss, ...failure.broken, failure.check, settingOf(failure), account.summary, evidence]
     expect(text).not.toContain('sequenceDiagram')
     const positions = parts.map((part) => unwrap(text).indexOf(unwrap(String(part))))
     expect(positions).not.toContain(-1)
@@ -203,11 +161,10 @@ describe('a failure report', () => {
 
   it('renders as one escaped GitHub annotation', () => {
     expect(annotation(failure).split('%0A')).toEqual([
-      '::error file=src/core/a%2Cb.ts,line=3,title=zab fuzz%3A Q2::1:2 is <lost> & "gone"',
+      '::error title=zab fuzz%3A Q2::1:2 is <lost> & "gone"',
       failure.loss,
       'npm run -s zab -- fuzz --replay zab1.abc',
     ])
-    expect(annotation({ ...failure, codeLine: undefined })).toMatch(/^::error title=/)
   })
 
   it('renders as a GitHub job summary with statistics, trace and diagram', () => {

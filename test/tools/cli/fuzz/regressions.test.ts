@@ -22,6 +22,6 @@ describe('fuzzing regressions', () => {
     const target = subjectOf(undefined)
     if (isLeft(scenario)) expect.fail(scenario.left)
     if (isLeft(target)) expect.fail(target.left)
-    expect(failureOf(target.right, scenario.right, '.').account.violation).toBeUndefined()
+    expect(failureOf(target.right, scenario.right).account.violation).toBeUndefined()
   })
 })

@@ -35,7 +35,6 @@ describe('zab museum', () => {
     if (target.kind !== 'Detectable') expect.fail(target.kind)
     for (const part of [catalogue['ZK-4643'].title, titles.get('SYNC-2'), showBounds(target.bounds)])
       expect(unwrap(out())).toContain(part)
-    expect(out()).toMatch(/src\/core\/learner\/\S+:\d+ \w+ \(SYNC-2\)/)
     expect(lastLine(out())).toContain('npm run -s zab -- museum ZK-4643 --by fuzzing')
   })
 

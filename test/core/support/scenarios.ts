@@ -1,8 +1,8 @@
 /**
  * Hand-written scenarios for cases that random schedules rarely reach, such as faulty peers and invalid disk states.
  */
-import type { Rules } from '../../src/core/rules.js'
-import { UNTRUSTED } from '../../src/core/zxid.js'
+import type { Rules } from '../../../src/core/rules.js'
+import { UNTRUSTED } from '../../../src/core/zxid.js'
 import {
   ackEpoch,
   broadcasting,
@@ -23,7 +23,7 @@ import {
   vote,
   weightless,
   z,
-} from './single-core.js'
+} from './server.js'
 
 /** Runs a scenario and returns the ids of the clauses that its last step applied. */
 export type Scenario = (rules: Rules) => readonly string[]
