@@ -48,17 +48,10 @@ jobs:
           cache: npm
       - run: npm ci --ignore-scripts
       - run: npm run -s build
-      # The corpus keeps schedules that increased coverage for the next run.
-      - uses: actions/cache@v4
-        with:
-          path: corpus
-          key: zab-corpus-${{ matrix.shard }}-${{ github.run_id }}
-          restore-keys: |
-            zab-corpus-${{ matrix.shard }}-
       - name: fuzz
         run: >-
           npm run -s zab -- fuzz --budget "$BUDGET" --seed "$SEED" --shard "$SHARD/4"
-          --corpus corpus --junit fuzz.xml --html fuzz.html --json > fuzz.json
+          --junit fuzz.xml --html fuzz.html --json > fuzz.json
       - uses: actions/upload-artifact@v4
         if: always()
         with:

@@ -1,15 +1,10 @@
-/**
- * A fuzzing campaign runs random schedules and measures their coverage. A schedule that reaches new coverage joins the
- * corpus, which later campaigns replay first. Coverage does not steer the search: mutating corpus entries found the
- * museum's bugs later than fresh schedules did (docs/testing.md).
- */
+/** A fuzzing campaign runs random schedules and measures their coverage. Coverage does not steer the search. */
 import type { Transaction } from '../../src/service/transaction.js'
 import { sample } from '../schedules/combinators.js'
 import type { ScheduleConstraints } from '../schedules/schedules.js'
 import { schedules } from '../schedules/schedules.js'
 import type { Verdicts } from '../simulator/recording.js'
 import { recording } from '../simulator/recording.js'
-import { isAllowed } from '../simulator/faults.js'
 import type { Observe } from '../simulator/observer.js'
 import { combineCheckers } from '../simulator/observer.js'
 import type { Scenario } from '../simulator/scenario/scenario.js'
@@ -30,8 +25,6 @@ export interface CampaignOptions {
   readonly shard?: Shard
   readonly constraints: ScheduleConstraints
   readonly subject: FuzzTarget
-  /** The scenarios that earlier campaigns saved. */
-  readonly corpus?: readonly Scenario[]
   /** Replaces the fuzz target's checkers during the campaign. */
   readonly countingChecker?: CountingChecker
 }
@@ -56,15 +49,11 @@ export interface CampaignCoverage {
   /** The number of cases that exercised each clause. */
   readonly clauses: ReadonlyMap<string, number>
   readonly premises: ReadonlyMap<string, Verdicts>
-  /** The number of client requests per operation. */
-  readonly requests: ReadonlyMap<string, number>
 }
 
 export interface CampaignCase {
   readonly run: Run
   readonly scenario: Scenario
-  /** True if the case reached new coverage and belongs in the corpus. */
-  readonly isKept: boolean
 }
 
 export interface Campaign {
@@ -73,46 +62,25 @@ export interface Campaign {
   readonly reached: () => CampaignCoverage
 }
 
-/** The corpus stops growing at this number of scenarios. */
-export const MAX_CORPUS = 500
-
 /** Returns the seed of a search's n-th case. The multiplier is odd, so the cases of a search have distinct seeds. */
 export const seedOfCase = (seed: number, n: number): number => (seed + Math.imul(n, 0x9e3779b1)) >>> 0
 
-/** Creates a deterministic campaign that replays the corpus and then generates new cases. */
+/** Creates a campaign whose cases depend only on its options. */
 export const makeCampaign = (options: CampaignOptions): Campaign => {
-  const { corpus = [] } = options
+  const { seed, shard = { index: 1, count: 1 }, constraints } = options
   const { execute, reached } = instrument(options)
-  const scenarioAt = scenariosOf(options)
+  const arbitrary = schedules(constraints)
   let progress: Progress = { cases: 0, steps: 0, commits: 0, simulatedMs: 0 }
-  let corpusSize = corpus.length
 
-  /** Runs the next case. A new case is kept if it passes and adds coverage. */
   const next = (): CampaignCase => {
-    const isNew = progress.cases >= corpus.length
-    const scenario = scenarioAt(progress.cases)
-    const sizeBefore = coverageSizeOf(reached())
+    // Shards interleave their case numbers, so that no two shards draw the same seed.
+    const caseNumber = progress.cases * shard.count + shard.index - 1
+    const scenario = sample(arbitrary, seedOfCase(seed, caseNumber))
     const run = execute(scenario)
     progress = withRun(progress, run)
-    const addsCoverage = coverageSizeOf(reached()) > sizeBefore
-    const isKept = isNew && addsCoverage && run.violation === undefined && corpusSize < MAX_CORPUS
-    if (isKept) corpusSize += 1
-    return { run, scenario, isKept }
+    return { run, scenario }
   }
   return { next, progress: () => progress, reached }
-}
-
-/** Returns a function that gives a campaign's scenarios by index: first the corpus, and then random ones. */
-const scenariosOf = (options: CampaignOptions): ((index: number) => Scenario) => {
-  const { seed, shard = { index: 1, count: 1 }, constraints, corpus = [] } = options
-  const arbitrary = schedules(constraints)
-  return (index) => {
-    const saved = corpus[index]
-    if (saved !== undefined) return { ...saved, commands: saved.commands.filter(isAllowed(constraints.faults)) }
-    // Shards interleave their case numbers, so that no two shards draw the same seed.
-    const caseNumber = (index - corpus.length) * shard.count + shard.index - 1
-    return sample(arbitrary, seedOfCase(seed, caseNumber))
-  }
 }
 
 const withRun = (progress: Progress, { world }: Run): Progress => ({
@@ -124,13 +92,12 @@ const withRun = (progress: Progress, { world }: Run): Progress => ({
 
 /**
  * Returns `execute`, which runs a scenario against the target (`subject`), and `reached`, which returns the coverage of
- * all runs so far. Coverage counts four things: probes (named situations that the fuzzer should reach), clauses of the
- * specification, outcomes of the clauses' conditions (premises), and kinds of client request.
+ * all runs so far. Coverage counts three things: probes (named situations that the fuzzer should reach), clauses of
+ * the specification, and outcomes of the clauses' conditions (premises).
  */
 const instrument = ({ subject, countingChecker }: CampaignOptions) => {
   const counts = new Map([...Object.values(probes), ...(countingChecker?.names ?? [])].map((name) => [name, 0]))
   const clauses = new Map<string, number>()
-  const requests = new Map<string, number>()
   // Wrap the protocol's rules, to count how often each premise is true and false.
   const { rules, verdicts } = recording(subject.rules)
   const monitor = makeCoverageMonitor((probe) => increment(counts, probes[probe]))
@@ -140,29 +107,17 @@ const instrument = ({ subject, countingChecker }: CampaignOptions) => {
   // A counting checker replaces the target's own checker, and contributes probes of its own.
   const observe = monitored(countingChecker?.observe((name) => increment(counts, name)) ?? subject.observe)
   const target = { ...subject, rules, observe, observeWithProfile: monitored(subject.observeWithProfile) }
-  const execute = makeExecutor(target, (...step) => {
-    const [, , event] = step
-    if (event.kind === 'ClientRequested') increment(requests, event.request.request.op)
-    monitor.watch(...step)
-  })
+  const execute = makeExecutor(target, monitor.watch)
   return {
     execute: ({ options, commands }: Scenario): Run => {
       const run = execute(options, commands)
       for (const clause of run.world.clausesReached()) increment(clauses, clause)
       return run
     },
-    reached: (): CampaignCoverage => ({ probes: counts, clauses, premises: verdicts(), requests }),
+    reached: (): CampaignCoverage => ({ probes: counts, clauses, premises: verdicts() }),
   }
 }
 
 const increment = (counts: Map<string, number>, name: string): void => {
   counts.set(name, (counts.get(name) ?? 0) + 1)
 }
-
-/** Returns the number of probes, clauses and premise outcomes reached. */
-const coverageSizeOf = ({ probes: counts, clauses, premises }: CampaignCoverage): number =>
-  [
-    ...counts.values(),
-    ...clauses.values(),
-    ...[...premises.values()].flatMap((seen) => [seen.true, seen.false]),
-  ].filter((count) => count > 0).length

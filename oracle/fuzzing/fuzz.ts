@@ -1,7 +1,6 @@
 /** The search of `zab fuzz`: runs a campaign until a schedule fails or the budget ends, and shrinks the failure. */
 import type { CampaignCoverage, Progress, Shard } from '../../model/fuzzing/campaign.js'
 import { makeCampaign } from '../../model/fuzzing/campaign.js'
-import { makeResponseMonitor } from '../../model/fuzzing/coverage/response-monitor.js'
 import { makeExecutor } from '../../model/fuzzing/execute.js'
 import type { ScheduleConstraints } from '../../model/schedules/schedules.js'
 import { shrinkRun } from '../../model/schedules/simplify.js'
@@ -9,8 +8,6 @@ import type { FaultName } from '../../model/simulator/faults.js'
 import { plainOptions } from '../../model/simulator/options.js'
 import type { Scenario } from '../../model/simulator/scenario/scenario.js'
 import type { Run, Schedule } from '../../model/simulator/schedule.js'
-import type { CoverageGaps } from './coverage-gaps.js'
-import { coverageGapsOf } from './coverage-gaps.js'
 import type { FuzzSetup } from './subject.js'
 import { countingChecker } from './subject.js'
 
@@ -26,8 +23,6 @@ export interface FuzzOptions {
   readonly observers: number
   readonly clients: number
   readonly faults: readonly FaultName[]
-  /** Also measures the coverage gaps. */
-  readonly blind?: true
 }
 
 /** The side effects of a search. */
@@ -36,8 +31,6 @@ export interface FuzzHost {
   /** Called between two schedules, so that the host can show progress and handle signals. */
   readonly pause: (progress?: Progress) => Promise<void>
   readonly isStopped: () => boolean
-  /** Adds a scenario to the corpus. */
-  readonly keep: (scenario: Scenario) => void
 }
 
 export interface CampaignSummary {
@@ -47,45 +40,32 @@ export interface CampaignSummary {
   readonly elapsedMs: number
   readonly progress: Progress
   readonly reached: CampaignCoverage
-  /** The number of scenarios in the corpus. */
-  readonly corpus: number
-  readonly blindness?: CoverageGaps
 }
 
-/** Runs the corpus and then random schedules. Returns the statistics, and the first failing run if there is one. */
+/** Runs random schedules. Returns the statistics, and the first failing run if there is one. */
 export const search = async (
   target: FuzzSetup,
   options: FuzzOptions,
-  corpus: readonly Scenario[],
   host: FuzzHost,
 ): Promise<{ readonly summary: CampaignSummary; readonly failed: Run | undefined }> => {
   const { seed, shard, budget, cases = Infinity } = options
   const constraints = constraintsOf(target, options)
-  const campaign = makeCampaign({ seed, shard, constraints, subject: target.subject, corpus, countingChecker })
-  // `--blind` also measures which wrong responses the checkers would miss.
-  const responses = options.blind && makeResponseMonitor()
+  const campaign = makeCampaign({ seed, shard, constraints, subject: target.subject, countingChecker })
   const startMs = host.nowMs()
   const isOver = (): boolean => host.nowMs() - startMs >= budget || campaign.progress().cases >= cases
   let failed: Run | undefined
-  let kept = 0
   while (failed === undefined && !isOver() && !host.isStopped()) {
-    const { run, scenario, isKept } = campaign.next()
+    const { run } = campaign.next()
     if (run.violation !== undefined) failed = run
-    else if (run.options.profile === undefined) responses?.sample(run.world.history())
-    if (isKept) host.keep(scenario)
-    kept += Number(isKept)
     await host.pause(campaign.progress())
   }
-  const reached = campaign.reached()
   const summary: CampaignSummary = {
     outcome: outcomeOf(failed, host.isStopped()),
     seed,
     shard,
     elapsedMs: host.nowMs() - startMs,
     progress: campaign.progress(),
-    reached,
-    corpus: corpus.length + kept,
-    ...(responses && { blindness: coverageGapsOf(reached, responses.seen()) }),
+    reached: campaign.reached(),
   }
   return { summary, failed }
 }

@@ -2,19 +2,8 @@
  * Runs the commands of the fuzzing workflow and the Kubernetes Job in a temporary checkout. Each command runs in the
  * shell that GitHub Actions or Kubernetes would use.
  */
-import { spawn, spawnSync } from 'node:child_process'
-import { once } from 'node:events'
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  watch,
-  writeFileSync,
-} from 'node:fs'
+import { spawnSync } from 'node:child_process'
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -24,6 +13,7 @@ import { FOLDERS } from '../../tools/cli/bootstrap.mjs'
 import { jsonOf } from '../support/json.js'
 import { commandOf, stepsOf } from './files.js'
 import { firstLine, numbersIn } from '../support/messages.js'
+import { signalWhenHandled } from '../support/signals.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const work = mkdtempSync(path.join(tmpdir(), 'zab-deploy-'))
@@ -114,7 +104,6 @@ describe('the GitHub Actions workflow', () => {
     expect(readFileSync(path.join(checkout, 'fuzz.xml'), 'utf8')).toContain('failures="0" errors="0"')
     expect(JSON.parse(readFileSync(path.join(checkout, 'fuzz.json'), 'utf8'))).toMatchObject({ outcome: 'held' })
     expect(readFileSync(summary, 'utf8')).toMatch(/^### zab fuzz: held\n/)
-    expect(existsSync(path.join(checkout, 'corpus'))).toBe(true)
   })
 
   it('reports a violation with an annotation, an HTML page and a replay token', () => {
@@ -132,13 +121,6 @@ describe('the GitHub Actions workflow', () => {
     expect(stderr).toContain(`\n::error title=zab fuzz%3A ${failure.clauses[0] ?? ''}::`)
     const again = step(`npm run -s zab -- fuzz --replay ${failure.token} --json`)
     expect([again.status, JSON.parse(again.stdout).fingerprint]).toEqual([1, failure.account.fingerprint])
-  })
-
-  it('fails on a corrupt corpus file and names the file', () => {
-    writeFileSync(path.join(checkout, 'corpus', 'damaged.json'), '{')
-    const { status, stderr } = step(fuzz ?? '', environment)
-    expect(stderr).toContain('corpus/damaged.json')
-    expect(status).toBe(2)
   })
 })
 
@@ -163,22 +145,13 @@ describe('the Kubernetes Job', () => {
     expect(run(['node', 'tools/cli/bootstrap.mjs', 'zab', 'fuzz', '--replay', token]).status).toBe(1)
   })
 
-  it('reports partial results on SIGTERM', async () => {
-    const corpus = mkdtempSync(path.join(work, 'corpus-'))
-    const watcher = watch(corpus)
-    const pod = spawn(shell, [flag, `${script} --corpus ${corpus}`], {
-      cwd: checkout,
-      env: environmentWith({ ...environment, BUDGET: '1h' }),
-      stdio: ['ignore', 'pipe', 'inherit'],
-    })
-    let text = ''
-    pod.stdout.setEncoding('utf8').on('data', (part: string) => (text += part))
-    // The first corpus file shows that fuzzing has started.
-    await once(watcher, 'change')
-    watcher.close()
-    pod.kill('SIGTERM')
-    expect(await once(pod, 'close')).toEqual([4, null])
-    expect(campaignIn(text)).toEqual([1, 8, 8])
+  it('reports partial results on SIGTERM', () => {
+    // Kubernetes signals only the first process, so the shell must replace itself with the fuzzer.
+    expect(script).toMatch(/^exec /)
+    const interrupted = { ...environment, BUDGET: '1h', NODE_OPTIONS: signalWhenHandled('SIGTERM') }
+    const { status, stdout } = run([shell, flag, script], interrupted)
+    expect(status).toBe(4)
+    expect(campaignIn(stdout)).toEqual([1, 8, 8])
   })
 })
 

@@ -1,4 +1,4 @@
-/** Tests the coverage, determinism, corpus handling and bug detection of a fuzzing campaign. */
+/** Tests the coverage, determinism and bug detection of a fuzzing campaign. */
 import { beforeAll, describe, expect, it } from 'vitest'
 import type { Campaign, CampaignOptions, CampaignCase } from '../../../model/fuzzing/campaign.js'
 import { makeCampaign, seedOfCase } from '../../../model/fuzzing/campaign.js'
@@ -53,12 +53,6 @@ describe('a fuzzing campaign', () => {
     expect(premises.get('ELEC-3.better')?.false).toBeGreaterThan(0)
   })
 
-  it('keeps the cases that add coverage, and finds fewer of them over time', () => {
-    const kept = cases.flatMap(({ isKept }, index) => (isKept ? [index] : []))
-    expect(kept.length).toBeGreaterThan(5)
-    expect(kept.filter((index) => index >= 100).length).toBeLessThan(kept.filter((index) => index < 50).length)
-  })
-
   it('produces cases that replay with the same fingerprint', () => {
     for (const { run, scenario } of cases.slice(0, 20)) {
       const again = makeExecutor({})(scenario.options, scenario.commands)
@@ -79,24 +73,6 @@ describe('a fuzzing campaign', () => {
     const shards = [1, 2, 3].map((index) => makeCampaign(optionsWith({ shard: { index, count: 3 } })))
     const interleaved = [...shards, ...shards].map((shard) => shard.next().scenario)
     expect(interleaved).toEqual(cases.slice(0, 6).map(({ scenario }) => scenario))
-  })
-
-  it('runs the saved corpus first and does not save those cases again', () => {
-    const corpus = cases.filter(({ isKept }) => isKept).map(({ scenario }) => scenario)
-    const later = makeCampaign(optionsWith({ corpus }))
-    const first = casesOf(later, corpus.length)
-    expect(first.map(({ scenario }) => scenario.commands)).toEqual(corpus.map(({ commands }) => commands))
-    expect(first.every(({ isKept }) => !isKept)).toBe(true)
-    expect(casesOf(later, 30).filter(({ isKept }) => isKept).length).toBeLessThan(5)
-  })
-})
-
-describe('a saved schedule', () => {
-  it('runs without its impostors if they are disabled', () => {
-    const advance = { kind: 'advance', ms: 100 } as const
-    const impostor = { kind: 'impostor', server: 1, port: 'quorum', seed: 1, ms: 50 } as const
-    const corpus = [{ options: { seed: 1, voters: 3, observers: 0, clients: 1 }, commands: [impostor, advance] }]
-    expect(makeCampaign(optionsWith({ corpus })).next().scenario.commands).toEqual([advance])
   })
 })
 

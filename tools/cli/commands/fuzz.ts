@@ -5,7 +5,7 @@
  * Exit codes:
  * - 0: no violation was found. Using up the budget is a success, so the exit code is never 3.
  * - 1: a violation was found.
- * - 2: usage error, damaged corpus or unwritable report.
+ * - 2: usage error or unwritable report.
  * - 4: the search was interrupted, or the check of a client history was inconclusive.
  */
 import { Option } from 'commander'
@@ -47,13 +47,11 @@ export const addFuzz: AddCommand = (program, finish) => {
         .argParser(shardOf)
         .default(shardOf('1/1'), '1/1'),
     )
-    .option('--corpus <directory>', 'load saved schedules, and save those that add coverage')
     .option('--junit <file>', 'write a JUnit report (- for standard output)')
     .option('--json', 'print the result as JSON, and all other text to standard error')
     .option('--html <file>', 'save a failure or a replay as a self-contained HTML page')
     .option('--bug <id>', 'inject this bug from zab museum')
-    .option('--blind', 'list coverage gaps and unchecked responses')
-    .option('--coverage', 'print coverage even after a failure')
+    .option('--coverage', 'print the situations, clauses and guards reached')
     .addOption(time('--shrink <time>', 'time limit for shrinking a failing schedule', '20s'))
     .option('--node <command>', 'test an external implementation (see docs/node.md)')
     .option('--node-servers <ids>', 'servers that run --node, such as 1,3 (default: all)', serversOf)
@@ -63,7 +61,7 @@ export const addFuzz: AddCommand = (program, finish) => {
     .option('--summary', 'with --replay, print only the numbered events')
     .option('--mermaid', 'with --replay, print only the sequence diagram as Mermaid source')
     .action(async (flags: Flags) => finish(await fuzzOrReplay(flags)))
-  withExample(command, 'zab fuzz --budget 10m --shard 2/4 --corpus corpus --junit fuzz.xml')
+  withExample(command, 'zab fuzz --budget 10m --shard 2/4 --junit fuzz.xml')
 }
 
 /** Loads and runs the search or the replay. Returns the exit code. */

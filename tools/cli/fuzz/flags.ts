@@ -7,12 +7,11 @@ import type { FaultName } from '../../../model/simulator/faults.js'
 import { everyFaultName, faultGroups, faultNames } from '../../../model/simulator/faults.js'
 
 export interface FuzzFlags extends FuzzOptions {
-  readonly corpus?: string
   readonly junit?: string
   readonly json?: true
   readonly html?: string
   readonly bug?: string
-  /** Prints coverage even after a failure. */
+  /** Prints the coverage after the headline. */
   readonly coverage?: true
   /** The shell command that starts an external implementation. */
   readonly node?: string

@@ -61,15 +61,6 @@ export const validateReplayOnNodes = ({ options, commands }: Scenario): string |
   return feature && `--node does not support ${feature}, which this schedule uses. Replay it without --node`
 }
 
-/**
- * Returns an error message if external nodes cannot replay the corpus. Only the options need a check, because a
- * campaign removes disabled faults, such as impostors, from saved schedules.
- */
-export const validateCorpusOnNodes = (corpus: readonly Scenario[]): string | undefined => {
-  const feature = corpus.map(({ options }) => unsupportedOption(options)).find((found) => found !== undefined)
-  return feature && `--node does not support ${feature}, which the corpus uses. Choose another directory with --corpus`
-}
-
 /** Names a feature that the node protocol cannot express. Using it would make a correct node appear faulty. */
 const unsupportedOption = (options: PlainOptions): string | undefined => {
   if (options.groups !== undefined) return 'weighted quorums'

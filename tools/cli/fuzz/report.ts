@@ -31,7 +31,7 @@ export const publish = async (
   const textStream = isStdoutTaken ? process.stderr : process.stdout
   const { GITHUB_ACTIONS, GITHUB_STEP_SUMMARY } = process.env
   if (failure !== undefined) await printText(`${renderFailure(failure)}\n\n`, textStream)
-  await printText(`${renderSummary(summary, failure === undefined || coverage === true)}\n`, textStream)
+  await printText(`${renderSummary(summary, coverage === true)}\n`, textStream)
   // Print the replay command last, where it is easy to find in a CI log.
   if (failure !== undefined) await printText(`to reproduce: ${replayCommandOf(failure)}\n`, textStream)
   if (failure !== undefined && GITHUB_ACTIONS === 'true') await printText(`${annotation(failure)}\n`, textStream)

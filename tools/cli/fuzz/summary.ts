@@ -8,7 +8,6 @@ import type { CampaignCoverage, Progress } from '../../../model/fuzzing/campaign
 import { inColumns, wrapIndented } from '../../../model/reports/columns.js'
 import {
   currentClauseIds,
-  renderCoverageGaps,
   uncitedClauses,
   unreachedProbes,
   unseenPremiseOutcomes,
@@ -18,13 +17,9 @@ import type { Failure } from './failure.js'
 import { failureToJson } from './failure.js'
 import { pluralize, showDuration } from '../../../src/service/format.js'
 
-/** Returns the headline, followed by the coverage or the coverage gaps if requested. */
-export const renderSummary = (summary: CampaignSummary, withCoverage = true): string => {
-  const { reached, blindness } = summary
-  // `blindness` holds the coverage gaps, and is present only with `--blind`.
-  if (blindness !== undefined) return `${headline(summary)}\n${renderCoverageGaps(blindness)}`
-  return withCoverage ? [headline(summary), ...renderCoverage(reached)].join('\n') : headline(summary)
-}
+/** Returns the headline, followed by the coverage if requested. */
+export const renderSummary = (summary: CampaignSummary, hasCoverage: boolean): string =>
+  [headline(summary), ...(hasCoverage ? renderCoverage(summary.reached) : [])].join('\n')
 
 /** Returns the lines that count the reached probes, clauses and premise outcomes, and list those not reached. */
 const renderCoverage = (reached: CampaignCoverage): readonly string[] => {
@@ -66,7 +61,7 @@ const OUTCOMES = {
 } as const
 
 /** Returns the outcome and statistics of a campaign on one line. */
-export const headline = ({ outcome, seed, shard, elapsedMs, progress, corpus }: CampaignSummary): string => {
+export const headline = ({ outcome, seed, shard, elapsedMs, progress }: CampaignSummary): string => {
   const seconds = elapsedMs / 1000
   const hours = progress.simulatedMs / 3_600_000
   return (
@@ -74,7 +69,7 @@ export const headline = ({ outcome, seed, shard, elapsedMs, progress, corpus }: 
     `${pluralize(progress.cases, 'schedule')}, ` +
     `${progress.steps} steps, ${progress.commits} commits, ` +
     `${hours.toFixed(2)} simulated hours in ${showDuration(seconds * 1000)} ` +
-    `(${((hours * 3600) / seconds).toFixed(0)} times real time); ${corpus} schedules in the corpus`
+    `(${((hours * 3600) / seconds).toFixed(0)} times real time)`
   )
 }
 
@@ -87,7 +82,6 @@ export const summaryToJson = (summary: CampaignSummary, failure: Failure | undef
         probes: Object.fromEntries(summary.reached.probes),
         clauses: Object.fromEntries(summary.reached.clauses),
         premises: Object.fromEntries(summary.reached.premises),
-        requests: Object.fromEntries(summary.reached.requests),
       },
       neverReached: unreachedProbes(summary.reached),
       failure: failure === undefined ? null : failureToJson(failure),

@@ -1,7 +1,7 @@
 /** Tests the exit codes, reports, replay tokens and signal handling of `zab fuzz`. */
-import { spawn } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, watch, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -11,6 +11,7 @@ import { captureOutput } from '../run-command.js'
 import { zab } from './program.js'
 import { sharedDirectory } from '../../../support/ensemble.js'
 import { firstLine, lastLine, numbersIn, unwrap } from '../../../support/messages.js'
+import { signalWhenHandled } from '../../../support/signals.js'
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url))
 const directory = sharedDirectory()
@@ -34,14 +35,13 @@ const SITUATION = / a commit$/m
 const campaignIn = (text: string): readonly number[] => numbersIn(firstLine(text)).slice(0, 4)
 
 describe('zab fuzz', () => {
-  it('exits with 0 and prints coverage when it finds no violation', async () => {
-    const args = ['fuzz', '--cases', '5', '--seed', '3', '--corpus', inside('corpus'), '--junit', inside('held.xml')]
+  it('exits with 0 and prints only the headline when it finds no violation', async () => {
+    const args = ['fuzz', '--cases', '5', '--seed', '3', '--junit', inside('held.xml')]
     const { status, stdout } = await run(args)
     expect(campaignIn(stdout)).toEqual([3, 1, 1, 5])
-    expect(stdout).toMatch(SITUATION)
+    expect(stdout).toBe(`${firstLine(stdout)}\n`)
     expect(status).toBe(0)
     expect(readFileSync(inside('held.xml'), 'utf8')).toContain('failures="0" errors="0"')
-    expect(readdirSync(inside('corpus')).length).toBeGreaterThan(0)
   })
 
   it('runs as many schedules as --cases specifies, unless an explicit --budget expires first', async () => {
@@ -59,16 +59,6 @@ describe('zab fuzz', () => {
       return Number(JSON.parse(stdout).reached.probes['abstract action: crash'])
     }
     expect(await crashes('process')).toBeGreaterThan(await crashes('none'))
-  })
-
-  it('loads an existing corpus and rejects a damaged one', async () => {
-    const kept = readdirSync(inside('corpus')).length
-    const { stdout } = await run(['fuzz', '--cases', '1', '--corpus', inside('corpus'), '--json'])
-    expect(JSON.parse(stdout)).toMatchObject({ corpus: kept })
-    writeFileSync(inside('corpus/damaged.json'), '{"seed":1}')
-    const { status, stderr } = await run(['fuzz', '--cases', '1', '--corpus', inside('corpus')])
-    expect(stderr).toMatch(/damaged\.json.*voters.*\b31\b/)
-    expect(status).toBe(2)
   })
 
   it('reports an injected bug with a token that reproduces it', async () => {
@@ -93,7 +83,7 @@ describe('zab fuzz', () => {
     expect(readFileSync(inside('run.html'), 'utf8')).toContain(`id="run">run=${failure.token}</script>`)
   })
 
-  it('prints coverage after a failure with --coverage', async () => {
+  it('prints coverage with --coverage', async () => {
     const args = ['fuzz', '--bug', 'ZK-1291', '--cases', '9', '--shrink', '2m', '--coverage']
     expect((await run(args)).stdout).toMatch(SITUATION)
   })
@@ -112,7 +102,6 @@ describe('zab fuzz', () => {
   })
 
   it.each([
-    [['--corpus', fileURLToPath(import.meta.url)]],
     [['--junit', inside('none/a.xml')]],
     [['--junit', inside('.')]],
     [['--html', fileURLToPath(import.meta.url) + '/a.html']],
@@ -163,21 +152,15 @@ describe('zab fuzz', () => {
     expect(errors).toBe('')
   })
 
-  it('prints partial results and exits with 4 on Ctrl-C', async () => {
-    const corpus = mkdtempSync(path.join(directory, 'interrupted-'))
-    const watcher = watch(corpus)
-    const child = spawn(process.execPath, [...command, 'fuzz', '--budget', '1h', '--seed', '3', '--corpus', corpus], {
+  it('prints partial results and exits with 4 on Ctrl-C', () => {
+    const args = [...command, 'fuzz', '--budget', '1h', '--seed', '3']
+    const { status, stdout } = spawnSync(process.execPath, [signalWhenHandled('SIGINT'), ...args], {
       cwd: root,
-      stdio: ['ignore', 'pipe', 'inherit'],
+      encoding: 'utf8',
+      timeout: 50_000,
+      killSignal: 'SIGKILL',
     })
-    let text = ''
-    child.stdout.setEncoding('utf8').on('data', (part: string) => (text += part))
-    // The first corpus file shows that fuzzing has started.
-    await once(watcher, 'change')
-    watcher.close()
-    child.kill('SIGINT')
-    const [status] = await once(child, 'close')
-    expect(campaignIn(text)).toEqual([3, 1, 1, expect.any(Number)])
+    expect(campaignIn(stdout)).toEqual([3, 1, 1, expect.any(Number)])
     expect(status).toBe(4)
   })
 })
@@ -192,16 +175,9 @@ describe('a saved schedule that the node protocol cannot express', () => {
     [{ joiners: 1 }],
   ])('is a usage error with --node if it has %j', async (options) => {
     const source = JSON.stringify({ seed: 1, voters: 3, observers: 0, clients: 1, ...options, commands: [] })
-    const corpus = mkdtempSync(inside('unsupported-'))
-    writeFileSync(path.join(corpus, 'saved.json'), source)
-    for (const args of [
-      ['fuzz', '--cases', '1', '--corpus', corpus],
-      ['fuzz', '--replay', source],
-    ]) {
-      const { status, stdout, stderr } = await run([...args, '--node', SILENT_NODE])
-      expect([status, stdout]).toEqual([2, ''])
-      expect(stderr).toMatch(args.includes('--corpus') ? /--node.*--corpus/ : /--node/)
-    }
+    const { status, stdout, stderr } = await run(['fuzz', '--replay', source, '--node', SILENT_NODE])
+    expect([status, stdout]).toEqual([2, ''])
+    expect(stderr).toContain('--node')
   })
 })
 

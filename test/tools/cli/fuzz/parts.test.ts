@@ -115,12 +115,7 @@ const summary: CampaignSummary = {
     ]),
     clauses: new Map([['BCAST-5', 4]]),
     premises: new Map([['ELEC-3.better', { true: 1, false: 0 }]]),
-    requests: new Map([
-      ['create', 5],
-      ['reconfig', 1],
-    ]),
   },
-  corpus: 2,
 }
 
 describe('a failure report', () => {
@@ -188,16 +183,21 @@ describe('a failure report', () => {
 
 describe('the campaign summary', () => {
   it('lists the coverage probes and the true or false premise outcomes that no run reached', () => {
-    const text = renderSummary(summary)
+    const text = renderSummary(summary, true)
     const lines = text.split('\n')
     expect(lines).toEqual(expect.arrayContaining(['    TRUNC', '    ELEC-3.better: false']))
     const [campaign, situations, clauses, premises] = lines.filter((line) => !line.startsWith(' ')).map(numbersIn)
     expect({ campaign, situations, clauses, premises }).toEqual({
-      campaign: [1, 1, 2, 10, 100, 5, 1, 1.5, 2400, 2],
+      campaign: [1, 1, 2, 10, 100, 5, 1, 1.5, 2400],
       situations: [1, 2],
       clauses: [1, clauseIds.length - withdrawnClauseIds.length],
       premises: [1, 1, 2],
     })
+  })
+
+  it('does not list withdrawn clauses as missed', () => {
+    const words = renderSummary(summary, true).split(/[\s,]+/)
+    expect(['DISC-8', 'DISC-9', 'FWD-5'].filter((id) => words.includes(id))).toEqual(['DISC-8'])
   })
 
   it('has a different headline for each outcome', () => {
