@@ -131,32 +131,6 @@ export const faults: Readonly<Record<FaultName, (targets: Targets) => fc.Arbitra
    */
   reconfigure: (targets) =>
     merged(merged(objects({ kind: 'reconfigure' }, { client: targets.client }), membershipChange(targets)), condition),
-
-  // --- impostors
-
-  /**
-   * An unauthenticated peer connects to the quorum or election port with the id of an unknown or disconnected server.
-   * It stays silent, or it forges epochs, acknowledgements, rounds, votes, configurations and client requests. Epochs
-   * and votes stay bounded, and forged configurations and requests are ignored (EDGE-2, EDGE-3).
-   *
-   * Under the id of a real server it sends no valid ACKEPOCH, so its ACKs never count (DISC-2). It also sends no
-   * session requests or configurations under that id. Fully impersonating a voter could commit a write that is not
-   * durable (BCAST-5). Only peer authentication prevents that attack.
-   */
-  impostor: ({ server }) =>
-    merged(
-      objects(
-        { kind: 'impostor' },
-        {
-          server,
-          port: fc.constantFrom('quorum', 'election'),
-          seed: fc.nat(),
-          ms: fc.constantFrom(1000, 3000, 10_000, 30_000),
-        },
-      ),
-      // No simulated server has one of these ids.
-      weighted<{ readonly claims?: ServerId }>([2, fc.constant({})], [1, objects({}, { claims: between(101, 103) })]),
-    ),
 }
 
 type MembershipChange = Pick<Reconfiguration, 'voters' | 'observers' | 'leaving'>

@@ -143,20 +143,6 @@ export type Command =
   | { readonly kind: 'reset'; readonly first: ServerId; readonly second: ServerId; readonly partial?: true }
   /** Closes the connections at the first server without ever notifying the second. */
   | { readonly kind: 'halfOpen'; readonly first: ServerId; readonly second: ServerId }
-  // --- impostors
-  /**
-   * Starts an impostor that sends forged messages to the port. It stops after the given time or at the next `heal`
-   * command. The `claims` field is the server id to impersonate, which defaults to a disconnected member. The seed
-   * determines the messages (forged-messages.ts).
-   */
-  | {
-      readonly kind: 'impostor'
-      readonly server: ServerId
-      readonly claims?: ServerId
-      readonly port: Port
-      readonly seed: number
-      readonly ms: number
-    }
   // --- disks
   /** Multiplies the fsync latency by `factor`. */
   | { readonly kind: 'slowDisk'; readonly server: ServerId; readonly factor: number }
@@ -356,12 +342,6 @@ export const showCommand = (command: Command): string => {
     }
     case 'halfOpen':
       return `server ${command.first} loses its connections to server ${command.second}, which is not notified`
-    case 'impostor': {
-      const { ms, port, server, claims, seed } = command
-      const target = `the ${port} port of server ${server}`
-      const identity = claims === undefined ? 'a disconnected member' : `server ${claims}`
-      return `an impostor sends messages for ${ms} ms to ${target}, posing as ${identity} (seed ${seed})`
-    }
     case 'slowDisk':
       return `slow down the disk of server ${command.server} by a factor of ${command.factor}`
     case 'failDisk':

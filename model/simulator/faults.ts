@@ -8,15 +8,11 @@ export const faultGroups = {
   clock: ['drift', 'jump', 'stalledTimers'],
   clients: ['move', 'abruptMove', 'drop', 'watchStorm'],
   operators: ['reconfigure'],
-  impostors: ['impostor'],
 } as const
 
 export type FaultName = (typeof faultGroups)[keyof typeof faultGroups][number]
 
-export const everyFaultName: readonly FaultName[] = Object.values(faultGroups).flat()
-
-/** The faults enabled by default. Impostors are opt-in, because they model attacks. */
-export const faultNames: readonly FaultName[] = everyFaultName.filter((name) => name !== 'impostor')
+export const faultNames: readonly FaultName[] = Object.values(faultGroups).flat()
 
 /** Returns the fault type that a command injects, or undefined for requests, repairs and scheduling commands. */
 export const faultOf = (command: Command): FaultName | undefined => {
@@ -49,7 +45,6 @@ export const faultOf = (command: Command): FaultName | undefined => {
     case 'jump':
     case 'drop':
     case 'reconfigure':
-    case 'impostor':
       return command.kind
     case 'advance':
     case 'next':

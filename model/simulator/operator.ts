@@ -14,11 +14,10 @@ import * as Networks from './network/network.js'
 import { reconfigurableMemberOf } from './options.js'
 import type { WorldState } from './state.js'
 import { advance, runNext } from './state.js'
-import * as Impostors from './impostors/impostors.js'
 
 /** Executes one command on the simulated world. */
 export const perform = (world: WorldState, command: Command): void => {
-  const { network, impostors } = world
+  const { network } = world
   switch (command.kind) {
     case 'advance':
       advance(world, command.ms)
@@ -66,17 +65,12 @@ export const perform = (world: WorldState, command: Command): void => {
       return
     case 'heal':
       Networks.healAll(network)
-      // An impostor can lock a member out, so it counts as a network fault.
-      Impostors.stopAll(impostors)
       return
     case 'reset':
       Networks.reset(network, command.first, command.second, command.partial)
       return
     case 'halfOpen':
       Networks.halfOpen(network, command.first, command.second)
-      return
-    case 'impostor':
-      Impostors.start(impostors, command)
       return
     default: {
       // All remaining commands address one machine.
@@ -220,7 +214,6 @@ export const isNoteworthy = (world: WorldState, command: Command): boolean => {
       return world.nodes.get(command.server)?.host.canLoseDisk(command.server) === true
     case 'crash':
     case 'pause':
-    case 'impostor':
       return isUp(command.server) === true
     case 'cut':
     case 'slowLink':
@@ -231,7 +224,7 @@ export const isNoteworthy = (world: WorldState, command: Command): boolean => {
     case 'slowDisk':
       return world.nodes.get(command.server)?.queue.factor !== command.factor
     case 'heal':
-      return world.network.links.hasFaults() || world.impostors.active.size > 0
+      return world.network.links.hasFaults()
     default:
       return true
   }

@@ -54,7 +54,7 @@ export interface WorldOptions extends EnsembleAge {
    * the voters.
    */
   readonly lasting?: PersistentFault
-  /** The faults that random schedules may inject. Defaults to all faults except impostors. */
+  /** The faults that random schedules may inject. Defaults to all faults. */
   readonly faults?: readonly FaultName[]
   /** Replaces ZAB's rules with those of a mutant. */
   readonly rules?: Rules

@@ -14,7 +14,6 @@ import type { Random } from './random.js'
 import type { Fingerprint } from './reports/fingerprint.js'
 import type { Journal, Weight } from './reports/journal.js'
 import { showPacket } from './reports/show.js'
-import type { Impostors } from './impostors/impostors.js'
 import type { RawClient } from './clients/raw-client.js'
 
 export interface Violation {
@@ -32,7 +31,6 @@ export interface WorldState {
   readonly network: Network
   readonly clients: readonly Client[]
   readonly rawClients: readonly RawClient[]
-  readonly impostors: Impostors
   /** The client endpoint and the server of each client connection. */
   readonly clientConnections: Map<ConnectionId, { readonly endpoint: ClientEndpoint; readonly server: ServerId }>
   connectionCount: number

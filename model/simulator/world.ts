@@ -47,7 +47,7 @@ import * as Networks from './network/network.js'
 import type { Observer } from './observer.js'
 import { isNoteworthy, perform } from './operator.js'
 import type { WorldOptions } from './options.js'
-import { WALL_START_MS, configOf, ensembleOf, isReconfigurable, serversOf, votersOf, worldTiming } from './options.js'
+import { WALL_START_MS, configOf, ensembleOf, isReconfigurable, serversOf, votersOf } from './options.js'
 import type { Random } from './random.js'
 import { makeRandom } from './random.js'
 import { makeFingerprint } from './reports/fingerprint.js'
@@ -56,7 +56,6 @@ import { makeJournal } from './reports/journal.js'
 import { showDurable, showRole, showService, weightOf } from './reports/show.js'
 import type { Violation, WorldState } from './state.js'
 import { isUp, note, open, receive, receiveAwake, report, whenAwake } from './state.js'
-import { admits } from './impostors/impostors.js'
 import type { PendingEvent } from './pending-events.js'
 import { pendingEventsOf } from './pending-events.js'
 import { quorumPredicateOf, quorumsOf } from './quorums.js'
@@ -220,7 +219,7 @@ const initialState = (options: WorldOptions, program: Program): WorldState => {
   const servers = serversOf(options)
   const environment = environmentOf(clock, makeRandom(options.seed), getWorld)
   const checkers = makeCheckers(options, environment, getWorld)
-  const network = networkOf(options, environment, nodeOf)
+  const network = networkOf(options, environment)
   const nodeHost = nodeHostOf(options, program, environment, checkers, getWorld)
   const clientHost = clientHostOf(options, environment, getWorld)
   const budgetHost = { ...environment, ...checkers, options, servers, network, nodeOf }
@@ -232,7 +231,6 @@ const initialState = (options: WorldOptions, program: Program): WorldState => {
     nodes: makeMachines(servers, checkers, nodeHost),
     clients: makeClients(options, clientHost),
     rawClients: makeRawClients(options, clientHost),
-    impostors: { options, host: { ...environment, network, nodeOf, receive: clientHost.receive }, active: new Set() },
     checks: checkers.checks,
     configurations: checkers.configurations,
     budgets: options.hasBudgets === true ? makeBudgetMonitor(budgetHost) : undefined,
@@ -268,17 +266,8 @@ const environmentOf = (clock: Clock, random: Random, world: () => WorldState): E
 })
 
 /** Creates the network between the servers. With `options.codecs`, it carries bytes instead of objects. */
-const networkOf = (
-  options: WorldOptions,
-  environment: Environment,
-  nodeOf: (id: ServerId) => Nodes.MachineNode | undefined,
-): Networks.Network =>
-  Networks.makeNetwork({
-    ...environment,
-    admits: (id, claimedId) => admits(options, nodeOf(id), claimedId),
-    aliveMs: worldTiming.tickTimeMs,
-    codec: options.codecs === true ? makeCodec(environment.report) : undefined,
-  })
+const networkOf = (options: WorldOptions, environment: Environment): Networks.Network =>
+  Networks.makeNetwork({ ...environment, codec: options.codecs === true ? makeCodec(environment.report) : undefined })
 
 /** Creates one machine per server, each with its own disk and clock. */
 const makeMachines = (servers: readonly ServerId[], { disk }: Checkers, host: NodeHost): WorldState['nodes'] =>
@@ -373,7 +362,6 @@ const nodeHostOf = (
   configAt: (id, wallMs) => configOf(options, id, wallMs - WALL_START_MS),
   canLoseDisk: (id) => canLoseDisk(options, configurations.everVoters(), (voter) => isSound(world(), voter), id),
   isReckless: options.isReckless === true,
-  isImpostor: (id, learner) => Networks.isImpostor(world().network, id, learner),
   tear: options.codecs === true ? makeTear(environment.random, environment.report) : undefined,
   reread: (stored) => (options.codecs === true ? reread(environment.report, stored) : stored),
   act: (id, effect) => act(world(), id, effect),

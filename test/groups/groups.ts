@@ -98,7 +98,7 @@ export const groups: readonly Group[] = [
   {
     name: 'hostile',
     summary: 'malicious clients and peers, exhausted resources, operator errors',
-    paths: ['hostile/', 'server/extremes', 'model/simulator/impostors'],
+    paths: ['hostile/', 'server/extremes'],
     commands: ['vitest run --mode hostile'],
     prerequisites: [python, utilLinux, userNamespaces],
   },

@@ -30,13 +30,6 @@ it('treats a program that sends no messages as a stopped server', async () => {
   expect(await fuzz(node, '--faults', 'none', '--node-servers', '1')).toMatchObject({ code: 0 })
 })
 
-it('rejects impostors as a usage error, instead of blaming a correct core', async () => {
-  expect(await fuzz(CORE, '--faults', 'all,impostors')).toMatchObject({
-    code: 2,
-    output: expect.stringContaining('--faults'),
-  })
-})
-
 const EXITS_MID_RUN = "let n = 0; process.stdin.on('data', () => (++n > 1 ? process.exit(3) : console.log('[]')))"
 
 it.each([

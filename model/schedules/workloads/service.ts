@@ -165,7 +165,6 @@ export const service: Workload = (options, length) =>
     RAW_PATHS.slice(0, 4).map((path) => send(['create2'], [path], [0])),
     wait(50),
     serviceEpisodes(options, 3 * length),
-    // The service checks do not model forged requests.
-    randomCommands(options, 8).map((commands) => commands.filter(({ kind }) => kind !== 'impostor')),
+    randomCommands(options, 8),
     serviceEpisodes(options, length),
   ])

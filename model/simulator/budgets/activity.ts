@@ -1,8 +1,7 @@
 /**
  * Records when a process sent and received messages. It is independent of the server's own bookkeeping.
  *
- * In a step, `own` is the record of the server that takes the step. A learner is a follower or an observer. An impostor
- * is an attacker that connects under a server's id.
+ * In a step, `own` is the record of the server that takes the step. A learner is a follower or an observer.
  */
 import type { ServerId } from '../../../src/core/configuration.js'
 import { committedZxid } from '../../../src/core/history.js'
@@ -25,7 +24,6 @@ export interface TimedZxid {
 /** A connection from a learner, at the accepting server. */
 export interface LearnerConnection {
   readonly openedAtMs: number
-  readonly isImpostor: boolean
   info?: Extract<Packet, { readonly type: 'FOLLOWERINFO' }>
   /** The last zxid that the learner reported in ACKEPOCH. */
   lastZxid?: Zxid
@@ -91,7 +89,7 @@ export const hasChangedRole = ({ before, after }: ObservedStep): boolean =>
   before.peer.incarnation !== after.peer.incarnation || before.peer.role.kind !== after.peer.role.kind
 
 /** Updates the server's record from the event of a step: connections, receive times and timer counts. */
-export const recordEvent = ({ own, nowMs, event }: ObservedStep, isImpostor: (learner: ServerId) => boolean): void => {
+export const recordEvent = ({ own, nowMs, event }: ObservedStep): void => {
   switch (event.kind) {
     case 'Started':
       own.snapshot = event.durable.base
@@ -103,7 +101,6 @@ export const recordEvent = ({ own, nowMs, event }: ObservedStep, isImpostor: (le
           receivedAtMs: nowMs,
           pingedAtMs: nowMs,
           syncedAtMs: Infinity,
-          isImpostor: isImpostor(event.from),
           acknowledged: Zxids.ZERO,
           lateChecks: 0,
         })
@@ -135,12 +132,11 @@ const countLateAcks = ({ learners, proposals }: Activity, nowMs: number): void =
   }
 }
 
-/** Records a learner's packet at the leader. The log position and the ACKs of an impostor do not count. */
+/** Records a learner's packet at the leader. */
 const recordPacket = (learner: LearnerConnection | undefined, packet: Packet, nowMs: number): void => {
   if (learner === undefined) return
   learner.receivedAtMs = nowMs
   if (packet.type === 'FOLLOWERINFO') learner.info ??= packet
-  if (learner.isImpostor) return
   if (packet.type === 'ACKEPOCH') learner.lastZxid = packet.lastZxid
   if (packet.type !== 'ACK') return
   learner.acknowledged = Zxids.max(learner.acknowledged, packet.zxid)

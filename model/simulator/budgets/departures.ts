@@ -2,7 +2,6 @@
  * Checks that servers leave a role or drop a learner only for a valid reason (LIVE-4, BCAST-8, BCAST-9).
  *
  * In a step, `own` is the checker's record of the server that takes the step. A learner is a follower or an observer.
- * An impostor is an attacker that connects under a server's id.
  */
 import type { ServerId } from '../../../src/core/configuration.js'
 import { lastZxid } from '../../../src/core/history.js'
@@ -137,11 +136,11 @@ const canStepDown = (context: Context, step: ObservedStep): boolean => {
 /**
  * Returns whether a leader has a valid reason to disconnect the learner. A synchronized learner must be silent, or be a
  * voter whose ACK is overdue at two checks in a row. Any other learner must be too slow or ahead of the leader.
- * Unidentified peers and impostors may always be dropped.
+ * Unidentified peers may always be dropped.
  */
 const canDrop = (context: Context, step: ObservedStep, id: ServerId): boolean => {
   const learner = step.own.learners.get(id)
-  if (learner?.info === undefined || learner.isImpostor) return true
+  if (learner?.info === undefined) return true
   const { info } = learner
   if (learner.syncedAtMs < Infinity)
     return (

@@ -180,10 +180,6 @@ const recordLinkFault = (parts: Parts, command: Command): void => {
     case 'reset':
     case 'halfOpen':
       return extendByRoundTrip(link(command.first, command.second))
-    case 'impostor':
-      // The impostor may displace the server's real connections until its last message has arrived.
-      for (const other of servers) extendFault(link(command.server, other), parts.nowMs() + command.ms + MAX_DELAY_MS)
-      return
     case 'heal':
       for (const first of servers)
         for (const second of servers.filter((id) => id >= first)) {

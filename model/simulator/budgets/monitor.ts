@@ -9,7 +9,6 @@ import type { ServerEvent } from '../../../src/server/event.js'
 import type { ServerStep } from '../../../src/server/server.js'
 import type { Server } from '../../../src/server/state.js'
 import type { Command } from '../command.js'
-import { isImpostor } from '../network/network.js'
 import type { Activity, ObservedStep } from './activity.js'
 import { hasChangedRole, makeActivity, recordEvent, recordOutcome } from './activity.js'
 import { budgets } from './budgets.js'
@@ -74,7 +73,7 @@ const checkStep = (state: MonitorState, step: ObservedStep, config: ServerConfig
   const { own, event, before, after, nowMs } = step
   checkDeadlines(state, own)
   // The next four checks need a record that includes the step's event but not yet its outcome.
-  recordEvent(step, (learner) => isImpostor(state.network, own.id, learner))
+  recordEvent(step)
   checkDepartures(state, step)
   checkTimeouts(state, step)
   checkVoting(state, step)

@@ -20,8 +20,6 @@ import { makeElectorate } from './host.js'
 import { makePrimaries } from './primaries.js'
 import { makeSequence } from './sequence.js'
 import type { States } from './states.js'
-import type { EpochBounds } from './epoch-bounds.js'
-import { makeEpochBounds } from './epoch-bounds.js'
 import { makeStates } from './states.js'
 import type { ServerRecord } from './server-record.js'
 import { makeServerRecords } from './server-record.js'
@@ -31,8 +29,7 @@ import { makeWrites } from './writes.js'
 export interface Checks
   extends Pick<Durability, 'synced' | 'sending'>,
     Pick<States, 'applied'>,
-    Pick<Activation, 'configured'>,
-    EpochBounds {
+    Pick<Activation, 'configured'> {
   /**
    * Called when a process starts with the given history. The recovered state may be older than the state that the
    * server served before the crash. Later leaders must still have every transaction that this server delivered
@@ -78,7 +75,6 @@ export const makeChecks = (host: ChecksHost): Checks => {
       if (service.kind === 'Leader') durability.leads(server, service.epoch)
     },
     applied: states.applied,
-    ...makeEpochBounds(report, host.past),
     configured: (server, known) => activation?.configured(server, known),
     committed: () => sequence.committed,
   }

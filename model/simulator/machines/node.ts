@@ -2,7 +2,7 @@
  * A simulated machine with a server process, a disk, clocks and timers. Machine faults are injected here.
  *
  * `host.checks` holds the built-in invariant checkers. `host.observer` is an optional extra checker, and is unrelated
- * to ZooKeeper's observer role. An impostor is a simulated attacker that connects under a server's id.
+ * to ZooKeeper's observer role.
  */
 import type { ServerId } from '../../../src/core/configuration.js'
 import * as Sequences from '../../../src/core/sequence.js'
@@ -50,8 +50,6 @@ export interface NodeHost {
   readonly canLoseDisk: (server: ServerId) => boolean
   /** See `WorldOptions`. */
   readonly isReckless: boolean
-  /** Returns whether the learner is an impostor. Messages to impostors are discarded. */
-  readonly isImpostor: (server: ServerId, learner: ServerId) => boolean
   /** Simulates a torn log write at the byte level, if codecs are enabled. */
   readonly tear: Tear | undefined
   /** If codecs are enabled, encodes the contents of a disk in the real file formats and decodes them again. */
@@ -135,7 +133,6 @@ export const receive = (node: MachineNode, event: ServerEvent): void => {
   if (!performAll(node, step.effects)) return
   host.checks.applied(id, step.server.database)
   host.checks.configured(id, step.server.peer.configuration)
-  host.checks.checkEpochBounds(id, step.server.peer)
   host.stepped(id, event, before, step)
 }
 
@@ -219,12 +216,10 @@ const sendLog = (node: MachineNode, { to, range }: EffectOf<'SendLog'>): void =>
 }
 
 /** Shows an outgoing packet to the checkers. */
-const checkSend = ({ id, host }: MachineNode, { to, side, packet }: EffectOf<'Send'>): void => {
+const checkSend = ({ id, host }: MachineNode, { to, packet }: EffectOf<'Send'>): void => {
   host.checks.sending(id, packet)
-  // The extra checker models only the core protocol between real servers.
-  if (!isCorePacket(packet)) return
-  const isToImpostor = side === 'learner' && host.isImpostor(id, to)
-  if (!isToImpostor) host.observer?.sent(id, to, packet)
+  // The extra checker models only the core protocol.
+  if (isCorePacket(packet)) host.observer?.sent(id, to, packet)
 }
 
 /** Returns whether the packet belongs to the core protocol rather than to client request handling. */

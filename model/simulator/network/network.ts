@@ -5,12 +5,11 @@
  * With codecs enabled, a connection carries chunks of bytes and may break at any byte.
  *
  * An endpoint (`end`) is one server's end of a quorum connection, and its `side` is the role of the remote server. A
- * learner is a follower or an observer. An impostor is an attacker that connects under a server's id.
+ * learner is a follower or an observer.
  */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { ConnectionSide, Notification } from '../../../src/core/message.js'
 import type { Port } from '../command.js'
-import { isRecentlyActive } from '../../../src/server/admission.js'
 import type { ServerEvent } from '../../../src/server/event.js'
 import type { Packet } from '../../../src/server/packet.js'
 import type { Random } from '../random.js'
@@ -26,13 +25,6 @@ export interface NetworkHost {
   readonly receive: (server: ServerId, event: ServerEvent) => void
   /** Runs the callback now, or defers it while the server is paused. */
   readonly whenAwake?: (server: ServerId, run: () => void) => void
-  /** Returns whether the server admits a peer that claims this id (RECFG-10). */
-  readonly admits?: (server: ServerId, claimed: ServerId) => boolean
-  /**
-   * How long a connection counts as active after its last packet. If an impostor and another peer claim the same id, an
-   * active connection is not replaced (EDGE-1).
-   */
-  readonly aliveMs?: number
   /** If set, packets are encoded as bytes. */
   readonly codec?: Codec | undefined
 }
@@ -91,11 +83,7 @@ interface Endpoint {
   /** The scheduled deliveries, oldest first. Excludes deliveries that a cut link has blocked. */
   readonly arrivals: Arrival[]
   readonly decoder: PacketDecoder | undefined
-  /** Whether an impostor opened the connection. Partitions do not affect such connections. */
-  readonly isImpostor: boolean
   isOpen: boolean
-  /** The arrival time of the last packet. */
-  receivedAtMs: number
   /**
    * Whether the server has been notified of the connection. The accepting server is notified when the first packet
    * arrives.
@@ -123,8 +111,6 @@ export const makeNetwork = (host: NetworkHost): Network => ({
 })
 
 const DIAL_TIMEOUT_MS = 200
-/** The placeholder id for an impostor's endpoint. No simulated machine has this id. */
-const NO_SERVER: ServerId = 0
 
 const endKey = (server: ServerId, peer: ServerId, side: ConnectionSide): number =>
   (server * 1024 + peer) * 2 + (side === 'leader' ? 0 : 1)
@@ -165,7 +151,9 @@ export const dial = (network: Network, from: ServerId, to: ServerId): void => {
 /** Creates both ends of a connection and notifies the learner. The leader is notified when the first packet arrives. */
 const connect = (network: Network, from: ServerId, to: ServerId): void => {
   const dialer = makeEnd(network, from, to, 'leader')
-  join(network, dialer, makeEnd(network, to, from, 'learner'))
+  const acceptor = makeEnd(network, to, from, 'learner')
+  network.others.set(dialer, acceptor)
+  network.others.set(acceptor, dialer)
   network.ends.set(endKey(from, to, 'leader'), dialer)
   network.host.receive(from, { kind: 'Connected', from: to, side: 'leader' })
 }
@@ -179,34 +167,18 @@ const makeEnd = ({ host }: Network, server: ServerId, peer: ServerId, side: Conn
   incoming: [],
   arrivals: [],
   decoder: host.codec?.decoderFor(server, peer, side),
-  isImpostor: false,
   isOpen: true,
-  receivedAtMs: host.nowMs(),
   isKnown: side === 'leader',
   // The time of the latest scheduled delivery, and the number of deliveries that a cut link has blocked.
   freeAtMs: 0,
   heldBack: 0,
 })
 
-const join = ({ others }: Network, first: Endpoint, second: Endpoint): void => {
-  others.set(first, second)
-  others.set(second, first)
-}
-
-/**
- * Accepts a connection when its first packet arrives, and closes any older connection from the same learner. If either
- * connection belongs to an impostor, the real quorum port's rules apply: the claimed id must be admitted, and an active
- * connection is not replaced (EDGE-1, RECFG-10).
- */
-const accept = (network: Network, end: Endpoint, firstPacket: Packet): void => {
+/** Accepts a connection when its first packet arrives, and closes any older connection from the same learner. */
+const accept = (network: Network, end: Endpoint): void => {
   const { host, ends } = network
   const { server, peer: from, side } = end
   const older = ends.get(endKey(server, from, side))
-  const mustKeepOlder =
-    (end.isImpostor || older?.isImpostor === true) &&
-    older !== undefined &&
-    isRecentlyActive(older.receivedAtMs, host.nowMs(), host.aliveMs ?? 0)
-  if (mustKeepOlder || (end.isImpostor && !isAdmitted(host, server, from, firstPacket))) return disconnect(network, end)
   end.isKnown = true
   if (older !== undefined) {
     disconnect(network, older)
@@ -216,17 +188,13 @@ const accept = (network: Network, end: Endpoint, firstPacket: Packet): void => {
   host.receive(server, { kind: 'Connected', from, side })
 }
 
-/** Returns whether the quorum port accepts a connection that starts with this packet and claims this id. */
-const isAdmitted = (host: NetworkHost, server: ServerId, claimed: ServerId, first: Packet): boolean =>
-  first.type === 'FOLLOWERINFO' && server !== claimed && host.admits?.(server, claimed) === true
-
 // --- sending
 
-/** Sends a packet on a quorum connection. Drops it if the connection is closed or leads to an impostor. */
+/** Sends a packet on a quorum connection. Drops it if the connection is closed. */
 export const send = (network: Network, from: ServerId, to: ServerId, side: ConnectionSide, packet: Packet): void => {
   const end = network.ends.get(endKey(from, to, side))
   const other = end === undefined ? undefined : network.others.get(end)
-  if (other?.isOpen === true && !other.isImpostor) postPacket(network, other, packet, from)
+  if (other?.isOpen === true) postPacket(network, other, packet, from)
 }
 
 /** Queues a packet. With codecs, it queues the bytes instead, split at a random offset half of the time. */
@@ -312,11 +280,11 @@ const arriveNotice = (network: Network, notice: InFlightNotification): void => {
 
 /**
  * Delivers the endpoint's oldest in-flight item: a packet, a chunk of bytes or the end of the stream. A cut link holds
- * the item until `healAll`, except on the connection of an impostor (a non-member that claims a server's id).
+ * the item until `healAll`.
  */
 const arrive = (network: Network, end: Endpoint): void => {
   if (!end.isOpen) return
-  if (!end.isImpostor && isCut(network, end.peer, end.server)) {
+  if (isCut(network, end.peer, end.server)) {
     end.heldBack += 1
     return
   }
@@ -328,12 +296,11 @@ const arrive = (network: Network, end: Endpoint): void => {
   else for (const packet of end.decoder?.feed(item) ?? []) deliver(network, end, packet)
 }
 
-/** Passes a packet to the server. The first packet of a connection makes the server accept or reject it. */
+/** Passes a packet to the server. The first packet of a connection makes the server accept it. */
 const deliver = (network: Network, end: Endpoint, packet: Packet): void => {
   const { host } = network
   if (!end.isOpen) return
-  if (!end.isKnown) accept(network, end, packet)
-  end.receivedAtMs = host.nowMs()
+  if (!end.isKnown) accept(network, end)
   // The connection may have been closed while it was being accepted.
   if (isOpen(end)) host.receive(end.server, { kind: 'Received', from: end.peer, side: end.side, packet })
 }
@@ -365,16 +332,15 @@ export type InFlightMessage = Transit &
     | { readonly port: 'quorum'; readonly side: ConnectionSide; readonly what: Item }
   )
 
-/** Returns the in-flight messages, oldest first on each link. Omits messages to impostors. */
+/** Returns the in-flight messages, oldest first on each link. */
 export const inFlightMessages = ({ notices, others }: Network): readonly InFlightMessage[] => {
   const notifications = [...notices].map(({ notification: what, ...transit }) => ({
     ...transit,
     port: 'election' as const,
     what,
   }))
-  // Every endpoint is a key of `others`. An impostor's end has no server.
-  const serverEnds = [...others.keys()].filter(({ server }) => server !== NO_SERVER)
-  return [...notifications, ...serverEnds.flatMap(inFlightTo)]
+  // Every endpoint is a key of `others`.
+  return [...notifications, ...[...others.keys()].flatMap(inFlightTo)]
 }
 
 /** Returns the messages in flight to one endpoint, oldest first. `atMs` is the scheduled time of arrival, if any. */
@@ -511,37 +477,3 @@ export const healAll = (network: Network): void => {
     for (let count = 0; count < blockedCount; count += 1) scheduleDelivery(network, end)
   }
 }
-
-// --- impostors
-
-export interface ImpostorConnection {
-  /** Returns false once the server has rejected or closed the connection. */
-  readonly isOpen: () => boolean
-  readonly send: (packet: Packet) => void
-  readonly close: () => void
-}
-
-/** Connects an impostor to a server's quorum port under the given id. */
-export const connectImpostor = (network: Network, to: ServerId, claimed: ServerId): ImpostorConnection => {
-  const serverEnd: Endpoint = { ...makeEnd(network, to, claimed, 'learner'), isImpostor: true }
-  // No simulated server runs at the impostor's end. `isKnown: false` suppresses the Disconnected event for that end.
-  const impostorEnd: Endpoint = { ...makeEnd(network, NO_SERVER, to, 'leader'), isImpostor: true, isKnown: false }
-  join(network, impostorEnd, serverEnd)
-  return {
-    isOpen: () => serverEnd.isOpen,
-    send: (packet) => {
-      if (serverEnd.isOpen && network.host.isUp(to)) post(network, serverEnd, packet)
-    },
-    close: () => {
-      disconnect(network, impostorEnd)
-    },
-  }
-}
-
-/** Returns whether the server has an open connection from this learner id. */
-export const hasLearner = ({ ends }: Network, server: ServerId, learner: ServerId): boolean =>
-  ends.has(endKey(server, learner, 'learner'))
-
-/** Returns whether the server's connection for this learner id belongs to an impostor. */
-export const isImpostor = ({ ends }: Network, server: ServerId, learner: ServerId): boolean =>
-  ends.get(endKey(server, learner, 'learner'))?.isImpostor === true

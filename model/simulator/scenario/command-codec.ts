@@ -86,7 +86,6 @@ export const command = taggedUnion<Command, 'kind'>('a command', 'kind', {
   heal: {},
   reset: { first: server, second: server, partial: flag },
   halfOpen: { first: server, second: server },
-  impostor: { server, claims: optional(server), port: oneOf('election', 'quorum'), seed: number, ms: number },
   slowDisk: { server, factor: number },
   failDisk: { server, error: oneOf('EIO', 'ENOSPC') },
   flip: { server, where: oneOf('log', 'snapshot') },

@@ -4,7 +4,7 @@ import { map } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as t from 'io-ts'
 import { oneOf, optional, readJson, record, wholeNumber } from '../../../src/wire/json.js'
-import { everyFaultName } from '../faults.js'
+import { faultNames } from '../faults.js'
 import type { Command } from '../command.js'
 import type { PlainOptions } from '../options.js'
 import { persistentFaults, plainOptions } from '../options.js'
@@ -85,7 +85,7 @@ const flatScenario = record<PlainOptions & Omit<Scenario, 'options'>>('a schedul
   epochsUsed: size,
   countersUsed: size,
   lasting: optional(oneOf(...persistentFaults)),
-  faults: optional(t.readonlyArray(oneOf(...everyFaultName), 'a list of faults')),
+  faults: optional(t.readonlyArray(oneOf(...faultNames), 'a list of faults')),
   bug: optional(t.string),
   fingerprint: optional(wholeNumber(0, MAX_NUMBER)),
   commands: t.refinement(

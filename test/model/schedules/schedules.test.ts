@@ -8,7 +8,7 @@ import { drawCommands } from '../../../model/schedules/workloads/workloads.js'
 import type { ClientAction, Command } from '../../../model/simulator/command.js'
 import { showCommand } from '../../../model/simulator/command.js'
 import type { FaultName } from '../../../model/simulator/faults.js'
-import { everyFaultName, faultGroups, faultNames, faultOf } from '../../../model/simulator/faults.js'
+import { faultGroups, faultNames, faultOf } from '../../../model/simulator/faults.js'
 import { command as commandCodec } from '../../../model/simulator/scenario/command-codec.js'
 
 const samples = <A>(arbitrary: fc.Arbitrary<A>, numRuns: number, seed = 7): readonly A[] =>
@@ -32,13 +32,13 @@ describe('schedules', () => {
     expect(options.seed).not.toBe(1)
   })
 
-  it.each(everyFaultName)('inject no other fault if only %s is enabled', (name) => {
+  it.each(faultNames)('inject no other fault if only %s is enabled', (name) => {
     expect(faultsIn(drawn(30, { faults: [name] }))).toEqual(new Set([name]))
   })
 
-  it('inject no fault if none is enabled, and no impostor by default', () => {
+  it('inject no fault if none is enabled, and every fault by default', () => {
     expect(faultsIn(drawn(30, { faults: [] }))).toEqual(new Set())
-    expect(faultsIn(drawn(150))).toEqual(new Set(everyFaultName.filter((name) => name !== 'impostor')))
+    expect(faultsIn(drawn(150))).toEqual(new Set(faultNames))
   })
 
   it('are reconfigurable in a quarter of the cases by default, and respect the selected fault group', () => {
@@ -85,7 +85,7 @@ describe('faults', () => {
   const commandsOf = (name: FaultName, count: number): readonly Command[] =>
     samples(fault({ servers: 5, clients: 2 }, [[name, 1]]), count)
 
-  it.each(everyFaultName)('of type %s are valid, printable commands that map back to that type', (name) => {
+  it.each(faultNames)('of type %s are valid, printable commands that map back to that type', (name) => {
     for (const command of commandsOf(name, 20)) {
       expect([faultOf(command), commandCodec.is(command)]).toEqual([name, true])
       expect(JSON.parse(JSON.stringify(command))).toEqual(command)
@@ -100,12 +100,6 @@ describe('faults', () => {
       expect(requests.filter((request) => request.version === version).length).toBeGreaterThan(10)
     for (const list of ['voters', 'observers', 'leaving'] as const)
       expect(requests.filter((request) => (request[list] ?? []).length > 1).length).toBeGreaterThan(5)
-  })
-
-  it('include impostors that claim various ids and target both ports', () => {
-    const impostors = commandsOf('impostor', 100).filter((command) => command.kind === 'impostor')
-    expect(new Set(impostors.map(({ claims }) => claims))).toEqual(new Set([undefined, 101, 102, 103]))
-    expect(new Set(impostors.map(({ port }) => port))).toEqual(new Set(['election', 'quorum']))
   })
 })
 

@@ -1,7 +1,7 @@
 // Each fault has its documented effect, and the ensemble tolerates repeated injections of it.
 import { describe, expect, it } from 'vitest'
 import { drawCommands } from '../../../model/schedules/workloads/workloads.js'
-import { everyFaultName } from '../../../model/simulator/faults.js'
+import { faultNames } from '../../../model/simulator/faults.js'
 import type { Command } from '../../../model/simulator/command.js'
 import type { WorldOptions } from '../../../model/simulator/options.js'
 import { plainOptions } from '../../../model/simulator/options.js'
@@ -21,8 +21,8 @@ const expectNoViolation = (options: WorldOptions, commands: readonly Command[]):
 }
 
 describe('each fault type', () => {
-  it.each(everyFaultName)('does not cause a violation when injected repeatedly: %s', (fault) => {
-    const random = makeRandom(everyFaultName.indexOf(fault) + 1)
+  it.each(faultNames)('does not cause a violation when injected repeatedly: %s', (fault) => {
+    const random = makeRandom(faultNames.indexOf(fault) + 1)
     for (let count = 0; count < SCHEDULES_PER_FAULT; count += 1) {
       const options = {
         seed: random.below(0x7fffffff),

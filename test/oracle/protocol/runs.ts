@@ -10,9 +10,9 @@ import { runSchedule } from '../../../model/simulator/schedule.js'
 import type { Recording } from './simulated.js'
 import { onTheWire, makeRecorder } from './simulated.js'
 
-/** Returns false for disk damage and impostors, which traces cannot represent. */
+/** Returns false for disk damage, which traces cannot represent. */
 export const isTraceable = (command: Command): boolean =>
-  !['olderDisk', 'emptyDisk', 'flip', 'scatteredWrites', 'impostor'].includes(faultOf(command) ?? '')
+  !['olderDisk', 'emptyDisk', 'flip', 'scatteredWrites'].includes(faultOf(command) ?? '')
 
 /** Records one run. The simulator's checks are disabled, so the run continues after a violation. */
 export const run = (variation: Variation, seed: number): Recording => {

@@ -2,7 +2,6 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { drawCommands } from '../../../model/schedules/workloads/workloads.js'
-import type { Command } from '../../../model/simulator/command.js'
 import { runSchedule } from '../../../model/simulator/schedule.js'
 import type { Program } from '../../../model/simulator/machines/node.js'
 import { faults } from '../../../proofs/faults/catalogue.js'
@@ -16,6 +15,7 @@ import {
   rewriteStepsWithState,
 } from '../../../proofs/faults/fault.js'
 import * as Core from '../../../src/core/peer.js'
+import type { ServerEvent } from '../../../src/server/event.js'
 
 const options = { seed: 7, voters: 3, observers: 0, clients: 3 }
 const commands = drawCommands(options)
@@ -54,19 +54,21 @@ describe('a patch of the core', () => {
     expect(fingerprintOf(faults['server drops all deliveries'].program)).not.toBe(fingerprintOf())
   })
 
-  it("keeps the server's defence against impostors (EDGE-2)", () => {
-    // An impostor claims the id of a disconnected server.
-    const attack: readonly Command[] = [
-      { kind: 'advance', ms: 1500 },
-      { kind: 'crash', server: 1 },
-      { kind: 'impostor', server: 3, port: 'quorum', seed: 1, ms: 10_000 },
-      { kind: 'impostor', server: 2, port: 'election', seed: 2, ms: 10_000 },
-      { kind: 'advance', ms: 10_000 },
-    ]
-    const { world, violation } = runSchedule(options, attack, patchCore(Core.step).program)
-    expect(violation).toBeUndefined()
+  it("keeps the server's check of incoming packets (EDGE-2)", () => {
+    const { program } = patchCore(Core.step)
+    if (program === undefined) expect.fail('the patch has no server')
+    const inflating: Program = {
+      ...program,
+      step: (config, server, event, now) => program.step(config, server, withImplausibleEpoch(event), now),
+    }
+    const { world } = runSchedule(options, [{ kind: 'advance', ms: 1500 }], inflating)
     expect([...world.clausesReached()]).toContain('EDGE-2')
   })
+
+  const withImplausibleEpoch = (event: ServerEvent): ServerEvent =>
+    event.kind === 'Received' && event.packet.type === 'FOLLOWERINFO'
+      ? { ...event, packet: { ...event.packet, acceptedEpoch: 1_000_000_000 } }
+      : event
 })
 
 describe('the catalogue', () => {

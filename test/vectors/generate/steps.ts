@@ -8,7 +8,7 @@ import { writeFileSync } from 'node:fs'
 import { isRight } from 'fp-ts/lib/Either.js'
 import { sample } from '../../../model/schedules/combinators.js'
 import { schedules } from '../../../model/schedules/schedules.js'
-import { everyFaultName } from '../../../model/simulator/faults.js'
+import { faultNames } from '../../../model/simulator/faults.js'
 import { runSchedule } from '../../../model/simulator/schedule.js'
 import { nodeProgram } from '../../../oracle/node/program.js'
 import { makeReference } from '../../../oracle/node/reference.js'
@@ -35,7 +35,7 @@ interface ServerRun {
 
 const simulations = schedules({
   ...{ voters: 3, observers: 1, clients: 1, isPlain: true },
-  faults: everyFaultName.filter((fault) => fault !== 'reconfigure'),
+  faults: faultNames.filter((fault) => fault !== 'reconfigure'),
   workloads: ['random', 'frequentElections', 'uncommittedTails', 'crashesDuringSync', 'quickRestarts'],
 })
 

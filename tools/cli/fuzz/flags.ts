@@ -4,7 +4,7 @@ import type { Shard } from '../../../model/fuzzing/campaign.js'
 import type { FuzzOptions } from '../../../oracle/fuzzing/fuzz.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { FaultName } from '../../../model/simulator/faults.js'
-import { everyFaultName, faultGroups, faultNames } from '../../../model/simulator/faults.js'
+import { faultGroups, faultNames } from '../../../model/simulator/faults.js'
 
 export interface FuzzFlags extends FuzzOptions {
   readonly junit?: string
@@ -50,21 +50,21 @@ const groups = Object.keys(faultGroups)
 const faultsByWord = new Map<string, readonly FaultName[]>([
   ['all', faultNames],
   ...Object.entries(faultGroups),
-  ...everyFaultName.map((name) => [name, [name]] as const),
+  ...faultNames.map((name) => [name, [name]] as const),
 ])
 
 /**
- * Parses `none` or a comma-separated list of faults, fault groups and `all`. Attacks by unauthenticated peers are not
- * part of `all`. Throws an InvalidArgumentError for an unknown name.
+ * Parses `none` or a comma-separated list of faults, fault groups and `all`. Throws an InvalidArgumentError for an
+ * unknown name.
  */
 export const faultsOf = (text: string): readonly FaultName[] => {
   if (text === 'none') return []
   const words = text.split(',')
   const unknown = words.find((word) => !faultsByWord.has(word))
   const selected = words.flatMap((word) => faultsByWord.get(word) ?? [])
-  if (unknown === undefined) return everyFaultName.filter((name) => selected.includes(name))
+  if (unknown === undefined) return faultNames.filter((name) => selected.includes(name))
   throw new InvalidArgumentError(
-    `Unknown fault "${unknown}". Choose all, none, a group (${groups.join(', ')}) or a single fault (${everyFaultName.join(', ')}).`,
+    `Unknown fault "${unknown}". Choose all, none, a group (${groups.join(', ')}) or a single fault (${faultNames.join(', ')}).`,
   )
 }
 

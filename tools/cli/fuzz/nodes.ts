@@ -39,12 +39,10 @@ const START_EVENT: NodeEvent = {
  * setup error could be reported as a violation or go unnoticed.
  */
 export const validateNodes = (
-  { node, nodeServers = [], servers, observers, faults }: FuzzFlags,
+  { node, nodeServers = [], servers, observers }: FuzzFlags,
   nodes: ExternalNodes | undefined,
 ): string | undefined => {
   if (nodes === undefined) return nodeServers.length > 0 ? '--node-servers requires --node' : undefined
-  // The node protocol cannot express forged values, and a core need not defend itself against them.
-  if (faults.includes('impostor')) return '--node does not support impostors. Remove them from --faults'
   const unknownId = nodeServers.find((id) => id < 1 || id > servers + observers)
   if (unknownId !== undefined)
     return `--node-servers: unknown server ${unknownId}. Use ids from 1 to ${servers + observers}`
@@ -56,8 +54,8 @@ export const validateNodes = (
 }
 
 /** Returns an error message if external nodes cannot replay the schedule. */
-export const validateReplayOnNodes = ({ options, commands }: Scenario): string | undefined => {
-  const feature = commands.some(({ kind }) => kind === 'impostor') ? 'impostors' : unsupportedOption(options)
+export const validateReplayOnNodes = ({ options }: Scenario): string | undefined => {
+  const feature = unsupportedOption(options)
   return feature && `--node does not support ${feature}, which this schedule uses. Replay it without --node`
 }
 

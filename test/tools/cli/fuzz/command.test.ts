@@ -220,15 +220,6 @@ describe('zab fuzz --replay', () => {
     expect(status).toBe(2)
   })
 
-  it('replays a schedule with an impostor, except on external nodes', async () => {
-    const impostor = { kind: 'impostor', server: 1, port: 'quorum', seed: 1, ms: 50 }
-    const source = JSON.stringify({ ...JSON.parse(held), commands: [impostor] })
-    expect((await run(['fuzz', '--replay', source])).status).toBe(0)
-    const { status, stderr } = await run(['fuzz', '--replay', source, '--node', 'exit 1'])
-    expect(status).toBe(2)
-    expect(stderr).toContain('--node')
-  })
-
   it('warns when the run differs from the recorded one', async () => {
     const changed = JSON.stringify({ ...JSON.parse(held), fingerprint: 1 })
     expect(JSON.parse((await run(['fuzz', '--replay', changed, '--json'])).stdout)).toMatchObject({
