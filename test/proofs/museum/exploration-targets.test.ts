@@ -57,7 +57,7 @@ describe('exploration', () => {
 
 describe('the unmodified core', () => {
   // test/proofs/exploration/counts covers the bounds (3,2,1,0). With real elections, three servers and one timeout
-  // produce millions of states (proofs/README.md).
+  // produce millions of states.
   const isTooLarge = ({ bounds: { servers, transactions, timeouts, elections } }: Detectable): boolean =>
     servers === 3 && timeouts === 1 && (transactions === 2 || elections !== undefined)
   const settings = new Map(
