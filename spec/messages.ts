@@ -28,12 +28,12 @@ import {
   t,
 } from './symbols.js'
 
-export const sender = variable('sender', 'node')
-export const receiver = variable('receiver', 'node')
-export const epoch = variable('epoch', 'epoch')
+const sender = variable('sender', 'node')
+const receiver = variable('receiver', 'node')
+const epoch = variable('epoch', 'epoch')
 /** The `currentEpoch` reported in an ACKEPOCH that makes a new promise. */
-export const claimed = variable('claimed', 'epoch')
-export const zxid = variable('zxid', 'transaction')
+const claimed = variable('claimed', 'epoch')
+const zxid = variable('zxid', 'transaction')
 
 /** The free variables of the predicates, in argument order. */
 export const messageVariables = [sender, receiver, epoch, claimed, zxid] as const

@@ -65,7 +65,7 @@ import {
  * States that the server acknowledged the transaction in the epoch, either as a proposal or by adopting the initial
  * history.
  */
-export const hasAcknowledged = (server: Term<Node>, epoch: Term<Epoch>, zxid: Term<Transaction>): Formula =>
+const hasAcknowledged = (server: Term<Node>, epoch: Term<Epoch>, zxid: Term<Transaction>): Formula =>
   or(
     and(adopted(server, epoch), initialHistory(epoch, zxid)),
     and(equal(epochOf(zxid), epoch), acknowledged(server, zxid)),

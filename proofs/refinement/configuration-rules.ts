@@ -63,7 +63,7 @@ export const canActivate = (
 }
 
 /** Returns whether two configurations have the same servers, roles and quorums. Addresses are ignored. */
-export const haveSameMembers = (first: Configuration, second: Configuration): boolean =>
+const haveSameMembers = (first: Configuration, second: Configuration): boolean =>
   areSame([first.quorums], [second.quorums]) && rolesIn(first) === rolesIn(second)
 
 /** Formats configurations, for example `{1, 2, 3} (version 1:2)`. */

@@ -6,8 +6,7 @@ import type { Engine } from './engine.js'
 import { nativeZ3 } from './native-engine.js'
 import { startNpmEngine } from './npm-engine.js'
 
-export const ENGINES = ['npm', 'native'] as const
-export type EngineName = (typeof ENGINES)[number]
+export type EngineName = 'npm' | 'native'
 
 /**
  * Filters obligations by step and conjunct. An undefined filter matches every obligation. If nothing matches, returns

@@ -230,7 +230,7 @@ export const relationTable = (structure: Structure, symbol: RelationSymbol): Rel
 }
 
 /** Returns the table of a function. Throws a RangeError if the symbol is unknown. */
-export const functionTable = (structure: Structure, symbol: FunctionSymbol): FunctionTable => {
+const functionTable = (structure: Structure, symbol: FunctionSymbol): FunctionTable => {
   const table = structure.functions[lookUpIndex(structure.vocabulary.functions, symbol.name)]
   if (table === undefined) throw new RangeError(symbol.name)
   return table

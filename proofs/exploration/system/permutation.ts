@@ -67,7 +67,7 @@ export const permuteNodeWithConfigurations = (node: NodeState, images: readonly 
 }
 
 /** Permutes the server ids in a reconfiguration entry. Other entries are unchanged. */
-export const permuteEntry = (entry: Entry<Transaction>, image: Permutation): Entry<Transaction> =>
+const permuteEntry = (entry: Entry<Transaction>, image: Permutation): Entry<Transaction> =>
   entry.configuration === undefined
     ? entry
     : {
