@@ -1,6 +1,5 @@
 /**
- * `zab/oracle`: checks client histories, protocol events and packet captures of any ZAB implementation. Performs no
- * I/O.
+ * `zab/oracle`: checks client histories and protocol events of any ZAB implementation. Performs no I/O.
  *
  * ```ts
  * import { checkHistory, renderText } from 'zab/oracle'
@@ -20,8 +19,6 @@ export type { HistoryEvent } from './history/event.js'
 export type { EventDetail, ProtocolEvent } from './protocol/event.js'
 export type { ProtocolChecker, ProtocolOptions } from './protocol/checker.js'
 export { checkProtocol, createProtocolChecker } from './protocol/checker.js'
-export type { CaptureOptions, CaptureSource } from './capture/captures.js'
-export { checkCaptures } from './capture/captures.js'
 export type { CheckResult } from './report/results.js'
 export { renderText } from './report/text.js'
 

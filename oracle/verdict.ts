@@ -60,14 +60,14 @@ export interface Evidence {
 
 /** A location in the checked input. */
 export interface Place {
-  /** The name of a file or connection. */
+  /** The name of a file or run. */
   readonly source: string
-  readonly unit: 'line' | 'packet' | 'byte' | 'event'
+  readonly unit: 'line' | 'byte' | 'event'
   /** Byte offsets start at 0, and all other units start at 1. */
   readonly position: number
 }
 
-/** Formats a location, such as `trace.ndjson:12` or `eth0.pcap, packet 7`. */
+/** Formats a location, such as `trace.ndjson:12` or `log.100000001, byte 16`. */
 export const showPlace = ({ source, unit, position }: Place): string =>
   unit === 'line' ? `${source}:${position}` : `${source}, ${unit} ${position}`
 

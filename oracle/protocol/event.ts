@@ -1,6 +1,6 @@
 /**
- * The input events of the protocol checker (checker.ts). They can come from traces, packet captures or live servers, and
- * must arrive in causal order.
+ * The input events of the protocol checker (checker.ts). They can come from traces or live servers, and must
+ * arrive in causal order.
  */
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Durable } from '../../src/core/effect.js'
@@ -25,14 +25,7 @@ export type EventDetail =
   | { readonly kind: 'Connected'; readonly learner: ServerId; readonly leader: ServerId }
   | { readonly kind: 'Disconnected'; readonly learner: ServerId; readonly leader: ServerId }
   /** A server sends a quorum message. */
-  | {
-      readonly kind: 'Sent'
-      readonly from: ServerId
-      readonly to: ServerId
-      readonly message: QuorumMessage<Content>
-      /** True if the learner is not a member yet. Violations by such a learner are ignored. */
-      readonly isNonMember?: true
-    }
+  | { readonly kind: 'Sent'; readonly from: ServerId; readonly to: ServerId; readonly message: QuorumMessage<Content> }
   /** A server receives a quorum message, in order and at most once. These events are optional. */
   | {
       readonly kind: 'Received'

@@ -26,6 +26,12 @@ export const asConfiguration = (members: Members, version: Zxid = ZERO): Configu
   }
 }
 
+/** Returns the voters, observers and quorums of a configuration. */
+export const membersIn = ({ members, quorums }: Configuration): Members => {
+  const idsOf = (wanted: Member['role']) => members.flatMap(({ id, role }) => (role === wanted ? [id] : []))
+  return { voters: idsOf('participant'), observers: idsOf('observer'), quorums }
+}
+
 /** Bounds the cost of enumerating quorums, because n voters have 2^n subsets. */
 const MAX_VOTERS = 15
 

@@ -2,11 +2,10 @@
  * Collects violations. The first violation ends the check, unless its clause is listed in `except`. In that case the
  * checker skips the invalid step and continues.
  */
-import type { QuorumMessage } from '../../src/core/message.js'
 import type { Violation } from '../verdict.js'
 import { clausesAt } from './clauses.js'
 import { evidenceOf } from './describe.js'
-import type { Content, EventDetail, ProtocolEvent } from './event.js'
+import type { EventDetail, ProtocolEvent } from './event.js'
 import { impactOf } from '../impact.js'
 
 /** A violation before its evidence and its effect on clients are added. */
@@ -25,23 +24,8 @@ export interface IgnoredViolations {
   readonly count: number
 }
 
-/**
- * Returns whether to ignore a violation because it involves a non-member or a replaced connection.
- * A non-member may report any state, and the leader trusts the report. The leader's own steps, such as commits, must be
- * valid regardless of the recipient.
- */
-const isExempt = (detail: EventDetail, property: string): boolean =>
-  (detail.kind === 'Received' && detail.isLate === true) ||
-  (detail.kind === 'Sent' &&
-    detail.isNonMember === true &&
-    !(
-      // The leader's own steps. H2 is the rule that a zxid identifies one transaction.
-      ['H2', 'promise', 'startEpoch', 'adopt', 'establish', 'propose', 'commit'].includes(property) &&
-      isLeaderMessage(detail.message)
-    ))
-
-const isLeaderMessage = ({ type }: QuorumMessage<Content>): boolean =>
-  !['FOLLOWERINFO', 'ACKEPOCH', 'ACK'].includes(type)
+/** Returns whether to ignore a violation because the message arrived on a connection that its sender has replaced. */
+const isExempt = (detail: EventDetail): boolean => detail.kind === 'Received' && detail.isLate === true
 
 export class Violations {
   /** The first violation, which ends the check. */
@@ -80,7 +64,7 @@ export class Violations {
   refute(found: ViolationReport): void {
     const { current } = this
     if (this.isOver || current === undefined) return
-    if (isExempt(current.detail, found.property)) {
+    if (isExempt(current.detail)) {
       this.isSkipped = true
       return
     }

@@ -62,7 +62,7 @@ const server = wholeNumber(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)
 
 const place = record<Place>('a location', {
   source: t.string,
-  unit: oneOf('line', 'packet', 'byte', 'event'),
+  unit: oneOf('line', 'byte', 'event'),
   position: count,
 })
 

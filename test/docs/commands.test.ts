@@ -147,7 +147,6 @@ const checks: Readonly<Record<string, Check>> = {
   'python3 docs/findings/reproduce.py lost-writes --set snapshotSizeFactor=-1': finding('lost_writes=0'),
   'python3 docs/findings/reproduce.py failed-restart': finding('failed_starts=3'),
   'zab check history docs/findings/lost-write.ndjson': finding('check history'),
-  'zab check wire docs/findings/acknowledged-before-synced.pcap': finding('check wire'),
   [`${CONFORM} --generate --budget 10m`]: conformance("'--generate'"),
   [`${CONFORM} --scenario log-gap-5`]: conformance("'log-gap-5'"),
   [`${CONFORM} --scenario 3:write,snap-kill`]: conformance('3:write,snap-kill'),

@@ -1,8 +1,8 @@
 /** Tests the TCP relay. Data sent during a pause must arrive in order, even if it exceeds the relay's buffer. */
-import { createServer, connect, Socket } from 'node:net'
+import { createServer, connect } from 'node:net'
 import { once } from 'node:events'
-import { expect, it, onTestFinished, vi } from 'vitest'
-import { openRelay } from '../../oracle/runners/tap/relay.js'
+import { expect, it, onTestFinished } from 'vitest'
+import { openRelay } from '../../oracle/runners/conform/relay.js'
 import { freePort } from '../support/ports.js'
 import { untilTrue } from '../support/wait.js'
 
@@ -25,12 +25,12 @@ it('delivers all data in order after a pause that fills the buffer', async () =>
   const address = server.address()
   const target = { host: '127.0.0.1', port: typeof address === 'object' ? (address?.port ?? 0) : 0 }
   const port = await freePort()
-  const recordData = (_: unknown, bytes: Uint8Array): void => void (recorded += bytes.length)
+  const record = (_: unknown, bytes: Uint8Array): void => void (recorded += bytes.length)
   const relay = await openRelay({
     host: '127.0.0.1',
     port,
     target,
-    open: () => ({ recordData, recordClose: () => undefined }),
+    open: () => record,
   })
   const client = connect(port, '127.0.0.1')
   onTestFinished(() => {
@@ -48,46 +48,12 @@ it('delivers all data in order after a pause that fills the buffer', async () =>
   expect(firstBytes).toEqual(Array.from({ length: CHUNKS }, (_, index) => index))
 })
 
-/** Sends `text` through a relay whose target is not listening. Resolves after the first refused connection. */
-const callAbsentTarget = async (retryMs: number, text: string) => {
+it('closes the connection if the target is not listening', async () => {
   const [host, port, targetPort] = ['127.0.0.1', await freePort(), await freePort()]
-  const open = () => ({ recordData: () => undefined, recordClose: () => undefined })
-  const relay = await openRelay({ host, port, target: { host, port: targetPort }, retryMs, open })
+  const relay = await openRelay({ host, port, target: { host, port: targetPort }, open: () => () => undefined })
+  onTestFinished(relay.close)
   const caller = connect(port, host)
     .on('error', () => undefined)
     .resume()
-  const connecting = vi.spyOn(Socket.prototype, 'connect')
-  onTestFinished(() => {
-    connecting.mockRestore()
-    caller.destroy()
-    relay.close()
-  })
-  caller.write(text)
-  await untilTrue('the target refuses the connection', () =>
-    connecting.mock.contexts.some((each) => each instanceof Socket && each.destroyed),
-  )
-  return { caller, targetPort }
-}
-
-const HOUR_MS = 3_600_000
-
-it('retries until the target starts listening, then delivers the buffered bytes', async () => {
-  const { caller, targetPort } = await callAbsentTarget(HOUR_MS, 'hello')
-  const echo = createServer((socket) => socket.on('error', () => undefined).pipe(socket)).listen(
-    targetPort,
-    '127.0.0.1',
-  )
-  onTestFinished(() => void echo.close())
-  expect(String(await once(caller, 'data'))).toBe('hello')
-})
-
-it('closes the connection if the target never listens', async () => {
-  const { caller } = await callAbsentTarget(200, 'hello')
-  await untilTrue('the caller is closed', () => caller.closed)
-})
-
-it('stops retrying when the caller disconnects', async () => {
-  const { caller } = await callAbsentTarget(HOUR_MS, 'hello')
-  caller.end()
   await untilTrue('the caller is closed', () => caller.closed)
 })

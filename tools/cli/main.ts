@@ -29,7 +29,6 @@ const groups: Readonly<Record<string, Loaders>> = {
     prove: async () => (await import('./commands/prove.js')).addProve,
     explore: async () => (await import('./commands/explore.js')).addExplore,
     check: async () => (await import('./commands/check.js')).addCheck,
-    tap: async () => (await import('./commands/tap.js')).addTap,
     conform: async () => (await import('./commands/conform.js')).addConform,
   },
   Learn: {

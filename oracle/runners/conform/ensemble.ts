@@ -1,17 +1,12 @@
 /** A loopback ensemble that includes the server under test. Relays record and check all traffic between servers. */
-import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Commit } from '../../../model/consistency/history/history.js'
 import type { ServerId } from '../../../src/core/configuration.js'
-import { renderConfigurationText } from '../../../src/service/configuration/text.js'
 import type { Address } from '../../../src/shell/network/address.js'
-import { SeenTransactions } from '../../capture/commits.js'
 import type { EventDetail } from '../../protocol/event.js'
 import type { Verdict } from '../../verdict.js'
-import { assignRelayPorts } from '../tap/routing.js'
-import { Recorder } from '../tap/recorder.js'
-import type { TapRelay } from '../tap/relay.js'
-import { openRelays } from '../tap/tap.js'
+import { assignRelayPorts, openRelays } from './routing.js'
+import { Recorder } from './recorder.js'
+import type { Relay } from './relay.js'
 import { clientPortOf, HOST, loopbackConfiguration, Member, PORTS_PER_MEMBER } from './member.js'
 
 /** Short timeouts allow many elections per minute. A small snapCount forces snapshots and log rollovers. */
@@ -33,11 +28,9 @@ export interface EnsembleOptions {
 export interface RelayedEnsemble {
   readonly members: ReadonlyMap<ServerId, Member>
   /** Returns the relays that forward connections to `server`. */
-  readonly relaysOf: (server: ServerId) => readonly TapRelay[]
+  readonly relaysOf: (server: ServerId) => readonly Relay[]
   readonly clientsOf: (server: ServerId) => Address
   readonly recorder: Recorder
-  /** Returns all committed transactions, or undefined if the capture does not determine them. */
-  readonly commits: () => readonly Commit[] | undefined
   readonly close: () => Promise<void>
 }
 
@@ -64,27 +57,13 @@ export const makeRelayedEnsemble = async (options: EnsembleOptions): Promise<Rel
       onExit: (how) => options.onExit(id, how),
     })
   const members = new Map(IDS.map((id) => [id, memberOf(id)]))
-  // `zab check wire` needs the real addresses, because the servers advertise the addresses of the relays.
-  writeFileSync(join(directory, 'ensemble.cfg'), `${renderConfigurationText(configuration)}\n`)
-  const transactions = new SeenTransactions()
-  const recorder = new Recorder({
-    ...options,
-    configuration,
-    // No server has started yet, so the recorder sees all traffic.
-    isComplete: true,
-    file: join(directory, 'ensemble.pcap'),
-    onProposal: (entry) => transactions.add(entry),
-  })
+  const recorder = new Recorder({ ...options, configuration })
   const relays = await openRelays(configuration, HOST, relayPorts, recorder.open)
   return {
     members,
     relaysOf: (id) => relays.get(id) ?? [],
     clientsOf: (id) => ({ host: HOST, port: clientPortOf(ports, id) }),
     recorder,
-    commits: () => {
-      const history = recorder.committed()
-      return history === undefined ? undefined : transactions.inOrder(history)
-    },
     close: async () => {
       await Promise.all([...members.values()].map((member) => member.kill()))
       for (const each of relays.values()) for (const relay of each) relay.close()

@@ -112,7 +112,7 @@ const stopAndCheck = async (ensemble: RelayedEnsemble, clients: Clients): Promis
   const countsQuorums = true
   return [
     { subject: 'traffic between servers', verdict: ensemble.recorder.end() },
-    { subject: 'client history', verdict: clients.check(ensemble.commits()) },
+    { subject: 'client history', verdict: clients.check(ensemble.recorder.commits()) },
     { subject: 'data directories', verdict: await checkDisks(directories, countsQuorums) },
   ]
 }

@@ -14,9 +14,9 @@ import { readOnlyFiles } from '../../../src/shell/storage/read-only.js'
 import type { Verdict } from '../../verdict.js'
 import { checkDirectories } from '../directories/check.js'
 import { diagnose } from '../directories/diagnosis.js'
-import type { Recorder } from '../tap/recorder.js'
-import type { RelayPorts } from '../tap/routing.js'
-import { relayedConfigText } from '../tap/routing.js'
+import type { Recorder } from './recorder.js'
+import type { RelayPorts } from './routing.js'
+import { relayedMemberLines } from './routing.js'
 
 export const HOST = '127.0.0.1'
 /** The number of committed transactions that a leader keeps in memory. It is small, to force SNAP. */
@@ -96,7 +96,7 @@ export class Member {
     // Sometimes only a majority takes part, so a server with an empty directory must not wait for all voters.
     writeFileSync(join(this.data, 'initialize'), '')
     const lines = [...settings, ...COMMON_SETTINGS, `dataDir=${this.data}`, `clientPort=${clientPortOf(ports, id)}`]
-    writeFileSync(this.zooCfg, relayedConfigText(lines.join('\n'), configuration, id, HOST, relayPorts))
+    writeFileSync(this.zooCfg, [...lines, ...relayedMemberLines(configuration, id, HOST, relayPorts), ''].join('\n'))
   }
 
   isUp(): boolean {

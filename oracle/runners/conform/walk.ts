@@ -5,7 +5,7 @@ import type { ServerId } from '../../../src/core/configuration.js'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { oneOf, readJson, record, taggedUnion, wholeNumber } from '../../../src/wire/json.js'
 import * as t from 'io-ts'
-import type { Direction, LinkFault } from '../tap/gate.js'
+import type { Direction, LinkFault } from './gate.js'
 
 /** Network faults affect the connections that `server` accepts. `cut` closes them, and `release` ends a `LinkFault`. */
 export type Move =

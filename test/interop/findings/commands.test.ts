@@ -45,12 +45,13 @@ it.each([
   TIMEOUT_MS,
 )
 
-it.each([
-  ['check history docs/findings/lost-write.ndjson', 'COMMITTED-DURABLE'],
-  ['check wire docs/findings/acknowledged-before-synced.pcap', 'SYNC-2'],
-])('zab %s reports a violation of %s', (args, clause) => {
+it('zab check history reports the lost write', () => {
+  const args = 'check history docs/findings/lost-write.ndjson'
   expect(page).toContain(`zab ${args}`)
-  expect(runZab(...args.split(' '))).toMatchObject({ status: 1, stdout: expect.stringMatching(mentioning(clause)) })
+  expect(runZab(...args.split(' '))).toMatchObject({
+    status: 1,
+    stdout: expect.stringMatching(mentioning('COMMITTED-DURABLE')),
+  })
 })
 
 it.each([

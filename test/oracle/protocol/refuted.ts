@@ -2,7 +2,7 @@
 import type { ScenarioName } from '../../../oracle/runners/conform/scenarios/scenarios.js'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 
-/** Server traces, captured messages, data directories after a crash, or a live server under `zab conform`. */
+/** Server traces, messages between servers, data directories after a crash, or a live server under `zab conform`. */
 export type Evidence = 'traces' | 'wire' | 'disks' | 'live'
 
 /** Ids that start with ZK are Apache ZooKeeper issues. The other bugs are synthetic. */

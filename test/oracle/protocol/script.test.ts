@@ -136,6 +136,26 @@ it('infers from an election vote that NEWLEADER was acknowledged before currentE
   })
 })
 
+it('rejects an ACK of the initial history after the ACK of NEWLEADER, as Apache ZooKeeper 3.8.0 sends it', () => {
+  const late: readonly SentMessage[] = [
+    ...synchronizing.slice(0, -1),
+    [3, 1, { type: 'COMMIT', zxid: write }],
+    ...starts(1, 3, 2),
+    [1, 3, { type: 'ACK', zxid: write }],
+  ]
+  expect(check(late)).toMatchObject({
+    kind: 'Violation',
+    clauses: ['SYNC-2', 'RECV-3', 'SYNC-10'],
+  })
+})
+
+it('rejects an ACK of a transaction that the leader never proposed', () => {
+  expect(check([...acknowledged, [1, 2, { type: 'ACK', zxid: zxid(0, 8) }]])).toMatchObject({
+    kind: 'Violation',
+    property: 'universe',
+  })
+})
+
 const tail = zxid(1, 2)
 const uncommitted: QuorumMessage<Content> = { type: 'PROPOSAL', entry: { zxid: tail, transaction: 'b' } }
 

@@ -93,7 +93,7 @@ const messageOf = (message: QuorumMessage<unknown>, entryOf: EntryOf): QuorumMes
 const durableOf = (durable: Durable<unknown>, entryOf: EntryOf): Durable<string> =>
   'entries' in durable ? { ...durable, entries: durable.entries.map(entryOf) } : durable
 
-/** Keeps only the events that a packet capture would contain. */
+/** Keeps only the events that are visible in the traffic between servers. */
 export const onTheWire = ({ events, setting }: Recording): Recording => ({
   events: events.filter(({ detail: { kind } }) => kind === 'Sent' || kind === 'Notified'),
   setting: { ...setting, records: { storage: false, deliveries: false, receipts: false } },

@@ -29,7 +29,7 @@ export const violated: CheckResult = {
 }
 
 export const inconclusive: CheckResult = {
-  subject: 'eth0.pcap',
+  subject: 'two.ndjson',
   verdict: {
     kind: 'Inconclusive',
     reasons: ['events from server 2 are missing, so later events cannot be checked'],
@@ -90,7 +90,7 @@ export const hostile: readonly CheckResult[] = HOSTILE.flatMap((text): readonly 
       premise: text,
       evidence: [
         { place: { source: text, unit: 'line', position: 1 }, text, from: 1, to: 2 },
-        { place: { source: text, unit: 'packet', position: 2 }, text, from: 2 },
+        { place: { source: text, unit: 'byte', position: 2 }, text, from: 2 },
         { place: { source: text, unit: 'byte', position: 0 }, text, from: 2, to: 1 },
       ],
     },

@@ -5,8 +5,8 @@ import { connect, createServer } from 'node:net'
 import { right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { readScript } from '../../../oracle/runners/conform/walk.js'
-import type { Direction } from '../../../oracle/runners/tap/gate.js'
-import { openRelay } from '../../../oracle/runners/tap/relay.js'
+import type { Direction } from '../../../oracle/runners/conform/gate.js'
+import { openRelay } from '../../../oracle/runners/conform/relay.js'
 import { freePort } from '../../support/ports.js'
 import { drawSchedule } from './schedule.js'
 
@@ -18,7 +18,7 @@ const openLink = async (direction: Direction) => {
   const server = createServer().listen(targetPort, host)
   await once(server, 'listening')
   let onRecorded = (): void => undefined
-  const open = () => ({ recordData: () => onRecorded(), recordClose: () => onRecorded() })
+  const open = () => () => onRecorded()
   const relay = await openRelay({ host, port, target: { host, port: targetPort }, open })
   onTestFinished(() => {
     relay.close()
@@ -27,7 +27,7 @@ const openLink = async (direction: Direction) => {
   const caller = connect(port, host)
   const member = await new Promise<Socket>((resolve) => server.once('connection', resolve))
   const [sender, receiver] = direction === 'inbound' ? [caller, member] : [member, caller]
-  /** Runs `act`, and waits until the relay has read its data or its close. */
+  /** Runs `act`, and waits until the relay has read its data. */
   const relayed = (act: () => unknown): Promise<void> =>
     new Promise((resolve) => {
       onRecorded = resolve

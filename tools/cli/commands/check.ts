@@ -8,13 +8,12 @@ import { addCheckData } from '../check/data.js'
 import { addCheckHistory } from '../check/history.js'
 import { addCheckRecord } from '../check/record.js'
 import { addCheckTrace } from '../check/trace.js'
-import { addCheckWire } from '../check/wire.js'
 import type { AddCommand } from '../command.js'
 
-const kinds: readonly AddCommand[] = [addCheckRecord, addCheckHistory, addCheckData, addCheckTrace, addCheckWire]
+const kinds: readonly AddCommand[] = [addCheckRecord, addCheckHistory, addCheckData, addCheckTrace]
 
 /** Registers `zab check`. */
 export const addCheck: AddCommand = (program, finish) => {
-  const check = program.command('check').description('Check client histories, data directories, traces or captures')
+  const check = program.command('check').description('Check client histories, data directories or traces')
   for (const add of kinds) add(check, finish)
 }

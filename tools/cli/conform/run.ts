@@ -12,6 +12,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, mapLeft, right, traverseArray } from 'fp-ts/lib/Either.js'
 import { makeDirectorySync } from '../../../src/shell/storage/make-directory.js'
 import type { Conformance, ConformOptions } from '../../../oracle/runners/conform/options.js'
+import { TRAFFIC_FILE } from '../../../oracle/runners/conform/recorder.js'
 import { shrinkSchedule, shrinkSequence } from '../../../oracle/runners/conform/shrink.js'
 import { conform } from '../../../oracle/runners/conform/conform.js'
 import type { ScenarioResult, Selection } from '../../../oracle/runners/conform/scenarios/run.js'
@@ -193,23 +194,14 @@ const renderSummary = (
   { server }: ConformFlags,
 ): string => {
   const common = [`--server ${shellQuote(server)}`, ...(except.length === 0 ? [] : ['--except', ...except])].join(' ')
-  /**
-   * Returns the commands that repeat a run with the options `rerun`, and that check the capture in the directory
-   * `capture`.
-   */
-  const commands = (rerun: string, capture: string): readonly string[] => [
-    `repeat the run: ${ZAB} conform ${rerun} ${common}`,
-    `check the capture: ${ZAB} check wire ${join(capture, 'ensemble.pcap')} --config ${join(capture, 'ensemble.cfg')} --complete`,
-  ]
-  // Only the walk writes a capture here. Each scenario has its own subdirectory.
-  const hasWalked = existsSync(join(directory, 'ensemble.pcap'))
+  const repeat = (options: string): string => `repeat the run: ${ZAB} conform ${options} ${common}`
+  // Only the walk records its traffic here. Each scenario has its own subdirectory.
+  const hasWalked = existsSync(join(directory, TRAFFIC_FILE))
   return [
     `${hasWalked ? `${script.length} steps in ${(walkMs / 1000).toFixed(0)} s; ` : ''}the server under test was server ${subject}`,
     ...[...eventCounts].map(([what, count]) => `${String(count).padStart(8)}  ${what}`),
-    ...failures.flatMap((each) =>
-      commands(`--scenario ${showSelection(each.selection)} --seed ${seed}`, each.directory),
-    ),
-    ...(hasWalked ? commands(`--replay ${join(directory, 'moves.json')}`, directory) : []),
+    ...failures.map(({ selection }) => repeat(`--scenario ${showSelection(selection)} --seed ${seed}`)),
+    ...(hasWalked ? [repeat(`--replay ${join(directory, 'moves.json')}`)] : []),
     `output directory: ${directory}`,
     '',
   ].join('\n')

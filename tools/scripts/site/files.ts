@@ -14,7 +14,7 @@ export const EXCLUDED = ['test/', 'data/', 'coverage/']
 /** Returns whether the site renders this repository file as a documentation page. */
 export const isPage = (file: string): boolean => file.endsWith('.md') && !EXCLUDED.some((top) => file.startsWith(top))
 
-const isDownload = (file: string): boolean => /\.(?:pcap|png|svg)$/.test(file)
+const isDownload = (file: string): boolean => /\.(?:png|svg)$/.test(file)
 
 /** Returns a file's URL without the base path. A leading dot is replaced because static hosts hide dotfiles. */
 export const urlOf = (file: string): string => {

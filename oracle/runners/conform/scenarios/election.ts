@@ -6,17 +6,18 @@ import type { ServerId } from '../../../../src/core/configuration.js'
 import type { Notification } from '../../../../src/core/message.js'
 import { ZERO } from '../../../../src/core/zxid.js'
 import { encodeHandshake, encodeNotification } from '../../../../src/wire/election.js'
-import { ElectionStream } from '../../../capture/ensemble/election-stream.js'
-import type { Endpoint } from '../../../capture/network/segment.js'
-import type { ConnectionRecorder } from '../../tap/recorder.js'
+import type { Address } from '../../../../src/shell/network/address.js'
+import type { Feed } from '../../../traffic/connection.js'
+import { ElectionStream } from '../../../traffic/election-stream.js'
 import type { ScriptedPeer } from './scripted-peer.js'
 
 export interface ElectionOptions {
   /** The election port of the server under test. That server has the lowest id, so the peers connect to it. */
-  readonly electionPort: Endpoint
-  readonly addressOf: (server: ServerId) => Endpoint
+  readonly electionPort: Address
+  readonly addressOf: (server: ServerId) => Address
   readonly configurationText: string
-  readonly open: (dialler: Endpoint, listener: Endpoint) => ConnectionRecorder
+  /** Starts recording a connection to `electionPort`. */
+  readonly open: () => Feed
 }
 
 /** The candidate that `voters` vote for from now on. */
@@ -78,21 +79,19 @@ export class ScriptedElection {
     // A close event follows each error, and its handler reconnects.
     socket.on('error', () => undefined)
     socket.on('connect', () => {
-      const recorded = open({ host: electionPort.host, port: socket.localPort ?? 0 }, electionPort)
-      const link: Link = { socket, recorded, pending: undefined }
+      const link: Link = { socket, record: open(), pending: undefined }
       this.links.set(peer, link)
       const { host, port } = addressOf(peer.id)
       send(link, encodeHandshake({ id: peer.id, addresses: [`${host}:${port}`] }))
       const stream = new ElectionStream()
       socket.on('data', (bytes: Buffer) => {
-        recorded.recordData('listener', bytes)
+        link.record('listener', bytes)
         const notifications = stream.feed('listener', bytes)
         this.receivedCount += 1
         // Only the latest notification needs a response. Undecodable data gets none.
         link.pending = isLeft(notifications) ? undefined : (notifications.right.at(-1) ?? link.pending)
         this.respond(peer, link)
       })
-      socket.on('close', () => recorded.recordClose('listener'))
     })
     socket.on('close', () => {
       this.links.delete(peer)
@@ -117,13 +116,13 @@ export class ScriptedElection {
 
 interface Link {
   readonly socket: Socket
-  readonly recorded: ConnectionRecorder
+  readonly record: Feed
   /** The server's latest notification, if it still awaits a response. */
   pending: Notification | undefined
 }
 
-const send = ({ socket, recorded }: Link, bytes: Uint8Array): void => {
-  recorded.recordData('dialler', bytes)
+const send = ({ socket, record }: Link, bytes: Uint8Array): void => {
+  record('dialler', bytes)
   socket.write(bytes)
 }
 

@@ -1,8 +1,8 @@
 /**
  * Runs the server under test (the subject) among scripted peers. A scenario chooses every message that the server
- * receives, so it can reach any protocol state. The resulting traffic is checked like any other capture.
+ * receives, so it can reach any protocol state. The recorder checks the resulting traffic.
  */
-import { rmSync, writeFileSync } from 'node:fs'
+import { rmSync } from 'node:fs'
 import type { Server, Socket } from 'node:net'
 import { connect, createServer } from 'node:net'
 import { join } from 'node:path'
@@ -13,10 +13,10 @@ import { CURRENT_EPOCH, VERSION_DIRECTORY } from '../../../../src/shell/storage/
 import type { Configuration, ServerId } from '../../../../src/core/configuration.js'
 import { renderConfigurationText } from '../../../../src/service/configuration/text.js'
 import { encodeHandshake, encodeNotification } from '../../../../src/wire/election.js'
-import type { Endpoint } from '../../../capture/network/segment.js'
+import type { Address } from '../../../../src/shell/network/address.js'
+import type { Destination, Side } from '../../../traffic/connection.js'
 import type { Verdict, Violation } from '../../../verdict.js'
-import type { ConnectionRecorder } from '../../tap/recorder.js'
-import { Recorder } from '../../tap/recorder.js'
+import { Recorder } from '../recorder.js'
 import { checkDisks, HOST, loopbackConfiguration, Member } from '../member.js'
 import { ScriptedPeer } from './scripted-peer.js'
 import { fillDisk } from './full-disk.js'
@@ -52,8 +52,6 @@ export const SUBJECT: ServerId = 1
 const SETTINGS = ['tickTime=2000', 'initLimit=10', 'syncLimit=5', 'snapCount=1000']
 const POLL_INTERVAL_MS = 15
 const SETTLE_MS = 250
-/** The base of the fake source ports for traffic between scripted peers, which uses no sockets. */
-const FIRST_FAKE_PORT = 1000
 /** A single failed start may have a transient cause, such as a port that is still in use. */
 const RESTART_ATTEMPTS = 2
 
@@ -67,7 +65,8 @@ export class ScenarioHarness {
   private readonly connections = new Set<PeerConnection>()
   private readonly configuration: Configuration
   private readonly configurationText: string
-  private linkCount = 0
+  /** The election round of the last vote between scripted peers. Each such vote has a new round. */
+  private recordedRound = 0n
   /** The first violation found while the scenario runs. */
   private violation: Verdict | undefined
   /** The exit code or signal, if the server under test exited unexpectedly. */
@@ -98,12 +97,10 @@ export class ScenarioHarness {
       command: subjectCommand,
       onExit: (how) => (this.exitReason ??= how),
     })
-    writeFileSync(join(directory, 'ensemble.cfg'), `${this.configurationText}\n`)
     this.recorder = new Recorder({
       configuration,
       except,
-      isComplete: true,
-      file: join(directory, 'ensemble.pcap'),
+      directory,
       onViolation: (verdict) => {
         this.violation ??= verdict
         this.disconnectAll()
@@ -114,13 +111,13 @@ export class ScenarioHarness {
         electionPort: this.endpoint(SUBJECT, 'electionPort'),
         addressOf: (id) => this.endpoint(id, 'electionPort'),
         configurationText: this.configurationText,
-        open: this.recorder.open,
+        open: () => this.recorder.open({ server: SUBJECT, port: 'electionPort' }),
       },
       this.peers,
     )
   }
 
-  private endpoint(server: ServerId, port: 'electionPort' | 'quorumPort'): Endpoint {
+  private endpoint(server: ServerId, port: Destination['port']): Address {
     return { host: HOST, port: this.configuration.members.find(({ id }) => id === server)?.[port] ?? 0 }
   }
 
@@ -256,11 +253,10 @@ export class ScenarioHarness {
    * Wraps a quorum socket in a recorded connection. `side` is the scripted peer's end: the dialler is the learner, and
    * the listener is the leader.
    */
-  private connectionOf(socket: Socket, peer: ScriptedPeer, side: 'dialler' | 'listener'): PeerConnection {
-    const listener = this.endpoint(side === 'dialler' ? SUBJECT : peer.id, 'quorumPort')
-    const dialler = { host: HOST, port: (side === 'dialler' ? socket.localPort : socket.remotePort) ?? 0 }
+  private connectionOf(socket: Socket, peer: ScriptedPeer, side: Side): PeerConnection {
+    const record = this.recorder.open({ server: side === 'dialler' ? SUBJECT : peer.id, port: 'quorumPort' })
     const context = { self: peer.id, configurationText: this.configurationText }
-    const connection = new PeerConnection(socket, side, this.recorder.open(dialler, listener), context)
+    const connection = new PeerConnection(socket, side, record, context)
     this.connections.add(connection)
     this.hasConnected = true
     socket.resume()
@@ -270,27 +266,18 @@ export class ScenarioHarness {
   /** Records a notification to `voter` in which the scripted `leader` votes for itself. */
   recordVote(leader: ScriptedPeer, voter: ScriptedPeer): void {
     const { host, port } = this.endpoint(leader.id, 'electionPort')
-    const recorded = this.openLink(voter, 'electionPort')
-    recorded.recordData('dialler', encodeHandshake({ id: leader.id, addresses: [`${host}:${port}`] }))
-    // `linkCount` only grows, so it gives each recorded vote a new election round.
-    recorded.recordData('dialler', encodeNotification(voteOf(leader, BigInt(this.linkCount)), this.configurationText))
-    recorded.recordClose('dialler')
+    const record = this.recorder.open({ server: voter.id, port: 'electionPort' })
+    record('dialler', encodeHandshake({ id: leader.id, addresses: [`${host}:${port}`] }))
+    this.recordedRound += 1n
+    record('dialler', encodeNotification(voteOf(leader, this.recordedRound), this.configurationText))
   }
 
   /** Records a quorum connection between two scripted peers. */
   linkPeers(learner: ScriptedPeer, leader: ScriptedPeer): PeerLink {
-    const recorded = this.openLink(leader, 'quorumPort')
+    const record = this.recorder.open({ server: leader.id, port: 'quorumPort' })
     const { configurationText } = this
     return (from, ...packets) =>
-      recorded.recordData(
-        from === learner ? 'dialler' : 'listener',
-        bytesOf(packets, { self: from.id, configurationText }),
-      )
-  }
-
-  private openLink({ id }: ScriptedPeer, port: 'electionPort' | 'quorumPort'): ConnectionRecorder {
-    this.linkCount += 1
-    return this.recorder.open({ host: HOST, port: FIRST_FAKE_PORT + this.linkCount }, this.endpoint(id, port))
+      record(from === learner ? 'dialler' : 'listener', bytesOf(packets, { self: from.id, configurationText }))
   }
 
   /** Waits long enough for a faulty server to send a premature message. */

@@ -6,9 +6,8 @@ import { itemsOf } from '../../../../src/service/snapshot.js'
 import type { PacketContext } from '../../../../src/wire/quorum.js'
 import { encodePacket, encodeSnapshotStream } from '../../../../src/wire/quorum.js'
 import { Writer } from '../../../../src/wire/jute.js'
-import { QuorumStream } from '../../../capture/ensemble/quorum-stream.js'
-import type { Side } from '../../../capture/tcp/connection.js'
-import type { ConnectionRecorder } from '../../tap/recorder.js'
+import { QuorumStream } from '../../../traffic/quorum-stream.js'
+import type { Feed, Side } from '../../../traffic/connection.js'
 
 /** Ends a scenario early, usually because the server disconnected or stopped responding. This is not a violation. */
 export class ScenarioAborted extends Error {}
@@ -36,12 +35,12 @@ export class PeerConnection {
   constructor(
     private readonly socket: Socket,
     private readonly side: Side,
-    private readonly recorded: ConnectionRecorder,
+    private readonly record: Feed,
     private readonly context: PacketContext,
   ) {
     const other = side === 'dialler' ? 'listener' : 'dialler'
     socket.on('data', (bytes: Buffer) => {
-      recorded.recordData(other, bytes)
+      record(other, bytes)
       const packets = this.stream.feed(other, bytes)
       if (isLeft(packets)) return this.close()
       this.received = [...this.received, ...packets.right]
@@ -50,7 +49,6 @@ export class PeerConnection {
     // A close event follows each error, and its handler wakes the reader.
     socket.on('error', () => undefined)
     socket.on('close', () => {
-      if (!this.isClosed) recorded.recordClose(other)
       this.isClosed = true
       this.wake()
     })
@@ -60,7 +58,7 @@ export class PeerConnection {
   send(...packets: readonly Packet[]): void {
     const bytes = bytesOf(packets, this.context)
     if (this.isClosed) return
-    this.recorded.recordData(this.side, bytes)
+    this.record(this.side, bytes)
     this.socket.write(bytes)
   }
 
@@ -91,7 +89,6 @@ export class PeerConnection {
   close(): void {
     if (this.isClosed) return
     this.isClosed = true
-    this.recorded.recordClose(this.side)
     this.socket.destroy()
     this.wake()
   }

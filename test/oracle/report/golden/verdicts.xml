@@ -9,7 +9,7 @@
       9  commit
   not observed: crash, adopt
 </system-out></testcase>
-    <testcase classname="zab.check" name="eth0.pcap"><error message="events from server 2 are missing, so later events cannot be checked">eth0.pcap: inconclusive
+    <testcase classname="zab.check" name="two.ndjson"><error message="events from server 2 are missing, so later events cannot be checked">two.ndjson: inconclusive
   events from server 2 are missing, so later events cannot be checked
   properties checked
     promises

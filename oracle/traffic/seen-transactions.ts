@@ -1,4 +1,4 @@
-/** Collects transactions from captured messages, to determine the outcome of requests that got no response. */
+/** Collects transactions from quorum messages, to determine the outcome of requests that got no response. */
 import { commitOf } from '../../model/simulator/commits.js'
 import type { Commit } from '../../model/consistency/history/history.js'
 import type { Entry } from '../../src/core/message.js'
@@ -15,7 +15,7 @@ export class SeenTransactions {
     if (!this.commits.has(key)) this.commits.set(key, commitOf(entry))
   }
 
-  /** Returns the commits for the given zxids, or undefined if any of the transactions was not captured. */
+  /** Returns the commits for the given zxids, or undefined if any of the transactions was never sent. */
   inOrder(history: readonly Zxid[]): readonly Commit[] | undefined {
     const found: Commit[] = []
     for (const zxid of history) {

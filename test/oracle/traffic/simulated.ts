@@ -1,14 +1,14 @@
-/** Records simulated runs as packet captures, using the real wire format. */
+/** Records the traffic of simulated runs, using the real wire format. */
 import { drawCommands } from '../../../model/schedules/workloads/workloads.js'
+import { originOf } from '../../../model/simulator/ensemble-age.js'
 import type { Program } from '../../../model/simulator/machines/node.js'
 import type { Observe } from '../../../model/simulator/observer.js'
 import type { WorldOptions } from '../../../model/simulator/options.js'
 import { ensembleOf, memberOf } from '../../../model/simulator/options.js'
 import { runSchedule } from '../../../model/simulator/schedule.js'
-import type { CaptureSource } from '../../../oracle/capture/captures.js'
-import { captureHeader, ConnectionWriter } from '../../../oracle/capture/file/writer.js'
-import type { Endpoint } from '../../../oracle/capture/network/segment.js'
-import type { Side } from '../../../oracle/capture/tcp/connection.js'
+import { membersIn } from '../../../oracle/protocol/members.js'
+import type { TrafficOptions } from '../../../oracle/traffic/checker.js'
+import type { Destination, Side } from '../../../oracle/traffic/connection.js'
 import type { Variation } from '../../../proofs/museum/bug.js'
 import { worldOf } from '../../../proofs/museum/variation-world.js'
 import type { ServerId } from '../../../src/core/configuration.js'
@@ -24,48 +24,38 @@ import { encodePacket, encodeSnapshotStream } from '../../../src/wire/quorum.js'
 import { Writer } from '../../../src/wire/jute.js'
 import { isTraceable } from '../protocol/runs.js'
 
-const FIRST_OWN_PORT = 40_000
-
-/** Returns an endpoint whose address ends in the server id. */
-const endpoint = (id: ServerId, port: number): Endpoint => ({ host: `10.0.0.${id}`, port })
-
-export interface CaptureRecording {
-  readonly program: Program
-  readonly observe: Observe<unknown>
-  /** The records of the pcap file. */
-  readonly records: Uint8Array[]
+/** Bytes that one side of a connection sends. Chunks of the same connection share their `connection` object. */
+export interface Chunk {
+  readonly connection: Destination
+  readonly from: Side
+  readonly bytes: Uint8Array
 }
 
-/** Wraps `program` to capture its traffic. `text` is the initial configuration. */
-const record = (program: Program, text: string): CaptureRecording => {
-  const records = [captureHeader()]
-  const streams = new Map<string, ConnectionWriter>()
-  /** The open quorum connection of each learner. */
-  const following = new Map<ServerId, ConnectionWriter>()
-  let timeMs = 1_000_000_000_000
+export interface Traffic {
+  readonly setting: Pick<TrafficOptions, 'voters' | 'observers' | 'origin'>
+  readonly chunks: readonly Chunk[]
+}
 
-  const open = (key: string, dialler: ServerId, listener: Endpoint): ConnectionWriter => {
-    const connection = new ConnectionWriter(endpoint(dialler, FIRST_OWN_PORT + streams.size + records.length), listener)
-    streams.set(key, connection)
-    records.push(connection.open(timeMs))
-    return connection
-  }
-  const transmit = (connection: ConnectionWriter | undefined, from: Side, bytes: Uint8Array): void => {
-    timeMs += 0.01
-    if (connection !== undefined) records.push(...connection.send(from, bytes, timeMs))
-  }
-  const close = (learner: ServerId): void => {
-    const connection = following.get(learner)
-    if (connection !== undefined) records.push(connection.close('dialler', timeMs))
-    following.delete(learner)
+interface Recording {
+  readonly program: Program
+  readonly observe: Observe<unknown>
+  readonly chunks: readonly Chunk[]
+}
+
+/** Wraps `program` to record its traffic. `text` is the configuration. */
+const record = (program: Program, text: string): Recording => {
+  const chunks: Chunk[] = []
+  const streams = new Map<string, Destination>()
+  const transmit = (connection: Destination | undefined, from: Side, bytes: Uint8Array): void => {
+    if (connection !== undefined) chunks.push({ connection, from, bytes })
   }
   const notify = (from: ServerId, to: ServerId, notification: Notification): void => {
-    if (notification.state === 'LOOKING') close(from)
     const [first, second] = from < to ? [from, to] : [to, from]
     const key = `election ${first} ${second}`
     let link = streams.get(key)
     if (link === undefined) {
-      link = open(key, second, endpoint(first, memberOf(first, 'participant').electionPort))
+      link = { server: first, port: 'electionPort' }
+      streams.set(key, link)
       const { host, electionPort } = memberOf(second, 'participant')
       transmit(link, 'dialler', encodeHandshake({ id: second, addresses: [`${host}:${electionPort}`] }))
     }
@@ -75,10 +65,7 @@ const record = (program: Program, text: string): CaptureRecording => {
     const isFromLearner = ['FOLLOWERINFO', 'ACKEPOCH', 'ACK'].includes(message.type)
     const [learner, leader] = isFromLearner ? [from, to] : [to, from]
     const key = `quorum ${learner} ${leader}`
-    if (message.type === 'FOLLOWERINFO') {
-      close(learner)
-      following.set(learner, open(key, learner, endpoint(leader, memberOf(leader, 'participant').quorumPort)))
-    }
+    if (message.type === 'FOLLOWERINFO') streams.set(key, { server: leader, port: 'quorumPort' })
     // The leader writes to the previous connection until it sends LEADERINFO on the new one.
     const latest = streams.get(key)
     if (message.type === 'LEADERINFO' && latest !== undefined) streams.set(`answered ${key}`, latest)
@@ -90,7 +77,7 @@ const record = (program: Program, text: string): CaptureRecording => {
     )
   }
   return {
-    records,
+    chunks,
     program: {
       initial: program.initial,
       step: (config, before, event, now) => {
@@ -106,7 +93,7 @@ const record = (program: Program, text: string): CaptureRecording => {
       sent: send,
       written: () => undefined,
       synced: () => undefined,
-      crashed: close,
+      crashed: () => undefined,
     }),
   }
 }
@@ -124,12 +111,12 @@ const bytesOf = (message: QuorumMessage<Transaction>, self: ServerId, configurat
   return writer.written()
 }
 
-/** Captures one run. The simulator's checks are disabled, so the run continues after a violation. */
-export const captureRun = (variation: Variation, seed: number): CaptureSource & { readonly records: Uint8Array[] } => {
+/** Records one run. The simulator's checks are disabled, so the run continues after a violation. */
+export const trafficOf = (variation: Variation, seed: number): Traffic => {
   const options: WorldOptions = { ...worldOf(variation, seed), codecs: true }
-  const text = renderConfigurationText(ensembleOf(options))
-  const { observe, program, records } = record(variation.program ?? server, text)
+  const ensemble = ensembleOf(options)
+  const { observe, program, chunks } = record(variation.program ?? server, renderConfigurationText(ensemble))
   const commands = drawCommands(options, variation.schedule)
   runSchedule({ ...options, observe, isUnchecked: true }, commands.filter(isTraceable), program)
-  return { name: `seed ${seed}`, records, chunks: () => records }
+  return { setting: { ...membersIn(ensemble), origin: originOf(options) }, chunks }
 }

@@ -1,12 +1,12 @@
 /** Decodes a connection to an election port (ELEC-2, ELEC-3). */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
-import type { ServerId } from '../../../src/core/configuration.js'
-import type { Notification } from '../../../src/core/message.js'
-import { decodeHandshake, decodeNotification, MAXIMUM_NOTIFICATION_LENGTH } from '../../../src/wire/election.js'
-import { showWireError } from '../../../src/wire/error.js'
-import { FrameSplitter, StreamBuffer } from '../../../src/wire/frame.js'
-import type { Side } from '../tcp/connection.js'
+import type { ServerId } from '../../src/core/configuration.js'
+import type { Notification } from '../../src/core/message.js'
+import { decodeHandshake, decodeNotification, MAXIMUM_NOTIFICATION_LENGTH } from '../../src/wire/election.js'
+import { showWireError } from '../../src/wire/error.js'
+import { FrameSplitter, StreamBuffer } from '../../src/wire/frame.js'
+import type { Side } from './connection.js'
 
 export class ElectionStream {
   /** The server that opened the connection. Undefined until the handshake is decoded. */

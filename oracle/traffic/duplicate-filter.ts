@@ -3,9 +3,9 @@
  * A server repeats its last notification on every new connection and may send queued notifications minutes late. These
  * duplicates do not reflect its current state.
  */
-import type { ServerId } from '../../../src/core/configuration.js'
-import type { Notification } from '../../../src/core/message.js'
-import * as Zxids from '../../../src/core/zxid.js'
+import type { ServerId } from '../../src/core/configuration.js'
+import type { Notification } from '../../src/core/message.js'
+import * as Zxids from '../../src/core/zxid.js'
 
 /**
  * The maximum number of notifications stored per server. At this limit, they are all discarded. Normal elections need

@@ -1,14 +1,14 @@
 /** Decodes a connection between a learner and its leader. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
-import type { ServerId } from '../../../src/core/configuration.js'
-import type { Packet } from '../../../src/server/packet.js'
-import * as Databases from '../../../src/service/database.js'
-import type { Database } from '../../../src/service/database.js'
-import type { SnapshotFold } from '../../../src/service/snapshot.js'
-import { showWireError } from '../../../src/wire/error.js'
-import { QuorumDecoder } from '../../../src/wire/quorum.js'
-import type { Side } from '../tcp/connection.js'
+import type { ServerId } from '../../src/core/configuration.js'
+import type { Packet } from '../../src/server/packet.js'
+import * as Databases from '../../src/service/database.js'
+import type { Database } from '../../src/service/database.js'
+import type { SnapshotFold } from '../../src/service/snapshot.js'
+import { showWireError } from '../../src/wire/error.js'
+import { QuorumDecoder } from '../../src/wire/quorum.js'
+import type { Side } from './connection.js'
 
 /** The maximum size of a string or buffer in bytes. Matches the server's limit for fields of quorum packets. */
 const MAXIMUM_LENGTH = 0x1000_0000
@@ -21,7 +21,7 @@ const discardSnapshot: SnapshotFold<Database> = {
 }
 
 export class QuorumStream {
-  /** Undefined until the learner identifies itself. Some Apache ZooKeeper observers never do. */
+  /** Undefined until the learner identifies itself. */
   learner: ServerId | undefined
   private readonly decoders: Readonly<Record<Side, QuorumDecoder>> = {
     dialler: new QuorumDecoder({ sender: 'learner', maximumLength: MAXIMUM_LENGTH, fold: discardSnapshot }),

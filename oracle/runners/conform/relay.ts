@@ -1,13 +1,11 @@
-/** Relays one port of one member. Data is recorded before it is forwarded, so the capture preserves causal order. */
+/** Relays one port of one member. Data is recorded before it is forwarded, so the checker sees it in causal order. */
 import type { Server, Socket } from 'node:net'
-import { createServer } from 'node:net'
+import { connect, createServer } from 'node:net'
 import { once } from 'node:events'
-import type { Endpoint } from '../../capture/network/segment.js'
-import type { Side } from '../../capture/tcp/connection.js'
-import { dial } from './dial.js'
+import type { Address } from '../../../src/shell/network/address.js'
+import type { Feed } from '../../traffic/connection.js'
 import type { Direction, LinkFault, Route } from './gate.js'
 import { Gate } from './gate.js'
-import type { ConnectionRecorder } from './recorder.js'
 
 /** Rewrites the first bytes of an incoming connection. Returns undefined if more bytes are needed. */
 export type HandshakeRewriter = (bytes: Uint8Array) => Uint8Array | undefined
@@ -17,14 +15,13 @@ export interface RelayOptions {
   readonly host: string
   readonly port: number
   /** The member's own port. */
-  readonly target: Endpoint
-  /** How long to retry a target that does not accept connections. Defaults to a single attempt. */
-  readonly retryMs?: number
+  readonly target: Address
   readonly rewriteHandshake?: HandshakeRewriter
-  readonly open: (dialler: Endpoint, listener: Endpoint) => ConnectionRecorder
+  /** Starts recording a connection that the member has accepted. */
+  readonly open: () => Feed
 }
 
-export interface TapRelay {
+export interface Relay {
   /** Closes all connections but keeps accepting new ones. */
   readonly cut: () => void
   /** Ends the current fault, and applies `fault` to all open and future connections. */
@@ -36,7 +33,7 @@ export interface TapRelay {
 type Gates = Readonly<Record<Direction, Gate>>
 
 /** Starts a relay. Rejects if its port is unavailable. */
-export const openRelay = async (options: RelayOptions): Promise<TapRelay> => {
+export const openRelay = async (options: RelayOptions): Promise<Relay> => {
   const gates: Gates = { inbound: new Gate('inbound'), outbound: new Gate('outbound') }
   const sockets = new Set<Socket>()
   const setFault = (fault: LinkFault | undefined): void => {
@@ -50,7 +47,7 @@ export const openRelay = async (options: RelayOptions): Promise<TapRelay> => {
     return socket.on('close', () => sockets.delete(socket))
   }
   const server: Server = createServer({ allowHalfOpen: true, noDelay: true }, (caller) => {
-    dial(track(caller), options.target, options.retryMs ?? 0, (member) => relay(caller, track(member), gates, options))
+    dial(track(caller), options.target, (member) => relay(caller, track(member), gates, options))
   })
   server.listen(options.port, options.host)
   await once(server, 'listening')
@@ -65,50 +62,37 @@ export const openRelay = async (options: RelayOptions): Promise<TapRelay> => {
   }
 }
 
-/** Records and forwards both directions between an incoming socket and the member. An error closes both sockets. */
-const relay = (caller: Socket, member: Socket, gates: Gates, { rewriteHandshake, open }: RelayOptions): void => {
-  const end = (): void => {
+/**
+ * Connects to the target and calls `connected`. At that point, the `caller` socket is paused and all its data is still
+ * unread. An error on either socket, now or later, closes both.
+ */
+const dial = (caller: Socket, target: Address, connected: (member: Socket) => void): void => {
+  const member = connect({ ...target, allowHalfOpen: true, noDelay: true })
+  const abandon = (): void => {
     caller.destroy()
     member.destroy()
   }
-  caller.on('error', end)
-  member.on('error', end)
-  const recorded = open(
-    endpoint(caller.remoteAddress, caller.remotePort),
-    endpoint(member.remoteAddress, member.remotePort),
-  )
-  forward({ source: caller, destination: member }, gates.inbound, recorderOf(recorded, 'dialler'), rewriteHandshake)
-  forward({ source: member, destination: caller }, gates.outbound, recorderOf(recorded, 'listener'))
+  caller.pause().on('error', abandon).once('close', abandon)
+  member.on('error', abandon).once('connect', () => {
+    if (caller.destroyed) return
+    // From now on, a close follows the data through the gate.
+    caller.off('close', abandon)
+    connected(member)
+  })
 }
 
-interface DirectionRecorder {
-  readonly recordData: (bytes: Uint8Array) => void
-  readonly recordClose: () => void
+/** Records and forwards both directions between an incoming socket and the member. */
+const relay = (caller: Socket, member: Socket, gates: Gates, { rewriteHandshake, open }: RelayOptions): void => {
+  const feed = open()
+  forward({ source: caller, destination: member }, gates.inbound, (bytes) => feed('dialler', bytes), rewriteHandshake)
+  forward({ source: member, destination: caller }, gates.outbound, (bytes) => feed('listener', bytes))
 }
 
-/** Returns the recorder for one direction. It records the close once, although a socket emits `end` and `close`. */
-const recorderOf = (recorded: ConnectionRecorder, from: Side): DirectionRecorder => {
-  let isClosed = false
-  return {
-    recordData: (bytes) => recorded.recordData(from, bytes),
-    recordClose: () => {
-      if (isClosed) return
-      isClosed = true
-      recorded.recordClose(from)
-    },
-  }
-}
-
-/** Records one direction, including its close, and sends it through the gate. A full destination pauses the source. */
-const forward = (
-  route: Route,
-  gate: Gate,
-  { recordData, recordClose }: DirectionRecorder,
-  rewrite?: HandshakeRewriter,
-): void => {
+/** Records one direction and sends it through the gate, including its close. A full destination pauses the source. */
+const forward = (route: Route, gate: Gate, record: Send, rewrite?: HandshakeRewriter): void => {
   const { source, destination } = route
   const send = (bytes: Uint8Array): void => {
-    recordData(bytes)
+    record(bytes)
     const write = (): void => {
       if (!destination.write(bytes)) source.pause()
     }
@@ -116,14 +100,8 @@ const forward = (
   }
   destination.on('drain', () => source.resume())
   source.on('data', rewrite === undefined ? send : withRewrittenHandshake(rewrite, send))
-  source.on('end', () => {
-    recordClose()
-    gate.pass(route, () => destination.end())
-  })
-  source.on('close', () => {
-    recordClose()
-    gate.pass(route, () => destination.destroySoon())
-  })
+  source.on('end', () => gate.pass(route, () => destination.end()))
+  source.on('close', () => gate.pass(route, () => destination.destroySoon()))
   source.resume()
 }
 
@@ -141,6 +119,3 @@ const withRewrittenHandshake = (rewrite: HandshakeRewriter, send: Send): Send =>
     send(rewritten)
   }
 }
-
-/** Returns an endpoint, converting an IPv4-mapped IPv6 address to plain IPv4. */
-const endpoint = (host = '0.0.0.0', port = 0): Endpoint => ({ host: host.replace(/^::ffff:(?=\d+\.)/, ''), port })
