@@ -37,6 +37,19 @@ const PURE_PACKAGES = [
   'tinyqueue',
 ].map((name) => `node_modules/${name}/`)
 
+/** The other packages that shipped code may import. bundle.mjs puts most of them into the package. */
+const SHELL_PACKAGES = [
+  '@peculiar/asn1-schema',
+  '@peculiar/x509',
+  'commander',
+  'fast-check',
+  'hysnappy',
+  'leven',
+  'pino',
+  'pkijs',
+  'reflect-metadata',
+].map((name) => `node_modules/${name}/`)
+
 module.exports = {
   forbidden: [
     only('core-is-self-contained', '^src/core/', [], 'src/core defines ZAB and may import only itself and fp-ts.'),
@@ -152,10 +165,10 @@ module.exports = {
     {
       name: 'no-development-packages-at-run-time',
       severity: 'error',
-      comment: 'This package is a devDependency, so it is not available to deployed code.',
-      // Proofs run only in a checkout, and the explainer page bundles its dependencies.
+      comment: 'Shipped code may import only the packages in PURE_PACKAGES and SHELL_PACKAGES.',
+      // The explainer page has its own bundle, and the scripts are not shipped.
       from: { path: '^(src|oracle|tools)/', pathNot: '^tools/(explainer/page|scripts)/' },
-      to: { dependencyTypes: ['npm-dev', 'npm-no-pkg'], dependencyTypesNot: ['type-only'] },
+      to: { path: 'node_modules/', pathNot: [...PURE_PACKAGES, ...SHELL_PACKAGES], dependencyTypesNot: ['type-only'] },
     },
     {
       name: 'no-cycles',

@@ -1,5 +1,5 @@
 /**
- * Bundles the explainer (tools/explainer/page) into one self-contained file, dist/tools/explainer/explainer.html. `zab explain`
+ * Bundles the explainer (tools/explainer/page) into one self-contained file, dist/bundle/explainer.html. `zab explain`
  * serves this file, and `zab fuzz --replay --html` embeds a run in it.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -41,6 +41,6 @@ const html = readFileSync(path.join(page, 'page.html'), 'utf8').replace(
   (_, name) => parts[name],
 )
 
-const out = path.join(root, 'dist/tools/explainer')
+const out = path.join(root, 'dist/bundle')
 mkdirSync(out, { recursive: true })
 writeFileSync(path.join(out, 'explainer.html'), html)

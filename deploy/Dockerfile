@@ -6,8 +6,8 @@ ARG BASE=docker.io/library/node:26-slim
 FROM ${BASE}
 
 ADD zab-*.tgz /opt/
-RUN chmod +x /opt/package/dist/tools/cli/main.js \
-  && ln -s /opt/package/dist/tools/cli/main.js /usr/local/bin/zab \
+RUN chmod +x /opt/package/dist/bundle/main.js \
+  && ln -s /opt/package/dist/bundle/main.js /usr/local/bin/zab \
   && install -d -o 1000 -g 1000 -m 0700 /data /datalog \
   # /conf is world-writable because a tmpfs mounted there inherits the mode but is owned by root.
   && install -d -o 1000 -g 1000 -m 1777 /conf

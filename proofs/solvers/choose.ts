@@ -43,7 +43,7 @@ export const startZ3 = async (wanted: EngineName | undefined, processes: number)
   } catch (error) {
     const reason = toError(error).message
     throw new Error(
-      `cannot start Z3 from npm (${reason}). Run npm ci --ignore-scripts in the checkout, or install z3 on PATH.`,
+      `cannot start Z3 from npm (${reason}). Install z3 on PATH, or install the npm package z3-solver next to zab.`,
     )
   }
 }

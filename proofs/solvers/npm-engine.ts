@@ -7,11 +7,11 @@ import { fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import type { SolverResponse, Check, Engine } from './engine.js'
 import { GRACE_MS } from './engine.js'
-import type { FromWorker } from './worker.js'
+import type { FromWorker } from './z3-worker.js'
 import { pluralize } from '../../src/service/format.js'
 
-/** `worker.ts` under tsx, `worker.js` when built. */
-const WORKER = fileURLToPath(new URL(`./worker${import.meta.url.endsWith('.ts') ? '.ts' : '.js'}`, import.meta.url))
+/** `z3-worker.ts` under tsx, `z3-worker.js` when built. */
+const WORKER = fileURLToPath(new URL(`./z3-worker${import.meta.url.endsWith('.ts') ? '.ts' : '.js'}`, import.meta.url))
 const LOADER = WORKER.endsWith('.ts') ? ['--import', 'tsx'] : []
 
 interface Job {
@@ -57,7 +57,7 @@ const startWorker = (pool: Pool): Promise<string> =>
     const child = fork(pool.script, { execArgv: LOADER, stdio: ['ignore', 'ignore', 'ignore', 'ipc'] })
     const worker: Worker = { child, job: undefined }
     child.on('message', (received) => {
-      const message = received as FromWorker // Only worker.ts writes to this channel.
+      const message = received as FromWorker // Only z3-worker.ts writes to this channel.
       switch (message.kind) {
         case 'ready':
           pool.workers.add(worker)

@@ -9,7 +9,7 @@ import manifest from '../../package.json' with { type: 'json' }
 import { startStandalone } from '../support/standalone.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import type { Packed } from '../support/packed.js'
-import { install, installInProject, npm, pack } from '../support/packed.js'
+import { install, installInProject, pack } from '../support/packed.js'
 import { freePorts } from '../support/ports.js'
 import { ROOT } from '../support/server-process.js'
 
@@ -47,7 +47,7 @@ describe('the package', () => {
   it('has valid type declarations for every entry point', async () => {
     const found = createPackageFromTarballData(readFileSync(packed.tarball))
     expect(await typeProblems(found)).toEqual([])
-    const kept = found.listFiles().filter((name) => /(\/zab\/package\.json|client\/index\.js)$/.test(name))
+    const kept = found.listFiles().filter((name) => /(\/zab\/package\.json|bundle\/client\.js)$/.test(name))
     const files = Object.fromEntries(kept.map((name) => [name, found.readFile(name)]))
     expect(await typeProblems(new Package(files, found.packageName, found.packageVersion))).not.toEqual([])
   })
@@ -56,20 +56,18 @@ describe('the package', () => {
     const installed = join(packed.folder, 'installed/lib/node_modules/zab')
     for (const name of ['docs/install.md', 'deploy/systemd/zab.service', 'LICENSE', 'README.md'])
       expect(existsSync(join(installed, name)), name).toBe(true)
-    for (const name of ['test', 'src', '.ci', 'vectors']) expect(existsSync(join(installed, name)), name).toBe(false)
-    // In a checkout, dist also contains tools and older versions, which must not be packed.
-    expect(readdirSync(join(installed, 'dist')).toSorted()).toEqual([
-      'model',
-      'oracle',
-      'proofs',
-      'spec',
-      'src',
-      'tools',
-    ])
+    for (const name of ['test', 'src', '.ci', 'spec/vectors'])
+      expect(existsSync(join(installed, name)), name).toBe(false)
+    // In a checkout, dist also contains compiled modules, tools and older versions, which must not be packed.
+    expect(readdirSync(join(installed, 'dist'))).toEqual(['bundle'])
   })
 
-  it('bundles all dependencies, including transitive peer dependencies', () => {
-    expect(npm(['ls', '--all', '--global', '--prefix', join(packed.folder, 'installed')])).toContain('asn1js')
+  it('includes the licenses of the packages in its bundle', () => {
+    const licenses = readFileSync(
+      join(packed.folder, 'installed/lib/node_modules/zab/dist/bundle/LICENSES.txt'),
+      'utf8',
+    )
+    for (const name of ['fp-ts', 'asn1js', '@peculiar/x509']) expect(licenses).toContain(`== ${name} `)
   })
 
   it('suggests commands without the npm run prefix', () => {

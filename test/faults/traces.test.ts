@@ -23,7 +23,7 @@ const write = async (ensemble: Ensemble, name: string): Promise<void> => {
 const check = (files: readonly string[]) => {
   const { status, stdout } = spawnSync(
     process.execPath,
-    [join(ROOT, 'dist/tools/cli/main.js'), 'check', 'trace', ...files],
+    [join(ROOT, 'dist/bundle/main.js'), 'check', 'trace', ...files],
     {
       encoding: 'utf8',
     },

@@ -32,7 +32,7 @@ export const LEAN_VERSION = readFileSync(new URL('../../proofs/lean/lean-toolcha
   .trim()
   .replace(/^.*:v/, '')
 
-const ZAB = 'node dist/tools/cli/main.js'
+const ZAB = 'node dist/bundle/main.js'
 
 /** The files of the interop group that also run against ZooKeeper 3.8.0. The whole group runs against 3.9.6. */
 export const SHORT_INTEROP = [

@@ -11,7 +11,7 @@ import { ROOT } from '../support/server-process.js'
 import { startZab } from '../support/zab-process.js'
 import { conformArguments } from './mutants/server.js'
 
-const SERVER = `${process.execPath} ${join(ROOT, 'dist/tools/cli/main.js')} server {cfg}`
+const SERVER = `${process.execPath} ${join(ROOT, 'dist/bundle/main.js')} server {cfg}`
 
 const conform = (directory: string, server: string, ...more: readonly string[]) =>
   startZab(['conform', '--server', server, '--directory', directory, ...more]).waitForExit()

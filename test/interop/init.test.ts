@@ -191,7 +191,7 @@ it('serves the TLS client examples of the installation guide', { timeout: 180_00
   const files = { python: 'connect.py', properties: 'client.properties', java: 'Connect.java' }
   for (const [language, name] of Object.entries(files)) writeFileSync(join(cwd, name), blocksOf(language).join(''))
 
-  const setup = `PATH="$PATH:/usr/share/zookeeper/bin"\nzab() { "${process.execPath}" "${ROOT}/dist/tools/cli/main.js" "$@"; }\n`
+  const setup = `PATH="$PATH:/usr/share/zookeeper/bin"\nzab() { "${process.execPath}" "${ROOT}/dist/bundle/main.js" "$@"; }\n`
   const runScript = (script: string): string => {
     const result = spawnSync('sh', ['-ec', setup + script], { cwd, encoding: 'utf8', timeout: 60_000 })
     expect(result.status, result.stderr).toBe(0)

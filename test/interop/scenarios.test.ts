@@ -17,7 +17,7 @@ import { build, ROOT } from '../support/server-process.js'
 import { mutantCommand } from './mutants/server.js'
 
 const SEED = 1
-const SERVER = `exec ${process.execPath} ${join(ROOT, 'dist/tools/cli/main.js')} server {cfg}`
+const SERVER = `exec ${process.execPath} ${join(ROOT, 'dist/bundle/main.js')} server {cfg}`
 
 const play = async (name: Selection, command: string): Promise<ScenarioResult> =>
   runScenario(name, {

@@ -12,7 +12,7 @@ import { startStandalone } from '../support/standalone.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { mentioning } from '../support/messages.js'
 import { untilTrue } from '../support/wait.js'
-import { programOf } from '../support/zab-process.js'
+import { zabProgram } from '../support/zab-process.js'
 
 interface CommandResult {
   readonly status: number | null
@@ -21,7 +21,7 @@ interface CommandResult {
 }
 
 const zab = (args: readonly string[], input = ''): CommandResult =>
-  spawnSync(process.execPath, [...programOf('main'), ...args], { input, encoding: 'utf8' })
+  spawnSync(process.execPath, [zabProgram(), ...args], { input, encoding: 'utf8' })
 
 /** Covers every command group, including error cases. */
 const SCRIPT = `create /cmp hello
@@ -222,7 +222,7 @@ const TERMINAL = 'import pty, sys; sys.exit(pty.spawn(sys.argv[1:]) >> 8)'
 it('supports line editing and shows events and connection state in a terminal', async () => {
   const directory = temporaryDirectory()
   const server = await startStandalone('zab', directory)
-  const program = [process.execPath, ...programOf('main'), 'cli', server.address]
+  const program = [process.execPath, zabProgram(), 'cli', server.address]
   const environment = { ...process.env, TERM: 'xterm', ZAB_HISTORY: join(directory, 'history') }
   const terminal = spawn('python3', ['-c', TERMINAL, ...program], { env: environment })
   onTestFinished(() => void terminal.kill('SIGKILL'))

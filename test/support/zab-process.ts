@@ -24,10 +24,10 @@ export interface ExitResult {
   readonly output: string
 }
 
-/** Returns the Node arguments that run a program of the `cli` folder. `name` is its file name without the extension. */
-export const programOf = (name: string): readonly string[] => {
+/** Builds the project if necessary, and returns the path of the `zab` program. */
+export const zabProgram = (): string => {
   build()
-  return [join(ROOT, 'dist/tools/cli', `${name}.js`)]
+  return join(ROOT, 'dist/bundle/main.js')
 }
 
 /** Runs a command synchronously. */
@@ -35,7 +35,7 @@ export const runZab = (...args: readonly string[]) => runZabWithEnv({}, ...args)
 
 /** Runs a command synchronously with additional environment variables. */
 export const runZabWithEnv = (extraEnv: Readonly<Record<string, string>>, ...args: readonly string[]) =>
-  spawnSync(process.execPath, [...programOf('main'), ...args], {
+  spawnSync(process.execPath, [zabProgram(), ...args], {
     cwd: ROOT,
     encoding: 'utf8',
     env: { ...process.env, ...extraEnv },
@@ -43,7 +43,7 @@ export const runZabWithEnv = (extraEnv: Readonly<Record<string, string>>, ...arg
 
 /** Starts a command in the background. `wrapper` is a command prefix, such as `unshare`. */
 export const startZab = (args: readonly string[], wrapper: readonly string[] = []): ZabProcess => {
-  const [program = '', ...rest] = [...wrapper, process.execPath, ...programOf('main'), ...args]
+  const [program = '', ...rest] = [...wrapper, process.execPath, zabProgram(), ...args]
   const child: ChildProcess = spawn(program, rest, { stdio: ['ignore', 'pipe', 'pipe'] })
   const ended = once(child, 'close').then(([code, signal]: unknown[]) =>
     typeof code === 'number' ? code : String(signal),

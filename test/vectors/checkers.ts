@@ -12,8 +12,8 @@ const run = (command: readonly string[]): { readonly status: number | null; read
 
 const CORE = 'node dist/oracle/runners/node/reference.js'
 const CHECKERS = {
-  traces: 'node dist/tools/cli/main.js check trace {files}',
-  directories: 'node dist/tools/cli/main.js check data --voters 1,2,3 {files}',
+  traces: 'node dist/bundle/main.js check trace {files}',
+  directories: 'node dist/bundle/main.js check data --voters 1,2,3 {files}',
 }
 
 export const testCheckers = (program: string, extension: string): void => {

@@ -10,7 +10,6 @@ import {
   existsSync,
   linkSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   realpathSync,
@@ -19,7 +18,6 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs'
-import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 
@@ -27,7 +25,6 @@ const STAMP = '.stamp'
 const LOCK = '.lock'
 const LOCK_WAIT_MS = 600_000
 const LOCK_POLL_MS = 100
-const COMPILED_CODE_MS = 30_000
 
 /** The source folders that are compiled into dist/. */
 export const FOLDERS = ['src', 'spec', 'model', 'proofs', 'oracle', 'tools']
@@ -35,8 +32,8 @@ const BUILDERS = [
   'tsconfig.json',
   '.ci/tsconfig.build.json',
   '.ci/explainer.mjs',
-  '.ci/rolldown.config.js',
-  '.ci/compiled-code.mjs',
+  '.ci/bundle.mjs',
+  'package.json',
   'package-lock.json',
 ]
 const SOURCES = [...FOLDERS, ...BUILDERS]
@@ -190,43 +187,19 @@ const build = (root) => {
   const digest = sourceDigest(root)
   rmSync(path.join(dist, STAMP), { force: true })
   runSetup(process.execPath, [tool(root, '@typescript/native/bin/tsc'), '-p', '.ci/tsconfig.build.json'], root)
-  runSetup(process.execPath, ['.ci/explainer.mjs'], root)
   removeOrphans(root, dist)
-  // One bundle starts faster than many modules. Move the compiled server aside, and bundle it.
-  renameSync(path.join(dist, 'tools/cli/serve.js'), path.join(dist, 'tools/cli/serve.modules.js'))
-  runSetup(process.execPath, [tool(root, 'rolldown/bin/cli.mjs'), '--config', '.ci/rolldown.config.js'], root, 'ignore')
-  // serve.bundled.js loads that bundle, and becomes the server's entry point.
-  renameSync(path.join(dist, 'tools/cli/serve.bundled.js'), path.join(dist, 'tools/cli/serve.js'))
-  writeCodeCache(root, path.join(dist, 'tools/cli/serve.bundle.code'))
+  runSetup(process.execPath, ['.ci/bundle.mjs'], root)
+  runSetup(process.execPath, ['.ci/explainer.mjs'], root)
   writeFileSync(path.join(dist, STAMP), digest)
-}
-
-/**
- * Writes V8's code cache for the server bundle. A failure only slows down server startup. NODE_OPTIONS is cleared
- * because V8 rejects a cache that was created with different flags.
- */
-const writeCodeCache = (root, file) => {
-  rmSync(file, { force: true })
-  const env = { ...process.env, NODE_OPTIONS: '', ZAB_EXIT_ON_STDIN_END: '' }
-  const limits = { timeout: COMPILED_CODE_MS, killSignal: 'SIGKILL' }
-  const data = mkdtempSync(path.join(tmpdir(), 'zab-build-'))
-  const { status } = spawnSync(process.execPath, ['.ci/compiled-code.mjs', data], {
-    cwd: root,
-    env,
-    stdio: 'ignore',
-    ...limits,
-  })
-  rmSync(data, { recursive: true, force: true })
-  if (status !== 0) log('could not run an ensemble to create the code cache, so servers will start more slowly')
 }
 
 /** Removes compiled files whose source file no longer exists. */
 export const removeOrphans = (root, dist) => {
   for (const folder of FOLDERS.filter((name) => existsSync(path.join(dist, name))))
     for (const entry of readdirSync(path.join(dist, folder), { recursive: true, withFileTypes: true })) {
-      if (!entry.isFile() || !/\.js(\.map)?$/.test(entry.name)) continue
+      if (!entry.isFile() || !entry.name.endsWith('.js')) continue
       const built = path.join(entry.parentPath ?? entry.path, entry.name)
-      const source = path.join(root, path.relative(dist, built).replace(/\.js(\.map)?$/, '.ts'))
+      const source = path.join(root, path.relative(dist, built).replace(/\.js$/, '.ts'))
       if (!existsSync(source)) rmSync(built)
     }
 }
@@ -241,8 +214,8 @@ const prepare = (root, needsBuild) => {
 }
 
 /** Runs a setup command with its output redirected to stderr. Throws if the command fails. */
-const runSetup = (command, args, cwd, output = 2) => {
-  const { status, error } = spawnSync(command, args, { cwd, stdio: ['ignore', output, 2] })
+const runSetup = (command, args, cwd) => {
+  const { status, error } = spawnSync(command, args, { cwd, stdio: ['ignore', 2, 2] })
   if (status === 0) return
   throw new Error(`${[command, ...args].join(' ')} failed${error === undefined ? '' : `: ${error.message}`}`)
 }
@@ -295,7 +268,7 @@ const buildSite = (root, args) => {
   return child('vitepress/bin/vitepress.js', 'build')(site, args)
 }
 
-const MAIN = 'dist/tools/cli/main.js'
+const MAIN = 'dist/bundle/main.js'
 const BIOME = ['@biomejs/biome/bin/biome', 'format']
 const CSPELL = ['cspell/bin.mjs', '--config', '.ci/cspell.config.mjs', '--no-progress']
 

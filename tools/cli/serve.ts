@@ -1,7 +1,4 @@
-/**
- * Implements `zab server`. The build bundles this module with its roughly 300 imports (.ci/rolldown.config.js), which
- * halves the startup time.
- */
+/** Implements `zab server`. */
 import { stat } from 'node:fs/promises'
 import { showError, showWarning } from '../../src/service/configuration/error.js'
 import { readStartConfiguration } from '../../src/shell/configuration/read.js'

@@ -5,7 +5,7 @@ import { escapeText } from '../../model/reports/markup.js'
 import { makeDirectorySync } from '../../src/shell/storage/make-directory.js'
 import { checkout } from '../../src/shell/runtime/project.js'
 
-const BUILT = path.join('dist', 'tools', 'explainer', 'explainer.html')
+const BUILT = path.join('dist', 'bundle', 'explainer.html')
 
 /** The placeholder for an embedded run, which page/main.tsx reads. */
 const RUN_PLACEHOLDER = '<!-- embedded run -->'

@@ -13,7 +13,7 @@ export interface Nodes {
   readonly close: () => void
 }
 
-const WORKER = new URL(import.meta.url.endsWith('.js') ? './worker.js' : './worker.ts', import.meta.url)
+const WORKER = new URL(import.meta.url.endsWith('.js') ? './node-worker.js' : './node-worker.ts', import.meta.url)
 
 /**
  * Starts a worker that runs the shell command `command` once per server, on first use.
@@ -65,7 +65,7 @@ const waitFor = (
   for (;;) {
     // Read the cell before polling, so that `Atomics.wait` returns at once if a response arrives in between.
     const last = Atomics.load(lastResponseId, 0)
-    const received = receiveMessageOnPort(port) as { readonly message: NodeResponse } | undefined // Only worker.ts posts to this port.
+    const received = receiveMessageOnPort(port) as { readonly message: NodeResponse } | undefined // Only node-worker.ts posts to this port.
     if (received?.message.requestId === requestId) return received.message
     const leftMs = endMs - performance.now()
     if (leftMs <= 0) return undefined

@@ -16,7 +16,7 @@ import { ROOT } from '../../support/server-process.js'
 import { until, untilTrue, within } from '../../support/wait.js'
 import { eventLine, matchingLines } from '../../support/messages.js'
 
-const ZAB = join(ROOT, 'dist/tools/cli/main.js')
+const ZAB = join(ROOT, 'dist/bundle/main.js')
 
 type Streams = 'pipe' | number
 

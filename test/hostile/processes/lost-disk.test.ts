@@ -312,4 +312,4 @@ describe('the data directory lock', () => {
   })
 })
 
-const MAIN = join(ROOT, 'dist/tools/cli/main.js')
+const MAIN = join(ROOT, 'dist/bundle/main.js')

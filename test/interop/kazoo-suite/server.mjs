@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 
-const MAIN = new URL('../../../dist/tools/cli/main.js', import.meta.url)
+const MAIN = new URL('../../../dist/bundle/main.js', import.meta.url)
 const JAAS_FILE = 'java.security.auth.login.config'
 
 const isForServer = ([key]) =>

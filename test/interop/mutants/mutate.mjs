@@ -8,10 +8,8 @@ import { isMainThread } from 'node:worker_threads'
 
 if (isMainThread) register(import.meta.url)
 
-/** The module resolution hook. It selects the unbundled server, because a bundled module cannot be replaced. */
-export const resolve = (specifier, context, next) => {
-  if (specifier.endsWith('/serve.js')) return next(specifier.replace('.js', '.modules.js'), context)
-  return specifier.endsWith('/server/server.js') && context.parentURL?.endsWith('/shell/server/engine.js')
+/** The module resolution hook. It needs the compiled modules, because a module in the bundle cannot be replaced. */
+export const resolve = (specifier, context, next) =>
+  specifier.endsWith('/server/server.js') && context.parentURL?.endsWith('/shell/server/engine.js')
     ? { url: new URL('program.mjs', import.meta.url).href, shortCircuit: true }
     : next(specifier, context)
-}

@@ -6,7 +6,8 @@ import { onTestFinished } from 'vitest'
 import type { BenchOptions, Contender } from '../../../tools/bench/options.js'
 import { PHASES } from '../../../tools/bench/options.js'
 import { freeRange } from '../../support/ports.js'
-import { programOf } from '../../support/zab-process.js'
+import { ROOT } from '../../support/server-process.js'
+import { zabProgram } from '../../support/zab-process.js'
 
 export const firstPort = await freeRange()
 
@@ -21,7 +22,7 @@ export const zabContender = (name: string, onStart: (zooCfg: string) => void): C
   name,
   command: (zooCfg) => {
     onStart(zooCfg)
-    return [process.execPath, ...programOf('main'), 'server', zooCfg]
+    return [process.execPath, zabProgram(), 'server', zooCfg]
   },
 })
 
@@ -45,7 +46,7 @@ export const shortBench = (change: Pick<BenchOptions, 'ours' | 'dataDir'> & Part
   nodes: 300,
   explain: true,
   firstPort,
-  load: programOf('../bench/load/main'),
+  load: [path.join(ROOT, 'dist/tools/bench/load/main.js')],
   progress: { step: () => undefined, tick: () => undefined, note: () => undefined, end: () => undefined },
   stop: new AbortController().signal,
   ...change,

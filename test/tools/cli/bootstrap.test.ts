@@ -91,9 +91,9 @@ describe('the build', () => {
 
   it('removes compiled files whose source was deleted', () => {
     write('src/a.ts', '')
-    for (const name of ['a.js', 'a.js.map', 'b.js', 'b.js.map']) write(`dist/src/${name}`, '')
+    for (const name of ['a.js', 'b.js']) write(`dist/src/${name}`, '')
     bootstrap.removeOrphans(root, path.join(root, 'dist'))
-    expect(readdirSync(path.join(root, 'dist/src'))).toEqual(['a.js', 'a.js.map'])
+    expect(readdirSync(path.join(root, 'dist/src'))).toEqual(['a.js'])
   })
 
   it('holds an exclusive lock and removes stale locks', () => {

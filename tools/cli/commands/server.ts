@@ -35,7 +35,7 @@ const withExitCodes = (command: Command): Command => {
  * Loads and runs a server, and resolves to its exit code.
  *
  * Node 20 optimizes the write path only after about ten thousand sequential writes, so this lowers V8's threshold.
- * Later versions lack the flag. It is set after loading, because V8 rejects a code cache made with other flags.
+ * Later versions lack the flag. It is set after loading, so that the startup code is not optimized.
  */
 const loadAndServe = async (file: string, trace?: string): Promise<number> => {
   const { serve } = await import('../serve.js')

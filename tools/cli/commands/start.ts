@@ -1,8 +1,8 @@
 /** `zab start` (`npm start`) runs a local ensemble and shows its live status. */
 import path from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { DEFAULT_CLIENT_PORT } from '../../local/layout.js'
 import { surviveBrokenStreams } from '../../../src/shell/runtime/standard-streams.js'
+import { SERVER_ARGUMENTS } from '../executable.js'
 import type { AddCommand } from '../command.js'
 import { integerBetween, stopOnSignal, withExample } from '../command.js'
 
@@ -56,11 +56,6 @@ const start = async (flags: Flags): Promise<number> => {
     pollMs: isTerminal ? 500 : 1000,
     screen: makeScreen(process.stdout, flags.json ? 'json' : isTerminal ? 'terminal' : 'lines'),
     stop: stop.signal,
-    // The Node.js arguments that run `zab server` from the same build as this process.
-    server: [
-      ...process.execArgv,
-      fileURLToPath(import.meta.url).replace(/commands\/start\.(js|ts)$/, 'main.$1'),
-      'server',
-    ],
+    server: SERVER_ARGUMENTS,
   })
 }

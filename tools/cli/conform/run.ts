@@ -7,7 +7,6 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, mapLeft, right, traverseArray } from 'fp-ts/lib/Either.js'
 import { makeDirectorySync } from '../../../src/shell/storage/make-directory.js'
@@ -24,6 +23,7 @@ import type { ReportFlags } from '../check/publish.js'
 import { ZAB, shellQuote } from '../command.js'
 import { publish } from '../check/publish.js'
 import { reportUsageError, printText } from '../output.js'
+import { SERVER_ARGUMENTS } from '../executable.js'
 import { makeProgressLine, type ProgressLine } from '../progress-line.js'
 import { reservePorts } from '../../local/ports.js'
 import { problemOf } from '../../../src/shell/runtime/problem.js'
@@ -46,8 +46,6 @@ export interface ConformFlags extends ReportFlags {
 /** The default time limit for shrinking a generated scenario. */
 const SHRINK_MS = 180_000
 
-const CLI = fileURLToPath(new URL(import.meta.url.endsWith('.js') ? '../main.js' : '../main.ts', import.meta.url))
-
 /** Reads the seed and the moves that an earlier run saved. Returns Left if the file is unreadable or invalid. */
 const loadScript = (file: string): ReturnType<typeof readScript> => {
   try {
@@ -58,7 +56,7 @@ const loadScript = (file: string): ReturnType<typeof readScript> => {
 }
 
 /** Returns the command line that starts a server of this implementation. */
-const ownCommand = (zooCfg: string): readonly string[] => [process.execPath, ...process.execArgv, CLI, 'server', zooCfg]
+const ownCommand = (zooCfg: string): readonly string[] => [process.execPath, ...SERVER_ARGUMENTS, zooCfg]
 
 /** Parses a `--scenario` value: a scenario name, or a sequence of steps such as `3:sync,write,lead`. */
 const parseSelection = (text: string): Either<string, Selection> => {

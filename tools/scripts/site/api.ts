@@ -5,7 +5,7 @@ import manifest from '../../../package.json'
 import { ROOT } from './files.js'
 
 /** TypeDoc reads sources, because a declaration file presents an arrow function as a variable. */
-const sourceOf = (types: string): string => join(ROOT, types.replace('dist/', '').replace('.d.ts', '.ts'))
+const sourceOf = (types: string): string => join(ROOT, types.replace('dist/bundle/types/', '').replace('.d.ts', '.ts'))
 
 /** Writes the API reference to `outDir`, with a link back to the site at `base`. Rejects if TypeDoc fails. */
 export const buildApi = async (outDir: string, base: string): Promise<void> => {

@@ -5,7 +5,7 @@
 import { spawnSync } from 'node:child_process'
 import { totalmem } from 'node:os'
 import { EXIT } from '../../../../tools/cli/exit-code.js'
-import { programOf } from '../../../support/zab-process.js'
+import { zabProgram } from '../../../support/zab-process.js'
 
 const BOUND_OPTIONS = ['--servers', '--transactions', '--timeouts', '--restarts', '--joiners', '--reconfigurations']
 
@@ -41,7 +41,7 @@ export const checkCounts = (counts: readonly PinnedCount[], options: readonly st
   for (const [bounds, expected] of counts) {
     const command = ['explore', ...bounds.map((bound, index) => `${BOUND_OPTIONS[index]}=${bound}`), ...options]
     process.stdout.write(`zab ${command.join(' ')}\n`)
-    const { status, stdout } = spawnSync(process.execPath, [HEAP_OPTION, ...programOf('main'), ...command, '--json'], {
+    const { status, stdout } = spawnSync(process.execPath, [HEAP_OPTION, zabProgram(), ...command, '--json'], {
       encoding: 'utf8',
       stdio: ['ignore', 'pipe', 'inherit'],
     })

@@ -10,7 +10,7 @@ import { temporaryDirectory } from '../../../support/ensemble.js'
 import { addLeanToPath } from '../../../groups/lean.js'
 import { ROOT } from '../../../support/server-process.js'
 
-const PROVE = [join(ROOT, 'dist/tools/cli/main.js'), 'prove', '--lean']
+const PROVE = [join(ROOT, 'dist/bundle/main.js'), 'prove', '--lean']
 
 beforeAll(addLeanToPath)
 

@@ -1,0 +1,85 @@
+/**
+ * Bundles the compiled modules and their dependencies into dist/bundle, which is the code that the package ships.
+ * Names and line breaks are kept for readable stack traces.
+ */
+import { execFileSync } from 'node:child_process'
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import path from 'node:path'
+import { build } from 'rolldown'
+
+const OUT = 'dist/bundle'
+
+/** The command, and the workers that it starts by file name. */
+const PROGRAMS = {
+  main: 'dist/tools/cli/main.js',
+  'node-worker': 'dist/oracle/runners/node/node-worker.js',
+  'z3-worker': 'dist/proofs/solvers/z3-worker.js',
+}
+
+const manifest = JSON.parse(readFileSync('package.json', 'utf8'))
+
+/** Maps each entry point of package.json, such as `core`, to its compiled module without the extension. */
+const libraries = Object.entries(manifest.exports).flatMap(([name, { types }]) =>
+  types === undefined ? [] : [[path.basename(name), types.replace(`${OUT}/types`, 'dist').replace('.d.ts', '')]],
+)
+
+/** Resolves fp-ts and io-ts to their ES module builds, from which the bundler can drop unused functions. */
+const esModules = {
+  name: 'es-modules',
+  resolveId(source, importer) {
+    const [, name, file = 'index.js'] = /^(fp-ts|io-ts)(?:\/lib\/(.+))?$/.exec(source) ?? []
+    return name === undefined ? null : this.resolve(`${name}/es6/${file}`, importer)
+  },
+}
+
+/** Writes the code, and returns the paths of all modules in it. */
+const bundleCode = async () => {
+  const { output } = await build({
+    input: { ...PROGRAMS, ...Object.fromEntries(libraries.map(([name, module]) => [name, `${module}.js`])) },
+    platform: 'node',
+    logLevel: 'warn',
+    // node_modules may be a link to another checkout.
+    resolve: { symlinks: false },
+    external: [...Object.keys(manifest.dependencies), ...Object.keys(manifest.peerDependencies)],
+    plugins: [esModules],
+    output: { dir: OUT, comments: false },
+  })
+  return output.flatMap(({ moduleIds }) => moduleIds)
+}
+
+/** Returns the folder of the npm package that contains a file, or undefined for a file of this project. */
+const packageOf = (file) => /^node_modules\/(?:.*node_modules\/)?(?:@[^/]+\/)?[^/]+/.exec(path.relative('.', file))?.[0]
+
+/** Copies the declarations that the entry points need, and returns their paths. */
+const copyTypes = () => {
+  const options = ['--ignoreConfig', '--listFilesOnly', '--noLib', '--preserveSymlinks', '--module', 'nodenext']
+  const tsc = [
+    'node_modules/@typescript/native/bin/tsc',
+    ...options,
+    ...libraries.map(([, module]) => `${module}.d.ts`),
+  ]
+  const bundled = Object.keys(manifest.devDependencies).map((name) => `node_modules/${name}`)
+  const files = execFileSync(process.execPath, tsc, { encoding: 'utf8' })
+    .trim()
+    .split('\n')
+    .filter((file) => packageOf(file) === undefined || bundled.includes(packageOf(file)))
+  // fp-ts redirects its imports of HKT through a second package.json.
+  const manifests = [...packagesOf(files), 'node_modules/fp-ts/lib/HKT'].map((folder) => `${folder}/package.json`)
+  for (const file of [...files, ...manifests])
+    cpSync(file, path.join(OUT, 'types', path.relative('.', file).replace(/^dist\//, '')))
+  return files
+}
+
+const packagesOf = (files) => [...new Set(files.flatMap((file) => packageOf(file) ?? []))].sort()
+
+/** Returns the name, version and license text of an npm package. */
+const licenseOf = (folder) => {
+  const { name, version, license } = JSON.parse(readFileSync(path.join(folder, 'package.json'), 'utf8'))
+  const files = readdirSync(folder).filter((file) => /^(licen[cs]e|notice)/i.test(file))
+  const texts = files.map((file) => readFileSync(path.join(folder, file), 'utf8'))
+  return [`== ${name} ${version} (${license})`, ...texts].join('\n\n')
+}
+
+rmSync(OUT, { recursive: true, force: true })
+const included = [...(await bundleCode()), ...copyTypes()]
+writeFileSync(path.join(OUT, 'LICENSES.txt'), packagesOf(included).map(licenseOf).join('\n\n'))
