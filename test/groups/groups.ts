@@ -146,7 +146,7 @@ export const groups: readonly Group[] = [
     ],
     commands: [
       'vitest run --mode explore',
-      `${ZAB} prove --engine npm --seeds 10 --timeout 5`,
+      `${ZAB} prove --engine npm --seeds 10 --timeout 5s`,
       `${ZAB} fuzz --observers 1 --cases 500 --seed 2`,
       `${ZAB} museum`,
       `${ZAB} fuzz --budget 30s`,

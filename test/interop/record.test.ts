@@ -25,7 +25,7 @@ it.each<{ readonly kind: Kind; readonly observers: number; readonly clients: num
   const hosts = ensemble.servers.slice(observers > 0 ? VOTERS : 0).map(({ address }) => address)
   const history = join(temporaryDirectory(), 'history.ndjson')
   await ensemble.start()
-  const options = ['--clients', String(clients), '--seconds', '600', '--seed', '1', '--out', history]
+  const options = ['--clients', String(clients), '--budget', '10m', '--seed', '1', '--out', history]
   const record = startZab(['check', 'record', hosts.join(','), ...options])
   // Poll the file, because the command reports progress only every ten seconds.
   await untilTrue(`the client history has ${RESPONSES} responses`, () => countResponses(history) >= RESPONSES)

@@ -13,7 +13,7 @@ export const checkNpmOptions = (
   environment: Environment,
 ): string | undefined => {
   const consumed = options.flatMap(({ long }) => {
-    // npm turns `--max-seconds` into `npm_config_max_seconds`.
+    // npm turns `--max-states` into `npm_config_max_states`.
     const name = `npm_config_${long?.slice(2).replaceAll('-', '_') ?? ''}`
     return (environment[name] ?? '') === '' ? [] : [long ?? '']
   })

@@ -7,12 +7,14 @@ import { parseAddress } from '../../../src/shell/network/address.js'
 import type { Address } from '../../../src/shell/network/address.js'
 import type { AddCommand } from '../command.js'
 import { integerBetween, stopOnSignal, withExample, ZAB } from '../command.js'
+import { budgetOption } from '../duration.js'
 import { EXIT } from '../exit-code.js'
 import { reportError, reportUsageError, checkNoOverwrite, printText, checkWritable } from '../output.js'
 import { makeProgressLine } from '../progress-line.js'
 
 interface RecordFlags {
-  readonly seconds: number
+  /** The duration of the recording, in milliseconds. */
+  readonly budget: number
   readonly clients: number
   readonly seed: number
   readonly out: string
@@ -26,21 +28,21 @@ export const addCheckRecord: AddCommand = (check, finish) => {
     .command('record')
     .description('Record a client history from a running ensemble')
     .argument('<hosts>', 'client addresses, such as 127.0.0.1:2181,127.0.0.1:2182')
-    .option('--seconds <n>', 'duration of the recording', integerBetween(1, 86_400), 60)
+    .addOption(budgetOption('60s'))
     .option('--clients <n>', 'number of client sessions', integerBetween(1, 1000), 8)
     .option('--seed <n>', 'random seed for the requests', integerBetween(0, 2 ** 31), Date.now() % 1_000_000)
     .option('--out <file>', 'write the client history to this file', 'history.ndjson')
     .action(async (hosts: string, flags: RecordFlags) => {
       finish(await recordHistory(hosts, flags))
     })
-  withExample(command, 'zab check record 127.0.0.1:2181,127.0.0.1:2182 --seconds 30')
+  withExample(command, 'zab check record 127.0.0.1:2181,127.0.0.1:2182 --budget 30s')
 }
 
 /**
  * Sends random requests under a temporary znode until the time limit or a signal, and saves them with their responses.
  * Returns the exit code.
  */
-const recordHistory = async (hosts: string, { seconds, clients, seed, out }: RecordFlags): Promise<number> => {
+const recordHistory = async (hosts: string, { budget, clients, seed, out }: RecordFlags): Promise<number> => {
   const servers = hosts.split(',').map(addressOf)
   const known = servers.flatMap((server) => server ?? [])
   if (known.length < servers.length)
@@ -49,7 +51,7 @@ const recordHistory = async (hosts: string, { seconds, clients, seed, out }: Rec
   if (problem !== undefined) return reportUsageError(problem)
   const { recordToFile } = await import('../../../oracle/runners/record/history-file.js')
   const stop = stopOnSignal()
-  setTimeout(() => stop.abort(), seconds * 1000)
+  setTimeout(() => stop.abort(), budget)
   const line = makeProgressLine(process.stderr)
   const root = `/zab-record-${Date.now()}-${seed}`
   const protocolViolated = (reason: string): void => line.note(`a server violated the client protocol: ${reason}`)

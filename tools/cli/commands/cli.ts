@@ -5,7 +5,9 @@
  * Exit codes: 0 success, 1 request rejected, 2 usage error, 4 no response or unknown outcome.
  */
 import type { AddCommand } from '../command.js'
-import { integerBetween, stopOnSignal, withExample } from '../command.js'
+import { stopOnSignal, withExample } from '../command.js'
+import { durationOption } from '../duration.js'
+import { reportUsageError } from '../output.js'
 import type { ShellSettings } from '../client/interactive.js'
 import type { AccessFlags } from '../client/credentials.js'
 import { accessOf, withAccess } from '../client/credentials.js'
@@ -15,10 +17,12 @@ import type { Target } from '../client/transfer.js'
 
 interface CliFlags extends AccessFlags {
   readonly json?: true
-  readonly timeout?: number
+  /** In milliseconds. */
+  readonly sessionTimeout?: number
 }
 
 const DEFAULT_HOSTS = '127.0.0.1:2181'
+const MIN_SESSION_TIMEOUT_MS = 1000
 
 /** Registers `zab cli`. */
 export const addCli: AddCommand = (program, finish) => {
@@ -31,7 +35,7 @@ export const addCli: AddCommand = (program, finish) => {
     .argument('[hosts]', `connect string with an optional chroot path (default: ${DEFAULT_HOSTS})`)
     .argument('[command...]', 'command to run (default: start an interactive shell)')
     .option('--json', 'print each result as a JSON object')
-    .option('--timeout <ms>', 'session timeout', integerBetween(1000, 3_600_000))
+    .addOption(durationOption('--session-timeout', 'session timeout to request from the server'))
     .passThroughOptions()
   let hosts = DEFAULT_HOSTS
   const targetOf = (): Target => ({ hosts, access: accessOf(command.opts<CliFlags>()) })
@@ -55,6 +59,8 @@ const isShellCommand = async (word: string): Promise<boolean> =>
  * is the connect string, unless it names a command.
  */
 const runShell = async (first: string | undefined, rest: readonly string[], flags: CliFlags): Promise<number> => {
+  if ((flags.sessionTimeout ?? Infinity) < MIN_SESSION_TIMEOUT_MS)
+    return reportUsageError('--session-timeout is too short. Use at least 1s')
   // In `zab cli ls /`, treat `ls` as a command and not as a host name.
   const isCommand = first !== undefined && (await isShellCommand(first))
   const words = isCommand ? [first, ...rest] : rest
@@ -63,7 +69,7 @@ const runShell = async (first: string | undefined, rest: readonly string[], flag
     isJson: flags.json === true,
     connection: {
       ...accessOf(flags),
-      ...(flags.timeout !== undefined && { sessionTimeoutMs: flags.timeout }),
+      ...(flags.sessionTimeout !== undefined && { sessionTimeoutMs: flags.sessionTimeout }),
     },
   }
   const { runInteractive, runOnce, runScript } = await import('../client/interactive.js')

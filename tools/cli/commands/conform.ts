@@ -7,8 +7,8 @@ import { Option } from 'commander'
 import { withReportOptions } from '../check/publish.js'
 import type { AddCommand } from '../command.js'
 import { exceptOption, integerBetween, withExample } from '../command.js'
+import { budgetOption, durationOption } from '../duration.js'
 import type { ConformFlags } from '../conform/run.js'
-import { millisecondsOf } from '../fuzz/flags.js'
 
 /** Registers `zab conform`. */
 export const addConform: AddCommand = (program, finish) => {
@@ -16,17 +16,9 @@ export const addConform: AddCommand = (program, finish) => {
     .command('conform')
     .description('Test a live server with simulated peers and injected faults')
     .requiredOption('--server <command>', 'command that starts the server ({cfg} becomes its zoo.cfg)')
-    .addOption(
-      new Option('--budget <time>', 'time limit, such as 90s, 10m or 2h')
-        .argParser(millisecondsOf)
-        .default(60_000, '60s'),
-    )
+    .addOption(budgetOption('60s'))
     .option('--seed <n>', 'random seed for the schedule', integerBetween(0, 2 ** 31), 1)
-    .option(
-      '--shrink <time>',
-      'time limit for shrinking each failure (default: 3m if generated, else 0)',
-      millisecondsOf,
-    )
+    .addOption(durationOption('--shrink', 'time limit for shrinking each failure (default: 3m if generated, else 0)'))
     .addOption(new Option('--replay <schedule>', 'replay the file that an earlier run saved').conflicts('scenario'))
     .option('--scenario <names...>', 'run only these scenarios or sequences, such as 3:sync,write,lead')
     .addOption(

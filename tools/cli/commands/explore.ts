@@ -8,6 +8,7 @@ import { totalmem } from 'node:os'
 import { InvalidArgumentError, Option } from 'commander'
 import type { AddCommand } from '../command.js'
 import { integerBetween, withExample } from '../command.js'
+import { budgetOption } from '../duration.js'
 import { MAX_RECONFIGURATIONS } from '../../../proofs/exploration/system/budget-counters.js'
 import { MAX_BOUND } from '../../../proofs/exploration/engine/budget.js'
 import type { Flags } from '../explore/explore.js'
@@ -66,7 +67,7 @@ export const addExplore: AddCommand = (program, finish) => {
       integerBetween(128, 1_000_000),
       MEGABYTES,
     )
-    .option('--max-seconds <number>', 'stop after this many seconds', integerBetween(1, 10_000_000))
+    .addOption(budgetOption())
     .option('--json', 'print the result as JSON')
     .action(async (flags: Flags) => {
       const { exploreCommand } = await import('../explore/explore.js')

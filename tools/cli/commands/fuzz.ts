@@ -11,8 +11,9 @@
 import { Option } from 'commander'
 import type { AddCommand } from '../command.js'
 import { integerBetween, serversOf, withExample } from '../command.js'
+import { budgetOption, durationOption } from '../duration.js'
 import type { FuzzFlags } from '../fuzz/flags.js'
-import { faultsOption, millisecondsOf, shardOf } from '../fuzz/flags.js'
+import { faultsOption, shardOf } from '../fuzz/flags.js'
 import type { ReplayFlags } from '../fuzz/replay.js'
 import { reportUsageError } from '../output.js'
 
@@ -23,15 +24,12 @@ interface Flags extends FuzzFlags, ReplayFlags {
 /** The options that apply only to a search. A replayed schedule contains its own settings. */
 const SEARCH_OPTIONS = 'budget cases seed servers observers clients faults shard junit bug coverage shrink'.split(' ')
 
-const time = (flag: string, description: string, defaultValue: string): Option =>
-  new Option(flag, description).argParser(millisecondsOf).default(millisecondsOf(defaultValue), defaultValue)
-
 /** Registers `zab fuzz`. */
 export const addFuzz: AddCommand = (program, finish) => {
   const command = program
     .command('fuzz')
     .description('Search for violations in simulations with random faults')
-    .addOption(time('--budget <time>', 'time limit, such as 90s, 10m or 2h', '60s'))
+    .addOption(budgetOption('60s'))
     .addOption(
       new Option('--cases <number>', 'run this many schedules (removes the default time limit)')
         .argParser(integerBetween(1, 1_000_000_000))
@@ -52,7 +50,7 @@ export const addFuzz: AddCommand = (program, finish) => {
     .option('--html <file>', 'save a failure or a replay as a self-contained HTML page')
     .option('--bug <id>', 'inject this bug from zab museum')
     .option('--coverage', 'print the situations, clauses and guards reached')
-    .addOption(time('--shrink <time>', 'time limit for shrinking a failing schedule', '20s'))
+    .addOption(durationOption('--shrink', 'time limit for shrinking a failing schedule', '20s'))
     .option('--node <command>', 'test an external implementation (see docs/node.md)')
     .option('--node-servers <ids>', 'servers that run --node, such as 1,3 (default: all)', serversOf)
     .addOption(

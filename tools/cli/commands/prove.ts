@@ -8,6 +8,7 @@ import { availableParallelism } from 'node:os'
 import { Option } from 'commander'
 import type { AddCommand } from '../command.js'
 import { integerBetween, withExample } from '../command.js'
+import { durationOption } from '../duration.js'
 import type { Flags } from '../prove/flags.js'
 
 const SOLVER_OPTIONS = 'only conjunct engine seed seeds timeout full smtlib record root'.split(' ')
@@ -26,7 +27,7 @@ export const addProve: AddCommand = (program, finish) => {
     .option('--jobs <number>', 'number of solver processes', integerBetween(1, 64), availableParallelism())
     .option('--seed <number>', 'random seed for the solver', integerBetween(0, 1_000_000), 0)
     .option('--seeds <number>', 'repeat the proof with this many consecutive seeds', integerBetween(1, 1000), 1)
-    .option('--timeout <seconds>', 'time limit per solver call', integerBetween(1, 3600), 20)
+    .addOption(durationOption('--timeout', 'time limit per solver call', '20s'))
     .option('--full', 'use all hypotheses, not just those saved by --record')
     .option('--smtlib <directory>', 'export the obligations as SMT-LIB files instead of proving them')
     .option('--record', 'recompute and save the hypotheses that each obligation needs')

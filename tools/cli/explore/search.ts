@@ -6,7 +6,8 @@ import { makeProgressLine } from '../progress-line.js'
 import { showBytes, showCount } from '../../../src/service/format.js'
 
 export interface SearchFlags {
-  readonly maxSeconds?: number
+  /** The time limit, in milliseconds. */
+  readonly budget?: number
   readonly maxMegabytes?: number
   readonly json?: true
 }
@@ -35,7 +36,7 @@ const USABLE_HEAP_FRACTION = 0.75
  * handlers: the search is synchronous, so they would never run.
  */
 export const runSearch = <Result>(
-  { maxSeconds = Infinity, maxMegabytes = Infinity, json }: SearchFlags,
+  { budget = Infinity, maxMegabytes = Infinity, json }: SearchFlags,
   search: (shouldContinue: (progress: Progress) => boolean) => Result,
   reportOf: (result: Result, seconds: number) => SearchReport,
 ): number => {
@@ -48,7 +49,7 @@ export const runSearch = <Result>(
     line.tick(() => showProgress(progress, seconds(), megabytes))
     const heap = v8.getHeapStatistics()
     const hasFreeHeap = heap.used_heap_size <= USABLE_HEAP_FRACTION * heap.heap_size_limit
-    if (hasFreeHeap) return seconds() < maxSeconds && megabytes < maxMegabytes
+    if (hasFreeHeap) return seconds() * 1000 < budget && megabytes < maxMegabytes
     line.note("Node's heap is nearly full. Raise its limit with NODE_OPTIONS=--max-old-space-size=<megabytes>.")
     return false
   })

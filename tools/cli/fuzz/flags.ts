@@ -19,21 +19,6 @@ export interface FuzzFlags extends FuzzOptions {
   readonly nodeServers?: readonly ServerId[]
 }
 
-const UNIT_MS: ReadonlyMap<string, number> = new Map([
-  ['s', 1000],
-  ['m', 60_000],
-  ['h', 3_600_000],
-])
-
-/** Converts a duration such as `90s`, `10m` or `2h` to milliseconds. Throws an InvalidArgumentError for other text. */
-export const millisecondsOf = (text: string): number => {
-  const [, digits, unit] = /^(\d{1,6})([smh])$/.exec(text) ?? []
-  const unitMs = UNIT_MS.get(unit ?? '')
-  if (digits === undefined || unitMs === undefined || Number(digits) === 0)
-    throw new InvalidArgumentError('Expected a duration such as 90s, 10m or 2h.')
-  return Number(digits) * unitMs
-}
-
 /** Parses a shard such as `2/4`, the second of four. Throws an InvalidArgumentError for other text. */
 export const shardOf = (text: string): Shard => {
   const [, first, second] = /^(\d{1,5})\/(\d{1,5})$/.exec(text) ?? []

@@ -8,6 +8,7 @@ export interface Flags {
   readonly jobs: number
   readonly seed: number
   readonly seeds: number
+  /** The time limit per solver call, in milliseconds. */
   readonly timeout: number
   readonly full?: true
   readonly record?: true

@@ -113,7 +113,7 @@ const proveOnce = async (
     // Without recorded cores, every obligation uses all of its hypotheses.
     flags.full === true ? {} : recordedCores,
     // With `--seeds`, each seed must succeed by itself. Otherwise an obligation is retried with another seed.
-    { seed, timeoutMs: flags.timeout * 1000, seeds: flags.seeds > 1 ? 1 : ATTEMPTS },
+    { seed, timeoutMs: flags.timeout, seeds: flags.seeds > 1 ? 1 : ATTEMPTS },
     countdown.done,
   )
   countdown.end()

@@ -89,7 +89,7 @@ describe('zab fuzz', () => {
   })
 
   it.each([
-    [['--budget', '60'], /--budget.*90s/],
+    [['--budget', '60'], /--budget.*60s/],
     [['--shard', '5/4'], /--shard.*i\/n/],
     [['--faults', 'nonsense'], /--faults.*nonsense.*network/],
     [['--replay', 'run.json', '--seed', '2'], /--replay.*--seed/],

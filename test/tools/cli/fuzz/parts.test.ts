@@ -6,7 +6,7 @@ import type { RunReport } from '../../../../model/simulator/report.js'
 import { clausesOf } from '../../../../oracle/fuzzing/related-clauses.js'
 import type { Failure } from '../../../../tools/cli/fuzz/failure.js'
 import { notesOf, renderFailure, settingOf } from '../../../../tools/cli/fuzz/failure.js'
-import { faultsOf, millisecondsOf, shardOf } from '../../../../tools/cli/fuzz/flags.js'
+import { faultsOf, shardOf } from '../../../../tools/cli/fuzz/flags.js'
 import { annotation, stepSummary } from '../../../../tools/cli/fuzz/github.js'
 import { renderJunit } from '../../../../tools/cli/fuzz/junit.js'
 import { headline, renderSummary, summaryToJson } from '../../../../tools/cli/fuzz/summary.js'
@@ -17,16 +17,11 @@ import { isWellFormedXml } from '../../../support/markup.js'
 import { firstLine, numbersIn, unwrap } from '../../../support/messages.js'
 
 describe('flag parsing', () => {
-  it('parses durations, shards and fault lists', () => {
-    expect([millisecondsOf('90s'), millisecondsOf('10m'), millisecondsOf('2h')]).toEqual([90_000, 600_000, 7_200_000])
+  it('parses shards and fault lists', () => {
     expect(shardOf('2/4')).toEqual({ index: 2, count: 4 })
     expect(faultsOf('crash,clock')).toEqual(['crash', 'drift', 'jump', 'stalledTimers'])
     expect(faultsOf('none')).toEqual([])
     expect(faultsOf('operators')).toEqual(['reconfigure'])
-  })
-
-  it.each(['60', '0s', '1d', 's', '-1s'])('rejects the duration %j', (text) => {
-    expect(() => millisecondsOf(text)).toThrow('90s')
   })
 
   it.each(['0/4', '5/4', '1', '1/0', 'a/b'])('rejects the shard %j', (text) => {
