@@ -59,7 +59,7 @@ export const addExplore: AddCommand = (program, finish) => {
       integerBetween(0, 100),
     )
     .option('--no-reductions', 'disable state-space reductions')
-    .option('--rules <bug>', 'inject this bug from zab museum')
+    .option('--bug <bug>', 'inject this bug from zab museum')
     .option('--max-states <number>', 'stop after this many states', integerBetween(1, 2_000_000_000), 200_000_000)
     .option(
       '--max-megabytes <number>',
@@ -73,7 +73,7 @@ export const addExplore: AddCommand = (program, finish) => {
       const { exploreCommand } = await import('../explore/explore.js')
       finish(exploreCommand(flags))
     })
-  withExample(command, 'zab explore --servers 3 --transactions 2 --timeouts 0 --restarts 0 --rules ZK-3911')
+  withExample(command, 'zab explore --servers 3 --transactions 2 --timeouts 0 --restarts 0 --bug ZK-3911')
 }
 
 /** Parses a voter set such as `1,2,4` and appends it to the sets already collected for this option. */

@@ -48,7 +48,7 @@ export const addFuzz: AddCommand = (program, finish) => {
     .option('--junit <file>', 'write a JUnit report (- for standard output)')
     .option('--json', 'print the result as JSON, and all other text to standard error')
     .option('--html <file>', 'save a failure or a replay as a self-contained HTML page')
-    .option('--bug <id>', 'inject this bug from zab museum')
+    .option('--bug <bug>', 'inject this bug from zab museum')
     .option('--coverage', 'print the situations, clauses and guards reached')
     .addOption(durationOption('--shrink', 'time limit for shrinking a failing schedule', '20s'))
     .option('--node <command>', 'test an external implementation (see docs/node.md)')

@@ -2,7 +2,7 @@
  * Implements `zab explore`. This module is loaded on demand.
  *
  * The command visits every reachable state of a small ensemble. *Bounds* limit the servers, transactions and faults.
- * The *election oracle* replaces the real election with an arbitrary choice. `--rules` names a bug to inject.
+ * The *election oracle* replaces the real election with an arbitrary choice. `--bug` names a bug to inject.
  */
 import type { Bounds } from '../../../proofs/exploration/system/bounds.js'
 import { boundsOf, fastBoundsOf, hasReconfigurations, showBounds } from '../../../proofs/exploration/system/bounds.js'
@@ -12,7 +12,7 @@ import type { Exploration } from '../../../proofs/exploration/explore.js'
 import { explore } from '../../../proofs/exploration/explore.js'
 import { allReductions, noReductions } from '../../../proofs/exploration/reductions.js'
 import { noFault } from '../../../proofs/faults/fault.js'
-import { coreFaults } from '../../../proofs/museum/catalogue.js'
+import { coreFaults, findId } from '../../../proofs/museum/catalogue.js'
 import { reportUsageError } from '../output.js'
 import type { SearchFlags, SearchReport } from './search.js'
 import { runSearch } from './search.js'
@@ -35,7 +35,7 @@ export interface Flags extends SearchFlags {
   /** Number of committed entries that a server keeps in memory. */
   readonly window?: number
   readonly reductions: boolean
-  readonly rules?: string
+  readonly bug?: string
   readonly maxStates: number
 }
 
@@ -43,14 +43,16 @@ export interface Flags extends SearchFlags {
 export const exploreCommand = (flags: Flags): number => {
   const bounds = boundsOfFlags(flags)
   if (typeof bounds === 'string') return reportUsageError(bounds)
-  const fault = flags.rules === undefined ? noFault : coreFaults.get(flags.rules)
+  const fault = flags.bug === undefined ? noFault : coreFaults.get(findId(flags.bug) ?? flags.bug)
   if (fault === undefined)
-    return reportUsageError(`unknown rules '${flags.rules ?? ''}'. Choose one of: ${[...coreFaults.keys()].join(', ')}`)
+    return reportUsageError(
+      `cannot inject the bug "${flags.bug ?? ''}". Choose from ${[...coreFaults.keys()].join(', ')}`,
+    )
   const reductions = flags.reductions ? allReductions : noReductions
   return runSearch(
     flags,
     (shouldContinue) => explore({ ...fault, bounds, reductions, maxStates: flags.maxStates, shouldContinue }),
-    (exploration, seconds) => reportOf(exploration, bounds, flags.rules ?? 'zab', seconds),
+    (exploration, seconds) => reportOf(exploration, bounds, flags.bug, seconds),
   )
 }
 
@@ -58,7 +60,7 @@ export const exploreCommand = (flags: Flags): number => {
 const reportOf = (
   { counterexample, ...statistics }: Exploration,
   bounds: Bounds,
-  rules: string,
+  bug: string | undefined,
   seconds: number,
 ): SearchReport => {
   const { verdict, states, transitions, depth, queue, distinct, reductions } = statistics
@@ -76,12 +78,12 @@ const reportOf = (
     verdict,
     counterexample: counterexample && showCounterexample(counterexample),
     details: [
-      `${showBounds(bounds)}${changes}; ${attempts}; rules: ${rules}; ${isReduced ? 'with' : 'without'} reductions`,
+      `${showBounds(bounds)}${changes}; ${attempts}; injected bug: ${bug ?? 'none'}; ${isReduced ? 'with' : 'without'} reductions`,
       `${showCount(states)} states, ${showCount(transitions)} transitions, depth ${depth}, queue ${showCount(queue)}; ` +
         `${showCount(distinct.servers)} server states, ${showCount(distinct.abstract)} abstract states; ` +
         showDuration(seconds * 1000),
     ],
-    json: { bounds, rules, seconds, ...statistics, ...failure },
+    json: { bounds, bug, seconds, ...statistics, ...failure },
   }
 }
 

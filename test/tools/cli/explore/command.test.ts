@@ -49,18 +49,18 @@ describe('zab explore', () => {
   })
 
   it('exits with 1 and prints the counterexample on a violation', async () => {
-    const { status, stdout } = await run(...boundOptions('2,0,0,0'), '--rules', 'ZK-1291')
+    const { status, stdout } = await run(...boundOptions('2,0,0,0'), '--bug', 'ZK-1291')
     expect(status).toBe(1)
     expect(stepsIn(stdout)).toEqual(['1', '2 1', '1 2', '1 FOLLOWERINFO 0 2'])
     expect(stdout).toMatch(/LEADERINFO.*DISC-3, RECV-1.*\n.*LEADERINFO 1.*\nviolated\n/)
   })
 
-  it('exits with 2 for unknown rules or invalid election bounds', async () => {
-    const nonsense = await run('--rules', 'nonsense')
+  it('exits with 2 for an unknown bug or invalid election bounds', async () => {
+    const nonsense = await run('--bug', 'nonsense')
     expect([nonsense.status, nonsense.stdout]).toEqual([2, ''])
     expect(nonsense.stderr).toMatch(/nonsense.*ZK-335/)
     // This bug is in the service, which the explorer does not run.
-    expect((await run('--rules', 'ZK-1367')).status).toBe(2)
+    expect((await run('--bug', 'ZK-1367')).status).toBe(2)
     const refused = [
       await run('--elections', '4'),
       await run('--election', 'fast', '--leaderships', '2'),
@@ -131,11 +131,10 @@ describe('zab explore', () => {
     expect(held).toMatchObject({
       verdict: 'Held',
       bounds: { servers: 2, transactions: 1, timeouts: 0, restarts: 0, leaderships: 1 },
-      rules: 'zab',
       queue: 0,
     })
-    const violated: unknown = JSON.parse((await run(...boundOptions('2,0,0,0'), '--rules', 'ZK-1291', '--json')).stdout)
-    expect(violated).toMatchObject({ verdict: 'Violated', rules: 'ZK-1291', violation: { id: 'LEADERINFO' } })
+    const violated: unknown = JSON.parse((await run(...boundOptions('2,0,0,0'), '--bug', 'ZK-1291', '--json')).stdout)
+    expect(violated).toMatchObject({ verdict: 'Violated', bug: 'ZK-1291', violation: { id: 'LEADERINFO' } })
     expect(violated).toHaveProperty('steps.3', expect.stringContaining('FOLLOWERINFO'))
   })
 
@@ -152,7 +151,7 @@ describe('zab explore', () => {
     const held = await run(...boundOptions('2,1,0,0'), '--election', 'fast')
     expect(held.status).toBe(0)
     expect(boundsIn(held.stdout)).toEqual([2, 1, 2])
-    const { status, stdout } = await run(...boundOptions('2,0,0,0'), '--election', 'fast', '--rules', 'ZK-1291')
+    const { status, stdout } = await run(...boundOptions('2,0,0,0'), '--election', 'fast', '--bug', 'ZK-1291')
     expect(status).toBe(1)
     expect(stepsIn(stdout)).toEqual([
       '1 2 LOOKING 1 2 0 0:0',
