@@ -34,7 +34,7 @@ it('when run as root, zab server and zab restore chown new files to the director
 
   const restoreBelow = (parent: string) => {
     writeFileSync(configuration, `dataDir=${parent}\ndataLogDir=${parent}/new/logs\nclientPort=${server.clientPort}\n`)
-    return runZab('restore', backup, '--servers', configuration)
+    return runZab('restore', backup, '--config', configuration)
   }
   const [ofService, ofRoot] = [serviceDirectory(), temporaryDirectory()]
   expect(restoreBelow(ofService)).toMatchObject({ status: 0, stderr: '' })

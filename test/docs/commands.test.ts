@@ -165,7 +165,7 @@ const checks: Readonly<Record<string, Check>> = {
   },
   'zab fuzz --replay docs/examples/change-of-leader.json': { kind: 'run' },
   'zab fuzz --replay docs/examples/stale-read.json': { kind: 'run' },
-  'zab fuzz --budget 5s --faults none --node-servers 1 --node "python3 -u docs/examples/silent-node.py"': {
+  'zab fuzz --budget 5s --faults none --node-ids 1 --node "python3 -u docs/examples/silent-node.py"': {
     kind: 'elsewhere',
     by: 'test/interop/node.test.ts',
     evidence: 'docs/examples/silent-node.py',
@@ -190,10 +190,10 @@ const checks: Readonly<Record<string, Check>> = {
     by: 'test/interop/shell.test.ts',
     evidence: "zab(['cli', server.address], SCRIPT)",
   },
-  'zab init --servers one.example.org,two.example.org,three.example.org --home /var/lib/zab': {
+  'zab init --hosts one.example.org,two.example.org,three.example.org --home /var/lib/zab': {
     kind: 'elsewhere',
     by: 'test/interop/init.test.ts',
-    evidence: "runZab('init', '--servers'",
+    evidence: "runZab('init', '--hosts'",
   },
   'zab cli 127.0.0.1:2181 dump /app > app.ndjson': {
     kind: 'elsewhere',
@@ -215,10 +215,10 @@ const checks: Readonly<Record<string, Check>> = {
     by: 'test/deploy/ownership.test.ts',
     evidence: "runZab('backup', configuration, '--out', backup)",
   },
-  'zab restore monday.snapshot --servers /etc/zookeeper/zoo.cfg': {
+  'zab restore monday.snapshot --config /etc/zookeeper/zoo.cfg': {
     kind: 'elsewhere',
     by: 'test/interop/backup.test.ts',
-    evidence: "runZab('restore', file, '--servers', configuration)",
+    evidence: "runZab('restore', file, '--config', configuration)",
   },
   'zab server /etc/zookeeper/zoo.cfg': {
     kind: 'elsewhere',

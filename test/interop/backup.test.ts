@@ -48,7 +48,7 @@ describe.each(mixtures)('a restored ensemble (%s)', (_, kinds) => {
 
     const configurations = ensemble.servers.map(({ directory }) => join(directory, 'zoo.cfg'))
     const restore = (...args: readonly string[]): string => {
-      const { status, stderr, stdout } = runZab('restore', file, '--servers', ...configurations, ...args)
+      const { status, stderr, stdout } = runZab('restore', file, '--config', ...configurations, ...args)
       return `${status ?? ''} ${stdout}${stderr}`
     }
     // The refusal names the address of the server that is still running.
@@ -140,11 +140,11 @@ describe('a backup of a data directory', () => {
     bytes[bytes.indexOf('data')] = 0x44
     writeFileSync(damaged, bytes)
     const configuration = join(server.directory, 'zoo.cfg')
-    const refused = runZab('restore', damaged, '--servers', configuration)
+    const refused = runZab('restore', damaged, '--config', configuration)
     expect([refused.status, refused.stderr]).toEqual([1, expect.stringMatching(mentioning(damaged, 'BadChecksum'))])
     expect(readdirSync(server.dataDirectory)).not.toContain('version-2')
 
-    expect(runZab('restore', file, '--servers', configuration).status).toBe(0)
+    expect(runZab('restore', file, '--config', configuration).status).toBe(0)
     await ensemble.start()
     const client = await connect(server.address)
     expect(await client.text('/node')).toBe('data')

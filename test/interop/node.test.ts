@@ -27,7 +27,7 @@ it('detects an injected bug and names the violated clause', async () => {
 
 it('treats a program that sends no messages as a stopped server', async () => {
   const node = 'python3 -u docs/examples/silent-node.py'
-  expect(await fuzz(node, '--faults', 'none', '--node-servers', '1')).toMatchObject({ code: 0 })
+  expect(await fuzz(node, '--faults', 'none', '--node-ids', '1')).toMatchObject({ code: 0 })
 })
 
 const EXITS_MID_RUN = "let n = 0; process.stdin.on('data', () => (++n > 1 ? process.exit(3) : console.log('[]')))"

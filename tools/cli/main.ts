@@ -45,7 +45,7 @@ const REPLACEMENTS: ReadonlyMap<string, string> = new Map([
 
 const FIRST_STEPS = [
   ['start', 'Start three local servers'],
-  ['init --servers a,b,c', 'Configure three hosts with TLS'],
+  ['init --hosts a,b,c', 'Configure three hosts with TLS'],
   ['status 127.0.0.1:2181', 'Check a server'],
   ['cli 127.0.0.1:2181 ls /', 'List znodes'],
   ['fuzz --budget 60s', 'Search for bugs'],

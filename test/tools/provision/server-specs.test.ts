@@ -1,4 +1,4 @@
-/** Tests the parsing of `zab init --servers`. */
+/** Tests the parsing of `zab init --hosts`. */
 import { left, right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { parseServerSpecs } from '../../../tools/provision/server-specs.js'

@@ -52,7 +52,7 @@ export const addFuzz: AddCommand = (program, finish) => {
     .option('--coverage', 'print the situations, clauses and guards reached')
     .addOption(durationOption('--shrink', 'time limit for shrinking a failing schedule', '20s'))
     .option('--node <command>', 'test an external implementation (see docs/node.md)')
-    .option('--node-servers <ids>', 'servers that run --node, such as 1,3 (default: all)', serversOf)
+    .option('--node-ids <ids>', 'servers that run --node, such as 1,3 (default: all)', serversOf)
     .addOption(
       new Option('--replay <schedule>', 'replay a token, or a file that contains a schedule').conflicts(SEARCH_OPTIONS),
     )

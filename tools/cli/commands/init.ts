@@ -6,8 +6,8 @@ import { EXIT } from '../exit-code.js'
 import { reportUsageError } from '../output.js'
 
 interface Flags {
-  readonly servers?: string
-  readonly observers?: string
+  readonly hosts?: string
+  readonly observerHosts?: string
   readonly out: string
   readonly home?: string
   readonly renew: boolean
@@ -21,8 +21,8 @@ export const addInit: AddCommand = (program, finish) => {
   const command = program
     .command('init')
     .description('Generate configuration and certificates for a new ensemble')
-    .option('--servers <hosts>', 'voter hosts, such as a,b,c or, with ports, a:2281:2888:3888')
-    .option('--observers <hosts>', 'observer hosts')
+    .option('--hosts <hosts>', 'voter hosts, such as a,b,c or, with ports, a:2281:2888:3888')
+    .option('--observer-hosts <hosts>', 'observer hosts')
     .option('--out <directory>', 'write the files to this empty directory', 'ensemble')
     .option('--home <directory>', 'installation directory on the hosts (default: same as --out)')
     .option('--renew', 'renew the certificates in --out', false)
@@ -30,7 +30,7 @@ export const addInit: AddCommand = (program, finish) => {
     .option('--insecure-loopback', 'disable TLS and listen only on loopback addresses', false)
     .option('--json', 'print the result as JSON', false)
     .action(async (flags: Flags) => finish(await runInit(flags)))
-  withExample(command, 'zab init --servers one.example.org,two.example.org,three.example.org --home /var/lib/zab')
+  withExample(command, 'zab init --hosts one.example.org,two.example.org,three.example.org --home /var/lib/zab')
 }
 
 /** Converts the flags to options, generates the files and prints the result. Returns the exit code. */
@@ -38,8 +38,8 @@ const runInit = async (flags: Flags): Promise<number> => {
   const { init } = await import('../init/run.js')
   const out = path.resolve(flags.out)
   const done = await init({
-    servers: flags.servers,
-    observers: flags.observers,
+    servers: flags.hosts,
+    observers: flags.observerHosts,
     out,
     home: flags.home === undefined ? undefined : path.resolve(flags.home),
     isPlaintext: flags.insecureLoopback,

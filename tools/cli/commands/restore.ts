@@ -1,5 +1,5 @@
 /**
- * `zab restore <file> --servers <zoo.cfg…>` creates data directories from a backup.
+ * `zab restore <file> --config <zoo.cfg…>` creates data directories from a backup.
  *
  * Exit codes: 0 success, 1 invalid backup, running server or existing data, 2 usage error.
  */
@@ -14,7 +14,7 @@ import { EXIT } from '../exit-code.js'
 import { reportError, reportUsageError, printText, checkReadable } from '../output.js'
 
 interface Flags {
-  readonly servers: readonly string[]
+  readonly config: readonly string[]
   readonly reached: number
 }
 
@@ -25,7 +25,7 @@ export const addRestore: AddCommand = (program, finish) => {
     .summary('Create data directories from a backup')
     .description('Create data directories from a backup. Stop all servers first.')
     .argument('<file>', 'file written by zab backup')
-    .requiredOption('--servers <zoo.cfg...>', 'zoo.cfg of each local server (data directories must be empty)')
+    .requiredOption('--config <zoo.cfg...>', 'zoo.cfg of each local server (data directories must be empty)')
     .option(
       '--reached <epoch>',
       'highest epoch reached since an earlier restore of this backup',
@@ -33,18 +33,18 @@ export const addRestore: AddCommand = (program, finish) => {
       0,
     )
     .action(async (file: string, flags: Flags) => finish(await restoreBackup(file, flags)))
-  withExample(command, 'zab restore monday.snapshot --servers /etc/zookeeper/zoo.cfg')
+  withExample(command, 'zab restore monday.snapshot --config /etc/zookeeper/zoo.cfg')
 }
 
 /**
  * Restores the backup into the data directory of each given zoo.cfg, and prints the next steps. Returns the exit code.
  */
-const restoreBackup = async (file: string, { reached, servers }: Flags): Promise<number> => {
-  const problem = checkReadable([file, ...servers])
+const restoreBackup = async (file: string, { reached, config: zooCfgs }: Flags): Promise<number> => {
+  const problem = checkReadable([file, ...zooCfgs])
   if (problem !== undefined) return reportUsageError(problem)
   const configurations: StartConfiguration[] = []
-  for (const server of servers) {
-    const read = await readStartConfiguration(server)
+  for (const zooCfg of zooCfgs) {
+    const read = await readStartConfiguration(zooCfg)
     if (isLeft(read)) return reportUsageError(read.left.map(showError).join('\n'))
     configurations.push(read.right.configuration)
   }
@@ -56,7 +56,7 @@ const restoreBackup = async (file: string, { reached, servers }: Flags): Promise
   const nextStep =
     otherServers.length > 0
       ? `Before you start any server, restore the same file on the other servers: ${otherServers.join(', ')}.`
-      : `You can start the ${servers.length === 1 ? 'server' : 'servers'} now.`
+      : `You can start the ${zooCfgs.length === 1 ? 'server' : 'servers'} now.`
   await printText(
     `${directories}: restored ${nodes} nodes from zxid ${Zxids.toHex(backupZxid)}. ` +
       `The new zxid is ${Zxids.toHex(zxid)}.\n${nextStep}\n`,

@@ -16,7 +16,7 @@ export interface FuzzFlags extends FuzzOptions {
   /** The shell command that starts an external implementation. */
   readonly node?: string
   /** The servers that run the external implementation. The default is all servers. */
-  readonly nodeServers?: readonly ServerId[]
+  readonly nodeIds?: readonly ServerId[]
 }
 
 /** Parses a shard such as `2/4`, the second of four. Throws an InvalidArgumentError for other text. */

@@ -14,16 +14,16 @@ const RESPONSE_TIMEOUT_MS = 10_000
 /** Returns the external nodes, if `--node` is given, and a function that stops their processes. */
 export const nodesOf = ({
   node,
-  nodeServers,
-}: Pick<FuzzFlags, 'node' | 'nodeServers'>): { readonly nodes?: ExternalNodes; readonly close: () => void } => {
+  nodeIds,
+}: Pick<FuzzFlags, 'node' | 'nodeIds'>): { readonly nodes?: ExternalNodes; readonly close: () => void } => {
   if (node === undefined) return { close: () => undefined }
   const { callNode, close } = openNodes(node, RESPONSE_TIMEOUT_MS)
   const flags = `--node ${shellQuote(node)}`
   return {
     nodes:
-      nodeServers === undefined
+      nodeIds === undefined
         ? { ask: callNode, flags }
-        : { ask: callNode, flags: `${flags} --node-servers ${nodeServers.join(',')}`, servers: nodeServers },
+        : { ask: callNode, flags: `${flags} --node-ids ${nodeIds.join(',')}`, servers: nodeIds },
     close,
   }
 }
@@ -39,13 +39,13 @@ const START_EVENT: NodeEvent = {
  * setup error could be reported as a violation or go unnoticed.
  */
 export const validateNodes = (
-  { node, nodeServers = [], servers, observers }: FuzzFlags,
+  { node, nodeIds = [], servers, observers }: FuzzFlags,
   nodes: ExternalNodes | undefined,
 ): string | undefined => {
-  if (nodes === undefined) return nodeServers.length > 0 ? '--node-servers requires --node' : undefined
-  const unknownId = nodeServers.find((id) => id < 1 || id > servers + observers)
+  if (nodes === undefined) return nodeIds.length > 0 ? '--node-ids requires --node' : undefined
+  const unknownId = nodeIds.find((id) => id < 1 || id > servers + observers)
   if (unknownId !== undefined)
-    return `--node-servers: unknown server ${unknownId}. Use ids from 1 to ${servers + observers}`
+    return `--node-ids: unknown server ${unknownId}. Use ids from 1 to ${servers + observers}`
   // Send a start event to server 1 to check that the program responds.
   const response = nodes.ask(1, JSON.stringify(START_EVENT))
   return isLeft(response)

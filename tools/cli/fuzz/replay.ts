@@ -18,7 +18,7 @@ import { subjectOf } from '../../../oracle/fuzzing/subject.js'
 import { TOKEN_HINT, unpackToken } from './token.js'
 import { problemOf } from '../../../src/shell/runtime/problem.js'
 
-export interface ReplayFlags extends Pick<FuzzFlags, 'node' | 'nodeServers'> {
+export interface ReplayFlags extends Pick<FuzzFlags, 'node' | 'nodeIds'> {
   readonly summary?: true
   readonly mermaid?: true
   readonly html?: string

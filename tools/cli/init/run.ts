@@ -46,7 +46,7 @@ export const init = async (options: InitOptions): Promise<Either<string, InitRep
     return options.isPlaintext
       ? left('--add requires a TLS ensemble. Without TLS, add the new server line to each zoo.cfg by hand')
       : addServers(options)
-  if (servers === '') return left('no servers given. List their hosts, as in --servers a,b,c')
+  if (servers === '') return left('no servers given. List their hosts, as in --hosts a,b,c')
   const specs = parseServerSpecs(servers, options.observers, options.isPlaintext ? CLIENT_PORT : TLS_CLIENT_PORT)
   if (specs._tag === 'Left') return specs
   if (existsSync(out) && readdirSync(out).length > 0)
@@ -96,7 +96,7 @@ const addServers = async ({ home, observers, out, servers = '' }: InitOptions): 
   if (existing._tag === 'Left') return existing
   const specs = parseServerSpecs(servers, observers, TLS_CLIENT_PORT, existing.right.specs)
   if (specs._tag === 'Left') return specs
-  if (specs.right.length === 0) return left('no servers to add. List their hosts with --servers or --observers')
+  if (specs.right.length === 0) return left('no servers to add. List their hosts with --hosts or --observer-hosts')
   const { writeAddedServers } = await import('../../provision/folders.js')
   const ensemble = { ...existing.right, home: home ?? existing.right.home }
   const plans = await writeAddedServers(specs.right, ensemble, out)

@@ -140,7 +140,7 @@ it.each([
     const configuration = join(directory, 'zoo.cfg')
     fs.writeFileSync(configuration, lines.join('\n'))
     fs.writeFileSync(join(directory, 'myid'), '1')
-    const { status, stdout } = await runCommand(addRestore, ['restore', out, '--servers', configuration])
+    const { status, stdout } = await runCommand(addRestore, ['restore', out, '--config', configuration])
     expect([status, integersIn(lastLine(stdout))]).toEqual([0, remaining])
     expect(await backUp(configuration)).toMatchObject({ status: 0, stderr: '' })
   },

@@ -39,7 +39,7 @@ it.each([
     writeFileSync(file, `dataDir=${dataDirectory}\n${settings}\n${linesOf(addresses)}`)
     writeFileSync(join(dataDirectory, 'myid'), '1')
 
-    const { status, stderr, stdout } = await runCommand(addRestore, ['restore', backup, '--servers', file])
+    const { status, stderr, stdout } = await runCommand(addRestore, ['restore', backup, '--config', file])
     expect(status, stderr).toBe(0)
     expect(integersIn(stdout.split('\n')[1] ?? '')).toEqual(remaining)
     const restored = await readBackup(join(dataDirectory, 'version-2/snapshot.3e900000001'))

@@ -116,9 +116,11 @@ describe('zab init', () => {
 
   it('reports missing options and a missing CA', async () => {
     const suggested = mapLeft(optionsIn)
-    expect(suggested(await run({ servers: undefined }))).toEqual(left(['--servers']))
+    expect(suggested(await run({ servers: undefined }))).toEqual(left(['--hosts']))
     expect(suggested(await run({ isRenewal: true }))).toEqual(left(['--add', '--renew']))
-    expect(suggested(await run({ servers: undefined, isAddition: true }))).toEqual(left(['--observers', '--servers']))
+    expect(suggested(await run({ servers: undefined, isAddition: true }))).toEqual(
+      left(['--hosts', '--observer-hosts']),
+    )
     const noAuthority = left(expect.stringContaining(join(directory, 'authority/certificate.pem')))
     expect(await run({ out: directory, isAddition: true })).toEqual(noAuthority)
     expect(await run({ out: directory, servers: undefined, isRenewal: true })).toEqual(noAuthority)
