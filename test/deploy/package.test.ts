@@ -72,7 +72,7 @@ describe('the package', () => {
 
   it('suggests commands without the npm run prefix', () => {
     const out = join(packed.folder, 'ensemble')
-    const { stdout } = spawnSync(zab, ['init', '--hosts', '127.0.0.1', '--out', out], { encoding: 'utf8' })
+    const { stdout } = spawnSync(zab, ['init', '--hosts', '127.0.0.1', '--out-dir', out], { encoding: 'utf8' })
     expect(stdout).toContain(`    zab server ${out}/server.1/zoo.cfg\n`)
   })
 

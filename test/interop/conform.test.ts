@@ -14,7 +14,7 @@ import { conformArguments } from './mutants/server.js'
 const SERVER = `${process.execPath} ${join(ROOT, 'dist/bundle/main.js')} server {cfg}`
 
 const conform = (directory: string, server: string, ...more: readonly string[]) =>
-  startZab(['conform', '--server', server, '--directory', directory, ...more]).waitForExit()
+  startZab(['conform', '--server', server, '--out-dir', directory, ...more]).waitForExit()
 
 it('does not report a violation for the real server, and can replay the faults of that run', async () => {
   const directory = temporaryDirectory()
@@ -36,7 +36,7 @@ it.each([
   [2, SERVER, ['--scenario', '3:write,lead']],
   [2, SERVER, ['--scenario', 'log-gap-3', '--generate']],
   [2, SERVER, ['--scenario', 'log-gap-3', '--replay', 'moves.json']],
-  [2, SERVER, ['--directory', process.execPath]],
+  [2, SERVER, ['--out-dir', process.execPath]],
   [4, 'false {cfg}', ['--generate']],
   [4, SERVER, ['--scenario', '3:write', '3:sync']],
 ])('exits with %i for the server %s and the options %j', async (code, server, options) => {

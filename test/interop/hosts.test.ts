@@ -15,7 +15,7 @@ it('serves over TLS while the leader is isolated, and resynchronizes it afterwar
   const hosts = makeHosts(3)
   const out = join(temporaryDirectory(), 'ensemble')
   const addresses = hosts.map(({ address }) => address)
-  expect(runZab('init', '--hosts', addresses.join(), '--out', out)).toMatchObject({ status: 0, stderr: '' })
+  expect(runZab('init', '--hosts', addresses.join(), '--out-dir', out)).toMatchObject({ status: 0, stderr: '' })
   for (const [index, { wrapper }] of hosts.entries()) {
     const file = join(out, `server.${index + 1}/zoo.cfg`)
     // A short tick speeds up failure detection.
@@ -62,7 +62,7 @@ it('reconnects to each server after it restarts with a new IP address', async ()
   const writeHostsFile = (): void =>
     writeFileSync(names, [...addresses].map(([name, address]) => `${address} ${name}\n`).join(''))
   writeHostsFile()
-  expect(runZab('init', '--hosts', [...addresses.keys()].join(), '--out', out)).toMatchObject({ status: 0 })
+  expect(runZab('init', '--hosts', [...addresses.keys()].join(), '--out-dir', out)).toMatchObject({ status: 0 })
 
   type Server = (typeof servers)[number]
   const zabAt = ({ wrapper }: Server, ...args: readonly string[]): ZabProcess =>

@@ -26,7 +26,7 @@ const conform = async (
   args: readonly string[],
   server = serverWith(),
 ): Promise<{ readonly code: number | string; readonly results: readonly CheckResult[] }> => {
-  const common = ['--server', server, '--directory', temporaryDirectory(), '--budget', '10m', '--json']
+  const common = ['--server', server, '--out-dir', temporaryDirectory(), '--budget', '10m', '--json']
   const { code, output } = await startZab(['conform', ...common, ...args]).waitForExit()
   const report = parseReport(output.split('\n').find((line) => line.startsWith('{')) ?? '')
   return isLeft(report) ? expect.fail(output) : { code, results: report.right }

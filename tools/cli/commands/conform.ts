@@ -26,7 +26,7 @@ export const addConform: AddCommand = (program, finish) => {
         .argParser(integerBetween(1, 2 ** 31))
         .conflicts(['scenario', 'replay']),
     )
-    .option('--directory <directory>', 'save data and logs here (default: temporary directory)')
+    .option('--out-dir <directory>', 'save data and logs here (default: temporary directory)')
     .addOption(exceptOption())
     .action(async (flags: ConformFlags) => {
       const { runConform } = await import('../conform/run.js')

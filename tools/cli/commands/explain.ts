@@ -13,11 +13,11 @@ export const addExplain: AddCommand = (program, finish) => {
     .command('explain')
     .description('Watch and disrupt a simulated ensemble in a browser')
     .option('--port <number>', 'listen on this local port (0 picks a free one)', integerBetween(0, MAX_PORT), PORT)
-    .option('--out <directory>', 'write the page to this directory instead of serving it')
-    .action(async ({ port, out }: { readonly port: number; readonly out?: string }) => {
+    .option('--out-dir <directory>', 'write the page to this directory instead of serving it')
+    .action(async ({ port, outDir }: { readonly port: number; readonly outDir?: string }) => {
       const { buildExplainer, explainerPage } = await import('../../explainer/load-page.js')
-      if (out !== undefined) {
-        process.stdout.write(`Wrote ${buildExplainer(out)}. Open it in a browser, or publish its directory.\n`)
+      if (outDir !== undefined) {
+        process.stdout.write(`Wrote ${buildExplainer(outDir)}. Open it in a browser, or publish its directory.\n`)
         return finish(EXIT.held)
       }
       const { servePage } = await import('../../explainer/serve.js')

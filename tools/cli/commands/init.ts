@@ -8,7 +8,7 @@ import { reportUsageError } from '../output.js'
 interface Flags {
   readonly hosts?: string
   readonly observerHosts?: string
-  readonly out: string
+  readonly outDir: string
   readonly home?: string
   readonly renew: boolean
   readonly add: boolean
@@ -23,10 +23,10 @@ export const addInit: AddCommand = (program, finish) => {
     .description('Generate configuration and certificates for a new ensemble')
     .option('--hosts <hosts>', 'voter hosts, such as a,b,c or, with ports, a:2281:2888:3888')
     .option('--observer-hosts <hosts>', 'observer hosts')
-    .option('--out <directory>', 'write the files to this empty directory', 'ensemble')
-    .option('--home <directory>', 'installation directory on the hosts (default: same as --out)')
-    .option('--renew', 'renew the certificates in --out', false)
-    .option('--add', 'add the given servers to the ensemble in --out', false)
+    .option('--out-dir <directory>', 'write the files to this empty directory', 'ensemble')
+    .option('--home <directory>', 'installation directory on the hosts (default: same as --out-dir)')
+    .option('--renew', 'renew the certificates in --out-dir', false)
+    .option('--add', 'add the given servers to the ensemble in --out-dir', false)
     .option('--insecure-loopback', 'disable TLS and listen only on loopback addresses', false)
     .option('--json', 'print the result as JSON', false)
     .action(async (flags: Flags) => finish(await runInit(flags)))
@@ -36,7 +36,7 @@ export const addInit: AddCommand = (program, finish) => {
 /** Converts the flags to options, generates the files and prints the result. Returns the exit code. */
 const runInit = async (flags: Flags): Promise<number> => {
   const { init } = await import('../init/run.js')
-  const out = path.resolve(flags.out)
+  const out = path.resolve(flags.outDir)
   const done = await init({
     servers: flags.hosts,
     observers: flags.observerHosts,

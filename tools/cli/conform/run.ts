@@ -36,7 +36,7 @@ export interface ConformFlags extends ReportFlags {
   /** The time limit for shrinking each failure, in milliseconds. */
   readonly shrink?: number
   readonly replay?: string
-  readonly directory?: string
+  readonly outDir?: string
   readonly except?: readonly string[]
   readonly scenario?: readonly string[]
   /** The maximum number of generated scenarios, or true for no limit. */
@@ -109,11 +109,11 @@ const prepareRun = async (
     return left('--server: the command must contain {cfg} as a placeholder for the path of zoo.cfg')
   const planned = planOf(flags)
   if (isLeft(planned)) return planned
-  const problem = flags.directory === undefined ? undefined : checkDirectory(flags.directory)
+  const problem = flags.outDir === undefined ? undefined : checkDirectory(flags.outDir)
   if (problem !== undefined) return left(problem)
   const ports = await reservePorts()
   if (ports === undefined) return left('cannot reserve free ports for the ensemble')
-  const directory = flags.directory ?? mkdtempSync(join(tmpdir(), 'zab-conform-'))
+  const directory = flags.outDir ?? mkdtempSync(join(tmpdir(), 'zab-conform-'))
   makeDirectorySync(directory)
   return right({
     ...planned.right,
@@ -129,9 +129,9 @@ const prepareRun = async (
 
 /** Returns a usage error if the path cannot be the output directory. */
 const checkDirectory = (directory: string): string | undefined => {
-  if (isFile(directory)) return `--directory ${directory} is not a directory`
+  if (isFile(directory)) return `--out-dir ${directory} is not a directory`
   if (!hasEarlierRun(directory)) return undefined
-  return `--directory ${directory} contains data from an earlier run. Remove it or choose another directory.`
+  return `--out-dir ${directory} contains data from an earlier run. Remove it or choose another directory.`
 }
 
 /** The servers have their own process groups, so a repeated signal must not end this process before it stops them. */

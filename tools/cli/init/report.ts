@@ -104,7 +104,7 @@ const secretsAdvice = (out: string, expiryDate: string): readonly string[] => [
   `Keep ${out}/authority off the servers, because its key can impersonate any server or the admin. Only --renew and --add need it.`,
   `Applications authenticate with ${out}/${FILES.program} and trust ${out}/${FILES.trusted}.`,
   `To change the membership, authenticate as the admin: ${asAdmin(out)}`,
-  `The earliest certificate expiry is on ${expiryDate}. Servers warn a month in advance. To renew, run: ${ZAB} init --renew --out ${out}`,
+  `The earliest certificate expiry is on ${expiryDate}. Servers warn a month in advance. To renew, run: ${ZAB} init --renew --out-dir ${out}`,
 ]
 
 /** Returns the instructions for deploying renewed certificates. `expiryDate` is the earliest expiry date. */

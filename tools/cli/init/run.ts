@@ -51,7 +51,7 @@ export const init = async (options: InitOptions): Promise<Either<string, InitRep
   if (specs._tag === 'Left') return specs
   if (existsSync(out) && readdirSync(out).length > 0)
     return left(
-      `${out} is not empty. Use --out to choose another directory, --renew to renew certificates, or --add to add servers`,
+      `${out} is not empty. Use --out-dir to choose another directory, --renew to renew certificates, or --add to add servers`,
     )
   return options.isPlaintext ? writePlaintext(specs.right, out) : writeSecure(specs.right, options)
 }
@@ -108,5 +108,5 @@ const checkAuthorityFiles = (out: string): string | undefined => {
   const missing = [FILES.authority, FILES.authorityKey].find((name) => !existsSync(path.join(out, name)))
   return missing === undefined
     ? undefined
-    : `${path.join(out, missing)} is missing. Point --out to the output of zab init, including its authority folder`
+    : `${path.join(out, missing)} is missing. Point --out-dir to the output of zab init, including its authority folder`
 }

@@ -9,9 +9,9 @@ import { runCommand } from '../run-command.js'
 
 it('renews all certificates after the certificate authority is replaced', async () => {
   const [ensemble, next] = [temporaryDirectory(), temporaryDirectory()]
-  for (const out of [ensemble, next]) await runCommand(addInit, ['init', '--hosts', 'localhost', '--out', out])
+  for (const out of [ensemble, next]) await runCommand(addInit, ['init', '--hosts', 'localhost', '--out-dir', out])
   cpSync(join(next, 'authority'), join(ensemble, 'authority'), { recursive: true })
-  await runCommand(addInit, ['init', '--renew', '--out', ensemble])
+  await runCommand(addInit, ['init', '--renew', '--out-dir', ensemble])
   const { publicKey } = new X509Certificate(readFileSync(join(next, 'authority/certificate.pem')))
   for (const file of ['server.1/server.pem', 'clients/admin.pem', 'clients/program.pem'])
     expect(new X509Certificate(readFileSync(join(ensemble, file))).verify(publicKey), file).toBe(true)
@@ -24,11 +24,11 @@ it('staggers expiry dates so that server certificates expire first, and reports 
     Math.min(...files.slice(1).map((file, index) => (expiryOf(file) - expiryOf(files[index] ?? '')) / 86_400_000))
   const servers = [1, 2, 3].map((id) => `server.${id}/server.pem`)
   for (const options of [['--hosts', 'a,b,c'], ['--renew']]) {
-    const { stdout } = await runCommand(addInit, ['init', ...options, '--out', out, '--json'])
+    const { stdout } = await runCommand(addInit, ['init', ...options, '--out-dir', out, '--json'])
     expect(shortestGapDays([...servers, 'clients/admin.pem', 'clients/program.pem'])).toBeGreaterThan(13)
     const certificatesEnd = new Date(expiryOf('server.1/server.pem')).toISOString().slice(0, 10)
     expect(JSON.parse(stdout)).toMatchObject({ certificatesEnd })
   }
-  await runCommand(addInit, ['init', '--add', '--hosts', 'd', '--out', out])
+  await runCommand(addInit, ['init', '--add', '--hosts', 'd', '--out-dir', out])
   expect(shortestGapDays([...servers, 'server.4/server.pem'])).toBeGreaterThan(13)
 })
