@@ -147,7 +147,7 @@ const checks: Readonly<Record<string, Check>> = {
   'python3 docs/findings/reproduce.py lost-writes --set snapshotSizeFactor=-1': finding('lost_writes=0'),
   'python3 docs/findings/reproduce.py failed-restart': finding('failed_starts=3'),
   'zab check history docs/findings/lost-write.ndjson': finding('check history'),
-  [`${CONFORM} --generate --budget 10m`]: conformance("'--generate'"),
+  [`${CONFORM} --generate --budget 10m`]: conformance("'--cases'"),
   [`${CONFORM} --scenario log-gap-5`]: conformance("'log-gap-5'"),
   [`${CONFORM} --scenario 3:write,snap-kill`]: conformance('3:write,snap-kill'),
   [`${CONFORM} --scenario 3:write,snap,tail,sync,crash`]: conformance('3:write,snap,tail,sync,crash'),

@@ -28,7 +28,7 @@ it('does not report a violation for the real server, and can replay the faults o
 })
 
 it('does not report a violation for the real server in generated scenarios', async () => {
-  const { code, output } = await conform(temporaryDirectory(), SERVER, '--generate', '1', '--budget', '3m', '--json')
+  const { code, output } = await conform(temporaryDirectory(), SERVER, '--cases', '1', '--budget', '3m', '--json')
   expect(code, output).toBe(0)
 })
 

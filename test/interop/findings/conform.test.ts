@@ -66,7 +66,7 @@ if (RELEASE === '3.9') {
 
   // The first sequence of this seed loses writes. A change to the generator requires a new seed.
   it('finds the lost writes in a generated scenario', async () => {
-    expect(await conform(['--generate', '1', '--seed', '38', '--shrink', '1s'])).toMatchObject({
+    expect(await conform(['--cases', '1', '--seed', '38', '--shrink', '1s'])).toMatchObject({
       code: 1,
       results: [violation('SYNC-4', 'PROPOSAL')],
     })

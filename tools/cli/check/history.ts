@@ -17,7 +17,7 @@ export const addCheckHistory: AddCommand = (check, finish) => {
     .argument('<files...>', 'NDJSON or Jepsen register histories (- reads standard input)')
     .description('Check a client history against the consistency guarantees')
     .option(
-      '--max-moves <n>',
+      '--max-moves <number>',
       'maximum steps when searching for a valid operation order',
       integerBetween(1, 1e9),
       MAXIMUM_MOVES,

@@ -29,8 +29,8 @@ export const addCheckRecord: AddCommand = (check, finish) => {
     .description('Record a client history from a running ensemble')
     .argument('<hosts>', 'client addresses, such as 127.0.0.1:2181,127.0.0.1:2182')
     .addOption(budgetOption('60s'))
-    .option('--clients <n>', 'number of client sessions', integerBetween(1, 1000), 8)
-    .option('--seed <n>', 'random seed for the requests', integerBetween(0, 2 ** 31), Date.now() % 1_000_000)
+    .option('--clients <number>', 'number of client sessions', integerBetween(1, 1000), 8)
+    .option('--seed <number>', 'random seed for the requests', integerBetween(0, 2 ** 31), Date.now() % 1_000_000)
     .option('--out <file>', 'write the client history to this file', 'history.ndjson')
     .action(async (hosts: string, flags: RecordFlags) => {
       finish(await recordHistory(hosts, flags))

@@ -17,13 +17,15 @@ export const addConform: AddCommand = (program, finish) => {
     .description('Test a live server with simulated peers and injected faults')
     .requiredOption('--server <command>', 'command that starts the server ({cfg} becomes its zoo.cfg)')
     .addOption(budgetOption('60s'))
-    .option('--seed <n>', 'random seed for the schedule', integerBetween(0, 2 ** 31), 1)
+    .option('--seed <number>', 'random seed for the schedule', integerBetween(0, 2 ** 31), 1)
     .addOption(durationOption('--shrink', 'time limit for shrinking each failure (default: 3m if generated, else 0)'))
     .addOption(new Option('--replay <schedule>', 'replay the file that an earlier run saved').conflicts('scenario'))
     .option('--scenario <names...>', 'run only these scenarios or sequences, such as 3:sync,write,lead')
+    .addOption(new Option('--generate', 'run only generated scenarios').conflicts(['scenario', 'replay']))
     .addOption(
-      new Option('--generate [count]', 'run only generated scenarios')
+      new Option('--cases <number>', 'stop after this many generated scenarios (implies --generate)')
         .argParser(integerBetween(1, 2 ** 31))
+        .implies({ generate: true })
         .conflicts(['scenario', 'replay']),
     )
     .option('--out-dir <directory>', 'save data and logs here (default: temporary directory)')

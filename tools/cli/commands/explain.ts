@@ -12,7 +12,7 @@ export const addExplain: AddCommand = (program, finish) => {
   const command = program
     .command('explain')
     .description('Watch and disrupt a simulated ensemble in a browser')
-    .option('--port <number>', 'listen on this local port (0 picks a free one)', integerBetween(0, MAX_PORT), PORT)
+    .option('--port <port>', 'listen on this local port (0 picks a free one)', integerBetween(0, MAX_PORT), PORT)
     .option('--out-dir <directory>', 'write the page to this directory instead of serving it')
     .action(async ({ port, outDir }: { readonly port: number; readonly outDir?: string }) => {
       const { buildExplainer, explainerPage } = await import('../../explainer/load-page.js')

@@ -33,11 +33,7 @@ export const addExplore: AddCommand = (program, finish) => {
       integerBetween(0, MAX_RECONFIGURATIONS),
       0,
     )
-    .option(
-      '--reconfigure-to <voters>',
-      'reconfigure only to this voter set, such as 1,2,4 (repeatable)',
-      collectVoters,
-    )
+    .option('--reconfigure-to <ids>', 'reconfigure only to this voter set, such as 1,2,4 (repeatable)', collectVoters)
     .option(
       '--leaderships <number>',
       'maximum attempts to lead with --election oracle (default: 1 + timeouts + restarts + reconfigurations)',

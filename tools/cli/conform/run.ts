@@ -39,8 +39,9 @@ export interface ConformFlags extends ReportFlags {
   readonly outDir?: string
   readonly except?: readonly string[]
   readonly scenario?: readonly string[]
-  /** The maximum number of generated scenarios, or true for no limit. */
-  readonly generate?: number | true
+  readonly generate?: true
+  /** The maximum number of generated scenarios. */
+  readonly cases?: number
 }
 
 /** The default time limit for shrinking a generated scenario. */
@@ -71,7 +72,7 @@ const parseSelection = (text: string): Either<string, Selection> => {
 type SeededPlan = Pick<ConformOptions, 'plan' | 'seed'>
 
 /** Returns the plan and the seed that the flags select, or a usage error. */
-const planOf = ({ replay, scenario, generate, seed }: ConformFlags): Either<string, SeededPlan> => {
+const planOf = ({ replay, scenario, generate, cases = Infinity, seed }: ConformFlags): Either<string, SeededPlan> => {
   if (replay !== undefined) {
     const saved = loadScript(replay)
     if (isLeft(saved)) return left(`--replay ${replay}: ${saved.left}`)
@@ -82,7 +83,7 @@ const planOf = ({ replay, scenario, generate, seed }: ConformFlags): Either<stri
     return isLeft(selections) ? selections : right({ plan: { kind: 'Scenarios', selections: selections.right }, seed })
   }
   if (generate === undefined) return right({ plan: { kind: 'All' }, seed })
-  return right({ plan: { kind: 'Generated', limit: generate === true ? Infinity : generate }, seed })
+  return right({ plan: { kind: 'Generated', limit: cases }, seed })
 }
 
 /** Runs the conformance test, prints the verdicts and saves the schedule. Resolves to the exit code. */
