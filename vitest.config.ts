@@ -11,7 +11,7 @@ const SAMPLED = ['test/core/safety.test.ts', 'test/model/simulator/world.test.ts
 const SAMPLE = { ZAB_RUNS: process.env['ZAB_RUNS'] ?? '25' }
 
 /** These files load or disturb real servers for a fixed time, so each needs the whole machine. */
-const EXCLUSIVE = /^test\/(tools\/bench\/|faults\/chaos\/chaos|hostile\/processes\/impostor|interop\/conform)/
+const EXCLUSIVE = /^test\/(tools\/bench\/|hostile\/processes\/impostor|interop\/conform)/
 
 /** Timeouts only detect hangs. They are long enough for a machine that is busy with other work. */
 const common = { testTimeout: 300_000, hookTimeout: 300_000, setupFiles: 'test/support/seed.ts' }

@@ -1,15 +1,18 @@
 /** Runs `zab conform` against the real server and against a mutant that commits without a quorum. */
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
+import { IDS } from '../../oracle/runners/conform/ensemble.js'
+import type { Script, TimedMove } from '../../oracle/runners/conform/walk.js'
 import type { Bug } from '../../proofs/museum/bug.js'
 import type { CatalogueId } from '../../proofs/museum/catalogue.js'
 import { catalogue } from '../../proofs/museum/catalogue.js'
+import { drawSchedule } from '../oracle/runners/schedule.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { mentioning } from '../support/messages.js'
 import { ROOT } from '../support/server-process.js'
 import { startZab } from '../support/zab-process.js'
-import { conformArguments } from './mutants/server.js'
+import { conformArguments, mutantEnvironment } from './mutants/server.js'
 
 const SERVER = `${process.execPath} ${join(ROOT, 'dist/bundle/main.js')} server {cfg}`
 
@@ -25,6 +28,45 @@ it('does not report a violation for the real server, and can replay the faults o
     code: 0,
     output: expect.stringMatching(mentioning('server 3')),
   })
+})
+
+/** Runs only the random phase, with a schedule that is known in advance. */
+const replay = (directory: string, script: Script, wrapper: readonly string[] = []) => {
+  const file = join(temporaryDirectory(), 'moves.json')
+  writeFileSync(file, JSON.stringify(script))
+  return startZab(['conform', '--server', SERVER, '--directory', directory, '--replay', file], wrapper).waitForExit()
+}
+
+it('does not report a violation for the real server under every kind of random fault', async () => {
+  const script = drawSchedule(1, 20_000)
+  const kinds = script.moves.map(({ move }) => move.kind)
+  expect(kinds).toEqual(expect.arrayContaining(['kill', 'pause', 'cut', 'hold', 'drop', 'delay']))
+  const { code, output } = await replay(temporaryDirectory(), script)
+  expect(code, output).toBe(0)
+})
+
+/** No leader reaches its followers for three times syncLimit, so the ensemble must start another epoch. */
+const SILENCED_LEADER: readonly TimedMove[] = [
+  ...IDS.map((server): TimedMove => ({ afterMs: 0, move: { kind: 'drop', server, direction: 'outbound' } })),
+  { afterMs: 3000, move: { kind: 'wait' } },
+]
+
+it('forces a new epoch by dropping one direction', async () => {
+  const directory = temporaryDirectory()
+  const { code, output } = await replay(directory, { seed: 2, moves: SILENCED_LEADER })
+  expect(code, output).toBe(0)
+  expect(Number(readFileSync(join(directory, 'server.3/data/version-2/currentEpoch'), 'utf8'))).toBeGreaterThan(1)
+})
+
+it('detects a leader that commits without a quorum in the random phase', async () => {
+  // Any server may win the election, so all three have the bug.
+  const id = 'commit-without-quorum'
+  const { code, output } = await replay(
+    temporaryDirectory(),
+    { seed: 2, moves: SILENCED_LEADER },
+    mutantEnvironment(id),
+  )
+  expect({ code, output }).toEqual({ code: 1, output: expect.stringMatching(mentioning(...catalogue[id].breaks)) })
 })
 
 it('does not report a violation for the real server in generated scenarios', async () => {

@@ -193,7 +193,7 @@ export class SimulatedSession<Token> {
 }
 
 /** Splits a protocol error such as `SESS-3: …` into a clause id and a description. The id defaults to WIRE. */
-export const parseViolation = (reason: string): readonly [clause: string, what: string] => {
+const parseViolation = (reason: string): readonly [clause: string, what: string] => {
   const [, clause = 'WIRE', what = reason] = /^([A-Z]+-\d+): (.*)$/.exec(reason) ?? []
   return [clause, what]
 }
