@@ -123,8 +123,8 @@ module.exports = {
     {
       name: 'cli-is-the-top',
       severity: 'error',
-      comment: 'Only tools/scripts and tests may import tools/cli.',
-      from: { pathNot: '^(tools/(cli|scripts)|test)/' },
+      comment: 'Only the benchmark, tools/scripts and tests may import tools/cli.',
+      from: { pathNot: '^(tools/(bench|cli|scripts)|test)/' },
       to: { path: '^tools/cli/' },
     },
     {

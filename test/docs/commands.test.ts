@@ -329,7 +329,7 @@ describe('npm scripts', () => {
   it('every zab subcommand that the docs mention exists', () => {
     const main = read('tools/cli/main.ts')
     const named = Array.from(
-      text.matchAll(/\bnpm (?:run zab -- ([\w-]+)|(start)\b|run (bench)\b)|^zab ([a-z][\w-]*) /gm),
+      text.matchAll(/\bnpm (?:run zab -- ([\w-]+)|(start)\b)|^zab ([a-z][\w-]*) /gm),
       (found) => found.slice(1).join(''),
     )
     expect(named).toContain('start')

@@ -2,7 +2,6 @@
 import type { BenchServer, Ensemble } from './ensemble.js'
 import { awaitLeader, restart } from './ensemble.js'
 import type { BenchOptions } from './options.js'
-import { describeStages, readLogs } from './failover-stages.js'
 import { writeUntil } from './probe.js'
 
 const WRITABLE_LIMIT_MS = 60_000
@@ -26,7 +25,7 @@ export const measureFailover = async (
     progress.step(`${ensemble.contender.name}: ${loss} of the leader, ${count} of ${kills}`)
     const leader = await awaitLeader(ensemble, stop)
     try {
-      gapsMs.push(await measureOutage(ensemble, leader, loss, options))
+      gapsMs.push(await measureOutage(ensemble, leader, loss, stop))
     } finally {
       // A paused process cannot handle SIGTERM, so always resume it.
       leader.process.signal('SIGCONT')
@@ -48,13 +47,12 @@ const measureOutage = async (
   ensemble: Ensemble,
   leader: BenchServer,
   loss: LeaderLoss,
-  { explain, progress, stop }: BenchOptions,
+  stop: AbortSignal,
 ): Promise<number> => {
   const survivors = ensemble.servers.filter((server) => server !== leader).map(({ plan }) => plan)
   /** The epoch before the failure, with the times of its first and its latest acknowledged write. */
   let oldEpoch: { readonly epoch: number; readonly firstWriteMs: number; lastWriteMs: number } | undefined
-  /** The time of the injected failure, on the wall clock (for the logs) and on the monotonic clock. */
-  let failure: { readonly wallMs: number; readonly atMs: number } | undefined
+  let hasFailed = false
   const firstNewWrite = await writeUntil(
     survivors.map(({ client }) => client),
     ({ atMs, zxid }) => {
@@ -62,8 +60,8 @@ const measureOutage = async (
       oldEpoch ??= { epoch: zxid.epoch, firstWriteMs: atMs, lastWriteMs: atMs }
       if (zxid.epoch > oldEpoch.epoch) return true
       oldEpoch.lastWriteMs = atMs
-      if (failure === undefined && atMs - oldEpoch.firstWriteMs > SETTLE_BEFORE_LOSS_MS) {
-        failure = { wallMs: Date.now(), atMs: performance.now() }
+      if (!hasFailed && atMs - oldEpoch.firstWriteMs > SETTLE_BEFORE_LOSS_MS) {
+        hasFailed = true
         leader.process.signal(loss)
       }
       return false
@@ -71,11 +69,7 @@ const measureOutage = async (
     WRITABLE_LIMIT_MS,
     stop,
   )
-  if (oldEpoch === undefined || failure === undefined)
+  if (oldEpoch === undefined || !hasFailed)
     throw new Error('the leader changed before the failure was injected')
-  const stages = explain
-    ? describeStages(readLogs(survivors), failure.wallMs, firstNewWrite.atMs - failure.atMs)
-    : undefined
-  if (stages !== undefined) progress.note(`${loss} of the leader: ${stages}`)
   return firstNewWrite.atMs - oldEpoch.lastWriteMs
 }

@@ -1,4 +1,4 @@
-/** The options of `zab bench`. */
+/** The options of the benchmark. */
 
 /** All phases, in measurement order. */
 export const PHASES = [
@@ -45,8 +45,6 @@ export interface BenchSize {
   readonly starts: number
   /** The number of nodes to create in the `restart` and `catch-up` phases. */
   readonly nodes: number
-  /** Whether to print the stages of each failover. */
-  readonly explain: boolean
 }
 
 /** Receives progress reports: the start of a step, an update within the step, a permanent message, and the end. */

@@ -275,7 +275,7 @@ const CSPELL = ['cspell/bin.mjs', '--config', '.ci/cspell.config.mjs', '--no-pro
 const TASKS = {
   start: { needsBuild: true, run: inProcess(MAIN, 'start') },
   zab: { needsBuild: true, run: inProcess(MAIN) },
-  bench: { needsBuild: true, run: inProcess(MAIN, 'bench') },
+  bench: { needsBuild: true, run: inProcess('dist/tools/bench/main.js') },
   build: { needsBuild: true, run: () => undefined },
   'build:site': { needsBuild: true, run: buildSite },
   test: { needsBuild: true, run: child('vitest/vitest.mjs', 'run') },

@@ -22,7 +22,6 @@ const groups: Readonly<Record<string, Loaders>> = {
   Inspect: {
     status: async () => (await import('./commands/status.js')).addStatus,
     cli: async () => (await import('./commands/cli.js')).addCli,
-    bench: async () => (await import('./commands/bench.js')).addBench,
   },
   Verify: {
     fuzz: async () => (await import('./commands/fuzz.js')).addFuzz,

@@ -1,11 +1,11 @@
-/** Tests command parsing, CPU accounting, profile summaries and usage errors. */
+/** Tests command parsing, CPU accounting and usage errors. */
+import { spawnSync } from 'node:child_process'
 import * as E from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { parseCommand } from '../../../tools/bench/parse-command.js'
 import { leaderAmong } from '../../../tools/bench/ensemble.js'
-import { selfTimes } from '../../../tools/bench/profile.js'
 import { parseProcStat, usageOf } from '../../../tools/bench/usage.js'
-import { runZab } from '../../support/zab-process.js'
+import { ROOT } from '../../support/server-process.js'
 
 describe('parseCommand', () => {
   const parse = (text: string): unknown => {
@@ -61,30 +61,7 @@ describe('leaderAmong', () => {
   })
 })
 
-describe('profile', () => {
-  it('sums the CPU time per function and excludes idle time', () => {
-    const node = (id: number, functionName: string, url: string) => ({
-      id,
-      callFrame: { functionName, url, lineNumber: 9 },
-    })
-    const profile = {
-      nodes: [
-        node(1, 'step', 'file:///x/y/src/core/step.js'),
-        node(2, '(idle)', ''),
-        node(3, '', 'file:///x/node_modules/p/i.js'),
-        node(4, 'step', 'file:///x/y/src/core/step.js'),
-      ],
-      samples: [1, 2, 3, 4],
-      timeDeltas: [10, 1000, 20, 50],
-    }
-    expect(selfTimes(profile)).toEqual([
-      ['step src/core/step.js:10', 0.75],
-      ['(anonymous) node_modules/p/i.js:10', 0.25],
-    ])
-  })
-})
-
-describe('zab bench', () => {
+describe('npm run bench', () => {
   it.each([
     [
       ['--only', 'writes,nonsense'],
@@ -103,7 +80,7 @@ describe('zab bench', () => {
       ['--seconds', '3600'],
     ],
   ])('rejects %j with a usage error', (args, values) => {
-    const { status, stderr } = runZab('bench', ...args)
+    const { status, stderr } = spawnSync(process.execPath, ['tools/cli/bootstrap.mjs', 'bench', ...args], { cwd: ROOT, encoding: 'utf8' })
     for (const value of values) expect(stderr).toContain(value)
     expect(status).toBe(2)
   })

@@ -44,7 +44,6 @@ export const shortBench = (change: Pick<BenchOptions, 'ours' | 'dataDir'> & Part
   kills: 1,
   starts: 1,
   nodes: 300,
-  explain: true,
   firstPort,
   load: [path.join(ROOT, 'dist/tools/bench/load/main.js')],
   progress: { step: () => undefined, tick: () => undefined, note: () => undefined, end: () => undefined },

@@ -51,7 +51,6 @@ describe('zab', () => {
     [{ npm_config_port: '2500', npm_config_servers: '5' }, ['start'], 'npm start -- --servers'],
     // npm produces this environment and these arguments for `npm start --data /x`.
     [{ npm_config_data: 'true' }, ['start', '/x'], 'npm start -- --data'],
-    [{ npm_config_seconds: '5', npm_lifecycle_event: 'bench' }, ['bench'], 'npm run bench -- --seconds'],
     [{ npm_config_max_states: '5', npm_lifecycle_event: 'zab' }, ['explore'], 'npm run zab -- explore --max-states'],
     [{ npm_config_tls_ca: 'true', npm_lifecycle_event: 'zab' }, ['status', 'x'], 'npm run zab -- status --tls-ca'],
   ])('fails when npm has consumed options that were meant for zab: %j', (kept, words, remedy) => {

@@ -1,20 +1,25 @@
 /**
- * `zab bench` (`npm run bench`) measures the throughput, latency, failover time, startup time and memory of a local
+ * `npm run bench` measures the throughput, latency, failover time, startup time and memory of a local
  * ensemble. It can also measure another implementation for comparison.
  *
  * Exit codes: 0 success, 1 failed, 2 usage error, 4 interrupted.
  */
-import { writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { InvalidArgumentError, Option } from 'commander'
-import { parseCommand } from '../../bench/parse-command.js'
-import type { Contender, Phase } from '../../bench/options.js'
-import { PHASES } from '../../bench/options.js'
-import type { AddCommand } from '../command.js'
-import { integerBetween, stopOnSignal, withExample } from '../command.js'
-import { EXIT } from '../exit-code.js'
+import { Command, InvalidArgumentError, Option } from 'commander'
+import { parseCommand } from './parse-command.js'
+import type { Contender, Phase } from './options.js'
+import { PHASES } from './options.js'
+import { integerBetween, stopOnSignal } from '../cli/command.js'
+import { EXIT } from '../cli/exit-code.js'
+import { checkNpmOptions } from '../cli/npm-options.js'
+import { makeSteps } from '../cli/progress-line.js'
+import { describeMachine } from './machine.js'
+import { render } from './render.js'
+import { runBench } from './run.js'
+import { problemOf } from '../../src/shell/runtime/problem.js'
+import { checkout } from '../../src/shell/runtime/project.js'
 
 interface Flags {
   readonly only?: readonly Phase[]
@@ -30,24 +35,20 @@ interface Flags {
   readonly kills: number
   readonly starts: number
   readonly nodes: number
-  readonly explain: boolean
   readonly rounds?: number
   readonly against?: Contender['command']
   readonly name: string
   readonly port: number
   readonly data: string
-  readonly json?: string | true
+  readonly json: boolean
   readonly markdown: boolean
-  readonly profile?: string
 }
 
 /** A median needs at least three rounds to discard an outlier. */
 const COMPARISON_ROUNDS = 3
 
-/** Registers `zab bench`. */
-export const addBench: AddCommand = (program, finish) => {
-  const command = program
-    .command('bench')
+const defineCommand = (): Command =>
+  new Command('npm run bench --')
     .description('Benchmark an ensemble on this machine')
     .option('--only <names>', `run only these phases: ${PHASES.join(',')}`, parsePhases)
     .addOption(
@@ -74,18 +75,14 @@ export const addBench: AddCommand = (program, finish) => {
       integerBetween(1, 100_000_000),
       100_000,
     )
-    .option('--explain', 'show a time breakdown of each failover', false)
     .option('--rounds <n>', 'number of rounds (default: 3 with --against, otherwise 1)', integerBetween(1, 1000))
     .option('--against <command>', 'command that starts a comparison server ({cfg} becomes its zoo.cfg)', parseAgainst)
     .option('--name <text>', 'label for the --against server in the table', 'theirs')
     .option('--port <port>', 'use free ports starting from this one', integerBetween(1, 65_000), 24_000)
     .option('--data <directory>', 'store temporary server data in this directory', tmpdir())
-    .option('--json [file]', 'write JSON to this file or to standard output')
+    .option('--json', 'print the results as JSON', false)
     .option('--markdown', 'print a Markdown table and describe the machine', false)
-    .option('--profile <directory>', 'save CPU profiles here and list the hottest functions')
-    .action(async (flags: Flags) => finish(await bench(flags)))
-  withExample(command, 'zab bench --only writes,reads --seconds 5')
-}
+    .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? EXIT.held : EXIT.usage))
 
 const parsePhases = (text: string): readonly Phase[] =>
   text.split(',').map((name) => {
@@ -102,35 +99,15 @@ const parseAgainst = (text: string): Contender['command'] => {
   return parsed.right
 }
 
-/**
- * Returns the Node arguments that run a CLI module. The file runs compiled or through a TypeScript loader, whichever
- * this process uses.
- */
-const program = (name: string): readonly string[] => {
-  const self = fileURLToPath(import.meta.url)
-  return [...process.execArgv, path.join(path.dirname(self), '..', `${name}${path.extname(self)}`)]
-}
-
-/**
- * Returns how the benchmark starts a server of this implementation. With `profileDir`, servers save CPU profiles there.
- */
-const ourContender = (profileDir: string | undefined): Contender => {
-  const profiling = profileDir === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profileDir}`]
-  return {
-    name: 'zab',
-    command: (zooCfg) => [process.execPath, ...profiling, ...program('main'), 'server', zooCfg],
-  }
-}
-
-const showProfilesOf = async (directory: string | undefined): Promise<void> => {
-  if (directory === undefined) return
-  const { showProfiles } = await import('../../bench/profile.js')
-  process.stderr.write(showProfiles(directory))
+/** Measures the bundle, because that is the code that users run. */
+const ours: Contender = {
+  name: 'zab',
+  command: (zooCfg) => [process.execPath, path.join(checkout(), 'dist/bundle/main.js'), 'server', zooCfg],
 }
 
 /** Translates the flags into the settings of the benchmark. */
-const settingsOf = (flags: Flags, profileDir: string | undefined) => ({
-  ours: ourContender(profileDir),
+const settingsOf = (flags: Flags) => ({
+  ours,
   theirs: flags.against && { name: flags.name, command: flags.against },
   rounds: flags.rounds ?? (flags.against === undefined ? 1 : COMPARISON_ROUNDS),
   servers: flags.servers,
@@ -146,33 +123,31 @@ const settingsOf = (flags: Flags, profileDir: string | undefined) => ({
   kills: flags.kills,
   starts: flags.starts,
   nodes: flags.nodes,
-  explain: flags.explain,
   firstPort: flags.port,
   dataDir: path.resolve(flags.data),
-  load: program('../bench/load/main'),
+  load: [fileURLToPath(new URL('load/main.js', import.meta.url))],
 })
 
 /** Runs the benchmark, prints the report and returns the exit code. */
 const bench = async (flags: Flags): Promise<number> => {
   const phases = new Set(flags.only ?? PHASES)
-  const { describeMachine } = await import('../../bench/machine.js')
-  const { render } = await import('../../bench/render.js')
-  const { runBench } = await import('../../bench/run.js')
-  const { makeSteps } = await import('../progress-line.js')
   const stop = stopOnSignal()
   const progress = makeSteps(process.stderr)
-  const profileDir = flags.profile === undefined ? undefined : path.resolve(flags.profile)
   try {
-    const report = await runBench({ ...settingsOf(flags, profileDir), phases, progress, stop: stop.signal })
+    const report = await runBench({ ...settingsOf(flags), phases, progress, stop: stop.signal })
     const { json, text } = render(report, describeMachine(), { ...flags, phases })
-    // A bare `--json` replaces the table. `--json FILE` writes the file and still prints the table.
-    process.stdout.write(flags.json === true ? json : text)
-    if (typeof flags.json === 'string') writeFileSync(flags.json, json)
-    await showProfilesOf(profileDir)
+    process.stdout.write(flags.json ? json : text)
     return EXIT.held
   } catch (error) {
-    if (!stop.signal.aborted) throw error
-    process.stderr.write('Interrupted. All benchmark processes have stopped.\n')
-    return EXIT.unknown
+    const isInterrupted = stop.signal.aborted
+    process.stderr.write(
+      isInterrupted ? 'Interrupted. All benchmark processes have stopped.\n' : `error: ${problemOf(error)}\n`,
+    )
+    return isInterrupted ? EXIT.unknown : EXIT.violated
   }
 }
+
+const command = defineCommand()
+const problem = checkNpmOptions('bench', command.options, process.env)
+if (problem !== undefined) command.error(`error: ${problem}`)
+process.exit(await bench(command.parse().opts<Flags>()))
