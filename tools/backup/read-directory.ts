@@ -1,7 +1,7 @@
 /** Rebuilds a server's state from its files, and collects evidence that the files are incomplete. */
 import * as path from 'node:path'
-import type { Location } from './location.js'
-import { NAME_BOTH_DIRECTORIES } from './location.js'
+import type { Location } from '../../oracle/runners/directories/location.js'
+import { NAME_BOTH_DIRECTORIES } from '../../oracle/runners/directories/location.js'
 import type { Change } from '../../src/shell/storage/read-only.js'
 import { readOnlyFiles } from '../../src/shell/storage/read-only.js'
 import { toArray } from '../../src/core/sequence.js'

@@ -26,8 +26,8 @@ import { readContents } from '../../directories/contents.js'
 import type { Lineage } from '../../directories/lineage.js'
 import { endOf, readLineage } from '../../directories/lineage.js'
 import type { EpochFile, ServerFiles } from '../../directories/server-files.js'
-import type { Location } from '../../../tools/backup/location.js'
-import { NAME_BOTH_DIRECTORIES } from '../../../tools/backup/location.js'
+import type { Location } from './location.js'
+import { NAME_BOTH_DIRECTORIES } from './location.js'
 
 export interface LogFile {
   /** The full path. */

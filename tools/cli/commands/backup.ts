@@ -5,7 +5,7 @@
  */
 import { existsSync } from 'node:fs'
 import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
-import { locateArgument } from '../../backup/location.js'
+import { locateArgument } from '../../../oracle/runners/directories/location.js'
 import type { DirectorySource } from '../../backup/read-directory.js'
 import type { AdminSource } from '../../backup/sources.js'
 import * as Zxids from '../../../src/core/zxid.js'

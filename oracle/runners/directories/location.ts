@@ -3,11 +3,11 @@ import * as fs from 'node:fs'
 import * as path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
-import type { Configuration, ServerId } from '../../src/core/configuration.js'
-import { showError } from '../../src/service/configuration/error.js'
-import { parseForInspection } from '../../src/shell/configuration/zoo-cfg.js'
-import { VERSION_DIRECTORY } from '../../src/shell/storage/names.js'
-import { decodeMyId } from '../../src/wire/number-file.js'
+import type { Configuration, ServerId } from '../../../src/core/configuration.js'
+import { showError } from '../../../src/service/configuration/error.js'
+import { parseForInspection } from '../../../src/shell/configuration/zoo-cfg.js'
+import { VERSION_DIRECTORY } from '../../../src/shell/storage/names.js'
+import { decodeMyId } from '../../../src/wire/number-file.js'
 
 export interface Location {
   /** The path as the user wrote it. */
