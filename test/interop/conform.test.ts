@@ -93,8 +93,9 @@ it('is inconclusive if only some of the selected scenarios run', async () => {
 
 it('stops the server and is inconclusive if it is interrupted repeatedly', async () => {
   const file = join(temporaryDirectory(), 'pid')
-  // The server interrupts its parent until that parent kills it.
-  const server = `echo $$ > ${file}; while kill -INT $PPID; do :; done; exec sleep 60 # {cfg}`
+  // The server interrupts its parent until that parent kills it. Without the pause, the signals would fill Node's
+  // signal queue, and Node would drop the SIGCHLD that reports the server's exit.
+  const server = `echo $$ > ${file}; while kill -INT $PPID; do sleep 0.01; done; exec sleep 60 # {cfg}`
   const { code, output } = await conform(temporaryDirectory(), server, '--generate', '--json')
   expect({ code, output }).toEqual({ code: 4, output: expect.stringContaining('"subject":"test run"') })
   expect(() => process.kill(Number(readFileSync(file, 'utf8')), 0)).toThrow()
