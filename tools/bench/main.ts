@@ -12,6 +12,7 @@ import { parseCommand } from './parse-command.js'
 import type { Contender, Phase } from './options.js'
 import { PHASES } from './options.js'
 import { integerBetween, stopOnSignal } from '../cli/command.js'
+import { durationOption } from '../cli/duration.js'
 import { EXIT } from '../cli/exit-code.js'
 import { checkNpmOptions } from '../cli/npm-options.js'
 import { makeSteps } from '../cli/progress-line.js'
@@ -30,7 +31,8 @@ interface Flags {
   readonly outstanding: number
   readonly size: number
   readonly operations: number
-  readonly seconds: number
+  /** In milliseconds, like `warmup`. */
+  readonly budget: number
   readonly warmup: number
   readonly kills: number
   readonly starts: number
@@ -65,8 +67,8 @@ const defineCommand = (): Command =>
       integerBetween(1, 100_000_000),
       200_000,
     )
-    .option('--seconds <n>', 'time limit per workload', integerBetween(1, 3600), 10)
-    .option('--warmup <n>', 'seconds of load before measuring', integerBetween(0, 600), 3)
+    .addOption(durationOption('--budget', 'time limit per workload', '10s'))
+    .addOption(durationOption('--warmup', 'duration of the load before measuring', '3s'))
     .option('--kills <n>', 'number of leader kills and leader pauses per round', integerBetween(1, 100), 3)
     .option('--starts <n>', 'number of cold starts per round', integerBetween(1, 100), 3)
     .option(
@@ -117,8 +119,8 @@ const settingsOf = (flags: Flags) => ({
   sizeBytes: flags.size,
   write: flags.write,
   operations: flags.operations,
-  seconds: flags.seconds,
-  warmupSeconds: flags.warmup,
+  seconds: flags.budget / 1000,
+  warmupSeconds: flags.warmup / 1000,
   latencyOperations: 2000,
   kills: flags.kills,
   starts: flags.starts,
@@ -135,7 +137,7 @@ const bench = async (flags: Flags): Promise<number> => {
   const progress = makeSteps(process.stderr)
   try {
     const report = await runBench({ ...settingsOf(flags), phases, progress, stop: stop.signal })
-    const { json, text } = render(report, describeMachine(), { ...flags, phases })
+    const { json, text } = render(report, describeMachine(), { ...flags, seconds: flags.budget / 1000, phases })
     process.stdout.write(flags.json ? json : text)
     return EXIT.held
   } catch (error) {

@@ -76,8 +76,8 @@ describe('npm run bench', () => {
       ['--write', 'create, set'],
     ],
     [
-      ['--seconds', '0'],
-      ['--seconds', '3600'],
+      ['--budget', '5'],
+      ['--budget', '5s'],
     ],
   ])('rejects %j with a usage error', (args, values) => {
     const { status, stderr } = spawnSync(process.execPath, ['tools/cli/bootstrap.mjs', 'bench', ...args], { cwd: ROOT, encoding: 'utf8' })
