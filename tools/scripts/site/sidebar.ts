@@ -27,7 +27,9 @@ export const sidebar: DefaultTheme.SidebarItem[] = Object.entries({
   Check: [...docs('check', 'instrument', 'node'), ...['docs/findings', 'spec/vectors'].map(folder)],
   Operate: docs('install', 'client', 'operate', 'monitoring', 'reconfiguration', 'troubleshooting', 'migrate'),
   Reference: [
-    ...['spec/clauses', 'src/core', 'proofs'].map(folder),
+    page('spec/README.md'),
+    ...['spec/clauses', 'src', 'model', 'proofs', 'oracle'].map(folder),
+    page('tools/README.md'),
     ...docs('glossary', 'configuration', 'compatibility', 'limits', 'data-directory', 'benchmarks'),
     ...['SECURITY.md', 'CONTRIBUTING.md', 'CHANGELOG.md'].map(page),
   ],
