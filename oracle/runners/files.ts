@@ -45,13 +45,24 @@ const jepsenChecker = (file: string, { initial, maxMoves }: HistoryOptions): His
   }
 }
 
-/** Returns the verdict on a file, or a read error as `file:line: reason`. The first line determines the format. */
-export const checkHistoryFile = async (file: string, options: HistoryOptions): Promise<Either<string, Verdict>> => {
+/** Lines between two progress reports. */
+const PROGRESS_LINES = 1000
+
+/**
+ * Reads a history, and returns the function that checks it, or a read error as `file:line: reason`. The first line
+ * determines the format.
+ */
+export const readHistoryFile = async (
+  file: string,
+  options: HistoryOptions,
+  onProgress: (text: string) => void,
+): Promise<Either<string, HistoryChecker['check']>> => {
   let history: HistoryChecker | undefined
   let line = 0
   try {
     for await (const text of linesOf(file)) {
       line += 1
+      if (line % PROGRESS_LINES === 0) onProgress(`read ${file} up to line ${line}`)
       if (text.trim() === '') continue
       history ??= (isJepsen(text) ? jepsenChecker : nativeChecker)(file, options)
       const done = history.read(line, text)
@@ -60,11 +71,11 @@ export const checkHistoryFile = async (file: string, options: HistoryOptions): P
   } catch (error) {
     return left(`${file} cannot be read: ${problemOf(error)}`)
   }
-  return (history ?? nativeChecker(file, options)).check()
+  return right((history ?? nativeChecker(file, options)).check)
 }
 
 /** Opens a trace file. On an invalid line, `next` rejects with `file:line: reason`. */
-export const openTrace = (file: string): TraceSource => {
+export const openTrace = (file: string, onProgress: (text: string) => void): TraceSource => {
   const lines = linesOf(file)
   let line = 0
   return {
@@ -74,6 +85,7 @@ export const openTrace = (file: string): TraceSource => {
         const { done, value: text } = await lines.next()
         if (done === true) return undefined
         line += 1
+        if (line % PROGRESS_LINES === 0) onProgress(`checked ${file} up to line ${line}`)
         if (text.trim() === '') continue
         const read = readLine(text)
         if (isLeft(read)) throw new Error(`${file}:${line}: ${read.left}`)

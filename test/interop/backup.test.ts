@@ -78,7 +78,7 @@ describe.each(mixtures)('a restored ensemble (%s)', (_, kinds) => {
 
 /** Reads the accepted epoch with the documented command. */
 const promisedEpoch = ({ dataDirectory }: ServerProcess): number => {
-  const { acceptedEpoch }: { readonly acceptedEpoch: number } = JSON.parse(
+  const [{ acceptedEpoch }]: readonly [{ readonly acceptedEpoch: number }] = JSON.parse(
     runZab('check', 'data', '--explain', dataDirectory, '--json').stdout,
   )
   return acceptedEpoch

@@ -18,14 +18,27 @@ export const invocationOf = (program = ''): string => {
 
 export const ZAB = invocationOf(process.argv[1])
 
+export interface SignalStop {
+  readonly signal: AbortSignal
+  readonly abort: () => void
+  /** Removes the handlers, unless the signal has aborted. Under npm, one Ctrl-C arrives twice. */
+  readonly release: () => void
+}
+
+const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+
 /**
  * Returns a controller that aborts on SIGINT, SIGTERM or SIGHUP. With `once`, a second signal of the same kind kills
  * the process.
  */
-export const stopOnSignal = (listen: 'on' | 'once' = 'on'): AbortController => {
+export const stopOnSignal = (listen: 'on' | 'once' = 'on'): SignalStop => {
   const stop = new AbortController()
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process[listen](signal, () => stop.abort())
-  return stop
+  const abort = (): void => stop.abort()
+  for (const name of STOP_SIGNALS) process[listen](name, abort)
+  const release = (): void => {
+    if (!stop.signal.aborted) for (const name of STOP_SIGNALS) process.off(name, abort)
+  }
+  return { signal: stop.signal, abort, release }
 }
 
 /** Quotes an argument for a POSIX shell. */

@@ -40,11 +40,7 @@ export interface PortRange {
  * Servers bind their ports later, so concurrent callers could pick the same range. To prevent this, a listener on the
  * port just after the range acts as a lock.
  */
-export const reserveRange = async (
-  first: number,
-  count: number,
-  width: number,
-): Promise<PortRange | undefined> => {
+export const reserveRange = async (first: number, count: number, width: number): Promise<PortRange | undefined> => {
   for (let start = first; start + width <= LAST_PORT; start += width + 1) {
     const guard = await listenOn(start + width)
     if (guard === undefined) continue

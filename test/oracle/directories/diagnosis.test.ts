@@ -62,7 +62,10 @@ it('check data --explain reports each directory, and exits with 1 if any is dama
   const [intact, damaged] = [await directory(), await directory()]
   writeFileSync(join(damaged, 'version-2/currentEpoch'), 'invalid')
   const one = await runCommand(addCheckData, ['data', '--explain', '--json', intact])
-  expect([one.status, JSON.parse(one.stdout)]).toMatchObject([0, { directory: intact, acceptedEpoch: 1, end: '1:10' }])
+  expect([one.status, JSON.parse(one.stdout)]).toMatchObject([
+    0,
+    [{ directory: intact, acceptedEpoch: 1, end: '1:10' }],
+  ])
   const both = await runCommand(addCheckData, ['data', '--explain', intact, damaged])
   expect(both.status).toBe(1)
   for (const name of [intact, damaged]) expect(both.stdout).toContain(name)

@@ -1,4 +1,5 @@
 /** Reads the directories for `zab check data` and reports the findings. */
+import { isLeft } from 'fp-ts/lib/Either.js'
 import { separate } from 'fp-ts/lib/ReadonlyArray.js'
 import type { Diagnosis } from '../../../oracle/runners/directories/diagnosis.js'
 import { diagnose } from '../../../oracle/runners/directories/diagnosis.js'
@@ -13,9 +14,10 @@ import { showStorageError, StorageFailure } from '../../../src/shell/storage/err
 import { filesOf } from '../../../src/shell/storage/names.js'
 import { EXIT } from '../exit-code.js'
 import { reportUsageError, printText } from '../output.js'
-import { makeProgressLine, type ProgressLine } from '../progress-line.js'
+import type { SetStatus } from '../task.js'
+import { reportInterruption, runTask } from '../task.js'
 import type { ReportFlags } from './publish.js'
-import { publish } from './publish.js'
+import { publish, verdictOfTask } from './publish.js'
 import { renderDiagnosis, renderDiagnosisJson } from './render-diagnosis.js'
 
 export interface DataFlags extends ReportFlags {
@@ -26,6 +28,7 @@ export interface DataFlags extends ReportFlags {
 }
 
 const MEBIBYTE = 2 ** 20
+const NOTHING_READ = 'no logs read'
 
 /** Checks or explains the named directories and prints the result. Resolves to the exit code. */
 export const checkData = async (names: readonly string[], flags: DataFlags): Promise<number> => {
@@ -34,42 +37,45 @@ export const checkData = async (names: readonly string[], flags: DataFlags): Pro
   // `--explain` describes each directory separately, so duplicates are harmless there.
   const duplicate = flags.explain === true ? undefined : findDuplicate(locations)
   if (duplicate !== undefined) return reportUsageError(duplicate)
-  const line = makeProgressLine(process.stderr)
   try {
-    if (flags.explain === true) return await explainEach(locations, flags, line)
-    const verdict = await checkDirectories(readOnlyFiles(), await confirmLayout(locations), optionsOf(flags, line))
-    line.end()
-    return await publish([{ subject: names.join(', '), verdict }], flags)
+    if (flags.explain === true) return await explainEach(locations, flags)
+    const confirmed = await confirmLayout(locations)
+    const task = await runTask(NOTHING_READ, (setStatus) =>
+      checkDirectories(readOnlyFiles(), confirmed, optionsOf(flags, setStatus)),
+    )
+    return await publish([{ subject: names.join(', '), verdict: verdictOfTask(task) }], flags)
   } catch (thrown) {
-    line.end()
     if (thrown instanceof StorageFailure) return reportUsageError(showStorageError(thrown.error))
     throw thrown
   }
 }
 
 /** Diagnoses each directory separately and prints the results. Resolves to the exit code. */
-const explainEach = async (locations: readonly Location[], flags: DataFlags, line: ProgressLine): Promise<number> => {
-  const progress = showBytesRead(line)
-  const diagnoses: Diagnosis[] = []
-  for (const location of locations) diagnoses.push(await diagnose(location, (bytes) => progress(bytes, location.name)))
-  line.end()
-  return printDiagnoses(diagnoses, flags)
+const explainEach = async (locations: readonly Location[], flags: DataFlags): Promise<number> => {
+  const task = await runTask(NOTHING_READ, async (setStatus) => {
+    const progress = showBytesRead(setStatus)
+    const diagnoses: Diagnosis[] = []
+    for (const location of locations)
+      diagnoses.push(await diagnose(location, (bytes) => progress(bytes, location.name)))
+    return diagnoses
+  })
+  return isLeft(task) ? reportInterruption(flags, task.left) : printDiagnoses(task.right, flags)
 }
 
 /** Translates the flags into the options of the directory check. */
-const optionsOf = ({ committed = [], running, voters }: DataFlags, line: ProgressLine): DirectoryOptions => ({
+const optionsOf = ({ committed = [], running, voters }: DataFlags, setStatus: SetStatus): DirectoryOptions => ({
   ...(voters === undefined ? {} : { voters }),
   acknowledged: committed,
   timing: running === true ? 'Running' : 'Stopped',
-  progress: showBytesRead(line),
+  progress: showBytesRead(setStatus),
 })
 
 /** Returns a callback that adds up the bytes read, and shows the total with the name of the current directory. */
-const showBytesRead = (line: ProgressLine): ((bytes: number, name: string) => void) => {
+const showBytesRead = (setStatus: SetStatus): ((bytes: number, name: string) => void) => {
   let total = 0
   return (bytes, name) => {
     total += bytes
-    line.tick(() => `${Math.floor(total / MEBIBYTE)} MiB of logs read, now reading ${name}`)
+    setStatus(`${Math.floor(total / MEBIBYTE)} MiB of logs read, now reading ${name}`)
   }
 }
 
@@ -100,8 +106,9 @@ const confirmLayout = async (locations: readonly Location[]): Promise<readonly L
  * torn last record is not damage, because recovery truncates it.
  */
 const printDiagnoses = async (diagnoses: readonly Diagnosis[], { json }: DataFlags): Promise<number> => {
-  for (const diagnosis of diagnoses)
-    await printText(json === true ? `${renderDiagnosisJson(diagnosis)}\n` : renderDiagnosis(diagnosis))
+  await printText(
+    json === true ? `[${diagnoses.map(renderDiagnosisJson).join(',')}]\n` : diagnoses.map(renderDiagnosis).join(''),
+  )
   return diagnoses.some(({ start, problems }) => start.kind !== 'Starts' || problems.length > 0)
     ? EXIT.violated
     : EXIT.held

@@ -1,14 +1,18 @@
 /** `zab check history` checks the requests and responses that clients recorded. */
-import { isLeft } from 'fp-ts/lib/Either.js'
+import type { Either } from 'fp-ts/lib/Either.js'
+import { isLeft, right } from 'fp-ts/lib/Either.js'
 import { MAXIMUM_MOVES } from '../../../oracle/history/checker.js'
 import type { CheckResult } from '../../../oracle/report/results.js'
+import type { Verdict } from '../../../oracle/verdict.js'
+import { inconclusive } from '../../../oracle/verdict.js'
 import type { AddCommand } from '../command.js'
 import { integerBetween, withExample } from '../command.js'
 import { EXIT } from '../exit-code.js'
+import { runTask } from '../task.js'
 import type { ReportFlags } from './publish.js'
 import { publish, withReportOptions } from './publish.js'
 import type { HistoryOptions } from '../../../oracle/runners/files.js'
-import { checkHistoryFile } from '../../../oracle/runners/files.js'
+import { readHistoryFile } from '../../../oracle/runners/files.js'
 
 /** Registers `zab check history`. */
 export const addCheckHistory: AddCommand = (check, finish) => {
@@ -27,14 +31,26 @@ export const addCheckHistory: AddCommand = (check, finish) => {
     async (files: readonly string[], flags: HistoryOptions & ReportFlags) => {
       const results: CheckResult[] = []
       for (const file of files) {
-        const verdict = await checkHistoryFile(file, flags)
-        if (isLeft(verdict)) {
-          process.stderr.write(`${verdict.left}\n`)
+        const task = await checkFile(file, flags)
+        if (isLeft(task)) {
+          results.push({ subject: file, verdict: inconclusive(task.left) })
+          break
+        }
+        if (isLeft(task.right)) {
+          process.stderr.write(`${task.right.left}\n`)
           return finish(EXIT.usage)
         }
-        results.push({ subject: file, verdict: verdict.right })
+        results.push({ subject: file, verdict: task.right.right })
       }
       finish(await publish(results, flags))
     },
   )
+}
+
+/** Reads and then checks one file. The outer Left is an interruption, and the inner Left is an error in the file. */
+const checkFile = async (file: string, options: HistoryOptions): Promise<Either<string, Either<string, Verdict>>> => {
+  const read = await runTask(`reading ${file}`, (setStatus) => readHistoryFile(file, options, setStatus))
+  if (isLeft(read)) return read
+  const check = read.right
+  return isLeft(check) ? right(check) : runTask(`read all of ${file}, checking it`, check.right)
 }

@@ -1,6 +1,8 @@
 /** Shared output code of the checking commands: prints verdicts, writes reports and computes the exit code. */
 import { randomUUID } from 'node:crypto'
 import type { Command } from 'commander'
+import type { Either } from 'fp-ts/lib/Either.js'
+import { isLeft } from 'fp-ts/lib/Either.js'
 import { withoutCommands } from '../../../model/reports/github.js'
 import { renderAnnotations, renderStepSummary } from '../../../oracle/report/github.js'
 import type { CheckResult } from '../../../oracle/report/results.js'
@@ -9,8 +11,17 @@ import { renderJunit } from '../../../oracle/report/junit.js'
 import { renderPage } from '../../../oracle/report/page.js'
 import { renderText } from '../../../oracle/report/text.js'
 import type { Verdict } from '../../../oracle/verdict.js'
+import { inconclusive } from '../../../oracle/verdict.js'
 import { EXIT } from '../exit-code.js'
-import { STANDARD_OUTPUT, appendOutput, reportUsageError, printText, checkWritable, writeOut } from '../output.js'
+import {
+  STANDARD_OUTPUT,
+  appendOutput,
+  reportUsageError,
+  printReport,
+  printText,
+  checkWritable,
+  writeOut,
+} from '../output.js'
 import { readClauseDescriptions } from '../clauses/clause-descriptions.js'
 
 export interface ReportFlags {
@@ -65,7 +76,7 @@ export const publish = async (
   else {
     const text = renderText(results, { withCoverage: coverage === true, descriptions: clauseTexts })
     // The text quotes untrusted input, which GitHub must not interpret as workflow commands.
-    await printText(isOnGithub ? withoutCommands(text, randomUUID()) : text)
+    await printReport(isOnGithub ? withoutCommands(text, randomUUID()) : text)
   }
   // With `--json`, standard output must contain only the JSON object.
   const annotationStream = json === true ? process.stderr : process.stdout
@@ -81,6 +92,10 @@ export const publish = async (
   // The exit code reports a violation even if a report could not be written.
   return problems.length > 0 && exitCode !== EXIT.violated ? EXIT.usage : exitCode
 }
+
+/** Returns the verdict of a check that `runTask` ran. An interrupted check is inconclusive. */
+export const verdictOfTask = (task: Either<string, Verdict>): Verdict =>
+  isLeft(task) ? inconclusive(task.left) : task.right
 
 /** Returns the exit code of the worst verdict. An empty list is inconclusive. */
 export const exitCodeOf = (verdicts: readonly Verdict[]): number => {

@@ -3,8 +3,9 @@ import { checkTraces } from '../../../oracle/trace/checker.js'
 import type { AddCommand } from '../command.js'
 import { withExample } from '../command.js'
 import { reportUsageError, checkReadable } from '../output.js'
+import { runTask } from '../task.js'
 import type { ReportFlags } from './publish.js'
-import { publish, withReportOptions } from './publish.js'
+import { publish, verdictOfTask, withReportOptions } from './publish.js'
 import { problemOf } from '../../../src/shell/runtime/problem.js'
 import { openTrace } from '../../../oracle/runners/files.js'
 
@@ -18,7 +19,9 @@ export const addCheckTrace: AddCommand = (check, finish) => {
       const problem = checkReadable(files)
       if (problem !== undefined) return finish(reportUsageError(problem))
       try {
-        const verdict = await checkTraces(files.map(openTrace))
+        const verdict = verdictOfTask(
+          await runTask('no lines read', (setStatus) => checkTraces(files.map((file) => openTrace(file, setStatus)))),
+        )
         finish(await publish([{ subject: files.join(', '), verdict }], flags))
       } catch (error) {
         finish(reportUsageError(problemOf(error)))

@@ -1,9 +1,9 @@
 /**
  * `zab backup <source> --out <file>` saves a consistent snapshot from a running server or from its files.
  *
- * Exit codes: 0 written and verified, 1 failed, 2 usage error.
+ * Exit codes: 0 written and verified, 1 failed, 2 usage error, 4 interrupted.
  */
-import { existsSync } from 'node:fs'
+import { existsSync, rmSync } from 'node:fs'
 import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { locateArgument } from '../../../oracle/runners/directories/location.js'
 import type { DirectorySource } from '../../backup/read-directory.js'
@@ -21,10 +21,11 @@ import {
   reportError,
   reportUsageError,
   checkNoOverwrite,
-  printText,
+  printResult,
   STANDARD_OUTPUT,
   checkWritable,
 } from '../output.js'
+import { reportInterruption, runTask } from '../task.js'
 import { problemOf } from '../../../src/shell/runtime/problem.js'
 
 interface Flags extends AccessFlags {
@@ -53,22 +54,29 @@ export const addBackup: AddCommand = (program, finish) => {
 
 /** Validates the arguments, writes the backup and returns the exit code. */
 const backUp = async (source: string, flags: Flags): Promise<number> => {
-  const { json, out } = flags
+  const { out } = flags
   const problem = await checkOutput(out)
   if (problem !== undefined) return reportUsageError(problem)
-  const { writeBackup } = await import('../../backup/backup-file.js')
+  const { partOf, writeBackup } = await import('../../backup/backup-file.js')
   const { writeSource } = await import('../../backup/sources.js')
   const from = chooseSource(source, flags)
   if (isLeft(from)) return reportUsageError(from.left)
   try {
-    const written = await writeBackup(out, writeSource(from.right))
+    const task = await runTask(`${out} is not yet written and verified`, () =>
+      writeBackup(out, writeSource(from.right)),
+    )
+    if (isLeft(task)) {
+      rmSync(partOf(out), { force: true })
+      return await reportInterruption(flags, task.left)
+    }
+    const written = task.right
     if (isLeft(written)) return reportFailure(written.left)
     const { database, zxid } = written.right
     const summary = { file: out, zxid: Zxids.show(zxid), nodes: nodeCount(database) }
-    await printText(
-      json === true
-        ? `${JSON.stringify(summary)}\n`
-        : `${out}: saved ${summary.nodes} nodes, with all writes up to zxid ${Zxids.toHex(zxid)}\n`,
+    await printResult(
+      flags,
+      summary,
+      `${out}: saved ${summary.nodes} nodes, with all writes up to zxid ${Zxids.toHex(zxid)}`,
     )
     return EXIT.held
   } catch (thrown) {

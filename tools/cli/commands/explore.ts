@@ -2,7 +2,8 @@
  * `zab explore` visits every reachable state of a small ensemble, breadth first and within bounds. It runs the
  * production core and checks every step against the abstract system.
  *
- * Exit codes: 0 all states held, 1 violated (prints a shortest counterexample), 2 usage error, 3 out of time or memory.
+ * Exit codes: 0 all states held, 1 violated (prints a shortest counterexample), 2 usage error, 3 out of time or memory,
+ * 4 interrupted.
  */
 import { totalmem } from 'node:os'
 import { InvalidArgumentError, Option } from 'commander'
@@ -67,7 +68,7 @@ export const addExplore: AddCommand = (program, finish) => {
     .option('--json', 'print the result as JSON')
     .action(async (flags: Flags) => {
       const { exploreCommand } = await import('../explore/explore.js')
-      finish(exploreCommand(flags))
+      finish(await exploreCommand(flags))
     })
   withExample(command, 'zab explore --servers 3 --transactions 2 --timeouts 0 --restarts 0 --bug ZK-3911')
 }

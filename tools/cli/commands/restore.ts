@@ -1,7 +1,7 @@
 /**
  * `zab restore <file> --config <zoo.cfg…>` creates data directories from a backup.
  *
- * Exit codes: 0 success, 1 invalid backup, running server or existing data, 2 usage error.
+ * Exit codes: 0 success, 1 invalid backup, running server or existing data, 2 usage error, 4 interrupted.
  */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import * as Zxids from '../../../src/core/zxid.js'
@@ -11,9 +11,11 @@ import type { StartConfiguration } from '../../../src/shell/configuration/start-
 import type { AddCommand } from '../command.js'
 import { integerBetween, withExample } from '../command.js'
 import { EXIT } from '../exit-code.js'
-import { reportError, reportUsageError, printText, checkReadable } from '../output.js'
+import type { JsonFlag } from '../output.js'
+import { reportError, reportUsageError, printResult, printText, checkReadable } from '../output.js'
+import { reportInterruption, runTask } from '../task.js'
 
-interface Flags {
+interface Flags extends JsonFlag {
   readonly config: readonly string[]
   readonly reached: number
 }
@@ -32,6 +34,7 @@ export const addRestore: AddCommand = (program, finish) => {
       integerBetween(0, Zxids.MAX_EPOCH),
       0,
     )
+    .option('--json', 'print the result as JSON')
     .action(async (file: string, flags: Flags) => finish(await restoreBackup(file, flags)))
   withExample(command, 'zab restore monday.snapshot --config /etc/zookeeper/zoo.cfg')
 }
@@ -39,7 +42,8 @@ export const addRestore: AddCommand = (program, finish) => {
 /**
  * Restores the backup into the data directory of each given zoo.cfg, and prints the next steps. Returns the exit code.
  */
-const restoreBackup = async (file: string, { reached, config: zooCfgs }: Flags): Promise<number> => {
+const restoreBackup = async (file: string, flags: Flags): Promise<number> => {
+  const { reached, config: zooCfgs } = flags
   const problem = checkReadable([file, ...zooCfgs])
   if (problem !== undefined) return reportUsageError(problem)
   const configurations: StartConfiguration[] = []
@@ -49,17 +53,21 @@ const restoreBackup = async (file: string, { reached, config: zooCfgs }: Flags):
     configurations.push(read.right.configuration)
   }
   const { ownedByRoot, restore } = await import('../../backup/restore.js')
-  const restored = await restore(file, configurations, reached)
+  const directories = configurations.map(({ dataDir }) => dataDir).join(', ')
+  const task = await runTask(`${directories}: not yet fully restored`, () => restore(file, configurations, reached))
+  if (isLeft(task)) return reportInterruption(flags, `${task.left}. Move the restored files aside before you retry`)
+  const restored = task.right
   if (isLeft(restored)) return reportError(`restore failed: ${restored.left}`, EXIT.violated)
   const { backupZxid, nodes, otherServers, zxid } = restored.right
-  const directories = configurations.map(({ dataDir }) => dataDir).join(', ')
   const nextStep =
     otherServers.length > 0
       ? `Before you start any server, restore the same file on the other servers: ${otherServers.join(', ')}.`
       : `You can start the ${zooCfgs.length === 1 ? 'server' : 'servers'} now.`
-  await printText(
+  await printResult(
+    flags,
+    { nodes, backupZxid: Zxids.show(backupZxid), zxid: Zxids.show(zxid), otherServers },
     `${directories}: restored ${nodes} nodes from zxid ${Zxids.toHex(backupZxid)}. ` +
-      `The new zxid is ${Zxids.toHex(zxid)}.\n${nextStep}\n`,
+      `The new zxid is ${Zxids.toHex(zxid)}.\n${nextStep}`,
   )
   for (const directory of configurations.flatMap(ownedByRoot))
     await printText(

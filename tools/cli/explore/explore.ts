@@ -40,7 +40,7 @@ export interface Flags extends SearchFlags {
 }
 
 /** Runs the search, prints the result and returns the exit code. */
-export const exploreCommand = (flags: Flags): number => {
+export const exploreCommand = async (flags: Flags): Promise<number> => {
   const bounds = boundsOfFlags(flags)
   if (typeof bounds === 'string') return reportUsageError(bounds)
   const fault = flags.bug === undefined ? noFault : coreFaults.get(findId(flags.bug) ?? flags.bug)
@@ -63,7 +63,7 @@ const reportOf = (
   bug: string | undefined,
   seconds: number,
 ): SearchReport => {
-  const { verdict, states, transitions, depth, queue, distinct, reductions } = statistics
+  const { states, transitions, depth, queue, distinct, reductions } = statistics
   const changes = hasReconfigurations(bounds) ? `, ${renderReconfigurations(bounds)}` : ''
   const attempts =
     bounds.elections === undefined
@@ -75,7 +75,6 @@ const reportOf = (
     steps: counterexample.path.map(showTransition),
   }
   return {
-    verdict,
     counterexample: counterexample && showCounterexample(counterexample),
     details: [
       `${showBounds(bounds)}${changes}; ${attempts}; injected bug: ${bug ?? 'none'}; ${isReduced ? 'with' : 'without'} reductions`,

@@ -1,8 +1,10 @@
 /** Runs the search of `zab explore`: progress, resource limits, verdicts and exit codes. */
 import v8 from 'node:v8'
+import { isLeft } from 'fp-ts/lib/Either.js'
 import type { Exploration, Progress } from '../../../proofs/exploration/explore.js'
 import { EXIT } from '../exit-code.js'
-import { makeProgressLine } from '../progress-line.js'
+import { printResult } from '../output.js'
+import { reportInterruption, runTask } from '../task.js'
 import { showBytes, showCount } from '../../../src/service/format.js'
 
 export interface SearchFlags {
@@ -14,7 +16,6 @@ export interface SearchFlags {
 
 /** The result of a search in both output formats. */
 export interface SearchReport {
-  readonly verdict: Exploration['verdict']
   /** The formatted counterexample, if any. */
   readonly counterexample: string | undefined
   /** The lines that follow the verdict. */
@@ -22,43 +23,59 @@ export interface SearchReport {
   readonly json: object
 }
 
-const verdicts: Readonly<Record<Exploration['verdict'], { readonly text: string; readonly exitCode: number }>> = {
-  Held: { text: 'held', exitCode: EXIT.held },
-  Violated: { text: 'violated', exitCode: EXIT.violated },
-  Ended: { text: 'incomplete: the search reached a resource limit without finding a violation', exitCode: EXIT.budget },
-}
+/** The limits that can end a search, each with advice for the user. */
+const LIMITS = {
+  time: 'the time limit. Raise --budget',
+  states: 'the state limit. Raise --max-states',
+  memory: 'the memory limit. Raise --max-megabytes',
+  heap: "Node's heap limit. Raise it with NODE_OPTIONS=--max-old-space-size=<megabytes>",
+} as const
+
+type Limit = keyof typeof LIMITS
+
+const EXIT_CODES = { Held: EXIT.held, Violated: EXIT.violated, Ended: EXIT.budget } as const
 
 /** V8 aborts the process near its heap limit, which can be far below `--max-megabytes`. */
 const USABLE_HEAP_FRACTION = 0.75
 
-/**
- * Runs a search within the limits, prints its report and returns the exit code. Do not install SIGINT or SIGTERM
- * handlers: the search is synchronous, so they would never run.
- */
-export const runSearch = <Result>(
-  { budget = Infinity, maxMegabytes = Infinity, json }: SearchFlags,
-  search: (shouldContinue: (progress: Progress) => boolean) => Result,
-  reportOf: (result: Result, seconds: number) => SearchReport,
-): number => {
-  const line = makeProgressLine(process.stderr)
+/** Runs a search within the limits, prints its report and returns the exit code. */
+export const runSearch = async (
+  flags: SearchFlags,
+  search: (shouldContinue: (progress: Progress) => boolean) => Exploration,
+  reportOf: (result: Exploration, seconds: number) => SearchReport,
+): Promise<number> => {
   const startMs = performance.now()
   const seconds = (): number => (performance.now() - startMs) / 1000
-  // The search calls back periodically, and stops as soon as the callback returns false.
-  const result = search((progress) => {
-    const megabytes = process.memoryUsage.rss() / 1e6
-    line.tick(() => showProgress(progress, seconds(), megabytes))
-    const heap = v8.getHeapStatistics()
-    const hasFreeHeap = heap.used_heap_size <= USABLE_HEAP_FRACTION * heap.heap_size_limit
-    if (hasFreeHeap) return seconds() * 1000 < budget && megabytes < maxMegabytes
-    line.note("Node's heap is nearly full. Raise its limit with NODE_OPTIONS=--max-old-space-size=<megabytes>.")
-    return false
-  })
-  line.end()
-  const report = reportOf(result, seconds())
-  const { text, exitCode } = verdicts[report.verdict]
-  const lines = [...(report.counterexample === undefined ? [] : [report.counterexample]), text, ...report.details]
-  process.stdout.write(`${json === true ? JSON.stringify(report.json) : lines.join('\n')}\n`)
-  return exitCode
+  let reached: Limit | undefined
+  const result = await runTask('no states visited', (setStatus) =>
+    // The search calls back periodically, and stops as soon as the callback returns false.
+    search((progress) => {
+      const megabytes = process.memoryUsage.rss() / 1e6
+      setStatus(showProgress(progress, seconds(), megabytes))
+      reached = reachedLimit(flags, seconds(), megabytes)
+      return reached === undefined
+    }),
+  )
+  if (isLeft(result)) return reportInterruption(flags, result.left)
+  const { verdict } = result.right
+  const { counterexample, details, json } = reportOf(result.right, seconds())
+  // The search checks the state limit itself.
+  const endedBy = verdict === 'Ended' ? (reached ?? 'states') : undefined
+  const headline = endedBy === undefined ? verdict.toLowerCase() : `incomplete: the search reached ${LIMITS[endedBy]}`
+  const lines = [...(counterexample === undefined ? [] : [counterexample]), headline, ...details]
+  await printResult(flags, { ...json, endedBy }, lines.join('\n'))
+  return EXIT_CODES[verdict]
+}
+
+const reachedLimit = (
+  { budget = Infinity, maxMegabytes = Infinity }: SearchFlags,
+  seconds: number,
+  megabytes: number,
+): Limit | undefined => {
+  const heap = v8.getHeapStatistics()
+  if (heap.used_heap_size > USABLE_HEAP_FRACTION * heap.heap_size_limit) return 'heap'
+  if (megabytes >= maxMegabytes) return 'memory'
+  return seconds * 1000 >= budget ? 'time' : undefined
 }
 
 const showProgress = ({ states, depth, queue }: Progress, seconds: number, megabytes: number): string =>

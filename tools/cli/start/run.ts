@@ -52,7 +52,10 @@ const showEvent = (options: StartOptions, event: EnsembleEvent): void => {
 type EventOf<Kind> = Extract<EnsembleEvent, { readonly kind: Kind }>
 
 /** Prints the data directory and how to connect. Also reports if the default ports were in use. */
-const showStart = ({ dataDir, firstPort = DEFAULT_CLIENT_PORT, screen }: StartOptions, event: EventOf<'Starting'>): void => {
+const showStart = (
+  { dataDir, firstPort = DEFAULT_CLIENT_PORT, screen }: StartOptions,
+  event: EventOf<'Starting'>,
+): void => {
   const { hasData, passwordFile, plans } = event
   // The first client port that was actually free.
   const given = plans[0]?.client.port

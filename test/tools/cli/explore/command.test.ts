@@ -86,14 +86,26 @@ describe('zab explore', () => {
     expect((await run(...boundOptions('3,2,1,1'), '--max-megabytes', '128')).status).toBe(3)
   })
 
+  it.each([
+    ['time', ['--budget', '1s']],
+    ['states', ['--max-states', '1']],
+  ])('reports that the limit on %s ended the search', async (endedBy, flags) => {
+    let nowMs = 0
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 1000))
+    onTestFinished(() => clock.mockRestore())
+    const { status, stdout } = await run(...flags, '--json')
+    expect([status, JSON.parse(stdout)]).toMatchObject([3, { verdict: 'Ended', endedBy }])
+    expect(optionsIn(firstLine((await run(...flags)).stdout))).toEqual([flags[0]])
+  })
+
   it('exits with 3 before the heap is exhausted', async () => {
     const heap = v8.getHeapStatistics()
     const spy = vi
       .spyOn(v8, 'getHeapStatistics')
       .mockReturnValue({ ...heap, used_heap_size: 0.8 * heap.heap_size_limit })
     onTestFinished(() => spy.mockRestore())
-    const { status, stderr } = await run(...boundOptions('2,1,0,0'))
-    expect([status, stderr]).toEqual([3, expect.stringContaining('--max-old-space-size')])
+    const { status, stdout } = await run(...boundOptions('2,1,0,0'))
+    expect([status, stdout]).toEqual([3, expect.stringContaining('--max-old-space-size')])
   })
 
   it('reports the number of reconfigurations and voter sets', async () => {
