@@ -29,10 +29,14 @@ export interface SearchBudget {
 /** Searches for a bug. Returns undefined if the search finds nothing or does not apply to the bug. */
 export type Detector = (id: CatalogueId, budget: SearchBudget) => Detection | undefined
 
+export type SearchMethod = 'exploration' | 'fuzzing'
+
 export interface BugResult {
   readonly id: CatalogueId
   readonly fuzzing: Detection | undefined
   readonly exploration: Detection | undefined
+  /** The searches that the time limit ended before they detected the bug. */
+  readonly timedOut: readonly SearchMethod[]
 }
 
 /** Returns a detector that simulates random schedules, with all simulator checks and the refinement checker. */
@@ -68,6 +72,18 @@ export const exploration: Detector = (id, { budgetMs, clockMs, tick }) => {
   return counterexample === undefined
     ? undefined
     : { check: counterexample.violation.id, tried: states, seconds: (clockMs() - startMs) / 1000 }
+}
+
+/** Searches for a bug with both methods. Each method gets the whole budget. */
+export const detect = (id: CatalogueId, seed: number, budget: SearchBudget): BugResult => {
+  const timedOut: SearchMethod[] = []
+  const run = (method: SearchMethod, detector: Detector): Detection | undefined => {
+    const startMs = budget.clockMs()
+    const detection = detector(id, budget)
+    if (detection === undefined && budget.clockMs() - startMs > budget.budgetMs) timedOut.push(method)
+    return detection
+  }
+  return { id, exploration: run('exploration', exploration), fuzzing: run('fuzzing', fuzzing(seed)), timedOut }
 }
 
 /** Returns whether either search detected the bug. */

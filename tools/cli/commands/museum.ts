@@ -1,8 +1,9 @@
 /**
- * `zab museum` injects known ZooKeeper replication bugs into the core. Exploration or fuzzing must detect each bug. If
- * a bug is listed as detectable by exploration, detection by fuzzing alone is not enough.
+ * `zab museum` lists and explains known ZooKeeper replication bugs. `--search` injects them into the core, and
+ * exploration or fuzzing must detect each bug. If a bug is listed as detectable by exploration, detection by fuzzing
+ * alone is not enough.
  *
- * Exit codes: 0 all selected bugs were detected, 1 a bug was missed, 2 unknown bug.
+ * Exit codes: 0 success, 1 a bug was missed, 2 unknown bug, 3 the time limit ended a search first, 4 interrupted.
  */
 import { Option } from 'commander'
 import type { AddCommand } from '../command.js'
@@ -13,8 +14,15 @@ import type { Flags } from '../museum/museum.js'
 export const addMuseum: AddCommand = (program, finish) => {
   const command = program
     .command('museum')
-    .description('Inject known bugs and show which checker detects each')
+    .description('List, explain and search for known bugs')
     .argument('[id]', 'bug to explain, such as ZK-2845')
+    .addOption(
+      new Option('--search', 'inject the bugs and show which checker detects each').conflicts([
+        'by',
+        'mermaid',
+        'record',
+      ]),
+    )
     .option('--seed <number>', 'random seed for the schedules', integerBetween(0, 0x7fffffff), 1)
     .addOption(
       new Option(

@@ -9,6 +9,7 @@ import type { Bug } from '../../../proofs/museum/bug.js'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 import { catalogue } from '../../../proofs/museum/catalogue.js'
 import { counterexamples } from '../../../proofs/museum/counterexamples.js'
+import type { SearchMethod } from '../../../proofs/museum/detection.js'
 import { exploreBug } from '../../../proofs/museum/exploration.js'
 import { explorationTargets } from '../../../proofs/museum/exploration-targets.js'
 import type { Detectable } from '../../../proofs/museum/exploration-targets.js'
@@ -16,19 +17,14 @@ import { renderExplorationReport } from '../../../proofs/museum/exploration-repo
 import { isReproducible } from '../../../proofs/museum/record.js'
 import { renderFuzzingReport } from '../../../proofs/museum/report.js'
 import { ZAB } from '../command.js'
-import type { ProgressSteps } from '../progress-line.js'
+import type { SetStatus } from '../task.js'
 import { readClauseTitles } from '../clauses/clause-files.js'
-
-export type SearchMethod = 'exploration' | 'fuzzing'
 
 export interface BugReport {
   readonly text: string
   /** Whether the counterexample still reproduces the bug. */
   readonly isReproduced: boolean
 }
-
-/** Progress is shown only after this delay, because most explorations finish sooner. */
-const PROGRESS_DELAY_MS = 1000
 
 /**
  * Returns the report for one bug. The `by` parameter selects whether the counterexample comes from exploration or
@@ -37,36 +33,30 @@ const PROGRESS_DELAY_MS = 1000
 export const bugReportOf = (
   id: CatalogueId,
   by: SearchMethod | undefined,
-  progress: ProgressSteps,
+  setStatus: SetStatus,
   hasDiagram: boolean,
 ): BugReport => {
   const bug: Bug = catalogue[id]
   const target = explorationTargets[id]
   const report =
     target.kind === 'Detectable' && by !== 'fuzzing'
-      ? byExploration(bug, target, progress, hasDiagram)
+      ? byExploration(bug, target, setStatus, hasDiagram)
       : byFuzzing(id, bug, hasDiagram)
   const otherTrace =
     by === 'fuzzing' ? `Exploration trace: ${ZAB} museum ${id}` : `Fuzzing trace: ${ZAB} museum ${id} --by fuzzing`
   const notes =
     target.kind === 'Undetectable' ? wrap(`Exploration cannot detect this bug: ${target.reason}`) : [otherTrace]
-  return { ...report, text: `${report.text}\n${notes.join('\n')}\n` }
+  return { ...report, text: `${report.text}\n${notes.join('\n')}` }
 }
 
 /** Searches for the shortest counterexample to the bug, and reports it. */
-const byExploration = (bug: Bug, target: Detectable, progress: ProgressSteps, hasDiagram: boolean): BugReport => {
+const byExploration = (bug: Bug, target: Detectable, setStatus: SetStatus, hasDiagram: boolean): BugReport => {
   const titles = readClauseTitles()
-  const startMs = performance.now()
-  let isShowing = false
   // The callback only shows progress. It always returns true, which lets the search continue.
   const exploration = exploreBug(bug, target, 'shortest', ({ states, depth }) => {
-    if (performance.now() - startMs < PROGRESS_DELAY_MS) return true
-    if (!isShowing) progress.step(`searching for ${bug.id}`)
-    isShowing = true
-    progress.tick(`${states} states, depth ${depth}`)
+    setStatus(`searching for ${bug.id}: ${states} states, depth ${depth}`)
     return true
   })
-  if (isShowing) progress.end()
   return {
     text: renderExplorationReport(bug, target, exploration, (clause) => titles.get(clause), hasDiagram),
     isReproduced: exploration.counterexample !== undefined,

@@ -6,18 +6,25 @@
  */
 import { existsSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
+import { isLeft } from 'fp-ts/lib/Either.js'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 import { catalogue, catalogueIds as ids, findId } from '../../../proofs/museum/catalogue.js'
 import { counterexamples } from '../../../proofs/museum/counterexamples.js'
 import type { BugCounterexample } from '../../../proofs/museum/counterexample.js'
 import { isReproducible, findCounterexample, renderCounterexamples } from '../../../proofs/museum/record.js'
 import { EXIT } from '../exit-code.js'
-import type { ProgressSteps } from '../progress-line.js'
-import { countDown, makeSteps } from '../progress-line.js'
-import type { BugResult, Detector } from '../../../proofs/museum/detection.js'
-import { SEARCH_TIMEOUT_MS, exploration, fuzzing, isDetectedAsExpected } from '../../../proofs/museum/detection.js'
-import { renderJson, renderText } from './table.js'
-import type { SearchMethod } from './bug-report.js'
+import { printResult, reportUsageError } from '../output.js'
+import { makeProgressLine } from '../progress-line.js'
+import { reportInterruption, runTask } from '../task.js'
+import type { BugResult, SearchMethod } from '../../../proofs/museum/detection.js'
+import {
+  SEARCH_TIMEOUT_MS,
+  detect,
+  isCaught,
+  isMissed,
+  isDetectedAsExpected,
+} from '../../../proofs/museum/detection.js'
+import { bugToJson, renderList, renderText, resultsToJson } from './table.js'
 import { bugReportOf } from './bug-report.js'
 
 export interface Flags {
@@ -25,6 +32,7 @@ export interface Flags {
   readonly json?: true
   readonly by?: SearchMethod
   readonly mermaid?: true
+  readonly search?: true
   readonly record?: true
   readonly root: string
 }
@@ -35,47 +43,54 @@ const RECORD_TIMEOUT_MS = 60_000
 const clockMs = (): number => performance.now()
 
 /**
- * Runs `zab museum` and returns the exit code. Given a bug id, it reports on that bug. Otherwise it searches for every
- * bug. Throws if `--record` is used outside a checkout.
+ * Runs `zab museum` and returns the exit code. Without options, it lists all bugs or reports on the given one. Rejects
+ * if `--record` is used outside a checkout.
  */
-export const museum = (
-  id: string | undefined,
-  flags: Flags,
-  explore: Detector = exploration,
-): number | Promise<number> => {
+export const museum = async (id: string | undefined, flags: Flags): Promise<number> => {
   const only = id === undefined ? undefined : findId(id)
-  if (id !== undefined && only === undefined) {
-    process.stderr.write(`error: unknown bug ${id}. Choose one of ${ids.join(', ')}\n`)
-    return EXIT.usage
-  }
-  if (flags.record === true) return record(only === undefined ? ids : [only], flags)
-  const progress = makeSteps(process.stderr)
-  return only === undefined ? runAll(flags, fuzzing(flags.seed), explore, progress) : printReport(only, flags, progress)
+  if (id !== undefined && only === undefined)
+    return reportUsageError(`unknown bug ${id}. Choose one of ${ids.join(', ')}`)
+  const chosen = only === undefined ? ids : [only]
+  if (flags.record === true) return record(chosen, flags)
+  if (flags.search === true) return search(chosen, flags)
+  if (only !== undefined) return explain(only, flags)
+  await printResult(flags, { bugs: ids.map(bugToJson) }, renderList(ids))
+  return EXIT.held
 }
 
-/**
- * Runs both detectors on every bug and prints the results. Returns exit code 0 if each bug was detected as expected.
- */
-const runAll = ({ seed, json }: Flags, fuzz: Detector, explore: Detector, progress: ProgressSteps): number => {
-  const results = ids.map((id, index): BugResult => {
-    /** Returns the time limit and the progress callback for one search. `method` labels the progress line. */
-    const searchOptions = (method: string): Parameters<Detector>[1] => ({
-      budgetMs: SEARCH_TIMEOUT_MS,
-      clockMs,
-      tick: (text) => progress.tick(`${method}, ${text}`),
-    })
-    progress.step(`${index + 1} of ${ids.length}, ${id}`)
-    return { id, exploration: explore(id, searchOptions('exploration')), fuzzing: fuzz(id, searchOptions('fuzzing')) }
+/** Runs both detectors on the chosen bugs, prints the results and returns the exit code. */
+const search = async (chosen: readonly CatalogueId[], flags: Flags): Promise<number> => {
+  const task = await runTask('no bug searched', (setStatus) => {
+    const results: BugResult[] = []
+    for (const id of chosen) {
+      const done = `${results.length} of ${chosen.length} searched, ${results.filter(isCaught).length} caught`
+      const tick = (text: string): void => setStatus(`${done}; ${id}: ${text}`)
+      results.push(detect(id, flags.seed, { budgetMs: SEARCH_TIMEOUT_MS, clockMs, tick }))
+    }
+    return results
   })
-  progress.end()
-  process.stdout.write(`${json === true ? renderJson(seed, results) : renderText(results)}\n`)
-  return results.every(isDetectedAsExpected) ? EXIT.held : EXIT.violated
+  if (isLeft(task)) return reportInterruption(flags, task.left)
+  const results = task.right
+  await printResult(flags, resultsToJson(flags.seed, results), renderText(results))
+  return exitCodeOf(results)
+}
+
+/** Returns 0 if every bug was detected as expected, 1 if a complete exploration missed a bug, and otherwise 3. */
+export const exitCodeOf = (results: readonly BugResult[]): number => {
+  if (results.every(isDetectedAsExpected)) return EXIT.held
+  return results.some((result) => isMissed(result) && !result.timedOut.includes('exploration'))
+    ? EXIT.violated
+    : EXIT.budget
 }
 
 /** Prints the report on one bug. Returns exit code 0 if its counterexample still reproduces the bug. */
-const printReport = (id: CatalogueId, { by, mermaid }: Flags, progress: ProgressSteps): number => {
-  const { text, isReproduced } = bugReportOf(id, by, progress, mermaid === true)
-  process.stdout.write(text)
+const explain = async (id: CatalogueId, flags: Flags): Promise<number> => {
+  const task = await runTask(`searching for ${id}`, (setStatus) =>
+    bugReportOf(id, flags.by, setStatus, flags.mermaid === true),
+  )
+  if (isLeft(task)) return reportInterruption(flags, task.left)
+  const { text, isReproduced } = task.right
+  await printResult(flags, { ...bugToJson(id), isReproduced, report: text }, text)
   return isReproduced ? EXIT.held : EXIT.violated
 }
 
@@ -83,27 +98,30 @@ const printReport = (id: CatalogueId, { by, mermaid }: Flags, progress: Progress
  * Rewrites the file of saved counterexamples, and returns the exit code. It searches for a new counterexample for each
  * chosen bug whose saved one no longer reproduces it. If only one bug is chosen, it always searches.
  */
-const record = async (chosen: readonly CatalogueId[], { root, seed }: Flags): Promise<number> => {
+const record = async (chosen: readonly CatalogueId[], flags: Flags): Promise<number> => {
+  const { root, seed } = flags
   const file = path.join(root, 'proofs', 'museum', 'counterexamples.ts')
   if (!existsSync(file))
     throw new Error(`${file} does not exist. Run this command in a checkout of the project, or pass --root.`)
   const isOneBugNamed = chosen.length <= 1
   const isKept = (id: CatalogueId): boolean =>
     !chosen.includes(id) || (!isOneBugNamed && isReproducible(catalogue[id], counterexamples[id]))
-  const countdown = countDown(process.stderr, 'counterexamples', ids.length, clockMs)
+  const line = makeProgressLine(process.stderr)
   const missing: string[] = []
   const entries: (readonly [string, BugCounterexample])[] = []
   for (const id of ids) {
+    line.tick(() => `${entries.length} of ${ids.length} counterexamples`)
     const found = isKept(id) ? counterexamples[id] : await findCounterexample(catalogue[id], startTimeLimit, seed)
     if (found === undefined) missing.push(id)
-    countdown.done()
     // If the search found nothing, the old counterexample stays in the file.
     entries.push([id, found ?? counterexamples[id]])
   }
-  countdown.end()
+  line.end()
   writeFileSync(file, renderCounterexamples(entries))
-  process.stdout.write(missing.length === 0 ? 'recorded\n' : `no counterexample found for ${missing.join(', ')}\n`)
-  return missing.length === 0 ? EXIT.held : EXIT.violated
+  const text =
+    missing.length === 0 ? 'recorded' : `incomplete: the time limit ended the search for ${missing.join(', ')}`
+  await printResult(flags, { timedOut: missing }, text)
+  return missing.length === 0 ? EXIT.held : EXIT.budget
 }
 
 /** Starts the clock for one search, and returns a predicate that is true once its time is up. */

@@ -1,14 +1,26 @@
 /**
  * Formats the results of `zab museum` as text or JSON.
  *
- * The command injects known bugs and searches for each one by exhaustive exploration and by fuzzing.
+ * With `--search`, the command injects known bugs and searches for each one by exhaustive exploration and by fuzzing.
  */
 import { wrapIndented, wrap } from '../../../model/reports/columns.js'
+import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 import { catalogue } from '../../../proofs/museum/catalogue.js'
 import { explorationTargets } from '../../../proofs/museum/exploration-targets.js'
 import { ZAB } from '../command.js'
 import type { BugResult, Detection } from '../../../proofs/museum/detection.js'
 import { isCaught, isMissed } from '../../../proofs/museum/detection.js'
+
+/** Returns the id, kind and title of each bug. */
+export const renderList = (ids: readonly CatalogueId[]): string =>
+  [
+    ...ids.flatMap((id) => [`${id} (${catalogue[id].kind})`, ...wrapIndented(catalogue[id].title, '  ')]),
+    '',
+    DETAILS_HINT,
+    `To let the checkers find every bug, run: ${ZAB} museum --search`,
+  ].join('\n')
+
+const DETAILS_HINT = `For details of one bug, run: ${ZAB} museum ZK-4643`
 
 /** Returns the results as a text table. Each title has its own line, to leave room for long ids. */
 export const renderText = (results: readonly BugResult[]): string =>
@@ -19,9 +31,10 @@ export const renderText = (results: readonly BugResult[]): string =>
     '',
     ...wrap(summary(results)),
     ...results.filter(isMissed).map(({ id }) => `exploration should have found ${id}`),
+    ...results.flatMap(({ id, timedOut }) => timedOut.map((method) => `the time limit ended the ${method} of ${id}`)),
     ...reasons(results),
     '',
-    `For details of one bug, run: ${ZAB} museum ZK-4643`,
+    DETAILS_HINT,
   ].join('\n')
 
 type Figures = readonly [tried: string, seconds: string]
@@ -51,7 +64,7 @@ const summary = (results: readonly BugResult[]): string => {
   const undetected = results.filter((result) => !isCaught(result)).map(({ id }) => id)
   const { caught, byExploration, byFuzzing, byBoth } = countsOf(results)
   return (
-    (undetected.length === 0 ? `all ${caught} caught` : `${caught} caught, not caught: ${undetected.join(', ')}`) +
+    (undetected.length === 0 ? `caught: all ${caught}` : `NOT caught: ${undetected.join(', ')}; caught: ${caught}`) +
     `; ${byExploration} by exploration, ${byFuzzing} by fuzzing, ${byBoth} by both`
   )
 }
@@ -73,26 +86,31 @@ const reasons = (results: readonly BugResult[]): readonly string[] => {
   return lines.length === 0 ? [] : ['', 'Not detectable by exploration:', ...lines]
 }
 
-/** Returns the results as one line of JSON. */
-export const renderJson = (seed: number, results: readonly BugResult[]): string =>
-  JSON.stringify({
-    seed,
-    ...countsOf(results),
-    missed: results.filter(isMissed).map(({ id }) => id),
-    bugs: results.map(({ id, fuzzing, exploration }) => {
-      const { title, kind, breaks } = catalogue[id]
-      const target = explorationTargets[id]
-      return {
-        id,
-        title,
-        kind,
-        breaks,
-        fuzzing: orNull(fuzzing),
-        exploration: orNull(exploration),
-        ...(target.kind === 'Detectable' ? { bounds: target.bounds } : { undetectable: target.reason }),
-      }
-    }),
-  })
+/** Returns the description of a bug for `--json`. */
+export const bugToJson = (id: CatalogueId): object => {
+  const { title, kind, breaks } = catalogue[id]
+  const target = explorationTargets[id]
+  return {
+    id,
+    title,
+    kind,
+    breaks,
+    ...(target.kind === 'Detectable' ? { bounds: target.bounds } : { undetectable: target.reason }),
+  }
+}
+
+/** Returns the results of a search for `--json`. */
+export const resultsToJson = (seed: number, results: readonly BugResult[]): object => ({
+  seed,
+  ...countsOf(results),
+  missed: results.filter(isMissed).map(({ id }) => id),
+  bugs: results.map(({ id, fuzzing, exploration, timedOut }) => ({
+    ...bugToJson(id),
+    fuzzing: orNull(fuzzing),
+    exploration: orNull(exploration),
+    timedOut,
+  })),
+})
 
 /** Replaces undefined with null, so that JSON keeps the key. */
 const orNull = (detection: Detection | undefined): Detection | null => detection ?? null

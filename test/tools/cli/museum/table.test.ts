@@ -1,18 +1,19 @@
 // Tests the result table of `zab museum` and the two searches that fill it.
 import { describe, expect, it } from 'vitest'
-import { exploration, fuzzing, isDetectedAsExpected } from '../../../../proofs/museum/detection.js'
+import { detect, exploration, fuzzing, isDetectedAsExpected } from '../../../../proofs/museum/detection.js'
 import type { BugResult } from '../../../../proofs/museum/detection.js'
-import { renderJson, renderText } from '../../../../tools/cli/museum/table.js'
+import { exitCodeOf } from '../../../../tools/cli/museum/museum.js'
+import { renderText, resultsToJson } from '../../../../tools/cli/museum/table.js'
 import { catalogue, catalogueIds } from '../../../../proofs/museum/catalogue.js'
 import { explorationTargets } from '../../../../proofs/museum/exploration-targets.js'
 import { numbersIn, unwrap } from '../../../support/messages.js'
 
 const byFuzzing = { check: 'RECV-3', tried: 3, seconds: 1.26 }
 const byExploration = { check: 'adopt', tried: 1234, seconds: 0.5 }
-const both: BugResult = { id: 'ZK-4643', fuzzing: byFuzzing, exploration: byExploration }
+const both: BugResult = { id: 'ZK-4643', fuzzing: byFuzzing, exploration: byExploration, timedOut: [] }
 const missed: BugResult = { ...both, exploration: undefined }
-const undetected: BugResult = { id: 'ZK-4643', fuzzing: undefined, exploration: undefined }
-const unexplored: BugResult = { id: 'ZK-1367', fuzzing: byFuzzing, exploration: undefined }
+const undetected: BugResult = { ...missed, fuzzing: undefined }
+const unexplored: BugResult = { ...missed, id: 'ZK-1367' }
 
 const target = explorationTargets[unexplored.id]
 const reason = target.kind === 'Undetectable' ? target.reason : expect.fail(target.kind)
@@ -37,7 +38,7 @@ describe('the result table', () => {
 
   it('fits in 80 columns with all bugs and large counts', () => {
     const slow = { check: 'COMMITTED-DURABLE', tried: 12_345_678, seconds: 1234.5 }
-    const all = catalogueIds.map((id): BugResult => ({ id, fuzzing: slow, exploration: slow }))
+    const all = catalogueIds.map((id): BugResult => ({ id, fuzzing: slow, exploration: slow, timedOut: [] }))
     expect(
       renderText(all)
         .split('\n')
@@ -63,7 +64,7 @@ describe('the result table', () => {
   })
 
   it('can be rendered as one JSON object', () => {
-    expect(JSON.parse(renderJson(7, [both, missed, unexplored]))).toMatchObject({
+    expect(resultsToJson(7, [both, missed, unexplored])).toMatchObject({
       seed: 7,
       caught: 3,
       byExploration: 1,
@@ -110,6 +111,18 @@ describe.each([
 
   it('stops when the time limit expires', () => {
     expect(search(id, budgetOf(5))).toBeUndefined()
+  })
+})
+
+describe('the exit code', () => {
+  it('is 1 if a complete exploration misses a bug', () => {
+    expect([exitCodeOf([both]), exitCodeOf([both, missed])]).toEqual([0, 1])
+  })
+
+  it('is 3 if the time limit ends the searches', () => {
+    let nowMs = 0
+    const result = detect('ZK-4643', 1, { budgetMs: 5, clockMs: () => (nowMs += 10), tick: () => undefined })
+    expect([result.timedOut, exitCodeOf([both, result])]).toEqual([['exploration', 'fuzzing'], 3])
   })
 })
 
