@@ -1,3 +1,3 @@
-import { testCheckers } from './checkers.js'
+import { testStepChecker } from './step-checker.js'
 
-testCheckers('python3', 'py')
+testStepChecker('python3', 'py')

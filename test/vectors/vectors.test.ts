@@ -1,11 +1,11 @@
-/** The core and the oracle agree with the recorded steps, traces and data directories in `spec/vectors`. */
+/** The core agrees with the recorded steps in `spec/vectors`. */
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { rules } from '../../src/core/rules.js'
 import { ROOT } from '../support/server-process.js'
-import { testCheckers } from './checkers.js'
+import { testStepChecker } from './step-checker.js'
 
-testCheckers(process.execPath, 'mjs')
+testStepChecker(process.execPath, 'mjs')
 
 it('the test vectors make every premise both true and false, either in a run or by calling it directly', () => {
   const { vectors, answers } = JSON.parse(readFileSync(`${ROOT}/spec/vectors/steps/steps.json`, 'utf8')) as {

@@ -73,7 +73,7 @@ const makeRecorder = (
   }
 }
 
-export interface Disks {
+interface Disks {
   readonly voters: readonly ServerId[]
   readonly servers: ReadonlyMap<ServerId, Files>
   readonly acknowledged: readonly Zxid[]
@@ -83,10 +83,10 @@ export interface Disks {
 const SAMPLES = 6
 
 /** Samples all disks during a run, as if every server had crashed. The run continues after a violation. */
-export const disksOf = (variation: Variation, seed: number, length?: number): readonly Disks[] => {
+export const disksOf = (variation: Variation, seed: number): readonly Disks[] => {
   const options = { ...worldOf(variation, seed), codecs: true }
   const { kept: recording, observe, program } = makeRecorder(variation.program)
-  const commands = drawCommands(options, variation.schedule, length)
+  const commands = drawCommands(options, variation.schedule)
   runSchedule({ ...options, observe, isUnchecked: true }, commands.filter(isTraceable), program)
   return Array.from({ length: SAMPLES }, (_, index) =>
     disksAfter(recording, recording.events.slice(0, Math.ceil((recording.events.length * (index + 1)) / SAMPLES))),

@@ -145,14 +145,12 @@ const hash = (text: string): string => {
   return (value >>> 0).toString(16)
 }
 
+const COMMANDS_PER_RUN = 60
+
 /** Returns each server's trace lines for one run. Skips faults that traces cannot represent. */
-export const simulateFiles = (
-  variation: Variation,
-  seed: number,
-  commandCount = 60,
-): ReadonlyMap<number, readonly string[]> => {
+export const simulateFiles = (variation: Variation, seed: number): ReadonlyMap<number, readonly string[]> => {
   const options = { ...worldOf(variation, seed), isUnchecked: true }
-  const commands = drawCommands(options, variation.schedule, commandCount).filter(isTraceable)
+  const commands = drawCommands(options, variation.schedule, COMMANDS_PER_RUN).filter(isTraceable)
   const { header, events } = simulateTrace(options, commands, variation.program)
   const files = new Map<number, string[]>()
   for (const event of events) {
