@@ -12,7 +12,7 @@ import { quorumHolds } from './ensemble-files.js'
 import { endOf, includes } from './lineage.js'
 import type { RecordLocation } from './lineage.js'
 import type { ServerFiles } from './server-files.js'
-import { nameOf, ofEnd, ofEpoch, ofRecord, show } from './server-files.js'
+import { nameOf, ofEnd, ofEpoch, ofRecord } from './server-files.js'
 
 /** Evidence that all transactions up to `zxid` are committed. */
 export interface KnownCommit {
@@ -32,7 +32,7 @@ export const knownCommits = ({ servers, acknowledged }: EnsembleFiles): readonly
     if (files.committed === undefined) return []
     const { zxid, file } = files.committed
     const why = `${nameOf(files)} recorded the commit`
-    const text = `${nameOf(files)} recorded ${show(zxid)} as its commit point`
+    const text = `${nameOf(files)} recorded ${Zxids.show(zxid)} as its commit point`
     return [{ zxid, why, evidence: [{ place: { source: file, unit: 'byte', position: 0 }, text }] }]
   }),
   ...initialHistory(servers),
@@ -121,9 +121,9 @@ const checkLaterEpochs = ({ servers }: EnsembleFiles, committed: KnownCommit): V
     kind: 'Violation',
     property: 'C1',
     clauses: ['DISC-5', 'SYNC-2', 'RECV-3'],
-    what: `${nameOf(files)} is in epoch ${epoch} but lacks ${show(zxid)}. That transaction is committed, because ${why}.`,
+    what: `${nameOf(files)} is in epoch ${epoch} but lacks ${Zxids.show(zxid)}. That transaction is committed, because ${why}.`,
     loss: 'This server has lost an acknowledged write. If it becomes the leader, all servers lose the write.',
-    instead: [`a history that includes ${show(zxid)}`],
+    instead: [`a history that includes ${Zxids.show(zxid)}`],
     evidence: [
       ...committed.evidence,
       ofEnd(files),
@@ -141,9 +141,9 @@ const checkDurability = (ensemble: EnsembleFiles, committed: KnownCommit): Viola
     kind: 'Violation',
     property: 'COMMITTED-DURABLE',
     clauses: ['RECV-6', 'BCAST-5', 'SYNC-2', 'SYNC-3', 'RECV-7'],
-    what: `No quorum has ${show(zxid)}. That transaction is committed, because ${why}.`,
+    what: `No quorum has ${Zxids.show(zxid)}. That transaction is committed, because ${why}.`,
     loss: 'The servers that lack the transaction can elect a leader and lose an acknowledged write.',
-    instead: [`${show(zxid)} in the history of a quorum`],
+    instead: [`${Zxids.show(zxid)} in the history of a quorum`],
     premise: 'BCAST-5.quorum',
     evidence: [...committed.evidence, ...without.map(ofEnd)],
   }

@@ -1,4 +1,5 @@
 /** Detects servers that have different transactions or states at the same zxid (H2, SM-5). */
+import { show } from '../../src/core/zxid.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import { showSessionId } from '../../src/service/session.js'
 import type { SimpleRecord, Transaction, TransactionRecord } from '../../src/service/transaction.js'
@@ -8,7 +9,7 @@ import { differenceOf } from './contents.js'
 import type { StateDigest, DigestMismatch } from './replay.js'
 import { partsThatDiffer } from './replay.js'
 import type { ServerFiles } from './server-files.js'
-import { nameOf, ofRecord, show } from './server-files.js'
+import { nameOf, ofRecord } from './server-files.js'
 
 /** One server's log record for a zxid. */
 export interface ServerRecord {

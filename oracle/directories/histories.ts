@@ -8,7 +8,7 @@ import { missingVoters } from './ensemble-files.js'
 import { matchHistories } from './matching.js'
 import { checkOwnFiles } from './own-files.js'
 import type { ServerFiles } from './server-files.js'
-import { nameOf, show } from './server-files.js'
+import { nameOf } from './server-files.js'
 
 const CHECKED_PROPERTIES = [
   'each log has increasing zxids without gaps (H1, H3), and no epoch exceeds acceptedEpoch (E1, E2)',
@@ -106,7 +106,7 @@ const gaps = (ensemble: EnsembleFiles): readonly string[] => {
   const lastKnownCommit = safeEnd(ensemble)
   if (lastKnownCommit?.held === 'Maybe')
     reasons.push(
-      `cannot confirm that a quorum stores the committed transaction ${show(lastKnownCommit.zxid)}, ` +
+      `cannot confirm that a quorum stores the committed transaction ${Zxids.show(lastKnownCommit.zxid)}, ` +
         'because a directory is missing or damaged',
     )
   return reasons

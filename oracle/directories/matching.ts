@@ -11,7 +11,7 @@ import type { EnsembleFiles } from './ensemble-files.js'
 import { quorumHolds } from './ensemble-files.js'
 import { endOf, includes, lastCounter, runOf } from './lineage.js'
 import type { ServerFiles } from './server-files.js'
-import { nameOf, ofEnd, ofEpoch, ofRecord, show } from './server-files.js'
+import { nameOf, ofEnd, ofEpoch, ofRecord } from './server-files.js'
 
 /** The result of a comparison. `NoOverlap` means that one log ends before the other starts. */
 export type Match = Violation | 'Equal' | 'NoOverlap'
@@ -108,7 +108,7 @@ const mismatch = (
     property,
     clauses,
     what:
-      `${nameOf(longer)} has ${show(extra)} and ${nameOf(shorter)} does not, although both have reached a later epoch: ` +
+      `${nameOf(longer)} has ${Zxids.show(extra)} and ${nameOf(shorter)} does not, although both have reached a later epoch: ` +
       `${describeContinuation(longer, at)}, ${describeContinuation(shorter, at)}.`,
     loss: isShorterWrong
       ? `${nameOf(shorter)} lacks a committed transaction that a quorum has, so its data is wrong.`
@@ -161,7 +161,7 @@ const describeContinuation = (files: ServerFiles, at: Epoch): string => {
   const after = runAfter(files, at)
   return after === undefined
     ? `${nameOf(files)} adopted epoch ${files.currentEpoch?.epoch ?? '?'}`
-    : `${nameOf(files)} logged ${show(after.first.zxid)}`
+    : `${nameOf(files)} logged ${Zxids.show(after.first.zxid)}`
 }
 
 /** Returns evidence that the server moved past epoch `at`: a later record, or else its log end and `currentEpoch`. */

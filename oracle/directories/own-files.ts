@@ -3,7 +3,7 @@ import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import type { Violation } from '../verdict.js'
 import type { ServerFiles } from './server-files.js'
-import { nameOf, ofEpoch, ofRecord, show } from './server-files.js'
+import { nameOf, ofEpoch, ofRecord } from './server-files.js'
 import { endOf } from './lineage.js'
 
 /** Returns the first violation of H1, H3, E1 or E2 in one server's files, if any. */
@@ -26,12 +26,12 @@ const brokenHistory = (files: ServerFiles): Violation | undefined => {
         ? ['BCAST-1'] // Counter 0 indicates that the counter overflowed into the epoch.
         : ['SYNC-11', 'BCAST-2', 'SYNC-7'],
     what: isGap
-      ? `The log of ${nameOf(files)} has a gap: ${show(record.zxid)} follows ${show(previous)}, and no snapshot covers the gap.`
-      : `The log of ${nameOf(files)} is out of order: ${show(record.zxid)} follows ${show(previous)} and is not a duplicate.`,
+      ? `The log of ${nameOf(files)} has a gap: ${Zxids.show(record.zxid)} follows ${Zxids.show(previous)}, and no snapshot covers the gap.`
+      : `The log of ${nameOf(files)} is out of order: ${Zxids.show(record.zxid)} follows ${Zxids.show(previous)} and is not a duplicate.`,
     loss: isGap
       ? 'Clients of this server do not see the missing writes. If it becomes the leader, no client sees them.'
       : 'Replaying the log gives a state that differs from the state that clients observed.',
-    instead: [show(Zxids.next(previous)), 'the first transaction of a later epoch'],
+    instead: [Zxids.show(Zxids.next(previous)), 'the first transaction of a later epoch'],
     premise: 'SYNC-11.consecutive',
     evidence: [...lastRecord(files, previous), ofRecord(files, record)],
   }

@@ -37,7 +37,7 @@ export const nameOf = ({ name, server }: ServerFiles): string => (server === und
 /** Returns evidence that points to a log record, with an optional description. */
 export const ofRecord = (files: ServerFiles, { zxid, file, offset }: RecordLocation, what = ''): Evidence => ({
   place: { source: file, unit: 'byte', position: offset },
-  text: `${nameOf(files)} has ${show(zxid)}${what === '' ? '' : `, ${what}`}`,
+  text: `${nameOf(files)} has ${Zxids.show(zxid)}${what === '' ? '' : `, ${what}`}`,
   ...(files.server === undefined ? {} : { from: files.server }),
 })
 
@@ -54,11 +54,8 @@ export const ofEnd = (files: ServerFiles): Evidence => {
   return last === undefined
     ? {
         place: { source: files.name, unit: 'byte', position: 0 },
-        text: `${nameOf(files)} has no transactions after ${show(endOf(files.lineage))}`,
+        text: `${nameOf(files)} has no transactions after ${Zxids.show(endOf(files.lineage))}`,
         ...(files.server === undefined ? {} : { from: files.server }),
       }
     : ofRecord(files, last, 'its last transaction')
 }
-
-/** Formats a zxid both as `epoch:counter` and in hexadecimal, which file names and `zkTxnLogToolkit` use. */
-export const show = (zxid: Zxid): string => `${Zxids.show(zxid)} (${Zxids.toHex(zxid)})`

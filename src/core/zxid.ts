@@ -74,10 +74,10 @@ export const max = (first: Zxid, second: Zxid): Zxid => (isAfter(second, first) 
 /** Returns the next zxid in the same epoch. The caller must check for counter overflow. */
 export const next = (value: Zxid): Zxid => zxid(value.epoch, value.counter + 1)
 
-/** Formats a zxid in hexadecimal as ZooKeeper does, such as `0x100000007`. */
+/** Formats a zxid in hexadecimal, such as `0x100000007`. Only files and ZooKeeper's own formats use this form. */
 export const toHex = (value: Zxid): string => `0x${toBigInt(value).toString(16)}`
 
-/** Formats a zxid as decimal `epoch:counter`, such as `1:7`. */
+/** Formats a zxid as decimal `epoch:counter`, such as `1:7`. All messages and reports use this form. */
 export const show = (value: Zxid): string => `${value.epoch}:${value.counter}`
 
 /** Returns the zxid as an unsigned 64-bit value. */

@@ -18,7 +18,7 @@ import type { Peer, Step } from '../core/peer.js'
 import { step } from '../core/peer.js'
 import { MINIMAL_VOTE, nextRound } from '../core/vote.js'
 import type { Epoch } from '../core/zxid.js'
-import { isAfter, MAX_EPOCH, toHex } from '../core/zxid.js'
+import { isAfter, MAX_EPOCH, show } from '../core/zxid.js'
 
 /** How many epochs a peer's claim may be ahead of this server. */
 export const epochLimits = {
@@ -85,7 +85,7 @@ const checkConfiguration = <T>(config: CoreConfig, peer: Peer<T>, event: Notifie
   if (!isAfter(version, peer.configuration.committed.version)) return undefined
   if (isKnownMember(peer, config.ensemble, event.from) && version.epoch < MAX_EPOCH) return undefined
   const reason =
-    `ignored configuration ${toHex(version)} from server ${event.from}: the sender is not a known member, or the ` +
+    `ignored configuration ${show(version)} from server ${event.from}: the sender is not a known member, or the ` +
     'version is out of range. If all known members have left the ensemble, see docs/reconfiguration.md'
   return { reason, instead: { ...event, notification } }
 }
@@ -160,7 +160,7 @@ const checkSummary = <T>(peer: Peer<T>, event: Received<T>): Objection<T> | unde
   const { currentEpoch, lastZxid: last } = message
   // −1 is valid. It marks a repeated promise (DISC-4).
   return currentEpoch < -1 || Math.max(currentEpoch, last.epoch) > Math.max(stage.acceptedEpoch, peer.acceptedEpoch)
-    ? refuse(event, `its current epoch ${currentEpoch} or last zxid ${toHex(last)} exceeds its accepted epoch`)
+    ? refuse(event, `its current epoch ${currentEpoch} or last zxid ${show(last)} exceeds its accepted epoch`)
     : undefined
 }
 
@@ -212,6 +212,6 @@ const checkLeader = <T>(peer: Peer<T>, event: Received<T>): Objection<T> | undef
   if (phase.kind === 'Broadcasting' || !('epoch' in phase)) return undefined
   const zxid = 'entry' in message ? message.entry.zxid : 'zxid' in message ? message.zxid : undefined
   return zxid !== undefined && zxid.epoch > phase.epoch
-    ? refuse(event, `it sent ${message.type} ${toHex(zxid)}, which is later than its epoch ${phase.epoch}`)
+    ? refuse(event, `it sent ${message.type} ${show(zxid)}, which is later than its epoch ${phase.epoch}`)
     : undefined
 }

@@ -11,7 +11,7 @@ import type { QuorumMessage } from '../core/message.js'
 import * as Sequences from '../core/sequence.js'
 import type { Leading, Peer } from '../core/state.js'
 import type { TimerName } from '../core/timer.js'
-import { toHex } from '../core/zxid.js'
+import { show } from '../core/zxid.js'
 import type { Zxid } from '../core/zxid.js'
 import type { Transaction } from '../service/transaction.js'
 import type { CheckedStep } from './claims.js'
@@ -62,7 +62,7 @@ const describeRefusal = (peer: LearnerPeer<Transaction>, message: QuorumMessage<
   const last = lastReceived(peer)
   if ('entry' in message && last !== undefined && !isNext(last, message.entry.zxid)) {
     const text =
-      `refused the history of leader ${leader}: it has a gap between ${toHex(last)} and ${toHex(message.entry.zxid)}. ` +
+      `refused the history of leader ${leader}: it has a gap between ${show(last)} and ${show(message.entry.zxid)}. ` +
       'Other servers may have accepted the gap, so run `zab check data` on the directories of all servers before you ' +
       `restart server ${leader} with snapshotSizeFactor=-1. See docs/troubleshooting.md`
     return ['warn', text, 'history.gap']
@@ -81,8 +81,8 @@ const lastReceived = (peer: LearnerPeer<Transaction>): Zxid | undefined => {
 }
 
 const showMessage = (message: QuorumMessage<Transaction>): string => {
-  if ('entry' in message) return `${message.type} ${toHex(message.entry.zxid)}`
-  if ('zxid' in message) return `${message.type} ${toHex(message.zxid)}`
+  if ('entry' in message) return `${message.type} ${show(message.entry.zxid)}`
+  if ('zxid' in message) return `${message.type} ${show(message.zxid)}`
   return 'epoch' in message ? `${message.type} for epoch ${message.epoch}` : message.type
 }
 
@@ -96,8 +96,8 @@ export const reportSynchronization = (
 ): void => {
   const text =
     'type' in sent
-      ? `synchronizing learner ${id} by ${sent.type} to ${toHex(sent.zxid)}`
-      : `learner ${id} receives the transactions after ${toHex(sent.after)} up to ${toHex(sent.upTo)} from the log`
+      ? `synchronizing learner ${id} by ${sent.type} to ${show(sent.zxid)}`
+      : `learner ${id} receives the transactions after ${show(sent.after)} up to ${show(sent.upTo)} from the log`
   effects.push({ kind: 'Log', line: ['info', text, 'learner.synchronized'] })
 }
 

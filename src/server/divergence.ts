@@ -3,7 +3,7 @@
  * replaces its data because of it. The leader may be the server that is wrong.
  */
 import type { Entry } from '../core/message.js'
-import { toHex } from '../core/zxid.js'
+import { show } from '../core/zxid.js'
 import type { Zxid } from '../core/zxid.js'
 import { compareDigest, digestOf } from '../service/database.js'
 import type { Database } from '../service/database.js'
@@ -53,5 +53,5 @@ export const reportDivergence = ({ server: { divergedAt }, effects }: Turn): voi
 
 /** Describes a difference that began at `zxid`, with its remedy. */
 export const showDivergence = (zxid: Zxid): string =>
-  `the data tree after ${toHex(zxid)} differs from that of the leader that proposed it. ` +
+  `the data tree after ${show(zxid)} differs from that of the leader that proposed it. ` +
   `Either server may be wrong. ${COMPARE_FIRST}`

@@ -42,7 +42,7 @@ export const configurationErrorOf = (
   { zxid, transaction }: Entry<Transaction>,
 ): string | undefined =>
   isEnabled(config) && transaction.record.type === 'reconfig' && configurationOf(transaction) === undefined
-    ? `cannot parse the configuration proposed by ${Zxids.toHex(zxid)}. Run a server version that supports its format`
+    ? `cannot parse the configuration proposed by ${Zxids.show(zxid)}. Run a server version that supports its format`
     : undefined
 
 /** Returns the core's SNAP message, including the snapshot's configuration. RECFG-4. */

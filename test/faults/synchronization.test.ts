@@ -64,7 +64,7 @@ describe('a follower that rejoins', () => {
     await writeMany('far')
     follower.start()
     // The leader logs a zxid range only when it sends the DIFF from its on-disk log.
-    const range = await leader.waitForLog(/0x\w+.+0x\w+.*\[learner\.synchronized\]/)
+    const range = await leader.waitForLog(/ \d+:\d+ .+ \d+:\d+ .*\[learner\.synchronized\]/)
     expect(range).toMatch(lineWith(follower.id))
     await follower.waitUntilServing()
     const tree = await expectEqualTrees(ensemble)

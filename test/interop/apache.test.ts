@@ -137,7 +137,7 @@ describe('digests', () => {
     writeFileSync(join(ensemble.server(2).dataDirectory, 'initialize'), '')
     await startWithLeader(ensemble, 3)
     await expect(expectNoMismatch(ensemble)).rejects.toThrow(
-      /server 1 \(apache\): \d+\D+0x1[^]*server 2 \(zab\): \d+\D+0x1/,
+      /server 1 \(apache\): \d+\D+1:\d[^]*server 2 \(zab\): \d+\D+1:\d/,
     )
   })
 

@@ -71,8 +71,8 @@ describe.each(mixtures)('a restored ensemble (%s)', (_, kinds) => {
     await ensemble.killAll()
     const reached = Math.max(...ensemble.servers.map(promisedEpoch))
     for (const server of ensemble.servers) moveAside(server, 'first')
-    const zxids = restore('--reached', String(reached)).match(/\b0x[\da-f]+\b/g) ?? []
-    expect(zxids.map((zxid) => Number(BigInt(zxid) >> 32n))).toContain(reached + 1000)
+    const zxids = restore('--reached', String(reached)).match(/\b\d+:\d+\b/g) ?? []
+    expect(zxids.map((zxid) => Number(zxid.split(':')[0]))).toContain(reached + 1000)
   })
 })
 

@@ -158,7 +158,7 @@ describe('an unparsable configuration', () => {
     const transaction = { sessionId: 1n, cxid: 1, timeMs: 0, record, digest: undefined, bytes: bytes('') }
     const packet = { type: 'PROPOSAL', entry: { zxid: Zxids.zxid(1, 1), transaction } } as const
     ensemble.post(4, { kind: 'Received', from: leader, side: 'leader', packet })
-    expect(() => ensemble.run()).toThrow(lineWith(4, '0x100000001'))
+    expect(() => ensemble.run()).toThrow(lineWith(4, '1:1'))
   })
 })
 

@@ -1,4 +1,5 @@
 /** Checks the digest mismatch counters. Each server compares its tree with the leader's digest in every transaction. */
+import { fromBigInt, show } from '../../src/core/zxid.js'
 import { connect } from './client.js'
 import type { Ensemble } from './ensemble.js'
 import { hasZxidRegression } from './log-files.js'
@@ -36,9 +37,9 @@ const writeMore = async (ensemble: Ensemble): Promise<void> => {
   await ensemble.waitForSync()
 }
 
-/** This implementation logs the zxid in hexadecimal, and Apache ZooKeeper logs it in decimal. */
+/** This implementation logs the zxid as `epoch:counter`, and Apache ZooKeeper logs it as one decimal number. */
 const firstMismatch = (server: ServerProcess): string => {
-  const [, hexadecimal, decimal] =
-    /(0x[0-9a-f]+).*\[data\.differs\]|Digests are not matching.*Value:(\d+)/.exec(server.recentLog()) ?? []
-  return hexadecimal ?? (decimal === undefined ? 'an unknown zxid' : `0x${Number(decimal).toString(16)}`)
+  const [, shown, decimal] =
+    / (\d+:\d+) .*\[data\.differs\]|Digests are not matching.*Value:(\d+)/.exec(server.recentLog()) ?? []
+  return shown ?? (decimal === undefined ? 'an unknown zxid' : show(fromBigInt(BigInt(decimal))))
 }

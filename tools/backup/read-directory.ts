@@ -6,7 +6,7 @@ import type { Change } from '../../src/shell/storage/read-only.js'
 import { readOnlyFiles } from '../../src/shell/storage/read-only.js'
 import { toArray } from '../../src/core/sequence.js'
 import type { Zxid } from '../../src/core/zxid.js'
-import { isAfter, toHex } from '../../src/core/zxid.js'
+import { isAfter, show } from '../../src/core/zxid.js'
 import type { LogEvent } from '../../src/server/log-event.js'
 import { apply } from '../../src/service/apply.js'
 import type { Database } from '../../src/service/database.js'
@@ -73,7 +73,7 @@ const reportProblems = (
   if (first !== undefined && !allowsIncomplete) {
     const remedy =
       location.isLogDirectoryAssumed === true ? NAME_BOTH_DIRECTORIES : 'Check dataLogDir, or back up another server'
-    throw new Error(`${first}. ${remedy}. To save the state up to ${toHex(lastZxid)} anyway, add --allow-incomplete`)
+    throw new Error(`${first}. ${remedy}. To save the state up to ${show(lastZxid)} anyway, add --allow-incomplete`)
   }
   for (const problem of problems) warn(problem)
 }
@@ -101,7 +101,7 @@ const findUnreadLog = (directory: string, names: readonly string[], end: Zxid): 
   const name = names.find(isLater)
   return name === undefined
     ? undefined
-    : `${path.join(directory, name)}: this log begins after ${toHex(end)}, but it is empty, truncated or renamed, so writes may be missing`
+    : `${path.join(directory, name)}: this log begins after ${show(end)}, but it is empty, truncated or renamed, so writes may be missing`
 }
 
 /** Describes a loss that the server recorded at an earlier start, and has not repaired yet. */

@@ -1,5 +1,6 @@
 /** Derives the server status that `zab start` displays from `mntr` responses. */
 import type { Either } from 'fp-ts/lib/Either.js'
+import { fromBigInt, show } from '../../src/core/zxid.js'
 
 export type ShownRole = 'starting' | 'looking' | 'leader' | 'follower' | 'observer' | 'standalone' | 'down'
 
@@ -10,7 +11,7 @@ export interface Status {
   /** The protocol phase, such as `broadcast`, or `-` if it is unknown. */
   readonly phase: string
   readonly epoch: number | undefined
-  /** The last zxid in hexadecimal, with a `0x` prefix. */
+  /** The last zxid as `epoch:counter`. */
   readonly lastZxid: string | undefined
   readonly sessions: number | undefined
   readonly requestsPerSecond: number | undefined
@@ -65,7 +66,7 @@ export const nextSample = (
       role: roleOf(metrics.get('zk_server_state')),
       phase: phaseOf(metrics.get('zk_peer_state')),
       epoch: numberOf(metrics.get('zk_zab_epoch')),
-      lastZxid: hexadecimal(metrics.get('zk_last_zxid')),
+      lastZxid: showDecimalZxid(metrics.get('zk_last_zxid')),
       sessions: numberOf(metrics.get('zk_global_sessions') ?? metrics.get('zk_num_alive_connections')),
       requestsPerSecond: rate(before.packetsReceived, packetsReceived, seconds),
     },
@@ -113,9 +114,9 @@ const roleOf = (text: string | undefined): ShownRole => {
 const phaseOf = (peerState: string | undefined): string =>
   peerState === undefined ? '-' : peerState.split(' - ').slice(1).join(' ')
 
-/** Converts a decimal zxid from `mntr` to hexadecimal, which makes its epoch readable. */
-const hexadecimal = (text: string | undefined): string | undefined =>
-  text === undefined || !/^\d{1,20}$/.test(text) ? undefined : `0x${BigInt(text).toString(16)}`
+/** Converts a decimal zxid from `mntr` to `epoch:counter`. */
+const showDecimalZxid = (text: string | undefined): string | undefined =>
+  text === undefined || !/^\d{1,20}$/.test(text) ? undefined : show(fromBigInt(BigInt(text)))
 
 const numberOf = (text: string | undefined): number | undefined => {
   const value = Number(text)

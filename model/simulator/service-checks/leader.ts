@@ -104,7 +104,7 @@ export class LeaderCheck {
       if (effect.kind !== 'Send' || effect.packet.type !== 'SYNC') continue
       const awaited = this.syncs.get(effect.to)?.shift()
       if (awaited !== undefined && Zxids.isAfter(awaited, after.lastProcessed))
-        report('READ-2', `answered a sync from server ${effect.to} before ${Zxids.toHex(awaited)} was committed`)
+        report('READ-2', `answered a sync from server ${effect.to} before ${Zxids.show(awaited)} was committed`)
     }
   }
 

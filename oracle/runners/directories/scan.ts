@@ -134,8 +134,8 @@ const findMissingFiles = (
   const end = endOf(logs.lineage)
   if (committed !== undefined && Zxids.isAfter(committed.zxid, end))
     messages.push(
-      `${dataDirectory}: this server committed transactions up to ${Zxids.toHex(committed.zxid)}, ` +
-        `but its history ends at ${Zxids.toHex(end)}, so files are missing (RECV-10)`,
+      `${dataDirectory}: this server committed transactions up to ${Zxids.show(committed.zxid)}, ` +
+        `but its history ends at ${Zxids.show(end)}, so files are missing (RECV-10)`,
     )
   // Without metadata, the extent of any missing logs is unknown.
   const hasMetadata = hasLastEnsemble || names.includes(COMMITTED_ZXID)

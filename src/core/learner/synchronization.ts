@@ -90,7 +90,7 @@ const truncate = <T>(config: CoreConfig, peer: LearnerPeer<T>, epoch: Epoch, poi
   // SYNC-9.1
   if (!config.rules.premises['SYNC-9.possible'](isMember, point, Histories.committedZxid(history))) {
     const reason =
-      `leader ${peer.role.leader} requested truncation to ${Zxids.toHex(point)}, ` +
+      `leader ${peer.role.leader} requested truncation to ${Zxids.show(point)}, ` +
       "which is not in this server's log or precedes its last commit. " +
       'One of the two servers has lost committed transactions. See docs/troubleshooting.md'
     return abandon(peer, ['SYNC-9'], [{ kind: 'HistoriesDiffer', reason }])

@@ -1,5 +1,5 @@
 /** The status page, which shows this server's state and its view of the ensemble. The HTML is self-contained. */
-import { toHex } from '../../core/zxid.js'
+import { show } from '../../core/zxid.js'
 import { showAddress } from '../../service/configuration/host.js'
 import { showBytes, showCount, showDuration, showRounded } from '../../service/format.js'
 import { plainLine } from '../../wire/plain-text.js'
@@ -51,7 +51,7 @@ const showFacts = (view: AdminView): string => {
   const { connectionCount, metrics, now, state, statistics } = view
   const facts: readonly (readonly [string, string])[] = [
     ['Epoch', metrics.epoch === undefined ? '–' : String(metrics.epoch)],
-    ['Last zxid', toHex(metrics.lastZxid)],
+    ['Last zxid', show(metrics.lastZxid)],
     ['Sessions', showCount(metrics.globalSessions + metrics.localSessions)],
     ['Connections', showCount(connectionCount)],
     ['Nodes', showCount(nodeCountOf(view))],

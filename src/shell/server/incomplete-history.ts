@@ -37,7 +37,7 @@ export const describeIncomplete = (dataDir: string, peer: Peer<unknown>): string
           : `create the file "initialize" in the dataDir of server ${chosen}, not here, and restart that server`
       return (
         `${loss}, and no voter is known to have the data. Incomplete servers: ${lacking.join(', ')}. ` +
-        `Server ${best.leader} has the most recent history, up to ${Zxids.toHex(Zxids.max(best.zxid, Zxids.ZERO))}. ` +
+        `Server ${best.leader} has the most recent history, up to ${Zxids.show(Zxids.max(best.zxid, Zxids.ZERO))}. ` +
         'Remedy: put back any missing files, and compare the servers with "zab check data --explain". To continue without ' +
         `the missing writes, keep all voters running, ${action}. See docs/data-directory.md`
       )
@@ -50,8 +50,8 @@ const showLoss = ({ history }: Voter, { loss }: Incomplete): string => {
   const last = lastZxid(history)
   if (loss.kind === 'Empty') return 'this server is new or has lost all its data'
   return loss.kind === 'Bounded' && Zxids.isAfter(loss.upTo, last)
-    ? `this server has lost the transactions after ${Zxids.toHex(last)}, up to at least ${Zxids.toHex(loss.upTo)}`
-    : `this server may lack transactions after ${Zxids.toHex(last)}`
+    ? `this server has lost the transactions after ${Zxids.show(last)}, up to at least ${Zxids.show(loss.upTo)}`
+    : `this server may lack transactions after ${Zxids.show(last)}`
 }
 
 /**

@@ -14,7 +14,7 @@ import type { StartConfiguration } from '../configuration/start-configuration.js
 import { exitCode } from '../runtime/limits.js'
 import type { LastEnsemble } from '../storage/state-files.js'
 import type { Recovered } from '../storage/recovery.js'
-import { toHex } from '../../core/zxid.js'
+import { show } from '../../core/zxid.js'
 import { ensembleProperties } from '../../service/configuration/ensemble.js'
 import { hasWildcardHost } from '../../service/configuration/server-line.js'
 import type { Log } from '../runtime/log.js'
@@ -207,7 +207,7 @@ const emptyDirectoryError = ({ dataDir, dataLogDir }: StartConfiguration): strin
   `new server, create the empty file ${dataLogDir}/initialize; otherwise check that its volume is mounted`
 
 const lostDataError = ({ dataDir }: StartConfiguration, damage: readonly string[], end: Zxids.Zxid): string =>
-  `${damage[0] ?? `${dataDir} is marked as incomplete`}. Acknowledged writes after ${toHex(end)} may be lost, and there is no ` +
+  `${damage[0] ?? `${dataDir} is marked as incomplete`}. Acknowledged writes after ${show(end)} may be lost, and there is no ` +
   'other server to get them from. Remedy: check that dataLogDir is mounted, and put back any missing files. To continue ' +
   `without those writes, run "touch ${dataDir}/initialize" and restart. The server then keeps the damaged files aside`
 
@@ -216,9 +216,9 @@ const votersChangedWarning = (before: readonly ServerId[], now: Configuration): 
   'overlap, so acknowledged writes may be lost. Remedy: change one voter at a time ' +
   'while a majority of the old voters is running, or use reconfiguration (reconfigEnabled=true)'
 
-/** Formats the version and members, as in `0x100000000: servers 1, 2, 3 (observer)`. */
+/** Formats the version and members, as in `1:0 with servers 1, 2, 3 (observer)`. */
 export const showConfiguration = ({ members, version }: Configuration): string =>
-  `${toHex(version)}: servers ${members.map(showMember).join(', ')}`
+  `${show(version)} with servers ${members.map(showMember).join(', ')}`
 
 const showMember = ({ id, role }: Member): string => (role === 'observer' ? `${id} (observer)` : String(id))
 
@@ -263,7 +263,7 @@ export const warnAboutWildcards = (
   if (!isReconfigurable(configuration) || Zxids.equals(version, Zxids.ZERO)) return
   for (const { id } of members.filter(hasWildcardHost))
     log.warn(
-      `configuration ${toHex(version)} lists server ${id} with a wildcard host, so only peers that list it in zoo.cfg ` +
+      `configuration ${show(version)} lists server ${id} with a wildcard host, so only peers that list it in zoo.cfg ` +
         `can reach it. Remedy: send a reconfig request that adds server.${id} again with its host name`,
       'configuration.wildcard',
     )

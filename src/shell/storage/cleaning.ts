@@ -262,7 +262,7 @@ export const logTruncation = ({ log }: Directories, end: Zxid, point: Zxid): voi
   if (!Zxids.isAfter(end, point)) return
   log(
     'warn',
-    `discarding the records after ${Zxids.toHex(point)}, up to ${Zxids.toHex(end)}, because the leader does not have them. This ` +
+    `discarding the records after ${Zxids.show(point)}, up to ${Zxids.show(end)}, because the leader does not have them. This ` +
       `is normal for uncommitted writes after a leader failure. ${DATA_LOSS_ADVICE}`,
     'history.dropped',
   )
@@ -274,7 +274,7 @@ export const logTruncation = ({ log }: Directories, end: Zxid, point: Zxid): voi
  */
 export const logReplacement = ({ log }: Directories, end: Zxid, snapshot: Zxid, reached: Zxid): void => {
   if (Zxids.equals(end, Zxids.ZERO)) return
-  const summary = `replaced the local history up to ${Zxids.toHex(end)} with the leader's snapshot ${Zxids.toHex(snapshot)}`
+  const summary = `replaced the local history up to ${Zxids.show(end)} with the leader's snapshot ${Zxids.show(snapshot)}`
   // Within one epoch, a shorter history is a prefix of a longer one, so nothing is lost.
   if (end.epoch === reached.epoch && !Zxids.isAfter(end, reached)) log('info', summary, 'history.replaced')
   else

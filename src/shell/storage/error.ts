@@ -79,7 +79,7 @@ export const showDamage = (error: Damage): string => {
       return `${error.path}: offset ${error.offset}: corrupt record: ${error.reason}`
     case 'BrokenHistory':
       return (
-        `${error.path}: offset ${error.offset}: record ${Zxids.toHex(error.zxid)} does not follow ${Zxids.toHex(error.previous)}: ` +
+        `${error.path}: offset ${error.offset}: record ${Zxids.show(error.zxid)} does not follow ${Zxids.show(error.previous)}: ` +
         'records are missing or out of order'
       )
     case 'CorruptFile':
@@ -117,7 +117,7 @@ export const showStorageError = (error: StorageError): string => {
         'uses the directory, then restart the server'
       )
     case 'CannotTruncate':
-      return `cannot truncate the history after ${Zxids.toHex(error.zxid)}: ${error.reason}. Remedy: ${RESTART}`
+      return `cannot truncate the history after ${Zxids.show(error.zxid)}: ${error.reason}. Remedy: ${RESTART}`
     case 'Misused':
       return `internal error: ${error.reason}`
   }

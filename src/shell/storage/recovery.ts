@@ -235,7 +235,7 @@ const findSuspectHistory = async (
   const names = await fileSystem.list(dataDirectory)
   // After `data.differs`, the logged digests may come from a leader whose own data was wrong.
   if (mismatch !== undefined && !names.includes(DATA_DIFFERS)) {
-    const reason = `the state does not match the digest of transaction ${Zxids.toHex(mismatch)}, so a log may be missing`
+    const reason = `the state does not match the digest of transaction ${Zxids.show(mismatch)}, so a log may be missing`
     return { damage: [...damage, `${directory}: ${reason}`], reached }
   }
   // This implementation logs every transaction of its own snapshots, and a leader's snapshot replaces all other files.
@@ -246,7 +246,7 @@ const findSuspectHistory = async (
   const isExplained =
     newestLog === undefined ? names.filter(isSnapshotName).length === 1 : Zxids.isAfter(newestLog.zxid, last)
   if (isExplained) return undefined
-  return { damage: [`${directory}: no log leads to snapshot ${Zxids.toHex(last)}`], reached: undefined }
+  return { damage: [`${directory}: no log leads to snapshot ${Zxids.show(last)}`], reached: undefined }
 }
 
 /** Adds the damage that other files reveal: each of them can show that the history was once longer. */
@@ -264,7 +264,7 @@ const withEvidence = (
     const witness = Zxids.equals(known, noted)
       ? path.join(dataDirectory, COMMITTED_ZXID)
       : `${dataDirectory}: a snapshot`
-    const reason = `${witness} shows that the server reached ${Zxids.toHex(known)}, but the history ends at ${Zxids.toHex(last)}`
+    const reason = `${witness} shows that the server reached ${Zxids.show(known)}, but the history ends at ${Zxids.show(last)}`
     const reached = history.reached && Zxids.max(history.reached, forceSync ? known : last)
     return { ...history, damage: [...history.damage, reason], reached }
   }
@@ -381,7 +381,7 @@ const acceptLoss = async (directories: Directories, findings: Findings, recovere
   const claimed = isShort ? Math.min(currentEpoch, last.epoch) : currentEpoch
   const epochs: Epochs = { acceptedEpoch, currentEpoch: findings.isSuspect ? 0 : claimed }
   if (recovered.damage.length > 0 || findings.recorded !== undefined) {
-    const text = `treating the history up to ${Zxids.toHex(last)} as complete, because the file ${INITIALIZE} exists`
+    const text = `treating the history up to ${Zxids.show(last)} as complete, because the file ${INITIALIZE} exists`
     directories.log('warn', `${directories.dataDirectory}: ${text}. Later writes may be lost`, 'initialize.unsafe')
   }
   if (epochs.currentEpoch < currentEpoch) await writeEpochs(directories, epochs)
@@ -393,7 +393,7 @@ const acceptLoss = async (directories: Directories, findings: Findings, recovere
 
 /** Describes an absent log, without a remedy. `directory` is the log directory. */
 export const showAbsentLog = (directory: string, { snapshot }: AbsentLog): string =>
-  `${directory}: no transaction log continues from snapshot ${Zxids.toHex(snapshot)}, so later writes may be missing`
+  `${directory}: no transaction log continues from snapshot ${Zxids.show(snapshot)}, so later writes may be missing`
 
 /** Returns a startup warning if transaction logs seem to be missing from `directory`. */
 export const missingLogWarning = (directory: string, { found, absentLog }: Recovered): string | undefined =>

@@ -76,7 +76,7 @@ export class Snapshotter {
   private async publish(job: Job): Promise<void> {
     if (job.isCancelled) return this.discard(job)
     const { directories, statistics } = this
-    const name = Zxids.toHex(job.zxid)
+    const name = Zxids.show(job.zxid)
     await renameToSnapshot(directories, job.temporary, job.zxid)
     await directories.fileSystem.syncDirectory(directories.dataDirectory)
     this.job = undefined
@@ -115,6 +115,6 @@ export class Snapshotter {
     const count =
       statistics.failedSnapshotsInARow > 1 ? ` (${statistics.failedSnapshotsInARow} consecutive failures)` : ''
     const reason = showStorageError(toStorageError(thrown))
-    directories.log('error', `cannot write snapshot ${Zxids.toHex(job.zxid)}${count}: ${reason}`, 'snapshot.failed')
+    directories.log('error', `cannot write snapshot ${Zxids.show(job.zxid)}${count}: ${reason}`, 'snapshot.failed')
   }
 }

@@ -157,7 +157,7 @@ export class Storage {
   /** Rolls the log and writes this snapshot in the background. Skipped while another one is being written. */
   saveSnapshot(zxid: Zxid, database: Database): void {
     this.enqueue(async () => {
-      const skipping = `skipping snapshot ${Zxids.toHex(zxid)}: another snapshot is in progress`
+      const skipping = `skipping snapshot ${Zxids.show(zxid)}: another snapshot is in progress`
       if (this.snapshotter.isBusy) {
         this.directories.log('info', skipping, 'snapshot.skipped')
         return
@@ -398,7 +398,7 @@ export class Storage {
 const misused = (reason: string): StorageFailure => new StorageFailure({ kind: 'Misused', reason })
 
 const outOfOrder = (previous: Zxid, zxid: Zxid): StorageFailure =>
-  misused(`cannot append record ${Zxids.toHex(zxid)} after ${Zxids.toHex(previous)}: the zxids are not consecutive`)
+  misused(`cannot append record ${Zxids.show(zxid)} after ${Zxids.show(previous)}: the zxids are not consecutive`)
 
 const MS_PER_HOUR = 3_600_000
 

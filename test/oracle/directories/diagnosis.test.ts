@@ -53,9 +53,7 @@ it('reports the epochs, history and possibly uncommitted zxids of an intact dire
     start: { kind: 'Starts', changes: [] },
   })
   expect(rangeAtRisk(diagnosis)?.map(Zxids.show)).toEqual(['1:7', '1:10'])
-  expect(renderDiagnosis(diagnosis).split('\n')).toContainEqual(
-    expect.stringMatching(mentioning(1, '0x100000001', '0x10000000a')),
-  )
+  expect(renderDiagnosis(diagnosis).split('\n')).toContainEqual(expect.stringMatching(mentioning(1, '1:1', '1:10')))
 })
 
 it('check data --explain reports each directory, and exits with 1 if any is damaged', async () => {

@@ -13,7 +13,7 @@ const show = (seen: AdminView): string =>
 describe('the status page', () => {
   it('shows the server state, rates, members and recent elections', () => {
     const page = show(view)
-    for (const part of ['>leader<', '<p class="good">', '0x50000001d', '<b>12.3 ', 'zoo2:2888', '30 s', '300 ms'])
+    for (const part of ['>leader<', '<p class="good">', '5:29', '<b>12.3 ', 'zoo2:2888', '30 s', '300 ms'])
       expect(page).toContain(part)
     expect(page).toMatch(/<h1>[^<]*\b1\b/)
     expect(page).toMatch(

@@ -65,7 +65,7 @@ describe('a server with a committed configuration', () => {
 
   it('uses zoo.cfg and logs a warning if reconfiguration is disabled', async () => {
     server = await startTestServer({ dataDir: directory, dataLogDir: directory, fourLetterWords: 'all' })
-    expect(await server.warnings.next()).toMatch(eventLine('configuration.ignored', '0x700000005', 1, 2, 'observer'))
+    expect(await server.warnings.next()).toMatch(eventLine('configuration.ignored', '7:5', 1, 2, 'observer'))
     expect(await sendCommand('conf')).toContain('membership: \nserver.1=127.0.0.1:0:0:participant\nversion=0')
   })
 })
@@ -93,7 +93,7 @@ describe('the warning that zoo.cfg overrides the stored configuration', () => {
     const [one, two] = agreed.members
     if (one === undefined || two === undefined) throw new Error('no members')
     expect(showConfiguration({ ...agreed, members: [one, { ...two, role: 'observer' }] })).toMatch(
-      /0x700000005\D+1\D+2\W+observer/,
+      /7:5\D+1\D+2\W+observer/,
     )
   })
 })

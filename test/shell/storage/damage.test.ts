@@ -108,7 +108,7 @@ describe('RECV-11: a torn last record', () => {
     }
     expect((await outcome(await later(1, RECORDS))).names).toEqual(['1:1', '1:2', '1:3', '1:4'])
     expect((await outcome(await later(2, 1))).names).toEqual(['1:1', '1:2', '1:3', '2:1'])
-    expect((await outcome(await later(1, RECORDS + 1))).error).toEqual(messageWith('0x100000003', '0x100000005'))
+    expect((await outcome(await later(1, RECORDS + 1))).error).toEqual(messageWith('1:3', '1:5'))
   })
 })
 
@@ -177,7 +177,7 @@ describe('recovery from other damage', () => {
     content.set(third, startOf(1))
     content.set(second, startOf(2))
     const { error } = await outcome(withLog(disk, content))
-    expect(error).toEqual(messageWith('0x100000001', '0x100000003'))
+    expect(error).toEqual(messageWith('1:1', '1:3'))
   })
 
   test('reads a record that exceeds the current size limit', async () => {

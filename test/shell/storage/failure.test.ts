@@ -79,7 +79,7 @@ describe('RECV-14: storage after an I/O error', () => {
     // Closing would cancel the snapshot before its first write.
     while (each.storage.statistics.failedSnapshots === 0) await new Promise((resolve) => setImmediate(resolve))
     await each.storage.close()
-    expect(lines).toContainEqual(['error', messageWith('0x100000002', 'ENOSPC'), 'snapshot.failed'])
+    expect(lines).toContainEqual(['error', messageWith('1:2', 'ENOSPC'), 'snapshot.failed'])
     expect(each.failure()).toBeUndefined()
     expect((await open(disk)).names()).toEqual(['1:1', '1:2', '1:3'])
   })
@@ -100,8 +100,8 @@ describe('RECV-14: storage after an I/O error', () => {
         await each.persist({ kind: 'AcceptedEpoch', epoch: epoch + 10 * round })
     }
     expect(lines.filter(([, , event]) => event === 'snapshot.failed').map(([, text]) => text)).toEqual([
-      messageWith('0x100000002'),
-      ...[2, 3, 4].map((count) => messageWith('0x100000002', count)),
+      messageWith('1:2'),
+      ...[2, 3, 4].map((count) => messageWith('1:2', count)),
     ])
     expect(each.storage.statistics).toMatchObject({ failedSnapshots: 4, failedSnapshotsInARow: 4, snapshots: 0 })
     expect(disk.listing()).toEqual(expect.arrayContaining([...before]))

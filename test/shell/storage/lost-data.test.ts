@@ -157,7 +157,7 @@ describe('logging of discarded history', () => {
 
   test('warns about a truncation', async () => {
     expect(await linesAfter({ kind: 'Truncate', zxid: Zxids.zxid(1, 2) })).toEqual([
-      ['warn', messageWith('0x100000002', '0x100000005'), 'history.dropped'],
+      ['warn', messageWith('1:2', '1:5'), 'history.dropped'],
     ])
   })
 
@@ -171,7 +171,7 @@ describe('logging of discarded history', () => {
     ['that extends the local history in the same epoch', Zxids.zxid(1, 9), 'info', 'history.replaced'],
   ])('reports a snapshot %s', async (_, zxid, level, event) => {
     expect(await linesAfter({ kind: 'Snapshot', zxid, entries: [] })).toEqual([
-      [level, messageWith('0x100000005', Zxids.toHex(zxid)), event],
+      [level, messageWith('1:5', Zxids.show(zxid)), event],
     ])
   })
 

@@ -117,7 +117,7 @@ describe('the transaction log', () => {
     await close(second)
     // A gap after duplicate records is still an error.
     write(1, 2, 3, 2, 5)
-    expect(await damageFound()).toContainEqual(messageWith(file, '0x100000003', '0x100000005'))
+    expect(await damageFound()).toContainEqual(messageWith(file, '1:3', '1:5'))
   })
 
   test('drops the digests of records that a fuzzy snapshot already contains (SM-5)', async () => {
@@ -195,7 +195,7 @@ describe('the transaction log', () => {
     const each = await open()
     await each.append(entries(1, 1, 2))
     await expect(each.append(entries(1, 4, 4))).rejects.toMatchObject({
-      message: messageWith('0x100000004', '0x100000002'),
+      message: messageWith('1:4', '1:2'),
     })
     expect(each.failure()?.kind).toBe('Misused')
   })
@@ -299,7 +299,7 @@ describe('snapshots', () => {
     await each.append(entries(1, 5, 5))
     await untilTrue('the snapshot is written', () => each.storage.statistics.snapshots === 1)
     expect(lines.filter(([, , event]) => event === 'snapshot.skipped')).toEqual([
-      ['info', messageWith('0x100000004'), 'snapshot.skipped'],
+      ['info', messageWith('1:4'), 'snapshot.skipped'],
     ])
     expect(listing()).toEqual(
       expect.arrayContaining(['log.100000001', 'log.100000005', 'snapshot.0', 'snapshot.100000004']),

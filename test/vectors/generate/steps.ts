@@ -175,6 +175,8 @@ const directedRuns = (): readonly ServerRun[] => [
     zxidOf(2, 0),
   ),
   leads({ last: zxidOf(2, 2), acceptedEpoch: 2_147_483_646 }, zxidOf(0, 0)),
+  // A voter proposes a server that is not a voter.
+  directed({}, [votes(2, voteFor(4))]),
   // A server with an unknown loss: the other voters are complete, or one of them has also lost its data.
   directed({ trusted: false }, [votes(2, voteFor(3)), votes(3, voteFor(3))]),
   directed({ trusted: false }, [votes(2, voteFor(2)), votes(3, { leader: 3, zxid: UNTRUSTED, peerEpoch: 0 })]),

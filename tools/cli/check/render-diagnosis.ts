@@ -7,7 +7,7 @@ import type { Diagnosis, Start } from '../../../oracle/runners/directories/diagn
 import { rangeAtRisk } from '../../../oracle/runners/directories/diagnosis.js'
 import type { Change } from '../../../src/shell/storage/read-only.js'
 import type { LogFile } from '../../../oracle/runners/directories/scan.js'
-import { show, toHex } from '../../../src/core/zxid.js'
+import { show } from '../../../src/core/zxid.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import { plainLine } from '../../../src/wire/plain-text.js'
 
@@ -21,10 +21,8 @@ export const renderDiagnosis = (diagnosis: Diagnosis): string =>
     `  epochs     accepted ${diagnosis.acceptedEpoch ?? 'none'}, current ${diagnosis.currentEpoch ?? 'none'}`,
     ...diagnosis.snapshots.map(({ name }) => `  snapshot   ${name}`),
     ...diagnosis.logs.map((log) => `  log        ${showLog(log)}`),
-    ...diagnosis.ranges.map(
-      ({ first, last }) => `  history    epoch ${first.epoch}: ${toHex(first)} to ${toHex(last)}`,
-    ),
-    `  ends at    ${toHex(diagnosis.end)}`,
+    ...diagnosis.ranges.map(({ first, last }) => `  history    epoch ${first.epoch}: ${show(first)} to ${show(last)}`),
+    `  ends at    ${show(diagnosis.end)}`,
     ...diagnosis.problems.map((problem) => `  problem    ${problem}`),
     ...showStart(diagnosis.start),
     ...showAtRisk(diagnosis),
@@ -47,7 +45,7 @@ export const renderDiagnosisJson = ({ location, ranges, logs, end, committed, ..
   })
 
 const range = (first: Zxid | undefined, last: Zxid | undefined): string =>
-  first === undefined || last === undefined ? 'no transaction' : `${toHex(first)} to ${toHex(last)}`
+  first === undefined || last === undefined ? 'no transaction' : `${show(first)} to ${show(last)}`
 
 /** Describes a transaction log file in one line, including the position of any damage. */
 const showLog = ({ path, bytes, records, first, last, end }: LogFile): string => {
@@ -94,6 +92,6 @@ const showAtRisk = (diagnosis: Diagnosis): readonly string[] => {
   if (atRisk === undefined) return []
   const [after, upTo] = atRisk
   return [
-    `  at risk    transactions after ${toHex(after)}, up to ${toHex(upTo)}, are not known to be committed. This directory may hold the only copy.`,
+    `  at risk    transactions after ${show(after)}, up to ${show(upTo)}, are not known to be committed. This directory may hold the only copy.`,
   ]
 }

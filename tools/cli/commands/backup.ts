@@ -76,7 +76,7 @@ const backUp = async (source: string, flags: Flags): Promise<number> => {
     await printResult(
       flags,
       summary,
-      `${out}: saved ${summary.nodes} nodes, with all writes up to zxid ${Zxids.toHex(zxid)}`,
+      `${out}: saved ${summary.nodes} nodes, with all writes up to zxid ${Zxids.show(zxid)}`,
     )
     return EXIT.held
   } catch (thrown) {

@@ -66,8 +66,8 @@ const restoreBackup = async (file: string, flags: Flags): Promise<number> => {
   await printResult(
     flags,
     { nodes, backupZxid: Zxids.show(backupZxid), zxid: Zxids.show(zxid), otherServers },
-    `${directories}: restored ${nodes} nodes from zxid ${Zxids.toHex(backupZxid)}. ` +
-      `The new zxid is ${Zxids.toHex(zxid)}.\n${nextStep}`,
+    `${directories}: restored ${nodes} nodes from zxid ${Zxids.show(backupZxid)}. ` +
+      `The new zxid is ${Zxids.show(zxid)}.\n${nextStep}`,
   )
   for (const directory of configurations.flatMap(ownedByRoot))
     await printText(

@@ -143,7 +143,7 @@ describe('the status of a server', () => {
       role: 'follower',
       phase: 'broadcast',
       epoch: 2,
-      lastZxid: '0x200000005',
+      lastZxid: '2:5',
       sessions: 3,
       requestsPerSecond: 500,
     })
@@ -176,7 +176,7 @@ describe('the status display', () => {
     expect(HEADER.trim().split(/ {2,}/)).toHaveLength(8)
     expect(HEADER).toHaveLength(renderRow(STATUS).length)
     expect(renderRow(STATUS)).toBe(
-      '     1  127.0.0.1:2181   follower    broadcast       2     0x200000005         3         500',
+      '     1  127.0.0.1:2181   follower    broadcast       2             2:5         3         500',
     )
     expect(renderRow(FIRST.status)).toBe(
       '     1  127.0.0.1:2181   starting    -               -               -         -           -',
@@ -186,7 +186,7 @@ describe('the status display', () => {
   it('prints a line when the role, phase or epoch changes, but not when a counter changes', () => {
     expect(renderChange(STATUS)).toMatch(/\b1\b.*127\.0\.0\.1:2181.*follower.*broadcast.*\b2\b/)
     expect(isChange(undefined, STATUS)).toBe(true)
-    expect(isChange(STATUS, { ...STATUS, sessions: 9, lastZxid: '0x200000006', requestsPerSecond: 1 })).toBe(false)
+    expect(isChange(STATUS, { ...STATUS, sessions: 9, lastZxid: '2:6', requestsPerSecond: 1 })).toBe(false)
     expect(isChange(STATUS, { ...STATUS, epoch: 3 })).toBe(true)
   })
 
