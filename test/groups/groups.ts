@@ -103,6 +103,20 @@ export const groups: readonly Group[] = [
     prerequisites: [python, utilLinux, userNamespaces],
   },
   {
+    name: 'linux',
+    summary: 'tests that need /proc, /dev/full, more loopback addresses or a mount namespace',
+    paths: [
+      'shell/client/connect.test',
+      'shell/network/listener',
+      'shell/network/transport',
+      'shell/server/trace-file',
+      'shell/storage/make-directory',
+      'shell/without-proc',
+    ],
+    commands: ['vitest run --mode linux'],
+    prerequisites: [utilLinux, userNamespaces],
+  },
+  {
     name: 'explore',
     summary: 'large explorations, long simulations, injected bugs, mutation testing',
     paths: [

@@ -1,6 +1,7 @@
 /** Keeps the server running when stdout or stderr is closed, blocked or on a full disk. The affected output is lost. */
 import { constants, fstatSync, openSync, writeSync } from 'node:fs'
 import { codeOf } from './problem.js'
+import { descriptorPath } from './procfs.js'
 
 /** Ignores errors on `process.stdout` and `process.stderr`, which would otherwise crash the process. */
 export const surviveBrokenStreams = (): void => {
@@ -35,13 +36,14 @@ export const lineWriter = (descriptor: number = STANDARD_ERROR): WriteLine => {
 
 /**
  * Reopens a pipe in non-blocking mode, so that a stalled reader cannot block the server. Other writers are unaffected.
+ * Without /proc, the pipe keeps its mode.
  */
 const reopenNonBlocking = (descriptor: number): number => {
   try {
-    if (!fstatSync(descriptor).isFIFO()) return descriptor
-    return openSync(`/proc/self/fd/${descriptor}`, constants.O_WRONLY | constants.O_NONBLOCK)
+    const pipe = fstatSync(descriptor).isFIFO() ? descriptorPath(descriptor) : undefined
+    return pipe === undefined ? descriptor : openSync(pipe, constants.O_WRONLY | constants.O_NONBLOCK)
   } catch {
-    // The system is not Linux, or permission was denied.
+    // The descriptor is closed, or permission was denied.
     return descriptor
   }
 }

@@ -14,7 +14,7 @@ import type { Statistics } from '../runtime/statistics.js'
 import { VERSION_DIRECTORY } from '../storage/names.js'
 import type { StorageStatistics } from '../storage/statistics.js'
 import type { Storage } from '../storage/storage.js'
-import { maxFileDescriptors, openFileDescriptors } from './descriptors.js'
+import { maxFileDescriptors, openFileDescriptors } from '../runtime/procfs.js'
 import { readdirSync, statSync } from 'node:fs'
 import { listSnapshots } from '../storage/snapshots.js'
 

@@ -1,5 +1,4 @@
 /** Reserves file descriptors for logs, snapshots and peers. When descriptors run low, only new clients are rejected. */
-import { readdirSync, readFileSync } from 'node:fs'
 import { limits } from '../runtime/limits.js'
 
 export interface DescriptorShares {
@@ -26,22 +25,4 @@ export const descriptorShares = (limit: number, maxCnxns: number): DescriptorSha
   const left = Math.max(2, limit - FILES)
   const peers = Math.min(PEERS, Math.ceil(left / 2))
   return { clients: Math.max(1, Math.min(allowed, left - peers)), peers }
-}
-
-/** Returns the number of open file descriptors, or -1 if /proc is unavailable. */
-export const openFileDescriptors = (): number => {
-  try {
-    return readdirSync('/proc/self/fd').length
-  } catch {
-    return -1
-  }
-}
-
-/** Returns the soft limit on file descriptors, or -1 if it is unknown. */
-export const maxFileDescriptors = (): number => {
-  try {
-    return Number(/^Max open files\s+(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1] ?? -1)
-  } catch {
-    return -1
-  }
 }

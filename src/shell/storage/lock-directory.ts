@@ -15,6 +15,7 @@ import { FILE_MODE, inheritOwner, ioFailure } from './file-system.js'
 import { announcedPrefix, type LockDirectory, type Presence } from './lock-generations.js'
 import { limits } from '../runtime/limits.js'
 import { codeOf, problemOf } from '../runtime/problem.js'
+import { descriptorPath } from '../runtime/procfs.js'
 
 /** A LockDirectory on the real file system, with the extra operations that the lock owner needs. */
 export interface SocketDirectory extends LockDirectory {
@@ -24,8 +25,8 @@ export interface SocketDirectory extends LockDirectory {
   readonly close: () => Promise<void>
 }
 
-/** Socket paths are limited to 108 bytes on Linux and 104 on some other systems, including the final NUL. */
-export const MAXIMUM_SOCKET_PATH_BYTES = 103
+/** Socket paths are limited to 108 bytes on Linux and 104 on macOS, including the final NUL. */
+const MAXIMUM_SOCKET_PATH_BYTES = 103
 
 /**
  * Opens a directory for lock files whose names start with `base`. Its operations reject with a StorageFailure.
@@ -116,12 +117,17 @@ interface ShortPath {
   readonly close: () => Promise<void>
 }
 
+const ALIAS_PREFIX = 'zab-lock-'
+const ALIAS_NAME = 'd'
+
 /** Returns a path to the directory that fits within the length limit for socket paths. */
 const openShortPath = async (directory: string, base: string): Promise<ShortPath> => {
   const longest = `${announcedPrefix(base)}${'0'.repeat(2 * UNIQUE_BYTES)}`
   const fits = (name: string): boolean => Buffer.byteLength(path.join(name, longest)) <= MAXIMUM_SOCKET_PATH_BYTES
   if (fits(directory)) return { socketPath: (name) => path.join(directory, name), close: async () => undefined }
-  return (await openThroughProc(directory)) ?? openThroughSymlink(directory)
+  // Node silently truncates a socket path that is too long, so TMPDIR must leave enough room.
+  const parent = fits(path.join(os.tmpdir(), `${ALIAS_PREFIX}XXXXXX`, ALIAS_NAME)) ? os.tmpdir() : '/tmp'
+  return (await openThroughProc(directory)) ?? openThroughSymlink(directory, parent)
 }
 
 /** Reaches the directory through its file descriptor in /proc. Returns undefined on systems without /proc. */
@@ -129,22 +135,18 @@ const openThroughProc = async (directory: string): Promise<ShortPath | undefined
   const handle = await fs.open(directory, 'r').catch((error: unknown) => {
     throw failureOf('open', directory, error)
   })
-  const short = `/proc/self/fd/${handle.fd}`
-  const hasProc = await fs.readlink(short).then(
-    () => true,
-    () => false,
-  )
-  if (hasProc) return { socketPath: (name) => path.join(short, name), close: () => handle.close() }
+  const short = descriptorPath(handle.fd)
+  if (short !== undefined) return { socketPath: (name) => path.join(short, name), close: () => handle.close() }
   await handle.close()
   return undefined
 }
 
-/** Reaches the directory through a symbolic link in a new temporary directory. */
-const openThroughSymlink = async (directory: string): Promise<ShortPath> => {
-  const temporary = await fs.mkdtemp(path.join(os.tmpdir(), 'zab-lock-')).catch((error: unknown) => {
-    throw failureOf('create directory', os.tmpdir(), error)
+/** Reaches the directory through a symbolic link in a new directory below `parent`. */
+const openThroughSymlink = async (directory: string, parent: string): Promise<ShortPath> => {
+  const temporary = await fs.mkdtemp(path.join(parent, ALIAS_PREFIX)).catch((error: unknown) => {
+    throw failureOf('create directory', parent, error)
   })
-  const short = path.join(temporary, 'd')
+  const short = path.join(temporary, ALIAS_NAME)
   await fs.symlink(directory, short)
   return {
     socketPath: (name) => path.join(short, name),
@@ -164,12 +166,14 @@ const listen = async (socketPath: string): Promise<net.Server> => {
 }
 
 const PRESENCE_BY_CODE: Readonly<Record<string, Presence>> = {
-  // The file is not a socket, or its process has exited.
+  // The socket's process has exited. Linux also reports this code for the regular file that a released lock leaves.
   ECONNREFUSED: 'dead',
+  // macOS reports this code for a regular file.
+  ENOTSOCK: 'dead',
   ENOENT: 'absent',
   // The owner has just stopped listening, so the caller must retry.
   ECONNRESET: 'absent',
-  // The owner's backlog is full.
+  // The owner's backlog is full. macOS reports ECONNREFUSED instead (see docs/compatibility.md).
   EAGAIN: 'live',
   // The kernel normally completes a probe immediately. After a timeout, the owner is assumed to be alive.
   ABORT_ERR: 'live',
