@@ -91,6 +91,12 @@ it('is inconclusive if only some of the selected scenarios run', async () => {
   expect(code, output).toBe(4)
 })
 
+it('is inconclusive if a selected scenario needs prlimit and that program is missing', async () => {
+  const args = ['conform', '--server', SERVER, '--directory', temporaryDirectory(), '--scenario', 'full-disk-promise']
+  const { code, output } = await startZab(args, ['env', 'PATH=/nonexistent']).waitForExit()
+  expect(code, output).toBe(4)
+})
+
 it('stops the server and is inconclusive if it is interrupted repeatedly', async () => {
   const file = join(temporaryDirectory(), 'pid')
   // The server interrupts its parent until that parent kills it. Without the pause, the signals would fill Node's

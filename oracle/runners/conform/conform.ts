@@ -49,7 +49,8 @@ const runPlan = async (options: ConformOptions): Promise<Conformance> => {
 const requiringAll = (summary: ScenarioSummary): ScenarioSummary => {
   if (summary.skipped.length === 0) return summary
   const names = summary.skipped.map(showSelection).join(' ')
-  const why = `these scenarios did not run, because the budget ended or the server did not start: ${names}`
+  const causes = 'the budget ended, the server did not start, or they need prlimit (Linux)'
+  const why = `these scenarios did not run, because ${causes}: ${names}`
   return { ...summary, verdicts: [...summary.verdicts, inconclusive(why)] }
 }
 

@@ -6,6 +6,7 @@ import { makeRandom } from '../../../../model/simulator/random.js'
 import type { Verdict } from '../../../verdict.js'
 import { all, inconclusive } from '../../../verdict.js'
 import { ScenarioAborted } from './peer-connection.js'
+import { canFillDisk } from './full-disk.js'
 import { SequenceGenerator } from './generator.js'
 import { Recovery } from './recovery.js'
 import type { Sequence, Step } from './steps.js'
@@ -59,6 +60,9 @@ export interface ScenarioSummary {
 export const showSelection = (selection: Selection): string =>
   typeof selection === 'string' ? selection : showSequence(selection)
 
+/** False for a scenario that fills the disk, if this system cannot simulate that. */
+const canRun = (selection: Selection): boolean => !showSelection(selection).startsWith('full-disk') || canFillDisk()
+
 /** Runs scenarios until the first violation. The seed determines their order and their parameters. */
 export const runScenarios = async (
   selections: readonly Selection[],
@@ -68,7 +72,7 @@ export const runScenarios = async (
   const endMs = performance.now() + budgetMs
   const verdicts: Verdict[] = []
   const counts = new Map<string, number>()
-  const ordered = shuffled(selections, makeRandom(seed))
+  const ordered = shuffled(selections, makeRandom(seed)).filter(canRun)
   let count = 0
   for (const [index, selection] of ordered.entries()) {
     if (stop.aborted || performance.now() > endMs) break
@@ -87,7 +91,7 @@ export const runScenarios = async (
     else if (typeof selection !== 'string')
       verdicts.push(inconclusive(`${title} checks nothing. Add a step in which the server takes part, such as sync`))
   }
-  const skipped = ordered.slice(count)
+  const skipped = [...ordered.slice(count), ...selections.filter((selection) => !ordered.includes(selection))]
   for (const selection of skipped) counts.set(`scenario ${showSelection(selection)}: not run`, 1)
   return { verdicts, failures: [], skipped, counts }
 }
