@@ -70,7 +70,7 @@ const TABLE: Readonly<Record<string, Entry>> = {
   },
   'src/shell/storage/compression.ts': { makers: 1, listens: [/pipeline\(.*, \(\) => undefined\)/] },
   'tools/local/child.ts': { makers: 1, listens: [/child\.on\('error'/, /child\.stdin\?\.on\('error'/] },
-  'tools/local/ports.ts': { makers: 2, listens: [/server\.once\('error'/] },
+  'tools/local/ports.ts': { makers: 3, listens: [/server\.once\('error'/, /socket\.on\('error'/] },
   'tools/backup/restore.ts': { makers: 1, listens: [/\.on\('error'/] },
   // The HTTP request receives the errors of its socket.
   'tools/backup/sources.ts': { makers: 1, listens: [/outgoing\.on\('response', resolve\)\.on\('error'/] },

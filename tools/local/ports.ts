@@ -1,6 +1,6 @@
 /** Finds and reserves free local ports. */
 import type { Server } from 'node:net'
-import { createServer } from 'node:net'
+import { connect, createServer } from 'node:net'
 
 const LAST_PORT = 65_535
 
@@ -20,8 +20,22 @@ export const choosePorts = async (
   return ports.length === count ? ports : undefined
 }
 
-/** Returns true if this process can listen on the port at 127.0.0.1. */
-export const isPortFree = (port: number): Promise<boolean> =>
+/**
+ * Returns true if this process can listen on the port at 127.0.0.1, and no other process accepts connections there.
+ * macOS allows the first even while another process listens on the same port of all addresses.
+ */
+export const isPortFree = async (port: number): Promise<boolean> => (await canListen(port)) && !(await canConnect(port))
+
+const canConnect = (port: number): Promise<boolean> =>
+  new Promise((resolve) => {
+    const socket = connect({ host: '127.0.0.1', port }, () => {
+      socket.destroy()
+      resolve(true)
+    })
+    socket.on('error', () => resolve(false))
+  })
+
+const canListen = (port: number): Promise<boolean> =>
   new Promise((resolve) => {
     const server = createServer()
     server.once('error', () => resolve(false))
