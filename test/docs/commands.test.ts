@@ -327,13 +327,12 @@ describe('npm scripts', () => {
   })
 
   it('every zab subcommand that the docs mention exists', () => {
-    const main = read('tools/cli/main.ts')
-    const named = Array.from(
-      text.matchAll(/\bnpm (?:run zab -- ([\w-]+)|(start)\b)|^zab ([a-z][\w-]*) /gm),
-      (found) => found.slice(1).join(''),
+    const groups = read('tools/cli/command-groups.ts')
+    const named = Array.from(text.matchAll(/\bnpm (?:run zab -- ([\w-]+)|(start)\b)|^zab ([a-z][\w-]*) /gm), (found) =>
+      found.slice(1).join(''),
     )
     expect(named).toContain('start')
-    expect(named.filter((name) => !main.includes(`'./commands/${name}.js'`))).toEqual([])
+    expect(named.filter((name) => !groups.includes(`'./commands/${name}.js'`))).toEqual([])
   })
 })
 

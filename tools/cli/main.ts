@@ -1,46 +1,12 @@
 #!/usr/bin/env node
-/** The `zab` command. Each command is a file in commands/, loaded when it is needed. */
+/** The entry point of `zab`. It parses the arguments and runs one command of command-groups.ts. */
 import { Command, CommanderError } from 'commander'
 import { inColumns } from '../../model/reports/columns.js'
-import type { AddCommand } from './command.js'
 import { ZAB } from './command.js'
+import { commandGroups } from './command-groups.js'
 import { EXIT } from './exit-code.js'
 import { checkNpmOptions } from './npm-options.js'
 import { problemOf } from '../../src/shell/runtime/problem.js'
-
-type Loaders = Readonly<Record<string, () => Promise<AddCommand>>>
-
-/** Commands by help heading, in display order. */
-const groups: Readonly<Record<string, Loaders>> = {
-  Run: {
-    start: async () => (await import('./commands/start.js')).addStart,
-    init: async () => (await import('./commands/init.js')).addInit,
-    server: async () => (await import('./commands/server.js')).addServer,
-    backup: async () => (await import('./commands/backup.js')).addBackup,
-    restore: async () => (await import('./commands/restore.js')).addRestore,
-  },
-  Inspect: {
-    status: async () => (await import('./commands/status.js')).addStatus,
-    cli: async () => (await import('./commands/cli.js')).addCli,
-  },
-  Verify: {
-    fuzz: async () => (await import('./commands/fuzz.js')).addFuzz,
-    prove: async () => (await import('./commands/prove.js')).addProve,
-    explore: async () => (await import('./commands/explore.js')).addExplore,
-    check: async () => (await import('./commands/check.js')).addCheck,
-    conform: async () => (await import('./commands/conform.js')).addConform,
-  },
-  Learn: {
-    explain: async () => (await import('./commands/explain.js')).addExplain,
-    museum: async () => (await import('./commands/museum.js')).addMuseum,
-  },
-}
-
-/** Removed commands and their replacements. */
-const REPLACEMENTS: ReadonlyMap<string, string> = new Map([
-  ['simulate', 'fuzz --cases <number>'],
-  ['doctor', 'check data --explain <directory>'],
-])
 
 const FIRST_STEPS = [
   ['start', 'Start three local servers'],
@@ -66,27 +32,25 @@ const program = new Command('zab')
   .showHelpAfterError('Add --help for usage.')
 
 // Configure the program before adding commands, because a new command copies the program's settings.
-program.exitOverride().configureHelp({ subcommandTerm: (command) => command.name() })
+program.exitOverride().configureHelp({
+  subcommandTerm: (command) => command.name(),
+  // Omit the implicit `help` command, which only repeats --help.
+  visibleCommands: (command) => [...command.commands],
+})
 
 const finish = (exitCode: number): void => {
   process.exit(exitCode)
 }
 
 const [commandName = ''] = process.argv.slice(2)
-const replacement = REPLACEMENTS.get(commandName)
-if (replacement !== undefined) {
-  process.stderr.write(`error: the command "${commandName}" was removed. Use: ${ZAB} ${replacement}\n`)
-  process.exit(EXIT.usage)
-}
 
 /** Loading only the requested command halves a server's startup time. Help and typo suggestions need all commands. */
-const isNamed = Object.values(groups).some((loaders) => Object.hasOwn(loaders, commandName))
-for (const [heading, loaders] of Object.entries(groups)) {
+const isNamed = Object.values(commandGroups).some((loaders) => Object.hasOwn(loaders, commandName))
+for (const [heading, loaders] of Object.entries(commandGroups)) {
   program.commandsGroup(`${heading}:`)
   for (const [name, load] of Object.entries(loaders))
     if (!isNamed || name === commandName) (await load())(program, finish)
 }
-program.helpCommand('help [command]', 'Show the options of a command')
 
 program.hook('preSubcommand', (_program, command) => {
   const options = [command, ...command.commands].flatMap((each) => each.options)

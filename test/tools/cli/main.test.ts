@@ -28,8 +28,6 @@ describe('zab', () => {
 
   it.each([
     [['sta'], /\bstart\b/],
-    [['simulate', '--schedules', '5'], /fuzz --cases/],
-    [['doctor', '/data'], /check data --explain/],
     [['check', 'data', '--explain', '--running', '/data'], /--explain.*--running/],
     [['--nonsense'], /--nonsense/],
     [['server'], /zoo\.cfg.*--from-env/],
