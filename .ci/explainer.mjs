@@ -1,6 +1,6 @@
 /**
  * Bundles the explainer (tools/explainer/page) into one self-contained file, dist/bundle/explainer.html. `zab explain`
- * serves this file, and `zab fuzz --replay --html` embeds a run in it.
+ * serves this file, and `zab fuzz --html` embeds a run in it.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'

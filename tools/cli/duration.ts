@@ -11,7 +11,7 @@ const UNIT_MS: ReadonlyMap<string, number> = new Map([
 /** Node fires a timer immediately if its delay exceeds about 596 hours. */
 const MAX_HOURS = 500
 
-/** Converts a duration such as `500ms`, `30s` or `5m` to milliseconds. Throws an InvalidArgumentError for other text. */
+/** Converts a duration such as `500ms` or `5m` to milliseconds. Throws an InvalidArgumentError for other text. */
 export const millisecondsOf = (text: string): number => {
   if (/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError(`Add a unit: ${text}ms, ${text}s, ${text}m or ${text}h.`)
   const [, digits, unit = ''] = /^(\d+)([a-z]+)$/.exec(text) ?? []
@@ -20,7 +20,7 @@ export const millisecondsOf = (text: string): number => {
   throw new InvalidArgumentError(`Expected a duration from 1ms to ${MAX_HOURS}h, such as 500ms, 30s or 5m.`)
 }
 
-/** Returns an option, such as `--budget`, whose parsed value is in milliseconds. `preset` is its default, such as `60s`. */
+/** Returns an option whose parsed value is in milliseconds. `preset` is its default, such as `60s`. */
 export const durationOption = (name: string, description: string, preset?: string): Option => {
   const option = new Option(`${name} <duration>`, description).argParser(millisecondsOf)
   return preset === undefined ? option : option.default(millisecondsOf(preset), preset)

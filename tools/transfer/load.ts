@@ -1,5 +1,5 @@
 /**
- * Creates nodes from the output of `zab cli dump`. Requests are pipelined. The server executes them in order, so parents
+ * Creates nodes from the output of a dump. Requests are pipelined. The server executes them in order, so parents
  * are created before their children.
  */
 import { isLeft } from 'fp-ts/lib/Either.js'

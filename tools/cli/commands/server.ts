@@ -1,6 +1,6 @@
 /**
- * `zab server <zoo.cfg>` runs one server in the foreground. With `--from-env`, the environment variables of the official
- * ZooKeeper image configure the server.
+ * `zab server <zoo.cfg>` runs one server in the foreground. With `--from-env`, the environment variables of the
+ * official ZooKeeper image configure the server.
  */
 import { setFlagsFromString } from 'node:v8'
 import type { Command } from 'commander'

@@ -40,7 +40,7 @@ export interface InteractiveRun {
   readonly next: (limitMs?: number) => boolean
   readonly perform: (command: Command) => void
   /**
-   * Ends the run as `zab fuzz --replay` does. It heals all faults, requires a write to commit, and checks the client history.
+   * Ends the run as the fuzzer does. It heals all faults, requires a write to commit, and checks the client history.
    */
   readonly finish: () => void
 }
