@@ -242,7 +242,7 @@ const lineOf =
  * Builds an incremental or full reconfig request. `last` is the last committed configuration version. `UNTRUSTED` is
  * ZooKeeper's version -1, which makes the request unconditional.
  */
-export const requestOfReconfiguration = (command: Reconfiguration, last: Zxid): ReconfigRequest => {
+const requestOfReconfiguration = (command: Reconfiguration, last: Zxid): ReconfigRequest => {
   const { voters, observers, leaving, version } = command
   const members = [...voters.map(lineOf('participant')), ...observers.map(lineOf('observer'))].join(',')
   const requiredVersion = version === 'last' ? last : UNKNOWN_VERSION

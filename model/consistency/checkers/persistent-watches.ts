@@ -37,7 +37,7 @@ export const timeline = ({ ofNode, ofChildren }: Changes): readonly PathChange[]
 type Watch = Pick<PersistentWatch, 'path' | 'isRecursive' | 'zxid'>
 
 /** Returns whether a persistent watch covers an event with the given type and path. */
-export const coversEvent = (
+const coversEvent = (
   { path, isRecursive }: Pick<Watch, 'path' | 'isRecursive'>,
   type: WatchEventType,
   at: string,

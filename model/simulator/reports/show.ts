@@ -72,7 +72,7 @@ export const showService = (service: ServiceState): string => {
 }
 
 /** Formats a configuration's version, voters and observers. */
-export const showConfiguration = ({ version, members }: Configuration): string => {
+const showConfiguration = ({ version, members }: Configuration): string => {
   const named = (what: string, role: MemberRole): readonly string[] => {
     const ids = members.filter((member) => member.role === role).map(({ id }) => id)
     return ids.length === 0 ? [] : [`${what} ${ids.join(', ')}`]

@@ -23,7 +23,7 @@ export interface Scenario {
 }
 
 /** Longer schedules would take minutes to run. */
-export const MAX_COMMANDS = 10_000
+const MAX_COMMANDS = 10_000
 const MAX_SERVERS = 31
 const MAX_CLIENTS = 1000
 
