@@ -34,7 +34,7 @@ it('does not report a violation for the real server, and can replay the faults o
 const replay = (directory: string, script: Script, wrapper: readonly string[] = []) => {
   const file = join(temporaryDirectory(), 'moves.json')
   writeFileSync(file, JSON.stringify(script))
-  return startZab(['conform', '--server', SERVER, '--directory', directory, '--replay', file], wrapper).waitForExit()
+  return startZab(['conform', '--server', SERVER, '--out-dir', directory, '--replay', file], wrapper).waitForExit()
 }
 
 it('does not report a violation for the real server under every kind of random fault', async () => {
@@ -92,7 +92,7 @@ it('is inconclusive if only some of the selected scenarios run', async () => {
 })
 
 it('is inconclusive if a selected scenario needs prlimit and that program is missing', async () => {
-  const args = ['conform', '--server', SERVER, '--directory', temporaryDirectory(), '--scenario', 'full-disk-promise']
+  const args = ['conform', '--server', SERVER, '--out-dir', temporaryDirectory(), '--scenario', 'full-disk-promise']
   const { code, output } = await startZab(args, ['env', 'PATH=/nonexistent']).waitForExit()
   expect(code, output).toBe(4)
 })
