@@ -34,7 +34,10 @@ export interface FuzzHost {
 }
 
 export interface CampaignSummary {
-  readonly outcome: 'held' | 'violated' | 'unknown' | 'interrupted'
+  /** `incomplete` means that the budget ended before the requested number of schedules had run. */
+  readonly outcome: 'held' | 'incomplete' | 'violated' | 'unknown' | 'interrupted'
+  /** Present if the time limit ended the search. */
+  readonly endedBy?: 'budget'
   readonly seed: number
   readonly shard: Shard
   readonly elapsedMs: number
@@ -60,7 +63,7 @@ export const search = async (
     await host.pause(campaign.progress())
   }
   const summary: CampaignSummary = {
-    outcome: outcomeOf(failed, host.isStopped()),
+    ...endingOf(failed, host.isStopped(), cases - campaign.progress().cases),
     seed,
     shard,
     elapsedMs: host.nowMs() - startMs,
@@ -87,10 +90,13 @@ export const shrinkFailure = async (
   return { options: plainOptions(options), commands, ...(bug && { bug: bug.id }) }
 }
 
-const outcomeOf = (failed: Run | undefined, isStopped: boolean): CampaignSummary['outcome'] => {
+/** Returns why a search ended. `casesLeft` is infinite if only the budget limits the search. */
+const endingOf = (failed: Run | undefined, isStopped: boolean, casesLeft: number): Pick<CampaignSummary, 'outcome' | 'endedBy'> => {
   // The pseudo-clause UNKNOWN means that a checker could not decide.
-  if (failed !== undefined) return failed.violation?.clause === 'UNKNOWN' ? 'unknown' : 'violated'
-  return isStopped ? 'interrupted' : 'held'
+  if (failed !== undefined) return { outcome: failed.violation?.clause === 'UNKNOWN' ? 'unknown' : 'violated' }
+  if (isStopped) return { outcome: 'interrupted' }
+  if (casesLeft === 0) return { outcome: 'held' }
+  return { outcome: casesLeft === Infinity ? 'held' : 'incomplete', endedBy: 'budget' }
 }
 
 /**

@@ -21,11 +21,10 @@ const REDRAW_MS = 200
 const LOG_MS = 10_000
 const CLEAR = '\r\u001b[K'
 
-/** Creates a progress line. `logMs` is the interval between updates when the output is not a terminal. */
+/** Creates a progress line. */
 export const makeProgressLine = (
   output: Output,
   clockMs: () => number = () => performance.now(),
-  logMs = LOG_MS,
 ): ProgressLine => {
   const isTerminal = output.isTTY === true
   const startedMs = clockMs()
@@ -37,7 +36,7 @@ export const makeProgressLine = (
   return {
     tick: (text) => {
       const nowMs = clockMs()
-      if (nowMs - shownMs < (isTerminal ? REDRAW_MS : logMs)) return
+      if (nowMs - shownMs < (isTerminal ? REDRAW_MS : LOG_MS)) return
       shownMs = nowMs
       show(text(nowMs - startedMs))
     },

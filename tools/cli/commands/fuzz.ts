@@ -3,9 +3,10 @@
  * `--replay`, it reruns one schedule and prints its events.
  *
  * Exit codes:
- * - 0: no violation was found. Using up the budget is a success, so the exit code is never 3.
+ * - 0: no violation was found. Without `--cases`, using up the budget is a success.
  * - 1: a violation was found.
  * - 2: usage error or unwritable report.
+ * - 3: the budget ended before `--cases` schedules had run.
  * - 4: the search was interrupted, or the check of a client history was inconclusive.
  */
 import { Option } from 'commander'

@@ -7,6 +7,7 @@ import { setImmediate } from 'node:timers/promises'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import type { CampaignSummary, FuzzHost } from '../../../oracle/fuzzing/fuzz.js'
 import { search, shrinkFailure } from '../../../oracle/fuzzing/fuzz.js'
+import { stopOnSignal } from '../command.js'
 import { EXIT } from '../exit-code.js'
 import { makeProgressLine } from '../progress-line.js'
 import type { FuzzFlags } from './flags.js'
@@ -38,46 +39,39 @@ const fuzzSubject = async (flags: FuzzFlags, nodes: ExternalNodes | undefined): 
   return await searchAndReport(flags, target.right)
 }
 
-/** A long interval between progress lines keeps the log of an overnight run short. */
-const LOG_MS = 30_000
-
 /**
  * Fuzzes until a failure, a signal or the end of the budget. Shrinks any failure, writes the reports and returns the
  * exit code.
  */
 const searchAndReport = async (flags: FuzzFlags, target: FuzzSetup): Promise<number> => {
-  const line = makeProgressLine(process.stderr, undefined, LOG_MS)
-  let isInterrupted = false
-  const interrupt = (): void => {
-    isInterrupted = true
-  }
+  const line = makeProgressLine(process.stderr)
+  const stop = stopOnSignal()
   const host: FuzzHost = {
     nowMs: () => performance.now(),
     pause: (progress) => {
-      if (progress !== undefined) line.tick((elapsedMs) => showProgress(progress, elapsedMs, flags.budget))
+      line.tick((elapsedMs) => progress === undefined ? 'shrinking the failing schedule' : showProgress(progress, elapsedMs, flags.budget))
       // Yield to the event loop, so that signal handlers can run.
       return setImmediate()
     },
-    isStopped: () => isInterrupted,
+    isStopped: () => stop.signal.aborted,
   }
-  // The first signal stops the search and prints the results so far. Sending the same signal again kills the process.
-  process.once('SIGINT', interrupt).once('SIGTERM', interrupt)
   try {
     const { summary, failed } = await search(target, flags, host)
-    line.end()
     const failure =
       failed && failureOf(target, await shrinkFailure(target, failed, flags.shrink, host), failed.commands.length)
+    line.end()
     const writeErrors = await publish(flags, summary, failure)
     for (const why of writeErrors) reportUsageError(why)
     // A violation determines the exit code even if a report could not be written.
     return writeErrors.length > 0 && summary.outcome !== 'violated' ? EXIT.usage : EXIT_OF[summary.outcome]
   } finally {
-    process.off('SIGINT', interrupt).off('SIGTERM', interrupt)
+    stop.release()
   }
 }
 
 const EXIT_OF = {
   held: EXIT.held,
+  incomplete: EXIT.budget,
   violated: EXIT.violated,
   unknown: EXIT.unknown,
   interrupted: EXIT.unknown,

@@ -9,7 +9,7 @@ import { EXIT } from '../exit-code.js'
 import type { FuzzFlags } from './flags.js'
 import type { Failure } from './failure.js'
 import { failureToJson, renderFailure, verdictOf } from './failure.js'
-import { STANDARD_OUTPUT, reportUsageError, printText, checkWritable, writeOut } from '../output.js'
+import { STANDARD_OUTPUT, reportUsageError, printReport, printText, checkWritable, writeOut } from '../output.js'
 import { failureOf } from './diagnose.js'
 import { nodesOf, validateReplayOnNodes } from './nodes.js'
 import { runPage } from './report.js'
@@ -52,7 +52,7 @@ const replayWith = async (nodes: ExternalNodes | undefined, source: string, flag
       : checkWritable('--html', flags.html)
   if (htmlProblem !== undefined) return reportUsageError(htmlProblem)
   const failure = failureOf(target.right, scenario.right)
-  await printText(`${render(failure, flags)}\n`)
+  await (flags.json === true ? printText : printReport)(`${render(failure, flags)}\n`)
   const writeError =
     flags.html === undefined ? undefined : await writeOut('--html', flags.html, runPage(failure, flags))
   return writeError === undefined ? exitCodeOf(failure.account) : reportUsageError(writeError)

@@ -7,7 +7,7 @@ import { notesOf, renderFailure, replayCommandOf, settingOf } from './failure.js
 import type { FuzzFlags } from './flags.js'
 import { annotation, stepSummary } from './github.js'
 import { renderJunit } from './junit.js'
-import { STANDARD_OUTPUT, appendOutput, printText, checkWritable, writeOut } from '../output.js'
+import { STANDARD_OUTPUT, appendOutput, printReport, printText, checkWritable, writeOut } from '../output.js'
 import { renderSummary, summaryToJson } from './summary.js'
 
 type Files = Pick<FuzzFlags, 'junit' | 'json' | 'html'>
@@ -30,8 +30,8 @@ export const publish = async (
   const isStdoutTaken = junit === STANDARD_OUTPUT || json === true
   const textStream = isStdoutTaken ? process.stderr : process.stdout
   const { GITHUB_ACTIONS, GITHUB_STEP_SUMMARY } = process.env
-  if (failure !== undefined) await printText(`${renderFailure(failure)}\n\n`, textStream)
-  await printText(`${renderSummary(summary, coverage === true)}\n`, textStream)
+  if (failure !== undefined) await printReport(`${renderFailure(failure)}\n\n`, textStream)
+  await printReport(`${renderSummary(summary, coverage === true)}\n`, textStream)
   // Print the replay command last, where it is easy to find in a CI log.
   if (failure !== undefined) await printText(`to reproduce: ${replayCommandOf(failure)}\n`, textStream)
   if (failure !== undefined && GITHUB_ACTIONS === 'true') await printText(`${annotation(failure)}\n`, textStream)

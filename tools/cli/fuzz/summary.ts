@@ -53,19 +53,12 @@ export const showProgress = ({ cases, steps, commits }: Progress, elapsedMs: num
   return `${Math.round(elapsedMs / 1000)}${limit} s: ${cases} schedules, ${steps} steps, ${commits} commits`
 }
 
-const OUTCOMES = {
-  held: 'held within the budget',
-  violated: 'violated',
-  unknown: 'unknown',
-  interrupted: 'interrupted with no violation found',
-} as const
-
 /** Returns the outcome and statistics of a campaign on one line. */
-export const headline = ({ outcome, seed, shard, elapsedMs, progress }: CampaignSummary): string => {
+export const headline = ({ outcome, endedBy, seed, shard, elapsedMs, progress }: CampaignSummary): string => {
   const seconds = elapsedMs / 1000
   const hours = progress.simulatedMs / 3_600_000
   return (
-    `${OUTCOMES[outcome]}: seed ${seed}, shard ${shard.index}/${shard.count}: ` +
+    `${outcome}: ${endedBy === undefined ? '' : 'the budget ended the search; '}seed ${seed}, shard ${shard.index}/${shard.count}: ` +
     `${pluralize(progress.cases, 'schedule')}, ` +
     `${progress.steps} steps, ${progress.commits} commits, ` +
     `${hours.toFixed(2)} simulated hours in ${showDuration(seconds * 1000)} ` +

@@ -50,7 +50,16 @@ describe('zab fuzz', () => {
     onTestFinished(() => clock.mockRestore())
     const unlimited = await run(['fuzz', '--cases', '2', '--json'])
     const limited = await run(['fuzz', '--budget', '60s', '--cases', '2', '--json'])
-    expect([unlimited, limited].map(({ stdout }) => Number(JSON.parse(stdout).progress.cases))).toEqual([2, 1])
+    const timed = await run(['fuzz', '--budget', '60s', '--json'])
+    const endings = [unlimited, limited, timed].map(({ status, stdout }): readonly unknown[] => {
+      const { outcome, endedBy, progress } = JSON.parse(stdout)
+      return [status, outcome, endedBy, progress.cases]
+    })
+    expect(endings).toEqual([
+      [0, 'held', undefined, 2],
+      [3, 'incomplete', 'budget', 1],
+      [0, 'held', 'budget', 1],
+    ])
   })
 
   it('injects only the selected faults, and counts the actions of the abstract specification', async () => {
