@@ -11,6 +11,8 @@ const FORMAT = 1
 
 export interface ReportInJson {
   readonly format: typeof FORMAT
+  /** Present if the time limit ended the run. */
+  readonly endedBy?: 'budget'
   readonly results: readonly { readonly subject: string; readonly verdict: VerdictInJson }[]
 }
 
@@ -24,9 +26,10 @@ export interface CoverageInJson extends Omit<Coverage, 'counts'> {
 }
 
 /** Returns the report as one line of JSON. Escapes control characters, invisible characters and GitHub log commands. */
-export const renderJson = (results: readonly CheckResult[]): string => {
+export const renderJson = (results: readonly CheckResult[], isOutOfTime = false): string => {
   const report: ReportInJson = {
     format: FORMAT,
+    ...(isOutOfTime && { endedBy: 'budget' }),
     results: results.map(({ subject, verdict }) => ({ subject, verdict: toJson(verdict) })),
   }
   return plainLines(JSON.stringify(report)).replaceAll('##[', '#\\u0023[')
@@ -96,5 +99,6 @@ const verdict = taggedUnion<VerdictInJson, 'kind'>('a verdict', 'kind', {
 /** The schema of `--json`. */
 export const reportCodec: t.Type<ReportInJson> = record<ReportInJson>('a report', {
   format: t.literal(FORMAT),
+  endedBy: optional(t.literal('budget')),
   results: t.readonlyArray(record('a check result', { subject: t.string, verdict }), 'a list of verdicts'),
 })

@@ -85,6 +85,14 @@ it.each([
   expect(await conform(temporaryDirectory(), server, ...options)).toMatchObject({ code })
 })
 
+it.each([[['--scenario', '3:sync', '5:sync']], [['--generate', '--cases', '99']]])(
+  'exits with 3 if the budget ends before all of %j',
+  async (options) => {
+    const { code, output } = await conform(temporaryDirectory(), SERVER, ...options, '--budget', '1s', '--json')
+    expect({ code, output }).toEqual({ code: 3, output: expect.stringContaining('"endedBy":"budget"') })
+  },
+)
+
 it('is inconclusive if only some of the selected scenarios run', async () => {
   const startsOnce = `mkdir ${temporaryDirectory()}/started && exec ${SERVER}`
   const { code, output } = await conform(temporaryDirectory(), startsOnce, '--scenario', '3:sync', '5:sync')

@@ -27,7 +27,7 @@ const runPlan = async (options: ConformOptions): Promise<Conformance> => {
   const { plan, budgetMs, stop, onFinding } = options
   if (plan.kind === 'Replay') return runWithFaults(options)
   if (plan.kind === 'Scenarios') return summarize([requiringAll(await runScenarios(plan.selections, options))])
-  if (plan.kind === 'Generated') return summarize([await runGenerated(plan.limit, options, onFinding)])
+  if (plan.kind === 'Generated') return summarize([requiringCount(plan.limit, await runGenerated(plan.limit, options, onFinding))])
   const endMs = performance.now() + budgetMs
   /** Returns the options with a budget of this fraction of the remaining time. */
   const withShare = (share: number): ConformOptions => ({ ...options, budgetMs: share * (endMs - performance.now()) })
@@ -39,6 +39,8 @@ const runPlan = async (options: ConformOptions): Promise<Conformance> => {
   const faultRun = await runWithFaults(withShare(1))
   return {
     ...faultRun,
+    // The fault run continues until the budget ends, unless it meets a problem.
+    isOutOfTime: !options.stop.aborted && faultRun.results.every(({ verdict }) => verdict.kind === 'Consistent'),
     // The fault run has checked the server, so drop the placeholder for scenarios that checked nothing.
     results: [...scripted.results.filter((result) => result !== NOTHING_CHECKED), ...faultRun.results],
     eventCounts: new Map([...scripted.eventCounts, ...faultRun.eventCounts]),
@@ -49,10 +51,16 @@ const runPlan = async (options: ConformOptions): Promise<Conformance> => {
 const requiringAll = (summary: ScenarioSummary): ScenarioSummary => {
   if (summary.skipped.length === 0) return summary
   const names = summary.skipped.map(showSelection).join(' ')
-  const causes = 'the budget ended, the server did not start, or they need prlimit (Linux)'
-  const why = `these scenarios did not run, because ${causes}: ${names}`
+  const cause = summary.isOutOfTime ? 'the budget ended' : 'the server did not start, or they need prlimit (Linux)'
+  const why = `these scenarios did not run, because ${cause}: ${names}`
   return { ...summary, verdicts: [...summary.verdicts, inconclusive(why)] }
 }
+
+/** Makes the summary inconclusive if the user asked for `limit` generated scenarios, and the budget ended first. */
+const requiringCount = (limit: number, summary: ScenarioSummary): ScenarioSummary =>
+  summary.isOutOfTime && limit !== Infinity
+    ? { ...summary, verdicts: [...summary.verdicts, inconclusive(`the budget ended before ${limit} scenarios had run`)] }
+    : summary
 
 /** Merges the results of scenario phases. They have no fault schedule, so `script` and `walkMs` are empty. */
 const summarize = (summaries: readonly ScenarioSummary[]): Conformance => {
@@ -64,6 +72,7 @@ const summarize = (summaries: readonly ScenarioSummary[]): Conformance => {
     subject: SUBJECT,
     results: failures.length > 0 ? [] : [result],
     failures,
+    isOutOfTime: summaries.some(({ isOutOfTime }) => isOutOfTime),
     script: [],
     walkMs: 0,
     eventCounts,

@@ -31,6 +31,8 @@ export interface ConformOptions {
 export interface Conformance {
   readonly subject: ServerId
   readonly results: readonly CheckResult[]
+  /** Whether the budget ended the run. */
+  readonly isOutOfTime?: boolean
   readonly script: readonly TimedMove[]
   /** The time spent executing the schedule. */
   readonly walkMs: number

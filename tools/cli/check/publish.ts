@@ -65,14 +65,16 @@ export const unwritableReport = ({ junit, html }: ReportFlags): string | undefin
 /**
  * Prints the verdicts and writes the requested reports. On GitHub Actions, it adds annotations and a job summary.
  * Resolves to the exit code of the worst verdict. Failing to write a report counts as a usage error.
+ * `isOutOfTime` says that the budget ended the run, for the JSON report.
  */
 export const publish = async (
   results: readonly CheckResult[],
   { json, junit, html, coverage }: ReportFlags,
+  isOutOfTime = false,
 ): Promise<number> => {
   const clauseTexts = readClauseDescriptions()
   const isOnGithub = process.env['GITHUB_ACTIONS'] === 'true'
-  if (json === true) await printText(`${renderJson(results)}\n`)
+  if (json === true) await printText(`${renderJson(results, isOutOfTime)}\n`)
   else {
     const text = renderText(results, { withCoverage: coverage === true, descriptions: clauseTexts })
     // The text quotes untrusted input, which GitHub must not interpret as workflow commands.

@@ -1,7 +1,8 @@
 /**
  * `zab conform --server <command>` tests a live server against simulated peers and injects faults.
  *
- * Exit codes: 0 consistent, 1 violation, 2 usage error, 4 inconclusive.
+ * Exit codes: 0 consistent, 1 violation, 2 usage error, 3 the budget ended before all of `--scenario` or `--cases`,
+ * 4 inconclusive.
  */
 import { Option } from 'commander'
 import { withReportOptions } from '../check/publish.js'

@@ -20,7 +20,8 @@ import { parseSequence } from '../../../oracle/runners/conform/scenarios/steps.j
 import { isScenarioName, scenarioNames } from '../../../oracle/runners/conform/scenarios/scenarios.js'
 import { readScript } from '../../../oracle/runners/conform/walk.js'
 import type { ReportFlags } from '../check/publish.js'
-import { ZAB, shellQuote } from '../command.js'
+import { ZAB, shellQuote, stopOnSignal } from '../command.js'
+import { EXIT } from '../exit-code.js'
 import { publish } from '../check/publish.js'
 import { reportUsageError, printText } from '../output.js'
 import { SERVER_ARGUMENTS } from '../executable.js'
@@ -97,10 +98,14 @@ export const runConform = async (flags: ConformFlags): Promise<number> => {
   line.end()
   // Save the script for `--replay`.
   writeFileSync(join(settings.directory, 'moves.json'), `${JSON.stringify({ seed: settings.seed, moves })}\n`)
-  const exitCode = await publish([...failures.map(checkResultOf), ...conformance.results], flags)
+  const exitCode = await publish([...failures.map(checkResultOf), ...conformance.results], flags, conformance.isOutOfTime)
   if (flags.json !== true) await printText(renderSummary({ ...conformance, failures }, settings, flags))
-  return exitCode
+  return exitCode === EXIT.unknown && isCutShort(conformance, settings) ? EXIT.budget : exitCode
 }
+
+/** Returns true if the budget ended a run that had a fixed amount of work. Other runs are meant to use it up. */
+const isCutShort = ({ isOutOfTime }: Conformance, { plan }: ConformOptions): boolean =>
+  isOutOfTime === true && (plan.kind === 'Scenarios' || (plan.kind === 'Generated' && plan.limit !== Infinity))
 
 /** Validates the flags, reserves ports and creates the output directory. Returns the settings or a usage error. */
 const prepareRun = async (
@@ -124,7 +129,8 @@ const prepareRun = async (
     subjectCommand: (zooCfg) => flags.server.replaceAll('{cfg}', () => shellQuote(zooCfg)),
     ownCommand,
     except: flags.except ?? [],
-    stop: abortOnSignals(),
+    // The servers have their own process groups, so a repeated signal must not end this process before it stops them.
+    stop: stopOnSignal().signal,
   })
 }
 
@@ -133,13 +139,6 @@ const checkDirectory = (directory: string): string | undefined => {
   if (isFile(directory)) return `--out-dir ${directory} is not a directory`
   if (!hasEarlierRun(directory)) return undefined
   return `--out-dir ${directory} contains data from an earlier run. Remove it or choose another directory.`
-}
-
-/** The servers have their own process groups, so a repeated signal must not end this process before it stops them. */
-const abortOnSignals = (): AbortSignal => {
-  const stop = new AbortController()
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => stop.abort())
-  return stop.signal
 }
 
 type ProgressCallbacks = Pick<ConformOptions, 'progress' | 'onFinding'>
@@ -188,7 +187,7 @@ const hasEarlierRun = (directory: string): boolean =>
 
 /** Returns the final summary: event counts, the commands that repeat the run, and the output directory. */
 const renderSummary = (
-  { eventCounts, failures, script, subject, walkMs }: Conformance,
+  { eventCounts, failures, isOutOfTime, script, subject, walkMs }: Conformance,
   { directory, seed, except }: ConformOptions,
   { server }: ConformFlags,
 ): string => {
@@ -198,6 +197,7 @@ const renderSummary = (
   const hasWalked = existsSync(join(directory, TRAFFIC_FILE))
   return [
     `${hasWalked ? `${script.length} steps in ${(walkMs / 1000).toFixed(0)} s; ` : ''}the server under test was server ${subject}`,
+    ...(isOutOfTime === true ? ['the budget ended the run'] : []),
     ...[...eventCounts].map(([what, count]) => `${String(count).padStart(8)}  ${what}`),
     ...failures.map(({ selection }) => repeat(`--scenario ${showSelection(selection)} --seed ${seed}`)),
     ...(hasWalked ? [repeat(`--replay ${join(directory, 'moves.json')}`)] : []),

@@ -52,6 +52,8 @@ export interface ScenarioSummary {
   readonly failures: readonly ScenarioResult[]
   /** The selected scenarios that did not run. Empty after a violation. */
   readonly skipped: readonly Selection[]
+  /** Whether the budget ended before all requested scenarios had started. */
+  readonly isOutOfTime: boolean
   /** Counts of outcomes, for the final summary. */
   readonly counts: ReadonlyMap<string, number>
 }
@@ -74,8 +76,10 @@ export const runScenarios = async (
   const counts = new Map<string, number>()
   const ordered = shuffled(selections, makeRandom(seed)).filter(canRun)
   let count = 0
+  let isOutOfTime = false
   for (const [index, selection] of ordered.entries()) {
-    if (stop.aborted || performance.now() > endMs) break
+    isOutOfTime = performance.now() > endMs
+    if (stop.aborted || isOutOfTime) break
     const title = `scenario ${showSelection(selection)}`
     progress(index, title)
     const directory = join(options.directory, `scenario-${typeof selection === 'string' ? selection : index + 1}`)
@@ -86,14 +90,14 @@ export const runScenarios = async (
     count += 1
     // The summary lists each outcome as a label with count 1.
     counts.set(`${title}: ${verdict.kind === 'Violation' ? 'violation' : (abortReason ?? 'completed')}`, 1)
-    if (verdict.kind === 'Violation') return { verdicts, failures: [result], skipped: [], counts }
+    if (verdict.kind === 'Violation') return { verdicts, failures: [result], skipped: [], isOutOfTime, counts }
     if (result.isReportable) verdicts.push(verdict)
     else if (typeof selection !== 'string')
       verdicts.push(inconclusive(`${title} checks nothing. Add a step in which the server takes part, such as sync`))
   }
   const skipped = [...ordered.slice(count), ...selections.filter((selection) => !ordered.includes(selection))]
   for (const selection of skipped) counts.set(`scenario ${showSelection(selection)}: not run`, 1)
-  return { verdicts, failures: [], skipped, counts }
+  return { verdicts, failures: [], skipped, isOutOfTime, counts }
 }
 
 /** Identifies a kind of violation, so that a search reports it only once. Undefined for other verdicts. */
@@ -116,6 +120,7 @@ export const runGenerated = async (
   const failures = new Map<string, ScenarioResult>()
   const shouldEnd = (): boolean => stop.aborted || performance.now() > endMs
   let count = 0
+  let hasStarted = true
   for (; count < limit && !shouldEnd(); count += 1) {
     progress(count, `generated scenarios, ${generator.coverage} triples covered, ${failures.size} findings`)
     const directory = join(options.directory, `scenario-generated-${count + 1}`)
@@ -123,6 +128,7 @@ export const runGenerated = async (
     // Stop if the server does not start. The `typeof` test only narrows the type, because this is always a sequence.
     if (!result.hasStarted || typeof result.selection === 'string') {
       verdicts.push(result.verdict)
+      hasStarted = false
       break
     }
     const finding = findingOf(result.verdict)
@@ -137,11 +143,12 @@ export const runGenerated = async (
     if (earlierFailure === undefined) onFinding(result)
     if (earlierFailure === undefined || lengthOf(result) < lengthOf(earlierFailure)) failures.set(finding, result)
   }
+  const isOutOfTime = hasStarted && count < limit && !stop.aborted
   const counts = new Map([
     ['generated scenarios', count],
     ['distinct triples of consecutive steps', generator.coverage],
   ])
-  return { verdicts, failures: [...failures.values()], skipped: [], counts }
+  return { verdicts, failures: [...failures.values()], skipped: [], isOutOfTime, counts }
 }
 
 const lengthOf = ({ selection }: ScenarioResult): number => (typeof selection === 'string' ? 0 : selection.steps.length)
