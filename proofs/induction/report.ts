@@ -41,6 +41,13 @@ export const isProved = ({ results, asked }: Report): boolean => count(results, 
 /** Returns true if the solver refuted at least one obligation. */
 export const isRefuted = ({ results }: Report): boolean => count(results, 'refuted') > 0
 
+/** The remark on an obligation whose last attempt reached the time limit. */
+export const TIMEOUT = 'timeout'
+
+/** Returns true if the proof is incomplete only because solver calls reached their time limit. */
+export const isOutOfTime = (report: Report): boolean =>
+  !isProved(report) && report.results.every(({ verdict, remark }) => verdict === 'discharged' || remark === TIMEOUT)
+
 /** Renders one row per step and the totals. The first column is aligned left, and the other three right. */
 const renderTable = (results: Report['results']): readonly string[] => {
   const resultsOf = (step: string): Report['results'] => results.filter(({ obligation }) => obligation.step === step)
@@ -68,6 +75,7 @@ export const renderText = (report: Report): string => {
     '',
     `slowest: ${slowest.map(({ obligation, ms }) => `${obligation.name} ${showDuration(ms)}`).join('; ')}`,
     ...renderStaleCores(results),
+    ...(isOutOfTime(report) ? ['incomplete: solver calls reached the time limit. Raise --timeout'] : []),
     `${isProved(report) ? 'proved' : 'NOT proved'}: ${count(results, 'discharged')} of ${asked} obligations ` +
       `discharged in ${showDuration(seconds * 1000)} by ${engine}, seed ${seed}`,
   ].join('\n')
@@ -113,6 +121,7 @@ export const renderJson = (report: Report): string =>
   JSON.stringify(
     {
       proved: isProved(report),
+      ...(isOutOfTime(report) && { endedBy: 'timeout' }),
       engine: report.engine,
       seed: report.seed,
       seconds: report.seconds,

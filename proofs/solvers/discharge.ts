@@ -9,6 +9,7 @@ import { recordedCoreOf } from '../induction/cores.js'
 import type { Obligation } from '../induction/obligations.js'
 import { hypothesesOf } from '../induction/obligations.js'
 import type { Result } from '../induction/report.js'
+import { TIMEOUT } from '../induction/report.js'
 import { queryOf } from '../induction/smt.js'
 import type { SolverResponse, Engine } from './engine.js'
 
@@ -63,7 +64,9 @@ export const discharge = async (
       return { obligation, verdict: 'discharged', ms, attempts: tried, isByRecord: attempt.isByRecord, remark: '' }
     if (response.verdict === 'sat' && !attempt.isByRecord)
       return { obligation, verdict: 'refuted', ms, attempts: tried, isByRecord: false, remark: response.model }
-    remark = response.verdict === 'sat' ? 'the recorded hypotheses are insufficient' : response.reason
+    // The native Z3 gives no reason when it reaches the time limit.
+    const reason = response.ms >= timeoutMs ? TIMEOUT : response.reason
+    remark = response.verdict === 'sat' ? 'the recorded hypotheses are insufficient' : reason
   }
   return { obligation, verdict: 'unknown', ms, attempts: tried, isByRecord: false, remark }
 }

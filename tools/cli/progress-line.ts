@@ -84,27 +84,3 @@ export const makeSteps = (output: Output): ProgressSteps => {
     end: line.end,
   }
 }
-
-/** Progress through a known number of items, with an estimate of the remaining time. */
-export interface Countdown {
-  /** Marks one item as finished. */
-  readonly done: () => void
-  readonly end: () => void
-}
-
-/** Creates a labelled progress display for a known number of items. */
-export const countDown = (output: Output, what: string, total: number, clockMs?: () => number): Countdown => {
-  const line = makeProgressLine(output, clockMs)
-  let count = 0
-  return {
-    done: () => {
-      count += 1
-      line.tick((elapsedMs) => {
-        const leftSeconds = Math.ceil(((elapsedMs / count) * (total - count)) / 1000)
-        // The estimate is unreliable until a tenth of the items are finished.
-        return `${what}: ${count} of ${total}${count * 10 < total ? '' : `, about ${leftSeconds} s left`}`
-      })
-    },
-    end: line.end,
-  }
-}

@@ -11,7 +11,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { EXIT } from '../../../tools/cli/exit-code.js'
-import { countDown } from '../../../tools/cli/progress-line.js'
+import { makeProgressLine } from '../../../tools/cli/progress-line.js'
 import { build } from '../../support/server-process.js'
 import type { Outcome, Outcomes } from './compare.js'
 import { causeOf, compare, linesOf, merge, outcomesOf } from './compare.js'
@@ -69,11 +69,11 @@ const main = async (): Promise<number> => {
   }
   build()
   const directory = mkdtempSync(join(tmpdir(), 'zab-kazoo-'))
-  const progress = countDown(process.stderr, "kazoo's tests", expected.size)
+  const progress = makeProgressLine(process.stderr)
   const ours = new Map<string, Outcome>()
   const onOutcome = (test: string, outcome: Outcome): void => {
     ours.set(test, outcome)
-    progress.done()
+    progress.tick(() => `kazoo's tests: ${ours.size} of ${expected.size}`)
   }
   const isComplete = await runPytest({ kind, files, directory, limitMs: LIMIT_MS, onOutcome })
   progress.end()

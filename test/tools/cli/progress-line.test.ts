@@ -1,7 +1,6 @@
 /** Tests progress output on a terminal and in a log. */
 import { describe, expect, it } from 'vitest'
-import { countDown, makeProgressLine, makeSteps } from '../../../tools/cli/progress-line.js'
-import { numbersIn } from '../../support/messages.js'
+import { makeProgressLine, makeSteps } from '../../../tools/cli/progress-line.js'
 
 const ERASED = '\r\u001b[K'
 
@@ -53,21 +52,5 @@ describe('progress steps', () => {
 
   it('share one line on a terminal', () => {
     expect(run(true)).toBe(`${ERASED}writes${ERASED}writes: 1,000 done ${ERASED}round 2\n${ERASED}writes${ERASED}`)
-  })
-})
-
-describe('a countdown', () => {
-  it('estimates the remaining time once a tenth of the items are done', () => {
-    const log = written(false, (output) => {
-      const countdown = countDown(output, 'things', 20, clockOf(0, 11_000, 22_000))
-      countdown.done()
-      countdown.done()
-      countdown.end()
-    })
-    expect(log).toMatch(/^(?:things.*\n){2}$/)
-    expect(log.split('\n', 2).map(numbersIn)).toEqual([
-      [1, 20],
-      [2, 20, 198],
-    ])
   })
 })

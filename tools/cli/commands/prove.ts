@@ -2,7 +2,8 @@
  * `zab prove` proves by induction that ZAB is safe for any number of servers. Z3 discharges each proof obligation, or
  * Lean checks the whole proof.
  *
- * Exit codes: 0 proved, 1 refuted or solver failure, 2 usage error or Lean missing, 4 inconclusive.
+ * Exit codes: 0 proved, 1 refuted or solver failure, 2 usage error or Lean missing, 3 a solver call reached
+ * `--timeout`, 4 inconclusive or interrupted.
  */
 import { availableParallelism } from 'node:os'
 import { Option } from 'commander'
@@ -32,7 +33,7 @@ export const addProve: AddCommand = (program, finish) => {
     .option('--smtlib <directory>', 'export the obligations as SMT-LIB files instead of proving them')
     .option('--record', 'recompute and save the hypotheses that each obligation needs')
     .option('--root <directory>', 'project checkout that --record writes to', '.')
-    .option('--json', 'print one JSON object per seed')
+    .option('--json', 'print the result as JSON (an array with --seeds)')
     .action(async (flags: Flags) => {
       const { prove } = await import('../prove/prove.js')
       finish(await prove(flags))

@@ -9,8 +9,11 @@ import type { Problem, Verdict } from '../../../proofs/lean/verdict.js'
 import { showProblem, verdictOf } from '../../../proofs/lean/verdict.js'
 import { properties } from '../../../spec/properties.js'
 import { checkout } from '../../../src/shell/runtime/project.js'
+import { stopOnSignal } from '../command.js'
 import { EXIT } from '../exit-code.js'
-import { makeSteps } from '../progress-line.js'
+import { printResult } from '../output.js'
+import { makeProgressLine } from '../progress-line.js'
+import { reportInterruption } from '../task.js'
 import type { Flags } from './flags.js'
 import { buildWithLake } from '../../../proofs/solvers/lake.js'
 
@@ -21,33 +24,33 @@ export const projectOf = (modules: Files): Files =>
   new Map([...HANDWRITTEN.map((file) => [file, read(file)] as const), ...modules])
 
 /** Generates the proof from the specification, checks it with Lean, prints the verdict and returns the exit code. */
-export const proveWithLean = async ({ jobs, json }: Pick<Flags, 'jobs' | 'json'>): Promise<number> => {
+export const proveWithLean = async (flags: Pick<Flags, 'jobs' | 'json'>): Promise<number> => {
   const version = findLean()
   if (version === undefined) return EXIT.usage
-  const stop = new AbortController()
-  // The handlers stay installed, because under npm one Ctrl-C arrives twice: from the terminal and from npm.
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const) process.on(signal, () => stop.abort())
+  const stop = stopOnSignal()
+  process.on('SIGQUIT', stop.abort)
   // A closed terminal or pipe also stops the build.
-  process.stderr.on('error', () => stop.abort())
-  const progress = makeSteps(process.stderr)
-  progress.step(`checking the proof with Lean ${version}, which takes about a minute`)
+  process.stderr.on('error', stop.abort)
+  const line = makeProgressLine(process.stderr)
+  let status = `checking the proof with Lean ${version}, which takes about a minute`
+  line.show(status)
   const startMs = performance.now()
   const modules = generateModules(zabInduction)
   const files = projectOf(modules)
-  const build = await buildWithLake(files, { jobs, signal: stop.signal, onProgress: progress.step })
-  progress.end()
-  if (stop.signal.aborted) {
-    process.stderr.write('interrupted: the proof is incomplete\n')
-    return EXIT.unknown
+  const onProgress = (text: string): void => {
+    status = text
+    line.show(text)
   }
+  const build = await buildWithLake(files, { jobs: flags.jobs, signal: stop.signal, onProgress })
+  line.end()
+  if (stop.signal.aborted) return reportInterruption(flags, `interrupted: ${status}`)
   const { theorems, problems } = verdictOf(files, build)
   const verdict = { theorems, problems: [...problems, ...findOutdated(modules)] }
   const proved = verdict.problems.length === 0
   const seconds = Math.round((performance.now() - startMs) / 1000)
   const count = zabInduction.obligations.length
   const summary = `${count} obligations and the induction in ${seconds} s, with Lean ${version}`
-  const text = json === true ? JSON.stringify({ proved, lean: version, seconds, ...verdict }) : render(verdict, summary)
-  process.stdout.write(`${text}\n`)
+  await printResult(flags, { proved, lean: version, seconds, ...verdict }, render(verdict, summary))
   // A failed build does not refute the theorem, so the result is inconclusive.
   return proved ? EXIT.held : EXIT.unknown
 }

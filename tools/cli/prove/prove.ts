@@ -21,6 +21,7 @@ import { hypothesesOf, obligationsOf } from '../../../proofs/induction/obligatio
 import { recordedCores } from '../../../proofs/induction/recorded-cores.js'
 import type { Report } from '../../../proofs/induction/report.js'
 import {
+  isOutOfTime,
   isProved,
   isRefuted,
   renderJson,
@@ -34,7 +35,9 @@ import type { Flags } from './flags.js'
 import type { Engine } from '../../../proofs/solvers/engine.js'
 import { select, startZ3 } from '../../../proofs/solvers/choose.js'
 import { dischargeAll } from '../../../proofs/solvers/discharge.js'
-import { countDown } from '../progress-line.js'
+import { printReport, printResult, printText } from '../output.js'
+import type { SetStatus } from '../task.js'
+import { reportInterruption, runTask } from '../task.js'
 import { findCore } from '../../../proofs/solvers/record.js'
 import { proveWithLean } from './lean.js'
 
@@ -53,16 +56,8 @@ export const prove = async (flags: Flags, all = obligationsOf(zab, invariant, pr
     return EXIT.usage
   }
   const obligations = selected.right
-  if (flags.smtlib !== undefined)
-    return exportSmtLib(flags.smtlib, obligations, flags.full === true ? {} : recordedCores)
+  if (flags.smtlib !== undefined) return exportSmtLib(flags.smtlib, obligations, flags)
   const engine = await startZ3(flags.engine, flags.jobs)
-  // On a signal, kill the solver processes and exit with an inconclusive result.
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
-    process.once(signal, () => {
-      engine.close()
-      process.stderr.write('interrupted: the proof is incomplete\n')
-      process.exit(EXIT.unknown)
-    })
   try {
     return flags.record === true
       ? await record(engine, obligations, flags)
@@ -75,26 +70,35 @@ export const prove = async (flags: Flags, all = obligationsOf(zab, invariant, pr
 /**
  * Prints the missing or unsound obligations that the audit found, and returns the exit code for an inconclusive proof.
  */
-const reportGaps = (gaps: readonly Gap[], { json }: Flags): number => {
+const reportGaps = async (gaps: readonly Gap[], flags: Flags): Promise<number> => {
   const conclusion = `NOT proved: the audit found ${gaps.length} gaps in the proof obligations. Check proofs/induction/obligations.ts and spec/properties.ts.`
-  const text = json === true ? JSON.stringify({ proved: false, gaps }) : [...gaps.map(showGap), conclusion].join('\n')
-  process.stdout.write(`${text}\n`)
+  await printResult(flags, { proved: false, gaps }, [...gaps.map(showGap), conclusion].join('\n'))
   return EXIT.unknown
 }
 
-/** Runs the proof once per seed and prints each report. Returns the exit code. */
+/** Runs the proof once per seed and prints the reports. Returns the exit code. */
 const proveWithEachSeed = async (engine: Engine, obligations: readonly Obligation[], flags: Flags): Promise<number> => {
   const reports: Report[] = []
   for (let seed = flags.seed; seed < flags.seed + flags.seeds; seed += 1) {
-    const report = await proveOnce(engine, obligations, flags, seed)
-    reports.push(report)
-    const render = flags.json === true ? renderJson : flags.seeds > 1 ? renderRun : renderText
-    process.stdout.write(`${render(report)}\n`)
+    const task = await runTask(`seed ${seed}: no obligation discharged`, (setStatus) => proveOnce(engine, obligations, flags, seed, setStatus))
+    if (isLeft(task)) return reportInterruption(flags, task.left)
+    reports.push(task.right)
+    if (flags.json !== true) await printReport(`${(flags.seeds > 1 ? renderRun : renderText)(task.right)}\n`)
   }
   const coversAllObligations = flags.only === undefined && flags.conjunct === undefined
-  if (coversAllObligations && flags.json !== true && reports.every(isProved))
-    process.stdout.write(`\n${renderGuarantees(properties)}\n`)
-  return reports.some(isRefuted) ? EXIT.violated : reports.every(isProved) ? EXIT.held : EXIT.unknown
+  if (flags.json === true) {
+    const objects = reports.map(renderJson).join(',\n')
+    await printText(flags.seeds > 1 ? `[${objects}]\n` : `${objects}\n`)
+  } else if (coversAllObligations && reports.every(isProved)) await printText(`\n${renderGuarantees(properties)}\n`)
+  return exitCodeOf(reports)
+}
+
+/** Returns the exit code of the worst report. */
+export const exitCodeOf = (reports: readonly Report[]): number => {
+  const unproved = reports.filter((report) => !isProved(report))
+  if (unproved.length === 0) return EXIT.held
+  if (unproved.some(isRefuted)) return EXIT.violated
+  return unproved.every(isOutOfTime) ? EXIT.budget : EXIT.unknown
 }
 
 /** Sends every obligation to the solver, starting from the given seed, and returns the timed results. */
@@ -103,9 +107,10 @@ const proveOnce = async (
   obligations: readonly Obligation[],
   flags: Flags,
   seed: number,
+  setStatus: SetStatus,
 ): Promise<Report> => {
   const startMs = performance.now()
-  const countdown = countDown(process.stderr, 'obligations', obligations.length)
+  const counts = { discharged: 0, refuted: 0, unknown: 0 }
   const results = await dischargeAll(
     engine,
     zab,
@@ -114,9 +119,11 @@ const proveOnce = async (
     flags.full === true ? {} : recordedCores,
     // With `--seeds`, each seed must succeed by itself. Otherwise an obligation is retried with another seed.
     { seed, timeoutMs: flags.timeout, seeds: flags.seeds > 1 ? 1 : ATTEMPTS },
-    countdown.done,
+    ({ verdict }) => {
+      counts[verdict] += 1
+      setStatus(`seed ${seed}: ${counts.discharged} of ${obligations.length} obligations discharged, ${counts.refuted} refuted`)
+    },
   )
-  countdown.end()
   const seconds = (performance.now() - startMs) / 1000
   return { engine: engine.name, seed, results, seconds, asked: obligations.length }
 }
@@ -127,11 +134,15 @@ const record = async (engine: Engine, obligations: readonly Obligation[], flags:
   if (!existsSync(file))
     throw new Error(`${file} was not found. Run this command in a project checkout, or pass --root.`)
   // `--full` ignores the recorded cores.
-  const found = await findCores(engine, obligations, flags.full === true ? {} : recordedCores)
+  const previous = flags.full === true ? {} : recordedCores
+  const task = await runTask('no unsat core found', (setStatus) => findCores(engine, obligations, previous, setStatus))
+  if (isLeft(task)) return reportInterruption(flags, `${task.left}. Nothing was recorded`)
+  const found = task.right
   writeFileSync(file, renderCores(mergeWithRecorded(found)))
   const unproved = [...found.keys()].filter((name) => found.get(name) === undefined)
   const lines = unproved.map((name) => `not proved, so its hypotheses were not recorded: ${name}\n`)
-  process.stdout.write(`${lines.join('')}${found.size - unproved.length} unsat cores recorded\n`)
+  const recorded = found.size - unproved.length
+  await printResult(flags, { recorded, unproved }, `${lines.join('')}${recorded} unsat cores recorded`)
   return unproved.length === 0 ? EXIT.held : EXIT.unknown
 }
 
@@ -139,16 +150,16 @@ const record = async (engine: Engine, obligations: readonly Obligation[], flags:
 type FoundCores = ReadonlyMap<string, Cores[string] | undefined>
 
 /** Searches for the unsat cores of all obligations concurrently, and shows the progress. */
-const findCores = async (engine: Engine, obligations: readonly Obligation[], previous: Cores): Promise<FoundCores> => {
-  const countdown = countDown(process.stderr, 'unsat cores', obligations.length)
+const findCores = async (engine: Engine, obligations: readonly Obligation[], previous: Cores, setStatus: SetStatus): Promise<FoundCores> => {
+  let done = 0
   const found = await Promise.all(
     obligations.map(async (obligation) => {
       const core = await findCore(engine, zab, obligation, previous)
-      countdown.done()
+      done += 1
+      setStatus(`${done} of ${obligations.length} unsat cores searched`)
       return [obligation.name, core] as const
     }),
   )
-  countdown.end()
   return new Map(found)
 }
 
@@ -161,13 +172,15 @@ const mergeWithRecorded = (found: FoundCores): Cores =>
     }),
   )
 
-/** Writes one SMT-LIB file per obligation. An obligation without an entry in `cores` gets all of its hypotheses. */
-const exportSmtLib = (directory: string, obligations: readonly Obligation[], cores: Cores): number => {
+/** Writes one SMT-LIB file per obligation. An obligation without a recorded core gets all of its hypotheses. */
+const exportSmtLib = async (directory: string, obligations: readonly Obligation[], flags: Flags): Promise<number> => {
+  const cores = flags.full === true ? {} : recordedCores
   makeDirectorySync(directory)
   for (const obligation of obligations) {
     const hypotheses = recordedCoreOf(cores, obligation) ?? hypothesesOf(obligation)
     writeFileSync(path.join(directory, smtFileName(obligation)), smtFile(zab, obligation, hypotheses))
   }
-  process.stdout.write(`wrote ${obligations.length} files to ${directory}\n`)
+  const files = obligations.length
+  await printResult(flags, { directory, files }, `wrote ${files} files to ${directory}`)
   return EXIT.held
 }

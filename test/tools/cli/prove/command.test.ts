@@ -34,6 +34,11 @@ describe('zab prove', () => {
     expect(status).toBe(0)
   })
 
+  it('prints one JSON document for several seeds', () => {
+    const { stdout } = prove('--only', 'properties', '--conjunct', 'integrity', '--jobs', '1', '--seeds', '2', '--json')
+    expect(JSON.parse(stdout)).toMatchObject([0, 1].map((seed) => ({ proved: true, seed })))
+  })
+
   it('writes a file for each obligation', () => {
     const directory = temporaryDirectory()
     const { status, stdout } = prove('--only', 'flush', '--smtlib', directory)

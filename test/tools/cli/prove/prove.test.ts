@@ -15,7 +15,7 @@ import { discharge, dischargeAll } from '../../../../proofs/solvers/discharge.js
 import type { SolverResponse, Engine } from '../../../../proofs/solvers/engine.js'
 import { nativeZ3 } from '../../../../proofs/solvers/native-engine.js'
 import { startNpmEngine } from '../../../../proofs/solvers/npm-engine.js'
-import { prove } from '../../../../tools/cli/prove/prove.js'
+import { exitCodeOf, prove } from '../../../../tools/cli/prove/prove.js'
 import { sharedDirectory } from '../../../support/ensemble.js'
 import { captureOutput } from '../run-command.js'
 
@@ -112,6 +112,15 @@ describe('solver failure handling', () => {
       remark: 'timeout',
       attempts: 2,
     })
+  })
+
+  it('exits with 3 only if timeouts are the only reason for an incomplete proof', async () => {
+    const [proved, timedOut, refuted] = [await dischargeWith('unsat'), await dischargeWith(), await dischargeWith('sat', 'sat')]
+    const crashed = { ...timedOut, remark: 'SIGSEGV' }
+    const exitCodes = [proved, timedOut, crashed, refuted].map((result) =>
+      exitCodeOf([{ engine: 'fake', seed: 0, seconds: 1, asked: 2, results: [timedOut, result] }]),
+    )
+    expect(exitCodes).toEqual([3, 3, 4, 1])
   })
 
   it('treats sat as a refutation only if all hypotheses were asserted', async () => {
