@@ -101,6 +101,18 @@ it('maps the status of each server to an exit code, and exits with the highest',
   })
 })
 
+it.each([[[]], [['--send', 'srvr']]])('prints one JSON document with --json and %j', async (options) => {
+  const addresses = [...(await startServers([summary('leader')])), `127.0.0.1:${await freePort()}`]
+  const { status: exitCode, stdout } = await runCommand(addStatus, ['status', addresses.join(','), '--json', ...options])
+  expect([exitCode, JSON.parse(stdout)]).toMatchObject([
+    4,
+    [
+      { address: addresses[0], exitCode: 0, text: expect.stringContaining('leader') },
+      { address: addresses[1], exitCode: 4 },
+    ],
+  ])
+})
+
 it('rejects an invalid connect string and shows the expected syntax', async () => {
   await expect(status('127.0.0.1:2181', '')).rejects.toMatchObject({
     code: 'commander.invalidArgument',

@@ -9,10 +9,11 @@ import type { AddCommand } from '../command.js'
 import { integerBetween, stopOnSignal, withExample, ZAB } from '../command.js'
 import { budgetOption } from '../duration.js'
 import { EXIT } from '../exit-code.js'
-import { reportError, reportUsageError, checkNoOverwrite, printText, checkWritable } from '../output.js'
+import type { JsonFlag } from '../output.js'
+import { reportError, reportUsageError, checkNoOverwrite, printResult, checkWritable } from '../output.js'
 import { makeProgressLine } from '../progress-line.js'
 
-interface RecordFlags {
+interface RecordFlags extends JsonFlag {
   /** The duration of the recording, in milliseconds. */
   readonly budget: number
   readonly clients: number
@@ -32,6 +33,7 @@ export const addCheckRecord: AddCommand = (check, finish) => {
     .option('--clients <number>', 'number of client sessions', integerBetween(1, 1000), 8)
     .option('--seed <number>', 'random seed for the requests', integerBetween(0, 2 ** 31), Date.now() % 1_000_000)
     .option('--out <file>', 'write the client history to this file', 'history.ndjson')
+    .option('--json', 'print the summary as JSON')
     .action(async (hosts: string, flags: RecordFlags) => {
       finish(await recordHistory(hosts, flags))
     })
@@ -42,7 +44,8 @@ export const addCheckRecord: AddCommand = (check, finish) => {
  * Sends random requests under a temporary znode until the time limit or a signal, and saves them with their responses.
  * Returns the exit code.
  */
-const recordHistory = async (hosts: string, { budget, clients, seed, out }: RecordFlags): Promise<number> => {
+const recordHistory = async (hosts: string, flags: RecordFlags): Promise<number> => {
+  const { budget, clients, seed, out } = flags
   const servers = hosts.split(',').map(addressOf)
   const known = servers.flatMap((server) => server ?? [])
   if (known.length < servers.length)
@@ -62,8 +65,10 @@ const recordHistory = async (hosts: string, { budget, clients, seed, out }: Reco
   line.end()
   if (responses === 0) return reportError(`no server responded at ${hosts}: ${lastProblem}`, EXIT.violated)
   if (!isRemoved) process.stderr.write(`Could not delete ${root}. Delete it when the ensemble is available again.\n`)
-  await printText(
-    `Saved ${requests} requests and ${responses} responses to ${out}. To check them, run: ${ZAB} check history ${out}\n`,
+  await printResult(
+    flags,
+    { file: out, requests, responses },
+    `Saved ${requests} requests and ${responses} responses to ${out}. To check them, run: ${ZAB} check history ${out}`,
   )
   return EXIT.held
 }

@@ -5,7 +5,6 @@
  * `--send` sends any four-letter word instead, like `echo mntr | nc host port`, and prints the response.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
 import { InvalidArgumentError } from 'commander'
 import { parseConnectString } from '../../../src/client/connect-string.js'
 import { showAddress } from '../../../src/service/configuration/host.js'
@@ -15,11 +14,17 @@ import { dialOf, withTls } from '../client/credentials.js'
 import type { AddCommand } from '../command.js'
 import { addressIn, LOCAL_SERVER, withExample } from '../command.js'
 import { EXIT } from '../exit-code.js'
-import { printText, reportError } from '../output.js'
+import type { JsonFlag } from '../output.js'
+import { printResult, printText, reportError } from '../output.js'
 import { fourLetter, isNotOnWhitelist, CLOSED_WITHOUT_RESPONSE } from '../../../src/shell/client/four-letter.js'
 
-interface Flags extends TlsFlags {
+interface Flags extends TlsFlags, JsonFlag {
   readonly send?: string
+}
+
+interface ServerResult {
+  readonly exitCode: number
+  readonly text: string
 }
 
 const TIMEOUT_MS = 5000
@@ -34,6 +39,7 @@ export const addStatus: AddCommand = (program, finish) => {
     )
     .argument('[hosts]', 'comma-separated client addresses (default: 127.0.0.1:2181)', readServers)
     .option('--send <word>', 'print the response to this four-letter word, such as mntr', readWord)
+    .option('--json', 'print the results as JSON')
     .action(async (servers: readonly Address[] = [LOCAL_SERVER], flags: Flags) => {
       const exitCodes = await (flags.send === undefined
         ? printStatus(servers, flags)
@@ -57,38 +63,33 @@ const askAll = (word: string, servers: readonly Address[], flags: TlsFlags) =>
 const printStatus = async (servers: readonly Address[], flags: Flags): Promise<readonly number[]> => {
   const responses = await askAll('srvr', servers, flags)
   const results = responses.map(({ address, response }) => ({ address, ...interpretStatus(response) }))
-  await printText(results.map(({ address, text }) => `${address}: ${text}\n`).join(''))
+  await printResult(flags, results, results.map(({ address, text }) => `${address}: ${text}`).join('\n'))
   return results.map(({ exitCode }) => exitCode)
 }
 
-/** Prints each response, below its address if there are several servers. Returns the exit codes of the failures. */
+/** Prints each response, below its address if there are several servers. Returns one exit code per server. */
 const printResponses = async (word: string, servers: readonly Address[], flags: Flags): Promise<readonly number[]> => {
-  const exitCodes: number[] = []
-  for (const { address, response } of await askAll(word, servers, flags)) {
-    const text = interpretResponse(word, response)
-    if (text._tag === 'Left') exitCodes.push(reportError(`${address}: ${text.left.why}`, text.left.exitCode))
-    else await printText(servers.length > 1 ? `${address}:\n${text.right}` : text.right)
-  }
-  return exitCodes
+  const responses = await askAll(word, servers, flags)
+  const results = responses.map(({ address, response }) => ({ address, ...interpretResponse(word, response) }))
+  if (flags.json === true) await printText(`${JSON.stringify(results)}\n`)
+  else
+    for (const { address, exitCode, text } of results)
+      if (exitCode === EXIT.held) await printText(servers.length > 1 ? `${address}:\n${text}` : text)
+      else reportError(`${address}: ${text}`, exitCode)
+  return results.map(({ exitCode }) => exitCode)
 }
 
-/** Returns the response to `word` with a final newline, or Left with an error message and its exit code. */
-const interpretResponse = (
-  word: string,
-  response: Either<string, string>,
-): Either<{ readonly why: string; readonly exitCode: number }, string> => {
+/** Returns the response to `word` with a final newline, or an error message with its exit code. */
+const interpretResponse = (word: string, response: Either<string, string>): ServerResult => {
   if (response._tag === 'Left')
-    return left({ why: `${response.left}. Check that a server is running at that address`, exitCode: EXIT.unknown })
+    return { exitCode: EXIT.unknown, text: `${response.left}. Check that a server is running at that address` }
   if (response.right === '')
-    return left({
-      why: `${CLOSED_WITHOUT_RESPONSE}. Otherwise, check that the server supports ${word}`,
-      exitCode: EXIT.violated,
-    })
+    return { exitCode: EXIT.violated, text: `${CLOSED_WITHOUT_RESPONSE}. Otherwise, check that the server supports ${word}` }
   if (isNotOnWhitelist(response.right)) {
     const remedy = 'Add it to 4lw.commands.whitelist in zoo.cfg and restart the server'
-    return left({ why: `${response.right.trimEnd()} ${remedy}`, exitCode: EXIT.violated })
+    return { exitCode: EXIT.violated, text: `${response.right.trimEnd()} ${remedy}` }
   }
-  return right(response.right.endsWith('\n') ? response.right : `${response.right}\n`)
+  return { exitCode: EXIT.held, text: response.right.endsWith('\n') ? response.right : `${response.right}\n` }
 }
 
 const readWord = (text: string): string => {
@@ -111,7 +112,7 @@ const NOT_SERVING = 'This ZooKeeper instance is not currently serving requests'
 /** Returns the exit code and status text for a `srvr` response, or for a connection error (Left). */
 export const interpretStatus = (
   response: Either<string, string>,
-): { readonly exitCode: number; readonly text: string } => {
+): ServerResult => {
   if (response._tag === 'Left') return { exitCode: EXIT.unknown, text: `no response: ${response.left}` }
   if (response.right === '')
     return {
