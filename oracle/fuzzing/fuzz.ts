@@ -91,7 +91,11 @@ export const shrinkFailure = async (
 }
 
 /** Returns why a search ended. `casesLeft` is infinite if only the budget limits the search. */
-const endingOf = (failed: Run | undefined, isStopped: boolean, casesLeft: number): Pick<CampaignSummary, 'outcome' | 'endedBy'> => {
+const endingOf = (
+  failed: Run | undefined,
+  isStopped: boolean,
+  casesLeft: number,
+): Pick<CampaignSummary, 'outcome' | 'endedBy'> => {
   // The pseudo-clause UNKNOWN means that a checker could not decide.
   if (failed !== undefined) return { outcome: failed.violation?.clause === 'UNKNOWN' ? 'unknown' : 'violated' }
   if (isStopped) return { outcome: 'interrupted' }

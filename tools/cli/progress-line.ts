@@ -22,10 +22,7 @@ const LOG_MS = 10_000
 const CLEAR = '\r\u001b[K'
 
 /** Creates a progress line. */
-export const makeProgressLine = (
-  output: Output,
-  clockMs: () => number = () => performance.now(),
-): ProgressLine => {
+export const makeProgressLine = (output: Output, clockMs: () => number = () => performance.now()): ProgressLine => {
   const isTerminal = output.isTTY === true
   const startedMs = clockMs()
   let shownMs = startedMs

@@ -27,7 +27,8 @@ const runPlan = async (options: ConformOptions): Promise<Conformance> => {
   const { plan, budgetMs, stop, onFinding } = options
   if (plan.kind === 'Replay') return runWithFaults(options)
   if (plan.kind === 'Scenarios') return summarize([requiringAll(await runScenarios(plan.selections, options))])
-  if (plan.kind === 'Generated') return summarize([requiringCount(plan.limit, await runGenerated(plan.limit, options, onFinding))])
+  if (plan.kind === 'Generated')
+    return summarize([requiringCount(plan.limit, await runGenerated(plan.limit, options, onFinding))])
   const endMs = performance.now() + budgetMs
   /** Returns the options with a budget of this fraction of the remaining time. */
   const withShare = (share: number): ConformOptions => ({ ...options, budgetMs: share * (endMs - performance.now()) })
@@ -59,7 +60,10 @@ const requiringAll = (summary: ScenarioSummary): ScenarioSummary => {
 /** Makes the summary inconclusive if the user asked for `limit` generated scenarios, and the budget ended first. */
 const requiringCount = (limit: number, summary: ScenarioSummary): ScenarioSummary =>
   summary.isOutOfTime && limit !== Infinity
-    ? { ...summary, verdicts: [...summary.verdicts, inconclusive(`the budget ended before ${limit} scenarios had run`)] }
+    ? {
+        ...summary,
+        verdicts: [...summary.verdicts, inconclusive(`the budget ended before ${limit} scenarios had run`)],
+      }
     : summary
 
 /** Merges the results of scenario phases. They have no fault schedule, so `script` and `walkMs` are empty. */

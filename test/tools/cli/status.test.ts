@@ -103,7 +103,12 @@ it('maps the status of each server to an exit code, and exits with the highest',
 
 it.each([[[]], [['--send', 'srvr']]])('prints one JSON document with --json and %j', async (options) => {
   const addresses = [...(await startServers([summary('leader')])), `127.0.0.1:${await freePort()}`]
-  const { status: exitCode, stdout } = await runCommand(addStatus, ['status', addresses.join(','), '--json', ...options])
+  const { status: exitCode, stdout } = await runCommand(addStatus, [
+    'status',
+    addresses.join(','),
+    '--json',
+    ...options,
+  ])
   expect([exitCode, JSON.parse(stdout)]).toMatchObject([
     4,
     [

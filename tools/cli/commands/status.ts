@@ -84,7 +84,10 @@ const interpretResponse = (word: string, response: Either<string, string>): Serv
   if (response._tag === 'Left')
     return { exitCode: EXIT.unknown, text: `${response.left}. Check that a server is running at that address` }
   if (response.right === '')
-    return { exitCode: EXIT.violated, text: `${CLOSED_WITHOUT_RESPONSE}. Otherwise, check that the server supports ${word}` }
+    return {
+      exitCode: EXIT.violated,
+      text: `${CLOSED_WITHOUT_RESPONSE}. Otherwise, check that the server supports ${word}`,
+    }
   if (isNotOnWhitelist(response.right)) {
     const remedy = 'Add it to 4lw.commands.whitelist in zoo.cfg and restart the server'
     return { exitCode: EXIT.violated, text: `${response.right.trimEnd()} ${remedy}` }
@@ -110,9 +113,7 @@ const readServers = (text: string): readonly Address[] => {
 const NOT_SERVING = 'This ZooKeeper instance is not currently serving requests'
 
 /** Returns the exit code and status text for a `srvr` response, or for a connection error (Left). */
-export const interpretStatus = (
-  response: Either<string, string>,
-): ServerResult => {
+export const interpretStatus = (response: Either<string, string>): ServerResult => {
   if (response._tag === 'Left') return { exitCode: EXIT.unknown, text: `no response: ${response.left}` }
   if (response.right === '')
     return {

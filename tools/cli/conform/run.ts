@@ -98,7 +98,11 @@ export const runConform = async (flags: ConformFlags): Promise<number> => {
   line.end()
   // Save the script for `--replay`.
   writeFileSync(join(settings.directory, 'moves.json'), `${JSON.stringify({ seed: settings.seed, moves })}\n`)
-  const exitCode = await publish([...failures.map(checkResultOf), ...conformance.results], flags, conformance.isOutOfTime)
+  const exitCode = await publish(
+    [...failures.map(checkResultOf), ...conformance.results],
+    flags,
+    conformance.isOutOfTime,
+  )
   if (flags.json !== true) await printText(renderSummary({ ...conformance, failures }, settings, flags))
   return exitCode === EXIT.unknown && isCutShort(conformance, settings) ? EXIT.budget : exitCode
 }

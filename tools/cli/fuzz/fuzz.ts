@@ -49,7 +49,9 @@ const searchAndReport = async (flags: FuzzFlags, target: FuzzSetup): Promise<num
   const host: FuzzHost = {
     nowMs: () => performance.now(),
     pause: (progress) => {
-      line.tick((elapsedMs) => progress === undefined ? 'shrinking the failing schedule' : showProgress(progress, elapsedMs, flags.budget))
+      line.tick((elapsedMs) =>
+        progress === undefined ? 'shrinking the failing schedule' : showProgress(progress, elapsedMs, flags.budget),
+      )
       // Yield to the event loop, so that signal handlers can run.
       return setImmediate()
     },

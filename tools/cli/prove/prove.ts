@@ -80,7 +80,9 @@ const reportGaps = async (gaps: readonly Gap[], flags: Flags): Promise<number> =
 const proveWithEachSeed = async (engine: Engine, obligations: readonly Obligation[], flags: Flags): Promise<number> => {
   const reports: Report[] = []
   for (let seed = flags.seed; seed < flags.seed + flags.seeds; seed += 1) {
-    const task = await runTask(`seed ${seed}: no obligation discharged`, (setStatus) => proveOnce(engine, obligations, flags, seed, setStatus))
+    const task = await runTask(`seed ${seed}: no obligation discharged`, (setStatus) =>
+      proveOnce(engine, obligations, flags, seed, setStatus),
+    )
     if (isLeft(task)) return reportInterruption(flags, task.left)
     reports.push(task.right)
     if (flags.json !== true) await printReport(`${(flags.seeds > 1 ? renderRun : renderText)(task.right)}\n`)
@@ -121,7 +123,9 @@ const proveOnce = async (
     { seed, timeoutMs: flags.timeout, seeds: flags.seeds > 1 ? 1 : ATTEMPTS },
     ({ verdict }) => {
       counts[verdict] += 1
-      setStatus(`seed ${seed}: ${counts.discharged} of ${obligations.length} obligations discharged, ${counts.refuted} refuted`)
+      setStatus(
+        `seed ${seed}: ${counts.discharged} of ${obligations.length} obligations discharged, ${counts.refuted} refuted`,
+      )
     },
   )
   const seconds = (performance.now() - startMs) / 1000
@@ -150,7 +154,12 @@ const record = async (engine: Engine, obligations: readonly Obligation[], flags:
 type FoundCores = ReadonlyMap<string, Cores[string] | undefined>
 
 /** Searches for the unsat cores of all obligations concurrently, and shows the progress. */
-const findCores = async (engine: Engine, obligations: readonly Obligation[], previous: Cores, setStatus: SetStatus): Promise<FoundCores> => {
+const findCores = async (
+  engine: Engine,
+  obligations: readonly Obligation[],
+  previous: Cores,
+  setStatus: SetStatus,
+): Promise<FoundCores> => {
   let done = 0
   const found = await Promise.all(
     obligations.map(async (obligation) => {

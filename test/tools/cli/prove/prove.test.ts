@@ -115,7 +115,11 @@ describe('solver failure handling', () => {
   })
 
   it('exits with 3 only if timeouts are the only reason for an incomplete proof', async () => {
-    const [proved, timedOut, refuted] = [await dischargeWith('unsat'), await dischargeWith(), await dischargeWith('sat', 'sat')]
+    const [proved, timedOut, refuted] = [
+      await dischargeWith('unsat'),
+      await dischargeWith(),
+      await dischargeWith('sat', 'sat'),
+    ]
     const crashed = { ...timedOut, remark: 'SIGSEGV' }
     const exitCodes = [proved, timedOut, crashed, refuted].map((result) =>
       exitCodeOf([{ engine: 'fake', seed: 0, seconds: 1, asked: 2, results: [timedOut, result] }]),
