@@ -45,7 +45,7 @@ export const addStatus: AddCommand = (program, finish) => {
         ? printStatus(servers, flags)
         : printResponses(flags.send, servers, flags))
       // Report the worst status, so that a rolling restart proceeds only when all servers are serving.
-      finish(Math.max(EXIT.held, ...exitCodes))
+      finish(exitCodes.reduce((worst, exitCode) => Math.max(worst, exitCode), EXIT.held))
     })
   withExample(withTls(command), 'zab status 127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183')
 }
