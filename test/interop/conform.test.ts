@@ -1,4 +1,5 @@
 /** Runs `zab conform` against the real server and against a mutant that commits without a quorum. */
+import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
@@ -30,18 +31,18 @@ it('does not report a violation for the real server, and can replay the faults o
   })
 })
 
-/** Runs only the random phase, with a schedule that is known in advance. */
-const replay = (directory: string, script: Script, wrapper: readonly string[] = []) => {
+/** Returns the options that run only the random phase, with a schedule that is known in advance. */
+const replaying = (script: Script): readonly string[] => {
   const file = join(temporaryDirectory(), 'moves.json')
   writeFileSync(file, JSON.stringify(script))
-  return startZab(['conform', '--server', SERVER, '--out-dir', directory, '--replay', file], wrapper).waitForExit()
+  return ['--replay', file]
 }
 
 it('does not report a violation for the real server under every kind of random fault', async () => {
   const script = drawSchedule(1, 20_000)
   const kinds = script.moves.map(({ move }) => move.kind)
   expect(kinds).toEqual(expect.arrayContaining(['kill', 'pause', 'cut', 'hold', 'drop', 'delay']))
-  const { code, output } = await replay(temporaryDirectory(), script)
+  const { code, output } = await conform(temporaryDirectory(), SERVER, ...replaying(script))
   expect(code, output).toBe(0)
 })
 
@@ -53,20 +54,18 @@ const SILENCED_LEADER: readonly TimedMove[] = [
 
 it('forces a new epoch by dropping one direction', async () => {
   const directory = temporaryDirectory()
-  const { code, output } = await replay(directory, { seed: 2, moves: SILENCED_LEADER })
+  const { code, output } = await conform(directory, SERVER, ...replaying({ seed: 2, moves: SILENCED_LEADER }))
   expect(code, output).toBe(0)
   expect(Number(readFileSync(join(directory, 'server.3/data/version-2/currentEpoch'), 'utf8'))).toBeGreaterThan(1)
 })
 
-it('detects a leader that commits without a quorum in the random phase', async () => {
-  // Any server may win the election, so all three have the bug.
+it('detects a leader that commits without a quorum in the random phase', () => {
   const id = 'commit-without-quorum'
-  const { code, output } = await replay(
-    temporaryDirectory(),
-    { seed: 2, moves: SILENCED_LEADER },
-    mutantEnvironment(id),
-  )
-  expect({ code, output }).toEqual({ code: 1, output: expect.stringMatching(mentioning(...catalogue[id].breaks)) })
+  const options = ['--out-dir', temporaryDirectory(), ...replaying({ seed: 2, moves: SILENCED_LEADER })]
+  // Any server may win the election, so all three inherit the bug.
+  const [program = '', ...args] = [...mutantEnvironment(id), process.execPath, ...conformArguments(id), ...options]
+  const { status, stdout } = spawnSync(program, args, { encoding: 'utf8', timeout: 240_000 })
+  expect({ status, stdout }).toEqual({ status: 1, stdout: expect.stringMatching(mentioning(...catalogue[id].breaks)) })
 })
 
 it('does not report a violation for the real server in generated scenarios', async () => {
