@@ -70,12 +70,6 @@ describe('the package', () => {
     for (const name of ['fp-ts', 'asn1js', '@peculiar/x509']) expect(licenses).toContain(`== ${name} `)
   })
 
-  it('suggests commands without the npm run prefix', () => {
-    const out = join(packed.folder, 'ensemble')
-    const { stdout } = spawnSync(zab, ['init', '--hosts', '127.0.0.1', '--out-dir', out], { encoding: 'utf8' })
-    expect(stdout).toContain(`    zab server ${out}/server.1/zoo.cfg\n`)
-  })
-
   it('prints its version', () => {
     const { stdout } = spawnSync(zab, ['--version'], { encoding: 'utf8' })
     expect(stdout).toBe('0.1.0\n')

@@ -42,9 +42,13 @@ export const runZabWithEnv = (extraEnv: Readonly<Record<string, string>>, ...arg
   })
 
 /** Starts a command in the background. `wrapper` is a command prefix, such as `unshare`. */
-export const startZab = (args: readonly string[], wrapper: readonly string[] = []): ZabProcess => {
-  const [program = '', ...rest] = [...wrapper, process.execPath, zabProgram(), ...args]
-  const child: ChildProcess = spawn(program, rest, { stdio: ['ignore', 'pipe', 'pipe'] })
+export const startZab = (args: readonly string[], wrapper: readonly string[] = []): ZabProcess =>
+  startInstallation([...wrapper, process.execPath, zabProgram()], args)
+
+/** Starts a command of any installation of `zab` in the background. `launcher` is the command line before `args`. */
+export const startInstallation = (launcher: readonly string[], args: readonly string[], cwd?: string): ZabProcess => {
+  const [program = '', ...rest] = [...launcher, ...args]
+  const child: ChildProcess = spawn(program, rest, { cwd, stdio: ['ignore', 'pipe', 'pipe'] })
   const ended = once(child, 'close').then(([code, signal]: unknown[]) =>
     typeof code === 'number' ? code : String(signal),
   )
