@@ -11,7 +11,7 @@ import { rangeAtRisk, diagnose } from '../../../oracle/runners/directories/diagn
 import { locate } from '../../../oracle/runners/directories/location.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { nodeFileSystem } from '../../../src/shell/storage/file-system.js'
-import { runCommand } from '../../tools/cli/run-command.js'
+import { runCommand } from '../../support/run-command.js'
 import { entries, open } from '../../shell/storage/support/harness.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 import { mentioning } from '../../support/messages.js'

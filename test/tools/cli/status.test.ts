@@ -11,7 +11,7 @@ import { view } from '../../shell/admin/view.js'
 import { startTestServer } from '../../shell/server/support.js'
 import { messageWith } from '../../support/messages.js'
 import { freePort } from '../../support/ports.js'
-import { runCommand } from './run-command.js'
+import { runCommand } from '../../support/run-command.js'
 
 const summary = (mode: string): string => `Zookeeper version: 3.8.0\nZxid: 0x1d\nMode: ${mode}\nNode count: 15\n`
 

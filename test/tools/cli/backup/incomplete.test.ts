@@ -23,7 +23,7 @@ import { startTestServer } from '../../../shell/server/support.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
 import { eventLine, integersIn, lastLine, mentioning } from '../../../support/messages.js'
 import { freePort } from '../../../support/ports.js'
-import { runCommand } from '../run-command.js'
+import { runCommand } from '../../../support/run-command.js'
 
 const EMPTY_SNAPSHOT = Buffer.concat([...snapshotChunks(ZERO, empty)])
 const ZXIDS = [zxid(1, 1), zxid(1, 2), zxid(1, 3), zxid(2, 1), zxid(2, 2)]

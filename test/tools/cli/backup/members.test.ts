@@ -13,7 +13,7 @@ import { writeSnapshot } from '../../../../src/shell/storage/snapshots.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
 import { integersIn } from '../../../support/messages.js'
 import { freePorts } from '../../../support/ports.js'
-import { runCommand } from '../run-command.js'
+import { runCommand } from '../../../support/run-command.js'
 
 // The numbers in `addresses` stand for network addresses. The original servers had addresses 0, 1 and 2.
 it.each([

@@ -6,7 +6,7 @@ import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { addCheck } from '../../../../tools/cli/commands/check.js'
-import { runCommand } from '../run-command.js'
+import { runCommand } from '../../../support/run-command.js'
 
 const TRACE = ['trace']
 const DATA = ['data', '--voters', '1,2,3']

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { failureOf } from '../../../../tools/cli/client/errors.js'
 import { reportConnectError } from '../../../../tools/cli/client/open.js'
 import { ZooKeeperError } from '../../../../src/client/error.js'
-import { captureOutput } from '../run-command.js'
+import { captureOutput } from '../../../support/run-command.js'
 
 const ZKCLI_BAD_ARGUMENTS = 'Arguments are not valid'
 

@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { addExplore } from '../../../../tools/cli/commands/explore.js'
 import { allReductions } from '../../../../proofs/exploration/reductions.js'
 import { smallCounts } from '../../../proofs/exploration/counts/counts.js'
-import { runCommand } from '../run-command.js'
+import { runCommand } from '../../../support/run-command.js'
 import { firstLine, lastLine, numbersIn, optionsIn } from '../../../support/messages.js'
 
 const run = (...flags: readonly string[]) => runCommand(addExplore, ['explore', ...flags])

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { addInit } from '../../../../tools/cli/commands/init.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
-import { runCommand } from '../run-command.js'
+import { runCommand } from '../../../support/run-command.js'
 
 it('renews all certificates after the certificate authority is replaced', async () => {
   const [ensemble, next] = [temporaryDirectory(), temporaryDirectory()]

@@ -10,7 +10,7 @@ import { explorationTargets } from '../../../../proofs/museum/exploration-target
 import { showBounds } from '../../../../proofs/exploration/system/bounds.js'
 import { renderFuzzingReport } from '../../../../proofs/museum/report.js'
 import { firstLine, lastLine, unwrap } from '../../../support/messages.js'
-import { captureOutput } from '../run-command.js'
+import { captureOutput } from '../../../support/run-command.js'
 
 const flags = { seed: 1, root: '.' }
 

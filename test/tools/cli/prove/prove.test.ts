@@ -17,7 +17,7 @@ import { nativeZ3 } from '../../../../proofs/solvers/native-engine.js'
 import { startNpmEngine } from '../../../../proofs/solvers/npm-engine.js'
 import { exitCodeOf, prove } from '../../../../tools/cli/prove/prove.js'
 import { sharedDirectory } from '../../../support/ensemble.js'
-import { captureOutput } from '../run-command.js'
+import { captureOutput } from '../../../support/run-command.js'
 
 const obligations = obligationsOf(zab, invariant, properties, cuts)
 const attempts = { seed: 0, timeoutMs: 20_000, seeds: 1 }

@@ -10,7 +10,7 @@ import { connect } from '../../../../src/shell/client/index.js'
 import { startTestServer } from '../../../shell/server/support.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
 import { lastLine, messageWith } from '../../../support/messages.js'
-import { runCommand } from '../run-command.js'
+import { runCommand } from '../../../support/run-command.js'
 import { DumpFailure, writeLines } from '../../../../tools/transfer/dump.js'
 import { InvalidDump, readNodes } from '../../../../tools/transfer/load.js'
 

@@ -1,7 +1,7 @@
 /** Runs `zab` commands inside the test process, which is much faster than spawning a process. */
 import { Command } from 'commander'
 import { vi } from 'vitest'
-import type { AddCommand } from '../../../tools/cli/command.js'
+import type { AddCommand } from '../../tools/cli/command.js'
 
 export interface CapturedOutput {
   readonly status: number
