@@ -6,7 +6,7 @@
  */
 import { existsSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
-import { isLeft } from 'fp-ts/lib/Either.js'
+import { isLeft, toError } from 'fp-ts/lib/Either.js'
 import { makeDirectorySync } from '../../../src/shell/storage/make-directory.js'
 import { properties } from '../../../spec/properties.js'
 import { zab } from '../../../spec/zab.js'
@@ -35,7 +35,7 @@ import type { Flags } from './flags.js'
 import type { Engine } from '../../../proofs/solvers/engine.js'
 import { select, startZ3 } from '../../../proofs/solvers/choose.js'
 import { dischargeAll } from '../../../proofs/solvers/discharge.js'
-import { printReport, printResult, printText } from '../output.js'
+import { printReport, printResult, printText, reportUsageError } from '../output.js'
 import type { SetStatus } from '../task.js'
 import { reportInterruption, runTask } from '../task.js'
 import { findCore } from '../../../proofs/solvers/record.js'
@@ -57,7 +57,8 @@ export const prove = async (flags: Flags, all = obligationsOf(zab, invariant, pr
   }
   const obligations = selected.right
   if (flags.smtlib !== undefined) return exportSmtLib(flags.smtlib, obligations, flags)
-  const engine = await startZ3(flags.engine, flags.jobs)
+  const engine = await startZ3(flags.engine, flags.jobs).catch(toError)
+  if (engine instanceof Error) return reportUsageError(engine.message)
   try {
     return flags.record === true
       ? await record(engine, obligations, flags)
