@@ -1,0 +1,12 @@
+/** Tests the web server of `zab explain`. */
+import { isLeft, left } from 'fp-ts/lib/Either.js'
+import { expect, it, onTestFinished } from 'vitest'
+import { servePage } from '../../../tools/explainer/serve.js'
+
+it('refuses a port that is in use', async () => {
+  const first = await servePage('', 0)
+  if (isLeft(first)) expect.fail(first.left)
+  onTestFinished(() => void first.right.server.close())
+  const { port } = new URL(first.right.url)
+  expect(await servePage('', Number(port))).toEqual(left(expect.stringContaining(port)))
+})
