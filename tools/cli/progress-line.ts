@@ -21,8 +21,8 @@ const REDRAW_MS = 200
 const LOG_MS = 10_000
 const CLEAR = '\r\u001b[K'
 
-/** Creates a progress line. */
-export const makeProgressLine = (output: Output, clockMs: () => number = () => performance.now()): ProgressLine => {
+/** Creates a progress line. `logMs` is the interval between updates when the output is not a terminal. */
+export const makeProgressLine = (output: Output, clockMs: () => number = () => performance.now(), logMs = LOG_MS): ProgressLine => {
   const isTerminal = output.isTTY === true
   const startedMs = clockMs()
   let shownMs = startedMs
@@ -33,7 +33,7 @@ export const makeProgressLine = (output: Output, clockMs: () => number = () => p
   return {
     tick: (text) => {
       const nowMs = clockMs()
-      if (nowMs - shownMs < (isTerminal ? REDRAW_MS : LOG_MS)) return
+      if (nowMs - shownMs < (isTerminal ? REDRAW_MS : logMs)) return
       shownMs = nowMs
       show(text(nowMs - startedMs))
     },

@@ -23,7 +23,8 @@ const interrupt = async (...args: readonly string[]): Promise<readonly unknown[]
   await once(child.stderr, 'data')
   child.kill('SIGINT')
   await once(child, 'close')
-  return [child.exitCode, JSON.parse(stdout)]
+  const document: unknown = JSON.parse(stdout)
+  return [child.exitCode, document]
 }
 
 describe('Ctrl-C', () => {

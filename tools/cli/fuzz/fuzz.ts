@@ -39,12 +39,15 @@ const fuzzSubject = async (flags: FuzzFlags, nodes: ExternalNodes | undefined): 
   return await searchAndReport(flags, target.right)
 }
 
+/** A long interval between progress lines keeps the log of an overnight run short. */
+const LOG_MS = 30_000
+
 /**
  * Fuzzes until a failure, a signal or the end of the budget. Shrinks any failure, writes the reports and returns the
  * exit code.
  */
 const searchAndReport = async (flags: FuzzFlags, target: FuzzSetup): Promise<number> => {
-  const line = makeProgressLine(process.stderr)
+  const line = makeProgressLine(process.stderr, undefined, LOG_MS)
   const stop = stopOnSignal()
   const host: FuzzHost = {
     nowMs: () => performance.now(),
