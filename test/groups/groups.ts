@@ -162,7 +162,7 @@ export const groups: readonly Group[] = [
       'vitest run --mode explore',
       `${ZAB} prove --engine npm --seeds 10 --timeout 5s`,
       `${ZAB} fuzz --observers 1 --cases 500 --seed 2`,
-      `${ZAB} museum`,
+      `${ZAB} museum --search`,
       `${ZAB} fuzz --budget 30s`,
       'node .ci/mutation.mjs --mutate src/core/vote.ts,src/core/election/suspects.ts',
     ],
