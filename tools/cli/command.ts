@@ -60,7 +60,7 @@ export const integerBetween =
 /** Validates a clause id and appends it to the ids already collected for this option. */
 const collectClause = (text: string, before: readonly string[] | undefined): readonly string[] => {
   if (clauseIds.some((id) => id === text)) return [...(before ?? []), text]
-  throw new InvalidArgumentError(`Expected clause ids, such as SYNC-2 SYNC-10. To list them, run: ${ZAB} clauses`)
+  throw new InvalidArgumentError('Expected clause ids, such as SYNC-2 SYNC-10. See spec/clauses/README.md.')
 }
 
 export const LOCAL_SERVER: Address = { host: '127.0.0.1', port: 2181 }

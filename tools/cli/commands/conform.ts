@@ -36,5 +36,5 @@ export const addConform: AddCommand = (program, finish) => {
       finish(await runConform(flags))
     })
   withReportOptions(command)
-  withExample(command, "zab conform --server 'dist/zookeeper/server {cfg}' --generate --budget 10m")
+  withExample(command, "zab conform --server 'zkServer.sh start-foreground {cfg}' --generate --budget 10m")
 }

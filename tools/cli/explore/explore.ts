@@ -39,15 +39,16 @@ export interface Flags extends SearchFlags {
   readonly maxStates: number
 }
 
+/** The bugs of the museum that are in the core. `--bug` also accepts the names of the faults that only tests use. */
+const MUSEUM_IDS = [...coreFaults.keys()].filter((name) => findId(name) !== undefined)
+
 /** Runs the search, prints the result and returns the exit code. */
 export const exploreCommand = async (flags: Flags): Promise<number> => {
   const bounds = boundsOfFlags(flags)
   if (typeof bounds === 'string') return reportUsageError(bounds)
   const fault = flags.bug === undefined ? noFault : coreFaults.get(findId(flags.bug) ?? flags.bug)
   if (fault === undefined)
-    return reportUsageError(
-      `cannot inject the bug "${flags.bug ?? ''}". Choose from ${[...coreFaults.keys()].join(', ')}`,
-    )
+    return reportUsageError(`cannot inject the bug "${flags.bug ?? ''}". Choose from ${MUSEUM_IDS.join(', ')}`)
   const reductions = flags.reductions ? allReductions : noReductions
   return runSearch(
     flags,

@@ -25,7 +25,7 @@ export interface SearchReport {
 
 /** The limits that can end a search, each with advice for the user. */
 const LIMITS = {
-  time: 'the time limit. Raise --budget',
+  budget: 'the time limit. Raise --budget',
   states: 'the state limit. Raise --max-states',
   memory: 'the memory limit. Raise --max-megabytes',
   heap: "Node's heap limit. Raise it with NODE_OPTIONS=--max-old-space-size=<megabytes>",
@@ -75,7 +75,7 @@ const reachedLimit = (
   const heap = v8.getHeapStatistics()
   if (heap.used_heap_size > USABLE_HEAP_FRACTION * heap.heap_size_limit) return 'heap'
   if (megabytes >= maxMegabytes) return 'memory'
-  return seconds * 1000 >= budget ? 'time' : undefined
+  return seconds * 1000 >= budget ? 'budget' : undefined
 }
 
 const showProgress = ({ states, depth, queue }: Progress, seconds: number, megabytes: number): string =>

@@ -87,7 +87,7 @@ describe('zab explore', () => {
   })
 
   it.each([
-    ['time', ['--budget', '1s']],
+    ['budget', ['--budget', '1s']],
     ['states', ['--max-states', '1']],
   ])('reports that the limit on %s ended the search', async (endedBy, flags) => {
     let nowMs = 0
