@@ -5,6 +5,7 @@ import { expect, it } from 'vitest'
 import { makeEnsemble, temporaryDirectory } from '../support/ensemble.js'
 import { mentioning } from '../support/messages.js'
 import type { Kind } from '../support/server-process.js'
+import { freePort } from '../support/ports.js'
 import { untilTrue } from '../support/wait.js'
 import { startZab } from '../support/zab-process.js'
 
@@ -39,4 +40,11 @@ it.each<{ readonly kind: Kind; readonly observers: number; readonly clients: num
   expect(output).toMatch(mentioning(countResponses(history), history))
   const checked = await startZab(['check', 'history', history]).waitForExit()
   expect(checked.code, checked.output).toBe(0)
+})
+
+it('exits with 4 and leaves no history if no server responds', async () => {
+  const history = join(temporaryDirectory(), 'history.ndjson')
+  const args = ['check', 'record', `127.0.0.1:${await freePort()}`, '--budget', '100ms', '--out', history]
+  expect(await startZab(args).waitForExit()).toMatchObject({ code: 4 })
+  expect(existsSync(history)).toBe(false)
 })

@@ -1,8 +1,9 @@
 /**
  * `zab check record <hosts>` sends random requests to a running ensemble and saves the client history.
  *
- * Exit codes: 0 success, 1 no server responded, 2 usage error.
+ * Exit codes: 0 success, 2 usage error, 4 no server responded.
  */
+import { rmSync, statSync } from 'node:fs'
 import { parseAddress } from '../../../src/shell/network/address.js'
 import type { Address } from '../../../src/shell/network/address.js'
 import type { AddCommand } from '../command.js'
@@ -63,7 +64,11 @@ const recordHistory = async (hosts: string, flags: RecordFlags): Promise<number>
     line.tick(() => `${counts.requests} requests, ${counts.responses} responses, ${counts.lost} connections lost`),
   )
   line.end()
-  if (responses === 0) return reportError(`no server responded at ${hosts}: ${lastProblem}`, EXIT.violated)
+  if (responses === 0) {
+    // The file has nothing to check, and it would block the next attempt.
+    if (statSync(out).isFile()) rmSync(out)
+    return reportError(`no server responded at ${hosts}: ${lastProblem}`, EXIT.unknown)
+  }
   if (!isRemoved) process.stderr.write(`Could not delete ${root}. Delete it when the ensemble is available again.\n`)
   await printResult(
     flags,
