@@ -79,7 +79,7 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
     await run(0, 'fuzz', '--cases', '1', '--node', `node ${join(ROOT, 'dist/oracle/runners/node/reference.js')}`)
   },
   conform: async ({ run }) => {
-    await run(0, 'conform', '--server', `${zab} server {cfg}`, '--budget', '2s', '--out-dir', 'run')
+    await run(0, 'conform', '--server', `${zab} server {cfg}`, '--scenario', '3:sync', '--out-dir', 'run')
   },
   'explore museum': async ({ run }) => {
     await run(0, 'explore', '--restarts', '0')

@@ -20,10 +20,10 @@ const SERVER = `${process.execPath} ${join(ROOT, 'dist/bundle/main.js')} server 
 const conform = (directory: string, server: string, ...more: readonly string[]) =>
   startZab(['conform', '--server', server, '--out-dir', directory, ...more]).waitForExit()
 
-it('does not report a violation for the real server, and can replay the faults of that run', async () => {
+it('exits with 3 if the budget is too short for the scenarios, and can replay the faults of that run', async () => {
   const directory = temporaryDirectory()
   const { code, output } = await conform(directory, SERVER, '--budget', '4s', '--seed', '2')
-  expect(code, output).toBe(0)
+  expect(code, output).toBe(3)
   const moves = join(directory, 'moves.json')
   expect(await conform(temporaryDirectory(), SERVER, '--replay', moves)).toMatchObject({
     code: 0,

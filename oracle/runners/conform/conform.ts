@@ -26,29 +26,39 @@ const INTERRUPTED: CheckResult = { subject: 'test run', verdict: inconclusive('t
 const runPlan = async (options: ConformOptions): Promise<Conformance> => {
   const { plan, budgetMs, stop, onFinding } = options
   if (plan.kind === 'Replay') return runWithFaults(options)
-  if (plan.kind === 'Scenarios') return summarize([requiringAll(await runScenarios(plan.selections, options))])
-  if (plan.kind === 'Generated')
-    return summarize([requiringCount(plan.limit, await runGenerated(plan.limit, options, onFinding))])
+  if (plan.kind === 'Scenarios') {
+    const selected = await runScenarios(plan.selections, options)
+    return { ...summarize([requiringAll(selected)]), ...(selected.isOutOfTime && { budget: 'TooShort' }) }
+  }
+  if (plan.kind === 'Generated') {
+    const generated = await runGenerated(plan.limit, options, onFinding)
+    const budget = plan.limit === Infinity ? 'Used' : 'TooShort'
+    return { ...summarize([requiringCount(plan.limit, generated)]), ...(generated.isOutOfTime && { budget }) }
+  }
   const endMs = performance.now() + budgetMs
   /** Returns the options with a budget of this fraction of the remaining time. */
   const withShare = (share: number): ConformOptions => ({ ...options, budgetMs: share * (endMs - performance.now()) })
   const handWritten = await runScenarios(scenarioNames, withShare(1 / 2))
   if (handWritten.failures.length > 0) return summarize([handWritten])
-  const summaries = [handWritten, await runGenerated(Infinity, withShare(1 / 3), onFinding)]
+  const summaries = [
+    handWritten.isOutOfTime ? requiringAll(handWritten) : handWritten,
+    await runGenerated(Infinity, withShare(1 / 3), onFinding),
+  ]
   const scripted = summarize(summaries)
   if (scripted.failures.length > 0 || stop.aborted) return scripted
   const faultRun = await runWithFaults(withShare(1))
+  // The fault run continues until the budget ends, unless it meets a problem.
+  const isOutOfTime = !options.stop.aborted && faultRun.results.every(({ verdict }) => verdict.kind === 'Consistent')
   return {
     ...faultRun,
-    // The fault run continues until the budget ends, unless it meets a problem.
-    isOutOfTime: !options.stop.aborted && faultRun.results.every(({ verdict }) => verdict.kind === 'Consistent'),
+    ...(isOutOfTime && { budget: handWritten.isOutOfTime ? 'TooShort' : 'Used' }),
     // The fault run has checked the server, so drop the placeholder for scenarios that checked nothing.
     results: [...scripted.results.filter((result) => result !== NOTHING_CHECKED), ...faultRun.results],
     eventCounts: new Map([...scripted.eventCounts, ...faultRun.eventCounts]),
   }
 }
 
-/** Makes the summary inconclusive if a scenario that the user selected did not run. */
+/** Makes the summary inconclusive if a scenario did not run. */
 const requiringAll = (summary: ScenarioSummary): ScenarioSummary => {
   if (summary.skipped.length === 0) return summary
   const names = summary.skipped.map(showSelection).join(' ')
@@ -76,7 +86,6 @@ const summarize = (summaries: readonly ScenarioSummary[]): Conformance => {
     subject: SUBJECT,
     results: failures.length > 0 ? [] : [result],
     failures,
-    isOutOfTime: summaries.some(({ isOutOfTime }) => isOutOfTime),
     script: [],
     walkMs: 0,
     eventCounts,

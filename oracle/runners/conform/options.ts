@@ -31,8 +31,8 @@ export interface ConformOptions {
 export interface Conformance {
   readonly subject: ServerId
   readonly results: readonly CheckResult[]
-  /** Whether the budget ended the run. */
-  readonly isOutOfTime?: boolean
+  /** Set if the budget ended the run. It is `TooShort` if a scenario that should run did not fit. */
+  readonly budget?: 'Used' | 'TooShort'
   readonly script: readonly TimedMove[]
   /** The time spent executing the schedule. */
   readonly walkMs: number

@@ -17,7 +17,7 @@ export const addConform: AddCommand = (program, finish) => {
     .command('conform')
     .description('Test a live server with simulated peers and injected faults')
     .requiredOption('--server <command>', 'command that starts the server ({cfg} becomes its zoo.cfg)')
-    .addOption(budgetOption('60s'))
+    .addOption(budgetOption('3m'))
     .option('--seed <number>', 'random seed for the schedule', integerBetween(0, 2 ** 31), 1)
     .addOption(durationOption('--shrink', 'time limit for shrinking each failure (default: 3m if generated, else 0)'))
     .addOption(new Option('--replay <schedule>', 'replay the file that an earlier run saved').conflicts('scenario'))

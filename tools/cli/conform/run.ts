@@ -101,15 +101,11 @@ export const runConform = async (flags: ConformFlags): Promise<number> => {
   const exitCode = await publish(
     [...failures.map(checkResultOf), ...conformance.results],
     flags,
-    conformance.isOutOfTime,
+    conformance.budget !== undefined,
   )
   if (flags.json !== true) await printText(renderSummary({ ...conformance, failures }, settings, flags))
-  return exitCode === EXIT.unknown && isCutShort(conformance, settings) ? EXIT.budget : exitCode
+  return exitCode === EXIT.unknown && conformance.budget === 'TooShort' ? EXIT.budget : exitCode
 }
-
-/** Returns true if the budget ended a run that had a fixed amount of work. Other runs are meant to use it up. */
-const isCutShort = ({ isOutOfTime }: Conformance, { plan }: ConformOptions): boolean =>
-  isOutOfTime === true && (plan.kind === 'Scenarios' || (plan.kind === 'Generated' && plan.limit !== Infinity))
 
 /** Validates the flags, reserves ports and creates the output directory. Returns the settings or a usage error. */
 const prepareRun = async (
@@ -191,7 +187,7 @@ const hasEarlierRun = (directory: string): boolean =>
 
 /** Returns the final summary: event counts, the commands that repeat the run, and the output directory. */
 const renderSummary = (
-  { eventCounts, failures, isOutOfTime, script, subject, walkMs }: Conformance,
+  { eventCounts, failures, budget, script, subject, walkMs }: Conformance,
   { directory, seed, except }: ConformOptions,
   { server }: ConformFlags,
 ): string => {
@@ -201,7 +197,7 @@ const renderSummary = (
   const hasWalked = existsSync(join(directory, TRAFFIC_FILE))
   return [
     `${hasWalked ? `${script.length} steps in ${(walkMs / 1000).toFixed(0)} s; ` : ''}the server under test was server ${subject}`,
-    ...(isOutOfTime === true ? ['the budget ended the run'] : []),
+    ...(budget === undefined ? [] : ['the budget ended the run']),
     ...[...eventCounts].map(([what, count]) => `${String(count).padStart(8)}  ${what}`),
     ...failures.map(({ selection }) => repeat(`--scenario ${showSelection(selection)} --seed ${seed}`)),
     ...(hasWalked ? [repeat(`--replay ${join(directory, 'moves.json')}`)] : []),
