@@ -10,10 +10,10 @@ import { reportError } from '../output.js'
 import { DumpFailure } from '../../transfer/dump.js'
 import { InvalidDump } from '../../transfer/load.js'
 
-/** The ensemble to connect to, and the credentials and TLS settings for it. */
+/** The ensemble to connect to, and the settings of the session. */
 export interface Target {
   readonly hosts: string
-  readonly access: Pick<ConnectOptions, 'credentials' | 'tls'>
+  readonly connection: Pick<ConnectOptions, 'credentials' | 'tls' | 'sessionTimeoutMs'>
 }
 
 /** Adds a subcommand to `zab cli`. `targetOf` returns the target that the arguments before the subcommand select. */
@@ -31,7 +31,7 @@ export interface Transfer {
  * the exit code. `count` returns the number of nodes transferred so far, for the progress line.
  */
 export const transfer = async (
-  { hosts, access }: Target,
+  { hosts, connection }: Target,
   count: () => number,
   work: (transfer: Transfer) => Promise<void>,
 ): Promise<number | undefined> => {
@@ -39,7 +39,7 @@ export const transfer = async (
   const line = makeProgressLine(process.stderr)
   let client: Client
   try {
-    client = await open(hosts, { ...access, signal: stop.signal })
+    client = await open(hosts, { ...connection, signal: stop.signal })
   } catch (error) {
     return reportConnectError(error)
   }

@@ -38,9 +38,11 @@ export const addCli: AddCommand = (program, finish) => {
     .addOption(durationOption('--session-timeout', 'session timeout to request from the server'))
     .passThroughOptions()
   let hosts = DEFAULT_HOSTS
-  const targetOf = (): Target => ({ hosts, access: accessOf(command.opts<CliFlags>()) })
+  const targetOf = (): Target => ({ hosts, connection: connectionOf(command.opts<CliFlags>()) })
   for (const add of [addDump, addLoad]) add(command, targetOf, finish)
   command.action(async (first: string | undefined, words: readonly string[], flags: CliFlags) => {
+    if ((flags.sessionTimeout ?? Infinity) < MIN_SESSION_TIMEOUT_MS)
+      return finish(reportUsageError('--session-timeout is too short. Use at least 1s'))
     // Commander recognizes a subcommand only as the first argument, and not after the connect string.
     const subcommand = command.commands.find((each) => each.name() === words[0])
     if (subcommand === undefined || first === undefined || (await isShellCommand(first)))
@@ -51,6 +53,11 @@ export const addCli: AddCommand = (program, finish) => {
   withExample(withAccess(command), 'zab cli 127.0.0.1:2181 ls -R /')
 }
 
+const connectionOf = (flags: CliFlags): Target['connection'] => ({
+  ...accessOf(flags),
+  ...(flags.sessionTimeout !== undefined && { sessionTimeoutMs: flags.sessionTimeout }),
+})
+
 const isShellCommand = async (word: string): Promise<boolean> =>
   (await import('../client/shell.js')).commandNames.includes(word)
 
@@ -59,18 +66,13 @@ const isShellCommand = async (word: string): Promise<boolean> =>
  * is the connect string, unless it names a command.
  */
 const runShell = async (first: string | undefined, rest: readonly string[], flags: CliFlags): Promise<number> => {
-  if ((flags.sessionTimeout ?? Infinity) < MIN_SESSION_TIMEOUT_MS)
-    return reportUsageError('--session-timeout is too short. Use at least 1s')
   // In `zab cli ls /`, treat `ls` as a command and not as a host name.
   const isCommand = first !== undefined && (await isShellCommand(first))
   const words = isCommand ? [first, ...rest] : rest
   const settings: ShellSettings = {
     hosts: isCommand ? DEFAULT_HOSTS : (first ?? DEFAULT_HOSTS),
     isJson: flags.json === true,
-    connection: {
-      ...accessOf(flags),
-      ...(flags.sessionTimeout !== undefined && { sessionTimeoutMs: flags.sessionTimeout }),
-    },
+    connection: connectionOf(flags),
   }
   const { runInteractive, runOnce, runScript } = await import('../client/interactive.js')
   if (words.length === 0 && process.stdin.isTTY) return runInteractive(settings)
