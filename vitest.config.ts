@@ -7,7 +7,7 @@ import { defineConfig } from 'vitest/config'
 import { groupOf, groups, testFiles } from './test/groups/groups.js'
 
 /** These files run a few seeds in `npm test` and all of their seeds in the explore group. */
-const SAMPLED = ['test/core/safety.test.ts', 'test/model/simulator/world.test.ts', 'test/shell/storage/crash.test.ts']
+const SAMPLED = ['test/core/safety.test.ts', 'test/model/simulator/world.test.ts']
 const SAMPLE = { ZAB_RUNS: process.env['ZAB_RUNS'] ?? '25' }
 
 /** These files load or disturb real servers for a fixed time, so each needs the whole machine. */

@@ -25,7 +25,7 @@ describe('the table of test groups', () => {
   })
 
   it('assigns a file to the group with the longest matching prefix, or else to npm test', () => {
-    const files = ['test/faults/new.test.ts', 'test/faults/recovery.test.ts', 'test/new.test.ts']
+    const files = ['test/faults/new.test.ts', 'test/faults/hand-over.test.ts', 'test/new.test.ts']
     expect(files.map(groupOf)).toEqual(['faults', 'quick', 'quick'])
   })
 })

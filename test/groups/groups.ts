@@ -120,7 +120,6 @@ export const groups: readonly Group[] = [
     name: 'explore',
     summary: 'large explorations, long simulations, injected bugs, mutation testing',
     paths: [
-      'tools/cli/prove/command',
       'core/reconfiguring',
       'docs/commands',
       'docs/exercises',
@@ -137,11 +136,13 @@ export const groups: readonly Group[] = [
       'model/simulator/replacement',
       'model/simulator/replay-window',
       'oracle/directories/bugs',
+      'oracle/history/checker',
       'oracle/node/',
       'oracle/protocol/checker',
       'oracle/report/formats',
       'oracle/trace/checker',
       'oracle/traffic/checker',
+      'proofs/exploration/completeness',
       'proofs/exploration/core-faults',
       'proofs/exploration/damage',
       'proofs/exploration/ensemble',
@@ -155,8 +156,12 @@ export const groups: readonly Group[] = [
       'proofs/refinement/reconfiguration',
       'service/agreement',
       'service/memory',
+      'shell/storage/crash',
       'shell/storage/lock-generations',
       'spec/logic/monitor',
+      'tools/cli/prove/command',
+      'tools/explainer/run/scenarios',
+      'tools/explainer/stage/player',
     ],
     commands: [
       'vitest run --mode explore',
@@ -223,7 +228,7 @@ export const groups: readonly Group[] = [
 ]
 
 /** Files that `npm test` runs even though their directory belongs to a group. */
-const quick = { name: 'quick', paths: ['faults/recovery', 'faults/hand-over'] }
+const quick = { name: 'quick', paths: ['faults/hand-over'] }
 
 /** All path prefixes with their groups, longest prefix first. */
 export const claims = [quick, ...groups]

@@ -12,11 +12,11 @@ import { zab } from './program.js'
 import { sharedDirectory } from '../../../support/ensemble.js'
 import { firstLine, lastLine, numbersIn, unwrap } from '../../../support/messages.js'
 import { signalWhenHandled } from '../../../support/signals.js'
+import { zabProgram } from '../../../support/zab-process.js'
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url))
 const directory = sharedDirectory()
 const inside = (name: string): string => path.join(directory, name)
-const command = ['--import', 'tsx', 'test/tools/cli/fuzz/main.ts']
 
 /** Runs a command. The GitHub Actions variables are unset unless `environment` sets them. */
 const run = async (args: readonly string[], environment: Readonly<Record<string, string>> = {}) => {
@@ -150,7 +150,7 @@ describe('zab fuzz', () => {
   })
 
   it('exits normally when standard output is closed', async () => {
-    const child = spawn(process.execPath, [...command, 'fuzz', '--cases', '2', '--seed', '3'], {
+    const child = spawn(process.execPath, [zabProgram(), 'fuzz', '--cases', '2', '--seed', '3'], {
       cwd: root,
       stdio: ['ignore', 'pipe', 'pipe'],
     })
@@ -162,7 +162,7 @@ describe('zab fuzz', () => {
   })
 
   it('prints partial results and exits with 4 on Ctrl-C', () => {
-    const args = [...command, 'fuzz', '--budget', '1h', '--seed', '3']
+    const args = [zabProgram(), 'fuzz', '--budget', '1h', '--seed', '3']
     const { status, stdout } = spawnSync(process.execPath, [signalWhenHandled('SIGINT'), ...args], {
       cwd: root,
       encoding: 'utf8',
