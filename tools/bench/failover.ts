@@ -69,7 +69,6 @@ const measureOutage = async (
     WRITABLE_LIMIT_MS,
     stop,
   )
-  if (oldEpoch === undefined || !hasFailed)
-    throw new Error('the leader changed before the failure was injected')
+  if (oldEpoch === undefined || !hasFailed) throw new Error('the leader changed before the failure was injected')
   return firstNewWrite.atMs - oldEpoch.lastWriteMs
 }

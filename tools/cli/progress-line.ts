@@ -22,7 +22,11 @@ const LOG_MS = 10_000
 const CLEAR = '\r\u001b[K'
 
 /** Creates a progress line. `logMs` is the interval between updates when the output is not a terminal. */
-export const makeProgressLine = (output: Output, clockMs: () => number = () => performance.now(), logMs = LOG_MS): ProgressLine => {
+export const makeProgressLine = (
+  output: Output,
+  clockMs: () => number = () => performance.now(),
+  logMs = LOG_MS,
+): ProgressLine => {
   const isTerminal = output.isTTY === true
   const startedMs = clockMs()
   let shownMs = startedMs

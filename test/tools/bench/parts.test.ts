@@ -80,7 +80,10 @@ describe('npm run bench', () => {
       ['--budget', '5s'],
     ],
   ])('rejects %j with a usage error', (args, values) => {
-    const { status, stderr } = spawnSync(process.execPath, ['tools/cli/bootstrap.mjs', 'bench', ...args], { cwd: ROOT, encoding: 'utf8' })
+    const { status, stderr } = spawnSync(process.execPath, ['tools/cli/bootstrap.mjs', 'bench', ...args], {
+      cwd: ROOT,
+      encoding: 'utf8',
+    })
     for (const value of values) expect(stderr).toContain(value)
     expect(status).toBe(2)
   })
