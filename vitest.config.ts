@@ -6,8 +6,8 @@ import { availableParallelism } from 'node:os'
 import { defineConfig } from 'vitest/config'
 import { groupOf, groups, testFiles } from './test/groups/groups.js'
 
-/** These files run a few seeds in `npm test` and all of their seeds in the explore group. */
-const SAMPLED = ['test/core/safety.test.ts', 'test/model/simulator/world.test.ts']
+/** This file runs a few seeds in `npm test` and all of its seeds in the explore group. */
+const SAMPLED = 'test/model/simulator/world.test.ts'
 const SAMPLE = { ZAB_RUNS: process.env['ZAB_RUNS'] ?? '25' }
 
 /** These files load or disturb real servers for a fixed time, so each needs the whole machine. */
@@ -27,7 +27,7 @@ const optionsFor = (mode: string) => {
     return { ...computing, include: ['test/**/*.test.ts'], exclude, env: SAMPLE }
   }
   const own = files.filter((file) => groupOf(file) === mode)
-  if (mode === 'explore') return { ...computing, include: [...own, ...SAMPLED] }
+  if (mode === 'explore') return { ...computing, include: [...own, SAMPLED] }
   const stages = [
     // Tests of real servers mostly wait, so four run at once.
     { name: 'parallel', include: own.filter((file) => !EXCLUSIVE.test(file)), maxWorkers: 4 },
