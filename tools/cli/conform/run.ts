@@ -6,7 +6,7 @@
  */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, mapLeft, right, traverseArray } from 'fp-ts/lib/Either.js'
 import { makeDirectorySync } from '../../../src/shell/storage/make-directory.js'
@@ -119,7 +119,8 @@ const prepareRun = async (
   if (problem !== undefined) return left(problem)
   const ports = await reservePorts()
   if (ports === undefined) return left('cannot reserve free ports for the ensemble')
-  const directory = flags.outDir ?? mkdtempSync(join(tmpdir(), 'zab-conform-'))
+  // The server under test may change its working directory, so its zoo.cfg needs absolute paths.
+  const directory = resolve(flags.outDir ?? mkdtempSync(join(tmpdir(), 'zab-conform-')))
   makeDirectorySync(directory)
   return right({
     ...planned.right,
