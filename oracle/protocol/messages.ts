@@ -113,11 +113,17 @@ const checkAckEpoch = (context: CheckContext, link: Link, message: AckEpoch, eve
   connection.end = abstract.histories.pointIn(message.lastZxid.epoch, message.lastZxid)
   learner.ackEpochConnections.set(leader.id, connection)
   learner.lastAck = event
-  if (isValid) checkPredicate(context, learner, leader, epoch, { ...message, lastZxid: connection.end })
+  // Without a log to report, the message claims only the promise, like a repeated one.
+  const currentEpoch = reportsLog(message) ? message.currentEpoch : -1
+  if (isValid) checkPredicate(context, learner, leader, epoch, { ...message, currentEpoch, lastZxid: connection.end })
 }
 
+/** An incomplete server sends the placeholder `UNTRUSTED`, which says nothing about its log (ELEC-10.4). */
+const reportsLog = ({ lastZxid }: AckEpoch): boolean => !Zxids.equals(lastZxid, Zxids.UNTRUSTED)
+
 /** Checks the promise and the state that an ACKEPOCH reports. Returns false if they are invalid. */
-const checkEpochReport = (context: CheckContext, link: Link, { currentEpoch, lastZxid }: AckEpoch): boolean => {
+const checkEpochReport = (context: CheckContext, link: Link, message: AckEpoch): boolean => {
+  const { currentEpoch, lastZxid } = message
   const { abstract, records } = context
   const { learner, leader, epoch } = link
   // A learner sends a `currentEpoch` of -1 if it had already promised this epoch.
@@ -125,9 +131,10 @@ const checkEpochReport = (context: CheckContext, link: Link, { currentEpoch, las
   // Without storage events, this message is the only evidence of the promise and of the learner's log.
   if (!records.storage && isNewPromise) checkNewPromise(context, learner, leader, epoch)
   const isPromiseValid = !abstract.isOver()
-  if (records.storage) checkReportedLog(context, learner, lastZxid)
-  else if (isPromiseValid)
-    checkReportedState(context, learner, isNewPromise ? { currentEpoch, lastZxid } : { lastZxid })
+  const isLogReported = reportsLog(message)
+  if (records.storage && isLogReported) checkReportedLog(context, learner, lastZxid)
+  if (!records.storage && isPromiseValid)
+    checkReportedState(context, learner, { ...(isNewPromise && { currentEpoch }), ...(isLogReported && { lastZxid }) })
   // `resume` clears an ignored violation, and returns whether there was one.
   return isPromiseValid && !abstract.violations.resume()
 }
@@ -136,8 +143,7 @@ const checkEpochReport = (context: CheckContext, link: Link, { currentEpoch, las
 const checkReportedLog = ({ abstract }: CheckContext, learner: ObservedServer, reported: Zxid): void => {
   const { histories, reader } = abstract
   const end = reader.lastZxidOf(Symbols.log, reader.nodeOf(learner.id))
-  // A server reports the placeholder `UNTRUSTED` if its data directory is unexpectedly empty.
-  if (Zxids.equals(reported, Zxids.UNTRUSTED) || Zxids.equals(histories.pointIn(reported.epoch, reported), end)) return
+  if (Zxids.equals(histories.pointIn(reported.epoch, reported), end)) return
   abstract.refute({
     property: 'ACKEPOCH',
     clauses: ['ELEC-1', 'DISC-4', 'RECV-13'],

@@ -73,6 +73,12 @@ it('does not report a violation for the real server in generated scenarios', asy
   expect(code, output).toBe(0)
 })
 
+it('accepts a server that is killed in its first synchronization and then reports an incomplete history', async () => {
+  const sequences = ['3:write,snap-kill,sync', '3:write,snap-kill,elect,sync']
+  const { code, output } = await conform(temporaryDirectory(), SERVER, '--scenario', ...sequences)
+  expect(code, output).toBe(0)
+})
+
 it.each([
   [2, SERVER, ['--scenario', '3:write,lead']],
   [2, SERVER, ['--scenario', 'log-gap-3', '--generate']],
