@@ -93,7 +93,7 @@ it.each([
 it.each([[['--scenario', '3:sync', '5:sync']], [['--generate', '--cases', '99']]])(
   'exits with 3 if the budget ends before all of %j',
   async (options) => {
-    const { code, output } = await conform(temporaryDirectory(), SERVER, ...options, '--budget', '1s', '--json')
+    const { code, output } = await conform(temporaryDirectory(), SERVER, ...options, '--budget', '20ms', '--json')
     expect({ code, output }).toEqual({ code: 3, output: expect.stringContaining('"endedBy":"budget"') })
   },
 )
