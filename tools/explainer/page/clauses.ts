@@ -10,7 +10,7 @@ const files = import.meta.glob<string>(['../../../spec/clauses/*.md', '!../../..
 })
 
 const parsed = parseClauses(
-  topics.map((topic) => ({ file: `${topic}.md`, text: files[`../../spec/clauses/${topic}.md`] ?? '' })),
+  topics.map((topic) => ({ file: `${topic}.md`, text: files[`../../../spec/clauses/${topic}.md`] ?? '' })),
 )
 
 export const clauses: ReadonlyMap<string, Clause> = new Map(
