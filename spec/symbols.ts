@@ -111,6 +111,8 @@ export const everDelivered = relation('everDelivered', 'node', 'transaction')
  * t. A crash does not erase this fact. Ghost state.
  */
 export const everDeliveredBefore = relation('everDeliveredBefore', 'node', 'transaction', 'transaction')
+/** `broadcast(t)`: a primary has proposed t. Unlike an epoch history, this record is never replaced. Ghost state. */
+export const broadcast = relation('broadcast', 'transaction')
 /** `deliveredAtBroadcast(t, u)`: the primary had delivered u when it broadcast t. Ghost state. */
 export const deliveredAtBroadcast = relation('deliveredAtBroadcast', 'transaction', 'transaction')
 
@@ -140,5 +142,6 @@ export const stateSymbols = [
   delivered,
   everDelivered,
   everDeliveredBefore,
+  broadcast,
   deliveredAtBroadcast,
 ].map(({ symbol }) => symbol)

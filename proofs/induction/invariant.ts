@@ -21,6 +21,7 @@ import {
   adoptionQuorum,
   atMost,
   below,
+  broadcast,
   commitQuorum,
   committed,
   committedIn,
@@ -198,6 +199,8 @@ export const invariant: readonly Statement[] = [
     all(n, t, u)(when(everDelivered(n, u), committed(t), atMost(t, u)).then(everDelivered(n, t)))),
   fact('past deliveries are in zxid order', 'every incarnation of a server delivers in zxid order',
     all(n, t, u)(iff(everDeliveredBefore(n, t, u), and(everDelivered(n, t), everDelivered(n, u), below(t, u))))),
+  fact('broadcasts are the proposals', 'an epoch history never loses a proposal, because each epoch starts only once (DISC-7)',
+    all(t)(iff(broadcast(t), and(epochHistory(epochOf(t), t), different(epochOf(t), genesis))))),
   fact('primaries deliver first', 'a primary delivers its initial history before it broadcasts (BCAST-1)',
     all(e, t, u)(when(epochHistory(e, u), equal(epochOf(u), e), different(e, genesis), initialHistory(e, t)).then(deliveredAtBroadcast(u, t)))),
 ]

@@ -32,6 +32,7 @@ const ghostSymbols: ReadonlySet<string> = new Set(
     Symbols.adoptionQuorum,
     Symbols.everDelivered,
     Symbols.everDeliveredBefore,
+    Symbols.broadcast,
     Symbols.deliveredAtBroadcast,
   ].map(({ symbol }) => symbol.name),
 )

@@ -211,6 +211,10 @@ abbrev Conjunct.past_deliveries_form_a_prefix (R : Rigid Node Quorum Epoch Trans
 abbrev Conjunct.past_deliveries_are_in_zxid_order (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
   ∀ (n : Node) (t u : Transaction), s.everDeliveredBefore n t u ↔ (s.everDelivered n t ∧ s.everDelivered n u ∧ R.atMost t u ∧ t ≠ u)
 
+/-- An epoch history never loses a proposal, because each epoch starts only once (DISC-7). -/
+abbrev Conjunct.broadcasts_are_the_proposals (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+  ∀ (t : Transaction), s.broadcast t ↔ (s.epochHistory (R.epochOf t) t ∧ R.epochOf t ≠ R.genesis)
+
 /-- A primary delivers its initial history before it broadcasts (BCAST-1). -/
 abbrev Conjunct.primaries_deliver_first (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
   ∀ (e : Epoch) (t u : Transaction), s.epochHistory e u → R.epochOf u = e → e ≠ R.genesis → s.epochHistory e t → (R.epochOf t ≠ e ∨ e = R.genesis) → s.deliveredAtBroadcast u t
@@ -267,4 +271,5 @@ structure Invariant (R : Rigid Node Quorum Epoch Transaction) (s : State Node Qu
   past_deliveries_are_committed : Conjunct.past_deliveries_are_committed R s
   past_deliveries_form_a_prefix : Conjunct.past_deliveries_form_a_prefix R s
   past_deliveries_are_in_zxid_order : Conjunct.past_deliveries_are_in_zxid_order R s
+  broadcasts_are_the_proposals : Conjunct.broadcasts_are_the_proposals R s
   primaries_deliver_first : Conjunct.primaries_deliver_first R s

@@ -39,6 +39,7 @@ structure State (Node Quorum Epoch Transaction : Type) where
   delivered : Node → Transaction → Prop
   everDelivered : Node → Transaction → Prop
   everDeliveredBefore : Node → Transaction → Transaction → Prop
+  broadcast : Transaction → Prop
   deliveredAtBroadcast : Transaction → Transaction → Prop
 
 structure Axioms (R : Rigid Node Quorum Epoch Transaction) : Prop where
@@ -78,6 +79,7 @@ structure Initial (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quor
   delivered : s.delivered = fun n t => t = R.origin
   everDelivered : s.everDelivered = fun n t => t = R.origin
   everDeliveredBefore : s.everDeliveredBefore = fun n t u => False
+  broadcast : s.broadcast = fun t => False
   deliveredAtBroadcast : s.deliveredAtBroadcast = fun t u => False
 
 /-- Models persisting acceptedEpoch, before the leader sends LEADERINFO or a learner sends ACKEPOCH. -/
@@ -180,6 +182,7 @@ noncomputable abbrev propose.next (R : Rigid Node Quorum Epoch Transaction) (s :
     (epoch : Epoch) (zxid : Transaction) : State Node Quorum Epoch Transaction :=
   { s with
     epochHistory := fun e t => s.epochHistory e t ∨ (e = epoch ∧ t = zxid)
+    broadcast := fun t => s.broadcast t ∨ t = zxid
     deliveredAtBroadcast := fun t u => (t = zxid ∧ s.delivered (s.leaderOf epoch) u) ∨ (t ≠ zxid ∧ s.deliveredAtBroadcast t u) }
 
 /-- Models ACK. -/
@@ -264,7 +267,7 @@ inductive Reachable (R : Rigid Node Quorum Epoch Transaction) : State Node Quoru
 
 /-- If some process delivers t, then some primary has broadcast t. -/
 abbrev Property.integrity (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
-  ∀ (n : Node) (t : Transaction), s.everDelivered n t → R.epochOf t ≠ R.genesis → s.epochHistory (R.epochOf t) t ∧ R.epochOf t ≠ R.genesis
+  ∀ (n : Node) (t : Transaction), s.everDelivered n t → t ≠ R.origin → s.broadcast t
 
 /-- If some process delivers t before u, then any process that delivers u must also deliver t, and deliver t before u. -/
 abbrev Property.total_order (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
@@ -276,7 +279,7 @@ abbrev Property.agreement (R : Rigid Node Quorum Epoch Transaction) (s : State N
 
 /-- If a primary broadcasts t before u, then a process that delivers u must also deliver t before u. -/
 abbrev Property.local_primary_order (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
-  ∀ (n : Node) (t u : Transaction), s.epochHistory (R.epochOf t) t → R.epochOf t ≠ R.genesis → s.epochHistory (R.epochOf u) u → R.epochOf u ≠ R.genesis → R.epochOf t = R.epochOf u → R.atMost t u → t ≠ u → s.everDelivered n u → s.everDelivered n t ∧ s.everDeliveredBefore n t u ∧ (s.delivered n u → s.delivered n t)
+  ∀ (n : Node) (t u : Transaction), s.broadcast t → s.broadcast u → R.epochOf t = R.epochOf u → R.atMost t u → t ≠ u → s.everDelivered n u → s.everDelivered n t ∧ s.everDeliveredBefore n t u ∧ (s.delivered n u → s.delivered n t)
 
 /-- If a primary broadcasts t and a later primary broadcasts u, then a process that delivers both must deliver t before u. -/
 abbrev Property.global_primary_order (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
@@ -284,7 +287,7 @@ abbrev Property.global_primary_order (R : Rigid Node Quorum Epoch Transaction) (
 
 /-- If a primary broadcasts u and some process delivers t from an earlier primary, then the primary must deliver t before it broadcasts u. -/
 abbrev Property.primary_integrity (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
-  ∀ (n : Node) (t u : Transaction), s.everDelivered n t → s.epochHistory (R.epochOf u) u → R.epochOf u ≠ R.genesis → R.epochAtMost (R.epochOf t) (R.epochOf u) → R.epochOf t ≠ R.epochOf u → s.deliveredAtBroadcast u t
+  ∀ (n : Node) (t u : Transaction), s.everDelivered n t → s.broadcast u → R.epochAtMost (R.epochOf t) (R.epochOf u) → R.epochOf t ≠ R.epochOf u → s.deliveredAtBroadcast u t
 
 structure Safety (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop where
   integrity : Property.integrity R s

@@ -174,7 +174,6 @@ theorem establish.delivered_is_a_prefix :
   have := i.epoch_histories_are_well_formed
   have := i.epoch_histories_agree_on_prefixes
   have := i.committed_implies_established
-  have := i.committed_is_a_prefix
   have := i.committer
   have := fun q (_ : Marked q) e f t => i.later_epochs_contain_choosable_transactions q e f t
   have := i.later_epochs_contain_committed_transactions
@@ -200,7 +199,6 @@ theorem establish.past_deliveries_form_a_prefix :
   have := h.a_quorum_has_adopted
   have := i.epoch_histories_are_well_formed
   have := i.epoch_histories_agree_on_prefixes
-  have := i.established_implies_started
   have := i.committed_implies_established
   have := i.committer
   have := fun q (_ : Marked q) e f t => i.later_epochs_contain_choosable_transactions q e f t

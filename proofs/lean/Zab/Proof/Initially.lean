@@ -15,7 +15,7 @@ include a i
 
 /-- Replaces each state symbol with its initial value. -/
 local macro "unfold_initial" i:ident : tactic =>
-  `(tactic| simp only [($i).promisedTo, ($i).promised, ($i).left, ($i).reported, ($i).reportedLineage, ($i).log, ($i).durable, ($i).lineage, ($i).started, ($i).epochHistory, ($i).adopted, ($i).established, ($i).acknowledged, ($i).committedIn, ($i).committed, ($i).committer, ($i).delivered, ($i).everDelivered, ($i).everDeliveredBefore, ($i).deliveredAtBroadcast])
+  `(tactic| simp only [($i).promisedTo, ($i).promised, ($i).left, ($i).reported, ($i).reportedLineage, ($i).log, ($i).durable, ($i).lineage, ($i).started, ($i).epochHistory, ($i).adopted, ($i).established, ($i).acknowledged, ($i).committedIn, ($i).committed, ($i).committer, ($i).delivered, ($i).everDelivered, ($i).everDeliveredBefore, ($i).broadcast, ($i).deliveredAtBroadcast])
 
 theorem initially.one_leader_per_promise :
     Conjunct.one_leader_per_promise R s := by
@@ -278,6 +278,11 @@ theorem initially.past_deliveries_are_in_zxid_order :
   unfold Conjunct.past_deliveries_are_in_zxid_order
   unfold_initial i <;> automatic
 
+theorem initially.broadcasts_are_the_proposals :
+    Conjunct.broadcasts_are_the_proposals R s := by
+  unfold Conjunct.broadcasts_are_the_proposals
+  unfold_initial i <;> automatic
+
 theorem initially.primaries_deliver_first :
     Conjunct.primaries_deliver_first R s := by
   unfold Conjunct.primaries_deliver_first
@@ -336,4 +341,5 @@ theorem initially.all : Invariant R s :=
     past_deliveries_are_committed := initially.past_deliveries_are_committed a i
     past_deliveries_form_a_prefix := initially.past_deliveries_form_a_prefix a i
     past_deliveries_are_in_zxid_order := initially.past_deliveries_are_in_zxid_order a i
+    broadcasts_are_the_proposals := initially.broadcasts_are_the_proposals a i
     primaries_deliver_first := initially.primaries_deliver_first a i }

@@ -15,8 +15,10 @@ include a i
 
 theorem properties.integrity :
     Property.integrity R s := by
+  have := a.only_origin_is_in_the_genesis_epoch
   have := i.committed_implies_proposed
   have := i.past_deliveries_are_committed
+  have := i.broadcasts_are_the_proposals
   clear a i
   automatic
 
@@ -44,6 +46,7 @@ theorem properties.local_primary_order :
   have := i.past_deliveries_are_committed
   have := i.past_deliveries_form_a_prefix
   have := i.past_deliveries_are_in_zxid_order
+  have := i.broadcasts_are_the_proposals
   clear a i
   automatic
 
@@ -64,6 +67,7 @@ theorem properties.primary_integrity :
   have := i.proposed_implies_established
   have := i.initial_histories_contain_earlier_commits
   have := i.past_deliveries_are_committed
+  have := i.broadcasts_are_the_proposals
   have := i.primaries_deliver_first
   clear a i
   automatic

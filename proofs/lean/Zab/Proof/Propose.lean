@@ -146,9 +146,7 @@ theorem propose.later_epochs_contain_choosable_transactions :
   have := a.origin_is_in_the_genesis_epoch
   have := a.only_origin_is_in_the_genesis_epoch
   have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
-  have := h.the_epoch_is_established
   have := h.the_zxid_belongs_to_the_epoch
-  have := h.the_zxid_extends_the_epoch_history
   have := i.promisedTo_implies_promised
   have := i.a_promise_excludes_lower_epochs
   have := i.discovery_quorum
@@ -278,6 +276,19 @@ theorem propose.committed_implies_proposed :
   clear a i h
   automatic
 
+theorem propose.broadcasts_are_the_proposals :
+    Conjunct.broadcasts_are_the_proposals R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.broadcasts_are_the_proposals, propose.next]
+  have := a.only_origin_is_in_the_genesis_epoch
+  have := h.the_epoch_is_established
+  have := h.the_zxid_belongs_to_the_epoch
+  have := h.the_zxid_extends_the_epoch_history
+  have := i.epoch_histories_start_at_zxid_0_0
+  have := i.established_implies_started
+  have := i.broadcasts_are_the_proposals
+  clear a i h
+  automatic
+
 theorem propose.primaries_deliver_first :
     Conjunct.primaries_deliver_first R (propose.next R s epoch zxid) := by
   dsimp only [Conjunct.primaries_deliver_first, propose.next]
@@ -314,4 +325,5 @@ theorem propose.all : Invariant R (propose.next R s epoch zxid) :=
     the_committed_sequence_has_no_gaps := propose.the_committed_sequence_has_no_gaps a i h
     initial_histories_contain_earlier_commits := propose.initial_histories_contain_earlier_commits a i h
     committed_implies_proposed := propose.committed_implies_proposed a i h
+    broadcasts_are_the_proposals := propose.broadcasts_are_the_proposals a i h
     primaries_deliver_first := propose.primaries_deliver_first a i h }

@@ -493,6 +493,17 @@ theorem startEpoch.committed_implies_proposed :
   clear a i h
   automatic
 
+theorem startEpoch.broadcasts_are_the_proposals :
+    Conjunct.broadcasts_are_the_proposals R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.broadcasts_are_the_proposals, startEpoch.next]
+  have := a.epoch_order_is_antisymmetric
+  have := startEpoch.the_new_epoch_has_no_state a i h
+  have := startEpoch.the_report_is_from_an_older_epoch a i h
+  have := i.epoch_histories_are_well_formed
+  have := i.broadcasts_are_the_proposals
+  clear a i h
+  automatic
+
 theorem startEpoch.primaries_deliver_first :
     Conjunct.primaries_deliver_first R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
   dsimp only [Conjunct.primaries_deliver_first, startEpoch.next]
@@ -535,4 +546,5 @@ theorem startEpoch.all : Invariant R (startEpoch.next R s leader epoch quorum so
     the_committed_sequence_has_no_gaps := startEpoch.the_committed_sequence_has_no_gaps a i h
     initial_histories_contain_earlier_commits := startEpoch.initial_histories_contain_earlier_commits a i h
     committed_implies_proposed := startEpoch.committed_implies_proposed a i h
+    broadcasts_are_the_proposals := startEpoch.broadcasts_are_the_proposals a i h
     primaries_deliver_first := startEpoch.primaries_deliver_first a i h }
