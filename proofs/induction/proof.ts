@@ -1,0 +1,31 @@
+/** An inductive safety proof, as the input of Z3 and of the Lean generator. */
+import type { Statement, System } from '../../spec/logic/system.js'
+import { properties } from '../../spec/properties.js'
+import { zab } from '../../spec/zab.js'
+import type { Cores } from './cores.js'
+import { cuts } from './cuts.js'
+import { invariant } from './invariant.js'
+import type { Obligation } from './obligations.js'
+import { obligationsOf } from './obligations.js'
+import { recordedCores } from './recorded-cores.js'
+
+/** The statements to prove about a system, and the information that guides their proofs. */
+export interface Proof {
+  readonly system: System
+  readonly properties: readonly Statement[]
+  readonly invariant: readonly Statement[]
+  /** The lemmas of each action, by its name. */
+  readonly cuts: Readonly<Record<string, readonly Statement[]>>
+  readonly obligations: readonly Obligation[]
+  readonly cores: Cores
+}
+
+/** Adds the obligations that show that the invariant is inductive and implies the six properties. */
+export const proofOf = (parts: Omit<Proof, 'properties' | 'obligations'>): Proof => ({
+  ...parts,
+  properties,
+  obligations: obligationsOf(parts.system, parts.invariant, properties, parts.cuts),
+})
+
+/** The proof that the abstract system (spec/zab.ts) is safe. */
+export const abstractProof = proofOf({ system: zab, invariant, cuts, cores: recordedCores })
