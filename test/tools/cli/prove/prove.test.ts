@@ -25,7 +25,7 @@ const attempts = { seed: 0, timeoutMs: 20_000, seeds: 1 }
 const fake = (name: string): string => fileURLToPath(new URL(name, import.meta.url))
 
 it('exits with 4 if a proof obligation was not generated, and names that obligation', async () => {
-  const flags = { jobs: 1, seed: 0, seeds: 1, timeout: 20_000, root: '.', json: true } as const
+  const flags = { system: 'abstract', jobs: 1, seed: 0, seeds: 1, timeout: 20_000, root: '.', json: true } as const
   const { status, stdout } = await captureOutput(() => prove(flags, obligations.slice(1)))
   expect([status, JSON.parse(stdout)]).toEqual([
     4,
