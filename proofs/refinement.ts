@@ -245,7 +245,15 @@ const crash = (run: AbstractRun, server: TrackedServer): void => {
 const isIncomplete = ({ storage }: TrackedServer): boolean => storage.disk.loss !== undefined
 
 /** The observations that do not apply to an incomplete server, because its abstract log is the one that it has lost. */
-const ABOUT_LOG: ReadonlySet<Observation['kind']> = new Set(['Logged', 'Flushed', 'HasLog', 'HasEpochs', 'Sent'])
+const ABOUT_LOG: ReadonlySet<Observation['kind']> = new Set([
+  'Logged',
+  'Truncated',
+  'Replaced',
+  'Flushed',
+  'HasLog',
+  'HasEpochs',
+  'Sent',
+])
 
 /** Replaces the former abstract log of an incomplete server with the history that it has received in `epoch`. */
 const catchUp = (run: AbstractRun, server: TrackedServer, epoch: Epoch): void => {

@@ -31,7 +31,7 @@ export interface FailedGuard {
 
 export interface AbstractSystemOptions {
   readonly universe: Universe
-  /** A replacement for the system in spec/zab.ts, such as a mutant. */
+  /** The system to run: spec/zab.ts by default, spec/protocol, or a mutant. It must have the universe's symbols. */
   readonly specification?: CompiledSystem | undefined
   /** Compares two transactions. The default is `Object.is`. */
   readonly isSame?: ((first: unknown, second: unknown) => boolean) | undefined
@@ -43,6 +43,7 @@ export interface AbstractSystemOptions {
 }
 
 export interface AbstractSystem {
+  readonly specification: CompiledSystem
   readonly universe: Universe
   readonly reader: Reader
   /** The content of each proposed transaction, by its index in the model. Every log must agree with it (H2). */
@@ -70,7 +71,11 @@ export interface AbstractSystem {
 
 const compiledZab = compileSystem(zab)
 
-const clausesOf = (action: string): readonly string[] => zab.actions.find(({ name }) => name === action)?.clauses ?? []
+/** Returns the clauses of an action, and the place that defines it. */
+const sourceOf = ({ system }: CompiledSystem, action: string): { clauses: readonly string[]; path: string } => ({
+  clauses: system.actions.find(({ name }) => name === action)?.clauses ?? [],
+  path: system.actions.some(({ name }) => name === 'connect') ? 'spec/protocol' : 'spec/zab.ts',
+})
 
 /** Returns the abstract system in its initial state. */
 export const makeAbstractSystem = (options: AbstractSystemOptions): AbstractSystem => {
@@ -93,8 +98,9 @@ export const makeAbstractSystem = (options: AbstractSystemOptions): AbstractSyst
     if (isRight(result)) return onChange(result.right, { action, attempt })
     const { failed } = result.left
     const names = failed.map(({ name }) => `"${name}"`).join(' and ')
-    const what = `${attempt}, but ZAB requires ${names} (${action} in spec/zab.ts)`
-    violated({ id: action, what, clauses: clausesOf(action) }, failed[0] && { attempt, guard: failed[0], parameters })
+    const { clauses, path } = sourceOf(specification, action)
+    const what = `${attempt}, but ZAB requires ${names} (${action} in ${path})`
+    violated({ id: action, what, clauses }, failed[0] && { attempt, guard: failed[0], parameters })
   }
 
   /**
@@ -112,10 +118,21 @@ export const makeAbstractSystem = (options: AbstractSystemOptions): AbstractSyst
     }
     if (best !== undefined) return best.quorum
     const what = `${attempt}: [${among.join(', ')}] is not a quorum of ${required.description}`
-    violated({ id: action, what, clauses: ['QUO-1', ...clausesOf(action), ...required.clauses] })
+    violated({ id: action, what, clauses: ['QUO-1', ...sourceOf(specification, action).clauses, ...required.clauses] })
     return undefined
   }
 
   const reader = makeReader(universe, violated)
-  return { universe, reader, contents: [], isSame, configurations: undefined, isOver, violated, perform, chooseQuorum }
+  return {
+    specification,
+    universe,
+    reader,
+    contents: [],
+    isSame,
+    configurations: undefined,
+    isOver,
+    violated,
+    perform,
+    chooseQuorum,
+  }
 }

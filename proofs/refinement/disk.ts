@@ -136,13 +136,13 @@ const observeDurable = (
       return [{ kind: 'Flushed', zxid: lastZxidOn(disk) }]
     case 'Truncate':
       return [
-        { kind: 'Logged', epoch, zxid: durable.zxid },
+        { kind: 'Truncated', epoch, zxid: durable.zxid },
         { kind: 'HasLog', log: logOf(disk) },
       ]
     case 'Snapshot':
       return [
         { kind: 'HasEntries', entries: durable.entries },
-        { kind: 'Logged', epoch, zxid: lastZxidOn(disk) },
+        { kind: 'Replaced', epoch, zxid: lastZxidOn(disk) },
         { kind: 'HasLog', log: logOf(disk) },
         { kind: 'Flushed', zxid: lastZxidOn(disk) },
       ]
@@ -157,5 +157,5 @@ export const observeRecovery = (disk: DurableState<unknown>): readonly Observati
   { kind: 'HasLog', log: logOf(disk) },
   { kind: 'HasEpochs', acceptedEpoch: disk.acceptedEpoch, currentEpoch: disk.currentEpoch },
   // The state machine restarts from the snapshot, so it has applied no log entries yet.
-  { kind: 'Delivered', zxid: disk.base, entries: [], hasSnapshot: true },
+  { kind: 'Restored', zxid: disk.base },
 ]

@@ -1,20 +1,21 @@
 /**
- * The refinement mapping: the abstract actions (spec/zab.ts) for each fact that can be observed about a server. This is
- * the only place that performs those actions for a real server, so it is part of the trusted base.
+ * The refinement mapping: the abstract actions (spec/zab.ts) for each fact that can be observed about a server.
+ * protocol-mapping.ts has the actions of spec/protocol for the same facts. Both tables are part of the trusted base.
  *
  * Checkers differ only in how they obtain the observations. The simulator's checker and the explorer read them from the
  * core's state and writes (observe.ts, disk.ts). The oracle infers them from messages and traces.
- * Elections, timers, pings and connections produce no observation, so they are stuttering steps.
+ * Elections, timers and pings produce no observation, so they are stuttering steps.
  */
 import type { Configuration, ServerId } from '../../src/core/configuration.js'
 import type { Entry } from '../../src/core/message.js'
 import type { Epoch, Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import * as Symbols from '../../spec/symbols.js'
-import type { AbstractSystem, Parameters } from './abstract-system.js'
+import type { AbstractSystem } from './abstract-system.js'
+import type { Actor } from './actor.js'
+import { actorOf } from './actor.js'
 import type { SentClaim } from './messages.js'
 import { checkClaim } from './messages.js'
-import type { QuorumRequirement } from './quorums.js'
 
 /** The details of each kind of observation. `among` lists the servers that a leader counted toward its quorum. */
 interface Details {
@@ -24,8 +25,14 @@ interface Details {
   readonly Promised: { readonly epoch: Epoch; readonly leader: ServerId }
   /** The leader has completed discovery. */
   readonly Discovered: { readonly epoch: Epoch; readonly among: readonly ServerId[] }
-  /** After an append, a truncation or a snapshot, the log ends at `zxid`. It need not be durable yet. */
+  /** The learner sends ACKEPOCH with its last zxid, after a new or a repeated promise. */
+  readonly Joined: { readonly epoch: Epoch; readonly leader: ServerId; readonly zxid: Zxid }
+  /** The log now ends at `zxid`. It need not be durable yet. The oracle also uses this for the next two cases. */
   readonly Logged: { readonly epoch: Epoch; readonly zxid: Zxid }
+  /** The log on disk is truncated after `zxid`. */
+  readonly Truncated: { readonly epoch: Epoch; readonly zxid: Zxid }
+  /** A snapshot and the entries up to `zxid` have replaced the history on disk. */
+  readonly Replaced: { readonly epoch: Epoch; readonly zxid: Zxid }
   /** The log is durable up to `zxid`. */
   readonly Flushed: { readonly zxid: Zxid }
   /** currentEpoch is durable. */
@@ -44,6 +51,8 @@ interface Details {
   readonly Delivered: { readonly zxid: Zxid; readonly entries: readonly Zxid[]; readonly hasSnapshot: boolean }
   /** The server keeps its log up to `zxid`, and its state machine up to `applied`. */
   readonly Crashed: { readonly zxid: Zxid; readonly applied: Zxid }
+  /** After a crash, the state machine restarts from the server's own snapshot at `zxid`. */
+  readonly Restored: { readonly zxid: Zxid }
   readonly SteppedDown: unknown
   readonly Sent: { readonly to: ServerId; readonly claim: SentClaim }
   readonly Activated: { readonly configuration: Configuration }
@@ -58,16 +67,20 @@ export type Observation<Kind extends keyof Details = keyof Details> = {
   [K in Kind]: { readonly kind: K } & Details[K]
 }[Kind]
 
-/** Performs the abstract actions for an observation, or reports a violation if the abstract state forbids it. */
+/** The actions and comparisons for each kind of observation. */
+export type Mapping = { readonly [Kind in keyof Details]: (actor: Actor, observation: Observation<Kind>) => void }
+
+/** Performs the actions for an observation, or reports a violation if the state of the system forbids it. */
 export const applyObservation = <Kind extends keyof Details>(
   system: AbstractSystem,
   server: ServerId,
   observation: Observation<Kind>,
+  mapping: Mapping = abstractMapping,
 ): void => {
   if (!system.isOver()) mapping[observation.kind](actorOf(system, server), observation)
 }
 
-const mapping: { readonly [Kind in keyof Details]: (actor: Actor, observation: Observation<Kind>) => void } = {
+export const abstractMapping: Mapping = {
   Offered: ({ perform, node, reader }, { epoch }) =>
     perform('promise', `offers epoch ${epoch}`, { server: node, leader: node, epoch: reader.epochOf(epoch) }),
 
@@ -94,6 +107,10 @@ const mapping: { readonly [Kind in keyof Details]: (actor: Actor, observation: O
       former: reader.lineageOf(node),
     }),
 
+  Truncated: (actor, { epoch, zxid }) => abstractMapping.Logged(actor, { kind: 'Logged', epoch, zxid }),
+
+  Replaced: (actor, { epoch, zxid }) => abstractMapping.Logged(actor, { kind: 'Logged', epoch, zxid }),
+
   Flushed: ({ perform, node, reader }, { zxid }) => {
     const point = reader.transactionOf(zxid)
     if (!reader.holds(Symbols.durable, node, point)) perform('flush', 'has synced its log', { server: node, point })
@@ -104,7 +121,7 @@ const mapping: { readonly [Kind in keyof Details]: (actor: Actor, observation: O
     const { perform, node, reader } = actor
     const id = reader.epochOf(epoch)
     if (reader.lineageOf(node) !== id)
-      mapping.Logged(actor, { kind: 'Logged', epoch, zxid: reader.lastZxidOf(Symbols.log, node) })
+      abstractMapping.Logged(actor, { kind: 'Logged', epoch, zxid: reader.lastZxidOf(Symbols.log, node) })
     perform('adopt', `persists currentEpoch ${epoch}`, { server: node, epoch: id })
   },
 
@@ -141,7 +158,11 @@ const mapping: { readonly [Kind in keyof Details]: (actor: Actor, observation: O
     if (Zxids.isBefore(zxid, former)) {
       const rollback = `has delivered up to ${Zxids.show(former)} but rolls back to ${Zxids.show(zxid)}`
       if (!hasSnapshot) return violated('deliver', rollback, ['BCAST-9', 'SYNC-9'])
-      return mapping.Crashed(actor, { kind: 'Crashed', zxid: reader.lastZxidOf(Symbols.log, node), applied: zxid })
+      return abstractMapping.Crashed(actor, {
+        kind: 'Crashed',
+        zxid: reader.lastZxidOf(Symbols.log, node),
+        applied: zxid,
+      })
     }
     // `entries` may omit transactions that are no longer in memory. Take those from the epoch history up to the first
     // entry, and then deliver every transaction in (former, zxid].
@@ -149,7 +170,7 @@ const mapping: { readonly [Kind in keyof Details]: (actor: Actor, observation: O
     const fresh = [...new Set(reader.transactionsOf([firstInMemory, ...entries]))]
       .map(system.universe.zxidOf)
       .filter((each) => Zxids.isAfter(each, former) && !Zxids.isAfter(each, zxid))
-    for (const each of fresh.sort(Zxids.compare)) mapping.Applied(actor, { kind: 'Applied', zxid: each })
+    for (const each of fresh.sort(Zxids.compare)) abstractMapping.Applied(actor, { kind: 'Applied', zxid: each })
   },
 
   Crashed: ({ perform, node, reader }, { zxid, applied }) =>
@@ -159,7 +180,12 @@ const mapping: { readonly [Kind in keyof Details]: (actor: Actor, observation: O
       snapshot: reader.transactionOf(applied),
     }),
 
+  Restored: (actor, { zxid }) =>
+    abstractMapping.Delivered(actor, { kind: 'Delivered', zxid, entries: [], hasSnapshot: true }),
+
   // The remaining observations perform no action. They only compare the server with the abstract state.
+
+  Joined: () => undefined,
 
   SteppedDown: () => undefined,
 
@@ -190,36 +216,3 @@ const mapping: { readonly [Kind in keyof Details]: (actor: Actor, observation: O
     violated('epochs', `${found}, but it has promised ${promised} and adopted ${adopted}`, ['RECV-10'])
   },
 }
-
-/** The abstract system as seen from one server. Every description gets the server as its subject. */
-interface Actor {
-  readonly system: AbstractSystem
-  readonly reader: AbstractSystem['reader']
-  readonly server: ServerId
-  /** The server's index in the abstract system. */
-  readonly node: number
-  readonly perform: (action: string, description: string, parameters: Parameters) => void
-  readonly performWithQuorum: (
-    action: string,
-    description: string,
-    parameters: Parameters,
-    among: readonly ServerId[],
-    required: QuorumRequirement | undefined,
-  ) => void
-  readonly violated: (id: string, description: string, clauses: readonly string[]) => void
-}
-
-/** Binds the abstract system's operations to one server, so that every violation message starts with that server. */
-const actorOf = (system: AbstractSystem, server: ServerId): Actor => ({
-  system,
-  reader: system.reader,
-  server,
-  node: system.reader.nodeOf(server),
-  perform: (action, description, parameters) => system.perform(action, `server ${server} ${description}`, parameters),
-  performWithQuorum: (action, description, parameters, among, required) => {
-    const attempt = `server ${server} ${description} from [${among.join(', ')}]`
-    const quorum = system.chooseQuorum(action, attempt, parameters, among, required)
-    if (quorum !== undefined) system.perform(action, attempt, { ...parameters, quorum })
-  },
-  violated: (id, description, clauses) => system.violated({ id, what: `server ${server} ${description}`, clauses }),
-})

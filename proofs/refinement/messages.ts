@@ -11,9 +11,9 @@ import type { Epoch, Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { compile } from '../../spec/logic/evaluate.js'
 import { vocabularyOf } from '../../spec/logic/structure.js'
+import type { System } from '../../spec/logic/system.js'
 import type { PredicateName } from '../../spec/messages.js'
 import { messageVariables, messagePredicates } from '../../spec/messages.js'
-import { zab } from '../../spec/zab.js'
 import type { AbstractSystem } from './abstract-system.js'
 
 /** The predicate of spec/messages.ts that a message must satisfy, and its arguments. */
@@ -95,12 +95,21 @@ const clausesOfPredicate: Readonly<Record<PredicateName, readonly string[]>> = {
   UPTODATE: ['SYNC-3'],
 }
 
-const compiled = new Map(
-  Object.entries(messagePredicates).map(([name, formula]) => [
-    name,
-    compile(vocabularyOf(zab), formula, messageVariables),
-  ]),
-)
+type CompiledPredicates = ReadonlyMap<string, ReturnType<typeof compile>>
+
+const compiled = new WeakMap<System, CompiledPredicates>()
+
+/** Returns the predicates for the structures of a system. They are compiled once per system. */
+const predicatesFor = (system: System): CompiledPredicates => {
+  const known = compiled.get(system)
+  if (known !== undefined) return known
+  const vocabulary = vocabularyOf(system)
+  const predicates = new Map(
+    Object.entries(messagePredicates).map(([name, formula]) => [name, compile(vocabulary, formula, messageVariables)]),
+  )
+  compiled.set(system, predicates)
+  return predicates
+}
 
 /** Reports a violation unless the abstract state allows `server` to send a message with this claim. */
 export const checkClaim = (system: AbstractSystem, server: ServerId, to: ServerId, claim: SentClaim): void => {
@@ -115,7 +124,8 @@ export const checkClaim = (system: AbstractSystem, server: ServerId, to: ServerI
     claimed: epochOf(claim.claimed ?? 0),
     zxid: transactionOf(claim.zxid ?? Zxids.ZERO),
   }
-  if (compiled.get(weakenedTo)?.(system.universe.structure, Object.values(parameters)) === true) return
+  const isAllowed = predicatesFor(system.specification.system).get(weakenedTo)
+  if (isAllowed?.(system.universe.structure, Object.values(parameters)) === true) return
   const attempt = `server ${server} sends ${describeClaim(claim)} to ${to} in epoch ${epoch}`
   const what = `${attempt}, but the abstract state does not allow this message`
   const guard = { name: `the precondition of ${predicate} holds`, formula: messagePredicates[weakenedTo] }

@@ -45,7 +45,10 @@ export const observeMessage = (
   if (message.type === 'FOLLOWERINFO' || message.type === 'PING') return NONE
   // An ACK with counter 0 acknowledges NEWLEADER. Any other ACK acknowledges a proposal.
   if (message.type === 'ACK' && message.zxid.counter !== 0) return [{ kind: 'Acknowledged', zxid: message.zxid }]
-  return [{ kind: 'Sent', to, claim: { ...claimOf(message), senderEpoch } }]
+  const sent: Observation = { kind: 'Sent', to, claim: { ...claimOf(message), senderEpoch } }
+  return message.type === 'ACKEPOCH'
+    ? [sent, { kind: 'Joined', epoch: senderEpoch, leader: to, zxid: message.lastZxid }]
+    : [sent]
 }
 
 /** Returns the observations for one step of the core, in order. The list is empty for a stuttering step. */

@@ -56,7 +56,9 @@ const readRow = (structure: Structure, relation: Relation, first: number, second
   const start = first * stride0 + (isTernary ? second * stride1 : 0)
   const stride = isTernary ? stride2 : stride1
   const size = structure.sizes[sorts[isTernary ? 2 : 1] ?? 0] ?? 0
-  return Array.from({ length: size }, (_, id) => id).filter((id) => values[start + id * stride] === 1)
+  const row: number[] = []
+  for (let id = 0; id < size; id += 1) if (values[start + id * stride] === 1) row.push(id)
+  return row
 }
 
 /** Creates a reader that reports unknown servers, epochs and zxids to `violated`. */

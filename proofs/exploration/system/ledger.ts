@@ -38,7 +38,7 @@ export const makeLedger = (): Abstraction => {
 const record = (ledger: Ledger, { server, observations }: ObservedStep): Ledger | Violation => {
   const [initial, delivered] = [new Map(ledger.initial), new Map(ledger.delivered)]
   for (const [index, observation] of observations.entries()) {
-    if (observation.kind !== 'Delivered') continue
+    if (observation.kind !== 'Delivered' && observation.kind !== 'Restored') continue
     const { zxid } = observation
     delivered.set(zxid.epoch, Zxids.max(zxid, delivered.get(zxid.epoch) ?? zxid))
     // A leader delivers its initial history directly after it is established.
