@@ -1,12 +1,12 @@
 /**
- * The vocabulary of the abstract system: sorts, relations, functions and the variables that formulas use.
+ * The vocabulary that both transition systems share: sorts, relations, functions and the variables that formulas use.
  *
  * A history is modelled as a set of transactions. This suffices because zxids are unique and totally ordered, and every
  * history is sorted by zxid. A prefix is a downward-closed subset, and truncation removes all transactions above a
  * zxid. Avoiding sequences and arithmetic keeps every formula in a decidable fragment.
  *
- * Messages are not modelled. A promise or acknowledgement is a fact in the global state that any later action may read.
- * This covers message delay, loss, duplication and reordering.
+ * zab.ts needs no other symbols, because its actions read promises and acknowledgements from the global state.
+ * protocol/symbols.ts adds connections and messages.
  */
 import type { Formula, Term, Variable } from './logic/formula.js'
 import { and, constant, different, equal, functionOf, or, relation, variable } from './logic/formula.js'

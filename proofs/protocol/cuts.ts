@@ -1,37 +1,39 @@
 /**
- * The lemmas (*cuts*) of each action of the message-level system. A guard that spec/zab.ts assumes is a lemma here,
- * under the same name, and follows from the local guards and the invariant.
+ * The lemmas (*cuts*) of each action of the protocol. Each is proved before it is used. A guard that spec/zab.ts
+ * assumes is a lemma here, and follows from the local guards and the invariant.
  */
 import type { Formula, Term } from '../../spec/logic/formula.js'
 import { all, and, different, equal, iff, not, when } from '../../spec/logic/formula.js'
 import { substitute } from '../../spec/logic/substitute.js'
-import type { Statement } from '../../spec/logic/system.js'
-import * as Added from '../../spec/protocol/symbols.js'
-import * as Actions from '../../spec/protocol/system.js'
-import type { Transaction } from '../../spec/symbols.js'
-import * as Abstract from '../../spec/symbols.js'
+import type { Action, Statement } from '../../spec/logic/system.js'
+import { commitPoint, connection, last, learner, ownEpoch, point, zxid } from '../../spec/protocol/action.js'
+import { acknowledge, commit, deliver } from '../../spec/protocol/broadcast.js'
+import { startEpoch } from '../../spec/protocol/discovery.js'
+import type { Transaction } from '../../spec/protocol/symbols.js'
+import * as Symbols from '../../spec/protocol/symbols.js'
+import { adopt, establish, logAfter } from '../../spec/protocol/synchronization.js'
+import { zab } from '../../spec/zab.js'
 import { cuts as abstractCuts } from '../induction/cuts.js'
 
-const { atMost, below, commitQuorum, committed, committedIn, delivered, epochAtMost, epochHistory, epochOf } = Abstract
-const { leaderOf, left, lineage, log, member, origin, promised, started, t, u } = Abstract
-const { basis, earliest, inBatch, inSnapshot, isAnswered, isOpen, isServed, isSynced, sentAck, sentDiff } = Added
-const { sentProposal, sentSnap, sentTrunc, withinCommitPoint } = Added
-const { abstractAction, commitPoint, connection, last, learner, logAfter, ownEpoch, point, protocol, zxid } = Actions
+const { atMost, basis, below, commitQuorum, committed, committedIn, delivered, earliest, epochAtMost } = Symbols
+const { epochHistory, epochOf, genesis, inBatch, inSnapshot, isAnswered, isOpen, isServed, isSynced } = Symbols
+const { leaderOf, left, lineage, log, member, origin, promised, sentAck, sentDiff, sentProposal, sentSnap } = Symbols
+const { sentTrunc, started, withinCommitPoint, t, u } = Symbols
 
 const lemma = (name: string, why: string, formula: Formula): Statement => ({ name, why, formula })
 
-/** Returns the guards of an action of spec/zab.ts that the action of the same name no longer has. */
-const formerGuards = (name: string): readonly Statement[] => {
-  const { guards = [], parameters = [] } = protocol.actions.find((action) => action.name === name) ?? {}
+/** Returns the guards that the action of the same name has only in spec/zab.ts. */
+const abstractGuardsOf = (action: Action): readonly Statement[] => {
   const ends = new Map<string, Term>([
     ['server', learner],
     ['epoch', ownEpoch],
   ])
-  return abstractAction(name)
-    .guards.filter((former) => !guards.some((guard) => guard.name === former.name))
-    .map(({ name, formula }) =>
-      lemma(name, 'a guard of spec/zab.ts', parameters.includes(connection) ? substitute(ends)(formula) : formula),
-    )
+  const atLearner = action.parameters.includes(connection) ? substitute(ends) : (formula: Formula): Formula => formula
+  return zab.actions
+    .filter(({ name }) => name === action.name)
+    .flatMap(({ guards }) => guards)
+    .filter((abstract) => !action.guards.some(({ name }) => name === abstract.name))
+    .map(({ name, formula }) => lemma(name, 'a guard of spec/zab.ts', atLearner(formula)))
 }
 
 const inEpoch: readonly Statement[] = [
@@ -105,7 +107,7 @@ const following: readonly Statement[] = [
 ]
 
 export const cuts: Readonly<Record<string, readonly Statement[]>> = {
-  startEpoch: [...formerGuards('startEpoch'), ...(abstractCuts['startEpoch'] ?? [])],
+  startEpoch: [...abstractGuardsOf(startEpoch), ...(abstractCuts['startEpoch'] ?? [])],
   sendDiff: answering(last),
   sendTrunc: answering(
     point,
@@ -120,6 +122,16 @@ export const cuts: Readonly<Record<string, readonly Statement[]>> = {
       'the learner has the truncation point',
       'by K2, the established leader that proposed the last zxid of the learner had the truncation point',
       when(awaiting).then(epochHistory(epochOf(last), point)),
+    ),
+    // No other obligation needs this lemma. It shows that SYNC-4 needs no rule for that case.
+    lemma(
+      'histories diverge only at the end of an epoch',
+      "a leader that has a later zxid of the same epoch also has the learner's last zxid (SYNC-4)",
+      all(t)(
+        when(epochHistory(ownEpoch, t), equal(epochOf(t), epochOf(last)), atMost(last, t)).then(
+          epochHistory(ownEpoch, last),
+        ),
+      ),
     ),
   ),
   sendSnap: answering(
@@ -159,20 +171,20 @@ export const cuts: Readonly<Record<string, readonly Statement[]>> = {
       all(t)(iff(log(learner, t), and(epochHistory(ownEpoch, t), below(t, zxid)))),
     ),
   ],
-  adopt: formerGuards('adopt'),
-  establish: formerGuards('establish'),
-  acknowledge: formerGuards('acknowledge'),
+  adopt: abstractGuardsOf(adopt),
+  establish: abstractGuardsOf(establish),
+  acknowledge: abstractGuardsOf(acknowledge),
   commit: [
-    ...formerGuards('commit'),
+    ...abstractGuardsOf(commit),
     lemma(
       'the zxid was proposed',
       'a quorum is not empty',
-      and(epochHistory(epochOf(zxid), zxid), different(epochOf(zxid), Abstract.genesis)),
+      and(epochHistory(epochOf(zxid), zxid), different(epochOf(zxid), genesis)),
     ),
   ],
   deliver: [
     ...following,
     lemma('the leader has committed the entry', 'commit points are true', committedIn(ownEpoch, zxid)),
-    ...formerGuards('deliver'),
+    ...abstractGuardsOf(deliver),
   ],
 }

@@ -9,6 +9,7 @@ import type {
   Term,
   Variable,
 } from './formula.js'
+import { and, not, or } from './formula.js'
 
 /** A named formula with a one-line explanation. */
 export interface Statement {
@@ -81,3 +82,36 @@ export const defineFunction =
     ...variables: Variables<Sorts>
   ): ((value: Term<Result>) => Definition) =>
   (value) => ({ kind: 'Function', symbol, variables: variables, value })
+
+const atomOf = ({ symbol }: Pick<Relation<[]>, 'symbol'>, terms: readonly Term[]): Formula => ({
+  kind: 'Holds',
+  symbol,
+  arguments: terms,
+})
+
+/** Adds tuples to a relation. `add(log, n, t)(a, b)` means log(n, t) := log(n, t) ∨ (a ∧ b), for all n and t. */
+export const add =
+  <Sorts extends readonly string[]>(relation: Relation<Sorts>, ...variables: Variables<Sorts>) =>
+  (first: Formula, ...others: readonly Formula[]): Definition =>
+    define<Sorts>(relation, ...variables)(or(atomOf(relation, variables), conjunctionOf(first, others)))
+
+/** Removes tuples from a relation. `remove(log, n, t)(a, b)` means log(n, t) := log(n, t) ∧ ¬(a ∧ b). */
+export const remove =
+  <Sorts extends readonly string[]>(relation: Relation<Sorts>, ...variables: Variables<Sorts>) =>
+  (first: Formula, ...others: readonly Formula[]): Definition =>
+    define<Sorts>(relation, ...variables)(and(atomOf(relation, variables), not(conjunctionOf(first, others))))
+
+/**
+ * Replaces part of a relation. `replace(log, n, t)(equal(n, server), formula)` means log(server, t) := formula, for all
+ * t. The logs of other servers keep their values.
+ */
+export const replace =
+  <Sorts extends readonly string[]>(relation: Relation<Sorts>, ...variables: Variables<Sorts>) =>
+  (where: Formula, value: Formula): Definition =>
+    define<Sorts>(relation, ...variables)(or(and(where, value), and(not(where), atomOf(relation, variables))))
+
+const conjunctionOf = (first: Formula, others: readonly Formula[]): Formula =>
+  others.length === 0 ? first : and(first, ...others)
+
+/** Names a precondition. Proofs and violation reports refer to it by that name. */
+export const guard = (name: string, formula: Formula): Guard => ({ name, formula })
