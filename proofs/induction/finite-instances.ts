@@ -1,7 +1,18 @@
 /** Small finite instances of the abstract system, each with a few servers, quorums, epochs and transactions. */
+import type { RelationSymbol } from '../../spec/logic/formula.js'
 import type { Structure } from '../../spec/logic/structure.js'
-import { assign, forEachTuple, idOf, makeStructure, nameOf, setRelation } from '../../spec/logic/structure.js'
+import {
+  assign,
+  forEachTuple,
+  holds,
+  idOf,
+  makeStructure,
+  nameOf,
+  setRelation,
+  sizeOf,
+} from '../../spec/logic/structure.js'
 import type { CompiledSystem } from '../../spec/logic/perform.js'
+import { epochOn, learnerOf } from '../../spec/protocol/symbols.js'
 import { atMost, epochAtMost, epochOf, genesis, member, origin } from '../../spec/symbols.js'
 
 export interface FiniteInstance {
@@ -12,6 +23,8 @@ export interface FiniteInstance {
   readonly epochs: readonly string[]
   /** The zxids in ascending order, starting with `origin` (0:0). `2:1` belongs to epoch `e2`. */
   readonly transactions: readonly string[]
+  /** For the system with messages. `2@1` joins server 2 to the leader of epoch 1. A suffix may follow. */
+  readonly connections?: readonly string[]
 }
 
 export const ORIGIN = 'origin'
@@ -46,6 +59,7 @@ export const structureOf = (compiled: CompiledSystem, world: FiniteInstance): St
     quorum: world.quorums,
     epoch: world.epochs,
     transaction: world.transactions,
+    connection: world.connections ?? [],
   })
   const { sorts } = structure.vocabulary
   const sortIndices = (...names: readonly string[]): readonly number[] => names.map((name) => sorts.get(name) ?? 0)
@@ -64,11 +78,29 @@ export const structureOf = (compiled: CompiledSystem, world: FiniteInstance): St
     ),
   )
   world.transactions.forEach((zxid, id) =>
-    assign(structure, epochOf.symbol, [id], idOf(structure, 'epoch', epochIn(zxid)) ?? 0),
+    assign(structure, epochOf.symbol, [id], zxid === ORIGIN ? 0 : Number.parseInt(zxid)),
   )
+  world.connections?.forEach((name, id) => {
+    assign(structure, learnerOf.symbol, [id], world.nodes.indexOf(name.charAt(0)))
+    assign(structure, epochOn.symbol, [id], Number(name.charAt(2)))
+  })
   // The first epoch and the first transaction of the instance (index 0) are `genesis` and `origin`.
   assign(structure, genesis.symbol, [], 0)
   assign(structure, origin.symbol, [], 0)
   compiled.initialize(structure)
   return structure
+}
+
+/** Returns the names of the elements of a sort, in order. */
+export const elementsOf = (structure: Structure, sort: string): readonly string[] =>
+  Array.from({ length: sizeOf(structure, sort) }, (_, id) => nameOf(structure, sort, id))
+
+/** Checks whether a relation holds for the named elements. It holds for no unknown element. */
+export const holdsFor = (
+  structure: Structure,
+  { symbol }: { readonly symbol: RelationSymbol },
+  ...names: readonly string[]
+): boolean => {
+  const ids = symbol.sorts.flatMap((sort, position) => idOf(structure, sort, names[position] ?? '') ?? [])
+  return ids.length === symbol.sorts.length && holds(structure, symbol, ids)
 }

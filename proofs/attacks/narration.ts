@@ -1,0 +1,189 @@
+/** Describes the steps of the system with messages, and violations of the properties, in the terms of ZooKeeper. */
+import type { Relation } from '../../spec/logic/formula.js'
+import type { Violation } from '../../spec/logic/monitor.js'
+import type { Structure } from '../../spec/logic/structure.js'
+import { nameOf, valueOf } from '../../spec/logic/structure.js'
+import * as Added from '../../spec/protocol/symbols.js'
+import { leaderOf, promisedTo, started } from '../../spec/symbols.js'
+import { elementsOf, holdsFor } from '../induction/finite-instances.js'
+import type { ScriptStep } from '../induction/script.js'
+import { EMPTY, endsOf, showServers } from './script.js'
+
+/** A message that a step sends or receives. A leader sends no messages to itself. */
+export interface Message {
+  readonly event: 'sent' | 'received'
+  /** The packet type of ZooKeeper, such as `TRUNC`. */
+  readonly type: string
+  readonly from: string
+  readonly to: string
+  readonly zxid: string | undefined
+}
+
+type Argument = 'connection' | 'server' | 'leader' | 'epoch' | 'quorum' | 'adoptedEpoch' | 'zxid' | 'point' | 'last'
+
+/** The arguments of a step, with the epoch and both ends filled in. Other missing arguments are empty. */
+type Context = Readonly<Record<Argument, string>> & { readonly state: Structure }
+
+const contextOf = ({ of }: ScriptStep, state: Structure): Context => {
+  const { connection = '', quorum = '', adoptedEpoch = '', zxid = '', point = '', last = '' } = of
+  const ends = connection === '' ? { server: '', epoch: zxid.charAt(0) } : endsOf(connection)
+  const { server = ends.server, epoch = ends.epoch } = of
+  const { leader = leaderIn(state, epoch, server) } = of
+  return { state, connection, server, leader, epoch, quorum, adoptedEpoch, zxid, point, last }
+}
+
+/** Returns the leader of an epoch. Before the epoch starts, that is the candidate that `server` has promised it to. */
+const leaderIn = (state: Structure, epoch: string, server: string): string =>
+  epoch !== '' && holdsFor(state, started, epoch)
+    ? nameOf(state, 'node', valueOf(state, leaderOf.symbol, [Number(epoch)]))
+    : (elementsOf(state, 'node').find((node) => holdsFor(state, promisedTo, server, epoch, node)) ?? '')
+
+/** Returns the zxids, except for 0:0, that a relation assigns to the connection. */
+const zxidsOn = (
+  { state, connection }: Context,
+  relation: Relation<['connection', 'transaction']>,
+): readonly string[] =>
+  elementsOf(state, 'transaction').filter((zxid) => zxid !== EMPTY && holdsFor(state, relation, connection, zxid))
+
+// --- sentences
+
+/** Describes a step in one sentence, given the state after it. */
+export const describeStep = (step: ScriptStep, state: Structure): string => {
+  const context = contextOf(step, state)
+  const sentence = sentences[step.action]
+  if (sentence === undefined) throw new RangeError(`no sentence describes the action ${step.action}`)
+  return sentence(context) + connectionNote(context)
+}
+
+const connectionNote = ({ state, connection, server }: Context): string => {
+  if (connection === '' || holdsFor(state, Added.isOpen, connection)) return ''
+  return holdsFor(state, Added.wasOpened, connection)
+    ? `, on a connection that server ${server} has closed`
+    : `, on a connection that server ${server} has not used yet`
+}
+
+/** Describes a sync mode and the sync batch that follows it. */
+const answer = (context: Context, mode: string): string => {
+  const committed = zxidsOn(context, Added.inBatch)
+  const proposals = zxidsOn(context, Added.sentProposal).map((zxid) =>
+    committed.includes(zxid) ? `PROPOSAL and COMMIT ${zxid}` : `PROPOSAL ${zxid}`,
+  )
+  return `Server ${context.leader} sends server ${context.server} ${[mode, ...proposals].join(', then ')}`
+}
+
+const listOrNothing = (zxids: readonly string[]): string => zxids.join(' and ') || 'no transactions'
+
+const sentences: Readonly<Record<string, (context: Context) => string>> = {
+  promise: ({ server, leader, epoch }) =>
+    server === leader
+      ? `Server ${server} sends LEADERINFO for epoch ${epoch}`
+      : `Server ${server} receives LEADERINFO from server ${leader} and promises epoch ${epoch}`,
+  startEpoch: ({ leader, epoch, quorum, adoptedEpoch, zxid }) =>
+    `Server ${leader} starts epoch ${epoch} with its own history, which it ranks highest among ${showServers(quorum)} ` +
+    `(currentEpoch ${adoptedEpoch}, last zxid ${zxid})`,
+  connect: ({ server, leader, last }) =>
+    `Server ${server} connects to server ${leader} and sends ACKEPOCH with last zxid ${last}`,
+  sendDiff: (context) => answer(context, `DIFF from ${context.last}`),
+  sendTrunc: (context) => answer(context, `TRUNC to ${context.point}`),
+  sendSnap: (context) =>
+    answer(context, `SNAP at ${context.point} with ${listOrNothing(zxidsOn(context, Added.inSnapshot))}`),
+  applyDiff: (context) =>
+    `Server ${context.server} applies DIFF and keeps its log, with ${listOrNothing(zxidsOn(context, Added.settled))}`,
+  applyTrunc: ({ server, point }) => `Server ${server} applies TRUNC and truncates its log to ${point}`,
+  applySnap: ({ server }) => `Server ${server} applies SNAP and replaces its history on disk`,
+  installSnap: ({ server }) => `Server ${server} replaces its state machine with the snapshot`,
+  append: ({ server, zxid }) => `Server ${server} logs ${zxid}`,
+  flush: ({ server, point }) => `Server ${server} syncs its log to disk up to ${point}`,
+  adopt: ({ server, epoch }) => `Server ${server} sets its currentEpoch to ${epoch} and acknowledges NEWLEADER`,
+  establish: ({ leader, epoch }) => `Server ${leader} establishes epoch ${epoch}, which commits its history`,
+  sendUpToDate: ({ server, leader }) =>
+    `Server ${leader} sends UPTODATE to ${server === leader ? 'itself' : `server ${server}`}`,
+  propose: ({ leader, epoch, zxid }) => `Server ${leader} proposes ${zxid} in epoch ${epoch}`,
+  acknowledge: ({ server, zxid }) => `Server ${server} sends ACK ${zxid}`,
+  receiveAck: ({ server, leader, zxid }) => `Server ${leader} counts ACK ${zxid} from server ${server}`,
+  commit: ({ leader, zxid, quorum }) => `Server ${leader} commits ${zxid} for the quorum of ${showServers(quorum)}`,
+  deliver: ({ server, zxid, point }) =>
+    `Server ${server} delivers ${zxid}${point === zxid ? '' : `, with the commit point ${point}`}`,
+  crash: ({ server, point }) =>
+    `Server ${server} crashes and restarts with ${point === EMPTY ? 'an empty log' : `its log up to ${point}`}`,
+}
+
+// --- messages
+
+/** Returns the messages that a step receives and sends, given the state after it. */
+export const messagesOf = (step: ScriptStep, state: Structure): readonly Message[] =>
+  (traffic[step.action]?.(contextOf(step, state)) ?? []).filter(({ from, to }) => from !== to)
+
+type Traffic = (context: Context) => readonly Message[]
+
+const toLearner = (event: Message['event'], { leader, server }: Context, type: string, zxid?: string): Message => ({
+  event,
+  type,
+  from: leader,
+  to: server,
+  zxid,
+})
+
+const toLeader = (event: Message['event'], { leader, server }: Context, type: string, zxid?: string): Message => ({
+  event,
+  type,
+  from: server,
+  to: leader,
+  zxid,
+})
+
+/** The sync mode, the committed part of the sync batch, NEWLEADER and the outstanding proposals (SYNC-5). */
+const syncBatch = (context: Context, mode: string, start: string): readonly Message[] => {
+  const send = (type: string, zxid?: string): Message => toLearner('sent', context, type, zxid)
+  const committed = zxidsOn(context, Added.inBatch)
+  const outstanding = zxidsOn(context, Added.sentProposal).filter((zxid) => !committed.includes(zxid))
+  return [
+    send(mode, start),
+    ...committed.flatMap((zxid) => [send('PROPOSAL', zxid), send('COMMIT', zxid)]),
+    send('NEWLEADER'),
+    ...outstanding.map((zxid) => send('PROPOSAL', zxid)),
+  ]
+}
+
+/** The leader sends a message to its forwarding set. */
+const forward =
+  (type: string): Traffic =>
+  (context) =>
+    elementsOf(context.state, 'connection')
+      .filter((connection) => holdsFor(context.state, Added.isServed, connection))
+      .map(endsOf)
+      .filter(({ epoch }) => epoch === context.epoch)
+      .map(({ server }) => toLearner('sent', { ...context, server }, type, context.zxid))
+
+const traffic: Readonly<Record<string, Traffic>> = {
+  promise: (context) => [toLearner('received', context, 'LEADERINFO')],
+  connect: (context) => [toLeader('sent', context, 'ACKEPOCH', context.last)],
+  sendDiff: (context) => syncBatch(context, 'DIFF', context.last),
+  sendTrunc: (context) => syncBatch(context, 'TRUNC', context.point),
+  sendSnap: (context) => syncBatch(context, 'SNAP', context.point),
+  applyDiff: (context) => [toLearner('received', context, 'DIFF')],
+  applyTrunc: (context) => [toLearner('received', context, 'TRUNC', context.point)],
+  applySnap: (context) => [toLearner('received', context, 'SNAP')],
+  append: (context) => [toLearner('received', context, 'PROPOSAL', context.zxid)],
+  adopt: (context) => [toLeader('sent', context, 'ACK')],
+  sendUpToDate: (context) => [toLearner('sent', context, 'UPTODATE')],
+  propose: forward('PROPOSAL'),
+  acknowledge: (context) => [toLeader('sent', context, 'ACK', context.zxid)],
+  receiveAck: (context) => [toLeader('received', context, 'ACK', context.zxid)],
+  commit: forward('COMMIT'),
+}
+
+// --- verdicts
+
+/** States the facts of the run that contradict a property. */
+export const describeVerdict = ({ statement, assignment: { n, m, t, u } }: Violation): string => {
+  const facts: Readonly<Record<string, string>> = {
+    integrity: `server ${n} delivered ${t}, which no leader proposed`,
+    'total order': `server ${n} delivered ${t} before ${u}, but server ${m} delivered ${u} without ${t} before it`,
+    agreement: `server ${n} delivered ${t} and server ${m} delivered ${u}, and neither delivered the other`,
+    'local primary order': `the leader proposed ${t} before ${u}, but server ${n} delivered ${u} without ${t} before it`,
+    'global primary order': `server ${n} delivered ${u} before ${t}, which is from an earlier epoch`,
+    'primary integrity': `server ${n} delivered ${t}, but a later leader proposed ${u} without having delivered ${t}`,
+  }
+  return facts[statement.name] ?? statement.why
+}
