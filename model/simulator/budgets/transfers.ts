@@ -76,9 +76,8 @@ const committedWindowOf = ({ peer, service, database }: Server): readonly Zxid[]
 /** Returns whether DIFF or TRUNC can synchronize a learner whose log ends at `last`, within or after the window. */
 const canSyncFromWindow = (window: readonly Zxid[], last: Zxid): boolean => {
   if (window.some((zxid) => Zxids.equals(zxid, last))) return true
-  // The logs diverge. TRUNC requires a real last transaction (counter ≠ 0), and must not cross an epoch.
-  const next = window.find((zxid) => Zxids.isAfter(zxid, last))
-  return last.counter !== 0 && (next === undefined || next.epoch === last.epoch)
+  // The logs diverge. TRUNC requires a real last transaction (counter ≠ 0) that is after the whole window.
+  return last.counter !== 0 && window.every((zxid) => Zxids.isBefore(zxid, last))
 }
 
 /** Checks that an established leader sends only committed proposals to observers (OBS-2). */

@@ -6,7 +6,7 @@
 import type { Entry } from '../message.js'
 import type { History } from '../history.js'
 import type { FoundLog, LogExtent, LogRange } from '../log-range.js'
-import { between, contains, indexAfter, zxidBefore } from '../history.js'
+import { between, contains, indexAfter } from '../history.js'
 import type { Rules } from '../rules.js'
 import * as Sequences from '../sequence.js'
 import type { Epoch, Zxid } from '../zxid.js'
@@ -79,13 +79,8 @@ export const chooseSync = <T>({ premises }: Rules, source: SyncSource<T>, learne
       : snapshot
   // SYNC-4.5: the history must contain the exact zxid. A range check is not enough (ZOOKEEPER-1154).
   if (premises['SYNC-4.member'](contains(history, learner))) return diff
-  // SYNC-4.6, SYNC-4.7: the leader lacks the learner's last zxid. Truncate to the entry before it, or send a snapshot.
-  const index = indexAfter(history, learner)
-  const following = Sequences.at(history.entries, index)
-  const previous = zxidBefore(history, index)
-  return following !== undefined && premises['SYNC-4.sameEpoch'](learner, following.zxid)
-    ? { mode: { type: 'TRUNC', zxid: previous }, entries: between(history, previous, end) }
-    : snapshot
+  // SYNC-4.6: the learner has a suffix of an earlier epoch that the leader lacks.
+  return snapshot
 }
 
 /** Returns whether the leader is known to have the whole initial history of the epoch (SYNC-6). */

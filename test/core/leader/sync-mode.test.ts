@@ -75,11 +75,12 @@ describe('SYNC-4: a divergent learner', () => {
     expect(plan(twoEpochs, '7:4', mutants['ZK-1154 range instead of membership'])).toBe('DIFF 8:1 8:1')
   })
 
-  it('has its log truncated to the last common entry if it diverges within one epoch', () => {
-    const gap = source('7:1', ['7:2', '8:1', '8:2', '9:1'], { lineage: [8, 9] })
-    expect(plan(gap, '8:3')).toBe('SNAP 9:1')
+  it('receives SNAP if the leader lacks its last zxid', () => {
+    const threeEpochs = source('7:1', ['7:2', '8:1', '8:2', '9:1'], { lineage: [8, 9] })
+    expect(plan(threeEpochs, '8:3')).toBe('SNAP 9:1')
+    // No run produces a gap within an epoch (H3), but SNAP is safe even then.
     const gapWithinEpoch = source('7:1', ['7:2', '7:9'], { lineage: [7] })
-    expect(plan(gapWithinEpoch, '7:5')).toBe('TRUNC 7:2 7:9')
+    expect(plan(gapWithinEpoch, '7:5')).toBe('SNAP 7:9')
   })
 })
 
@@ -184,8 +185,7 @@ describe('SYNC-4: randomly diverged histories', () => {
     expect(new Set(outcomes.map(({ modes }) => modes))).toEqual(new Set(['DIFF', 'TRUNC', 'SNAP']))
   })
 
-  // Two premises are omitted because safety does not depend on them here. Without SYNC-4.ahead, the leader sends SNAP.
-  // SYNC-4.sameEpoch matters only for logs that start at a snapshot, and these logs are complete.
+  // Safety does not depend on SYNC-4.ahead. Without that premise, the leader sends SNAP.
   it('detects an incorrect history when a premise is mutated', () => {
     for (const changed of [
       { 'SYNC-4.member': () => true },

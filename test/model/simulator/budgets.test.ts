@@ -16,6 +16,7 @@ import {
   withPremises,
 } from '../../../proofs/faults/fault.js'
 import { rules } from '../../../src/core/rules.js'
+import * as Zxids from '../../../src/core/zxid.js'
 import type { ServerConfig } from '../../../src/server/config.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
 import type { Packet } from '../../../src/server/packet.js'
@@ -43,6 +44,10 @@ const neverSending = (type: Packet['type']): FuzzTarget =>
 const waitsForOwnDisk = withPremises({
   'BCAST-5.quorum': (systems, isIn) => isIn(LEADER) && rules.premises['BCAST-5.quorum'](systems, isIn),
 })
+const truncatesEqualLog = withPremises({
+  'SYNC-4.equal': () => false,
+  'SYNC-4.ahead': (learner, end) => !Zxids.isBefore(learner, end),
+})
 const withoutWindow = configured((config) => ({
   ...config,
   core: { ...config.core, limits: { ...config.core.limits, committedWindow: 0 } },
@@ -59,7 +64,7 @@ const retriesForever = rewriteSteps((_before, _event, step) => {
 const faults: readonly (readonly [name: string, clause: string, FuzzTarget, readonly Command[]])[] = [
   ['unbounded election back-off', 'ELEC-11', timed({ maxNotificationIntervalMs: Infinity }), isolate(2, 6000)],
   ['a needless SNAP', 'SYNC-4', { rules: withPremises({ 'SYNC-4.reaches': () => false }) }, missWrite],
-  ['a needless TRUNC', 'SYNC-4', { rules: withPremises({ 'SYNC-4.member': () => false }) }, missWrite],
+  ['a needless TRUNC', 'SYNC-4', { rules: truncatesEqualLog }, []],
   ['a short window', 'SYNC-4', withoutWindow, []],
   [
     'a needless reconnection',

@@ -161,7 +161,7 @@ const follows = (entries: readonly object[], ...messages: readonly object[]): Se
 
 const history = {
   last: zxidOf(2, 2),
-  base: zxidOf(1, 2),
+  base: zxidOf(1, 4),
   entries: [entryOf(1, 5), entryOf(1, 6), entryOf(2, 1), entryOf(2, 2)],
 }
 const directedRuns = (): readonly ServerRun[] => [
