@@ -1,9 +1,10 @@
-/** The sections of proofs/README.md that quote the definitions behind the theorem. */
+/** The sections of spec/protocol/README.md that quote the definitions behind the theorem. */
 import { showAxioms } from '../../../proofs/lean/specification.js'
-import { capitalize, showFormula, showNames } from '../../../proofs/lean/syntax.js'
+import { capitalize, showFormula } from '../../../proofs/lean/syntax.js'
 import { properties } from '../../../spec/properties.js'
-import { zab } from '../../../spec/zab.js'
+import { protocol } from '../../../spec/protocol/system.js'
 import { markdownTable } from '../../../src/service/format.js'
+import type { Targets } from './references.js'
 
 const code = (text: string): string => `\`\`\`lean\n${text}\n\`\`\``
 
@@ -20,21 +21,40 @@ const wrap = (formula: string): string => {
   return [quantifier, ...body].join('\n  ')
 }
 
+/** Reads a file, given its path from the repository root. */
+type Read = (file: string) => string
+
+/** Returns a link to a function of the core, given as `FILE:NAME`. Throws if that file does not define it. */
+const linkToFunction = (read: Read, reference: string): string => {
+  const [file = '', name = ''] = reference.split(':')
+  if (!read(`src/core/${file}`).includes(`const ${name} = `))
+    throw new Error(`spec/protocol names ${name}, but src/core/${file} does not define it`)
+  return `[${name}](../../src/core/${file})`
+}
+
+/** Returns a link to a clause. Throws if there is no such clause. */
+const linkToClause = (targets: Targets, id: string): string => {
+  const target = targets.get(id)
+  if (target === undefined) throw new Error(`spec/protocol names the clause ${id}, which does not exist`)
+  return `[${id}](../../${target})`
+}
+
 /** Returns the Markdown of each section, keyed by its marker. */
-export const theoremSections = (): Readonly<Record<string, string>> => ({
-  axioms: code(showAxioms(zab)),
+export const theoremSections = (read: Read, targets: Targets): Readonly<Record<string, string>> => ({
+  axioms: code(showAxioms(protocol)),
   actions: markdownTable(
-    ['Action', 'Models', 'Guards'],
-    zab.actions.map(({ name, parameters, standsFor, guards }) => [
-      `\`${name} ${showNames(parameters)}\``,
+    ['Action', 'Models', 'Clauses', 'Code'],
+    protocol.actions.map(({ name, standsFor, clauses, implementedBy }) => [
+      `\`${name}\``,
       capitalize(standsFor),
-      capitalize(guards.map((guard) => guard.name).join('; ') || 'none'),
+      clauses.map((id) => linkToClause(targets, id)).join(', '),
+      implementedBy.map((reference) => linkToFunction(read, reference)).join(', '),
     ]),
   ),
   properties: properties
     .map(
       ({ name, why, formula }) =>
-        `**${capitalize(name)}.** ${capitalize(why)}.\n\n${code(wrap(showFormula(zab, formula)))}`,
+        `**${capitalize(name)}.** ${capitalize(why)}.\n\n${code(wrap(showFormula(protocol, formula)))}`,
     )
     .join('\n\n'),
 })
