@@ -27,7 +27,7 @@ type Read = (file: string) => string
 /** Returns a link to a function of the core, given as `FILE:NAME`. Throws if that file does not define it. */
 const linkToFunction = (read: Read, reference: string): string => {
   const [file = '', name = ''] = reference.split(':')
-  if (!read(`src/core/${file}`).includes(`const ${name} = `))
+  if (!read(`src/core/${file}`).includes(`const ${name} =`))
     throw new Error(`spec/protocol names ${name}, but src/core/${file} does not define it`)
   return `[${name}](../../src/core/${file})`
 }
