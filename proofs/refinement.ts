@@ -1,10 +1,21 @@
 /**
- * The refinement checker for simulated runs, which connects the proof to the code. It observes each server and applies
- * the refinement mapping (refinement/mapping.ts). Each abstract action must satisfy its guards and preserve the
- * invariant and the properties. Each message must satisfy its predicate (spec/messages.ts).
+ * The refinement checker for simulated runs, which connects the proof to the code. It observes each server, and a
+ * mapping turns each *observation*, such as "its log is durable up to 1:3", into actions of a specification. Each action
+ * must satisfy its guards and preserve the properties and the abstract invariant. Each message must satisfy its
+ * predicate (spec/messages.ts).
  *
- * The abstract system and its proof (proofs/induction) assume fixed quorums. If the host supplies an initial
- * configuration, the checker also supports reconfiguration:
+ * Every run starts on the *protocol* (spec/protocol, refinement/protocol-mapping.ts). It stays there until the first of
+ * these events, which the protocol does not describe:
+ *
+ * - A server starts from a disk that reports a loss, because it was damaged or replaced (ELEC-10).
+ * - A leader proposes a reconfiguration.
+ *
+ * From that event on, the run is checked against the *abstract system* (spec/zab.ts, refinement/mapping.ts). It continues
+ * in the same state, because the protocol's state and invariant include those of the abstract system. A run without
+ * such an event is checked entirely against the protocol. That includes crashes, torn writes and failed fsyncs.
+ *
+ * Both proofs assume fixed quorums. If the host supplies an initial configuration, the checker also supports
+ * reconfiguration:
  *
  * - It derives the required quorums from the abstract histories and commits, independently of the core's configuration
  *   (configuration-rules.ts: RECFG-1, 3, 6). Each such quorum is an element of the sort `quorum`.
@@ -19,14 +30,15 @@
  *
  * The checker ignores elections, addresses, and the configurations in NEWLEADER and notifications. It also does not
  * check that a quorum of the new configuration is connected before a reconfiguration is proposed (RECFG-2).
- *
- * The *abstract system* is the specification (spec/zab.ts). An *observation* is a fact about a real server, such as
- * "its log is durable up to 1:3". The mapping turns observations into actions of the abstract system.
  */
 import type { Observe, Observer } from '../model/simulator/observer.js'
 import type { CompiledSystem } from '../spec/logic/perform.js'
+import { compileSystem } from '../spec/logic/perform.js'
 import type { Change, Structure } from '../spec/logic/structure.js'
+import type { System } from '../spec/logic/system.js'
+import { protocol } from '../spec/protocol/system.js'
 import * as Symbols from '../spec/symbols.js'
+import { zab } from '../spec/zab.js'
 import type { ServerId } from '../src/core/configuration.js'
 import * as Histories from '../src/core/history.js'
 import type { Peer } from '../src/core/peer.js'
@@ -38,12 +50,13 @@ import { makeConfigurationTracker } from './refinement/configuration-tracker.js'
 import type { Storage, StorageStep } from './refinement/disk.js'
 import { completeWrite, emptyDisk, issueWrite, lastZxidOn, logOf, observeRecovery } from './refinement/disk.js'
 import type { Observation } from './refinement/mapping.js'
-import { applyObservation } from './refinement/mapping.js'
+import { abstractMapping, applyObservation } from './refinement/mapping.js'
 import type { Quorums } from './refinement/monitors.js'
 import { monitorFor, violationOfStatement } from './refinement/monitors.js'
 import type { Context } from './refinement/observe.js'
 import { contextOfStep, NO_CONTEXT, observeMessage, observeStep } from './refinement/observe.js'
-import { countCoverage, situations } from './refinement/situations.js'
+import { protocolMapping } from './refinement/protocol-mapping.js'
+import { countSituations, situations } from './refinement/situations.js'
 import type { Universe } from './refinement/universe.js'
 import { makeUniverse } from './refinement/universe.js'
 import type { Violation } from './refinement/violation.js'
@@ -54,26 +67,41 @@ export { situations, reconfigurationSituations } from './refinement/situations.j
 export interface RefinementOptions {
   /** Checks the whole invariant once per this many abstract steps. Other steps check only what they changed. */
   readonly fullCheckInterval?: number
-  /** Called with the name of each performed action, and of each case in situations.ts that the run reaches. */
+  /** Called with each `actionEvent`, each of the `runEvents`, and each case in situations.ts that the run reaches. */
   readonly count?: (what: string) => void
   /** Called for each performed action with its name, the concrete step and the changes to the abstract state. */
   readonly performed?: (action: string, description: string, changes: readonly string[]) => void
   /** Called with the abstract state after each change. If set, it replaces the invariant and property checks. */
   readonly checkState?: (state: Structure) => void
-  /** A replacement for the abstract system in spec/zab.ts, such as a mutant. */
+  /** The abstract system or a mutant of it. If set, the whole run is checked against it instead of the protocol. */
   readonly system?: CompiledSystem
 }
 
 /** The interval that `zab fuzz` uses. A run of 60 commands has a few hundred abstract steps. */
 export const FULL_CHECK_INTERVAL = 200
 
-/** Passed to `count` if the check ends early, because no abstract action explains the step of an incomplete server. */
-export const UNEXPLAINED_LOSS = 'unexplained loss'
+/** The events that say which specification covers a run. Each is passed to `count` at most once per run. */
+export const runEvents = {
+  started: 'the refinement check starts',
+  leftProtocol: 'the refinement check continues on the abstract system',
+  /** No abstract action explains the step of an incomplete server. */
+  unexplainedLoss: 'the refinement check ends without a verdict',
+} as const
+
+/** Returns the name under which `count` receives an action. The two systems share some names of actions. */
+export const actionEvent = (system: 'protocol' | 'abstract', action: string): string => `${system} action: ${action}`
+
+const compiledProtocol = compileSystem(protocol)
+
+/** The abstract system, for a state that also has the symbols of the protocol. */
+const abstractContinuation = compileSystem({ ...protocol, actions: zab.actions })
+
+const isOnProtocol = ({ specification }: AbstractSystem): boolean => specification === compiledProtocol
 
 type Host = Parameters<Observe<unknown>>[0]
 
 /**
- * Returns a checker for the simulator's `observe` option. It reports the first step that the abstract system forbids.
+ * Returns a checker for the simulator's `observe` option. It reports the first step that the specification forbids.
  */
 export const refinement =
   (options: RefinementOptions = {}): Observe<unknown> =>
@@ -88,41 +116,43 @@ interface AbstractRun {
   readonly begin: (what: () => string) => void
   /** Runs steps that rely on an incomplete server. If the abstract system forbids one, checking ends silently. */
   readonly attempt: (steps: () => void) => void
+  /** Checks the remaining steps against the abstract system. */
+  readonly leaveProtocol: () => void
 }
 
 /**
- * Creates the abstract system for one simulated run. After each abstract action, a monitor checks the invariant and the
+ * Starts the specification for one simulated run. After each action, a monitor checks the invariant and the
  * properties. The first violation goes to the host and ends checking.
  */
 const startRun = (host: Host, options: RefinementOptions): AbstractRun => {
   const { configuration, report, isSame } = host
-  const { count, performed } = options
-  const universe = universeOf(host)
+  const { count, performed, system: specification = compiledProtocol } = options
+  const universe = universeOf(host, specification.system)
   const { structure } = universe
   // The host supplies a configuration only with reconfiguration.
   const quorums = configuration === undefined ? 'Fixed' : 'Changing'
-  const checkState = makeStateCheck(structure, quorums, options)
+  const checkState = makeStateCheck(specification.system, structure, quorums, options)
   const show = (changes: readonly Change[]): readonly string[] => changes.map((each) => showChange(structure, each))
   // The real step in progress and its abstract changes, for the violation message.
   let current = { what: (): string => 'start', changes: new Array<readonly Change[]>() }
   let isOver = false
   let isAttempt = false
 
-  const system = makeAbstractSystem({
+  const system: AbstractSystem = makeAbstractSystem({
     universe,
-    specification: options.system,
+    specification,
     isSame,
     isOver: () => isOver,
     onViolation: (violation) => {
       isOver = true
-      if (isAttempt) count?.(UNEXPLAINED_LOSS)
+      if (isAttempt) count?.(runEvents.unexplainedLoss)
       else report(violation.id, showViolation(violation, current.what(), show(current.changes.flat())))
     },
     onChange: (changes, step) => {
       current.changes.push(changes)
       // `step` is absent if the model only gained an element, such as a new epoch.
       if (step !== undefined) performed?.(step.action, step.attempt, show(changes))
-      if (step !== undefined && count !== undefined) countCoverage(count, step.action, changes)
+      if (step !== undefined && count !== undefined) countAction(count, system, step.action, changes)
       const violation = checkState(changes)
       if (violation !== undefined) system.violated(violation)
     },
@@ -133,29 +163,47 @@ const startRun = (host: Host, options: RefinementOptions): AbstractRun => {
     steps()
     isAttempt = false
   }
-  return { system, quorums, attempt, begin: (what) => (current = { what, changes: [] }) }
+  const leaveProtocol = (): void => {
+    if (!isOnProtocol(system) || isOver) return
+    system.specification = abstractContinuation
+    count?.(runEvents.leftProtocol)
+  }
+  count?.(runEvents.started)
+  return { system, quorums, attempt, leaveProtocol, begin: (what) => (current = { what, changes: [] }) }
+}
+
+/** Counts a performed action and the situations that it reached. */
+const countAction = (
+  count: (what: string) => void,
+  system: AbstractSystem,
+  action: string,
+  changes: readonly Change[],
+): void => {
+  count(actionEvent(isOnProtocol(system) ? 'protocol' : 'abstract', action))
+  countSituations(count, action, changes)
 }
 
 /** Creates the model's servers and initial quorums. `origin` is the zxid of the initial snapshot. */
-const universeOf = ({ voters, observers, configuration, quorums, origin }: Host): Universe => {
+const universeOf = ({ voters, observers, configuration, quorums, origin }: Host, system: System): Universe => {
   const quorumSystem = configuration?.quorums ?? quorums ?? { kind: 'Majority', voters }
   const useDefaultMaximumEpoch = undefined
-  return makeUniverse([...voters, ...observers], quorumSystem, useDefaultMaximumEpoch, origin)
+  return makeUniverse([...voters, ...observers], quorumSystem, useDefaultMaximumEpoch, origin, system)
 }
 
 /** Returns the check to run after each change: the caller's `checkState`, or else the invariant and the properties. */
 const makeStateCheck = (
+  system: System,
   structure: Structure,
   quorums: Quorums,
   { checkState, fullCheckInterval = Infinity }: RefinementOptions,
 ): ((changes: readonly Change[]) => Violation | undefined) => {
-  const monitor = monitorFor(quorums)
   let checks = 0
   return (changes) => {
     if (checkState !== undefined) {
       checkState(structure)
       return undefined
     }
+    const monitor = monitorFor(system, quorums)
     checks += 1
     const broken = checks % fullCheckInterval === 0 ? monitor.checkAll(structure) : monitor.check(structure, changes)
     return broken && violationOfStatement(broken)
@@ -184,6 +232,7 @@ const observerOf = (run: AbstractRun, { count }: RefinementOptions): Observer<un
   return {
     started: (id, disk) => {
       const server = track(id, () => 'starts')
+      if (disk.loss !== undefined) run.leaveProtocol()
       // Forget the previous process's epoch, leader and write queue before recovering from the disk.
       const hasShrunk = Zxids.isBefore(lastZxidOn(disk), lastZxidOn(server.storage.disk))
       stop(server, disk)
@@ -192,11 +241,11 @@ const observerOf = (run: AbstractRun, { count }: RefinementOptions): Observer<un
       observe(run, server, observeRecovery(disk))
       countRecovery(system, server, count)
     },
-    stepped: (id, before, after, what, applied) => {
+    stepped: (id, before, after, what, applied, sends) => {
       const server = track(id, what)
       // The context is the epoch and the leader under which the server sends this step's messages and writes.
       server.context = contextOfStep(before, after)
-      const observations = observeStep(before, after, quorums)
+      const observations = observeStep(before, after, quorums, sends)
       const reliesOnLoss = observations.some(
         (each) => each.kind === 'Discovered' && each.among.some((voter) => isIncomplete(track(voter))),
       )
@@ -282,7 +331,11 @@ const store = (run: AbstractRun, server: TrackedServer, step: StorageStep<unknow
  * then, a failed fsync may safely lose the entries.
  */
 const observe = (run: AbstractRun, server: TrackedServer, observations: readonly Observation[]): void => {
-  const apply = (observation: Observation): void => applyObservation(run.system, server.id, observation)
+  const { system } = run
+  const apply = (observation: Observation): void => {
+    if (observation.kind === 'Proposed' && observation.entry.configuration !== undefined) run.leaveProtocol()
+    applyObservation(system, server.id, observation, isOnProtocol(system) ? protocolMapping : abstractMapping)
+  }
   if (isIncomplete(server))
     return run.attempt(() => observations.filter(({ kind }) => !ABOUT_LOG.has(kind)).forEach(apply))
   for (const observation of observations) {

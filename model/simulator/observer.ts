@@ -9,6 +9,9 @@ import type { Peer } from '../../src/core/peer.js'
 import type { QuorumSystem } from '../../src/core/quorum.js'
 import type { Zxid } from '../../src/core/zxid.js'
 
+/** Returns the messages that one step sends, in order. */
+export type Sends<T> = () => readonly { readonly to: ServerId; readonly message: QuorumMessage<T> }[]
+
 export interface Observer<T> {
   /** Called when a process starts from its recovered state. If the disk was damaged, `durable.loss` is set. */
   readonly started: (server: ServerId, durable: DurableState<T>) => void
@@ -16,7 +19,14 @@ export interface Observer<T> {
    * Called after a server handles an event, before the effects run. The `what` callback returns a short description of
    * the event. `applied` is the last zxid that the state machine has applied, if the server has a state machine.
    */
-  readonly stepped: (server: ServerId, before: Peer<T>, after: Peer<T>, what: () => string, applied?: Zxid) => void
+  readonly stepped: (
+    server: ServerId,
+    before: Peer<T>,
+    after: Peer<T>,
+    what: () => string,
+    applied?: Zxid,
+    sends?: Sends<T>,
+  ) => void
   /** Called when a server sends a message. */
   readonly sent: (server: ServerId, to: ServerId, message: QuorumMessage<T>) => void
   /** Called when a server issues a disk write. */

@@ -8,8 +8,8 @@ import type { FaultName } from '../../model/simulator/faults.js'
 import { plainOptions } from '../../model/simulator/options.js'
 import type { Scenario } from '../../model/simulator/scenario/scenario.js'
 import type { Run, Schedule } from '../../model/simulator/schedule.js'
-import type { FuzzSetup } from './subject.js'
-import { countingChecker } from './subject.js'
+import type { CheckedRuns, FuzzSetup } from './subject.js'
+import { makeCountingChecker } from './subject.js'
 
 export interface FuzzOptions {
   /** The time limit in milliseconds. It is infinite if only `cases` limits the run. */
@@ -42,6 +42,8 @@ export interface CampaignSummary {
   readonly shard: Shard
   readonly elapsedMs: number
   readonly progress: Progress
+  /** The other runs exercise service features, and have no refinement check. */
+  readonly checkedRuns: CheckedRuns
   readonly reached: CampaignCoverage
 }
 
@@ -53,6 +55,7 @@ export const search = async (
 ): Promise<{ readonly summary: CampaignSummary; readonly failed: Run | undefined }> => {
   const { seed, shard, budget, cases = Infinity } = options
   const constraints = constraintsOf(target, options)
+  const countingChecker = makeCountingChecker()
   const campaign = makeCampaign({ seed, shard, constraints, subject: target.subject, countingChecker })
   const startMs = host.nowMs()
   const isOver = (): boolean => host.nowMs() - startMs >= budget || campaign.progress().cases >= cases
@@ -68,6 +71,7 @@ export const search = async (
     shard,
     elapsedMs: host.nowMs() - startMs,
     progress: campaign.progress(),
+    checkedRuns: countingChecker.checkedRuns(),
     reached: campaign.reached(),
   }
   return { summary, failed }

@@ -12,8 +12,8 @@ import { catalogue, catalogueIds, findId } from '../../proofs/museum/catalogue.j
 import { checkElections, checkVotes } from '../../model/simulator/checks/elections.js'
 import type { CallNode } from '../node/program.js'
 import { nodeProgram } from '../node/program.js'
-import { FULL_CHECK_INTERVAL, situations, refinement } from '../../proofs/refinement.js'
-import { zab } from '../../spec/zab.js'
+import { actionEvent, FULL_CHECK_INTERVAL, refinement, runEvents, situations } from '../../proofs/refinement.js'
+import { protocol } from '../../spec/protocol/system.js'
 
 export interface FuzzSetup {
   readonly subject: FuzzTarget
@@ -71,26 +71,39 @@ const findBug = (name: string): Bug | undefined => {
   return id === undefined ? undefined : catalogue[id]
 }
 
-/** Maps the events of the refinement checker to their names in the coverage report. */
-const probeNames: ReadonlyMap<string, string> = new Map([
-  ...[situations.withdrawn, situations.truncated].map((name) => [name, name] as const),
-  ...zab.actions.map(({ name }) => [name, `abstract action: ${name}`] as const),
+/** The events of the refinement checker that appear in the coverage report. */
+const probeNames: ReadonlySet<string> = new Set([
+  situations.withdrawn,
+  situations.truncated,
+  ...protocol.actions.map(({ name }) => actionEvent('protocol', name)),
 ])
 
-/**
- * The same checkers that `subjectOf` attaches, except that they also count refinement events for the coverage report.
- */
-export const countingChecker: CountingChecker = {
-  names: [...probeNames.values()],
-  observe: (count) => {
-    const countProbe = (event: string): void => {
-      const name = probeNames.get(event)
-      if (name !== undefined) count(name)
+/** The number of runs that the refinement checker has checked against each specification (proofs/refinement.ts). */
+export interface CheckedRuns {
+  /** Runs that were checked entirely against the protocol. */
+  readonly protocol: number
+  /** Runs that continued on the abstract system after disk damage or a proposed reconfiguration. */
+  readonly partlyAbstract: number
+}
+
+/** Returns the checkers that `subjectOf` attaches, except that they also count refinement events for the report. */
+export const makeCountingChecker = (): CountingChecker & { readonly checkedRuns: () => CheckedRuns } => {
+  let [started, partlyAbstract] = [0, 0]
+  const observe: CountingChecker['observe'] = (countProbe) => {
+    const count = (event: string): void => {
+      if (probeNames.has(event)) countProbe(event)
+      if (event === runEvents.started) started += 1
+      if (event === runEvents.leftProtocol) partlyAbstract += 1
     }
     return combineCheckers<Transaction>([
       checkElections,
       checkVotes,
-      refinement({ fullCheckInterval: FULL_CHECK_INTERVAL, count: countProbe }),
+      refinement({ fullCheckInterval: FULL_CHECK_INTERVAL, count }),
     ])
-  },
+  }
+  return {
+    names: [...probeNames],
+    observe,
+    checkedRuns: () => ({ protocol: started - partlyAbstract, partlyAbstract }),
+  }
 }

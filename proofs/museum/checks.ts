@@ -29,5 +29,5 @@ const invariantTitles: Readonly<Record<string, string>> = {
 /** Returns the requirement that a check enforces. `check` names an invariant, a clause or a refinement failure. */
 export const describeCheck = (check: string, clauseTitle: (id: string) => string | undefined): string =>
   check.startsWith(REFINEMENT)
-    ? 'Every step must be allowed by the abstract system (spec/zab.ts).'
+    ? 'Every step must be allowed by the protocol (spec/protocol).'
     : (invariantTitles[check] ?? clauseTitle(check) ?? 'unknown check')

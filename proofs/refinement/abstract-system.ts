@@ -1,5 +1,5 @@
 /**
- * A running instance of the specification (spec/zab.ts), on which the refinement mapping performs its actions.
+ * A running instance of a specification (spec/zab.ts or spec/protocol), on which a mapping performs its actions.
  *
  * An *action* is a transition of the specification, and its *guards* are its preconditions. The *universe* holds the
  * servers, quorums, epochs and zxids of the run. An `attempt` describes the real step for violation messages.
@@ -43,7 +43,8 @@ export interface AbstractSystemOptions {
 }
 
 export interface AbstractSystem {
-  readonly specification: CompiledSystem
+  /** The system whose actions are performed. A run may continue on another system with the same symbols. */
+  specification: CompiledSystem
   readonly universe: Universe
   readonly reader: Reader
   /** The content of each proposed transaction, by its index in the model. Every log must agree with it (H2). */
@@ -94,11 +95,11 @@ export const makeAbstractSystem = (options: AbstractSystemOptions): AbstractSyst
     // Report the epochs, zxids, etc. added since the last action first, so that they are checked too.
     const growth = universe.takeGrowth()
     if (growth.length > 0) onChange(growth)
-    const result = specification.perform(structure, action, parameters)
+    const result = system.specification.perform(structure, action, parameters)
     if (isRight(result)) return onChange(result.right, { action, attempt })
     const { failed } = result.left
     const names = failed.map(({ name }) => `"${name}"`).join(' and ')
-    const { clauses, path } = sourceOf(specification, action)
+    const { clauses, path } = sourceOf(system.specification, action)
     const what = `${attempt}, but ZAB requires ${names} (${action} in ${path})`
     violated({ id: action, what, clauses }, failed[0] && { attempt, guard: failed[0], parameters })
   }
@@ -112,18 +113,22 @@ export const makeAbstractSystem = (options: AbstractSystemOptions): AbstractSyst
     let best: { readonly quorum: number; readonly failures: number } | undefined
     for (const { id: quorum, members } of required.quorums) {
       if (!members.every((member) => among.includes(member))) continue
-      const failures = specification.failing(structure, action, { ...parameters, quorum }).length
+      const failures = system.specification.failing(structure, action, { ...parameters, quorum }).length
       if (failures === 0) return quorum
       if (best === undefined || failures < best.failures) best = { quorum, failures }
     }
     if (best !== undefined) return best.quorum
     const what = `${attempt}: [${among.join(', ')}] is not a quorum of ${required.description}`
-    violated({ id: action, what, clauses: ['QUO-1', ...sourceOf(specification, action).clauses, ...required.clauses] })
+    violated({
+      id: action,
+      what,
+      clauses: ['QUO-1', ...sourceOf(system.specification, action).clauses, ...required.clauses],
+    })
     return undefined
   }
 
   const reader = makeReader(universe, violated)
-  return {
+  const system: AbstractSystem = {
     specification,
     universe,
     reader,
@@ -135,4 +140,5 @@ export const makeAbstractSystem = (options: AbstractSystemOptions): AbstractSyst
     perform,
     chooseQuorum,
   }
+  return system
 }

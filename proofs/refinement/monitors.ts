@@ -1,5 +1,6 @@
 /**
- * Monitors that check the six delivery properties and the invariant of proofs/induction after each abstract step.
+ * Monitors that check the six delivery properties and the invariant of proofs/induction after each action. They omit
+ * the conjuncts that only the protocol's invariant has, because its proof shows that the checked guards preserve them.
  *
  * The proof assumes that any two quorums intersect. Quorums of different configurations need not intersect, so
  * conjuncts K1 to K4b of invariant.ts can fail under reconfiguration. With reconfiguration, the monitor therefore omits
@@ -8,9 +9,8 @@
  */
 import type { Monitor, Violation as BrokenStatement } from '../../spec/logic/monitor.js'
 import { makeMonitor } from '../../spec/logic/monitor.js'
-import type { Statement } from '../../spec/logic/system.js'
+import type { Statement, System } from '../../spec/logic/system.js'
 import { properties } from '../../spec/properties.js'
-import { zab } from '../../spec/zab.js'
 import { invariant } from '../induction/invariant.js'
 import { quantifiesOver } from './quantifiers.js'
 import type { Violation } from './violation.js'
@@ -24,18 +24,16 @@ export const statementsFor = (quorums: Quorums): readonly Statement[] => {
   return quorums === 'Fixed' ? all : all.filter(({ formula }) => !hasQuorumQuantifier(formula))
 }
 
-const compileMonitor = (quorums: Quorums): Monitor =>
+const monitors = { Fixed: new WeakMap<System, Monitor>(), Changing: new WeakMap<System, Monitor>() }
+
+/** Returns the monitor for the states of a system, with fixed or changing quorums. Each is compiled only once. */
+export const monitorFor = (system: System, quorums: Quorums): Monitor => {
+  const known = monitors[quorums].get(system)
+  if (known !== undefined) return known
   // The numbers are typical sizes of the sorts. They do not limit the model.
-  makeMonitor(zab, statementsFor(quorums), { node: 4, quorum: 4, epoch: 10, transaction: 50 })
-
-const fixed = compileMonitor('Fixed')
-let changing: Monitor | undefined
-
-/** Returns the monitor for fixed or changing quorums. Each is compiled only once. */
-export const monitorFor = (quorums: Quorums): Monitor => {
-  if (quorums === 'Fixed') return fixed
-  changing ??= compileMonitor('Changing')
-  return changing
+  const monitor = makeMonitor(system, statementsFor(quorums), { node: 4, quorum: 4, epoch: 10, transaction: 50 })
+  monitors[quorums].set(system, monitor)
+  return monitor
 }
 
 /** Describes a violated property or invariant, with the variable assignment that violates it. */

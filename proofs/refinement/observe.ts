@@ -6,6 +6,7 @@
  * transitions of the specification. A *stuttering* step has no observations. `former` is the leader role before the
  * step, and `among` lists the servers that the leader counted toward a quorum.
  */
+import type { Sends } from '../../model/simulator/observer.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import * as Histories from '../../src/core/history.js'
 import type { QuorumMessage } from '../../src/core/message.js'
@@ -51,8 +52,16 @@ export const observeMessage = (
     : [sent]
 }
 
-/** Returns the observations for one step of the core, in order. The list is empty for a stuttering step. */
-export const observeStep = (before: Peer<unknown>, after: Peer<unknown>, quorums: Quorums): readonly Observation[] => {
+/**
+ * Returns the observations for one step of the core, in order. The list is empty for a stuttering step. `sends` returns
+ * the step's messages. The caller must still observe each of them afterwards.
+ */
+export const observeStep = (
+  before: Peer<unknown>,
+  after: Peer<unknown>,
+  quorums: Quorums,
+  sends: Sends<unknown> = () => NONE,
+): readonly Observation[] => {
   const { committed } = after.configuration
   // A change of the committed configuration means that the server has activated a new one.
   const activation: readonly Observation[] =
@@ -63,7 +72,7 @@ export const observeStep = (before: Peer<unknown>, after: Peer<unknown>, quorums
   const canCount = quorums === 'Fixed' ? isCounted : isFollower
   const ends = quorums === 'Fixed' ? wholeCommit : commitParts
   return [
-    ...observeLeader(before, after, canCount),
+    ...observeLeader(before, after, canCount, sends),
     ...observeCommits(before, after, canCount, ends),
     ...observeDeliveries(before, after),
     ...activation,
@@ -84,7 +93,12 @@ const isCounted: CanCount = (learner) => learner.isCounted
 const isFollower: CanCount = ({ isObserver }) => !isObserver
 
 /** Returns what the server did as leader in this step, apart from commits. Empty if it was not a leader. */
-const observeLeader = (before: Peer<unknown>, after: Peer<unknown>, canCount: CanCount): readonly Observation[] => {
+const observeLeader = (
+  before: Peer<unknown>,
+  after: Peer<unknown>,
+  canCount: CanCount,
+  sends: Sends<unknown>,
+): readonly Observation[] => {
   const role = after.role.kind === 'Leading' ? after.role : undefined
   const former = before.role.kind === 'Leading' ? before.role : undefined
   if (role === undefined)
@@ -92,7 +106,7 @@ const observeLeader = (before: Peer<unknown>, after: Peer<unknown>, canCount: Ca
     return former === undefined ? NONE : [...observeProposals(former, before, after), { kind: 'SteppedDown' }]
   return [
     ...observeDiscovery(former, role, after.self, canCount),
-    ...observeEstablishment(former, role, after.self, canCount),
+    ...observeEstablishment(former, role, after.self, canCount, sends),
     ...observeProposals(role, before, after),
     ...observeOwnAck(former, role),
   ]
@@ -128,11 +142,15 @@ const observeEstablishment = (
   role: Leading,
   self: ServerId,
   canCount: CanCount,
+  sends: Sends<unknown>,
 ): readonly Observation[] => {
   const { phase, learners, committedFloor } = role
   if (phase.kind !== 'Broadcasting' || former?.phase.kind === 'Broadcasting') return NONE
   const synced = learners.filter((learner) => canCount(learner) && learner.stage.kind === 'Synced')
+  // A leader that is a quorum by itself sends its sync batches in this same step, before it delivers.
+  const snapshots = sends().filter(({ message }) => message.type === 'SNAP')
   return [
+    ...snapshots.flatMap(({ to, message }) => observeMessage(to, phase.epoch, message)),
     { kind: 'Established', epoch: phase.epoch, among: [self, ...synced.map(({ id }) => id)] },
     // `committedFloor` is the last zxid of the initial history. The mapping finds the entries in the abstract state.
     { kind: 'Delivered', zxid: committedFloor, entries: NONE, hasSnapshot: false },

@@ -49,7 +49,9 @@ export const protocolMapping: Mapping = {
 
   Adopted: (actor, { epoch }) => {
     applyPendingDiff(actor)
-    performAsLearner(actor, 'adopt', `persists currentEpoch ${epoch}`, {}, epoch)
+    const missing = firstMissingInBatch(actor)
+    const when = missing === undefined ? '' : ` before it has logged ${Zxids.show(missing)} of the sync batch`
+    performAsLearner(actor, 'adopt', `persists currentEpoch ${epoch}${when}`, {}, epoch)
   },
 
   Established: (actor, observation) => {
@@ -91,7 +93,7 @@ export const protocolMapping: Mapping = {
     for (const each of [...evicted, ...inMemory, zxid]) deliver(actor, each, zxid)
   },
 
-  // `crash` also restores the state machine. The log was already cut at the crash itself.
+  // `crash` also restores the state machine. The log was already truncated at the crash itself.
   Restored: (actor, { zxid }) => {
     const { node, reader } = actor
     if (reader.transactionOf(zxid) !== reader.lastOf(reader.rowOf(Symbols.delivered, node)))
@@ -201,6 +203,9 @@ const answer = (actor: Actor, mode: keyof typeof SYNC_ACTIONS, { to, claim }: Ob
     return actor.violated(action, `${sends}, which has sent no ACKEPOCH in epoch ${epoch}`, ['DISC-5', 'SYNC-4'])
   const last = reader.lastOf(reader.rowOf(Messages.sentAckEpoch, connection))
   const point = reader.transactionOf(claim.zxid)
+  // A SNAP is observed twice if the same step establishes the leader (observe.ts).
+  const snapshot = reader.rowOf(Messages.inSnapshot, connection)
+  if (mode === 'SNAP' && snapshot.length > 0 && reader.lastOf(snapshot) === point) return
   // DIFF carries the leader's commit point.
   const commitPoint = mode === 'DIFF' ? point : commitPointOf(actor, epoch)
   const description = `${sends}, whose last zxid is ${Zxids.show(actor.system.universe.zxidOf(last))}`
@@ -245,6 +250,17 @@ const applyPendingDiff = (actor: Actor): void => {
   const connection = findConnection(actor, Messages.isOpen, actor.server)
   if (connection === undefined || reader.holds(Messages.isSynced, connection)) return
   if (reader.holds(Messages.sentDiff, connection)) perform('applyDiff', 'accepts DIFF', { connection })
+}
+
+/** Returns the first committed transaction of the sync batch that the server has not logged, to explain a violation. */
+const firstMissingInBatch = (actor: Actor): Zxid | undefined => {
+  const { reader, system } = actor
+  const connection = findConnection(actor, Messages.isOpen, actor.server)
+  if (connection === undefined) return undefined
+  const missing = reader
+    .rowOf(Messages.inBatch, connection)
+    .find((id) => !reader.holds(Messages.received, connection, id))
+  return missing === undefined ? undefined : system.universe.zxidOf(missing)
 }
 
 /** Appends the proposals on the server's connection up to `zxid`. `HasLog` then compares the logs. */

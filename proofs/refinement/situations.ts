@@ -1,7 +1,7 @@
 /** Coverage points: difficult cases that the checker counts, to show whether the simulated runs reach them. */
 import type { Change } from '../../spec/logic/structure.js'
 
-/** The situations that the schedules should reach, in addition to every abstract action. */
+/** The situations that the schedules should reach, in addition to every action. */
 export const situations = {
   withdrawn: 'an acknowledgement is withdrawn by TRUNC or SNAP',
   suffixLost: 'a crash loses records that were not synced',
@@ -18,12 +18,10 @@ export const reconfigurationSituations = {
   activated: 'a server activates a reconfiguration',
 } as const
 
-/** Counts a performed action and the coverage points that it reached. */
-export const countCoverage = (count: (what: string) => void, action: string, changes: readonly Change[]): void => {
-  count(action)
+/** Counts the coverage points that an action reached. Only a crash and synchronization remove log entries. */
+export const countSituations = (count: (what: string) => void, action: string, changes: readonly Change[]): void => {
   const drops = (name: string): boolean =>
-    changes.some((change) => change.kind === 'Relation' && change.symbol.name === name && change.value === 0)
-  if (action === 'synchronize' && drops('acknowledged')) count(situations.withdrawn)
-  if (action === 'synchronize' && drops('log')) count(situations.truncated)
-  if (action === 'crash' && drops('log')) count(situations.suffixLost)
+    changes.some((change) => change.kind === 'Relation' && change.value === 0 && change.symbol.name === name)
+  if (drops('acknowledged')) count(situations.withdrawn)
+  if (drops('log')) count(action === 'crash' ? situations.suffixLost : situations.truncated)
 }

@@ -1,17 +1,20 @@
 /**
- * Tests that the core refines the abstract system. Also tests that the refinement checker detects
- * injected bugs and falsified events.
+ * Tests that the core refines the protocol. Also tests that the refinement checker detects injected bugs and falsified
+ * events.
  */
 import { describe, expect, it } from 'vitest'
-import { drawCommands } from '../../model/schedules/workloads/workloads.js'
+import { drawCommands, workloads } from '../../model/schedules/workloads/workloads.js'
 import type { Observe, Observer } from '../../model/simulator/observer.js'
 import type { WorldOptions } from '../../model/simulator/options.js'
 import { runSchedule } from '../../model/simulator/schedule.js'
+import { faults } from '../../proofs/faults/catalogue.js'
 import { noFault } from '../../proofs/faults/fault.js'
 import type { CatalogueId } from '../../proofs/museum/catalogue.js'
 import { catalogue } from '../../proofs/museum/catalogue.js'
 import { fuzzMutant } from '../../proofs/museum/fuzz-mutant.js'
-import { situations, refinement } from '../../proofs/refinement.js'
+import { actionEvent, refinement, runEvents, situations } from '../../proofs/refinement.js'
+import type { System } from '../../spec/logic/system.js'
+import { protocol } from '../../spec/protocol/system.js'
 import { zab } from '../../spec/zab.js'
 import type { Rules } from '../../src/core/rules.js'
 import { rules } from '../../src/core/rules.js'
@@ -54,21 +57,32 @@ const countingChecker = (): { readonly counts: Map<string, number>; readonly obs
   return { counts, observe: refinement({ count, fullCheckInterval: 50 }) }
 }
 
+/** Returns the actions of a system that no run has taken. */
+const missingActions = (
+  { actions }: System,
+  name: 'protocol' | 'abstract',
+  counts: ReadonlyMap<string, number>,
+): readonly string[] => actions.map((action) => actionEvent(name, action.name)).filter((event) => !counts.has(event))
+
 describe('the unmodified core', () => {
-  it(`refines the abstract system in ${WORLDS} simulations from seed ${FIRST_SEED}`, () => {
+  it(`passes the refinement check in ${WORLDS} simulations with all faults from seed ${FIRST_SEED}`, () => {
     const { counts, observe } = countingChecker()
     const violations = seedsFrom(FIRST_SEED, WORLDS).flatMap(
       (seed) => checkWorld(seed, rules, observe, seed % 5 === 0 ? 5 : 3) ?? [],
     )
     expect(violations).toEqual([])
-    expect(zab.actions.filter(({ name }) => (counts.get(name) ?? 0) < WORLDS)).toEqual([])
+    expect(counts.get(runEvents.started)).toBe(WORLDS)
+    expect(missingActions(protocol, 'protocol', counts)).toEqual([])
+    expect(missingActions(zab, 'abstract', counts)).toEqual([])
   })
 
-  it(`refines the abstract system and reaches every crash and sync case in situations.ts in ${ENSEMBLES} long runs`, () => {
+  it(`refines the protocol, with every action and every case in situations.ts, in ${ENSEMBLES} long runs`, () => {
     const { counts, observe } = countingChecker()
     const run = (seed: number) => simulate(staticSchedule(seed), noFault, observe)
     expect(seedsFrom(FIRST_SEED, ENSEMBLES).flatMap((seed) => violationsOf(run(seed)))).toEqual([])
     expect(Object.values(situations).filter((mark) => !counts.has(mark))).toEqual([])
+    expect(missingActions(protocol, 'protocol', counts)).toEqual([])
+    expect(counts.has(runEvents.leftProtocol)).toBe(false)
   })
 })
 
@@ -106,13 +120,25 @@ describe('the refinement checker with an injected bug', () => {
     return violation
   }
 
+  it.each([
+    ['leader assumes that its window contains every zxid in its range', 'sendDiff'],
+    ['learner truncates one record too many', 'applyTrunc'],
+    ['learner persists currentEpoch before the history', 'adopt'],
+    ['follower acknowledges a proposal before it is durable', 'acknowledge'],
+  ] as const)('rejects "%s" at %s', (name, action) => {
+    const isRejected = (seed: number): boolean =>
+      simulate(staticSchedule(seed, [workloads.uncommittedTails]), faults[name], refinement()).violation()?.clause ===
+      action
+    expect(seedsFrom(1, 100).some(isRejected)).toBe(true)
+  })
+
   it('reports the step, action, failed guard, clauses and state changes', () => {
     const early = catalogue['ZK-4643'].variation.rules ?? rules
     const violations = seedsFrom(1, 20).map((seed) => checkWorld(seed, early, refinement()))
     const violation = violations.find((text) => text?.startsWith('adopt: ') === true)
-    const guard = 'the initial history is durable'
+    const guard = 'NEWLEADER has arrived'
     const [what, step, clauses, ...changes] = violation?.split('\n') ?? []
-    expect(what).toMatch(mentioning(guard, 'spec/zab.ts'))
+    expect(what).toMatch(mentioning(guard, 'spec/protocol'))
     expect(step).toContain('CurrentEpoch')
     expect(clauses).toContain('SYNC-2, RECV-3')
     expect(changes).toContainEqual(expect.stringMatching(/lineage\(\d.*, \d\)/))
@@ -185,6 +211,44 @@ describe('the refinement checker with falsified events', () => {
       (checker) => ({
         sent: (server, to, message) => {
           checker.sent(server, to, message.type === 'NEWLEADER' ? { type: 'UPTODATE' } : message)
+        },
+      }),
+    ],
+    [
+      'a sync batch for a learner that has sent no ACKEPOCH',
+      'sendDiff',
+      (checker) => ({
+        sent: (server, to, message) => {
+          if (message.type !== 'ACKEPOCH') checker.sent(server, to, message)
+        },
+      }),
+    ],
+    [
+      'a learner that adopts an epoch without a sync batch',
+      'adopt',
+      (checker) => ({
+        sent: (server, to, message) => {
+          if (message.type !== 'DIFF') checker.sent(server, to, message)
+        },
+      }),
+    ],
+    [
+      'a commit that counts an ACK which was never sent',
+      'receiveAck',
+      (checker) => ({
+        sent: (server, to, message) => {
+          if (message.type !== 'ACK') checker.sent(server, to, message)
+        },
+      }),
+    ],
+    [
+      'a PROPOSAL that is not part of the sync batch',
+      'PROPOSAL',
+      (checker) => ({
+        sent: (server, to, message) => {
+          checker.sent(server, to, message)
+          if (message.type === 'DIFF')
+            checker.sent(server, to, { type: 'PROPOSAL', entry: { zxid: ZERO, transaction: 0 } })
         },
       }),
     ],

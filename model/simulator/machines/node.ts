@@ -126,7 +126,14 @@ export const receive = (node: MachineNode, event: ServerEvent): void => {
   }
   node.process = { config, server: step.server }
   const { peer, database } = step.server
-  host.observer?.stepped(id, before.peer, peer, () => showEvent(event), database.lastProcessed)
+  host.observer?.stepped(
+    id,
+    before.peer,
+    peer,
+    () => showEvent(event),
+    database.lastProcessed,
+    () => coreMessagesOf(step),
+  )
   if (event.kind === 'Received') host.checks.received(id, event.packet)
   if (event.kind === 'Started') host.checks.recovered(id, step.effects)
   // Skip the remaining checks if the process has stopped in the middle of the step.
@@ -135,6 +142,11 @@ export const receive = (node: MachineNode, event: ServerEvent): void => {
   host.checks.configured(id, step.server.peer.configuration)
   host.stepped(id, event, before, step)
 }
+
+const coreMessagesOf = ({ effects }: ServerStep) =>
+  effects.flatMap((effect) =>
+    effect.kind === 'Send' && isCorePacket(effect.packet) ? [{ to: effect.to, message: effect.packet }] : [],
+  )
 
 /** Performs the effects in order. Returns false if the process stops during them. */
 const performAll = (node: MachineNode, effects: readonly ServerEffect[]): boolean => {

@@ -168,7 +168,9 @@ const runCore = (config: CoreConfig, builder: StepBuilder, event: Event<Transact
   builder.isElection ||= clauses.includes('ELEC-1')
   builder.violation ??= builder.semantics.violationOf(before, event, state)
   // Quorums can change only if reconfiguration is enabled.
-  const observations = observeStep(before, state, isEnabled(config) ? 'Changing' : 'Fixed')
+  const observations = observeStep(before, state, isEnabled(config) ? 'Changing' : 'Fixed', () =>
+    effects.filter((effect) => effect.kind === 'Send'),
+  )
   builder.observations.push(...observations)
   builder.violation ??=
     checkDeliveries(Histories.committedZxid(before.history), before, state, effects) ??

@@ -64,7 +64,7 @@ export class Network {
   autoSync = true
   /** The entries delivered by any server, in order and without duplicates. */
   private readonly ledger: Entry<Transaction>[] = []
-  /** The refinement checker, which verifies that each step of the core is a step of the abstract system. */
+  /** The refinement checker, which verifies that each step of the core is a step of the protocol. */
   observer: Observer<Transaction> | undefined
   /** The step function. Tests replace it to inject bugs. */
   step: typeof step<Transaction> = step
@@ -265,7 +265,8 @@ export class Network {
     const node = this.node(id)
     if (!node.isUp) return
     const { state, effects } = this.step(node.config, node.peer, event)
-    this.observer?.stepped(id, node.peer, state, () => showEvent(event))
+    const sends = () => effects.filter((effect) => effect.kind === 'Send')
+    this.observer?.stepped(id, node.peer, state, () => showEvent(event), undefined, sends)
     node.peer = state
     for (const effect of effects) this.execute(id, node, effect)
   }

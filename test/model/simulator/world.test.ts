@@ -1,5 +1,5 @@
 // Runs the real servers in the simulator with random requests and faults. Every step must satisfy the invariants and
-// refine the abstract system. Client histories must have linearizable writes and satisfy OSC(writes). A write must
+// refine the specification. Client histories must have linearizable writes and satisfy OSC(writes). A write must
 // commit after the last fault.
 // Set ZAB_SEED and ZAB_RUNS to change the seed and the number of runs.
 import { describe, it } from 'vitest'

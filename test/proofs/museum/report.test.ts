@@ -18,8 +18,8 @@ describe('a bug report', () => {
     expect(text.replaceAll('\n', ' ')).toContain(background)
     for (const clause of ['SYNC-2', 'RECV-3']) expect(text).toContain(`${clause}    ${titleOf(clause)}`)
     expect(text).toContain(caughtBy)
-    // Only the refinement checker cites the abstract system.
-    expect(text).toContain('spec/zab.ts')
+    // Only the refinement checker cites the protocol.
+    expect(text).toContain('spec/protocol')
     expect(text).toMatch(/^ {3}1\. +\d+ ms /m)
     expect(text).toContain('\n```mermaid\nsequenceDiagram\n')
   })
@@ -28,7 +28,7 @@ describe('a bug report', () => {
     const harmless = { ...catalogue['ZK-4643'], variation: {} }
     const held = renderFuzzingReport(harmless, counterexamples['ZK-4643'], titleOf)
     expect(held).not.toContain(caughtBy)
-    expect(held).not.toContain('spec/zab.ts')
+    expect(held).not.toContain('spec/protocol')
   })
 })
 
@@ -43,8 +43,8 @@ describe('describeCheck', () => {
     expect([titleOf('H4'), describeCheck('H3', titleOf), unknown]).not.toContain(describeCheck('H4', titleOf))
   })
 
-  it('cites the abstract system for a refinement violation', () => {
-    expect(describeCheck('refinement: adopt', titleOf)).toContain('spec/zab.ts')
+  it('cites the protocol for a refinement violation', () => {
+    expect(describeCheck('refinement: adopt', titleOf)).toContain('spec/protocol')
   })
 
   it('returns a placeholder for an unknown check', () => {

@@ -4,7 +4,7 @@ import type { Command } from '../../../model/simulator/command.js'
 import type { WorldOptions } from '../../../model/simulator/options.js'
 import type { World } from '../../../model/simulator/world.js'
 import { makeWorld } from '../../../model/simulator/world.js'
-import { refinement, UNEXPLAINED_LOSS } from '../../../proofs/refinement.js'
+import { refinement, runEvents } from '../../../proofs/refinement.js'
 import { rules } from '../../../src/core/rules.js'
 import { mentioning } from '../../support/messages.js'
 
@@ -65,7 +65,8 @@ describe('a safe disk replacement', () => {
       ]
       expect(violationOf(world, ...commands)).toBeUndefined()
       expect(world.stateOf(follower)?.service.kind).toBe('Follower')
-      expect(counted).not.toContain(UNEXPLAINED_LOSS)
+      expect(counted).not.toContain(runEvents.unexplainedLoss)
+      expect(counted.filter((event) => event === runEvents.leftProtocol)).toHaveLength(1)
     },
   )
 
@@ -91,6 +92,6 @@ describe('a safe disk replacement', () => {
       wait(5000),
     ]
     expect(violationOf(world, ...commands)).toBeUndefined()
-    expect(counted.at(-1)).toBe(UNEXPLAINED_LOSS)
+    expect(counted.at(-1)).toBe(runEvents.unexplainedLoss)
   })
 })

@@ -62,10 +62,17 @@ describe('zab fuzz', () => {
     ])
   })
 
-  it('injects only the selected faults, and counts the actions of the abstract specification', async () => {
+  it('reports how many schedules it has checked against each specification', async () => {
+    const checkedRuns = async (faults: string): Promise<unknown> =>
+      JSON.parse((await run(['fuzz', '--cases', '3', '--seed', '1', '--faults', faults, '--json'])).stdout).checkedRuns
+    expect(await checkedRuns('crash')).toEqual({ protocol: 3, partlyAbstract: 0 })
+    expect(await checkedRuns('reconfigure')).toEqual({ protocol: 0, partlyAbstract: 3 })
+  })
+
+  it('injects only the selected faults, and counts the actions of the protocol', async () => {
     const crashes = async (faults: string): Promise<number> => {
       const { stdout } = await run(['fuzz', '--cases', '3', '--faults', faults, '--json'])
-      return Number(JSON.parse(stdout).reached.probes['abstract action: crash'])
+      return Number(JSON.parse(stdout).reached.probes['protocol action: crash'])
     }
     expect(await crashes('process')).toBeGreaterThan(await crashes('none'))
   })

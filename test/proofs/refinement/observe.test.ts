@@ -1,0 +1,29 @@
+// Tests the order of the observations in a step that both synchronizes a learner and establishes the leader.
+import { describe, expect, it } from 'vitest'
+import * as Sequences from '../../../src/core/sequence.js'
+import { ensembleOf, Network } from '../../core/support/network.js'
+
+const [LEADER, OBSERVER] = [1, 2]
+
+describe('a leader that is a quorum by itself', () => {
+  // The network throws if the refinement checker reports a violation.
+  it('may send a snapshot in the step that delivers its initial history', () => {
+    const network = new Network(ensembleOf([LEADER], [OBSERVER]))
+    network.start(LEADER).elect().submit(LEADER, 'a').submit(LEADER, 'b').settle().crash(LEADER)
+    // The leader restarts from a snapshot at 1:1, so the observer needs SNAP and 1:2 is not delivered yet.
+    const leader = network.node(LEADER)
+    const base = { epoch: 1, counter: 1 }
+    leader.disk = { ...leader.disk, base, entries: Sequences.drop(1)(leader.disk.entries) }
+    // The observer's ACKEPOCH arrives while the leader persists currentEpoch.
+    network.autoSync = false
+    network.start(LEADER, OBSERVER).elect()
+    for (const id of [LEADER, OBSERVER, LEADER]) {
+      network.sync(id)
+      network.settle()
+    }
+    network.autoSync = true
+    network.settle()
+    expect(leader.sent).toContainEqual(expect.objectContaining({ message: { type: 'SNAP', zxid: base } }))
+    expect(network.deliveredBy(OBSERVER)).toEqual(['a', 'b'])
+  })
+})
