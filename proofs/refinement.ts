@@ -1,7 +1,7 @@
 /**
  * The refinement checker for simulated runs, which connects the proof to the code. It observes each server, and a
- * mapping turns each *observation*, such as "its log is durable up to 1:3", into actions of a specification. Each action
- * must satisfy its guards and preserve the properties and the abstract invariant. Each message must satisfy its
+ * mapping turns each *observation*, such as "its log is durable up to 1:3", into actions of a specification. Each
+ * action must satisfy its guards and preserve the properties and the abstract invariant. Each message must satisfy its
  * predicate (spec/messages.ts).
  *
  * Every run starts on the *protocol* (spec/protocol, refinement/protocol-mapping.ts). It stays there until the first of
@@ -10,9 +10,9 @@
  * - A server starts from a disk that reports a loss, because it was damaged or replaced (ELEC-10).
  * - A leader proposes a reconfiguration.
  *
- * From that event on, the run is checked against the *abstract system* (spec/zab.ts, refinement/mapping.ts). It continues
- * in the same state, because the protocol's state and invariant include those of the abstract system. A run without
- * such an event is checked entirely against the protocol. That includes crashes, torn writes and failed fsyncs.
+ * From that event on, the run is checked against the *abstract system* (spec/zab.ts, refinement/mapping.ts). It
+ * continues in the same state, because the protocol's state and invariant include those of the abstract system. A run
+ * without such an event is checked entirely against the protocol. That includes crashes, torn writes and failed fsyncs.
  *
  * Both proofs assume fixed quorums. If the host supplies an initial configuration, the checker also supports
  * reconfiguration:
@@ -65,7 +65,7 @@ import { showChange, showViolation } from './refinement/violation.js'
 export { situations, reconfigurationSituations } from './refinement/situations.js'
 
 export interface RefinementOptions {
-  /** Checks the whole invariant once per this many abstract steps. Other steps check only what they changed. */
+  /** Checks the whole invariant once per this many actions. Other steps check only what they changed. */
   readonly fullCheckInterval?: number
   /** Called with each `actionEvent`, each of the `runEvents`, and each case in situations.ts that the run reaches. */
   readonly count?: (what: string) => void
@@ -77,7 +77,7 @@ export interface RefinementOptions {
   readonly system?: CompiledSystem
 }
 
-/** The interval that `zab fuzz` uses. A run of 60 commands has a few hundred abstract steps. */
+/** The interval that `zab fuzz` uses. A run of 60 commands has a few hundred actions. */
 export const FULL_CHECK_INTERVAL = 200
 
 /** The events that say which specification covers a run. Each is passed to `count` at most once per run. */

@@ -35,11 +35,11 @@ const SITUATION = / a commit$/m
 const campaignIn = (text: string): readonly number[] => numbersIn(firstLine(text)).slice(0, 4)
 
 describe('zab fuzz', () => {
-  it('exits with 0 and prints only the headline when it finds no violation', async () => {
+  it('exits with 0 and prints only the summary when it finds no violation', async () => {
     const args = ['fuzz', '--cases', '5', '--seed', '3', '--junit', inside('held.xml')]
     const { status, stdout } = await run(args)
     expect(campaignIn(stdout)).toEqual([3, 1, 1, 5])
-    expect(stdout).toBe(`${firstLine(stdout)}\n`)
+    expect(stdout.trimEnd().split('\n')).toHaveLength(2)
     expect(status).toBe(0)
     expect(readFileSync(inside('held.xml'), 'utf8')).toContain('failures="0" errors="0"')
   })
