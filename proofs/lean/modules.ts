@@ -1,64 +1,67 @@
-/** Assembles the generated Lean modules of the safety proof. */
-import { properties } from '../../spec/properties.js'
-import { zab } from '../../spec/zab.js'
-import { cuts } from '../induction/cuts.js'
-import { invariant } from '../induction/invariant.js'
-import { obligationsOf } from '../induction/obligations.js'
-import { recordedCores } from '../induction/recorded-cores.js'
-import { hints } from './hints.js'
-import { showConjunction, showSorts, showSpecification } from './specification.js'
+/** Assembles the generated Lean modules of a safety proof. */
+import { showConjunction, showRigid, showSorts, showSpecification } from './specification.js'
 import { capitalize, lines, showNames } from './syntax.js'
-import type { Induction } from './theorems.js'
+import type { HintedProof } from './theorems.js'
 import { showConsecution, showInitiation, showSafety } from './theorems.js'
-
-/** The proof that ZAB is safe. */
-export const zabInduction: Induction = {
-  system: zab,
-  properties,
-  invariant,
-  cuts,
-  obligations: obligationsOf(zab, invariant, properties, cuts),
-  cores: recordedCores,
-  hints,
-}
 
 /** File contents, keyed by the path relative to proofs/lean. */
 export type Files = ReadonlyMap<string, string>
 
-/** The files of the Lean project that are written by hand. */
-export const HANDWRITTEN = ['lakefile.toml', 'lean-toolchain', 'Zab.lean', 'Zab/Tactics.lean', 'Zab/Witness.lean']
+/** Statements as Lean prints them, keyed by the name of the theorem. */
+export type Statements = ReadonlyMap<string, string>
+
+/** A proof as a Lake project. */
+export interface Project extends HintedProof {
+  /** The namespace of every generated declaration. */
+  readonly namespace: string
+  /** The introduction of Specification.lean. */
+  readonly about: string
+  /** The hand-written modules that show that the theorem is not vacuous. */
+  readonly witnesses: readonly string[]
+  /** The theorems that Zab.lean must print. Lean would accept a trivial statement of the same name too. */
+  readonly statements: Statements
+}
+
+/** Returns the paths of a project's files that are written by hand. */
+export const handwrittenFilesOf = ({ witnesses }: Project): readonly string[] => [
+  'lakefile.toml',
+  'lean-toolchain',
+  ...['Tactics', ...witnesses].map(pathOf),
+]
 
 /** Returns the generated modules. */
-export const generateModules = (induction: Induction): Files => {
-  const { system } = induction
-  const sorts = showSorts(system)
-  const context = `variable {R : Rigid ${sorts}} {s : State ${sorts}}`
-  const proofs = proofModulesOf(induction, context)
+export const generateModules = (project: Project): Files => {
+  const { system } = project
+  const context = `variable {R : ${showRigid(system)}} {s : State R}`
+  const proofs = proofModulesOf(project, context)
   const modules: readonly Module[] = [
-    {
-      name: 'Specification',
-      imports: [],
-      about: 'The abstract system and its properties. The statement of `Zab.safe` uses no other definitions.',
-      blocks: showSpecification(system, induction.properties),
-    },
+    { name: 'Specification', imports: [], about: project.about, blocks: showSpecification(system, project.properties) },
     {
       name: 'Invariant',
       imports: ['Specification'],
       about: 'The inductive invariant.',
-      blocks: showConjunction(system, 'Invariant', 'Conjunct', induction.invariant),
+      blocks: [
+        `variable (R : ${showRigid(system)})`,
+        ...showConjunction(system, 'Invariant', 'Conjunct', project.invariant),
+      ],
     },
     ...proofs,
     {
       name: 'Safe',
       imports: proofs.map(({ name }) => name),
       about: 'The induction over reachable states.',
-      blocks: [context, ...showInduction(induction)],
+      blocks: [context, ...showInduction(project)],
     },
   ]
-  return new Map(modules.map((each) => [`Zab/${each.name.replace('.', '/')}.lean`, showModule(each, sorts)]))
+  return new Map([
+    ...modules.map((each) => [pathOf(each.name), showModule(project, each)] as const),
+    ['Zab.lean', showRoot(project)],
+  ])
 }
 
-/** A Lean module in the namespace `Zab`. `about` becomes its doc comment. */
+const pathOf = (module: string): string => `Zab/${module.replace('.', '/')}.lean`
+
+/** A Lean module. `about` becomes its doc comment. */
 interface Module {
   readonly name: string
   readonly imports: readonly string[]
@@ -67,34 +70,48 @@ interface Module {
 }
 
 /** Returns one module per step of the induction. `context` declares the variables that their theorems share. */
-const proofModulesOf = (induction: Induction, context: string): readonly Module[] => {
-  const proof = (step: string, about: string, blocks: readonly string[]): Module => ({
+const proofModulesOf = (proof: HintedProof, context: string): readonly Module[] => {
+  const moduleOf = (step: string, about: string, blocks: readonly string[]): Module => ({
     name: `Proof.${capitalize(step)}`,
     imports: ['Invariant', 'Tactics'],
     about,
     blocks: [context, ...blocks],
   })
   return [
-    proof('initially', 'The invariant holds in the initial states.', showInitiation(induction)),
-    ...induction.system.actions.map((action) =>
-      proof(action.name, `\`${action.name}\` preserves the invariant.`, showConsecution(induction, action)),
+    moduleOf('initially', 'The invariant holds in the initial states.', showInitiation(proof)),
+    ...proof.system.actions.map((action) =>
+      moduleOf(action.name, `\`${action.name}\` preserves the invariant.`, showConsecution(proof, action)),
     ),
-    proof('properties', 'The invariant implies the properties.', showSafety(induction)),
+    moduleOf('properties', 'The invariant implies the properties.', showSafety(proof)),
   ]
 }
 
-/** Returns the source text of a module that is generic in `sorts`. */
-const showModule = ({ imports, about, blocks }: Module, sorts: string): string => {
+/** Returns the source text of a module. */
+const showModule = ({ system, namespace }: Project, { imports, about, blocks }: Module): string =>
+  showFile(imports, about, [
+    lines(`namespace ${namespace}`, 'open Classical', `variable {${showSorts(system)} : Type}`),
+    ...blocks,
+  ])
+
+/** Returns the source text of Zab.lean, which imports the whole proof. */
+const showRoot = ({ witnesses, statements }: Project): string =>
+  showFile(
+    ['Safe', ...witnesses],
+    'Prints the theorems and the axioms of Lean that they depend on. `zab prove --lean` reads this output.',
+    [...statements.keys()].map((name) => lines(`#check ${name}`, `#print axioms ${name}`)),
+  )
+
+const showFile = (imports: readonly string[], about: string, blocks: readonly string[]): string => {
   const header = lines(
     '-- GENERATED by proofs/lean/modules.ts. Do not edit.',
     ...imports.map((each) => `import Zab.${each}`),
   )
-  const namespace = lines('namespace Zab', 'open Classical', `variable {${sorts} : Type}`)
-  return `${[header, `/-! ${about} -/`, namespace, ...blocks].join('\n\n')}\n`
+  const comment = about.includes('\n') ? lines('/-!', about, '-/') : `/-! ${about} -/`
+  return `${[header, comment, ...blocks].join('\n\n')}\n`
 }
 
 /** Returns the two final theorems: the invariant holds in every reachable state, and therefore so do the properties. */
-const showInduction = ({ system }: Induction): readonly string[] => [
+const showInduction = ({ system }: HintedProof): readonly string[] => [
   lines(
     'theorem invariant_holds (a : Axioms R) (reachable : Reachable R s) : Invariant R s := by',
     '  induction reachable with',

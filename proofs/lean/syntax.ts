@@ -3,10 +3,38 @@
  * state symbols as fields of `s`.
  */
 import type { Formula, SymbolOf, Term, Variable } from '../../spec/logic/formula.js'
+import { freeVariables, variablesOf } from '../../spec/logic/substitute.js'
 import type { Definition, System } from '../../spec/logic/system.js'
 
 /** Joins lines of text. */
 export const lines = (...texts: readonly string[]): string => texts.join('\n')
+
+const MAX_LINE_LENGTH = 120
+
+/** The spaces at which a formula may continue on the next line. */
+const BREAKS = /(?<=[∧∨→↔,]|=>|^ *\w+ :) | (?=then |else )/g
+
+/** Returns the number of parentheses that the text leaves open. */
+const depthOf = (text: string): number => text.split('(').length - text.split(')').length
+
+/** Breaks a long line of code after its outermost connectives. Indents the rest by the depth of its parentheses. */
+export const wrap = (line: string, indent = line.search(/\S/) + 2): string => {
+  if (line.length <= MAX_LINE_LENGTH) return line
+  const fitting = line.slice(0, MAX_LINE_LENGTH + 1)
+  const heads = [BREAKS, /(?<=\)) (?=\()/g]
+    .map((pattern) => [...fitting.matchAll(pattern)].map(({ index }) => line.slice(0, index)))
+    .find((found) => found.length > 0)
+  const head = heads?.toSorted((a, b) => depthOf(b) - depthOf(a)).at(-1)
+  if (head === undefined) return line
+  const nested = indent + 2 * depthOf(head)
+  return lines(head, wrap(' '.repeat(nested) + line.slice(head.length + 1), nested))
+}
+
+/** Returns a doc comment. A long text gets lines of its own between the delimiters. */
+export const showComment = (text: string): string =>
+  `/-- ${text} -/`.length <= MAX_LINE_LENGTH
+    ? `/-- ${text} -/`
+    : lines('/--', ...(text.match(new RegExp(String.raw`\S.{0,${MAX_LINE_LENGTH - 1}}(?= |$)`, 'g')) ?? []), '-/')
 
 /** Converts a name such as "quorums intersect" to a Lean identifier. */
 export const identifierOf = (name: string): string => name.replace(/[^A-Za-z0-9]+/g, '_')
@@ -68,9 +96,11 @@ export const showFormula = (system: System, formula: Formula): string => {
 
 /** Prints the value that a definition assigns to its symbol, as a function of the definition's variables. */
 export const showDefinition = (system: System, definition: Definition): string => {
-  const value =
-    definition.kind === 'Relation' ? showFormula(system, definition.value) : showTerm(system, definition.value)
-  return `fun ${showNames(definition.variables)} => ${value}`
+  const [value, used] =
+    definition.kind === 'Relation'
+      ? [showFormula(system, definition.value), freeVariables(definition.value)]
+      : [showTerm(system, definition.value), variablesOf(definition.value)]
+  return `fun ${definition.variables.map(({ name }) => (used.has(name) ? name : '_')).join(' ')} => ${value}`
 }
 
 /** Returns the parts of nested conjunctions. Any other formula is its own only part. */

@@ -7,32 +7,26 @@
  */
 import type { Formula, Variable } from '../../spec/logic/formula.js'
 import { freeVariables, symbolsOf } from '../../spec/logic/substitute.js'
-import type { Action, Statement, System } from '../../spec/logic/system.js'
-import type { Cores } from '../induction/cores.js'
+import type { Action, Statement } from '../../spec/logic/system.js'
 import type { Obligation } from '../induction/obligations.js'
+import type { Proof } from '../induction/proof.js'
 import type { Hints } from './hints.js'
 import { conjunctsOf, identifierOf, lines, showBinders, showFormula, showNames } from './syntax.js'
 
-/** The statements to prove, and the information that guides their proofs. */
-export interface Induction {
-  readonly system: System
-  readonly properties: readonly Statement[]
-  readonly invariant: readonly Statement[]
-  readonly cuts: Readonly<Record<string, readonly Statement[]>>
-  readonly obligations: readonly Obligation[]
-  readonly cores: Cores
+/** A proof, with the hand-written parts that Lean needs. */
+export interface HintedProof extends Proof {
   readonly hints: Hints
 }
 
 /** A known fact: its formula, and the Lean term that proves it. */
 interface Fact extends Pick<Statement, 'name' | 'formula'> {
-  readonly proof: string
+  readonly term: string
 }
 
 /** Returns the theorems that every conjunct holds in the initial states, and their conjunction. */
-export const showInitiation = (induction: Induction): readonly string[] => {
+export const showInitiation = (proof: HintedProof): readonly string[] => {
   // Each field of `i` equates a state symbol with its initial value. `$i` is the argument of the Lean macro below.
-  const equations = induction.system.initial.map(({ symbol }) => `($i).${symbol.name}`)
+  const equations = proof.system.initial.map(({ symbol }) => `($i).${symbol.name}`)
   return [
     lines('variable (a : Axioms R) (i : Initial R s)', 'include a i'),
     lines(
@@ -40,24 +34,24 @@ export const showInitiation = (induction: Induction): readonly string[] => {
       'local macro "unfold_initial" i:ident : tactic =>',
       `  \`(tactic| simp only [${equations.join(', ')}])`,
     ),
-    ...obligationsOfStep(induction, 'initially').map((obligation) => {
+    ...obligationsOfStep(proof, 'initially').map((obligation) => {
       const goal = `Conjunct.${identifierOf(obligation.goal.name)}`
       // State the hypotheses, unfold the goal, substitute the initial values, and let `automatic` call `grind`.
-      const tactics = recordedFactsOf(induction, obligation).flatMap((fact) => assume(fact))
+      const tactics = recordedFactsOf(proof, obligation).flatMap((fact) => assume(fact))
       return showTheorem(obligation, `${goal} R s`, [...tactics, `unfold ${goal}`, 'unfold_initial i <;> automatic'])
     }),
-    showSummary(induction, 'initially', 'Invariant R s', 'a i'),
+    showSummary(proof, 'initially', 'Invariant R s', 'a i'),
   ]
 }
 
 /** Returns the theorems for an action's cuts and conjuncts, and the theorem that the action preserves the invariant. */
-export const showConsecution = (induction: Induction, action: Action): readonly string[] => {
+export const showConsecution = (proof: HintedProof, action: Action): readonly string[] => {
   const { name, parameters } = action
   const values = `R s ${showNames(parameters)}`
   // Braces make the parameters implicit, so that Lean infers them from the guards `h`.
   const implicit = showBinders(parameters).replaceAll('(', '{').replaceAll(')', '}')
   // A hand-written Lean lemma that this action's proofs need, if any.
-  const lemma = induction.hints.lemmas[name]
+  const lemma = proof.hints.lemmas[name]
   return [
     lines(
       `variable ${implicit}`,
@@ -65,33 +59,33 @@ export const showConsecution = (induction: Induction, action: Action): readonly 
       'include a i h',
     ),
     ...(lemma === undefined ? [] : [lemma.trim()]),
-    ...obligationsOfStep(induction, name).map((obligation) => showActionTheorem(induction, action, obligation)),
+    ...obligationsOfStep(proof, name).map((obligation) => showActionTheorem(proof, action, obligation)),
     // `i with` takes the conjuncts that the action leaves unchanged from the invariant before the step.
-    showSummary(induction, name, `Invariant R (${name}.next ${values})`, 'a i h', 'i with'),
+    showSummary(proof, name, `Invariant R (${name}.next ${values})`, 'a i h', 'i with'),
   ]
 }
 
 /** Returns the theorem for a cut, which is about the current state, or for a conjunct in the action's next state. */
-const showActionTheorem = (induction: Induction, action: Action, obligation: Obligation): string => {
+const showActionTheorem = (proof: HintedProof, action: Action, obligation: Obligation): string => {
   const { name, parameters } = action
-  const proof = prove(induction, obligation, action)
-  const cut = induction.cuts[name]?.find((each) => each.name === obligation.goal.name)
-  if (cut !== undefined) return showTheorem(obligation, showFormula(induction.system, cut.formula), proof)
+  const tactics = prove(proof, obligation, action)
+  const cut = proof.cuts[name]?.find((each) => each.name === obligation.goal.name)
+  if (cut !== undefined) return showTheorem(obligation, showFormula(proof.system, cut.formula), tactics)
   const conjunct = `Conjunct.${identifierOf(obligation.goal.name)}`
   const unfold = `dsimp only [${conjunct}, ${name}.next]`
-  return showTheorem(obligation, `${conjunct} R (${name}.next R s ${showNames(parameters)})`, [unfold, ...proof])
+  return showTheorem(obligation, `${conjunct} R (${name}.next R s ${showNames(parameters)})`, [unfold, ...tactics])
 }
 
 /** Returns the theorems that the invariant implies each property, and their conjunction. */
-export const showSafety = (induction: Induction): readonly string[] => [
+export const showSafety = (proof: HintedProof): readonly string[] => [
   lines('variable (a : Axioms R) (i : Invariant R s)', 'include a i'),
-  ...obligationsOfStep(induction, 'properties').map((obligation) =>
-    showTheorem(obligation, `Property.${identifierOf(obligation.goal.name)} R s`, prove(induction, obligation)),
+  ...obligationsOfStep(proof, 'properties').map((obligation) =>
+    showTheorem(obligation, `Property.${identifierOf(obligation.goal.name)} R s`, prove(proof, obligation)),
   ),
-  showSummary(induction, 'properties', 'Safety R s', 'a i'),
+  showSummary(proof, 'properties', 'Safety R s', 'a i'),
 ]
 
-const obligationsOfStep = ({ obligations }: Induction, step: string): readonly Obligation[] =>
+const obligationsOfStep = ({ obligations }: HintedProof, step: string): readonly Obligation[] =>
   obligations.filter((obligation) => obligation.step === step)
 
 const theoremOf = (step: string, goal: string): string => `${step}.${identifierOf(goal)}`
@@ -104,10 +98,10 @@ const showTheorem = ({ step, goal }: Obligation, type: string, tactics: readonly
  * `source` is `i with`, Lean takes the remaining fields from `i`. That succeeds only for conjuncts that the action
  * leaves unchanged, so a missing obligation is a type error.
  */
-const showSummary = (induction: Induction, step: string, type: string, context: string, source = ''): string => {
-  const fields = obligationsOfStep(induction, step)
+const showSummary = (proof: HintedProof, step: string, type: string, context: string, source = ''): string => {
+  const fields = obligationsOfStep(proof, step)
     .map(({ goal }) => goal.name)
-    .filter((name) => induction.cuts[step]?.some((cut) => cut.name === name) !== true)
+    .filter((name) => proof.cuts[step]?.some((cut) => cut.name === name) !== true)
     .map((name) => `    ${identifierOf(name)} := ${theoremOf(step, name)} ${context}`)
   return `${lines(`theorem ${step}.all : ${type} :=`, `  { ${source}`.trimEnd(), ...fields)} }`
 }
@@ -115,10 +109,10 @@ const showSummary = (induction: Induction, step: string, type: string, context: 
 // --- generated proofs
 
 /** Returns the hand-written proof if there is one, and a generated proof otherwise. */
-const prove = (induction: Induction, obligation: Obligation, action?: Action): readonly string[] => {
-  const written = induction.hints.proofs[obligation.name]
+const prove = (proof: HintedProof, obligation: Obligation, action?: Action): readonly string[] => {
+  const written = proof.hints.proofs[obligation.name]
   if (written !== undefined) return written.trim().split(/\n */)
-  const facts = recordedFactsOf(induction, obligation, action)
+  const facts = recordedFactsOf(proof, obligation, action)
   return [
     ...facts.flatMap((fact) => assume(fact)),
     ...(facts.some(({ formula }) => quorumsOf(formula).length > 0) ? markQuorums(obligation, facts, action) : []),
@@ -130,15 +124,13 @@ const prove = (induction: Induction, obligation: Obligation, action?: Action): r
 
 /** Returns the recorded hypotheses of an obligation. A recorded name that no longer exists is left out. */
 const recordedFactsOf = (
-  { system, invariant, cuts, cores }: Induction,
+  { system, invariant, cuts, cores }: HintedProof,
   { name, step }: Obligation,
   action?: Action,
 ): readonly Fact[] => {
   /** Keeps the statements in the obligation's unsat core, and pairs each with the Lean term that proves it. */
-  const factsOf = (statements: readonly Omit<Fact, 'proof'>[], proofOf: (name: string) => string): readonly Fact[] =>
-    statements
-      .filter((each) => cores[name]?.includes(each.name))
-      .map((each) => ({ ...each, proof: proofOf(each.name) }))
+  const factsOf = (statements: readonly Omit<Fact, 'term'>[], termOf: (name: string) => string): readonly Fact[] =>
+    statements.filter((each) => cores[name]?.includes(each.name)).map((each) => ({ ...each, term: termOf(each.name) }))
   const fieldOf = (structure: string) => (field: string) => `${structure}.${identifierOf(field)}`
   return [
     ...factsOf(system.axioms, fieldOf('a')),
@@ -160,11 +152,11 @@ const PLACEHOLDER_BY_SORT: Readonly<Record<string, string>> = { epoch: 'R.genesi
  * - A quorum may occur in no pattern, so it gets the premise `Marked q`, which is always true and serves as one:
  *   `have := fun q (_ : Marked q) e => fact q e`.
  */
-const assume = ({ formula, proof }: Fact): readonly string[] => {
-  if (formula.kind !== 'ForAll') return [`have := ${proof}`]
+const assume = ({ formula, term }: Fact): readonly string[] => {
+  if (formula.kind !== 'ForAll') return [`have := ${term}`]
   const parts = conjunctsOf(formula.body)
   const quorums = quorumsOf(formula)
-  if (parts.length === 1 && quorums.length === 0) return [`have := ${proof}`]
+  if (parts.length === 1 && quorums.length === 0) return [`have := ${term}`]
   return parts.map((part, index) => {
     const placeholderOf = ({ name, sort }: Variable): string | undefined =>
       freeVariables(part).has(name) ? undefined : PLACEHOLDER_BY_SORT[sort]
@@ -175,7 +167,7 @@ const assume = ({ formula, proof }: Fact): readonly string[] => {
     const binders = [...markedQuorums, showNames(stillQuantified)].join(' ').trim()
     /** Selects part `index` of a right-nested conjunction, as in `.2.2.1`. */
     const projection = '.2'.repeat(index) + (index < parts.length - 1 ? '.1' : '')
-    const instance = `${proof} ${formula.variables.map((each) => placeholderOf(each) ?? each.name).join(' ')}`
+    const instance = `${term} ${formula.variables.map((each) => placeholderOf(each) ?? each.name).join(' ')}`
     return `have := fun ${binders} => ${projection === '' ? instance : `(${instance})${projection}`}`
   })
 }

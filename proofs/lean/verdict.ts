@@ -1,16 +1,5 @@
 /** Reads the output of `lake build` and decides whether Lean has proved the theorems. */
-import type { Files } from './modules.js'
-
-/** The statements that Zab.lean must print, keyed by theorem. Lean accepts a trivial statement of the same name too. */
-export const THEOREMS: ReadonlyMap<string, string> = new Map([
-  [
-    'Zab.safe',
-    '{Node Quorum Epoch Transaction : Type} {R : Zab.Rigid Node Quorum Epoch Transaction} ' +
-      '{s : Zab.State Node Quorum Epoch Transaction} (a : Zab.Axioms R) (reachable : Zab.Reachable R s) : Zab.Safety R s',
-  ],
-  ['Zab.Witness.axioms_hold', ': Zab.Axioms Zab.Witness.R'],
-  ['Zab.Witness.delivers', ': ∃ s, Zab.Reachable Zab.Witness.R s ∧ s.everDelivered 2 1 ∧ ¬s.delivered 2 1'],
-])
+import type { Files, Statements } from './modules.js'
 
 /** The axioms of Lean's standard logic. An unfinished proof also depends on `sorryAx`. */
 const STANDARD_AXIOMS: readonly string[] = ['propext', 'Classical.choice', 'Quot.sound']
@@ -46,9 +35,9 @@ export interface Build {
   readonly output: string
 }
 
-/** Returns the verdict on a build of the given files. */
-export const verdictOf = (files: Files, { isSuccess, output }: Build): Verdict => {
-  const theorems = [...THEOREMS.keys()].flatMap((name) => findTheorem(name, output) ?? [])
+/** Returns the verdict on a build of the given files, which must prove the given statements. */
+export const verdictOf = (statements: Statements, files: Files, { isSuccess, output }: Build): Verdict => {
+  const theorems = [...statements.keys()].flatMap((name) => findTheorem(name, output) ?? [])
   const problems = [
     ...findRejections(files, output),
     ...theorems.flatMap(({ name, axioms }) =>
@@ -57,11 +46,11 @@ export const verdictOf = (files: Files, { isSuccess, output }: Build): Verdict =
         .map((axiom): Problem => ({ kind: 'NonstandardAxiom', theorem: name, axiom })),
     ),
     ...theorems
-      .filter(({ name, statement }) => statement.replace(/\s+/g, ' ') !== `${name} ${THEOREMS.get(name) ?? ''}`)
+      .filter(({ name, statement }) => statement.replace(/\s+/g, ' ') !== `${name} ${statements.get(name) ?? ''}`)
       .map(({ name, statement }): Problem => ({ kind: 'WrongStatement', theorem: name, statement })),
   ]
   // An incomplete build must never yield an empty problem list, because that would count as a proof.
-  const isComplete = isSuccess && theorems.length === THEOREMS.size
+  const isComplete = isSuccess && theorems.length === statements.size
   return { theorems, problems: isComplete || problems.length > 0 ? problems : [{ kind: 'Incomplete', output }] }
 }
 
@@ -97,7 +86,7 @@ export const showProblem = (problem: Problem): string => {
     case 'NonstandardAxiom':
       return `${problem.theorem} depends on the nonstandard axiom ${problem.axiom}`
     case 'WrongStatement':
-      return `${problem.theorem} differs from its statement in proofs/lean/verdict.ts. Lean proved:\n${problem.statement}`
+      return `${problem.theorem} differs from its statement in proofs/lean/projects.ts. Lean proved:\n${problem.statement}`
     case 'Incomplete':
       return `Lean did not check all theorems. It printed:\n${problem.output.trimEnd()}`
     case 'Outdated':

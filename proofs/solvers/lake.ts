@@ -29,7 +29,8 @@ export const buildWithLake = async (files: Files, options: BuildOptions): Promis
       makeParents(path.join(directory, file))
       writeFileSync(path.join(directory, file), text)
     }
-    const build = await runLake(directory, ['build', '--no-ansi', ...(options.targets ?? [])], options)
+    const onLine = reportModules(files, options)
+    const build = await runLake(directory, ['build', '--no-ansi', ...(options.targets ?? [])], options, onLine)
     if (!build.isSuccess || options.targets !== undefined || options.signal?.aborted === true) return build
     options.onProgress?.('replaying the proof in the kernel')
     const replay = await runLake(directory, ['env', 'leanchecker', 'Zab'], options)
@@ -48,12 +49,26 @@ const makeParents = (file: string): void => {
 }
 
 /**
- * Runs lake and returns its success and combined output. Reports lines such as `✔ [3/20] Built Zab.Safe` as progress.
+ * Returns a function that reports lines such as `✔ [3/20] Built Zab.Safe` as progress. It counts the modules itself,
+ * because lake's total grows during the build.
  */
+const reportModules = (files: Files, { onProgress }: BuildOptions): ((line: string) => void) => {
+  const total = [...files.keys()].filter((file) => file.endsWith('.lean')).length
+  let finished = 0
+  return (line) => {
+    const name = /^\S \[\d+\/\d+\] Buil(?:t|ding) (\S+)/.exec(line)?.[1]
+    if (name === undefined) return
+    finished += 1
+    onProgress?.(`${finished}/${total} modules: ${name}`)
+  }
+}
+
+/** Runs lake and returns its success and combined output. */
 const runLake = async (
   cwd: string,
   args: readonly string[],
-  { jobs, signal, onProgress }: BuildOptions,
+  { jobs, signal }: BuildOptions,
+  onLine?: (line: string) => void,
 ): Promise<Build> => {
   const env = { ...process.env, LEAN_NUM_THREADS: String(jobs) }
   // The separate process group lets an interrupt stop lake together with its Lean processes.
@@ -65,8 +80,7 @@ const runLake = async (
   for (const input of [lake.stdout, lake.stderr])
     createInterface({ input }).on('line', (line) => {
       output.push(line)
-      const [, count, name] = /^\S \[(\d+\/\d+)\] \w+ (\S+)/.exec(line) ?? []
-      if (count !== undefined && name !== undefined) onProgress?.(`${count}: ${name}`)
+      onLine?.(line)
     })
   await once(lake, 'close')
   return { isSuccess: lake.exitCode === 0, output: output.join('\n') }

@@ -5,221 +5,448 @@ import Zab.Specification
 
 namespace Zab
 open Classical
-variable {Node Quorum Epoch Transaction : Type}
+variable {Node Quorum Epoch Transaction Connection : Type}
+
+variable (R : Rigid Node Quorum Epoch Transaction Connection)
 
 /-- A server promises each epoch to at most one leader (DISC-4, DISC-7). -/
-abbrev Conjunct.one_leader_per_promise (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.one_leader_per_promise (s : State R) : Prop :=
   ∀ (n : Node) (e : Epoch) (l m : Node), s.promisedTo n e l → s.promisedTo n e m → l = m
 
 /-- A promise to a leader is also recorded in the promised relation. -/
-abbrev Conjunct.promisedTo_implies_promised (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.promisedTo_implies_promised (s : State R) : Prop :=
   ∀ (n : Node) (e : Epoch) (l : Node), s.promisedTo n e l → s.promised n e ∧ e ≠ R.genesis
 
 /-- No server promises epoch 0. -/
-abbrev Conjunct.epoch_0_is_never_promised (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.epoch_0_is_never_promised (s : State R) : Prop :=
   ∀ (n : Node), ¬ s.promised n R.genesis
 
 /-- A server that promises an epoch stops participating in all lower epochs (DISC-4). -/
-abbrev Conjunct.a_promise_excludes_lower_epochs (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.a_promise_excludes_lower_epochs (s : State R) : Prop :=
   ∀ (n : Node) (e f : Epoch), s.promised n e → R.epochAtMost f e → f ≠ e → s.left n f
 
 /-- A server that has left an epoch has also left all lower epochs. -/
-abbrev Conjunct.leaving_an_epoch_leaves_all_lower_epochs (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.leaving_an_epoch_leaves_all_lower_epochs (s : State R) : Prop :=
   ∀ (n : Node) (e f : Epoch), s.left n e → R.epochAtMost f e → f ≠ e → s.left n f
 
 /-- An epoch starts only after a quorum has promised it to its leader (DISC-2, DISC-5). -/
-abbrev Conjunct.discovery_quorum (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
-  ∀ (n : Node) (e : Epoch), s.started e → e ≠ R.genesis → R.member n (s.discoveryQuorum e) → s.promisedTo n e (s.leaderOf e)
+abbrev Conjunct.discovery_quorum (s : State R) : Prop :=
+  ∀ (n : Node) (e : Epoch), s.started e → e ≠ R.genesis → R.member n (s.discoveryQuorum e) →
+    s.promisedTo n e (s.leaderOf e)
 
 /-- Epoch 0 is always established, and its epoch history is empty. -/
-abbrev Conjunct.genesis (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
-  s.started R.genesis ∧ s.established R.genesis ∧ s.committed R.origin ∧ (∀ (n : Node), s.adopted n R.genesis ∧ s.delivered n R.origin) ∧ (∀ (t : Transaction), s.epochHistory R.genesis t → t = R.origin)
+abbrev Conjunct.genesis (s : State R) : Prop :=
+  s.started R.genesis ∧ s.established R.genesis ∧ s.committed R.origin ∧
+    (∀ (n : Node), s.adopted n R.genesis ∧ s.delivered n R.origin) ∧
+    (∀ (t : Transaction), s.epochHistory R.genesis t → t = R.origin)
 
 /-- Only a started epoch has an epoch history, which contains no zxid of a later epoch. -/
-abbrev Conjunct.epoch_histories_are_well_formed (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.epoch_histories_are_well_formed (s : State R) : Prop :=
   ∀ (e : Epoch) (t : Transaction), s.epochHistory e t → s.started e ∧ R.epochAtMost (R.epochOf t) e
 
 /-- Epoch histories that share a transaction are identical up to it. -/
-abbrev Conjunct.epoch_histories_agree_on_prefixes (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
-  ∀ (e : Epoch) (t u : Transaction), s.epochHistory e t → R.atMost u t → (s.epochHistory e u ↔ s.epochHistory (R.epochOf t) u)
+abbrev Conjunct.epoch_histories_agree_on_prefixes (s : State R) : Prop :=
+  ∀ (e : Epoch) (t u : Transaction), s.epochHistory e t → R.atMost u t →
+    (s.epochHistory e u ↔ s.epochHistory (R.epochOf t) u)
 
 /-- Every epoch history starts at zxid 0:0. -/
-abbrev Conjunct.epoch_histories_start_at_zxid_0_0 (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.epoch_histories_start_at_zxid_0_0 (s : State R) : Prop :=
   ∀ (e : Epoch), s.started e → s.epochHistory e R.origin
 
 /-- Only an established leader proposes (BCAST-1). -/
-abbrev Conjunct.proposed_implies_established (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.proposed_implies_established (s : State R) : Prop :=
   ∀ (e : Epoch) (t : Transaction), s.epochHistory e t → R.epochOf t = e → s.established e
 
 /-- An epoch is established only after its initial history is chosen (SYNC-3). -/
-abbrev Conjunct.established_implies_started (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.established_implies_started (s : State R) : Prop :=
   ∀ (e : Epoch), s.established e → s.started e
 
 /-- A log is synchronized with at most one epoch at a time. -/
-abbrev Conjunct.a_log_comes_from_one_epoch (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.a_log_comes_from_one_epoch (s : State R) : Prop :=
   ∀ (n : Node) (e f : Epoch), s.lineage n e → s.lineage n f → e = f
 
 /-- A server synchronizes only with epochs that it has promised (SYNC-2). -/
-abbrev Conjunct.a_log_comes_from_a_promised_epoch (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.a_log_comes_from_a_promised_epoch (s : State R) : Prop :=
   ∀ (n : Node) (e : Epoch), s.lineage n e → s.started e ∧ (e = R.genesis ∨ s.promised n e)
 
 /-- Every log starts at zxid 0:0, which a crash cannot remove. -/
-abbrev Conjunct.origin_is_durable (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.origin_is_durable (s : State R) : Prop :=
   ∀ (n : Node), s.log n R.origin ∧ s.durable n R.origin
 
 /-- A log contains only transactions from the history of the epoch that it last synchronized with (SYNC-4, BCAST-2). -/
-abbrev Conjunct.a_log_is_part_of_one_epoch_history (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.a_log_is_part_of_one_epoch_history (s : State R) : Prop :=
   ∀ (n : Node) (e : Epoch) (t : Transaction), s.lineage n e → s.log n t → s.epochHistory e t
 
 /-- A log skips no transaction in the history of the epoch that it last synchronized with (SYNC-7, SYNC-11). -/
-abbrev Conjunct.log_is_a_prefix (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
-  ∀ (n : Node) (e : Epoch) (t u : Transaction), s.lineage n e → s.log n t → s.epochHistory e u → R.atMost u t → s.log n u
+abbrev Conjunct.log_is_a_prefix (s : State R) : Prop :=
+  ∀ (n : Node) (e : Epoch) (t u : Transaction), s.lineage n e → s.log n t → s.epochHistory e u → R.atMost u t →
+    s.log n u
 
 /-- Every durable transaction is in the log. -/
-abbrev Conjunct.durable_implies_logged (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.durable_implies_logged (s : State R) : Prop :=
   ∀ (n : Node) (t : Transaction), s.durable n t → s.log n t
 
 /-- Log records become durable in order (BCAST-3). -/
-abbrev Conjunct.durable_is_a_prefix (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.durable_is_a_prefix (s : State R) : Prop :=
   ∀ (n : Node) (t u : Transaction), s.durable n t → s.log n u → R.atMost u t → s.durable n u
 
 /-- CurrentEpoch advances only after the log is synchronized (SYNC-2, RECV-3). -/
-abbrev Conjunct.a_log_is_at_least_as_recent_as_the_adopted_epoch (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.a_log_is_at_least_as_recent_as_the_adopted_epoch (s : State R) : Prop :=
   ∀ (n : Node) (e f : Epoch), s.adopted n e → s.lineage n f → R.epochAtMost e f
 
 /-- A server reports its log only with a promise, and that log is from an earlier epoch (DISC-4). -/
-abbrev Conjunct.reports_are_well_formed (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
-  ∀ (n : Node) (e f : Epoch) (t : Transaction), (s.reportedLineage n e f → s.promised n e ∧ R.epochAtMost f e ∧ f ≠ e ∧ s.started f) ∧ (s.reported n e t → s.promised n e)
+abbrev Conjunct.reports_are_well_formed (s : State R) : Prop :=
+  ∀ (n : Node) (e f : Epoch) (t : Transaction),
+    (s.reportedLineage n e f → s.promised n e ∧ R.epochAtMost f e ∧ f ≠ e ∧ s.started f) ∧
+    (s.reported n e t → s.promised n e)
 
 /-- The log reported with a promise is synchronized with at most one epoch. -/
-abbrev Conjunct.a_reported_log_comes_from_one_epoch (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.a_reported_log_comes_from_one_epoch (s : State R) : Prop :=
   ∀ (n : Node) (e f g : Epoch), s.reportedLineage n e f → s.reportedLineage n e g → f = g
 
 /-- Every reported log starts at zxid 0:0. -/
-abbrev Conjunct.origin_is_reported (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.origin_is_reported (s : State R) : Prop :=
   ∀ (n : Node) (e : Epoch), s.promised n e → s.reported n e R.origin
 
 /-- A reported log contains only transactions from the history of the epoch that it was synchronized with. -/
-abbrev Conjunct.a_reported_log_is_part_of_one_epoch_history (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.a_reported_log_is_part_of_one_epoch_history (s : State R) : Prop :=
   ∀ (n : Node) (e f : Epoch) (t : Transaction), s.reportedLineage n e f → s.reported n e t → s.epochHistory f t
 
 /-- A reported log skips no transaction in the history of the epoch that it was synchronized with. -/
-abbrev Conjunct.report_is_a_prefix (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
-  ∀ (n : Node) (e f : Epoch) (t u : Transaction), s.reportedLineage n e f → s.reported n e t → s.epochHistory f u → R.atMost u t → s.reported n e u
+abbrev Conjunct.report_is_a_prefix (s : State R) : Prop :=
+  ∀ (n : Node) (e f : Epoch) (t u : Transaction), s.reportedLineage n e f → s.reported n e t → s.epochHistory f u →
+    R.atMost u t → s.reported n e u
 
 /-- After promising an epoch, a server adopts no lower epoch (SYNC-2). -/
-abbrev Conjunct.a_report_is_at_least_as_recent_as_earlier_adopted_epochs (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.a_report_is_at_least_as_recent_as_earlier_adopted_epochs (s : State R) : Prop :=
   ∀ (n : Node) (e f g : Epoch), s.adopted n f → s.reportedLineage n e g → R.epochAtMost f e → f ≠ e → R.epochAtMost f g
 
 /-- A server adopts only an epoch that it has promised (SYNC-2). -/
-abbrev Conjunct.adopted_implies_promised (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.adopted_implies_promised (s : State R) : Prop :=
   ∀ (n : Node) (e : Epoch), s.adopted n e → e ≠ R.genesis → s.started e ∧ s.promised n e
 
 /-- A server acknowledges a proposal only after adopting its epoch (BCAST-2). -/
-abbrev Conjunct.acknowledged_implies_adopted (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
-  ∀ (n : Node) (t : Transaction), s.acknowledged n t → s.adopted n (R.epochOf t) ∧ s.epochHistory (R.epochOf t) t ∧ R.epochOf t ≠ R.genesis
+abbrev Conjunct.acknowledged_implies_adopted (s : State R) : Prop :=
+  ∀ (n : Node) (t : Transaction), s.acknowledged n t → s.adopted n (R.epochOf t) ∧ s.epochHistory (R.epochOf t) t ∧
+    R.epochOf t ≠ R.genesis
 
 /-- An ACK covers all earlier proposals of the same epoch (BCAST-3). -/
-abbrev Conjunct.acknowledgements_are_cumulative (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
-  ∀ (n : Node) (t u : Transaction), s.acknowledged n t → s.epochHistory (R.epochOf t) u → R.epochOf u = R.epochOf t → R.atMost u t → s.acknowledged n u
+abbrev Conjunct.acknowledgements_are_cumulative (s : State R) : Prop :=
+  ∀ (n : Node) (t u : Transaction), s.acknowledged n t → s.epochHistory (R.epochOf t) u → R.epochOf u = R.epochOf t →
+    R.atMost u t → s.acknowledged n u
 
 /-- An epoch is established only after a quorum has adopted it (SYNC-3). -/
-abbrev Conjunct.adoption_quorum (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.adoption_quorum (s : State R) : Prop :=
   ∀ (n : Node) (e : Epoch), s.established e → e ≠ R.genesis → R.member n (s.adoptionQuorum e) → s.adopted n e
 
 /-- A proposal is committed only after a quorum has acknowledged it (BCAST-5). -/
-abbrev Conjunct.commit_quorum (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
-  ∀ (n : Node) (e : Epoch) (t : Transaction), s.committedIn e t → R.epochOf t = e → e ≠ R.genesis → R.member n (s.commitQuorum t) → s.acknowledged n t
+abbrev Conjunct.commit_quorum (s : State R) : Prop :=
+  ∀ (n : Node) (e : Epoch) (t : Transaction), s.committedIn e t → R.epochOf t = e → e ≠ R.genesis →
+    R.member n (s.commitQuorum t) → s.acknowledged n t
 
 /-- Only an established leader commits (BCAST-5). -/
-abbrev Conjunct.committed_implies_established (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.committed_implies_established (s : State R) : Prop :=
   ∀ (e : Epoch) (t : Transaction), s.committedIn e t → s.established e ∧ s.epochHistory e t ∧ s.committed t
 
 /-- Establishing an epoch commits its initial history (SYNC-3). -/
-abbrev Conjunct.initial_history_is_committed (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
-  ∀ (e : Epoch) (t : Transaction), s.established e → s.epochHistory e t → (R.epochOf t ≠ e ∨ e = R.genesis) → s.committedIn e t
+abbrev Conjunct.initial_history_is_committed (s : State R) : Prop :=
+  ∀ (e : Epoch) (t : Transaction), s.established e → s.epochHistory e t → (R.epochOf t ≠ e ∨ e = R.genesis) →
+    s.committedIn e t
 
 /-- A leader commits transactions in zxid order (BCAST-5). -/
-abbrev Conjunct.committed_is_a_prefix (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.committed_is_a_prefix (s : State R) : Prop :=
   ∀ (e : Epoch) (t u : Transaction), s.committedIn e t → s.epochHistory e u → R.atMost u t → s.committedIn e u
 
 /-- Every committed transaction was committed in some epoch. -/
-abbrev Conjunct.committer (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.committer (s : State R) : Prop :=
   ∀ (t : Transaction), s.committed t → s.committedIn (s.committer t) t
 
 /-- K1: an epoch starts with every transaction that an earlier epoch may commit (DISC-5). -/
-abbrev Conjunct.later_epochs_contain_choosable_transactions (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
-  ∀ (q : Quorum) (e f : Epoch) (t : Transaction), s.started e → s.started f → R.epochAtMost e f → e ≠ f → s.epochHistory e t → (∀ (k : Node), R.member k q → ((s.adopted k e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨ (R.epochOf t = e ∧ s.acknowledged k t)) ∨ ¬ s.left k e) → s.epochHistory f t
+abbrev Conjunct.later_epochs_contain_choosable_transactions (s : State R) : Prop :=
+  ∀ (q : Quorum) (e f : Epoch) (t : Transaction), s.started e → s.started f → R.epochAtMost e f → e ≠ f →
+    s.epochHistory e t →
+    (∀ (k : Node), R.member k q →
+      ((s.adopted k e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨
+        (R.epochOf t = e ∧ s.acknowledged k t)) ∨ ¬ s.left k e) → s.epochHistory f t
 
 /-- K2: if a quorum can adopt an epoch that omits an older transaction, later epochs omit it too (DISC-5). -/
-abbrev Conjunct.discarded_transactions_never_reappear (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
-  ∀ (q : Quorum) (e f : Epoch) (t : Transaction), s.started e → s.started f → R.epochAtMost e f → e ≠ f → s.epochHistory f t → R.epochAtMost (R.epochOf t) e → R.epochOf t ≠ e → (∀ (k : Node), R.member k q → s.adopted k e ∨ ¬ s.left k e) → s.epochHistory e t
+abbrev Conjunct.discarded_transactions_never_reappear (s : State R) : Prop :=
+  ∀ (q : Quorum) (e f : Epoch) (t : Transaction), s.started e → s.started f → R.epochAtMost e f → e ≠ f →
+    s.epochHistory f t → R.epochAtMost (R.epochOf t) e → R.epochOf t ≠ e →
+    (∀ (k : Node), R.member k q → s.adopted k e ∨ ¬ s.left k e) → s.epochHistory e t
 
 /-- K3a: if a transaction may commit, a server that acknowledged it reports it in later promises (RECV-2, RECV-6). -/
-abbrev Conjunct.acknowledging_servers_report_choosable_transactions (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
-  ∀ (q : Quorum) (n : Node) (e f : Epoch) (t : Transaction), s.started e → ((s.adopted n e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨ (R.epochOf t = e ∧ s.acknowledged n t)) → R.epochAtMost e f → e ≠ f → s.promised n f → s.epochHistory e t → (∀ (k : Node), R.member k q → ((s.adopted k e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨ (R.epochOf t = e ∧ s.acknowledged k t)) ∨ ¬ s.left k e) → s.reported n f t
+abbrev Conjunct.acknowledging_servers_report_choosable_transactions (s : State R) : Prop :=
+  ∀ (q : Quorum) (n : Node) (e f : Epoch) (t : Transaction), s.started e →
+    ((s.adopted n e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨
+      (R.epochOf t = e ∧ s.acknowledged n t)) → R.epochAtMost e f → e ≠ f → s.promised n f → s.epochHistory e t →
+    (∀ (k : Node), R.member k q →
+      ((s.adopted k e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨
+        (R.epochOf t = e ∧ s.acknowledged k t)) ∨ ¬ s.left k e) → s.reported n f t
 
 /-- K3b: a server that adopted an epoch reports every transaction that an earlier epoch may commit. -/
-abbrev Conjunct.servers_in_later_epochs_report_choosable_transactions (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
-  ∀ (q : Quorum) (n : Node) (e f g : Epoch) (t : Transaction), s.started e → R.epochAtMost e f → e ≠ f → s.adopted n f → R.epochAtMost f g → f ≠ g → s.promised n g → s.epochHistory e t → (∀ (k : Node), R.member k q → ((s.adopted k e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨ (R.epochOf t = e ∧ s.acknowledged k t)) ∨ ¬ s.left k e) → s.reported n g t
+abbrev Conjunct.servers_in_later_epochs_report_choosable_transactions (s : State R) : Prop :=
+  ∀ (q : Quorum) (n : Node) (e f g : Epoch) (t : Transaction), s.started e → R.epochAtMost e f → e ≠ f → s.adopted n f →
+    R.epochAtMost f g → f ≠ g → s.promised n g → s.epochHistory e t →
+    (∀ (k : Node), R.member k q →
+      ((s.adopted k e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨
+        (R.epochOf t = e ∧ s.acknowledged k t)) ∨ ¬ s.left k e) → s.reported n g t
 
 /-- K4a: if a transaction may commit, a server that acknowledged it keeps it on disk (RECV-4, RECV-6, SYNC-14). -/
-abbrev Conjunct.acknowledging_servers_store_choosable_transactions (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
-  ∀ (q : Quorum) (n : Node) (e : Epoch) (t : Transaction), s.started e → ((s.adopted n e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨ (R.epochOf t = e ∧ s.acknowledged n t)) → s.epochHistory e t → (∀ (k : Node), R.member k q → ((s.adopted k e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨ (R.epochOf t = e ∧ s.acknowledged k t)) ∨ ¬ s.left k e) → s.durable n t
+abbrev Conjunct.acknowledging_servers_store_choosable_transactions (s : State R) : Prop :=
+  ∀ (q : Quorum) (n : Node) (e : Epoch) (t : Transaction), s.started e →
+    ((s.adopted n e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨
+      (R.epochOf t = e ∧ s.acknowledged n t)) → s.epochHistory e t →
+    (∀ (k : Node), R.member k q →
+      ((s.adopted k e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨
+        (R.epochOf t = e ∧ s.acknowledged k t)) ∨ ¬ s.left k e) → s.durable n t
 
 /-- K4b: a server that adopted an epoch stores every transaction that an earlier epoch may commit (RECV-3, SYNC-14). -/
-abbrev Conjunct.servers_in_later_epochs_store_choosable_transactions (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
-  ∀ (q : Quorum) (n : Node) (e f : Epoch) (t : Transaction), s.started e → R.epochAtMost e f → e ≠ f → s.adopted n f → s.epochHistory e t → (∀ (k : Node), R.member k q → ((s.adopted k e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨ (R.epochOf t = e ∧ s.acknowledged k t)) ∨ ¬ s.left k e) → s.durable n t
+abbrev Conjunct.servers_in_later_epochs_store_choosable_transactions (s : State R) : Prop :=
+  ∀ (q : Quorum) (n : Node) (e f : Epoch) (t : Transaction), s.started e → R.epochAtMost e f → e ≠ f → s.adopted n f →
+    s.epochHistory e t →
+    (∀ (k : Node), R.member k q →
+      ((s.adopted k e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨
+        (R.epochOf t = e ∧ s.acknowledged k t)) ∨ ¬ s.left k e) → s.durable n t
 
 /-- C1: a committed transaction is choosable, so by K1 every later epoch contains it. -/
-abbrev Conjunct.later_epochs_contain_committed_transactions (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.later_epochs_contain_committed_transactions (s : State R) : Prop :=
   ∀ (e f : Epoch) (t : Transaction), s.committedIn e t → s.started f → R.epochAtMost e f → e ≠ f → s.epochHistory f t
 
 /-- Any two committed transactions are in a common epoch history. -/
-abbrev Conjunct.committed_transactions_form_one_sequence (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.committed_transactions_form_one_sequence (s : State R) : Prop :=
   ∀ (t u : Transaction), s.committed t → s.committed u → R.atMost t u → s.epochHistory (R.epochOf u) t
 
 /-- All predecessors of a committed transaction are committed. -/
-abbrev Conjunct.the_committed_sequence_has_no_gaps (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.the_committed_sequence_has_no_gaps (s : State R) : Prop :=
   ∀ (t u : Transaction), s.committed u → s.epochHistory (R.epochOf u) t → R.atMost t u → s.committed t
 
 /-- An established epoch starts with every older transaction that is ever committed. -/
-abbrev Conjunct.initial_histories_contain_earlier_commits (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
-  ∀ (e : Epoch) (t : Transaction), s.established e → s.committed t → R.epochAtMost (R.epochOf t) e → R.epochOf t ≠ e → s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)
+abbrev Conjunct.initial_histories_contain_earlier_commits (s : State R) : Prop :=
+  ∀ (e : Epoch) (t : Transaction), s.established e → s.committed t → R.epochAtMost (R.epochOf t) e → R.epochOf t ≠ e →
+    s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)
 
 /-- Every committed transaction was proposed in its own epoch. -/
-abbrev Conjunct.committed_implies_proposed (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.committed_implies_proposed (s : State R) : Prop :=
   ∀ (t : Transaction), s.committed t → s.started (R.epochOf t) ∧ s.epochHistory (R.epochOf t) t
 
 /-- A server delivers a prefix of the committed sequence (BCAST-6). -/
-abbrev Conjunct.delivered_is_a_prefix (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.delivered_is_a_prefix (s : State R) : Prop :=
   ∀ (n : Node) (t u : Transaction), s.delivered n u → s.committed t → R.atMost t u → s.delivered n t
 
 /-- Every delivery is recorded in everDelivered, which survives crashes. -/
-abbrev Conjunct.deliveries_are_recorded (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.deliveries_are_recorded (s : State R) : Prop :=
   ∀ (n : Node) (t : Transaction), s.delivered n t → s.everDelivered n t
 
 /-- A server delivers only committed transactions (BCAST-6). -/
-abbrev Conjunct.past_deliveries_are_committed (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.past_deliveries_are_committed (s : State R) : Prop :=
   ∀ (n : Node) (t : Transaction), s.everDelivered n t → s.committed t
 
 /-- Across restarts, the deliveries of a server form a prefix of the committed sequence. -/
-abbrev Conjunct.past_deliveries_form_a_prefix (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.past_deliveries_form_a_prefix (s : State R) : Prop :=
   ∀ (n : Node) (t u : Transaction), s.everDelivered n u → s.committed t → R.atMost t u → s.everDelivered n t
 
 /-- Every incarnation of a server delivers in zxid order. -/
-abbrev Conjunct.past_deliveries_are_in_zxid_order (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
-  ∀ (n : Node) (t u : Transaction), s.everDeliveredBefore n t u ↔ (s.everDelivered n t ∧ s.everDelivered n u ∧ R.atMost t u ∧ t ≠ u)
+abbrev Conjunct.past_deliveries_are_in_zxid_order (s : State R) : Prop :=
+  ∀ (n : Node) (t u : Transaction), s.everDeliveredBefore n t u ↔
+    (s.everDelivered n t ∧ s.everDelivered n u ∧ R.atMost t u ∧ t ≠ u)
 
 /-- An epoch history never loses a proposal, because each epoch starts only once (DISC-7). -/
-abbrev Conjunct.broadcasts_are_the_proposals (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
+abbrev Conjunct.broadcasts_are_the_proposals (s : State R) : Prop :=
   ∀ (t : Transaction), s.broadcast t ↔ (s.epochHistory (R.epochOf t) t ∧ R.epochOf t ≠ R.genesis)
 
 /-- A primary delivers its initial history before it broadcasts (BCAST-1). -/
-abbrev Conjunct.primaries_deliver_first (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop :=
-  ∀ (e : Epoch) (t u : Transaction), s.epochHistory e u → R.epochOf u = e → e ≠ R.genesis → s.epochHistory e t → (R.epochOf t ≠ e ∨ e = R.genesis) → s.deliveredAtBroadcast u t
+abbrev Conjunct.primaries_deliver_first (s : State R) : Prop :=
+  ∀ (e : Epoch) (t u : Transaction), s.epochHistory e u → R.epochOf u = e → e ≠ R.genesis → s.epochHistory e t →
+    (R.epochOf t ≠ e ∨ e = R.genesis) → s.deliveredAtBroadcast u t
 
-structure Invariant (R : Rigid Node Quorum Epoch Transaction) (s : State Node Quorum Epoch Transaction) : Prop where
+/-- After a promise, a server adopts no lower epoch, so its report stays true. -/
+abbrev Conjunct.ACKEPOCH_reports_the_adopted_epochs (s : State R) : Prop :=
+  ∀ (n : Node) (e f : Epoch), s.reportedEpoch n e f ↔ (s.promised n e ∧ s.adopted n f ∧ R.epochAtMost f e ∧ f ≠ e)
+
+/-- A server offers an epoch only once (DISC-3). -/
+abbrev Conjunct.a_candidate_has_not_started_its_epoch (s : State R) : Prop :=
+  ∀ (n : Node) (e : Epoch), s.candidate n e → s.promised n e ∧ ¬ (s.started e ∧ s.leaderOf e = n)
+
+/-- A leader persists its own promise first (DISC-3). -/
+abbrev Conjunct.a_leader_has_promised_its_epoch (s : State R) : Prop :=
+  ∀ (e : Epoch), s.started e → e ≠ R.genesis → s.promised (s.leaderOf e) e
+
+/-- A learner persists currentEpoch before it acknowledges (SYNC-2). -/
+abbrev Conjunct.ACK_of_NEWLEADER_implies_adopted (s : State R) : Prop :=
+  ∀ (n : Node) (e : Epoch), s.sentAckNewLeader n e → s.adopted n e
+
+/-- A log agrees with the history of the epoch of each of its entries (H4). -/
+abbrev Conjunct.a_zxid_determines_the_log_before_it (s : State R) : Prop :=
+  ∀ (n : Node) (t u : Transaction), s.log n t → R.atMost u t → (s.log n u ↔ s.epochHistory (R.epochOf t) u)
+
+/-- A server logs only transactions of epochs up to its acceptedEpoch. -/
+abbrev Conjunct.no_entry_is_later_than_the_promise (s : State R) : Prop :=
+  ∀ (n : Node) (e : Epoch) (t : Transaction), s.log n t → R.epochAtMost e (R.epochOf t) → e ≠ R.epochOf t → s.left n e
+
+/-- The ghost function names an epoch that committed the transaction. -/
+abbrev Conjunct.the_earliest_committer_has_committed (s : State R) : Prop :=
+  ∀ (t : Transaction), s.committed t → s.committedIn (s.earliest t) t
+
+/-- No lower epoch has committed the transaction. -/
+abbrev Conjunct.the_earliest_committer_is_the_least (s : State R) : Prop :=
+  ∀ (e : Epoch) (t : Transaction), s.committedIn e t → R.epochAtMost (s.earliest t) e
+
+/-- A server learns of commits only from epochs up to its acceptedEpoch. -/
+abbrev Conjunct.no_delivery_is_later_than_the_promise (s : State R) : Prop :=
+  ∀ (n : Node) (e : Epoch) (t : Transaction), s.everDelivered n t → R.epochAtMost e (s.earliest t) → e ≠ s.earliest t →
+    s.left n e
+
+/-- A learner reads from one connection at a time. -/
+abbrev Conjunct.one_open_connection (s : State R) : Prop :=
+  ∀ (c d : Connection), s.isOpen c → s.isOpen d → R.learnerOf c = R.learnerOf d → c = d
+
+/-- A new promise closes the connection. -/
+abbrev Conjunct.an_open_connection_is_in_acceptedEpoch (s : State R) : Prop :=
+  ∀ (c : Connection), s.isOpen c → s.wasOpened c ∧ s.promised (R.learnerOf c) (R.epochOn c) ∧
+    ¬ s.left (R.learnerOf c) (R.epochOn c)
+
+/-- A new connection carries no ACKEPOCH. -/
+abbrev Conjunct.ACKEPOCH_opens_a_connection (s : State R) : Prop :=
+  ∀ (c : Connection) (t : Transaction), s.sentAckEpoch c t → s.wasOpened c
+
+/-- Only a leader answers, and its history starts at zxid 0:0. -/
+abbrev Conjunct.an_answer_follows_ACKEPOCH (s : State R) : Prop :=
+  ∀ (c : Connection), s.isAnswered c → s.wasOpened c ∧ s.started (R.epochOn c) ∧ s.basis c R.origin
+
+/-- The leader chooses the mode and starts forwarding in one step (SYNC-7). -/
+abbrev Conjunct.a_sync_mode_is_an_answer (s : State R) : Prop :=
+  ∀ (c : Connection), (s.sentDiff c ∨ s.sentSnap c ∨ s.isServed c ∨ s.isSynced c) → s.isAnswered c
+
+/-- The leader sends no transaction before the sync batch (SYNC-1). -/
+abbrev Conjunct.transactions_follow_the_answer (s : State R) : Prop :=
+  ∀ (c : Connection) (t : Transaction),
+    (s.sentTrunc c t ∨ s.inSnapshot c t ∨ s.inBatch c t ∨ s.sentProposal c t ∨ s.basis c t) → s.isAnswered c
+
+/-- A learner logs and acknowledges nothing before DIFF, TRUNC or SNAP. -/
+abbrev Conjunct.the_learner_applies_the_sync_mode_first (s : State R) : Prop :=
+  ∀ (c : Connection) (t : Transaction), (s.received c t ∨ s.sentAck c t) → s.isSynced c
+
+/-- A log contains only proposals, and an epoch history never loses one. -/
+abbrev Conjunct.ACKEPOCH_reports_a_proposed_zxid (s : State R) : Prop :=
+  ∀ (c : Connection) (t : Transaction), s.sentAckEpoch c t → s.epochHistory (R.epochOf t) t
+
+/-- The log does not shrink between ACKEPOCH and the answer. -/
+abbrev Conjunct.ACKEPOCH_reports_a_logged_zxid (s : State R) : Prop :=
+  ∀ (c : Connection) (t : Transaction), s.isOpen c → ¬ s.isSynced c → s.sentAckEpoch c t → s.log (R.learnerOf c) t
+
+/-- The log does not grow between ACKEPOCH and the answer. -/
+abbrev Conjunct.ACKEPOCH_reports_the_last_zxid (s : State R) : Prop :=
+  ∀ (c : Connection) (t u : Transaction), s.isOpen c → ¬ s.isSynced c → s.sentAckEpoch c t → s.log (R.learnerOf c) u →
+    R.atMost u t
+
+/-- Whatever a learner takes to be committed is within the commit point of its leader. -/
+abbrev Conjunct.commit_points_are_true (s : State R) : Prop :=
+  ∀ (c : Connection) (t : Transaction), (s.basis c t ∨ s.inBatch c t ∨ s.settled c t ∨ s.sentCommit c t) →
+    (s.epochHistory (R.epochOn c) t ∧ (R.epochOf t ≠ R.epochOn c ∨ R.epochOn c = R.genesis)) ∨
+    s.committedIn (R.epochOn c) t
+
+/-- A leader sends UPTODATE only after a quorum has adopted its epoch (SYNC-3). -/
+abbrev Conjunct.UPTODATE_implies_established (s : State R) : Prop :=
+  ∀ (c : Connection), s.sentUpToDate c → s.established (R.epochOn c)
+
+/-- The sync batch starts from a prefix of the history of the leader. -/
+abbrev Conjunct.the_basis_is_a_prefix (s : State R) : Prop :=
+  ∀ (c : Connection) (t u : Transaction), s.basis c t → s.epochHistory (R.epochOn c) u → R.atMost u t → s.basis c u
+
+/-- The leader sends only transactions of its history that follow the basis. -/
+abbrev Conjunct.proposals_extend_the_basis (s : State R) : Prop :=
+  ∀ (c : Connection) (t : Transaction), s.sentProposal c t → s.epochHistory (R.epochOn c) t ∧ ¬ s.basis c t
+
+/-- The sync batch and the received transactions are proposals on the connection. -/
+abbrev Conjunct.received_implies_sent (s : State R) : Prop :=
+  ∀ (c : Connection) (t : Transaction), (s.inBatch c t ∨ s.received c t) → s.sentProposal c t
+
+/-- The leader skips no transaction on a connection (SYNC-7). -/
+abbrev Conjunct.proposals_have_no_gaps (s : State R) : Prop :=
+  ∀ (c : Connection) (t u : Transaction), s.sentProposal c t → s.epochHistory (R.epochOn c) u → R.atMost u t →
+    s.basis c u ∨ s.sentProposal c u
+
+/-- The sync batch ends where forwarding starts (SYNC-7). -/
+abbrev Conjunct.the_forwarding_set_has_every_proposal (s : State R) : Prop :=
+  ∀ (c : Connection) (t : Transaction), s.isServed c → s.epochHistory (R.epochOn c) t → s.basis c t ∨ s.sentProposal c t
+
+/-- The committed part of the sync batch directly follows the basis (SYNC-11). -/
+abbrev Conjunct.the_sync_batch_has_no_gaps (s : State R) : Prop :=
+  ∀ (c : Connection) (t u : Transaction), s.inBatch c t → s.epochHistory (R.epochOn c) u → R.atMost u t → s.basis c u ∨
+    s.inBatch c u
+
+/-- The whole initial history precedes NEWLEADER (SYNC-1). -/
+abbrev Conjunct.the_sync_batch_completes_the_initial_history (s : State R) : Prop :=
+  ∀ (c : Connection) (t : Transaction), s.isAnswered c → s.epochHistory (R.epochOn c) t →
+    (R.epochOf t ≠ R.epochOn c ∨ R.epochOn c = R.genesis) → s.basis c t ∨ s.inBatch c t
+
+/-- The leader answers each connection once. -/
+abbrev Conjunct.TRUNC_excludes_SNAP (s : State R) : Prop :=
+  ∀ (c : Connection) (t : Transaction), s.sentTrunc c t → ¬ s.sentSnap c
+
+/-- A learner that is sent DIFF has exactly the basis (SYNC-4). -/
+abbrev Conjunct.DIFF_is_right (s : State R) : Prop :=
+  ∀ (c : Connection) (t : Transaction), s.isOpen c → ¬ s.isSynced c → s.sentDiff c →
+    (s.log (R.learnerOf c) t ↔ s.basis c t)
+
+/-- The truncation point is in the history of the leader (SYNC-4). -/
+abbrev Conjunct.TRUNC_names_a_zxid_of_the_basis (s : State R) : Prop :=
+  ∀ (c : Connection) (t : Transaction), s.sentTrunc c t → s.basis c t
+
+/-- The proposals start after the truncation point (SYNC-4). -/
+abbrev Conjunct.TRUNC_names_the_end_of_the_basis (s : State R) : Prop :=
+  ∀ (c : Connection) (t u : Transaction), s.sentTrunc c t → s.basis c u → R.atMost u t
+
+/-- A learner that is sent TRUNC has the truncation point, and exactly the basis up to it (SYNC-9). -/
+abbrev Conjunct.TRUNC_is_right (s : State R) : Prop :=
+  ∀ (c : Connection) (t u : Transaction), s.isOpen c → ¬ s.isSynced c → s.sentTrunc c t → R.atMost u t →
+    (s.log (R.learnerOf c) u ↔ s.basis c u)
+
+/-- The state machine of the leader holds exactly the basis (SYNC-8). -/
+abbrev Conjunct.SNAP_is_right (s : State R) : Prop :=
+  ∀ (c : Connection) (t : Transaction), s.sentSnap c → (s.inSnapshot c t ↔ s.basis c t)
+
+/-- The leader had delivered the snapshot, even if it was not established yet. -/
+abbrev Conjunct.a_snapshot_is_committed (s : State R) : Prop :=
+  ∀ (c : Connection) (t : Transaction), s.inSnapshot c t → s.everDelivered (s.leaderOf (R.epochOn c)) t ∧
+    R.epochAtMost (s.earliest t) (R.epochOn c)
+
+/-- The ghost lineage follows the connection. -/
+abbrev Conjunct.a_synchronized_log_comes_from_the_epoch (s : State R) : Prop :=
+  ∀ (c : Connection), s.isOpen c → s.isSynced c → s.lineage (R.learnerOf c) (R.epochOn c)
+
+/-- After the sync mode, a learner only appends. -/
+abbrev Conjunct.a_synchronized_log_is_the_basis_and_the_proposals (s : State R) : Prop :=
+  ∀ (c : Connection) (t : Transaction), s.isOpen c → s.isSynced c →
+    (s.log (R.learnerOf c) t ↔ (s.basis c t ∨ s.received c t))
+
+/-- It removes only proposals of this epoch that the learner has not helped to commit. -/
+abbrev Conjunct.a_pending_truncation_is_safe (s : State R) : Prop :=
+  ∀ (c : Connection) (t : Transaction), s.isOpen c → ¬ s.isSynced c → s.isAnswered c → s.log (R.learnerOf c) t →
+    s.epochHistory (R.epochOn c) t → ¬ s.basis c t → ¬ (s.sentSnap c ∧ s.inBatch c t) → R.epochOf t = R.epochOn c ∧
+    ¬ (s.committedIn (R.epochOn c) t ∧ R.member (R.learnerOf c) (s.commitQuorum t))
+
+/-- The leader forgot the ACKs of the learner when it answered. -/
+abbrev Conjunct.no_ACK_is_counted_during_a_pending_truncation (s : State R) : Prop :=
+  ∀ (c : Connection) (t : Transaction), s.isOpen c → ¬ s.isSynced c → s.isAnswered c →
+    ¬ s.counted (R.epochOn c) (R.learnerOf c) t
+
+/-- The leader no longer reads the connections that carry old ACKs. -/
+abbrev Conjunct.no_ACK_can_arrive_during_a_pending_truncation (s : State R) : Prop :=
+  ∀ (c d : Connection) (t : Transaction), s.isOpen c → ¬ s.isSynced c → s.isAnswered c → s.isServed d →
+    R.learnerOf d = R.learnerOf c → R.epochOn d = R.epochOn c → ¬ s.sentAck d t
+
+/-- No truncation has withdrawn an ACK on a connection that the leader reads. -/
+abbrev Conjunct.an_ACK_that_can_arrive_is_valid (s : State R) : Prop :=
+  ∀ (c : Connection) (t : Transaction), s.isServed c → s.sentAck c t → s.acknowledged (R.learnerOf c) t ∧
+    R.epochOf t = R.epochOn c
+
+/-- No truncation has withdrawn an ACK that the leader has recorded. -/
+abbrev Conjunct.a_counted_ACK_is_valid (s : State R) : Prop :=
+  ∀ (e : Epoch) (n : Node) (t : Transaction), s.counted e n t → s.acknowledged n t ∧ R.epochOf t = e
+
+structure Invariant (s : State R) : Prop where
   one_leader_per_promise : Conjunct.one_leader_per_promise R s
   promisedTo_implies_promised : Conjunct.promisedTo_implies_promised R s
   epoch_0_is_never_promised : Conjunct.epoch_0_is_never_promised R s
@@ -273,3 +500,45 @@ structure Invariant (R : Rigid Node Quorum Epoch Transaction) (s : State Node Qu
   past_deliveries_are_in_zxid_order : Conjunct.past_deliveries_are_in_zxid_order R s
   broadcasts_are_the_proposals : Conjunct.broadcasts_are_the_proposals R s
   primaries_deliver_first : Conjunct.primaries_deliver_first R s
+  ACKEPOCH_reports_the_adopted_epochs : Conjunct.ACKEPOCH_reports_the_adopted_epochs R s
+  a_candidate_has_not_started_its_epoch : Conjunct.a_candidate_has_not_started_its_epoch R s
+  a_leader_has_promised_its_epoch : Conjunct.a_leader_has_promised_its_epoch R s
+  ACK_of_NEWLEADER_implies_adopted : Conjunct.ACK_of_NEWLEADER_implies_adopted R s
+  a_zxid_determines_the_log_before_it : Conjunct.a_zxid_determines_the_log_before_it R s
+  no_entry_is_later_than_the_promise : Conjunct.no_entry_is_later_than_the_promise R s
+  the_earliest_committer_has_committed : Conjunct.the_earliest_committer_has_committed R s
+  the_earliest_committer_is_the_least : Conjunct.the_earliest_committer_is_the_least R s
+  no_delivery_is_later_than_the_promise : Conjunct.no_delivery_is_later_than_the_promise R s
+  one_open_connection : Conjunct.one_open_connection R s
+  an_open_connection_is_in_acceptedEpoch : Conjunct.an_open_connection_is_in_acceptedEpoch R s
+  ACKEPOCH_opens_a_connection : Conjunct.ACKEPOCH_opens_a_connection R s
+  an_answer_follows_ACKEPOCH : Conjunct.an_answer_follows_ACKEPOCH R s
+  a_sync_mode_is_an_answer : Conjunct.a_sync_mode_is_an_answer R s
+  transactions_follow_the_answer : Conjunct.transactions_follow_the_answer R s
+  the_learner_applies_the_sync_mode_first : Conjunct.the_learner_applies_the_sync_mode_first R s
+  ACKEPOCH_reports_a_proposed_zxid : Conjunct.ACKEPOCH_reports_a_proposed_zxid R s
+  ACKEPOCH_reports_a_logged_zxid : Conjunct.ACKEPOCH_reports_a_logged_zxid R s
+  ACKEPOCH_reports_the_last_zxid : Conjunct.ACKEPOCH_reports_the_last_zxid R s
+  commit_points_are_true : Conjunct.commit_points_are_true R s
+  UPTODATE_implies_established : Conjunct.UPTODATE_implies_established R s
+  the_basis_is_a_prefix : Conjunct.the_basis_is_a_prefix R s
+  proposals_extend_the_basis : Conjunct.proposals_extend_the_basis R s
+  received_implies_sent : Conjunct.received_implies_sent R s
+  proposals_have_no_gaps : Conjunct.proposals_have_no_gaps R s
+  the_forwarding_set_has_every_proposal : Conjunct.the_forwarding_set_has_every_proposal R s
+  the_sync_batch_has_no_gaps : Conjunct.the_sync_batch_has_no_gaps R s
+  the_sync_batch_completes_the_initial_history : Conjunct.the_sync_batch_completes_the_initial_history R s
+  TRUNC_excludes_SNAP : Conjunct.TRUNC_excludes_SNAP R s
+  DIFF_is_right : Conjunct.DIFF_is_right R s
+  TRUNC_names_a_zxid_of_the_basis : Conjunct.TRUNC_names_a_zxid_of_the_basis R s
+  TRUNC_names_the_end_of_the_basis : Conjunct.TRUNC_names_the_end_of_the_basis R s
+  TRUNC_is_right : Conjunct.TRUNC_is_right R s
+  SNAP_is_right : Conjunct.SNAP_is_right R s
+  a_snapshot_is_committed : Conjunct.a_snapshot_is_committed R s
+  a_synchronized_log_comes_from_the_epoch : Conjunct.a_synchronized_log_comes_from_the_epoch R s
+  a_synchronized_log_is_the_basis_and_the_proposals : Conjunct.a_synchronized_log_is_the_basis_and_the_proposals R s
+  a_pending_truncation_is_safe : Conjunct.a_pending_truncation_is_safe R s
+  no_ACK_is_counted_during_a_pending_truncation : Conjunct.no_ACK_is_counted_during_a_pending_truncation R s
+  no_ACK_can_arrive_during_a_pending_truncation : Conjunct.no_ACK_can_arrive_during_a_pending_truncation R s
+  an_ACK_that_can_arrive_is_valid : Conjunct.an_ACK_that_can_arrive_is_valid R s
+  a_counted_ACK_is_valid : Conjunct.a_counted_ACK_is_valid R s

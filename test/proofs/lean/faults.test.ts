@@ -1,12 +1,12 @@
 /** Tests that Lean rejects the proof after a fault is injected. */
 import { beforeAll, describe, expect, it } from 'vitest'
-import { projectOf } from '../../../tools/cli/prove/lean.js'
+import { filesOf } from '../../../tools/cli/prove/lean.js'
 import { buildWithLake } from '../../../proofs/solvers/lake.js'
 import { obligationsOf } from '../../../proofs/induction/obligations.js'
-import type { Files } from '../../../proofs/lean/modules.js'
-import { generateModules, zabInduction } from '../../../proofs/lean/modules.js'
-import type { Induction } from '../../../proofs/lean/theorems.js'
-import { THEOREMS, verdictOf } from '../../../proofs/lean/verdict.js'
+import type { Project } from '../../../proofs/lean/modules.js'
+import { protocolProject } from '../../../proofs/lean/projects.js'
+import type { Verdict } from '../../../proofs/lean/verdict.js'
+import { verdictOf } from '../../../proofs/lean/verdict.js'
 import type { Formula } from '../../../spec/logic/formula.js'
 import { all, falsehood, truth, when } from '../../../spec/logic/formula.js'
 import { delivered, everDelivered, m, n, t } from '../../../spec/symbols.js'
@@ -14,21 +14,19 @@ import { addLeanToPath } from '../../groups/lean.js'
 
 beforeAll(addLeanToPath)
 
-const { system, invariant, properties, cuts, obligations } = zabInduction
-
-const filesOf = (changes: Partial<Induction>): Files => projectOf(generateModules({ ...zabInduction, ...changes }))
+const { system, invariant, properties, cuts, obligations, statements } = protocolProject
 
 /** Builds one module, and returns the declarations that Lean rejects. */
-const rejectedIn = async (module: string, changes: Partial<Induction>): Promise<readonly string[]> => {
-  const files = filesOf(changes)
+const rejectedIn = async (module: string, changes: Partial<Project>): Promise<readonly string[]> => {
+  const files = filesOf({ ...protocolProject, ...changes })
   const build = await buildWithLake(files, { jobs: 2, targets: [`Zab.${module}`] })
-  const { problems } = verdictOf(files, build)
+  const { problems } = verdictOf(statements, files, build)
   const rejected = problems.flatMap((problem) => (problem.kind === 'Rejected' ? [problem.declaration] : []))
   expect(build.isSuccess, build.output).toBe(rejected.length === 0)
   return [...new Set(rejected)]
 }
 
-const withGuard = (name: string, formula: Formula): Partial<Induction> => ({
+const withGuard = (name: string, formula: Formula): Partial<Project> => ({
   system: {
     ...system,
     actions: system.actions.map((action) => ({
@@ -38,19 +36,28 @@ const withGuard = (name: string, formula: Formula): Partial<Induction> => ({
   },
 })
 
-const withProperty = (name: string, formula: Formula): Partial<Induction> => {
+const withProperty = (name: string, formula: Formula): Partial<Project> => {
   const changed = properties.map((property) => (property.name === name ? { ...property, formula } : property))
   return { properties: changed, obligations: obligationsOf(system, invariant, changed, cuts) }
 }
 
+const SAFE = statements.get('Zab.safe') ?? ''
+
+/** Returns the verdict on a project whose only theorem is `Zab.safe`, as the given source declares it. */
+const verdictOnSafe = async (source: string): Promise<Verdict> => {
+  const project: Project = { ...protocolProject, witnesses: [], statements: new Map([['Zab.safe', SAFE]]) }
+  const files = new Map([...filesOf(project), ['Zab/Safe.lean', `import Zab.Specification\n${source}\n`]])
+  return verdictOf(project.statements, files, await buildWithLake(files, { jobs: 2 }))
+}
+
 describe('Lean', () => {
   it('accepts an unmodified module', async () => {
-    expect(await rejectedIn('Proof.Deliver', {})).toEqual([])
+    expect(await rejectedIn('Proof.ReceiveAck', {})).toEqual([])
   })
 
   it('rejects the proof without a guard', async () => {
-    const rejected = await rejectedIn('Proof.Deliver', withGuard('the transaction is committed', truth))
-    expect(rejected).toContain('deliver.past_deliveries_are_committed')
+    const countsStaleAcks = withGuard('the connection is in the forwarding set', truth)
+    expect(await rejectedIn('Proof.ReceiveAck', countsStaleAcks)).toContain('receiveAck.a_counted_ACK_is_valid')
   })
 
   it('rejects a property that is too strong', async () => {
@@ -62,7 +69,7 @@ describe('Lean', () => {
 
   it.each([
     ['initially / origin is durable', 'Initially', 'initially.all'],
-    ['crash / origin is durable', 'Crash', 'crash.all'],
+    ['flush / origin is durable', 'Flush', 'flush.all'],
     ['properties / agreement', 'Properties', 'properties.all'],
   ])('rejects the proof without the obligation %s', async (missing, module, declaration) => {
     const remaining = obligations.filter(({ name }) => name !== missing)
@@ -70,7 +77,7 @@ describe('Lean', () => {
   })
 
   it('rejects the witness if an action is never enabled', async () => {
-    expect(await rejectedIn('Witness', withGuard('in order', falsehood))).toEqual(['delivers'])
+    expect(await rejectedIn('Witness', withGuard('TRUNC has arrived', falsehood))).toEqual(['truncates_and_delivers'])
   })
 
   it('rejects the witness if the axioms are contradictory', async () => {
@@ -79,21 +86,16 @@ describe('Lean', () => {
   })
 
   it('reveals an unfinished proof by its axioms', async () => {
-    const unfinished = 'import Zab.Specification\ntheorem Zab.safe : False := sorry\n'
-    const files = new Map([...filesOf({}), ['Zab/Safe.lean', unfinished]])
-    expect(verdictOf(files, await buildWithLake(files, { jobs: 2 })).problems).toEqual([
+    expect((await verdictOnSafe('theorem Zab.safe : False := sorry')).problems).toEqual([
       { kind: 'NonstandardAxiom', theorem: 'Zab.safe', axiom: 'sorryAx' },
       { kind: 'WrongStatement', theorem: 'Zab.safe', statement: 'Zab.safe : False' },
     ])
   })
 
   it('rejects a proof that switches off the kernel', async () => {
-    const unchecked = `import Zab.Specification
-set_option debug.skipKernelTC true in
-theorem Zab.safe ${THEOREMS.get('Zab.safe') ?? ''} := False.elim (by decide +kernel)`
-    const files = new Map([...filesOf({}), ['Zab/Safe.lean', unchecked]])
-    const { theorems, problems } = verdictOf(files, await buildWithLake(files, { jobs: 2 }))
-    expect(theorems).toHaveLength(THEOREMS.size)
+    const { theorems, problems } = await verdictOnSafe(`set_option debug.skipKernelTC true in
+theorem Zab.safe ${SAFE} := False.elim (by decide +kernel)`)
+    expect(theorems.map(({ name }) => name)).toEqual(['Zab.safe'])
     expect(problems.map(({ kind }) => kind)).toEqual(['Incomplete'])
   })
 })

@@ -4,15 +4,15 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { findOutdated } from '../../../tools/cli/prove/lean.js'
-import { generateModules, HANDWRITTEN, zabInduction } from '../../../proofs/lean/modules.js'
+import { generateModules, handwrittenFilesOf } from '../../../proofs/lean/modules.js'
+import { abstractProject, protocolProject } from '../../../proofs/lean/projects.js'
 import { identifierOf } from '../../../proofs/lean/syntax.js'
 
 const FOLDER = fileURLToPath(new URL('../../../proofs/lean', import.meta.url))
 const read = (file: string): string => readFileSync(join(FOLDER, file), 'utf8')
-const modules = generateModules(zabInduction)
-const { system, obligations, hints } = zabInduction
+const modules = generateModules(protocolProject)
 
-describe('the generated modules', () => {
+describe('the checked-in modules', () => {
   it.each([...modules])('include an up-to-date %s', (file, text) => {
     if (process.env['ZAB_GOLDEN'] === 'write') {
       mkdirSync(dirname(join(FOLDER, file)), { recursive: true })
@@ -27,23 +27,33 @@ describe('the generated modules', () => {
 
   it('are the only modules apart from the hand-written ones', () => {
     const files = readdirSync(join(FOLDER, 'Zab'), { recursive: true, encoding: 'utf8' }).map((file) => `Zab/${file}`)
-    expect(files.filter((file) => file.endsWith('.lean') && !modules.has(file) && !HANDWRITTEN.includes(file))).toEqual(
-      [],
-    )
+    const expected = [...modules.keys(), ...handwrittenFilesOf(protocolProject)]
+    expect(files.filter((file) => file.endsWith('.lean') && !expected.includes(file))).toEqual([])
   })
+})
 
-  it('state a theorem for each obligation', () => {
-    const stated = new Set([...modules.values()].flatMap((text) => text.match(/(?<=^theorem )\S+/gm) ?? []))
+describe.each([protocolProject, abstractProject])('the project $namespace', (project) => {
+  const { system, obligations, hints } = project
+
+  it('states a theorem for each obligation', () => {
+    const texts = [...generateModules(project).values()]
+    const stated = new Set(texts.flatMap((text) => text.match(/(?<=^theorem )\S+/gm) ?? []))
     expect(obligations.filter(({ step, goal }) => !stated.has(`${step}.${identifierOf(goal.name)}`))).toEqual([])
   })
+
+  it('has hints only for existing obligations and actions', () => {
+    expect(obligations.map(({ name }) => name)).toEqual(expect.arrayContaining(Object.keys(hints.proofs)))
+    expect(system.actions.map(({ name }) => name)).toEqual(expect.arrayContaining(Object.keys(hints.lemmas)))
+  })
 })
 
-it('every hint belongs to an existing obligation or action', () => {
-  expect(obligations.map(({ name }) => name)).toEqual(expect.arrayContaining(Object.keys(hints.proofs)))
-  expect(system.actions.map(({ name }) => name)).toEqual(expect.arrayContaining(Object.keys(hints.lemmas)))
-})
+describe('the witness', () => {
+  it('takes every action of the protocol', () => {
+    const taken = new Set(read('Zab/Witness.lean').match(/(?<=^ {2}have run := run\.step \(\.)\w+/gm))
+    expect(taken).toEqual(new Set(protocolProject.system.actions.map(({ name }) => name)))
+  })
 
-it('the run in the witness takes every action', () => {
-  const taken = new Set(read('Zab/Witness.lean').match(/(?<=^ {2}have run := run\.step \(\.)\w+/gm))
-  expect(taken).toEqual(new Set(system.actions.map(({ name }) => name)))
+  it('covers the axioms of the abstract system too', () => {
+    expect(abstractProject.system.axioms).toEqual(protocolProject.system.axioms)
+  })
 })

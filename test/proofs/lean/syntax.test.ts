@@ -1,6 +1,6 @@
 /** Tests that printed formulas keep their structure under Lean's precedence rules. */
 import { expect, it } from 'vitest'
-import { showFormula, showTerm } from '../../../proofs/lean/syntax.js'
+import { showComment, showFormula, showTerm, wrap } from '../../../proofs/lean/syntax.js'
 import type { Formula } from '../../../spec/logic/formula.js'
 import { all, and, choose, different, equal, iff, not, or, some, when } from '../../../spec/logic/formula.js'
 import { e, epochOf, established, f, genesis, n, started, t } from '../../../spec/symbols.js'
@@ -30,4 +30,14 @@ it.each<readonly [string, Formula]>([
 
 it('prints a conditional term in parentheses', () => {
   expect(showTerm(zab, choose(equal(e, f), genesis, epochOf(t)))).toBe('(if e = f then R.genesis else R.epochOf t)')
+})
+
+it('wraps a long formula at its outermost connective', () => {
+  const long = 'x'.repeat(40)
+  expect(wrap(`  ${long} ∧ (${long} ∨ ${long})`)).toBe(`  ${long} ∧\n    (${long} ∨ ${long})`)
+})
+
+it('keeps every word of a long comment', () => {
+  const words = Array.from({ length: 50 }, (_, index) => `word${index}`)
+  expect(showComment(words.join(' ')).split(/\s/)).toEqual(['/--', ...words, '-/'])
 })

@@ -1,17 +1,19 @@
 /** Tests that only a complete, successful build with Lean's standard axioms counts as a proof. */
 import { expect, it } from 'vitest'
-import { THEOREMS, verdictOf } from '../../../proofs/lean/verdict.js'
+import { protocolProject } from '../../../proofs/lean/projects.js'
+import { verdictOf } from '../../../proofs/lean/verdict.js'
 
-const NAMES = [...THEOREMS.keys()]
-const statementOf = (name: string): string => `${name} ${THEOREMS.get(name) ?? ''}`.replace(' : ', ' :\n  ')
+const { statements } = protocolProject
+const NAMES = [...statements.keys()]
+const statementOf = (name: string): string => `${name} ${statements.get(name) ?? ''}`.replace(' : ', ' :\n  ')
 const printed = (name: string, axioms = 'propext'): string =>
   `info: Zab.lean:1:0: ${statementOf(name)}\ninfo: Zab.lean:2:0: '${name}' depends on axioms: [${axioms}]`
 const complete = NAMES.map((name) => printed(name)).join('\n')
 const kindsOf = (isSuccess: boolean, output: string) =>
-  verdictOf(new Map(), { isSuccess, output }).problems.map(({ kind }) => kind)
+  verdictOf(statements, new Map(), { isSuccess, output }).problems.map(({ kind }) => kind)
 
 it('returns each theorem with its whole statement and its axioms', () => {
-  expect(verdictOf(new Map(), { isSuccess: true, output: complete })).toEqual({
+  expect(verdictOf(statements, new Map(), { isSuccess: true, output: complete })).toEqual({
     theorems: NAMES.map((name) => ({ name, statement: statementOf(name), axioms: ['propext'] })),
     problems: [],
   })
@@ -37,14 +39,14 @@ it('finds a nonstandard axiom on a continuation line', () => {
 
 it.each(NAMES)('rejects a trivial theorem that is named %s', (name) => {
   const output = complete.replace(statementOf(name), `${name} : True`)
-  expect(verdictOf(new Map(), { isSuccess: true, output }).problems).toEqual([
+  expect(verdictOf(statements, new Map(), { isSuccess: true, output }).problems).toEqual([
     { kind: 'WrongStatement', theorem: name, statement: `${name} : True` },
   ])
 })
 
 it.each(['theorem', 'noncomputable abbrev', 'inductive'])('names the %s that contains an error', (keyword) => {
   const files = new Map([['A.lean', `structure before\n${keyword} broken\n  body\ntheorem after`]])
-  expect(verdictOf(files, { isSuccess: false, output: 'error: A.lean:3:2: failed' }).problems).toEqual([
+  expect(verdictOf(statements, files, { isSuccess: false, output: 'error: A.lean:3:2: failed' }).problems).toEqual([
     { kind: 'Rejected', place: 'A.lean:3', declaration: 'broken', message: 'failed' },
   ])
 })

@@ -3,8 +3,9 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import { renderGuarantees } from '../../../proofs/induction/report.js'
-import type { Files } from '../../../proofs/lean/modules.js'
-import { generateModules, HANDWRITTEN, zabInduction } from '../../../proofs/lean/modules.js'
+import type { Files, Project } from '../../../proofs/lean/modules.js'
+import { generateModules, handwrittenFilesOf } from '../../../proofs/lean/modules.js'
+import { abstractProject, protocolProject } from '../../../proofs/lean/projects.js'
 import type { Problem, Verdict } from '../../../proofs/lean/verdict.js'
 import { showProblem, verdictOf } from '../../../proofs/lean/verdict.js'
 import { properties } from '../../../spec/properties.js'
@@ -19,12 +20,19 @@ import { buildWithLake } from '../../../proofs/solvers/lake.js'
 
 const read = (file: string): string => readFileSync(path.join(checkout(), 'proofs/lean', file), 'utf8')
 
+/** The project of each system, and the CPU time that building and replaying it takes. */
+const SUBJECTS = {
+  protocol: { project: protocolProject, duration: 'about three minutes' },
+  abstract: { project: abstractProject, duration: 'one to two minutes' },
+} as const
+
 /** Returns the generated modules together with the hand-written files. Throws if one of the latter is missing. */
-export const projectOf = (modules: Files): Files =>
-  new Map([...HANDWRITTEN.map((file) => [file, read(file)] as const), ...modules])
+export const filesOf = (project: Project): Files =>
+  new Map([...handwrittenFilesOf(project).map((file) => [file, read(file)] as const), ...generateModules(project)])
 
 /** Generates the proof from the specification, checks it with Lean, prints the verdict and returns the exit code. */
-export const proveWithLean = async (flags: Pick<Flags, 'jobs' | 'json'>): Promise<number> => {
+export const proveWithLean = async (flags: Pick<Flags, 'system' | 'jobs' | 'json'>): Promise<number> => {
+  const { project, duration } = SUBJECTS[flags.system]
   const version = findLean()
   if (version === undefined) return EXIT.usage
   const stop = stopOnSignal()
@@ -32,11 +40,10 @@ export const proveWithLean = async (flags: Pick<Flags, 'jobs' | 'json'>): Promis
   // A closed terminal or pipe also stops the build.
   process.stderr.on('error', stop.abort)
   const line = makeProgressLine(process.stderr)
-  let status = `checking the proof with Lean ${version}, which takes about a minute`
+  let status = `checking the proof with Lean ${version}, which takes ${duration} of CPU time`
   line.show(status)
   const startMs = performance.now()
-  const modules = generateModules(zabInduction)
-  const files = projectOf(modules)
+  const files = filesOf(project)
   const onProgress = (text: string): void => {
     status = text
     line.show(text)
@@ -44,13 +51,19 @@ export const proveWithLean = async (flags: Pick<Flags, 'jobs' | 'json'>): Promis
   const build = await buildWithLake(files, { jobs: flags.jobs, signal: stop.signal, onProgress })
   line.end()
   if (stop.signal.aborted) return reportInterruption(flags, `interrupted: ${status}`)
-  const { theorems, problems } = verdictOf(files, build)
-  const verdict = { theorems, problems: [...problems, ...findOutdated(modules)] }
+  const { theorems, problems } = verdictOf(project.statements, files, build)
+  // Only the protocol's modules are checked in.
+  const outdated = project === protocolProject ? findOutdated(files) : []
+  const verdict = { theorems, problems: [...problems, ...outdated] }
   const proved = verdict.problems.length === 0
   const seconds = Math.round((performance.now() - startMs) / 1000)
-  const count = zabInduction.obligations.length
+  const count = project.obligations.length
   const summary = `${count} obligations and the induction in ${seconds} s, with Lean ${version}`
-  await printResult(flags, { proved, lean: version, seconds, ...verdict }, render(verdict, summary))
+  await printResult(
+    flags,
+    { proved, system: flags.system, lean: version, seconds, ...verdict },
+    render(verdict, summary),
+  )
   // A failed build does not refute the theorem, so the result is inconclusive.
   return proved ? EXIT.held : EXIT.unknown
 }

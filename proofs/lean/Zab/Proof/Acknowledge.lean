@@ -6,47 +6,81 @@ import Zab.Tactics
 
 namespace Zab
 open Classical
-variable {Node Quorum Epoch Transaction : Type}
+variable {Node Quorum Epoch Transaction Connection : Type}
 
-variable {R : Rigid Node Quorum Epoch Transaction} {s : State Node Quorum Epoch Transaction}
+variable {R : Rigid Node Quorum Epoch Transaction Connection} {s : State R}
 
-variable {server : Node} {zxid : Transaction}
-  (a : Axioms R) (i : Invariant R s) (h : acknowledge.Guards R s server zxid)
+variable {connection : Connection} {zxid : Transaction}
+  (a : Axioms R) (i : Invariant R s) (h : acknowledge.Guards R s connection zxid)
 include a i h
 
+theorem acknowledge.the_log_is_synchronized_with_the_epoch_of_the_zxid :
+    s.lineage (R.learnerOf connection) (R.epochOf zxid) := by
+  have := h.the_connection_is_open
+  have := h.the_learner_has_started_the_sync_batch
+  have := h.the_zxid_belongs_to_the_epoch
+  have := i.a_synchronized_log_comes_from_the_epoch
+  clear a i h
+  automatic
+
+theorem acknowledge.the_epoch_of_the_zxid_is_adopted :
+    s.adopted (R.learnerOf connection) (R.epochOf zxid) := by
+  have := h.the_zxid_belongs_to_the_epoch
+  have := h.the_epoch_is_adopted
+  clear a i h
+  automatic
+
+theorem acknowledge.no_later_promise :
+    ¬ s.left (R.learnerOf connection) (R.epochOf zxid) := by
+  have := h.the_connection_is_open
+  have := h.the_zxid_belongs_to_the_epoch
+  have := i.an_open_connection_is_in_acceptedEpoch
+  clear a i h
+  automatic
+
+theorem acknowledge.the_zxid_is_not_origin :
+    zxid ≠ R.origin := by
+  have := a.origin_is_in_the_genesis_epoch
+  have := h.the_connection_is_open
+  have := h.the_zxid_belongs_to_the_epoch
+  have := i.epoch_0_is_never_promised
+  have := i.an_open_connection_is_in_acceptedEpoch
+  clear a i h
+  automatic
+
 theorem acknowledge.acknowledged_implies_adopted :
-    Conjunct.acknowledged_implies_adopted R (acknowledge.next R s server zxid) := by
+    Conjunct.acknowledged_implies_adopted R (acknowledge.next R s connection zxid) := by
   dsimp only [Conjunct.acknowledged_implies_adopted, acknowledge.next]
   have := a.only_origin_is_in_the_genesis_epoch
-  have := h.the_log_is_synchronized_with_the_epoch_of_the_zxid
-  have := h.the_epoch_of_the_zxid_is_adopted
-  have := h.the_zxid_is_not_origin
+  have := acknowledge.the_log_is_synchronized_with_the_epoch_of_the_zxid a i h
+  have := acknowledge.the_epoch_of_the_zxid_is_adopted a i h
+  have := acknowledge.the_zxid_is_not_origin a i h
   have := i.a_log_is_part_of_one_epoch_history
   have := i.acknowledged_implies_adopted
   clear a i h
   automatic
 
 theorem acknowledge.acknowledgements_are_cumulative :
-    Conjunct.acknowledgements_are_cumulative R (acknowledge.next R s server zxid) := by
+    Conjunct.acknowledgements_are_cumulative R (acknowledge.next R s connection zxid) := by
   dsimp only [Conjunct.acknowledgements_are_cumulative, acknowledge.next]
   have := a.zxid_order_is_transitive
-  have := h.the_log_is_synchronized_with_the_epoch_of_the_zxid
+  have := acknowledge.the_log_is_synchronized_with_the_epoch_of_the_zxid a i h
   have := i.log_is_a_prefix
   have := i.acknowledgements_are_cumulative
   clear a i h
   automatic
 
 theorem acknowledge.commit_quorum :
-    Conjunct.commit_quorum R (acknowledge.next R s server zxid) := by
+    Conjunct.commit_quorum R (acknowledge.next R s connection zxid) := by
   dsimp only [Conjunct.commit_quorum, acknowledge.next]
   have := i.commit_quorum
   clear a i h
   automatic
 
 theorem acknowledge.later_epochs_contain_choosable_transactions :
-    Conjunct.later_epochs_contain_choosable_transactions R (acknowledge.next R s server zxid) := by
+    Conjunct.later_epochs_contain_choosable_transactions R (acknowledge.next R s connection zxid) := by
   dsimp only [Conjunct.later_epochs_contain_choosable_transactions, acknowledge.next]
-  have := h.no_later_promise
+  have := acknowledge.no_later_promise a i h
   have := fun q (_ : Marked q) e f t => i.later_epochs_contain_choosable_transactions q e f t
   intro q
   have := mark q
@@ -54,9 +88,9 @@ theorem acknowledge.later_epochs_contain_choosable_transactions :
   automatic
 
 theorem acknowledge.acknowledging_servers_report_choosable_transactions :
-    Conjunct.acknowledging_servers_report_choosable_transactions R (acknowledge.next R s server zxid) := by
+    Conjunct.acknowledging_servers_report_choosable_transactions R (acknowledge.next R s connection zxid) := by
   dsimp only [Conjunct.acknowledging_servers_report_choosable_transactions, acknowledge.next]
-  have := h.no_later_promise
+  have := acknowledge.no_later_promise a i h
   have := i.a_promise_excludes_lower_epochs
   have := fun q (_ : Marked q) n e f t => i.acknowledging_servers_report_choosable_transactions q n e f t
   intro q
@@ -65,9 +99,9 @@ theorem acknowledge.acknowledging_servers_report_choosable_transactions :
   automatic
 
 theorem acknowledge.servers_in_later_epochs_report_choosable_transactions :
-    Conjunct.servers_in_later_epochs_report_choosable_transactions R (acknowledge.next R s server zxid) := by
+    Conjunct.servers_in_later_epochs_report_choosable_transactions R (acknowledge.next R s connection zxid) := by
   dsimp only [Conjunct.servers_in_later_epochs_report_choosable_transactions, acknowledge.next]
-  have := h.no_later_promise
+  have := acknowledge.no_later_promise a i h
   have := fun q (_ : Marked q) n e f g t => i.servers_in_later_epochs_report_choosable_transactions q n e f g t
   intro q
   have := mark q
@@ -75,10 +109,10 @@ theorem acknowledge.servers_in_later_epochs_report_choosable_transactions :
   automatic
 
 theorem acknowledge.acknowledging_servers_store_choosable_transactions :
-    Conjunct.acknowledging_servers_store_choosable_transactions R (acknowledge.next R s server zxid) := by
+    Conjunct.acknowledging_servers_store_choosable_transactions R (acknowledge.next R s connection zxid) := by
   dsimp only [Conjunct.acknowledging_servers_store_choosable_transactions, acknowledge.next]
-  have := h.no_later_promise
   have := h.the_transaction_is_durable
+  have := acknowledge.no_later_promise a i h
   have := i.durable_is_a_prefix
   have := fun q (_ : Marked q) n e t => i.acknowledging_servers_store_choosable_transactions q n e t
   intro q
@@ -87,16 +121,52 @@ theorem acknowledge.acknowledging_servers_store_choosable_transactions :
   automatic
 
 theorem acknowledge.servers_in_later_epochs_store_choosable_transactions :
-    Conjunct.servers_in_later_epochs_store_choosable_transactions R (acknowledge.next R s server zxid) := by
+    Conjunct.servers_in_later_epochs_store_choosable_transactions R (acknowledge.next R s connection zxid) := by
   dsimp only [Conjunct.servers_in_later_epochs_store_choosable_transactions, acknowledge.next]
-  have := h.no_later_promise
+  have := acknowledge.no_later_promise a i h
   have := fun q (_ : Marked q) n e f t => i.servers_in_later_epochs_store_choosable_transactions q n e f t
   intro q
   have := mark q
   clear a i h
   automatic
 
-theorem acknowledge.all : Invariant R (acknowledge.next R s server zxid) :=
+theorem acknowledge.the_learner_applies_the_sync_mode_first :
+    Conjunct.the_learner_applies_the_sync_mode_first R (acknowledge.next R s connection zxid) := by
+  dsimp only [Conjunct.the_learner_applies_the_sync_mode_first, acknowledge.next]
+  have := h.the_learner_has_started_the_sync_batch
+  have := i.the_learner_applies_the_sync_mode_first
+  clear a i h
+  automatic
+
+theorem acknowledge.no_ACK_can_arrive_during_a_pending_truncation :
+    Conjunct.no_ACK_can_arrive_during_a_pending_truncation R (acknowledge.next R s connection zxid) := by
+  dsimp only [Conjunct.no_ACK_can_arrive_during_a_pending_truncation, acknowledge.next]
+  have := h.the_connection_is_open
+  have := h.the_learner_has_started_the_sync_batch
+  have := i.one_open_connection
+  have := i.no_ACK_can_arrive_during_a_pending_truncation
+  clear a i h
+  automatic
+
+theorem acknowledge.an_ACK_that_can_arrive_is_valid :
+    Conjunct.an_ACK_that_can_arrive_is_valid R (acknowledge.next R s connection zxid) := by
+  dsimp only [Conjunct.an_ACK_that_can_arrive_is_valid, acknowledge.next]
+  have := a.zxid_order_is_total
+  have := h.the_zxid_belongs_to_the_epoch
+  have := h.the_transaction_is_durable
+  have := i.durable_implies_logged
+  have := i.an_ACK_that_can_arrive_is_valid
+  clear a i h
+  automatic
+
+theorem acknowledge.a_counted_ACK_is_valid :
+    Conjunct.a_counted_ACK_is_valid R (acknowledge.next R s connection zxid) := by
+  dsimp only [Conjunct.a_counted_ACK_is_valid, acknowledge.next]
+  have := i.a_counted_ACK_is_valid
+  clear a i h
+  automatic
+
+theorem acknowledge.all : Invariant R (acknowledge.next R s connection zxid) :=
   { i with
     acknowledged_implies_adopted := acknowledge.acknowledged_implies_adopted a i h
     acknowledgements_are_cumulative := acknowledge.acknowledgements_are_cumulative a i h
@@ -105,4 +175,8 @@ theorem acknowledge.all : Invariant R (acknowledge.next R s server zxid) :=
     acknowledging_servers_report_choosable_transactions := acknowledge.acknowledging_servers_report_choosable_transactions a i h
     servers_in_later_epochs_report_choosable_transactions := acknowledge.servers_in_later_epochs_report_choosable_transactions a i h
     acknowledging_servers_store_choosable_transactions := acknowledge.acknowledging_servers_store_choosable_transactions a i h
-    servers_in_later_epochs_store_choosable_transactions := acknowledge.servers_in_later_epochs_store_choosable_transactions a i h }
+    servers_in_later_epochs_store_choosable_transactions := acknowledge.servers_in_later_epochs_store_choosable_transactions a i h
+    the_learner_applies_the_sync_mode_first := acknowledge.the_learner_applies_the_sync_mode_first a i h
+    no_ACK_can_arrive_during_a_pending_truncation := acknowledge.no_ACK_can_arrive_during_a_pending_truncation a i h
+    an_ACK_that_can_arrive_is_valid := acknowledge.an_ACK_that_can_arrive_is_valid a i h
+    a_counted_ACK_is_valid := acknowledge.a_counted_ACK_is_valid a i h }

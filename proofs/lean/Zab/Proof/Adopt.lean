@@ -6,35 +6,62 @@ import Zab.Tactics
 
 namespace Zab
 open Classical
-variable {Node Quorum Epoch Transaction : Type}
+variable {Node Quorum Epoch Transaction Connection : Type}
 
-variable {R : Rigid Node Quorum Epoch Transaction} {s : State Node Quorum Epoch Transaction}
+variable {R : Rigid Node Quorum Epoch Transaction Connection} {s : State R}
 
-variable {server : Node} {epoch : Epoch}
-  (a : Axioms R) (i : Invariant R s) (h : adopt.Guards R s server epoch)
+variable {connection : Connection}
+  (a : Axioms R) (i : Invariant R s) (h : adopt.Guards R s connection)
 include a i h
 
+theorem adopt.the_log_is_synchronized_with_the_epoch :
+    s.lineage (R.learnerOf connection) (R.epochOn connection) := by
+  have := h.the_connection_is_open
+  have := h.the_learner_has_started_the_sync_batch
+  have := i.a_synchronized_log_comes_from_the_epoch
+  clear a i h
+  automatic
+
+theorem adopt.no_later_promise :
+    ¬ s.left (R.learnerOf connection) (R.epochOn connection) := by
+  have := h.the_connection_is_open
+  have := i.an_open_connection_is_in_acceptedEpoch
+  clear a i h
+  automatic
+
+theorem adopt.the_initial_history_is_durable :
+    ∀ (t : Transaction), s.epochHistory (R.epochOn connection) t → (R.epochOf t ≠ R.epochOn connection ∨ R.epochOn connection = R.genesis) → s.durable (R.learnerOf connection) t := by
+  have := h.the_connection_is_open
+  have := h.the_learner_has_started_the_sync_batch
+  have := h.NEWLEADER_has_arrived
+  have := h.the_log_is_durable
+  have := i.a_sync_mode_is_an_answer
+  have := i.the_sync_batch_completes_the_initial_history
+  have := i.a_synchronized_log_is_the_basis_and_the_proposals
+  clear a i h
+  automatic
+
 theorem adopt.genesis :
-    Conjunct.genesis R (adopt.next R s server epoch) := by
+    Conjunct.genesis R (adopt.next R s connection) := by
   dsimp only [Conjunct.genesis, adopt.next]
   have := i.genesis
   clear a i h
   automatic
 
 theorem adopt.a_log_is_at_least_as_recent_as_the_adopted_epoch :
-    Conjunct.a_log_is_at_least_as_recent_as_the_adopted_epoch R (adopt.next R s server epoch) := by
+    Conjunct.a_log_is_at_least_as_recent_as_the_adopted_epoch R (adopt.next R s connection) := by
   dsimp only [Conjunct.a_log_is_at_least_as_recent_as_the_adopted_epoch, adopt.next]
   have := a.epoch_order_is_total
-  have := h.the_log_is_synchronized_with_the_epoch
+  have := adopt.the_log_is_synchronized_with_the_epoch a i h
   have := i.a_log_comes_from_one_epoch
   have := i.a_log_is_at_least_as_recent_as_the_adopted_epoch
   clear a i h
   automatic
 
 theorem adopt.a_report_is_at_least_as_recent_as_earlier_adopted_epochs :
-    Conjunct.a_report_is_at_least_as_recent_as_earlier_adopted_epochs R (adopt.next R s server epoch) := by
+    Conjunct.a_report_is_at_least_as_recent_as_earlier_adopted_epochs R (adopt.next R s connection) := by
   dsimp only [Conjunct.a_report_is_at_least_as_recent_as_earlier_adopted_epochs, adopt.next]
-  have := h.no_later_promise
+  have := adopt.no_later_promise a i h
   have := i.a_promise_excludes_lower_epochs
   have := fun n e f => (i.reports_are_well_formed n e f R.origin).1
   have := fun n e t => (i.reports_are_well_formed n e R.genesis t).2
@@ -43,32 +70,32 @@ theorem adopt.a_report_is_at_least_as_recent_as_earlier_adopted_epochs :
   automatic
 
 theorem adopt.adopted_implies_promised :
-    Conjunct.adopted_implies_promised R (adopt.next R s server epoch) := by
+    Conjunct.adopted_implies_promised R (adopt.next R s connection) := by
   dsimp only [Conjunct.adopted_implies_promised, adopt.next]
-  have := h.the_log_is_synchronized_with_the_epoch
+  have := adopt.the_log_is_synchronized_with_the_epoch a i h
   have := i.a_log_comes_from_a_promised_epoch
   have := i.adopted_implies_promised
   clear a i h
   automatic
 
 theorem adopt.acknowledged_implies_adopted :
-    Conjunct.acknowledged_implies_adopted R (adopt.next R s server epoch) := by
+    Conjunct.acknowledged_implies_adopted R (adopt.next R s connection) := by
   dsimp only [Conjunct.acknowledged_implies_adopted, adopt.next]
   have := i.acknowledged_implies_adopted
   clear a i h
   automatic
 
 theorem adopt.adoption_quorum :
-    Conjunct.adoption_quorum R (adopt.next R s server epoch) := by
+    Conjunct.adoption_quorum R (adopt.next R s connection) := by
   dsimp only [Conjunct.adoption_quorum, adopt.next]
   have := i.adoption_quorum
   clear a i h
   automatic
 
 theorem adopt.later_epochs_contain_choosable_transactions :
-    Conjunct.later_epochs_contain_choosable_transactions R (adopt.next R s server epoch) := by
+    Conjunct.later_epochs_contain_choosable_transactions R (adopt.next R s connection) := by
   dsimp only [Conjunct.later_epochs_contain_choosable_transactions, adopt.next]
-  have := h.no_later_promise
+  have := adopt.no_later_promise a i h
   have := fun q (_ : Marked q) e f t => i.later_epochs_contain_choosable_transactions q e f t
   intro q
   have := mark q
@@ -76,9 +103,9 @@ theorem adopt.later_epochs_contain_choosable_transactions :
   automatic
 
 theorem adopt.discarded_transactions_never_reappear :
-    Conjunct.discarded_transactions_never_reappear R (adopt.next R s server epoch) := by
+    Conjunct.discarded_transactions_never_reappear R (adopt.next R s connection) := by
   dsimp only [Conjunct.discarded_transactions_never_reappear, adopt.next]
-  have := h.no_later_promise
+  have := adopt.no_later_promise a i h
   have := fun q (_ : Marked q) e f t => i.discarded_transactions_never_reappear q e f t
   intro q
   have := mark q
@@ -86,9 +113,9 @@ theorem adopt.discarded_transactions_never_reappear :
   automatic
 
 theorem adopt.acknowledging_servers_report_choosable_transactions :
-    Conjunct.acknowledging_servers_report_choosable_transactions R (adopt.next R s server epoch) := by
+    Conjunct.acknowledging_servers_report_choosable_transactions R (adopt.next R s connection) := by
   dsimp only [Conjunct.acknowledging_servers_report_choosable_transactions, adopt.next]
-  have := h.no_later_promise
+  have := adopt.no_later_promise a i h
   have := i.a_promise_excludes_lower_epochs
   have := fun q (_ : Marked q) n e f t => i.acknowledging_servers_report_choosable_transactions q n e f t
   intro q
@@ -97,9 +124,9 @@ theorem adopt.acknowledging_servers_report_choosable_transactions :
   automatic
 
 theorem adopt.servers_in_later_epochs_report_choosable_transactions :
-    Conjunct.servers_in_later_epochs_report_choosable_transactions R (adopt.next R s server epoch) := by
+    Conjunct.servers_in_later_epochs_report_choosable_transactions R (adopt.next R s connection) := by
   dsimp only [Conjunct.servers_in_later_epochs_report_choosable_transactions, adopt.next]
-  have := h.no_later_promise
+  have := adopt.no_later_promise a i h
   have := i.a_promise_excludes_lower_epochs
   have := fun q (_ : Marked q) n e f g t => i.servers_in_later_epochs_report_choosable_transactions q n e f g t
   intro q
@@ -108,10 +135,10 @@ theorem adopt.servers_in_later_epochs_report_choosable_transactions :
   automatic
 
 theorem adopt.acknowledging_servers_store_choosable_transactions :
-    Conjunct.acknowledging_servers_store_choosable_transactions R (adopt.next R s server epoch) := by
+    Conjunct.acknowledging_servers_store_choosable_transactions R (adopt.next R s connection) := by
   dsimp only [Conjunct.acknowledging_servers_store_choosable_transactions, adopt.next]
-  have := h.no_later_promise
-  have := h.the_initial_history_is_durable
+  have := adopt.no_later_promise a i h
+  have := adopt.the_initial_history_is_durable a i h
   have := fun q (_ : Marked q) n e t => i.acknowledging_servers_store_choosable_transactions q n e t
   intro q
   have := mark q
@@ -119,12 +146,12 @@ theorem adopt.acknowledging_servers_store_choosable_transactions :
   automatic
 
 theorem adopt.servers_in_later_epochs_store_choosable_transactions :
-    Conjunct.servers_in_later_epochs_store_choosable_transactions R (adopt.next R s server epoch) := by
+    Conjunct.servers_in_later_epochs_store_choosable_transactions R (adopt.next R s connection) := by
   dsimp only [Conjunct.servers_in_later_epochs_store_choosable_transactions, adopt.next]
   have := a.epoch_order_is_antisymmetric
-  have := h.the_log_is_synchronized_with_the_epoch
-  have := h.no_later_promise
-  have := h.the_initial_history_is_durable
+  have := adopt.the_log_is_synchronized_with_the_epoch a i h
+  have := adopt.no_later_promise a i h
+  have := adopt.the_initial_history_is_durable a i h
   have := i.epoch_histories_are_well_formed
   have := i.a_log_comes_from_a_promised_epoch
   have := fun q (_ : Marked q) e f t => i.later_epochs_contain_choosable_transactions q e f t
@@ -134,7 +161,23 @@ theorem adopt.servers_in_later_epochs_store_choosable_transactions :
   clear a i h
   automatic
 
-theorem adopt.all : Invariant R (adopt.next R s server epoch) :=
+theorem adopt.ACKEPOCH_reports_the_adopted_epochs :
+    Conjunct.ACKEPOCH_reports_the_adopted_epochs R (adopt.next R s connection) := by
+  dsimp only [Conjunct.ACKEPOCH_reports_the_adopted_epochs, adopt.next]
+  have := adopt.no_later_promise a i h
+  have := i.a_promise_excludes_lower_epochs
+  have := i.ACKEPOCH_reports_the_adopted_epochs
+  clear a i h
+  automatic
+
+theorem adopt.ACK_of_NEWLEADER_implies_adopted :
+    Conjunct.ACK_of_NEWLEADER_implies_adopted R (adopt.next R s connection) := by
+  dsimp only [Conjunct.ACK_of_NEWLEADER_implies_adopted, adopt.next]
+  have := i.ACK_of_NEWLEADER_implies_adopted
+  clear a i h
+  automatic
+
+theorem adopt.all : Invariant R (adopt.next R s connection) :=
   { i with
     genesis := adopt.genesis a i h
     a_log_is_at_least_as_recent_as_the_adopted_epoch := adopt.a_log_is_at_least_as_recent_as_the_adopted_epoch a i h
@@ -147,4 +190,6 @@ theorem adopt.all : Invariant R (adopt.next R s server epoch) :=
     acknowledging_servers_report_choosable_transactions := adopt.acknowledging_servers_report_choosable_transactions a i h
     servers_in_later_epochs_report_choosable_transactions := adopt.servers_in_later_epochs_report_choosable_transactions a i h
     acknowledging_servers_store_choosable_transactions := adopt.acknowledging_servers_store_choosable_transactions a i h
-    servers_in_later_epochs_store_choosable_transactions := adopt.servers_in_later_epochs_store_choosable_transactions a i h }
+    servers_in_later_epochs_store_choosable_transactions := adopt.servers_in_later_epochs_store_choosable_transactions a i h
+    ACKEPOCH_reports_the_adopted_epochs := adopt.ACKEPOCH_reports_the_adopted_epochs a i h
+    ACK_of_NEWLEADER_implies_adopted := adopt.ACK_of_NEWLEADER_implies_adopted a i h }

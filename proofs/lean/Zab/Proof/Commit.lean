@@ -6,13 +6,29 @@ import Zab.Tactics
 
 namespace Zab
 open Classical
-variable {Node Quorum Epoch Transaction : Type}
+variable {Node Quorum Epoch Transaction Connection : Type}
 
-variable {R : Rigid Node Quorum Epoch Transaction} {s : State Node Quorum Epoch Transaction}
+variable {R : Rigid Node Quorum Epoch Transaction Connection} {s : State R}
 
 variable {zxid : Transaction} {quorum : Quorum}
   (a : Axioms R) (i : Invariant R s) (h : commit.Guards R s zxid quorum)
 include a i h
+
+theorem commit.a_quorum_has_acknowledged :
+    ∀ (n : Node), R.member n quorum → s.acknowledged n zxid := by
+  have := h.the_leader_has_counted_a_quorum
+  have := i.a_counted_ACK_is_valid
+  clear a i h
+  automatic
+
+theorem commit.the_zxid_was_proposed :
+    s.epochHistory (R.epochOf zxid) zxid ∧ R.epochOf zxid ≠ R.genesis := by
+  have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
+  have := commit.a_quorum_has_acknowledged a i h
+  have := i.acknowledged_implies_adopted
+  have := mark quorum
+  clear a i h
+  automatic
 
 theorem commit.genesis :
     Conjunct.genesis R (commit.next R s zxid quorum) := by
@@ -24,7 +40,7 @@ theorem commit.genesis :
 theorem commit.commit_quorum :
     Conjunct.commit_quorum R (commit.next R s zxid quorum) := by
   dsimp only [Conjunct.commit_quorum, commit.next]
-  have := h.a_quorum_has_acknowledged
+  have := commit.a_quorum_has_acknowledged a i h
   have := i.acknowledgements_are_cumulative
   have := i.commit_quorum
   clear a i h
@@ -34,7 +50,7 @@ theorem commit.committed_implies_established :
     Conjunct.committed_implies_established R (commit.next R s zxid quorum) := by
   dsimp only [Conjunct.committed_implies_established, commit.next]
   have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
-  have := h.a_quorum_has_acknowledged
+  have := commit.a_quorum_has_acknowledged a i h
   have := i.proposed_implies_established
   have := i.acknowledged_implies_adopted
   have := i.committed_implies_established
@@ -67,7 +83,7 @@ theorem commit.committer :
 theorem commit.later_epochs_contain_committed_transactions :
     Conjunct.later_epochs_contain_committed_transactions R (commit.next R s zxid quorum) := by
   dsimp only [Conjunct.later_epochs_contain_committed_transactions, commit.next]
-  have := h.a_quorum_has_acknowledged
+  have := commit.a_quorum_has_acknowledged a i h
   have := i.epoch_histories_are_well_formed
   have := i.acknowledged_implies_adopted
   have := i.acknowledgements_are_cumulative
@@ -82,7 +98,7 @@ theorem commit.committed_transactions_form_one_sequence :
   dsimp only [Conjunct.committed_transactions_form_one_sequence, commit.next]
   have := a.zxid_order_respects_epoch_order
   have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
-  have := h.a_quorum_has_acknowledged
+  have := commit.a_quorum_has_acknowledged a i h
   have := i.epoch_histories_are_well_formed
   have := i.proposed_implies_established
   have := i.acknowledged_implies_adopted
@@ -109,7 +125,7 @@ theorem commit.initial_histories_contain_earlier_commits :
     Conjunct.initial_histories_contain_earlier_commits R (commit.next R s zxid quorum) := by
   dsimp only [Conjunct.initial_histories_contain_earlier_commits, commit.next]
   have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
-  have := h.a_quorum_has_acknowledged
+  have := commit.a_quorum_has_acknowledged a i h
   have := i.epoch_histories_agree_on_prefixes
   have := i.proposed_implies_established
   have := i.established_implies_started
@@ -137,7 +153,7 @@ theorem commit.delivered_is_a_prefix :
   dsimp only [Conjunct.delivered_is_a_prefix, commit.next]
   have := a.zxid_order_is_total
   have := a.zxid_order_respects_epoch_order
-  have := h.a_quorum_has_acknowledged
+  have := commit.a_quorum_has_acknowledged a i h
   have := i.epoch_histories_are_well_formed
   have := i.epoch_histories_agree_on_prefixes
   have := i.proposed_implies_established
@@ -166,7 +182,7 @@ theorem commit.past_deliveries_form_a_prefix :
   dsimp only [Conjunct.past_deliveries_form_a_prefix, commit.next]
   have := a.zxid_order_respects_epoch_order
   have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
-  have := h.a_quorum_has_acknowledged
+  have := commit.a_quorum_has_acknowledged a i h
   have := i.epoch_histories_are_well_formed
   have := i.proposed_implies_established
   have := i.acknowledged_implies_adopted
@@ -178,6 +194,59 @@ theorem commit.past_deliveries_form_a_prefix :
   have := i.past_deliveries_are_committed
   have := i.past_deliveries_form_a_prefix
   have := mark quorum
+  clear a i h
+  automatic
+
+theorem commit.the_earliest_committer_has_committed :
+    Conjunct.the_earliest_committer_has_committed R (commit.next R s zxid quorum) := by
+  dsimp only [Conjunct.the_earliest_committer_has_committed, commit.next]
+  have := i.the_earliest_committer_has_committed
+  clear a i h
+  automatic
+
+theorem commit.the_earliest_committer_is_the_least :
+    Conjunct.the_earliest_committer_is_the_least R (commit.next R s zxid quorum) := by
+  dsimp only [Conjunct.the_earliest_committer_is_the_least, commit.next]
+  have := a.epoch_order_is_transitive
+  have := a.epoch_order_is_total
+  have := i.committed_implies_established
+  have := i.the_earliest_committer_is_the_least
+  clear a i h
+  automatic
+
+theorem commit.no_delivery_is_later_than_the_promise :
+    Conjunct.no_delivery_is_later_than_the_promise R (commit.next R s zxid quorum) := by
+  dsimp only [Conjunct.no_delivery_is_later_than_the_promise, commit.next]
+  have := i.leaving_an_epoch_leaves_all_lower_epochs
+  have := i.past_deliveries_are_committed
+  have := i.no_delivery_is_later_than_the_promise
+  clear a i h
+  automatic
+
+theorem commit.commit_points_are_true :
+    Conjunct.commit_points_are_true R (commit.next R s zxid quorum) := by
+  dsimp only [Conjunct.commit_points_are_true, commit.next]
+  have := a.zxid_order_is_total
+  have := commit.the_zxid_was_proposed a i h
+  have := i.commit_points_are_true
+  clear a i h
+  automatic
+
+theorem commit.a_snapshot_is_committed :
+    Conjunct.a_snapshot_is_committed R (commit.next R s zxid quorum) := by
+  dsimp only [Conjunct.a_snapshot_is_committed, commit.next]
+  have := a.epoch_order_is_transitive
+  have := i.past_deliveries_are_committed
+  have := i.a_snapshot_is_committed
+  clear a i h
+  automatic
+
+theorem commit.a_pending_truncation_is_safe :
+    Conjunct.a_pending_truncation_is_safe R (commit.next R s zxid quorum) := by
+  dsimp only [Conjunct.a_pending_truncation_is_safe, commit.next]
+  have := h.the_leader_has_counted_a_quorum
+  have := i.a_pending_truncation_is_safe
+  have := i.no_ACK_is_counted_during_a_pending_truncation
   clear a i h
   automatic
 
@@ -196,4 +265,10 @@ theorem commit.all : Invariant R (commit.next R s zxid quorum) :=
     committed_implies_proposed := commit.committed_implies_proposed a i h
     delivered_is_a_prefix := commit.delivered_is_a_prefix a i h
     past_deliveries_are_committed := commit.past_deliveries_are_committed a i h
-    past_deliveries_form_a_prefix := commit.past_deliveries_form_a_prefix a i h }
+    past_deliveries_form_a_prefix := commit.past_deliveries_form_a_prefix a i h
+    the_earliest_committer_has_committed := commit.the_earliest_committer_has_committed a i h
+    the_earliest_committer_is_the_least := commit.the_earliest_committer_is_the_least a i h
+    no_delivery_is_later_than_the_promise := commit.no_delivery_is_later_than_the_promise a i h
+    commit_points_are_true := commit.commit_points_are_true a i h
+    a_snapshot_is_committed := commit.a_snapshot_is_committed a i h
+    a_pending_truncation_is_safe := commit.a_pending_truncation_is_safe a i h }

@@ -6,9 +6,9 @@ import Zab.Tactics
 
 namespace Zab
 open Classical
-variable {Node Quorum Epoch Transaction : Type}
+variable {Node Quorum Epoch Transaction Connection : Type}
 
-variable {R : Rigid Node Quorum Epoch Transaction} {s : State Node Quorum Epoch Transaction}
+variable {R : Rigid Node Quorum Epoch Transaction Connection} {s : State R}
 
 variable {server : Node} {point snapshot : Transaction}
   (a : Axioms R) (i : Invariant R s) (h : crash.Guards R s server point snapshot)
@@ -19,6 +19,7 @@ theorem crash.genesis :
   dsimp only [Conjunct.genesis, crash.next]
   have := a.origin_is_the_least_zxid
   have := i.genesis
+  have := i.deliveries_are_recorded
   clear a i h
   automatic
 
@@ -67,6 +68,7 @@ theorem crash.delivered_is_a_prefix :
   dsimp only [Conjunct.delivered_is_a_prefix, crash.next]
   have := a.zxid_order_is_transitive
   have := i.delivered_is_a_prefix
+  have := i.past_deliveries_form_a_prefix
   clear a i h
   automatic
 
@@ -74,6 +76,105 @@ theorem crash.deliveries_are_recorded :
     Conjunct.deliveries_are_recorded R (crash.next R s server point snapshot) := by
   dsimp only [Conjunct.deliveries_are_recorded, crash.next]
   have := i.deliveries_are_recorded
+  clear a i h
+  automatic
+
+theorem crash.a_candidate_has_not_started_its_epoch :
+    Conjunct.a_candidate_has_not_started_its_epoch R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.a_candidate_has_not_started_its_epoch, crash.next]
+  have := i.a_candidate_has_not_started_its_epoch
+  clear a i h
+  automatic
+
+theorem crash.a_zxid_determines_the_log_before_it :
+    Conjunct.a_zxid_determines_the_log_before_it R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.a_zxid_determines_the_log_before_it, crash.next]
+  have := a.zxid_order_is_transitive
+  have := i.a_zxid_determines_the_log_before_it
+  clear a i h
+  automatic
+
+theorem crash.no_entry_is_later_than_the_promise :
+    Conjunct.no_entry_is_later_than_the_promise R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.no_entry_is_later_than_the_promise, crash.next]
+  have := i.no_entry_is_later_than_the_promise
+  clear a i h
+  automatic
+
+theorem crash.one_open_connection :
+    Conjunct.one_open_connection R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.one_open_connection, crash.next]
+  have := i.one_open_connection
+  clear a i h
+  automatic
+
+theorem crash.an_open_connection_is_in_acceptedEpoch :
+    Conjunct.an_open_connection_is_in_acceptedEpoch R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.an_open_connection_is_in_acceptedEpoch, crash.next]
+  have := i.an_open_connection_is_in_acceptedEpoch
+  clear a i h
+  automatic
+
+theorem crash.ACKEPOCH_reports_a_logged_zxid :
+    Conjunct.ACKEPOCH_reports_a_logged_zxid R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.ACKEPOCH_reports_a_logged_zxid, crash.next]
+  have := i.ACKEPOCH_reports_a_logged_zxid
+  clear a i h
+  automatic
+
+theorem crash.ACKEPOCH_reports_the_last_zxid :
+    Conjunct.ACKEPOCH_reports_the_last_zxid R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.ACKEPOCH_reports_the_last_zxid, crash.next]
+  have := i.ACKEPOCH_reports_the_last_zxid
+  clear a i h
+  automatic
+
+theorem crash.DIFF_is_right :
+    Conjunct.DIFF_is_right R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.DIFF_is_right, crash.next]
+  have := i.DIFF_is_right
+  clear a i h
+  automatic
+
+theorem crash.TRUNC_is_right :
+    Conjunct.TRUNC_is_right R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.TRUNC_is_right, crash.next]
+  have := i.TRUNC_is_right
+  clear a i h
+  automatic
+
+theorem crash.a_synchronized_log_comes_from_the_epoch :
+    Conjunct.a_synchronized_log_comes_from_the_epoch R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.a_synchronized_log_comes_from_the_epoch, crash.next]
+  have := i.a_synchronized_log_comes_from_the_epoch
+  clear a i h
+  automatic
+
+theorem crash.a_synchronized_log_is_the_basis_and_the_proposals :
+    Conjunct.a_synchronized_log_is_the_basis_and_the_proposals R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.a_synchronized_log_is_the_basis_and_the_proposals, crash.next]
+  have := i.a_synchronized_log_is_the_basis_and_the_proposals
+  clear a i h
+  automatic
+
+theorem crash.a_pending_truncation_is_safe :
+    Conjunct.a_pending_truncation_is_safe R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.a_pending_truncation_is_safe, crash.next]
+  have := i.a_pending_truncation_is_safe
+  clear a i h
+  automatic
+
+theorem crash.no_ACK_is_counted_during_a_pending_truncation :
+    Conjunct.no_ACK_is_counted_during_a_pending_truncation R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.no_ACK_is_counted_during_a_pending_truncation, crash.next]
+  have := i.no_ACK_is_counted_during_a_pending_truncation
+  clear a i h
+  automatic
+
+theorem crash.no_ACK_can_arrive_during_a_pending_truncation :
+    Conjunct.no_ACK_can_arrive_during_a_pending_truncation R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.no_ACK_can_arrive_during_a_pending_truncation, crash.next]
+  have := i.no_ACK_can_arrive_during_a_pending_truncation
   clear a i h
   automatic
 
@@ -86,4 +187,18 @@ theorem crash.all : Invariant R (crash.next R s server point snapshot) :=
     durable_implies_logged := crash.durable_implies_logged a i h
     durable_is_a_prefix := crash.durable_is_a_prefix a i h
     delivered_is_a_prefix := crash.delivered_is_a_prefix a i h
-    deliveries_are_recorded := crash.deliveries_are_recorded a i h }
+    deliveries_are_recorded := crash.deliveries_are_recorded a i h
+    a_candidate_has_not_started_its_epoch := crash.a_candidate_has_not_started_its_epoch a i h
+    a_zxid_determines_the_log_before_it := crash.a_zxid_determines_the_log_before_it a i h
+    no_entry_is_later_than_the_promise := crash.no_entry_is_later_than_the_promise a i h
+    one_open_connection := crash.one_open_connection a i h
+    an_open_connection_is_in_acceptedEpoch := crash.an_open_connection_is_in_acceptedEpoch a i h
+    ACKEPOCH_reports_a_logged_zxid := crash.ACKEPOCH_reports_a_logged_zxid a i h
+    ACKEPOCH_reports_the_last_zxid := crash.ACKEPOCH_reports_the_last_zxid a i h
+    DIFF_is_right := crash.DIFF_is_right a i h
+    TRUNC_is_right := crash.TRUNC_is_right a i h
+    a_synchronized_log_comes_from_the_epoch := crash.a_synchronized_log_comes_from_the_epoch a i h
+    a_synchronized_log_is_the_basis_and_the_proposals := crash.a_synchronized_log_is_the_basis_and_the_proposals a i h
+    a_pending_truncation_is_safe := crash.a_pending_truncation_is_safe a i h
+    no_ACK_is_counted_during_a_pending_truncation := crash.no_ACK_is_counted_during_a_pending_truncation a i h
+    no_ACK_can_arrive_during_a_pending_truncation := crash.no_ACK_can_arrive_during_a_pending_truncation a i h }

@@ -6,60 +6,102 @@ import Zab.Tactics
 
 namespace Zab
 open Classical
-variable {Node Quorum Epoch Transaction : Type}
+variable {Node Quorum Epoch Transaction Connection : Type}
 
-variable {R : Rigid Node Quorum Epoch Transaction} {s : State Node Quorum Epoch Transaction}
+variable {R : Rigid Node Quorum Epoch Transaction Connection} {s : State R}
 
-variable {server : Node} {zxid : Transaction}
-  (a : Axioms R) (i : Invariant R s) (h : deliver.Guards R s server zxid)
+variable {connection : Connection} {zxid point : Transaction}
+  (a : Axioms R) (i : Invariant R s) (h : deliver.Guards R s connection zxid point)
 include a i h
 
+theorem deliver.the_log_is_a_prefix_of_the_epoch_history :
+    s.lineage (R.learnerOf connection) (R.epochOn connection) ∧ (∀ (t : Transaction), s.log (R.learnerOf connection) t → s.epochHistory (R.epochOn connection) t) ∧ (∀ (t u : Transaction), s.log (R.learnerOf connection) t → s.epochHistory (R.epochOn connection) u → R.atMost u t → s.log (R.learnerOf connection) u) := by
+  have := h.the_connection_is_open
+  have := h.the_learner_has_started_the_sync_batch
+  have := i.a_log_is_part_of_one_epoch_history
+  have := i.log_is_a_prefix
+  have := i.a_synchronized_log_comes_from_the_epoch
+  clear a i h
+  automatic
+
+theorem deliver.the_leader_has_committed_the_entry :
+    s.committedIn (R.epochOn connection) zxid := by
+  have := h.UPTODATE_has_arrived
+  have := h.the_commit_point_is_known
+  have := h.the_entry_is_not_after_the_commit_point
+  have := h.the_entry_is_in_the_log
+  have := deliver.the_log_is_a_prefix_of_the_epoch_history a i h
+  have := i.initial_history_is_committed
+  have := i.committed_is_a_prefix
+  have := i.commit_points_are_true
+  have := i.UPTODATE_implies_established
+  clear a i h
+  automatic
+
+theorem deliver.the_transaction_is_committed :
+    s.committed zxid := by
+  have := deliver.the_leader_has_committed_the_entry a i h
+  have := i.committed_implies_established
+  clear a i h
+  automatic
+
+theorem deliver.in_order :
+    ∀ (t : Transaction), s.committed t → R.atMost t zxid → t ≠ zxid → s.delivered (R.learnerOf connection) t := by
+  have := h.the_entry_is_in_the_log
+  have := h.earlier_entries_of_the_log_are_delivered
+  have := deliver.the_log_is_a_prefix_of_the_epoch_history a i h
+  have := deliver.the_transaction_is_committed a i h
+  have := i.epoch_histories_agree_on_prefixes
+  have := i.committed_transactions_form_one_sequence
+  clear a i h
+  automatic
+
 theorem deliver.genesis :
-    Conjunct.genesis R (deliver.next R s server zxid) := by
+    Conjunct.genesis R (deliver.next R s connection zxid point) := by
   dsimp only [Conjunct.genesis, deliver.next]
   have := i.genesis
   clear a i h
   automatic
 
 theorem deliver.delivered_is_a_prefix :
-    Conjunct.delivered_is_a_prefix R (deliver.next R s server zxid) := by
+    Conjunct.delivered_is_a_prefix R (deliver.next R s connection zxid point) := by
   dsimp only [Conjunct.delivered_is_a_prefix, deliver.next]
-  have := h.in_order
+  have := deliver.in_order a i h
   have := i.delivered_is_a_prefix
   clear a i h
   automatic
 
 theorem deliver.deliveries_are_recorded :
-    Conjunct.deliveries_are_recorded R (deliver.next R s server zxid) := by
+    Conjunct.deliveries_are_recorded R (deliver.next R s connection zxid point) := by
   dsimp only [Conjunct.deliveries_are_recorded, deliver.next]
   have := i.deliveries_are_recorded
   clear a i h
   automatic
 
 theorem deliver.past_deliveries_are_committed :
-    Conjunct.past_deliveries_are_committed R (deliver.next R s server zxid) := by
+    Conjunct.past_deliveries_are_committed R (deliver.next R s connection zxid point) := by
   dsimp only [Conjunct.past_deliveries_are_committed, deliver.next]
-  have := h.the_transaction_is_committed
+  have := deliver.the_transaction_is_committed a i h
   have := i.past_deliveries_are_committed
   clear a i h
   automatic
 
 theorem deliver.past_deliveries_form_a_prefix :
-    Conjunct.past_deliveries_form_a_prefix R (deliver.next R s server zxid) := by
+    Conjunct.past_deliveries_form_a_prefix R (deliver.next R s connection zxid point) := by
   dsimp only [Conjunct.past_deliveries_form_a_prefix, deliver.next]
-  have := h.in_order
+  have := deliver.in_order a i h
   have := i.deliveries_are_recorded
   have := i.past_deliveries_form_a_prefix
   clear a i h
   automatic
 
 theorem deliver.past_deliveries_are_in_zxid_order :
-    Conjunct.past_deliveries_are_in_zxid_order R (deliver.next R s server zxid) := by
+    Conjunct.past_deliveries_are_in_zxid_order R (deliver.next R s connection zxid point) := by
   dsimp only [Conjunct.past_deliveries_are_in_zxid_order, deliver.next]
   have := a.zxid_order_is_total
-  have := h.the_transaction_is_committed
   have := h.not_delivered_yet
-  have := h.in_order
+  have := deliver.the_transaction_is_committed a i h
+  have := deliver.in_order a i h
   have := i.delivered_is_a_prefix
   have := i.deliveries_are_recorded
   have := i.past_deliveries_are_committed
@@ -68,11 +110,33 @@ theorem deliver.past_deliveries_are_in_zxid_order :
   clear a i h
   automatic
 
-theorem deliver.all : Invariant R (deliver.next R s server zxid) :=
+theorem deliver.no_delivery_is_later_than_the_promise :
+    Conjunct.no_delivery_is_later_than_the_promise R (deliver.next R s connection zxid point) := by
+  dsimp only [Conjunct.no_delivery_is_later_than_the_promise, deliver.next]
+  have := h.the_connection_is_open
+  have := deliver.the_leader_has_committed_the_entry a i h
+  have := i.a_promise_excludes_lower_epochs
+  have := i.leaving_an_epoch_leaves_all_lower_epochs
+  have := i.the_earliest_committer_is_the_least
+  have := i.no_delivery_is_later_than_the_promise
+  have := i.an_open_connection_is_in_acceptedEpoch
+  clear a i h
+  automatic
+
+theorem deliver.a_snapshot_is_committed :
+    Conjunct.a_snapshot_is_committed R (deliver.next R s connection zxid point) := by
+  dsimp only [Conjunct.a_snapshot_is_committed, deliver.next]
+  have := i.a_snapshot_is_committed
+  clear a i h
+  automatic
+
+theorem deliver.all : Invariant R (deliver.next R s connection zxid point) :=
   { i with
     genesis := deliver.genesis a i h
     delivered_is_a_prefix := deliver.delivered_is_a_prefix a i h
     deliveries_are_recorded := deliver.deliveries_are_recorded a i h
     past_deliveries_are_committed := deliver.past_deliveries_are_committed a i h
     past_deliveries_form_a_prefix := deliver.past_deliveries_form_a_prefix a i h
-    past_deliveries_are_in_zxid_order := deliver.past_deliveries_are_in_zxid_order a i h }
+    past_deliveries_are_in_zxid_order := deliver.past_deliveries_are_in_zxid_order a i h
+    no_delivery_is_later_than_the_promise := deliver.no_delivery_is_later_than_the_promise a i h
+    a_snapshot_is_committed := deliver.a_snapshot_is_committed a i h }

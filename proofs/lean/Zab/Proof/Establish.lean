@@ -6,26 +6,57 @@ import Zab.Tactics
 
 namespace Zab
 open Classical
-variable {Node Quorum Epoch Transaction : Type}
+variable {Node Quorum Epoch Transaction Connection : Type}
 
-variable {R : Rigid Node Quorum Epoch Transaction} {s : State Node Quorum Epoch Transaction}
+variable {R : Rigid Node Quorum Epoch Transaction Connection} {s : State R}
 
 variable {epoch : Epoch} {quorum : Quorum}
   (a : Axioms R) (i : Invariant R s) (h : establish.Guards R s epoch quorum)
 include a i h
 
 /-- K1 for the initial history that this step commits: every later epoch contains it. -/
-theorem establish.is_kept :
+theorem establish.is_kept (adopted : ∀ n, R.member n quorum → s.adopted n epoch) :
     s.started epoch ∧ ∀ f t, s.started f → R.epochAtMost epoch f → epoch ≠ f → s.epochHistory epoch t →
       R.epochOf t ≠ epoch ∨ epoch = R.genesis → s.epochHistory f t := by
   have started : s.started epoch := by
     have ⟨n, member, _⟩ := a.quorums_intersect quorum quorum
-    have := i.adopted_implies_promised n epoch (h.a_quorum_has_adopted n member)
+    have := i.adopted_implies_promised n epoch (adopted n member)
     have := i.genesis.1
     automatic
   refine ⟨started, fun f t later atMost differs inHistory initial => ?_⟩
   refine i.later_epochs_contain_choosable_transactions quorum epoch f t started later atMost differs inHistory ?_
-  exact fun k member => .inl (.inl ⟨h.a_quorum_has_adopted k member, inHistory, initial⟩)
+  exact fun k member => .inl (.inl ⟨adopted k member, inHistory, initial⟩)
+
+/-- The initial history and the earlier commits form one sequence, because the later of two epochs contains both. -/
+theorem establish.is_ordered (adopted : ∀ n, R.member n quorum → s.adopted n epoch) (t u : Transaction)
+    (first : s.committed t ∨ s.initialHistory epoch t) (second : s.committed u ∨ s.initialHistory epoch u)
+    (atMost : R.atMost t u) : s.epochHistory (R.epochOf u) t := by
+  have lasts v (isCommitted : s.committed v ∨ s.initialHistory epoch v) :
+      ∃ e, s.started e ∧ ∀ f, s.started f → R.epochAtMost e f → s.epochHistory f v := by
+    rcases isCommitted with earlier | initial
+    · have committedIn := i.committer v earlier
+      have ⟨established, _, _⟩ := i.committed_implies_established _ v committedIn
+      refine ⟨_, i.established_implies_started _ established, fun f => ?_⟩
+      have := i.later_epochs_contain_committed_transactions _ f v committedIn
+      automatic
+    · have ⟨started, kept⟩ := establish.is_kept a i h adopted
+      refine ⟨epoch, started, fun f => ?_⟩
+      have := kept f v
+      automatic
+  have ⟨e, eStarted, hasT⟩ := lasts t first
+  have ⟨f, fStarted, hasU⟩ := lasts u second
+  rcases a.epoch_order_is_total e f with order | order
+  · have reflexive := a.epoch_order_is_reflexive f
+    exact (i.epoch_histories_agree_on_prefixes f u t (hasU f fStarted reflexive) atMost).mp (hasT f fStarted order)
+  · have reflexive := a.epoch_order_is_reflexive e
+    exact (i.epoch_histories_agree_on_prefixes e u t (hasU e eStarted order) atMost).mp (hasT e eStarted reflexive)
+
+theorem establish.a_quorum_has_adopted :
+    ∀ (n : Node), R.member n quorum → s.adopted n epoch := by
+  have := h.a_quorum_has_acknowledged_NEWLEADER
+  have := i.ACK_of_NEWLEADER_implies_adopted
+  clear a i h
+  automatic
 
 theorem establish.genesis :
     Conjunct.genesis R (establish.next R s epoch quorum) := by
@@ -45,7 +76,7 @@ theorem establish.established_implies_started :
     Conjunct.established_implies_started R (establish.next R s epoch quorum) := by
   dsimp only [Conjunct.established_implies_started, establish.next]
   have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
-  have := h.a_quorum_has_adopted
+  have := establish.a_quorum_has_adopted a i h
   have := i.genesis
   have := i.established_implies_started
   have := i.adopted_implies_promised
@@ -56,7 +87,7 @@ theorem establish.established_implies_started :
 theorem establish.adoption_quorum :
     Conjunct.adoption_quorum R (establish.next R s epoch quorum) := by
   dsimp only [Conjunct.adoption_quorum, establish.next]
-  have := h.a_quorum_has_adopted
+  have := establish.a_quorum_has_adopted a i h
   have := i.adoption_quorum
   clear a i h
   automatic
@@ -102,7 +133,7 @@ theorem establish.committer :
 theorem establish.later_epochs_contain_committed_transactions :
     Conjunct.later_epochs_contain_committed_transactions R (establish.next R s epoch quorum) := by
   dsimp only [Conjunct.later_epochs_contain_committed_transactions, establish.next]
-  have := h.a_quorum_has_adopted
+  have := establish.a_quorum_has_adopted a i h
   have := i.epoch_histories_are_well_formed
   have := fun q (_ : Marked q) e f t => i.later_epochs_contain_choosable_transactions q e f t
   have := i.later_epochs_contain_committed_transactions
@@ -113,17 +144,7 @@ theorem establish.later_epochs_contain_committed_transactions :
 theorem establish.committed_transactions_form_one_sequence :
     Conjunct.committed_transactions_form_one_sequence R (establish.next R s epoch quorum) := by
   dsimp only [Conjunct.committed_transactions_form_one_sequence, establish.next]
-  have := a.epoch_order_is_total
-  have := h.a_quorum_has_adopted
-  have := i.epoch_histories_are_well_formed
-  have := i.epoch_histories_agree_on_prefixes
-  have := i.committed_implies_established
-  have := i.committer
-  have := fun q (_ : Marked q) e f t => i.later_epochs_contain_choosable_transactions q e f t
-  have := i.later_epochs_contain_committed_transactions
-  have := mark quorum
-  clear a i h
-  automatic
+  exact establish.is_ordered a i h (establish.a_quorum_has_adopted a i h)
 
 theorem establish.the_committed_sequence_has_no_gaps :
     Conjunct.the_committed_sequence_has_no_gaps R (establish.next R s epoch quorum) := by
@@ -139,7 +160,8 @@ theorem establish.initial_histories_contain_earlier_commits :
     Conjunct.initial_histories_contain_earlier_commits R (establish.next R s epoch quorum) := by
   dsimp only [Conjunct.initial_histories_contain_earlier_commits, establish.next]
   intro e t
-  have ⟨_, _⟩ := establish.is_kept a i h
+  have adopted := establish.a_quorum_has_adopted a i h
+  have ⟨_, _⟩ := establish.is_kept a i h adopted
   have := i.initial_histories_contain_earlier_commits e t
   have := i.committer t
   have := i.committed_implies_established (s.committer t) t
@@ -149,7 +171,6 @@ theorem establish.initial_histories_contain_earlier_commits :
   have := i.established_implies_started
   have := i.adoption_quorum
   have := i.genesis
-  have := h.a_quorum_has_adopted
   have := a.epoch_order_is_total (s.committer t) epoch
   have := a.epoch_order_is_total e epoch
   have := a.epoch_order_is_antisymmetric
@@ -169,21 +190,11 @@ theorem establish.committed_implies_proposed :
 theorem establish.delivered_is_a_prefix :
     Conjunct.delivered_is_a_prefix R (establish.next R s epoch quorum) := by
   dsimp only [Conjunct.delivered_is_a_prefix, establish.next]
-  have := a.epoch_order_is_total
-  have := h.a_quorum_has_adopted
-  have := i.epoch_histories_are_well_formed
-  have := i.epoch_histories_agree_on_prefixes
-  have := i.committed_implies_established
-  have := i.committer
-  have := fun q (_ : Marked q) e f t => i.later_epochs_contain_choosable_transactions q e f t
-  have := i.later_epochs_contain_committed_transactions
-  have := i.the_committed_sequence_has_no_gaps
-  have := i.delivered_is_a_prefix
-  have := i.deliveries_are_recorded
-  have := i.past_deliveries_are_committed
-  have := mark quorum
-  clear a i h
-  automatic
+  intro n t u delivered isCommitted atMost
+  have committed := i.past_deliveries_are_committed n u (i.deliveries_are_recorded n u delivered)
+  have inHistory := establish.is_ordered a i h (establish.a_quorum_has_adopted a i h) t u isCommitted (.inl committed) atMost
+  have earlier := i.the_committed_sequence_has_no_gaps t u committed inHistory atMost
+  exact i.delivered_is_a_prefix n t u delivered earlier atMost
 
 theorem establish.past_deliveries_are_committed :
     Conjunct.past_deliveries_are_committed R (establish.next R s epoch quorum) := by
@@ -195,18 +206,67 @@ theorem establish.past_deliveries_are_committed :
 theorem establish.past_deliveries_form_a_prefix :
     Conjunct.past_deliveries_form_a_prefix R (establish.next R s epoch quorum) := by
   dsimp only [Conjunct.past_deliveries_form_a_prefix, establish.next]
+  intro n t u delivered isCommitted atMost
+  have committed := i.past_deliveries_are_committed n u delivered
+  have inHistory := establish.is_ordered a i h (establish.a_quorum_has_adopted a i h) t u isCommitted (.inl committed) atMost
+  have earlier := i.the_committed_sequence_has_no_gaps t u committed inHistory atMost
+  exact i.past_deliveries_form_a_prefix n t u delivered earlier atMost
+
+theorem establish.the_earliest_committer_has_committed :
+    Conjunct.the_earliest_committer_has_committed R (establish.next R s epoch quorum) := by
+  dsimp only [Conjunct.the_earliest_committer_has_committed, establish.next]
+  have := i.the_earliest_committer_has_committed
+  clear a i h
+  automatic
+
+theorem establish.the_earliest_committer_is_the_least :
+    Conjunct.the_earliest_committer_is_the_least R (establish.next R s epoch quorum) := by
+  dsimp only [Conjunct.the_earliest_committer_is_the_least, establish.next]
+  have := a.epoch_order_is_transitive
   have := a.epoch_order_is_total
-  have := h.a_quorum_has_adopted
-  have := i.epoch_histories_are_well_formed
-  have := i.epoch_histories_agree_on_prefixes
   have := i.committed_implies_established
-  have := i.committer
-  have := fun q (_ : Marked q) e f t => i.later_epochs_contain_choosable_transactions q e f t
-  have := i.later_epochs_contain_committed_transactions
-  have := i.the_committed_sequence_has_no_gaps
+  have := i.the_earliest_committer_is_the_least
+  clear a i h
+  automatic
+
+theorem establish.no_delivery_is_later_than_the_promise :
+    Conjunct.no_delivery_is_later_than_the_promise R (establish.next R s epoch quorum) := by
+  dsimp only [Conjunct.no_delivery_is_later_than_the_promise, establish.next]
+  have := i.leaving_an_epoch_leaves_all_lower_epochs
   have := i.past_deliveries_are_committed
-  have := i.past_deliveries_form_a_prefix
-  have := mark quorum
+  have := i.no_delivery_is_later_than_the_promise
+  clear a i h
+  automatic
+
+theorem establish.commit_points_are_true :
+    Conjunct.commit_points_are_true R (establish.next R s epoch quorum) := by
+  dsimp only [Conjunct.commit_points_are_true, establish.next]
+  have := i.commit_points_are_true
+  clear a i h
+  automatic
+
+theorem establish.UPTODATE_implies_established :
+    Conjunct.UPTODATE_implies_established R (establish.next R s epoch quorum) := by
+  dsimp only [Conjunct.UPTODATE_implies_established, establish.next]
+  have := i.UPTODATE_implies_established
+  clear a i h
+  automatic
+
+theorem establish.a_snapshot_is_committed :
+    Conjunct.a_snapshot_is_committed R (establish.next R s epoch quorum) := by
+  dsimp only [Conjunct.a_snapshot_is_committed, establish.next]
+  have := a.epoch_order_is_transitive
+  have := i.past_deliveries_are_committed
+  have := i.a_snapshot_is_committed
+  clear a i h
+  automatic
+
+theorem establish.a_pending_truncation_is_safe :
+    Conjunct.a_pending_truncation_is_safe R (establish.next R s epoch quorum) := by
+  dsimp only [Conjunct.a_pending_truncation_is_safe, establish.next]
+  have := a.only_origin_is_in_the_genesis_epoch
+  have := i.an_answer_follows_ACKEPOCH
+  have := i.a_pending_truncation_is_safe
   clear a i h
   automatic
 
@@ -228,4 +288,11 @@ theorem establish.all : Invariant R (establish.next R s epoch quorum) :=
     committed_implies_proposed := establish.committed_implies_proposed a i h
     delivered_is_a_prefix := establish.delivered_is_a_prefix a i h
     past_deliveries_are_committed := establish.past_deliveries_are_committed a i h
-    past_deliveries_form_a_prefix := establish.past_deliveries_form_a_prefix a i h }
+    past_deliveries_form_a_prefix := establish.past_deliveries_form_a_prefix a i h
+    the_earliest_committer_has_committed := establish.the_earliest_committer_has_committed a i h
+    the_earliest_committer_is_the_least := establish.the_earliest_committer_is_the_least a i h
+    no_delivery_is_later_than_the_promise := establish.no_delivery_is_later_than_the_promise a i h
+    commit_points_are_true := establish.commit_points_are_true a i h
+    UPTODATE_implies_established := establish.UPTODATE_implies_established a i h
+    a_snapshot_is_committed := establish.a_snapshot_is_committed a i h
+    a_pending_truncation_is_safe := establish.a_pending_truncation_is_safe a i h }

@@ -6,9 +6,9 @@ import Zab.Tactics
 
 namespace Zab
 open Classical
-variable {Node Quorum Epoch Transaction : Type}
+variable {Node Quorum Epoch Transaction Connection : Type}
 
-variable {R : Rigid Node Quorum Epoch Transaction} {s : State Node Quorum Epoch Transaction}
+variable {R : Rigid Node Quorum Epoch Transaction Connection} {s : State R}
 
 variable {server : Node} {point : Transaction}
   (a : Axioms R) (i : Invariant R s) (h : flush.Guards R s server point)

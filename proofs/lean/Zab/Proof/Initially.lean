@@ -6,16 +6,16 @@ import Zab.Tactics
 
 namespace Zab
 open Classical
-variable {Node Quorum Epoch Transaction : Type}
+variable {Node Quorum Epoch Transaction Connection : Type}
 
-variable {R : Rigid Node Quorum Epoch Transaction} {s : State Node Quorum Epoch Transaction}
+variable {R : Rigid Node Quorum Epoch Transaction Connection} {s : State R}
 
 variable (a : Axioms R) (i : Initial R s)
 include a i
 
 /-- Replaces each state symbol with its initial value. -/
 local macro "unfold_initial" i:ident : tactic =>
-  `(tactic| simp only [($i).promisedTo, ($i).promised, ($i).left, ($i).reported, ($i).reportedLineage, ($i).log, ($i).durable, ($i).lineage, ($i).started, ($i).epochHistory, ($i).adopted, ($i).established, ($i).acknowledged, ($i).committedIn, ($i).committed, ($i).committer, ($i).delivered, ($i).everDelivered, ($i).everDeliveredBefore, ($i).broadcast, ($i).deliveredAtBroadcast])
+  `(tactic| simp only [($i).promisedTo, ($i).promised, ($i).left, ($i).reported, ($i).reportedLineage, ($i).log, ($i).durable, ($i).lineage, ($i).started, ($i).epochHistory, ($i).adopted, ($i).established, ($i).acknowledged, ($i).committedIn, ($i).committed, ($i).committer, ($i).delivered, ($i).everDelivered, ($i).everDeliveredBefore, ($i).broadcast, ($i).deliveredAtBroadcast, ($i).reportedEpoch, ($i).sentAckEpoch, ($i).sentAckNewLeader, ($i).sentAck, ($i).sentDiff, ($i).sentTrunc, ($i).sentSnap, ($i).inSnapshot, ($i).inBatch, ($i).sentProposal, ($i).sentCommit, ($i).sentUpToDate, ($i).candidate, ($i).wasOpened, ($i).isOpen, ($i).isSynced, ($i).received, ($i).settled, ($i).isAnswered, ($i).isServed, ($i).counted, ($i).basis, ($i).earliest])
 
 theorem initially.one_leader_per_promise :
     Conjunct.one_leader_per_promise R s := by
@@ -288,6 +288,223 @@ theorem initially.primaries_deliver_first :
   unfold Conjunct.primaries_deliver_first
   unfold_initial i <;> automatic
 
+theorem initially.ACKEPOCH_reports_the_adopted_epochs :
+    Conjunct.ACKEPOCH_reports_the_adopted_epochs R s := by
+  unfold Conjunct.ACKEPOCH_reports_the_adopted_epochs
+  unfold_initial i <;> automatic
+
+theorem initially.a_candidate_has_not_started_its_epoch :
+    Conjunct.a_candidate_has_not_started_its_epoch R s := by
+  unfold Conjunct.a_candidate_has_not_started_its_epoch
+  unfold_initial i <;> automatic
+
+theorem initially.a_leader_has_promised_its_epoch :
+    Conjunct.a_leader_has_promised_its_epoch R s := by
+  unfold Conjunct.a_leader_has_promised_its_epoch
+  unfold_initial i <;> automatic
+
+theorem initially.ACK_of_NEWLEADER_implies_adopted :
+    Conjunct.ACK_of_NEWLEADER_implies_adopted R s := by
+  unfold Conjunct.ACK_of_NEWLEADER_implies_adopted
+  unfold_initial i <;> automatic
+
+theorem initially.a_zxid_determines_the_log_before_it :
+    Conjunct.a_zxid_determines_the_log_before_it R s := by
+  have := a.origin_is_in_the_genesis_epoch
+  unfold Conjunct.a_zxid_determines_the_log_before_it
+  unfold_initial i <;> automatic
+
+theorem initially.no_entry_is_later_than_the_promise :
+    Conjunct.no_entry_is_later_than_the_promise R s := by
+  have := a.epoch_order_is_antisymmetric
+  have := a.genesis_is_the_least_epoch
+  have := a.origin_is_in_the_genesis_epoch
+  unfold Conjunct.no_entry_is_later_than_the_promise
+  unfold_initial i <;> automatic
+
+theorem initially.the_earliest_committer_has_committed :
+    Conjunct.the_earliest_committer_has_committed R s := by
+  unfold Conjunct.the_earliest_committer_has_committed
+  unfold_initial i <;> automatic
+
+theorem initially.the_earliest_committer_is_the_least :
+    Conjunct.the_earliest_committer_is_the_least R s := by
+  have := a.genesis_is_the_least_epoch
+  unfold Conjunct.the_earliest_committer_is_the_least
+  unfold_initial i <;> automatic
+
+theorem initially.no_delivery_is_later_than_the_promise :
+    Conjunct.no_delivery_is_later_than_the_promise R s := by
+  have := a.epoch_order_is_antisymmetric
+  have := a.genesis_is_the_least_epoch
+  unfold Conjunct.no_delivery_is_later_than_the_promise
+  unfold_initial i <;> automatic
+
+theorem initially.one_open_connection :
+    Conjunct.one_open_connection R s := by
+  unfold Conjunct.one_open_connection
+  unfold_initial i <;> automatic
+
+theorem initially.an_open_connection_is_in_acceptedEpoch :
+    Conjunct.an_open_connection_is_in_acceptedEpoch R s := by
+  unfold Conjunct.an_open_connection_is_in_acceptedEpoch
+  unfold_initial i <;> automatic
+
+theorem initially.ACKEPOCH_opens_a_connection :
+    Conjunct.ACKEPOCH_opens_a_connection R s := by
+  unfold Conjunct.ACKEPOCH_opens_a_connection
+  unfold_initial i <;> automatic
+
+theorem initially.an_answer_follows_ACKEPOCH :
+    Conjunct.an_answer_follows_ACKEPOCH R s := by
+  unfold Conjunct.an_answer_follows_ACKEPOCH
+  unfold_initial i <;> automatic
+
+theorem initially.a_sync_mode_is_an_answer :
+    Conjunct.a_sync_mode_is_an_answer R s := by
+  unfold Conjunct.a_sync_mode_is_an_answer
+  unfold_initial i <;> automatic
+
+theorem initially.transactions_follow_the_answer :
+    Conjunct.transactions_follow_the_answer R s := by
+  unfold Conjunct.transactions_follow_the_answer
+  unfold_initial i <;> automatic
+
+theorem initially.the_learner_applies_the_sync_mode_first :
+    Conjunct.the_learner_applies_the_sync_mode_first R s := by
+  unfold Conjunct.the_learner_applies_the_sync_mode_first
+  unfold_initial i <;> automatic
+
+theorem initially.ACKEPOCH_reports_a_proposed_zxid :
+    Conjunct.ACKEPOCH_reports_a_proposed_zxid R s := by
+  unfold Conjunct.ACKEPOCH_reports_a_proposed_zxid
+  unfold_initial i <;> automatic
+
+theorem initially.ACKEPOCH_reports_a_logged_zxid :
+    Conjunct.ACKEPOCH_reports_a_logged_zxid R s := by
+  unfold Conjunct.ACKEPOCH_reports_a_logged_zxid
+  unfold_initial i <;> automatic
+
+theorem initially.ACKEPOCH_reports_the_last_zxid :
+    Conjunct.ACKEPOCH_reports_the_last_zxid R s := by
+  unfold Conjunct.ACKEPOCH_reports_the_last_zxid
+  unfold_initial i <;> automatic
+
+theorem initially.commit_points_are_true :
+    Conjunct.commit_points_are_true R s := by
+  unfold Conjunct.commit_points_are_true
+  unfold_initial i <;> automatic
+
+theorem initially.UPTODATE_implies_established :
+    Conjunct.UPTODATE_implies_established R s := by
+  unfold Conjunct.UPTODATE_implies_established
+  unfold_initial i <;> automatic
+
+theorem initially.the_basis_is_a_prefix :
+    Conjunct.the_basis_is_a_prefix R s := by
+  unfold Conjunct.the_basis_is_a_prefix
+  unfold_initial i <;> automatic
+
+theorem initially.proposals_extend_the_basis :
+    Conjunct.proposals_extend_the_basis R s := by
+  unfold Conjunct.proposals_extend_the_basis
+  unfold_initial i <;> automatic
+
+theorem initially.received_implies_sent :
+    Conjunct.received_implies_sent R s := by
+  unfold Conjunct.received_implies_sent
+  unfold_initial i <;> automatic
+
+theorem initially.proposals_have_no_gaps :
+    Conjunct.proposals_have_no_gaps R s := by
+  unfold Conjunct.proposals_have_no_gaps
+  unfold_initial i <;> automatic
+
+theorem initially.the_forwarding_set_has_every_proposal :
+    Conjunct.the_forwarding_set_has_every_proposal R s := by
+  unfold Conjunct.the_forwarding_set_has_every_proposal
+  unfold_initial i <;> automatic
+
+theorem initially.the_sync_batch_has_no_gaps :
+    Conjunct.the_sync_batch_has_no_gaps R s := by
+  unfold Conjunct.the_sync_batch_has_no_gaps
+  unfold_initial i <;> automatic
+
+theorem initially.the_sync_batch_completes_the_initial_history :
+    Conjunct.the_sync_batch_completes_the_initial_history R s := by
+  unfold Conjunct.the_sync_batch_completes_the_initial_history
+  unfold_initial i <;> automatic
+
+theorem initially.TRUNC_excludes_SNAP :
+    Conjunct.TRUNC_excludes_SNAP R s := by
+  unfold Conjunct.TRUNC_excludes_SNAP
+  unfold_initial i <;> automatic
+
+theorem initially.DIFF_is_right :
+    Conjunct.DIFF_is_right R s := by
+  unfold Conjunct.DIFF_is_right
+  unfold_initial i <;> automatic
+
+theorem initially.TRUNC_names_a_zxid_of_the_basis :
+    Conjunct.TRUNC_names_a_zxid_of_the_basis R s := by
+  unfold Conjunct.TRUNC_names_a_zxid_of_the_basis
+  unfold_initial i <;> automatic
+
+theorem initially.TRUNC_names_the_end_of_the_basis :
+    Conjunct.TRUNC_names_the_end_of_the_basis R s := by
+  unfold Conjunct.TRUNC_names_the_end_of_the_basis
+  unfold_initial i <;> automatic
+
+theorem initially.TRUNC_is_right :
+    Conjunct.TRUNC_is_right R s := by
+  unfold Conjunct.TRUNC_is_right
+  unfold_initial i <;> automatic
+
+theorem initially.SNAP_is_right :
+    Conjunct.SNAP_is_right R s := by
+  unfold Conjunct.SNAP_is_right
+  unfold_initial i <;> automatic
+
+theorem initially.a_snapshot_is_committed :
+    Conjunct.a_snapshot_is_committed R s := by
+  unfold Conjunct.a_snapshot_is_committed
+  unfold_initial i <;> automatic
+
+theorem initially.a_synchronized_log_comes_from_the_epoch :
+    Conjunct.a_synchronized_log_comes_from_the_epoch R s := by
+  unfold Conjunct.a_synchronized_log_comes_from_the_epoch
+  unfold_initial i <;> automatic
+
+theorem initially.a_synchronized_log_is_the_basis_and_the_proposals :
+    Conjunct.a_synchronized_log_is_the_basis_and_the_proposals R s := by
+  unfold Conjunct.a_synchronized_log_is_the_basis_and_the_proposals
+  unfold_initial i <;> automatic
+
+theorem initially.a_pending_truncation_is_safe :
+    Conjunct.a_pending_truncation_is_safe R s := by
+  unfold Conjunct.a_pending_truncation_is_safe
+  unfold_initial i <;> automatic
+
+theorem initially.no_ACK_is_counted_during_a_pending_truncation :
+    Conjunct.no_ACK_is_counted_during_a_pending_truncation R s := by
+  unfold Conjunct.no_ACK_is_counted_during_a_pending_truncation
+  unfold_initial i <;> automatic
+
+theorem initially.no_ACK_can_arrive_during_a_pending_truncation :
+    Conjunct.no_ACK_can_arrive_during_a_pending_truncation R s := by
+  unfold Conjunct.no_ACK_can_arrive_during_a_pending_truncation
+  unfold_initial i <;> automatic
+
+theorem initially.an_ACK_that_can_arrive_is_valid :
+    Conjunct.an_ACK_that_can_arrive_is_valid R s := by
+  unfold Conjunct.an_ACK_that_can_arrive_is_valid
+  unfold_initial i <;> automatic
+
+theorem initially.a_counted_ACK_is_valid :
+    Conjunct.a_counted_ACK_is_valid R s := by
+  unfold Conjunct.a_counted_ACK_is_valid
+  unfold_initial i <;> automatic
+
 theorem initially.all : Invariant R s :=
   {
     one_leader_per_promise := initially.one_leader_per_promise a i
@@ -342,4 +559,46 @@ theorem initially.all : Invariant R s :=
     past_deliveries_form_a_prefix := initially.past_deliveries_form_a_prefix a i
     past_deliveries_are_in_zxid_order := initially.past_deliveries_are_in_zxid_order a i
     broadcasts_are_the_proposals := initially.broadcasts_are_the_proposals a i
-    primaries_deliver_first := initially.primaries_deliver_first a i }
+    primaries_deliver_first := initially.primaries_deliver_first a i
+    ACKEPOCH_reports_the_adopted_epochs := initially.ACKEPOCH_reports_the_adopted_epochs a i
+    a_candidate_has_not_started_its_epoch := initially.a_candidate_has_not_started_its_epoch a i
+    a_leader_has_promised_its_epoch := initially.a_leader_has_promised_its_epoch a i
+    ACK_of_NEWLEADER_implies_adopted := initially.ACK_of_NEWLEADER_implies_adopted a i
+    a_zxid_determines_the_log_before_it := initially.a_zxid_determines_the_log_before_it a i
+    no_entry_is_later_than_the_promise := initially.no_entry_is_later_than_the_promise a i
+    the_earliest_committer_has_committed := initially.the_earliest_committer_has_committed a i
+    the_earliest_committer_is_the_least := initially.the_earliest_committer_is_the_least a i
+    no_delivery_is_later_than_the_promise := initially.no_delivery_is_later_than_the_promise a i
+    one_open_connection := initially.one_open_connection a i
+    an_open_connection_is_in_acceptedEpoch := initially.an_open_connection_is_in_acceptedEpoch a i
+    ACKEPOCH_opens_a_connection := initially.ACKEPOCH_opens_a_connection a i
+    an_answer_follows_ACKEPOCH := initially.an_answer_follows_ACKEPOCH a i
+    a_sync_mode_is_an_answer := initially.a_sync_mode_is_an_answer a i
+    transactions_follow_the_answer := initially.transactions_follow_the_answer a i
+    the_learner_applies_the_sync_mode_first := initially.the_learner_applies_the_sync_mode_first a i
+    ACKEPOCH_reports_a_proposed_zxid := initially.ACKEPOCH_reports_a_proposed_zxid a i
+    ACKEPOCH_reports_a_logged_zxid := initially.ACKEPOCH_reports_a_logged_zxid a i
+    ACKEPOCH_reports_the_last_zxid := initially.ACKEPOCH_reports_the_last_zxid a i
+    commit_points_are_true := initially.commit_points_are_true a i
+    UPTODATE_implies_established := initially.UPTODATE_implies_established a i
+    the_basis_is_a_prefix := initially.the_basis_is_a_prefix a i
+    proposals_extend_the_basis := initially.proposals_extend_the_basis a i
+    received_implies_sent := initially.received_implies_sent a i
+    proposals_have_no_gaps := initially.proposals_have_no_gaps a i
+    the_forwarding_set_has_every_proposal := initially.the_forwarding_set_has_every_proposal a i
+    the_sync_batch_has_no_gaps := initially.the_sync_batch_has_no_gaps a i
+    the_sync_batch_completes_the_initial_history := initially.the_sync_batch_completes_the_initial_history a i
+    TRUNC_excludes_SNAP := initially.TRUNC_excludes_SNAP a i
+    DIFF_is_right := initially.DIFF_is_right a i
+    TRUNC_names_a_zxid_of_the_basis := initially.TRUNC_names_a_zxid_of_the_basis a i
+    TRUNC_names_the_end_of_the_basis := initially.TRUNC_names_the_end_of_the_basis a i
+    TRUNC_is_right := initially.TRUNC_is_right a i
+    SNAP_is_right := initially.SNAP_is_right a i
+    a_snapshot_is_committed := initially.a_snapshot_is_committed a i
+    a_synchronized_log_comes_from_the_epoch := initially.a_synchronized_log_comes_from_the_epoch a i
+    a_synchronized_log_is_the_basis_and_the_proposals := initially.a_synchronized_log_is_the_basis_and_the_proposals a i
+    a_pending_truncation_is_safe := initially.a_pending_truncation_is_safe a i
+    no_ACK_is_counted_during_a_pending_truncation := initially.no_ACK_is_counted_during_a_pending_truncation a i
+    no_ACK_can_arrive_during_a_pending_truncation := initially.no_ACK_can_arrive_during_a_pending_truncation a i
+    an_ACK_that_can_arrive_is_valid := initially.an_ACK_that_can_arrive_is_valid a i
+    a_counted_ACK_is_valid := initially.a_counted_ACK_is_valid a i }

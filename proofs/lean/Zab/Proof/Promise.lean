@@ -6,9 +6,9 @@ import Zab.Tactics
 
 namespace Zab
 open Classical
-variable {Node Quorum Epoch Transaction : Type}
+variable {Node Quorum Epoch Transaction Connection : Type}
 
-variable {R : Rigid Node Quorum Epoch Transaction} {s : State Node Quorum Epoch Transaction}
+variable {R : Rigid Node Quorum Epoch Transaction Connection} {s : State R}
 
 variable {server leader : Node} {epoch : Epoch}
   (a : Axioms R) (i : Invariant R s) (h : promise.Guards R s server leader epoch)
@@ -199,6 +199,128 @@ theorem promise.servers_in_later_epochs_store_choosable_transactions :
   clear a i h
   automatic
 
+theorem promise.ACKEPOCH_reports_the_adopted_epochs :
+    Conjunct.ACKEPOCH_reports_the_adopted_epochs R (promise.next R s server leader epoch) := by
+  dsimp only [Conjunct.ACKEPOCH_reports_the_adopted_epochs, promise.next]
+  have := a.epoch_order_is_total
+  have := a.genesis_is_the_least_epoch
+  have := h.the_epoch_is_not_genesis
+  have := h.not_promised_before
+  have := h.no_later_promise
+  have := i.a_promise_excludes_lower_epochs
+  have := i.adopted_implies_promised
+  have := i.ACKEPOCH_reports_the_adopted_epochs
+  clear a i h
+  automatic
+
+theorem promise.a_candidate_has_not_started_its_epoch :
+    Conjunct.a_candidate_has_not_started_its_epoch R (promise.next R s server leader epoch) := by
+  dsimp only [Conjunct.a_candidate_has_not_started_its_epoch, promise.next]
+  have := h.the_epoch_is_not_genesis
+  have := h.not_promised_before
+  have := i.a_candidate_has_not_started_its_epoch
+  have := i.a_leader_has_promised_its_epoch
+  clear a i h
+  automatic
+
+theorem promise.a_leader_has_promised_its_epoch :
+    Conjunct.a_leader_has_promised_its_epoch R (promise.next R s server leader epoch) := by
+  dsimp only [Conjunct.a_leader_has_promised_its_epoch, promise.next]
+  have := i.a_leader_has_promised_its_epoch
+  clear a i h
+  automatic
+
+theorem promise.no_entry_is_later_than_the_promise :
+    Conjunct.no_entry_is_later_than_the_promise R (promise.next R s server leader epoch) := by
+  dsimp only [Conjunct.no_entry_is_later_than_the_promise, promise.next]
+  have := i.no_entry_is_later_than_the_promise
+  clear a i h
+  automatic
+
+theorem promise.no_delivery_is_later_than_the_promise :
+    Conjunct.no_delivery_is_later_than_the_promise R (promise.next R s server leader epoch) := by
+  dsimp only [Conjunct.no_delivery_is_later_than_the_promise, promise.next]
+  have := i.no_delivery_is_later_than_the_promise
+  clear a i h
+  automatic
+
+theorem promise.one_open_connection :
+    Conjunct.one_open_connection R (promise.next R s server leader epoch) := by
+  dsimp only [Conjunct.one_open_connection, promise.next]
+  have := i.one_open_connection
+  clear a i h
+  automatic
+
+theorem promise.an_open_connection_is_in_acceptedEpoch :
+    Conjunct.an_open_connection_is_in_acceptedEpoch R (promise.next R s server leader epoch) := by
+  dsimp only [Conjunct.an_open_connection_is_in_acceptedEpoch, promise.next]
+  have := i.an_open_connection_is_in_acceptedEpoch
+  clear a i h
+  automatic
+
+theorem promise.ACKEPOCH_reports_a_logged_zxid :
+    Conjunct.ACKEPOCH_reports_a_logged_zxid R (promise.next R s server leader epoch) := by
+  dsimp only [Conjunct.ACKEPOCH_reports_a_logged_zxid, promise.next]
+  have := i.ACKEPOCH_reports_a_logged_zxid
+  clear a i h
+  automatic
+
+theorem promise.ACKEPOCH_reports_the_last_zxid :
+    Conjunct.ACKEPOCH_reports_the_last_zxid R (promise.next R s server leader epoch) := by
+  dsimp only [Conjunct.ACKEPOCH_reports_the_last_zxid, promise.next]
+  have := i.ACKEPOCH_reports_the_last_zxid
+  clear a i h
+  automatic
+
+theorem promise.DIFF_is_right :
+    Conjunct.DIFF_is_right R (promise.next R s server leader epoch) := by
+  dsimp only [Conjunct.DIFF_is_right, promise.next]
+  have := i.DIFF_is_right
+  clear a i h
+  automatic
+
+theorem promise.TRUNC_is_right :
+    Conjunct.TRUNC_is_right R (promise.next R s server leader epoch) := by
+  dsimp only [Conjunct.TRUNC_is_right, promise.next]
+  have := i.TRUNC_is_right
+  clear a i h
+  automatic
+
+theorem promise.a_synchronized_log_comes_from_the_epoch :
+    Conjunct.a_synchronized_log_comes_from_the_epoch R (promise.next R s server leader epoch) := by
+  dsimp only [Conjunct.a_synchronized_log_comes_from_the_epoch, promise.next]
+  have := i.a_synchronized_log_comes_from_the_epoch
+  clear a i h
+  automatic
+
+theorem promise.a_synchronized_log_is_the_basis_and_the_proposals :
+    Conjunct.a_synchronized_log_is_the_basis_and_the_proposals R (promise.next R s server leader epoch) := by
+  dsimp only [Conjunct.a_synchronized_log_is_the_basis_and_the_proposals, promise.next]
+  have := i.a_synchronized_log_is_the_basis_and_the_proposals
+  clear a i h
+  automatic
+
+theorem promise.a_pending_truncation_is_safe :
+    Conjunct.a_pending_truncation_is_safe R (promise.next R s server leader epoch) := by
+  dsimp only [Conjunct.a_pending_truncation_is_safe, promise.next]
+  have := i.a_pending_truncation_is_safe
+  clear a i h
+  automatic
+
+theorem promise.no_ACK_is_counted_during_a_pending_truncation :
+    Conjunct.no_ACK_is_counted_during_a_pending_truncation R (promise.next R s server leader epoch) := by
+  dsimp only [Conjunct.no_ACK_is_counted_during_a_pending_truncation, promise.next]
+  have := i.no_ACK_is_counted_during_a_pending_truncation
+  clear a i h
+  automatic
+
+theorem promise.no_ACK_can_arrive_during_a_pending_truncation :
+    Conjunct.no_ACK_can_arrive_during_a_pending_truncation R (promise.next R s server leader epoch) := by
+  dsimp only [Conjunct.no_ACK_can_arrive_during_a_pending_truncation, promise.next]
+  have := i.no_ACK_can_arrive_during_a_pending_truncation
+  clear a i h
+  automatic
+
 theorem promise.all : Invariant R (promise.next R s server leader epoch) :=
   { i with
     one_leader_per_promise := promise.one_leader_per_promise a i h
@@ -220,4 +342,20 @@ theorem promise.all : Invariant R (promise.next R s server leader epoch) :=
     acknowledging_servers_report_choosable_transactions := promise.acknowledging_servers_report_choosable_transactions a i h
     servers_in_later_epochs_report_choosable_transactions := promise.servers_in_later_epochs_report_choosable_transactions a i h
     acknowledging_servers_store_choosable_transactions := promise.acknowledging_servers_store_choosable_transactions a i h
-    servers_in_later_epochs_store_choosable_transactions := promise.servers_in_later_epochs_store_choosable_transactions a i h }
+    servers_in_later_epochs_store_choosable_transactions := promise.servers_in_later_epochs_store_choosable_transactions a i h
+    ACKEPOCH_reports_the_adopted_epochs := promise.ACKEPOCH_reports_the_adopted_epochs a i h
+    a_candidate_has_not_started_its_epoch := promise.a_candidate_has_not_started_its_epoch a i h
+    a_leader_has_promised_its_epoch := promise.a_leader_has_promised_its_epoch a i h
+    no_entry_is_later_than_the_promise := promise.no_entry_is_later_than_the_promise a i h
+    no_delivery_is_later_than_the_promise := promise.no_delivery_is_later_than_the_promise a i h
+    one_open_connection := promise.one_open_connection a i h
+    an_open_connection_is_in_acceptedEpoch := promise.an_open_connection_is_in_acceptedEpoch a i h
+    ACKEPOCH_reports_a_logged_zxid := promise.ACKEPOCH_reports_a_logged_zxid a i h
+    ACKEPOCH_reports_the_last_zxid := promise.ACKEPOCH_reports_the_last_zxid a i h
+    DIFF_is_right := promise.DIFF_is_right a i h
+    TRUNC_is_right := promise.TRUNC_is_right a i h
+    a_synchronized_log_comes_from_the_epoch := promise.a_synchronized_log_comes_from_the_epoch a i h
+    a_synchronized_log_is_the_basis_and_the_proposals := promise.a_synchronized_log_is_the_basis_and_the_proposals a i h
+    a_pending_truncation_is_safe := promise.a_pending_truncation_is_safe a i h
+    no_ACK_is_counted_during_a_pending_truncation := promise.no_ACK_is_counted_during_a_pending_truncation a i h
+    no_ACK_can_arrive_during_a_pending_truncation := promise.no_ACK_can_arrive_during_a_pending_truncation a i h }

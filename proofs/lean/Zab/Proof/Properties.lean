@@ -6,9 +6,9 @@ import Zab.Tactics
 
 namespace Zab
 open Classical
-variable {Node Quorum Epoch Transaction : Type}
+variable {Node Quorum Epoch Transaction Connection : Type}
 
-variable {R : Rigid Node Quorum Epoch Transaction} {s : State Node Quorum Epoch Transaction}
+variable {R : Rigid Node Quorum Epoch Transaction Connection} {s : State R}
 
 variable (a : Axioms R) (i : Invariant R s)
 include a i

@@ -6,9 +6,9 @@ import Zab.Tactics
 
 namespace Zab
 open Classical
-variable {Node Quorum Epoch Transaction : Type}
+variable {Node Quorum Epoch Transaction Connection : Type}
 
-variable {R : Rigid Node Quorum Epoch Transaction} {s : State Node Quorum Epoch Transaction}
+variable {R : Rigid Node Quorum Epoch Transaction Connection} {s : State R}
 
 variable {epoch : Epoch} {zxid : Transaction}
   (a : Axioms R) (i : Invariant R s) (h : propose.Guards R s epoch zxid)
@@ -298,6 +298,115 @@ theorem propose.primaries_deliver_first :
   clear a i h
   automatic
 
+theorem propose.a_zxid_determines_the_log_before_it :
+    Conjunct.a_zxid_determines_the_log_before_it R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.a_zxid_determines_the_log_before_it, propose.next]
+  have := a.zxid_order_is_antisymmetric
+  have := a.zxid_order_is_total
+  have := h.the_zxid_extends_the_epoch_history
+  have := i.a_zxid_determines_the_log_before_it
+  clear a i h
+  automatic
+
+theorem propose.transactions_follow_the_answer :
+    Conjunct.transactions_follow_the_answer R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.transactions_follow_the_answer, propose.next]
+  have := i.a_sync_mode_is_an_answer
+  have := i.transactions_follow_the_answer
+  clear a i h
+  automatic
+
+theorem propose.ACKEPOCH_reports_a_proposed_zxid :
+    Conjunct.ACKEPOCH_reports_a_proposed_zxid R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.ACKEPOCH_reports_a_proposed_zxid, propose.next]
+  have := i.ACKEPOCH_reports_a_proposed_zxid
+  clear a i h
+  automatic
+
+theorem propose.commit_points_are_true :
+    Conjunct.commit_points_are_true R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.commit_points_are_true, propose.next]
+  have := i.commit_points_are_true
+  clear a i h
+  automatic
+
+theorem propose.the_basis_is_a_prefix :
+    Conjunct.the_basis_is_a_prefix R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.the_basis_is_a_prefix, propose.next]
+  have := a.zxid_order_is_antisymmetric
+  have := h.the_zxid_extends_the_epoch_history
+  have := i.committed_implies_established
+  have := i.commit_points_are_true
+  have := i.the_basis_is_a_prefix
+  clear a i h
+  automatic
+
+theorem propose.proposals_extend_the_basis :
+    Conjunct.proposals_extend_the_basis R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.proposals_extend_the_basis, propose.next]
+  have := h.the_zxid_extends_the_epoch_history
+  have := i.committed_implies_established
+  have := i.commit_points_are_true
+  have := i.proposals_extend_the_basis
+  clear a i h
+  automatic
+
+theorem propose.received_implies_sent :
+    Conjunct.received_implies_sent R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.received_implies_sent, propose.next]
+  have := i.received_implies_sent
+  clear a i h
+  automatic
+
+theorem propose.proposals_have_no_gaps :
+    Conjunct.proposals_have_no_gaps R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.proposals_have_no_gaps, propose.next]
+  have := a.zxid_order_is_antisymmetric
+  have := h.the_zxid_extends_the_epoch_history
+  have := i.proposals_extend_the_basis
+  have := i.proposals_have_no_gaps
+  have := i.the_forwarding_set_has_every_proposal
+  clear a i h
+  automatic
+
+theorem propose.the_forwarding_set_has_every_proposal :
+    Conjunct.the_forwarding_set_has_every_proposal R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.the_forwarding_set_has_every_proposal, propose.next]
+  have := i.the_forwarding_set_has_every_proposal
+  clear a i h
+  automatic
+
+theorem propose.the_sync_batch_has_no_gaps :
+    Conjunct.the_sync_batch_has_no_gaps R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.the_sync_batch_has_no_gaps, propose.next]
+  have := a.zxid_order_is_antisymmetric
+  have := h.the_zxid_extends_the_epoch_history
+  have := i.proposals_extend_the_basis
+  have := i.received_implies_sent
+  have := i.the_sync_batch_has_no_gaps
+  clear a i h
+  automatic
+
+theorem propose.the_sync_batch_completes_the_initial_history :
+    Conjunct.the_sync_batch_completes_the_initial_history R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.the_sync_batch_completes_the_initial_history, propose.next]
+  have := a.only_origin_is_in_the_genesis_epoch
+  have := h.the_zxid_belongs_to_the_epoch
+  have := i.an_answer_follows_ACKEPOCH
+  have := i.the_sync_batch_completes_the_initial_history
+  clear a i h
+  automatic
+
+theorem propose.a_pending_truncation_is_safe :
+    Conjunct.a_pending_truncation_is_safe R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.a_pending_truncation_is_safe, propose.next]
+  have := a.zxid_order_is_total
+  have := h.the_zxid_belongs_to_the_epoch
+  have := i.a_zxid_determines_the_log_before_it
+  have := i.a_pending_truncation_is_safe
+  clear a i h
+  automatic
+
 theorem propose.all : Invariant R (propose.next R s epoch zxid) :=
   { i with
     genesis := propose.genesis a i h
@@ -326,4 +435,16 @@ theorem propose.all : Invariant R (propose.next R s epoch zxid) :=
     initial_histories_contain_earlier_commits := propose.initial_histories_contain_earlier_commits a i h
     committed_implies_proposed := propose.committed_implies_proposed a i h
     broadcasts_are_the_proposals := propose.broadcasts_are_the_proposals a i h
-    primaries_deliver_first := propose.primaries_deliver_first a i h }
+    primaries_deliver_first := propose.primaries_deliver_first a i h
+    a_zxid_determines_the_log_before_it := propose.a_zxid_determines_the_log_before_it a i h
+    transactions_follow_the_answer := propose.transactions_follow_the_answer a i h
+    ACKEPOCH_reports_a_proposed_zxid := propose.ACKEPOCH_reports_a_proposed_zxid a i h
+    commit_points_are_true := propose.commit_points_are_true a i h
+    the_basis_is_a_prefix := propose.the_basis_is_a_prefix a i h
+    proposals_extend_the_basis := propose.proposals_extend_the_basis a i h
+    received_implies_sent := propose.received_implies_sent a i h
+    proposals_have_no_gaps := propose.proposals_have_no_gaps a i h
+    the_forwarding_set_has_every_proposal := propose.the_forwarding_set_has_every_proposal a i h
+    the_sync_batch_has_no_gaps := propose.the_sync_batch_has_no_gaps a i h
+    the_sync_batch_completes_the_initial_history := propose.the_sync_batch_completes_the_initial_history a i h
+    a_pending_truncation_is_safe := propose.a_pending_truncation_is_safe a i h }

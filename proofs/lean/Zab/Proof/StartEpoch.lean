@@ -6,19 +6,53 @@ import Zab.Tactics
 
 namespace Zab
 open Classical
-variable {Node Quorum Epoch Transaction : Type}
+variable {Node Quorum Epoch Transaction Connection : Type}
 
-variable {R : Rigid Node Quorum Epoch Transaction} {s : State Node Quorum Epoch Transaction}
+variable {R : Rigid Node Quorum Epoch Transaction Connection} {s : State R}
 
 variable {leader : Node} {epoch : Epoch} {quorum : Quorum} {source : Node} {adoptedEpoch sourceLineage : Epoch} {zxid : Transaction}
   (a : Axioms R) (i : Invariant R s) (h : startEpoch.Guards R s leader epoch quorum source adoptedEpoch sourceLineage zxid)
 include a i h
 
+theorem startEpoch.not_started_by_this_leader_before :
+    ¬ (s.started epoch ∧ s.leaderOf epoch = leader) := by
+  have := h.the_leader_is_collecting_ACKEPOCH
+  have := i.a_candidate_has_not_started_its_epoch
+  clear a i h
+  automatic
+
+theorem startEpoch.the_source_adopted_the_epoch_that_it_reports :
+    s.adopted source adoptedEpoch ∧ R.epochAtMost adoptedEpoch epoch ∧ adoptedEpoch ≠ epoch := by
+  have := h.the_currentEpoch_of_the_source
+  have := i.ACKEPOCH_reports_the_adopted_epochs
+  clear a i h
+  automatic
+
+theorem startEpoch.no_quorum_member_adopted_a_later_epoch :
+    ∀ (n : Node) (f : Epoch), R.member n quorum → s.adopted n f → R.epochAtMost f epoch → f ≠ epoch → R.epochAtMost f adoptedEpoch := by
+  intro n f
+  have := h.a_quorum_has_promised n
+  have := h.no_ACKEPOCH_has_a_later_epoch n f
+  have := i.promisedTo_implies_promised n epoch leader
+  have := i.ACKEPOCH_reports_the_adopted_epochs n epoch f
+  clear a i h
+  automatic
+
+theorem startEpoch.no_quorum_member_with_the_same_epoch_has_a_later_zxid :
+    ∀ (n : Node) (t : Transaction), R.member n quorum → s.adopted n adoptedEpoch → s.reported n epoch t → R.atMost t zxid := by
+  have := h.a_quorum_has_promised
+  have := h.no_ACKEPOCH_with_the_same_epoch_has_a_later_zxid
+  have := startEpoch.the_source_adopted_the_epoch_that_it_reports a i h
+  have := i.promisedTo_implies_promised
+  have := i.ACKEPOCH_reports_the_adopted_epochs
+  clear a i h
+  automatic
+
 theorem startEpoch.the_epoch_is_new :
     ¬ s.started epoch := by
   have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
   have := h.a_quorum_has_promised
-  have := h.not_started_by_this_leader_before
+  have := startEpoch.not_started_by_this_leader_before a i h
   have := i.one_leader_per_promise
   have := i.promisedTo_implies_promised
   have := i.discovery_quorum
@@ -56,8 +90,8 @@ theorem startEpoch.the_new_epoch_has_no_transactions :
 
 theorem startEpoch.the_report_is_from_an_older_epoch :
     s.started sourceLineage ∧ R.epochAtMost sourceLineage epoch ∧ sourceLineage ≠ epoch ∧ R.epochAtMost adoptedEpoch sourceLineage ∧ (∀ (t : Transaction), s.reported source epoch t → s.epochHistory sourceLineage t) := by
-  have := h.the_source_adopted_the_epoch_that_it_reports
   have := h.the_lineage_of_the_source
+  have := startEpoch.the_source_adopted_the_epoch_that_it_reports a i h
   have := fun n e f => (i.reports_are_well_formed n e f R.origin).1
   have := fun n e t => (i.reports_are_well_formed n e R.genesis t).2
   have := i.a_reported_log_is_part_of_one_epoch_history
@@ -69,7 +103,7 @@ theorem startEpoch.no_quorum_can_adopt_an_epoch_between_the_last_adopted_one_and
     ∀ (q : Quorum) (e : Epoch), R.epochAtMost e epoch → e ≠ epoch → (∀ (k : Node), R.member k q → s.adopted k e ∨ ¬ s.left k e) → R.epochAtMost e adoptedEpoch := by
   have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
   have := h.a_quorum_has_promised
-  have := h.no_quorum_member_adopted_a_later_epoch
+  have := startEpoch.no_quorum_member_adopted_a_later_epoch a i h
   have := i.promisedTo_implies_promised
   have := i.a_promise_excludes_lower_epochs
   intro q
@@ -86,8 +120,8 @@ theorem startEpoch.choosable_implies_adoptable :
 
 theorem startEpoch.the_chosen_log_has_the_choosable_transactions_of_older_epochs :
     ∀ (q : Quorum) (e : Epoch) (t : Transaction), R.epochAtMost e adoptedEpoch → e ≠ adoptedEpoch → s.epochHistory e t → (∀ (k : Node), R.member k q → ((s.adopted k e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨ (R.epochOf t = e ∧ s.acknowledged k t)) ∨ ¬ s.left k e) → s.reported source epoch t := by
-  have := h.the_source_adopted_the_epoch_that_it_reports
   have := h.the_last_zxid_of_the_source
+  have := startEpoch.the_source_adopted_the_epoch_that_it_reports a i h
   have := i.epoch_histories_are_well_formed
   have := fun n e f => (i.reports_are_well_formed n e f R.origin).1
   have := fun n e t => (i.reports_are_well_formed n e R.genesis t).2
@@ -102,8 +136,8 @@ theorem startEpoch.the_chosen_log_ends_at_or_after_the_choosable_transactions_of
     ∀ (q : Quorum) (t : Transaction), s.epochHistory adoptedEpoch t → (∀ (k : Node), R.member k q → ((s.adopted k adoptedEpoch ∧ s.epochHistory adoptedEpoch t ∧ (R.epochOf t ≠ adoptedEpoch ∨ adoptedEpoch = R.genesis)) ∨ (R.epochOf t = adoptedEpoch ∧ s.acknowledged k t)) ∨ ¬ s.left k adoptedEpoch) → R.atMost t zxid := by
   have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
   have := h.a_quorum_has_promised
-  have := h.the_source_adopted_the_epoch_that_it_reports
-  have := h.no_quorum_member_with_the_same_epoch_has_a_later_zxid
+  have := startEpoch.the_source_adopted_the_epoch_that_it_reports a i h
+  have := startEpoch.no_quorum_member_with_the_same_epoch_has_a_later_zxid a i h
   have := i.promisedTo_implies_promised
   have := i.a_promise_excludes_lower_epochs
   have := i.epoch_histories_are_well_formed
@@ -144,7 +178,7 @@ theorem startEpoch.the_report_has_no_discarded_transactions :
   have := a.epoch_order_is_transitive
   have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
   have := h.a_quorum_has_promised
-  have := h.no_quorum_member_adopted_a_later_epoch
+  have := startEpoch.no_quorum_member_adopted_a_later_epoch a i h
   have := startEpoch.the_report_is_from_an_older_epoch a i h
   have := i.promisedTo_implies_promised
   have := i.a_promise_excludes_lower_epochs
@@ -496,10 +530,8 @@ theorem startEpoch.committed_implies_proposed :
 theorem startEpoch.broadcasts_are_the_proposals :
     Conjunct.broadcasts_are_the_proposals R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
   dsimp only [Conjunct.broadcasts_are_the_proposals, startEpoch.next]
-  have := a.epoch_order_is_antisymmetric
-  have := startEpoch.the_new_epoch_has_no_state a i h
+  have := startEpoch.the_new_epoch_has_no_transactions a i h
   have := startEpoch.the_report_is_from_an_older_epoch a i h
-  have := i.epoch_histories_are_well_formed
   have := i.broadcasts_are_the_proposals
   clear a i h
   automatic
@@ -511,6 +543,129 @@ theorem startEpoch.primaries_deliver_first :
   have := startEpoch.the_report_is_from_an_older_epoch a i h
   have := i.epoch_histories_are_well_formed
   have := i.primaries_deliver_first
+  clear a i h
+  automatic
+
+theorem startEpoch.a_candidate_has_not_started_its_epoch :
+    Conjunct.a_candidate_has_not_started_its_epoch R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.a_candidate_has_not_started_its_epoch, startEpoch.next]
+  have := i.a_candidate_has_not_started_its_epoch
+  clear a i h
+  automatic
+
+theorem startEpoch.a_leader_has_promised_its_epoch :
+    Conjunct.a_leader_has_promised_its_epoch R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.a_leader_has_promised_its_epoch, startEpoch.next]
+  have := h.the_leader_is_collecting_ACKEPOCH
+  have := i.a_candidate_has_not_started_its_epoch
+  have := i.a_leader_has_promised_its_epoch
+  clear a i h
+  automatic
+
+theorem startEpoch.a_zxid_determines_the_log_before_it :
+    Conjunct.a_zxid_determines_the_log_before_it R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.a_zxid_determines_the_log_before_it, startEpoch.next]
+  have := a.zxid_order_is_total
+  have := startEpoch.the_new_epoch_has_no_state a i h
+  have := i.a_zxid_determines_the_log_before_it
+  clear a i h
+  automatic
+
+theorem startEpoch.an_answer_follows_ACKEPOCH :
+    Conjunct.an_answer_follows_ACKEPOCH R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.an_answer_follows_ACKEPOCH, startEpoch.next]
+  have := i.an_answer_follows_ACKEPOCH
+  clear a i h
+  automatic
+
+theorem startEpoch.ACKEPOCH_reports_a_proposed_zxid :
+    Conjunct.ACKEPOCH_reports_a_proposed_zxid R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.ACKEPOCH_reports_a_proposed_zxid, startEpoch.next]
+  have := startEpoch.the_new_epoch_has_no_state a i h
+  have := i.ACKEPOCH_reports_a_proposed_zxid
+  clear a i h
+  automatic
+
+theorem startEpoch.commit_points_are_true :
+    Conjunct.commit_points_are_true R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.commit_points_are_true, startEpoch.next]
+  have := startEpoch.the_new_epoch_has_no_state a i h
+  have := i.commit_points_are_true
+  clear a i h
+  automatic
+
+theorem startEpoch.the_basis_is_a_prefix :
+    Conjunct.the_basis_is_a_prefix R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.the_basis_is_a_prefix, startEpoch.next]
+  have := startEpoch.the_epoch_is_new a i h
+  have := i.an_answer_follows_ACKEPOCH
+  have := i.transactions_follow_the_answer
+  have := i.the_basis_is_a_prefix
+  clear a i h
+  automatic
+
+theorem startEpoch.proposals_extend_the_basis :
+    Conjunct.proposals_extend_the_basis R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.proposals_extend_the_basis, startEpoch.next]
+  have := startEpoch.the_new_epoch_has_no_state a i h
+  have := i.proposals_extend_the_basis
+  clear a i h
+  automatic
+
+theorem startEpoch.proposals_have_no_gaps :
+    Conjunct.proposals_have_no_gaps R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.proposals_have_no_gaps, startEpoch.next]
+  have := startEpoch.the_new_epoch_has_no_state a i h
+  have := i.proposals_extend_the_basis
+  have := i.proposals_have_no_gaps
+  clear a i h
+  automatic
+
+theorem startEpoch.the_forwarding_set_has_every_proposal :
+    Conjunct.the_forwarding_set_has_every_proposal R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.the_forwarding_set_has_every_proposal, startEpoch.next]
+  have := startEpoch.the_epoch_is_new a i h
+  have := i.an_answer_follows_ACKEPOCH
+  have := i.a_sync_mode_is_an_answer
+  have := i.the_forwarding_set_has_every_proposal
+  clear a i h
+  automatic
+
+theorem startEpoch.the_sync_batch_has_no_gaps :
+    Conjunct.the_sync_batch_has_no_gaps R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.the_sync_batch_has_no_gaps, startEpoch.next]
+  have := startEpoch.the_epoch_is_new a i h
+  have := i.an_answer_follows_ACKEPOCH
+  have := i.transactions_follow_the_answer
+  have := i.the_sync_batch_has_no_gaps
+  clear a i h
+  automatic
+
+theorem startEpoch.the_sync_batch_completes_the_initial_history :
+    Conjunct.the_sync_batch_completes_the_initial_history R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.the_sync_batch_completes_the_initial_history, startEpoch.next]
+  have := startEpoch.the_epoch_is_new a i h
+  have := i.an_answer_follows_ACKEPOCH
+  have := i.the_sync_batch_completes_the_initial_history
+  clear a i h
+  automatic
+
+theorem startEpoch.a_snapshot_is_committed :
+    Conjunct.a_snapshot_is_committed R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.a_snapshot_is_committed, startEpoch.next]
+  have := startEpoch.the_epoch_is_new a i h
+  have := i.an_answer_follows_ACKEPOCH
+  have := i.transactions_follow_the_answer
+  have := i.a_snapshot_is_committed
+  clear a i h
+  automatic
+
+theorem startEpoch.a_pending_truncation_is_safe :
+    Conjunct.a_pending_truncation_is_safe R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.a_pending_truncation_is_safe, startEpoch.next]
+  have := startEpoch.the_epoch_is_new a i h
+  have := i.an_answer_follows_ACKEPOCH
+  have := i.a_pending_truncation_is_safe
   clear a i h
   automatic
 
@@ -547,4 +702,18 @@ theorem startEpoch.all : Invariant R (startEpoch.next R s leader epoch quorum so
     initial_histories_contain_earlier_commits := startEpoch.initial_histories_contain_earlier_commits a i h
     committed_implies_proposed := startEpoch.committed_implies_proposed a i h
     broadcasts_are_the_proposals := startEpoch.broadcasts_are_the_proposals a i h
-    primaries_deliver_first := startEpoch.primaries_deliver_first a i h }
+    primaries_deliver_first := startEpoch.primaries_deliver_first a i h
+    a_candidate_has_not_started_its_epoch := startEpoch.a_candidate_has_not_started_its_epoch a i h
+    a_leader_has_promised_its_epoch := startEpoch.a_leader_has_promised_its_epoch a i h
+    a_zxid_determines_the_log_before_it := startEpoch.a_zxid_determines_the_log_before_it a i h
+    an_answer_follows_ACKEPOCH := startEpoch.an_answer_follows_ACKEPOCH a i h
+    ACKEPOCH_reports_a_proposed_zxid := startEpoch.ACKEPOCH_reports_a_proposed_zxid a i h
+    commit_points_are_true := startEpoch.commit_points_are_true a i h
+    the_basis_is_a_prefix := startEpoch.the_basis_is_a_prefix a i h
+    proposals_extend_the_basis := startEpoch.proposals_extend_the_basis a i h
+    proposals_have_no_gaps := startEpoch.proposals_have_no_gaps a i h
+    the_forwarding_set_has_every_proposal := startEpoch.the_forwarding_set_has_every_proposal a i h
+    the_sync_batch_has_no_gaps := startEpoch.the_sync_batch_has_no_gaps a i h
+    the_sync_batch_completes_the_initial_history := startEpoch.the_sync_batch_completes_the_initial_history a i h
+    a_snapshot_is_committed := startEpoch.a_snapshot_is_committed a i h
+    a_pending_truncation_is_safe := startEpoch.a_pending_truncation_is_safe a i h }

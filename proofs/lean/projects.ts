@@ -1,0 +1,58 @@
+/** The two Lean projects, and the theorems that each must prove. */
+import { abstractProof } from '../induction/proof.js'
+import { protocolProof } from '../protocol/proof.js'
+import { abstractHints, protocolHints } from './hints.js'
+import type { Project } from './modules.js'
+
+/** The proof that the system with messages is safe. Its modules are checked in. */
+export const protocolProject: Project = {
+  ...protocolProof,
+  hints: protocolHints,
+  namespace: 'Zab',
+  about: `# ZAB with servers and messages
+
+The statement of \`Zab.safe\` uses only the definitions in this file: if \`R\` satisfies \`Axioms\`, then every \`Reachable\`
+state satisfies \`Safety\`. The sorts, such as \`Node\` and \`Epoch\`, are arbitrary types, finite or infinite.
+
+* A \`Transaction\` is a zxid. A log is the set of its zxids, ordered by \`atMost\`. Every log contains \`origin\`, the zxid
+  ⟨0, 0⟩ of epoch \`genesis\`.
+* A \`Connection\` c joins the server \`learnerOf c\` to the leader of the epoch \`epochOn c\`. A leader keeps its own log
+  through a connection to itself.
+* A message, such as \`sentTrunc c t\`, is a fact that stays true. Its receiver may act on it at any later time, or never.
+
+spec/symbols.ts and spec/protocol/symbols.ts explain each field of \`Rigid\` and \`State\`.`,
+  witnesses: ['Witness'],
+  statements: new Map([
+    [
+      'Zab.safe',
+      '{Node Quorum Epoch Transaction Connection : Type} {R : Zab.Rigid Node Quorum Epoch Transaction Connection} ' +
+        '{s : Zab.State R} (a : Zab.Axioms R) (reachable : Zab.Reachable R s) : Zab.Safety R s',
+    ],
+    ['Zab.Witness.axioms_hold', ': Zab.Axioms Zab.Witness.R'],
+    [
+      'Zab.Witness.truncates_and_delivers',
+      ': ∃ s, Zab.Reachable Zab.Witness.R s ∧ s.broadcast 1 ∧ s.reported 0 2 1 ∧ s.sentTrunc (0, 2) 0 ∧ ¬s.log 0 1 ∧ ' +
+        '∀ (n : Fin 3), s.delivered n 11',
+    ],
+  ]),
+}
+
+/**
+ * The proof that the abstract system is safe. Its modules are generated on demand. It has no witness: it shares the
+ * protocol's axioms, but Lean does not check that its actions can occur.
+ */
+export const abstractProject: Project = {
+  ...abstractProof,
+  hints: abstractHints,
+  namespace: 'Zab.Abstract',
+  about: 'The abstract system and its properties. The statement of `Zab.Abstract.safe` uses no other definitions.',
+  witnesses: [],
+  statements: new Map([
+    [
+      'Zab.Abstract.safe',
+      '{Node Quorum Epoch Transaction : Type} {R : Zab.Abstract.Rigid Node Quorum Epoch Transaction} ' +
+        '{s : Zab.Abstract.State R} (a : Zab.Abstract.Axioms R) (reachable : Zab.Abstract.Reachable R s) : ' +
+        'Zab.Abstract.Safety R s',
+    ],
+  ]),
+}
