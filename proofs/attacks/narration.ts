@@ -4,7 +4,7 @@ import type { Violation } from '../../spec/logic/monitor.js'
 import type { Structure } from '../../spec/logic/structure.js'
 import { nameOf, valueOf } from '../../spec/logic/structure.js'
 import * as Added from '../../spec/protocol/symbols.js'
-import { leaderOf, promisedTo, started } from '../../spec/symbols.js'
+import { leaderOf, promisedTo, reported, started } from '../../spec/symbols.js'
 import { elementsOf, holdsFor } from '../induction/finite-instances.js'
 import type { ScriptStep } from '../induction/script.js'
 import { EMPTY, endsOf, showServers } from './script.js'
@@ -17,6 +17,7 @@ export interface Message {
   readonly from: string
   readonly to: string
   readonly zxid: string | undefined
+  readonly connection: string
 }
 
 type Argument = 'connection' | 'server' | 'leader' | 'epoch' | 'quorum' | 'adoptedEpoch' | 'zxid' | 'point' | 'last'
@@ -44,6 +45,16 @@ const zxidsOn = (
   relation: Relation<['connection', 'transaction']>,
 ): readonly string[] =>
   elementsOf(state, 'transaction').filter((zxid) => zxid !== EMPTY && holdsFor(state, relation, connection, zxid))
+
+/**
+ * Checks whether the learner has used another connection to this leader. If not, `promise` and `connect` together are
+ * its first ACKEPOCH.
+ */
+const isRejoining = ({ state, connection, server, epoch }: Context): boolean =>
+  elementsOf(state, 'connection')
+    .filter((other) => other !== connection && holdsFor(state, Added.wasOpened, other))
+    .map(endsOf)
+    .some((ends) => ends.server === server && ends.epoch === epoch)
 
 // --- sentences
 
@@ -116,20 +127,15 @@ export const messagesOf = (step: ScriptStep, state: Structure): readonly Message
 
 type Traffic = (context: Context) => readonly Message[]
 
-const toLearner = (event: Message['event'], { leader, server }: Context, type: string, zxid?: string): Message => ({
-  event,
-  type,
-  from: leader,
-  to: server,
-  zxid,
-})
+const toLearner = (event: Message['event'], context: Context, type: string, zxid?: string): Message => {
+  const { leader, server, connection } = context
+  return { event, type, from: leader, to: server, zxid, connection }
+}
 
-const toLeader = (event: Message['event'], { leader, server }: Context, type: string, zxid?: string): Message => ({
-  event,
-  type,
-  from: server,
-  to: leader,
-  zxid,
+const toLeader: typeof toLearner = (event, context, type, zxid) => ({
+  ...toLearner(event, context, type, zxid),
+  from: context.server,
+  to: context.leader,
 })
 
 /** The sync mode, the committed part of the sync batch, NEWLEADER and the outstanding proposals (SYNC-5). */
@@ -151,13 +157,20 @@ const forward =
   (context) =>
     elementsOf(context.state, 'connection')
       .filter((connection) => holdsFor(context.state, Added.isServed, connection))
-      .map(endsOf)
+      .map((connection) => ({ ...context, ...endsOf(connection), connection }))
       .filter(({ epoch }) => epoch === context.epoch)
-      .map(({ server }) => toLearner('sent', { ...context, server }, type, context.zxid))
+      .map((each) => toLearner('sent', each, type, context.zxid))
+
+/** Returns the last zxid that the server reported with its promise. */
+const reportedZxid = ({ state, server, epoch }: Context): string | undefined =>
+  elementsOf(state, 'transaction').findLast((zxid) => holdsFor(state, reported, server, epoch, zxid))
 
 const traffic: Readonly<Record<string, Traffic>> = {
-  promise: (context) => [toLearner('received', context, 'LEADERINFO')],
-  connect: (context) => [toLeader('sent', context, 'ACKEPOCH', context.last)],
+  promise: (context) => [
+    toLearner('received', context, 'LEADERINFO'),
+    toLeader('sent', context, 'ACKEPOCH', reportedZxid(context)),
+  ],
+  connect: (context) => (isRejoining(context) ? [toLeader('sent', context, 'ACKEPOCH', context.last)] : []),
   sendDiff: (context) => syncBatch(context, 'DIFF', context.last),
   sendTrunc: (context) => syncBatch(context, 'TRUNC', context.point),
   sendSnap: (context) => syncBatch(context, 'SNAP', context.point),

@@ -14,17 +14,22 @@ import { instanceOf, mutantOf } from './attack.js'
 import type { Message } from './narration.js'
 import { describeStep, describeVerdict, messagesOf } from './narration.js'
 
-/** A passage of the script after it has run. */
-export interface Line {
+/** A step after it has run, with all arguments filled in. */
+export interface NarratedStep extends ScriptStep {
   readonly text: string
-  /** The steps, with all arguments filled in. */
-  readonly steps: readonly ScriptStep[]
   readonly messages: readonly Message[]
-  /** The state after the last step. */
+  /** The state after the step. */
   readonly state: Structure
 }
 
+/** A passage of the script after it has run. */
+export interface Line {
+  readonly text: string
+  readonly steps: readonly NarratedStep[]
+}
+
 export interface Counterexample {
+  readonly initial: Structure
   readonly lines: readonly Line[]
   /** The index of the first line that the intact system refuses, and each failed `action / guard`. */
   readonly refusal: { readonly at: number; readonly guards: readonly string[] } | undefined
@@ -48,19 +53,19 @@ export const runAttack = (attack: Attack): Counterexample => {
   const state = structureOf(mutant, instanceOf(attack))
   const initial = copy(state)
   const lines = attack.script.map((passage, at): Line => {
-    const messages: Message[] = []
-    const { taken, refused } = play(mutant, state, passage.steps, {
+    const steps: NarratedStep[] = []
+    const { refused } = play(mutant, state, passage.steps, {
       reference: intact,
-      observe: ({ step }) => messages.push(...messagesOf(step, state)),
+      observe: ({ step }) =>
+        steps.push({ ...step, text: describeStep(step, state), messages: messagesOf(step, state), state: copy(state) }),
     })
     if (refused !== undefined)
       throw new RangeError(`the mutant "${attack.mutant}" refuses line ${at + 1}: ${failedGuards(refused).join('; ')}`)
-    const steps = taken.map(({ step }) => step)
-    const text = passage.kind === 'Stretch' ? passage.text : steps.map((step) => describeStep(step, state)).join()
-    return { text, steps, messages, state: copy(state) }
+    return { text: passage.kind === 'Stretch' ? passage.text : steps.map(({ text }) => text).join(), steps }
   })
   const property = properties.filter(({ name }) => name === attack.violates)
   return {
+    initial,
     lines,
     axiom: makeMonitor(protocol, protocol.axioms).checkAll(initial),
     refusal: firstRefusal(initial, lines),
