@@ -5,7 +5,7 @@ import type { Finding } from '../run/finding.js'
 import { ClauseText } from './step.js'
 
 const HEADINGS: Readonly<Record<Finding['kind'], string>> = {
-  step: 'The abstract system does not allow this step',
+  step: 'The specification does not allow this step',
   axiom: 'An assumption of the proof does not hold',
   property: 'A guarantee is violated',
 }

@@ -26,7 +26,7 @@ interface Properties {
 
 /** Renders one row per server, with its role, epochs and log. Equal zxids share a column. */
 export const Logs = ({ servers, logs, active }: Properties) => {
-  // Attacks run on the abstract system, which has no elections.
+  // Attacks have no elections.
   const hasRounds = servers.some(({ round }) => round !== '')
   return (
     <div class="logs" tabIndex={0} role="region" aria-label="Servers and their logs">
@@ -106,7 +106,7 @@ const describeRole = ({ role, standing, phase, leader, vote, receivedVotes, isFr
       return 'down'
     case 'looking':
       return vote === undefined
-        ? 'between epochs'
+        ? 'looking'
         : `looking, votes for ${vote}${receivedVotes.length === 0 ? '' : `; other votes: ${receivedVotes.join(', ')}`}`
     case 'leading':
       return `${standing === 'candidate' ? 'candidate' : 'leads'}: ${showPhase(phase)}`

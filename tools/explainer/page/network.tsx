@@ -12,7 +12,7 @@ interface Properties {
   readonly messages: readonly MessageView[]
   readonly cuts: readonly Cut[]
   readonly active: ReadonlySet<number>
-  /** The key of the selected message and the id of the selected server. */
+  /** The key of the selected message and the id of the selected server. A fixed run has neither. */
   readonly chosen: { readonly message: string | undefined; readonly server: number | undefined }
   readonly onMessage: (message: MessageView) => void
   readonly onServer: (server: number) => void
@@ -24,7 +24,11 @@ export const Network = ({ servers, messages, cuts, active, chosen, onMessage, on
   const points = new Map(servers.map(({ id }, index) => [id, pointOf(index, servers.length)]))
   const at = (id: number): Point => points.get(id) ?? { x: 0, y: 0 }
   return (
-    <svg class="network" viewBox={`0 0 ${WIDTH} ${HEIGHT}`} aria-hidden="true">
+    <svg
+      class={chosen.server === undefined ? 'network fixed' : 'network'}
+      viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
+      aria-hidden="true"
+    >
       {servers.flatMap(({ id }) =>
         servers
           .filter((other) => other.id > id)

@@ -1,165 +1,160 @@
 /**
- * Shows why a guard is needed. It removes the guard from the abstract system and runs an attack, which is a scripted
- * sequence of steps that leads to a violation.
- *
- * A *structure* is one state of the abstract system. A *mutant* is that system without one guard.
+ * Shows why a rule is needed. An *attack* is a scripted run of the system with messages (spec/protocol) without that
+ * rule. This file turns the states and the narration of proofs/attacks into one view per step.
  */
-import type { Attack } from '../../../proofs/induction/attacks/attack.js'
-import { attacks } from '../../../proofs/induction/attacks.js'
-import type { AttackOutcome } from '../../../proofs/induction/run-attack.js'
-import { runAttack } from '../../../proofs/induction/run-attack.js'
-import { invariant } from '../../../proofs/induction/invariant.js'
-import { mutantsOf } from '../../../proofs/induction/mutants.js'
-import { ORIGIN } from '../../../proofs/induction/finite-instances.js'
-import { describeScriptStep } from '../../../proofs/induction/counterexample.js'
-import type { RelationSymbol } from '../../../spec/logic/formula.js'
+import type { Attack } from '../../../proofs/attacks/attack.js'
+import { describeVerdict } from '../../../proofs/attacks/narration.js'
+import type { Counterexample, Line } from '../../../proofs/attacks/run.js'
+import { runAttack } from '../../../proofs/attacks/run.js'
+import { endsOf } from '../../../proofs/attacks/script.js'
+import { elementsOf, holdsFor } from '../../../proofs/induction/finite-instances.js'
 import type { Structure } from '../../../spec/logic/structure.js'
-import { holds, nameOf, showChange, sizeOf, valueOf } from '../../../spec/logic/structure.js'
-import { properties } from '../../../spec/properties.js'
+import { isOpen, sentUpToDate, wasOpened } from '../../../spec/protocol/symbols.js'
+import { protocol } from '../../../spec/protocol/system.js'
 import * as Symbols from '../../../spec/symbols.js'
-import { zab } from '../../../spec/zab.js'
-import type { Cell, Logs, EntryStage } from './logs.js'
+import { STEP_MS, messagesInFlight } from './attack-messages.js'
 import type { Finding } from './finding.js'
-import { violatedStatementsIn, describeViolation } from './statements.js'
+import type { Cell, EntryStage, Logs } from './logs.js'
+import type { Standing } from './standing.js'
+import { violationsIn } from './statements.js'
 import type { ServerView, View } from './view.js'
 
 export interface PlayedAttack {
-  readonly attack: Attack
+  /** The initial state, the state after each step, and the last state again for the verdict. */
   readonly views: readonly View[]
+  /** The lines of the counterexample, each with the position of its first step. */
+  readonly lines: readonly { readonly position: number; readonly text: string; readonly isRefused: boolean }[]
 }
 
-/** Runs the attack on the named mutant and returns one view per step. Returns undefined if there is no such attack. */
-export const playAttack = (name: string): PlayedAttack | undefined => {
-  const attack = attacks.find(({ mutant }) => mutant === name)
-  const mutant = mutantsOf(zab).find((each) => each.name === name)
-  if (attack === undefined || mutant === undefined) return undefined
-  // The attack mutates one structure, so the callback captures the displayed state after each step.
-  const states: Pick<View, 'servers' | 'logs' | 'broken'>[] = []
-  const outcome = runAttack(zab, mutant, attack, [...properties, ...invariant], (structure) =>
-    states.push({ servers: serversOf(structure), logs: logsOf(structure), broken: violatedStatementsIn(structure) }),
-  )
+const violatedStatementsIn = violationsIn(protocol)
+
+/** Without a message, these actions only model how a leader keeps its own log, or repeat the ACKEPOCH of a promise. */
+const BOOKKEEPING = ['connect', 'sendDiff', 'applyDiff', 'sendUpToDate', 'acknowledge', 'receiveAck']
+
+const shownSteps = ({ steps }: Line): Line['steps'] =>
+  steps.filter(({ action, messages }) => steps.length === 1 || messages.length > 0 || !BOOKKEEPING.includes(action))
+
+/** Runs the attack on its mutant. */
+export const playAttack = (attack: Attack): PlayedAttack => {
+  const counterexample = runAttack(attack)
+  const { initial, refusal } = counterexample
+  const steps = counterexample.lines.flatMap(shownSteps)
+  const stops = [
+    { text: 'All servers start with empty logs', state: initial, messages: [], action: undefined },
+    ...steps,
+    { text: 'The deliveries are checked', state: steps.at(-1)?.state ?? initial, messages: [], action: undefined },
+  ]
+  const lines = counterexample.lines.map(({ text, steps: own }, at) => ({
+    position: stops.findIndex((stop) => own.some((step) => step === stop)),
+    text,
+    isRefused: at === refusal?.at,
+  }))
+  const findings = findingsOf(counterexample, lines.find(({ isRefused }) => isRefused)?.position ?? 0, stops.length - 1)
+  const messagesAt = messagesInFlight(stops)
+  const views = stops.map(({ text: title, state, action }, position): View => {
+    const atMs = position * STEP_MS
+    const clauses = protocol.actions.find(({ name }) => name === action)?.clauses ?? []
+    return {
+      atMs,
+      title,
+      steps: [{ title, outcome: [], clauses, premises: [] }],
+      servers: elementsOf(state, 'node').map((server) => serverOf(state, server)),
+      logs: logsOf(state),
+      messages: messagesAt(position),
+      broken: violatedStatementsIn(state),
+      isAbstractChecked: true,
+      findings: findings.filter((finding) => finding.atMs <= atMs),
+      isNew: (finding) => finding.atMs === atMs,
+      // The system has no clients or partitions.
+      ...{ abstract: [], clients: [], writes: [], cuts: [] },
+    }
+  })
+  return { views, lines }
+}
+
+/** Returns the violated axiom, the refused step and the violated property, each with the time at which it appears. */
+const findingsOf = (
+  { axiom, refusal, violation }: Counterexample,
+  refused: number,
+  last: number,
+): readonly Finding[] => {
+  const at = (position: number, kind: Finding['kind'], clause: string, what: string): readonly Finding[] => [
+    { kind, clause, what, atMs: position * STEP_MS },
+  ]
+  return [
+    ...(axiom === undefined ? [] : at(0, 'axiom', axiom.statement.name, axiom.statement.why)),
+    ...(refusal === undefined ? [] : at(refused, 'step', refusal.guards.join('; '), 'this guard does not hold')),
+    ...(violation === undefined ? [] : at(last, 'property', violation.statement.name, describeVerdict(violation))),
+  ]
+}
+
+const ROLES = { looking: 'looking', candidate: 'leading', leader: 'leading', 'stale-leader': 'leading' } as const
+
+const serverOf = (state: Structure, server: string): ServerView => {
+  const promised = lastEpochIn(state, Symbols.promised, server)
+  const leader = elementsOf(state, 'node').find((node) => holdsFor(state, Symbols.promisedTo, server, promised, node))
+  const standing = standingOf(state, server, promised, leader)
   return {
-    attack,
-    views: outcome.played.taken.flatMap(({ step, changes }, index) => {
-      const state = states[index]
-      const shown = changes.map((change) => showChange(outcome.structure, change))
-      const findings = findingsAt(outcome, index)
-      return state === undefined
-        ? []
-        : [
-            {
-              ...state,
-              // The abstract system has no clock, server steps, clients, messages or partitions.
-              atMs: undefined,
-              title: describeScriptStep(step),
-              steps: [],
-              abstract: [{ action: step.action, what: describeScriptStep(step), changes: shown }],
-              clients: [],
-              writes: [],
-              messages: [],
-              cuts: [],
-              isAbstractChecked: true,
-              findings,
-              isNew: () => true,
-            },
-          ]
-    }),
+    id: Number(server),
+    name: server,
+    role: standing === 'joining' || standing === 'follower' ? 'following' : ROLES[standing],
+    standing,
+    phase: `epoch ${promised}`,
+    leader,
+    promised: Number(promised),
+    adopted: Number(lastEpochIn(state, Symbols.adopted, server)),
+    // The system has no pauses or elections.
+    ...{ isFrozen: false, vote: undefined, receivedVotes: [], round: '' },
   }
 }
 
-const isProperty = (statement: string): boolean => properties.some(({ name }) => name === statement)
+const lastEpochIn = (state: Structure, relation: typeof Symbols.promised, server: string): string =>
+  elementsOf(state, 'epoch').findLast((epoch) => holdsFor(state, relation, server, epoch)) ?? '0'
 
-/**
- * Returns the violations to show at step `index`. A violated axiom appears at every step, and the removed guard from
- * the step that it would reject. A violated delivery property appears only at the last step.
- * Attacks have no clock, so `atMs` holds a step index.
- */
-const findingsAt = ({ refusal, axiom, violation, played }: AttackOutcome, index: number): readonly Finding[] => [
-  ...(axiom === undefined
-    ? []
-    : [{ kind: 'axiom' as const, clause: axiom.statement.name, what: describeViolation(axiom), atMs: 0 }]),
-  ...(refusal === undefined || index < refusal.at
-    ? []
-    : [
-        {
-          kind: 'step' as const,
-          clause: refusal.step.action,
-          what: `the removed guard would reject this step: ${refusal.guards.map(({ name }) => name).join('; ')}`,
-          atMs: refusal.at,
-        },
-      ]),
-  ...(violation === undefined || index < played.taken.length - 1 || !isProperty(violation.statement.name)
-    ? []
-    : [
-        {
-          kind: 'property' as const,
-          clause: violation.statement.name,
-          what: describeViolation(violation),
-          atMs: index,
-        },
-      ]),
-]
-
-const idsOf = (structure: Structure, sort: string): readonly number[] =>
-  Array.from({ length: sizeOf(structure, sort) }, (_, id) => id)
-
-/**
- * Derives the servers' views from an abstract state, which has no roles. A server counts as leading or following once
- * it has adopted the last epoch that it promised. Otherwise it counts as looking.
- */
-const serversOf = (structure: Structure): readonly ServerView[] =>
-  idsOf(structure, 'node').map((node): ServerView => {
-    // Returns the highest epoch for which the relation holds on this server, or 0.
-    const last = (symbol: RelationSymbol): number =>
-      idsOf(structure, 'epoch').findLast((epoch) => holds(structure, symbol, [node, epoch])) ?? 0
-    const adopted = last(Symbols.adopted.symbol)
-    const promised = last(Symbols.promised.symbol)
-    const leader = valueOf(structure, Symbols.leaderOf.symbol, [adopted])
-    const isSettled = adopted > 0 && adopted === promised
-    return {
-      // Abstract servers count from 0, and the page counts from 1.
-      id: node + 1,
-      name: nameOf(structure, 'node', node),
-      role: isSettled ? (leader === node ? 'leading' : 'following') : 'looking',
-      standing: isSettled ? (leader === node ? 'leader' : 'follower') : 'looking',
-      phase: isSettled ? `epoch ${adopted}` : undefined,
-      leader: isSettled ? nameOf(structure, 'node', leader) : undefined,
-      // The abstract system has no pauses or elections.
-      isFrozen: false,
-      vote: undefined,
-      receivedVotes: [],
-      round: '',
-      promised,
-      adopted,
-    }
-  })
-
-/**
- * Builds the log table of an abstract state: one row per server, and one column per transaction that any server holds.
- */
-const logsOf = (structure: Structure): Logs => {
-  // `ORIGIN` stands for the empty history and is not a real transaction.
-  const transactions = idsOf(structure, 'transaction').filter((id) => nameOf(structure, 'transaction', id) !== ORIGIN)
-  const rows = new Map(
-    idsOf(structure, 'node').map((node) => {
-      const isIn = (symbol: RelationSymbol, transaction: number): boolean =>
-        holds(structure, symbol, [node, transaction])
-      const cells = transactions
-        .filter((transaction) => isIn(Symbols.log.symbol, transaction) || isIn(Symbols.delivered.symbol, transaction))
-        .map((transaction): Cell => {
-          const stage: EntryStage = isIn(Symbols.delivered.symbol, transaction)
-            ? 'delivered'
-            : isIn(Symbols.durable.symbol, transaction)
-              ? 'durable'
-              : 'written'
-          const isCommitted = holds(structure, Symbols.committed.symbol, [transaction])
-          return { zxid: nameOf(structure, 'transaction', transaction), stage, isCommitted, what: '' }
-        })
-      return [node + 1, new Map(cells.map((cell) => [cell.zxid, cell]))] as const
-    }),
+/** The system has no roles. They follow from the last epoch that the server has promised, and from its connections. */
+const standingOf = (
+  state: Structure,
+  server: string,
+  epoch: string,
+  leader: string | undefined,
+): Exclude<Standing, 'down' | 'observer'> => {
+  const connections = elementsOf(state, 'connection').filter(
+    (each) => endsOf(each).server === server && endsOf(each).epoch === epoch && holdsFor(state, wasOpened, each),
   )
-  const columns = transactions
-    .map((id) => nameOf(structure, 'transaction', id))
-    .filter((zxid) => [...rows.values()].some((row) => row.has(zxid)))
-  return { columns, hidden: 0, rows }
+  const open = connections.find((each) => holdsFor(state, isOpen, each))
+  const hasRestarted = connections.length > 0 && open === undefined
+  if (leader === undefined || hasRestarted) return 'looking'
+  if (leader !== server) return open !== undefined && holdsFor(state, sentUpToDate, open) ? 'follower' : 'joining'
+  if (open === undefined || !holdsFor(state, Symbols.established, epoch)) return 'candidate'
+  // The name of a quorum lists its servers.
+  const hasQuorum = elementsOf(state, 'quorum').some((quorum) =>
+    [...quorum].every((member) => Number(lastEpochIn(state, Symbols.promised, member)) <= Number(epoch)),
+  )
+  return hasQuorum ? 'leader' : 'stale-leader'
+}
+
+/** Builds the log table: one row per server, and one column per transaction that any log holds. */
+const logsOf = (state: Structure): Logs => {
+  // The first zxid, 0:0, stands for the empty history.
+  const zxids = elementsOf(state, 'transaction').slice(1)
+  const stageOf = (server: string, zxid: string): EntryStage => {
+    if (holdsFor(state, Symbols.delivered, server, zxid)) return 'delivered'
+    return holdsFor(state, Symbols.durable, server, zxid) ? 'durable' : 'written'
+  }
+  const cellsOf = (server: string): readonly Cell[] =>
+    zxids
+      .filter((zxid) => holdsFor(state, Symbols.log, server, zxid))
+      .map((zxid) => ({
+        zxid,
+        stage: stageOf(server, zxid),
+        isCommitted: holdsFor(state, Symbols.committed, zxid),
+        what: '',
+      }))
+  const rows = new Map(
+    elementsOf(state, 'node').map((server) => [
+      Number(server),
+      new Map(cellsOf(server).map((cell) => [cell.zxid, cell])),
+    ]),
+  )
+  return { columns: zxids.filter((zxid) => [...rows.values()].some((row) => row.has(zxid))), hidden: 0, rows }
 }

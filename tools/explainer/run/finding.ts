@@ -5,7 +5,7 @@ import type { Violation } from '../../../model/simulator/state.js'
 export interface Finding extends Violation {
   /**
    * - `property`: a check of disks, deliveries or client histories failed.
-   * - `step`: the abstract system does not allow the step.
+   * - `step`: the specification does not allow the step.
    * - `axiom`: an assumption of the proof does not hold.
    */
   readonly kind: 'property' | 'step' | 'axiom'

@@ -42,7 +42,7 @@ export const readingMs = ({ headline, detail = '' }: Caption): number =>
 /** Returns the playback time between two consecutive moments, without the time to read a caption. */
 export const motionMs = (from: Moment, to: Moment): number => {
   if (clientFlightOf(from.view, to.view) !== undefined) return CLIENT_FLIGHT_MS
-  const gapMs = Math.min(MAX_GAP_MS, SLOW_MOTION * ((to.view.atMs ?? 0) - (from.view.atMs ?? 0)))
+  const gapMs = Math.min(MAX_GAP_MS, SLOW_MOTION * (to.view.atMs - from.view.atMs))
   if (pendingIn(from.view).length > MAX_SINGLE_WRITES) return gapMs / BURST_SPEEDUP
   return to.isRoutine ? gapMs / ROUTINE_SPEEDUP : gapMs
 }
