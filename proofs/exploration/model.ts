@@ -5,7 +5,8 @@
  * server ids: server n becomes `images[n - 1]`.
  */
 import type { ServerId } from '../../src/core/configuration.js'
-import { hasReconfigurations } from './system/bounds.js'
+import type { CheckedSystem } from './system/bounds.js'
+import { hasReconfigurations, systemFor } from './system/bounds.js'
 import { symmetrySetsOf } from './system/configurations.js'
 import { dropDeadNotifications } from './reductions/dead-notifications.js'
 import { makeSideConditionCheck } from './reductions/side-conditions.js'
@@ -36,7 +37,7 @@ export interface Model extends TransitionSystem<Transition, Violation> {
 /** Creates the transition system for the given bounds and rules. Fast leader election disables symmetry reduction. */
 export const makeModel = (setting: ModelOptions): Model => {
   const reductions = setting.bounds.elections === undefined ? setting.reductions : withElections(setting.reductions)
-  const ensemble = makeEnsembleModel({ ...setting, reductions }, hooksOf(reductions))
+  const ensemble = makeEnsembleModel({ ...setting, reductions }, hooksOf(reductions, systemFor(setting.bounds)))
   const { layout, channels, nodes, abstraction } = ensemble
   const { canonicalize, imagesOf } = canonicalizerOf(ensemble)
   return {
@@ -54,13 +55,13 @@ export const makeModel = (setting: ModelOptions): Model => {
 }
 
 /** Returns the callbacks through which the ensemble model applies the enabled reductions. */
-const hooksOf = (reductions: Reductions): Parameters<typeof makeEnsembleModel>[1] => ({
+const hooksOf = (reductions: Reductions, system: CheckedSystem): Parameters<typeof makeEnsembleModel>[1] => ({
   // Marks the steps that may run at once, because their order does not matter (partial-order.ts).
   classify: reductions.invisibleArrivalsFirst || reductions.syncsAtOnce ? classify : undefined,
   // Checks the assumptions that the reductions make about the core.
   checkSideConditions: makeSideConditionCheck(reductions),
   // Removes the abstract facts that no future step reads.
-  projection: reductions.deadVariableProjection ? deadVariables : undefined,
+  projection: reductions.deadVariableProjection ? deadVariables[system] : undefined,
   // Runs after each transition. Takes the marked steps, then drops the notifications that can have no effect.
   reduce: (ensemble) => {
     const violation = takeInvisibleSteps(ensemble)

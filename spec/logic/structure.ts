@@ -155,6 +155,16 @@ export const grow = (structure: Structure, sort: string, name: string): number =
   return id
 }
 
+/** Removes all elements of a sort, and resets every table that has an argument of that sort. */
+export const clearSort = (structure: Structure, sort: string): void => {
+  const index = lookUpIndex(structure.vocabulary.sorts, sort)
+  structure.sizes[index] = 0
+  structure.names[index]?.splice(0)
+  structure.ids[index]?.clear()
+  for (const tables of [structure.relations, structure.functions])
+    for (const { sorts, values } of tables) if (sorts.includes(index)) values.fill(0)
+}
+
 /** Returns the name of an element, or its sort and id if the element does not exist. */
 export const nameOf = (structure: Structure, sort: string, id: number): string =>
   structure.names[lookUpIndex(structure.vocabulary.sorts, sort)]?.[id] ?? `${sort} ${id}`

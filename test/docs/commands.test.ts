@@ -16,6 +16,7 @@ const pages = [
   'CHANGELOG.md',
   'docs/examples/README.md',
   'proofs/README.md',
+  'proofs/exploration/README.md',
   'spec/clauses/README.md',
   'src/core/README.md',
   'docs/README.md',

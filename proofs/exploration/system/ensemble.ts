@@ -9,7 +9,7 @@ import type { ServerId } from '../../../src/core/configuration.js'
 import type { Abstraction, Projection } from './abstraction.js'
 import { makeAbstraction } from './abstraction.js'
 import type { Bounds } from './bounds.js'
-import { hasReconfigurations, membersOf, serversOf, votersOf } from './bounds.js'
+import { hasReconfigurations, membersOf, serversOf, systemFor, votersOf } from './bounds.js'
 import type { BudgetCounter } from './budget-counters.js'
 import { unitOf, usageOf } from './budget-counters.js'
 import type { Channels } from './channels.js'
@@ -108,10 +108,12 @@ export const makeEnsembleModel = (options: ModelOptions, hooks: Hooks): Ensemble
   const configs = configsOf(options, semantics)
   const layout = layoutOf(servers, hasElections)
   const textOfNode = hasReconfigurations(bounds) ? serializeNodeWithConfiguration : serializeNode
-  const abstraction = bounds.damaged === undefined ? makeAbstraction(bounds, hooks.projection) : makeLedger()
+  const abstraction = systemFor(bounds) === 'ledger' ? makeLedger() : makeAbstraction(bounds, hooks.projection)
   const channels = makeChannels()
   const summarize = makeSummarizer(channels, layout, semantics, textOfNode, hooks)
-  const steps = makeStepCache({ configs, semantics, textOfNode, summarize, applyStep: abstraction.applyStep })
+  const releasesOf = hooks.projection?.releasesOf ?? (() => [])
+  const { applyStep } = abstraction
+  const steps = makeStepCache({ configs, semantics, textOfNode, releasesOf, summarize, applyStep })
   const { nodes } = steps
   const enabledAt = makeEnabledLookup(options, configs, nodes)
   return {

@@ -2,12 +2,13 @@
  * Encodes an abstract state as a vector of *cells*. A cell holds one value of a relation or function, such as `log(2,
  * 1:1)` or `leaderOf(3)`. Renumbering the servers moves values between cells.
  *
- * An *abstract state* is a state of the specification (spec/zab.ts). A `Structure` holds it as one table per relation
+ * An *abstract state* is a state of the specification. A `Structure` holds it as one table per relation
  * or function *symbol*. A *sort* is the type of an argument, such as `node` (a server) or `quorum`.
  */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { FunctionTable, RelationTable, Structure } from '../../../spec/logic/structure.js'
 import { forEachTuple, offsetOf, lookUpIndex } from '../../../spec/logic/structure.js'
+import { isAboutConnection } from './connection-encoding.js'
 
 interface Cell {
   readonly table: RelationTable | FunctionTable
@@ -51,12 +52,12 @@ export interface StateEncoding {
   readonly permuted: Uint8Array
 }
 
-/** Creates an encoding for all mutable symbols of the structure except those in `omitted`. */
+/** Creates an encoding for the mutable symbols that are not in `omitted`. It leaves out connections. */
 export const makeStateEncoding = (structure: Structure, omitted: ReadonlySet<string>): StateEncoding => {
   // Rigid symbols never change, so they need no cells.
   const { rigid } = structure.vocabulary
   const cells = [...structure.relations, ...structure.functions]
-    .filter(({ symbol }) => !rigid.has(symbol.name) && !omitted.has(symbol.name))
+    .filter(({ symbol }) => !rigid.has(symbol.name) && !omitted.has(symbol.name) && !isAboutConnection(symbol))
     .flatMap((table) => {
       const found: Cell[] = []
       forEachTuple(structure, table.sorts, (ids) => found.push({ table, offset: offsetOf(table, ids), ids: [...ids] }))

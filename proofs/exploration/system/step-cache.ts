@@ -2,7 +2,7 @@
  * Memoizes server steps and their abstract successors.
  *
  * A `node` is a server's state, or the id of that state. A step's *observations* determine how it changes the
- * *abstract* state, which is the state of the specification. A *stuttering* step has no observations.
+ * *abstract* state, which is the state of the specification. A *stuttering* step leaves that state unchanged.
  */
 import type { CoreConfig } from '../../../src/core/config.js'
 import type { ServerId } from '../../../src/core/configuration.js'
@@ -10,7 +10,7 @@ import type { Violation } from '../../refinement/violation.js'
 import type { Interner } from '../engine/intern.js'
 import { makeInterner, serialize } from '../engine/intern.js'
 import { makePairMap } from '../engine/pair-map.js'
-import type { ObservedStep } from './finite-system.js'
+import type { ObservedStep, Release } from './finite-system.js'
 import type { NodeState } from './node-state.js'
 import type { LocalEvent, LocalStep } from './node-step.js'
 import { startNode, takeStep } from './node-step.js'
@@ -33,6 +33,8 @@ export interface StepCacheOptions<Step> {
   readonly configs: readonly CoreConfig[]
   readonly semantics: Semantics
   readonly textOfNode: (node: NodeState) => string
+  /** Returns the connections that a server stops using in a step. */
+  readonly releasesOf: (before: NodeState, after: NodeState) => readonly Release[]
   /** Returns what the cache keeps of a step. */
   readonly summarize: (step: FreshStep) => Step
   /** Returns the id of the abstract state after a step, or the violation. */
@@ -51,11 +53,11 @@ export interface StepCache<Step> {
 
 /** Creates an empty cache that computes each step on first use. */
 export const makeStepCache = <Step>(options: StepCacheOptions<Step>): StepCache<Step> => {
-  const { configs, semantics, textOfNode, summarize, applyStep } = options
+  const { configs, semantics, textOfNode, releasesOf, summarize, applyStep } = options
   const nodes = makeInterner(textOfNode)
   const events = makeInterner<LocalEvent>(serialize)
   const observedSteps = makeInterner<ObservedStep>((step) => JSON.stringify(step))
-  const stuttering = observedSteps.intern({ server: 0, observations: [] })
+  const stuttering = observedSteps.intern({ server: 0, observations: [], releases: [] })
   const steps: Step[] = []
   // (node, event) → index in `steps`, and (abstract state, observations) → next abstract state. A miss gives −1.
   const [stepIndices, successors] = [makePairMap(), makePairMap()]
@@ -66,17 +68,18 @@ export const makeStepCache = <Step>(options: StepCacheOptions<Step>): StepCache<
     return config
   }
   /** Assigns ids to the step's resulting server state and to its observations. */
-  const intern = (config: CoreConfig, result: LocalStep): FreshStep => {
+  const intern = (config: CoreConfig, result: LocalStep, releases: readonly Release[] = []): FreshStep => {
     const { node, observations } = result
-    const observed =
-      observations.length === 0 ? stuttering : observedSteps.intern({ server: config.self, observations })
+    const isStuttering = observations.length === 0 && releases.length === 0
+    const observed = isStuttering ? stuttering : observedSteps.intern({ server: config.self, observations, releases })
     return { config, result, node: nodes.intern(node), observed }
   }
   /** Runs the event on the server state with this id, and returns the summary to cache. */
   const compute = (id: number, event: LocalEvent): Step => {
     const node = nodes.valueOf(id)
     const config = configOf(node.peer.self)
-    const step = intern(config, takeStep(config, node, event, semantics))
+    const result = takeStep(config, node, event, semantics)
+    const step = intern(config, result, releasesOf(node, result.node))
     return summarize({ ...step, cause: { node, event, isUnchanged: step.node === id } })
   }
 

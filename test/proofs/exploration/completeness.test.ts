@@ -70,16 +70,16 @@ const pair = { servers: 2, transactions: 1, timeouts: 0, restarts: 0 }
 
 describe('the explorer, compared with a naive search', () => {
   it.each<[string, Bounds, number]>([
-    ['a timeout', boundsOf({ ...pair, timeouts: 1 }), 514],
-    ['a restart', boundsOf({ ...pair, restarts: 1 }), 509],
-    ['three servers', boundsOf({ ...pair, servers: 3 }), 298],
+    ['a timeout', boundsOf({ ...pair, timeouts: 1 }), 525],
+    ['a restart', boundsOf({ ...pair, restarts: 1 }), 503],
+    ['three servers', boundsOf({ ...pair, servers: 3 }), 290],
     [
       'an observer',
       { ...boundsOf({ servers: 1, transactions: 2, timeouts: 0, restarts: 1 }), observers: 1, leaderships: 1 },
       894,
     ],
-    ['real elections and a timeout', fastBoundsOf({ ...pair, timeouts: 1 }), 864],
-    ['real elections and a restart', fastBoundsOf({ ...pair, restarts: 1 }), 1034],
+    ['real elections and a timeout', fastBoundsOf({ ...pair, timeouts: 1 }), 868],
+    ['real elections and a restart', fastBoundsOf({ ...pair, restarts: 1 }), 1022],
   ])('reaches the same states with %s', (_, bounds, reducedCount) => {
     const naive = exploreNaively(bounds)
     const reduced = exploredStates(bounds, allReductions)

@@ -98,7 +98,7 @@ describe('the ledger', () => {
     ['reports an epoch with two leaders', [...establishes(2, '1:1'), ...establishes(2, '1:1')], 'duplicate epoch'],
   ])('%s', (_, observations, id) => {
     const ledger = makeLedger()
-    const result = ledger.applyStep(ledger.initial, { server: 1, observations })
+    const result = ledger.applyStep(ledger.initial, { server: 1, observations, releases: [] })
     expect(typeof result === 'number' ? undefined : result.id).toBe(id)
   })
 })

@@ -48,15 +48,21 @@ const bugsFound: readonly BugCase<BoundsTuple>[] = [
 
 describe('exhaustive search', () => {
   const counts: readonly (readonly [BoundsTuple, number, number])[] = [
-    [[1, 2, 1, 1], 665, 347],
-    [[2, 2, 0, 0], 209, 53],
-    [[2, 1, 1, 0], 4227, 514],
-    [[2, 1, 0, 1], 4489, 509],
-    [[2, 2, 1, 0], 25_277, 1394],
-    [[2, 2, 0, 1], 28_807, 1538],
-    [[3, 1, 0, 0], 7909, 298],
+    [[1, 2, 1, 1], 774, 324],
+    [[2, 2, 0, 0], 251, 53],
+    [[2, 1, 1, 0], 10_097, 525],
+    [[2, 1, 0, 1], 12_281, 503],
+    [[2, 2, 1, 0], 97_721, 1427],
+    [[2, 2, 0, 1], 135_461, 1475],
+    [[3, 1, 0, 0], 7909, 290],
   ]
   itCounts<BoundsTuple>(run, counts, smallCounts)
+
+  it('visits 26122 reduced states with bounds (3,1,1,0) if the leader must send snapshots', () => {
+    const bounds = { ...boundsOf({ servers: 3, transactions: 1, timeouts: 1, restarts: 0 }), window: 0 }
+    const { verdict, states, reductions } = explore({ bounds, rules, reductions: allReductions, maxStates: 100_000 })
+    expect([verdict, states, reductions]).toEqual(['Held', 26_122, allReductions])
+  })
 
   it('matches the hand-computed states, transitions and depth of the smallest model', () => {
     // A single server is elected, persists acceptedEpoch, and then persists currentEpoch.
@@ -96,7 +102,7 @@ describe('individual reductions', () => {
       const alone = { ...noReductions, [name]: true }
       const held = run([2, 2, 1, 0], alone)
       expect(held.verdict).toBe('Held')
-      expect(held.states).toBeLessThan(25_277)
+      expect(held.states).toBeLessThan(97_721)
       for (const [id, bounds] of bugsFound)
         if (bounds[0] === 2) expect([id, run(bounds, alone, rulesOf(id)).verdict]).toEqual([id, 'Violated'])
     })

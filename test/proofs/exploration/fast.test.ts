@@ -51,19 +51,19 @@ const bugsFound: readonly BugCase<BoundsTuple>[] = [
 
 describe('exhaustive search with fast leader election', () => {
   const counts: readonly (readonly [BoundsTuple, number, number])[] = [
-    [[1, 2, 1, 1], 546, 302],
+    [[1, 2, 1, 1], 593, 272],
     [[2, 1, 0, 0], 42, 29],
-    [[2, 2, 0, 0], 111, 59],
-    [[2, 1, 1, 0], 1963, 864],
-    [[2, 1, 0, 1], 2541, 1034],
-    [[2, 2, 1, 0], 9276, 1831],
-    [[2, 2, 0, 1], 13_874, 2685],
+    [[2, 2, 0, 0], 132, 59],
+    [[2, 1, 1, 0], 2087, 868],
+    [[2, 1, 0, 1], 2928, 1022],
+    [[2, 2, 1, 0], 11_137, 1821],
+    [[2, 2, 0, 1], 19_566, 2600],
   ]
   // These bounds are explored only with reductions.
   const large: readonly (readonly [BoundsTuple, number])[] = [
-    [[2, 1, 1, 1], 23_225],
+    [[2, 1, 1, 1], 22_971],
     [[3, 0, 0, 0], 16_806],
-    [[3, 1, 0, 0], 42_032],
+    [[3, 1, 0, 0], 41_984],
   ]
   itCounts(run, counts, large)
 
@@ -115,7 +115,7 @@ describe('reductions', () => {
       const alone = { ...noReductions, [name]: true }
       const held = run([2, 2, 1, 0], alone)
       expect(held.verdict).toBe('Held')
-      expect(held.states).toBeLessThan(9276)
+      expect(held.states).toBeLessThan(11_137)
       for (const [id, bounds] of bugsFound)
         expect([id, run(bounds, alone, rulesOf(id)).verdict]).toEqual([id, 'Violated'])
     })

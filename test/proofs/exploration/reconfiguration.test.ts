@@ -111,9 +111,9 @@ describe('reductions', () => {
 
   it('removing facts that no step reads keeps all server states and every relation that the properties use', () => {
     const symbols = properties.flatMap(({ formula }) => [...symbolsOf(formula)])
-    expect(symbols.filter((symbol) => deadVariables.omittedSymbols(true).has(symbol))).toEqual([])
+    expect(symbols.filter((symbol) => deadVariables.abstract?.omittedSymbols.has(symbol))).toEqual([])
     // When quorums are fixed, the reduction may omit some of these symbols, because the inductive proof covers them.
-    expect(symbols.filter((symbol) => deadVariables.omittedSymbols(false).has(symbol))).not.toEqual([])
+    expect(symbols.filter((symbol) => deadVariables.protocol?.omittedSymbols.has(symbol))).not.toEqual([])
     const [all, projected] = [noReductions, { ...noReductions, deadVariableProjection: true }].map((reductions) =>
       run([1, 1, 1, 0, 0, 0], reductions),
     )

@@ -14,23 +14,20 @@ type PinnedCount = readonly [bounds: readonly number[], states?: number]
 
 /** Checked in CI by explore.test.ts. */
 export const smallCounts = [
-  [[3, 2, 0, 0], 2061],
-  [[2, 2, 1, 1], 32_394],
-  [[3, 1, 1, 0], 24_932],
-  [[3, 1, 0, 1], 28_247],
+  [[3, 2, 0, 0], 1876],
+  [[2, 2, 1, 1], 31_388],
+  [[3, 1, 1, 0], 24_862],
+  [[3, 1, 0, 1], 26_538],
 ] as const satisfies readonly PinnedCount[]
 
 /** Too slow for CI. Ordered by size. */
 export const largeCounts: readonly PinnedCount[] = [
-  [[3, 2, 1, 0], 132_865],
-  [[3, 2, 0, 1], 186_076],
+  [[3, 2, 1, 0], 127_470],
+  [[3, 2, 0, 1], 156_737],
   [[3, 1, 0, 0, 0, 1]],
   [[2, 1, 0, 0, 1, 1]],
   [[2, 1, 1, 1, 0, 1]],
   [[2, 0, 1, 0, 1, 1]],
-  [[3, 2, 2, 0], 6_668_699],
-  [[3, 2, 0, 2], 10_507_509],
-  [[3, 2, 1, 1], 14_865_418],
 ]
 
 /** Lifts Node's heap limit, so that only `--max-megabytes` bounds the memory. */

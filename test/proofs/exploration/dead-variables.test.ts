@@ -1,0 +1,81 @@
+/** Tests the soundness argument of the dead-variable reduction: removing facts enables no action of the protocol. */
+import { describe, expect, it } from 'vitest'
+import { noReductions } from '../../../proofs/exploration/reductions.js'
+import { deadVariables } from '../../../proofs/exploration/reductions/dead-variables.js'
+import type { Projection } from '../../../proofs/exploration/system/abstraction.js'
+import { successors } from '../../../proofs/exploration/system/actions.js'
+import type { Bounds } from '../../../proofs/exploration/system/bounds.js'
+import { boundsOf } from '../../../proofs/exploration/system/bounds.js'
+import { initialState, makeEnsembleModel } from '../../../proofs/exploration/system/ensemble.js'
+import type { RelationSymbol } from '../../../spec/logic/formula.js'
+import { compileSystem } from '../../../spec/logic/perform.js'
+import type { Structure } from '../../../spec/logic/structure.js'
+import { copy, forEachTuple, lookUpIndex, relationTable } from '../../../spec/logic/structure.js'
+import { sentUpToDate } from '../../../spec/protocol/symbols.js'
+import { protocol } from '../../../spec/protocol/system.js'
+import { promised } from '../../../spec/symbols.js'
+import { rules } from '../../../src/core/rules.js'
+
+const { failing } = compileSystem(protocol)
+
+/** `connect` may reuse a removed connection, which stands for a new one. */
+const actions = protocol.actions.filter(({ name }) => name !== 'connect')
+
+/** Adds each action to `found` that some arguments enable in `after` but not in `before`. */
+const findEnabled = (before: Structure, after: Structure, found: Set<string>): void => {
+  for (const { name, parameters } of actions) {
+    const sorts = parameters.map(({ sort }) => lookUpIndex(after.vocabulary.sorts, sort))
+    forEachTuple(after, sorts, (ids) => {
+      if (failing(after, name, ids).length === 0 && failing(before, name, ids).length > 0) found.add(name)
+    })
+  }
+}
+
+/** Explores the bounds, and returns the actions that a projection enables. It also clears the relations in `extra`. */
+const enabledByProjection = (bounds: Bounds, extra: readonly RelationSymbol[] = []): readonly string[] => {
+  const original = deadVariables.protocol
+  if (original === undefined) throw new Error('expected a projection for the protocol')
+  const found = new Set<string>()
+  const projection: Projection = {
+    ...original,
+    of: (structure) => {
+      const project = original.of(structure)
+      return (step) => {
+        const before = copy(structure)
+        project(step)
+        for (const symbol of extra) relationTable(structure, symbol).values.fill(0)
+        findEnabled(before, structure, found)
+      }
+    },
+  }
+  const hooks = { projection, classify: undefined, checkSideConditions: undefined, reduce: () => undefined }
+  const ensemble = makeEnsembleModel({ bounds, rules, reductions: noReductions }, hooks)
+  const states = new Map([['initial', initialState(ensemble)]])
+  // A Map iterator also yields the entries that are added during the loop.
+  for (const state of states.values())
+    successors(ensemble, state, (next, violation) => {
+      if (violation === undefined && found.size === 0) states.set(next.join(), next.slice())
+    })
+  expect(states.size).toBeGreaterThan(1)
+  return [...found]
+}
+
+const pair = { servers: 2, transactions: 1, timeouts: 0, restarts: 0 }
+const withSnapshots = { ...boundsOf({ ...pair, servers: 1, transactions: 2, restarts: 1 }), observers: 1, window: 0 }
+
+describe('the projection of the protocol', () => {
+  it.each<[string, Bounds]>([
+    ['a timeout', boundsOf({ ...pair, timeouts: 1 })],
+    ['a restart and snapshots', { ...withSnapshots, leaderships: 1 }],
+  ])('enables no action with %s', (_, bounds) => {
+    expect(enabledByProjection(bounds)).toEqual([])
+  })
+
+  it('enables an action if it also removes facts that a guard forbids', () => {
+    expect(enabledByProjection(boundsOf(pair), [promised.symbol])).toEqual(['promise'])
+  })
+
+  it('enables no action if it also removes facts that guards only require', () => {
+    expect(enabledByProjection(boundsOf(pair), [sentUpToDate.symbol])).toEqual([])
+  })
+})
