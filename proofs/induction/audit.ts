@@ -10,6 +10,7 @@ import { makeMonitor } from '../../spec/logic/monitor.js'
 import { showFormula } from '../../spec/logic/smt-lib.js'
 import { after, substitute, substituteIn } from '../../spec/logic/substitute.js'
 import type { Action, Statement, System } from '../../spec/logic/system.js'
+import { zab } from '../../spec/zab.js'
 import type { Obligation } from './obligations.js'
 import { finalStateOf, violations } from './violations.js'
 
@@ -39,7 +40,7 @@ export const audit = (
       .map((obligation): Gap => ({ kind: 'MissingObligation', obligation })),
     ...obligations.flatMap((each, index) => checkHypotheses(system, invariant, each, obligations.slice(0, index))),
     ...obligations.flatMap((each) => checkGoal(system, invariant, each)),
-    ...obligations.filter(({ step }) => step === 'properties').flatMap(({ goal }) => checkStrength(system, goal)),
+    ...obligations.filter(({ step }) => step === 'properties').flatMap(({ goal }) => checkStrength(goal)),
   ]
 }
 
@@ -129,8 +130,9 @@ const checkHypotheses = (
 }
 
 /** Returns a gap for each execution that is known to violate the property, but that its formula accepts. */
-const checkStrength = (system: System, property: Statement): readonly Gap[] => {
-  const monitor = makeMonitor(system, [property])
+const checkStrength = (property: Statement): readonly Gap[] => {
+  // The executions have the vocabulary of the abstract system, and so do the properties.
+  const monitor = makeMonitor(zab, [property])
   return (violations[property.name] ?? [])
     .filter((script) => monitor.checkAll(finalStateOf(script)) === undefined)
     .map((script) => ({
