@@ -4,10 +4,13 @@
  * An *obligation* is one solver query, and is *discharged* once it is proved.
  */
 import type { SafetyProperty } from '../../spec/properties.js'
+import type { System } from '../../spec/logic/system.js'
 import type { Obligation } from './obligations.js'
-import { alignColumns, showDuration } from '../../src/service/format.js'
+import { isInductive } from './obligations.js'
+import { alignColumns, pluralize, showDuration } from '../../src/service/format.js'
 
-export type Verdict = 'discharged' | 'refuted' | 'unknown'
+/** An obligation is *skipped* if it is still undecided when another one is refuted. */
+export type Verdict = 'discharged' | 'refuted' | 'unknown' | 'skipped'
 
 export interface Result {
   readonly obligation: Obligation
@@ -17,11 +20,17 @@ export interface Result {
   readonly attempts: number
   /** True if the recorded unsat core was sufficient for the proof. */
   readonly isByRecord: boolean
-  /** The solver's model if the obligation was refuted, or the reason if the verdict is `unknown`. */
+  /** The reason if the verdict is `unknown`. The size of the counterexample, if known, if it is `refuted`. */
   readonly remark: string
+  /** The solver's model if the obligation was refuted and the engine reports models. */
+  readonly model: string
+  /** The hypotheses in the recorded unsat core that no longer exist. */
+  readonly lost: readonly string[]
 }
 
 export interface Report {
+  /** The value of `--system`. */
+  readonly system: string
   readonly engine: string
   readonly seed: number
   readonly results: readonly Result[]
@@ -30,7 +39,14 @@ export interface Report {
   readonly asked: number
 }
 
-const SLOWEST = 5
+/** The claim that each kind of obligation supports, in the order of the report. */
+const CLAIMS: Readonly<Record<Obligation['kind'], string>> = {
+  initiation: 'the invariant holds initially',
+  consecution: 'every action preserves the invariant',
+  safety: 'the invariant implies the properties',
+  locality: 'guards and updates are local',
+  stability: 'a sent message never changes',
+}
 
 const count = (results: readonly Result[], verdict: Verdict): number =>
   results.filter((result) => result.verdict === verdict).length
@@ -48,32 +64,34 @@ export const TIMEOUT = 'timeout'
 export const isOutOfTime = (report: Report): boolean =>
   !isProved(report) && report.results.every(({ verdict, remark }) => verdict === 'discharged' || remark === TIMEOUT)
 
-/** Renders one row per step and the totals. The first column is aligned left, and the other three right. */
-const renderTable = (results: Report['results']): readonly string[] => {
-  const resultsOf = (step: string): Report['results'] => results.filter(({ obligation }) => obligation.step === step)
-  return alignColumns('lrrr', [
-    ['step', 'obligations', 'discharged', 'seconds'],
-    ...stepsOf(results).map((step) => rowOf(step, resultsOf(step))),
-    rowOf('all', results),
+/** Renders one row per kind of obligation. The first column is aligned left, and the other three right. */
+const renderTable = (results: Report['results']): readonly string[] =>
+  alignColumns('lrrr', [
+    ['claim', 'obligations', 'discharged', 'seconds'],
+    ...Object.entries(CLAIMS).flatMap(([kind, claim]) => {
+      const ofKind = results.filter(({ obligation }) => obligation.kind === kind)
+      return ofKind.length === 0 ? [] : [rowOf(claim, ofKind)]
+    }),
   ])
-}
 
 /** Lists the proofs that needed more than their recorded unsat core, unless the run used no recorded core at all. */
 const renderStaleCores = (results: Report['results']): readonly string[] => {
-  const stale = results.filter(({ isByRecord, verdict }) => verdict === 'discharged' && !isByRecord)
+  const stale = results.filter(
+    ({ obligation, isByRecord, verdict }) => verdict === 'discharged' && !isByRecord && isInductive(obligation),
+  )
   if (stale.length === 0 || !results.some(({ isByRecord }) => isByRecord)) return []
-  return [`proved without a recorded unsat core: ${stale.map(({ obligation }) => obligation.name).join('; ')}`]
+  return [
+    `proved without a recorded unsat core (run --record): ${stale.map(({ obligation }) => obligation.name).join('; ')}`,
+  ]
 }
 
-/** Renders the failures, a table of results per step and the verdict. */
+/** Renders the failures, a table of results and the verdict. */
 export const renderText = (report: Report): string => {
   const { results, asked, seconds, engine, seed } = report
-  const slowest = [...results].sort((a, b) => b.ms - a.ms).slice(0, SLOWEST)
   return [
-    ...results.flatMap(renderFailure),
+    ...renderFailures(results),
     ...renderTable(results),
     '',
-    `slowest: ${slowest.map(({ obligation, ms }) => `${obligation.name} ${showDuration(ms)}`).join('; ')}`,
     ...renderStaleCores(results),
     ...(isOutOfTime(report) ? ['incomplete: solver calls reached the time limit. Raise --timeout'] : []),
     `${isProved(report) ? 'proved' : 'NOT proved'}: ${count(results, 'discharged')} of ${asked} obligations ` +
@@ -81,10 +99,25 @@ export const renderText = (report: Report): string => {
   ].join('\n')
 }
 
+/** Renders the theorem: its hypotheses, which are the system's axioms, and the lines of its conclusion. */
+export const renderTheorem = ({ axioms }: System, conclusion: readonly string[]): string => {
+  const names = axioms.map(({ name }) => name)
+  const half = Math.ceil(names.length / 2)
+  return [
+    `Theorem. Take any servers, quorums, epochs and zxids that satisfy ${names.length} axioms,`,
+    'where genesis is epoch 0 and origin is zxid 0:0:',
+    ...alignColumns(
+      'll',
+      names.slice(0, half).map((name, row) => [`  ${name}`, names[half + row] ?? '']),
+    ),
+    ...conclusion,
+  ].join('\n')
+}
+
 /** Renders the anomaly that each property rules out, for application developers. Lines fit in 80 columns. */
 export const renderGuarantees = (properties: readonly SafetyProperty[]): string =>
   [
-    'In the abstract system, with any number of servers, this rules out for example:',
+    'With any number of servers, the properties rule out, for example:',
     ...properties.map(({ name, otherwise }) => `  ${name.padEnd(22)}${otherwise}`),
   ].join('\n')
 
@@ -92,49 +125,60 @@ export const renderGuarantees = (properties: readonly SafetyProperty[]): string 
 export const renderRun = (report: Report): string => {
   const [slowest] = [...report.results].sort((a, b) => b.ms - a.ms)
   return [
-    ...report.results.flatMap(renderFailure),
+    ...renderFailures(report.results),
     `seed ${report.seed}: ${count(report.results, 'discharged')} of ${report.asked} discharged ` +
       `in ${showDuration(report.seconds * 1000)}` +
       (slowest === undefined ? '' : `, the slowest in ${showDuration(slowest.ms)}: ${slowest.obligation.name}`),
   ].join('\n')
 }
 
-const stepsOf = (results: readonly Result[]): readonly string[] => [
-  ...new Set(results.map(({ obligation }) => obligation.step)),
-]
-
-/** Returns a table row: the step, its number of obligations, the number discharged, and the total seconds. */
-const rowOf = (step: string, results: readonly Result[]): readonly string[] => [
-  step,
+/** Returns a table row: the claim, its number of obligations, the number discharged, and the total seconds. */
+const rowOf = (claim: string, results: readonly Result[]): readonly string[] => [
+  claim,
   String(results.length),
   String(count(results, 'discharged')),
   (results.reduce((sum, { ms }) => sum + ms, 0) / 1000).toFixed(2),
 ]
 
-const renderFailure = ({ obligation, verdict, remark }: Result): readonly string[] =>
-  verdict === 'discharged'
-    ? []
-    : [`${verdict}: ${obligation.name} (${obligation.goal.why})`, ...remark.split('\n').map((line) => `  ${line}`)]
+/** Names each refuted or unknown obligation, and each lost hypothesis that may be the cause. */
+const renderFailures = (results: readonly Result[]): readonly string[] => {
+  const failures = results.filter(({ verdict }) => verdict === 'refuted' || verdict === 'unknown')
+  if (failures.length === 0) return []
+  const skipped = count(results, 'skipped')
+  const lost = new Set(failures.flatMap((result) => result.lost))
+  return [
+    ...failures.flatMap(({ obligation, verdict, remark }) => [
+      `${verdict}: ${obligation.name} (${obligation.goal.why})`,
+      ...(remark === '' ? [] : remark.split('\n').map((line) => `  ${line}`)),
+    ]),
+    ...(skipped === 0 ? [] : [`skipped after the refutation: ${pluralize(skipped, 'undecided obligation')}`]),
+    ...[...lost].map((name) => `the recorded proof needs a hypothesis that no longer exists: "${name}"`),
+    '',
+  ]
+}
 
 /** Renders the report as JSON, with one entry per obligation. */
 export const renderJson = (report: Report): string =>
   JSON.stringify(
     {
       proved: isProved(report),
+      system: report.system,
       ...(isOutOfTime(report) && { endedBy: 'timeout' }),
       engine: report.engine,
       seed: report.seed,
       seconds: report.seconds,
       asked: report.asked,
       discharged: count(report.results, 'discharged'),
-      obligations: report.results.map(({ obligation, verdict, ms, attempts, isByRecord, remark }) => ({
+      obligations: report.results.map(({ obligation, verdict, ms, attempts, isByRecord, remark, model }) => ({
         name: obligation.name,
+        kind: obligation.kind,
         step: obligation.step,
         verdict,
         ms: Math.round(ms),
         attempts,
         isByRecord,
         ...(remark === '' ? {} : { remark }),
+        ...(model === '' ? {} : { model }),
       })),
     },
     undefined,

@@ -1,6 +1,7 @@
 /**
  * Encodes an obligation in SMT-LIB 2 as its hypotheses and its negated goal. `unsat` means that the obligation holds.
  */
+import { all, equal, or, variable } from '../../spec/logic/formula.js'
 import { assertThat, declareConstant, declareSort, declareSymbol, showFormula } from '../../spec/logic/smt-lib.js'
 import type { Statement, System } from '../../spec/logic/system.js'
 import type { Obligation } from './obligations.js'
@@ -36,6 +37,19 @@ export const labelledQueryOf = (system: System, obligation: Obligation, hypothes
   }
 }
 
+/**
+ * Returns commands that limit each sort of a query to at most `sizes[sort]` elements. A model of the limited query is
+ * also a model of the original, and is much easier to find. The result `unsat` proves nothing.
+ */
+export const limitSizes = ({ sorts }: System, sizes: Readonly<Record<string, number>>): string =>
+  sorts
+    .flatMap((sort) => {
+      const elements = Array.from({ length: sizes[sort] ?? 1 }, (_, index) => variable(`${sort}_${index}`, sort))
+      const x = variable('x', sort)
+      return [...elements.map(declareConstant), assertThat(all(x)(or(...elements.map((each) => equal(x, each)))))]
+    })
+    .join('\n')
+
 /** Returns a self-contained SMT-LIB 2 file. The result `unsat` proves the obligation. */
 export const smtFile = (system: System, obligation: Obligation, hypotheses: readonly Statement[]): string =>
   [
@@ -52,10 +66,13 @@ export const smtFile = (system: System, obligation: Obligation, hypotheses: read
 export const smtFileName = ({ name }: Obligation): string =>
   `${name.replace(' / ', '--').replace(/[^A-Za-z0-9-]+/g, '-')}.smt2`
 
-/** Declares the sorts, the constant (`rigid`) and mutable (`state`) symbols, and the action's parameters. */
-const declarations = ({ sorts, rigid, state }: System, { constants }: Obligation): readonly string[] => [
+/** Declares the sorts, the symbols and the action's parameters. */
+const declarations = (
+  { sorts, rigid, state }: System,
+  { constants, auxiliary = [] }: Obligation,
+): readonly string[] => [
   ...sorts.map(declareSort),
-  ...[...rigid, ...state].map(declareSymbol),
+  ...[...rigid, ...state, ...auxiliary].map(declareSymbol),
   ...constants.map(declareConstant),
 ]
 

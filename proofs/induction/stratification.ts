@@ -21,7 +21,7 @@ export interface Edge {
 
 /** Returns the quantifier alternation graph of the function symbols, the hypotheses and the negated goal. */
 export const edgesOf = (system: System, obligation: Obligation): readonly Edge[] => [
-  ...[...system.rigid, ...system.state].flatMap(edgesOfSymbol),
+  ...[...system.rigid, ...system.state, ...(obligation.auxiliary ?? [])].flatMap(edgesOfSymbol),
   ...[...obligation.context, ...obligation.premises].flatMap(({ formula }) => edgesIn(formula, true, [])),
   ...edgesIn(negatedGoal(obligation), true, []),
 ]

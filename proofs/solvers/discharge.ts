@@ -1,17 +1,19 @@
 /**
- * Discharges proof obligations. Each obligation is tried with its recorded unsat core and then with all hypotheses,
- * using several seeds. Only an `unsat` result proves the obligation. A `sat` result refutes the obligation only if all
- * hypotheses were asserted.
+ * Discharges proof obligations in rounds. Each round makes one more attempt at every undecided obligation. Only `unsat`
+ * without a limit on the sorts proves an obligation. Only `sat` with all hypotheses refutes it.
+ *
+ * The rounds end after the first one with a refutation, because the later attempts may all run into their time limit.
  */
 import type { Statement, System } from '../../spec/logic/system.js'
+import { pluralize } from '../../src/service/format.js'
 import type { Cores } from '../induction/cores.js'
-import { recordedCoreOf } from '../induction/cores.js'
+import { lostHypothesesOf, recordedCoreOf } from '../induction/cores.js'
 import type { Obligation } from '../induction/obligations.js'
 import { hypothesesOf } from '../induction/obligations.js'
 import type { Result } from '../induction/report.js'
 import { TIMEOUT } from '../induction/report.js'
-import { queryOf } from '../induction/smt.js'
-import type { SolverResponse, Engine } from './engine.js'
+import { limitSizes, queryOf } from '../induction/smt.js'
+import type { Engine } from './engine.js'
 
 export interface Attempts {
   readonly seed: number
@@ -21,62 +23,108 @@ export interface Attempts {
   readonly seeds: number
 }
 
-interface Attempt {
-  readonly hypotheses: readonly Statement[]
-  readonly seed: number
-  readonly isByRecord: boolean
-}
+/** A limit on the number of elements of each sort. */
+type Sizes = Readonly<Record<string, number>>
 
-/** Tries all obligations concurrently and returns the results in input order. Calls `onResult` as each one finishes. */
-export const dischargeAll = (
+type Attempt =
+  | { readonly kind: 'RecordedCore'; readonly seed: number; readonly hypotheses: readonly Statement[] }
+  | { readonly kind: 'AllHypotheses'; readonly seed: number }
+  | { readonly kind: 'SmallCounterexample'; readonly seed: number; readonly sizes: Sizes }
+
+/** Without a limit, Z3 rarely finds a model of the whole invariant. Within these limits, it takes seconds. */
+const SIZES: readonly Sizes[] = [
+  { node: 1, quorum: 1, epoch: 2, transaction: 2, connection: 2 },
+  { node: 2, quorum: 1, epoch: 3, transaction: 3, connection: 2 },
+  { node: 3, quorum: 2, epoch: 4, transaction: 4, connection: 2 },
+]
+
+/** Returns the results in input order. Calls `onResult` when an obligation is discharged or refuted. */
+export const dischargeAll = async (
   engine: Engine,
   system: System,
   obligations: readonly Obligation[],
   cores: Cores,
   attempts: Attempts,
-  onResult: (result: Result) => void,
-): Promise<readonly Result[]> =>
-  Promise.all(
-    obligations.map(async (obligation) => {
-      const result = await discharge(engine, system, obligation, cores, attempts)
-      onResult(result)
-      return result
-    }),
-  )
-
-/** Tries one obligation until an attempt discharges or refutes it. Otherwise the verdict is `unknown`. */
-export const discharge = async (
-  engine: Engine,
-  system: System,
-  obligation: Obligation,
-  cores: Cores,
-  { seed, timeoutMs, seeds }: Attempts,
-): Promise<Result> => {
-  let ms = 0
-  let remark = ''
-  let tried = 0
-  for (const attempt of attemptsOf(obligation, cores, seed, seeds)) {
-    const { text } = queryOf(system, obligation, attempt.hypotheses)
-    const response: SolverResponse = await engine.check({ text, assumptions: [], seed: attempt.seed, timeoutMs })
-    tried += 1
-    ms += response.ms
-    if (response.verdict === 'unsat')
-      return { obligation, verdict: 'discharged', ms, attempts: tried, isByRecord: attempt.isByRecord, remark: '' }
-    if (response.verdict === 'sat' && !attempt.isByRecord)
-      return { obligation, verdict: 'refuted', ms, attempts: tried, isByRecord: false, remark: response.model }
-    // The native Z3 gives no reason when it reaches the time limit.
-    const reason = response.ms >= timeoutMs ? TIMEOUT : response.reason
-    remark = response.verdict === 'sat' ? 'the recorded hypotheses are insufficient' : reason
+  onResult: (result: Result) => void = () => undefined,
+): Promise<readonly Result[]> => {
+  let results = obligations.map((obligation) => untried(obligation, cores))
+  for (const attemptAt of roundsOf(cores, attempts)) {
+    results = await Promise.all(
+      results.map(async (previous) => {
+        const attempt = previous.verdict === 'unknown' ? attemptAt(previous.obligation) : undefined
+        if (attempt === undefined) return previous
+        const result = await run(engine, system, previous, attempt, attempts.timeoutMs)
+        if (result.verdict !== 'unknown') onResult(result)
+        return result
+      }),
+    )
+    if (results.some(({ verdict }) => verdict === 'refuted'))
+      return results.map((result) => (result.verdict === 'unknown' ? { ...result, verdict: 'skipped' } : result))
   }
-  return { obligation, verdict: 'unknown', ms, attempts: tried, isByRecord: false, remark }
+  return results
 }
+
+const untried = (obligation: Obligation, cores: Cores): Result => ({
+  obligation,
+  verdict: 'unknown',
+  ms: 0,
+  attempts: 0,
+  isByRecord: false,
+  remark: '',
+  model: '',
+  lost: lostHypothesesOf(cores, obligation),
+})
+
+/** Returns the attempt of one round at an obligation, or undefined if the round does not apply to it. */
+type Round = (obligation: Obligation) => Attempt | undefined
 
 /**
- * Returns the attempts in order: `seeds` consecutive seeds with the recorded core, if any, then with all hypotheses.
+ * Returns the rounds in order. If the first attempt fails, the obligation is probably false, so the search for a
+ * counterexample precedes the slow attempts with all hypotheses.
  */
-const attemptsOf = (obligation: Obligation, cores: Cores, seed: number, seeds: number): readonly Attempt[] => {
-  const core = recordedCoreOf(cores, obligation)
-  const each = (hypotheses: readonly Statement[], isByRecord: boolean): readonly Attempt[] =>
-    Array.from({ length: seeds }, (_, index) => ({ hypotheses, seed: seed + index, isByRecord }))
-  return [...(core === undefined ? [] : each(core, true)), ...each(hypothesesOf(obligation), false)]
+const roundsOf = (cores: Cores, { seed: first, seeds }: Attempts): readonly Round[] => {
+  const others = Array.from({ length: seeds - 1 }, (_, index) => first + 1 + index)
+  const withCore =
+    (seed: number): Round =>
+    (obligation) => {
+      const hypotheses = recordedCoreOf(cores, obligation)
+      return hypotheses && { kind: 'RecordedCore', seed, hypotheses }
+    }
+  const withAll = (seed: number): Attempt => ({ kind: 'AllHypotheses', seed })
+  return [
+    (obligation) => (obligation.name in cores ? withCore(first)(obligation) : withAll(first)),
+    ...SIZES.map(
+      (sizes): Round =>
+        () => ({ kind: 'SmallCounterexample', seed: first, sizes }),
+    ),
+    ...others.map(withCore),
+    ({ name }) => (name in cores ? withAll(first) : undefined),
+    ...others.map((seed) => () => withAll(seed)),
+  ]
 }
+
+/** Makes one attempt and returns the updated result. */
+const run = async (
+  engine: Engine,
+  system: System,
+  previous: Result,
+  attempt: Attempt,
+  timeoutMs: number,
+): Promise<Result> => {
+  const { obligation } = previous
+  const isByRecord = attempt.kind === 'RecordedCore'
+  const sizes = attempt.kind === 'SmallCounterexample' ? attempt.sizes : undefined
+  const query = queryOf(system, obligation, isByRecord ? attempt.hypotheses : hypothesesOf(obligation))
+  const text = sizes === undefined ? query.text : `${query.text}\n${limitSizes(system, sizes)}`
+  const { verdict, ms, model, reason } = await engine.check({ text, assumptions: [], seed: attempt.seed, timeoutMs })
+  const result = { ...previous, ms: previous.ms + ms, attempts: previous.attempts + 1 }
+  if (verdict === 'sat' && !isByRecord)
+    return { ...result, verdict: 'refuted', model, remark: sizes === undefined ? '' : showSizes(system, sizes) }
+  if (sizes !== undefined) return result
+  if (verdict === 'unsat') return { ...result, verdict: 'discharged', isByRecord, remark: '' }
+  // The native Z3 gives no reason when it reaches the time limit.
+  return { ...result, remark: ms >= timeoutMs ? TIMEOUT : reason }
+}
+
+const showSizes = ({ sorts }: System, sizes: Sizes): string =>
+  `counterexample with at most ${sorts.map((sort) => pluralize(sizes[sort] ?? 1, sort)).join(', ')}`

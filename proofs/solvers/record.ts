@@ -4,10 +4,12 @@
  * stays about as fast.
  */
 import type { Statement, System } from '../../spec/logic/system.js'
-import type { Cores } from '../induction/cores.js'
+import { recordedCoreOf } from '../induction/cores.js'
 import type { Obligation } from '../induction/obligations.js'
 import { hypothesesOf } from '../induction/obligations.js'
+import type { Proof } from '../induction/proof.js'
 import { labelledQueryOf, queryOf } from '../induction/smt.js'
+import { quantifiesOver } from '../refinement/quantifiers.js'
 import type { Engine } from './engine.js'
 
 const CORE_MS = 10_000
@@ -24,24 +26,55 @@ interface TimedCore {
   readonly ms: number
 }
 
+/** Returns the recorded core unchanged if it still proves the obligation. Otherwise searches like {@link findCore}. */
+export const updateCore = async (
+  engine: Engine,
+  proof: Proof,
+  obligation: Obligation,
+): Promise<readonly string[] | undefined> => {
+  const core = recordedCoreOf(proof.cores, obligation)
+  const isValid =
+    core !== undefined && (await tryProof(engine, proof.system, obligation, core, CORE_MS, [0])) !== undefined
+  return isValid ? proof.cores[obligation.name] : findCore(engine, proof, obligation)
+}
+
 /** Returns the names of hypotheses that suffice to prove the obligation, or undefined if no proof was found. */
 export const findCore = async (
   engine: Engine,
-  system: System,
+  proof: Proof,
   obligation: Obligation,
-  known: Cores,
 ): Promise<readonly string[] | undefined> => {
-  // The previous unsat core is the best starting point, even if some of its hypotheses no longer exist.
-  const names = known[obligation.name]
-  const former = names && hypothesesOf(obligation).filter(({ name }) => names.includes(name))
+  const { system } = proof
   const sufficient =
-    (former === undefined ? undefined : await tryProof(engine, system, obligation, former)) ??
-    (await solverCoreOf(engine, system, obligation)) ??
+    (await solverCoreOf(engine, system, obligation, candidatesOf(proof, obligation))) ??
     (await tryProof(engine, system, obligation, hypothesesOf(obligation)))
   if (sufficient === undefined) return undefined
-  const { hypotheses } = await minimize(engine, system, obligation, sufficient)
-  return hypotheses.map(({ name }) => name)
+  return namesOf((await minimize(engine, system, obligation, sufficient)).hypotheses)
 }
+
+/** Returns the sets of hypotheses to try, from small to large. With all of them at once, Z3 is often too slow. */
+const candidatesOf = (
+  { invariant, obligations, cores }: Proof,
+  obligation: Obligation,
+): readonly (readonly Statement[])[] => {
+  const hypotheses = hypothesesOf(obligation)
+  const usedBy = (others: readonly Obligation[]): readonly string[] => others.flatMap(({ name }) => cores[name] ?? [])
+  // Each set contains the previous one and these names.
+  const additions = [
+    // The former core, the goal before the step, the axioms, the guards and the lemmas
+    [...usedBy([obligation]), obligation.goal.name, ...namesOf(hypotheses.filter((each) => !invariant.includes(each)))],
+    usedBy(obligations.filter(({ goal }) => goal.name === obligation.goal.name)),
+    usedBy(obligations.filter(({ step }) => step === obligation.step)),
+    namesOf(hypotheses.filter(({ formula }) => !quantifiesOver('quorum')(formula))),
+    namesOf(hypotheses),
+  ]
+  return additions.map((_, index) => {
+    const names = new Set(additions.slice(0, index + 1).flat())
+    return hypotheses.filter(({ name }) => names.has(name))
+  })
+}
+
+const namesOf = (statements: readonly Statement[]): readonly string[] => statements.map(({ name }) => name)
 
 /** Returns the time within which a smaller set of hypotheses must succeed in order to replace this one. */
 const limitOf = ({ ms }: TimedCore): number =>
@@ -67,14 +100,18 @@ const tryProof = async (
 }
 
 /**
- * Asks the solver for an unsat core, and confirms that the core alone proves the goal. Returns undefined if the goal is
- * refuted or no seed yields such a core.
+ * Asks the solver for an unsat core of each candidate in turn, each with another seed. Returns the first core that
+ * proves the goal by itself.
  */
-const solverCoreOf = async (engine: Engine, system: System, obligation: Obligation): Promise<TimedCore | undefined> => {
-  const { text, labels } = labelledQueryOf(system, obligation, hypothesesOf(obligation))
-  for (const seed of SEEDS) {
+const solverCoreOf = async (
+  engine: Engine,
+  system: System,
+  obligation: Obligation,
+  candidates: readonly (readonly Statement[])[],
+): Promise<TimedCore | undefined> => {
+  for (const [seed, candidate] of candidates.entries()) {
+    const { text, labels } = labelledQueryOf(system, obligation, candidate)
     const response = await engine.check({ text, assumptions: [...labels.keys()], seed, timeoutMs: CORE_MS })
-    if (response.verdict === 'sat') return undefined
     if (response.verdict !== 'unsat') continue
     const core = new Set(response.core)
     const hypotheses = [...labels].flatMap(([label, hypothesis]) => (core.has(label) ? [hypothesis] : []))

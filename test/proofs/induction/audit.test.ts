@@ -2,10 +2,9 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { audit } from '../../../proofs/induction/audit.js'
-import { cuts } from '../../../proofs/induction/cuts.js'
-import { invariant } from '../../../proofs/induction/invariant.js'
 import type { Obligation } from '../../../proofs/induction/obligations.js'
-import { obligationsOf } from '../../../proofs/induction/obligations.js'
+import { abstractProof } from '../../../proofs/induction/proof.js'
+import { protocolProof } from '../../../proofs/protocol/proof.js'
 import { commit, crash, deliver, propose } from '../../../proofs/induction/script.js'
 import { ORIGIN } from '../../../proofs/induction/finite-instances.js'
 import { finalStateOf, violations } from '../../../proofs/induction/violations.js'
@@ -31,14 +30,16 @@ import {
 } from '../../../spec/symbols.js'
 import { zab } from '../../../spec/zab.js'
 
-const obligations = obligationsOf(zab, invariant, properties, cuts)
-const gapsIn = (list: readonly Obligation[]) => audit(zab, invariant, list)
-const kindsAfter = (fault: (obligation: Obligation) => readonly Obligation[]): readonly string[] => [
-  ...new Set(gapsIn(obligations.flatMap(fault)).map(({ kind }) => kind)),
-]
-const lemmas = new Set(Object.entries(cuts).flatMap(([step, list]) => list.map(({ name }) => `${step} / ${name}`)))
+describe.each([
+  ['protocol', protocolProof],
+  ['abstract', abstractProof],
+])('the audit of the system %s', (_, { system, invariant, cuts, obligations }) => {
+  const gapsIn = (list: readonly Obligation[]) => audit(system, invariant, list)
+  const kindsAfter = (fault: (obligation: Obligation) => readonly Obligation[]): readonly string[] => [
+    ...new Set(gapsIn(obligations.flatMap(fault)).map(({ kind }) => kind)),
+  ]
+  const lemmas = new Set(Object.entries(cuts).flatMap(([step, list]) => list.map(({ name }) => `${step} / ${name}`)))
 
-describe('audit', () => {
   it('does not find a gap in the generated obligations', () => {
     expect(gapsIn(obligations)).toEqual([])
   })
@@ -59,7 +60,7 @@ describe('audit', () => {
       (each) => [
         {
           ...each,
-          context: each.context.map((one) => (zab.axioms.includes(one) ? one : { ...one, formula: falsehood })),
+          context: each.context.map((one) => (system.axioms.includes(one) ? one : { ...one, formula: falsehood })),
         },
       ],
     ],

@@ -3,45 +3,42 @@ import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { staleCores, recordedCoreOf, renderCores } from '../../../proofs/induction/cores.js'
-import { cuts } from '../../../proofs/induction/cuts.js'
-import { invariant } from '../../../proofs/induction/invariant.js'
-import { hypothesesOf, obligationsOf } from '../../../proofs/induction/obligations.js'
-import { recordedCores } from '../../../proofs/induction/recorded-cores.js'
-import { properties } from '../../../spec/properties.js'
-import { zab } from '../../../spec/zab.js'
+import { hypothesesOf, isInductive } from '../../../proofs/induction/obligations.js'
+import { subjects } from '../../../tools/cli/prove/subjects.js'
 
-const obligations = obligationsOf(zab, invariant, properties, cuts)
+describe.each(Object.entries(subjects))(
+  'recorded unsat cores of the system %s',
+  (_, { cores, coresFile, obligations }) => {
+    it('are up to date for every obligation (to update, run zab prove --record)', () => {
+      expect(staleCores(cores, obligations.filter(isInductive))).toEqual([])
+    })
 
-describe('recorded unsat cores', () => {
-  it('are up to date for every obligation (to update, run zab prove --record)', () => {
-    expect(staleCores(recordedCores, obligations)).toEqual([])
-  })
+    it('are stored exactly as `renderCores` formats them', () => {
+      const file = fileURLToPath(new URL(`../../../${coresFile}`, import.meta.url))
+      expect(readFileSync(file, 'utf8')).toBe(renderCores(cores))
+    })
 
-  it('are stored exactly as `renderCores` formats them', () => {
-    const file = fileURLToPath(new URL('../../../proofs/induction/recorded-cores.ts', import.meta.url))
-    expect(readFileSync(file, 'utf8')).toBe(renderCores(recordedCores))
-  })
+    it('refer to obligations and hypotheses by unique names', () => {
+      expect(new Set(obligations.map(({ name }) => name)).size).toBe(obligations.length)
+      for (const obligation of obligations) {
+        const names = hypothesesOf(obligation).map(({ name }) => name)
+        expect(new Set(names).size, obligation.name).toBe(names.length)
+      }
+    })
 
-  it('refer to obligations and hypotheses by unique names', () => {
-    expect(new Set(obligations.map(({ name }) => name)).size).toBe(obligations.length)
-    for (const obligation of obligations) {
-      const names = hypothesesOf(obligation).map(({ name }) => name)
-      expect(new Set(names).size, obligation.name).toBe(names.length)
-    }
-  })
+    it('are ignored if they are missing or name an unknown hypothesis', () => {
+      for (const obligation of obligations.slice(0, 1)) {
+        expect(recordedCoreOf({ [obligation.name]: ['nonsense'] }, obligation)).toBeUndefined()
+        expect(recordedCoreOf({}, obligation)).toBeUndefined()
+        expect(staleCores({ nonsense: [] }, [obligation])).toEqual(['nonsense', obligation.name])
+      }
+    })
 
-  it('are ignored if they are missing or name an unknown hypothesis', () => {
-    for (const obligation of obligations.slice(0, 1)) {
-      expect(recordedCoreOf({ [obligation.name]: ['nonsense'] }, obligation)).toBeUndefined()
-      expect(recordedCoreOf({}, obligation)).toBeUndefined()
-      expect(staleCores({ nonsense: [] }, [obligation])).toEqual(['nonsense', obligation.name])
-    }
-  })
-
-  it('contain only hypotheses of their own obligation', () => {
-    for (const obligation of obligations) {
-      const hypotheses = hypothesesOf(obligation)
-      for (const chosen of recordedCoreOf(recordedCores, obligation) ?? []) expect(hypotheses).toContain(chosen)
-    }
-  })
-})
+    it('contain only hypotheses of their own obligation', () => {
+      for (const obligation of obligations) {
+        const hypotheses = hypothesesOf(obligation)
+        for (const chosen of recordedCoreOf(cores, obligation) ?? []) expect(hypotheses).toContain(chosen)
+      }
+    })
+  },
+)

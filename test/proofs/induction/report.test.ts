@@ -2,12 +2,21 @@
 import { describe, expect, it } from 'vitest'
 import type { Obligation } from '../../../proofs/induction/obligations.js'
 import type { Report, Verdict } from '../../../proofs/induction/report.js'
-import { isProved, isRefuted, renderJson, renderGuarantees, renderText } from '../../../proofs/induction/report.js'
+import {
+  isProved,
+  isRefuted,
+  renderJson,
+  renderGuarantees,
+  renderText,
+  renderTheorem,
+} from '../../../proofs/induction/report.js'
 import { truth } from '../../../spec/logic/formula.js'
 import { properties } from '../../../spec/properties.js'
+import { subjects } from '../../../tools/cli/prove/subjects.js'
 import { mentioning } from '../../support/messages.js'
 
 const obligation = (name: string): Obligation => ({
+  kind: 'consecution',
   name: `act / ${name}`,
   step: 'act',
   goal: { name, why: 'because', formula: truth },
@@ -17,6 +26,7 @@ const obligation = (name: string): Obligation => ({
 })
 
 const report = (asked: number, ...verdicts: readonly Verdict[]): Report => ({
+  system: 'protocol',
   engine: 'Z3',
   seed: 3,
   seconds: 1,
@@ -28,6 +38,8 @@ const report = (asked: number, ...verdicts: readonly Verdict[]): Report => ({
     attempts: 1,
     isByRecord: true,
     remark: verdict === 'discharged' ? '' : 'line one\nline two',
+    model: '',
+    lost: ['a deleted guard'],
   })),
 })
 
@@ -39,19 +51,30 @@ describe('report', () => {
     ['is proved when all obligations are discharged', report(2, 'discharged', 'discharged'), true, false],
     ['is not proved when an obligation is unknown', report(2, 'discharged', 'unknown'), false, false],
     ['is refuted when an obligation is refuted', report(2, 'refuted', 'discharged'), false, true],
+    ['is not proved when an obligation is skipped', report(2, 'discharged', 'skipped'), false, false],
     ['is not proved when a result is missing', report(2, 'discharged'), false, false],
   ])('%s', (_, given, proved, refuted) => {
     expect(isProved(given)).toBe(proved)
     expect(isRefuted(given)).toBe(refuted)
-    expect(JSON.parse(renderJson(given))).toMatchObject({ proved, asked: 2, seed: 3 })
+    expect(JSON.parse(renderJson(given))).toMatchObject({ proved, system: 'protocol', asked: 2, seed: 3 })
     expect(conclusionOf(given) === conclusionOf(report(2, 'discharged', 'discharged'))).toBe(proved)
   })
 
-  it('names the failed obligation and the reason', () => {
+  it('names the failed obligation, the reason and the lost hypothesis', () => {
     const text = renderText(report(1, 'refuted'))
     expect(text.split('\n')).toContainEqual(expect.stringMatching(mentioning('refuted', 'act / goal 0', 'because')))
     expect(text).toContain('\n  line one\n  line two')
+    expect(text).toContain('a deleted guard')
   })
+
+  it.each(Object.entries(subjects))(
+    'states the theorem for the system %s with all 14 axioms',
+    (_, { system, conclusion }) => {
+      const text = renderTheorem(system, conclusion)
+      expect(system.axioms.filter(({ name }) => text.includes(name))).toHaveLength(14)
+      expect(text.split('\n').filter(({ length }) => length > 80)).toEqual([])
+    },
+  )
 
   it('lists the anomaly that each property rules out, within 80 columns', () => {
     const lines = renderGuarantees(properties).split('\n')

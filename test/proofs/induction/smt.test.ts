@@ -1,15 +1,10 @@
 /** Checks that exported SMT-LIB files are self-contained and have portable names. */
 import { describe, expect, it } from 'vitest'
-import { cuts } from '../../../proofs/induction/cuts.js'
-import { invariant } from '../../../proofs/induction/invariant.js'
-import { hypothesesOf, obligationsOf } from '../../../proofs/induction/obligations.js'
+import { hypothesesOf } from '../../../proofs/induction/obligations.js'
 import { labelledQueryOf, smtFile, smtFileName } from '../../../proofs/induction/smt.js'
-import { properties } from '../../../spec/properties.js'
-import { zab } from '../../../spec/zab.js'
+import { subjects } from '../../../tools/cli/prove/subjects.js'
 
-const obligations = obligationsOf(zab, invariant, properties, cuts)
-
-describe('SMT-LIB files', () => {
+describe.each(Object.entries(subjects))('SMT-LIB files of the system %s', (_, { system, obligations }) => {
   it('have unique and portable names', () => {
     const names = obligations.map(smtFileName)
     expect(new Set(names.map((name) => name.toLowerCase())).size).toBe(obligations.length)
@@ -18,7 +13,7 @@ describe('SMT-LIB files', () => {
 
   it('name their obligation and have balanced parentheses', () => {
     for (const obligation of obligations) {
-      const text = smtFile(zab, obligation, hypothesesOf(obligation))
+      const text = smtFile(system, obligation, hypothesesOf(obligation))
       expect(text).toContain(`"${obligation.name}"`)
       expect(text).toMatch(/\(check-sat\)\n$/)
       const code = text.replace(/^;.*$/gm, '')
@@ -29,8 +24,8 @@ describe('SMT-LIB files', () => {
   it('assert each hypothesis and the negated goal exactly once', () => {
     for (const obligation of obligations) {
       const hypotheses = hypothesesOf(obligation)
-      expect(smtFile(zab, obligation, hypotheses).split('\n(assert ').length - 1).toBe(hypotheses.length + 1)
-      expect(labelledQueryOf(zab, obligation, hypotheses).labels.size).toBe(hypotheses.length)
+      expect(smtFile(system, obligation, hypotheses).split('\n(assert ').length - 1).toBe(hypotheses.length + 1)
+      expect(labelledQueryOf(system, obligation, hypotheses).labels.size).toBe(hypotheses.length)
     }
   })
 })

@@ -2,35 +2,37 @@
  * Checks that every obligation is in the decidable fragment, which requires an acyclic quantifier alternation graph.
  */
 import { describe, expect, it } from 'vitest'
-import { cuts } from '../../../proofs/induction/cuts.js'
-import { invariant } from '../../../proofs/induction/invariant.js'
-import { obligationsOf } from '../../../proofs/induction/obligations.js'
+import { abstractProof, proofOf } from '../../../proofs/induction/proof.js'
 import { cycleIn, edgesOf } from '../../../proofs/induction/stratification.js'
 import { all, some } from '../../../spec/logic/formula.js'
-import { properties } from '../../../spec/properties.js'
 import { e, lineage, n } from '../../../spec/symbols.js'
-import { zab } from '../../../spec/zab.js'
+import { subjects } from '../../../tools/cli/prove/subjects.js'
 
-const obligations = obligationsOf(zab, invariant, properties, cuts)
+/** The dependencies between sorts follow the order transaction, epoch, quorum, node. */
+const EDGES = [
+  'epoch → node',
+  'epoch → quorum',
+  'quorum → node',
+  'transaction → epoch',
+  'transaction → node',
+  'transaction → quorum',
+]
 
 describe('stratification', () => {
-  it('holds for every obligation: dependencies between sorts follow the order transaction, epoch, quorum, node', () => {
-    const cycles = obligations.flatMap((obligation) => cycleIn(edgesOf(zab, obligation)) ?? [])
-    expect(cycles).toEqual([])
-    const edges = new Set(obligations.flatMap((o) => edgesOf(zab, o).map(({ from, to }) => `${from} → ${to}`)))
-    expect([...edges].sort()).toEqual([
-      'epoch → node',
-      'epoch → quorum',
-      'quorum → node',
-      'transaction → epoch',
-      'transaction → node',
-      'transaction → quorum',
-    ])
+  it.each([
+    ['abstract', EDGES],
+    ['protocol', ['connection → epoch', 'connection → node', ...EDGES]],
+  ] as const)('holds for every obligation of the system %s', (name, expected) => {
+    const { system, obligations } = subjects[name]
+    const graphs = obligations.map((obligation) => edgesOf(system, obligation))
+    expect(graphs.flatMap((graph) => cycleIn(graph) ?? [])).toEqual([])
+    expect(new Set(graphs.flat().map(({ from, to }) => `${from} → ${to}`))).toEqual(new Set(expected))
   })
 
   it('fails with a cycle if the invariant states that the log of every node derives from some epoch', () => {
     const total = { name: 'total', why: 'injected', formula: all(n)(some(e)(lineage(n, e))) }
-    const [injected] = obligationsOf(zab, [...invariant, total], properties, cuts).slice(-1)
-    expect(injected && cycleIn(edgesOf(zab, injected))).toEqual(['epoch', 'node', 'epoch'])
+    const { system, obligations } = proofOf({ ...abstractProof, invariant: [...abstractProof.invariant, total] })
+    const injected = obligations.at(-1)
+    expect(injected && cycleIn(edgesOf(system, injected))).toEqual(['epoch', 'node', 'epoch'])
   })
 })

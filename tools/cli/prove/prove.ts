@@ -1,7 +1,7 @@
 /**
  * Implements `zab prove`. The module is loaded on demand because servers do not need it.
  *
- * An *obligation* is one solver query of the inductive proof. Its *unsat core* is the recorded subset of hypotheses
+ * An *obligation* is one solver query of the proof. Its *unsat core* is the recorded subset of hypotheses
  * that suffices to prove it.
  */
 import { existsSync, writeFileSync } from 'node:fs'
@@ -9,16 +9,13 @@ import path from 'node:path'
 import { isLeft, toError } from 'fp-ts/lib/Either.js'
 import { makeDirectorySync } from '../../../src/shell/storage/make-directory.js'
 import { properties } from '../../../spec/properties.js'
-import { zab } from '../../../spec/zab.js'
 import type { Gap } from '../../../proofs/induction/audit.js'
-import { audit, showGap } from '../../../proofs/induction/audit.js'
+import { showGap } from '../../../proofs/induction/audit.js'
 import type { Cores } from '../../../proofs/induction/cores.js'
 import { recordedCoreOf, renderCores } from '../../../proofs/induction/cores.js'
-import { cuts } from '../../../proofs/induction/cuts.js'
-import { invariant } from '../../../proofs/induction/invariant.js'
 import type { Obligation } from '../../../proofs/induction/obligations.js'
-import { hypothesesOf, obligationsOf } from '../../../proofs/induction/obligations.js'
-import { recordedCores } from '../../../proofs/induction/recorded-cores.js'
+import { hypothesesOf, isInductive } from '../../../proofs/induction/obligations.js'
+import type { Proof } from '../../../proofs/induction/proof.js'
 import type { Report } from '../../../proofs/induction/report.js'
 import {
   isOutOfTime,
@@ -28,6 +25,7 @@ import {
   renderGuarantees,
   renderRun,
   renderText,
+  renderTheorem,
 } from '../../../proofs/induction/report.js'
 import { smtFile, smtFileName } from '../../../proofs/induction/smt.js'
 import { EXIT } from '../exit-code.js'
@@ -38,31 +36,33 @@ import { dischargeAll } from '../../../proofs/solvers/discharge.js'
 import { printReport, printResult, printText, reportUsageError } from '../output.js'
 import type { SetStatus } from '../task.js'
 import { reportInterruption, runTask } from '../task.js'
-import { findCore } from '../../../proofs/solvers/record.js'
+import { findCore, updateCore } from '../../../proofs/solvers/record.js'
 import { proveWithLean } from './lean.js'
+import type { Subject } from './subjects.js'
+import { subjects } from './subjects.js'
 
 /** The number of seeds tried per obligation. A stability run (`--seeds`) tries only one seed per round. */
 const ATTEMPTS = 2
 
-/** Runs `zab prove` on the complete list of obligations and returns the exit code. */
-export const prove = async (flags: Flags, all = obligationsOf(zab, invariant, properties, cuts)): Promise<number> => {
-  // The audit checks that the obligations together form a complete induction proof.
-  const gaps = audit(zab, invariant, all)
+/** Runs `zab prove` and returns the exit code. */
+export const prove = async (flags: Flags, subject: Subject = subjects[flags.system]): Promise<number> => {
+  // The audit checks that the obligations together form a complete proof.
+  const gaps = subject.audit(subject.obligations)
   if (gaps.length > 0) return reportGaps(gaps, flags)
   if (flags.lean === true) return proveWithLean(flags)
-  const selected = select(all, flags.only, flags.conjunct)
+  const selected = select(subject.obligations, flags.only, flags.conjunct)
   if (isLeft(selected)) {
     process.stderr.write(`error: ${selected.left}\n`)
     return EXIT.usage
   }
   const obligations = selected.right
-  if (flags.smtlib !== undefined) return exportSmtLib(flags.smtlib, obligations, flags)
+  if (flags.smtlib !== undefined) return exportSmtLib(flags.smtlib, subject, obligations, flags)
   const engine = await startZ3(flags.engine, flags.jobs).catch(toError)
   if (engine instanceof Error) return reportUsageError(engine.message)
   try {
     return flags.record === true
-      ? await record(engine, obligations, flags)
-      : await proveWithEachSeed(engine, obligations, flags)
+      ? await record(engine, subject, obligations.filter(isInductive), flags)
+      : await proveWithEachSeed(engine, subject, obligations, flags)
   } finally {
     engine.close()
   }
@@ -72,17 +72,22 @@ export const prove = async (flags: Flags, all = obligationsOf(zab, invariant, pr
  * Prints the missing or unsound obligations that the audit found, and returns the exit code for an inconclusive proof.
  */
 const reportGaps = async (gaps: readonly Gap[], flags: Flags): Promise<number> => {
-  const conclusion = `NOT proved: the audit found ${gaps.length} gaps in the proof obligations. Check proofs/induction/obligations.ts and spec/properties.ts.`
-  await printResult(flags, { proved: false, gaps }, [...gaps.map(showGap), conclusion].join('\n'))
+  const conclusion = `NOT proved: the audit found ${gaps.length} gaps in the proof obligations. Check proofs/induction/obligations.ts, proofs/protocol/locality.ts and spec/properties.ts.`
+  await printResult(flags, { proved: false, system: flags.system, gaps }, [...gaps.map(showGap), conclusion].join('\n'))
   return EXIT.unknown
 }
 
 /** Runs the proof once per seed and prints the reports. Returns the exit code. */
-const proveWithEachSeed = async (engine: Engine, obligations: readonly Obligation[], flags: Flags): Promise<number> => {
+const proveWithEachSeed = async (
+  engine: Engine,
+  subject: Subject,
+  obligations: readonly Obligation[],
+  flags: Flags,
+): Promise<number> => {
   const reports: Report[] = []
   for (let seed = flags.seed; seed < flags.seed + flags.seeds; seed += 1) {
     const task = await runTask(`seed ${seed}: no obligation discharged`, (setStatus) =>
-      proveOnce(engine, obligations, flags, seed, setStatus),
+      proveOnce(engine, subject, obligations, flags, seed, setStatus),
     )
     if (isLeft(task)) return reportInterruption(flags, task.left)
     reports.push(task.right)
@@ -92,7 +97,8 @@ const proveWithEachSeed = async (engine: Engine, obligations: readonly Obligatio
   if (flags.json === true) {
     const objects = reports.map(renderJson).join(',\n')
     await printText(flags.seeds > 1 ? `[${objects}]\n` : `${objects}\n`)
-  } else if (coversAllObligations && reports.every(isProved)) await printText(`\n${renderGuarantees(properties)}\n`)
+  } else if (coversAllObligations && reports.every(isProved))
+    await printText(`\n${renderTheorem(subject.system, subject.conclusion)}\n\n${renderGuarantees(properties)}\n`)
   return exitCodeOf(reports)
 }
 
@@ -107,19 +113,20 @@ export const exitCodeOf = (reports: readonly Report[]): number => {
 /** Sends every obligation to the solver, starting from the given seed, and returns the timed results. */
 const proveOnce = async (
   engine: Engine,
+  { system, cores }: Proof,
   obligations: readonly Obligation[],
   flags: Flags,
   seed: number,
   setStatus: SetStatus,
 ): Promise<Report> => {
   const startMs = performance.now()
-  const counts = { discharged: 0, refuted: 0, unknown: 0 }
+  const counts = { discharged: 0, refuted: 0, unknown: 0, skipped: 0 }
   const results = await dischargeAll(
     engine,
-    zab,
+    system,
     obligations,
     // Without recorded cores, every obligation uses all of its hypotheses.
-    flags.full === true ? {} : recordedCores,
+    flags.full === true ? {} : cores,
     // With `--seeds`, each seed must succeed by itself. Otherwise an obligation is retried with another seed.
     { seed, timeoutMs: flags.timeout, seeds: flags.seeds > 1 ? 1 : ATTEMPTS },
     ({ verdict }) => {
@@ -130,24 +137,33 @@ const proveOnce = async (
     },
   )
   const seconds = (performance.now() - startMs) / 1000
-  return { engine: engine.name, seed, results, seconds, asked: obligations.length }
+  return { system: flags.system, engine: engine.name, seed, results, seconds, asked: obligations.length }
 }
 
-/** Records new unsat cores for the given obligations. Keeps the cores of all other obligations that still exist. */
-const record = async (engine: Engine, obligations: readonly Obligation[], flags: Flags): Promise<number> => {
-  const file = path.join(flags.root, 'proofs', 'induction', 'recorded-cores.ts')
+/** Updates the unsat cores of the given obligations. Keeps the cores of all other obligations that still exist. */
+const record = async (
+  engine: Engine,
+  subject: Subject,
+  obligations: readonly Obligation[],
+  flags: Flags,
+): Promise<number> => {
+  const file = path.join(flags.root, subject.coresFile)
   if (!existsSync(file))
     throw new Error(`${file} was not found. Run this command in a project checkout, or pass --root.`)
-  // `--full` ignores the recorded cores.
-  const previous = flags.full === true ? {} : recordedCores
-  const task = await runTask('no unsat core found', (setStatus) => findCores(engine, obligations, previous, setStatus))
+  // `--full` also searches again where the recorded core is still valid.
+  const search = (obligation: Obligation) => (flags.full === true ? findCore : updateCore)(engine, subject, obligation)
+  const task = await runTask('no unsat core found', (setStatus) => findCores(obligations, search, setStatus))
   if (isLeft(task)) return reportInterruption(flags, `${task.left}. Nothing was recorded`)
   const found = task.right
-  writeFileSync(file, renderCores(mergeWithRecorded(found)))
+  writeFileSync(file, renderCores(mergeWithRecorded(subject, found)))
   const unproved = [...found.keys()].filter((name) => found.get(name) === undefined)
   const lines = unproved.map((name) => `not proved, so its hypotheses were not recorded: ${name}\n`)
   const recorded = found.size - unproved.length
-  await printResult(flags, { recorded, unproved }, `${lines.join('')}${recorded} unsat cores recorded`)
+  await printResult(
+    flags,
+    { system: flags.system, recorded, unproved },
+    `${lines.join('')}${recorded} unsat cores recorded`,
+  )
   return unproved.length === 0 ? EXIT.held : EXIT.unknown
 }
 
@@ -156,15 +172,14 @@ type FoundCores = ReadonlyMap<string, Cores[string] | undefined>
 
 /** Searches for the unsat cores of all obligations concurrently, and shows the progress. */
 const findCores = async (
-  engine: Engine,
   obligations: readonly Obligation[],
-  previous: Cores,
+  search: (obligation: Obligation) => Promise<Cores[string] | undefined>,
   setStatus: SetStatus,
 ): Promise<FoundCores> => {
   let done = 0
   const found = await Promise.all(
     obligations.map(async (obligation) => {
-      const core = await findCore(engine, zab, obligation, previous)
+      const core = await search(obligation)
       done += 1
       setStatus(`${done} of ${obligations.length} unsat cores searched`)
       return [obligation.name, core] as const
@@ -174,23 +189,28 @@ const findCores = async (
 }
 
 /** Returns the cores of all current obligations. A search result replaces the recorded core, even if it found none. */
-const mergeWithRecorded = (found: FoundCores): Cores =>
+const mergeWithRecorded = ({ obligations, cores }: Proof, found: FoundCores): Cores =>
   Object.fromEntries(
-    obligationsOf(zab, invariant, properties, cuts).flatMap(({ name }) => {
-      const core = found.has(name) ? found.get(name) : recordedCores[name]
+    obligations.flatMap(({ name }) => {
+      const core = found.has(name) ? found.get(name) : cores[name]
       return core === undefined ? [] : [[name, core] as const]
     }),
   )
 
 /** Writes one SMT-LIB file per obligation. An obligation without a recorded core gets all of its hypotheses. */
-const exportSmtLib = async (directory: string, obligations: readonly Obligation[], flags: Flags): Promise<number> => {
-  const cores = flags.full === true ? {} : recordedCores
+const exportSmtLib = async (
+  directory: string,
+  proof: Proof,
+  obligations: readonly Obligation[],
+  flags: Flags,
+): Promise<number> => {
+  const cores = flags.full === true ? {} : proof.cores
   makeDirectorySync(directory)
   for (const obligation of obligations) {
     const hypotheses = recordedCoreOf(cores, obligation) ?? hypothesesOf(obligation)
-    writeFileSync(path.join(directory, smtFileName(obligation)), smtFile(zab, obligation, hypotheses))
+    writeFileSync(path.join(directory, smtFileName(obligation)), smtFile(proof.system, obligation, hypotheses))
   }
   const files = obligations.length
-  await printResult(flags, { directory, files }, `wrote ${files} files to ${directory}`)
+  await printResult(flags, { system: flags.system, directory, files }, `wrote ${files} files to ${directory}`)
   return EXIT.held
 }

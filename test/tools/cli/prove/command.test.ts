@@ -1,15 +1,20 @@
 /** Tests the output and usage errors of `zab prove`. */
-import { readdirSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { subjects } from '../../../../tools/cli/prove/subjects.js'
 import { runZab } from '../../../support/zab-process.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
 import { lastLine, numbersIn } from '../../../support/messages.js'
+import { ROOT } from '../../../support/server-process.js'
 
 const prove = (...args: readonly string[]) => runZab('prove', ...args)
 
 describe('zab prove', () => {
   it.each([
-    [['--only', 'nonsense'], /nonsense.*initially, promise, startEpoch/],
+    [['--only', 'nonsense'], /nonsense.*initially, promise, .*sendDiff/],
+    [['--system', 'abstract', '--only', 'sendDiff'], /sendDiff.*initially, promise, startEpoch, synchronize/],
+    [['--system', 'nonsense'], /--system.*protocol, abstract/],
     [['--only', 'flush', '--conjunct', 'nonsense'], /nonsense/],
     [['--engine', 'nonsense'], /--engine.*npm, native/],
     [['--lean', '--only', 'flush'], /--lean.*--only/],
@@ -26,18 +31,28 @@ describe('zab prove', () => {
 
   it('proves the selected obligations and reports the solver and seed', () => {
     const { status, stdout } = prove('--only', 'flush', '--engine', 'npm', '--jobs', '1', '--seed', '1')
-    const [table] = stdout.split('\n\n')
-    expect(table).toContain('flush')
     expect(lastLine(stdout)).toMatch(/Z3.*z3-solver/)
     const [discharged, asked, ...rest] = numbersIn(lastLine(stdout))
-    expect({ discharged, seed: rest.at(-1) }).toEqual({ discharged: asked, seed: 1 })
+    const { length } = subjects.protocol.obligations.filter(({ step }) => step === 'flush')
+    expect({ discharged, asked, seed: rest.at(-1) }).toEqual({ discharged: length, asked: length, seed: 1 })
     expect(status).toBe(0)
   })
 
   it('prints one JSON document for several seeds', () => {
     const { stdout } = prove('--only', 'properties', '--conjunct', 'integrity', '--jobs', '1', '--seeds', '2', '--json')
-    expect(JSON.parse(stdout)).toMatchObject([0, 1].map((seed) => ({ proved: true, seed })))
+    expect(JSON.parse(stdout)).toMatchObject([0, 1].map((seed) => ({ proved: true, system: 'protocol', seed })))
   })
+
+  it.each(Object.entries(subjects))(
+    'records the valid unsat cores of the system %s unchanged',
+    (system, { coresFile }) => {
+      const root = temporaryDirectory()
+      mkdirSync(dirname(join(root, coresFile)), { recursive: true })
+      writeFileSync(join(root, coresFile), '')
+      expect(prove('--system', system, '--only', 'flush', '--record', '--root', root, '--jobs', '1').status).toBe(0)
+      expect(readFileSync(join(root, coresFile), 'utf8')).toBe(readFileSync(join(ROOT, coresFile), 'utf8'))
+    },
+  )
 
   it('writes a file for each obligation', () => {
     const directory = temporaryDirectory()

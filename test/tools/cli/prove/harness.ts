@@ -1,0 +1,41 @@
+/** Runs `zab prove` in the test process, on the real systems or on variants with other guards. */
+import type { Guard } from '../../../../spec/logic/system.js'
+import type { Protocol } from '../../../../spec/protocol/system.js'
+import { protocol } from '../../../../spec/protocol/system.js'
+import type { Flags } from '../../../../tools/cli/prove/flags.js'
+import { prove } from '../../../../tools/cli/prove/prove.js'
+import type { Subject } from '../../../../tools/cli/prove/subjects.js'
+import { captureOutput } from '../../../support/run-command.js'
+
+/** The time limit only detects hangs. */
+const FLAGS: Flags = {
+  system: 'protocol',
+  engine: 'npm',
+  jobs: 1,
+  seed: 0,
+  seeds: 1,
+  timeout: 300_000,
+  root: '.',
+  json: true,
+}
+
+/** Returns the exit code and the report. */
+export const proveAsJson = async (subject: Subject, flags: Partial<Flags> = {}) => {
+  const { status, stdout } = await captureOutput(() => prove({ ...FLAGS, ...flags }, subject))
+  const json: unknown = JSON.parse(stdout)
+  return { status, json }
+}
+
+type Change = (guards: readonly Guard[]) => readonly Guard[]
+
+/** Returns the protocol with other guards for one action. */
+export const changeGuards = (name: string, change: Change): Protocol => ({
+  ...protocol,
+  actions: protocol.actions.map((each) => (each.name === name ? { ...each, guards: change(each.guards) } : each)),
+})
+
+/** Returns a change that deletes one guard. */
+export const without =
+  (name: string): Change =>
+  (guards) =>
+    guards.filter((guard) => guard.name !== name)

@@ -1,0 +1,79 @@
+/** Runs the whole proof of both systems with Z3 from npm, and checks that each injected bug is refuted by name. */
+import { describe, expect, it } from 'vitest'
+import { isInductive } from '../../../../proofs/induction/obligations.js'
+import { abstractProof, proofOf } from '../../../../proofs/induction/proof.js'
+import { guard } from '../../../../spec/logic/system.js'
+import { ownEpoch, zxid } from '../../../../spec/protocol/action.js'
+import { leaderOf, log } from '../../../../spec/protocol/symbols.js'
+import type { Subject } from '../../../../tools/cli/prove/subjects.js'
+import { subjectOf, subjects } from '../../../../tools/cli/prove/subjects.js'
+import { changeGuards, proveAsJson, without } from './harness.js'
+
+it.each(['protocol', 'abstract'] as const)(
+  'proves the system %s from its recorded unsat cores',
+  async (system) => {
+    const obligations = subjects[system].obligations.map((each) => ({
+      name: each.name,
+      verdict: 'discharged',
+      isByRecord: isInductive(each),
+    }))
+    expect(await proveAsJson(subjects[system], { system, jobs: 2 })).toMatchObject({
+      status: 0,
+      json: { system, obligations },
+    })
+  },
+  900_000,
+)
+
+/** Asserts that Z3 finds a model of the negated goal and all hypotheses. */
+const expectRefuted = async (subject: Subject, only: string, conjunct: string): Promise<void> => {
+  expect(await proveAsJson(subject, { only, conjunct })).toMatchObject({
+    status: 1,
+    json: {
+      obligations: [
+        { step: only, name: `${only} / ${conjunct}`, verdict: 'refuted', model: expect.stringContaining('define-fun') },
+      ],
+    },
+  })
+}
+
+// prove.test.ts injects a stale ACK.
+describe('the proof of the protocol', () => {
+  it.each([
+    ['ZOOKEEPER-1154', 'sendDiff', 'the history contains the last zxid', 'the basis is within the commit point'],
+    ['a stale TRUNC', 'applyTrunc', 'the connection is open', 'truncation is safe'],
+  ])('fails for %s, which is %s without "%s", at "%s"', (_, action, name, conjunct) =>
+    expectRefuted(subjectOf(changeGuards(action, without(name))), action, conjunct),
+  )
+
+  it("fails for a learner's guard that reads the log of the leader", () => {
+    const peek = guard('the leader has logged it', log(leaderOf(ownEpoch), zxid))
+    const subject = subjectOf(changeGuards('append', (guards) => [...guards, peek]))
+    return expectRefuted(subject, 'append', '"the leader has logged it" is local')
+  })
+})
+
+describe('the proof of the abstract system', () => {
+  /** Skips the audit, which expects the obligations of the unchanged system. */
+  const variant = (parts: Partial<Subject>): Subject => ({
+    ...subjects.abstract,
+    ...proofOf({ ...abstractProof, ...parts }),
+    audit: () => [],
+  })
+
+  it.each([
+    ['commit', 'a quorum has acknowledged', 'commit quorum'],
+    ['adopt', 'the log is synchronized with the epoch', 'a log is at least as recent as the adopted epoch'],
+    ['deliver', 'the transaction is committed', 'past deliveries are committed'],
+  ])('fails for %s without "%s", at "%s"', (action, name, conjunct) => {
+    const actions = abstractProof.system.actions.map((each) =>
+      each.name === action ? { ...each, guards: without(name)(each.guards) } : each,
+    )
+    return expectRefuted(variant({ system: { ...abstractProof.system, actions } }), action, conjunct)
+  })
+
+  it('fails for a property if the invariant lacks a conjunct that it needs', () => {
+    const invariant = abstractProof.invariant.filter(({ name }) => name !== 'past deliveries are committed')
+    return expectRefuted(variant({ invariant }), 'properties', 'integrity')
+  })
+})
