@@ -39,7 +39,7 @@ const report = (asked: number, ...verdicts: readonly Verdict[]): Report => ({
     isByRecord: true,
     remark: verdict === 'discharged' ? '' : 'line one\nline two',
     model: '',
-    lost: ['a deleted guard'],
+    lost: ['deletedGuard'],
   })),
 })
 
@@ -64,7 +64,7 @@ describe('report', () => {
     const text = renderText(report(1, 'refuted'))
     expect(text.split('\n')).toContainEqual(expect.stringMatching(mentioning('refuted', 'act / goal 0', 'because')))
     expect(text).toContain('\n  line one\n  line two')
-    expect(text).toContain('a deleted guard')
+    expect(text).toContain('deletedGuard')
   })
 
   it.each(Object.entries(subjects))(

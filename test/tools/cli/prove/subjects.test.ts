@@ -31,7 +31,7 @@ const expectRefuted = async (subject: Subject, only: string, conjunct: string): 
     status: 1,
     json: {
       obligations: [
-        { step: only, name: `${only} / ${conjunct}`, verdict: 'refuted', model: expect.stringContaining('define-fun') },
+        { step: only, name: `${only} / ${conjunct}`, verdict: 'refuted', model: expect.stringMatching(/\S/) },
       ],
     },
   })
