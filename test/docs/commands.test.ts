@@ -154,7 +154,7 @@ const checks: Readonly<Record<string, Check>> = {
   [`${CONFORM} --scenario 3:write,snap,tail,sync,crash`]: conformance('3:write,snap,tail,sync,crash'),
   'zab museum ZK-2845': { kind: 'run' },
   'zab museum ZK-4643': { kind: 'elsewhere', by: 'test/docs/exercises.test.ts', evidence: 'docs/exercises.md' },
-  'zab prove --system abstract --only promise --conjunct "one leader per promise"': {
+  'zab prove --only promise --conjunct "one leader per promise"': {
     kind: 'elsewhere',
     by: 'test/docs/exercises.test.ts',
     evidence: 'docs/exercises.md',

@@ -81,8 +81,8 @@ describe('exercises', () => {
   })
 
   it('the proof in the guard-removal exercise passes on the unmodified specification', () => {
-    const [changed] = exercises.filter(({ change }) => change?.file === 'spec/zab.ts')
-    if (changed === undefined) expect.fail('no exercise changes spec/zab.ts')
+    const [changed] = exercises.filter(({ change }) => change?.file.startsWith('spec/'))
+    if (changed === undefined) expect.fail('no exercise changes the specification')
     const output = run({ ...changed, change: undefined, command: [...changed.command, '--json'] })
     expect(JSON.parse(/^\{[^]*^\}/m.exec(output)?.[0] ?? output)).toMatchObject({
       proved: true,
