@@ -22,8 +22,8 @@ const read = (file: string): string => readFileSync(path.join(checkout(), 'proof
 
 /** The project of each system, and the CPU time that building and replaying it takes. */
 const SUBJECTS = {
-  protocol: { project: protocolProject, duration: 'about three minutes' },
-  abstract: { project: abstractProject, duration: 'one to two minutes' },
+  protocol: { project: protocolProject, duration: 'about four minutes' },
+  abstract: { project: abstractProject, duration: 'about two minutes' },
 } as const
 
 /** Returns the generated modules together with the hand-written files. Throws if one of the latter is missing. */
