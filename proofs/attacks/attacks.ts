@@ -1,9 +1,9 @@
 /** Shows why the system with messages needs each of its guards, or says why no counterexample does. */
 import type { Attack } from './attack.js'
-import { attacksOnBroadcast, commitIsLost } from './broadcast.js'
+import { attacksOnBroadcast } from './broadcast.js'
 import { attacksOnDiscovery } from './discovery.js'
-import { acknowledge, commit, deliver, elect, finish, flush, join, leadAndWrite, on, onlyLeaderLogs } from './script.js'
-import { receive, rejoinAndTruncate, write } from './script.js'
+import { acknowledge, commit, commitIsLost, deliver, elect, flush, join, leadAndWrite, on } from './script.js'
+import { onlyLeaderLogs, rejoinAndTruncate, truncateAndWrite } from './script.js'
 import { attacksOnSynchronization } from './synchronization.js'
 
 /** Attacks on mutants that keep every guard. */
@@ -56,10 +56,7 @@ const otherAttacks: readonly Attack[] = [
       on('2@1', 'receiveAck'),
       commit('1:1', '12'),
       deliver('1@1', '1:1'),
-      receive('2@2', 'Trunc'),
-      on('2@2', 'adopt'),
-      finish(2, '32'),
-      ...write('2:1', '32'),
+      ...truncateAndWrite('2:1', '32'),
     ],
   },
 ]

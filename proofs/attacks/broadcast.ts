@@ -2,14 +2,11 @@
 import type { Attack } from './attack.js'
 import { without } from './attack.js'
 import type { Script } from './script.js'
-import { EMPTY, ackInFlight, adoptOwn, commit, crash, deliver, elect, finish, fold } from './script.js'
-import { join, lead, leadAndWrite, on, onlyLeaderLogs, promise, propose, receive } from './script.js'
-import { replicate, store, synchronize, write } from './script.js'
+import { EMPTY, ackInFlight, commit, commitIsLost, crash, deliver, elect, epochsAlternate, fold } from './script.js'
+import { join, lead, leadAndWrite, on, onlyLeaderLogs, promise, propose, receive, replicate, store } from './script.js'
+import { synchronize, truncateAndWrite, write } from './script.js'
 
-/** Server 1 commits and delivers 1:1, but servers 2 and 3 continue without it. */
-export const commitIsLost: Script = [commit('1:1', '12'), deliver('1@1', '1:1'), ...leadAndWrite('2:1', '23')]
-
-/** The leader receives an ACK of 1:1. */
+/** The learner acknowledges 1:1, and the leader counts the ACK. */
 const countAck = (connection: string): Script => [
   on(connection, 'acknowledge', { zxid: '1:1' }),
   on(connection, 'receiveAck', { zxid: '1:1' }),
@@ -27,7 +24,7 @@ export const attacksOnBroadcast: readonly Attack[] = [
       'The leader of epoch 1 uses a zxid of another epoch, and then mistakes it for inherited, committed history.',
     script: [
       lead(1, '12'),
-      propose('2:1', 1),
+      fold('Server 1 proposes 2:1 in epoch 1, but does not log it', propose('2:1', 1)),
       promise(3, 1, 1),
       synchronize('3@1', '2:1'),
       on('3@1', 'sendUpToDate'),
@@ -87,20 +84,12 @@ export const attacksOnBroadcast: readonly Attack[] = [
       ...onlyLeaderLogs,
       join(4, 1, 1),
       store('4@1', '1:1'),
-      join(3, 1, 1),
-      elect(2, '32'),
-      adoptOwn(3, 2),
-      elect(3, '12', '1:1'),
-      receive('2@3', 'Diff'),
-      store('2@3', '1:1'),
+      ...epochsAlternate,
       ...countAck('2@1'),
       commit('1:1', '12'),
       deliver('4@1', '1:1'),
       elect(4, '32'),
-      receive('2@4', 'Trunc'),
-      on('2@4', 'adopt'),
-      finish(4, '32'),
-      ...write('4:1', '32'),
+      ...truncateAndWrite('4:1', '32'),
     ],
   }),
   without('acknowledge', 'the learner has started the sync batch', {
@@ -126,13 +115,7 @@ export const attacksOnBroadcast: readonly Attack[] = [
       commit('1:1', '13'),
       deliver('1@1', '1:1'),
       elect(2, '23'),
-      fold(
-        'Server 3 receives TRUNC to 0:0, loses 1:1 and acknowledges NEWLEADER',
-        receive('3@2', 'Trunc'),
-        on('3@2', 'adopt'),
-      ),
-      finish(2, '23'),
-      ...write('2:1', '23'),
+      ...truncateAndWrite('2:1', '23'),
     ],
   }),
   without('acknowledge', 'the transaction is durable', {
@@ -152,15 +135,15 @@ export const attacksOnBroadcast: readonly Attack[] = [
     script: [...onlyLeaderLogs, ...commitIsLost],
   }),
   without('deliver', 'the commit point is known', {
-    summary: 'The leader delivers a write that is not committed.',
+    summary: 'The leader takes its own proposal to be committed, and delivers it.',
     script: [...onlyLeaderLogs, deliver('1@1', '1:1'), ...leadAndWrite('2:1', '23')],
   }),
   without('deliver', 'the entry is not after the commit point', {
-    summary: 'The leader delivers its log beyond the commit point.',
+    summary: 'The leader has committed nothing, but delivers its log beyond that point.',
     script: [...onlyLeaderLogs, deliver('1@1', '1:1', EMPTY), ...leadAndWrite('2:1', '23')],
   }),
   without('deliver', 'the entry is in the log', {
-    summary: 'Server 2 delivers a zxid below its commit point that is not in its log.',
+    summary: 'Server 2 delivers a zxid that precedes a COMMIT but is not in its log.',
     violates: 'integrity',
     script: [lead(1, '12'), replicate('1:2', '12'), deliver('2@1', '1:1', '1:2')],
   }),

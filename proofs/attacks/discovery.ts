@@ -2,20 +2,8 @@
 import type { Attack } from './attack.js'
 import { without } from './attack.js'
 import type { Script } from './script.js'
-import {
-  acknowledge,
-  commit,
-  crash,
-  deliver,
-  finish,
-  fold,
-  join,
-  lead,
-  leadAndWrite,
-  on,
-  onlyLeaderLogs,
-} from './script.js'
-import { promise, promises, propose, receive, startEpoch, synchronize, write } from './script.js'
+import { acknowledge, commit, crash, deliver, finish, join, lead, leadAndWrite, on, onlyLeaderLogs } from './script.js'
+import { promise, promises, propose, startEpoch, synchronize, truncateAndWrite, write } from './script.js'
 
 /** Server 2 loses its log to the empty state of a second leader of epoch 1, and then leads epoch 2. */
 const emptySnapshotWins: Script = [
@@ -29,15 +17,7 @@ const emptySnapshotWins: Script = [
 const candidateIsBehind: Script = [lead(1, '12'), join(3, 1, 1), ...write('1:1', '12'), promises(2, '32')]
 
 /** Server 3 has started epoch 2 with an empty history, and imposes it on server 2. */
-const emptyHistoryWins: Script = [
-  fold(
-    'Server 2 receives TRUNC to 0:0, loses 1:1 and acknowledges NEWLEADER',
-    receive('2@2', 'Trunc'),
-    on('2@2', 'adopt'),
-  ),
-  finish(2, '32'),
-  ...write('2:1', '32'),
-]
+const emptyHistoryWins = truncateAndWrite('2:1', '32')
 
 export const attacksOnDiscovery: readonly Attack[] = [
   without('promise', 'not promised before', {
@@ -77,7 +57,7 @@ export const attacksOnDiscovery: readonly Attack[] = [
   }),
   without('startEpoch', 'no ACKEPOCH has a later epoch', {
     summary:
-      'Server 1 wins with its later zxid, although server 3 has a later currentEpoch. A discarded write reappears.',
+      'Server 1 wins epoch 3 with its later zxid, although server 3 has a later currentEpoch. A discarded write reappears.',
     violates: 'primary integrity',
     script: [
       ...onlyLeaderLogs,

@@ -82,26 +82,55 @@ const answer = (context: Context, mode: string): string => {
   return `Server ${context.leader} sends server ${context.server} ${[mode, ...proposals].join(', then ')}`
 }
 
-const listOrNothing = (zxids: readonly string[]): string => zxids.join(' and ') || 'no transactions'
+const describeSnapshot = (context: Context): string => {
+  const zxids = zxidsOn(context, Added.inSnapshot)
+  return zxids.length === 0 ? 'an empty state' : `the state after ${zxids.join(' and ')}`
+}
+
+/** Describes the learner's log after DIFF, TRUNC or SNAP. */
+const describeLog = (context: Context): string => {
+  const zxids = zxidsOn(context, Added.settled)
+  return zxids.length === 0 ? 'an empty log' : `the log ${zxids.join(', ')}`
+}
+
+/** Describes what the other server of a two-server quorum has reported. */
+const describeAckEpoch = ({ state, leader, epoch, quorum }: Context): string => {
+  const server = quorum.replace(leader, '')
+  const current = elementsOf(state, 'epoch').findLast((each) =>
+    holdsFor(state, Added.reportedEpoch, server, epoch, each),
+  )
+  const last = elementsOf(state, 'transaction').findLast((zxid) => holdsFor(state, reported, server, epoch, zxid))
+  return current === undefined
+    ? `Server ${server} has sent no ACKEPOCH`
+    : `Server ${server} reported currentEpoch ${current}, last zxid ${last}`
+}
+
+/** Returns the message, if any, from which a follower has learned the commit point of a delivery. */
+const causeOfDelivery = (context: Context): readonly Message[] => {
+  const { state, connection, point, server, leader } = context
+  if (server === leader) return []
+  if (holdsFor(state, Added.settled, connection, point)) return [toLearner('received', context, 'UPTODATE')]
+  const isCommitSent = [Added.inBatch, Added.sentCommit].some((sent) => holdsFor(state, sent, connection, point))
+  return isCommitSent ? [toLearner('received', context, 'COMMIT', point)] : []
+}
 
 const sentences: Readonly<Record<string, (context: Context) => string>> = {
   promise: ({ server, leader, epoch }) =>
     server === leader
       ? `Server ${server} sends LEADERINFO for epoch ${epoch}`
       : `Server ${server} receives LEADERINFO from server ${leader} and promises epoch ${epoch}`,
-  startEpoch: ({ leader, epoch, quorum, adoptedEpoch, zxid }) =>
-    `Server ${leader} starts epoch ${epoch} with its own history, which it ranks highest among ${showServers(quorum)} ` +
-    `(currentEpoch ${adoptedEpoch}, last zxid ${zxid})`,
-  connect: ({ server, leader, last }) =>
-    `Server ${server} connects to server ${leader} and sends ACKEPOCH with last zxid ${last}`,
+  startEpoch: (context) =>
+    `Server ${context.leader} starts epoch ${context.epoch} with a history that it ranks as ` +
+    `currentEpoch ${context.adoptedEpoch}, last zxid ${context.zxid}. ${describeAckEpoch(context)}`,
+  connect: ({ connection, server, leader, last }) =>
+    `Server ${server} ${connection.endsWith("'") ? 'reconnects' : 'connects'} to server ${leader} ` +
+    `and sends ACKEPOCH with last zxid ${last}`,
   sendDiff: (context) => answer(context, `DIFF from ${context.last}`),
   sendTrunc: (context) => answer(context, `TRUNC to ${context.point}`),
-  sendSnap: (context) =>
-    answer(context, `SNAP at ${context.point} with ${listOrNothing(zxidsOn(context, Added.inSnapshot))}`),
-  applyDiff: (context) =>
-    `Server ${context.server} applies DIFF and keeps its log, with ${listOrNothing(zxidsOn(context, Added.settled))}`,
+  sendSnap: (context) => answer(context, `SNAP at ${context.point} with ${describeSnapshot(context)}`),
+  applyDiff: (context) => `Server ${context.server} applies DIFF and keeps ${describeLog(context)}`,
   applyTrunc: ({ server, point }) => `Server ${server} applies TRUNC and truncates its log to ${point}`,
-  applySnap: ({ server }) => `Server ${server} applies SNAP and replaces its history on disk`,
+  applySnap: (context) => `Server ${context.server} applies SNAP, which leaves it with ${describeLog(context)}`,
   installSnap: ({ server }) => `Server ${server} replaces its state machine with the snapshot`,
   append: ({ server, zxid }) => `Server ${server} logs ${zxid}`,
   flush: ({ server, point }) => `Server ${server} syncs its log to disk up to ${point}`,
@@ -113,8 +142,10 @@ const sentences: Readonly<Record<string, (context: Context) => string>> = {
   acknowledge: ({ server, zxid }) => `Server ${server} sends ACK ${zxid}`,
   receiveAck: ({ server, leader, zxid }) => `Server ${leader} counts ACK ${zxid} from server ${server}`,
   commit: ({ leader, zxid, quorum }) => `Server ${leader} commits ${zxid} for the quorum of ${showServers(quorum)}`,
-  deliver: ({ server, zxid, point }) =>
-    `Server ${server} delivers ${zxid}${point === zxid ? '' : `, with the commit point ${point}`}`,
+  deliver: (context) => {
+    const causes = causeOfDelivery(context).map(({ type, zxid = '' }) => `receives ${`${type} ${zxid}`.trim()} and `)
+    return `Server ${context.server} ${causes.join('')}delivers ${context.zxid}`
+  },
   crash: ({ server, point }) =>
     `Server ${server} crashes and restarts with ${point === EMPTY ? 'an empty log' : `its log up to ${point}`}`,
 }
@@ -184,6 +215,7 @@ const traffic: Readonly<Record<string, Traffic>> = {
   acknowledge: (context) => [toLeader('sent', context, 'ACK', context.zxid)],
   receiveAck: (context) => [toLeader('received', context, 'ACK', context.zxid)],
   commit: forward('COMMIT'),
+  deliver: causeOfDelivery,
 }
 
 // --- verdicts
@@ -196,7 +228,7 @@ export const describeVerdict = ({ statement, assignment: { n, m, t, u } }: Viola
     agreement: `server ${n} delivered ${t} and server ${m} delivered ${u}, and neither delivered the other`,
     'local primary order': `the leader proposed ${t} before ${u}, but server ${n} delivered ${u} without ${t} before it`,
     'global primary order': `server ${n} delivered ${u} before ${t}, which is from an earlier epoch`,
-    'primary integrity': `server ${n} delivered ${t}, but a later leader proposed ${u} without having delivered ${t}`,
+    'primary integrity': `server ${n} delivered ${t}, but the leader of a later epoch proposed ${u} without having delivered ${t}`,
   }
   return facts[statement.name] ?? statement.why
 }

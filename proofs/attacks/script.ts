@@ -130,7 +130,7 @@ export const adoptOwn = (leader: number, epoch: number): Passage =>
 /** The leader finishes its own synchronization. Its followers have acknowledged NEWLEADER. */
 export const finish = (epoch: number, quorum: string): Passage =>
   fold(
-    `Server ${quorum.charAt(0)} establishes epoch ${epoch} ${withFollowers(quorum)}`,
+    `Server ${quorum.charAt(0)} establishes epoch ${epoch} ${withFollowers(quorum)} and sends UPTODATE`,
     adoptOwn(Number(quorum.charAt(0)), epoch),
     establish(epoch, quorum),
     ...connectionsOf(quorum, epoch).map((connection) => on(connection, 'sendUpToDate')),
@@ -184,8 +184,30 @@ export const leadAndWrite = (zxid: string, quorum: string): Script => [
   ...write(zxid, quorum),
 ]
 
+/** The epoch of `zxid` has started with an empty history. Its follower loses 1:1, and its leader delivers `zxid`. */
+export const truncateAndWrite = (zxid: string, quorum: string): Script => {
+  const connection = `${quorum.charAt(1)}@${epochIn(zxid)}`
+  return [
+    fold(
+      `${learner(connection)} receives TRUNC to 0:0, loses 1:1 and acknowledges NEWLEADER of epoch ${epochIn(zxid)}`,
+      receive(connection, 'Trunc'),
+      on(connection, 'adopt'),
+    ),
+    finish(epochIn(zxid), quorum),
+    ...write(zxid, quorum),
+  ]
+}
+
+// --- fragments that several attacks share
+
 /** Server 1 leads epoch 1 with server 2. Only server 1 has logged the proposal 1:1. */
-export const onlyLeaderLogs: Script = [lead(1, '12'), propose('1:1'), acknowledge('1@1', '1:1')]
+export const onlyLeaderLogs: Script = [
+  lead(1, '12'),
+  fold('Server 1 proposes 1:1 and syncs it to its own disk', propose('1:1'), acknowledge('1@1', '1:1')),
+]
+
+/** Server 1 leads epoch 1 with server 2. No server has logged the proposal 1:1. */
+export const noServerLogs: Script = [lead(1, '12'), fold('Server 1 proposes 1:1, but does not log it', propose('1:1'))]
 
 /** Server 2 reconnects to server 1 and truncates the outstanding proposal 1:1. */
 export const rejoinAndTruncate: Script = [on("2@1'", 'connect'), on("2@1'", 'sendTrunc'), on("2@1'", 'applyTrunc')]
@@ -196,4 +218,16 @@ export const ackInFlight: Script = [
   store('2@1', '1:1'),
   on('2@1', 'acknowledge', { zxid: '1:1' }),
   ...rejoinAndTruncate,
+]
+
+/** Server 1 commits and delivers 1:1, but servers 2 and 3 continue without it. */
+export const commitIsLost: Script = [commit('1:1', '12'), deliver('1@1', '1:1'), ...leadAndWrite('2:1', '23')]
+
+/** Server 2 has 1:1 on disk from epoch 3, which it has not adopted. Server 3 has adopted epoch 2 without 1:1. */
+export const epochsAlternate: Script = [
+  join(3, 1, 1),
+  elect(2, '32'),
+  adoptOwn(3, 2),
+  elect(3, '12', '1:1'),
+  fold('Server 2 receives DIFF with 1:1 and syncs it to disk', receive('2@3', 'Diff'), store('2@3', '1:1')),
 ]

@@ -2,9 +2,9 @@
 import type { Attack } from './attack.js'
 import { without } from './attack.js'
 import type { Mode, Script } from './script.js'
-import { EMPTY, acknowledge, adoptOwn, commit, crash, deliver, elect, establish, finish, fold } from './script.js'
-import { join, lead, leadAndWrite, on, onlyLeaderLogs, promise, propose, receive, replicate } from './script.js'
-import { ackInFlight, store, synchronize, write } from './script.js'
+import { EMPTY, ackInFlight, acknowledge, adoptOwn, commit, commitIsLost, crash, deliver, elect } from './script.js'
+import { epochsAlternate, establish, finish, fold, join, lead, leadAndWrite, noServerLogs, on } from './script.js'
+import { onlyLeaderLogs, promise, propose, receive, replicate, store, synchronize, truncateAndWrite } from './script.js'
 
 const MODES: readonly Mode[] = ['Diff', 'Trunc', 'Snap']
 
@@ -15,7 +15,7 @@ const oldLeaderReturns: Script = [...onlyLeaderLogs, ...leadAndWrite('2:1', '23'
 const oldLeaderKeepsItsLog: Script = [on('1@2', 'applyDiff'), on('1@2', 'sendUpToDate'), deliver('1@2', '1:1')]
 
 /** Server 1 leads epoch 1 with server 2 and has proposed 1:1. Server 3 connects. */
-const thirdServerConnects: Script = [lead(1, '12'), propose('1:1'), promise(3, 1, 1), on('3@1', 'connect')]
+const thirdServerConnects: Script = [...noServerLogs, promise(3, 1, 1), on('3@1', 'connect')]
 
 /** Server 3 delivers the uncommitted 1:1, and the other servers continue without it. */
 const thirdServerDelivers: Script = [on('3@1', 'sendUpToDate'), deliver('3@1', '1:1'), ...leadAndWrite('2:1', '21')]
@@ -37,6 +37,15 @@ const staleAnswer = (mode: Mode): Script => [
   ...commitWithThird("3@1'"),
 ]
 
+/** Server 2 reconnects, and truncates the committed 1:1 after the given answer. It then leads epoch 2. */
+const truncateCommitted = (...answer: Script): Script => [
+  ...leadAndWrite('1:1', '12'),
+  on("2@1'", 'connect'),
+  ...answer,
+  on("2@1'", 'applyTrunc', { point: EMPTY }),
+  ...leadAndWrite('2:1', '23'),
+]
+
 /** Only server 1 has 1:1, and it starts epoch 2 with server 3. */
 const secondEpochStarts: Script = [...onlyLeaderLogs, elect(2, '13', '1:1')]
 
@@ -46,14 +55,7 @@ const secondEpochDelivers: Script = [finish(2, '13'), deliver('1@2', '1:1')]
 const attacksOnEveryAnswer = (mode: Mode): readonly Attack[] => [
   without(`send${mode}`, 'not answered yet', {
     summary: 'The leader answers an old ACKEPOCH again. It then counts an ACK for a write that server 2 has truncated.',
-    script: [
-      ...ackInFlight,
-      on('2@1', `send${mode}`),
-      on('2@1', 'receiveAck'),
-      commit('1:1', '12'),
-      deliver('1@1', '1:1'),
-      ...leadAndWrite('2:1', '23'),
-    ],
+    script: [...ackInFlight, on('2@1', `send${mode}`), on('2@1', 'receiveAck'), ...commitIsLost],
   }),
   without(`send${mode}`, 'the commit point', {
     summary: 'The leader puts a COMMIT for an outstanding proposal into the sync batch.',
@@ -87,8 +89,7 @@ const attacksOnTheLeader: readonly Attack[] = [
     summary:
       'The leader sends DIFF to a learner that has an outstanding proposal. The learner takes it to be committed.',
     script: [
-      lead(1, '12'),
-      propose('1:1'),
+      ...noServerLogs,
       store('2@1', '1:1'),
       on("2@1'", 'connect'),
       on("2@1'", 'sendDiff'),
@@ -101,24 +102,12 @@ const attacksOnTheLeader: readonly Attack[] = [
   without('sendTrunc', 'ACKEPOCH has arrived', {
     summary:
       'The leader assumes that the log of server 2 is empty, and truncates a write that server 2 helped to commit.',
-    script: [
-      ...leadAndWrite('1:1', '12'),
-      on("2@1'", 'connect'),
-      on("2@1'", 'sendTrunc', { last: EMPTY }),
-      on("2@1'", 'applyTrunc'),
-      ...leadAndWrite('2:1', '23'),
-    ],
+    script: truncateCommitted(on("2@1'", 'sendTrunc', { last: EMPTY })),
   }),
   without('sendTrunc', 'the last committed zxid up to that of the learner', {
     summary:
       'The leader truncates a write that server 2 helped to commit, and fails before server 2 receives it again.',
-    script: [
-      ...leadAndWrite('1:1', '12'),
-      on("2@1'", 'connect'),
-      on("2@1'", 'sendTrunc', { point: EMPTY }),
-      on("2@1'", 'applyTrunc'),
-      ...leadAndWrite('2:1', '23'),
-    ],
+    script: truncateCommitted(on("2@1'", 'sendTrunc', { point: EMPTY })),
   }),
   without('sendSnap', 'ACKEPOCH has arrived', {
     summary: 'The leader sends SNAP without waiting for ACKEPOCH. The snapshot is outdated when server 3 asks for one.',
@@ -212,7 +201,12 @@ const attacksOnTheLearner: readonly Attack[] = [
   ...attacksOnTruncation('Snap'),
   without('connect', 'the connection is new', {
     summary: 'Server 3 reuses a connection that it has closed, and finds a stale TRUNC there.',
-    script: [...staleAnswer('Trunc'), on('3@1', 'connect'), on('3@1', 'applyTrunc'), ...leadAndWrite('2:1', '23')],
+    script: [
+      ...staleAnswer('Trunc'),
+      fold('Server 3 reopens its first connection', on('3@1', 'connect')),
+      on('3@1', 'applyTrunc'),
+      ...leadAndWrite('2:1', '23'),
+    ],
   }),
   without('connect', 'the last zxid of the log', {
     summary: 'Server 1 reports an empty log, so the leader does not truncate its discarded write.',
@@ -240,12 +234,7 @@ const attacksOnTheLearner: readonly Attack[] = [
   }),
   without('applyTrunc', 'TRUNC has arrived', {
     summary: 'Server 2 truncates a committed write although the leader has not sent TRUNC.',
-    script: [
-      ...leadAndWrite('1:1', '12'),
-      on("2@1'", 'connect'),
-      on("2@1'", 'applyTrunc', { point: EMPTY }),
-      ...leadAndWrite('2:1', '23'),
-    ],
+    script: truncateCommitted(),
   }),
   without('applySnap', 'SNAP has arrived', {
     summary: 'Server 2 treats DIFF as SNAP, and keeps only the writes that come with it.',
@@ -277,20 +266,12 @@ const attacksOnTheLearner: readonly Attack[] = [
     summary: 'Server 2 acknowledges NEWLEADER of epoch 3 after it has reported an older currentEpoch to epoch 4.',
     script: [
       ...onlyLeaderLogs,
-      join(3, 1, 1),
-      elect(2, '32'),
-      adoptOwn(3, 2),
-      elect(3, '12', '1:1'),
-      receive('2@3', 'Diff'),
-      store('2@3', '1:1'),
+      ...epochsAlternate,
       elect(4, '32'),
       on('2@3', 'adopt'),
       finish(3, '12'),
       deliver('1@3', '1:1'),
-      receive('2@4', 'Trunc'),
-      on('2@4', 'adopt'),
-      finish(4, '32'),
-      ...write('4:1', '32'),
+      ...truncateAndWrite('4:1', '32'),
     ],
   }),
   without('adopt', 'the learner has started the sync batch', {
