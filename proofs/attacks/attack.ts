@@ -2,9 +2,10 @@
 import type { Action, System } from '../../spec/logic/system.js'
 import { protocol } from '../../spec/protocol/system.js'
 import type { FiniteInstance } from '../induction/finite-instances.js'
+import { threeServers } from '../induction/finite-instances.js'
 import type { Script } from './script.js'
 
-/** The injected bug. Only `Guard` names the guard that refuses the attack in the intact system. */
+/** A missing guard, a missing update or wrong quorums. `refusedBy` is the `action / guard` that the update protects. */
 export type Bug =
   | { readonly kind: 'Guard'; readonly action: string; readonly guard: string }
   | { readonly kind: 'Update'; readonly action: string; readonly symbol: string; readonly refusedBy: string }
@@ -46,10 +47,9 @@ export const mutantOf = (bug: Bug): System => ({
 export const instanceOf = ({ bug, script }: Attack): FiniteInstance => {
   const steps = script.flatMap((passage) => passage.steps)
   return {
-    nodes: ['1', '2', '3', ...(steps.some(({ of }) => of['server'] === '4') ? ['4'] : [])],
-    quorums: bug.kind === 'Quorums' ? bug.quorums : ['12', '13', '23'],
-    epochs: ['0', '1', '2', '3', '4'],
-    transactions: ['0:0', '1:1', '1:2', '2:1', '3:1', '4:1'],
+    ...threeServers,
+    ...(steps.some(({ of }) => of['server'] === '4') && { nodes: [...threeServers.nodes, '4'] }),
+    ...(bug.kind === 'Quorums' && { quorums: bug.quorums }),
     connections: [...new Set(steps.flatMap(({ of }) => of['connection'] ?? []))],
   }
 }

@@ -1,8 +1,9 @@
 /** Attacks on the guards of broadcast, delivery and crashes. */
+import { EMPTY } from '../induction/finite-instances.js'
 import type { Attack } from './attack.js'
 import { without } from './attack.js'
 import type { Script } from './script.js'
-import { EMPTY, ackInFlight, commit, commitIsLost, crash, deliver, elect, epochsAlternate, fold } from './script.js'
+import { ackInFlight, commit, commitIsLost, crash, deliver, elect, epochsAlternate, fold } from './script.js'
 import { join, lead, leadAndWrite, on, onlyLeaderLogs, promise, propose, receive, replicate, store } from './script.js'
 import { synchronize, truncateAndWrite, write } from './script.js'
 

@@ -5,9 +5,9 @@ import type { Structure } from '../../spec/logic/structure.js'
 import { nameOf, valueOf } from '../../spec/logic/structure.js'
 import * as Added from '../../spec/protocol/symbols.js'
 import { leaderOf, promisedTo, reported, started } from '../../spec/symbols.js'
-import { elementsOf, holdsFor } from '../induction/finite-instances.js'
+import { EMPTY, elementsOf, holdsFor } from '../induction/finite-instances.js'
 import type { ScriptStep } from '../induction/script.js'
-import { EMPTY, endsOf, showServers } from './script.js'
+import { endsOf, showServers } from './script.js'
 
 /** A message that a step sends or receives. A leader sends no messages to itself. */
 export interface Message {
@@ -56,6 +56,10 @@ const isRejoining = ({ state, connection, server, epoch }: Context): boolean =>
     .map(endsOf)
     .some((ends) => ends.server === server && ends.epoch === epoch)
 
+/** Returns the last zxid that the server reported with its promise. */
+const reportedZxid = ({ state, server, epoch }: Pick<Context, 'state' | 'server' | 'epoch'>): string | undefined =>
+  elementsOf(state, 'transaction').findLast((zxid) => holdsFor(state, reported, server, epoch, zxid))
+
 // --- sentences
 
 /** Describes a step in one sentence, given the state after it. */
@@ -99,7 +103,7 @@ const describeAckEpoch = ({ state, leader, epoch, quorum }: Context): string => 
   const current = elementsOf(state, 'epoch').findLast((each) =>
     holdsFor(state, Added.reportedEpoch, server, epoch, each),
   )
-  const last = elementsOf(state, 'transaction').findLast((zxid) => holdsFor(state, reported, server, epoch, zxid))
+  const last = reportedZxid({ state, server, epoch })
   return current === undefined
     ? `Server ${server} has sent no ACKEPOCH`
     : `Server ${server} reported currentEpoch ${current}, last zxid ${last}`
@@ -122,9 +126,10 @@ const sentences: Readonly<Record<string, (context: Context) => string>> = {
   startEpoch: (context) =>
     `Server ${context.leader} starts epoch ${context.epoch} with a history that it ranks as ` +
     `currentEpoch ${context.adoptedEpoch}, last zxid ${context.zxid}. ${describeAckEpoch(context)}`,
-  connect: ({ connection, server, leader, last }) =>
-    `Server ${server} ${connection.endsWith("'") ? 'reconnects' : 'connects'} to server ${leader} ` +
-    `and sends ACKEPOCH with last zxid ${last}`,
+  connect: (context) =>
+    isRejoining(context)
+      ? `Server ${context.server} reconnects to server ${context.leader} and sends ACKEPOCH with last zxid ${context.last}`
+      : `Server ${context.server} reports the last zxid ${context.last} to server ${context.leader} in ACKEPOCH`,
   sendDiff: (context) => answer(context, `DIFF from ${context.last}`),
   sendTrunc: (context) => answer(context, `TRUNC to ${context.point}`),
   sendSnap: (context) => answer(context, `SNAP at ${context.point} with ${describeSnapshot(context)}`),
@@ -192,10 +197,6 @@ const forward =
       .filter(({ epoch }) => epoch === context.epoch)
       .map((each) => toLearner('sent', each, type, context.zxid))
 
-/** Returns the last zxid that the server reported with its promise. */
-const reportedZxid = ({ state, server, epoch }: Context): string | undefined =>
-  elementsOf(state, 'transaction').findLast((zxid) => holdsFor(state, reported, server, epoch, zxid))
-
 const traffic: Readonly<Record<string, Traffic>> = {
   promise: (context) => [
     toLearner('received', context, 'LEADERINFO'),
@@ -225,7 +226,7 @@ export const describeVerdict = ({ statement, assignment: { n, m, t, u } }: Viola
   const facts: Readonly<Record<string, string>> = {
     integrity: `server ${n} delivered ${t}, which no leader proposed`,
     'total order': `server ${n} delivered ${t} before ${u}, but server ${m} delivered ${u} without ${t} before it`,
-    agreement: `server ${n} delivered ${t} and server ${m} delivered ${u}, and neither delivered the other`,
+    agreement: `server ${n} delivered ${t} and server ${m} delivered ${u}, and neither server delivered both`,
     'local primary order': `the leader proposed ${t} before ${u}, but server ${n} delivered ${u} without ${t} before it`,
     'global primary order': `server ${n} delivered ${u} before ${t}, which is from an earlier epoch`,
     'primary integrity': `server ${n} delivered ${t}, but the leader of a later epoch proposed ${u} without having delivered ${t}`,

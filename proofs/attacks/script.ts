@@ -4,6 +4,7 @@
  * A quorum lists its servers with the leader first, as in `21`. The connection `2@1` joins server 2 to the leader of
  * epoch 1, and `2@1'` is a second connection between the same two.
  */
+import { EMPTY } from '../induction/finite-instances.js'
 import type { ScriptStep } from '../induction/script.js'
 
 /** One line of a counterexample: a single step, or a routine stretch of steps with its own text. */
@@ -14,9 +15,6 @@ export type Passage =
 export type Script = readonly Passage[]
 
 export type Mode = 'Diff' | 'Trunc' | 'Snap'
-
-/** The last zxid of an empty log. */
-export const EMPTY = '0:0'
 
 /** Returns the learner and the epoch of a connection. */
 export const endsOf = (connection: string): { readonly server: string; readonly epoch: string } => ({

@@ -1,8 +1,9 @@
 /** Attacks on the guards of synchronization. */
+import { EMPTY } from '../induction/finite-instances.js'
 import type { Attack } from './attack.js'
 import { without } from './attack.js'
 import type { Mode, Script } from './script.js'
-import { EMPTY, ackInFlight, acknowledge, adoptOwn, commit, commitIsLost, crash, deliver, elect } from './script.js'
+import { ackInFlight, acknowledge, adoptOwn, commit, commitIsLost, crash, deliver, elect } from './script.js'
 import { epochsAlternate, establish, finish, fold, join, lead, leadAndWrite, noServerLogs, on } from './script.js'
 import { onlyLeaderLogs, promise, propose, receive, replicate, store, synchronize, truncateAndWrite } from './script.js'
 

@@ -1,4 +1,4 @@
-/** Small finite instances of the abstract system, each with a few servers, quorums, epochs and transactions. */
+/** Small finite instances of both transition systems, each with a few servers, quorums, epochs and transactions. */
 import type { RelationSymbol } from '../../spec/logic/formula.js'
 import type { Structure } from '../../spec/logic/structure.js'
 import {
@@ -17,37 +17,26 @@ import { atMost, epochAtMost, epochOf, genesis, member, origin } from '../../spe
 
 export interface FiniteInstance {
   readonly nodes: readonly string[]
-  /** Each quorum is named by its members, for example `AB`. */
+  /** Each quorum is named by its members, for example `12`. */
   readonly quorums: readonly string[]
-  /** The epochs in ascending order, starting with `e0`, which precedes the first leader. */
+  /** The epochs in ascending order, starting with `0`, which precedes the first leader. */
   readonly epochs: readonly string[]
-  /** The zxids in ascending order, starting with `origin` (0:0). `2:1` belongs to epoch `e2`. */
+  /** The zxids in ascending order, starting with `0:0`. `2:1` belongs to epoch `2`. */
   readonly transactions: readonly string[]
   /** For the system with messages. `2@1` joins server 2 to the leader of epoch 1. A suffix may follow. */
   readonly connections?: readonly string[]
 }
 
-export const ORIGIN = 'origin'
-
-/** Returns the name of a zxid's epoch, for example `e2` for `2:1`. */
-export const epochIn = (zxid: string): string => (zxid === ORIGIN ? 'e0' : `e${zxid.slice(0, zxid.indexOf(':'))}`)
+/** The last zxid of an empty log, which the formulas call `origin`. */
+export const EMPTY = '0:0'
 
 /** Three servers with majority quorums, and four epochs after epoch 0. */
 export const threeServers: FiniteInstance = {
-  nodes: ['A', 'B', 'C'],
-  quorums: ['ABC', 'AB', 'BC', 'AC'],
-  epochs: ['e0', 'e1', 'e2', 'e3', 'e4'],
-  transactions: [ORIGIN, '1:1', '1:2', '2:1', '3:1', '4:1'],
+  nodes: ['1', '2', '3'],
+  quorums: ['123', '12', '13', '23'],
+  epochs: ['0', '1', '2', '3', '4'],
+  transactions: [EMPTY, '1:1', '1:2', '2:1', '3:1', '4:1'],
 }
-
-/** Three voters and one observer. */
-export const withObserver: FiniteInstance = { ...threeServers, nodes: [...threeServers.nodes, 'O'] }
-
-/** A single server. */
-export const singleServer: FiniteInstance = { ...threeServers, nodes: ['A'], quorums: ['A'] }
-
-/** Two servers that each form a quorum alone. This instance violates the quorum intersection axiom. */
-export const disjointQuorums: FiniteInstance = { ...threeServers, nodes: ['A', 'B'], quorums: ['A', 'B'] }
 
 /**
  * Returns an initial state of the system over the given instance. It first interprets the constant symbols: the orders,
@@ -68,7 +57,7 @@ export const structureOf = (compiled: CompiledSystem, world: FiniteInstance): St
     forEachTuple(structure, sortIndices(...symbol.sorts), ([a = 0, b = 0]) =>
       setRelation(structure, symbol, [a, b], a <= b),
     )
-  // A quorum's name lists its members, as in `AB`.
+  // A quorum's name lists its members, as in `12`.
   forEachTuple(structure, sortIndices('node', 'quorum'), ([node = 0, quorum = 0]) =>
     setRelation(
       structure,
@@ -77,9 +66,7 @@ export const structureOf = (compiled: CompiledSystem, world: FiniteInstance): St
       nameOf(structure, 'quorum', quorum).includes(nameOf(structure, 'node', node)),
     ),
   )
-  world.transactions.forEach((zxid, id) =>
-    assign(structure, epochOf.symbol, [id], zxid === ORIGIN ? 0 : Number.parseInt(zxid)),
-  )
+  world.transactions.forEach((zxid, id) => assign(structure, epochOf.symbol, [id], Number.parseInt(zxid)))
   world.connections?.forEach((name, id) => {
     assign(structure, learnerOf.symbol, [id], world.nodes.indexOf(name.charAt(0)))
     assign(structure, epochOn.symbol, [id], Number(name.charAt(2)))

@@ -1,7 +1,7 @@
 /**
- * Builds and runs scripts. A script is an execution of spec/zab.ts written as a list of actions.
+ * Runs scripts. A script is an execution of a transition system, written as a list of actions.
  *
- * A *structure* is a finite state of that system. Its elements, such as server `A` or epoch `e1`, have names and
+ * A *structure* is a finite state of that system. Its elements, such as server `1` or zxid `1:1`, have names and
  * numeric ids.
  */
 import { isLeft } from 'fp-ts/lib/Either.js'
@@ -9,7 +9,6 @@ import type { Guard, System } from '../../spec/logic/system.js'
 import type { CompiledSystem } from '../../spec/logic/perform.js'
 import type { Change, Structure } from '../../spec/logic/structure.js'
 import { idOf, nameOf, sizeOf } from '../../spec/logic/structure.js'
-import { ORIGIN, epochIn } from './finite-instances.js'
 
 /** An action and its named arguments. For omitted arguments, `play` searches for values that satisfy the guards. */
 export interface ScriptStep {
@@ -42,85 +41,6 @@ export interface Options {
   readonly reference?: CompiledSystem
   readonly observe?: (taken: ExecutedStep, at: number) => void
 }
-
-// --- single steps
-
-const step =
-  (action: string) =>
-  (of: Readonly<Record<string, string>>): ScriptStep => ({ action, of })
-
-/** Returns the step in which the server promises the epoch to the leader. */
-export const promise = (server: string, leader: string, epoch: string): ScriptStep =>
-  step('promise')({ server, leader, epoch })
-/** Returns the step in which the leader starts the epoch with the history of `source`. */
-export const startEpoch = (epoch: string, leader: string, quorum: string, source: string = leader): ScriptStep =>
-  step('startEpoch')({ leader, epoch, quorum, source })
-/** Returns the step that sets the server's log to the epoch history up to `point`. */
-export const synchronize = (server: string, epoch: string, point: string = ORIGIN): ScriptStep =>
-  step('synchronize')({ server, epoch, point })
-/** Returns the step that makes the server's log durable up to `point`. */
-export const flush = (server: string, point: string): ScriptStep => step('flush')({ server, point })
-/** Returns the step in which the server persists the epoch as its `currentEpoch`. */
-export const adopt = (server: string, epoch: string): ScriptStep => step('adopt')({ server, epoch })
-/** Returns the step that establishes the epoch and commits its initial history. */
-export const establish = (epoch: string, quorum: string): ScriptStep => step('establish')({ epoch, quorum })
-/** Returns the step in which the leader of the epoch proposes `zxid`. */
-export const propose = (zxid: string, epoch: string = epochIn(zxid)): ScriptStep => step('propose')({ epoch, zxid })
-/** Returns the step in which the server acknowledges all proposals up to `zxid`. */
-export const acknowledge = (server: string, zxid: string): ScriptStep => step('acknowledge')({ server, zxid })
-/** Returns the step that commits all proposals up to `zxid`. */
-export const commit = (zxid: string, quorum: string): ScriptStep => step('commit')({ zxid, quorum })
-/** Returns the step in which the server delivers `zxid`. */
-export const deliver = (server: string, zxid: string): ScriptStep => step('deliver')({ server, zxid })
-/** Returns the step that restarts the server with its log up to `point` and its state up to `snapshot`. */
-export const crash = (server: string, point: string, snapshot: string = ORIGIN): ScriptStep =>
-  step('crash')({ server, point, snapshot })
-
-// --- sequences of steps. A quorum is named by its members, for example `AB`.
-
-/** Returns steps in which the quorum promises the epoch and the leader starts it. */
-export const elect = (epoch: string, leader: string, quorum: string, source: string = leader): Script => [
-  ...[...quorum].map((server) => promise(server, leader, epoch)),
-  startEpoch(epoch, leader, quorum, source),
-]
-
-/** Returns steps in which the server stores the initial history, which ends at `last`, and adopts the epoch. */
-export const follow = (server: string, epoch: string, last: string = ORIGIN): Script => [
-  synchronize(server, epoch, last),
-  ...(last === ORIGIN ? [] : [flush(server, last)]),
-  adopt(server, epoch),
-]
-
-/** Returns steps that synchronize every quorum member and establish the epoch. */
-export const synchronizeQuorum = (epoch: string, quorum: string, last: string = ORIGIN): Script => [
-  ...[...quorum].flatMap((server) => follow(server, epoch, last)),
-  establish(epoch, quorum),
-]
-
-/** Returns the steps of discovery and synchronization that establish a new leader. */
-export const lead = (epoch: string, leader: string, quorum: string, last: string = ORIGIN): Script => [
-  ...elect(epoch, leader, quorum),
-  ...synchronizeQuorum(epoch, quorum, last),
-]
-
-/** Returns steps in which the server logs and fsyncs the proposal. */
-export const store = (server: string, zxid: string): Script => [
-  synchronize(server, epochIn(zxid), zxid),
-  flush(server, zxid),
-]
-
-/** Returns steps in which the server logs, fsyncs and acknowledges the proposal. */
-export const storeAndAcknowledge = (server: string, zxid: string): Script => [
-  ...store(server, zxid),
-  acknowledge(server, zxid),
-]
-
-/** Returns steps that propose `zxid`, replicate it to the quorum and commit it. */
-export const replicate = (zxid: string, quorum: string): Script => [
-  propose(zxid),
-  ...[...quorum].flatMap((server) => storeAndAcknowledge(server, zxid)),
-  commit(zxid, quorum),
-]
 
 /**
  * Runs the script on the structure, in place, and stops at the first step whose guards fail. Calls `observe` after each

@@ -1,13 +1,15 @@
 /**
- * Checks that each guard of the system with messages has a counterexample or a documented reason, and that each
- * counterexample is told truthfully. Set `ZAB_GOLDEN=write` to regenerate the texts in ../induction/golden.
+ * Checks that each guard of the system with messages has a counterexample or a documented reason. Set
+ * `ZAB_GOLDEN=write` to regenerate the texts of the counterexamples in ../induction/golden.
  */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, readdirSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import type { Attack, Bug } from '../../../proofs/attacks/attack.js'
+import { without } from '../../../proofs/attacks/attack.js'
 import { attacks, guardsWithoutCounterexample, unusedGuards } from '../../../proofs/attacks/attacks.js'
 import { renderCounterexample, runAttack } from '../../../proofs/attacks/run.js'
+import { crash, leadAndWrite } from '../../../proofs/attacks/script.js'
 import { protocolProof } from '../../../proofs/protocol/proof.js'
 import { protocol } from '../../../spec/protocol/system.js'
 
@@ -60,4 +62,23 @@ describe('the attacks', () => {
       if (process.env['ZAB_GOLDEN'] === 'write') writeFileSync(folder + fileOf(attack), text)
       expect(readFileSync(folder + fileOf(attack), 'utf8')).toBe(text)
     })
+
+  it('have exactly one golden file each', () => {
+    expect(readdirSync(folder).sort()).toEqual(attacks.map(fileOf).sort())
+  })
+})
+
+describe('the runner', () => {
+  const attack = without('commit', 'the leader has counted a quorum', {
+    summary: 'A correct run.',
+    script: leadAndWrite('1:1', '12'),
+  })
+
+  it('finds no violation and no refusal in a run that does not use the bug', () => {
+    expect(runAttack(attack)).toMatchObject({ violation: undefined, refusal: undefined, axiom: undefined })
+  })
+
+  it('rejects a script that needs another bug', () => {
+    expect(() => runAttack({ ...attack, script: [...attack.script, crash(2)] })).toThrow(RangeError)
+  })
 })

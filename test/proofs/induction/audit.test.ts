@@ -5,9 +5,7 @@ import { audit } from '../../../proofs/induction/audit.js'
 import type { Obligation } from '../../../proofs/induction/obligations.js'
 import { abstractProof } from '../../../proofs/induction/proof.js'
 import { protocolProof } from '../../../proofs/protocol/proof.js'
-import { commit, crash, deliver, propose } from '../../../proofs/induction/script.js'
-import { ORIGIN } from '../../../proofs/induction/finite-instances.js'
-import { finalStateOf, violations } from '../../../proofs/induction/violations.js'
+import { commit, deliver, finalStateOf, propose, restart, violations } from '../../../proofs/induction/violations.js'
 import type { Formula } from '../../../spec/logic/formula.js'
 import { equal, falsehood, not, or, truth } from '../../../spec/logic/formula.js'
 import { makeMonitor } from '../../../spec/logic/monitor.js'
@@ -134,9 +132,9 @@ const evaluator = (formula: Formula): ((state: Structure) => boolean) => {
 const ZXIDS = ['1:1', '1:2', '2:1']
 const anyExecution = fc.array(
   fc.constantFrom(
-    ...ZXIDS.flatMap((zxid) => [propose(zxid), commit(zxid, 'AB'), deliver('A', zxid), deliver('B', zxid)]),
-    crash('A', ORIGIN),
-    crash('B', ORIGIN),
+    ...ZXIDS.flatMap((zxid) => [propose(zxid), commit(zxid), deliver('1', zxid), deliver('2', zxid)]),
+    restart('1'),
+    restart('2'),
   ),
 )
 

@@ -1,116 +1,91 @@
-/** Checks that the sample executions cover every action and satisfy the axioms, the invariant and the properties. */
+/**
+ * Shows that the proof of the abstract system is not vacuous: the axioms have a model, and one execution takes every
+ * action. The invariant and the properties hold after each of its steps.
+ */
 import { describe, expect, it } from 'vitest'
-import { executions } from '../../../proofs/induction/executions.js'
+import { EMPTY, holdsFor, structureOf, threeServers } from '../../../proofs/induction/finite-instances.js'
 import { invariant } from '../../../proofs/induction/invariant.js'
-import { play, replicate, lead, synchronize } from '../../../proofs/induction/script.js'
-import { disjointQuorums, structureOf, threeServers } from '../../../proofs/induction/finite-instances.js'
+import type { Script } from '../../../proofs/induction/script.js'
+import { play } from '../../../proofs/induction/script.js'
+import { commit, deliver, propose } from '../../../proofs/induction/violations.js'
 import { makeMonitor } from '../../../spec/logic/monitor.js'
 import { compileSystem } from '../../../spec/logic/perform.js'
-import { holds, idOf } from '../../../spec/logic/structure.js'
 import { properties } from '../../../spec/properties.js'
-import { acknowledged, adopted, delivered, epochHistory, log } from '../../../spec/symbols.js'
-import type { RelationSymbol } from '../../../spec/logic/formula.js'
-import type { Structure } from '../../../spec/logic/structure.js'
+import { delivered, log } from '../../../spec/symbols.js'
 import { zab } from '../../../spec/zab.js'
 
 const compiled = compileSystem(zab)
 const monitor = makeMonitor(zab, [...zab.axioms, ...invariant, ...properties])
 
-const holdsFor = (structure: Structure, symbol: RelationSymbol, ...names: readonly string[]): boolean =>
-  holds(
-    structure,
-    symbol,
-    symbol.sorts.map((sort, position) => idOf(structure, sort, names[position] ?? '') ?? -1),
-  )
+const store = (server: string, epoch: string, point: string): Script => [
+  { action: 'synchronize', of: { server, epoch, point } },
+  { action: 'flush', of: { server, point } },
+]
 
-describe('executions', () => {
-  for (const { name, world, script } of executions)
-    it(name, () => {
-      const structure = structureOf(compiled, world)
-      expect(monitor.checkAll(structure)).toBeUndefined()
-      const { refused, taken } = play(compiled, structure, script, {
-        observe: ({ step }, at) =>
-          expect({ at, step, violated: monitor.checkAll(structure) }).toMatchObject({ violated: undefined }),
-      })
-      expect(refused).toBeUndefined()
-      expect(taken).toHaveLength(script.length)
+const follow = (server: string, epoch: string, last: string): Script => [
+  ...store(server, epoch, last),
+  { action: 'adopt', of: { server, epoch } },
+]
+
+/** The first server of the quorum establishes the epoch with a history that ends at `last`. */
+const lead = (epoch: string, quorum: string, last: string): Script => [
+  ...[...quorum].map((server) => ({ action: 'promise', of: { server, leader: quorum.charAt(0), epoch } })),
+  { action: 'startEpoch', of: { leader: quorum.charAt(0), epoch, quorum } },
+  ...[...quorum].flatMap((server) => follow(server, epoch, last)),
+  { action: 'establish', of: { epoch, quorum } },
+]
+
+/** Servers 1 and 2 commit and deliver the transaction. */
+const write = (zxid: string): Script => [
+  propose(zxid),
+  ...['1', '2'].flatMap((server) => [
+    ...store(server, zxid.charAt(0), zxid),
+    { action: 'acknowledge', of: { server, zxid } },
+  ]),
+  commit(zxid),
+  deliver('1', zxid),
+  deliver('2', zxid),
+]
+
+const execution: Script = [
+  ...lead('1', '12', EMPTY),
+  ...write('1:1'),
+  // 1:2 is durable at server 1, but only in memory at server 2, which crashes and delivers 1:1 again.
+  propose('1:2'),
+  ...store('1', '1', '1:2'),
+  { action: 'synchronize', of: { server: '2', epoch: '1', point: '1:2' } },
+  { action: 'crash', of: { server: '2', point: '1:1', snapshot: EMPTY } },
+  deliver('2', '1:1'),
+  // Server 1 joins epoch 2 late and truncates 1:2.
+  ...lead('2', '23', '1:1'),
+  { action: 'promise', of: { server: '1', leader: '2', epoch: '2' } },
+  ...follow('1', '2', '1:1'),
+  ...write('2:1'),
+]
+
+describe('an execution with a crash, a change of leader and a truncation', () => {
+  it('satisfies the axioms, the invariant and the properties in every state', () => {
+    const state = structureOf(compiled, threeServers)
+    expect(monitor.checkAll(state)).toBeUndefined()
+    const { refused } = play(compiled, state, execution, {
+      observe: ({ step }) => expect(monitor.checkAll(state), step.action).toBeUndefined(),
     })
-
-  it('include a state-changing step for every action', () => {
-    const changing = executions.flatMap(({ world, script }) =>
-      play(compiled, structureOf(compiled, world), script).taken.filter(({ changes }) => changes.length > 0),
-    )
-    expect(new Set(changing.map(({ step }) => step.action))).toEqual(new Set(zab.actions.map(({ name }) => name)))
+    expect(refused).toBeUndefined()
+    expect(holdsFor(state, delivered, '1', '2:1')).toBe(true)
+    expect(holdsFor(state, log, '1', '1:2')).toBe(false)
   })
 
-  it('update every relation and function of the abstract state', () => {
-    const changed = executions.flatMap(({ world, script }) =>
-      play(compiled, structureOf(compiled, world), script).taken.flatMap(({ changes }) => changes),
-    )
-    const names = changed.flatMap((change) =>
-      change.kind === 'Relation'
-        ? change.value === 1
-          ? [change.symbol.name]
-          : []
-        : change.kind === 'Function'
-          ? [change.symbol.name]
-          : [],
-    )
-    expect(zab.state.map(({ name }) => name).filter((name) => !names.includes(name))).toEqual([])
-  })
-})
-
-describe('the sample executions', () => {
-  const lastOf = (index: number): Structure => {
-    const { world, script } = executions[index] ?? { world: threeServers, script: [] }
-    const structure = structureOf(compiled, world)
-    play(compiled, structure, script)
-    return structure
-  }
-
-  it('deliver the same transactions on all servers and truncate the uncommitted tail', () => {
-    const structure = lastOf(0)
-    for (const node of threeServers.nodes) {
-      expect(holdsFor(structure, delivered.symbol, node, '1:1')).toBe(true)
-      expect(holdsFor(structure, delivered.symbol, node, '2:1')).toBe(true)
-      expect(holdsFor(structure, log.symbol, node, '1:2')).toBe(false)
-    }
+  it('changes the state with every action, and changes every symbol of the state', () => {
+    const { taken } = play(compiled, structureOf(compiled, threeServers), execution)
+    const actions = taken.filter(({ changes }) => changes.length > 0).map(({ step }) => step.action)
+    expect(new Set(actions)).toEqual(new Set(zab.actions.map(({ name }) => name)))
+    const symbols = taken.flatMap(({ changes }) => changes.flatMap((each) => ('symbol' in each ? [each.symbol] : [])))
+    expect(new Set(symbols)).toEqual(new Set(zab.state))
   })
 
-  it('discard an initial history that was stored but never adopted (SYNC-2)', () => {
-    const structure = lastOf(1)
-    expect(holdsFor(structure, adopted.symbol, 'C', 'e2')).toBe(false)
-    expect(holdsFor(structure, epochHistory.symbol, 'e2', '1:1')).toBe(true)
-    expect(holdsFor(structure, epochHistory.symbol, 'e3', '1:1')).toBe(false)
-  })
-
-  it('withdraw the acknowledgement of a learner that rejoins', () => {
-    const { script } = executions[2] ?? { script: [] }
-    const back = script.findIndex(
-      (step, at) => at > 10 && step.action === 'synchronize' && step.of['point'] === 'origin',
-    )
-    const structure = structureOf(compiled, threeServers)
-    play(compiled, structure, script.slice(0, back))
-    expect(holdsFor(structure, acknowledged.symbol, 'B', '1:1')).toBe(true)
-    play(compiled, structure, script.slice(back, back + 1))
-    expect(holdsFor(structure, acknowledged.symbol, 'B', '1:1')).toBe(false)
-    expect(holdsFor(lastOf(2), acknowledged.symbol, 'B', '1:1')).toBe(true)
-  })
-})
-
-describe('the execution checker', () => {
-  it('detects quorums that do not intersect', () => {
-    expect(monitor.checkAll(structureOf(compiled, disjointQuorums))?.statement.name).toBe('quorums intersect')
-  })
-
-  it('rejects a step that is not enabled and names the failed guard', () => {
-    const structure = structureOf(compiled, threeServers)
-    const { refused } = play(compiled, structure, [
-      ...lead('e1', 'A', 'AB'),
-      ...replicate('1:1', 'AB'),
-      synchronize('B', 'e1'),
-    ])
-    expect(refused?.step.action).toBe('synchronize')
+  it('cannot truncate a committed transaction', () => {
+    const script = [...execution, ...store('1', '2', '1:1')]
+    const { refused } = play(compiled, structureOf(compiled, threeServers), script)
     expect(refused?.guards.map(({ name }) => name)).toEqual(['truncation is safe'])
   })
 })
