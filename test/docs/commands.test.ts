@@ -64,6 +64,7 @@ type Check =
   | { readonly kind: 'elsewhere'; readonly by: string; readonly evidence: string }
 
 const GROUPS = 'test/groups/groups.ts'
+const TEST_GROUP: Check = { kind: 'elsewhere', by: '.ci/run', evidence: 'npm run -s test:all' }
 const TLS_CLIENTS: Check = { kind: 'elsewhere', by: 'test/interop/init.test.ts', evidence: 'docs/install.md' }
 const finding = (evidence: string): Check => ({
   kind: 'elsewhere',
@@ -84,13 +85,18 @@ const checks: Readonly<Record<string, Check>> = {
   'npm run build': { kind: 'run' },
   'npx tsx docs/examples/core.ts': { kind: 'run' },
   'npm run typecheck': { kind: 'elsewhere', by: '.ci/run', evidence: 'npm run -s typecheck' },
-  'npm run test:all browser': { kind: 'elsewhere', by: '.ci/run', evidence: 'npm run -s test:all' },
+  'npm run test:all browser': TEST_GROUP,
   'npm run test:all -- --install interop apps': { kind: 'elsewhere', by: '.ci/run', evidence: 'test:all -- --install' },
-  'npm run test:all interop apps': { kind: 'elsewhere', by: '.ci/run', evidence: 'npm run -s test:all' },
-  'npm run test:all -- --install lean': { kind: 'elsewhere', by: '.ci/run', evidence: 'test:all -- --install' },
-  'npm run test:all lean': { kind: 'elsewhere', by: '.ci/run', evidence: 'npm run -s test:all' },
+  'npm run test:all interop apps': TEST_GROUP,
+  'npm run test:all explore': TEST_GROUP,
+  'npm run test:all faults': TEST_GROUP,
+  'npm run test:all interop': TEST_GROUP,
+  'zab prove --lean --system abstract': {
+    kind: 'elsewhere',
+    by: 'test/tools/cli/prove/lean.test.ts',
+    evidence: "'abstract'",
+  },
   'zab prove --lean': { kind: 'elsewhere', by: 'test/tools/cli/prove/lean.test.ts', evidence: "'--lean'" },
-  'npx vitest run test/proofs/induction/audit.test.ts': { kind: 'run' },
   'npx vitest run --mode hostile test/hostile/records.test.ts': { kind: 'run' },
   'zab cli 127.0.0.1:2181 create /hello world': {
     kind: 'elsewhere',
@@ -153,6 +159,7 @@ const checks: Readonly<Record<string, Check>> = {
   [`${CONFORM} --scenario 3:write,snap-kill`]: conformance('3:write,snap-kill'),
   [`${CONFORM} --scenario 3:write,snap,tail,sync,crash`]: conformance('3:write,snap,tail,sync,crash'),
   'zab museum ZK-2845': { kind: 'run' },
+  'zab museum --search': { kind: 'elsewhere', by: GROUPS, evidence: '${ZAB} museum --search' },
   'zab museum ZK-4643': { kind: 'elsewhere', by: 'test/docs/exercises.test.ts', evidence: 'docs/exercises.md' },
   'zab prove --only promise --conjunct "one leader per promise"': {
     kind: 'elsewhere',
@@ -250,11 +257,13 @@ const checks: Readonly<Record<string, Check>> = {
 /** Returns the check for a command. `npm run zab --` and the installed `zab` share their checks. */
 const checkOf = (command: string): Check | undefined => checks[command.replace(/^npm run (?:-s )?zab -- /, 'zab ')]
 
-/** Returns the lines of all `sh` code blocks, except comments and blank lines. */
-const commandsIn = (markdown: string): readonly string[] =>
-  Array.from(markdown.matchAll(/^```sh\n([^]*?)^```$/gm)).flatMap(([, block]) =>
+/** Returns the lines of all `sh` code blocks, except comments and blank lines, and the commands in tables of evidence. */
+const commandsIn = (markdown: string): readonly string[] => [
+  ...Array.from(markdown.matchAll(/^```sh\n([^]*?)^```$/gm)).flatMap(([, block]) =>
     (block ?? '').split('\n').filter((line) => line.trim() !== '' && !line.startsWith('#')),
-  )
+  ),
+  ...(markdown.match(/(?<=^\| \*\*(?:Proved|Explored|Tested)\*\* \|.*\| `)[^`]+(?=` \|$)/gm) ?? []),
+]
 
 const scripts = (): Readonly<Record<string, string>> => {
   const manifest: unknown = JSON.parse(read('package.json'))
@@ -349,7 +358,7 @@ describe('JavaScript examples', () => {
 })
 
 describe('the helpers of this test', () => {
-  it('extract commands only from sh blocks', () => {
+  it('extract commands from sh blocks, and ignore other code', () => {
     expect(commandsIn('```sh\nnpm start\n\n# no\nnpm test\n```\n\n```js\nlet x\n```\n')).toEqual([
       'npm start',
       'npm test',

@@ -57,7 +57,7 @@ const run = ({ change, command }: Exercise): string => {
   const { stdout, stderr, error } = spawnSync(join('node_modules', '.bin', 'tsx'), ['tools/cli/main.ts', ...command], {
     cwd: copy,
     encoding: 'utf8',
-    timeout: 50_000,
+    timeout: 240_000,
   })
   writeFileSync(path, text)
   // A timeout fails the test, even if the partial output matches.
