@@ -84,7 +84,16 @@ const attacksOnTheLeader: readonly Attack[] = [
   }),
   without('sendDiff', 'the history contains the last zxid', {
     summary: 'The leader sends DIFF to a learner whose last write it lacks, so that write survives (ZOOKEEPER-1154).',
-    script: [...oldLeaderReturns, on('1@2', 'connect'), on('1@2', 'sendDiff'), ...oldLeaderKeepsItsLog],
+    script: [
+      ...oldLeaderReturns,
+      on('1@2', 'connect'),
+      on('1@2', 'sendDiff'),
+      on('1@2', 'applyDiff'),
+      store('1@2', '2:1'),
+      on('1@2', 'adopt'),
+      on('1@2', 'sendUpToDate'),
+      deliver('1@2', '1:1'),
+    ],
   }),
   without('sendDiff', 'the learner is not ahead', {
     summary:
@@ -285,7 +294,7 @@ const attacksOnTheLearner: readonly Attack[] = [
       ...leadAndWrite('3:1', '32'),
     ],
   }),
-  without('adopt', 'NEWLEADER has arrived', {
+  without('adopt', 'the sync batch is logged', {
     summary: 'Server 3 adopts epoch 2 before it has logged the sync batch. Its empty log then wins epoch 3.',
     script: [
       ...secondEpochStarts,

@@ -80,13 +80,13 @@ export const counterexamples: Readonly<Record<CatalogueId, BugCounterexample>> =
     ],
   },
   'ZK-1319': {
-    seed: 1608936494,
+    seed: 147926529,
     checkedBy: 'world',
     check: 'RECV-3',
     commands: [
-      { kind: 'crash', server: 1, at: 'synced' },
-      { kind: 'advance', ms: 100 },
-      { kind: 'reset', first: 2, second: 3 },
+      { kind: 'cut', from: 3, to: 1 },
+      { kind: 'advance', ms: 60 },
+      { kind: 'reset', first: 3, second: 2 },
     ],
   },
   'ZK-1367': {

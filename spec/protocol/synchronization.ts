@@ -249,7 +249,7 @@ export const adopt: ProtocolAction = {
   guards: [
     connectionIsOpen,
     batchHasStarted,
-    guard('NEWLEADER has arrived', all(t)(when(inBatch(connection, t)).then(received(connection, t)))),
+    guard('the sync batch is logged', all(t)(when(inBatch(connection, t)).then(received(connection, t)))),
     guard('the log is durable', all(t)(when(log(learner, t)).then(durable(learner, t)))),
   ],
   updates: [

@@ -158,7 +158,6 @@ const checks: Readonly<Record<string, Check>> = {
   [`${CONFORM} --scenario log-gap-5`]: conformance("'log-gap-5'"),
   [`${CONFORM} --scenario 3:write,snap-kill`]: conformance('3:write,snap-kill'),
   [`${CONFORM} --scenario 3:write,snap,tail,sync,crash`]: conformance('3:write,snap,tail,sync,crash'),
-  'zab museum ZK-2845': { kind: 'run' },
   'zab museum --search': { kind: 'elsewhere', by: GROUPS, evidence: '${ZAB} museum --search' },
   'zab museum ZK-4643': { kind: 'elsewhere', by: 'test/docs/exercises.test.ts', evidence: 'docs/exercises.md' },
   'zab prove --only promise --conjunct "one leader per promise"': {

@@ -136,7 +136,7 @@ describe('the refinement checker with an injected bug', () => {
     const early = catalogue['ZK-4643'].variation.rules ?? rules
     const violations = seedsFrom(1, 20).map((seed) => checkWorld(seed, early, refinement()))
     const violation = violations.find((text) => text?.startsWith('adopt: ') === true)
-    const guard = 'NEWLEADER has arrived'
+    const guard = 'the sync batch is logged'
     const [what, step, clauses, ...changes] = violation?.split('\n') ?? []
     expect(what).toMatch(mentioning(guard, 'spec/protocol'))
     expect(step).toContain('CurrentEpoch')

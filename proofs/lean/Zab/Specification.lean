@@ -332,7 +332,7 @@ noncomputable abbrev append.next (s : State R) (connection : Connection) (zxid :
 structure adopt.Guards (s : State R) (connection : Connection) : Prop where
   the_connection_is_open : s.isOpen connection
   the_learner_has_started_the_sync_batch : s.isSynced connection
-  NEWLEADER_has_arrived : ∀ (t : Transaction), s.inBatch connection t → s.received connection t
+  the_sync_batch_is_logged : ∀ (t : Transaction), s.inBatch connection t → s.received connection t
   the_log_is_durable : ∀ (t : Transaction), s.log (R.learnerOf connection) t → s.durable (R.learnerOf connection) t
 
 noncomputable abbrev adopt.next (s : State R) (connection : Connection) : State R :=

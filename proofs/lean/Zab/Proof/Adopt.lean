@@ -33,7 +33,7 @@ theorem adopt.the_initial_history_is_durable :
     ∀ (t : Transaction), s.epochHistory (R.epochOn connection) t → (R.epochOf t ≠ R.epochOn connection ∨ R.epochOn connection = R.genesis) → s.durable (R.learnerOf connection) t := by
   have := h.the_connection_is_open
   have := h.the_learner_has_started_the_sync_batch
-  have := h.NEWLEADER_has_arrived
+  have := h.the_sync_batch_is_logged
   have := h.the_log_is_durable
   have := i.a_sync_mode_is_an_answer
   have := i.the_sync_batch_completes_the_initial_history
