@@ -80,13 +80,13 @@ export const counterexamples: Readonly<Record<CatalogueId, BugCounterexample>> =
     ],
   },
   'ZK-1319': {
-    seed: 147926529,
+    seed: 1608936494,
     checkedBy: 'world',
     check: 'RECV-3',
     commands: [
-      { kind: 'cut', from: 3, to: 1 },
-      { kind: 'advance', ms: 60 },
-      { kind: 'reset', first: 3, second: 2 },
+      { kind: 'crash', server: 1, at: 'synced' },
+      { kind: 'advance', ms: 100 },
+      { kind: 'reset', first: 2, second: 3 },
     ],
   },
   'ZK-1367': {
