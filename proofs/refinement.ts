@@ -94,7 +94,7 @@ export const actionEvent = (system: 'protocol' | 'abstract', action: string): st
 const compiledProtocol = compileSystem(protocol)
 
 /** The abstract system, for a state that also has the symbols of the protocol. */
-const abstractContinuation = compileSystem({ ...protocol, actions: zab.actions })
+const abstractContinuation = compileSystem({ ...protocol, name: zab.name, actions: zab.actions })
 
 const isOnProtocol = ({ specification }: AbstractSystem): boolean => specification === compiledProtocol
 

@@ -9,7 +9,7 @@
  * protocol/symbols.ts adds connections and messages.
  */
 import type { Formula, Term, Variable } from './logic/formula.js'
-import { and, constant, different, equal, functionOf, or, relation, variable } from './logic/formula.js'
+import { all, and, constant, different, equal, functionOf, or, relation, variable, when } from './logic/formula.js'
 
 export type Node = 'node'
 export type Quorum = 'quorum'
@@ -42,6 +42,8 @@ export const genesis = constant('genesis', 'epoch')
 /** The zxid ⟨0, 0⟩, which represents the empty history. */
 export const origin = constant('origin', 'transaction')
 
+/** States that every member `n` of the quorum satisfies the condition. */
+export const allOf = (of: Term<Quorum>, condition: Formula): Formula => all(n)(when(member(n, of)).then(condition))
 /** Returns the formula a < b for epochs. */
 export const epochBelow = (a: Term<Epoch>, b: Term<Epoch>): Formula => and(epochAtMost(a, b), different(a, b))
 /** Returns the formula a < b for zxids. */

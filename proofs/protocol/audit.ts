@@ -2,15 +2,18 @@
  * Checks that the obligations of locality.ts cover every action. Like proofs/induction/audit.ts, it derives the
  * expected obligations independently of their generator.
  */
-import type { Action, System } from '../../spec/logic/system.js'
+import { showFormula, showTerm } from '../../spec/logic/smt-lib.js'
+import type { ProtocolAction } from '../../spec/protocol/action.js'
 import { lineageOfSource } from '../../spec/protocol/discovery.js'
+import type { Protocol } from '../../spec/protocol/system.js'
+import { protocol } from '../../spec/protocol/system.js'
 import type { Gap } from '../induction/audit.js'
 import type { Obligation } from '../induction/obligations.js'
 import { hypothesesOf } from '../induction/obligations.js'
-import { isGhost, settledWhere } from './locality.js'
+import { isGhost, isMessage } from './locality.js'
 
 /** Returns a gap for each missing obligation, and for each hypothesis of a locality obligation, which may have none. */
-export const auditLocality = ({ actions }: System, obligations: readonly Obligation[]): readonly Gap[] => {
+export const auditLocality = ({ actions }: Protocol, obligations: readonly Obligation[]): readonly Gap[] => {
   const present = new Set(obligations.map(({ step, goal }) => `${step} / ${goal.name}`))
   return [
     ...actions
@@ -27,12 +30,27 @@ export const auditLocality = ({ actions }: System, obligations: readonly Obligat
   ]
 }
 
-const expectedGoalsOf = ({ guards, updates }: Action): readonly string[] => {
-  const changed = updates.filter(({ symbol }) => !isGhost(symbol)).map(({ symbol }) => symbol.name)
+const messageNames = protocol.state.filter(isMessage).map(({ name }) => name)
+
+/** Returns whether a message occurs in SMT-LIB text. */
+const hasMessage = (text: string): boolean => text.split(/[ ()]/).some((word) => messageNames.includes(word))
+
+const expectedGoalsOf = ({ actor, guards, updates }: ProtocolAction): readonly string[] => {
+  const changes = updates.filter(({ symbol }) => !isGhost(symbol))
+  const parts = [
+    ...guards
+      .filter((guard) => guard !== lineageOfSource)
+      .map(({ name, formula }) => ({ name: `"${name}"`, text: showFormula(formula) })),
+    ...changes.map((update) => ({
+      name: `the update of ${update.symbol.name}`,
+      text: `${update.symbol.name} ${update.kind === 'Relation' ? showFormula(update.value) : showTerm(update.value)}`,
+    })),
+  ]
   return [
-    ...guards.filter((guard) => guard !== lineageOfSource).map(({ name }) => `"${name}" is local`),
+    ...(actor.server && actor.leaderOf ? ['the actor is local'] : []),
     // An action that changes only ghost state belongs to no actor. No obligation has the name that is expected then.
-    ...(changed.length === 0 ? ['an update is local'] : changed.map((name) => `the update of ${name} is local`)),
-    ...changed.filter((name) => name in settledWhere).map((name) => `${name} is stable`),
+    ...(changes.length === 0 ? ['an update is local'] : []),
+    ...parts.map(({ name }) => `${name} is local`),
+    ...parts.filter(({ text }) => hasMessage(text)).map(({ name }) => `${name} is stable`),
   ]
 }

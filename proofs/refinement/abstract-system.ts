@@ -72,11 +72,8 @@ export interface AbstractSystem {
 
 const compiledZab = compileSystem(zab)
 
-/** Returns the clauses of an action, and the place that defines it. */
-const sourceOf = ({ system }: CompiledSystem, action: string): { clauses: readonly string[]; path: string } => ({
-  clauses: system.actions.find(({ name }) => name === action)?.clauses ?? [],
-  path: system.actions.some(({ name }) => name === 'connect') ? 'spec/protocol' : 'spec/zab.ts',
-})
+const clausesOf = ({ system }: CompiledSystem, action: string): readonly string[] =>
+  system.actions.find(({ name }) => name === action)?.clauses ?? []
 
 /** Returns the abstract system in its initial state. */
 export const makeAbstractSystem = (options: AbstractSystemOptions): AbstractSystem => {
@@ -99,8 +96,8 @@ export const makeAbstractSystem = (options: AbstractSystemOptions): AbstractSyst
     if (isRight(result)) return onChange(result.right, { action, attempt })
     const { failed } = result.left
     const names = failed.map(({ name }) => `"${name}"`).join(' and ')
-    const { clauses, path } = sourceOf(system.specification, action)
-    const what = `${attempt}, but ZAB requires ${names} (${action} in ${path})`
+    const clauses = clausesOf(system.specification, action)
+    const what = `${attempt}, but ZAB requires ${names} (${action} in ${system.specification.system.name})`
     violated({ id: action, what, clauses }, failed[0] && { attempt, guard: failed[0], parameters })
   }
 
@@ -122,7 +119,7 @@ export const makeAbstractSystem = (options: AbstractSystemOptions): AbstractSyst
     violated({
       id: action,
       what,
-      clauses: ['QUO-1', ...sourceOf(system.specification, action).clauses, ...required.clauses],
+      clauses: ['QUO-1', ...clausesOf(system.specification, action), ...required.clauses],
     })
     return undefined
   }

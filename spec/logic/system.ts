@@ -9,7 +9,7 @@ import type {
   Term,
   Variable,
 } from './formula.js'
-import { and, not, or } from './formula.js'
+import { and, not, or, variable } from './formula.js'
 
 /** A named formula with a one-line explanation. */
 export interface Statement {
@@ -52,6 +52,7 @@ export interface Action {
 }
 
 export interface System {
+  /** The path of the system's definition, for messages. */
   readonly name: string
   readonly sorts: readonly string[]
   /** Symbols whose values never change, such as quorum membership and the order of zxids. */
@@ -83,23 +84,28 @@ export const defineFunction =
   ): ((value: Term<Result>) => Definition) =>
   (value) => ({ kind: 'Function', symbol, variables: variables, value })
 
-const atomOf = ({ symbol }: Pick<Relation<[]>, 'symbol'>, terms: readonly Term[]): Formula => ({
+/** Applies a relation symbol to terms, without checking their sorts. */
+export const atomOf = (symbol: RelationSymbol, terms: readonly Term[]): Formula => ({
   kind: 'Holds',
   symbol,
   arguments: terms,
 })
 
+/** Returns one variable per argument of the symbol. */
+export const variablesOf = (symbol: SymbolOf): readonly Variable[] =>
+  symbol.sorts.map((sort, index) => variable(`x${index}`, sort))
+
 /** Adds tuples to a relation. `add(log, n, t)(a, b)` means log(n, t) := log(n, t) ∨ (a ∧ b), for all n and t. */
 export const add =
   <Sorts extends readonly string[]>(relation: Relation<Sorts>, ...variables: Variables<Sorts>) =>
   (first: Formula, ...others: readonly Formula[]): Definition =>
-    define<Sorts>(relation, ...variables)(or(atomOf(relation, variables), conjunctionOf(first, others)))
+    define<Sorts>(relation, ...variables)(or(atomOf(relation.symbol, variables), conjunctionOf(first, others)))
 
 /** Removes tuples from a relation. `remove(log, n, t)(a, b)` means log(n, t) := log(n, t) ∧ ¬(a ∧ b). */
 export const remove =
   <Sorts extends readonly string[]>(relation: Relation<Sorts>, ...variables: Variables<Sorts>) =>
   (first: Formula, ...others: readonly Formula[]): Definition =>
-    define<Sorts>(relation, ...variables)(and(atomOf(relation, variables), not(conjunctionOf(first, others))))
+    define<Sorts>(relation, ...variables)(and(atomOf(relation.symbol, variables), not(conjunctionOf(first, others))))
 
 /**
  * Replaces part of a relation. `replace(log, n, t)(equal(n, server), formula)` means log(server, t) := formula, for all
@@ -108,7 +114,7 @@ export const remove =
 export const replace =
   <Sorts extends readonly string[]>(relation: Relation<Sorts>, ...variables: Variables<Sorts>) =>
   (where: Formula, value: Formula): Definition =>
-    define<Sorts>(relation, ...variables)(or(and(where, value), and(not(where), atomOf(relation, variables))))
+    define<Sorts>(relation, ...variables)(or(and(where, value), and(not(where), atomOf(relation.symbol, variables))))
 
 const conjunctionOf = (first: Formula, others: readonly Formula[]): Formula =>
   others.length === 0 ? first : and(first, ...others)

@@ -3,11 +3,11 @@ import type { Formula, Term } from '../logic/formula.js'
 import { all, and, choose, equal, not, or, variable, when } from '../logic/formula.js'
 import type { Action, Definition } from '../logic/system.js'
 import { add, defineFunction, guard } from '../logic/system.js'
-import type { Epoch, Node, Quorum, Transaction } from './symbols.js'
+import type { Epoch, Node, Transaction } from './symbols.js'
 import * as Symbols from './symbols.js'
 
 const { atMost, committed, committedIn, committer, earliest, epochBelow, epochOn, isOpen, isSynced } = Symbols
-const { learnerOf, member, c, e, n, t } = Symbols
+const { learnerOf, c, e, t } = Symbols
 
 /** The process that takes an action. A leader that also uses its server's disk or state machine has both fields. */
 export interface Actor {
@@ -46,9 +46,6 @@ export const connectionIsOpen = guard('the connection is open', isOpen(connectio
 export const batchHasStarted = guard('the learner has started the sync batch', isSynced(connection))
 
 // --- formulas
-
-/** States that every member `n` of the quorum satisfies the condition. */
-export const allOf = (of: Term<Quorum>, condition: Formula): Formula => all(n)(when(member(n, of)).then(condition))
 
 /** States that `greatest` is the greatest zxid that satisfies the condition. */
 export const isGreatest = (greatest: Term<Transaction>, condition: (each: Term<Transaction>) => Formula): Formula =>

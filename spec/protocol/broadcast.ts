@@ -14,9 +14,9 @@ import type { ProtocolAction } from './action.js'
 import * as Actions from './action.js'
 import * as Symbols from './symbols.js'
 
-const { allOf, batchHasStarted, commitAll, connection, connectionIsOpen, epoch, here, learner, ownEpoch } = Actions
+const { batchHasStarted, commitAll, connection, connectionIsOpen, epoch, here, learner, ownEpoch } = Actions
 const { point, quorum, theLeader, theLearner, zxid } = Actions
-const { acknowledged, adopted, atMost, below, broadcast, commitQuorum, counted, delivered } = Symbols
+const { acknowledged, adopted, allOf, atMost, below, broadcast, commitQuorum, counted, delivered } = Symbols
 const { deliveredAtBroadcast, durable, epochHistory, epochOf, epochOn, established, everDelivered } = Symbols
 const { everDeliveredBefore, inBatch, initialHistory, isServed, leaderOf, log, sentAck, sentCommit } = Symbols
 const { sentProposal, sentUpToDate, settled, c, e, n, t, u } = Symbols

@@ -16,11 +16,11 @@ import type { ProtocolAction } from './action.js'
 import * as Actions from './action.js'
 import * as Symbols from './symbols.js'
 
-const { allOf, connection, epoch, here, isGreatest, last, leader, learner, ownEpoch, quorum, server } = Actions
+const { connection, epoch, here, isGreatest, last, leader, learner, ownEpoch, quorum, server } = Actions
 const { theLearner, zxid } = Actions
 const { adopted, atMost, candidate, discoveryQuorum, epochAtMost, epochBelow, epochHistory, genesis, isOpen } = Symbols
 const { leaderOf, learnerOf, left, lineage, log, member, promised, promisedTo, reported, reportedEpoch } = Symbols
-const { reportedLineage, sentAckEpoch, started, wasOpened, c, e, f, l, n, t } = Symbols
+const { allOf, reportedLineage, sentAckEpoch, started, wasOpened, c, e, f, l, n, t } = Symbols
 
 /**
  * LEADERINFO. A server persists a higher `acceptedEpoch`, and abandons its previous leader. It reports its

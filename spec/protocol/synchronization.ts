@@ -21,13 +21,13 @@ import * as Actions from './action.js'
 import type { Transaction } from './symbols.js'
 import * as Symbols from './symbols.js'
 
-const { allOf, batchHasStarted, commitAll, commitPoint, connection, connectionIsOpen, epoch, here } = Actions
+const { batchHasStarted, commitAll, commitPoint, connection, connectionIsOpen, epoch, here } = Actions
 const { isGreatest, last, learner, ownEpoch, point, quorum, theLeader, theLearner, zxid } = Actions
 const { acknowledged, adopted, adoptionQuorum, atMost, basis, below, counted, delivered, durable } = Symbols
 const { epochHistory, epochOf, epochOn, established, everDelivered, everDeliveredBefore, inBatch } = Symbols
 const { initialHistory, inSnapshot, isAnswered, isServed, isSynced, leaderOf, learnerOf, left, lineage, log } = Symbols
 const { received, sentAckEpoch, sentAckNewLeader, sentDiff, sentProposal, sentSnap, sentTrunc, sentUpToDate } = Symbols
-const { settled, withinCommitPoint, c, e, n, t, u } = Symbols
+const { allOf, settled, withinCommitPoint, c, e, n, t, u } = Symbols
 
 // --- the leader chooses DIFF, TRUNC or SNAP
 

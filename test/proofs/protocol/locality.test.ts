@@ -9,9 +9,20 @@ import { equal, not } from '../../../spec/logic/formula.js'
 import { substitute, substituteIn } from '../../../spec/logic/substitute.js'
 import { add, guard, remove } from '../../../spec/logic/system.js'
 import type { ProtocolAction } from '../../../spec/protocol/action.js'
-import { connection, here, learner, ownEpoch, zxid } from '../../../spec/protocol/action.js'
+import { batchHasStarted, connection, here, learner, ownEpoch, zxid } from '../../../spec/protocol/action.js'
 import { acknowledge, receiveAck } from '../../../spec/protocol/broadcast.js'
-import { c, committed, inBatch, leaderOf, log, n, sentAck, sentCommit, t } from '../../../spec/protocol/symbols.js'
+import {
+  c,
+  committed,
+  inBatch,
+  leaderOf,
+  log,
+  n,
+  sentAck,
+  sentCommit,
+  sentProposal,
+  t,
+} from '../../../spec/protocol/symbols.js'
 import { protocol } from '../../../spec/protocol/system.js'
 import { zab } from '../../../spec/zab.js'
 
@@ -40,9 +51,24 @@ it("accepts guards that read the actor's own log or a message to it", async () =
 it.each([
   ['the log of another server', log(leaderOf(ownEpoch), zxid)],
   ['ghost state', committed(zxid)],
-  ['the absence of a message', not(sentCommit(connection, zxid))],
 ])('rejects a guard that reads %s', async (name, formula) => {
   expect(await failuresOf({ guards: [guard(name, formula)] })).toEqual([`refuted: "${name}" is local`])
+})
+
+it.each([
+  ['a COMMIT', not(sentCommit(connection, zxid))],
+  ['a proposal', not(sentProposal(connection, zxid))],
+  ['an entry of a sync batch that may not be sent yet', not(inBatch(connection, zxid))],
+])('rejects a guard that needs the absence of %s', async (name, formula) => {
+  expect(await failuresOf({ guards: [guard(name, formula)] })).toEqual([`refuted: "${name}" is stable`])
+})
+
+it('accepts a guard that needs the absence of an entry from a sync batch that has arrived', async () => {
+  expect(await failuresOf({ guards: [batchHasStarted, guard('absent', not(inBatch(connection, zxid)))] })).toEqual([])
+})
+
+it("rejects a learner that also claims the leader's state", async () => {
+  expect(await failuresOf({ actor: { server: learner, leaderOf: ownEpoch } })).toEqual(['refuted: the actor is local'])
 })
 
 it.each([
@@ -54,7 +80,7 @@ it.each([
 
 it('rejects a leader that extends a sync batch after sending it', async () => {
   const updates = [add(inBatch, c, t)(here, equal(t, zxid))]
-  expect(await failuresOf({ actor: receiveAck.actor, updates })).toEqual(['refuted: inBatch is stable'])
+  expect(await failuresOf({ actor: receiveAck.actor, updates })).toEqual(['refuted: the update of inBatch is stable'])
 })
 
 it.each([
