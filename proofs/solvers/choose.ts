@@ -19,15 +19,22 @@ export const select = (
 ): Either<string, readonly Obligation[]> => {
   const ofStep = obligations.filter((obligation) => step === undefined || obligation.step === step)
   if (ofStep.length === 0)
-    return left(`unknown step "${step ?? ''}". Choose from: ${listOf(obligations, (o) => o.step)}`)
+    return left(`unknown step "${step ?? ''}". Choose from: ${[...new Set(obligations.map((each) => each.step))].join(', ')}`)
   const chosen = ofStep.filter(({ goal }) => conjunct === undefined || goal.name === conjunct)
   if (chosen.length === 0)
-    return left(`no obligation for conjunct "${conjunct ?? ''}". Choose from: ${listOf(ofStep, (o) => o.goal.name)}`)
+    return left(`no obligation for conjunct "${conjunct ?? ''}". ${suggest(ofStep, conjunct ?? '')}`)
   return right(chosen)
 }
 
-const listOf = (obligations: readonly Obligation[], nameOf: (obligation: Obligation) => string): string =>
-  [...new Set(obligations.map(nameOf))].join(', ')
+const MAX_SUGGESTIONS = 8
+
+/** Names a few goals, preferably those that contain the text. There are hundreds. */
+const suggest = (obligations: readonly Obligation[], text: string): string => {
+  const names = [...new Set(obligations.map(({ goal }) => goal.name))]
+  const similar = names.filter((name) => name.includes(text))
+  const shown = (similar.length > 0 ? similar : names).slice(0, MAX_SUGGESTIONS)
+  return `Examples: ${shown.join('; ')}. Without --conjunct, --json lists them all.`
+}
 
 /**
  * Starts the requested Z3 engine. The default is z3 on PATH, with the npm package as a fallback. Rejects with
