@@ -11,16 +11,16 @@ const STOPPED = 'A server can crash or behave unpredictably, which forces its cl
 
 /** Keyed by clause, invariant, action or message. */
 const IMPACTS: Readonly<Record<string, string>> = {
-  // Actions of spec/zab.ts.
+  // Actions of spec/protocol and spec/zab.ts. The others make servers diverge, which is the default.
   promise: TWO_LEADERS,
+  connect: NEWER_WRITES_LOST,
   startEpoch: 'The new leader can lack acknowledged writes, and its followers then discard them too.',
-  synchronize: DIVERGENCE,
   adopt: LOST_WRITE,
   establish: LOST_WRITE,
-  propose: DIVERGENCE,
+  sendUpToDate: LOST_WRITE,
   acknowledge: LOST_WRITE,
+  receiveAck: LOST_WRITE,
   commit: LOST_WRITE,
-  deliver: DIVERGENCE,
   crash: LOST_WRITE,
   // Messages.
   LEADERINFO: TWO_LEADERS,
