@@ -84,16 +84,19 @@ export interface CheckedRuns {
   readonly protocol: number
   /** Runs that continued on the abstract system after disk damage or a proposed reconfiguration. */
   readonly partlyAbstract: number
+  /** Runs whose check ended without a verdict, because the abstract system cannot explain a loss of data. */
+  readonly unexplained: number
 }
 
 /** Returns the checkers that `subjectOf` attaches, except that they also count refinement events for the report. */
 export const makeCountingChecker = (): CountingChecker & { readonly checkedRuns: () => CheckedRuns } => {
-  let [started, partlyAbstract] = [0, 0]
+  let [started, left, unexplained] = [0, 0, 0]
   const observe: CountingChecker['observe'] = (countProbe) => {
     const count = (event: string): void => {
       if (probeNames.has(event)) countProbe(event)
       if (event === runEvents.started) started += 1
-      if (event === runEvents.leftProtocol) partlyAbstract += 1
+      if (event === runEvents.leftProtocol) left += 1
+      if (event === runEvents.unexplainedLoss) unexplained += 1
     }
     return combineCheckers<Transaction>([
       checkElections,
@@ -104,6 +107,6 @@ export const makeCountingChecker = (): CountingChecker & { readonly checkedRuns:
   return {
     names: [...probeNames],
     observe,
-    checkedRuns: () => ({ protocol: started - partlyAbstract, partlyAbstract }),
+    checkedRuns: () => ({ protocol: started - left, partlyAbstract: left - unexplained, unexplained }),
   }
 }

@@ -65,8 +65,8 @@ describe('zab fuzz', () => {
   it('reports how many schedules it has checked against each specification', async () => {
     const checkedRuns = async (faults: string): Promise<unknown> =>
       JSON.parse((await run(['fuzz', '--cases', '3', '--seed', '1', '--faults', faults, '--json'])).stdout).checkedRuns
-    expect(await checkedRuns('crash')).toEqual({ protocol: 3, partlyAbstract: 0 })
-    expect(await checkedRuns('reconfigure')).toEqual({ protocol: 0, partlyAbstract: 3 })
+    expect(await checkedRuns('crash')).toEqual({ protocol: 3, partlyAbstract: 0, unexplained: 0 })
+    expect(await checkedRuns('reconfigure')).toEqual({ protocol: 0, partlyAbstract: 3, unexplained: 0 })
   })
 
   it('injects only the selected faults, and counts the actions of the protocol', async () => {
