@@ -67,10 +67,13 @@ export const describeStep = (step: ScriptStep, state: Structure): string => {
   const context = contextOf(step, state)
   const sentence = sentences[step.action]
   if (sentence === undefined) throw new RangeError(`no sentence describes the action ${step.action}`)
-  return sentence(context) + connectionNote(context)
+  return sentence(context) + connectionNote(step.action, context)
 }
 
-const connectionNote = ({ state, connection, server }: Context): string => {
+const connectionNote = (action: string, { state, connection, server, leader }: Context): string => {
+  // A leader cannot know that the learner has closed a connection. It only knows that it has answered a newer one.
+  if (action === 'receiveAck' && holdsFor(state, Added.isAnswered, connection))
+    return holdsFor(state, Added.isServed, connection) ? '' : `, on a connection that server ${leader} has replaced`
   if (connection === '' || holdsFor(state, Added.isOpen, connection)) return ''
   return holdsFor(state, Added.wasOpened, connection)
     ? `, on a connection that server ${server} has closed`
@@ -124,11 +127,11 @@ const sentences: Readonly<Record<string, (context: Context) => string>> = {
       ? `Server ${server} sends LEADERINFO for epoch ${epoch}`
       : `Server ${server} receives LEADERINFO from server ${leader} and promises epoch ${epoch}`,
   startEpoch: (context) =>
-    `Server ${context.leader} starts epoch ${context.epoch} with a history that it ranks as ` +
-    `currentEpoch ${context.adoptedEpoch}, last zxid ${context.zxid}. ${describeAckEpoch(context)}`,
+    `Server ${context.leader} starts epoch ${context.epoch} from currentEpoch ${context.adoptedEpoch}, ` +
+    `last zxid ${context.zxid}. ${describeAckEpoch(context)}`,
   connect: (context) =>
     isRejoining(context)
-      ? `Server ${context.server} reconnects to server ${context.leader} and sends ACKEPOCH with last zxid ${context.last}`
+      ? `Server ${context.server} opens a new connection to server ${context.leader} and sends ACKEPOCH with last zxid ${context.last}`
       : `Server ${context.server} reports the last zxid ${context.last} to server ${context.leader} in ACKEPOCH`,
   sendDiff: (context) => answer(context, `DIFF from ${context.last}`),
   sendTrunc: (context) => answer(context, `TRUNC to ${context.point}`),
@@ -148,8 +151,8 @@ const sentences: Readonly<Record<string, (context: Context) => string>> = {
   receiveAck: ({ server, leader, zxid }) => `Server ${leader} counts ACK ${zxid} from server ${server}`,
   commit: ({ leader, zxid, quorum }) => `Server ${leader} commits ${zxid} for the quorum of ${showServers(quorum)}`,
   deliver: (context) => {
-    const causes = causeOfDelivery(context).map(({ type, zxid = '' }) => `receives ${`${type} ${zxid}`.trim()} and `)
-    return `Server ${context.server} ${causes.join('')}delivers ${context.zxid}`
+    const causes = causeOfDelivery(context).map(({ type, zxid = '' }) => ` after ${`${type} ${zxid}`.trim()}`)
+    return `Server ${context.server} delivers ${context.zxid}${causes.join('')}`
   },
   crash: ({ server, point }) =>
     `Server ${server} crashes and restarts with ${point === EMPTY ? 'an empty log' : `its log up to ${point}`}`,

@@ -82,6 +82,9 @@ const firstRefusal = (initial: Structure, lines: readonly Line[]): Counterexampl
   return undefined
 }
 
+/** Turns `action / guard` into a sentence. */
+const showRequirement = (guard: string): string => `${guard.replace(' / ', ' requires "')}"`
+
 /** Returns the counterexample as text that ends with a newline. */
 export const renderCounterexample = (attack: Attack, { lines, refusal, axiom, violation }: Counterexample): string =>
   [
@@ -91,7 +94,7 @@ export const renderCounterexample = (attack: Attack, { lines, refusal, axiom, vi
     ...lines.flatMap(({ text }, at) => {
       const numbered = `${String(at + 1).padStart(2)}. ${text}.`
       return refusal?.at === at
-        ? [`> ${numbered}`, `>     The intact protocol refuses this step: ${refusal.guards.join('; ')}.`]
+        ? [`> ${numbered}`, `>     The protocol forbids this step: ${refusal.guards.map(showRequirement).join('; ')}.`]
         : [`  ${numbered}`]
     }),
     '',

@@ -106,7 +106,7 @@ export const store = (connection: string, zxid: string): Passage =>
 /** The learner connects and applies the leader's answer, but does not read the proposals that follow. */
 export const receive = (connection: string, mode: Mode): Passage =>
   fold(
-    `${learner(connection)} sends ACKEPOCH to the leader of epoch ${endsOf(connection).epoch} and applies its ${mode.toUpperCase()}`,
+    `${learner(connection)} applies the ${mode.toUpperCase()} with which the leader of epoch ${endsOf(connection).epoch} answers its ACKEPOCH`,
     on(connection, 'connect'),
     on(connection, `send${mode}`),
     on(connection, `apply${mode}`),
