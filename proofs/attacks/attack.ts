@@ -1,4 +1,4 @@
-/** A *mutant* is the system with messages with one injected bug. An *attack* is a scripted counterexample for it. */
+/** A *mutant* is the protocol with one injected bug. An *attack* is a scripted counterexample for it. */
 import type { Action, System } from '../../spec/logic/system.js'
 import { protocol } from '../../spec/protocol/system.js'
 import type { FiniteInstance } from '../induction/finite-instances.js'

@@ -1,4 +1,4 @@
-/** Shows why the system with messages needs each of its guards, or says why no counterexample does. */
+/** Shows why the protocol needs each of its guards, or says why no counterexample does. */
 import type { Attack } from './attack.js'
 import { attacksOnBroadcast } from './broadcast.js'
 import { attacksOnDiscovery } from './discovery.js'

@@ -1,4 +1,4 @@
-/** Describes the steps of the system with messages, and violations of the properties, in the terms of ZooKeeper. */
+/** Describes the steps of the protocol, and violations of the properties, in the terms of ZooKeeper. */
 import type { Relation } from '../../spec/logic/formula.js'
 import type { Violation } from '../../spec/logic/monitor.js'
 import type { Structure } from '../../spec/logic/structure.js'

@@ -1,5 +1,5 @@
 /**
- * Builds scripts for the system with messages (spec/protocol).
+ * Builds scripts for the protocol (spec/protocol).
  *
  * A quorum lists its servers with the leader first, as in `21`. The connection `2@1` joins server 2 to the leader of
  * epoch 1, and `2@1'` is a second connection between the same two.

@@ -23,7 +23,7 @@ export interface FiniteInstance {
   readonly epochs: readonly string[]
   /** The zxids in ascending order, starting with `0:0`. `2:1` belongs to epoch `2`. */
   readonly transactions: readonly string[]
-  /** For the system with messages. `2@1` joins server 2 to the leader of epoch 1. A suffix may follow. */
+  /** For the protocol. `2@1` joins server 2 to the leader of epoch 1. A suffix may follow. */
   readonly connections?: readonly string[]
 }
 

@@ -32,7 +32,6 @@ export interface RejectedStep {
 }
 
 export interface ScriptResult {
-  readonly taken: readonly ExecutedStep[]
   /** The step whose guards failed, if any. That step did not modify the structure. */
   readonly refused: RejectedStep | undefined
 }
@@ -55,17 +54,14 @@ export const play = (
   script: Script,
   { reference = compiled, observe = () => undefined }: Options = {},
 ): ScriptResult => {
-  const taken: ExecutedStep[] = []
   for (const [at, incomplete] of script.entries()) {
     const argumentIds = complete(compiled, reference, structure, incomplete)
     const step = { ...incomplete, of: namesOf(compiled.system, structure, incomplete, argumentIds) }
     const outcome = compiled.perform(structure, step.action, argumentIds)
-    if (isLeft(outcome)) return { taken, refused: { at, step, guards: outcome.left.failed } }
-    const executed = { step, changes: outcome.right }
-    taken.push(executed)
-    observe(executed, at)
+    if (isLeft(outcome)) return { refused: { at, step, guards: outcome.left.failed } }
+    observe({ step, changes: outcome.right }, at)
   }
-  return { taken, refused: undefined }
+  return { refused: undefined }
 }
 
 type Ids = Readonly<Record<string, number>>

@@ -171,7 +171,7 @@ const learnerProofs = (action: string): Hints['proofs'] =>
     'a.origin_is_the_least_zxid',
   ])
 
-/** The hints for the system with messages. */
+/** The hints for the protocol. */
 export const protocolHints: Hints = {
   lemmas,
   proofs: {

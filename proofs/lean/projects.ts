@@ -4,7 +4,7 @@ import { protocolProof } from '../protocol/proof.js'
 import { abstractHints, protocolHints } from './hints.js'
 import type { Project } from './modules.js'
 
-/** The proof that the system with messages is safe. Its modules are checked in. */
+/** The proof that the protocol is safe. Its modules are checked in. */
 export const protocolProject: Project = {
   ...protocolProof,
   hints: protocolHints,

@@ -1,9 +1,9 @@
 /**
  * Read access to the abstract state.
  *
- * The *abstract state* is the state of the specification (spec/zab.ts). It identifies servers (*nodes*), epochs and
- * transactions by index, and stores each relation as a flat table of 0s and 1s. A node's *lineage* is the epoch whose
- * history its log follows.
+ * The *abstract state* is the state of the specification, spec/protocol or spec/zab.ts. It identifies servers
+ * (*nodes*), epochs and transactions by index, and stores each relation as a flat table of 0s and 1s. A node's
+ * *lineage* is the epoch whose history its log follows.
  */
 import type { ServerId } from '../../src/core/configuration.js'
 import type { DurableState } from '../../src/core/effect.js'

@@ -1,6 +1,4 @@
 /** The refinement checker's violations and their text format. */
-import type { Change, Structure } from '../../spec/logic/structure.js'
-import { nameOf } from '../../spec/logic/structure.js'
 
 export interface Violation {
   /** The name of the failed action, property, invariant or message predicate. */
@@ -28,13 +26,3 @@ const CLAUSES_LABEL = 'clauses: '
 /** Returns the lines of a message from {@link showViolation}, except for the clause list. */
 export const linesWithoutClauses = (message: string): readonly string[] =>
   message.split('\n').filter((line) => !line.startsWith(CLAUSES_LABEL))
-
-/** Formats a change to the abstract state, for example `log(2, 1:3): no longer true`. */
-export const showChange = (structure: Structure, change: Change): string => {
-  if (change.kind === 'Element') return `new ${change.sort} ${nameOf(structure, change.sort, change.id)}`
-  const { symbol, ids } = change
-  const names = ids.map((id, index) => nameOf(structure, symbol.sorts[index] ?? '', id)).join(', ')
-  return change.kind === 'Relation'
-    ? `${symbol.name}(${names}): ${change.value === 1 ? 'now true' : 'no longer true'}`
-    : `${symbol.name}(${names}): now ${nameOf(structure, change.symbol.result, change.value)}`
-}

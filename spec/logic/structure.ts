@@ -222,14 +222,14 @@ export const applyChange = (structure: Structure, change: Change): void => {
   if (change.kind === 'Function') assign(structure, change.symbol, change.ids, change.value)
 }
 
-/** Formats a change, for example `log(n1, 2.3)`, `not log(n1, 2.3)`, `leaderOf(e2) = n1` or `new epoch e2`. */
+/** Formats a change to a structure, for example `log(2, 1:3): no longer true`. */
 export const showChange = (structure: Structure, change: Change): string => {
   if (change.kind === 'Element') return `new ${change.sort} ${nameOf(structure, change.sort, change.id)}`
   const { symbol, ids } = change
-  const names = symbol.sorts.map((sort, position) => nameOf(structure, sort, ids[position] ?? 0))
-  const application = names.length === 0 ? symbol.name : `${symbol.name}(${names.join(', ')})`
-  if (change.kind === 'Function') return `${application} = ${nameOf(structure, change.symbol.result, change.value)}`
-  return change.value === 1 ? application : `not ${application}`
+  const names = ids.map((id, index) => nameOf(structure, symbol.sorts[index] ?? '', id)).join(', ')
+  return change.kind === 'Relation'
+    ? `${symbol.name}(${names}): ${change.value === 1 ? 'now true' : 'no longer true'}`
+    : `${symbol.name}(${names}): now ${nameOf(structure, change.symbol.result, change.value)}`
 }
 
 /** Returns the table of a relation. Throws a RangeError if the symbol is unknown. */

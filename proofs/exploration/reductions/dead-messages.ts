@@ -189,7 +189,7 @@ const dropDeliveries = (facts: Facts, node: number, connections: readonly Connec
     if (!facts.delivered.holds(node, transaction)) facts.everDelivered.drop(node, transaction)
 }
 
-/** Drops `relation(first, t)` forevery transaction t. */
+/** Drops `relation(first, t)` for every transaction t. */
 const dropRow = ({ transactions }: Facts, relation: RelationView, first: number): void => {
   for (const transaction of transactions) relation.drop(first, transaction)
 }

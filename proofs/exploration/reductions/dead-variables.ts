@@ -6,8 +6,9 @@
  * Each step is checked in the projection. The reduction is sound because every action that the projection allows is
  * also allowed in the full state, where it has the same effect on logs and state machines. Removing a fact that guards
  * only require can enable nothing. A fact that a guard forbids or bounds is removed only once another guard blocks that
- * action forever, as the comments below and in dead-messages.ts say. If a step does need a removed fact, the result is
- * a spurious counterexample, which explore.ts detects.
+ * action forever, as the comments below and in dead-messages.ts say. A fact is added only in place of one that every
+ * guard treats alike. If a step does need a removed fact, the result is a spurious counterexample, which explore.ts
+ * detects.
  *
  * An explored run is therefore a run of the protocol, and the proof gives the invariant and the properties. No proof
  * covers reconfiguration. Its projection keeps every symbol that the properties mention. The invariant is known to hold

@@ -1,5 +1,5 @@
 /**
- * Checks that each guard of the system with messages has a counterexample or a documented reason. Set
+ * Checks that each guard of the protocol has a counterexample or a documented reason. Set
  * `ZAB_GOLDEN=write` to regenerate the texts of the counterexamples in ../induction/golden.
  */
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs'

@@ -5,7 +5,7 @@
 import { describe, expect, it } from 'vitest'
 import { EMPTY, holdsFor, structureOf, threeServers } from '../../../proofs/induction/finite-instances.js'
 import { invariant } from '../../../proofs/induction/invariant.js'
-import type { Script } from '../../../proofs/induction/script.js'
+import type { ExecutedStep, Script } from '../../../proofs/induction/script.js'
 import { play } from '../../../proofs/induction/script.js'
 import { commit, deliver, propose } from '../../../proofs/induction/violations.js'
 import { makeMonitor } from '../../../spec/logic/monitor.js'
@@ -76,7 +76,8 @@ describe('an execution with a crash, a change of leader and a truncation', () =>
   })
 
   it('changes the state with every action, and changes every symbol of the state', () => {
-    const { taken } = play(compiled, structureOf(compiled, threeServers), execution)
+    const taken: ExecutedStep[] = []
+    play(compiled, structureOf(compiled, threeServers), execution, { observe: (each) => taken.push(each) })
     const actions = taken.filter(({ changes }) => changes.length > 0).map(({ step }) => step.action)
     expect(new Set(actions)).toEqual(new Set(zab.actions.map(({ name }) => name)))
     const symbols = taken.flatMap(({ changes }) => changes.flatMap((each) => ('symbol' in each ? [each.symbol] : [])))

@@ -93,10 +93,10 @@ test('formats changes as formulas', () => {
   grow(after, 'epoch', 'e2')
   expect(difference(before, after).map((change) => showChange(after, change))).toEqual([
     'new epoch e2',
-    'not member(n1, q0)',
-    'not log(n0, 1.1)',
-    'established(e1)',
-    'leaderOf(e1) = n1',
+    'member(n1, q0): no longer true',
+    'log(n0, 1.1): no longer true',
+    'established(e1): now true',
+    'leaderOf(e1): now n1',
   ])
 })
 

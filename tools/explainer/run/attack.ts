@@ -1,5 +1,5 @@
 /**
- * Shows why a rule is needed. An *attack* is a scripted run of the system with messages (spec/protocol) without that
+ * Shows why a rule is needed. An *attack* is a scripted run of the protocol (spec/protocol) without that
  * rule. This file turns the states and the narration of proofs/attacks into one view per step.
  */
 import type { Attack } from '../../../proofs/attacks/attack.js'
