@@ -54,6 +54,8 @@ const enabledByProjection = (bounds: Bounds, extra: readonly RelationSymbol[] = 
   // A Map iterator also yields the entries that are added during the loop.
   for (const state of states.values())
     successors(ensemble, state, (next, violation) => {
+      // Only the additional removals may cause a spurious violation.
+      if (extra.length === 0) expect(violation).toBeUndefined()
       if (violation === undefined && found.size === 0) states.set(next.join(), next.slice())
     })
   expect(states.size).toBeGreaterThan(1)
@@ -66,6 +68,7 @@ const withSnapshots = { ...boundsOf({ ...pair, servers: 1, transactions: 2, rest
 describe('the projection of the protocol', () => {
   it.each<[string, Bounds]>([
     ['a timeout', boundsOf({ ...pair, timeouts: 1 })],
+    ['three servers', boundsOf({ ...pair, servers: 3 })],
     ['a restart and snapshots', { ...withSnapshots, leaderships: 1 }],
   ])('enables no action with %s', (_, bounds) => {
     expect(enabledByProjection(bounds)).toEqual([])

@@ -37,5 +37,7 @@ export const changeGuards = (name: string, change: Change): Protocol => ({
 /** Returns a change that deletes one guard. */
 export const without =
   (name: string): Change =>
-  (guards) =>
-    guards.filter((guard) => guard.name !== name)
+  (guards) => {
+    if (!guards.some((guard) => guard.name === name)) throw new RangeError(`there is no guard "${name}"`)
+    return guards.filter((guard) => guard.name !== name)
+  }
