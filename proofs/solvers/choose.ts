@@ -19,7 +19,9 @@ export const select = (
 ): Either<string, readonly Obligation[]> => {
   const ofStep = obligations.filter((obligation) => step === undefined || obligation.step === step)
   if (ofStep.length === 0)
-    return left(`unknown step "${step ?? ''}". Choose from: ${[...new Set(obligations.map((each) => each.step))].join(', ')}`)
+    return left(
+      `unknown step "${step ?? ''}". Choose from: ${[...new Set(obligations.map((each) => each.step))].join(', ')}`,
+    )
   const chosen = ofStep.filter(({ goal }) => conjunct === undefined || goal.name === conjunct)
   if (chosen.length === 0)
     return left(`no obligation for conjunct "${conjunct ?? ''}". ${suggest(ofStep, conjunct ?? '')}`)
