@@ -7,10 +7,13 @@
  */
 import type { Formula } from '../../spec/logic/formula.js'
 import { makeMonitor } from '../../spec/logic/monitor.js'
+import { compileSystem } from '../../spec/logic/perform.js'
 import { showFormula } from '../../spec/logic/smt-lib.js'
-import { after, substitute, substituteIn } from '../../spec/logic/substitute.js'
+import { after, substitute, substituteIn, symbolsOf } from '../../spec/logic/substitute.js'
 import type { Action, Statement, System } from '../../spec/logic/system.js'
+import { broadcast, delivered, deliveredAtBroadcast, everDelivered, everDeliveredBefore } from '../../spec/symbols.js'
 import { zab } from '../../spec/zab.js'
+import { structureOf, threeServers } from './finite-instances.js'
 import type { Obligation } from './obligations.js'
 import { finalStateOf, violations } from './violations.js'
 
@@ -26,6 +29,10 @@ export type Gap =
   | { readonly kind: 'WrongGoal'; readonly obligation: string }
   /** The property fails to reject an execution that is known to be incorrect. */
   | { readonly kind: 'WeakenedProperty'; readonly property: string; readonly execution: string }
+  /** The property reads state other than broadcasts and deliveries, so it could exempt the interesting runs. */
+  | { readonly kind: 'InternalState'; readonly property: string; readonly symbol: string }
+  /** Three servers with majority quorums violate the axiom, so the axioms may be contradictory. */
+  | { readonly kind: 'FalseAxiom'; readonly axiom: string }
 
 /** Returns every gap in the proof. `obligations` must be the whole list, with each lemma before its uses. */
 export const audit = (
@@ -40,7 +47,8 @@ export const audit = (
       .map((obligation): Gap => ({ kind: 'MissingObligation', obligation })),
     ...obligations.flatMap((each, index) => checkHypotheses(system, invariant, each, obligations.slice(0, index))),
     ...obligations.flatMap((each) => checkGoal(system, invariant, each)),
-    ...obligations.filter(({ step }) => step === 'properties').flatMap(({ goal }) => checkStrength(goal)),
+    ...obligations.filter(({ step }) => step === 'properties').flatMap(({ goal }) => checkProperty(system, goal)),
+    ...checkAxioms(system),
   ]
 }
 
@@ -55,6 +63,10 @@ export const showGap = (gap: Gap): string => {
       return `wrong goal: ${gap.obligation} does not assert that its part of the invariant holds after the step`
     case 'WeakenedProperty':
       return `weakened property: ${gap.property} accepts the execution ${gap.execution}`
+    case 'InternalState':
+      return `weakened property: ${gap.property} reads ${gap.symbol}, which is neither a broadcast nor a delivery`
+    case 'FalseAxiom':
+      return `false axiom: "${gap.axiom}" does not hold for three servers with majority quorums`
   }
 }
 
@@ -127,6 +139,26 @@ const checkHypotheses = (
   return [...context, ...premises]
     .filter((hypothesis) => !isJustified(hypothesis) || isGoal(hypothesis))
     .map((hypothesis) => ({ kind: 'UnjustifiedHypothesis', obligation: name, hypothesis: hypothesis.name }))
+}
+
+/** Returns a gap if an axiom fails in a small ensemble. Contradictory axioms would prove every obligation. */
+const checkAxioms = (system: System): readonly Gap[] => {
+  const connections = system.sorts.includes('connection') ? ['1@1', '2@1', "2@1'"] : []
+  const structure = structureOf(compileSystem(system), { ...threeServers, connections })
+  const violation = makeMonitor(system, system.axioms).checkAll(structure)
+  return violation === undefined ? [] : [{ kind: 'FalseAxiom', axiom: violation.statement.name }]
+}
+
+const OBSERVABLE: ReadonlySet<string> = new Set(
+  [broadcast, deliveredAtBroadcast, delivered, everDelivered, everDeliveredBefore].map(({ symbol }) => symbol.name),
+)
+
+/** Returns a gap for each internal symbol that the property reads. If there is none, checks its strength. */
+const checkProperty = ({ state }: System, property: Statement): readonly Gap[] => {
+  const internal = state.filter(({ name }) => symbolsOf(property.formula).has(name) && !OBSERVABLE.has(name))
+  return internal.length === 0
+    ? checkStrength(property)
+    : internal.map(({ name }) => ({ kind: 'InternalState', property: property.name, symbol: name }))
 }
 
 /** Returns a gap for each execution that is known to violate the property, but that its formula accepts. */

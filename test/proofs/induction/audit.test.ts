@@ -7,7 +7,7 @@ import { abstractProof } from '../../../proofs/induction/proof.js'
 import { protocolProof } from '../../../proofs/protocol/proof.js'
 import { commit, deliver, finalStateOf, propose, restart, violations } from '../../../proofs/induction/violations.js'
 import type { Formula } from '../../../spec/logic/formula.js'
-import { equal, falsehood, not, or, truth } from '../../../spec/logic/formula.js'
+import { and, different, equal, falsehood, not, or, some, truth } from '../../../spec/logic/formula.js'
 import { makeMonitor } from '../../../spec/logic/monitor.js'
 import { showFormula } from '../../../spec/logic/smt-lib.js'
 import type { Structure } from '../../../spec/logic/structure.js'
@@ -17,7 +17,10 @@ import {
   below,
   committed,
   delivered,
+  e,
   epochOf,
+  established,
+  genesis,
   everDelivered,
   epochHistory,
   leaderOf,
@@ -81,6 +84,23 @@ describe.each([
     expect(
       kindsAfter((each) => [each.step === 'properties' ? { ...each, goal: { ...each.goal, formula: truth } } : each]),
     ).toEqual(['WeakenedProperty'])
+  })
+
+  it('rejects a property that exempts every run in which a later epoch is established', () => {
+    const exempt = (formula: Formula): Formula => or(formula, some(e)(and(established(e), different(e, genesis))))
+    expect(
+      kindsAfter((each) => [
+        each.step === 'properties' ? { ...each, goal: { ...each.goal, formula: exempt(each.goal.formula) } } : each,
+      ]),
+    ).toEqual(['InternalState'])
+  })
+
+  it.each([
+    ['rejects a false axiom', falsehood, [{ kind: 'FalseAxiom', axiom: 'added' }]],
+    ['accepts a true axiom', truth, []],
+  ])('%s', (_, formula, gaps) => {
+    const axioms = [...system.axioms, { name: 'added', why: '', formula }]
+    expect(audit({ ...system, axioms }, invariant, obligations)).toEqual(gaps)
   })
 })
 
