@@ -18,6 +18,7 @@ describe('zab prove', () => {
     [['--only', 'flush', '--conjunct', 'nonsense'], /nonsense/],
     [['--engine', 'nonsense'], /--engine.*npm, native/],
     [['--lean', '--only', 'flush'], /--lean.*--only/],
+    [['--smtlib', 'out', '--record'], /--smtlib.*--record/],
     [['--seeds', '0'], /--seeds.*\b1\b/],
   ])('rejects %j as a usage error', (args, values) => {
     const { status, stderr } = prove(...args)
