@@ -4,7 +4,6 @@
  */
 import { showFormula, showTerm } from '../../spec/logic/smt-lib.js'
 import type { ProtocolAction } from '../../spec/protocol/action.js'
-import { lineageOfSource } from '../../spec/protocol/discovery.js'
 import type { Protocol } from '../../spec/protocol/system.js'
 import { protocol } from '../../spec/protocol/system.js'
 import type { Gap } from '../induction/audit.js'
@@ -30,6 +29,9 @@ export const auditLocality = ({ actions }: Protocol, obligations: readonly Oblig
   ]
 }
 
+/** The formula of `lineageOfSource`. If that guard says anything else, it needs an obligation too. */
+const EXEMPT_GUARD = '(reportedLineage source epoch sourceLineage)'
+
 const messageNames = protocol.state.filter(isMessage).map(({ name }) => name)
 
 /** Returns whether a message occurs in SMT-LIB text. */
@@ -39,7 +41,7 @@ const expectedGoalsOf = ({ actor, guards, updates }: ProtocolAction): readonly s
   const changes = updates.filter(({ symbol }) => !isGhost(symbol))
   const parts = [
     ...guards
-      .filter((guard) => guard !== lineageOfSource)
+      .filter(({ formula }) => showFormula(formula) !== EXEMPT_GUARD)
       .map(({ name, formula }) => ({ name: `"${name}"`, text: showFormula(formula) })),
     ...changes.map((update) => ({
       name: `the update of ${update.symbol.name}`,
@@ -47,7 +49,7 @@ const expectedGoalsOf = ({ actor, guards, updates }: ProtocolAction): readonly s
     })),
   ]
   return [
-    ...(actor.server && actor.leaderOf ? ['the actor is local'] : []),
+    ...(actor.server && (actor.leaderOf ?? actor.candidateFor) ? ['the actor is local'] : []),
     // An action that changes only ghost state belongs to no actor. No obligation has the name that is expected then.
     ...(changes.length === 0 ? ['an update is local'] : []),
     ...parts.map(({ name }) => `${name} is local`),

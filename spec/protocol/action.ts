@@ -9,10 +9,12 @@ import * as Symbols from './symbols.js'
 const { atMost, committed, committedIn, committer, earliest, epochBelow, epochOn, isOpen, isSynced } = Symbols
 const { learnerOf, c, e, t } = Symbols
 
-/** The process that takes an action. A leader that also uses its server's disk or state machine has both fields. */
+/** The process that takes an action. A leader that uses its server's disk or state machine also names `server`. */
 export interface Actor {
   readonly server?: Term<Node>
   readonly leaderOf?: Term<Epoch>
+  /** The server is about to lead this epoch. It may write the leader's memory, but not read what a rival left there. */
+  readonly candidateFor?: Term<Epoch>
 }
 
 export interface ProtocolAction extends Action {

@@ -99,7 +99,7 @@ export const startEpoch: ProtocolAction = {
   standsFor: 'receiving ACKEPOCH from a quorum in which no member is more up to date than the leader',
   clauses: ['DISC-2', 'DISC-5', 'DISC-7'],
   implementedBy: ['leader/discovery.ts:onAckEpoch'],
-  actor: { server: leader, leaderOf: epoch },
+  actor: { server: leader, candidateFor: epoch },
   parameters: [leader, epoch, quorum, source, adoptedEpoch, sourceLineage, zxid],
   guards: [
     guard('a quorum has promised', allOf(quorum, promisedTo(n, epoch, leader))),

@@ -3,7 +3,11 @@ import { expect, it } from 'vitest'
 import { isInductive } from '../../../proofs/induction/obligations.js'
 import { auditLocality } from '../../../proofs/protocol/audit.js'
 import { isGhost } from '../../../proofs/protocol/locality.js'
+import { and } from '../../../spec/logic/formula.js'
+import { zxid } from '../../../spec/protocol/action.js'
 import { commit } from '../../../spec/protocol/broadcast.js'
+import { lineageOfSource, startEpoch } from '../../../spec/protocol/discovery.js'
+import { committed } from '../../../spec/protocol/symbols.js'
 import { protocol } from '../../../spec/protocol/system.js'
 import { subjects } from '../../../tools/cli/prove/subjects.js'
 
@@ -28,6 +32,13 @@ it('reports an action for which the generator has no obligation', () => {
   }
   expect(auditLocality({ ...protocol, actions: [...protocol.actions, ghost] }, obligations)).toEqual([
     { kind: 'MissingObligation', obligation: expect.stringMatching(/^ghost \//) },
+  ])
+})
+
+it('reports the exempt guard if it says more than the lineage of the source', () => {
+  const stronger = { ...lineageOfSource, formula: and(lineageOfSource.formula, committed(zxid)) }
+  expect(auditLocality({ ...protocol, actions: [{ ...startEpoch, guards: [stronger] }] }, obligations)).toEqual([
+    { kind: 'MissingObligation', obligation: `startEpoch / "${stronger.name}" is local` },
   ])
 })
 

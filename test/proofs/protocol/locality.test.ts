@@ -9,8 +9,9 @@ import { equal, not } from '../../../spec/logic/formula.js'
 import { substitute, substituteIn } from '../../../spec/logic/substitute.js'
 import { add, guard, remove } from '../../../spec/logic/system.js'
 import type { ProtocolAction } from '../../../spec/protocol/action.js'
-import { batchHasStarted, connection, here, learner, ownEpoch, zxid } from '../../../spec/protocol/action.js'
+import { batchHasStarted, connection, epoch, here, learner, ownEpoch, zxid } from '../../../spec/protocol/action.js'
 import { acknowledge, receiveAck } from '../../../spec/protocol/broadcast.js'
+import { startEpoch } from '../../../spec/protocol/discovery.js'
 import {
   c,
   committed,
@@ -21,6 +22,7 @@ import {
   sentAck,
   sentCommit,
   sentProposal,
+  started,
   t,
 } from '../../../spec/protocol/symbols.js'
 import { protocol } from '../../../spec/protocol/system.js'
@@ -69,6 +71,11 @@ it('accepts a guard that needs the absence of an entry from a sync batch that ha
 
 it("rejects a learner that also claims the leader's state", async () => {
   expect(await failuresOf({ actor: { server: learner, leaderOf: ownEpoch } })).toEqual(['refuted: the actor is local'])
+})
+
+it('rejects a candidate that knows whether a rival has started its epoch', async () => {
+  const guards = [guard('no rival', not(started(epoch)))]
+  expect(await failuresOf({ ...startEpoch, guards })).toContain('refuted: "no rival" is local')
 })
 
 it.each([
