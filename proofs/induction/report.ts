@@ -45,7 +45,7 @@ const CLAIMS: Readonly<Record<Obligation['kind'], string>> = {
   consecution: 'every action preserves the invariant',
   safety: 'the invariant implies the properties',
   locality: 'guards and updates are local',
-  stability: 'a sent message never changes',
+  stability: 'guards need no message to be absent',
 }
 
 const count = (results: readonly Result[], verdict: Verdict): number =>
