@@ -50,7 +50,7 @@ export const refutedInScenario: readonly (readonly [CatalogueId, ScenarioName])[
   ['ZK-1319', 'late-learners'],
   ['ZK-2354', 'kill-before-epoch'],
   ['ZK-2845', 'truncate-tail'],
-  ['ZK-2846', 'log-gap-3'],
+  // In `log-gap-3`, this mutant correctly sends SNAP. test/interop/findings checks that scenario on Apache ZooKeeper.
   ['ZK-2846', 'log-gap-5'],
   ['ZK-2959', 'incomplete-quorum'],
   ['ZK-3104', 'snapshot'],
