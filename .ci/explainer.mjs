@@ -12,10 +12,24 @@ const page = path.join(root, 'tools/explainer/page')
 // Under a test runner, NODE_ENV is "test". Vite would then embed source paths for debugging.
 process.env.NODE_ENV = 'production'
 
+/** The page shows only the trace of a museum report (shortest.tsx), so this plugin omits the prose and the diagram. */
+const onlyTraces = {
+  name: 'only-traces',
+  enforce: 'pre',
+  load: (id) => {
+    const file = /^(.*shortest\/[\w-]+\.txt)\?raw$/.exec(id)?.[1]
+    if (file === undefined) return undefined
+    const trace = /^Trace with (?:.+\n)+/m.exec(readFileSync(file, 'utf8'))?.[0]
+    if (trace === undefined) throw new Error(`${file} has no trace`)
+    return `export default ${JSON.stringify(trace)}`
+  },
+}
+
 const built = await build({
   root: page,
   configFile: false,
   logLevel: 'warn',
+  plugins: [onlyTraces],
   // The bundler can drop unused functions only from the ES modules of these packages.
   resolve: { alias: [{ find: /^(fp-ts|io-ts)\/lib\//, replacement: '$1/es6/' }] },
   define: { 'process.env.NODE_ENV': '"production"' },

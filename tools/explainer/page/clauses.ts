@@ -3,11 +3,14 @@ import { isRight } from 'fp-ts/lib/Either.js'
 import type { Clause } from '../../../spec/clauses/parse.js'
 import { parseClauses, topics } from '../../../spec/clauses/parse.js'
 
-const files = import.meta.glob<string>(['../../../spec/clauses/*.md', '!../../../spec/clauses/README.md'], {
-  query: '?raw',
-  import: 'default',
-  eager: true,
-})
+const files = import.meta.glob<string>(
+  ['../../../spec/clauses/*.md', '!../../../spec/clauses/{README,invariants}.md'],
+  {
+    query: '?raw',
+    import: 'default',
+    eager: true,
+  },
+)
 
 const parsed = parseClauses(
   topics.map((topic) => ({ file: `${topic}.md`, text: files[`../../../spec/clauses/${topic}.md`] ?? '' })),
