@@ -14,10 +14,8 @@ export interface Violation {
   readonly property: string
   /** Ids of the violated clauses or steps, such as `SYNC-2.3`. The most specific id comes first. */
   readonly clauses: readonly string[]
-  /** A description of the violation. */
+  /** A description of the violation. It states only what the evidence shows. */
   readonly what: string
-  /** The possible effect on clients. */
-  readonly loss: string
   /** Valid alternatives to the last event in the evidence. May be empty. */
   readonly instead: readonly string[]
   /** The name of the failed guard or premise, from the specification or src/core/rules.ts. */

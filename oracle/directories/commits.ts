@@ -93,7 +93,6 @@ const checkAdoption = (ensemble: EnsembleFiles): Violation | undefined => {
     property: 'Q1',
     clauses: ['SYNC-3', 'SYNC-2', 'RECV-4', 'DISC-6', 'RECV-5'],
     what: `Epoch ${epoch} has transactions, but no quorum has adopted it.`,
-    loss: 'Servers that did not adopt the epoch can elect a leader that lacks acknowledged writes.',
     instead: [`a quorum with a currentEpoch of at least ${epoch}`],
     premise: 'SYNC-3.quorum',
     evidence: [
@@ -122,7 +121,6 @@ const checkLaterEpochs = ({ servers }: EnsembleFiles, committed: KnownCommit): V
     property: 'C1',
     clauses: ['DISC-5', 'SYNC-2', 'RECV-3'],
     what: `${nameOf(files)} is in epoch ${epoch} but lacks ${Zxids.show(zxid)}. That transaction is committed, because ${why}.`,
-    loss: 'This server has lost an acknowledged write. If it becomes the leader, all servers lose the write.',
     instead: [`a history that includes ${Zxids.show(zxid)}`],
     evidence: [
       ...committed.evidence,
@@ -142,7 +140,6 @@ const checkDurability = (ensemble: EnsembleFiles, committed: KnownCommit): Viola
     property: 'COMMITTED-DURABLE',
     clauses: ['RECV-6', 'BCAST-5', 'SYNC-2', 'SYNC-3', 'RECV-7'],
     what: `No quorum has ${Zxids.show(zxid)}. That transaction is committed, because ${why}.`,
-    loss: 'The servers that lack the transaction can elect a leader and lose an acknowledged write.',
     instead: [`${Zxids.show(zxid)} in the history of a quorum`],
     premise: 'BCAST-5.quorum',
     evidence: [...committed.evidence, ...without.map(ofEnd)],

@@ -31,7 +31,6 @@ export const checkSameRecord = (zxid: Zxid, one: ServerRecord, other: ServerReco
         ? `Transaction ${show(zxid)} differs between ${nameOf(one.files)} and ${nameOf(other.files)}. ` +
           `Either epoch ${zxid.epoch} had two leaders, or a log was modified.`
         : `The digest in ${show(zxid)} differs between ${names}. One copy was modified after the leader created it.`,
-    loss: 'Clients of the two servers see different data, and later writes do not repair the divergence.',
     instead: ['the same transaction on both servers'],
     evidence: [one, other].map((each) => recordEvidence(zxid, each)),
   }
@@ -101,7 +100,6 @@ export const checkSameState = (zxid: string, one: ReplayedState, other: Replayed
       one.files === other.files
         ? `Replaying from two snapshots of ${nameOf(one.files)} gives different states at ${zxid}. The differences are in: ${parts.join(', ')}.`
         : `${nameOf(one.files)} and ${nameOf(other.files)} have different states at ${zxid}. The differences are in: ${parts.join(', ')}.`,
-    loss: 'Clients see different data depending on the server that they connect to.',
     instead: ['the same state after replaying from any snapshot'],
     evidence: [one, other].map(stateEvidence(zxid)),
   }
@@ -128,7 +126,6 @@ export const digestViolation = (
   what:
     `The leader's data tree after ${show(zxid)} differs from the tree replayed from the files of ${nameOf(files)}. ` +
     'The digest does not show which of the two is wrong, so keep the data of both.',
-  loss: 'Clients of this server and clients of the leader see different data.',
   instead: [`the digest ${expected}`],
   evidence: [
     {

@@ -102,17 +102,14 @@ const mismatch = (
   const extra = Zxids.zxid(at, count + 1)
   const [after, otherAfter] = [runAfter(longer, at), runAfter(shorter, at)]
   const { property, clauses, premise } = violatedRuleOf(after?.epoch, otherAfter?.epoch)
-  const isShorterWrong = isKeptByQuorum(ensemble, extra)
   return {
     kind: 'Violation',
     property,
     clauses,
     what:
       `${nameOf(longer)} has ${Zxids.show(extra)} and ${nameOf(shorter)} does not, although both have reached a later epoch: ` +
-      `${describeContinuation(longer, at)}, ${describeContinuation(shorter, at)}.`,
-    loss: isShorterWrong
-      ? `${nameOf(shorter)} lacks a committed transaction that a quorum has, so its data is wrong.`
-      : 'Clients of the two servers see different data. One server lost a committed write or kept an uncommitted one.',
+      `${describeContinuation(longer, at)}, ${describeContinuation(shorter, at)}.` +
+      (isKeptByQuorum(ensemble, extra) ? ` A quorum has that transaction, so ${nameOf(shorter)} has lost it.` : ''),
     instead: ['identical histories before any epoch that both servers have reached'],
     ...(premise === undefined ? {} : { premise }),
     evidence: [

@@ -28,9 +28,6 @@ const brokenHistory = (files: ServerFiles): Violation | undefined => {
     what: isGap
       ? `The log of ${nameOf(files)} has a gap: ${Zxids.show(record.zxid)} follows ${Zxids.show(previous)}, and no snapshot covers the gap.`
       : `The log of ${nameOf(files)} is out of order: ${Zxids.show(record.zxid)} follows ${Zxids.show(previous)} and is not a duplicate.`,
-    loss: isGap
-      ? 'Clients of this server do not see the missing writes. If it becomes the leader, no client sees them.'
-      : 'Replaying the log gives a state that differs from the state that clients observed.',
     instead: [Zxids.show(Zxids.next(previous)), 'the first transaction of a later epoch'],
     premise: 'SYNC-11.consecutive',
     evidence: [...lastRecord(files, previous), ofRecord(files, record)],
@@ -51,7 +48,6 @@ const epochsOutOfOrder = (files: ServerFiles): Violation | undefined => {
     property: 'E1',
     clauses: ['SYNC-2', 'DISC-4', 'RECV-10'],
     what: `${nameOf(files)} has currentEpoch ${currentEpoch.epoch}, but its acceptedEpoch is only ${acceptedEpoch.epoch}.`,
-    loss: 'The server can help an old leader commit a write that the new leader lacks, so an acknowledged write is lost.',
     instead: [`an acceptedEpoch of at least ${currentEpoch.epoch}`],
     premise: 'RECV-10.consistent',
     evidence: [ofEpoch(files, acceptedEpoch, 'acceptedEpoch'), ofEpoch(files, currentEpoch, 'currentEpoch')],
@@ -73,7 +69,6 @@ const unpromisedRecord = (files: ServerFiles): Violation | undefined => {
     property: 'E2',
     clauses: ['RECV-2', 'DISC-4', 'RECV-1'],
     what: `${nameOf(files)} has transactions of epoch ${end.epoch}, but its acceptedEpoch is only ${acceptedEpoch.epoch}.`,
-    loss: 'The server lost a promise or never persisted it, so one epoch can have two leaders.',
     instead: [`an acceptedEpoch of at least ${end.epoch}`],
     evidence: [
       ofEpoch(files, acceptedEpoch, 'acceptedEpoch'),

@@ -9,7 +9,6 @@ import { hasEffect } from '../../model/consistency/history/positions.js'
 import { DEFAULT_MAXIMUM_MOVES } from '../../model/consistency/placing/replay.js'
 import type { Verdict as ModelVerdict, Progress } from '../../model/consistency/verdict.js'
 import * as Zxids from '../../src/core/zxid.js'
-import { impactOf } from '../impact.js'
 import type { Coverage, Evidence, Verdict } from '../verdict.js'
 import { inconclusive } from '../verdict.js'
 import type { ParsedHistory } from './reader.js'
@@ -76,7 +75,6 @@ const violationOf = (
   property: clause,
   clauses: [clause],
   what: sentence(withSessionNames(reading, what)),
-  loss: impactOf(clause),
   instead: [],
   evidence: calls.flatMap((call) => evidenceOf(source, call, reading)).toSorted(inOrder),
 })

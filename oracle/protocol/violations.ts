@@ -6,9 +6,8 @@ import type { Violation } from '../verdict.js'
 import { clausesAt } from './clauses.js'
 import { evidenceOf } from './describe.js'
 import type { EventDetail, ProtocolEvent } from './event.js'
-import { impactOf } from '../impact.js'
 
-/** A violation before its evidence and its effect on clients are added. */
+/** A violation before its evidence is added. */
 export interface ViolationReport {
   readonly property: string
   readonly clauses: readonly string[]
@@ -82,7 +81,7 @@ export class Violations {
   }
 }
 
-/** Completes a report with its clauses, its effect on clients and its evidence, which ends with the event `last`. */
+/** Completes a report with its clauses and its evidence, which ends with the event `last`. */
 const violationAt = (
   last: ProtocolEvent,
   { property, clauses, what, instead = [], premise, because = [] }: ViolationReport,
@@ -93,7 +92,6 @@ const violationAt = (
     property,
     clauses: clausesAt(last.detail, property, premise, clauses),
     what,
-    loss: impactOf(property),
     instead,
     ...(premise === undefined ? {} : { premise }),
     evidence: [...events, last].flatMap((event) => (event === undefined ? [] : [evidenceOf(event)])),

@@ -7,7 +7,7 @@ import { plainLines } from '../../src/wire/plain-text.js'
 import type { Consistent, Coverage, Evidence, Inconclusive, Place, Verdict, Violation } from '../verdict.js'
 import type { CheckResult } from './results.js'
 
-const FORMAT = 1
+const FORMAT = 2
 
 export interface ReportInJson {
   readonly format: typeof FORMAT
@@ -87,7 +87,6 @@ const verdict = taggedUnion<VerdictInJson, 'kind'>('a verdict', 'kind', {
     property: t.string,
     clauses: texts,
     what: t.string,
-    loss: t.string,
     instead: texts,
     premise: optional(t.string),
     evidence: t.readonlyArray(evidence, 'a list of evidence'),

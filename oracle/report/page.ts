@@ -58,11 +58,11 @@ const partsOf = (verdict: Verdict, index: number, descriptions: ClauseDescriptio
 
 const paragraph = (text: string): string => `<p>${escapeText(text)}</p>`
 
-/** Returns the HTML blocks of a violation: description, effect on clients, evidence, diagram and details. */
+/** Returns the HTML blocks of a violation: description, evidence, diagram and details. */
 const violationParts = (violation: Violation, index: number, descriptions: ClauseDescriptions): readonly string[] => {
   const diagram = diagramOf(violation)
   return [
-    ...[violation.what, violation.loss].map(paragraph),
+    paragraph(violation.what),
     ...(violation.evidence.length === 0 ? [] : [section('Evidence', evidenceTable(violation.evidence))]),
     ...(diagram === undefined ? [] : [section('Diagram', diagramSvg(diagram, violation.evidence.length, index))]),
     section(

@@ -40,12 +40,11 @@ const plainVerdict = (verdict: Verdict): Verdict => {
   }
 }
 
-const plainViolation = ({ property, clauses, what, loss, instead, premise, evidence }: Violation): Violation => ({
+const plainViolation = ({ property, clauses, what, instead, premise, evidence }: Violation): Violation => ({
   kind: 'Violation',
   property: name(property),
   clauses: clauses.map(name),
   what: sentence(what),
-  loss: sentence(loss),
   instead: sentences(instead),
   ...(premise === undefined ? {} : { premise: name(premise) }),
   evidence: evidence.map(plainEvidence),

@@ -53,9 +53,9 @@ const renderVerdict = (
   }
 }
 
-/** Returns the lines of a violation: description, effect on clients, evidence and details. */
+/** Returns the lines of a violation: description, evidence and details. */
 const renderViolation = (violation: Violation, descriptions: ClauseDescriptions): readonly string[] => [
-  ...[violation.what, violation.loss].flatMap((sentence) => (sentence === '' ? [] : wrapIndented(sentence, '  '))),
+  ...(violation.what === '' ? [] : wrapIndented(violation.what, '  ')),
   ...(violation.evidence.length === 0
     ? []
     : ['', '  evidence (the last event is the violation)', ...renderEvidence(violation.evidence)]),

@@ -117,7 +117,6 @@ const orderViolation = (what: string, evidence: readonly Evidence[]): Violation 
   property: 'TOTAL-ORDER',
   clauses: ['BCAST-6', 'BCAST-7'],
   what,
-  loss: 'Servers can diverge permanently, so their clients see different data.',
   instead: [],
   evidence,
 })

@@ -21,8 +21,6 @@ export interface Bug {
   readonly title: string
   /** The origin and cause of the bug, in a few sentences. */
   readonly background: string
-  /** The impact on clients. */
-  readonly impact: string
   readonly breaks: readonly ClauseId[]
   /** Whether the bug affects agreement, progress, or only the client-facing service. */
   readonly kind: 'safety' | 'liveness' | 'service'

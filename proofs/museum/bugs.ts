@@ -13,7 +13,6 @@ export const bugs = {
     background:
       'Reported in 2009, before epochs were persisted. A long history from an old epoch won against a newer epoch ' +
       'that had no transactions, so discarded transactions reappeared.',
-    impact: 'A write acknowledged in a newer epoch can be lost, and a discarded write can reappear.',
     breaks: ['ELEC-3', 'DISC-5'],
     kind: 'safety',
     variation: { ...faults['histories are compared by zxid only'], schedule: 'uncommittedTails' },
@@ -24,7 +23,6 @@ export const bugs = {
     background:
       'Reported in 2011. The leader sent a DIFF to any learner whose last zxid was in the range of its committed ' +
       'window. The learner kept that transaction even if the leader did not have it.',
-    impact: 'One server keeps an uncommitted write, so its data permanently differs from the other servers.',
     breaks: ['SYNC-4'],
     kind: 'safety',
     variation: {
@@ -38,7 +36,6 @@ export const bugs = {
     background:
       'Reported in 2011. The log reader miscounted its position, so truncation also removed the last ' +
       'record that it should have kept.',
-    impact: 'One server loses an acknowledged write. If that server becomes leader, all servers lose the write.',
     breaks: ['RECV-7', 'SYNC-9'],
     kind: 'safety',
     variation: { ...faults['learner truncates one record too many'], schedule: 'uncommittedTails' },
@@ -49,7 +46,6 @@ export const bugs = {
     background:
       'Reported in 2010. The leader read its committed log before it added the follower to the forwarding set. ' +
       'The follower never received the transactions that committed in between.',
-    impact: 'One server never receives an acknowledged write, so its clients never see that write.',
     breaks: ['SYNC-7', 'SYNC-11'],
     kind: 'safety',
     variation: faults['sync batch omits the last committed transaction'],
@@ -60,7 +56,6 @@ export const bugs = {
     background:
       'Reported in 2010. The prospective leader of epoch e set its last zxid to ⟨e, 0⟩. It kept that zxid when the ' +
       'attempt failed, and then won elections against servers with newer transactions.',
-    impact: 'A server that lacks the latest writes can become leader, so acknowledged writes can be lost.',
     breaks: ['DISC-5', 'ELEC-1'],
     kind: 'safety',
     variation: {
@@ -74,8 +69,6 @@ export const bugs = {
     background:
       'Found in 2011, soon after the epoch files were introduced. A follower wrote currentEpoch only on UPTODATE. ' +
       'A crash could make it forget an epoch that its ACK had already helped to establish.',
-    impact:
-      'After a crash, a server that lacks the latest writes can become leader, so acknowledged writes can be lost.',
     breaks: ['SYNC-2', 'RECV-4'],
     kind: 'safety',
     variation: faults['learner acknowledges NEWLEADER before currentEpoch is durable'],
@@ -86,7 +79,6 @@ export const bugs = {
     background:
       'Found in 2011, soon after the epoch files were introduced. The leader wrote acceptedEpoch after it had offered ' +
       'the epoch. After a crash, it could offer the same epoch again.',
-    impact: 'Two leaders can act in the same epoch and give different writes the same zxid. Servers then diverge.',
     breaks: ['DISC-3', 'RECV-1', 'DISC-7'],
     kind: 'safety',
     variation: { ...faults['leader sends LEADERINFO before acceptedEpoch is durable'], schedule: 'cornerCases' },
@@ -97,7 +89,6 @@ export const bugs = {
     background:
       'Reported in 2011. When the counter overflowed, the leader issued zxids of the next epoch ' +
       'without an election.',
-    impact: 'Two different writes can get the same zxid, so servers diverge permanently.',
     breaks: ['BCAST-1'],
     kind: 'safety',
     variation: faults['zxid counter overflows after six transactions'],
@@ -108,7 +99,6 @@ export const bugs = {
     background:
       'Reported in 2011. Until its first proposal, a new leader compared each learner with zxid 0. An empty server ' +
       'received an empty DIFF and counted toward the quorum.',
-    impact: 'An empty server counts as a full replica, so the next crash can lose acknowledged writes.',
     breaks: ['SYNC-4', 'SYNC-2'],
     kind: 'safety',
     variation: faults['leader treats an empty learner as in sync'],
@@ -119,7 +109,6 @@ export const bugs = {
     background:
       'Reported in 2012. Transactions applied during synchronization did not update the session table. If the ' +
       'follower later became leader, it kept the ephemeral nodes of expired sessions.',
-    impact: 'A lock can outlive the client that held it, so no other client can acquire it.',
     breaks: ['SM-3', 'SESS-1'],
     kind: 'service',
     variation: faults['learner does not track the sessions of a sync batch'],
@@ -129,7 +118,6 @@ export const bugs = {
     title: 'The vote comparison lacks a pair of parentheses',
     background:
       'Reported in 2012. Two votes from different epochs could each beat the other, so the election never ended.',
-    impact: 'No leader is elected, so the service is unavailable.',
     breaks: ['ELEC-3'],
     kind: 'liveness',
     variation: {
@@ -145,7 +133,6 @@ export const bugs = {
     background:
       'Reported in 2012. A restarted leader counted votes from an earlier round and resumed leading. It then ' +
       'waited for followers that did not connect.',
-    impact: 'The service is unavailable while the leader waits for followers.',
     breaks: ['ELEC-7'],
     kind: 'liveness',
     variation: { ...faults['server leads with votes from an earlier round'], schedule: 'quickRestarts' },
@@ -156,8 +143,6 @@ export const bugs = {
     background:
       'Reported in 2010, when observers were new, and again in 2017. Some quorum checks counted ' +
       'observers as voters.',
-    impact:
-      'A write is acknowledged before a quorum of voters has stored it, so the failure of a minority can lose it.',
     breaks: ['OBS-1', 'QUO-1', 'DISC-2', 'DISC-5', 'SYNC-3'],
     kind: 'safety',
     variation: { ...faults['observers count toward quorums'], options: { observers: 2 } },
@@ -168,7 +153,6 @@ export const bugs = {
     background:
       'Reported in 2012. Only followers applied the transactions queued during synchronization. An observer ' +
       'continued with a gap in its history.',
-    impact: 'Clients of the observer permanently miss a write that other clients see.',
     breaks: ['OBS-3', 'SYNC-10', 'SYNC-11'],
     kind: 'safety',
     variation: {
@@ -183,7 +167,6 @@ export const bugs = {
     background:
       'Reported in 2017 and caused by an optimization. A server entered an election with its last applied zxid, ' +
       'although its log could contain later transactions.',
-    impact: 'One server keeps a write that the other servers have truncated, so its data differs permanently.',
     breaks: ['RECV-13', 'ELEC-1', 'SYNC-4'],
     kind: 'safety',
     variation: { ...faults['server reports its last applied zxid'], schedule: 'uncommittedTails' },
@@ -193,7 +176,6 @@ export const bugs = {
     title: 'NEWLEADER is acknowledged before the history is durable',
     background:
       'Reported in 2020. Followers logged the transactions of a DIFF only after UPTODATE. The leader served data that was durable only on its own disk.',
-    impact: 'An acknowledged write can be lost when the leader crashes, because no other disk has it.',
     breaks: ['SYNC-2', 'RECV-4'],
     kind: 'safety',
     variation: faults['learner acknowledges NEWLEADER before the history is durable'],
@@ -204,7 +186,6 @@ export const bugs = {
     background:
       'Reported in 2022. A follower wrote currentEpoch before the history. After a crash between the two writes, ' +
       'it could win an election with the new epoch and a stale history.',
-    impact: 'A server that lacks acknowledged writes can become leader and make its followers truncate them.',
     breaks: ['SYNC-2', 'RECV-3'],
     kind: 'safety',
     variation: faults['learner persists currentEpoch before the history'],
@@ -215,7 +196,6 @@ export const bugs = {
     background:
       'Reported in 2018. NEWLEADER was queued while the snapshot was still being written. An interruption at that ' +
       'point left the follower with the new epoch and an incomplete snapshot.',
-    impact: 'A server with incomplete data can become leader, and then all servers lose the missing data.',
     breaks: ['SYNC-8', 'SYNC-1', 'RECV-4'],
     kind: 'safety',
     variation: {
@@ -230,7 +210,6 @@ export const bugs = {
     background:
       'Reported in 2016, and still present in 3.9.6. A follower persists the history before currentEpoch. The startup ' +
       'code rejects the state that a crash between these writes leaves.',
-    impact: 'One crash keeps a server down until an operator replaces its data.',
     breaks: ['RECV-10', 'SYNC-14', 'LIVE-1'],
     kind: 'liveness',
     variation: { ...faults['server refuses a history newer than currentEpoch'], schedule: 'crashesInNewEpoch' },
@@ -241,7 +220,6 @@ export const bugs = {
     background:
       'Reported in 2017, and still present in 3.9.6. After SNAP, the log has the old entries, an uncommitted tail and ' +
       'a gap. If the server becomes leader, it sends that log to a learner that is far behind.',
-    impact: 'One server applies a discarded write and misses acknowledged writes. Two clients can hold the same lock.',
     breaks: ['SYNC-4', 'SYNC-11'],
     kind: 'safety',
     variation: {
@@ -256,7 +234,6 @@ export const bugs = {
     background:
       'Reported in 2025, in release 3.9.3. A follower applied the transactions of a DIFF without adding them to its ' +
       'committed window. As leader, it later sent a DIFF with that gap.',
-    impact: 'One server never receives some acknowledged writes, so its clients never see them.',
     breaks: ['SYNC-4', 'SYNC-11'],
     kind: 'safety',
     variation: {

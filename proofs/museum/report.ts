@@ -50,16 +50,14 @@ export const renderFuzzingReport = (
 export const violationLines = (what: string): readonly string[] =>
   linesWithoutClauses(what).flatMap((line) => wrapIndented(line, '    '))
 
-/** Returns the first lines of a report: the bug's title, origin, impact and violated clauses. */
+/** Returns the first lines of a report: the bug's title, origin and violated clauses. */
 export const headerLines = (
-  { id, title, background, impact, breaks }: Bug,
+  { id, title, background, breaks }: Bug,
   clauseTitle: (id: string) => string | undefined,
 ): readonly string[] => [
   `${id}: ${title}`,
   '',
   ...wrap(background),
-  '',
-  ...wrap(impact),
   '',
   'Violated clauses',
   ...breaks.map((clause) => `  ${clause.padEnd(8)}  ${clauseTitle(clause) ?? 'unknown clause'}`),

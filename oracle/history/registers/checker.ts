@@ -64,7 +64,6 @@ const checkRegister = (
         property: 'WRITE-LINEARIZABLE',
         clauses: ['WRITE-LINEARIZABLE', 'READ-2'],
         what: `No linearization of the operations on ${named} explains the observed results.`,
-        loss: 'A client can read a stale value or miss an acknowledged write.',
         instead: [],
         evidence: stuckAt.map((call) => evidenceOf(source, call)),
       }

@@ -215,7 +215,6 @@ const livenessViolation = (subject: ServerId, lastExit: string | undefined): Ver
   what:
     `Server ${subject} did not serve clients within ${RECOVERY_TIMEOUT_MS / 1000} s, although all members were ` +
     `started and connected${lastExit === undefined ? '' : `. It exited unexpectedly (${lastExit})`}.`,
-  loss: 'The ensemble runs without this server and loses its quorum if another server fails.',
   instead: [],
   evidence: [],
 })

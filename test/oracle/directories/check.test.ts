@@ -123,7 +123,7 @@ it.each([
 ])('%s', async (_, third, named) => {
   const same = at(2, 2, ...FIRST, '2:1')
   const verdict = await check([same, same, at(2, 2, ...third, '2:1')])
-  expect(verdict.kind === 'Violation' && (verdict.loss.match(/server \d/g) ?? [])).toEqual(named)
+  expect(verdict.kind === 'Violation' && verdict.what.match(/server \d/g)?.slice(4)).toEqual(named)
 })
 
 it('reports a gap if a log file is missing', async () => {

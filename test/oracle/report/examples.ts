@@ -17,7 +17,6 @@ export const violated: CheckResult = {
     property: 'commit',
     clauses: ['BCAST-5', 'SYNC-2.3'],
     what: 'Server 3 commits 1:2, but server 1 has not acknowledged 1:2; server 2 has not acknowledged 1:2.',
-    loss: 'A crash can lose a write that was acknowledged to a client.',
     instead: ['the commit requires an acknowledgement of 1:2 from server 1 or server 2'],
     premise: 'BCAST-5.quorum',
     evidence: [
@@ -85,7 +84,6 @@ export const hostile: readonly CheckResult[] = HOSTILE.flatMap((text): readonly 
       property: text,
       clauses: [text],
       what: text,
-      loss: text,
       instead: [text],
       premise: text,
       evidence: [
@@ -113,7 +111,7 @@ function coverageOf(text: string): { readonly grain: readonly string[]; readonly
 export const bare: readonly CheckResult[] = [
   {
     subject: '',
-    verdict: { kind: 'Violation', property: 'H2', clauses: [], what: '', loss: '', instead: [], evidence: [] },
+    verdict: { kind: 'Violation', property: 'H2', clauses: [], what: '', instead: [], evidence: [] },
   },
   { subject: '', verdict: { kind: 'Inconclusive', reasons: [], coverage: { grain: [], counts: new Map() } } },
   { subject: '', verdict: { kind: 'Consistent', coverage: { grain: [], counts: new Map() } } },

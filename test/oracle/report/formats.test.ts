@@ -41,10 +41,10 @@ describe('a report', () => {
   })
 
   it('fails to parse with a descriptive error if its format or verdict is unknown', () => {
-    expect(parseReport('{"format":2,"results":[]}')).toMatchObject({
-      left: expect.stringMatching(mentioning('format', 1, 2)),
+    expect(parseReport('{"format":1,"results":[]}')).toMatchObject({
+      left: expect.stringMatching(mentioning('format', 2, 1)),
     })
-    expect(parseReport('{"format":1,"results":[{"subject":"a","verdict":{"kind":"Correct"}}]}')).toMatchObject({
+    expect(parseReport('{"format":2,"results":[{"subject":"a","verdict":{"kind":"Correct"}}]}')).toMatchObject({
       left: expect.stringMatching(
         mentioning('results[0].verdict.kind', 'Violation', 'Consistent', 'Inconclusive', '"Correct"'),
       ),

@@ -11,7 +11,6 @@ import type { Command } from '../../../model/simulator/command.js'
 import type { PlainOptions } from '../../../model/simulator/options.js'
 import type { RunReport } from '../../../model/simulator/report.js'
 import { runReportOf } from '../../../model/simulator/report.js'
-import { impactOf } from '../../../oracle/impact.js'
 import { NO_DESCRIPTIONS, describeId } from '../../../oracle/report/descriptions.js'
 import type { ClauseId } from '../../../src/core/clause.js'
 import { readClauseDescriptions } from '../clauses/clause-descriptions.js'
@@ -44,7 +43,7 @@ export const failureOf = (
 ): Failure => {
   const { account, lastStep } = recordRun(subject, scenario.options, scenario.commands)
   const { fingerprint, violation } = account
-  // If the check was inconclusive, the report lists neither violated clauses nor an effect on clients.
+  // If the check was inconclusive, the report lists no violated clauses.
   const definiteViolation = violation?.clause === 'UNKNOWN' ? undefined : violation
   // An injected bug declares the clauses that it breaks. Otherwise they are inferred from the violation.
   const clauses = definiteViolation === undefined ? [] : (bug?.breaks ?? clausesOf(definiteViolation, lastStep))
@@ -53,8 +52,6 @@ export const failureOf = (
     account,
     planted: bug === undefined ? undefined : { id: bug.id, title: bug.title },
     check: violation === undefined ? undefined : describeId(violation.clause, titles),
-    // The effect on clients.
-    loss: definiteViolation === undefined ? undefined : (bug?.impact ?? impactOf(definiteViolation.clause)),
     clauses,
     // The same clauses, each with its title.
     broken: clauses.map((clause) => describeId(clause, titles)),

@@ -1,5 +1,5 @@
 /**
- * Formats the report of a violation: its cause, its effect on clients, the related clauses and the trace.
+ * Formats the report of a violation: its cause, the related clauses and the trace.
  *
  * A *clause* is a numbered rule of the specification. The `account` of a failure is the simulator's report of the run.
  */
@@ -21,8 +21,6 @@ export interface Failure {
   readonly planted: Pick<Bug, 'id' | 'title'> | undefined
   /** The id and title of the failed check, or undefined if there is no violation. */
   readonly check: string | undefined
-  /** The violation's effect on clients, or undefined if there is no violation. */
-  readonly loss: string | undefined
   /** The clauses related to the injected bug or the violation, most relevant first. */
   readonly clauses: readonly ClauseId[]
   /** The entries of `clauses`, each with its title. */
@@ -64,18 +62,15 @@ export const verdictOf = (failure: Failure): readonly string[] => {
           violation.clause === 'UNKNOWN'
             ? 'unknown: the checks were inconclusive'
             : `violated: ${violatedIdOf(failure)}`,
-          ...describeViolation(failure).flatMap((sentence) => wrapIndented(sentence, '  ')),
+          ...wrapIndented(describeViolation(failure), '  '),
         ]),
     '',
     ...inColumns(remarks),
   ]
 }
 
-/** Returns one line that describes the violation and one that describes its effect on clients. */
-export const describeViolation = ({ account: { violation }, loss }: Failure): readonly string[] => [
-  ...(violation === undefined ? [] : [firstLine(violation.what)]),
-  ...(loss === undefined ? [] : [loss]),
-]
+/** Returns the first line of the checker's message. */
+export const describeViolation = ({ account: { violation } }: Failure): string => firstLine(violation?.what ?? '')
 
 /**
  * Returns the id for the report's title. This is the first clause that the injected bug violates, or else the failed

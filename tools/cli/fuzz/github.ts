@@ -15,7 +15,7 @@ export const annotation = (failure: Failure): string =>
   renderAnnotation({
     level: 'error',
     title: `zab fuzz: ${violatedIdOf(failure)}`,
-    text: [...describeViolation(failure), replayCommandOf(failure)].join('\n'),
+    text: [describeViolation(failure), replayCommandOf(failure)].join('\n'),
   })
 
 /** Returns the job summary as Markdown. GitHub renders its Mermaid diagram. */

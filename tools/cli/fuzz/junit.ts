@@ -30,7 +30,7 @@ const resultOf = ({ outcome }: CampaignSummary, failure: Failure | undefined): T
   return {
     kind: 'Failure',
     type: violatedIdOf(failure),
-    message: describeViolation(failure).join(' '),
+    message: describeViolation(failure),
     text: `${renderFailure(failure)}\n\nto reproduce: ${replayCommandOf(failure)}`,
   }
 }

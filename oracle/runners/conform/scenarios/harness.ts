@@ -335,7 +335,6 @@ const failedRestart = (how: string, logFile: string): Violation => ({
   property: 'RESTART',
   clauses: ['RECV-10', 'SYNC-14', 'LIVE-1'],
   what: `Server ${SUBJECT} does not start after a crash. It exited ${RESTART_ATTEMPTS} times without voting (${how}). See its output in ${logFile}.`,
-  loss: 'The ensemble runs without this server and loses its quorum if another server fails.',
   instead: ['recovering the history and the epochs from disk, and joining the election'],
   evidence: [],
 })

@@ -18,7 +18,6 @@
     <testcase classname="zab.check" name="night/trace.ndjson"><failure type="BCAST-5" message="Server 3 commits 1:2, but server 1 has not acknowledged 1:2; server 2 has not acknowledged 1:2.">night/trace.ndjson: violation
   Server 3 commits 1:2, but server 1 has not acknowledged 1:2; server 2 has not
   acknowledged 1:2.
-  A crash can lose a write that was acknowledged to a client.
 
   evidence (the last event is the violation)
     night/trace.ndjson:7   server 3 sends PROPOSAL 1:2 to server 1

@@ -57,10 +57,10 @@ describe('zab museum', () => {
     expect(lastLine(out)).toContain('npm run -s zab -- museum ZK-4643 --by fuzzing')
   })
 
-  it('accepts an issue tracker id and prints the impact on clients', async () => {
+  it('accepts an issue tracker id and prints the background of the bug', async () => {
     const out = await outputOf('ZOOKEEPER-4643', { by: 'fuzzing' })
     expect(out).toMatch(/^ZK-4643\b[^]*SYNC-2/)
-    expect(unwrap(out)).toContain(catalogue['ZK-4643'].impact)
+    expect(unwrap(out)).toContain(catalogue['ZK-4643'].background)
   })
 
   it('prints the fuzzing counterexample with --by fuzzing', async () => {
