@@ -8,9 +8,11 @@
 
 // --- sequential model
 
-export type { NodeStat, Operation, PartialResult, Result, Service, ServiceOptions } from './service.js'
-export { createService, matchesResult, showResult } from './service.js'
-export type { Identities } from './access.js'
+export type { NodeStat, PartialResult, Result } from './sequential/result.js'
+export type { Operation, Service, ServiceOptions } from './sequential/service.js'
+export { matchesResult, showResult } from './sequential/result.js'
+export { createService } from './sequential/service.js'
+export type { Identities } from './sequential/access.js'
 
 // --- consistency checker
 

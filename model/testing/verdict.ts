@@ -11,7 +11,7 @@ import type { Commit, History } from '../consistency/history/history.js'
 import { requestKey } from '../consistency/history/history.js'
 import type { Verdict } from '../consistency/verdict.js'
 import { unknown } from '../consistency/verdict.js'
-import type { Operation } from '../service.js'
+import type { Operation } from '../sequential/service.js'
 import { historyOf } from '../simulator/clients/client-log.js'
 import type { SimulatedTransport } from './simulated-transport.js'
 

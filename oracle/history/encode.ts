@@ -1,5 +1,6 @@
 /** Converts values from the sequential model to the history format. This is the inverse of values.ts. */
-import type { NodeStat, Operation, PartialResult } from '../../model/service.js'
+import type { NodeStat, PartialResult } from '../../model/sequential/result.js'
+import type { Operation } from '../../model/sequential/service.js'
 import { show } from '../../src/core/zxid.js'
 import type { MultiOperation } from '../../src/service/request.js'
 import { showSessionId } from '../../src/service/session.js'

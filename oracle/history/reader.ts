@@ -11,8 +11,8 @@ import type {
   Sync,
   WatchEvent,
 } from '../../model/consistency/history/history.js'
-import { failureOf } from '../../model/service.js'
-import type { PartialResult } from '../../model/service.js'
+import { failureOf } from '../../model/sequential/result.js'
+import type { PartialResult } from '../../model/sequential/result.js'
 import { append } from '../../model/consistency/lists.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import { isAfter, parse, ZERO } from '../../src/core/zxid.js'

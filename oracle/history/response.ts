@@ -1,7 +1,7 @@
 /** Converts a response, as a client library reports it, to the form that the sequential model checks. */
 import type { Call } from '../../model/consistency/history/history.js'
-import type { PartialResult } from '../../model/service.js'
-import { failureOf } from '../../model/service.js'
+import type { PartialResult } from '../../model/sequential/result.js'
+import { failureOf } from '../../model/sequential/result.js'
 import type { HistoryMultiOperation, HistoryOperation } from './event.js'
 
 /** A response that the model can check. */

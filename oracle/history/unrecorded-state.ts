@@ -4,7 +4,7 @@
  */
 import type { CompletedCall, Call } from '../../model/consistency/history/history.js'
 import { isCompleted } from '../../model/consistency/history/history.js'
-import { failureOf } from '../../model/service.js'
+import { failureOf } from '../../model/sequential/result.js'
 import { isAfter, ZERO } from '../../src/core/zxid.js'
 import { CONFIGURATION_PATH, isLocal, watchedParentOf } from '../../src/service/path.js'
 import type { ParsedHistory } from './reader.js'

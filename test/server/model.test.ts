@@ -1,8 +1,9 @@
 /** Model-based test: three servers give the responses of the sequential model, whichever server a client uses. */
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import type { Operation, Service } from '../../model/service.js'
-import { createService, matchesResult, showResult } from '../../model/service.js'
+import type { Operation, Service } from '../../model/sequential/service.js'
+import { matchesResult, showResult } from '../../model/sequential/result.js'
+import { createService } from '../../model/sequential/service.js'
 import { resultOf } from '../../model/simulator/clients/result.js'
 import { ZERO } from '../../src/core/zxid.js'
 import { OPEN } from '../../src/service/acl.js'

@@ -1,6 +1,6 @@
 /** Checks that the transaction that closes a session also deletes its ephemeral nodes (SESS-1). */
 import * as Zxids from '../../../src/core/zxid.js'
-import type { PartialResult } from '../../service.js'
+import type { PartialResult } from '../../sequential/result.js'
 import type { CompletedCall, History } from '../history/history.js'
 import { byZxid, isCompleted, isWrite } from '../history/history.js'
 import { withCommitZxids } from '../history/positions.js'

@@ -14,8 +14,9 @@ import { compare, equals, show, ZERO } from '../../../src/core/zxid.js'
 import type { WatchEventType } from '../../../src/service/response.js'
 import type { SessionId } from '../../../src/service/session.js'
 import { showSessionId } from '../../../src/service/session.js'
-import type { Operation, PartialResult } from '../../service.js'
-import { showResult } from '../../service.js'
+import type { PartialResult } from '../../sequential/result.js'
+import type { Operation } from '../../sequential/service.js'
+import { showResult } from '../../sequential/result.js'
 
 export type CallOutcome =
   | { readonly kind: 'ok'; readonly returned: number; readonly zxid: Zxid; readonly result: PartialResult }

@@ -6,7 +6,7 @@
  * compositional.
  */
 import type { SessionId } from '../../../src/service/session.js'
-import type { Operation } from '../../service.js'
+import type { Operation } from '../../sequential/service.js'
 import type { Call, History } from './history.js'
 import { append, groupBy } from '../lists.js'
 import { makesEphemeral } from './touches.js'

@@ -6,7 +6,8 @@
  */
 import * as Zxids from '../../../src/core/zxid.js'
 import type { MultiOperation } from '../../../src/service/request.js'
-import type { NodeStat, Operation, PartialResult } from '../../service.js'
+import type { NodeStat, PartialResult } from '../../sequential/result.js'
+import type { Operation } from '../../sequential/service.js'
 import type { CompletedCall, Call } from './history.js'
 import { hasZxid, isCompleted } from './history.js'
 import type { NodeContents, ZxidField } from './touches.js'

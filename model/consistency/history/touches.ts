@@ -5,7 +5,8 @@
  */
 import type { MultiOperation } from '../../../src/service/request.js'
 import type { SessionId } from '../../../src/service/session.js'
-import type { Operation, PartialResult } from '../../service.js'
+import type { PartialResult } from '../../sequential/result.js'
+import type { Operation } from '../../sequential/service.js'
 import type { Call } from './history.js'
 import { isCompleted, isWrite } from './history.js'
 

@@ -7,7 +7,7 @@
  */
 import * as Zxids from '../../../src/core/zxid.js'
 import type { SessionId } from '../../../src/service/session.js'
-import type { Operation } from '../../service.js'
+import type { Operation } from '../../sequential/service.js'
 import type { History } from '../history/history.js'
 import { requestKey } from '../history/history.js'
 import { groupBy } from '../lists.js'

@@ -8,8 +8,10 @@
  */
 import * as Zxids from '../../../src/core/zxid.js'
 import type { SessionId } from '../../../src/service/session.js'
-import type { Result, Service } from '../../service.js'
-import { createService, matchesResult } from '../../service.js'
+import type { Result } from '../../sequential/result.js'
+import type { Service } from '../../sequential/service.js'
+import { matchesResult } from '../../sequential/result.js'
+import { createService } from '../../sequential/service.js'
 import type { Candidate } from './candidates.js'
 import type { CompletedCall } from '../history/history.js'
 import { append } from '../lists.js'

@@ -3,9 +3,10 @@
  * reads (OSC).
  */
 import * as Zxids from '../../../src/core/zxid.js'
-import type { Result, PartialResult } from '../../service.js'
-import { createService, projectResult, matchesResult, showResult } from '../../service.js'
-import type { Operation } from '../../service.js'
+import type { Result, PartialResult } from '../../sequential/result.js'
+import { projectResult, matchesResult, showResult } from '../../sequential/result.js'
+import { createService } from '../../sequential/service.js'
+import type { Operation } from '../../sequential/service.js'
 import type { CompletedCall, Call, History } from '../history/history.js'
 import { byZxid, isCompleted, isWrite, requestKey } from '../history/history.js'
 import { checkable } from '../history/indeterminate.js'

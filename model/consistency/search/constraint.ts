@@ -1,7 +1,8 @@
 /** A condition that an order of operations must meet in addition to the sequential model. */
 import type { Zxid } from '../../../src/core/zxid.js'
 import type { SessionId } from '../../../src/service/session.js'
-import type { Operation, Result } from '../../service.js'
+import type { Result } from '../../sequential/result.js'
+import type { Operation } from '../../sequential/service.js'
 import type { Call } from '../history/history.js'
 import type { ZxidOrder } from './zxid-order.js'
 

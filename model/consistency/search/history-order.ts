@@ -10,8 +10,9 @@
  * sequential model, and `zxids` is the search's position in the sorted list of known zxids.
  */
 import * as Zxids from '../../../src/core/zxid.js'
-import type { Service } from '../../service.js'
-import { createService, matchesResult } from '../../service.js'
+import type { Service } from '../../sequential/service.js'
+import { matchesResult } from '../../sequential/result.js'
+import { createService } from '../../sequential/service.js'
 import type { Call, History } from '../history/history.js'
 import { hasZxid, isWrite } from '../history/history.js'
 import { checkable, preexistingSessions } from '../history/indeterminate.js'

@@ -3,7 +3,8 @@
  * their relative order. An indeterminate write may take effect after a read on the next connection (FWD-4, SESS-5).
  */
 import type { SessionId } from '../../../src/service/session.js'
-import type { Operation, PartialResult } from '../../service.js'
+import type { PartialResult } from '../../sequential/result.js'
+import type { Operation } from '../../sequential/service.js'
 import type { Call, History } from '../history/history.js'
 import { isCompleted, isWrite } from '../history/history.js'
 import { groupBy } from '../lists.js'

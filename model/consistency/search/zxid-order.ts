@@ -4,7 +4,7 @@
  * that zxid to a write whose zxid is missing. Every other write needs an unused zxid between the known zxids.
  */
 import * as Zxids from '../../../src/core/zxid.js'
-import type { Service } from '../../service.js'
+import type { Service } from '../../sequential/service.js'
 import type { CompletedCall, Call } from '../history/history.js'
 import { byZxid, hasZxid, isWrite } from '../history/history.js'
 import type { StatZxid } from '../history/stats.js'

@@ -3,7 +3,8 @@ import { errorCode, errorNameOf } from '../../../src/service/error.js'
 import type { Request } from '../../../src/service/request.js'
 import type { MultiReadResult, MultiResult, Reply, ResponseBody } from '../../../src/service/response.js'
 import type { Stat } from '../../../src/service/stat.js'
-import type { NodeStat, Operation, Result } from '../../service.js'
+import type { NodeStat, Result } from '../../sequential/result.js'
+import type { Operation } from '../../sequential/service.js'
 
 /** Returns the stat without its timestamps, which the model does not predict. */
 const statOf = (stat: Stat): NodeStat => ({

@@ -12,9 +12,10 @@ import type { Acl, Id } from '../../../src/service/acl.js'
 import type { MultiOperation, Request, WriteRequest } from '../../../src/service/request.js'
 import type { WatchEventType } from '../../../src/service/response.js'
 import type { SessionId } from '../../../src/service/session.js'
-import type { Identities } from '../../access.js'
-import type { NodeStat, Result, Service } from '../../service.js'
-import { createService } from '../../service.js'
+import type { Identities } from '../../sequential/access.js'
+import type { NodeStat, Result } from '../../sequential/result.js'
+import type { Service } from '../../sequential/service.js'
+import { createService } from '../../sequential/service.js'
 
 /** A watch event that a write causes. `acl` decides which connections may receive it. */
 export interface ModelEvent {

@@ -4,7 +4,7 @@ import type { Id } from '../../../src/service/acl.js'
 import type { ErrorName } from '../../../src/service/error.js'
 import type { Request, SetWatches } from '../../../src/service/request.js'
 import type { WatchKind, WatchUsage } from '../../../src/service/watch.js'
-import { hasPermission } from '../../access.js'
+import { hasPermission } from '../../sequential/access.js'
 import type { ModelEvent, ModelReplica } from './replica.js'
 import { sumOf } from './step.js'
 

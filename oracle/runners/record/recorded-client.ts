@@ -1,7 +1,7 @@
 /** A client that records its requests, responses and watch events. It opens a new session when its session expires. */
 import type { ClientOperation, Notice } from '../../../src/client/protocol.js'
 import { resultOf } from '../../../model/simulator/clients/result.js'
-import type { Operation } from '../../../model/service.js'
+import type { Operation } from '../../../model/sequential/service.js'
 import { show } from '../../../src/core/zxid.js'
 import type { Request } from '../../../src/service/request.js'
 import type { Reply } from '../../../src/service/response.js'

@@ -1,8 +1,9 @@
 /** Replays a server's requests on the sequential model, in the server's order, and reports responses that differ. */
 import { isDeepStrictEqual } from 'node:util'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import { createService, projectResult, matchesResult, showResult } from '../../../model/service.js'
-import type { Service, ServiceOptions } from '../../../model/service.js'
+import { projectResult, matchesResult, showResult } from '../../../model/sequential/result.js'
+import { createService } from '../../../model/sequential/service.js'
+import type { Service, ServiceOptions } from '../../../model/sequential/service.js'
 import { operationOf, resultOf } from '../../../model/simulator/clients/result.js'
 import { ZERO } from '../../../src/core/zxid.js'
 import type { Id } from '../../../src/service/acl.js'

@@ -2,7 +2,8 @@
 import { checkHistory } from '../../../model/consistency/check.js'
 import type { Call, Commit } from '../../../model/consistency/history/history.js'
 import type { Verdict } from '../../../model/consistency/verdict.js'
-import type { Operation, Result } from '../../../model/service.js'
+import type { Result } from '../../../model/sequential/result.js'
+import type { Operation } from '../../../model/sequential/service.js'
 import { zxid } from '../../../src/core/zxid.js'
 
 export const pending = (session: number, xid: number, operation: Operation, invoked: number): Call => ({

@@ -8,8 +8,9 @@ import { checkPositions } from '../../../model/consistency/checkers/reads.js'
 import { checkResults } from '../../../model/consistency/placing/replay.js'
 import { checkEphemerals } from '../../../model/consistency/checkers/sessions.js'
 import { checkWriteOrder } from '../../../model/consistency/checkers/writes.js'
-import type { Operation, Result } from '../../../model/service.js'
-import { createService } from '../../../model/service.js'
+import type { Result } from '../../../model/sequential/result.js'
+import type { Operation } from '../../../model/sequential/service.js'
+import { createService } from '../../../model/sequential/service.js'
 import { zxid } from '../../../src/core/zxid.js'
 
 const ok = (

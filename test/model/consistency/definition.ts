@@ -2,8 +2,10 @@
 // writes and every order of the operations, so it can handle only a few calls.
 import type { Call, History } from '../../../model/consistency/history/history.js'
 import { isCompleted, isWrite } from '../../../model/consistency/history/history.js'
-import type { Operation, Result, PartialResult } from '../../../model/service.js'
-import { createService, matchesResult } from '../../../model/service.js'
+import type { Result, PartialResult } from '../../../model/sequential/result.js'
+import type { Operation } from '../../../model/sequential/service.js'
+import { matchesResult } from '../../../model/sequential/result.js'
+import { createService } from '../../../model/sequential/service.js'
 import * as Zxids from '../../../src/core/zxid.js'
 
 /** An operation that may have been executed. */

@@ -1,7 +1,7 @@
 // A fast generator of large client histories. In each round, every session sends one request concurrently.
 import type { Call, Commit, History } from '../../../model/consistency/history/history.js'
-import type { Operation } from '../../../model/service.js'
-import { createService } from '../../../model/service.js'
+import type { Operation } from '../../../model/sequential/service.js'
+import { createService } from '../../../model/sequential/service.js'
 import type { Random } from '../../../model/simulator/random.js'
 import { makeRandom } from '../../../model/simulator/random.js'
 import * as Zxids from '../../../src/core/zxid.js'

@@ -9,8 +9,9 @@ import type {
   SessionEnd,
   WatchEvent,
 } from '../../../model/consistency/history/history.js'
-import type { Operation, Result, Service } from '../../../model/service.js'
-import { createService } from '../../../model/service.js'
+import type { Result } from '../../../model/sequential/result.js'
+import type { Operation, Service } from '../../../model/sequential/service.js'
+import { createService } from '../../../model/sequential/service.js'
 import type { Random } from '../../../model/simulator/random.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'

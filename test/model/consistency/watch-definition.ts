@@ -2,8 +2,8 @@
 // watch events.
 import type { CompletedCall, History, WatchEvent } from '../../../model/consistency/history/history.js'
 import { isCompleted, requestKey } from '../../../model/consistency/history/history.js'
-import type { Operation, Service } from '../../../model/service.js'
-import { createService } from '../../../model/service.js'
+import type { Operation, Service } from '../../../model/sequential/service.js'
+import { createService } from '../../../model/sequential/service.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { WatchEventType } from '../../../src/service/response.js'
 

@@ -1,5 +1,5 @@
 /** ACL checks in the sequential model. */
-import type { Acl, Id } from '../src/service/acl.js'
+import type { Acl, Id } from '../../src/service/acl.js'
 
 export type Permission = 'read' | 'write' | 'create' | 'delete' | 'admin'
 

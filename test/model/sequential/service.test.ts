@@ -1,8 +1,9 @@
 // Checks each operation of the sequential service model against ZooKeeper's documented behaviour.
 import { describe, expect, it } from 'vitest'
-import type { Operation } from '../../model/service.js'
-import { createService, matchesResult, showResult } from '../../model/service.js'
-import { zxid } from '../../src/core/zxid.js'
+import type { Operation } from '../../../model/sequential/service.js'
+import { matchesResult, showResult } from '../../../model/sequential/result.js'
+import { createService } from '../../../model/sequential/service.js'
+import { zxid } from '../../../src/core/zxid.js'
 
 const bytes = Uint8Array.of(1, 2)
 

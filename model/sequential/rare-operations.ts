@@ -1,0 +1,60 @@
+/** The operations of the sequential model that few applications use. The common ones are in operations.ts. */
+import type { SetAclRequest } from '../../src/service/request.js'
+import { hasPermission, normalizeAcl, withoutDigests } from './access.js'
+import type { Context } from './context.js'
+import { ANY_VERSION, deleteError, hasVersion, orRoot, read, remove } from './operations.js'
+import type { Result } from './result.js'
+import { failed } from './result.js'
+import type { Tree } from './tree.js'
+import { isDeletable, isValid, statOf } from './tree.js'
+
+/** Replaces a node's ACL. Requires the admin permission and a matching ACL version, which wraps as a 32-bit integer. */
+export const setAcl = (tree: Tree, context: Context, { path, acl, version }: SetAclRequest): Result => {
+  if (!isValid(path)) return failed('BADARGUMENTS')
+  const { ids } = context
+  const list = normalizeAcl(context, acl)
+  if (list === undefined) return failed('INVALIDACL')
+  const node = tree.get(path)
+  if (node === undefined) return failed('NONODE')
+  if (!hasPermission(ids, node.acl, 'admin')) return failed('NOAUTH')
+  if (!hasVersion(node.aversion, version)) return failed('BADVERSION')
+  const changed = { ...node, acl: list, aversion: (node.aversion + 1) | 0 }
+  tree.set(path, changed)
+  return { error: 'OK', stat: statOf(tree, path, changed) }
+}
+
+/** Returns a node's ACL. Requires the read or the admin permission, and only the latter reveals password digests. */
+export const getAcl = (tree: Tree, { ids }: Context, path: string): Result => {
+  const node = tree.get(orRoot(path))
+  if (node === undefined) return failed('NONODE')
+  const isAdmin = hasPermission(ids, node.acl, 'admin')
+  if (!isAdmin && !hasPermission(ids, node.acl, 'read')) return failed('NOAUTH')
+  return { error: 'OK', acl: isAdmin ? node.acl : withoutDigests(node.acl), stat: statOf(tree, orRoot(path), node) }
+}
+
+/** Deletes a container or a TTL node that has no children. */
+export const deleteContainer = (tree: Tree, context: Context, path: string): Result => {
+  const node = tree.get(path)
+  // Unlike delete, deleteContainer reports a missing node before it checks the parent's ACL.
+  if (node === undefined) return failed(isDeletable(path) ? 'NONODE' : 'BADARGUMENTS')
+  const error = deleteError(tree, context, path, ANY_VERSION)
+  if (error !== undefined) return failed(error)
+  // ZooKeeper uses this error for a node that is neither a container nor a TTL node.
+  if (!node.isReapable) return failed('BADVERSION')
+  remove(tree, path, context.zxid)
+  return { error: 'OK' }
+}
+
+/** Counts the descendants of a readable node. For the empty path, the count includes the root itself. */
+export const countDescendants = (tree: Tree, context: Context, path: string): Result => {
+  const { error } = read(tree, context, { op: 'getData', path })
+  if (error !== 'OK') return failed(error)
+  const isBelow = (other: string): boolean => other !== path && other.startsWith(path === '/' ? '/' : `${path}/`)
+  return { error: 'OK', count: [...tree.all.keys()].filter(isBelow).length }
+}
+
+/** Lists the session's ephemeral nodes whose paths start with the prefix. A blank prefix matches all of them. */
+export const getEphemerals = (tree: Tree, { session }: Context, prefix: string): Result => {
+  const isWanted = (path: string): boolean => prefix.trim() === '' || path.startsWith(prefix)
+  return { error: 'OK', children: tree.ownedBy(session).filter(isWanted).sort() }
+}

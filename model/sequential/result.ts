@@ -1,0 +1,138 @@
+/** The results of operations, and their comparison with the responses that clients recorded. */
+import type { Zxid } from '../../src/core/zxid.js'
+import type { Acl } from '../../src/service/acl.js'
+import type { ErrorName } from '../../src/service/error.js'
+import type { SessionId } from '../../src/service/session.js'
+
+/** The stat of a node, without timestamps. */
+export interface NodeStat {
+  /** The zxid of the node's creation. */
+  readonly czxid: Zxid
+  /** The zxid of the last change of its data. */
+  readonly mzxid: Zxid
+  /** The zxid of the last change of its list of children. */
+  readonly pzxid: Zxid
+  /** The number of changes of its data. */
+  readonly version: number
+  /** The number of changes of its list of children. */
+  readonly cversion: number
+  /** The number of changes of its ACL. */
+  readonly aversion: number
+  readonly ephemeralOwner: SessionId
+  readonly dataLength: number
+  readonly childCount: number
+}
+
+/** The result of one operation. `error` is 'OK' on success. */
+export interface Result {
+  readonly error: ErrorName
+  readonly path?: string
+  readonly stat?: NodeStat
+  readonly data?: Uint8Array | null
+  /** The child names, or the paths from getEphemerals, in sorted order. */
+  readonly children?: readonly string[]
+  readonly acl?: readonly Acl[]
+  /** The number of descendants, from getAllChildrenNumber. */
+  readonly count?: number
+  readonly results?: readonly Result[]
+}
+
+/** The fields of a result that a client recorded. Absent fields are not checked. */
+export interface PartialResult extends Omit<Result, 'stat' | 'results'> {
+  readonly stat?: Partial<NodeStat>
+  readonly results?: readonly PartialResult[]
+  /** True if `error` is the error of one operation inside a multi. Client libraries report a failed multi this way. */
+  readonly isThrown?: true
+}
+
+/** Returns a result that consists of an error code. */
+export const failed = (error: ErrorName): Result => ({ error })
+
+/** Returns whether every recorded field matches the result. The order of children is ignored. */
+export const matchesResult = (result: Result, recorded: PartialResult): boolean =>
+  showResult(projectResult(result, recorded)) === showResult(recorded)
+
+/** Returns the error of a request, or of the operation that made a multi fail. Returns `OK` on success. */
+export const failureOf = ({ error, results = [] }: PartialResult): ErrorName => {
+  const errors = [error, ...results.map((each) => each.error)].filter((each) => each !== 'OK')
+  // A multi reports RUNTIMEINCONSISTENCY for the operations that it skipped.
+  return errors.find((each) => each !== 'RUNTIMEINCONSISTENCY') ?? errors[0] ?? 'OK'
+}
+
+/** Returns the result restricted to the fields that the client recorded. */
+export const projectResult = (result: Result, recorded: PartialResult): PartialResult => {
+  if (result.error !== 'OK') return result
+  // The client library reported only the error of the operation that made the multi fail.
+  if (recorded.isThrown === true) return { error: failureOf(result) }
+  const { path, data, stat, children, acl, count, results } = recorded
+  return {
+    error: result.error,
+    ...(path !== undefined && result.path !== undefined ? { path: result.path } : {}),
+    ...(data !== undefined && result.data !== undefined ? { data: result.data } : {}),
+    ...(children !== undefined && result.children !== undefined ? { children: result.children } : {}),
+    ...(acl !== undefined && result.acl !== undefined ? { acl: result.acl } : {}),
+    ...(count !== undefined && result.count !== undefined ? { count: result.count } : {}),
+    ...(stat !== undefined && result.stat !== undefined ? { stat: projectStat(result.stat, stat) } : {}),
+    ...(results !== undefined && result.results !== undefined
+      ? { results: result.results.map((each, index) => projectResult(each, results[index] ?? each)) }
+      : {}),
+  }
+}
+
+const projectStat = (stat: NodeStat, recorded: Partial<NodeStat>): Partial<NodeStat> =>
+  Object.fromEntries(Object.entries(stat).filter(([name]) => name in recorded))
+
+/** Formats a result as one line. Equal results produce equal strings. */
+export const showResult = (result: PartialResult): string => {
+  if (result.error !== 'OK') return result.error
+  const parts = [
+    ...(result.path === undefined ? [] : [result.path]),
+    ...(result.data === undefined ? [] : [showData(result.data)]),
+    ...(result.stat === undefined ? [] : [showStat(result.stat)]),
+    ...(result.children === undefined ? [] : [`{${[...result.children].sort().join(' ')}}`]),
+    ...(result.acl === undefined ? [] : [result.acl.map(showAcl).join()]),
+    ...(result.count === undefined ? [] : [String(result.count)]),
+    ...(result.results === undefined ? [] : [`(${result.results.map(showResult).join('; ')})`]),
+  ]
+  return ['OK', ...parts].join(' ')
+}
+
+/** Formats one ACL entry. */
+export const showAcl = ({ permissions, id }: Acl): string => `${id.scheme}:${id.id}:${permissions}`
+
+/** Formats data as text if it is printable ASCII, and otherwise as byte values. */
+const showData = (data: Uint8Array | null): string => {
+  if (data === null) return 'null'
+  const isPrintable = data.every((byte) => byte >= 0x20 && byte < 0x7f)
+  if (!isPrintable) return `[${data.join(' ')}]`
+  const text = JSON.stringify(String.fromCharCode(...data.subarray(0, MAX_TEXT)))
+  return data.length > MAX_TEXT ? `${text} ${data.join(' ')}` : text
+}
+
+/**
+ * Longer text is truncated. All its byte values are then appended, so that different data never produces the same
+ * string.
+ */
+const MAX_TEXT = 1000
+
+/** Formats the recorded fields of a stat. The prefixes v, c and a mark the data, child and ACL versions. */
+const showStat = ({
+  czxid,
+  mzxid,
+  pzxid,
+  version,
+  cversion,
+  aversion,
+  ephemeralOwner,
+  dataLength,
+  childCount,
+}: Partial<NodeStat>): string =>
+  [
+    ...[czxid, mzxid, pzxid].flatMap((zxid) => (zxid === undefined ? [] : [`${zxid.epoch}:${zxid.counter}`])),
+    ...(version === undefined ? [] : [`v${version}`]),
+    ...(cversion === undefined ? [] : [`c${cversion}`]),
+    ...(aversion === undefined || aversion === 0 ? [] : [`a${aversion}`]),
+    ...(ephemeralOwner === undefined ? [] : [`owner ${ephemeralOwner}`]),
+    ...(dataLength === undefined ? [] : [`${dataLength} bytes`]),
+    ...(childCount === undefined ? [] : [`${childCount} children`]),
+  ].join(',')

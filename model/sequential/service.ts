@@ -1,0 +1,117 @@
+/**
+ * The sequential model of the ZooKeeper service: one tree and a set of sessions (SM-1, SESS-1). This file handles the
+ * sessions, and passes each operation to operations.ts or rare-operations.ts.
+ *
+ * The model shares only types with `src/service`, so that comparing the two can reveal bugs. It does not model watches
+ * or timestamps.
+ */
+import type { Zxid } from '../../src/core/zxid.js'
+import type { ReadRequest, WriteRequest } from '../../src/service/request.js'
+import type { SessionId } from '../../src/service/session.js'
+import type { Identities } from './access.js'
+import type { Context, Settings } from './context.js'
+import { multi, read, remove, write } from './operations.js'
+import { countDescendants, deleteContainer, getAcl, getEphemerals, setAcl } from './rare-operations.js'
+import type { Result } from './result.js'
+import { failed } from './result.js'
+import type { Tree } from './tree.js'
+import { makeTree, showNode, undo } from './tree.js'
+
+export type Operation = WriteRequest | ReadRequest
+
+export interface Service {
+  /**
+   * Executes one operation for a session and returns its result.
+   *
+   * @param zxid the zxid of a write. Reads ignore it.
+   * @param ids the client's identities. If omitted, ACLs are not checked.
+   */
+  readonly execute: (session: SessionId, operation: Operation, zxid: Zxid, ids?: Identities) => Result
+  readonly paths: () => readonly string[]
+  /** Returns a checkpoint for `undo`. The checkpoint is the same before and after an operation that has no effect. */
+  readonly mark: () => number
+  /** Reverts all changes made since the checkpoint. */
+  readonly undo: (mark: number) => void
+  /** Serializes the whole state. Equal states produce equal strings. */
+  readonly show: () => string
+}
+
+export type ServiceOptions = Partial<Settings>
+
+/** Creates a sequential model that contains only the root and the `/zookeeper` subtree, and has no sessions. */
+export const createService = ({
+  ephemeralLimitBytes = Infinity,
+  hasExtendedTypes = true,
+  hasSasl = false,
+  enforcesQuotas = true,
+}: ServiceOptions = {}): Service => {
+  const tree = makeTree()
+  const sessions = new Set<SessionId>()
+  const state: State = { tree, sessions }
+  return {
+    execute: (session, operation, zxid, ids = 'everything') =>
+      execute(state, { session, ids, zxid, ephemeralLimitBytes, hasExtendedTypes, hasSasl, enforcesQuotas }, operation),
+    paths: () => [...tree.all.keys()].sort(),
+    mark: () => tree.log.length,
+    undo: (mark) => undo(tree.log, mark),
+    show: () => [...sessions].sort().join(' ') + [...tree.all].map(showNode).sort().join('\n'),
+  }
+}
+
+/** The model's tree and open sessions. Every change of either appends its inverse to the tree's log. */
+interface State {
+  readonly tree: Tree
+  readonly sessions: Set<SessionId>
+}
+
+/** Executes any operation. Every write except createSession requires an open session. */
+const execute = (state: State, context: Context, operation: Operation): Result => {
+  const { tree, sessions } = state
+  const { session } = context
+  switch (operation.op) {
+    case 'exists':
+    case 'getData':
+    case 'getChildren':
+    case 'getChildren2':
+      return read(tree, context, operation)
+    case 'multiRead':
+      return { error: 'OK', results: operation.operations.map((each) => read(tree, context, each)) }
+    case 'getACL':
+      return getAcl(tree, context, operation.path)
+    case 'getAllChildrenNumber':
+      return countDescendants(tree, context, operation.path)
+    case 'getEphemerals':
+      return getEphemerals(tree, context, operation.prefix ?? '')
+    case 'createSession':
+      if (!sessions.has(session)) tree.log.push(() => sessions.delete(session))
+      sessions.add(session)
+      return { error: 'OK' }
+    default:
+      return sessions.has(session) ? executeWrite(state, context, operation) : failed('SESSIONEXPIRED')
+  }
+}
+
+type SessionWrite = Exclude<WriteRequest, { readonly op: 'createSession' }>
+
+/** Executes a write of an open session. Closing the session also deletes its ephemeral nodes. */
+const executeWrite = ({ tree, sessions }: State, context: Context, operation: SessionWrite): Result => {
+  const { session, zxid } = context
+  switch (operation.op) {
+    case 'closeSession':
+      tree.log.push(() => sessions.add(session))
+      sessions.delete(session)
+      for (const path of tree.ownedBy(session)) remove(tree, path, zxid)
+      return { error: 'OK' }
+    case 'multi':
+      return multi(tree, context, operation.operations)
+    case 'setACL':
+      return setAcl(tree, context, operation)
+    case 'deleteContainer':
+      return deleteContainer(tree, context, operation.path)
+    case 'reconfig':
+      // The model behaves like a standalone server.
+      return failed('RECONFIGDISABLED')
+    default:
+      return write(tree, context, operation)
+  }
+}

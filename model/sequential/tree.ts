@@ -1,0 +1,142 @@
+/** The state of the sequential model: a map from path to node, whose changes can be undone. */
+import { ZERO } from '../../src/core/zxid.js'
+import type { Acl } from '../../src/service/acl.js'
+import type { SessionId } from '../../src/service/session.js'
+import type { NodeStat } from './result.js'
+import { showAcl } from './result.js'
+
+export interface Node extends Omit<NodeStat, 'cversion' | 'dataLength' | 'childCount'> {
+  readonly data: Uint8Array | null
+  readonly acl: readonly Acl[]
+  /** The number of children ever created, which is also the next sequence number. */
+  readonly created: number
+  /** True for container and TTL nodes, which servers delete automatically. */
+  readonly isReapable: boolean
+}
+
+/** The nodes by path, with indexes by parent and by owning session. */
+export interface Tree {
+  readonly all: ReadonlyMap<string, Node>
+  readonly get: (path: string) => Node | undefined
+  /** Stores a node, or deletes it if `node` is undefined. */
+  readonly set: (path: string, node: Node | undefined) => void
+  /** Returns the names of the node's children. */
+  readonly childrenOf: (path: string) => ReadonlySet<string>
+  readonly ownedBy: (session: SessionId) => readonly string[]
+  readonly log: UndoLog
+}
+
+/** The inverse of every change so far, oldest first. */
+export type UndoLog = (() => void)[]
+
+/** Reverts changes until the log has the given length. */
+export const undo = (log: UndoLog, length: number): void => {
+  while (log.length > length) log.pop()?.()
+}
+
+/** The `ephemeralOwner` of a node that is not ephemeral. */
+export const NO_OWNER = 0n
+
+/** The nodes that exist from the start and cannot be deleted. */
+const SYSTEM_PATHS = new Set(['/', '/zookeeper', '/zookeeper/config', '/zookeeper/quota'])
+
+const OPEN: readonly Acl[] = [{ permissions: 31, id: { scheme: 'world', id: 'anyone' } }]
+
+const READ_ONLY: readonly Acl[] = [{ permissions: 1, id: { scheme: 'world', id: 'anyone' } }]
+
+/** A node without data, whose versions and counters are all 0. */
+export const BLANK: Node = {
+  data: new Uint8Array(0),
+  acl: OPEN,
+  version: 0,
+  aversion: 0,
+  created: 0,
+  czxid: ZERO,
+  mzxid: ZERO,
+  pzxid: ZERO,
+  ephemeralOwner: NO_OWNER,
+  isReapable: false,
+}
+
+const NONE: ReadonlySet<string> = new Set()
+
+/** Creates a tree that contains only the root and the `/zookeeper` subtree. */
+export const makeTree = (): Tree => {
+  const log: UndoLog = []
+  const all = new Map<string, Node>()
+  const children = new Map<string, Set<string>>()
+  const owned = new Map<SessionId, Set<string>>()
+  /** Stores or deletes a node and updates both indexes, without logging an undo function. */
+  const change = (path: string, node: Node | undefined): void => {
+    const before = all.get(path)
+    if (before !== undefined && before.ephemeralOwner !== NO_OWNER) owned.get(before.ephemeralOwner)?.delete(path)
+    if (node !== undefined && node.ephemeralOwner !== NO_OWNER) setAt(owned, node.ephemeralOwner).add(path)
+    if (node === undefined) {
+      all.delete(path)
+      children.get(parentOf(path))?.delete(nameOf(path))
+    } else {
+      all.set(path, node)
+      if (path !== '/') setAt(children, parentOf(path)).add(nameOf(path))
+    }
+  }
+  for (const path of SYSTEM_PATHS) change(path, path === '/zookeeper/config' ? { ...BLANK, acl: READ_ONLY } : BLANK)
+  return {
+    all,
+    get: (path) => all.get(path),
+    set: (path, node) => {
+      const before = all.get(path)
+      log.push(() => {
+        change(path, before)
+      })
+      change(path, node)
+    },
+    childrenOf: (path) => children.get(path) ?? NONE,
+    ownedBy: (session) => [...(owned.get(session) ?? [])],
+    log,
+  }
+}
+
+/** Returns the set under `key`, creating it if needed. */
+const setAt = <K>(sets: Map<K, Set<string>>, key: K): Set<string> => {
+  const set = sets.get(key) ?? new Set()
+  sets.set(key, set)
+  return set
+}
+
+/** Returns the metadata of a node as clients see it. */
+export const statOf = (tree: Tree, path: string, node: Node): NodeStat => {
+  const childCount = tree.childrenOf(path).size
+  const { czxid, mzxid, pzxid, version, aversion, ephemeralOwner } = node
+  // The cversion counts child creations plus deletions, and deletions = creations − current children.
+  const cversion = 2 * node.created - childCount
+  const dataLength = lengthOf(node.data)
+  return { czxid, mzxid, pzxid, version, cversion, aversion, ephemeralOwner, dataLength, childCount }
+}
+
+/** Returns the size of a node's data in bytes. */
+export const lengthOf = (data: Uint8Array | null | undefined): number => data?.length ?? 0
+
+/** Serializes a node with all its fields, so that states can be compared as strings. */
+export const showNode = ([path, node]: readonly [string, Node]): string => {
+  const zxids = [node.czxid, node.mzxid, node.pzxid].map((zxid) => `${zxid.epoch}:${zxid.counter}`).join()
+  const acl = node.acl.map(showAcl).join()
+  const counters = `${node.aversion} ${node.version} ${node.created}`
+  return `${path} ${node.data?.join() ?? 'null'} ${acl} ${node.isReapable} ${counters} ${node.ephemeralOwner} ${zxids}`
+}
+
+// --- paths
+
+/** Returns the path of the parent. The root is its own parent. */
+export const parentOf = (path: string): string => path.slice(0, Math.max(1, path.lastIndexOf('/')))
+
+const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
+
+/** Returns whether the path is absolute, and has no empty or relative segment and no forbidden character. */
+export const isValid = (path: string): boolean =>
+  path === '/' || /^(\/(?!\.{1,2}(\/|$))[^/\u0000-\u001f\u007f-\u009f\ud800-\uf8ff\ufff0-\uffff]+)+$/.test(path)
+
+/** Returns whether a parent path can be derived. The path itself may still be invalid. */
+export const hasParent = (path: string): boolean => path.includes('/') && !path.includes('\0')
+
+/** Returns whether a delete accepts the path as its argument. */
+export const isDeletable = (path: string): boolean => hasParent(path) && !SYSTEM_PATHS.has(path)
