@@ -93,6 +93,18 @@ module.exports = {
       ['^model/', '^src/(core|service|server|wire|client)/', '^spec/'],
       'model/simulator and model/testing may import model, spec and the pure modules of src.',
     ),
+    {
+      name: 'world-without-checkers',
+      severity: 'error',
+      comment: 'The world may not import a checker, even indirectly. Attach it as an observer in checked-world.ts.',
+      from: { path: '^model/simulator/world\\.ts$' },
+      to: {
+        path: ['^model/simulator/(checks|service-checks|budgets)/', '^model/consistency/', '^spec/'],
+        // The format in which clients record their calls, and functions on lists.
+        pathNot: '^model/consistency/(history/history|lists)\\.ts$',
+        reachable: true,
+      },
+    },
     only(
       'proofs-on-pure-code',
       '^proofs/',

@@ -10,7 +10,7 @@ import { budgets } from './budgets/budgets.js'
 import { isQuorum } from './budgets/context.js'
 import type { WorldOptions } from './options.js'
 import { LIVENESS_MS } from './progress.js'
-import type { World } from './world.js'
+import type { CheckedWorld } from './checked-world.js'
 
 /** An upper bound on the number of transactions that a run commits. */
 const SPARE_COUNTERS = 1_000_000
@@ -19,7 +19,7 @@ const SPARE_COUNTERS = 1_000_000
  * Waits until all members serve, then crashes the leader during a write. Only a minimal quorum survives, so the vote
  * cannot split and one election must suffice. The crashed servers must then rejoin without another election.
  */
-export const checkFailover = (world: World, options: WorldOptions): void => {
+export const checkFailover = (world: CheckedWorld, options: WorldOptions): void => {
   if (options.hasBudgets !== true || options.failover !== true) return
   waitForRecovery(world)
   const plan = planFailover(world, options)
@@ -35,7 +35,7 @@ export const checkFailover = (world: World, options: WorldOptions): void => {
 }
 
 /** Advances the time until no fault has effects any more, but for at most `LIVENESS_MS`. */
-const waitForRecovery = (world: World): void => {
+const waitForRecovery = (world: CheckedWorld): void => {
   for (let waitedMs = 0; waitedMs < LIVENESS_MS && world.isRecovering(); waitedMs += budgets.heartbeatMs)
     world.run({ kind: 'advance', ms: budgets.heartbeatMs })
 }
@@ -50,7 +50,7 @@ interface FailoverPlan {
 }
 
 /** Chooses the survivors. Returns undefined unless the ensemble is healthy and has a quorum without its leader. */
-const planFailover = (world: World, options: WorldOptions): FailoverPlan | undefined => {
+const planFailover = (world: CheckedWorld, options: WorldOptions): FailoverPlan | undefined => {
   const leader = world.servers.map(world.stateOf).find((server) => server?.service.kind === 'Leader')
   // A leader that runs out of zxid counters steps down, which would cause an extra election.
   const mayExhaustCounters = (options.countersUsed ?? 0) > Zxids.MAX_COUNTER - SPARE_COUNTERS
@@ -65,14 +65,20 @@ const planFailover = (world: World, options: WorldOptions): FailoverPlan | undef
 }
 
 /** Returns whether a running member has seen a new configuration, which may cause extra elections. */
-const hasSeenReconfiguration = (world: World, { members, configurationVersion }: FailoverPlan): boolean =>
+const hasSeenReconfiguration = (world: CheckedWorld, { members, configurationVersion }: FailoverPlan): boolean =>
   members.some((id) => {
     const lastSeen = world.stateOf(id)?.peer.configuration.lastSeen
     return lastSeen !== undefined && !Zxids.equals(lastSeen.version, configurationVersion)
   })
 
 /** Waits for `ms`. The servers must then serve in the next epoch, unless a reconfiguration has intervened. */
-const expectServing = (world: World, plan: FailoverPlan, ids: readonly ServerId[], ms: number, cause: string): void => {
+const expectServing = (
+  world: CheckedWorld,
+  plan: FailoverPlan,
+  ids: readonly ServerId[],
+  ms: number,
+  cause: string,
+): void => {
   world.run({ kind: 'advance', ms })
   const nextEpoch = plan.epoch + 1
   const late = ids.find((id) => !isServing(world, id, nextEpoch))
@@ -81,7 +87,7 @@ const expectServing = (world: World, plan: FailoverPlan, ids: readonly ServerId[
 }
 
 /** Submits one write and advances the time by `ms`. */
-const writeAndWait = (world: World, ms: number): void => {
+const writeAndWait = (world: CheckedWorld, ms: number): void => {
   world.run({ kind: 'request', client: 0, action: { op: 'createSequential', path: '/settled', value: 0 } })
   world.run({ kind: 'advance', ms })
 }
@@ -90,14 +96,14 @@ const writeAndWait = (world: World, ms: number): void => {
  * The followers form a quorum without the leader, so a write must commit in time even while the leader's fsync is
  * pending (BCAST-4).
  */
-const writeWithSlowDisk = (world: World, server: ServerId): void => {
+const writeWithSlowDisk = (world: CheckedWorld, server: ServerId): void => {
   // A healthy fsync takes at least 1 ms, so this factor makes it last at least two round trips.
   world.run({ kind: 'slowDisk', server, factor: 2 * budgets.roundTripMs })
   writeAndWait(world, budgets.joinMs)
   world.run({ kind: 'repair', server })
 }
 
-const isServing = (world: World, id: ServerId, epoch: Epoch): boolean => {
+const isServing = (world: CheckedWorld, id: ServerId, epoch: Epoch): boolean => {
   const service = world.stateOf(id)?.service
   return service !== undefined && service.kind !== 'NotServing' && service.epoch === epoch
 }

@@ -1,6 +1,6 @@
 /**
- * Hooks that the simulator calls at every step. Additional checkers, such as proofs/refinement.ts, implement them. They
- * are unrelated to ZooKeeper's observer role.
+ * Hooks for a checker of the core protocol alone, such as proofs/refinement.ts. checked-world.ts connects them to a
+ * world. They are unrelated to ZooKeeper's observer role.
  */
 import type { Configuration, ServerId } from '../../src/core/configuration.js'
 import type { Durable, DurableState } from '../../src/core/effect.js'

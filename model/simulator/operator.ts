@@ -83,7 +83,7 @@ export const perform = (world: WorldState, command: Command): void => {
 type ClientCommand = Extract<Command, { readonly kind: 'request' | 'move' | 'drop' | 'reconfigure' }>
 
 /** Executes a command that addresses one simulated client. */
-const performOnClient = ({ configurations }: WorldState, client: Client, command: ClientCommand): void => {
+const performOnClient = ({ membership }: WorldState, client: Client, command: ClientCommand): void => {
   switch (command.kind) {
     case 'request':
       client.request(requestOf(command.action))
@@ -95,7 +95,7 @@ const performOnClient = ({ configurations }: WorldState, client: Client, command
       client.session().drop()
       return
     case 'reconfigure':
-      client.request(requestOfReconfiguration(command, configurations.version()))
+      client.request(requestOfReconfiguration(command, membership.version))
   }
 }
 
@@ -239,7 +239,7 @@ const lineOf =
     `server.${id}=${renderServerLine(reconfigurableMemberOf(id, role))}`
 
 /**
- * Builds an incremental or full reconfig request. `last` is the last committed configuration version. `UNTRUSTED` is
+ * Builds an incremental or full reconfig request. `last` is the last activated configuration version. `UNTRUSTED` is
  * ZooKeeper's version -1, which makes the request unconditional.
  */
 const requestOfReconfiguration = (command: Reconfiguration, last: Zxid): ReconfigRequest => {

@@ -4,7 +4,7 @@ import type { Epoch } from '../../src/core/zxid.js'
 import type { PersistentFault, WorldOptions } from './options.js'
 import { votersOf } from './options.js'
 import { quorumPredicateOf } from './quorums.js'
-import type { World } from './world.js'
+import type { CheckedWorld } from './checked-world.js'
 
 /** The deadline for a write to commit once no new faults are injected (LIVE-1…4). */
 export const LIVENESS_MS = 60_000
@@ -15,7 +15,7 @@ const STEP_MS = 2_000
  * Ends all faults and restarts all stopped servers. A write must then commit within `LIVENESS_MS`, or a LIVENESS
  * violation is reported.
  */
-export const settle = (world: World): void => {
+export const settle = (world: CheckedWorld): void => {
   world.run({ kind: 'heal' })
   for (const server of world.servers) {
     world.run({ kind: 'repair', server })
@@ -29,7 +29,7 @@ export const settle = (world: World): void => {
 }
 
 /** Checks that every incomplete voter becomes complete within `LIVENESS_MS` (ELEC-10). Call this after `settle`. */
-export const checkRepairs = (world: World, options: WorldOptions): void => {
+export const checkRepairs = (world: CheckedWorld, options: WorldOptions): void => {
   const incomplete = (): readonly ServerId[] =>
     votersOf(options).filter((voter) => world.stateOf(voter)?.peer.incomplete !== undefined)
   for (let waitedMs = 0; waitedMs < LIVENESS_MS && incomplete().length > 0; waitedMs += STEP_MS)
@@ -42,7 +42,7 @@ export const checkRepairs = (world: World, options: WorldOptions): void => {
  * Retries a write while keeping the given servers running. Returns true if the write commits before the deadline, or if
  * a violation ends the run.
  */
-const awaitCommit = (world: World, servers: readonly ServerId[]): boolean => {
+const awaitCommit = (world: CheckedWorld, servers: readonly ServerId[]): boolean => {
   // Only writes that are sent from now on count.
   const lastInvokedAt = world.history().calls.reduce((latest, call) => Math.max(latest, call.invoked), 0)
   for (let waitedMs = 0; waitedMs < LIVENESS_MS; waitedMs += STEP_MS) {
@@ -56,7 +56,7 @@ const awaitCommit = (world: World, servers: readonly ServerId[]): boolean => {
 }
 
 /** Returns whether a create that a client invoked after the logical time `after` has succeeded. */
-const hasCommitted = (world: World, after: number): boolean =>
+const hasCommitted = (world: CheckedWorld, after: number): boolean =>
   world
     .history()
     .calls.some(
@@ -78,7 +78,7 @@ const POLL_MS = 250
  * Checks liveness with a persistent fault on a minority of the voters and no other faults (LIVE-4). A write must commit
  * in time. The leader must not change, unless a connected voter has promised a higher epoch (DISC-2).
  */
-export const checkMinorityFault = (world: World, options: WorldOptions): void => {
+export const checkMinorityFault = (world: CheckedWorld, options: WorldOptions): void => {
   const { lasting: fault } = options
   const faulty = fault === undefined ? [] : minorityOf(world, options)
   if (fault === undefined || faulty.length === 0) return
@@ -97,7 +97,7 @@ export const checkMinorityFault = (world: World, options: WorldOptions): void =>
 }
 
 /** Checks for `STABLE_MS` that the `connected` servers keep their leader. `why` ends the violation's message. */
-const checkLeaderIsStable = (world: World, connected: readonly ServerId[], why: string): void => {
+const checkLeaderIsStable = (world: CheckedWorld, connected: readonly ServerId[], why: string): void => {
   let last = sampleEpochs(world, connected)
   for (let watchedMs = 0; watchedMs < STABLE_MS && world.violation() === undefined; watchedMs += POLL_MS) {
     world.run({ kind: 'advance', ms: POLL_MS })
@@ -114,7 +114,7 @@ const checkLeaderIsStable = (world: World, connected: readonly ServerId[], why: 
  * Returns a maximal set of voters that can fail while a quorum remains. The set must include all voters with damaged
  * disks. Returns an empty list if that is impossible. The seed selects the other voters.
  */
-const minorityOf = (world: World, options: WorldOptions): readonly ServerId[] => {
+const minorityOf = (world: CheckedWorld, options: WorldOptions): readonly ServerId[] => {
   const voters = votersOf(options)
   const isQuorum = quorumPredicateOf(voters, options.groups)
   const from = options.seed % voters.length
@@ -132,7 +132,7 @@ const minorityOf = (world: World, options: WorldOptions): readonly ServerId[] =>
 const SLOW_FACTOR = 30
 
 /** Applies a persistent fault to the server. The fault lasts until it is repaired. */
-const injectFault = (world: World, server: ServerId, fault: PersistentFault): void => {
+const injectFault = (world: CheckedWorld, server: ServerId, fault: PersistentFault): void => {
   switch (fault) {
     case 'crash':
       return world.run({ kind: 'crash', server })
@@ -154,7 +154,7 @@ interface EpochSample {
 }
 
 /** Returns the highest epoch with an established leader, and the highest acceptedEpoch, among the running servers. */
-const sampleEpochs = (world: World, servers: readonly ServerId[]): EpochSample => {
+const sampleEpochs = (world: CheckedWorld, servers: readonly ServerId[]): EpochSample => {
   const peers = servers.flatMap((server) => world.stateOf(server)?.peer ?? [])
   const epochs = peers.flatMap(({ service }) => (service.kind === 'Leader' ? [service.epoch] : []))
   return {

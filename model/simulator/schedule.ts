@@ -7,8 +7,8 @@ import type { Program } from './machines/node.js'
 import type { WorldOptions } from './options.js'
 import { checkMinorityFault, checkRepairs, settle } from './progress.js'
 import type { Violation } from './state.js'
-import type { World } from './world.js'
-import { makeWorld } from './world.js'
+import type { CheckedWorld } from './checked-world.js'
+import { makeCheckedWorld } from './checked-world.js'
 
 /** The inputs that determine a run. */
 export interface Schedule {
@@ -17,20 +17,20 @@ export interface Schedule {
 }
 
 export interface Run extends Schedule {
-  readonly world: World
+  readonly world: CheckedWorld
   readonly violation: Violation | undefined
 }
 
 /** Runs the commands in a new world, followed by the final checks. Returns the run and its first violation, if any. */
 export const runSchedule = (options: WorldOptions, commands: readonly Command[], program?: Program): Run => {
-  const world = makeWorld(options, program)
+  const world = makeCheckedWorld(options, program)
   for (const command of commands) world.run(command)
   finish(world, options)
   return { options, commands, world, violation: world.violation() }
 }
 
 /** Runs the final checks on liveness, failover time and the client history. Stops at the first violation. */
-export const finish = (world: World, options: WorldOptions): void => {
+export const finish = (world: CheckedWorld, options: WorldOptions): void => {
   if (world.violation() === undefined) checkMinorityFault(world, options)
   if (world.violation() === undefined) settle(world)
   if (world.violation() === undefined) checkRepairs(world, options)
@@ -40,7 +40,7 @@ export const finish = (world: World, options: WorldOptions): void => {
 }
 
 /** Checks the clients' history for consistency. An inconclusive check also fails the run. */
-const checkClients = (world: World): void => {
+const checkClients = (world: CheckedWorld): void => {
   const verdict = checkHistory(world.history())
   if (verdict.kind === 'Violated')
     world.report(verdict.clause, [verdict.what, ...verdict.calls.map(showCall)].join('; '))

@@ -1,20 +1,19 @@
 /** The simulator's mutable state, with operations to deliver events, advance time and report violations. */
 import type { ServerId } from '../../src/core/configuration.js'
 import type { ConnectionId, ServerEvent } from '../../src/server/event.js'
-import type { BudgetMonitor } from './budgets/monitor.js'
-import type { Checks } from './checks/checks.js'
-import type { ConfigurationsCheck } from './checks/configurations.js'
 import type { Client } from './clients/client.js'
 import type { ClientEndpoint } from './clients/client-link.js'
 import type { Clock } from './clock.js'
-import type { MachineNode } from './machines/node.js'
+import type { MachineNode, Program } from './machines/node.js'
 import * as Nodes from './machines/node.js'
+import type { Membership } from './membership.js'
 import type { Network } from './network/network.js'
 import type { Random } from './random.js'
 import type { Fingerprint } from './reports/fingerprint.js'
 import type { Journal, Weight } from './reports/journal.js'
 import { showPacket } from './reports/show.js'
 import type { RawClient } from './clients/raw-client.js'
+import type { WorldObserver } from './world-observer.js'
 
 export interface Violation {
   /** Id of the clause or property. */
@@ -34,10 +33,11 @@ export interface WorldState {
   /** The client endpoint and the server of each client connection. */
   readonly clientConnections: Map<ConnectionId, { readonly endpoint: ClientEndpoint; readonly server: ServerId }>
   connectionCount: number
-  // Checkers and recorders.
-  readonly checks: Checks
-  readonly configurations: ConfigurationsCheck
-  readonly budgets: BudgetMonitor | undefined
+  /** The state machine that every server runs. */
+  program: Program
+  membership: Membership
+  // Observers and recorders.
+  observers: readonly WorldObserver[]
   readonly journal: Journal
   readonly fingerprint: Fingerprint
   readonly clausesReached: Set<string>

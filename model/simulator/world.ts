@@ -1,53 +1,44 @@
 /**
  * The deterministic simulator. A world runs servers, disks, networks, clocks and clients in one thread from one seed.
- * The same options and commands always produce the same run. Invariants are checked at every step, and the first
- * violation halts the run.
+ * The same options and commands always produce the same run. The world itself checks no property of the protocol.
+ * Checkers watch it as observers (world-observer.ts), and checked-world.ts attaches the standard ones.
  *
  * A host is the set of callbacks through which a component reaches the rest of the world. The journal is the event log
  * for failure reports. Each note in it has a weight (`essential`, `helpful` or `detail`), which ranks it for summaries.
- * An `Observer` is an extra checker (observer.ts). Only `observers` refers to ZooKeeper's non-voting servers.
  */
 import type { ServerId } from '../../src/core/configuration.js'
+import type { Durable } from '../../src/core/effect.js'
 import * as Zxids from '../../src/core/zxid.js'
 import type { ServerEffect } from '../../src/server/effect.js'
 import type { ConnectionId, ServerEvent } from '../../src/server/event.js'
 import type { ServerStep } from '../../src/server/server.js'
-import * as server from '../../src/server/server.js'
 import type { Server } from '../../src/server/state.js'
 import * as Databases from '../../src/service/database.js'
-import type { Commit, History } from '../consistency/history/history.js'
+import type { Transaction } from '../../src/service/transaction.js'
 import { showCall } from '../consistency/history/history.js'
-import { makeBudgetMonitor } from './budgets/monitor.js'
-import type { Checks } from './checks/checks.js'
-import { makeChecks } from './checks/checks.js'
-import type { ConfigurationsCheck } from './checks/configurations.js'
-import { makeConfigurations } from './checks/configurations.js'
 import type { Client, ClientHost } from './clients/client.js'
 import { makeClient } from './clients/client.js'
 import type { ClientEndpoint } from './clients/client-link.js'
-import { historyOf } from './clients/client-log.js'
 import type { Clock } from './clock.js'
 import { makeClock } from './clock.js'
 import type { Command, Port } from './command.js'
 import { showCommand } from './command.js'
-import { commitsOf } from './commits.js'
 import { canLoseDisk } from './disks/disk-loss.js'
 import type { Disk } from './disks/disk.js'
 import { makeDisk } from './disks/disk.js'
 import { makeTear, reread } from './disks/codec.js'
-import { isSameTransaction } from './equality.js'
 import { agedProgram } from './machines/aged-program.js'
 import { makeMachineClock } from './machines/machine-clock.js'
 import type { NodeHost, Program } from './machines/node.js'
 import * as Nodes from './machines/node.js'
-import { originOf, initialWrites } from './ensemble-age.js'
+import { initialWrites } from './ensemble-age.js'
+import { afterWrite } from './membership.js'
 import { makeCodec } from './network/codec.js'
 import type { NetworkHost } from './network/network.js'
 import * as Networks from './network/network.js'
-import type { Observer } from './observer.js'
 import { isNoteworthy, perform } from './operator.js'
 import type { WorldOptions } from './options.js'
-import { WALL_START_MS, configOf, ensembleOf, isReconfigurable, serversOf, votersOf } from './options.js'
+import { WALL_START_MS, configOf, serversOf, votersOf } from './options.js'
 import type { Random } from './random.js'
 import { makeRandom } from './random.js'
 import { makeFingerprint } from './reports/fingerprint.js'
@@ -58,10 +49,8 @@ import type { Violation, WorldState } from './state.js'
 import { isUp, note, open, receive, receiveAwake, report, whenAwake } from './state.js'
 import type { PendingEvent } from './pending-events.js'
 import { pendingEventsOf } from './pending-events.js'
-import { quorumPredicateOf, quorumsOf } from './quorums.js'
-import type { Transaction } from '../../src/service/transaction.js'
 import { RAW_CLIENTS, RawClient } from './clients/raw-client.js'
-import { withServiceChecks } from './service-checks/service-checks.js'
+import type { WorldObserver } from './world-observer.js'
 
 export interface World {
   readonly run: (command: Command) => void
@@ -75,8 +64,6 @@ export interface World {
   readonly steps: () => number
   /** Returns a hash of all steps so far. Identical runs have the same hash. */
   readonly fingerprint: () => number
-  readonly history: () => History
-  readonly commits: () => readonly Commit[]
   readonly clausesReached: () => ReadonlySet<string>
   readonly journal: () => readonly JournalItem[]
   readonly servers: readonly ServerId[]
@@ -92,11 +79,6 @@ export interface World {
   readonly pendingEvents: () => readonly PendingEvent[]
   /** Returns the fatal errors that have stopped servers. */
   readonly fatals: () => readonly string[]
-  /**
-   * Returns whether a fault still has effects or a member has yet to rejoin. Always false if progress budgets are
-   * disabled.
-   */
-  readonly isRecovering: () => boolean
   readonly driver: WorldDriver
 }
 
@@ -116,13 +98,45 @@ export interface WorldDriver {
   readonly cancelCrashes: () => void
 }
 
-/**
- * Creates a world at time 0 and starts all servers. Returns the interface through which a caller runs commands and
- * inspects the result. `program` is the server implementation under test.
- */
-export const makeWorld = (options: WorldOptions, program: Program = server): World => {
+/** The parts of a world that its observers read, and the function through which they report violations. */
+export interface WorldView extends Pick<World, 'servers' | 'nowMs' | 'report'> {
+  readonly network: Networks.Network
+  readonly nodeOf: (server: ServerId) => Nodes.MachineNode | undefined
+}
+
+/** A world at time 0, before the first step of any server. */
+export interface UnstartedWorld {
+  readonly view: WorldView
+  /**
+   * Starts all servers. The world calls the observers in order. `instrument` wraps the program, for a checker that runs
+   * inside each process.
+   */
+  readonly start: (observers: readonly WorldObserver[], instrument?: (program: Program) => Program) => World
+}
+
+/** Creates a world without checkers, whose servers run `program`. Most callers need `makeCheckedWorld` instead. */
+export const makeWorld = (options: WorldOptions, program: Program): UnstartedWorld => {
   const world = initialState(options, agedProgram(program, options))
-  startServers(world, options)
+  const { servers, clock, network, nodes } = world
+  return {
+    view: {
+      servers,
+      network,
+      nowMs: clock.nowMs,
+      nodeOf: (id) => nodes.get(id),
+      report: (clause, what) => report(world, clause, what),
+    },
+    start: (observers, instrument) => {
+      world.observers = observers
+      if (instrument !== undefined) world.program = instrument(world.program)
+      for (const node of nodes.values()) Nodes.start(node)
+      return interfaceOf(world)
+    },
+  }
+}
+
+/** Returns the interface through which a caller runs commands and inspects the result. */
+const interfaceOf = (world: WorldState): World => {
   const { nodes } = world
   return {
     run: (command) => runCommand(world, command),
@@ -132,8 +146,6 @@ export const makeWorld = (options: WorldOptions, program: Program = server): Wor
     nowMs: world.clock.nowMs,
     steps: () => world.steps,
     fingerprint: world.fingerprint.value,
-    history: () => historyOf(world.clients, commitLogOf(world)),
-    commits: () => commitLogOf(world),
     clausesReached: () => world.clausesReached,
     journal: world.journal.items,
     servers: world.servers,
@@ -146,7 +158,6 @@ export const makeWorld = (options: WorldOptions, program: Program = server): Wor
     isCut: world.network.links.isCut,
     pendingEvents: () => pendingEventsOf(world),
     fatals: () => world.fatals,
-    isRecovering: () => world.budgets?.isRecovering() === true,
     driver: driverOf(world),
   }
 }
@@ -156,28 +167,13 @@ const isSound = ({ nodes }: WorldState, id: ServerId): boolean => {
   return node !== undefined && Nodes.isSound(node)
 }
 
-/** Starts every server for the first time. */
-const startServers = ({ nodes, checks }: WorldState, options: WorldOptions): void => {
-  for (const node of nodes.values()) {
-    // The disks already hold these writes, but the checkers have not seen them yet.
-    for (const durable of initialWrites(options)) checks.persisting(node.id, durable)
-    Nodes.start(node)
-  }
-}
-
 /** Records a command in the journal and executes it. Does nothing after a violation. */
 const runCommand = (world: WorldState, command: Command): void => {
   if (world.violation !== undefined) return
   if (world.journal.isEnabled && isNoteworthy(world, command))
     note(world, isClientCommand(command) ? 'helpful' : 'essential', undefined, showCommand(command))
-  world.budgets?.beforeCommand(command)
+  for (const observer of world.observers) observer.beforeCommand?.(command)
   perform(world, command)
-}
-
-/** Returns the committed transactions in the form that the client history uses. */
-const commitLogOf = ({ checks, clients }: WorldState): readonly Commit[] => {
-  const reconfigurationRequests = clients.flatMap(({ log }) => log.reconfigurations())
-  return commitsOf(checks.committed(), reconfigurationRequests)
 }
 
 /** Returns the interface through which external clients connect to the servers and advance the clock. */
@@ -214,26 +210,23 @@ type Environment = Omit<NetworkHost, 'whenAwake'> &
 const initialState = (options: WorldOptions, program: Program): WorldState => {
   // The components are created before `world`, so their callbacks look it up when they run.
   const getWorld = (): WorldState => world
-  const nodeOf = (id: ServerId): Nodes.MachineNode | undefined => world.nodes.get(id)
   const clock = makeClock()
   const servers = serversOf(options)
   const environment = environmentOf(clock, makeRandom(options.seed), getWorld)
-  const checkers = makeCheckers(options, environment, getWorld)
   const network = networkOf(options, environment)
-  const nodeHost = nodeHostOf(options, program, environment, checkers, getWorld)
+  const nodeHost = nodeHostOf(options, environment, getWorld)
   const clientHost = clientHostOf(options, environment, getWorld)
-  const budgetHost = { ...environment, ...checkers, options, servers, network, nodeOf }
   const world: WorldState = {
     servers,
     clock,
     random: environment.random,
     network,
-    nodes: makeMachines(servers, checkers, nodeHost),
+    nodes: makeMachines(options, nodeHost),
     clients: makeClients(options, clientHost),
     rawClients: makeRawClients(options, clientHost),
-    checks: checkers.checks,
-    configurations: checkers.configurations,
-    budgets: options.hasBudgets === true ? makeBudgetMonitor(budgetHost) : undefined,
+    program,
+    membership: { everVoters: votersOf(options), version: Zxids.ZERO },
+    observers: [],
     isUnchecked: options.isUnchecked === true,
     ...emptyRecords(options),
   }
@@ -270,8 +263,26 @@ const networkOf = (options: WorldOptions, environment: Environment): Networks.Ne
   Networks.makeNetwork({ ...environment, codec: options.codecs === true ? makeCodec(environment.report) : undefined })
 
 /** Creates one machine per server, each with its own disk and clock. */
-const makeMachines = (servers: readonly ServerId[], { disk }: Checkers, host: NodeHost): WorldState['nodes'] =>
-  new Map(servers.map((id) => [id, Nodes.makeNode(id, disk(id), makeMachineClock(host.nowMs, WALL_START_MS), host)]))
+const makeMachines = (options: WorldOptions, host: NodeHost): WorldState['nodes'] => {
+  const makeMachine = (id: ServerId): Nodes.MachineNode =>
+    Nodes.makeNode(id, diskOf(options, id, host), makeMachineClock(host.nowMs, WALL_START_MS), host)
+  return new Map(serversOf(options).map((id) => [id, makeMachine(id)]))
+}
+
+/** Creates the disk of a server. All disks start with the same history. */
+const diskOf = (options: WorldOptions, id: ServerId, { observers }: NodeHost): Disk => {
+  const writes = initialWrites(options).map((durable) => ({
+    kind: 'persist' as const,
+    // No process waits for these writes, so their completion token is arbitrary.
+    token: 0,
+    durable,
+    snapshot: durable.kind === 'Snapshot' ? Databases.withLastProcessed(Databases.empty, durable.zxid) : undefined,
+  }))
+  const stored = (durable: Durable<Transaction>): void => {
+    for (const observer of observers()) observer.stored?.(id, durable)
+  }
+  return makeDisk(Databases.empty, stored, writes, options.replayWindow)
+}
 
 /** Creates the clients, and assigns their first servers in round-robin order. */
 const makeClients = (options: WorldOptions, host: ClientHost): WorldState['clients'] =>
@@ -286,81 +297,16 @@ const makeRawClients = ({ profile }: WorldOptions, host: ClientHost): readonly R
   return Array.from({ length: count }, (_, slot) => new RawClient(host, `10.0.0.${slot + 1}`))
 }
 
-/** The disks and the checkers that inspect them. */
-interface Checkers {
-  readonly disk: (id: ServerId) => Disk
-  readonly observer: Observer<Transaction> | undefined
-  readonly checks: Checks
-  readonly configurations: ConfigurationsCheck
-}
-
-/** Creates the disks and the checkers that inspect them. */
-const makeCheckers = (options: WorldOptions, environment: Environment, world: () => WorldState): Checkers => {
-  const voters = votersOf(options)
-  const isDynamic = isReconfigurable(options)
-  const extraChecker = makeExtraChecker(options, environment)
-  const disk = makeDisks(options, extraChecker)
-  const configurations = makeConfigurations(voters, isDynamic, environment.report)
-  const checks = makeChecks({
-    voters,
-    disk,
-    configurations,
-    ensemble: isDynamic ? ensembleOf(options) : undefined,
-    decide: options.groups && quorumPredicateOf(voters, options.groups),
-    past: options,
-    isLeading: (id) => world().nodes.get(id)?.process?.server.peer.role.kind === 'Leading',
-    digestOf: Databases.digestOf,
-    report: environment.report,
-  })
-  return { disk, observer: extraChecker, checks, configurations }
-}
-
-/** Creates the caller's own checker, if `options.observe` provides one, and describes the ensemble to it. */
-const makeExtraChecker = (options: WorldOptions, environment: Environment): Observer<Transaction> | undefined => {
-  const voters = votersOf(options)
-  return options.observe?.({
-    voters,
-    observers: serversOf(options).filter((id) => !voters.includes(id)),
-    report: environment.report,
-    origin: originOf(options),
-    isSame: isSameTransaction,
-    quorums: quorumsOf(voters, options.groups),
-    ...(isReconfigurable(options) && { configuration: ensembleOf(options) }),
-  })
-}
-
-/** Creates one disk per server, each with the same initial history. Returns a lookup by server id. */
-const makeDisks = (options: WorldOptions, extraChecker: Observer<Transaction> | undefined): Checkers['disk'] => {
-  const writes = initialWrites(options).map((durable) => ({
-    kind: 'persist' as const,
-    // No process waits for these writes, so their completion token is arbitrary.
-    token: 0,
-    durable,
-    snapshot: durable.kind === 'Snapshot' ? Databases.withLastProcessed(Databases.empty, durable.zxid) : undefined,
-  }))
-  const newDisk = (id: ServerId): Disk =>
-    makeDisk(Databases.empty, (durable) => extraChecker?.synced(id, durable), writes, options.replayWindow)
-  const disks = new Map(serversOf(options).map((id) => [id, newDisk(id)]))
-  return (id) => disks.get(id) ?? makeDisk(Databases.empty)
-}
-
 /**
- * Builds the callbacks through which a simulated server reaches the world: its effects, its checkers and its disk
+ * Builds the callbacks through which a simulated server reaches the world: its effects, its observers and its disk
  * faults. With `options.codecs`, stored data passes through the real file formats, and a crash can tear the log.
  */
-const nodeHostOf = (
-  options: WorldOptions,
-  program: Program,
-  environment: Environment,
-  { checks, observer, configurations }: Checkers,
-  world: () => WorldState,
-): NodeHost => ({
+const nodeHostOf = (options: WorldOptions, environment: Environment, world: () => WorldState): NodeHost => ({
   ...environment,
-  program: options.profile === undefined ? program : withServiceChecks(program, environment.report),
-  checks,
-  observer,
+  program: () => world().program,
+  observers: () => world().observers,
   configAt: (id, wallMs) => configOf(options, id, wallMs - WALL_START_MS),
-  canLoseDisk: (id) => canLoseDisk(options, configurations.everVoters(), (voter) => isSound(world(), voter), id),
+  canLoseDisk: (id) => canLoseDisk(options, world().membership.everVoters, (voter) => isSound(world(), voter), id),
   isReckless: options.isReckless === true,
   tear: options.codecs === true ? makeTear(environment.random, environment.report) : undefined,
   reread: (stored) => (options.codecs === true ? reread(environment.report, stored) : stored),
@@ -444,23 +390,18 @@ const act = (world: WorldState, id: ServerId, effect: ServerEffect): void => {
     case 'ServiceChanged':
       note(world, 'essential', id, showService(effect.service))
       return
-    case 'Fatal':
-    case 'HistoriesDiffer':
-      // The machine stops the process in any case. Only a run with progress budgets treats that as a violation.
-      if (world.budgets !== undefined) report(world, 'LIVENESS', `server ${id} stops itself: ${effect.reason}`)
-      return
     case 'Persist':
       // The machine has already queued the write (machines/node.ts).
+      world.membership = afterWrite(world.membership, effect.durable)
       if (journal.isEnabled) note(world, weightOf(effect.durable), id, showDurable(effect.durable))
       return
     default:
   }
 }
 
-/** Records a completed server step for the progress checks, the clause coverage, the replay hash and the journal. */
+/** Records a completed server step for the clause coverage, the replay hash and the journal. */
 const recordStep = (world: WorldState, id: ServerId, event: ServerEvent, before: Server, step: ServerStep): void => {
   world.steps += 1
-  world.budgets?.stepped(id, event, before, step)
   for (const clause of step.clauses) world.clausesReached.add(clause)
   world.fingerprint.add(world.clock.nowMs(), id, event, step.effects)
   if (!world.journal.isEnabled) return
@@ -476,7 +417,6 @@ const handleStop = (world: WorldState, id: ServerId, reason: string | undefined)
   if (reason !== undefined) world.fatals.push(`server ${id}: ${reason}`)
   note(world, 'essential', id, reason === undefined ? 'crashes' : `stops: ${reason}`)
   Networks.disconnectAll(world.network, id)
-  world.budgets?.stopped(id)
   for (const [connection, { endpoint, server: owner }] of world.clientConnections) {
     if (owner !== id) continue
     endpoint.deliver('closed')

@@ -15,7 +15,7 @@ import { simplerSchedules } from '../schedules/simplify.js'
 import type { ClientAction, Command } from '../simulator/command.js'
 import type { WorldOptions } from '../simulator/options.js'
 import type { Schedule } from '../simulator/schedule.js'
-import type { World } from '../simulator/world.js'
+import type { CheckedWorld } from '../simulator/checked-world.js'
 import type { WorldModel } from './commands.js'
 import { worldCommand } from './commands.js'
 import type { Fault } from './fault.js'
@@ -39,7 +39,7 @@ export interface Arbitraries {
   readonly worldCommands: (
     shape?: Partial<Shape>,
     constraints?: number | FastCheck.CommandsContraints,
-  ) => FastCheck.Arbitrary<Iterable<FastCheck.Command<WorldModel, World>>>
+  ) => FastCheck.Arbitrary<Iterable<FastCheck.Command<WorldModel, CheckedWorld>>>
 }
 
 const MAX_LENGTH = 60

@@ -5,8 +5,8 @@ import type { ServerId } from '../../src/core/configuration.js'
 import type { Command } from '../simulator/command.js'
 import { showCommand } from '../simulator/command.js'
 import type { WorldOptions } from '../simulator/options.js'
-import type { World } from '../simulator/world.js'
-import { makeWorld } from '../simulator/world.js'
+import type { CheckedWorld } from '../simulator/checked-world.js'
+import { makeCheckedWorld } from '../simulator/checked-world.js'
 import { worldRule } from './validation.js'
 
 export interface WorldModel {
@@ -18,9 +18,9 @@ export interface WorldModel {
  * Creates a world with all servers running, and its model. Use it as `fc.modelRun(() => worldSetup(options),
  * commands)`. Throws if the options are invalid.
  */
-export const worldSetup = (options: WorldOptions): { readonly model: WorldModel; readonly real: World } => {
+export const worldSetup = (options: WorldOptions): { readonly model: WorldModel; readonly real: CheckedWorld } => {
   checkArguments('worldSetup', { options: worldRule }, [options])
-  const real = makeWorld(options)
+  const real = makeCheckedWorld(options)
   return { model: { up: new Set(real.servers) }, real }
 }
 
@@ -28,7 +28,7 @@ export const worldSetup = (options: WorldOptions): { readonly model: WorldModel;
  * Wraps a simulator command for fast-check. A crash or pause requires a running server, and a restart requires a
  * stopped server.
  */
-export const worldCommand = (command: Command): FastCheck.Command<WorldModel, World> => ({
+export const worldCommand = (command: Command): FastCheck.Command<WorldModel, CheckedWorld> => ({
   check: ({ up }) => {
     switch (command.kind) {
       case 'crash':

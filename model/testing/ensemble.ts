@@ -18,8 +18,8 @@ import type { Verdict } from '../consistency/verdict.js'
 import { violated } from '../consistency/verdict.js'
 import type { Program } from '../simulator/machines/node.js'
 import { renderNarrative } from '../simulator/reports/narrative.js'
-import type { World } from '../simulator/world.js'
-import { makeWorld } from '../simulator/world.js'
+import type { CheckedWorld } from '../simulator/checked-world.js'
+import { makeCheckedWorld } from '../simulator/checked-world.js'
 import type { Fault } from './fault.js'
 import { showFault } from './fault.js'
 import { Scheduler } from './scheduler.js'
@@ -96,7 +96,7 @@ export const createEnsemble = (options: EnsembleOptions = {}, program?: Program)
   checkArguments('createEnsemble', { options: ensembleOptions }, [options])
   const { servers: voters = 3, observers = 0, seed = 1, codecs = false } = options
   // The world gets no built-in clients, because the program under test creates its own.
-  const world = makeWorld({ seed, voters, observers, clients: 0, codecs, isRecorded: true }, program)
+  const world = makeCheckedWorld({ seed, voters, observers, clients: 0, codecs, isRecorded: true }, program)
   const scheduler = new Scheduler(world)
   const state: EnsembleState = { options, codecs, world, scheduler, clients: [], stampCount: 0 }
   return {
@@ -125,7 +125,7 @@ export const createEnsemble = (options: EnsembleOptions = {}, program?: Program)
 interface EnsembleState {
   readonly options: EnsembleOptions
   readonly codecs: boolean
-  readonly world: World
+  readonly world: CheckedWorld
   readonly scheduler: Scheduler
   readonly clients: SimulatedTransport[]
   /** The logical clock that orders the events of all clients. */
@@ -177,7 +177,7 @@ const checkRun = ({ world, clients }: EnsembleState): Verdict => {
 }
 
 /** An isolated former leader may not have stepped down yet, so this picks the leader with the highest epoch. */
-const leaderOf = (world: World): ServerId | undefined =>
+const leaderOf = (world: CheckedWorld): ServerId | undefined =>
   world.servers
     .flatMap((id) => {
       const service = world.stateOf(id)?.service

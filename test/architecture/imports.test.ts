@@ -86,6 +86,7 @@ describe('import rules', () => {
       ['spec-below-all', 'spec/p8.ts', "import '../model/service.js'"],
       ['model-on-pure-code', 'model/p9.ts', "import '../src/wire/jute.js'"],
       ['simulator-on-pure-code', 'model/simulator/p10.ts', "import '../../proofs/museum.js'"],
+      ['world-without-checkers', 'model/simulator/world.ts', "import './p27.js'"],
       ['proofs-on-pure-code', 'proofs/p11.ts', "import '../tools/cli/main.js'"],
       ['engine-is-generic', 'proofs/exploration/engine/p24.ts', "import '../../../src/core/zxid.js'"],
       ['engine-is-generic', 'proofs/exploration/engine/p25.ts', "import '../model.js'"],
@@ -103,6 +104,8 @@ describe('import rules', () => {
       ['no-unresolvable', 'src/core/p20.ts', "import './nowhere.js'"],
     ]
     for (const [, file, text] of injected) write(file, `${text}\n`)
+    write('model/simulator/p27.ts', "import './checks/p27.js'\n")
+    write('model/simulator/checks/p27.ts', 'export {}\n')
     write('src/core/p18b.ts', "import { x } from './p18.js'\nexport const y = (): unknown => x\n")
     write('src/core/p19b.ts', "import type { X } from './p19.js'\nexport type Y = X | number\n")
     const { status, text } = check(tree)

@@ -2,8 +2,8 @@
  * The simulated world with a scheduler for unit tests. Messages and disk writes take no time, and the clock moves only
  * when the test advances it. The test can hold back disk writes and responses, and alter a server's state.
  */
-import type { World } from '../../model/simulator/world.js'
-import { makeWorld } from '../../model/simulator/world.js'
+import type { CheckedWorld } from '../../model/simulator/checked-world.js'
+import { makeCheckedWorld } from '../../model/simulator/checked-world.js'
 import type { Configuration, ServerId } from '../../src/core/configuration.js'
 import { defaultLimits, defaultTiming } from '../../src/core/config.js'
 import { rules } from '../../src/core/rules.js'
@@ -103,7 +103,7 @@ export class Ensemble {
   honoursPauses = false
   /** While true, clients do not read their responses, so no ClientReady event is raised. */
   holdsResponses = false
-  private readonly world: World
+  private readonly world: CheckedWorld
   private readonly nodes = new Map<ServerId, Node>()
   private readonly clients = new Map<ConnectionId, Client>()
   /** The events that the test has posted, as opposed to those that the world raises. */
@@ -114,7 +114,7 @@ export class Ensemble {
   constructor(options: EnsembleOptions) {
     const { participants: voters, observers = 0, joiners = 0 } = options
     // Tests alter states and erase disks, so the world's invariants do not apply.
-    this.world = makeWorld(
+    this.world = makeCheckedWorld(
       { seed: 1, voters, observers, joiners, clients: 0, isUnchecked: true, isReckless: true },
       { initial, step: ({ core }, before, event) => this.step(core.self, event) ?? { server: before, ...NO_OUTPUT } },
     )

@@ -5,10 +5,8 @@
  */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { ServerConfig } from '../../../src/server/config.js'
-import type { ServerEvent } from '../../../src/server/event.js'
-import type { ServerStep } from '../../../src/server/server.js'
-import type { Server } from '../../../src/server/state.js'
 import type { Command } from '../command.js'
+import type { WorldObserver } from '../world-observer.js'
 import type { Activity, ObservedStep } from './activity.js'
 import { hasChangedRole, makeActivity, recordEvent, recordOutcome } from './activity.js'
 import { budgets } from './budgets.js'
@@ -21,11 +19,7 @@ import { checkTimeouts } from './timeouts.js'
 import { checkTransfers } from './transfers.js'
 import { checkVoting } from './voting.js'
 
-/** The world calls these hooks. */
-export interface BudgetMonitor {
-  readonly beforeCommand: (command: Command) => void
-  readonly stepped: (id: ServerId, event: ServerEvent, before: Server, step: ServerStep) => void
-  readonly stopped: (id: ServerId) => void
+export interface BudgetMonitor extends WorldObserver {
   readonly isRecovering: () => boolean
 }
 
@@ -45,6 +39,10 @@ export const makeBudgetMonitor = (host: BudgetHost): BudgetMonitor => {
   const state: MonitorState = { ...host, health, activities: new Map(), epochsAtMs: [], disturbedAtMs: 0 }
   return {
     beforeCommand: (command) => beforeCommand(state, command),
+    beforeEffect: (id, effect) => {
+      if (effect.kind === 'Fatal' || effect.kind === 'HistoriesDiffer')
+        host.report('LIVENESS', `server ${id} stops itself: ${effect.reason}`)
+    },
     stepped: (id, event, before, { server: after, effects }) => {
       const config = host.nodeOf(id)?.process?.config
       if (config === undefined) return

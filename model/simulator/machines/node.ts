@@ -1,27 +1,18 @@
-/**
- * A simulated machine with a server process, a disk, clocks and timers. Machine faults are injected here.
- *
- * `host.checks` holds the built-in invariant checkers. `host.observer` is an optional extra checker, and is unrelated
- * to ZooKeeper's observer role.
- */
+/** A simulated machine with a server process, a disk, clocks and timers. Machine faults are injected here. */
 import type { ServerId } from '../../../src/core/configuration.js'
-import * as Sequences from '../../../src/core/sequence.js'
 import type { ServerConfig } from '../../../src/server/config.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
 import type { Now, ServerEvent } from '../../../src/server/event.js'
 import type { Packet } from '../../../src/server/packet.js'
 import type { ServerStep } from '../../../src/server/server.js'
 import type { Server } from '../../../src/server/state.js'
-import type { Transaction } from '../../../src/service/transaction.js'
-import type { Checks } from '../checks/checks.js'
 import type { Loss } from '../command.js'
 import type { Recovered } from '../disks/contents.js'
 import type { DiskQueue } from '../disks/disk-queue.js'
 import * as DiskQueues from '../disks/disk-queue.js'
 import type { Damage, Disk, Tear } from '../disks/disk.js'
-import type { Observer } from '../observer.js'
 import type { Random } from '../random.js'
-import { showEvent } from '../reports/show.js'
+import type { WorldObserver } from '../world-observer.js'
 import type { MachineClock } from './machine-clock.js'
 import { NORMAL_RATE } from './machine-clock.js'
 import type { Pausing } from './pausing.js'
@@ -37,15 +28,13 @@ export interface Program {
 
 /** The environment that all simulated machines share. */
 export interface NodeHost {
-  readonly program: Program
+  readonly program: () => Program
   readonly nowMs: () => number
   readonly schedule: (afterMs: number, run: () => void) => void
   readonly random: Random
   /** Returns the configuration for a process that starts at `wallMs`. */
   readonly configAt: (server: ServerId, wallMs: number) => ServerConfig
-  readonly checks: Checks
-  /** An additional checker that observes the run. */
-  readonly observer: Observer<Transaction> | undefined
+  readonly observers: () => readonly WorldObserver[]
   /** Returns whether the fault model lets this server lose acknowledged data (disk-loss.ts). */
   readonly canLoseDisk: (server: ServerId) => boolean
   /** See `WorldOptions`. */
@@ -99,8 +88,10 @@ export const makeNode = (id: ServerId, disk: Disk, clock: MachineClock, host: No
     schedule,
     random,
     isRunning: () => isUp(node),
-    // The checkers see a completed fsync at once. A paused process sees it when it resumes.
-    synced: () => host.checks.synced(id),
+    // The observers see a completed fsync at once. A paused process sees it when it resumes.
+    synced: () => {
+      for (const observer of host.observers()) observer.synced?.(id)
+    },
     persisted: (token) => pausing.whenAwake(() => receive(node, { kind: 'Persisted', token })),
     stop: (reason, loss) => stop(node, reason, loss),
   })
@@ -112,41 +103,25 @@ export const makeNode = (id: ServerId, disk: Disk, clock: MachineClock, host: No
 /** Returns whether the process is running or paused. */
 export const isUp = ({ process }: MachineNode): boolean => process !== undefined
 
-/** Runs one server step, performs its effects and checks the invariants. Does nothing if the process is down. */
+/** Runs one server step and performs its effects. Does nothing if the process is down. */
 export const receive = (node: MachineNode, event: ServerEvent): void => {
   const { id, host, process } = node
   if (process === undefined) return
   const { config, server: before } = process
   let step: ServerStep
   try {
-    step = host.program.step(config, before, event, node.clock.now())
+    step = host.program().step(config, before, event, node.clock.now())
   } catch (error) {
     host.failed(id, error)
     return
   }
   node.process = { config, server: step.server }
-  const { peer, database } = step.server
-  host.observer?.stepped(
-    id,
-    before.peer,
-    peer,
-    () => showEvent(event),
-    database.lastProcessed,
-    () => coreMessagesOf(step),
-  )
-  if (event.kind === 'Received') host.checks.received(id, event.packet)
-  if (event.kind === 'Started') host.checks.recovered(id, step.effects)
-  // Skip the remaining checks if the process has stopped in the middle of the step.
-  if (!performAll(node, step.effects)) return
-  host.checks.applied(id, step.server.database)
-  host.checks.configured(id, step.server.peer.configuration)
+  for (const observer of host.observers()) observer.beforeEffects?.(id, event, before, step)
+  const isStillUp = performAll(node, step.effects)
+  if (!isStillUp) return
+  for (const observer of host.observers()) observer.stepped?.(id, event, before, step)
   host.stepped(id, event, before, step)
 }
-
-const coreMessagesOf = ({ effects }: ServerStep) =>
-  effects.flatMap((effect) =>
-    effect.kind === 'Send' && isCorePacket(effect.packet) ? [{ to: effect.to, message: effect.packet }] : [],
-  )
 
 /** Performs the effects in order. Returns false if the process stops during them. */
 const performAll = (node: MachineNode, effects: readonly ServerEffect[]): boolean => {
@@ -170,15 +145,18 @@ const performAll = (node: MachineNode, effects: readonly ServerEffect[]): boolea
 /** The simulated duration of a search in the on-disk log. */
 const SEEK_MS = 5
 
-/**
- * Performs one effect and shows it to the checkers. Disk and timer effects happen here. `host.act` then handles the
- * network and the journal.
- */
+/** Performs one effect. Disk and timer effects happen here. `host.act` then handles the network and the journal. */
 const perform = (node: MachineNode, effect: ServerEffect): void => {
   const { id, host, queue, timers } = node
+  for (const observer of host.observers()) observer.beforeEffect?.(id, effect)
   switch (effect.kind) {
     case 'Persist':
-      persist(node, effect)
+      DiskQueues.write(queue, {
+        kind: 'persist',
+        token: effect.token,
+        durable: effect.durable,
+        snapshot: effect.snapshot,
+      })
       break
     case 'SeekLog':
       return seekLog(node, effect)
@@ -193,25 +171,12 @@ const perform = (node: MachineNode, effect: ServerEffect): void => {
     case 'CancelTimer':
       timers.cancel(effect.timer)
       break
-    case 'Send':
-      checkSend(node, effect)
-      break
-    case 'ServiceChanged':
-      host.checks.serving(id, effect.service)
-      break
     default:
   }
   host.act(id, effect)
 }
 
 type EffectOf<Kind> = Extract<ServerEffect, { readonly kind: Kind }>
-
-/** Shows a write to the checkers and queues it on the disk. */
-const persist = ({ id, host, queue }: MachineNode, { token, durable, snapshot }: EffectOf<'Persist'>): void => {
-  host.checks.persisting(id, durable)
-  host.observer?.written(id, durable)
-  DiskQueues.write(queue, { kind: 'persist', token, durable, snapshot })
-}
 
 /** Tells the leader, after a delay, whether its on-disk log covers a range that a learner lacks. */
 const seekLog = (node: MachineNode, { learner, range }: EffectOf<'SeekLog'>): void => {
@@ -225,13 +190,6 @@ const sendLog = (node: MachineNode, { to, range }: EffectOf<'SendLog'>): void =>
     perform(node, { kind: 'Send', to, side: 'learner', packet: { type: 'PROPOSAL', entry } })
     perform(node, { kind: 'Send', to, side: 'learner', packet: { type: 'COMMIT', zxid: entry.zxid } })
   }
-}
-
-/** Shows an outgoing packet to the checkers. */
-const checkSend = ({ id, host }: MachineNode, { to, packet }: EffectOf<'Send'>): void => {
-  host.checks.sending(id, packet)
-  // The extra checker models only the core protocol.
-  if (isCorePacket(packet)) host.observer?.sent(id, to, packet)
 }
 
 /** Returns whether the packet belongs to the core protocol rather than to client request handling. */
@@ -260,11 +218,9 @@ export const start = (node: MachineNode): void => {
   if (host.isReckless) disk.concealLoss()
   else disk.rewriteTail()
   const config = host.configAt(id, node.clock.startMs())
-  node.process = { config, server: host.program.initial(config) }
+  node.process = { config, server: host.program().initial(config) }
   const { durable, database } = disk.recover()
-  host.observer?.started(id, durable)
-  const loggedZxids = Sequences.toArray(durable.entries).map(({ zxid }) => zxid)
-  host.checks.started(id, [durable.base, ...loggedZxids], database)
+  for (const observer of host.observers()) observer.started?.(id, { durable, database })
   // `applied` counts toward the next snapshot (snapCount). The simulator ignores transactions replayed in recovery.
   receive(node, { kind: 'Started', ...host.reread({ durable, database }), applied: 0 })
 }
@@ -297,7 +253,7 @@ const stop = (node: MachineNode, reason: string | undefined, loss?: Loss): void 
   DiskQueues.stop(node.queue)
   loseWrites(node, loss)
   if (reason === undefined) node.disk.losePower()
-  node.host.observer?.crashed(node.id)
+  for (const observer of node.host.observers()) observer.stopped?.(node.id)
   node.host.stopped(node.id, reason)
 }
 

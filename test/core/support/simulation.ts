@@ -10,8 +10,8 @@ import { faultNames, isAllowed } from '../../../model/simulator/faults.js'
 import type { WorldOptions } from '../../../model/simulator/options.js'
 import { LIVENESS_MS, settle } from '../../../model/simulator/progress.js'
 import type { Schedule } from '../../../model/simulator/schedule.js'
-import type { World } from '../../../model/simulator/world.js'
-import { makeWorld } from '../../../model/simulator/world.js'
+import type { CheckedWorld } from '../../../model/simulator/checked-world.js'
+import { makeCheckedWorld } from '../../../model/simulator/checked-world.js'
 import type { Fault } from '../../../proofs/faults/fault.js'
 import * as Zxids from '../../../src/core/zxid.js'
 
@@ -72,14 +72,14 @@ export const simulate = (
   { options, commands }: Schedule,
   { rules, program }: Fault,
   observe?: WorldOptions['observe'],
-): World => {
-  const world = makeWorld({ ...options, rules, ...(observe && { observe }) }, program)
+): CheckedWorld => {
+  const world = makeCheckedWorld({ ...options, rules, ...(observe && { observe }) }, program)
   for (const command of commands) world.run(command)
   return world
 }
 
 /** Returns the violation that ended the run, and the errors with which servers stopped themselves. */
-export const violationsOf = (world: World): readonly string[] => {
+export const violationsOf = (world: CheckedWorld): readonly string[] => {
   const violation = world.violation()
   return [...(violation === undefined ? [] : [`${violation.clause}: ${violation.what}`]), ...world.fatals()]
 }
@@ -87,7 +87,7 @@ export const violationsOf = (world: World): readonly string[] => {
 const POLL_MS = 1000
 
 /** Ends all faults. Returns whether every server, voter or not, then serves and applies a new write (LIVE-1). */
-export const recovers = (world: World): boolean => {
+export const recovers = (world: CheckedWorld): boolean => {
   world.driver.cancelCrashes()
   settle(world)
   const written = world.commits().at(-1)?.zxid ?? Zxids.ZERO

@@ -10,7 +10,7 @@ import type { Command } from '../../../model/simulator/command.js'
 import type { WorldOptions } from '../../../model/simulator/options.js'
 import { plainOptions } from '../../../model/simulator/options.js'
 import type { Run, Schedule } from '../../../model/simulator/schedule.js'
-import { makeWorld } from '../../../model/simulator/world.js'
+import { makeCheckedWorld } from '../../../model/simulator/checked-world.js'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 import { failureOf } from '../../../tools/cli/fuzz/diagnose.js'
 import { subjectOf } from '../../../oracle/fuzzing/subject.js'
@@ -86,7 +86,7 @@ describe('smallerWorlds', () => {
       const [smaller] = smallerWorlds(trial)
       if (smaller === undefined) break
       expect(weightOf(smaller)).toBeLessThan(weightOf(trial))
-      const world = makeWorld(smaller.options)
+      const world = makeCheckedWorld(smaller.options)
       for (const command of smaller.commands) world.run(command)
       expect(world.violation()).toBeUndefined()
       trial = smaller
@@ -181,7 +181,7 @@ describe('shrinking', () => {
   it('keeps the fixed options', async () => {
     const failing = (schedule: Schedule): Run => ({
       ...schedule,
-      world: makeWorld(schedule.options),
+      world: makeCheckedWorld(schedule.options),
       violation: { clause: 'H1', what: 'always', atMs: 0 },
     })
     const best = await shrinkRun(failing({ options, commands: [{ kind: 'heal' }] }), failing, {

@@ -8,8 +8,8 @@ import { plainOptions } from '../../../model/simulator/options.js'
 import { makeRandom } from '../../../model/simulator/random.js'
 import { explain } from '../../../model/simulator/report.js'
 import { runSchedule } from '../../../model/simulator/schedule.js'
-import type { World } from '../../../model/simulator/world.js'
-import { makeWorld } from '../../../model/simulator/world.js'
+import type { CheckedWorld } from '../../../model/simulator/checked-world.js'
+import { makeCheckedWorld } from '../../../model/simulator/checked-world.js'
 import { refinement } from '../../../proofs/refinement.js'
 
 const SCHEDULES_PER_FAULT = 4
@@ -40,13 +40,13 @@ describe('each fault type', () => {
 
 describe('fault effects', () => {
   const options: WorldOptions = { seed: 5, voters: 3, observers: 0, clients: 1 }
-  const after = (...commands: readonly Command[]): World => {
-    const world = makeWorld(options)
+  const after = (...commands: readonly Command[]): CheckedWorld => {
+    const world = makeCheckedWorld(options)
     for (const command of commands) world.run(command)
     return world
   }
   const settled: Command = { kind: 'advance', ms: 3000 }
-  const leaderOf = (world: World): number | undefined =>
+  const leaderOf = (world: CheckedWorld): number | undefined =>
     world.servers.find((id) => world.stateOf(id)?.service.kind === 'Leader')
   const write: Command = { kind: 'request', client: 0, action: { op: 'create', path: '/a', value: 1 } }
 

@@ -6,7 +6,7 @@ import type { Program } from '../../../model/simulator/machines/node.js'
 import type { WorldOptions } from '../../../model/simulator/options.js'
 import { makeRandom } from '../../../model/simulator/random.js'
 import { runSchedule } from '../../../model/simulator/schedule.js'
-import { makeWorld } from '../../../model/simulator/world.js'
+import { makeCheckedWorld } from '../../../model/simulator/checked-world.js'
 import { rewriteEvents, withPremises } from '../../../proofs/faults/fault.js'
 import type { QuorumSystem } from '../../../src/core/quorum.js'
 import { isQuorum } from '../../../src/core/quorum.js'
@@ -75,7 +75,7 @@ const interrupted = (mutant: Rules, crashed: number, checksRefinement: boolean):
     ...{ seed: 1, voters: 3, observers: 0, joiners: 1, clients: 1, reconfiguration: true, rules: mutant },
     ...(checksRefinement ? { observe: refinement() } : {}),
   }
-  const world = makeWorld(options)
+  const world = makeCheckedWorld(options)
   const commands: readonly Command[] = [
     { kind: 'advance', ms: 1000 },
     { kind: 'move', client: 0, server: 3 },

@@ -7,8 +7,8 @@ import type { WorldOptions } from '../../../model/simulator/options.js'
 import { makeRandom } from '../../../model/simulator/random.js'
 import { explain } from '../../../model/simulator/report.js'
 import { runSchedule } from '../../../model/simulator/schedule.js'
-import type { World } from '../../../model/simulator/world.js'
-import { makeWorld } from '../../../model/simulator/world.js'
+import type { CheckedWorld } from '../../../model/simulator/checked-world.js'
+import { makeCheckedWorld } from '../../../model/simulator/checked-world.js'
 import { votersOf } from '../../../src/core/quorum.js'
 import { refinement } from '../../../proofs/refinement.js'
 import { errorCode } from '../../../src/service/error.js'
@@ -33,25 +33,25 @@ const setMembers = (voters: readonly number[], observers: readonly number[]): Co
   observers,
 })
 
-const after = (of: WorldOptions, ...commands: readonly Command[]): World => {
-  const world = makeWorld({ ...of, isRecorded: true, observe: refinement() })
+const after = (of: WorldOptions, ...commands: readonly Command[]): CheckedWorld => {
+  const world = makeCheckedWorld({ ...of, isRecorded: true, observe: refinement() })
   for (const command of commands) world.run(command)
   expect(world.violation()).toBeUndefined()
   return world
 }
 
 /** Returns the distinct committed voter sets of the running servers. */
-const votersIn = (world: World): readonly (readonly number[])[] => {
+const votersIn = (world: CheckedWorld): readonly (readonly number[])[] => {
   const each = world.servers.flatMap((id) => {
     const committed = world.stateOf(id)?.peer.configuration.committed
     return committed === undefined ? [] : [votersOf(committed.quorums)]
   })
   return [...new Map(each.map((voters) => [voters.join(), voters])).values()]
 }
-const roleOf = (world: World, server: number): string | undefined => world.stateOf(server)?.service.kind
-const leaderOf = (world: World): number | undefined => world.servers.find((id) => roleOf(world, id) === 'Leader')
+const roleOf = (world: CheckedWorld, server: number): string | undefined => world.stateOf(server)?.service.kind
+const leaderOf = (world: CheckedWorld): number | undefined => world.servers.find((id) => roleOf(world, id) === 'Leader')
 /** Returns the result codes of reconfigurations. They are the only responses that the journal marks as `essential`. */
-const resultCodesIn = (world: World): readonly string[] =>
+const resultCodesIn = (world: CheckedWorld): readonly string[] =>
   world
     .journal()
     .flatMap((item) => (item.kind === 'note' && item.weight === 'essential' ? item.text.split(/\W+/) : []))
@@ -105,7 +105,7 @@ describe.each([false, true])('a reconfiguration (codecs: %s)', (codecs) => {
 
 describe('the simulator', () => {
   it('gives joining servers a provisional configuration that the ensemble never adopts (RECFG-9)', () => {
-    const world = makeWorld(options)
+    const world = makeCheckedWorld(options)
     const view = world.stateOf(JOINER)?.peer.configuration.committed
     expect([view?.version.epoch, view && votersOf(view.quorums)]).toEqual([0, [1, 2, 3, JOINER]])
     world.run(wait(3000))
@@ -119,7 +119,7 @@ describe('the simulator', () => {
       after(each, ...commands),
     )
     expect(off?.fingerprint()).toBe(absent?.fingerprint())
-    expect([resultCodesIn(off ?? makeWorld(plain)), resultCodesIn(absent ?? makeWorld(plain))]).toEqual([
+    expect([resultCodesIn(off ?? makeCheckedWorld(plain)), resultCodesIn(absent ?? makeCheckedWorld(plain))]).toEqual([
       ['RECONFIGDISABLED'],
       ['RECONFIGDISABLED'],
     ])

@@ -6,8 +6,8 @@ import type { WorldOptions } from '../../../model/simulator/options.js'
 import { makeRandom } from '../../../model/simulator/random.js'
 import { explain } from '../../../model/simulator/report.js'
 import { runSchedule } from '../../../model/simulator/schedule.js'
-import type { World } from '../../../model/simulator/world.js'
-import { makeWorld } from '../../../model/simulator/world.js'
+import type { CheckedWorld } from '../../../model/simulator/checked-world.js'
+import { makeCheckedWorld } from '../../../model/simulator/checked-world.js'
 import { faults } from '../../../proofs/faults/catalogue.js'
 import { refinement } from '../../../proofs/refinement.js'
 import { type Rules, rules } from '../../../src/core/rules.js'
@@ -17,14 +17,14 @@ const OBSERVER = 4
 const wait = (ms: number): Command => ({ kind: 'advance', ms })
 const write: Command = { kind: 'request', client: 0, action: { op: 'createSequential', path: '/a', value: 1 } }
 
-const after = (...commands: readonly Command[]): World => {
-  const world = makeWorld({ ...options, observe: refinement() })
+const after = (...commands: readonly Command[]): CheckedWorld => {
+  const world = makeCheckedWorld({ ...options, observe: refinement() })
   for (const command of [wait(3000), write, wait(500), ...commands]) world.run(command)
   return world
 }
-const serviceOf = (world: World, id: number): string | undefined => world.stateOf(id)?.service.kind
-const leaderOf = (world: World): number => world.servers.find((id) => serviceOf(world, id) === 'Leader') ?? 0
-const followerOf = (world: World): number => world.servers.find((id) => serviceOf(world, id) === 'Follower') ?? 0
+const serviceOf = (world: CheckedWorld, id: number): string | undefined => world.stateOf(id)?.service.kind
+const leaderOf = (world: CheckedWorld): number => world.servers.find((id) => serviceOf(world, id) === 'Leader') ?? 0
+const followerOf = (world: CheckedWorld): number => world.servers.find((id) => serviceOf(world, id) === 'Follower') ?? 0
 
 describe('tolerated disk loss', () => {
   it.each([undefined, 1, 3])('an observer catches up after losing writes (lost: %s)', (lost) => {

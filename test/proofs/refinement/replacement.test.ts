@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest'
 import type { Command } from '../../../model/simulator/command.js'
 import type { WorldOptions } from '../../../model/simulator/options.js'
-import type { World } from '../../../model/simulator/world.js'
-import { makeWorld } from '../../../model/simulator/world.js'
+import type { CheckedWorld } from '../../../model/simulator/checked-world.js'
+import { makeCheckedWorld } from '../../../model/simulator/checked-world.js'
 import { refinement, runEvents } from '../../../proofs/refinement.js'
 import { rules } from '../../../src/core/rules.js'
 import { mentioning } from '../../support/messages.js'
@@ -13,16 +13,16 @@ const wait = (ms: number): Command => ({ kind: 'advance', ms })
 const write: Command = { kind: 'request', client: 0, action: { op: 'createSequential', path: '/a', value: 1 } }
 
 /** Returns an ensemble that has committed one write. The flag makes recovery conceal a loss. */
-const ensemble = (isReckless: boolean, counted: string[] = [], chosen = rules): World => {
+const ensemble = (isReckless: boolean, counted: string[] = [], chosen = rules): CheckedWorld => {
   const observe = refinement({ count: (what) => counted.push(what) })
   const options: WorldOptions = { seed: 5, voters: 3, observers: 1, clients: 1, isReckless, observe, rules: chosen }
-  const world = makeWorld(options)
+  const world = makeCheckedWorld(options)
   for (const command of [wait(3000), write, wait(500)]) world.run(command)
   return world
 }
-const followerOf = (world: World): number =>
+const followerOf = (world: CheckedWorld): number =>
   world.servers.find((id) => world.stateOf(id)?.service.kind === 'Follower') ?? 0
-const violationOf = (world: World, ...commands: readonly Command[]): string | undefined => {
+const violationOf = (world: CheckedWorld, ...commands: readonly Command[]): string | undefined => {
   for (const command of commands) world.run(command)
   const violation = world.violation()
   return violation === undefined ? undefined : `${violation.clause}: ${violation.what}`

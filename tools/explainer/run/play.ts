@@ -14,8 +14,8 @@ import type { Scenario } from '../../../model/simulator/scenario/scenario.js'
 import { finish } from '../../../model/simulator/schedule.js'
 import type { Violation } from '../../../model/simulator/state.js'
 import { LIVELOCK } from '../../../model/simulator/state.js'
-import type { World } from '../../../model/simulator/world.js'
-import { makeWorld } from '../../../model/simulator/world.js'
+import type { CheckedWorld } from '../../../model/simulator/checked-world.js'
+import { makeCheckedWorld } from '../../../model/simulator/checked-world.js'
 import type { Bug } from '../../../proofs/museum/bug.js'
 import { catalogue } from '../../../proofs/museum/catalogue.js'
 import type { ServerId } from '../../../src/core/configuration.js'
@@ -81,7 +81,7 @@ const commandsUpTo = (commands: readonly Command[], { commands: done, events }: 
 const bugOf = (id: string): Bug | undefined => Object.entries<Bug>(catalogue).find(([known]) => known === id)?.[1]
 
 interface RunState {
-  readonly world: World
+  readonly world: CheckedWorld
   readonly recorder: Recorder
   readonly tracker: ClientTracker
   readonly beforeStep: () => void
@@ -141,7 +141,7 @@ const setUp = ({ options }: Scenario, bug: Bug | undefined, beforeStep: () => vo
     isUnchecked: bug !== undefined,
     ...(rules === undefined ? {} : { rules }),
   }
-  const world = makeWorld(worldOptions, recorder.program)
+  const world = makeCheckedWorld(worldOptions, recorder.program)
   nowMs = world.nowMs
   const tracker = makeClientTracker(world.clients, recorder.ledger)
   const runState: RunState = {
@@ -210,7 +210,7 @@ const next = (runState: RunState, limitMs: number): boolean => {
   return frames.length > before
 }
 
-const violationOf = (world: World): Violation | undefined => world.ignoredViolation() ?? world.violation()
+const violationOf = (world: CheckedWorld): Violation | undefined => world.ignoredViolation() ?? world.violation()
 
 /** Returns the simulator's first violation, unless a frame already has it. */
 const unrecordedViolation = ({ world, frames }: RunState): Violation | undefined =>
@@ -257,7 +257,7 @@ const zxidsOf = ({ peer: { history } }: Server): readonly Zxid[] => [
 
 const PORTS = ['election', 'quorum'] as const
 
-const cutsIn = ({ servers, isCut }: World): readonly Cut[] =>
+const cutsIn = ({ servers, isCut }: CheckedWorld): readonly Cut[] =>
   servers.flatMap((from) =>
     servers.flatMap((to) => PORTS.filter((port) => isCut(from, to, port)).map((port) => ({ from, to, port }))),
   )

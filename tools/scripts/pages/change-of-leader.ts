@@ -9,8 +9,8 @@ import type { PlainOptions } from '../../../model/simulator/options.js'
 import { serversOf } from '../../../model/simulator/options.js'
 import type { JournalItem } from '../../../model/simulator/reports/journal.js'
 import type { Scenario } from '../../../model/simulator/scenario/scenario.js'
-import type { World } from '../../../model/simulator/world.js'
-import { makeWorld } from '../../../model/simulator/world.js'
+import type { CheckedWorld } from '../../../model/simulator/checked-world.js'
+import { makeCheckedWorld } from '../../../model/simulator/checked-world.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Durable } from '../../../src/core/effect.js'
 import * as Zxids from '../../../src/core/zxid.js'
@@ -125,10 +125,10 @@ const restartFollower = (run: Run): Phase => {
   return run.drainAndEndPhase()
 }
 
-const isServing = (world: World, ...servers: readonly ServerId[]): boolean =>
+const isServing = (world: CheckedWorld, ...servers: readonly ServerId[]): boolean =>
   servers.every((id) => (world.stateOf(id)?.peer.service.kind ?? 'NotServing') !== 'NotServing')
 
-const kindOf = (world: World, id: ServerId): string | undefined => world.stateOf(id)?.peer.role.kind
+const kindOf = (world: CheckedWorld, id: ServerId): string | undefined => world.stateOf(id)?.peer.role.kind
 
 const hasLogged = ({ disks }: Run, id: ServerId, zxid: string): boolean =>
   disks.get(id)?.log.some((entry) => Zxids.show(entry.zxid) === zxid) === true
@@ -140,7 +140,7 @@ const TIMEOUT_MS = 20_000
 class Run {
   readonly commands: Command[] = []
   readonly disks = new Map<ServerId, Contents>(serversOf(options).map((id) => [id, contentsOf(Databases.empty, [])]))
-  private readonly world: World
+  private readonly world: CheckedWorld
   /** Durable writes, each with the number of journal items that precede it. */
   private writes: { readonly after: number; readonly item: SequenceItem }[] = []
   private phaseStart = 0
@@ -148,7 +148,7 @@ class Run {
   constructor() {
     // The observer can run before `this.world` is assigned, when the journal counts as empty.
     let journalLength = (): number => 0
-    this.world = makeWorld({
+    this.world = makeCheckedWorld({
       ...options,
       isRecorded: true,
       observe: () => ({
@@ -180,7 +180,7 @@ class Run {
   }
 
   /** Advances time until the condition holds, and records the wait as one command. Throws on timeout. */
-  until(what: string, isDone: (world: World) => boolean): void {
+  until(what: string, isDone: (world: CheckedWorld) => boolean): void {
     const advance: Command = { kind: 'advance', ms: 1 }
     for (let ms = 0; ms <= TIMEOUT_MS; ms += 1) {
       if (isDone(this.world)) {
@@ -252,7 +252,7 @@ const noopObserver: Observer<Transaction> = {
 }
 
 /** Returns the caption for a server's role, such as `follows 2`. */
-const roleOf = (world: World, id: ServerId): string => {
+const roleOf = (world: CheckedWorld, id: ServerId): string => {
   const service = world.stateOf(id)?.peer.service
   switch (service?.kind) {
     case 'Leader':

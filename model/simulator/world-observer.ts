@@ -1,0 +1,30 @@
+/** The hooks through which a checker watches a world. They are unrelated to ZooKeeper's observer role. */
+import type { ServerId } from '../../src/core/configuration.js'
+import type { Durable } from '../../src/core/effect.js'
+import type { ServerEffect } from '../../src/server/effect.js'
+import type { ServerEvent } from '../../src/server/event.js'
+import type { ServerStep } from '../../src/server/server.js'
+import type { Server } from '../../src/server/state.js'
+import type { Transaction } from '../../src/service/transaction.js'
+import type { Command } from './command.js'
+import type { Recovered } from './disks/contents.js'
+
+/** An observer may read the world and report violations. It draws no random numbers and schedules nothing. */
+export interface WorldObserver {
+  /** Called before a command runs. */
+  readonly beforeCommand?: (command: Command) => void
+  /** Called before the first step of a process, with the state that it has recovered from its disk. */
+  readonly started?: (id: ServerId, recovered: Recovered) => void
+  /** Called when a server has computed a step, before any of its effects. */
+  readonly beforeEffects?: (id: ServerId, event: ServerEvent, before: Server, step: ServerStep) => void
+  /** Called before each effect that takes place. A crash can prevent the remaining effects of a step. */
+  readonly beforeEffect?: (id: ServerId, effect: ServerEffect) => void
+  /** Called after the last effect of a step, unless the process has stopped. */
+  readonly stepped?: (id: ServerId, event: ServerEvent, before: Server, step: ServerStep) => void
+  /** Called when a write becomes durable. If a crash interrupts an append, `durable` has the surviving entries. */
+  readonly stored?: (id: ServerId, durable: Durable<Transaction>) => void
+  /** Called when an fsync completes, even if the process is paused. */
+  readonly synced?: (id: ServerId) => void
+  /** Called when a process stops and loses its volatile state. */
+  readonly stopped?: (id: ServerId) => void
+}
