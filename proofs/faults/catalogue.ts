@@ -1,15 +1,15 @@
 /** Every injected fault, by name. The museum, the explorer and the tests select from this list. */
 import type { ServerId } from '../../src/core/configuration.js'
 import { isQuorum, votersOf } from '../../src/core/quorum.js'
-import type { Plans, Premises } from '../../src/core/rules.js'
+import type { Premises } from '../../src/core/rules.js'
 import * as Zxids from '../../src/core/zxid.js'
 import * as Core from './core-patches.js'
 import type { Fault } from './fault.js'
-import { patchCore, patchServer, withPlans, withPremises } from './fault.js'
+import { patchCore, patchServer, withPremises } from './fault.js'
 import * as Server from './server-patches.js'
+import * as Order from './write-order.js'
 
 const premises = (changed: Partial<Premises>): Fault => ({ rules: withPremises(changed) })
-const plans = (changed: Partial<Plans>): Fault => ({ rules: withPlans(changed) })
 
 type IsQuorum = Premises['BCAST-5.quorum']
 
@@ -64,27 +64,17 @@ export const faults = {
   'learner reports a zxid beyond its log': patchCore(Core.reportsNextZxid),
 
   // --- durability
-  'learner sends ACKEPOCH before acceptedEpoch is durable': plans({
-    'DISC-4': ['acknowledge', 'persistAcceptedEpoch'],
-  }),
-  'leader sends LEADERINFO before acceptedEpoch is durable': plans({
-    'DISC-3': ['offer', 'persistAcceptedEpoch', 'acknowledge'],
-  }),
+  'learner sends ACKEPOCH before acceptedEpoch is durable': patchCore(Order.acknowledgesBeforePromise),
+  'leader sends LEADERINFO before acceptedEpoch is durable': patchCore(Order.offersBeforePromise),
   'leader offers an unsynced epoch to waiting learners': patchCore(Core.offersEpochEarly),
-  'leader counts itself before currentEpoch is durable': plans({ 'DISC-6': ['acknowledge', 'persistCurrentEpoch'] }),
-  'leader does not persist currentEpoch': plans({ 'DISC-6': ['acknowledge'] }),
-  'learner persists currentEpoch before the history': plans({
-    'SYNC-2': ['persistCurrentEpoch', 'persistHistory', 'acknowledge'],
-  }),
-  'learner acknowledges NEWLEADER before currentEpoch is durable': plans({
-    'SYNC-2': ['persistHistory', 'acknowledge', 'persistCurrentEpoch'],
-  }),
-  'learner acknowledges NEWLEADER before the history is durable': plans({
-    'SYNC-2': ['acknowledge', 'persistHistory', 'persistCurrentEpoch'],
-  }),
-  'learner acknowledges NEWLEADER before its snapshot is durable': patchCore(Core.acknowledgesBeforeSnapshot),
+  'leader counts itself before currentEpoch is durable': patchCore(Order.leadsBeforeEpoch),
+  'leader does not persist currentEpoch': patchCore(Order.leadsWithoutEpoch),
+  'learner persists currentEpoch before the history': patchCore(Order.persistsEpochFirst),
+  'learner acknowledges NEWLEADER before currentEpoch is durable': patchCore(Order.acknowledgesBeforeEpoch),
+  'learner acknowledges NEWLEADER before the history is durable': patchCore(Order.acknowledgesBeforeHistory),
+  'learner acknowledges NEWLEADER before its snapshot is durable': patchCore(Order.acknowledgesBeforeSnapshot),
   'learner persists an incomplete snapshot': patchServer(Server.snapshotIncomplete),
-  'follower acknowledges a proposal before it is durable': plans({ 'BCAST-3': ['acknowledge', 'persistEntry'] }),
+  'follower acknowledges a proposal before it is durable': patchCore(Order.acknowledgesBeforeEntry),
   'server acts on a stale write completion': patchCore(Core.acceptsStaleCompletions),
 
   // --- quorums and promises

@@ -161,14 +161,6 @@ export const truncatesMemoryOnly = rewriteEffects((effect, _, before) => [
     : effect,
 ])
 
-/** A learner persists the epoch and acknowledges NEWLEADER before its snapshot is durable. */
-export const acknowledgesBeforeSnapshot: CoreProgram = (config, before, event) => {
-  const hasSnapshot =
-    isLearning(before) && 'batch' in before.role.phase && before.role.phase.batch.snapshot !== undefined
-  const plans = { ...config.rules.plans, 'SYNC-2': ['persistCurrentEpoch', 'acknowledge', 'persistHistory'] } as const
-  return step(hasSnapshot ? { ...config, rules: { ...config.rules, plans } } : config, before, event)
-}
-
 /** ZOOKEEPER-2354. A server does not start if it crashed between persisting the history and the epoch. */
 export const refusesNewerHistory = rewriteStep((after, _, event) => {
   const { history, currentEpoch } = after.state

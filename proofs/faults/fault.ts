@@ -9,7 +9,7 @@ import type { Program } from '../../model/simulator/machines/node.js'
 import type { CoreConfig } from '../../src/core/config.js'
 import type { Event } from '../../src/core/event.js'
 import type { Peer, Step } from '../../src/core/peer.js'
-import type { Plans, Premises, Rules } from '../../src/core/rules.js'
+import type { Premises, Rules } from '../../src/core/rules.js'
 import { rules } from '../../src/core/rules.js'
 import { checkedStep } from '../../src/server/claims.js'
 import type { ServerConfig, StepCore } from '../../src/server/config.js'
@@ -38,9 +38,6 @@ export const withPremises = (changed: Partial<Premises>): Rules => ({
   ...rules,
   premises: { ...rules.premises, ...changed },
 })
-
-/** Returns the standard rules with the given plans replaced. */
-export const withPlans = (changed: Partial<Plans>): Rules => ({ ...rules, plans: { ...rules.plans, ...changed } })
 
 /** Returns the fault that replaces the core's `step`, both on its own and behind a server's packet check. */
 export const patchCore = (core: CoreProgram, changed = rules): Fault => {

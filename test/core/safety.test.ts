@@ -66,11 +66,11 @@ describe('ELEC-12: arbitrary election results', () => {
 })
 
 describe('detection of injected bugs', () => {
-  it.each(Object.entries(mutants))('%s', (_, rules) => {
+  it.each(Object.entries(mutants))('%s', (_, fault) => {
     // Bugs that lose a committed transaction need diverging logs, which the default mix rarely produces.
     const schedulesOf = (seed: number) => [staticSchedule(seed, [workloads.uncommittedTails]), staticSchedule(seed)]
     const isViolated = (schedule: Schedule): boolean =>
-      simulate(schedule, { rules }, refinement()).violation() !== undefined
+      simulate(schedule, fault, refinement()).violation() !== undefined
     expect(MUTANT_SEEDS.some((seed) => schedulesOf(seed).some(isViolated))).toBe(true)
   })
 })

@@ -8,6 +8,7 @@ import type { Observe, Observer } from '../../model/simulator/observer.js'
 import type { WorldOptions } from '../../model/simulator/options.js'
 import { runSchedule } from '../../model/simulator/schedule.js'
 import { faults } from '../../proofs/faults/catalogue.js'
+import type { Fault } from '../../proofs/faults/fault.js'
 import { noFault } from '../../proofs/faults/fault.js'
 import type { CatalogueId } from '../../proofs/museum/catalogue.js'
 import { catalogue } from '../../proofs/museum/catalogue.js'
@@ -16,8 +17,6 @@ import { actionEvent, refinement, runEvents, situations } from '../../proofs/ref
 import type { System } from '../../spec/logic/system.js'
 import { protocol } from '../../spec/protocol/system.js'
 import { zab } from '../../spec/zab.js'
-import type { Rules } from '../../src/core/rules.js'
-import { rules } from '../../src/core/rules.js'
 import { ZERO } from '../../src/core/zxid.js'
 import { seedsFrom, simulate, staticSchedule, violationsOf } from '../core/support/simulation.js'
 import { mentioning } from '../support/messages.js'
@@ -34,7 +33,12 @@ const BUG_SCHEDULES = 40
 const BUG_SEEDS = [1, 2, 3, 12]
 
 /** Simulates one run and returns its first refinement violation as `id: text`. */
-const checkWorld = (seed: number, using: Rules, observe: Observe<unknown>, voters = 3): string | undefined => {
+const checkWorld = (
+  seed: number,
+  { rules, program }: Fault,
+  observe: Observe<unknown>,
+  voters = 3,
+): string | undefined => {
   let violation: string | undefined
   const watching: Observe<unknown> = (host) =>
     observe({
@@ -44,8 +48,8 @@ const checkWorld = (seed: number, using: Rules, observe: Observe<unknown>, voter
         host.report(id, what)
       },
     })
-  const options: WorldOptions = { seed, voters, observers: 1, clients: 3, rules: using, observe: watching }
-  runSchedule(options, drawCommands(options))
+  const options: WorldOptions = { seed, voters, observers: 1, clients: 3, rules, observe: watching }
+  runSchedule(options, drawCommands(options), program)
   return violation
 }
 
@@ -68,7 +72,7 @@ describe('the unmodified core', () => {
   it(`passes the refinement check in ${WORLDS} simulations with all faults from seed ${FIRST_SEED}`, () => {
     const { counts, observe } = countingChecker()
     const violations = seedsFrom(FIRST_SEED, WORLDS).flatMap(
-      (seed) => checkWorld(seed, rules, observe, seed % 5 === 0 ? 5 : 3) ?? [],
+      (seed) => checkWorld(seed, noFault, observe, seed % 5 === 0 ? 5 : 3) ?? [],
     )
     expect(violations).toEqual([])
     expect(counts.get(runEvents.started)).toBe(WORLDS)
@@ -133,7 +137,7 @@ describe('the refinement checker with an injected bug', () => {
   })
 
   it('reports the step, action, failed guard, clauses and state changes', () => {
-    const early = catalogue['ZK-4643'].variation.rules ?? rules
+    const early = faults['learner persists currentEpoch before the history']
     const violations = seedsFrom(1, 20).map((seed) => checkWorld(seed, early, refinement()))
     const violation = violations.find((text) => text?.startsWith('adopt: ') === true)
     const guard = 'the sync batch is logged'
@@ -253,6 +257,6 @@ describe('the refinement checker with falsified events', () => {
       }),
     ],
   ])('detects %s', (_, id, falsify) => {
-    expect(checkWorld(1, rules, withFalsifiedEvents(falsify))).toMatch(new RegExp(`^${id}: `))
+    expect(checkWorld(1, noFault, withFalsifiedEvents(falsify))).toMatch(new RegExp(`^${id}: `))
   })
 })

@@ -79,11 +79,6 @@ describe('clauses', () => {
     expect(bullets).toHaveLength(guards.length)
   })
 
-  it('include every clause id used in `rules.plans`', () => {
-    const ids = new Set(readClauses().map((clause) => clause.id))
-    expect(Object.keys(rules.plans).filter((plan) => !ids.has(plan))).toEqual([])
-  })
-
   it('are in files that are all linked from spec/clauses/README.md', () => {
     const readme = readFileSync(join(root, 'spec/clauses/README.md'), 'utf8')
     expect(topics.filter((topic) => !readme.includes(`(${topic}.md)`))).toEqual([])

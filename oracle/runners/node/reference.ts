@@ -4,12 +4,13 @@
  */
 import { createInterface } from 'node:readline'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import { rules } from '../../../src/core/rules.js'
+import { acknowledgesBeforeEntry } from '../../../proofs/faults/write-order.js'
+import { checkedStep } from '../../../src/server/claims.js'
+import type { CoreOverrides } from '../../node/reference.js'
 import { makeReference } from '../../node/reference.js'
 
-const { plans } = rules
-const overrides = process.argv.includes('--acknowledge-early')
-  ? { rules: { ...rules, plans: { ...plans, 'BCAST-3': ['acknowledge', 'persistEntry'] as const } } }
+const overrides: CoreOverrides = process.argv.includes('--acknowledge-early')
+  ? { step: (config, peer, event) => checkedStep(config, peer, event, acknowledgesBeforeEntry) }
   : {}
 
 const respond = makeReference(overrides)

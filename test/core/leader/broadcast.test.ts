@@ -42,6 +42,7 @@ describe('BCAST-1, BCAST-4: proposing', () => {
     expect(leader.submits('last').effects[0]).toMatchObject({ kind: 'Proposed', entry: { zxid: z('1:4294967294') } })
     expect(leader.submits('too much').role).toBe('Looking')
     expect(leader.effects[0]).toEqual({ kind: 'Refused', transaction: 'too much' })
+    expect(leader.clauses).toContain('BCAST-1')
   })
 })
 

@@ -72,7 +72,7 @@ describe('SYNC-4: a divergent learner', () => {
 
   it('receives SNAP if it diverges at an epoch boundary (ZOOKEEPER-1154)', () => {
     expect(plan(twoEpochs, '7:4')).toBe('SNAP 8:1')
-    expect(plan(twoEpochs, '7:4', mutants['ZK-1154 range instead of membership'])).toBe('DIFF 8:1 8:1')
+    expect(plan(twoEpochs, '7:4', mutants['ZK-1154 range instead of membership'].rules)).toBe('DIFF 8:1 8:1')
   })
 
   it('receives SNAP if the leader lacks its last zxid', () => {

@@ -5,6 +5,5 @@ import * as server from '../../../dist/src/server/server.js'
 
 const { variation } = catalogue[process.env.ZAB_BUG]
 Object.assign(rules.premises, variation.rules?.premises)
-Object.assign(rules.plans, variation.rules?.plans)
 
 export const { initial, step } = variation.program ?? server

@@ -78,7 +78,7 @@ describe('a fuzzing campaign', () => {
 
 describe('an injected bug', () => {
   it('is detected, and still violates the same clause after shrinking', async () => {
-    const subject = { rules: faults['follower acknowledges a proposal before it is durable'].rules }
+    const subject = faults['follower acknowledges a proposal before it is durable']
     const campaign = makeCampaign(optionsWith({ subject }))
     const found = casesOf(campaign, 40).find(({ run }) => run.violation?.clause === 'RECV-6')
     expect(found).toBeDefined()

@@ -9,18 +9,19 @@ import { runReportOf, explain } from '../../../model/simulator/report.js'
 import type { Run } from '../../../model/simulator/schedule.js'
 import { runSchedule } from '../../../model/simulator/schedule.js'
 import { arbitraries } from '../../../model/testing/arbitraries.js'
-import { rewriteEffects, withPlans, withPremises } from '../../../proofs/faults/fault.js'
+import { faults as injected } from '../../../proofs/faults/catalogue.js'
+import type { Fault } from '../../../proofs/faults/fault.js'
+import { rewriteEffects } from '../../../proofs/faults/fault.js'
 import { dropsWatchEvents } from '../../../proofs/faults/server-patches.js'
-import type { Rules } from '../../../src/core/rules.js'
 
 /** Searches at most `numRuns` runs for a violation and returns the shrunk run. */
-const find = (mutant: Rules, numRuns: number): Run | undefined => {
+const find = ({ rules, program }: Fault, numRuns: number): Run | undefined => {
   const holds = fc.property(
-    arbitraries(fc).schedule({ voters: 3, observers: 0, clients: 3, rules: mutant }),
-    ({ options, commands }) => runSchedule(options, commands).violation === undefined,
+    arbitraries(fc).schedule({ voters: 3, observers: 0, clients: 3, rules }),
+    ({ options, commands }) => runSchedule(options, commands, program).violation === undefined,
   )
   const [found] = fc.check(holds, { seed: 1, numRuns }).counterexample ?? []
-  return found && runSchedule(found.options, found.commands)
+  return found && runSchedule(found.options, found.commands, program)
 }
 
 /** The maximum length of a shrunk run. */
@@ -28,59 +29,31 @@ const MAX_COMMANDS = 8
 
 describe('injected protocol bugs', () => {
   it.each([
-    [
-      'RECV-4',
-      'NEWLEADER acknowledged before anything is on disk (ZOOKEEPER-3911)',
-      withPlans({ 'SYNC-2': ['acknowledge', 'persistHistory', 'persistCurrentEpoch'] }),
-    ],
-    [
-      'RECV-1',
-      'LEADERINFO sent before acceptedEpoch is on disk (ZOOKEEPER-1291)',
-      withPlans({ 'DISC-3': ['offer', 'persistAcceptedEpoch', 'acknowledge'] }),
-    ],
-    [
-      'RECV-2',
-      'ACKEPOCH sent before acceptedEpoch is on disk',
-      withPlans({ 'DISC-4': ['acknowledge', 'persistAcceptedEpoch'] }),
-    ],
-    [
-      'RECV-5',
-      'a leader that counts itself toward the quorum before its epoch is on disk',
-      withPlans({ 'DISC-6': ['acknowledge', 'persistCurrentEpoch'] }),
-    ],
-    [
-      'RECV-3',
-      'currentEpoch persisted before the history (ZOOKEEPER-4643)',
-      withPlans({ 'SYNC-2': ['persistCurrentEpoch', 'persistHistory', 'acknowledge'] }),
-    ],
-    [
-      'RECV-6',
-      'a proposal acknowledged before it is on disk',
-      withPlans({ 'BCAST-3': ['acknowledge', 'persistEntry'] }),
-    ],
-    [
-      'Q2',
-      'a commit after a single acknowledgement',
-      withPremises({ 'BCAST-5.quorum': (_, acknowledged) => [1, 2, 3].some(acknowledged) }),
-    ],
-  ] as const)('reports %s for %s', (clause, _, mutant) => {
-    const run = find(mutant, 300)
+    ['RECV-1', 'leader sends LEADERINFO before acceptedEpoch is durable'],
+    ['RECV-2', 'learner sends ACKEPOCH before acceptedEpoch is durable'],
+    ['RECV-3', 'learner persists currentEpoch before the history'],
+    ['RECV-4', 'learner acknowledges NEWLEADER before the history is durable'],
+    ['RECV-5', 'leader counts itself before currentEpoch is durable'],
+    ['RECV-6', 'follower acknowledges a proposal before it is durable'],
+    ['Q2', 'one voter commits a proposal'],
+  ] as const)('reports %s for "%s"', (clause, name) => {
+    const run = find(injected[name], 300)
     expect(run?.violation?.clause).toBe(clause)
     expect(run?.commands.length).toBeLessThanOrEqual(MAX_COMMANDS)
   })
 
   it('are reported with the commands, a narrative of at most 20 lines and a separate diagram', () => {
-    const run = find(withPlans({ 'SYNC-2': ['acknowledge', 'persistHistory', 'persistCurrentEpoch'] }), 50)
+    const run = find(injected['one voter commits a proposal'], 300)
     const text = run === undefined ? '' : explain(run)
     const narrative = text.split('\n').filter((line) => /^ *\d+\. +\d+ ms /.test(line))
-    expect(text.split('\n')[0]).toContain('RECV-4')
+    expect(text.split('\n')[0]).toContain('Q2')
     expect(text).toContain('"commands":[')
     expect(narrative.length).toBeGreaterThan(3)
     expect(narrative.length).toBeLessThanOrEqual(20)
-    expect(narrative[narrative.length - 1]).toContain('RECV-4')
+    expect(narrative[narrative.length - 1]).toContain('Q2')
     expect(text).not.toContain('sequenceDiagram')
     const recorded = run && runReportOf(runSchedule({ ...run.options, isRecorded: true }, run.commands))
-    expect(recorded?.diagram).toMatch(/S3->>S[12]: NEWLEADER/)
+    expect(recorded?.diagram).toMatch(/S\d->>S\d: NEWLEADER/)
   })
 })
 

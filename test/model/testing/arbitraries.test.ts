@@ -8,8 +8,8 @@ import { untyped } from '../../support/untyped.js'
 
 const { command, fault, schedule, worldCommands, worldOptions } = arbitraries(fc)
 
-/** Sends LEADERINFO before acceptedEpoch is durable (RECV-1, ZOOKEEPER-1291). */
-const mutant = faults['leader sends LEADERINFO before acceptedEpoch is durable'].rules
+/** Commits a proposal that no quorum has stored (Q2). */
+const mutant = faults['leader commits without a quorum'].rules
 
 const messageOf = (run: () => void): string => {
   try {
@@ -74,7 +74,7 @@ describe('generated simulations', () => {
     if (found === undefined) throw new Error('the injected bug was not detected')
     expect(found.commands.length).toBeLessThan(9)
     const text = messageOf(() => assertWorld(found))
-    expect(text.split('\n')[0]).toContain('RECV-1')
+    expect(text.split('\n')[0]).toContain('Q2')
     expect(text).toContain(JSON.stringify(found.commands))
     expect(text).not.toContain('sequenceDiagram')
   })
@@ -113,6 +113,6 @@ describe('model-based commands', () => {
       ),
       { seed: 1, numRuns: 100 },
     )
-    expect(String(errorInstance)).toContain('RECV-1')
+    expect(String(errorInstance)).toContain('Q2')
   })
 })

@@ -6,13 +6,14 @@ import { allReductions, noReductions } from '../../../proofs/exploration/reducti
 import type { Exploration } from '../../../proofs/exploration/explore.js'
 import { explore } from '../../../proofs/exploration/explore.js'
 import { showCounterexample } from '../../../proofs/exploration/system/counterexample.js'
-import type { Rules } from '../../../src/core/rules.js'
+import type { Fault } from '../../../proofs/faults/fault.js'
+import { noFault } from '../../../proofs/faults/fault.js'
 import { rules } from '../../../src/core/rules.js'
 import { captureOutput } from '../../support/run-command.js'
 import { mentioning } from '../../support/messages.js'
 import { checkCounts, smallCounts } from './counts/counts.js'
 import type { BugCase } from './pinned.js'
-import { itCounts, itFinds, rulesOf } from './pinned.js'
+import { faultOf, itCounts, itFinds } from './pinned.js'
 
 /** Servers, transactions, timeouts, restarts. */
 type BoundsTuple = readonly [number, number, number, number]
@@ -20,12 +21,12 @@ type BoundsTuple = readonly [number, number, number, number]
 const run = (
   [servers, transactions, timeouts, restarts]: BoundsTuple,
   reductions: Reductions,
-  chosen: Rules = rules,
+  fault: Fault = noFault,
   maxStates = 1_000_000,
 ): Exploration =>
   explore({
     bounds: boundsOf({ servers, transactions, timeouts, restarts }),
-    rules: chosen,
+    ...fault,
     reductions,
     maxStates,
   })
@@ -104,7 +105,7 @@ describe('individual reductions', () => {
       expect(held.verdict).toBe('Held')
       expect(held.states).toBeLessThan(97_721)
       for (const [id, bounds] of bugsFound)
-        if (bounds[0] === 2) expect([id, run(bounds, alone, rulesOf(id)).verdict]).toEqual([id, 'Violated'])
+        if (bounds[0] === 2) expect([id, run(bounds, alone, faultOf(id)).verdict]).toEqual([id, 'Violated'])
     })
 })
 
@@ -112,7 +113,7 @@ describe('bug detection', () => {
   itFinds(run, bugsFound)
 
   it('formats a counterexample as numbered steps', () => {
-    const { counterexample } = run([2, 0, 0, 0], allReductions, rulesOf('ZK-1291'))
+    const { counterexample } = run([2, 0, 0, 0], allReductions, faultOf('ZK-1291'))
     expect(counterexample === undefined ? [] : showCounterexample(counterexample).split('\n')).toEqual([
       expect.stringMatching(mentioning('1.', 1)),
       expect.stringMatching(mentioning('2.', 2)),
@@ -132,7 +133,7 @@ describe('bug detection', () => {
 
 describe('resource limits', () => {
   it('stop the search at maxStates', () => {
-    const { verdict, states, queue } = run([2, 2, 1, 0], allReductions, rules, 1000)
+    const { verdict, states, queue } = run([2, 2, 1, 0], allReductions, noFault, 1000)
     expect([verdict, states]).toEqual(['Ended', 1000])
     expect(queue).toBeGreaterThan(0)
   })

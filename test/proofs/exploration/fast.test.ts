@@ -16,11 +16,12 @@ import { allReductions, noReductions, withElections } from '../../../proofs/expl
 import { normalizePeer, serializeNode } from '../../../proofs/exploration/system/node-state.js'
 import { showCounterexample } from '../../../proofs/exploration/system/counterexample.js'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
-import type { Rules } from '../../../src/core/rules.js'
+import type { Fault } from '../../../proofs/faults/fault.js'
+import { noFault } from '../../../proofs/faults/fault.js'
 import { rules } from '../../../src/core/rules.js'
 import { mentioning } from '../../support/messages.js'
 import type { BugCase } from './pinned.js'
-import { itCounts, itFinds, rulesOf } from './pinned.js'
+import { faultOf, itCounts, itFinds } from './pinned.js'
 
 /** The bounds on servers, transactions, timeouts, restarts and, optionally, elections. */
 type BoundsTuple = readonly [number, number, number, number, number?]
@@ -32,8 +33,8 @@ const toBounds = ([servers, transactions, timeouts, restarts]: BoundsTuple) => (
   restarts,
 })
 
-const run = (tuple: BoundsTuple, reductions: Reductions, chosen: Rules = rules, maxStates = 1_000_000): Exploration =>
-  explore({ bounds: fastBoundsOf(toBounds(tuple), tuple[4]), rules: chosen, reductions, maxStates })
+const run = (tuple: BoundsTuple, reductions: Reductions, fault: Fault = noFault, maxStates = 1_000_000): Exploration =>
+  explore({ bounds: fastBoundsOf(toBounds(tuple), tuple[4]), ...fault, reductions, maxStates })
 
 const bugsFound: readonly BugCase<BoundsTuple>[] = [
   ['ZK-1291', [2, 1, 0, 0], 'LEADERINFO', 6],
@@ -117,7 +118,7 @@ describe('reductions', () => {
       expect(held.verdict).toBe('Held')
       expect(held.states).toBeLessThan(11_137)
       for (const [id, bounds] of bugsFound)
-        expect([id, run(bounds, alone, rulesOf(id)).verdict]).toEqual([id, 'Violated'])
+        expect([id, run(bounds, alone, faultOf(id)).verdict]).toEqual([id, 'Violated'])
     })
 
   it('symmetry is disabled because votes compare server ids', () => {
@@ -136,7 +137,7 @@ describe('reductions', () => {
     expect(all.states).toBeLessThan(unreduced.states)
     for (const id of ['ZK-1291', 'ZK-3911', 'discovery-without-quorum', 'established-without-quorum'] as const)
       for (const reductions of [allReductions, without])
-        expect([id, run([3, 0, 0, 0], reductions, rulesOf(id)).verdict]).toEqual([id, 'Violated'])
+        expect([id, run([3, 0, 0, 0], reductions, faultOf(id)).verdict]).toEqual([id, 'Violated'])
   })
 })
 
@@ -150,7 +151,7 @@ describe('detection of election bugs that the election oracle hides', () => {
   /** Caches the result for each bug. */
   const explorations = new Map<CatalogueId, Exploration>()
   const explorationOf = (id: CatalogueId, tuple: BoundsTuple): Exploration => {
-    const exploration = explorations.get(id) ?? run(tuple, allReductions, rulesOf(id))
+    const exploration = explorations.get(id) ?? run(tuple, allReductions, faultOf(id))
     explorations.set(id, exploration)
     return exploration
   }
@@ -163,7 +164,7 @@ describe('detection of election bugs that the election oracle hides', () => {
         length,
       ])
       const bounds = boundsOf({ ...toBounds(tuple), servers: 2 })
-      const hidden = explore({ bounds, rules: rulesOf(id), reductions: allReductions, maxStates: 100_000 })
+      const hidden = explore({ bounds, ...faultOf(id), reductions: allReductions, maxStates: 100_000 })
       expect(hidden.verdict).toBe('Held')
     })
 
@@ -195,7 +196,7 @@ describe('the election guards', () => {
       [2, 1, 1, 1],
       [3, 0, 0, 0],
     ] as const)
-      run(tuple, allReductions, recorded.rules)
+      run(tuple, allReductions, { rules: recorded.rules })
     const names = Object.keys(rules.premises).filter((name) => /^ELEC-(?!10)/.test(name))
     // The model has no non-voters. damage.test.ts explores ELEC-10.
     expect(unseen(names, recorded.verdicts())).toEqual(['ELEC-9.voters: false'])

@@ -3,9 +3,10 @@ import { expect, it } from 'vitest'
 import type { Exploration } from '../../../proofs/exploration/explore.js'
 import type { Reductions } from '../../../proofs/exploration/reductions.js'
 import { allReductions, noReductions } from '../../../proofs/exploration/reductions.js'
+import type { Fault } from '../../../proofs/faults/fault.js'
+import { isInCore, noFault } from '../../../proofs/faults/fault.js'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 import { catalogue } from '../../../proofs/museum/catalogue.js'
-import type { Rules } from '../../../src/core/rules.js'
 
 /**
  * Defines a test for each expected state count. A different count means that behaviour changed, so find the cause
@@ -37,27 +38,26 @@ export const itCounts = <Small extends readonly (number | undefined)[]>(
 export type BugCase<BoundsTuple> = readonly [id: CatalogueId, small: BoundsTuple, violation: string, length: number]
 
 export const itFinds = <Small extends readonly (number | undefined)[]>(
-  run: (bounds: Small, reductions: Reductions, rules: Rules) => Exploration,
+  run: (bounds: Small, reductions: Reductions, fault: Fault) => Exploration,
   bugs: readonly BugCase<Small>[],
 ): void => {
   for (const [id, bounds, violation, length] of bugs)
     it(`finds ${id} with bounds (${bounds.join()})`, () => {
-      const { verdict, counterexample } = run(bounds, allReductions, rulesOf(id))
+      const { verdict, counterexample } = run(bounds, allReductions, faultOf(id))
       expect([verdict, counterexample?.violation.id, counterexample?.path.length]).toEqual([
         'Violated',
         violation,
         length,
       ])
-      const unreduced = run(bounds, noReductions, rulesOf(id))
+      const unreduced = run(bounds, noReductions, faultOf(id))
       expect(unreduced.counterexample?.violation.id).toBe(violation)
       // Reductions may lengthen the counterexample.
       expect(unreduced.counterexample?.path.length).toBeLessThanOrEqual(length)
     })
 }
 
-export const rulesOf = (id: CatalogueId): Rules => {
-  const { variation } = catalogue[id]
-  if (!('rules' in variation) || 'program' in variation)
-    throw new Error(`bug ${id} cannot be injected through the rules alone`)
-  return variation.rules
+export const faultOf = (id: CatalogueId): Fault => {
+  const fault = { ...noFault, ...catalogue[id].variation }
+  if (!isInCore(fault)) throw new Error(`bug ${id} cannot be injected into the core alone`)
+  return fault
 }

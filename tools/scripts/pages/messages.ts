@@ -1,8 +1,6 @@
-/** Builds the message table in docs/zab-in-one-page.md from the core's message types and write ordering rules. */
+/** Builds the message table in docs/zab-in-one-page.md from the core's message types. */
 import type { ClauseId } from '../../../src/core/clause.js'
 import type { LeaderMessage, LearnerMessage } from '../../../src/core/message.js'
-import type { PlanId, PlanStep } from '../../../src/core/rules.js'
-import { plans } from '../../../src/core/rules.js'
 import { markdownTable } from '../../../src/service/format.js'
 
 interface MessageRow {
@@ -13,8 +11,8 @@ interface MessageRow {
   /** The name in the paper, if it differs. */
   readonly paper?: string
   readonly purpose: string
-  /** The plan step that sends the message. The plan's earlier writes must be durable first. */
-  readonly after?: readonly [PlanId, PlanStep]
+  /** The writes that must be durable before the message is sent. */
+  readonly after?: string
   readonly clause: ClauseId
 }
 
@@ -30,7 +28,7 @@ const learnerMessages: RowsByType<LearnerMessage['type']> = {
       position: 3,
       paper: 'ACK-E',
       purpose: 'Promises the epoch and reports `currentEpoch` and the last zxid',
-      after: ['DISC-4', 'acknowledge'],
+      after: '`acceptedEpoch`',
       clause: 'DISC-4',
     },
   ],
@@ -40,13 +38,13 @@ const learnerMessages: RowsByType<LearnerMessage['type']> = {
       name: 'ACK of NEWLEADER',
       paper: 'ACK-LD',
       purpose: 'Confirms that the learner has adopted the epoch',
-      after: ['SYNC-2', 'acknowledge'],
+      after: 'the history, then `currentEpoch`',
       clause: 'SYNC-2',
     },
     {
       position: 11,
       purpose: 'Acknowledges all proposals up to a zxid',
-      after: ['BCAST-3', 'acknowledge'],
+      after: 'the transaction',
       clause: 'BCAST-3',
     },
   ],
@@ -55,7 +53,7 @@ const learnerMessages: RowsByType<LearnerMessage['type']> = {
 
 const leaderMessages: RowsByType<LeaderMessage<unknown>['type']> = {
   LEADERINFO: [
-    { position: 2, paper: 'NEWEPOCH', purpose: 'Offers a new epoch', after: ['DISC-3', 'offer'], clause: 'DISC-3' },
+    { position: 2, paper: 'NEWEPOCH', purpose: 'Offers a new epoch', after: '`acceptedEpoch`', clause: 'DISC-3' },
   ],
   DIFF: [{ position: 4, purpose: 'Precedes the transactions that the learner lacks', clause: 'SYNC-4' }],
   TRUNC: [{ position: 5, purpose: 'Truncates the log after a zxid', clause: 'SYNC-4' }],
@@ -64,7 +62,7 @@ const leaderMessages: RowsByType<LeaderMessage<unknown>['type']> = {
     {
       position: 7,
       purpose: 'Ends the history transfer and asks the learner to adopt the epoch',
-      after: ['DISC-6', 'acknowledge'],
+      after: '`currentEpoch`',
       clause: 'SYNC-1',
     },
   ],
@@ -82,16 +80,6 @@ const leaderMessages: RowsByType<LeaderMessage<unknown>['type']> = {
   PING: [{ position: 14, purpose: 'Checks that the learner is alive', clause: 'BCAST-8' }],
   COMMITANDACTIVATE: [{ position: 16, purpose: 'Commits and activates a new configuration', clause: 'RECFG-5' }],
   INFORMANDACTIVATE: [{ position: 17, purpose: 'Activates a new configuration on an observer', clause: 'RECFG-5' }],
-}
-
-/** What each step writes to disk. A step that sends a message writes nothing. */
-const DISK: Readonly<Record<PlanStep, string>> = {
-  persistAcceptedEpoch: '`acceptedEpoch`',
-  persistCurrentEpoch: '`currentEpoch`',
-  persistHistory: 'the history',
-  persistEntry: 'the transaction',
-  offer: '',
-  acknowledge: '',
 }
 
 /** Returns the Markdown table. `withReferences` fills in its empty clause links. */
@@ -113,17 +101,8 @@ const rowsOf = (
   to: string,
 ): readonly { readonly position: number; readonly cells: readonly string[] }[] =>
   Object.entries(rowsByType).flatMap(([type, rows]) =>
-    rows.map(({ position, name = type, paper = '', purpose, after, clause }) => ({
+    rows.map(({ position, name = type, paper = '', purpose, after = '', clause }) => ({
       position,
-      cells: [`**${name}**`, paper, to, purpose, after === undefined ? '' : diskBefore(after), `[${clause}]()`],
+      cells: [`**${name}**`, paper, to, purpose, after, `[${clause}]()`],
     })),
   )
-
-/** Lists the writes that must be durable before a message is sent. A plan is the ordered list of a rule's steps. */
-const diskBefore = ([plan, sendStep]: readonly [PlanId, PlanStep]): string => {
-  const steps: readonly PlanStep[] = plans[plan]
-  return steps
-    .slice(0, steps.indexOf(sendStep))
-    .flatMap((step) => (DISK[step] === '' ? [] : [DISK[step]]))
-    .join(', then ')
-}
