@@ -34,13 +34,12 @@ export const wrapNumbered = (line: string): readonly string[] => {
 
 export type Remark = readonly [label: string, text: string]
 
-/** Lays out labels and texts in two columns. Omits a label that repeats the previous one. */
+/** Lays out labels and texts in two columns. */
 export const inColumns = (remarks: readonly Remark[], indent = '  '): readonly string[] => {
   const column = remarks.reduce((max, [label]) => Math.max(max, label.length), 0)
-  return remarks.flatMap(([label, text], index) => {
-    const own = label === remarks[index - 1]?.[0] ? '' : label
-    return wrap(text, WIDTH - indent.length - column - 2).map(
-      (line, at) => `${indent}${(at === 0 ? own : '').padEnd(column)}  ${line}`,
-    )
-  })
+  return remarks.flatMap(([label, text]) =>
+    wrap(text, WIDTH - indent.length - column - 2).map(
+      (line, at) => `${indent}${(at === 0 ? label : '').padEnd(column)}  ${line}`,
+    ),
+  )
 }

@@ -41,13 +41,13 @@ describe('wrapNumbered', () => {
 })
 
 describe('inColumns', () => {
-  it('aligns labels and text, and omits repeated labels', () => {
+  it('aligns labels and text, and prints a label that repeats', () => {
     const remarks = [
       ['broken', 'one'],
       ['broken', 'two'],
       ['by', 'three'],
     ] as const
-    expect(inColumns(remarks)).toEqual(['  broken  one', '          two', '  by      three'])
+    expect(inColumns(remarks)).toEqual(['  broken  one', '  broken  two', '  by      three'])
   })
 
   it('wraps long text within its column', () => {

@@ -29,7 +29,7 @@
   failed premise     BCAST-5.quorum (a quorum has acknowledged the proposal)
   violated           commit
   clause             BCAST-5 (Commit after a quorum acknowledges)
-                     SYNC-2.3 (Persist the history, then the epoch, then
+  clause             SYNC-2.3 (Persist the history, then the epoch, then
                      acknowledge)
 </failure></testcase>
     <testcase classname="zab.check" name="two.ndjson"><system-out>two.ndjson: consistent
