@@ -5,13 +5,11 @@
  */
 import type { Configuration, ServerId } from '../../src/core/configuration.js'
 import type { Zxid } from '../../src/core/zxid.js'
-import type { Fact } from '../../spec/logic/reasons.js'
-import { reasonsFor } from '../../spec/logic/reasons.js'
-import { nameOf } from '../../spec/logic/structure.js'
 import { zab } from '../../spec/zab.js'
 import type { AbstractSystem, FailedGuard } from '../../proofs/refinement/abstract-system.js'
 import { makeAbstractSystem } from '../../proofs/refinement/abstract-system.js'
 import { makeConfigurationTracker } from '../../proofs/refinement/configuration-tracker.js'
+import { describeFacts, factsOf } from '../../proofs/refinement/facts.js'
 import type { Observation } from '../../proofs/refinement/mapping.js'
 import { applyObservation } from '../../proofs/refinement/mapping.js'
 import type { QuorumElement } from '../../proofs/refinement/quorums.js'
@@ -27,7 +25,6 @@ import { Violations } from './violations.js'
 import { checkedSystem } from './system.js'
 import type { Window } from './window.js'
 import { makeWindow } from './window.js'
-import { describeFact } from './describe-fact.js'
 
 export interface Abstract extends Pick<AbstractSystem, 'reader' | 'isOver'> {
   readonly window: Window
@@ -98,25 +95,20 @@ export const makeAbstract = (members: Members, origin: Zxid, except: readonly st
 
 /** Describes a failed guard, the facts that make it false and the events that caused those facts. */
 const explain = (
-  { structure }: Window,
+  window: Window,
   journal: Journal,
   { attempt, guard: { name: premise, formula }, parameters }: FailedGuard,
 ): Omit<ViolationReport, 'property' | 'clauses'> => {
-  const namesOf = ({ symbol, ids }: Fact): readonly string[] =>
-    ids.map((id, index) => nameOf(structure, symbol.sorts[index] ?? '', id))
-  const facts = reasonsFor(structure, formula, parameters).because.slice(0, MAX_FACTS)
-  const descriptions = facts.flatMap((fact) => describeFact(fact, namesOf(fact)) ?? [])
+  const facts = factsOf(window, formula, parameters)
   // The negation of each fact describes a state in which the step could be valid.
-  const negations = facts.flatMap((fact) =>
-    fact.kind === 'Relation' ? (describeFact(fact, namesOf(fact), !fact.value) ?? []) : [],
+  const negations = describeFacts(
+    window,
+    facts.flatMap((fact) => (fact.kind === 'Relation' ? [{ ...fact, value: !fact.value }] : [])),
   )
   return {
-    what: `${attempt}, but ${[...new Set(descriptions)].join('; ') || `this condition does not hold: ${premise}`}.`,
-    instead: negations.length === 0 ? [] : [`the same step, provided that ${[...new Set(negations)].join(', or ')}`],
+    what: `${attempt}, but ${describeFacts(window, facts).join('; ') || `this condition does not hold: ${premise}`}.`,
+    instead: negations.length === 0 ? [] : [`the same step, provided that ${negations.join(', or ')}`],
     premise,
     because: facts.flatMap((fact) => [journal.causeOf(fact) ?? journal.nearestTo(fact)]),
   }
 }
-
-/** Limits the facts per report to keep it readable. */
-const MAX_FACTS = 4

@@ -15,6 +15,7 @@ import type { System } from '../../spec/logic/system.js'
 import type { PredicateName } from '../../spec/messages.js'
 import { messageVariables, messagePredicates } from '../../spec/messages.js'
 import type { AbstractSystem } from './abstract-system.js'
+import { describeFacts, factsOf } from './facts.js'
 
 /** The predicate of spec/messages.ts that a message must satisfy, and its arguments. */
 export interface Claim {
@@ -126,8 +127,11 @@ export const checkClaim = (system: AbstractSystem, server: ServerId, to: ServerI
   }
   const isAllowed = predicatesFor(system.specification.system).get(weakenedTo)
   if (isAllowed?.(system.universe.structure, Object.values(parameters)) === true) return
-  const attempt = `server ${server} sends ${describeClaim(claim)} to ${to} in epoch ${epoch}`
-  const what = `${attempt}, but the abstract state does not allow this message`
-  const guard = { name: `the precondition of ${predicate} holds`, formula: messagePredicates[weakenedTo] }
+  const formula = messagePredicates[weakenedTo]
+  const attempt = `server ${server} sends ${describeClaim(claim)} to server ${to} in epoch ${epoch}`
+  const reasons = describeFacts(system.universe, factsOf(system.universe, formula, parameters))
+  // One condition compares two arguments and reads no fact: `claimed` must differ from `epoch`.
+  const what = `${attempt}, but ${reasons.join('; ') || `its currentEpoch must be below ${epoch}`}`
+  const guard = { name: `the precondition of ${predicate} holds`, formula }
   system.violated({ id: predicate, what, clauses: clausesOfPredicate[predicate] }, { attempt, guard, parameters })
 }

@@ -228,7 +228,11 @@ const checkSent = (actor: Actor, { to, claim }: Observation<'Sent'>, relations: 
   const isIn = (relation: Relation): boolean =>
     connection !== undefined && zxid !== undefined && reader.holds(relation, connection, reader.transactionOf(zxid))
   if (relations.some(isIn)) return
-  const what = `sends ${describeClaim(claim)} to server ${to}, but ZAB sends no such message on that connection`
+  const reason =
+    connection === undefined
+      ? `it has not synchronized server ${to} in epoch ${claim.senderEpoch}`
+      : `neither the sync batch for server ${to} nor the broadcast of epoch ${claim.senderEpoch} has that message`
+  const what = `sends ${describeClaim(claim)} to server ${to}, but ${reason}`
   actor.violated(predicate, what, ['SYNC-5', 'SYNC-7'])
 }
 
