@@ -29,7 +29,7 @@ import type {
   Peer,
   Role,
 } from '../../src/core/state.js'
-import { withHistory, withPending } from '../../src/core/state.js'
+import { withHistory } from '../../src/core/fast-copy.js'
 import { MINIMAL_VOTE } from '../../src/core/vote.js'
 import type { Epoch, Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
@@ -111,7 +111,7 @@ const onPersisted = <T>(peer: Peer<T>, token: Token): Peer<T> => {
   // The first pending write has the token `nextToken - pending.length`. Count from there through `token`.
   const count = token - (peer.nextToken - peer.pending.length) + 1
   const zxids = Sequences.slice(peer.pending, 0, count).flatMap((write) => (write.kind === 'Entry' ? [write.zxid] : []))
-  const { role, ...rest } = withPending(peer, Sequences.drop(count)(peer.pending))
+  const { role, ...rest } = { ...peer, pending: Sequences.drop(count)(peer.pending) }
   return { ...rest, role: role.kind === 'Leading' ? { ...role, ownAck: zxids.reduce(Zxids.max, role.ownAck) } : role }
 }
 
@@ -155,7 +155,7 @@ const onLearnerMessage = <T>(
     }
     case 'ACKEPOCH': {
       const { currentEpoch, lastZxid } = message
-      const counts = currentEpoch !== -1 && !Zxids.equals(lastZxid, Zxids.UNTRUSTED)
+      const counts = currentEpoch !== Zxids.REPEATED_PROMISE && !Zxids.equals(lastZxid, Zxids.UNTRUSTED)
       const { acceptedEpoch } = inferred.peer
       return withLearner(inferred, {
         ...learner,

@@ -57,7 +57,7 @@ export const faults = {
       (Zxids.equals(offered.zxid, current.zxid) && offered.leader > current.leader),
   }),
   'server leads with votes from an earlier round': premises({
-    'ELEC-7.leads': (isSelf, reportsLeading) => isSelf || reportsLeading,
+    'ELEC-7.leads': (self, candidate, reported) => candidate === self || reported === 'LEADING',
   }),
   'prospective leader reports the start of its epoch as its last zxid': patchCore(Core.reportsEpochStart),
   'server reports its last applied zxid': patchCore(Core.reportsLastApplied),

@@ -12,7 +12,6 @@ import type { Peer, Step } from '../../src/core/peer.js'
 import { step } from '../../src/core/peer.js'
 import * as Sequences from '../../src/core/sequence.js'
 import type { Learner, Role } from '../../src/core/state.js'
-import { withConfigurations } from '../../src/core/state.js'
 import type { Vote } from '../../src/core/vote.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
@@ -308,12 +307,12 @@ export const keepsTruncatedLastSeen = rewriteState((state, { configuration: { la
 /** Violates RECFG-4 by recovering only the committed configuration after a restart. */
 export const forgetsLastSeen = rewriteState((state, _, event) => {
   const { committed } = state.configuration
-  return event.kind === 'Started' ? withConfigurations(state, { committed, lastSeen: committed }) : state
+  return event.kind === 'Started' ? { ...state, configuration: { committed, lastSeen: committed } } : state
 })
 
 /** Violates RECFG-5 by activating a configuration as soon as it is logged. */
 export const activatesOnAppend = rewriteState((state, before) => {
   const { lastSeen } = state.configuration
   const isNew = lastSeen !== before.configuration.lastSeen && state.history !== before.history
-  return isNew ? withConfigurations(state, { committed: lastSeen, lastSeen }) : state
+  return isNew ? { ...state, configuration: { committed: lastSeen, lastSeen } } : state
 })

@@ -47,7 +47,7 @@ export const claimOf = (
       return { predicate: message.type, epoch: message.epoch }
     case 'ACKEPOCH':
       // A learner sends −1 if it had already promised the offered epoch.
-      return message.currentEpoch === -1
+      return message.currentEpoch === Zxids.REPEATED_PROMISE
         ? { predicate: 'ACKEPOCH (already promised)' }
         : { predicate: 'ACKEPOCH', claimed: message.currentEpoch, zxid: message.lastZxid }
     case 'ACK':

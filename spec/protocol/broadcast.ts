@@ -26,7 +26,7 @@ export const propose: ProtocolAction = {
   name: 'propose',
   standsFor: 'sending PROPOSAL',
   clauses: ['BCAST-1', 'BCAST-4'],
-  implementedBy: ['leader/broadcast.ts:onSubmitted'],
+  implementedBy: ['broadcast.ts:onSubmitted'],
   actor: { server: leaderOf(epoch), leaderOf: epoch },
   parameters: [epoch, zxid],
   guards: [
@@ -52,7 +52,7 @@ export const acknowledge: ProtocolAction = {
   name: 'acknowledge',
   standsFor: 'sending ACK',
   clauses: ['BCAST-3', 'RECV-6'],
-  implementedBy: ['learner/broadcast.ts:onEntriesDurable', 'leader/broadcast.ts:onOwnEntriesDurable'],
+  implementedBy: ['broadcast.ts:onLearnerProposalsStored', 'broadcast.ts:onLeaderProposalsStored'],
   actor: theLearner,
   parameters: [connection, zxid],
   guards: [
@@ -77,7 +77,7 @@ export const receiveAck: ProtocolAction = {
   name: 'receiveAck',
   standsFor: 'receiving ACK',
   clauses: ['BCAST-3', 'BCAST-5'],
-  implementedBy: ['leader/broadcast.ts:onAck'],
+  implementedBy: ['broadcast.ts:onAck'],
   actor: theLeader,
   parameters: [connection, zxid],
   guards: [
@@ -102,7 +102,7 @@ export const commit: ProtocolAction = {
   name: 'commit',
   standsFor: 'sending COMMIT and INFORM, once a quorum has acknowledged',
   clauses: ['BCAST-5'],
-  implementedBy: ['leader/broadcast.ts:tryCommit'],
+  implementedBy: ['broadcast.ts:tryCommit'],
   actor: { leaderOf: epochOf(zxid) },
   parameters: [zxid, quorum],
   guards: [guard('the leader has counted a quorum', allOf(quorum, counted(epochOf(zxid), n, zxid)))],
@@ -122,11 +122,7 @@ export const deliver: ProtocolAction = {
   name: 'deliver',
   standsFor: 'applying the next entry of the log, after UPTODATE or COMMIT',
   clauses: ['BCAST-6', 'BCAST-7', 'SYNC-3', 'SYNC-10'],
-  implementedBy: [
-    'learner/synchronization.ts:onUptodate',
-    'learner/broadcast.ts:onCommit',
-    'leader/broadcast.ts:deliverUpTo',
-  ],
+  implementedBy: ['synchronization.ts:onUptodate', 'broadcast.ts:onCommit', 'broadcast.ts:commitUpTo'],
   actor: theLearner,
   parameters: [connection, zxid, point],
   guards: [

@@ -30,7 +30,7 @@ export const promise: ProtocolAction = {
   name: 'promise',
   standsFor: 'persisting acceptedEpoch, before the leader sends LEADERINFO or a learner sends ACKEPOCH',
   clauses: ['DISC-3', 'DISC-4', 'DISC-7', 'RECV-1', 'RECV-2'],
-  implementedBy: ['leader/discovery.ts:offerEpoch', 'learner/discovery.ts:onLeaderInfo'],
+  implementedBy: ['discovery.ts:tryChooseEpoch', 'discovery.ts:onLeaderInfo'],
   actor: { server },
   parameters: [server, leader, epoch],
   guards: [
@@ -60,7 +60,7 @@ export const connect: ProtocolAction = {
   name: 'connect',
   standsFor: 'sending ACKEPOCH, with a new or a repeated promise',
   clauses: ['DISC-4'],
-  implementedBy: ['learner/discovery.ts:ackEpoch'],
+  implementedBy: ['discovery.ts:onLearnerPromiseStored'],
   actor: theLearner,
   parameters: [connection, last],
   guards: [
@@ -98,7 +98,7 @@ export const startEpoch: ProtocolAction = {
   name: 'startEpoch',
   standsFor: 'receiving ACKEPOCH from a quorum in which no member is more up to date than the leader',
   clauses: ['DISC-2', 'DISC-5', 'DISC-7'],
-  implementedBy: ['leader/discovery.ts:onAckEpoch'],
+  implementedBy: ['discovery.ts:onAckEpoch'],
   actor: { server: leader, candidateFor: epoch },
   parameters: [leader, epoch, quorum, source, adoptedEpoch, sourceLineage, zxid],
   guards: [

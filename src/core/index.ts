@@ -16,7 +16,7 @@ export type { CoreConfig, Limits, Timing } from './config.js'
 export { defaultLimits, defaultTiming } from './config.js'
 export type { Configuration, Member, MemberAddress, MemberRole, ServerId } from './configuration.js'
 export type { HierarchicalQuorums, MajorityQuorums, QuorumGroup, QuorumSystem } from './quorum.js'
-export type { PlanId, Plans, PlanStep, Premises, Rules } from './rules.js'
+export type { Premises, Rules } from './rules.js'
 export { rules } from './rules.js'
 
 // --- events, effects and messages

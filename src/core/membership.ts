@@ -1,4 +1,5 @@
 /** The voters and quorum systems of the committed and pending configurations (QUO-1, RECFG-3, RECFG-7). */
+import type { CoreConfig } from './config.js'
 import type { Configuration, ServerId } from './configuration.js'
 import type { QuorumSystem } from './quorum.js'
 import { isVoter, votersOf, weightOf } from './quorum.js'
@@ -44,6 +45,17 @@ export const isKnownMember = (
 /** Returns whether the server is a voter in the committed or pending configuration. */
 export const isVotingMember = (peer: Configured, server: ServerId): boolean =>
   quorumSystems(peer).some((system) => isVoter(system, server))
+
+/**
+ * Returns this server's role as a learner (OBS-3). A voter is a follower. If reconfiguration is enabled, a non-member
+ * is also a follower (RECFG-10). Any other server is an observer.
+ */
+export const learnerRoleOf = (config: CoreConfig, peer: Peer<unknown>): 'Following' | 'Observing' => {
+  const { committed, lastSeen } = peer.configuration
+  const { self } = peer
+  const isJoining = config.reconfiguration === 'Enabled' && !committed.members.some(({ id }) => id === self)
+  return isVoter(committed.quorums, self) || isVoter(lastSeen.quorums, self) || isJoining ? 'Following' : 'Observing'
+}
 
 /** Returns the server's highest weight in the committed and pending configurations (QUO-2). */
 export const electionWeight = (peer: Configured, server: ServerId): number =>

@@ -44,7 +44,7 @@ export type LearnerMessage =
       readonly acceptedEpoch: Epoch
       readonly configurationVersion: Zxid
     }
-  /** Promises the offered epoch (DISC-4). A `currentEpoch` of −1 marks a repeated promise, which does not count. */
+  /** Promises the offered epoch (DISC-4). It does not count if `currentEpoch` is REPEATED_PROMISE. */
   | { readonly type: 'ACKEPOCH'; readonly currentEpoch: Epoch; readonly lastZxid: Zxid }
   /** Acknowledges a proposal (BCAST-3), or NEWLEADER if the counter is 0 (SYNC-2). */
   | { readonly type: 'ACK'; readonly zxid: Zxid }
@@ -80,6 +80,12 @@ export type LeaderMessage<T> =
   | { readonly type: 'UPTODATE' }
   /** A heartbeat that carries the last proposed zxid. */
   | { readonly type: 'PING'; readonly zxid: Zxid }
+
+/** The leader's message of the given type, among those that carry no transaction. */
+export type MessageOf<Type extends LeaderMessage<never>['type']> = Extract<
+  LeaderMessage<never>,
+  { readonly type: Type }
+>
 
 /** A quorum-port message that the core handles. */
 export type QuorumMessage<T> = LearnerMessage | LeaderMessage<T>

@@ -4,36 +4,35 @@
  * Handlers only request role changes. `enter` performs all of them.
  */
 import { pipe } from 'fp-ts/lib/function.js'
+import { onLeaderProposalsStored, onLearnerProposalsStored, onSubmitted } from './broadcast.js'
 import type { CoreConfig } from './config.js'
 import type { ServerId } from './configuration.js'
+import { onLeaderPromiseStored, onLearnerPromiseStored } from './discovery.js'
 import type { DurableState, Effect, ServiceState, Token } from './effect.js'
 import { onNotification, startElection } from './election/election.js'
 import { onLookingEvent } from './election/looking.js'
 import { NO_FAILED_LEADERS } from './election/suspects.js'
 import type { Event, RoleEvent } from './event.js'
+import { withHistory, withWrites } from './fast-copy.js'
 import * as Histories from './history.js'
-import { onOwnEntriesDurable, onSubmitted } from './leader/broadcast.js'
-import { startLeading } from './leader/discovery.js'
-import { onLeaderEvent, onLeaderPlanDurable } from './leader/leading.js'
+import { onLeaderEvent, startLeading } from './leader/leading.js'
 import { disconnect, isLeading } from './leader/learners.js'
-import { onReconfiguration } from './leader/reconfigure.js'
-import { onEntriesDurable as onLoggedEntriesDurable } from './learner/broadcast.js'
-import { startLearning } from './learner/discovery.js'
 import { isLearning } from './learner/learner.js'
-import { onLearnerEvent, onLearnerPlanDurable } from './learner/learning.js'
+import { onLearnerEvent, startLearning } from './learner/learning.js'
 import type { ConnectionSide } from './message.js'
-import { fromLog, newerCommitted } from './reconfiguration.js'
+import { fromLog, newerCommitted } from './reconfiguration/configurations.js'
+import { onReconfiguration } from './reconfiguration/propose.js'
 import * as Sequences from './sequence.js'
-import type { Completion, LearnerInfo, Peer } from './state.js'
-import { withPending, withHistory } from './state.js'
+import type { Completion, Continuation, LearnerInfo, Peer } from './state.js'
 import type { Outcome, Step } from './step.js'
 import { andThen, become, forEach, outcome, stay } from './step.js'
+import { onHistoryStored, onLeaderEpochStored, onLearnerEpochStored } from './synchronization.js'
 import type { TimerName } from './timer.js'
 import type { Zxid } from './zxid.js'
 import * as Zxids from './zxid.js'
 
-export { nextZxid } from './leader/broadcast.js'
-export { canReconfigure } from './leader/reconfigure.js'
+export { nextZxid } from './broadcast.js'
+export { canReconfigure } from './reconfiguration/propose.js'
 export type { Peer } from './state.js'
 export type { Step } from './step.js'
 
@@ -196,34 +195,44 @@ const onPersisted = <T>(config: CoreConfig, peer: Peer<T>, token: Token): Outcom
   const oldest = peer.nextToken - peer.pending.length
   const count = Math.min(token - oldest + 1, peer.pending.length)
   if (count <= 0) return stay(peer)
-  const state = withPending(peer, Sequences.drop(count)(peer.pending))
+  const state = withWrites(peer, { nextToken: peer.nextToken, pending: Sequences.drop(count)(peer.pending) })
   const completions = Sequences.slice(peer.pending, 0, count).filter(isFromIncarnation(peer.incarnation))
-  const plans = completions.filter((completion) => completion.kind === 'Plan')
+  const continuations = completions.filter((completion) => completion.kind !== 'Entry')
   const zxids = completions.filter((completion) => completion.kind === 'Entry').map(({ zxid }) => zxid)
   // Resume discovery and synchronization before acknowledging proposals, to match the order in which the writes were
   // issued.
   return pipe(
     state,
-    forEach(plans, (current, { next }) => onPlanDurable(config, current, next)),
-    andThen((current) => (zxids.length === 0 ? stay(current) : onEntriesDurable(config, current, zxids))),
+    forEach(continuations, (current, { kind }) => onStored(config, current, kind)),
+    andThen((current) => (zxids.length === 0 ? stay(current) : onProposalsStored(config, current, zxids))),
   )
 }
 
 /** Returns a predicate for the follow-up actions that the server queued since it entered its current role. */
 const isFromIncarnation =
   (incarnation: number) =>
-  (completion: Completion): boolean =>
+  (completion: Completion): completion is Exclude<Completion, { readonly kind: 'Nothing' }> =>
     completion.kind !== 'Nothing' && completion.incarnation === incarnation
 
-const onPlanDurable = <T>(config: CoreConfig, peer: Peer<T>, next: number): Outcome<T> => {
-  if (isLeading(peer)) return onLeaderPlanDurable(config, peer, next)
-  return isLearning(peer) ? onLearnerPlanDurable(config, peer, next) : stay(peer)
+/** Continues discovery or synchronization after the write that it was waiting for. */
+const onStored = <T>(config: CoreConfig, peer: Peer<T>, continuation: Continuation): Outcome<T> => {
+  if (isLeading(peer))
+    return continuation === 'PromiseStored' ? onLeaderPromiseStored(config, peer) : onLeaderEpochStored(config, peer)
+  if (!isLearning(peer)) return stay(peer)
+  switch (continuation) {
+    case 'PromiseStored':
+      return onLearnerPromiseStored(config, peer)
+    case 'HistoryStored':
+      return onHistoryStored(peer)
+    case 'EpochStored':
+      return onLearnerEpochStored(config, peer)
+  }
 }
 
 /** Acknowledges durable proposals. `zxids` is in ascending order. */
-const onEntriesDurable = <T>(config: CoreConfig, peer: Peer<T>, zxids: readonly Zxid[]): Outcome<T> => {
-  if (isLeading(peer)) return onOwnEntriesDurable(config, peer, zxids)
-  return isLearning(peer) ? onLoggedEntriesDurable(config, peer, zxids) : stay(peer)
+const onProposalsStored = <T>(config: CoreConfig, peer: Peer<T>, zxids: readonly Zxid[]): Outcome<T> => {
+  if (isLeading(peer)) return onLeaderProposalsStored(config, peer, zxids)
+  return isLearning(peer) ? onLearnerProposalsStored(peer, zxids) : stay(peer)
 }
 
 // --- memory

@@ -68,54 +68,17 @@ export interface Configurations {
   readonly lastSeen: Configuration
 }
 
-/**
- * Returns the peer with new values for the fields that change during broadcast. This runs for every message, so it
- * lists each field instead of using a slower spread.
- */
-export const evolve = <T, R extends Role<T>>(
-  peer: Peer<T>,
-  history: History<T>,
-  nextToken: Token,
-  pending: Sequence<Completion>,
-  role: R,
-): Peer<T, R> => ({
-  self: peer.self,
-  configuration: peer.configuration,
-  acceptedEpoch: peer.acceptedEpoch,
-  currentEpoch: peer.currentEpoch,
-  history,
-  incomplete: peer.incomplete,
-  round: peer.round,
-  failedLeaders: peer.failedLeaders,
-  incarnation: peer.incarnation,
-  nextToken,
-  pending,
-  role,
-  service: peer.service,
-})
+/** Names the handler that runs once a write is durable. For example, `HistoryStored` runs `onHistoryStored`. */
+export type Continuation = 'PromiseStored' | 'HistoryStored' | 'EpochStored'
 
-/** Returns the peer with its history replaced. */
-export const withHistory = <T, R extends Role<T>>(peer: Peer<T, R>, history: History<T>): Peer<T, R> =>
-  evolve(peer, history, peer.nextToken, peer.pending, peer.role)
-
-/** Returns the peer with its configurations replaced, or the same object if they are unchanged. */
-export const withConfigurations = <T, R extends Role<T>>(
-  peer: Peer<T, R>,
-  configuration: Configurations,
-): Peer<T, R> => (configuration === peer.configuration ? peer : { ...peer, configuration })
-
-/** Returns the peer with its queue of pending writes replaced. */
-export const withPending = <T, R extends Role<T>>(peer: Peer<T, R>, pending: Sequence<Completion>): Peer<T, R> =>
-  evolve(peer, peer.history, peer.nextToken, pending, peer.role)
-
-/** The action to take when a write becomes durable. */
+/** The action to take when a write becomes durable. It applies only in the incarnation that issued the write. */
 export type Completion =
   /** No action is needed. */
   | { readonly kind: 'Nothing' }
   /** Acknowledge the proposal with this zxid (RECV-6). */
   | { readonly kind: 'Entry'; readonly incarnation: number; readonly zxid: Zxid }
-  /** Resume the current phase's plan at index `next`. */
-  | { readonly kind: 'Plan'; readonly incarnation: number; readonly next: number }
+  /** Continue discovery or synchronization (RECV-1 … RECV-5). */
+  | { readonly kind: Continuation; readonly incarnation: number }
 
 /** A server's role, with the state that exists only in that role. */
 export type Role<T> = Stopped | Looking | Learning<T> | Leading
@@ -188,10 +151,7 @@ export type LearnerPhase<T> =
   | { readonly kind: 'Connecting'; readonly attemptsLeft: number }
   /** FOLLOWERINFO has been sent (DISC-1). */
   | { readonly kind: 'AwaitingLeaderInfo'; readonly attemptsLeft: number }
-  /**
-   * Persisting acceptedEpoch (DISC-4). `reported` is the currentEpoch to send in ACKEPOCH, or −1 for a repeated
-   * promise.
-   */
+  /** Persisting acceptedEpoch (DISC-4). `reported` is the currentEpoch to send in ACKEPOCH, or REPEATED_PROMISE. */
   | { readonly kind: 'StoringAcceptedEpoch'; readonly epoch: Epoch; readonly reported: Epoch }
   /** ACKEPOCH has been sent. The learner waits for DIFF, TRUNC or SNAP. */
   | { readonly kind: 'AwaitingSync'; readonly epoch: Epoch }
@@ -201,9 +161,7 @@ export type LearnerPhase<T> =
   | {
       readonly kind: 'Acknowledging'
       readonly epoch: Epoch
-      /** The entries that were committed before NEWLEADER. Empty once they have been added to the history. */
-      readonly committed: readonly Entry<T>[]
-      /** The rest of the sync batch, and proposals that have arrived since NEWLEADER. */
+      /** The uncommitted part of the sync batch, and proposals that have arrived since NEWLEADER. */
       readonly batch: Batch<T>
       /** The configuration from NEWLEADER, which UPTODATE activates (RECFG-6). */
       readonly configuration?: Configuration
@@ -251,25 +209,6 @@ export interface Leading {
   readonly lagMark: Zxid
 }
 
-/**
- * Returns the leader state with new values for the fields that change during broadcast. Avoids a spread, like `evolve`.
- */
-export const evolveLeading = (
-  role: Leading,
-  phase: LeaderPhase,
-  learners: readonly Learner[],
-  ownAck: Zxid,
-): Leading => ({
-  kind: 'Leading',
-  finalVote: role.finalVote,
-  summary: role.summary,
-  phase,
-  learners,
-  committedFloor: role.committedFloor,
-  ownAck,
-  lagMark: role.lagMark,
-})
-
 /** The phases of a leader, in protocol order. Invariant: `epoch` is the new epoch and equals acceptedEpoch. */
 export type LeaderPhase =
   /** Waiting for FOLLOWERINFO from a quorum (DISC-2). */
@@ -304,12 +243,6 @@ export interface Learner {
    * disconnects the learner.
    */
   readonly isOverdue: boolean
-}
-
-/** Returns the learner with its stage replaced. This runs for every ACK, so it avoids a spread, like `evolve`. */
-export const evolveLearner = (learner: Learner, stage: LearnerStage): Learner => {
-  const { id, isObserver, isCounted, activity, isOverdue } = learner
-  return { id, isObserver, isCounted, stage, activity, isOverdue }
 }
 
 /** A learner's progress as tracked by the leader, in protocol order. */

@@ -2,9 +2,10 @@
 import { pipe } from 'fp-ts/lib/function.js'
 import type { ClauseId } from './clause.js'
 import type { Durable, Effect } from './effect.js'
+import { withWrites } from './fast-copy.js'
+import { lastZxid } from './history.js'
 import * as Sequences from './sequence.js'
-import type { Completion, FinalVote, Peer, Role } from './state.js'
-import { evolve } from './state.js'
+import type { Completion, Continuation, FinalVote, Peer, Role } from './state.js'
 
 /** The result of handling one event. */
 export interface Step<T, R extends Role<T> = Role<T>> {
@@ -63,18 +64,31 @@ export const halt = <T>(state: Peer<T>, reason: string, clauses: readonly Clause
   become(state, { role: 'Stopped' }, clauses, [{ kind: 'Fatal', reason }])
 
 /**
- * Emits a Persist effect, and queues `completion` to run once the write is durable (RECV-1…6). Writes complete in token
- * order.
+ * Emits a Persist effect. `then` names the handler that runs once the write is durable (RECV-1…6). Writes complete in
+ * token order. `ProposalStored` applies to the last entry of the history.
  */
 export const persist = <T, R extends Role<T>>(
   state: Peer<T, R>,
   durable: Durable<T>,
-  completion: Completion,
-): Outcome<T, R> => ({
-  state: evolve(state, state.history, state.nextToken + 1, Sequences.append(completion)(state.pending), state.role),
-  effects: [{ kind: 'Persist', token: state.nextToken, durable }],
-  clauses: nothing,
-})
+  then?: Continuation | 'ProposalStored',
+): Step<T, R> => {
+  const { nextToken, pending } = state
+  return {
+    state: withWrites(state, {
+      nextToken: nextToken + 1,
+      pending: Sequences.append(completionOf(state, then))(pending),
+    }),
+    effects: [{ kind: 'Persist', token: nextToken, durable }],
+    clauses: nothing,
+  }
+}
+
+const completionOf = <T>({ incarnation, history }: Peer<T>, then?: Continuation | 'ProposalStored'): Completion => {
+  if (then === undefined) return { kind: 'Nothing' }
+  return then === 'ProposalStored'
+    ? { kind: 'Entry', incarnation, zxid: lastZxid(history) }
+    : { kind: then, incarnation }
+}
 
 /**
  * Runs `next` on an outcome's state and concatenates the effects and clauses. Skips `next` after a role change request.

@@ -26,9 +26,11 @@ export const MAX_COUNTER = 0xffffffff
 /** The largest signed 32-bit value. It is rejected as an acceptedEpoch, because no epoch could follow it. */
 export const MAX_EPOCH = 0x7fffffff
 
-// This unused object stops V8 from storing the fields of a zxid as doubles. The large counter in UNTRUSTED would
-// otherwise put every counter in a separate heap object, which uses a third more memory.
-Object.freeze({ epoch: undefined, counter: undefined })
+/** The epoch of a server that has never adopted one, or that cannot vouch for its history (ELEC-10). */
+export const NO_EPOCH: Epoch = 0
+
+/** The currentEpoch in the ACKEPOCH of a learner that had already promised the offered epoch (DISC-4.2). */
+export const REPEATED_PROMISE: Epoch = -1
 
 /** Returns the zxid ⟨epoch, counter⟩, without range checks. */
 export const zxid = (epoch: Epoch, counter: number): Zxid => ({ epoch, counter })

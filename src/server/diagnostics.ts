@@ -4,11 +4,10 @@ import type { Event } from '../core/event.js'
 import { isNext, lastZxid } from '../core/history.js'
 import { isLearning } from '../core/learner/learner.js'
 import type { LearnerPeer } from '../core/learner/learner.js'
-import { batchBase } from '../core/learner/synchronization.js'
+import * as Batches from '../core/learner/batch.js'
 import type { LogRange } from '../core/log-range.js'
 import { allVoters } from '../core/membership.js'
 import type { QuorumMessage } from '../core/message.js'
-import * as Sequences from '../core/sequence.js'
 import type { Leading, Peer } from '../core/state.js'
 import type { TimerName } from '../core/timer.js'
 import { show } from '../core/zxid.js'
@@ -76,7 +75,7 @@ const describeRefusal = (peer: LearnerPeer<Transaction>, message: QuorumMessage<
 /** The zxid that the next entry must follow. Undefined in phases that accept no entries. */
 const lastReceived = (peer: LearnerPeer<Transaction>): Zxid | undefined => {
   const { phase } = peer.role
-  if ('batch' in phase) return Sequences.last(phase.batch.entries)?.zxid ?? batchBase(peer, phase)
+  if ('batch' in phase) return Batches.lastZxid(phase, peer.history)
   return phase.kind === 'AwaitingUptodate' || phase.kind === 'Broadcasting' ? lastZxid(peer.history) : undefined
 }
 

@@ -2,7 +2,8 @@
 import { describe, expect, it } from 'vitest'
 import type { Configuration } from '../../src/core/configuration.js'
 import type { Entry, Notification, ServerState } from '../../src/core/message.js'
-import * as Reconfigurations from '../../src/core/reconfiguration.js'
+import { learnerRoleOf } from '../../src/core/membership.js'
+import * as Reconfigurations from '../../src/core/reconfiguration/configurations.js'
 import * as Sequences from '../../src/core/sequence.js'
 import type { Vote } from '../../src/core/vote.js'
 import {
@@ -290,7 +291,7 @@ describe('comparing configuration versions', () => {
 describe('OBS-3: the role of a learner', () => {
   const roleFor = (committed: Configuration, lastSeen: Configuration): string => {
     const { config, peer } = new Server(1, enabled)
-    return Reconfigurations.learnerRoleOf(config, { ...peer, configuration: { committed, lastSeen } })
+    return learnerRoleOf(config, { ...peer, configuration: { committed, lastSeen } })
   }
   const [voting, observing] = [configuration([1, 2], '1:1'), configuration([2], '1:2', [1])]
 

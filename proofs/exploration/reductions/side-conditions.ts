@@ -75,11 +75,11 @@ const isUnaffectedByStaleCompletions = (config: CoreConfig, peer: Peer<Transacti
   )
 }
 
-/** Returns sample write completions from an earlier role: two that would resume a plan, and one for a log entry. */
+/** Returns sample write completions from an earlier role, one of each kind. */
 const staleCompletions = ({ history }: Peer<Transaction>): readonly Completion[] => [
-  // A plan is a sequence of actions that pauses for writes. `next` is the index at which it would resume.
-  { kind: 'Plan', incarnation: -1, next: 1 },
-  { kind: 'Plan', incarnation: -1, next: 2 },
+  { kind: 'PromiseStored', incarnation: -1 },
+  { kind: 'HistoryStored', incarnation: -1 },
+  { kind: 'EpochStored', incarnation: -1 },
   { kind: 'Entry', incarnation: -1, zxid: Histories.lastZxid(history) },
 ]
 

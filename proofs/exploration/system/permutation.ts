@@ -94,15 +94,7 @@ const permutePhase = (role: Role<Transaction>, image: Permutation): Role<Transac
     case 'Receiving':
       return { ...role, phase: { ...phase, batch: permuteBatch(phase.batch, image) } }
     case 'Acknowledging':
-      return {
-        ...role,
-        phase: {
-          ...phase,
-          ...permutedConfiguration,
-          batch: permuteBatch(phase.batch, image),
-          committed: phase.committed.map((entry) => permuteEntry(entry, image)),
-        },
-      }
+      return { ...role, phase: { ...phase, ...permutedConfiguration, batch: permuteBatch(phase.batch, image) } }
     case 'AwaitingUptodate':
       return { ...role, phase: { ...phase, ...permutedConfiguration } }
     default:

@@ -10,7 +10,7 @@ import type { Effect } from '../effect.js'
 import type { CoreConfig } from '../config.js'
 import { allVoters, isVotingMember, quorumSystems } from '../membership.js'
 import type { Notification } from '../message.js'
-import { isEnabled } from '../reconfiguration.js'
+import { isEnabled } from '../reconfiguration/configurations.js'
 import type { Looking, Peer, RecordedVote } from '../state.js'
 import type { Outcome } from '../step.js'
 import { andThen, become, outcome, roleFor, stay } from '../step.js'
@@ -98,8 +98,8 @@ const onVote = <T>(config: CoreConfig, peer: Peer<T>, from: ServerId, notificati
   // may also still send a non-voter's placeholder vote. Both kinds of vote must count, or the election might never
   // reach a quorum.
   const mayBeUnknown = isEnabled(config) && notification.state === 'LOOKING'
-  // Ignore a vote for a non-voter. `true` stands for the sender, which is known to be a voter here.
-  if (!mayBeUnknown && !premises['ELEC-9.voters'](true, isVotingMember(peer, notification.vote.leader)))
+  // Ignore a vote for a non-voter.
+  if (!mayBeUnknown && !premises['ELEC-9.voters'](quorumSystems(peer), from, notification.vote.leader))
     return stay(peer, ['ELEC-9'])
   const informed = recordReport(peer, role, from, notification)
   switch (notification.state) {

@@ -52,6 +52,6 @@ const isElected = <T>(
   // configuration or already committed it.
   return (
     quorumSystems(peer).some((system) => premises['ELEC-5.quorum']([system], agrees)) &&
-    premises['ELEC-7.leads'](vote.leader === peer.self, votes.get(vote.leader)?.state === 'LEADING', round, peer.round)
+    premises['ELEC-7.leads'](peer.self, vote.leader, votes.get(vote.leader)?.state, round, peer.round)
   )
 }

@@ -1,12 +1,11 @@
-/** Helpers for the leader's per-learner state. */
-import type { CoreConfig } from '../config.js'
+/** Helpers for the leader's state, and for its record of each learner. */
 import type { ServerId } from '../configuration.js'
 import type { Effect } from '../effect.js'
-import { isVotingMember } from '../membership.js'
+import { copyLeading, copyLearner, withRole } from '../fast-copy.js'
 import type { LeaderMessage } from '../message.js'
-import type { Leading, Learner, Peer } from '../state.js'
-import { evolve, evolveLeading } from '../state.js'
-import type { Epoch } from '../zxid.js'
+import type { LeaderPhase, Leading, Learner, LearnerStage, Peer } from '../state.js'
+import type { Epoch, Zxid } from '../zxid.js'
+import { newLeaderZxid } from '../zxid.js'
 
 /** A peer in the LEADING state. */
 export type Leader<T> = Peer<T, Leading>
@@ -14,46 +13,51 @@ export type Leader<T> = Peer<T, Leading>
 /** Returns whether the peer is a prospective or established leader. */
 export const isLeading = <T>(peer: Peer<T>): peer is Leader<T> => peer.role.kind === 'Leading'
 
-/** Returns the peer with its leader state replaced. */
-export const withRole = <T>(peer: Peer<T>, role: Leading): Leader<T> =>
-  evolve(peer, peer.history, peer.nextToken, peer.pending, role)
+/** Returns the leader with its phase replaced. */
+export const withLeaderPhase = <T>(peer: Leader<T>, phase: LeaderPhase): Leader<T> =>
+  withRole(peer, copyLeading(peer.role, { phase, learners: peer.role.learners, ownAck: peer.role.ownAck }))
+
+/** Returns the leader with a new zxid for the durable end of its own log. */
+export const withOwnAck = <T>(peer: Leader<T>, ownAck: Zxid): Leader<T> =>
+  withRole(peer, copyLeading(peer.role, { phase: peer.role.phase, learners: peer.role.learners, ownAck }))
+
+/** Returns the leader with its learners replaced. */
+export const withLearners = <T>(peer: Leader<T>, learners: readonly Learner[]): Leader<T> =>
+  withRole(peer, copyLeading(peer.role, { phase: peer.role.phase, learners, ownAck: peer.role.ownAck }))
 
 /** Returns the learner with this id, if any. */
 export const learnerOf = (role: Leading, id: ServerId): Learner | undefined =>
   role.learners.find((learner) => learner.id === id)
 
 /** Adds the learner, or replaces the one with the same id. */
-export const withLearner = (role: Leading, learner: Learner): Leading => {
-  const index = role.learners.findIndex(({ id }) => id === learner.id)
-  const learners = index < 0 ? [...role.learners, learner] : role.learners.with(index, learner)
-  return evolveLeading(role, role.phase, learners, role.ownAck)
+export const withLearner = <T>(peer: Leader<T>, learner: Learner): Leader<T> => {
+  const { learners } = peer.role
+  const index = learners.findIndex(({ id }) => id === learner.id)
+  return withLearners(peer, index < 0 ? [...learners, learner] : learners.with(index, learner))
 }
 
+/** Records the learner's progress. */
+export const withStage = <T>(peer: Leader<T>, learner: Learner, stage: LearnerStage): Leader<T> =>
+  withLearner(peer, copyLearner(learner, { stage }))
+
 /** Removes the learner with this id. */
-export const withoutLearner = (role: Leading, id: ServerId): Leading =>
-  evolveLeading(
-    role,
-    role.phase,
-    role.learners.filter((learner) => learner.id !== id),
-    role.ownAck,
+export const withoutLearner = <T>(peer: Leader<T>, id: ServerId): Leader<T> =>
+  withLearners(
+    peer,
+    peer.role.learners.filter((learner) => learner.id !== id),
   )
 
-/** Returns the leader's new epoch, or undefined if it has not chosen one yet. */
-export const epochOf = (role: Leading): Epoch | undefined =>
-  role.phase.kind === 'CollectingEpochs' ? undefined : role.phase.epoch
-
-/** Recomputes which learners count toward quorums after a configuration change (OBS-1, RECFG-3, RECFG-10). */
-export const updateCountedLearners = <T>(config: CoreConfig, peer: Leader<T>): Leader<T> => {
-  const isCounted = (learner: Learner): boolean =>
-    config.rules.premises['OBS-1.counted'](isVotingMember(peer, learner.id), learner.isObserver)
-  return withRole(peer, {
+/** Returns the leader as it starts to broadcast and to serve clients (SYNC-3). */
+export const establish = <T>(peer: Leader<T>, epoch: Epoch): Leader<T> => {
+  const { finalVote } = peer.role
+  const role: Leading = {
     ...peer.role,
-    // A learner does not count until it has registered.
-    learners: peer.role.learners.map((learner) => ({
-      ...learner,
-      isCounted: learner.stage.kind !== 'Connected' && isCounted(learner),
-    })),
-  })
+    phase: { kind: 'Broadcasting', epoch, lastProposed: newLeaderZxid(epoch) },
+    // ELEC-8: servers that join later must see the new epoch in the leader's vote.
+    finalVote: { ...finalVote, vote: { ...finalVote.vote, peerEpoch: epoch } },
+    lagMark: newLeaderZxid(epoch),
+  }
+  return { ...peer, role, service: { kind: 'Leader', epoch } }
 }
 
 /** Returns whether the learner has been sent its sync batch, and so receives every new transaction (SYNC-7). */

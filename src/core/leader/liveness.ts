@@ -9,7 +9,7 @@ import { become, outcome, stay } from '../step.js'
 import { initLimitTimer, ageActivity, leaderLivenessTimer, pingTimer } from '../timer.js'
 import * as Zxids from '../zxid.js'
 import type { Leader } from './learners.js'
-import { isCountedWith, disconnect, isInForwardingSet, learnerOf, send, withLearner, withRole } from './learners.js'
+import { isCountedWith, disconnect, isInForwardingSet, learnerOf, send, withLearner, withLearners } from './learners.js'
 
 /**
  * Sends PING to the forwarding set every half tick. Steps down if the leader and its synchronized followers no longer
@@ -42,7 +42,7 @@ export const onLivenessTimer = <T>(config: CoreConfig, peer: Leader<T>): Outcome
   // `lagMark` is the last zxid proposed before the previous check. A voter that has not acknowledged it is lagging.
   const checked = checkLearners(peer, (learner) => checkLiveness(learner, lagMark))
   return outcome(
-    withRole(checked.state, { ...checked.state.role, lagMark: phase.lastProposed }),
+    { ...checked.state, role: { ...checked.state.role, lagMark: phase.lastProposed } },
     [...checked.effects, leaderLivenessTimer(config.timing)],
     ['BCAST-8'],
   )
@@ -83,7 +83,7 @@ export const onAdmissionProgress = <T>(config: CoreConfig, peer: Leader<T>, id: 
   const learner = learnerOf(peer.role, id)
   if (learner?.stage.kind !== 'Synchronizing') return stay(peer)
   return outcome(
-    learner.isOverdue ? withRole(peer, withLearner(peer.role, { ...learner, isOverdue: false })) : peer,
+    learner.isOverdue ? withLearner(peer, { ...learner, isOverdue: false }) : peer,
     peer.role.phase.kind !== 'Broadcasting' && learner.isCounted ? [initLimitTimer(config.timing)] : [],
     ['LIVE-2'],
   )
@@ -101,7 +101,7 @@ const checkLearners = <T>(
   const results = peer.role.learners.map((learner) => ({ id: learner.id, after: check(learner) }))
   const learners = results.flatMap(({ after }) => (after === undefined ? [] : [after]))
   return {
-    state: withRole(peer, { ...peer.role, learners }),
+    state: withLearners(peer, learners),
     effects: results.flatMap(({ id, after }) => (after === undefined ? [disconnect<T>(id)] : [])),
   }
 }

@@ -7,6 +7,7 @@ import type { Learning, LearnerPhase, Peer } from '../state.js'
 import type { ClauseId } from '../clause.js'
 import type { Outcome } from '../step.js'
 import { become } from '../step.js'
+import type { Epoch } from '../zxid.js'
 
 /** A peer in the FOLLOWING or OBSERVING state. */
 export type LearnerPeer<T> = Peer<T, Learning<T>>
@@ -20,6 +21,18 @@ export const withPhase = <T>(peer: LearnerPeer<T>, phase: LearnerPhase<T>): Lear
   ...peer,
   role: { ...peer.role, phase },
 })
+
+/** Returns the learner as it starts to serve clients (SYNC-3). */
+export const startServing = <T>(peer: LearnerPeer<T>, epoch: Epoch): LearnerPeer<T> => {
+  const { kind, leader, finalVote } = peer.role
+  const role: Learning<T> = {
+    ...peer.role,
+    phase: { kind: 'Broadcasting', epoch },
+    // ELEC-8: servers that join later must see the new epoch in this server's vote.
+    finalVote: { ...finalVote, vote: { ...finalVote.vote, peerEpoch: epoch } },
+  }
+  return { ...peer, role, service: { kind: kind === 'Observing' ? 'Observer' : 'Follower', leader, epoch } }
+}
 
 /** Returns the effect that sends a message to the leader. */
 export const sendToLeader = <T>(peer: LearnerPeer<T>, message: LearnerMessage): Effect<T> => ({

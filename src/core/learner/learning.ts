@@ -1,54 +1,54 @@
-/** Dispatches a learner's events to the handlers of each phase. */
+/** Enters FOLLOWING or OBSERVING, and dispatches a learner's events to the handlers of each phase. */
 import { pipe } from 'fp-ts/lib/function.js'
+import { onCommit, onInform, onProposal } from '../broadcast.js'
 import type { CoreConfig } from '../config.js'
 import type { ServerId } from '../configuration.js'
+import { onLeaderConnected, onLeaderInfo } from '../discovery.js'
 import type { RoleEvent } from '../event.js'
+import { isVotingMember, learnerRoleOf } from '../membership.js'
 import type { Entry, QuorumMessage } from '../message.js'
-import type { Learning } from '../state.js'
+import type { FinalVote, Learning, Peer } from '../state.js'
 import type { Outcome } from '../step.js'
 import { andThen, outcome, stay } from '../step.js'
+import { onDiff, onEarlyCommit, onEarlyProposal, onNewLeader, onSnap, onTrunc, onUptodate } from '../synchronization.js'
 import type { TimerName } from '../timer.js'
-import { ageActivity, learnerLivenessTimer } from '../timer.js'
+import { initLimitTimer } from '../timer.js'
 import type { Zxid } from '../zxid.js'
-import { onCommit, onInform, onProposal } from './broadcast.js'
-import {
-  onLeaderConnected,
-  onLeaderDisconnected,
-  onLeaderInfo,
-  onPhaseLimit,
-  onReconnectTimer,
-  promiseEpoch,
-} from './discovery.js'
 import type { LearnerPeer } from './learner.js'
-import { abandon, sendToLeader } from './learner.js'
-import {
-  acceptHistory,
-  onBatchProgress,
-  onBatchProposal,
-  onEarlyCommit,
-  onNewLeader,
-  onSyncMode,
-  onUptodate,
-} from './synchronization.js'
+import { abandon } from './learner.js'
+import * as Liveness from './liveness.js'
+
+/** The number of connection retries. The leader may finish its election later than this server. */
+const CONNECT_ATTEMPTS = 20
+
+/** Connects to the elected leader, and starts the timeout for discovery and synchronization (DISC-1.1, OBS-3). */
+export const startLearning = <T>(config: CoreConfig, peer: Peer<T>, finalVote: FinalVote): Outcome<T> => {
+  const { leader } = finalVote.vote
+  const kind = learnerRoleOf(config, peer)
+  const phase = { kind: 'Connecting', attemptsLeft: CONNECT_ATTEMPTS } as const
+  // A non-member also follows, while it waits for a reconfiguration to add it.
+  const isNonMember = kind === 'Following' && !isVotingMember(peer, peer.self)
+  return outcome(
+    { ...peer, role: { kind, leader, finalVote, phase, activity: 'active' } },
+    [{ kind: 'Connect', to: leader }, initLimitTimer(config.timing)],
+    isNonMember ? ['DISC-1', 'OBS-3', 'RECFG-10'] : ['DISC-1', 'OBS-3'],
+  )
+}
 
 /** Handles an event at a follower or an observer. Connection events concern the connection to its leader. */
-export const onLearnerEvent = <T>(
-  config: CoreConfig,
-  peer: LearnerPeer<T>,
-  event: RoleEvent<T>,
-): Outcome<T, Learning<T>> => {
+export const onLearnerEvent = <T>(config: CoreConfig, peer: LearnerPeer<T>, event: RoleEvent<T>): Outcome<T> => {
   switch (event.kind) {
     case 'Connected':
       return onLeaderConnected(peer)
     case 'Disconnected':
-      return onLeaderDisconnected(config, peer)
+      return Liveness.onLeaderDisconnected(config, peer)
     case 'Received':
       return pipe(
-        markActive(config, peer),
+        Liveness.markActive(config, peer),
         andThen((learner) => onMessage(config, learner, event.message)),
       )
     case 'Progressed':
-      return onBatchProgress(config, peer)
+      return Liveness.onBatchProgress(config, peer)
     case 'TimerFired':
       return onTimer(config, peer, event.timer)
     case 'LogSought':
@@ -56,15 +56,21 @@ export const onLearnerEvent = <T>(
   }
 }
 
-/** Handles a message from the leader. Abandons the leader if the message is invalid in this phase (SYNC-2, BCAST-2). */
-const onMessage = <T>(config: CoreConfig, peer: LearnerPeer<T>, message: QuorumMessage<T>): Outcome<T, Learning<T>> => {
+/** Handles a message from the leader. Each handler abandons the leader if its message is invalid in this phase. */
+const onMessage = <T>(config: CoreConfig, peer: LearnerPeer<T>, message: QuorumMessage<T>): Outcome<T> => {
   switch (message.type) {
     case 'LEADERINFO':
       return onLeaderInfo(config, peer, message.epoch)
     case 'DIFF':
+      return onDiff(peer)
     case 'TRUNC':
+      return onTrunc(config, peer, message.zxid)
     case 'SNAP':
-      return onSyncMode(config, peer, message)
+      return onSnap(peer, message)
+    case 'NEWLEADER':
+      return onNewLeader(config, peer, message)
+    case 'UPTODATE':
+      return onUptodate(config, peer)
     case 'PROPOSAL':
       return dispatchProposal(config, peer, message.entry)
     case 'COMMIT':
@@ -75,12 +81,8 @@ const onMessage = <T>(config: CoreConfig, peer: LearnerPeer<T>, message: QuorumM
       return dispatchInform(config, peer, message.entry)
     case 'INFORMANDACTIVATE':
       return dispatchInform(config, peer, message.entry, message.leader)
-    case 'NEWLEADER':
-      return onNewLeader(config, peer, message.epoch, message.configuration)
-    case 'UPTODATE':
-      return onUptodate(config, peer)
     case 'PING':
-      return onPing(peer, message.zxid)
+      return Liveness.onPing(peer, message.zxid)
     // Only learners send these messages.
     case 'FOLLOWERINFO':
     case 'ACKEPOCH':
@@ -89,116 +91,42 @@ const onMessage = <T>(config: CoreConfig, peer: LearnerPeer<T>, message: QuorumM
   }
 }
 
-/** Marks the leader as active. Every message counts as a heartbeat (BCAST-8). */
-const markActive = <T>({ timing }: CoreConfig, peer: LearnerPeer<T>): Outcome<T, Learning<T>> => {
-  const { activity } = peer.role
-  if (activity === 'active') return stay(peer)
-  const active: LearnerPeer<T> = { ...peer, role: { ...peer.role, activity: 'active' } }
-  // In the `silent` state, the next liveness check is up to syncLimit away. Switch back to the short interval, so that
-  // a new failure is detected in time.
-  return activity === 'silent' ? outcome(active, [learnerLivenessTimer(timing, 'active')], ['BCAST-8']) : stay(active)
-}
+/** A learner buffers proposals until it has acknowledged NEWLEADER, and logs them afterwards. */
+const dispatchProposal = <T>(config: CoreConfig, peer: LearnerPeer<T>, entry: Entry<T>): Outcome<T, Learning<T>> =>
+  peer.role.phase.kind === 'Broadcasting' || peer.role.phase.kind === 'AwaitingUptodate'
+    ? onProposal(config, peer, entry)
+    : onEarlyProposal(config, peer, entry)
 
-/** Logs a PROPOSAL, or buffers it until NEWLEADER is acknowledged. A PROPOSAL before the sync batch is an error. */
-const dispatchProposal = <T>(config: CoreConfig, peer: LearnerPeer<T>, entry: Entry<T>): Outcome<T, Learning<T>> => {
-  const { phase } = peer.role
-  switch (phase.kind) {
-    case 'Broadcasting':
-    case 'AwaitingUptodate':
-      return onProposal(config, peer, entry)
-    case 'Receiving':
-    case 'Acknowledging':
-      return onBatchProposal(config, peer, phase, entry)
-    default:
-      return abandon(peer, ['SYNC-1'])
-  }
-}
+/** A learner delivers only after UPTODATE. `designated` is the leader after a reconfiguration (RECFG-5). */
+const dispatchCommit = <T>(config: CoreConfig, peer: LearnerPeer<T>, zxid: Zxid, designated?: ServerId): Outcome<T> =>
+  peer.role.phase.kind === 'Broadcasting' ? onCommit(config, peer, zxid, designated) : onEarlyCommit(config, peer, zxid)
 
-/** Dispatches COMMIT by phase. `designated` is the leader after a reconfiguration (RECFG-5). */
-const dispatchCommit = <T>(
-  config: CoreConfig,
-  peer: LearnerPeer<T>,
-  zxid: Zxid,
-  designated?: ServerId,
-): Outcome<T, Learning<T>> => {
-  const { phase } = peer.role
-  switch (phase.kind) {
-    case 'Broadcasting':
-      return onCommit(config, peer, zxid, designated)
-    case 'Receiving':
-    case 'Acknowledging':
-    case 'AwaitingUptodate':
-      return onEarlyCommit(config, peer, phase, zxid)
-    default:
-      return abandon(peer, ['SYNC-1'])
-  }
-}
-
-/**
- * Dispatches INFORM by phase. An observer must keep INFORMs that arrive during synchronization (OBS-3, ZOOKEEPER-1551).
- */
+/** An observer must keep INFORMs that arrive during synchronization (OBS-3, ZOOKEEPER-1551). */
 const dispatchInform = <T>(
   config: CoreConfig,
   peer: LearnerPeer<T>,
   entry: Entry<T>,
   designated?: ServerId,
-): Outcome<T, Learning<T>> =>
+): Outcome<T> =>
   peer.role.phase.kind === 'Broadcasting'
     ? onInform(config, peer, entry, designated)
     : pipe(
         dispatchProposal(config, peer, entry),
-        andThen((learner) => dispatchCommit(config, learner, entry.zxid)),
+        andThen((learner) => onEarlyCommit(config, learner, entry.zxid)),
       )
 
-/** Replies to the leader's heartbeat, once this server has acknowledged NEWLEADER. */
-const onPing = <T>(peer: LearnerPeer<T>, zxid: Zxid): Outcome<T, Learning<T>> => {
-  const { phase } = peer.role
-  return phase.kind === 'Broadcasting' || phase.kind === 'AwaitingUptodate'
-    ? outcome(peer, [sendToLeader(peer, { type: 'PING', zxid })], ['BCAST-8'])
-    : stay(peer)
-}
-
-/** Resumes the current plan at step `next` after its write has become durable (RECV-2, RECV-3, RECV-4). */
-export const onLearnerPlanDurable = <T>(
-  config: CoreConfig,
-  peer: LearnerPeer<T>,
-  next: number,
-): Outcome<T, Learning<T>> => {
-  const { phase } = peer.role
-  switch (phase.kind) {
-    case 'StoringAcceptedEpoch':
-      return promiseEpoch(config, peer, phase, next)
-    case 'Acknowledging':
-      return acceptHistory(config, peer, phase, next)
-    default:
-      return stay(peer)
-  }
-}
-
 /** Handles a learner's reconnect, heartbeat and initLimit timers (DISC-1, BCAST-8, LIVE-2). */
-const onTimer = <T>(config: CoreConfig, peer: LearnerPeer<T>, timer: TimerName): Outcome<T, Learning<T>> => {
+const onTimer = <T>(config: CoreConfig, peer: LearnerPeer<T>, timer: TimerName): Outcome<T> => {
   switch (timer) {
     case 'learner.reconnect':
-      return onReconnectTimer(peer)
+      return Liveness.onReconnectTimer(peer)
     case 'phase.limit':
-      return onPhaseLimit(peer)
+      return Liveness.onPhaseLimit(peer)
     case 'liveness':
-      return onLivenessTimer(config, peer)
+      return Liveness.onLivenessTimer(config, peer)
     case 'leader.ping':
     case 'election.resend':
     case 'election.finalize':
       return stay(peer)
   }
-}
-
-/** Abandons a leader that has been silent for syncLimit (BCAST-8.3, LIVE-3). */
-const onLivenessTimer = <T>(config: CoreConfig, peer: LearnerPeer<T>): Outcome<T, Learning<T>> => {
-  const activity = ageActivity(peer.role.activity)
-  return activity === undefined
-    ? abandon(peer, ['BCAST-8'])
-    : outcome(
-        { ...peer, role: { ...peer.role, activity } },
-        [learnerLivenessTimer(config.timing, activity)],
-        ['BCAST-8'],
-      )
 }

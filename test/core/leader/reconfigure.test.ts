@@ -2,7 +2,7 @@
 import { isLeft, isRight } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import type { Configuration } from '../../../src/core/configuration.js'
-import { canReconfigure } from '../../../src/core/leader/reconfigure.js'
+import { canReconfigure } from '../../../src/core/reconfiguration/propose.js'
 import { nextZxid } from '../../../src/core/peer.js'
 import * as Sequences from '../../../src/core/sequence.js'
 import {

@@ -39,7 +39,7 @@ describe('SYNC-2: NEWLEADER', () => {
     expect(server.log()).toEqual(['1:1'])
     server.receives(3, 'leader', newLeader(2))
     expect([server.written(), server.sent(), server.peer.currentEpoch]).toEqual([['Append'], [], 1])
-    expect(server.peer.role).toMatchObject({ phase: { committed: [], batch: { snapshot: undefined } } })
+    expect(server.peer.role).toMatchObject({ phase: { batch: { snapshot: undefined } } })
     server.syncs()
     expect([server.written(), server.sent(), server.peer.currentEpoch]).toEqual([['CurrentEpoch'], [], 2])
     server.syncs()

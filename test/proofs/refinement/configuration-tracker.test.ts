@@ -54,7 +54,7 @@ const OLD: QuorumSystem = { kind: 'Majority', voters: INITIAL_VOTERS }
 /** Returns premises under which the leader still counts removed voters toward commits. */
 const countingRemovedVoters = (choose: (systems: Systems) => Systems): Partial<Premises> => ({
   ...withQuorumSystems(['BCAST-5.quorum'], choose),
-  'OBS-1.counted': (_, cameAsObserver) => !cameAsObserver,
+  'OBS-1.counted': (_systems, _learner, isObserver) => !isObserver,
 })
 
 /**

@@ -289,7 +289,7 @@ const directCalls: readonly (readonly [PremiseId, ...(readonly unknown[])])[] = 
   ['ELEC-10.reaches', zxidOf(1, 3), zxidOf(1, 3)],
   ['ELEC-10.reaches', zxidOf(1, 2), zxidOf(1, 3)],
   ['DISC-8.newerConfiguration', NEW_CONFIGURATION, zxidOf(1, 3)],
-  ['SYNC-4.joined', true],
+  ['SYNC-4.joined', { isWhole: true, share: 0.1, transactions: 400 }, zxidOf(1, 3), zxidOf(1, 3)],
   ['SYNC-4.small', { share: 0.1, transactions: 400 }, DIFF_LIMIT],
   ['SYNC-4.small', { share: 0.1, transactions: 1001 }, DIFF_LIMIT],
   ['SYNC-4.small', { share: 0.5, transactions: 400 }, DIFF_LIMIT],

@@ -2,16 +2,16 @@
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isRight, left, right } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
+import { nextZxid, propose } from '../broadcast.js'
 import type { CoreConfig } from '../config.js'
 import type { Configuration, ServerId } from '../configuration.js'
+import type { Leader } from '../leader/learners.js'
+import { isLeading } from '../leader/learners.js'
 import type { Peer } from '../state.js'
-import { withConfigurations } from '../state.js'
 import type { Outcome } from '../step.js'
 import { andThen, outcome, stay } from '../step.js'
-import { afterLogging, isEnabled } from '../reconfiguration.js'
-import { nextZxid, propose } from './broadcast.js'
-import type { Leader } from './learners.js'
-import { isLeading, updateCountedLearners } from './learners.js'
+import { isEnabled } from './configurations.js'
+import { onLogged, updateCountedLearners } from './hooks.js'
 
 /** The reason why a reconfiguration cannot be proposed. */
 export type ReconfigurationRefusal = 'Disabled' | 'NotLeading' | 'InProgress' | 'NoQuorum'
@@ -66,10 +66,8 @@ export const onReconfiguration = <T>(
   if (!isRight(leader) || zxid === undefined)
     return outcome(peer, [{ kind: 'Refused', transaction }], ['RECFG-1', 'RECFG-2'])
   const entry = { zxid, transaction, configuration: { ...proposed, version: zxid } }
-  // The leader, with the proposed configuration recorded as pending.
-  const seen = withConfigurations(leader.right, afterLogging(config, peer.configuration, entry))
   return pipe(
-    propose(config, seen, entry),
+    propose(onLogged(config, leader.right, entry), entry),
     andThen((proposing) =>
       stay(updateCountedLearners(config, proposing), ['RECFG-1', 'RECFG-2', 'RECFG-3', 'RECFG-4']),
     ),

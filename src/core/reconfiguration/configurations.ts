@@ -6,19 +6,19 @@
  * removed. membership.ts derives the quorums from both configurations.
  */
 import { max } from 'fp-ts/lib/Ord.js'
-import type { CoreConfig } from './config.js'
-import type { Configuration, ServerId } from './configuration.js'
-import { byVersion } from './configuration.js'
-import type { History } from './history.js'
-import { indexAfter } from './history.js'
-import type { Entry } from './message.js'
-import { isVoter } from './quorum.js'
-import * as Sequences from './sequence.js'
-import type { Configurations, Peer, Role } from './state.js'
-import type { Outcome } from './step.js'
-import { persist, stay } from './step.js'
-import type { Zxid } from './zxid.js'
-import * as Zxids from './zxid.js'
+import type { CoreConfig } from '../config.js'
+import type { Configuration, ServerId } from '../configuration.js'
+import { byVersion } from '../configuration.js'
+import type { History } from '../history.js'
+import { indexAfter } from '../history.js'
+import type { Entry } from '../message.js'
+import { isVoter } from '../quorum.js'
+import * as Sequences from '../sequence.js'
+import type { Configurations, Peer, Role } from '../state.js'
+import type { Outcome } from '../step.js'
+import { persist, stay } from '../step.js'
+import type { Zxid } from '../zxid.js'
+import * as Zxids from '../zxid.js'
 
 /** Returns whether reconfiguration is enabled. */
 export const isEnabled = (config: CoreConfig): boolean => config.reconfiguration === 'Enabled'
@@ -100,7 +100,6 @@ export const activate = <T, R extends Role<T>>(
   return persist(
     { ...peer, configuration: { committed: configuration, lastSeen: newer(configuration, lastSeen) } },
     { kind: 'Configuration', configuration },
-    { kind: 'Nothing' },
   )
 }
 
@@ -110,21 +109,6 @@ export const lastProposedConfiguration = <T>(
   entries: readonly Entry<T>[],
 ): Configuration | undefined =>
   entries.reduce<Configuration | undefined>((last, entry) => proposedConfigurationOf(config, entry) ?? last, undefined)
-
-/**
- * Returns this server's role as a learner (OBS-3). A voter is a follower. If reconfiguration is enabled, a non-member
- * is also a follower (RECFG-10). Any other server is an observer.
- */
-export const learnerRoleOf = (
-  config: CoreConfig,
-  { self, configuration }: Peer<unknown>,
-): 'Following' | 'Observing' => {
-  const { committed, lastSeen } = configuration
-  const isListed = committed.members.some(({ id }) => id === self)
-  return isVoter(committed.quorums, self) || isVoter(lastSeen.quorums, self) || (isEnabled(config) && !isListed)
-    ? 'Following'
-    : 'Observing'
-}
 
 /** Returns false if a committed reconfiguration has removed `leader` from the voters (RECFG-5). */
 export const canLead = (config: CoreConfig, { configuration }: Peer<unknown>, leader: ServerId): boolean =>

@@ -1,0 +1,226 @@
+/**
+ * Phase 1 of 3: discovery. The elected server obtains a quorum's promise to follow a new epoch, e, and checks that no
+ * member of that quorum has a more recent history. Older leaders can then no longer commit new transactions.
+ *
+ *     learner                                                          leader
+ *                               FOLLOWERINFO(acceptedEpoch) ─────▶     a quorum: e = highest acceptedEpoch + 1
+ *                                                                      write acceptedEpoch := e
+ *                        ◀───── LEADERINFO(e)
+ *     write acceptedEpoch := e
+ *                               ACKEPOCH(currentEpoch, lastZxid) ─▶    a quorum, and no member is ahead:
+ *                                                                      write currentEpoch := e
+ *
+ * A learner is a follower, which votes, or an observer, which does not. Each server stores three things:
+ * `acceptedEpoch` is the last epoch that it promised (f.p in the paper), `currentEpoch` is the last epoch whose history
+ * it adopted (f.a), and `history` is its log. A zxid ⟨epoch, counter⟩ numbers each entry of the log.
+ *
+ * How to read this file, synchronization.ts and broadcast.ts:
+ *
+ * - Handlers appear in message order. "Step f.1.1" and "Step ℓ.1.1" are the follower's and the leader's steps in the
+ *   Zab paper (Junqueira, Reed and Serafini, DSN 2011). Ids such as DISC-2 refer to spec/clauses.
+ * - A handler returns the next state, its effects, and the clauses that justify it. `stay` has no effects. `become`
+ *   and `abandon` end the role and start a new election.
+ * - `persist(peer, write, 'XStored')` starts a disk write. The handler `onXStored` runs once that write is durable.
+ * - `premises` holds the named guards of rules.ts.
+ * - Skip the calls of `Reconfiguration` at first. They matter only if the membership changes.
+ */
+import { pipe } from 'fp-ts/lib/function.js'
+import type { CoreConfig } from './config.js'
+import { canSupport, voteForSelf } from './election/incomplete.js'
+import { lastZxid } from './history.js'
+import type { Leader } from './leader/learners.js'
+import { isCountedWith, send, withLeaderPhase, withLearner, withStage } from './leader/learners.js'
+import type { LearnerPeer } from './learner/learner.js'
+import { abandon, sendToLeader, withPhase } from './learner/learner.js'
+import { quorumSystems } from './membership.js'
+import * as Reconfiguration from './reconfiguration/hooks.js'
+import type { Leading, Learner, LearnerInfo, Peer, Role } from './state.js'
+import type { Outcome } from './step.js'
+import { andThen, become, forEach, halt, outcome, persist, stay } from './step.js'
+import type { Summary } from './summary.js'
+import { adoptEpoch, synchronize } from './synchronization.js'
+import type { Epoch } from './zxid.js'
+import * as Zxids from './zxid.js'
+
+// --- FOLLOWERINFO
+
+/** Step f.1.1. The learner has connected to the leader. It reports its last promise (CEPOCH in the paper). */
+export const onLeaderConnected = <T>(peer: LearnerPeer<T>): Outcome<T> => {
+  const { phase, kind } = peer.role
+  if (phase.kind !== 'Connecting') return stay(peer)
+  const info: LearnerInfo = {
+    role: kind === 'Observing' ? 'observer' : 'participant',
+    acceptedEpoch: peer.acceptedEpoch,
+    configurationVersion: peer.configuration.committed.version,
+  }
+  // DISC-1.2
+  const awaiting = withPhase(peer, { kind: 'AwaitingLeaderInfo', attemptsLeft: phase.attemptsLeft })
+  return outcome(awaiting, [sendToLeader(peer, { type: 'FOLLOWERINFO', ...info })], ['DISC-1'])
+}
+
+/** Step ℓ.1.1. The leader collects the learners' last promises, and chooses an epoch once it has a quorum. */
+export const onFollowerInfo = <T>(config: CoreConfig, peer: Leader<T>, from: Learner, info: LearnerInfo): Outcome<T> =>
+  from.stage.kind === 'Connected'
+    ? pipe(
+        register(config, peer, from, info),
+        andThen((leader) => tryChooseEpoch(config, leader)),
+      )
+    : stay(peer)
+
+/** Records a learner's last promise. A learner that arrives late is offered the chosen epoch at once (step ℓ.3.3). */
+export const register = <T>(
+  config: CoreConfig,
+  peer: Leader<T>,
+  from: Learner,
+  { role, acceptedEpoch, configurationVersion }: LearnerInfo,
+): Outcome<T, Leading> => {
+  const { premises } = config.rules
+  if (premises['DISC-8.newerConfiguration'](configurationVersion, peer.configuration.committed.version))
+    return Reconfiguration.onNewerConfiguration(config, peer, from.id)
+  // Only a voter that registers as a follower counts toward quorums.
+  const isObserver = role === 'observer'
+  const isCounted = premises['OBS-1.counted'](quorumSystems(peer), from.id, isObserver)
+  const learner: Learner = { ...from, isObserver, isCounted, stage: { kind: 'Registered', acceptedEpoch } }
+  const leader = withLearner(peer, learner)
+  const { phase } = peer.role
+  if (phase.kind === 'CollectingEpochs') return stay(leader)
+  // A voter that has promised a later epoch would reject this one forever, so the leader steps down to start a new
+  // epoch. An established leader keeps serving until its next check of joining learners.
+  if (isCounted && premises['DISC-2.promisedLater'](acceptedEpoch, phase.epoch))
+    return phase.kind === 'Broadcasting'
+      ? stay(leader, ['DISC-2'])
+      : become(leader, { role: 'Looking' }, ['DISC-2', 'DISC-4'])
+  return phase.kind === 'StoringAcceptedEpoch' ? stay(leader, ['DISC-3']) : offer(leader, learner, phase.epoch)
+}
+
+/** Chooses an epoch above every promise in a quorum. The leader is the first server to promise it. */
+export const tryChooseEpoch = <T>(config: CoreConfig, peer: Leader<T>): Outcome<T, Leading> => {
+  const { premises } = config.rules
+  if (peer.role.phase.kind !== 'CollectingEpochs') return stay(peer)
+  // DISC-2.1
+  const hasRegistered = isCountedWith(peer, ({ stage }) => stage.kind === 'Registered')
+  if (!premises['DISC-2.quorum'](quorumSystems(peer), hasRegistered)) return stay(peer, ['DISC-2'])
+  // DISC-2.2
+  const promises = peer.role.learners.flatMap(({ stage, isCounted }) =>
+    isCounted && stage.kind === 'Registered' ? [stage.acceptedEpoch] : [],
+  )
+  const highest = Math.max(peer.acceptedEpoch, ...promises)
+  if (!premises['DISC-2.epochLeft'](highest)) return halt(peer, NO_EPOCH_LEFT, ['DISC-2'])
+  // DISC-2.3, DISC-3.1
+  const epoch = highest + 1
+  return promise(withLeaderPhase(peer, { kind: 'StoringAcceptedEpoch', epoch }), epoch)
+}
+
+const NO_EPOCH_LEFT =
+  `no epoch is left: the highest epoch, ${Zxids.MAX_EPOCH - 1}, has already been promised. ` +
+  'Stop the ensemble and repair it as described in docs/troubleshooting.md'
+
+/**
+ * Disk write: acceptedEpoch := epoch. No message reports the promise before it is durable. Otherwise a server could
+ * crash, forget the promise, and offer or promise the same epoch for a different history (ZOOKEEPER-1291).
+ */
+const promise = <T, R extends Role<T>>(peer: Peer<T, R>, epoch: Epoch): Outcome<T, R> =>
+  persist({ ...peer, acceptedEpoch: epoch }, { kind: 'AcceptedEpoch', epoch }, 'PromiseStored')
+
+// --- LEADERINFO
+
+/** Step ℓ.1.1, continued. The leader's promise is durable, so it offers the epoch (NEWEPOCH in the paper). */
+export const onLeaderPromiseStored = <T>(config: CoreConfig, peer: Leader<T>): Outcome<T> => {
+  const { phase, learners } = peer.role
+  if (phase.kind !== 'StoringAcceptedEpoch') return stay(peer)
+  const { epoch } = phase
+  return pipe(
+    withLeaderPhase(peer, { kind: 'CollectingAckEpochs', epoch }),
+    // DISC-3.2
+    forEach(learners, (leader, learner) => offer(leader, learner, epoch)),
+    // DISC-3.3: a single voter is a quorum by itself.
+    andThen((leader) => tryEndDiscovery(config, leader, epoch)),
+  )
+}
+
+/** Sends LEADERINFO to the learner, if it has registered. */
+const offer = <T>(peer: Leader<T>, learner: Learner, epoch: Epoch): Outcome<T, Leading> => {
+  if (learner.stage.kind !== 'Registered') return stay(peer)
+  const offered = withStage(peer, learner, { kind: 'Offered', acceptedEpoch: learner.stage.acceptedEpoch })
+  return outcome(offered, [send(learner.id, { type: 'LEADERINFO', epoch })], ['DISC-3', 'RECV-1'])
+}
+
+/** Step f.1.2. The learner promises the offered epoch, unless it has promised a later one. */
+export const onLeaderInfo = <T>(config: CoreConfig, peer: LearnerPeer<T>, epoch: Epoch): Outcome<T> => {
+  const { premises } = config.rules
+  if (peer.role.phase.kind !== 'AwaitingLeaderInfo') return abandon(peer, ['DISC-4'])
+  // DISC-4.3: this server has promised a later epoch, so the leader is stale.
+  const isNew = premises['DISC-4.newer'](epoch, peer.acceptedEpoch)
+  if (!isNew && !premises['DISC-4.same'](epoch, peer.acceptedEpoch)) return abandon(peer, ['DISC-4', 'DISC-7'])
+  // DISC-4.1, DISC-4.2: a new promise reports the currentEpoch that this server votes with. A repeated promise lets a
+  // learner reconnect, but must not count, because the first one may have gone to another leader of the same epoch.
+  const reported = isNew ? voteForSelf(peer).peerEpoch : Zxids.REPEATED_PROMISE
+  // DISC-4.4
+  return promise(withPhase(peer, { kind: 'StoringAcceptedEpoch', epoch, reported }), epoch)
+}
+
+// --- ACKEPOCH
+
+/**
+ * Step f.1.2, continued. The learner's promise is durable, so it replies (ACK-E in the paper). The paper sends the
+ * whole history. ZooKeeper sends only the two numbers that say how recent the history is.
+ */
+export const onLearnerPromiseStored = <T>(config: CoreConfig, peer: LearnerPeer<T>): Outcome<T> => {
+  const { phase, finalVote } = peer.role
+  if (phase.kind !== 'StoringAcceptedEpoch') return stay(peer)
+  // ELEC-10.4: a server that has lost data may be unable to vouch for this leader. It then reports UNTRUSTED, and
+  // receives a snapshot.
+  const last = canSupport(config.rules, peer, finalVote.vote) ? lastZxid(peer.history) : Zxids.UNTRUSTED
+  // DISC-4.5
+  const reply = sendToLeader(peer, { type: 'ACKEPOCH', currentEpoch: phase.reported, lastZxid: last })
+  return outcome(withPhase(peer, { kind: 'AwaitingSync', epoch: phase.epoch }), [reply], ['DISC-4', 'RECV-2'])
+}
+
+/**
+ * Step ℓ.1.2. In the paper, the leader fetches the most recent history in the quorum. In ZooKeeper, the election has
+ * already preferred the server with that history, so the leader only checks that no follower is ahead.
+ */
+export const onAckEpoch = <T>(config: CoreConfig, peer: Leader<T>, from: Learner, reported: Summary): Outcome<T> => {
+  const { phase } = peer.role
+  if (from.stage.kind !== 'Offered') return stay(peer)
+  // DISC-5.1
+  const counts = reported.currentEpoch !== Zxids.REPEATED_PROMISE && !Zxids.equals(reported.lastZxid, Zxids.UNTRUSTED)
+  const { acceptedEpoch } = from.stage
+  const stage = { kind: 'AcknowledgedEpoch', acceptedEpoch, counts, lastZxid: reported.lastZxid } as const
+  const leader = withStage(peer, from, stage)
+  switch (phase.kind) {
+    case 'CollectingAckEpochs':
+      // DISC-5.2
+      return counts && from.isCounted && mayBeAhead(config, peer.role, reported)
+        ? become(leader, { role: 'Looking' }, ['DISC-5'])
+        : tryEndDiscovery(config, leader, phase.epoch)
+    // A quorum has already replied, and its members hold every committed transaction. A late learner may therefore
+    // be ahead only by uncommitted transactions, which synchronization removes.
+    case 'CollectingAcks':
+    case 'Broadcasting':
+      return synchronize(config, leader, { ...from, stage }, phase.epoch)
+    // The leader is waiting for its disk, and synchronizes this learner afterwards.
+    default:
+      return stay(leader, ['DISC-5'])
+  }
+}
+
+/**
+ * Returns whether the follower may have acknowledged a transaction that the leader lacks. A follower that has lost data
+ * reports no epoch and relies on the winning vote, which can name writes that the leader has since lost (ELEC-10.4).
+ */
+const mayBeAhead = ({ rules }: CoreConfig, { summary, finalVote }: Leading, reported: Summary): boolean =>
+  rules.premises['DISC-5.followerAhead'](reported, summary) ||
+  (reported.currentEpoch === Zxids.NO_EPOCH && Zxids.isAfter(finalVote.vote.zxid, summary.lastZxid))
+
+/**
+ * Ends discovery once a quorum has promised. The leader's history becomes the initial history of the epoch. It contains
+ * every committed transaction, because the quorum that committed a transaction intersects this one.
+ */
+const tryEndDiscovery = <T>(config: CoreConfig, peer: Leader<T>, epoch: Epoch): Outcome<T, Leading> => {
+  // DISC-5.3
+  const hasPromised = isCountedWith(peer, ({ stage }) => stage.kind === 'AcknowledgedEpoch' && stage.counts)
+  if (!config.rules.premises['DISC-5.quorum'](quorumSystems(peer), hasPromised)) return stay(peer, ['DISC-5'])
+  // DISC-6.1: the leader already has the initial history, so it adopts the epoch first. See synchronization.ts.
+  return adoptEpoch(withLeaderPhase(peer, { kind: 'StoringCurrentEpoch', epoch }), epoch)
+}

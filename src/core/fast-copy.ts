@@ -1,0 +1,65 @@
+/**
+ * Fast equivalents of `{ ...state, field }`, for the fields that change with every transaction. A spread would more
+ * than double the core's CPU time per write, so these functions list each field. The protocol does not depend on this.
+ */
+import type { History } from './history.js'
+import type { Leading, Learner, LearnerStage, Peer, Role } from './state.js'
+
+// This unused object stops V8 from storing the fields of a zxid as doubles. The large counter in UNTRUSTED would
+// otherwise put every counter in a separate heap object, which uses a third more memory.
+Object.freeze({ epoch: undefined, counter: undefined })
+
+/** Returns `{ ...peer, history, nextToken, pending, role }`. */
+const copyPeer = <T, R extends Role<T>>(
+  peer: Peer<T>,
+  { history, nextToken, pending, role }: Pick<Peer<T, R>, 'history' | 'nextToken' | 'pending' | 'role'>,
+): Peer<T, R> => ({
+  self: peer.self,
+  configuration: peer.configuration,
+  acceptedEpoch: peer.acceptedEpoch,
+  currentEpoch: peer.currentEpoch,
+  history,
+  incomplete: peer.incomplete,
+  round: peer.round,
+  failedLeaders: peer.failedLeaders,
+  incarnation: peer.incarnation,
+  nextToken,
+  pending,
+  role,
+  service: peer.service,
+})
+
+/** Returns `{ ...peer, history }`. */
+export const withHistory = <T, R extends Role<T>>(peer: Peer<T, R>, history: History<T>): Peer<T, R> =>
+  copyPeer(peer, { history, nextToken: peer.nextToken, pending: peer.pending, role: peer.role })
+
+/** Returns `{ ...peer, role }`. */
+export const withRole = <T, R extends Role<T>>(peer: Peer<T>, role: R): Peer<T, R> =>
+  copyPeer(peer, { history: peer.history, nextToken: peer.nextToken, pending: peer.pending, role })
+
+/** Returns `{ ...peer, nextToken, pending }`. */
+export const withWrites = <T, R extends Role<T>>(
+  peer: Peer<T, R>,
+  { nextToken, pending }: Pick<Peer<T>, 'nextToken' | 'pending'>,
+): Peer<T, R> => copyPeer(peer, { history: peer.history, nextToken, pending, role: peer.role })
+
+/** Returns `{ ...role, phase, learners, ownAck }`. */
+export const copyLeading = (
+  role: Leading,
+  { phase, learners, ownAck }: Pick<Leading, 'phase' | 'learners' | 'ownAck'>,
+): Leading => ({
+  kind: 'Leading',
+  finalVote: role.finalVote,
+  summary: role.summary,
+  phase,
+  learners,
+  committedFloor: role.committedFloor,
+  ownAck,
+  lagMark: role.lagMark,
+})
+
+/** Returns `{ ...learner, stage }`. */
+export const copyLearner = (learner: Learner, { stage }: { readonly stage: LearnerStage }): Learner => {
+  const { id, isObserver, isCounted, activity, isOverdue } = learner
+  return { id, isObserver, isCounted, stage, activity, isOverdue }
+}
