@@ -6,14 +6,13 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { map } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import type { CoreConfig } from '../../src/core/config.js'
-import { defaultLimits } from '../../src/core/config.js'
+import { defaultConfig } from '../../src/core/config.js'
+import { staticConfiguration } from '../../src/core/configuration.js'
 import type { Durable, Effect } from '../../src/core/effect.js'
 import type { Event } from '../../src/core/event.js'
 import type { Peer, Step } from '../../src/core/peer.js'
 import * as Core from '../../src/core/peer.js'
-import { rules } from '../../src/core/rules.js'
 import * as Sequences from '../../src/core/sequence.js'
-import * as Zxids from '../../src/core/zxid.js'
 import { checkedStep } from '../../src/server/claims.js'
 import { readJson } from '../../src/wire/json.js'
 import { event as eventCodec } from './protocol/codec.js'
@@ -52,26 +51,11 @@ export const makeReference = ({ step = checkedStep, ...others }: CoreOverrides =
   return (line) => pipe(readJson(eventCodec, line), map(respond))
 }
 
-/** Returns a core configuration with majority quorums, fixed members and empty addresses. */
+/** Returns a core configuration with majority quorums and fixed members. */
 const configFromForm = (
   { self, voters, observers, timing }: NodeConfig,
   others: Partial<Pick<CoreConfig, 'limits' | 'rules'>>,
-): CoreConfig => {
-  const member = (role: 'participant' | 'observer') => (id: number) => ({
-    ...{ id, role },
-    ...{ host: '', quorumPort: 0, electionPort: 0 },
-  })
-  const members = [...voters.map(member('participant')), ...observers.map(member('observer'))]
-  return {
-    self,
-    ensemble: { version: Zxids.ZERO, members, quorums: { kind: 'Majority', voters } },
-    reconfiguration: 'Disabled',
-    timing,
-    limits: defaultLimits,
-    rules,
-    ...others,
-  }
-}
+): CoreConfig => ({ ...defaultConfig(self, staticConfiguration(voters, observers)), timing, ...others })
 
 const identity = (name: string): string => name
 

@@ -1,5 +1,6 @@
 /** The parts of a configuration that the checker needs: voters, observers and quorums. */
 import type { Configuration, Member, ServerId } from '../../src/core/configuration.js'
+import { staticConfiguration } from '../../src/core/configuration.js'
 import type { QuorumSystem } from '../../src/core/quorum.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import { ZERO } from '../../src/core/zxid.js'
@@ -15,16 +16,11 @@ export interface Members {
 export const quorumsOf = ({ voters, quorums }: Members): QuorumSystem => quorums ?? { kind: 'Majority', voters }
 
 /** Returns a configuration with empty addresses, which the checker does not use. */
-export const asConfiguration = (members: Members, version: Zxid = ZERO): Configuration => {
-  const memberOf =
-    (role: Member['role']) =>
-    (id: ServerId): Member => ({ id, role, host: '', quorumPort: 0, electionPort: 0 })
-  return {
-    version,
-    members: [...members.voters.map(memberOf('participant')), ...members.observers.map(memberOf('observer'))],
-    quorums: quorumsOf(members),
-  }
-}
+export const asConfiguration = (members: Members, version: Zxid = ZERO): Configuration => ({
+  ...staticConfiguration(members.voters, members.observers),
+  version,
+  quorums: quorumsOf(members),
+})
 
 /** Returns the voters, observers and quorums of a configuration. */
 export const membersIn = ({ members, quorums }: Configuration): Members => {

@@ -1,6 +1,7 @@
 /** The settings of one server. Unlike the ensemble's configuration, they are constant while the process runs. */
 import type { Configuration, ServerId } from './configuration.js'
 import type { Rules } from './rules.js'
+import { rules } from './rules.js'
 
 export interface CoreConfig {
   /** This server's id. */
@@ -62,3 +63,13 @@ export const defaultTiming: Timing = {
 
 /** The default limits. Synchronization from the on-disk log is disabled. */
 export const defaultLimits: Limits = { committedWindow: 500, learnerInbox: 100_000, snapshotSizeFactor: -1 }
+
+/** Returns the default settings of server `self`, with reconfiguration disabled. */
+export const defaultConfig = (self: ServerId, ensemble: Configuration): CoreConfig => ({
+  self,
+  ensemble,
+  reconfiguration: 'Disabled',
+  timing: defaultTiming,
+  limits: defaultLimits,
+  rules,
+})

@@ -48,6 +48,27 @@ export interface Configuration {
   readonly quorums: QuorumSystem
 }
 
+/**
+ * Returns a configuration with majority quorums, for a caller that reaches servers by id. The addresses are empty,
+ * because the core never reads them.
+ */
+export const staticConfiguration = (
+  voters: readonly ServerId[],
+  observers: readonly ServerId[] = [],
+): Configuration => ({
+  version: Zxids.ZERO,
+  members: [...voters, ...observers]
+    .toSorted((one, other) => one - other)
+    .map((id) => ({
+      id,
+      role: voters.includes(id) ? 'participant' : 'observer',
+      host: '',
+      quorumPort: 0,
+      electionPort: 0,
+    })),
+  quorums: { kind: 'Majority', voters },
+})
+
 /** Orders configurations by version. A higher version supersedes a lower one (RECFG-4, RECFG-7). */
 export const byVersion: Ord<Configuration> = pipe(
   Zxids.Ord,

@@ -3,8 +3,9 @@
  *
  *     step(config, peer, event) → { state, effects, clauses }
  *
- * Create a peer with `initial(config)`, and pass `Started` as its first event. Execute the effects of each step in
- * order. Report `Persisted` only after the write is durable. See docs/examples/core.ts for a complete program.
+ * Start from `defaultConfig(id, staticConfiguration(ids))`. Create a peer with `initial(config)`, and pass `Started` as
+ * its first event. Execute the effects of each step in order. Report `Persisted` only after the write is durable. See
+ * docs/examples/core.ts for a complete program.
  */
 export { initial, step } from './peer.js'
 export type { Step } from './step.js'
@@ -13,8 +14,9 @@ export type { ClauseId } from './clause.js'
 // --- configuration
 
 export type { CoreConfig, Limits, Timing } from './config.js'
-export { defaultLimits, defaultTiming } from './config.js'
+export { defaultConfig, defaultLimits, defaultTiming } from './config.js'
 export type { Configuration, Member, MemberAddress, MemberRole, ServerId } from './configuration.js'
+export { staticConfiguration } from './configuration.js'
 export type { HierarchicalQuorums, MajorityQuorums, QuorumGroup, QuorumSystem } from './quorum.js'
 export type { Premises, Rules } from './rules.js'
 export { rules } from './rules.js'

@@ -11,7 +11,7 @@ import type { Observer } from '../../../model/simulator/observer.js'
 import { refinement } from '../../../proofs/refinement.js'
 import { applyWrite } from '../../../proofs/refinement/disk.js'
 import type { CoreConfig } from '../../../src/core/config.js'
-import { defaultLimits, defaultTiming } from '../../../src/core/config.js'
+import { defaultConfig, defaultLimits } from '../../../src/core/config.js'
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
 import type { Durable, DurableState, Effect } from '../../../src/core/effect.js'
 import type { Event } from '../../../src/core/event.js'
@@ -83,10 +83,8 @@ export class Network {
   ) {
     for (const id of [...ensemble.members.map((member) => member.id), ...(options.joiners ?? [])]) {
       const config: CoreConfig = {
-        self: id,
-        ensemble,
+        ...defaultConfig(id, ensemble),
         reconfiguration: options.reconfiguration ?? 'Disabled',
-        timing: defaultTiming,
         limits: { ...defaultLimits, committedWindow: options.committedWindow ?? defaultLimits.committedWindow },
         rules: options.rules ?? productionRules,
       }

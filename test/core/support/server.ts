@@ -7,6 +7,7 @@
 import type { CoreConfig, Limits } from '../../../src/core/config.js'
 import { defaultLimits, defaultTiming } from '../../../src/core/config.js'
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
+import { staticConfiguration } from '../../../src/core/configuration.js'
 import type { DurableState, Effect } from '../../../src/core/effect.js'
 import type { Event } from '../../../src/core/event.js'
 import type { FoundLog } from '../../../src/core/log-range.js'
@@ -29,15 +30,7 @@ export const emptyDisk: DurableState<never> = {
   entries: Sequences.empty(),
 }
 
-/** Returns a configuration with majority quorums and placeholder addresses. */
-export const ensembleOf = (voters: readonly ServerId[], observers: readonly ServerId[] = []): Configuration => ({
-  version: Zxids.ZERO,
-  members: [
-    ...voters.map((id) => ({ id, role: 'participant' as const, host: 'h', quorumPort: 1, electionPort: 2 })),
-    ...observers.map((id) => ({ id, role: 'observer' as const, host: 'h', quorumPort: 1, electionPort: 2 })),
-  ],
-  quorums: { kind: 'Majority', voters },
-})
+export const ensembleOf = staticConfiguration
 
 export interface Setting {
   readonly voters?: readonly ServerId[]
