@@ -22,8 +22,6 @@ export default defineConfig({
     root,
     include: ['test/core/**/*.test.ts'],
     exclude: [
-      // This test compares source code with the README, and Stryker modifies the source.
-      'test/core/readme.test.ts',
       // These tests simulate whole servers, which is too slow to repeat for each mutant.
       'test/core/{premises,reconfiguring,safety}.test.ts',
     ],

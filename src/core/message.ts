@@ -60,8 +60,8 @@ export type LeaderMessage<T> =
   /** Starts a sync batch that first removes the learner's entries after `zxid`. */
   | { readonly type: 'TRUNC'; readonly zxid: Zxid }
   /**
-   * Starts a sync batch with a snapshot at `zxid` (SYNC-8). The caller transfers the snapshot data. If reconfiguration
-   * is enabled, the receiver reads `configuration` from the snapshot (RECFG-4).
+   * Starts a sync batch with a snapshot at `zxid` (SYNC-8). The caller attaches the application state as it is when it
+   * executes the Send. If reconfiguration is enabled, the receiver reads `configuration` from the snapshot (RECFG-4).
    */
   | { readonly type: 'SNAP'; readonly zxid: Zxid; readonly configuration?: Configuration }
   /** Carries an entry for the learner to log. */
