@@ -186,7 +186,10 @@ const build = (root) => {
   const dist = path.join(root, 'dist')
   const digest = sourceDigest(root)
   rmSync(path.join(dist, STAMP), { force: true })
-  runSetup(process.execPath, [tool(root, '@typescript/native/bin/tsc'), '-p', '.ci/tsconfig.build.json'], root)
+  // Type errors are left to `npm run typecheck`. An experiment, such as replacing a guard with `() => false`, must run
+  // even if it leaves an unused import or changes a signature.
+  const compile = ['-p', '.ci/tsconfig.build.json', '--noCheck']
+  runSetup(process.execPath, [tool(root, '@typescript/native/bin/tsc'), ...compile], root)
   removeOrphans(root, dist)
   runSetup(process.execPath, ['.ci/bundle.mjs'], root)
   runSetup(process.execPath, ['.ci/explainer.mjs'], root)
