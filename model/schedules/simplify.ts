@@ -68,6 +68,11 @@ const simplerThan = (command: Command): readonly Command[] => {
   const variants = variantsOf(command).filter(commandCodec.is)
   if (command.kind === 'request' && command.action.op !== 'create')
     return [...variants, { ...command, action: { op: 'create', path: '/a', value: 0 } }]
+  // One operation of a multi may fail in the same way on its own.
+  if (command.kind === 'rawSend' && command.request.op === 'multi') {
+    const writes = command.request.operations.filter((operation) => operation.op !== 'check')
+    return [...writes.map((request) => ({ ...command, request })), ...variants]
+  }
   // Partitioning one server from the others is the same as isolating it.
   if (command.kind === 'partition' && command.group.length === 1)
     return command.group.map((server) => ({ kind: 'isolate', server }))
@@ -78,8 +83,10 @@ const simplerThan = (command: Command): readonly Command[] => {
 const variantsOf = (value: unknown, name = ''): readonly unknown[] => {
   // `name` is the key of the value in its parent. `/a` is the simplest path. Only amounts shrink, not ids.
   if (name === 'path') return value === '/a' ? [] : ['/a']
-  if (typeof value === 'number') return ['ms', 'factor', 'count'].includes(name) ? rounderThan(value) : []
-  if (Array.isArray(value)) return withoutChunks<unknown>(value, 1)
+  if (typeof value === 'number') return ['ms', 'ttlMs', 'factor', 'count'].includes(name) ? rounderThan(value) : []
+  if (name === 'data' && typeof value === 'string')
+    return rounderThan(value.length).map((length) => value.slice(0, length))
+  if (Array.isArray(value)) return variantsOfList(value)
   if (typeof value !== 'object' || value === null) return []
   const fields = Object.entries(value)
   return fields.flatMap(([key, field], index) => [
@@ -87,6 +94,11 @@ const variantsOf = (value: unknown, name = ''): readonly unknown[] => {
     ...variantsOf(field, key).map((variant) => ({ ...value, [key]: variant })),
   ])
 }
+
+const variantsOfList = (list: readonly unknown[]): readonly unknown[] => [
+  ...withoutChunks(list, 1),
+  ...list.flatMap((element, index) => variantsOf(element).map((variant) => list.with(index, variant))),
+]
 
 /** Returns smaller round numbers. For example, 3,217 becomes 1, 10, 100, 1,000 or 3,000. */
 const rounderThan = (value: number): readonly number[] => {

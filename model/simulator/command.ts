@@ -1,11 +1,14 @@
 /** The commands of a schedule. They are plain JSON, so a run can be replayed from its options and commands. */
 import type { ClientOperation } from '../../src/client/protocol.js'
 import type { ServerId } from '../../src/core/configuration.js'
+import { ZERO } from '../../src/core/zxid.js'
 import type { ServerTimer } from '../../src/server/event.js'
-import type { Acl } from '../../src/service/acl.js'
+import { OPEN } from '../../src/service/acl.js'
 import type { CreateOperation } from '../../src/service/request.js'
 import { addWatchMode, watcherType } from '../../src/service/watcher-type.js'
-import type { RawOp } from './raw-requests.js'
+import type { RawRequest } from './raw-request.js'
+import { requestOfRaw } from './raw-request.js'
+import { showRequest } from './reports/show-request.js'
 
 export type ClientAction =
   | {
@@ -87,14 +90,7 @@ export type Command =
       readonly timeoutMs: number
       readonly mode: (typeof rawConnectModes)[number]
     }
-  /** The other fields of the request are drawn from the seed (raw-requests.ts). */
-  | {
-      readonly kind: 'rawSend'
-      readonly slot: number
-      readonly op: RawOp
-      readonly path: string
-      readonly seed: number
-    }
+  | { readonly kind: 'rawSend'; readonly slot: number; readonly request: RawRequest }
   // --- operators
   /**
    * Requests a reconfiguration through the client. If the `leaving` field is present, the change is incremental.
@@ -167,8 +163,6 @@ export type Reconfiguration = Extract<Command, { readonly kind: 'reconfigure' }>
 
 export type Port = 'election' | 'quorum'
 
-const OPEN_ACL: readonly Acl[] = [{ permissions: 31, id: { scheme: 'world', id: 'anyone' } }]
-
 const bytesOf = (value: number): Uint8Array => Uint8Array.of((value >>> 8) & 0xff, value & 0xff)
 
 const watchKindOf = ({ recursive }: { readonly recursive?: true }): 'persistent' | 'recursive' =>
@@ -181,11 +175,11 @@ const watchKindOf = ({ recursive }: { readonly recursive?: true }): 'persistent'
 export const requestOf = (action: ClientAction): ClientOperation => {
   switch (action.op) {
     case 'create':
-      return { op: 'create2', path: action.path, data: bytesOf(action.value), acl: OPEN_ACL, flags: 0 }
+      return { op: 'create2', path: action.path, data: bytesOf(action.value), acl: OPEN, flags: 0 }
     case 'createEphemeral':
-      return { op: 'create', path: action.path, data: bytesOf(action.value), acl: OPEN_ACL, flags: 1 }
+      return { op: 'create', path: action.path, data: bytesOf(action.value), acl: OPEN, flags: 1 }
     case 'createSequential':
-      return { op: 'create', path: `${action.path}-`, data: bytesOf(action.value), acl: OPEN_ACL, flags: 2 }
+      return { op: 'create', path: `${action.path}-`, data: bytesOf(action.value), acl: OPEN, flags: 2 }
     case 'setData':
       return { op: 'setData', path: action.path, data: bytesOf(action.value), version: -1 }
     case 'setDataIf':
@@ -196,17 +190,17 @@ export const requestOf = (action: ClientAction): ClientOperation => {
         op: 'multi',
         operations: [
           { op: 'setData', path: action.path, data, version: -1 },
-          { op: 'create', path: `${action.path}/m`, data, acl: OPEN_ACL, flags: 2 },
+          { op: 'create', path: `${action.path}/m`, data, acl: OPEN, flags: 2 },
           { op: 'check', path: action.path, version: action.value % 3 === 0 ? 0 : -1 },
         ],
       }
     }
     case 'createContainer':
-      return { op: 'createContainer', path: action.path, data: bytesOf(action.value), acl: OPEN_ACL, flags: 4 }
+      return { op: 'createContainer', path: action.path, data: bytesOf(action.value), acl: OPEN, flags: 4 }
     // `value` also sets the TTL, which must be at least 1 ms.
     case 'createMortal': {
       const { path, value } = action
-      return { op: 'createTTL', path, data: bytesOf(value), acl: OPEN_ACL, flags: 5, ttlMs: BigInt(value + 1) }
+      return { op: 'createTTL', path, data: bytesOf(value), acl: OPEN, flags: 5, ttlMs: BigInt(value + 1) }
     }
     case 'setQuota':
       return setQuotaRequest(action.path, action.value)
@@ -216,7 +210,7 @@ export const requestOf = (action: ClientAction): ClientOperation => {
     case 'getAllChildrenNumber':
       return { op: action.op, path: action.path }
     case 'setACL':
-      return { op: 'setACL', path: action.path, acl: OPEN_ACL, version: -1 }
+      return { op: 'setACL', path: action.path, acl: OPEN, version: -1 }
     case 'getEphemerals':
       return { op: 'getEphemerals', prefix: action.path }
     // Reads a node's data and children atomically.
@@ -264,7 +258,7 @@ const setQuotaRequest = (path: string, value: number): ClientOperation => {
     op: 'create',
     path: node,
     data: new TextEncoder().encode(text),
-    acl: OPEN_ACL,
+    acl: OPEN,
     flags: 0,
   })
   return {
@@ -307,7 +301,7 @@ export const showCommand = (command: Command): string => {
       return `raw client ${slot} connects to server ${server} (${mode}, timeout ${timeoutMs} ms)`
     }
     case 'rawSend':
-      return `raw client ${command.slot}: ${command.op} ${command.path} (seed ${command.seed})`
+      return `raw client ${command.slot}: ${showRawRequest(command.request)}`
     case 'storm':
       return `every client reads and watches ${command.path} ${command.count} times`
     case 'reconfigure':
@@ -375,8 +369,14 @@ const showReconfiguration = (command: Reconfiguration): string => {
   return `reconfigure through client ${client}, ${mode}: ${parts.join('; ') || 'nothing'}${condition}`
 }
 
+/** Shows the whole request, unless the action's name and path already determine how the request behaves. */
 const showAction = (action: ClientAction): string =>
-  `${action.op}${'path' in action ? ` ${action.path}` : ''}${'recursive' in action ? ' (recursive)' : ''}`
+  'watch' in action || ['multi', 'setDataIf', 'auth'].includes(action.op)
+    ? showRequest(requestOf(action))
+    : `${action.op}${'path' in action ? ` ${action.path}` : ''}${'recursive' in action ? ' (recursive)' : ''}`
+
+const showRawRequest = (request: RawRequest): string =>
+  request.op === 'sasl' ? `sasl ${request.attempt}` : showRequest(requestOfRaw(request, ZERO))
 
 const showCrashPoint = ({ effect, at }: Extract<Command, { readonly kind: 'crash' }>): string => {
   if (at !== undefined) return CRASH_POINTS[at]

@@ -20,11 +20,13 @@ const tokenOf = (user: string, password: string, nonce: string): Uint8Array => {
   return isRight(response) ? response.right.token : new Uint8Array(0)
 }
 
-export const VALID_TOKEN = tokenOf(SASL_USER, 'pw', 'fresh')
+export const saslAttempts = ['valid', 'wrongPassword', 'unknownUser', 'replay'] as const
 
-/** A wrong password, an unknown user, and a replay. */
-export const INVALID_TOKENS = [
-  tokenOf(SASL_USER, 'guess', 'fresh'),
-  tokenOf('eve', 'pw', 'fresh'),
-  tokenOf(SASL_USER, 'pw', 'stale'),
-] as const
+export type SaslAttempt = (typeof saslAttempts)[number]
+
+export const saslTokens: Readonly<Record<SaslAttempt, Uint8Array>> = {
+  valid: tokenOf(SASL_USER, 'pw', 'fresh'),
+  wrongPassword: tokenOf(SASL_USER, 'guess', 'fresh'),
+  unknownUser: tokenOf('eve', 'pw', 'fresh'),
+  replay: tokenOf(SASL_USER, 'pw', 'stale'),
+}

@@ -9,22 +9,19 @@ import fc from 'fast-check'
 import { RAW_CLIENTS } from '../../simulator/clients/raw-client.js'
 import { rawConnectModes } from '../../simulator/command.js'
 import { serversOf } from '../../simulator/options.js'
-import type { RawOp } from '../../simulator/raw-requests.js'
-import { RAW_PATHS, rawOps } from '../../simulator/raw-requests.js'
 import { between, objects } from '../combinators.js'
 import type { Episode, Steps, Workload } from '../episodes.js'
 import { crash, either, episodes, heal, isolate, randomCommands, repeat, restart } from '../episodes.js'
 import { sequence, slowDisk, slowLink, using, wait, waitOneOf } from '../episodes.js'
+import type { RawOp } from '../raw-requests.js'
+import { RAW_PATHS, rawOps, rawRequest } from '../raw-requests.js'
 
 const SLOTS = Array.from({ length: RAW_CLIENTS }, (_, slot) => slot)
 const anySlot = fc.constantFrom(...SLOTS)
 
 /** Sends one of the operations on one of the paths, from one of the raw clients. */
 const send = (ops: readonly RawOp[], paths: readonly string[], slots: readonly number[] = SLOTS): Steps =>
-  objects(
-    { kind: 'rawSend' },
-    { slot: fc.constantFrom(...slots), op: fc.constantFrom(...ops), path: fc.constantFrom(...paths), seed: fc.nat() },
-  )
+  objects({ kind: 'rawSend' }, { slot: fc.constantFrom(...slots), request: rawRequest(ops, paths) })
 
 /** Connects a raw client. Some timeouts are outside the range that servers grant. */
 const connect = (slot: number, server: number, mode?: (typeof rawConnectModes)[number]): Steps =>

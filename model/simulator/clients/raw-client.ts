@@ -6,7 +6,7 @@ import type { ServerId } from '../../../src/core/configuration.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { ConnectRequest, Request } from '../../../src/service/request.js'
 import type { Command } from '../command.js'
-import { rawRequestOf } from '../raw-requests.js'
+import { requestOfRaw } from '../raw-request.js'
 import type { ClientLink, FromServer } from './client-link.js'
 import * as Links from './client-link.js'
 import { survivesEncoding } from './client-wire.js'
@@ -49,10 +49,10 @@ export class RawClient {
     this.open(mode === 'wrongPassword' ? { password: wrongPassword } : mode === 'readWrite' ? { readOnly: false } : {})
   }
 
-  /** Generates the command's request, checks that it survives encoding, and sends it. Reconnects first if necessary. */
-  send({ op, path, seed }: Extract<Command, { readonly kind: 'rawSend' }>): void {
+  /** Checks that the command's request survives encoding, and sends it. Reconnects first if necessary. */
+  send(command: Extract<Command, { readonly kind: 'rawSend' }>): void {
     if (this.link === undefined) this.open({})
-    const request = rawRequestOf(op, path, seed, this.seen)
+    const request = requestOfRaw(command.request, this.seen)
     if (!survivesEncoding(request))
       this.host.report('WIRE', `a ${request.op} request differs after encoding and decoding`)
     this.write(request)

@@ -1,13 +1,18 @@
 /** Validates commands parsed from JSON. A command without a codec is a compile error. */
 import * as t from 'io-ts'
 import { serverTimers } from '../../../src/server/event.js'
-import { oneOf, optional, taggedUnion, textUpTo, wholeNumber } from '../../../src/wire/json.js'
+import type { Acl, Id } from '../../../src/service/acl.js'
+import type { MultiReadOperation } from '../../../src/service/request.js'
+import { oneOf, optional, record, taggedUnion, textUpTo, wholeNumber } from '../../../src/wire/json.js'
 import type { ClientAction, Command } from '../command.js'
 import { rawConnectModes } from '../command.js'
-import { rawOps } from '../raw-requests.js'
+import type { RawData, RawOperation, RawRequest } from '../raw-request.js'
+import { saslAttempts } from '../sasl-logins.js'
 
 export const MAX_NUMBER = 0xffff_ffff
 const MAX_PATH = 1000
+const MAX_DATA_BYTES = 1 << 16
+const MAX_CHILDREN = 10_000
 
 const number = wholeNumber(0, MAX_NUMBER)
 const server = wholeNumber(1, MAX_NUMBER)
@@ -49,6 +54,61 @@ const action = taggedUnion<ClientAction, 'op'>('a request', 'op', {
   closeSession: {},
 })
 
+const int32 = wholeNumber(-(2 ** 31), 2 ** 31 - 1)
+const text = textUpTo(MAX_PATH)
+const version = optional(int32)
+const paths = t.readonlyArray(path, 'a list of paths')
+const bytes = t.refinement(textUpTo(MAX_DATA_BYTES), (each) => !/[\u0100-\uffff]/.test(each), 'one character per byte')
+const data = optional<RawData>(t.union([bytes, t.null], 'a string or null'))
+
+const id = record<Id>('an identity', { scheme: text, id: text })
+const acl = optional(t.readonlyArray(record<Acl>('an ACL entry', { permissions: int32, id }), 'an ACL'))
+
+const newNode = { path, data, acl, flags: optional(int32) }
+const writes = {
+  create: newNode,
+  create2: newNode,
+  createContainer: newNode,
+  createTTL: { ...newNode, ttlMs: wholeNumber(0, Number.MAX_SAFE_INTEGER) },
+  setData: { path, data, version },
+  delete: { path, version },
+}
+const rawOperation = taggedUnion<RawOperation, 'op'>('an operation', 'op', { ...writes, check: { path, version } })
+const readOperation = record<MultiReadOperation>('a read', { op: oneOf('getData', 'getChildren'), path })
+const children = { path, count: wholeNumber(1, MAX_CHILDREN) }
+const rawRead = { path, watch: optional(t.boolean) }
+const oneShotWatches = { dataWatches: paths, existWatches: paths, childWatches: paths }
+
+const rawRequest = taggedUnion<RawRequest, 'op'>('a request', 'op', {
+  ...writes,
+  multi: { operations: t.readonlyArray(rawOperation, 'a list of operations') },
+  createChildren: children,
+  deleteChildren: children,
+  setACL: { path, acl, version },
+  exists: rawRead,
+  getData: rawRead,
+  getChildren: rawRead,
+  getChildren2: rawRead,
+  getACL: { path },
+  getAllChildrenNumber: { path },
+  deleteContainer: { path },
+  sync: { path },
+  getEphemerals: { prefix: path },
+  multiRead: { operations: t.readonlyArray(readOperation, 'a list of reads') },
+  setWatches: oneShotWatches,
+  setWatches2: { ...oneShotWatches, persistentWatches: paths, recursiveWatches: paths },
+  addWatch: { path, mode: int32 },
+  checkWatches: { path, watcherType: int32 },
+  removeWatches: { path, watcherType: int32 },
+  auth: { scheme: text, credential: text },
+  sasl: { attempt: oneOf(...saslAttempts) },
+  whoAmI: {},
+  ping: {},
+  closeSession: {},
+  malformed: { opcode: int32 },
+  unimplemented: { opcode: int32 },
+})
+
 export const command = taggedUnion<Command, 'kind'>('a command', 'kind', {
   advance: { ms: number },
   next: { count: number },
@@ -61,7 +121,7 @@ export const command = taggedUnion<Command, 'kind'>('a command', 'kind', {
   move: { client: number, server, abrupt: flag },
   drop: { client: number },
   rawConnect: { slot: number, server, timeoutMs: number, mode: oneOf(...rawConnectModes) },
-  rawSend: { slot: number, op: oneOf(...rawOps), path, seed: number },
+  rawSend: { slot: number, request: rawRequest },
   storm: { path, count: wholeNumber(1, 1000) },
   reconfigure: {
     client: number,

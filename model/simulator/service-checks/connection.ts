@@ -17,7 +17,7 @@ import { changesOf, errorOf } from './replica.js'
 import type { ObservedStep } from './step.js'
 import { expectEqual, sumOf } from './step.js'
 import { WatchModel } from './watches.js'
-import { SASL_USER, VALID_TOKEN } from '../sasl-logins.js'
+import { SASL_USER, saslTokens } from '../sasl-logins.js'
 
 const OK: Result = { error: 'OK' }
 
@@ -152,7 +152,7 @@ export class ConnectionCheck {
   private logIn(token: Uint8Array | null): Result {
     this.saslTokens += 1
     if (this.saslTokens === 1) return OK
-    if (this.saslTokens > 2 || token !== VALID_TOKEN) return this.failAuthentication()
+    if (this.saslTokens > 2 || token !== saslTokens.valid) return this.failAuthentication()
     this.ids = [...this.ids, { scheme: 'sasl', id: SASL_USER }]
     return OK
   }

@@ -2,6 +2,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { action, fault, swarm } from '../../../model/schedules/commands.js'
+import { RAW_PATHS, rawOps, rawRequest } from '../../../model/schedules/raw-requests.js'
 import type { ScheduleConstraints } from '../../../model/schedules/schedules.js'
 import { schedules } from '../../../model/schedules/schedules.js'
 import { drawCommands } from '../../../model/schedules/workloads/workloads.js'
@@ -9,6 +10,7 @@ import type { ClientAction, Command } from '../../../model/simulator/command.js'
 import { showCommand } from '../../../model/simulator/command.js'
 import type { FaultName } from '../../../model/simulator/faults.js'
 import { faultGroups, faultNames, faultOf } from '../../../model/simulator/faults.js'
+import type { RawRequest } from '../../../model/simulator/raw-request.js'
 import { command as commandCodec } from '../../../model/simulator/scenario/command-codec.js'
 
 const samples = <A>(arbitrary: fc.Arbitrary<A>, numRuns: number, seed = 7): readonly A[] =>
@@ -78,6 +80,30 @@ describe('requests', () => {
 
   it('cover every action', () => {
     expect(Object.fromEntries(samples(action, 3000).map(({ op }) => [op, true]))).toEqual(everyAction)
+  })
+})
+
+describe('raw requests', () => {
+  const send = (request: RawRequest): Command => ({ kind: 'rawSend', slot: 0, request })
+
+  it.each(rawOps)('of type %s are valid JSON commands that print on one line', (op) => {
+    for (const command of samples(rawRequest([op], RAW_PATHS), 30).map(send)) {
+      expect(commandCodec.is(command)).toBe(true)
+      expect(JSON.parse(JSON.stringify(command))).toEqual(command)
+      expect(showCommand(command)).not.toMatch(/\p{C}/u)
+    }
+  })
+
+  it('print every field that differs from its default', () => {
+    const acl = [{ permissions: 3, id: { scheme: 'ip', id: '10.0.0.1' } }]
+    const operations = [
+      { op: 'create', path: '/a', data: '', flags: 0 },
+      { op: 'setData', path: '/a', version: 3 },
+      { op: 'createTTL', path: '/b\0', data: 'xy', acl, flags: 7, ttlMs: 9 },
+    ] as const
+    expect(showCommand(send({ op: 'multi', operations }))).toContain(
+      'multi [create /a, setData /a version 3, createTTL /b\\u{0} (2 bytes) flags 7 9 ms acl [ip:10.0.0.1:rw]]',
+    )
   })
 })
 

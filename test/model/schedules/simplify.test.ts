@@ -3,12 +3,14 @@ import { isLeft, isRight } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { makeCampaign } from '../../../model/fuzzing/campaign.js'
 import { makeExecutor } from '../../../model/fuzzing/execute.js'
-import { shrinkRun, simplerCommands, smallerWorlds } from '../../../model/schedules/simplify.js'
+import { shrink } from '../../../model/schedules/shrink.js'
+import { shrinkRun, simplerCommands, simplerSchedules, smallerWorlds } from '../../../model/schedules/simplify.js'
 import { drawCommands } from '../../../model/schedules/workloads/workloads.js'
 import { faultNames } from '../../../model/simulator/faults.js'
 import type { Command } from '../../../model/simulator/command.js'
 import type { WorldOptions } from '../../../model/simulator/options.js'
 import { plainOptions } from '../../../model/simulator/options.js'
+import type { RawOperation } from '../../../model/simulator/raw-request.js'
 import type { Run, Schedule } from '../../../model/simulator/schedule.js'
 import { makeCheckedWorld } from '../../../model/simulator/checked-world.js'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
@@ -175,6 +177,30 @@ describe('shrinking', () => {
       violation,
       fingerprint,
       false,
+    ])
+  })
+
+  it('reduces a request to the operations and fields that the failure needs', async () => {
+    const send = (...operations: readonly RawOperation[]): Command => ({
+      kind: 'rawSend',
+      slot: 0,
+      request: { op: 'multi', operations },
+    })
+    const acl = [{ permissions: 1, id: { scheme: 'auth', id: '' } }]
+    const commands = [
+      send(
+        { op: 'delete', path: '/b', version: 1 },
+        { op: 'create', path: '/a/b', data: 'x'.repeat(4100), acl, flags: 3 },
+        { op: 'check', path: '/b' },
+        { op: 'setData', path: '/a/b', data: null, version: 2 },
+      ),
+    ]
+    const fails = (command: Command): boolean => /"create".*x{7}.*"setData"/.test(JSON.stringify(command))
+    const best = await shrink({ options, commands }, simplerSchedules(), (schedule: Schedule) =>
+      Promise.resolve(schedule.commands.some(fails) ? schedule : undefined),
+    )
+    expect(best.commands).toEqual([
+      send({ op: 'create', path: '/a', data: 'x'.repeat(10) }, { op: 'setData', path: '/a' }),
     ])
   })
 

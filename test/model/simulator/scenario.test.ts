@@ -20,6 +20,8 @@ const parsed = (text: string): unknown => {
   return isRight(result) ? result.right : result.left
 }
 
+const sending = (request: object) => ({ commands: [{ kind: 'rawSend', slot: 0, request }] })
+
 describe('parseScenario', () => {
   it('round-trips a random scenario', () => {
     fc.assert(
@@ -73,6 +75,12 @@ describe('parseScenario', () => {
     [{ commands: [{ kind: 'advance' }] }, mentioning('commands[0].ms', 4294967295)],
     [{ commands: [{ kind: 'advance', ms: 1e300 }] }, mentioning('commands[0].ms', 4294967295, 1e300)],
     [{ commands: [{ kind: 'request', client: 0 }] }, mentioning('commands[0].action')],
+    [sending({ op: 'check', path: '/a' }), mentioning('commands[0].request.op', '"check"')],
+    [sending({ op: 'setData', path: '/a', data: '節' }), mentioning('commands[0].request.data', '"節"')],
+    [
+      sending({ op: 'multi', operations: [{ op: 'delete', path: '/a', version: 2 ** 31 }] }),
+      mentioning('commands[0].request.operations[0].version', 2 ** 31),
+    ],
     [{ commands: [null] }, mentioning('commands[0]', 'null')],
     [{ commands: [{ kind: 'heal', gently: true }] }, mentioning('commands[0].gently')],
     [

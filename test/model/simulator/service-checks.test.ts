@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import type { Command } from '../../../model/simulator/command.js'
 import { makeDisk } from '../../../model/simulator/disks/disk.js'
 import { configOf } from '../../../model/simulator/options.js'
-import type { RawOp } from '../../../model/simulator/raw-requests.js'
+import type { RawRequest } from '../../../model/simulator/raw-request.js'
 import { runSchedule } from '../../../model/simulator/schedule.js'
 import { withServiceChecks } from '../../../model/simulator/service-checks/service-checks.js'
 import * as server from '../../../src/server/server.js'
@@ -11,23 +11,28 @@ import type { Database } from '../../../src/service/database.js'
 import { empty } from '../../../src/service/database.js'
 import * as SortedMaps from '../../../src/service/sorted-map.js'
 
-const send = (op: RawOp, seed = 1): Command => ({ kind: 'rawSend', slot: 0, op, path: '/t', seed })
+const send = (request: RawRequest): Command => ({ kind: 'rawSend', slot: 0, request })
 const wait = (ms: number): Command => ({ kind: 'advance', ms })
 
 it.each<[string, readonly Command[]]>([
   [
     'keeps a TTL node whose refresh is proposed but not committed',
     [
-      send('createTTL'),
+      send({ op: 'createTTL', path: '/t', flags: 5, ttlMs: 713 }),
       wait(30),
       { kind: 'slowDisk', server: 1, factor: 1000 },
-      ...[1, 2, 3, 4, 5, 6].flatMap((seed) => [send('setData', seed), wait(100)]),
+      ...Array.from({ length: 6 }, () => [send({ op: 'setData', path: '/t' }), wait(100)]).flat(),
       wait(1500),
     ],
   ],
   [
     'closes the connection of a client that sends deleteContainer',
-    [send('createContainer'), wait(30), send('deleteContainer'), wait(30)],
+    [
+      send({ op: 'createContainer', path: '/t', flags: 4 }),
+      wait(30),
+      send({ op: 'deleteContainer', path: '/t' }),
+      wait(30),
+    ],
   ],
 ])('%s', (_name, commands) => {
   const profile = { limits: [{ name: 'checkIntervalMs', value: 20 }], features: [] } as const
