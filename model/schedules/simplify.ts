@@ -1,5 +1,5 @@
 /**
- * Simplifies a failing schedule: fewer commands, then a smaller world, then simpler commands.
+ * Simplifies a failing schedule: fewer settings, fewer commands, a smaller world, and then simpler commands.
  *
  * A *world* is one simulated ensemble with its clients. A *schedule* is a world's options and the commands to run in
  * it.
@@ -9,6 +9,7 @@ import type { WorldOptions } from '../simulator/options.js'
 import { plainOptions, serversOf } from '../simulator/options.js'
 import { command as commandCodec } from '../simulator/scenario/command-codec.js'
 import type { Run, Schedule } from '../simulator/schedule.js'
+import { describeSeed, describeSettings, settingNames } from '../simulator/settings.js'
 import type { Simplification } from './shrink.js'
 import { shrink, withoutChunks } from './shrink.js'
 
@@ -18,6 +19,10 @@ export const simplerSchedules = (fixed: Partial<WorldOptions> = {}): Simplificat
     Object.entries(fixed).every(([key, value]) => Reflect.get(options, key) === value)
   return {
     simpler: ({ options, commands }) => [
+      // Most failures need no setting, and some settings make every run slower.
+      ...[{ options: plainestOptions(options), commands }]
+        .filter((plainest) => describeSettings(plainest.options).length < describeSettings(options).length)
+        .filter(keepsFixed),
       ...withoutChunks(commands).map((fewer) => ({ options, commands: fewer })),
       ...smallerWorlds({ options, commands }).filter(keepsFixed),
       ...simplerCommands(commands).map((simpler) => ({ options, commands: simpler })),
@@ -45,13 +50,23 @@ export const shrinkRun = (
   { fixed, isOver }: { readonly fixed?: Partial<WorldOptions>; readonly isOver?: () => boolean } = {},
 ): Promise<Schedule> =>
   shrink(
-    { options, commands },
+    { options, commands: executedBy(commands, violation?.atMs ?? Infinity) },
     simplerSchedules(fixed),
     async (schedule) => ((await execute(schedule)).violation?.clause === violation?.clause ? schedule : undefined),
     isOver,
   )
 
 // --- commands
+
+/** Omits the commands that follow a wait which ends after `atMs`. A violation at that time prevents them. */
+const executedBy = (commands: readonly Command[], atMs: number): readonly Command[] => {
+  let waitedMs = 0
+  for (const [index, command] of commands.entries()) {
+    if (command.kind === 'advance') waitedMs += command.ms
+    if (waitedMs > atMs) return commands.slice(0, index + 1)
+  }
+  return commands
+}
 
 /** Returns copies of the commands in which one command is simpler, or two consecutive waits are merged. */
 export const simplerCommands = (commands: readonly Command[]): readonly (readonly Command[])[] =>
@@ -121,13 +136,20 @@ export const smallerWorlds = (schedule: Schedule): readonly Schedule[] => {
   ]
 }
 
-const RESETTABLE = [
-  ...(['codecs', 'committedWindow', 'snapCount', 'reconfiguration'] as const),
-  ...(['epochsUsed', 'countersUsed', 'lasting', 'groups'] as const),
-]
+/** Omits every setting, except that a service profile remains without its limits and features. */
+const plainestOptions = (options: WorldOptions): WorldOptions => {
+  const plainest = settingNames.reduce(withoutSetting, options)
+  return options.profile === undefined ? plainest : { ...plainest, profile: { limits: [], features: [] } }
+}
+
+const withoutSetting = (options: WorldOptions, name: (typeof settingNames)[number]): WorldOptions => {
+  const { [name]: _omitted, ...rest } = options
+  return rest
+}
 
 /**
- * Returns copies of the options that each omit one optional setting, or one limit or feature of the service profile.
+ * Returns copies of the options that each omit one setting, one limit or feature of the service profile, or the
+ * settings that the seed selects.
  */
 const simplerOptions = (options: WorldOptions): readonly WorldOptions[] => {
   const { profile } = options
@@ -136,11 +158,9 @@ const simplerOptions = (options: WorldOptions): readonly WorldOptions[] => {
     ...withoutChunks(profile.features, 1).map((features) => ({ ...profile, features })),
   ]
   return [
-    ...RESETTABLE.filter((key) => key in options).map((key) => {
-      const { [key]: _reset, ...rest } = options
-      return rest
-    }),
+    ...settingNames.filter((name) => name in options).map((name) => withoutSetting(options, name)),
     ...(profiles ?? []).map((smaller) => ({ ...options, profile: smaller })),
+    ...(describeSeed(options).length === 0 ? [] : [1, 2]).map((seed) => ({ ...options, seed })),
   ]
 }
 

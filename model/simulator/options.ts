@@ -81,31 +81,16 @@ export type PlainOptions = Omit<
   'rules' | 'isReckless' | 'isUnchecked' | 'hasBudgets' | 'observe' | 'isRecorded'
 >
 
-/** Returns the options that a replay token stores, omitting undefined values. */
-export const plainOptions = (options: WorldOptions): PlainOptions => {
-  const { seed, voters, observers, clients, joiners, reconfiguration, committedWindow, snapCount, codecs, faults } =
-    options
-  const { replayWindow, epochsUsed, countersUsed, lasting, groups, profile } = options
-  return {
-    seed,
-    voters,
-    observers,
-    clients,
-    ...(groups === undefined ? {} : { groups }),
-    ...(joiners === undefined ? {} : { joiners }),
-    ...(reconfiguration === undefined ? {} : { reconfiguration }),
-    ...(committedWindow === undefined ? {} : { committedWindow }),
-    ...(snapCount === undefined ? {} : { snapCount }),
-    ...(replayWindow === undefined ? {} : { replayWindow }),
-    ...(codecs === undefined ? {} : { codecs }),
-    ...(options.failover === undefined ? {} : { failover: options.failover }),
-    ...(profile === undefined ? {} : { profile }),
-    ...(epochsUsed === undefined ? {} : { epochsUsed }),
-    ...(countersUsed === undefined ? {} : { countersUsed }),
-    ...(lasting === undefined ? {} : { lasting }),
-    ...(faults === undefined ? {} : { faults }),
-  }
-}
+/** Returns the options that a replay token stores. */
+export const plainOptions = ({
+  rules: _rules,
+  isReckless: _isReckless,
+  isUnchecked: _isUnchecked,
+  hasBudgets: _hasBudgets,
+  observe: _observe,
+  isRecorded: _isRecorded,
+  ...plain
+}: WorldOptions): PlainOptions => plain
 
 /** Short timeouts, so that several elections fit into one simulated minute. */
 export const worldTiming: Timing = {
@@ -184,8 +169,7 @@ const staticOf = (options: WorldOptions, self: ServerId): Configuration => {
 }
 
 /** Limits small enough for a few pipelined requests or watches to reach them. */
-const smallLimits: ServerLimits = {
-  ...serverLimits,
+export const smallLimits: Partial<ServerLimits> = {
   answersPerStep: 2,
   answerBytesPerStep: 150,
   watchesPerStep: 2,
@@ -195,7 +179,7 @@ const smallLimits: ServerLimits = {
 }
 
 /** One third of the seeds use small limits, which spread responses over several steps. */
-const hasSmallLimits = ({ seed }: WorldOptions): boolean => seed % 3 === 0
+export const hasSmallLimits = ({ seed }: Pick<WorldOptions, 'seed'>): boolean => seed % 3 === 0
 
 /** Returns whether leaders may send their on-disk log instead of a snapshot (SYNC-4). True for one seed in five. */
 export const canSyncFromLog = ({ seed }: Pick<WorldOptions, 'seed'>): boolean => seed % 5 === 4
@@ -234,7 +218,7 @@ export const configOf = (options: WorldOptions, self: ServerId, nowMs: number): 
     skipAcl: isReconfigurable(options),
     configurationText: isReconfigurable(options) ? renderConfigurationText(ensemble) : '',
     encodeTransaction: options.codecs === true ? encodeTransaction : encodeNothing,
-    limits: hasSmallLimits(options) ? smallLimits : serverLimits,
+    limits: hasSmallLimits(options) ? { ...serverLimits, ...smallLimits } : serverLimits,
     maximumTransactionBytes: MAXIMUM_TRANSACTION_BYTES,
     // The transaction that closes a session lists all its ephemeral nodes, and must fit the limit above.
     ephemeralLimitBytes: MAXIMUM_TRANSACTION_BYTES - CLOSING_OVERHEAD_BYTES,

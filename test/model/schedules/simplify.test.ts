@@ -82,6 +82,16 @@ describe('smallerWorlds', () => {
     expect(trials.slice(6).map(({ options: simpler }) => Object.keys(simpler).length)).toEqual([6, 6, 6])
   })
 
+  it('resets every setting, and replaces a seed that selects settings', () => {
+    const plain = { seed: 1, voters: 1, observers: 0, clients: 1 }
+    const simplerThan = (settings: Partial<WorldOptions>) =>
+      smallerWorlds({ options: { ...plain, ...settings }, commands: [] }).map((each) => each.options)
+    for (const setting of [{ failover: true }, { replayWindow: 3 }, { profile: { limits: [], features: [] } }])
+      expect(simplerThan(setting)).toEqual([plain])
+    for (const seed of [3, 4]) expect(simplerThan({ seed })).toEqual([plain, { ...plain, seed: 2 }])
+    expect(simplerThan({ seed: 2 })).toEqual([])
+  })
+
   it('yields valid simulation setups until only one voter and one client remain', () => {
     let trial = { options, commands: drawCommands(options) }
     for (;;) {
@@ -94,6 +104,15 @@ describe('smallerWorlds', () => {
       trial = smaller
     }
     expect(trial.options).toMatchObject({ voters: 1, observers: 0, clients: 1 })
+  })
+})
+
+describe('shrinkRun', () => {
+  it('omits the commands after the violation without running a schedule', async () => {
+    const commands: readonly Command[] = [10, 10, 10, 10].map((ms) => ({ kind: 'advance', ms }))
+    const run = { options, commands, world: makeCheckedWorld(options), violation: { clause: 'X', what: '', atMs: 20 } }
+    const shrunk = await shrinkRun(run, () => run, { isOver: () => true })
+    expect(shrunk.commands).toEqual(commands.slice(0, 3))
   })
 })
 
