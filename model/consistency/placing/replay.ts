@@ -139,8 +139,18 @@ const verdictOf = ({ outcome, stuck }: PlacementResult, atLimit: Verdict): Verdi
 
 /** Returns the violation for a response that differs from the model's result. */
 const mismatch = (call: CompletedCall, expected: Result): Verdict => {
-  const actual = showResult(call.outcome.result)
-  const predicted = showResult(projectResult(expected, call.outcome.result))
+  const actual = call.outcome.result
+  const predicted = projectResult(expected, actual)
   const clause = isWrite(call) ? 'WRITE-LINEARIZABLE' : 'READ-1'
-  return violated(clause, `the server returned ${actual}, but the sequential model returns ${predicted}`, call)
+  const what = `the server returned ${showResult(actual)}, but the sequential model returns ${showResult(predicted)}`
+  const fields = differingFields(actual.stat ?? {}, predicted.stat ?? {})
+  return violated(clause, fields.length === 0 ? what : `${what} (the stats differ in ${fields.join(', ')})`, call)
 }
+
+/** Returns the names of the fields that both stats have with different values. */
+const differingFields = (actual: Readonly<Record<string, unknown>>, predicted: typeof actual): readonly string[] =>
+  Object.keys(predicted).filter((name) => name in actual && showField(actual[name]) !== showField(predicted[name]))
+
+/** Formats a number, a session id or a zxid. */
+const showField = (value: unknown): string =>
+  typeof value === 'object' && value !== null ? Object.entries(value).toSorted().join() : String(value)

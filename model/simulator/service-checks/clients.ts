@@ -391,7 +391,7 @@ export class ClientsCheck {
     const { closing, pending, phase } = connection
     if (closing === 'required') step.report('SESS-1', `connection ${id} stays open, but must be closed`)
     if (phase === 'accepted' || phase === 'rejected')
-      step.report('SESS-4', `did not answer the handshake of connection ${id}`)
+      step.report('SESS-4', `the handshake of connection ${id} must be ${phase}, but has no response`)
     // Permission to close lasts for one step only.
     connection.closing = 'forbidden'
     const actual = SortedMaps.get(after.connections, id)
