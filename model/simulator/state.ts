@@ -1,5 +1,6 @@
 /** The simulator's mutable state, with operations to deliver events, advance time and report violations. */
 import type { ServerId } from '../../src/core/configuration.js'
+import type { ServerEffect } from '../../src/server/effect.js'
 import type { ConnectionId, ServerEvent } from '../../src/server/event.js'
 import type { Client } from './clients/client.js'
 import type { ClientEndpoint } from './clients/client-link.js'
@@ -11,7 +12,7 @@ import type { Network } from './network/network.js'
 import type { Random } from './random.js'
 import type { Fingerprint } from './reports/fingerprint.js'
 import type { Journal, Weight } from './reports/journal.js'
-import { showPacket } from './reports/show.js'
+import { showClientTraffic, showPacket } from './reports/show.js'
 import type { RawClient } from './clients/raw-client.js'
 import type { WorldObserver } from './world-observer.js'
 
@@ -68,6 +69,7 @@ export const receive = (world: WorldState, server: ServerId, event: ServerEvent)
     const text = showPacket(event.packet)
     journal.add({ kind: 'message', atMs: clock.nowMs(), from: event.from, to: server, text })
   }
+  noteTraffic(world, server, event)
   const node = nodes.get(server)
   if (node !== undefined) Nodes.receive(node, event)
 }
@@ -112,6 +114,18 @@ export const note = (world: WorldState, weight: Weight, server: ServerId | undef
   if (world.violation !== undefined) return
   const atMs = world.clock.nowMs()
   world.journal.add({ kind: 'note', atMs, weight, text, ...(server === undefined ? {} : { server }) })
+}
+
+/** Adds a note if the event or effect is part of a running server's exchange with a client. */
+export const noteTraffic = (world: WorldState, server: ServerId, traffic: ServerEvent | ServerEffect): void => {
+  const state = world.journal.isEnabled ? world.nodes.get(server)?.process?.server : undefined
+  if (state === undefined) return
+  // Clients retry often while a server does not serve, and it closes each of their connections.
+  const isRefusing = state.service.kind === 'NotServing' && !state.isReadOnly
+  if (isRefusing && (traffic.kind === 'ClientConnect' || traffic.kind === 'ClientClose')) return
+  const text = showClientTraffic(traffic)
+  const isWatchEvent = traffic.kind === 'ClientSend' && traffic.message.kind === 'WatchNotification'
+  if (text !== undefined) note(world, isWatchEvent ? 'helpful' : 'detail', server, text)
 }
 
 /** Advances to the next scheduled event and runs it. Returns false if there is none or the simulation has halted. */

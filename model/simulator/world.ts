@@ -4,7 +4,7 @@
  * Checkers watch it as observers (world-observer.ts), and checked-world.ts attaches the standard ones.
  *
  * A host is the set of callbacks through which a component reaches the rest of the world. The journal is the event log
- * for failure reports. Each note in it has a weight (`essential`, `helpful` or `detail`), which ranks it for summaries.
+ * for failure reports. Each note in it has a weight, which ranks it for summaries.
  */
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Durable } from '../../src/core/effect.js'
@@ -46,7 +46,7 @@ import type { JournalItem } from './reports/journal.js'
 import { makeJournal } from './reports/journal.js'
 import { showDurable, showRole, showService, weightOf } from './reports/show.js'
 import type { Violation, WorldState } from './state.js'
-import { isUp, note, open, receive, receiveAwake, report, whenAwake } from './state.js'
+import { isUp, note, noteTraffic, open, receive, receiveAwake, report, whenAwake } from './state.js'
 import type { PendingEvent } from './pending-events.js'
 import { pendingEventsOf } from './pending-events.js'
 import { RAW_CLIENTS, RawClient } from './clients/raw-client.js'
@@ -350,6 +350,7 @@ const MAX_READING_MS = 4
 /** Performs one effect of a server's step in the simulated world. */
 const act = (world: WorldState, id: ServerId, effect: ServerEffect): void => {
   const { network, clientConnections, clock, random, journal } = world
+  noteTraffic(world, id, effect)
   switch (effect.kind) {
     case 'Notify':
       Networks.notify(network, id, effect.to, effect.notification)
@@ -406,7 +407,7 @@ const recordStep = (world: WorldState, id: ServerId, event: ServerEvent, before:
   world.fingerprint.add(world.clock.nowMs(), id, event, step.effects)
   if (!world.journal.isEnabled) return
   const role = showRole(step.server)
-  if (role !== showRole(before)) note(world, 'helpful', id, role)
+  if (role !== showRole(before)) note(world, 'phase', id, role)
   const { lastProcessed } = step.server.database
   if (!Zxids.equals(lastProcessed, before.database.lastProcessed))
     note(world, 'detail', id, `has applied up to ${Zxids.show(lastProcessed)}`)

@@ -116,6 +116,12 @@ const predicatesFor = (system: System): CompiledPredicates => {
 export const checkClaim = (system: AbstractSystem, server: ServerId, to: ServerId, claim: SentClaim): void => {
   const { nodeOf, epochOf, transactionOf } = system.reader
   const { predicate, weakenedTo = predicate, senderEpoch, epoch = senderEpoch } = claim
+  const describeAttempt = (): string =>
+    `server ${server} sends ${describeClaim(claim)} to server ${to} in epoch ${epoch}`
+  if (claim.zxid !== undefined && system.universe.transactionOf(claim.zxid) === undefined) {
+    const what = `${describeAttempt()}, but no leader has proposed ${Zxids.show(claim.zxid)}`
+    return system.violated({ id: 'universe', what, clauses: ['BCAST-1'] })
+  }
   // The order of the fields matches `messageVariables`.
   const parameters = {
     sender: nodeOf(server),
@@ -128,7 +134,7 @@ export const checkClaim = (system: AbstractSystem, server: ServerId, to: ServerI
   const isAllowed = predicatesFor(system.specification.system).get(weakenedTo)
   if (isAllowed?.(system.universe.structure, Object.values(parameters)) === true) return
   const formula = messagePredicates[weakenedTo]
-  const attempt = `server ${server} sends ${describeClaim(claim)} to server ${to} in epoch ${epoch}`
+  const attempt = describeAttempt()
   const reasons = describeFacts(system.universe, factsOf(system.universe, formula, parameters))
   // One condition compares two arguments and reads no fact: `claimed` must differ from `epoch`.
   const what = `${attempt}, but ${reasons.join('; ') || `its currentEpoch must be below ${epoch}`}`

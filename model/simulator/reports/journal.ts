@@ -1,8 +1,11 @@
 /** The event journal for failure reports. It is off by default, and a failing run is replayed to record it. */
 import type { ServerId } from '../../../src/core/configuration.js'
 
-/** The priority of a note. For example, faults are essential, phase changes are helpful and appends are details. */
-export type Weight = 'essential' | 'helpful' | 'detail'
+/**
+ * The priority of a note. Faults and changes of service are essential, requests and epoch writes are helpful, and
+ * appends are details. A phase is a server's position within the protocol.
+ */
+export type Weight = 'essential' | 'helpful' | 'phase' | 'detail'
 
 export type JournalItem =
   | {

@@ -3,10 +3,16 @@ import * as Zxids from '../../../src/core/zxid.js'
 import type { Configuration, MemberRole } from '../../../src/core/configuration.js'
 import type { Durable, ServiceState } from '../../../src/core/effect.js'
 import type { Packet } from '../../../src/server/packet.js'
+import type { ServerEffect } from '../../../src/server/effect.js'
 import type { ServerEvent } from '../../../src/server/event.js'
 import type { Server } from '../../../src/server/state.js'
+import { errorNameOf } from '../../../src/service/error.js'
+import type { ConnectRequest } from '../../../src/service/request.js'
+import type { ClientMessage } from '../../../src/service/response.js'
+import { showSessionId } from '../../../src/service/session.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import type { Weight } from './journal.js'
+import { showRequest } from './show-request.js'
 
 /** Formats a packet's type and main fields. */
 export const showPacket = (packet: Packet): string => {
@@ -54,6 +60,46 @@ export const showEvent = (event: ServerEvent): string => {
       return `completes its disk writes up to token ${event.token}`
     default:
       return event.kind
+  }
+}
+
+/** The xid of a ping and of its response. */
+const PING_XID = -2
+
+/** Describes a server's exchange with a client. Returns undefined for pings, and for other events and effects. */
+export const showClientTraffic = (traffic: ServerEvent | ServerEffect): string | undefined => {
+  switch (traffic.kind) {
+    case 'ClientConnect':
+      return `connection ${traffic.connection} asks for ${showHandshake(traffic.request)}`
+    case 'ClientRequested': {
+      const { xid, request } = traffic.request
+      return xid === PING_XID ? undefined : `connection ${traffic.connection} requests #${xid} ${showRequest(request)}`
+    }
+    case 'ClientSend': {
+      const { connection, message } = traffic
+      const isPing = message.kind === 'Reply' && message.xid === PING_XID
+      return isPing ? undefined : `sends ${showClientMessage(message)} on connection ${connection}`
+    }
+    case 'ClientClose':
+      return `closes connection ${traffic.connection}`
+    default:
+      return undefined
+  }
+}
+
+const showHandshake = ({ sessionId, lastZxidSeen }: ConnectRequest): string =>
+  `${sessionId === 0n ? 'a new session' : `session ${showSessionId(sessionId)}`}, last seen ${Zxids.show(lastZxidSeen)}`
+
+const showClientMessage = (message: ClientMessage): string => {
+  switch (message.kind) {
+    case 'ConnectResponse':
+      return message.timeoutMs === 0
+        ? 'a session rejection'
+        : `session ${showSessionId(message.sessionId)} (timeout ${message.timeoutMs} ms)`
+    case 'Reply':
+      return `#${message.xid} ${errorNameOf(message.error)} @${Zxids.show(message.zxid)}`
+    case 'WatchNotification':
+      return `${message.type} ${message.path}`
   }
 }
 
