@@ -77,13 +77,13 @@ export const search = async (
   return { summary, failed }
 }
 
-/** Returns the simplest scenario found within the time limit that has the same violation as the run. */
+/** Returns the simplest scenario with the run's violation, and whether the time limit or a signal ended the search. */
 export const shrinkFailure = async (
   { subject, bug }: FuzzSetup,
   failed: Run,
   limitMs: number,
   host: FuzzHost,
-): Promise<Scenario> => {
+): Promise<{ readonly scenario: Scenario; readonly isCutShort: boolean }> => {
   const endMs = host.nowMs() + limitMs
   const execute = async ({ options, commands }: Schedule): Promise<Run> => {
     await host.pause()
@@ -91,7 +91,7 @@ export const shrinkFailure = async (
   }
   const isOver = (): boolean => host.nowMs() >= endMs || host.isStopped()
   const { options, commands } = await shrinkRun(failed, execute, { isOver })
-  return { options: plainOptions(options), commands, ...(bug && { bug: bug.id }) }
+  return { scenario: { options: plainOptions(options), commands, ...(bug && { bug: bug.id }) }, isCutShort: isOver() }
 }
 
 /** Returns why a search ended. `casesLeft` is infinite if only the budget limits the search. */

@@ -27,12 +27,13 @@ const clauseOfProperty: ReadonlyMap<string, ClauseId> = new Map([
  * 2. clauses mentioned in the checker's message
  * 3. the clause that maintains the violated property
  *
- * If there are none, returns the clauses that the last step cited.
+ * If there are none and a server threw an exception (TOTAL), returns the clauses that the last step cited. Other
+ * checks can fail long after the cause, so the last step says nothing about them.
  */
 export const clausesOf = ({ clause, what }: Violation, lastStep: readonly ClauseId[] = []): readonly ClauseId[] => {
   const property = clauseOfProperty.get(clause)
   const named = Array.from(what.matchAll(/\b[A-Z]+-\d+\b/g)).map(([id]) => id)
   const known = [clause, ...named].flatMap((id) => clauseIds.find((other) => other === id) ?? [])
   const about = [...new Set([...known, ...(property === undefined ? [] : [property])])]
-  return about.length === 0 ? lastStep : about
+  return about.length === 0 && clause === 'TOTAL' ? lastStep : about
 }

@@ -32,14 +32,11 @@ const recordRun = (
   return { account: runReportOf(execute({ ...options, isRecorded: true }, commands)), lastStep }
 }
 
-/**
- * Runs a scenario and returns its report. `bug` is the injected bug, if any, and `commandsBefore` is the length of the
- * schedule before shrinking.
- */
+/** Runs a scenario and returns its report. `bug` is the injected bug, if any. A replay has no `shrinking`. */
 export const failureOf = (
   { subject, bug, nodeFlags }: Pick<FuzzSetup, 'subject' | 'bug' | 'nodeFlags'>,
   scenario: Scenario,
-  commandsBefore?: number,
+  shrinking?: Pick<Failure, 'commandsBefore' | 'isShrinkingCutShort'>,
 ): Failure => {
   const { account, lastStep } = recordRun(subject, scenario.options, scenario.commands)
   const { fingerprint, violation } = account
@@ -58,7 +55,8 @@ export const failureOf = (
     token: packToken({ ...scenario, fingerprint }),
     ...(nodeFlags === undefined ? {} : { nodeFlags }),
     options: scenario.options,
-    commandsBefore: commandsBefore ?? scenario.commands.length,
+    commandsBefore: shrinking?.commandsBefore ?? scenario.commands.length,
+    isShrinkingCutShort: shrinking?.isShrinkingCutShort ?? false,
     // A fingerprint that differs from the recorded one means that the replay has diverged.
     isAnotherRun: scenario.fingerprint !== undefined && scenario.fingerprint !== fingerprint,
   }

@@ -1,5 +1,5 @@
 /**
- * Formats the report of a violation: its cause, the related clauses and the trace.
+ * Formats the report of a violation: its cause, the related clauses, the settings, the schedule and the trace.
  *
  * A *clause* is a numbered rule of the specification. The `account` of a failure is the simulator's report of the run.
  */
@@ -8,7 +8,7 @@ import { inColumns, wrapIndented, wrapNumbered } from '../../../model/reports/co
 import type { PlainOptions } from '../../../model/simulator/options.js'
 import type { RunReport } from '../../../model/simulator/report.js'
 import { firstLine } from '../../../model/simulator/reports/narrative.js'
-import type { Groups } from '../../../model/simulator/quorums.js'
+import { describeSettings } from '../../../model/simulator/settings.js'
 import type { Bug } from '../../../proofs/museum/bug.js'
 import { linesWithoutClauses } from '../../../proofs/refinement/violation.js'
 import type { ClauseId } from '../../../src/core/clause.js'
@@ -31,6 +31,8 @@ export interface Failure {
   readonly options: PlainOptions
   /** The number of commands before shrinking. */
   readonly commandsBefore: number
+  /** True if the time limit or a signal ended the shrinking. */
+  readonly isShrinkingCutShort: boolean
   /** True if this run's fingerprint differs from the one in the replay token. */
   readonly isAnotherRun: boolean
 }
@@ -40,6 +42,8 @@ export const renderFailure = (failure: Failure): string => {
   const { account } = failure
   return [
     ...verdictOf(failure),
+    '',
+    ...scheduleOf(failure),
     '',
     'trace:',
     ...account.summary.split('\n').flatMap(wrapNumbered),
@@ -54,7 +58,6 @@ export const replayCommandOf = ({ token, nodeFlags }: Pick<Failure, 'token' | 'n
 /** Returns the header lines of a report: the verdict and its details. */
 export const verdictOf = (failure: Failure): readonly string[] => {
   const { violation, steps, durationMs } = failure.account
-  const remarks = [...remarksOn(failure), ['ensemble', settingOf(failure)] as const]
   return [
     ...(violation === undefined
       ? [`held: ${steps} steps, ${durationMs} ms of simulated time`]
@@ -65,7 +68,7 @@ export const verdictOf = (failure: Failure): readonly string[] => {
           ...wrapIndented(describeViolation(failure), '  '),
         ]),
     '',
-    ...inColumns(remarks),
+    ...inColumns(remarksOn(failure)),
   ]
 }
 
@@ -79,34 +82,38 @@ export const describeViolation = ({ account: { violation } }: Failure): string =
 export const violatedIdOf = ({ account: { violation }, planted, clauses }: Failure): string =>
   (planted === undefined ? undefined : clauses[0]) ?? violation?.clause ?? 'held'
 
-/** Describes the simulated ensemble and the length of the schedule. */
-export const settingOf = ({ account, options, commandsBefore }: Failure): string =>
-  [
-    `${pluralize(options.voters, 'voter')}, ${pluralize(options.observers, 'observer')}, ${pluralize(options.clients, 'client')}`,
-    ...(options.groups === undefined ? [] : [`server weights: ${options.groups.map(showGroup).join(' | ')}`]),
-    ...(options.epochsUsed === undefined ? [] : [`${options.epochsUsed} epochs already used`]),
-    ...(options.countersUsed === undefined
+/** A schedule is longer than this only if shrinking did not finish. The replay token has all commands. */
+const MAX_COMMANDS = 40
+
+/** Returns the last commands with their numbers, followed by the commands with which every run ends. */
+const scheduleOf = ({ account: { commands }, commandsBefore }: Failure): readonly string[] => {
+  const numbered = commands.map((command, index) => `${String(index + 1).padStart(4)}. ${command}`)
+  const omitted = commands.length - MAX_COMMANDS
+  return [
+    commandsBefore === commands.length ? 'schedule:' : `schedule (shrunk from ${commandsBefore}):`,
+    ...(omitted > 0 ? [`      … ${pluralize(omitted, 'command')} omitted …`] : []),
+    ...numbered.slice(-MAX_COMMANDS).flatMap(wrapNumbered),
+    '      every schedule ends with: stop all faults, client 0 creates /settled',
+  ]
+}
+
+/** Returns the `[label, text]` pairs below the verdict: the injected bug, the clauses, the check and the world. */
+const remarksOn = (failure: Failure): readonly Remark[] => {
+  const { account, check, planted, broken, options, isShrinkingCutShort, isAnotherRun } = failure
+  const { violation } = account
+  const { voters, observers, clients } = options
+  return [
+    ...(planted === undefined ? [] : [['injected bug', `${planted.id}: ${planted.title}`] as const]),
+    ...broken.filter((clause) => clause !== check).map((clause) => ['clause', clause] as const),
+    ...(violation === undefined
       ? []
-      : [`${options.countersUsed} zxid counter values skipped at the start of each epoch`]),
-    ...(options.lasting === undefined ? [] : [`permanent fault on a minority of servers: ${options.lasting}`]),
-    ...(options.failover === true ? ['a failover at the end'] : []),
-    pluralize(account.commands.length, 'command'),
-    ...(commandsBefore === account.commands.length ? [] : [`${commandsBefore} before shrinking`]),
-  ].join('; ')
-
-/** Formats voter weights, as in `server 1 has 3, server 2 has 1`. */
-const showGroup = (group: Groups[number]): string =>
-  group.map(({ voter, weight }) => `server ${voter} has ${weight}`).join(', ')
-
-/** Returns the `[label, text]` pairs below the verdict: the injected bug, the clauses and the failed check. */
-const remarksOn = ({ account: { violation }, check, planted, broken, isAnotherRun }: Failure): readonly Remark[] => [
-  ...(planted === undefined ? [] : [['injected bug', `${planted.id}: ${planted.title}`] as const]),
-  ...broken.map((clause) => ['clause', clause] as const),
-  ...(violation === undefined
-    ? []
-    : [['found by', `the check ${check ?? violation.clause}, at ${violation.atMs} ms`] as const]),
-  ...(isAnotherRun ? [['note', DIVERGENCE_NOTE] as const] : []),
-]
+      : [['found by', `the check ${check ?? violation.clause}, at ${violation.atMs} ms`] as const]),
+    ['ensemble', `${pluralize(voters, 'voter')}, ${pluralize(observers, 'observer')}, ${pluralize(clients, 'client')}`],
+    ...describeSettings(options).map((setting) => ['setting', setting] as const),
+    ...(isShrinkingCutShort ? [['note', SHRINKING_NOTE] as const] : []),
+    ...(isAnotherRun ? [['note', DIVERGENCE_NOTE] as const] : []),
+  ]
+}
 
 /** Returns the details of a verdict as `label: text` lines. */
 export const notesOf = (failure: Failure): readonly string[] =>
@@ -120,6 +127,9 @@ const evidenceOf = ({ account: { violation } }: Failure): readonly string[] => {
   const lines = linesWithoutClauses(violation?.what ?? '').slice(1)
   return lines.length === 0 ? [] : ['', 'evidence:', ...lines.flatMap((line) => wrapIndented(line, '  '))]
 }
+
+const SHRINKING_NOTE =
+  'shrinking did not finish, so the failure may not need all of these settings and commands. Raise --shrink'
 
 const DIVERGENCE_NOTE =
   'this run differs from the recorded one, because the token comes from a different version of the code'

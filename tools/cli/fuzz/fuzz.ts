@@ -5,11 +5,13 @@
  */
 import { setImmediate } from 'node:timers/promises'
 import { isLeft } from 'fp-ts/lib/Either.js'
+import type { Run } from '../../../model/simulator/schedule.js'
 import type { CampaignSummary, FuzzHost } from '../../../oracle/fuzzing/fuzz.js'
 import { search, shrinkFailure } from '../../../oracle/fuzzing/fuzz.js'
 import { stopOnSignal } from '../command.js'
 import { EXIT } from '../exit-code.js'
 import { makeProgressLine } from '../progress-line.js'
+import type { Failure } from './failure.js'
 import type { FuzzFlags } from './flags.js'
 import { reportUsageError } from '../output.js'
 import { publish, checkReportPaths } from './report.js'
@@ -62,8 +64,7 @@ const searchAndReport = async (flags: FuzzFlags, target: FuzzSetup): Promise<num
   }
   try {
     const { summary, failed } = await search(target, flags, host)
-    const failure =
-      failed && failureOf(target, await shrinkFailure(target, failed, flags.shrink, host), failed.commands.length)
+    const failure = failed && (await shrinkAndDiagnose(target, failed, flags.shrink, host))
     line.end()
     const writeErrors = await publish(flags, summary, failure)
     for (const why of writeErrors) reportUsageError(why)
@@ -72,6 +73,11 @@ const searchAndReport = async (flags: FuzzFlags, target: FuzzSetup): Promise<num
   } finally {
     stop.release()
   }
+}
+
+const shrinkAndDiagnose = async (target: FuzzSetup, failed: Run, limitMs: number, host: FuzzHost): Promise<Failure> => {
+  const { scenario, isCutShort } = await shrinkFailure(target, failed, limitMs, host)
+  return failureOf(target, scenario, { commandsBefore: failed.commands.length, isShrinkingCutShort: isCutShort })
 }
 
 const EXIT_OF = {

@@ -3,7 +3,7 @@ import { explainerPage } from '../../explainer/load-page.js'
 import { renderPage, titleOf } from '../../../model/fuzzing/page.js'
 import type { CampaignSummary } from '../../../oracle/fuzzing/fuzz.js'
 import type { Failure } from './failure.js'
-import { notesOf, renderFailure, replayCommandOf, settingOf } from './failure.js'
+import { notesOf, renderFailure, replayCommandOf } from './failure.js'
 import type { FuzzFlags } from './flags.js'
 import { annotation, stepSummary } from './github.js'
 import { renderJunit } from './junit.js'
@@ -54,5 +54,5 @@ export const runPage = (failure: Failure, { node }: Pick<FuzzFlags, 'node'>): st
   const { account, token } = failure
   return node === undefined
     ? explainerPage({ token, title: titleOf(account) })
-    : renderPage(account, replayCommandOf(failure), [...notesOf(failure), settingOf(failure)])
+    : renderPage(account, replayCommandOf(failure), notesOf(failure))
 }
