@@ -39,9 +39,14 @@ const exercisesIn = (page: string): readonly Exercise[] =>
 
 const copy = sharedDirectory()
 
-for (const part of [...FOLDERS, 'package.json', 'tsconfig.json'])
+for (const part of [...FOLDERS, '.ci', 'package.json', 'tsconfig.json'])
   cpSync(join(root, part), join(copy, part), { recursive: true })
 symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'))
+
+/** This is `npm run zab`. An edited guard may no longer type-check, and the build must accept it. */
+const WITH_BUILD = ['tools/cli/bootstrap.mjs', 'zab']
+/** The other exercises save the time of a build. */
+const FROM_SOURCE = ['node_modules/tsx/dist/cli.mjs', 'tools/cli/main.ts']
 
 /** Applies the change, runs the command, reverts the change and returns the output. */
 const run = ({ change, command }: Exercise): string => {
@@ -54,7 +59,8 @@ const run = ({ change, command }: Exercise): string => {
       text.replace(`${change.from}\n`, () => `${change.to}\n`),
     )
   }
-  const { stdout, stderr, error } = spawnSync(join('node_modules', '.bin', 'tsx'), ['tools/cli/main.ts', ...command], {
+  const program = change?.file === 'src/core/rules.ts' ? WITH_BUILD : FROM_SOURCE
+  const { stdout, stderr, error } = spawnSync(process.execPath, [...program, ...command], {
     cwd: copy,
     encoding: 'utf8',
     timeout: 240_000,
@@ -69,7 +75,7 @@ describe('exercises', () => {
   const exercises = exercisesIn(readFileSync(join(root, 'docs/exercises.md'), 'utf8'))
 
   it('every exercise has a command and expected output', () => {
-    expect(exercises.length).toBeGreaterThanOrEqual(4)
+    expect(exercises.length).toBeGreaterThanOrEqual(5)
     for (const { command, expected } of exercises)
       expect([command.length > 0, expected.length > 0]).toEqual([true, true])
   })
