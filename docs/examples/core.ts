@@ -1,6 +1,6 @@
 // A replicated counter on `zab/core`. A transaction is a number to add.
 // `Server` is the host: it passes events to the core and executes every effect. The clock, the network and the disks
-// are simulated, so each run prints the same story.
+// are simulated, so each run prints the same lines.
 import assert from 'node:assert/strict'
 import type { ConnectionSide, Durable, Effect, Entry, Event, Peer, ServerId, TimerName, Zxid } from 'zab/core'
 import { defaultConfig, defaultLimits, initial, Sequences, staticConfiguration, step, Zxids } from 'zab/core'
@@ -182,7 +182,7 @@ class Server {
   }
 }
 
-// --- the story
+// --- the scenario
 
 /** Advances the clock and runs the tasks that become due. */
 const wait = (durationMs = 1000): void => {

@@ -1,4 +1,4 @@
-/** Runs docs/examples/core.ts, which checks its own result, and verifies that its story exercises its code. */
+/** Runs docs/examples/core.ts, which checks its own result, and verifies that its scenario exercises its code. */
 import { expect, it, vi } from 'vitest'
 import * as Core from '../../src/core/index.js'
 
