@@ -1,4 +1,5 @@
 // Tests that fuzzing detects each museum bug quickly, and that the unmodified core passes the same schedules.
+import { isDeepStrictEqual } from 'node:util'
 import { describe, expect, it } from 'vitest'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 import { catalogue, needsRefinement } from '../../../proofs/museum/catalogue.js'
@@ -61,8 +62,14 @@ describe('fuzzing', () => {
 })
 
 describe('the unmodified core', () => {
-  it.each(ids)('passes the schedules used for %s', (id) => {
-    expect(fuzzMutant(withoutBug(catalogue[id]), { seed: 1, schedules: CONTROL_SCHEDULES })).toBeUndefined()
+  // Many bugs share their options, schedule and checker, and therefore their control runs.
+  const controls = ids.map((id) => [id, withoutBug(catalogue[id])] as const)
+  const distinct = controls.filter(
+    ([id, control]) => controls.find(([, other]) => isDeepStrictEqual(other, control))?.[0] === id,
+  )
+
+  it.each(distinct)('passes the schedules used for %s', (_, control) => {
+    expect(fuzzMutant(control, { seed: 1, schedules: CONTROL_SCHEDULES })).toBeUndefined()
   })
 })
 
