@@ -3,20 +3,24 @@ import { describe, expect, it } from 'vitest'
 import { workloads } from '../../model/schedules/workloads/workloads.js'
 import type { Schedule } from '../../model/simulator/schedule.js'
 import { noFault, patchServer, rewriteEffects, withPremises } from '../../proofs/faults/fault.js'
-import { refinement } from '../../proofs/refinement.js'
+import { actionEvent, refinement, runEvents, situations } from '../../proofs/refinement.js'
+import { protocol } from '../../spec/protocol/system.js'
 import { mutants } from './support/mutants.js'
 import { recovers, seedsFrom, simulate, staticSchedule, violationsOf } from './support/simulation.js'
 
 const FIRST_SEED = Number(process.env['ZAB_SEED'] ?? 1)
 const RUNS = Number(process.env['ZAB_RUNS'] ?? 200)
 /** The number of seeds per test. Running all seeds in one test takes a minute on a slow machine. */
-const BATCH = 50
+const BATCH = 55
+/** The size of the first batch, which must reach every action of the protocol and every case in situations.ts. */
+const COVERING_BATCH = 90
 const MUTANT_SEEDS = seedsFrom(1, 1000)
 
 describe('random schedules', () => {
-  const batches = Array.from({ length: Math.ceil(RUNS / BATCH) }, (_, index) => index * BATCH)
-  it.each(batches)(`preserves safety for seeds from ${FIRST_SEED} + %i`, (begin) => {
-    const seeds = seedsFrom(FIRST_SEED + begin, Math.min(BATCH, RUNS - begin))
+  /** Checks the runs of these seeds, and returns the events that the refinement checker has reported. */
+  const checkRuns = (seeds: readonly number[]): ReadonlySet<string> => {
+    const events = new Set<string>()
+    const observe = refinement({ count: (event) => events.add(event), fullCheckInterval: 50 })
     const sent = new Set<string>()
     let epochs = 0
     const watched = rewriteEffects((effect) => {
@@ -24,12 +28,26 @@ describe('random schedules', () => {
       if (effect.kind === 'ServiceChanged' && effect.service.kind === 'Leader') epochs += 1
       return [effect]
     })
-    const worlds = seeds.map((seed) => simulate(staticSchedule(seed), patchServer(watched), refinement()))
+    const worlds = seeds.map((seed) => simulate(staticSchedule(seed), patchServer(watched), observe))
     expect(worlds.map(violationsOf)).toEqual(seeds.map(() => []))
     // Check that the runs include commits, leader changes and every sync mode.
     expect(worlds.flatMap((world) => world.commits()).length).toBeGreaterThan(20 * seeds.length)
     expect(epochs).toBeGreaterThan(3 * seeds.length)
     expect(['DIFF', 'TRUNC', 'SNAP'].filter((mode) => !sent.has(mode))).toEqual([])
+    expect(events.has(runEvents.leftProtocol)).toBe(false)
+    return events
+  }
+
+  it(`refines the protocol, with every action and every situation, for ${COVERING_BATCH} seeds from ${FIRST_SEED}`, () => {
+    const events = checkRuns(seedsFrom(FIRST_SEED, COVERING_BATCH))
+    const actions = protocol.actions.map(({ name }) => actionEvent('protocol', name))
+    expect([...actions, ...Object.values(situations)].filter((event) => !events.has(event))).toEqual([])
+  })
+
+  const length = Math.ceil((RUNS - COVERING_BATCH) / BATCH)
+  const batches = Array.from({ length }, (_, index) => COVERING_BATCH + index * BATCH)
+  it.each(batches)(`preserves safety for seeds from ${FIRST_SEED} + %i`, (begin) => {
+    checkRuns(seedsFrom(FIRST_SEED + begin, Math.min(BATCH, RUNS - begin)))
   })
 })
 

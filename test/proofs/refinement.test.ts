@@ -13,17 +13,16 @@ import { noFault } from '../../proofs/faults/fault.js'
 import type { CatalogueId } from '../../proofs/museum/catalogue.js'
 import { catalogue } from '../../proofs/museum/catalogue.js'
 import { fuzzMutant } from '../../proofs/museum/fuzz-mutant.js'
-import { actionEvent, refinement, runEvents, situations } from '../../proofs/refinement.js'
+import { actionEvent, refinement, runEvents } from '../../proofs/refinement.js'
 import type { System } from '../../spec/logic/system.js'
 import { protocol } from '../../spec/protocol/system.js'
 import { zab } from '../../spec/zab.js'
 import { ZERO } from '../../src/core/zxid.js'
-import { seedsFrom, simulate, staticSchedule, violationsOf } from '../core/support/simulation.js'
+import { seedsFrom, simulate, staticSchedule } from '../core/support/simulation.js'
 import { mentioning } from '../support/messages.js'
 
 const FIRST_SEED = Number(process.env['ZAB_SEED'] ?? 1)
 const WORLDS = Number(process.env['ZAB_WORLDS'] ?? 120)
-const ENSEMBLES = Number(process.env['ZAB_ENSEMBLES'] ?? 90)
 
 /**
  * The number of schedules per seed. Several are needed, because a simulator check may end a run before the refinement
@@ -78,15 +77,6 @@ describe('the unmodified core', () => {
     expect(counts.get(runEvents.started)).toBe(WORLDS)
     expect(missingActions(protocol, 'protocol', counts)).toEqual([])
     expect(missingActions(zab, 'abstract', counts)).toEqual([])
-  })
-
-  it(`refines the protocol, with every action and every case in situations.ts, in ${ENSEMBLES} long runs`, () => {
-    const { counts, observe } = countingChecker()
-    const run = (seed: number) => simulate(staticSchedule(seed), noFault, observe)
-    expect(seedsFrom(FIRST_SEED, ENSEMBLES).flatMap((seed) => violationsOf(run(seed)))).toEqual([])
-    expect(Object.values(situations).filter((mark) => !counts.has(mark))).toEqual([])
-    expect(missingActions(protocol, 'protocol', counts)).toEqual([])
-    expect(counts.has(runEvents.leftProtocol)).toBe(false)
   })
 })
 
