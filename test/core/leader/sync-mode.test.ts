@@ -130,7 +130,7 @@ describe('a learner with an empty history', () => {
   })
 })
 
-describe('SYNC-5: the sync plan', () => {
+describe('SYNC-5: the chosen entries', () => {
   it('excludes outstanding proposals', () => {
     const outstanding = source('0:0', ['1:1', '1:2', '1:3'], { end: z('1:1'), applied: z('1:1'), lineage: [1] })
     expect(choose(outstanding, '0:0')).toBe('DIFF 1:1 1:1')

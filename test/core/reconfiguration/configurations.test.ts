@@ -1,11 +1,11 @@
 /** Tests of configurations during recovery and leader election (RECFG-4, 7, 9, 10). */
 import { describe, expect, it } from 'vitest'
-import type { Configuration } from '../../src/core/configuration.js'
-import type { Entry, Notification, ServerState } from '../../src/core/message.js'
-import { learnerRoleOf } from '../../src/core/membership.js'
-import * as Reconfigurations from '../../src/core/reconfiguration/configurations.js'
-import * as Sequences from '../../src/core/sequence.js'
-import type { Vote } from '../../src/core/vote.js'
+import type { Configuration } from '../../../src/core/configuration.js'
+import type { Entry, Notification, ServerState } from '../../../src/core/message.js'
+import { learnerRoleOf } from '../../../src/core/membership.js'
+import * as Reconfigurations from '../../../src/core/reconfiguration/configurations.js'
+import * as Sequences from '../../../src/core/sequence.js'
+import type { Vote } from '../../../src/core/vote.js'
 import {
   configuration,
   enabled,
@@ -17,7 +17,7 @@ import {
   vote,
   weightless,
   z,
-} from './support/server.js'
+} from '../support/server.js'
 
 const reconfig = (zxid: string, voters: readonly number[]): Entry<string> => ({
   ...entry(zxid),
