@@ -234,7 +234,7 @@ export const deliverUpTo = <T>(config: CoreConfig, peer: LearnerPeer<T>, zxid: Z
   return outcome(markDelivered(config, peer, entries), effects, ['BCAST-6', 'BCAST-7'])
 }
 
-/** Advances the commit point. It is never written to disk, because the next synchronization restores it. */
+/** Advances the commit point, in memory only. After a restart, it is the snapshot's zxid until the next UPTODATE. */
 const markDelivered = <T, R extends Role<T>>(
   { limits }: CoreConfig,
   peer: Peer<T, R>,

@@ -2,17 +2,17 @@
  * Phase 1 of 3: discovery. The elected server obtains a quorum's promise to follow a new epoch, e, and checks that no
  * member of that quorum has a more recent history. Older leaders can then no longer commit new transactions.
  *
- *     learner                                                          leader
- *                               FOLLOWERINFO(acceptedEpoch) ─────▶     a quorum: e = highest acceptedEpoch + 1
- *                                                                      write acceptedEpoch := e
- *                        ◀───── LEADERINFO(e)
- *     write acceptedEpoch := e
- *                               ACKEPOCH(currentEpoch, lastZxid) ─▶    a quorum, and no member is ahead:
- *                                                                      write currentEpoch := e
+ *     learner                                                     leader
+ *                               ── FOLLOWERINFO(acceptedEpoch) ▶  from a quorum: e = highest acceptedEpoch + 1
+ *                                                                 write acceptedEpoch := e
+ *     write acceptedEpoch := e  ◀ LEADERINFO(e) ──
+ *                               ── ACKEPOCH(currentEpoch, zxid) ▶ from a quorum, and no member is ahead:
+ *                                                                 write currentEpoch := e
  *
- * A learner is a follower, which votes, or an observer, which does not. Each server stores three things:
- * `acceptedEpoch` is the last epoch that it promised (f.p in the paper), `currentEpoch` is the last epoch whose history
- * it adopted (f.a), and `history` is its log. A zxid ⟨epoch, counter⟩ numbers each entry of the log.
+ * A learner is a follower, which votes, or an observer, which does not. An epoch is like a term in Raft. Each server
+ * stores three things: `acceptedEpoch` is the last epoch that it promised (f.p in the paper), `currentEpoch` is the
+ * last epoch whose history it adopted (f.a), and `history` is its log. A zxid ⟨epoch, counter⟩ numbers each entry. One
+ * server is ahead of another if it has a higher currentEpoch, or the same one and a higher last zxid.
  *
  * How to read this file, synchronization.ts and broadcast.ts:
  *
@@ -21,8 +21,10 @@
  * - A handler returns the next state, its effects, and the clauses that justify it. `stay` has no effects. `become`
  *   and `abandon` end the role and start a new election.
  * - `persist(peer, write, 'XStored')` starts a disk write. The handler `onXStored` runs once that write is durable.
- * - `premises` holds the named guards of rules.ts.
- * - Skip the calls of `Reconfiguration` at first. They matter only if the membership changes.
+ * - `premises` holds the named guards of rules.ts. `isCountedWith` selects a quorum's members: the leader itself, and
+ *   the voting followers that pass a test.
+ * - Skip two topics at first. `Reconfiguration` matters only if the membership changes. ELEC-10 matters only if a disk
+ *   has lost data. Such a server is `incomplete` until it adopts an epoch again.
  */
 import { pipe } from 'fp-ts/lib/function.js'
 import type { CoreConfig } from './config.js'
@@ -34,7 +36,7 @@ import type { LearnerPeer } from './learner/learner.js'
 import { abandon, sendToLeader, withPhase } from './learner/learner.js'
 import { quorumSystems } from './membership.js'
 import * as Reconfiguration from './reconfiguration/hooks.js'
-import type { Leading, Learner, LearnerInfo, Peer, Role } from './state.js'
+import type { Leading, Learner, LearnerInfo, Peer, PhaseOf, Role } from './state.js'
 import type { Outcome } from './step.js'
 import { andThen, become, forEach, halt, outcome, persist, stay } from './step.js'
 import type { Summary } from './summary.js'
@@ -85,7 +87,7 @@ export const register = <T>(
   const { phase } = peer.role
   if (phase.kind === 'CollectingEpochs') return stay(leader)
   // A voter that has promised a later epoch would reject this one forever, so the leader steps down to start a new
-  // epoch. An established leader keeps serving until its next check of joining learners.
+  // epoch. An established leader leaves it waiting, and steps down when the initLimit timer next fires.
   if (isCounted && premises['DISC-2.promisedLater'](acceptedEpoch, phase.epoch))
     return phase.kind === 'Broadcasting'
       ? stay(leader, ['DISC-2'])
@@ -125,18 +127,14 @@ const promise = <T, R extends Role<T>>(peer: Peer<T, R>, epoch: Epoch): Outcome<
 // --- LEADERINFO
 
 /** Step ℓ.1.1, continued. The leader's promise is durable, so it offers the epoch (NEWEPOCH in the paper). */
-export const onLeaderPromiseStored = <T>(config: CoreConfig, peer: Leader<T>): Outcome<T> => {
-  const { phase, learners } = peer.role
-  if (phase.kind !== 'StoringAcceptedEpoch') return stay(peer)
-  const { epoch } = phase
-  return pipe(
+export const onLeaderPromiseStored = <T>(config: CoreConfig, peer: Leader<T>, epoch: Epoch): Outcome<T> =>
+  pipe(
     withLeaderPhase(peer, { kind: 'CollectingAckEpochs', epoch }),
     // DISC-3.2
-    forEach(learners, (leader, learner) => offer(leader, learner, epoch)),
+    forEach(peer.role.learners, (leader, learner) => offer(leader, learner, epoch)),
     // DISC-3.3: a single voter is a quorum by itself.
     andThen((leader) => tryEndDiscovery(config, leader, epoch)),
   )
-}
 
 /** Sends LEADERINFO to the learner, if it has registered. */
 const offer = <T>(peer: Leader<T>, learner: Learner, epoch: Epoch): Outcome<T, Leading> => {
@@ -152,10 +150,11 @@ export const onLeaderInfo = <T>(config: CoreConfig, peer: LearnerPeer<T>, epoch:
   // DISC-4.3: this server has promised a later epoch, so the leader is stale.
   const isNew = premises['DISC-4.newer'](epoch, peer.acceptedEpoch)
   if (!isNew && !premises['DISC-4.same'](epoch, peer.acceptedEpoch)) return abandon(peer, ['DISC-4', 'DISC-7'])
-  // DISC-4.1, DISC-4.2: a new promise reports the currentEpoch that this server votes with. A repeated promise lets a
-  // learner reconnect, but must not count, because the first one may have gone to another leader of the same epoch.
+  // DISC-4.1, DISC-4.2: a new promise reports currentEpoch, which an incomplete server withholds, as in its vote. A
+  // repeated promise lets a learner reconnect, but must not count. Two elected servers can choose the same epoch, and
+  // only one of them can collect a quorum of first promises.
   const reported = isNew ? voteForSelf(peer).peerEpoch : Zxids.REPEATED_PROMISE
-  // DISC-4.4
+  // DISC-4.4: a repeated promise also waits for the disk, because the first write may still be pending.
   return promise(withPhase(peer, { kind: 'StoringAcceptedEpoch', epoch, reported }), epoch)
 }
 
@@ -165,15 +164,17 @@ export const onLeaderInfo = <T>(config: CoreConfig, peer: LearnerPeer<T>, epoch:
  * Step f.1.2, continued. The learner's promise is durable, so it replies (ACK-E in the paper). The paper sends the
  * whole history. ZooKeeper sends only the two numbers that say how recent the history is.
  */
-export const onLearnerPromiseStored = <T>(config: CoreConfig, peer: LearnerPeer<T>): Outcome<T> => {
-  const { phase, finalVote } = peer.role
-  if (phase.kind !== 'StoringAcceptedEpoch') return stay(peer)
-  // ELEC-10.4: a server that has lost data may be unable to vouch for this leader. It then reports UNTRUSTED, and
-  // receives a snapshot.
-  const last = canSupport(config.rules, peer, finalVote.vote) ? lastZxid(peer.history) : Zxids.UNTRUSTED
+export const onLearnerPromiseStored = <T>(
+  { rules }: CoreConfig,
+  peer: LearnerPeer<T>,
+  { epoch, reported }: PhaseOf<T, 'StoringAcceptedEpoch'>,
+): Outcome<T> => {
+  // ELEC-10.4: an incomplete server may be unable to tell whether the winning vote covers what it has lost. It then
+  // reports UNTRUSTED, so that its promise does not count and it receives a snapshot.
+  const last = canSupport(rules, peer, peer.role.finalVote.vote) ? lastZxid(peer.history) : Zxids.UNTRUSTED
   // DISC-4.5
-  const reply = sendToLeader(peer, { type: 'ACKEPOCH', currentEpoch: phase.reported, lastZxid: last })
-  return outcome(withPhase(peer, { kind: 'AwaitingSync', epoch: phase.epoch }), [reply], ['DISC-4', 'RECV-2'])
+  const reply = sendToLeader(peer, { type: 'ACKEPOCH', currentEpoch: reported, lastZxid: last })
+  return outcome(withPhase(peer, { kind: 'AwaitingSync', epoch }), [reply], ['DISC-4', 'RECV-2'])
 }
 
 /**
@@ -183,7 +184,7 @@ export const onLearnerPromiseStored = <T>(config: CoreConfig, peer: LearnerPeer<
 export const onAckEpoch = <T>(config: CoreConfig, peer: Leader<T>, from: Learner, reported: Summary): Outcome<T> => {
   const { phase } = peer.role
   if (from.stage.kind !== 'Offered') return stay(peer)
-  // DISC-5.1
+  // DISC-5.1: `counts` says whether this promise counts toward the quorum.
   const counts = reported.currentEpoch !== Zxids.REPEATED_PROMISE && !Zxids.equals(reported.lastZxid, Zxids.UNTRUSTED)
   const { acceptedEpoch } = from.stage
   const stage = { kind: 'AcknowledgedEpoch', acceptedEpoch, counts, lastZxid: reported.lastZxid } as const
@@ -194,8 +195,8 @@ export const onAckEpoch = <T>(config: CoreConfig, peer: Leader<T>, from: Learner
       return counts && from.isCounted && mayBeAhead(config, peer.role, reported)
         ? become(leader, { role: 'Looking' }, ['DISC-5'])
         : tryEndDiscovery(config, leader, phase.epoch)
-    // A quorum has already replied, and its members hold every committed transaction. A late learner may therefore
-    // be ahead only by uncommitted transactions, which synchronization removes.
+    // No member of a quorum was ahead, so the leader has every earlier commit. Any extra transactions of a late learner
+    // were never committed, and synchronization removes them.
     case 'CollectingAcks':
     case 'Broadcasting':
       return synchronize(config, leader, { ...from, stage }, phase.epoch)
@@ -206,8 +207,9 @@ export const onAckEpoch = <T>(config: CoreConfig, peer: Leader<T>, from: Learner
 }
 
 /**
- * Returns whether the follower may have acknowledged a transaction that the leader lacks. A follower that has lost data
- * reports no epoch and relies on the winning vote, which can name writes that the leader has since lost (ELEC-10.4).
+ * Returns whether the follower may have acknowledged a transaction that the leader lacks. An incomplete follower
+ * reports NO_EPOCH, and relies on the zxid in the vote that won the election. The leader must still have that zxid,
+ * which it may have lost in a crash since it voted (ELEC-10.4).
  */
 const mayBeAhead = ({ rules }: CoreConfig, { summary, finalVote }: Leading, reported: Summary): boolean =>
   rules.premises['DISC-5.followerAhead'](reported, summary) ||
@@ -221,6 +223,7 @@ const tryEndDiscovery = <T>(config: CoreConfig, peer: Leader<T>, epoch: Epoch): 
   // DISC-5.3
   const hasPromised = isCountedWith(peer, ({ stage }) => stage.kind === 'AcknowledgedEpoch' && stage.counts)
   if (!config.rules.premises['DISC-5.quorum'](quorumSystems(peer), hasPromised)) return stay(peer, ['DISC-5'])
-  // DISC-6.1: the leader already has the initial history, so it adopts the epoch first. See synchronization.ts.
+  // DISC-6.1: the leader already has the initial history, so it adopts the epoch first. This write stands for its own
+  // ACK of NEWLEADER in synchronization.ts.
   return adoptEpoch(withLeaderPhase(peer, { kind: 'StoringCurrentEpoch', epoch }), epoch)
 }

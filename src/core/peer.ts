@@ -214,19 +214,21 @@ const isFromIncarnation =
   (completion: Completion): completion is Exclude<Completion, { readonly kind: 'Nothing' }> =>
     completion.kind !== 'Nothing' && completion.incarnation === incarnation
 
-/** Continues discovery or synchronization after the write that it was waiting for. */
+/** Continues discovery or synchronization after the write for which the current phase was waiting. */
 const onStored = <T>(config: CoreConfig, peer: Peer<T>, continuation: Continuation): Outcome<T> => {
-  if (isLeading(peer))
-    return continuation === 'PromiseStored' ? onLeaderPromiseStored(config, peer) : onLeaderEpochStored(config, peer)
-  if (!isLearning(peer)) return stay(peer)
-  switch (continuation) {
-    case 'PromiseStored':
-      return onLearnerPromiseStored(config, peer)
-    case 'HistoryStored':
-      return onHistoryStored(peer)
-    case 'EpochStored':
-      return onLearnerEpochStored(config, peer)
+  if (isLeading(peer)) {
+    const { phase } = peer.role
+    if (phase.kind === 'StoringAcceptedEpoch') return onLeaderPromiseStored(config, peer, phase.epoch)
+    if (phase.kind === 'StoringCurrentEpoch') return onLeaderEpochStored(config, peer, phase.epoch)
+  } else if (isLearning(peer)) {
+    const { phase } = peer.role
+    if (phase.kind === 'StoringAcceptedEpoch') return onLearnerPromiseStored(config, peer, phase)
+    if (phase.kind === 'Acknowledging')
+      return continuation === 'EpochStored'
+        ? onLearnerEpochStored(config, peer, phase)
+        : onHistoryStored(peer, phase.epoch)
   }
+  return stay(peer)
 }
 
 /** Acknowledges durable proposals. `zxids` is in ascending order. */

@@ -176,6 +176,9 @@ export type LearnerPhase<T> =
   /** UPTODATE has arrived, and the learner serves clients. */
   | { readonly kind: 'Broadcasting'; readonly epoch: Epoch }
 
+/** The learner's phase of the given kind. */
+export type PhaseOf<T, Kind extends LearnerPhase<T>['kind']> = Extract<LearnerPhase<T>, { readonly kind: Kind }>
+
 /** The buffered part of a sync batch, which is not yet in the history (SYNC-10). */
 export interface Batch<T> {
   /** The zxid of the snapshot that will replace the history. Undefined after DIFF or TRUNC. */

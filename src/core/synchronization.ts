@@ -10,6 +10,8 @@
  *     write currentEpoch := e
  *                                            ACK(⟨e, 0⟩) ─────▶        a quorum: deliver the history
  *     deliver the history             ◀───── UPTODATE
+ *
+ * The zxid ⟨e, 0⟩ stands for NEWLEADER. Transactions start at ⟨e, 1⟩. To deliver is to apply to the state machine.
  */
 import { pipe } from 'fp-ts/lib/function.js'
 import { commitUpTo, deliverUpTo, onProposal, tryCommit } from './broadcast.js'
@@ -29,7 +31,7 @@ import { quorumSystems } from './membership.js'
 import type { Entry, LeaderMessage, MessageOf } from './message.js'
 import * as Reconfiguration from './reconfiguration/hooks.js'
 import * as Sequences from './sequence.js'
-import type { Leading, Learner, Learning, Peer, Role } from './state.js'
+import type { Leading, Learner, Learning, Peer, PhaseOf, Role } from './state.js'
 import type { Outcome } from './step.js'
 import { andThen, forEach, outcome, persist, stay } from './step.js'
 import { leaderLivenessTimer, learnerLivenessTimer, pingTimer } from './timer.js'
@@ -38,17 +40,15 @@ import * as Zxids from './zxid.js'
 
 // --- the sync batch
 
-/** Step ℓ.2.1. The leader's currentEpoch is durable, so it synchronizes the learners that have promised (DISC-6.2). */
-export const onLeaderEpochStored = <T>(config: CoreConfig, peer: Leader<T>): Outcome<T> => {
-  const { phase, learners } = peer.role
-  if (phase.kind !== 'StoringCurrentEpoch') return stay(peer)
-  const { epoch } = phase
+/** Step ℓ.2.1. The leader's currentEpoch is durable, so it synchronizes the learners that have promised. */
+export const onLeaderEpochStored = <T>(config: CoreConfig, peer: Leader<T>, epoch: Epoch): Outcome<T> => {
+  // DISC-6.2: `committedFloor` is the end of the initial history. `ownAck` is the end of the leader's durable log.
   const last = Histories.lastZxid(peer.history)
   const role: Leading = { ...peer.role, phase: { kind: 'CollectingAcks', epoch }, committedFloor: last, ownAck: last }
   return pipe(
     stay({ ...peer, role }, ['DISC-6', 'RECV-5']),
     andThen((leader) => Reconfiguration.onEpochAdopted(config, leader, epoch)),
-    andThen(forEach(learners, (leader, learner) => synchronize(config, leader, learner, epoch))),
+    andThen(forEach(role.learners, (leader, learner) => synchronize(config, leader, learner, epoch))),
     andThen((leader) => tryEstablish(config, leader, epoch)),
   )
 }
@@ -67,10 +67,11 @@ export const synchronize = <T>(config: CoreConfig, peer: Leader<T>, to: Learner,
  * three messages (SYNC-4, leader/sync-mode.ts):
  *
  * - DIFF, if the learner's history is a prefix of the leader's.
- * - TRUNC, if the learner's history continues past the leader's commit point.
- * - SNAP, a copy of the leader's state, if the learner is too far behind or the histories have diverged.
+ * - TRUNC, if the learner's last zxid is after the leader's commit point, `source.end`: 1:5 against 1:3.
+ * - SNAP, a copy of the leader's state, if the learner is too far behind or has diverged: 1:5 against 1:3, 2:1.
  *
- * The same step adds the learner to the forwarding set, so it cannot miss a later proposal (ZOOKEEPER-962).
+ * The same step adds the learner to the forwarding set, which receives every broadcast. The learner therefore cannot
+ * miss a proposal (ZOOKEEPER-962). `log` describes the older entries that a search has found on the leader's disk.
  */
 export const sendSyncBatch = <T>(
   config: CoreConfig,
@@ -83,7 +84,7 @@ export const sendSyncBatch = <T>(
   const { mode, fromDisk, entries } = chooseSync(config.rules, source, learnerZxid)
   const outstanding = to.isObserver ? [] : Histories.between(peer.history, source.end, Histories.lastZxid(peer.history))
   const batch: readonly Effect<T>[] = [
-    // SYNC-7.1: each missing transaction comes with its COMMIT. The whole initial history counts as committed.
+    // SYNC-7.1: each missing transaction comes with its COMMIT. These COMMITs take effect only at UPTODATE.
     tell(mode),
     ...(fromDisk === undefined ? [] : [{ kind: 'SendLog', to: to.id, range: fromDisk } as const]),
     ...entries.flatMap((entry) => [tell({ type: 'PROPOSAL', entry }), tell({ type: 'COMMIT', zxid: entry.zxid })]),
@@ -135,7 +136,7 @@ export const onSnap = <T>(peer: LearnerPeer<T>, snap: MessageOf<'SNAP'>): Outcom
   return stay(withPhase(peer, Batches.afterSnapshot(phase.epoch, snap)), ['SYNC-4', 'SYNC-8', 'SYNC-14'])
 }
 
-/** Buffers a PROPOSAL that arrives before the learner has acknowledged NEWLEADER. A gap or a full buffer is an error. */
+/** Buffers a PROPOSAL that arrives before the ACK of NEWLEADER. A gap or a full buffer ends the connection. */
 export const onEarlyProposal = <T>(
   config: CoreConfig,
   peer: LearnerPeer<T>,
@@ -165,11 +166,11 @@ export const onEarlyCommit = <T>(config: CoreConfig, peer: LearnerPeer<T>, zxid:
 // --- NEWLEADER
 
 /**
- * Step f.2.1. In the paper, the learner adopts the history and the epoch in one atomic action. A disk needs two writes.
+ * Step f.2.1. In the paper, the learner adopts the history and the epoch atomically. Here they are two writes.
  *
  * Disk write: the committed part of the sync batch, with its snapshot if any. This write must come first. A server with
  * the new epoch and an old history could win an election and discard committed transactions (ZOOKEEPER-4643). A server
- * with the new history and an old epoch is harmless (SYNC-14).
+ * with the new history and an old epoch loses nothing, because that history contains every earlier commit (SYNC-14).
  */
 export const onNewLeader = <T>(config: CoreConfig, peer: LearnerPeer<T>, sent: MessageOf<'NEWLEADER'>): Outcome<T> => {
   const { phase } = peer.role
@@ -178,18 +179,18 @@ export const onNewLeader = <T>(config: CoreConfig, peer: LearnerPeer<T>, sent: M
   const { snapshot, entries, uncommitted } = Batches.split(phase.batch)
   const acknowledging = { kind: 'Acknowledging', epoch: sent.epoch, batch: uncommitted } as const
   const offered = Reconfiguration.onNewLeader(config, peer, acknowledging, sent)
-  if (snapshot === undefined && entries.length === 0) return onHistoryStored(offered)
+  if (snapshot === undefined && entries.length === 0) return onHistoryStored(offered, sent.epoch)
   // SYNC-2.1, SYNC-15
   const history = Histories.appendAll(snapshot === undefined ? peer.history : Histories.fromBase<T>(snapshot), entries)
   const learner = Reconfiguration.onHistoryReplaced(config, { ...offered, history })
   if (snapshot === undefined) return persist(learner, { kind: 'Append', entries }, 'HistoryStored')
+  // A snapshot holds only transactions that the leader has delivered, so the state machine can load it at once.
   const { state, effects } = persist(learner, { kind: 'Snapshot', zxid: snapshot, entries }, 'HistoryStored')
   return outcome(state, [{ kind: 'InstallSnapshot', zxid: snapshot }, ...effects], ['SYNC-8'])
 }
 
 /** Step f.2.1, continued. The learner's history is durable, so it adopts the epoch (SYNC-2.2). */
-export const onHistoryStored = <T>(peer: LearnerPeer<T>): Outcome<T> =>
-  peer.role.phase.kind === 'Acknowledging' ? adoptEpoch(peer, peer.role.phase.epoch) : stay(peer)
+export const onHistoryStored = <T>(peer: LearnerPeer<T>, epoch: Epoch): Outcome<T> => adoptEpoch(peer, epoch)
 
 /**
  * Disk write: currentEpoch := epoch. It records that this server has the epoch's initial history, so that later
@@ -205,11 +206,12 @@ export const adoptEpoch = <T, R extends Role<T>>(peer: Peer<T, R>, epoch: Epoch)
  * Step f.2.1, completed. Both writes are durable, so the learner acknowledges NEWLEADER (ACK-LD in the paper). The
  * uncommitted entries in its buffer are ordinary proposals of the new epoch (SYNC-10.2).
  */
-export const onLearnerEpochStored = <T>(config: CoreConfig, peer: LearnerPeer<T>): Outcome<T> => {
-  const { phase } = peer.role
-  if (phase.kind !== 'Acknowledging') return stay(peer)
-  const { batch, ...kept } = phase
-  const awaiting = withPhase(peer, { ...kept, kind: 'AwaitingUptodate', committedZxid: batch.committedZxid })
+export const onLearnerEpochStored = <T>(
+  config: CoreConfig,
+  peer: LearnerPeer<T>,
+  { batch, ...phase }: PhaseOf<T, 'Acknowledging'>,
+): Outcome<T> => {
+  const awaiting = withPhase(peer, { ...phase, kind: 'AwaitingUptodate', committedZxid: batch.committedZxid })
   // SYNC-2.3
   const ack = sendToLeader(peer, { type: 'ACK', zxid: Zxids.newLeaderZxid(phase.epoch) })
   return pipe(
@@ -220,15 +222,14 @@ export const onLearnerEpochStored = <T>(config: CoreConfig, peer: LearnerPeer<T>
 
 /** Step ℓ.2.2. The leader counts the ACKs of NEWLEADER. An established leader admits the learner at once (ℓ.3.4). */
 export const onNewLeaderAck = <T>(config: CoreConfig, peer: Leader<T>, from: Learner, zxid: Zxid): Outcome<T> => {
-  const { phase } = peer.role
   const { stage } = from
-  if (stage.kind !== 'Synchronizing' || phase.kind === 'CollectingEpochs' || zxid.epoch !== phase.epoch)
-    return stay(peer)
+  const epoch = peer.acceptedEpoch
+  if (stage.kind !== 'Synchronizing' || zxid.epoch !== epoch) return stay(peer)
   // An Apache ZooKeeper follower may acknowledge a proposal first. That ACK counts only after the ACK of NEWLEADER.
   if (!Zxids.isNewLeaderZxid(zxid))
     return stay(withStage(peer, from, { ...stage, acked: Zxids.max(stage.acked, zxid) }))
   const leader = withLearner(peer, { ...from, stage: { kind: 'Synced', acked: stage.acked }, isOverdue: false })
-  if (phase.kind !== 'Broadcasting') return tryEstablish(config, leader, phase.epoch)
+  if (peer.role.phase.kind !== 'Broadcasting') return tryEstablish(config, leader, epoch)
   return pipe(
     outcome(leader, [send(from.id, { type: 'UPTODATE' })], ['SYNC-3']),
     andThen((admitted) => tryCommit(config, admitted)),

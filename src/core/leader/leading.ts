@@ -85,7 +85,7 @@ export const onLeaderEvent = <T>(config: CoreConfig, peer: Leader<T>, event: Rol
       const learner = learnerOf(peer.role, event.learner)
       const { range, found } = event
       return learner !== undefined && isWaitingFor(learner, range)
-        ? sendSyncBatch(config, peer, learner, { epoch: peer.currentEpoch, learnerZxid: range.after, log: found })
+        ? sendSyncBatch(config, peer, learner, { epoch: peer.acceptedEpoch, learnerZxid: range.after, log: found })
         : stay(peer)
     }
   }

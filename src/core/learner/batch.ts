@@ -3,14 +3,14 @@ import type { History } from '../history.js'
 import * as Histories from '../history.js'
 import type { Entry, MessageOf } from '../message.js'
 import * as Sequences from '../sequence.js'
-import type { Batch, LearnerPhase } from '../state.js'
+import type { Batch, PhaseOf } from '../state.js'
 import type { Epoch, Zxid } from '../zxid.js'
 
 /** A phase in which the learner buffers proposals. */
-type Buffering<T> = Extract<LearnerPhase<T>, { readonly batch: Batch<T> }>
+type Buffering<T> = PhaseOf<T, 'Receiving' | 'Acknowledging'>
 
 /** A phase in which the learner records COMMITs without delivering. */
-type BeforeUptodate<T> = Buffering<T> | Extract<LearnerPhase<T>, { readonly kind: 'AwaitingUptodate' }>
+type BeforeUptodate<T> = Buffering<T> | PhaseOf<T, 'AwaitingUptodate'>
 
 /** Starts a batch that extends the history. The history counts as committed, because the leader has it too. */
 export const afterHistory = <T>(epoch: Epoch, history: History<T>): Buffering<T> => ({

@@ -14,7 +14,7 @@ import { isKnownMember, isReconfiguring, learnerRoleOf, quorumSystems } from '..
 import type { Entry, LeaderMessage, MessageOf } from '../message.js'
 import type { QuorumSystem } from '../quorum.js'
 import { isVoter } from '../quorum.js'
-import type { Leading, Learner, LearnerPhase, Learning, Peer, Role } from '../state.js'
+import type { Leading, Learner, Learning, Peer, PhaseOf, Role } from '../state.js'
 import type { Outcome } from '../step.js'
 import { andThen, become, outcome, roleFor, stay } from '../step.js'
 import type { Epoch, Zxid } from '../zxid.js'
@@ -60,7 +60,7 @@ export const annotate = <T>(config: CoreConfig, peer: Leader<T>, message: Leader
 export const onNewLeader = <T>(
   config: CoreConfig,
   peer: LearnerPeer<T>,
-  phase: Extract<LearnerPhase<T>, { readonly kind: 'Acknowledging' }>,
+  phase: PhaseOf<T, 'Acknowledging'>,
   { configuration }: MessageOf<'NEWLEADER'>,
 ): LearnerPeer<T> =>
   configuration === undefined || !Configurations.isEnabled(config)
