@@ -9,6 +9,7 @@ import { makeBudgetMonitor } from './budgets/monitor.js'
 import type { Checks } from './checks/checks.js'
 import { makeChecks } from './checks/checks.js'
 import { makeConfigurations } from './checks/configurations.js'
+import { checkRestoration } from './checks/restoration.js'
 import { historyOf } from './clients/client-log.js'
 import { commitsOf } from './commits.js'
 import { makeDisk } from './disks/disk.js'
@@ -51,8 +52,9 @@ export const makeCheckedWorld = (options: WorldOptions, program: Program = serve
   const checks = makeInvariantChecks(options, view)
   const own = options.observe && makeOwnChecker(options.observe, options, view)
   const budgets = options.hasBudgets === true ? makeBudgetMonitor({ ...view, options, checks }) : undefined
+  const observers = [observeInvariants(checks), checkRestoration(view.report), own && observeCore(own), budgets]
   const world = unstarted.start(
-    [observeInvariants(checks), own && observeCore(own), budgets].filter((observer) => observer !== undefined),
+    observers.filter((observer) => observer !== undefined),
     options.profile && ((unchecked) => withServiceChecks(unchecked, view.report)),
   )
   const commits = (): readonly Commit[] => {

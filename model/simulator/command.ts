@@ -165,6 +165,9 @@ export type Port = 'election' | 'quorum'
 
 const bytesOf = (value: number): Uint8Array => Uint8Array.of((value >>> 8) & 0xff, value & 0xff)
 
+/** Returns the `user:password` that an `auth` action sends. */
+export const credentialOf = (user: number): string => `user-${user}:secret`
+
 const watchKindOf = ({ recursive }: { readonly recursive?: true }): 'persistent' | 'recursive' =>
   recursive === true ? 'recursive' : 'persistent'
 
@@ -237,7 +240,7 @@ export const requestOf = (action: ClientAction): ClientOperation => {
     case 'sync':
       return { op: 'sync', path: '/' }
     case 'auth':
-      return { op: 'auth', scheme: 'digest', auth: new TextEncoder().encode(`user-${action.value}:secret`) }
+      return { op: 'auth', scheme: 'digest', auth: new TextEncoder().encode(credentialOf(action.value)) }
     case 'whoAmI':
     case 'closeSession':
       return { op: action.op }

@@ -1,11 +1,14 @@
 /** The hooks through which a checker watches a world. They are unrelated to ZooKeeper's observer role. */
+import type { ClientOperation, Notice } from '../../src/client/protocol.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Durable } from '../../src/core/effect.js'
 import type { ServerEffect } from '../../src/server/effect.js'
 import type { ServerEvent } from '../../src/server/event.js'
 import type { ServerStep } from '../../src/server/server.js'
 import type { Server } from '../../src/server/state.js'
+import type { Request } from '../../src/service/request.js'
 import type { Transaction } from '../../src/service/transaction.js'
+import type { Call } from '../consistency/history/history.js'
 import type { Command } from './command.js'
 import type { Recovered } from './disks/contents.js'
 
@@ -27,4 +30,8 @@ export interface WorldObserver {
   readonly synced?: (id: ServerId) => void
   /** Called when a process stops and loses its volatile state. */
   readonly stopped?: (id: ServerId) => void
+  /** Called before a client sends a request, including internal requests such as pings. Excludes raw clients. */
+  readonly clientSending?: (client: string, request: Request) => void
+  /** Called when a client notifies its application. `call` is the call that the notice completes, if any. */
+  readonly clientNotified?: (client: string, notice: Notice<ClientOperation>, call: Call | undefined) => void
 }

@@ -333,6 +333,7 @@ const clientHostOf = (options: WorldOptions, environment: Environment, world: ()
     // The logical clock that orders the events of all clients.
     stamp: () => (stampCount += 1),
     open: (id, endpoint) => open(world(), id, endpoint),
+    observers: () => world().observers,
     onResponse: (name, call) => {
       if (world().journal.isEnabled) note(world(), 'helpful', undefined, `${name}: ${showCall(call)}`)
     },

@@ -23,6 +23,7 @@ const invariantTitles: Readonly<Record<string, string>> = {
   TOTAL: 'A server handles every event without throwing.',
   'NODE-LIFETIME': 'A TTL node or container is deleted when it is due, and not before.',
   LIMITS: 'A server enforces its configured limits.',
+  CLIENT: 'A client keeps its credentials and watches across connections.',
   ACCOUNTING: 'Counters, indexes and audit entries match what they describe.',
 }
 

@@ -6,12 +6,16 @@
  * of commands, in which nested arrays run in order.
  */
 import fc from 'fast-check'
+import { ANYONE, permission } from '../../../src/service/acl.js'
 import { RAW_CLIENTS } from '../../simulator/clients/raw-client.js'
-import { rawConnectModes } from '../../simulator/command.js'
+import type { ClientAction } from '../../simulator/command.js'
+import { credentialOf, rawConnectModes } from '../../simulator/command.js'
 import { serversOf } from '../../simulator/options.js'
+import type { RawRequest } from '../../simulator/raw-request.js'
+import { digestIdOf } from '../../simulator/service-profile.js'
 import { between, objects } from '../combinators.js'
 import type { Episode, Steps, Workload } from '../episodes.js'
-import { crash, either, episodes, heal, isolate, randomCommands, repeat, restart } from '../episodes.js'
+import { crash, either, episodes, heal, isolate, maybe, randomCommands, repeat, request, restart } from '../episodes.js'
 import { sequence, slowDisk, slowLink, using, wait, waitOneOf } from '../episodes.js'
 import type { RawOp } from '../raw-requests.js'
 import { RAW_PATHS, rawOps, rawRequest } from '../raw-requests.js'
@@ -67,6 +71,46 @@ const freshAcl = repeat(
     SLOTS.map((slot) => send(['getACL', 'setData', 'setACL', ...READS], [`/p${n}`], [slot])),
   ]),
 )
+
+/** The requests of the bundled client, other than one-shot watches, on which the ACL of the node has an effect. */
+const guardedActions = (path: string): fc.Arbitrary<ClientAction> =>
+  fc.oneof(
+    objects({ path, value: 1 }, { op: fc.constantFrom('setData', 'multi') }),
+    fc.constant<ClientAction>({ op: 'create', path: `${path}/c`, value: 1 }),
+    fc.constantFrom<ClientAction>(
+      { op: 'delete', path: `${path}/c` },
+      ...(['addWatch', 'survey', 'getACL'] as const).map((op) => ({ op, path })),
+    ),
+  )
+
+/**
+ * A raw client reserves some permissions on a node for one user. The bundled client (src/client) accesses the node
+ * across reconnections, with or without that user's credential, while the user changes the node.
+ */
+const restrictedNode: Episode = ({ server, client, otherClient }) =>
+  using(fc.tuple(anySlot, fc.nat(999), fc.oneof(fc.constant(0), fc.nat(permission.ALL))), ([slot, user, granted]) => {
+    const path = `/r${user}`
+    const acl = [
+      { permissions: granted, id: ANYONE },
+      { permissions: permission.ALL, id: { scheme: 'digest', id: digestIdOf(credentialOf(user)) } },
+    ]
+    const setup: readonly RawRequest[] = [
+      { op: 'create', path },
+      { op: 'create', path: `${path}/c` },
+      { op: 'setACL', path, acl },
+    ]
+    const logIn = (sender: number, value: number): Steps => request(sender, { op: 'auth', value })
+    const watch = objects({ path, watch: true }, { op: fc.constantFrom('exists', 'getData', 'getChildren') })
+    const actions: readonly fc.Arbitrary<ClientAction>[] = [watch, guardedActions(path), guardedActions(path)]
+    const access = [actions.map((action) => objects({ kind: 'request', client }, { action })), wait(5, 60)]
+    const reconnect = either({ kind: 'drop', client }, { kind: 'move', client, server })
+    const change = request(otherClient, { op: 'multi', path, value: 1 })
+    return [
+      [setup.map((each) => ({ kind: 'rawSend', slot, request: each }) as const), wait(40), access],
+      [maybe(logIn(client, user + 1)), maybe(logIn(client, user)), logIn(otherClient, user), access],
+      [reconnect, change, access, wait(150)],
+    ]
+  })
 
 const watches = [
   send(['addWatch'], ['/', '/a']),
@@ -148,12 +192,12 @@ const outage: Episode = ({ server, other }) =>
 const serviceEpisodes = episodes(
   ...[anything, permissions, watches, reapable].flatMap((steps) => [() => steps, () => steps]),
   ...[freshAcl, pipeline, quotas, heartbeats].map((steps) => () => steps),
-  ...[largeSession, largeSession, move, move, outage, outage],
+  ...[largeSession, largeSession, move, move, outage, outage, restrictedNode],
   // Wide nodes are slow to check, so they are rare.
   (participants) => either(wideNode(participants), [], [], []),
 )
 
-/** Creates a small tree, then runs episodes before and after a few random faults. */
+/** Creates a small tree and a restricted node, then runs episodes before and after a few random faults. */
 export const service: Workload = (options, length) =>
   sequence([
     wait(600),
@@ -161,6 +205,7 @@ export const service: Workload = (options, length) =>
     // Raw client 0 creates the initial nodes.
     RAW_PATHS.slice(0, 4).map((path) => send(['create2'], [path], [0])),
     wait(50),
+    episodes(restrictedNode)(options, 1),
     serviceEpisodes(options, 3 * length),
     randomCommands(options, 8),
     serviceEpisodes(options, length),

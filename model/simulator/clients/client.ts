@@ -3,7 +3,9 @@ import type { ClientOperation, Notice } from '../../../src/client/protocol.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { ErrorName } from '../../../src/service/error.js'
 import { errorNameOf } from '../../../src/service/error.js'
+import type { Request } from '../../../src/service/request.js'
 import type { Call } from '../../consistency/history/history.js'
+import type { WorldObserver } from '../world-observer.js'
 import type { ClientLog } from './client-log.js'
 import { makeClientLog } from './client-log.js'
 import type { SessionHost } from './session.js'
@@ -13,6 +15,7 @@ import { SimulatedSession } from './session.js'
 export interface ClientHost extends SessionHost {
   /** The logical clock of the client history. It increases on every call. */
   readonly stamp: () => number
+  readonly observers: () => readonly WorldObserver[]
   readonly onResponse: (client: string, call: Call) => void
   /** Called with the result of a reconfiguration, which the client history excludes. */
   readonly reconfigured: (client: string, error: ErrorName) => void
@@ -60,14 +63,20 @@ class ReconnectingClient implements Client {
 
   /** Creates a session that starts connecting to `firstServer` after `afterMs`. */
   private openSession(firstServer: ServerId, afterMs: number): SimulatedSession<ClientOperation> {
-    const options = { timeoutMs: SESSION_TIMEOUT_MS, firstServer, sending: this.log.sending, onNotice: this.onNotice }
+    const options = { timeoutMs: SESSION_TIMEOUT_MS, firstServer, sending: this.sending, onNotice: this.onNotice }
     return new SimulatedSession(this.host, options, afterMs)
+  }
+
+  private readonly sending = (xid: number, request: Request): void => {
+    this.log.sending(xid, request)
+    for (const observer of this.host.observers()) observer.clientSending?.(this.name, request)
   }
 
   /** Logs a notice from the session, and handles a completed operation or the end of the session. */
   private readonly onNotice = (notice: Notice<ClientOperation>): void => {
     const call = this.log.onNotice(notice)
     if (call !== undefined) this.host.onResponse(this.name, call)
+    for (const observer of this.host.observers()) observer.clientNotified?.(this.name, notice, call)
     if (notice.kind === 'SessionConnected') this.isConnected = true
     if (notice.kind === 'ConnectionLost' || notice.kind === 'SessionEnded') this.isConnected = false
     if (notice.kind === 'SessionEnded') this.replaceSession()

@@ -2,7 +2,7 @@
 import { showAcl } from '../../../src/client/acl-text.js'
 import type { Acl } from '../../../src/service/acl.js'
 import { OPEN } from '../../../src/service/acl.js'
-import type { MultiOperation, MultiReadOperation, Request } from '../../../src/service/request.js'
+import type { MultiOperation, MultiReadOperation, Request, SetWatches } from '../../../src/service/request.js'
 import { kindOfMode, kindsOfType } from '../../../src/service/watcher-type.js'
 import { isSameValue } from '../equality.js'
 import { ANY_VERSION } from '../raw-request.js'
@@ -53,14 +53,15 @@ const watchesOf = (request: Shown): readonly string[] => {
   if ('mode' in request) return [kindOfMode(request.mode) ?? `mode ${request.mode}`]
   if ('watcherType' in request) return [kindsOfType(request.watcherType)?.join('+') ?? `type ${request.watcherType}`]
   if (!('relativeZxid' in request)) return []
-  const lists = {
+  return watchListsOf(request).map(([kind, paths]) => `${kind} [${paths.map(showText).join(', ')}]`)
+}
+
+/** Returns the paths that the request restores for each kind of watch. Omits kinds without paths. */
+export const watchListsOf = (request: SetWatches): readonly (readonly [kind: string, paths: readonly string[]])[] =>
+  Object.entries({
     ...{ data: request.dataWatches, exist: request.existWatches, child: request.childWatches },
     ...(request.op === 'setWatches2' && { persistent: request.persistentWatches, recursive: request.recursiveWatches }),
-  }
-  return Object.entries(lists).flatMap(([kind, paths]) =>
-    paths.length === 0 ? [] : [`${kind} [${paths.map(showText).join(', ')}]`],
-  )
-}
+  }).filter(([, paths]) => paths.length > 0)
 
 /** Shows the length of the data, which is what limits and quotas depend on. */
 const showData = (data: Uint8Array | null): string =>

@@ -1,9 +1,10 @@
 /** Fuzzing finds injected bugs in expiry, limits, access control and accounting. The unmodified server passes. */
 import fc from 'fast-check'
 import { right } from 'fp-ts/lib/Either.js'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { makeExecutor } from '../../../model/fuzzing/execute.js'
 import { schedules } from '../../../model/schedules/schedules.js'
+import { failureOf } from '../../../model/sequential/result.js'
 import { faultNames } from '../../../model/simulator/faults.js'
 import { checkVotes } from '../../../model/simulator/checks/elections.js'
 import type { Program } from '../../../model/simulator/machines/node.js'
@@ -13,8 +14,12 @@ import type { LimitName } from '../../../model/simulator/service-profile.js'
 import { limitNames } from '../../../model/simulator/service-profile.js'
 import { ignoreEvents, rewriteConfig, rewriteEffects, rewriteSteps } from '../../../proofs/faults/fault.js'
 import { dropsWatchEvents } from '../../../proofs/faults/server-patches.js'
+import { ProtocolClient } from '../../../src/client/client.js'
+import type { ClientEvent } from '../../../src/client/protocol.js'
+import { first } from '../../../src/core/sequence.js'
 import type { ServerTimer } from '../../../src/server/event.js'
 import { initial, step } from '../../../src/server/server.js'
+import { errorCode } from '../../../src/service/error.js'
 import * as SortedMaps from '../../../src/service/sorted-map.js'
 
 const staticFaults = faultNames.filter((fault) => fault !== 'reconfigure')
@@ -115,9 +120,54 @@ const ignoringLimit = (name: LimitName): Program => {
   }))
 }
 
+type ClientFault = (client: ProtocolClient<unknown>, event: ClientEvent<unknown>) => void
+
+const isDenial = (event: ClientEvent<unknown>): boolean =>
+  event.kind === 'Received' && event.message.kind === 'Reply' && event.message.error === errorCode.NOAUTH
+
+const clientFaults: readonly (readonly [name: string, fault: ClientFault])[] = [
+  [
+    'does not resend its credentials',
+    (client, { kind }) => {
+      if (kind === 'Disconnected') client['credentials'].length = 0
+    },
+  ],
+  [
+    'registers a watch for a denied read',
+    (client, event) => {
+      const phase = client['phase']
+      const denied = isDenial(event) && phase.kind === 'Connected' ? first(phase.inFlight)?.operation : undefined
+      if (denied !== undefined && 'watch' in denied && denied.watch) client['watches'].add('data', denied.path, true)
+    },
+  ],
+]
+
+/** Calls `change` before the bundled client handles an event, until the test ends. */
+const injectIntoClient = (change: ClientFault): void => {
+  const dispatch: ProtocolClient<unknown>['dispatch'] = Reflect.get(ProtocolClient.prototype, 'dispatch')
+  const spy = vi.spyOn(ProtocolClient.prototype, 'dispatch')
+  spy.mockImplementation(function (this: ProtocolClient<unknown>, event) {
+    change(this, event)
+    dispatch.call(this, event)
+  })
+  onTestFinished(() => spy.mockRestore())
+}
+
 describe('simulations of service features', () => {
-  it('find no violation in the real server', () => {
-    expect(firstViolation({ initial, step }, cases.slice(0, 10))).toBeUndefined()
+  it('deny each kind of access to the bundled client, and find no violation in the real server', () => {
+    const runs = cases.slice(0, 10).map(({ options, commands }) => runSchedule(options, commands))
+    expect(runs.flatMap(({ violation }) => violation ?? [])).toEqual([])
+    const denied = runs
+      .flatMap(({ world }) => world.history().calls)
+      .filter(({ outcome }) => outcome.kind === 'ok' && failureOf(outcome.result) === 'NOAUTH')
+      .map(({ operation }) => ('watch' in operation && operation.watch ? 'watch' : operation.op))
+    expect(denied).toEqual(expect.arrayContaining(['watch', 'setData', 'create2', 'delete', 'multi']))
+  })
+
+  it.each(clientFaults)('detect a client that %s', (_name, fault) => {
+    injectIntoClient(fault)
+    const failing = cases.find(({ options, commands }) => runSchedule(options, commands).violation !== undefined)
+    expect(failing && runSchedule(failing.options, failing.commands).violation?.clause).toBe('CLIENT')
   })
 
   it.each(faults)('detect a server that %s', (_name, clause, program) => {
