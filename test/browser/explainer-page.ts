@@ -1,10 +1,12 @@
 /** Opens the explainer in Chromium, and reads its state. Set `ZAB_SCREENSHOTS=directory` to save screenshots. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import * as t from 'io-ts'
 import { expect, onTestFinished } from 'vitest'
 import { findProgram } from '../groups/prerequisites.js'
-import type { BrowserPage, Device } from '../support/browser.mjs'
+import type { BrowserPage, Device, Point } from '../support/browser.mjs'
 import { openPage } from '../support/browser.mjs'
+import { jsonOf } from '../support/json.js'
 
 export const DESKTOP: Device = { viewport: { width: 1440, height: 900 } }
 export const PHONE: Device = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true }
@@ -44,6 +46,18 @@ export const waitFor = (page: BrowserPage, selector: string): Promise<void> =>
 /** Fast-forwards playback until an element matches the selector. The element must then stay on the page. */
 export const playUntil = (page: BrowserPage, selector: string): Promise<void> =>
   expect.poll(() => page.runFor(STRIDE_MS).then(() => readAll(page, selector, 'true')), POLL).not.toHaveLength(0)
+
+const Box = t.type({ left: t.number, top: t.number, right: t.number, bottom: t.number })
+type Box = t.TypeOf<typeof Box>
+
+/** Returns the edges of the first element that matches, in pixels. Throws if there is none. */
+export const boxOf = async (page: BrowserPage, selector: string): Promise<Box> => {
+  const box = `document.querySelector(${JSON.stringify(selector)}).getBoundingClientRect()`
+  return jsonOf(Box, String(await page.evaluate(`JSON.stringify(${box})`)))
+}
+
+/** Returns the centre of a box. */
+export const middleOf = ({ left, top, right, bottom }: Box): Point => ({ x: (left + right) / 2, y: (top + bottom) / 2 })
 
 /** Returns the position of the slider. */
 export const positionOf = async (page: BrowserPage): Promise<number> =>

@@ -16,7 +16,7 @@ import type { BrowserPage, Device, Point } from '../support/browser.mjs'
 import { mentioning } from '../support/messages.js'
 import * as Pages from './explainer-page.js'
 
-const { DESKTOP, PHONE, expectAll, openExplainer, playUntil, positionOf, readAll, waitFor } = Pages
+const { DESKTOP, PHONE, boxOf, expectAll, openExplainer, playUntil, positionOf, readAll, waitFor } = Pages
 
 const SITE = new URL('../../dist/explainer-site/', import.meta.url)
 const PAGE = new URL('index.html', SITE).href
@@ -25,7 +25,7 @@ const MIN_TARGET_PIXELS = 44
 
 const control = (name: string): string => `[data-control=${name}]`
 const PAUSED = `${control('play')}:not([data-state=Pause])`
-const CRASH = '.menu[data-state=open] [data-command=crash]'
+const CRASH = '.menu:popover-open [data-command=crash]'
 const BOX = '(({ x, y, width, height }) => [x, y, width, height].map(Math.round))(node.getBoundingClientRect())'
 
 /** Opens a scenario, paused at its first step. */
@@ -47,8 +47,8 @@ interface Input {
 /** Moves the focus with the Tab key, or within a menu with the down arrow, and presses Enter. */
 const activateWithKeys = async (page: BrowserPage, selector: string): Promise<void> => {
   const isMenuItem = selector.startsWith('.menu')
-  if (isMenuItem) await waitFor(page, '.menu:focus [data-highlighted]')
-  const target = JSON.stringify(`${selector}${isMenuItem ? '[data-highlighted]' : ':focus'}`)
+  if (isMenuItem) await waitFor(page, '.menu :focus')
+  const target = JSON.stringify(`${selector}:focus`)
   for (let presses = 0; (await page.evaluate(`document.querySelector(${target}) === null`)) === true; presses += 1) {
     expect(presses).toBeLessThan(40)
     await page.press(isMenuItem ? 'ArrowDown' : 'Tab')
@@ -129,6 +129,24 @@ describe('the controls', () => {
     await page.click('.problem button')
     await expectAll(page, '.problem').toEqual([])
     await waitFor(page, 'button:focus')
+  })
+
+  it('open a menu next to its server, which the arrow keys operate and Escape closes', async () => {
+    const page = await openPaused('servers-5', PHONE)
+    await page.tap('[data-server="4"]')
+    await waitFor(page, `${CRASH}:focus`)
+    const [server, menu] = [await boxOf(page, '[data-server="4"]'), await boxOf(page, '.menu:popover-open')]
+    expect(menu.top - server.bottom).toBeGreaterThan(0)
+    expect(menu.top - server.bottom).toBeLessThan(MIN_TARGET_PIXELS)
+    expect(menu.right).toBeLessThanOrEqual(PHONE.viewport.width)
+    const commands = []
+    for (const key of ['ArrowUp', 'ArrowDown', 'ArrowDown']) {
+      await page.press(key)
+      commands.push(await readAll(page, ':focus', 'node.dataset.command'))
+    }
+    expect(commands.flat()).toEqual(['isolate', 'crash', 'pause'])
+    await page.press('Escape')
+    await waitFor(page, '[data-server="4"]:focus')
   })
 
   it('do not hold playback after an open menu has disappeared with its scenario', async () => {
@@ -224,12 +242,7 @@ describe('the details', () => {
   it('deliver or drop a message when it is dragged', async () => {
     // Without motion, a message is not in a transition while its position is measured.
     const page = await openPaused(opening.id, { ...DESKTOP, reducedMotion: 'reduce' })
-    const middleOf = async (selector: string): Promise<Point> => {
-      const [x = 0, y = 0, width = 0, height = 0] = String(await readAll(page, selector, BOX))
-        .split(',')
-        .map(Number)
-      return { x: x + width / 2, y: y + height / 2 }
-    }
+    const middleOf = async (selector: string): Promise<Point> => Pages.middleOf(await boxOf(page, selector))
     await page.click(control('details'))
     await page.press('ArrowRight')
     await page.press('ArrowRight')

@@ -1,5 +1,4 @@
 /** The current line of the narration, and the comparison of logs that goes with the picture of two quorums. */
-import { animate } from 'motion/mini'
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import * as Zxids from '../../../src/core/zxid.js'
@@ -14,6 +13,8 @@ interface Properties {
   readonly children: ComponentChildren
 }
 
+const FADE = { duration: 300, easing: 'ease-out' }
+
 /** Prevents a line break between a noun and its number. */
 const keepNumbers = (sentence: string): string => sentence.replace(/(server|epoch|client) (?=\d)/gi, '$1\u00a0')
 
@@ -23,8 +24,8 @@ export const CaptionPanel = ({ caption, children }: Properties) => {
   const text = useRef<HTMLDivElement>(null)
   useLayoutEffect(() => {
     text.current?.parentElement?.scrollTo(0, 0)
-    if (text.current !== null && !prefersReducedMotion())
-      animate(text.current, { opacity: [0.2, 1], transform: ['translateY(6px)', 'none'] }, { duration: 0.3 })
+    if (!prefersReducedMotion())
+      text.current?.animate({ opacity: [0.2, 1], transform: ['translateY(6px)', 'none'] }, FADE)
   }, [headline])
   return (
     <section

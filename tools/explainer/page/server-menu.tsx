@@ -1,7 +1,5 @@
 /** A button that covers a server on the stage, and the menu of faults that it opens. */
-import * as menu from '@zag-js/menu'
-import { normalizeProps, useMachine } from '@zag-js/preact'
-import { useLayoutEffect } from 'preact/hooks'
+import { useLayoutEffect, useState } from 'preact/hooks'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { ServerAction } from '../stage/faults.js'
 import type { Act } from './controls.js'
@@ -17,35 +15,52 @@ interface Properties {
   readonly onOpenChange: (isOpen: boolean) => void
 }
 
-/** Renders the button and its menu. The menu returns the focus to the button when it closes. */
+/** Renders the button and its menu. The browser places the popover, closes it and restores the focus. */
 export const ServerMenu = ({ server, description, style, actions, act, onOpenChange }: Properties) => {
-  const service = useMachine(menu.machine, {
-    id: `server-${server}`,
-    loopFocus: true,
-    positioning: { placement: 'bottom', strategy: 'fixed', gutter: 10, overflowPadding: 8 },
-    onSelect: ({ value }) => act(...actions.filter(({ label }) => label === value).map(({ command }) => command)),
-  })
-  const api = menu.connect(service, normalizeProps)
+  const [isOpen, setOpen] = useState(false)
   // The cleanup also runs if an open menu disappears with its scenario.
   useLayoutEffect(() => {
-    if (!api.open) return undefined
+    if (!isOpen) return undefined
     onOpenChange(true)
     return () => onOpenChange(false)
-  }, [api.open])
+  }, [isOpen])
+  const id = `menu-${server}`
   return (
     <>
-      <button {...api.getTriggerProps()} class="server-button" style={style} data-server={server}>
+      <button type="button" class="server-button" style={style} data-server={server} popovertarget={id}>
         <span class="visually-hidden">{description}</span>
       </button>
-      <div {...api.getPositionerProps()}>
-        <div {...api.getContentProps()} class="menu">
-          {actions.map(({ label, hint, command }) => (
-            <div key={label} {...api.getItemProps({ value: label })} data-command={command.kind}>
-              <b>{label}</b> <small>{hint}</small>
-            </div>
-          ))}
-        </div>
+      <div
+        id={id}
+        class="menu"
+        popover="auto"
+        onBeforeToggle={({ newState }) => setOpen(newState === 'open')}
+        onToggle={({ currentTarget }) => currentTarget.querySelector('button')?.focus()}
+        onKeyDown={moveFocus}
+      >
+        {actions.map(({ label, hint, command }) => (
+          <button
+            key={label}
+            type="button"
+            data-command={command.kind}
+            onClick={() => {
+              document.getElementById(id)?.hidePopover()
+              act(command)
+            }}
+          >
+            <b>{label}</b> <small>{hint}</small>
+          </button>
+        ))}
       </div>
     </>
   )
+}
+
+/** Moves the focus to the next or previous item on the down or up arrow, and wraps around at both ends. */
+const moveFocus = (event: KeyboardEvent): void => {
+  if (event.key !== 'ArrowDown' && event.key !== 'ArrowUp') return
+  event.preventDefault()
+  const items = [...document.querySelectorAll<HTMLElement>('.menu:popover-open button')]
+  const focused = items.findIndex((item) => item === event.target)
+  items.at((focused + (event.key === 'ArrowDown' ? 1 : -1)) % items.length)?.focus()
 }
