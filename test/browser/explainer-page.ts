@@ -63,6 +63,14 @@ export const middleOf = ({ left, top, right, bottom }: Box): Point => ({ x: (lef
 export const positionOf = async (page: BrowserPage): Promise<number> =>
   Number(await page.evaluate('document.querySelector(".slider input").value'))
 
+/** Returns the elements whose content is wider than they are, or is hidden below them. Only the time line may scroll. */
+export const clippedElements = (page: BrowserPage): Promise<unknown> =>
+  page.evaluate(`[...document.querySelectorAll('#page :not(svg, svg *, h1, select, .visually-hidden, .visually-hidden *, .timeline)')]
+    .filter((node) => node.checkVisibility() && node.clientWidth > 0)
+    .filter((node) => node.scrollWidth > node.clientWidth + 1 ||
+      (getComputedStyle(node).overflowY === 'hidden' && node.scrollHeight > node.clientHeight + 1))
+    .map((node) => node.outerHTML.slice(0, 100))`)
+
 const AXE = readFileSync(new URL('../../node_modules/axe-core/axe.min.js', import.meta.url), 'utf8')
 
 /** Returns the serious and critical accessibility violations, with the affected elements. */

@@ -239,6 +239,57 @@ describe('the details', () => {
     await expectAll(page, '.findings .clause b').toContain('SYNC-2')
   })
 
+  it('use the colours and the words of the stage', async () => {
+    // Without motion, no colour is in a transition while it is measured.
+    const page = await openPaused('change-of-leader', { ...DESKTOP, reducedMotion: 'reduce' })
+    const paint = (fill: string, border: string): string =>
+      `(({ ${fill}, ${border} }) => [${fill}, ${border}])(getComputedStyle(node))`
+    // The stage omits messages that queue on a blocked link, so only the distinct colours are compared.
+    const messageColours = async (): Promise<unknown> =>
+      page.evaluate(
+        `[...new Set([...document.querySelectorAll('.packet rect')].map((node) => getComputedStyle(node).fill))]`,
+      )
+    for (const chapter of ['confirmed', 'truncated']) {
+      await page.click(`.chapters [data-chapter=${chapter}]`)
+      await waitFor(page, `.narration[data-chapter=${chapter}]`)
+      const stage = {
+        entries: await readAll(page, '.entry rect, .key rect', paint('fill', 'stroke')),
+        messages: await messageColours(),
+        legend: await readAll(page, '.key .note'),
+        standings: await readAll(page, '.standing'),
+        faults: await readAll(page, '[data-server="1"] + .menu b'),
+      }
+      for (const values of Object.values(stage)) expect(values).not.toHaveLength(0)
+      await page.click(control('details'))
+      await waitFor(page, '.details')
+      expect({
+        entries: await readAll(page, '.entry, .key', paint('backgroundColor', 'borderRightColor')),
+        messages: await messageColours(),
+        legend: await readAll(page, '.legend span', 'node.textContent.trim()'),
+        standings: await readAll(page, '.logs .standing'),
+        faults: await readAll(page, '.controls fieldset + p button'),
+      }).toEqual(stage)
+      await page.click(control('details'))
+    }
+  })
+
+  it('show the newest entries of long logs, and clip nothing, at any width', async () => {
+    const page = await openExplainer(`${PAGE}#scenario=lost-writes&at=99999`)
+    const entries = await readAll(page, '.entry')
+    expect(entries).toContain('2:51')
+    await page.click(control('details'))
+    await page.evaluate(`document.querySelectorAll('.details details').forEach((each) => { each.open = true })`)
+    await waitFor(page, '.proof h3')
+    for (const width of [320, 390, 768, 1024, 1440]) {
+      await page.show('light', width)
+      expect(await readAll(page, '.entry', 'node.checkVisibility() && node.firstChild.data')).toEqual(entries)
+      expect(await Pages.clippedElements(page)).toEqual([])
+    }
+    // Confirm that the check can fail, by making the table too wide.
+    await page.evaluate(`document.querySelector('.logs table').style.width = '200vw'`)
+    expect(await Pages.clippedElements(page)).not.toHaveLength(0)
+  })
+
   it('deliver or drop a message when it is dragged', async () => {
     // Without motion, a message is not in a transition while its position is measured.
     const page = await openPaused(opening.id, { ...DESKTOP, reducedMotion: 'reduce' })
@@ -246,14 +297,14 @@ describe('the details', () => {
     await page.click(control('details'))
     await page.press('ArrowRight')
     await page.press('ArrowRight')
-    await expectAll(page, '.message.quorum title').toEqual(
+    await expectAll(page, '.message.packet title').toEqual(
       [mentioning(3, 1), mentioning(3, 2)].map((text): unknown => expect.stringMatching(text)),
     )
-    await page.drag(await middleOf('.message.quorum'), await middleOf('.server'))
+    await page.drag(await middleOf('.message.packet'), await middleOf('.server'))
     await expectAll(page, '.event-log li span').toContainEqual(
       expect.stringContaining(showCommand({ kind: 'arrive', from: 3, to: 1, port: 'quorum' })),
     )
-    await page.drag(await middleOf('.message.quorum'), { x: 5, y: 80 })
+    await page.drag(await middleOf('.message.packet'), { x: 5, y: 80 })
     await expectAll(page, '.event-log li span').toContainEqual(
       expect.stringContaining(showCommand({ kind: 'reset', first: 3, second: 2 })),
     )
@@ -267,6 +318,7 @@ describe.each(['light', 'dark'] as const)('the %s colour scheme', (colorScheme) 
     const check = async (name: string): Promise<void> => {
       await Pages.saveScreenshot(page, `${name}-${colorScheme}-${screen.viewport.width}`)
       expect(await Pages.accessibilityViolations(page)).toEqual([])
+      expect(await Pages.clippedElements(page)).toEqual([])
       expect(await readAll(page, 'html', '[node.scrollWidth, node.scrollHeight]')).toEqual([
         Object.values(screen.viewport),
       ])

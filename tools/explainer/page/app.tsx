@@ -94,8 +94,10 @@ const keysOf = (update: Update, showsDetails: boolean) => ({
 })
 
 /** Returns the detailed view. There, an action does not resume playback, so that the user can read its effects. */
-const detailsOf = ({ timeline, position }: Player, update: Update) => {
+const detailsOf = (player: Player, update: Update) => {
+  const { timeline, position } = player
+  const moment = Players.momentsOf(player)[position]
   const act: Act = (...commands) => update((now) => ({ ...Players.act(now, commands), isPlaying: now.isPlaying }))
   const go = (to: number): void => update((now) => Players.seek(now, to))
-  return <Details {...{ timeline, position, act, go }} />
+  return moment === undefined ? null : <Details {...{ timeline, position, moment, act, go }} />
 }

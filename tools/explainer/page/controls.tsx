@@ -2,7 +2,8 @@
 import type { Command } from '../../../model/simulator/command.js'
 import type { UserAction } from '../run/message-actions.js'
 import { messageActionsOf } from '../run/message-actions.js'
-import type { MessageView, ServerView } from '../run/view.js'
+import type { MessageView, View } from '../run/view.js'
+import { actionsFor } from '../stage/faults.js'
 
 export type Act = (...commands: readonly Command[]) => void
 
@@ -47,24 +48,21 @@ export const MessageControls = ({ message, act, close }: MessageControlsProperti
 }
 
 interface ServerControlsProperties {
-  readonly servers: readonly ServerView[]
+  readonly view: View
   /** The id of the selected server. */
   readonly chosen: number
   readonly choose: (server: number) => void
   readonly act: Act
 }
 
-const PAUSE_MS = 3000
-
 const WRITE: Command = { kind: 'request', client: 0, action: { op: 'createSequential', path: '/yours', value: 0 } }
 
-/** Renders the server selector and the buttons for writes, crashes, pauses and partitions. */
-export const ServerControls = ({ servers, chosen, choose, act }: ServerControlsProperties) => (
+/** Renders the server selector and the buttons for writes and faults. The faults include those of the stage. */
+export const ServerControls = ({ view, view: { servers }, chosen, choose, act }: ServerControlsProperties) => (
   <section class="controls" aria-labelledby="controls-title">
     <h2 id="controls-title">Requests and faults</h2>
     <p>
       <CommandButton act={act} label="Send a write" command={WRITE} />
-      <CommandButton act={act} label="Heal the network" command={{ kind: 'heal' }} />
     </p>
     <fieldset>
       <legend class="visually-hidden">Target server</legend>
@@ -76,27 +74,15 @@ export const ServerControls = ({ servers, chosen, choose, act }: ServerControlsP
       ))}
     </fieldset>
     <p>
-      {servers.find(({ id }) => id === chosen)?.role === 'down' ? (
-        <CommandButton act={act} label="Restart" command={{ kind: 'restart', server: chosen }} />
-      ) : (
-        <>
-          <CommandButton act={act} label="Crash" command={{ kind: 'crash', server: chosen, loss: 'none' }} />
-          <CommandButton
-            act={act}
-            label="Crash and lose unsynced writes"
-            command={{ kind: 'crash', server: chosen, loss: 'all' }}
-          />
-          <CommandButton
-            act={act}
-            label={`Pause for ${PAUSE_MS / 1000} s`}
-            command={{ kind: 'pause', server: chosen, ms: PAUSE_MS }}
-          />
-        </>
-      )}
-      <CommandButton act={act} label="Isolate" command={{ kind: 'isolate', server: chosen }} />
+      {servers
+        .filter(({ id }) => id === chosen)
+        .flatMap((server) => actionsFor(server, view))
+        .map(({ label, command }) => (
+          <CommandButton key={label} act={act} label={label} command={command} />
+        ))}
     </p>
     <p role="group" aria-labelledby="cut-title">
-      <span id="cut-title">Partition from server</span>
+      <span id="cut-title">Cut the link to server</span>
       {servers
         .filter(({ id }) => id !== chosen)
         .map(({ id, name }) => (

@@ -2,6 +2,7 @@
 import { useState } from 'preact/hooks'
 import type { Timeline } from '../run/timeline.js'
 import { nextViolation, viewOf } from '../run/timeline.js'
+import type { Moment } from '../stage/narration.js'
 import { Choices } from './choices.js'
 import type { Act } from './controls.js'
 import { MessageControls, ServerControls } from './controls.js'
@@ -16,16 +17,16 @@ import { Step } from './step.js'
 interface Properties {
   readonly timeline: Timeline
   readonly position: number
+  readonly moment: Moment
   readonly act: Act
   readonly go: (position: number) => void
 }
 
 /** Renders the details of one step. It owns the selection of a message and of a server. */
-export const Details = ({ timeline, position, act, go }: Properties) => {
+export const Details = ({ timeline, position, moment, act, go }: Properties) => {
   const [messageKey, selectMessage] = useState<string>()
   const [server, chooseServer] = useState(1)
-  const view = viewOf(timeline, position)
-  if (view === undefined) return null
+  const { view } = moment
   const run = timeline.kind === 'Run' ? timeline.run : undefined
   const frame = run?.frames[position]
   // The servers that handled an event in this step are highlighted.
@@ -53,10 +54,8 @@ export const Details = ({ timeline, position, act, go }: Properties) => {
         {message === undefined ? null : (
           <MessageControls message={message} act={act} close={() => selectMessage(undefined)} />
         )}
-        <Logs servers={view.servers} logs={view.logs} active={active} />
-        {frame === undefined ? null : (
-          <ServerControls servers={view.servers} chosen={server} choose={chooseServer} act={act} />
-        )}
+        <Logs moment={moment} active={active} />
+        {frame === undefined ? null : <ServerControls view={view} chosen={server} choose={chooseServer} act={act} />}
       </div>
       <div class="panels">
         <Findings findings={view.findings} bug={run?.bug} nextPosition={nextViolation(timeline, position)} go={go} />

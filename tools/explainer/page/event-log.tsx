@@ -2,8 +2,9 @@
 import type { Timeline } from '../run/timeline.js'
 import { titlesOf } from '../run/timeline.js'
 
-/** The number of steps shown before and after the current step. */
-const CONTEXT_STEPS = 10
+/** The number of steps shown before and after the current step. Few come before, so that it stays in view. */
+const STEPS_BEFORE = 4
+const STEPS_AFTER = 10
 
 interface Properties {
   readonly timeline: Timeline
@@ -13,12 +14,12 @@ interface Properties {
 
 /** Renders the titles of nearby steps as buttons that jump to those steps. */
 export const EventLog = ({ timeline, position, go }: Properties) => {
-  const from = Math.max(0, position - CONTEXT_STEPS)
+  const from = Math.max(0, position - STEPS_BEFORE)
   return (
     <section class="event-log" aria-labelledby="event-log-title">
       <h2 id="event-log-title">Event log</h2>
       <ol start={from}>
-        {titlesOf(timeline, from, position + CONTEXT_STEPS + 1).map(({ title, atMs }, index) => (
+        {titlesOf(timeline, from, position + STEPS_AFTER + 1).map(({ title, atMs }, index) => (
           <li key={from + index} aria-current={from + index === position ? 'step' : undefined}>
             <button type="button" onClick={() => go(from + index)}>
               <small>{atMs === undefined ? from + index + 1 : `${atMs} ms`}</small>

@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks'
 import type { Command } from '../../../model/simulator/command.js'
 import { messageActionsOf } from '../run/message-actions.js'
 import type { MessageView } from '../run/view.js'
+import { lookOf } from '../stage/draw-messages.js'
 import type { Point } from './geometry.js'
 import { messagePoint, dropActionAt } from './geometry.js'
 
@@ -40,7 +41,7 @@ export const Message = ({ message, from, to, isChosen, choose, act }: Properties
   const stateClasses = `${isChosen ? ' chosen' : ''}${message.isHeldBack ? ' held' : ''}${dragged === undefined ? '' : ' dragged'}`
   return (
     <g
-      class={`message ${message.port}${stateClasses}`}
+      class={`message pill ${lookOf(message)}${stateClasses}`}
       style={{ transform: `translate(${at.x}px, ${at.y}px)` }}
       onPointerDown={(event) => {
         event.currentTarget.setPointerCapture(event.pointerId)

@@ -1,8 +1,10 @@
 /** The animated picture of the ensemble. The picture is hidden from screen readers, and its buttons describe it. */
 import { useMemo } from 'preact/hooks'
 import type { ServerView, View } from '../run/view.js'
+import { PROGRESS } from '../run/vocabulary.js'
 import { drawMessages } from '../stage/draw-messages.js'
-import { drawStage, progressOf, showEpochs, showStanding } from '../stage/draw-stage.js'
+import { drawStage, showEpochs, showStanding } from '../stage/draw-stage.js'
+import { progressOf } from '../stage/entries.js'
 import { actionsFor } from '../stage/faults.js'
 import { STAGE_WIDTH, layoutOf } from '../stage/layout.js'
 import type { Moment } from '../stage/narration.js'
@@ -66,16 +68,9 @@ const ServerButtons = ({ view, act, onMenu }: Pick<Properties, 'act' | 'onMenu'>
   )
 }
 
-const PROGRESS_TEXTS = {
-  unsynced: 'in memory',
-  stored: 'on disk',
-  committed: 'committed',
-  known: 'known to be committed',
-} as const
-
 /** Describes a server and the newest entries of its log. */
 const describeServer = (server: ServerView, { logs }: View): string => {
   const newest = [...(logs.rows.get(server.id)?.values() ?? [])].slice(-3)
-  const log = newest.map((cell) => `${cell.zxid} ${PROGRESS_TEXTS[progressOf(cell, server)]}`).join(', ')
+  const log = newest.map((cell) => `${cell.zxid} ${PROGRESS[progressOf(cell, server)]}`).join('; ')
   return `Server ${server.name}, ${showStanding(server)}, ${showEpochs(server).join(', ')}. Log: ${log || 'empty'}.`
 }

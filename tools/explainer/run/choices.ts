@@ -93,7 +93,7 @@ const preview = ({ servers }: Frame, to: ServerId, pending: PendingEvent): reado
     return undefined
   // A blocked link delivers nothing until it is repaired.
   if (pending.atMs === undefined) return undefined
-  if (target.isPaused) return ['is paused and will handle the event when it resumes']
+  if (target.isPaused) return ['is frozen and will handle the event when it resumes']
   const { config, now, state: before } = target
   const events = eventsOf(pending, before)
   if (events === undefined) return undefined

@@ -1,18 +1,19 @@
 /** Draws everything that stands still: servers, links, clients, quorums and logs. Styles are in page/stage.css. */
 import type { ClientWrite } from '../run/frame.js'
-import type { Cell, Logs } from '../run/logs.js'
 import type { ServerView, View } from '../run/view.js'
+import { PROGRESS, STANDINGS } from '../run/vocabulary.js'
 import * as Zxids from '../../../src/core/zxid.js'
+import { entryOf, shownZxids } from './entries.js'
 import type { Layout } from './layout.js'
 import { LOG_ROW_HEIGHT, NETWORK_HEIGHT, STAGE_WIDTH, layoutOf } from './layout.js'
 import type { Moment } from './narration.js'
 import type { Overlap } from './quorums.js'
-import { isKnownCommitted } from './quorums.js'
 import type { Point, Shape } from './shape.js'
 import { between, box, circle, group, line, pill, text, widthOf } from './shape.js'
 
 /** Returns the shapes of a moment, from back to front. If `overlap` is given, both of its quorums light up. */
-export const drawStage = ({ view, struck }: Moment, overlap: Overlap | undefined): readonly Shape[] => {
+export const drawStage = (moment: Moment, overlap: Overlap | undefined): readonly Shape[] => {
+  const { view } = moment
   const layout = layoutOf(view)
   return [
     ...(overlap === undefined ? [] : drawQuorums(layout, overlap)),
@@ -20,7 +21,7 @@ export const drawStage = ({ view, struck }: Moment, overlap: Overlap | undefined
     ...drawClients(layout, view),
     ...view.servers.map((server) => drawServer(layout, server, overlap?.shared.includes(server.id) === true)),
     ...(overlap === undefined ? [] : drawQuorumLabels(overlap)),
-    ...view.servers.flatMap((server, row) => drawLog(view, server, row, struck.get(server.id) ?? [])),
+    ...view.servers.flatMap((server, row) => drawLog(moment, server, row)),
     ...drawLegend(view.servers.length),
   ]
 }
@@ -29,18 +30,10 @@ export const drawStage = ({ view, struck }: Moment, overlap: Overlap | undefined
 
 /** Returns the word that describes a server's role. */
 export const showStanding = ({ standing, isFrozen, vote }: ServerView): string => {
-  if (isFrozen) return 'frozen'
-  switch (standing) {
-    case 'down':
-      return 'crashed'
-    case 'looking':
-      // A vote starts with the id of its candidate.
-      return vote === undefined || Number.isNaN(Number.parseInt(vote)) ? 'looking' : `vote: ${Number.parseInt(vote)}`
-    case 'stale-leader':
-      return 'no quorum'
-    default:
-      return standing
-  }
+  if (isFrozen) return STANDINGS.frozen
+  // A vote starts with the id of its candidate.
+  const candidate = Number.parseInt(vote ?? '')
+  return standing === 'looking' && !Number.isNaN(candidate) ? `vote: ${candidate}` : STANDINGS[standing]
 }
 
 /** Returns the epoch that a server has adopted, and its promise if that is newer. */
@@ -158,36 +151,24 @@ const drawQuorumLabels = (overlap: Overlap): readonly Shape[] =>
 
 const LOG_X = 68
 const CELL_WIDTH = 43
-/** The number of newest entries that fit in a row. */
-const MAX_CELLS = 8
 
 const rowY = (row: number): number => NETWORK_HEIGHT + LOG_ROW_HEIGHT * (row + 0.5)
 
-/** Returns how far an entry has progressed on its server. A crashed server no longer knows what is committed. */
-export const progressOf = (cell: Cell, { standing }: ServerView): 'unsynced' | 'stored' | 'committed' | 'known' => {
-  if (standing !== 'down' && isKnownCommitted(cell)) return 'known'
-  if (cell.stage === 'received' || cell.stage === 'written') return 'unsynced'
-  return cell.isCommitted ? 'committed' : 'stored'
-}
-
 /** Draws the newest entries of a server's log. Equal zxids share a column, and an ellipsis stands for older ones. */
-const drawLog = ({ logs }: View, server: ServerView, row: number, struck: readonly string[]): readonly Shape[] => {
-  const cells = logs.rows.get(server.id) ?? new Map<string, Cell>()
-  const columns = logs.columns.slice(-MAX_CELLS)
+const drawLog = (moment: Moment, server: ServerView, row: number): readonly Shape[] => {
+  const { logs } = moment.view
+  const columns = shownZxids(logs)
   const entries = columns.flatMap((zxid, column) => {
-    const cell = cells.get(zxid)
+    const entry = entryOf(moment, server, zxid)
+    if (entry === undefined) return []
     const at = { x: LOG_X + CELL_WIDTH * (column + 0.5), y: rowY(row) }
-    const draw = (look: string, label: string, extra: readonly Shape[] = []): Shape =>
-      group(`entry ${server.id} ${zxid}`, `entry ${look}${server.standing === 'down' ? ' down' : ''}`, at, [
-        box(CELL_WIDTH - 4, 19, 4),
-        text('label', 3.6, label),
-        ...extra,
-      ])
-    if (cell === undefined) return isGap(logs, cells, zxid) ? draw('gap', 'gap') : []
-    if (struck.includes(zxid)) return draw('struck', zxid, [STRIKE])
-    return draw(progressOf(cell, server), cell.stage === 'snapshot' ? `≤${zxid}` : zxid)
+    return group(`entry ${server.id} ${zxid}`, `entry ${entry.look}${server.standing === 'down' ? ' down' : ''}`, at, [
+      box(CELL_WIDTH - 4, 19, 4),
+      text('label', 3.6, entry.label),
+      ...(entry.look === 'struck' ? [STRIKE] : []),
+    ])
   })
-  const hasOlder = [...cells.keys()].some((zxid) => !columns.includes(zxid))
+  const hasOlder = [...(logs.rows.get(server.id)?.keys() ?? [])].some((zxid) => !columns.includes(zxid))
   const title = text('title', 3.8, `Log of ${server.name}${hasOlder ? ' …' : ''}`)
   return [group(`log ${server.id}`, 'log', { x: 4, y: rowY(row) }, [title]), ...entries]
 }
@@ -197,27 +178,17 @@ const STRIKE = line('strike', 'strike', [
   { x: 22, y: -6 },
 ])
 
-/** Returns whether a log skips a committed entry: it has a later committed entry, and no snapshot covers this one. */
-const isGap = ({ columns, rows }: Logs, log: ReadonlyMap<string, Cell>, zxid: string): boolean => {
-  const later = columns.slice(columns.indexOf(zxid)).flatMap((column) => log.get(column) ?? [])
-  return (
-    [...rows.values()].some((row) => row.get(zxid)?.isCommitted) &&
-    later.some(({ isCommitted }) => isCommitted) &&
-    later.every(({ stage }) => stage !== 'snapshot')
-  )
-}
-
 const LEGEND = [
-  { progress: 'unsynced', label: 'in memory', x: 12 },
-  { progress: 'stored', label: 'on disk', x: 92 },
-  { progress: 'committed', label: 'committed', x: 160 },
-  { progress: 'known', label: 'committed, and the server knows it', x: 242 },
+  { progress: 'unsynced', x: 12 },
+  { progress: 'stored', x: 92 },
+  { progress: 'committed', x: 160 },
+  { progress: 'known', x: 242 },
 ] as const
 
 const drawLegend = (rows: number): readonly Shape[] =>
-  LEGEND.map(({ progress, label, x }) =>
+  LEGEND.map(({ progress, x }) =>
     group(`legend ${progress}`, `key ${progress}`, { x, y: rowY(rows) + 2 }, [
       box(11, 11, 3),
-      text('note', 3.3, label, 10),
+      text('note', 3.3, PROGRESS[progress], 10),
     ]),
   )

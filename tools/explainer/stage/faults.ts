@@ -2,15 +2,13 @@
 import type { Command } from '../../../model/simulator/command.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { ServerView, View } from '../run/view.js'
+import { FAULTS, FREEZE_MS } from '../run/vocabulary.js'
 
 export interface ServerAction {
   readonly label: string
   readonly hint: string
   readonly command: Command
 }
-
-/** A frozen server stays frozen until the user resumes it, because no run lasts this long. */
-const FREEZE_MS = 3_600_000
 
 /** Returns whether the server can send to no other server. */
 export const isIsolated = (server: ServerId, { servers, cuts }: View): boolean =>
@@ -31,20 +29,17 @@ export const canFormMajority = ({ servers, cuts }: View): boolean => {
 
 /** Returns the actions that apply to a server in its current state. */
 export const actionsFor = ({ id: server, standing, isFrozen }: ServerView, view: View): readonly ServerAction[] => {
-  const heal: readonly ServerAction[] = view.cuts.some(({ from, to }) => from === server || to === server)
-    ? [{ label: 'Reconnect', hint: 'Repair all links', command: { kind: 'heal' } }]
-    : []
-  if (standing === 'down')
-    return [{ label: 'Restart', hint: 'Start again from its disk', command: { kind: 'restart', server } }, ...heal]
-  const isolate: readonly ServerAction[] = isIsolated(server, view)
-    ? []
-    : [{ label: 'Isolate', hint: 'Cut its network links', command: { kind: 'isolate', server } }]
+  const heal = view.cuts.some(({ from, to }) => from === server || to === server) ? [actionOf({ kind: 'heal' })] : []
+  if (standing === 'down') return [actionOf({ kind: 'restart', server }), ...heal]
   return [
-    { label: 'Crash', hint: 'Only its disk survives', command: { kind: 'crash', server, loss: 'all' } },
-    isFrozen
-      ? { label: 'Resume', hint: 'Continue where it stopped', command: { kind: 'repair', server } }
-      : { label: 'Freeze', hint: 'Pause the process', command: { kind: 'pause', server, ms: FREEZE_MS } },
-    ...isolate,
+    actionOf({ kind: 'crash', server, loss: 'all' }),
+    actionOf(isFrozen ? { kind: 'repair', server } : { kind: 'pause', server, ms: FREEZE_MS }),
+    ...(isIsolated(server, view) ? [] : [actionOf({ kind: 'isolate', server })]),
     ...heal,
   ]
 }
+
+const actionOf = (command: Extract<Command, { readonly kind: keyof typeof FAULTS }>): ServerAction => ({
+  ...FAULTS[command.kind],
+  command,
+})

@@ -1,0 +1,51 @@
+/** The words that the stage and the details share. Each key is also a CSS class or a command of the simulator. */
+import type { Command } from '../../../model/simulator/command.js'
+import { showCommand } from '../../../model/simulator/command.js'
+import type { Frame } from './frame.js'
+import type { Standing } from './standing.js'
+
+/** The state of a server. */
+export const STANDINGS: Readonly<Record<Standing | 'frozen', string>> = {
+  down: 'crashed',
+  frozen: 'frozen',
+  looking: 'looking',
+  candidate: 'candidate',
+  leader: 'leader',
+  'stale-leader': 'no quorum',
+  joining: 'joining',
+  follower: 'follower',
+  observer: 'observer',
+}
+
+/** The progress of a log entry on one server, in order. */
+export const PROGRESS = {
+  unsynced: 'in memory',
+  stored: 'on disk',
+  committed: 'committed',
+  known: 'committed, and the server knows it',
+} as const
+
+/** The faults and repairs that the user can choose for a server. */
+export const FAULTS = {
+  crash: { label: 'Crash', hint: 'Only its disk survives' },
+  restart: { label: 'Restart', hint: 'Start again from its disk' },
+  pause: { label: 'Freeze', hint: 'Suspend the process' },
+  repair: { label: 'Resume', hint: 'Continue where it stopped' },
+  isolate: { label: 'Isolate', hint: 'Cut its network links' },
+  heal: { label: 'Reconnect', hint: 'Repair all links' },
+} as const
+
+/** A frozen server stays frozen until the user resumes it, because no run lasts this long. */
+export const FREEZE_MS = 3_600_000
+
+/** Describes a command that follows the frame `before`. The verbs of `FAULTS` replace the simulator's. */
+export const describeCommand = (command: Command, before: Frame | undefined): string => {
+  const verb = (kind: keyof typeof FAULTS): string => FAULTS[kind].label.toLowerCase()
+  if (command.kind === 'heal') return `${verb('heal')} all servers`
+  if (command.kind === 'pause')
+    return `${verb('pause')} server ${command.server}${command.ms === FREEZE_MS ? '' : ` for ${command.ms} ms`}`
+  // The simulator also repairs disks and clocks with this command.
+  if (command.kind === 'repair' && before?.servers.some(({ id, isPaused }) => id === command.server && isPaused))
+    return `${verb('repair')} server ${command.server}`
+  return showCommand(command)
+}
