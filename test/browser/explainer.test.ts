@@ -73,7 +73,9 @@ describe('the first two scenarios', () => {
     await waitFor(page, '[data-server="3"]:focus')
     await playUntil(page, '.chapters [data-chapter=committed][aria-disabled=false]')
     await activate(page, '.chapters [data-chapter=promised]')
-    await expectAll(page, '.quorum', 'node.classList[1]').toEqual(['stored', 'promised'])
+    await expectAll(page, '.quorum', 'node.classList[1]').toEqual(['stored', 'promised', 'stored', 'promised'])
+    // The legend of the quorums is below the logs, where it cannot be mistaken for a part of a server.
+    expect((await boxOf(page, '.quorum-key')).top).toBeGreaterThan((await boxOf(page, '.entry.down')).bottom)
 
     await activate(page, control('next'))
     await waitFor(page, '[data-preset=change-of-leader]')

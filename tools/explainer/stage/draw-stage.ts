@@ -5,11 +5,11 @@ import { PROGRESS, STANDINGS } from '../run/vocabulary.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { entryOf, shownZxids } from './entries.js'
 import type { Layout } from './layout.js'
-import { LOG_ROW_HEIGHT, NETWORK_HEIGHT, STAGE_WIDTH, layoutOf } from './layout.js'
+import { LOG_ROW_HEIGHT, NETWORK_HEIGHT, layoutOf } from './layout.js'
 import type { Moment } from './narration.js'
 import type { Overlap } from './quorums.js'
 import type { Point, Shape } from './shape.js'
-import { between, box, circle, group, line, pill, text, widthOf } from './shape.js'
+import { between, box, circle, group, line, pill, text } from './shape.js'
 
 /** Returns the shapes of a moment, from back to front. If `overlap` is given, both of its quorums light up. */
 export const drawStage = (moment: Moment, overlap: Overlap | undefined): readonly Shape[] => {
@@ -20,9 +20,9 @@ export const drawStage = (moment: Moment, overlap: Overlap | undefined): readonl
     ...drawLinks(layout, view),
     ...drawClients(layout, view),
     ...view.servers.map((server) => drawServer(layout, server, overlap?.shared.includes(server.id) === true)),
-    ...(overlap === undefined ? [] : drawQuorumLabels(overlap)),
     ...view.servers.flatMap((server, row) => drawLog(moment, server, row)),
     ...drawLegend(view.servers.length),
+    ...(overlap === undefined ? [] : drawQuorumLegend(view.servers.length, overlap)),
   ]
 }
 
@@ -136,15 +136,16 @@ const drawQuorums = ({ serverAt, serverRadius }: Layout, overlap: Overlap): read
     return { ...outline, attributes: { ...outline.attributes, 'stroke-width': 2 * (serverRadius + margin) } }
   })
 
-/** Names both quorums in the top right corner, in their colours. */
-const drawQuorumLabels = (overlap: Overlap): readonly Shape[] =>
-  quorumsOf(overlap).map(({ name, label }, row) =>
-    pill(
-      `quorum label ${name}`,
-      `quorum-label ${name}`,
-      { x: STAGE_WIDTH - widthOf(label) / 2 - 2, y: 14 + 20 * row },
-      label,
-    ),
+/** Explains both quorums in the last row of the legend. Each has a short piece of its line. */
+const drawQuorumLegend = (rows: number, overlap: Overlap): readonly Shape[] =>
+  quorumsOf(overlap).map(({ name, label }, column) =>
+    group(`legend quorum ${name}`, 'key quorum-key', { x: 12 + 148 * column, y: rowY(rows) + 19 }, [
+      line('sample', `quorum ${name}`, [
+        { x: 0, y: 0 },
+        { x: 14, y: 0 },
+      ]),
+      text('note', 3.3, `servers that ${label}`, 24),
+    ]),
   )
 
 // --- logs

@@ -6,7 +6,7 @@ import type { Point } from './shape.js'
 export const STAGE_WIDTH = 420
 export const NETWORK_HEIGHT = 300
 export const LOG_ROW_HEIGHT = 24
-const LEGEND_HEIGHT = 26
+const LEGEND_HEIGHT = 40
 const CLIENT_X = 38
 const CLIENT_SPACING = 84
 
