@@ -4,6 +4,7 @@ import { readFileSync, readdirSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { gzipSync } from 'node:zlib'
+import * as t from 'io-ts'
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { packToken, unpackToken } from '../../tools/cli/fuzz/token.js'
 import { explainerPage } from '../../tools/explainer/load-page.js'
@@ -13,6 +14,7 @@ import { servePage } from '../../tools/explainer/serve.js'
 import { FAILOVER_CHAPTERS } from '../../tools/explainer/stage/captions.js'
 import { showCommand } from '../../model/simulator/command.js'
 import type { BrowserPage, Device, Point } from '../support/browser.mjs'
+import { jsonOf } from '../support/json.js'
 import { mentioning } from '../support/messages.js'
 import * as Pages from './explainer-page.js'
 
@@ -88,6 +90,30 @@ describe('the first two scenarios', () => {
     expect(await readAll(page, '.entry')).toEqual(['1:1', '1:2', '1:1', '1:2', '1:1', '1:2'])
     expect(await readAll(page, '[data-control], .slider', BOX)).toEqual(controls)
   })
+})
+
+describe('a timeout', () => {
+  it.each([DESKTOP, { ...PHONE, reducedMotion: 'reduce' } as const])(
+    'runs down and expires when the leader freezes, at a width of $viewport.width',
+    async (device) => {
+      const page = await openPaused(opening.id, device)
+      expect(await readAll(page, '.timeout')).toEqual([])
+      // The page records every change, so that the time between two looks cannot matter.
+      await page.evaluate(`window.arcs = []; new MutationObserver(() => {
+        const arc = document.querySelector('.timeout.running .arc')
+        window.hasExpired ||= document.querySelector('.timeout.expired') !== null
+        if (arc !== null && !hasExpired) arcs.push(parseFloat(arc.getAttribute('stroke-dasharray')))
+      }).observe(document.body, { subtree: true, childList: true, attributes: true })`)
+      await page.click('[data-server="3"]')
+      await page.click('.menu:popover-open [data-command=pause]')
+      await playUntil(page, '.chapters [data-chapter=elected][aria-disabled=false]')
+      const arcs = jsonOf(t.array(t.number), String(await page.evaluate('JSON.stringify([...new Set(arcs)])')))
+      expect(arcs).toEqual(arcs.toSorted((one, other) => other - one))
+      expect(arcs[0]).toBeGreaterThan(0.75)
+      expect(arcs.at(-1)).toBeLessThan(0.3)
+      expect(await page.evaluate('hasExpired')).toBe(true)
+    },
+  )
 })
 
 describe('the controls', () => {

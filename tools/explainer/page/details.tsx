@@ -42,6 +42,7 @@ export const Details = ({ timeline, position, moment, act, go }: Properties) => 
       </p>
       <div class="board">
         <Network
+          atMs={view.atMs}
           servers={view.servers}
           messages={view.messages}
           cuts={view.cuts}

@@ -2,6 +2,7 @@
 import type { ServerView } from '../run/view.js'
 import { PROGRESS } from '../run/vocabulary.js'
 import { showStanding } from '../stage/draw-stage.js'
+import { showTimeout } from '../stage/draw-timeouts.js'
 import { LOOKS, entryOf, shownZxids } from '../stage/entries.js'
 import type { Moment } from '../stage/narration.js'
 
@@ -12,7 +13,7 @@ interface Properties {
 
 /** Renders one row per server, with its role, epochs and log. */
 export const Logs = ({ moment, active }: Properties) => {
-  const { servers, logs } = moment.view
+  const { servers, logs, atMs } = moment.view
   // Attacks have no elections.
   const hasRounds = servers.some(({ round }) => round !== '')
   const hidden = logs.hidden + logs.columns.length - shownZxids(logs).length
@@ -42,6 +43,9 @@ export const Logs = ({ moment, active }: Properties) => {
               <th scope="row">
                 <b>{server.name}</b> <span class="standing">{showStanding(server)}</span>{' '}
                 <small>{describeRole(server)}</small>
+                {server.timeout === undefined ? null : (
+                  <span class="visually-hidden">, {showTimeout(server.timeout, atMs)}</span>
+                )}
               </th>
               {hasRounds ? <td class="epoch">{server.round}</td> : null}
               <td class="epoch">{server.promised}</td>

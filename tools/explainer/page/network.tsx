@@ -3,11 +3,14 @@ import type { Command } from '../../../model/simulator/command.js'
 import type { Cut } from '../run/frame.js'
 import type { MessageView, ServerView } from '../run/view.js'
 import { showStanding } from '../stage/draw-stage.js'
+import { drawTimeout } from '../stage/draw-timeouts.js'
 import type { Point } from './geometry.js'
 import { HEIGHT, SERVER_RADIUS, WIDTH, pointOf } from './geometry.js'
 import { Message } from './message.js'
+import { elementOf } from './shapes.js'
 
 interface Properties {
+  readonly atMs: number
   readonly servers: readonly ServerView[]
   readonly messages: readonly MessageView[]
   readonly cuts: readonly Cut[]
@@ -20,7 +23,7 @@ interface Properties {
 }
 
 /** Renders the servers, their links and the in-flight messages. */
-export const Network = ({ servers, messages, cuts, active, chosen, onMessage, onServer, act }: Properties) => {
+export const Network = ({ atMs, servers, messages, cuts, active, chosen, onMessage, onServer, act }: Properties) => {
   const points = new Map(servers.map(({ id }, index) => [id, pointOf(index, servers.length)]))
   const at = (id: number): Point => points.get(id) ?? { x: 0, y: 0 }
   return (
@@ -40,6 +43,7 @@ export const Network = ({ servers, messages, cuts, active, chosen, onMessage, on
         <Server
           key={server.id}
           server={server}
+          atMs={atMs}
           point={at(server.id)}
           state={`${active.has(server.id) ? ' active' : ''}${chosen.server === server.id ? ' chosen' : ''}`}
           onChoose={() => onServer(server.id)}
@@ -75,13 +79,14 @@ const Line = ({ from, to, isCut }: LineProperties) => (
 
 interface ServerProperties {
   readonly server: ServerView
+  readonly atMs: number
   readonly point: Point
   readonly state: string
   readonly onChoose: () => void
 }
 
-/** Renders a server as a circle with its name and role. `state` holds extra CSS classes, each after a space. */
-const Server = ({ server, point: { x, y }, state, onChoose }: ServerProperties) => (
+/** Renders a server as a circle with its name, role and timeout. `state` holds extra CSS classes, each after a space. */
+const Server = ({ server, atMs, point: { x, y }, state, onChoose }: ServerProperties) => (
   <g
     class={`server node ${server.isFrozen ? 'frozen' : server.standing}${state}`}
     transform={`translate(${x} ${y})`}
@@ -94,5 +99,6 @@ const Server = ({ server, point: { x, y }, state, onChoose }: ServerProperties) 
     <text class="standing" y="16">
       {showStanding(server)}
     </text>
+    {server.timeout === undefined ? null : elementOf(drawTimeout(server.timeout, atMs, SERVER_RADIUS))}
   </g>
 )

@@ -4,6 +4,7 @@ import type { ServerView, View } from '../run/view.js'
 import { PROGRESS } from '../run/vocabulary.js'
 import { drawMessages } from '../stage/draw-messages.js'
 import { drawStage, showEpochs, showStanding } from '../stage/draw-stage.js'
+import { drawTimeouts, showTimeout } from '../stage/draw-timeouts.js'
 import { progressOf } from '../stage/entries.js'
 import { actionsFor } from '../stage/faults.js'
 import { STAGE_WIDTH, layoutOf } from '../stage/layout.js'
@@ -12,6 +13,7 @@ import type { Overlap } from '../stage/quorums.js'
 import type { Act } from './controls.js'
 import { ServerMenu } from './server-menu.js'
 import { elementOf } from './shapes.js'
+import { prefersReducedMotion } from './use-playback.js'
 
 interface Properties {
   readonly moment: Moment
@@ -24,12 +26,17 @@ interface Properties {
   readonly onMenu: (isOpen: boolean) => void
 }
 
-/** Renders the stage. Only the messages are redrawn in every animation frame. */
+/** With reduced motion, a timeout runs down in this number of jumps between two moments. */
+const COUNTDOWN_JUMPS = 4
+
+/** Renders the stage. Only the timeouts and the messages are redrawn in every animation frame. */
 export const Stage = ({ moment, next, progress, overlap, act, onMenu }: Properties) => {
   const { view } = moment
   const { height } = layoutOf(view)
   const picture = useMemo(() => <g>{drawStage(moment, overlap).map(elementOf)}</g>, [moment, overlap])
   const buttons = useMemo(() => <ServerButtons view={view} act={act} onMenu={onMenu} />, [view, act, onMenu])
+  const isStill = prefersReducedMotion()
+  const countdown = isStill ? Math.floor(progress * COUNTDOWN_JUMPS) / COUNTDOWN_JUMPS : progress
   const viewBox = `0 0 ${STAGE_WIDTH} ${height}`
   return (
     <section class="stage-area" aria-label="Servers">
@@ -38,7 +45,8 @@ export const Stage = ({ moment, next, progress, overlap, act, onMenu }: Properti
           {picture}
         </svg>
         <svg class="stage flights" viewBox={viewBox} aria-hidden="true">
-          {drawMessages(view, next?.view, progress).map(elementOf)}
+          {drawTimeouts(view, next?.view, countdown).map(elementOf)}
+          {drawMessages(view, next?.view, isStill ? 0 : progress).map(elementOf)}
         </svg>
         {buttons}
       </div>
@@ -69,8 +77,10 @@ const ServerButtons = ({ view, act, onMenu }: Pick<Properties, 'act' | 'onMenu'>
 }
 
 /** Describes a server and the newest entries of its log. */
-const describeServer = (server: ServerView, { logs }: View): string => {
+const describeServer = (server: ServerView, { logs, atMs }: View): string => {
   const newest = [...(logs.rows.get(server.id)?.values() ?? [])].slice(-3)
   const log = newest.map((cell) => `${cell.zxid} ${PROGRESS[progressOf(cell, server)]}`).join('; ')
-  return `Server ${server.name}, ${showStanding(server)}, ${showEpochs(server).join(', ')}. Log: ${log || 'empty'}.`
+  const timeout = server.timeout === undefined ? [] : [showTimeout(server.timeout, atMs)]
+  const state = [showStanding(server), ...showEpochs(server), ...timeout].join(', ')
+  return `Server ${server.name}, ${state}. Log: ${log || 'empty'}.`
 }

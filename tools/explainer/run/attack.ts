@@ -103,8 +103,8 @@ const serverOf = (state: Structure, server: string): ServerView => {
     leader,
     promised: Number(promised),
     adopted: Number(lastEpochIn(state, Symbols.adopted, server)),
-    // The system has no pauses or elections.
-    ...{ isFrozen: false, vote: undefined, receivedVotes: [], round: '' },
+    // The system has no pauses, timers or elections.
+    ...{ isFrozen: false, timeout: undefined, vote: undefined, receivedVotes: [], round: '' },
   }
 }
 

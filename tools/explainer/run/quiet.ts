@@ -6,10 +6,11 @@ import type { HandledEvent } from './frame.js'
 
 /** Returns whether a step handles a routine event and has no visible effect. */
 export const isQuiet = ({ event, before, result: { server, effects } }: HandledEvent): boolean =>
-  isRoutine(event) && isVisiblyEqual(before.peer, server.peer) && !effects.some(isProtocolMessage)
+  isRoutine(event) && isVisiblyEqual(before.peer, server.peer) && !effects.some(isVisible)
 
-/** Returns whether the effect sends a packet other than a heartbeat to a peer. */
-const isProtocolMessage = (effect: ServerEffect): boolean => effect.kind === 'Send' && effect.packet.type !== 'PING'
+/** Returns whether the effect disconnects a peer, or sends it a packet other than a heartbeat. */
+const isVisible = (effect: ServerEffect): boolean =>
+  effect.kind === 'Disconnect' || (effect.kind === 'Send' && effect.packet.type !== 'PING')
 
 /** Returns whether the event is background activity: a heartbeat, a timer outside elections, or client traffic. */
 const isRoutine = (event: ServerEvent): boolean => {

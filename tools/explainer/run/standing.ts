@@ -42,7 +42,10 @@ export const standingOf = ({ isUp, state }: ServerFrame, frame: Surroundings): S
 }
 
 /** Returns whether a quorum is running, is reachable in both directions, and has promised no newer epoch. */
-const hasQuorum = ({ self, acceptedEpoch, configuration }: Peer<unknown>, { servers, cuts }: Surroundings): boolean => {
+export const hasQuorum = (
+  { self, acceptedEpoch, configuration }: Peer<unknown>,
+  { servers, cuts }: Surroundings,
+): boolean => {
   const isCut = (from: ServerId, to: ServerId): boolean =>
     cuts.some((cut) => cut.port === 'quorum' && cut.from === from && cut.to === to)
   const supporters = servers

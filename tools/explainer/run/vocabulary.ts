@@ -1,4 +1,4 @@
-/** The words that the stage and the details share. Each key is also a CSS class or a command of the simulator. */
+/** The words that the stage and the details share. Each key is a CSS class, a timer or a simulator command. */
 import type { Command } from '../../../model/simulator/command.js'
 import { showCommand } from '../../../model/simulator/command.js'
 import type { Frame } from './frame.js'
@@ -23,6 +23,13 @@ export const PROGRESS = {
   stored: 'on disk',
   committed: 'committed',
   known: 'committed, and the server knows it',
+} as const
+
+/** A timeout while it runs down, and when it has expired. */
+export const TIMEOUTS = {
+  liveness: { running: 'timeout in', expired: 'timed out' },
+  'phase.limit': { running: 'timeout in', expired: 'timed out' },
+  'election.finalize': { running: 'vote ends in', expired: 'vote ended' },
 } as const
 
 /** The faults and repairs that the user can choose for a server. */

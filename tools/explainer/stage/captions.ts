@@ -85,7 +85,7 @@ export const captionOf = (
       return commandCaption(event.command, before)
     case 'ElectionStarted':
       return {
-        headline: `Server ${event.server.id} starts an election.`,
+        headline: `Server ${event.server.id} ${event.server.timeout?.kind === 'expired' ? 'times out and ' : ''}starts an election.`,
         detail:
           'It has no working leader. Each server first votes for itself, and then for any ' +
           'server with a more recent log.',

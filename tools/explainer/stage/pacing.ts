@@ -1,4 +1,4 @@
-/** Converts simulated time to playback time. Messages move in slow motion, and waits and repeated votes are skipped. */
+/** Converts simulated time to playback time. Messages move in slow motion, and idle time and repeated votes are skipped. */
 import type { ClientWrite } from '../run/frame.js'
 import type { View } from '../run/view.js'
 import type { Caption } from './captions.js'
@@ -6,7 +6,7 @@ import type { Moment } from './narration.js'
 
 /** The playback time for one simulated millisecond. A message takes a few simulated milliseconds. */
 const SLOW_MOTION = 230
-/** The limit for the time between two moments, so that a timeout of seconds passes quickly. */
+/** The limit for the time between two moments, so that an idle time of seconds passes quickly. */
 const MAX_GAP_MS = 700
 /** The time in which a request or a response crosses the stage. */
 const CLIENT_FLIGHT_MS = 650
@@ -14,6 +14,9 @@ const ROUTINE_SPEEDUP = 4
 /** More pending writes than this are a burst, which is played faster. */
 const MAX_SINGLE_WRITES = 2
 const BURST_SPEEDUP = 20
+/** The playback time in which a whole timeout runs down, and the time for which an expired one stays. */
+const COUNTDOWN_MS = 2000
+const EXPIRY_MS = 600
 const READING_MS_PER_CHARACTER = 32
 const MIN_READING_MS = 1200
 
@@ -47,6 +50,16 @@ export const motionMs = (from: Moment, to: Moment): number => {
   return to.isRoutine ? gapMs / ROUTINE_SPEEDUP : gapMs
 }
 
-/** Returns the playback time between two consecutive moments. Time slows down while a new caption is read. */
+/** Returns the playback time that the user needs to see the timeouts of `from` run down or expire. */
+const timeoutsMs = ({ view }: Moment, to: Moment): number =>
+  view.servers
+    .map(({ timeout }) => {
+      if (timeout === undefined) return 0
+      if (timeout.kind === 'expired') return EXPIRY_MS
+      return COUNTDOWN_MS * Math.min(1, (to.view.atMs - view.atMs) / timeout.durationMs)
+    })
+    .reduce((one, other) => Math.max(one, other), 0)
+
+/** Returns the playback time between two consecutive moments. Time slows down for a new caption and for timeouts. */
 export const durationMs = (from: Moment, to: Moment): number =>
-  Math.max(motionMs(from, to), from.caption === undefined ? 0 : readingMs(from.caption))
+  Math.max(motionMs(from, to), from.caption === undefined ? 0 : readingMs(from.caption), timeoutsMs(from, to))

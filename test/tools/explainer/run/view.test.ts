@@ -1,4 +1,4 @@
-/** Tests what a view shows of writes, clients, messages and the standing of servers. */
+/** Tests what a view shows of writes, clients, messages, timeouts and the standing of servers. */
 import { describe, expect, it } from 'vitest'
 import type { InteractiveRun } from '../../../../tools/explainer/run/play.js'
 import type { Command } from '../../../../model/simulator/command.js'
@@ -61,6 +61,35 @@ describe('messages', () => {
     run.perform({ kind: 'repair', server: 2 })
     expect(waiting()).toEqual([])
     expect(run.frames.at(-1)?.servers[1]?.isPaused).toBe(false)
+  })
+})
+
+describe('timeouts', () => {
+  /** Returns the deadline that a server's first countdown announces, and the time at which that timer expires. */
+  const deadlinesOf = (server: number, timer: string, commands: readonly Command[]) => {
+    const views = viewsOf(playHealthy(...commands, wait(6000))).slice(playHealthy().frames.length)
+    const timeouts = views.flatMap(({ atMs, servers }) => {
+      const timeout = servers[server - 1]?.timeout
+      return timeout?.timer === timer ? [{ ...timeout, atMs }] : []
+    })
+    const announced = timeouts.find((timeout) => timeout.kind === 'running')?.expiresAtMs
+    return { announced, expired: timeouts.find(({ kind }) => kind === 'expired')?.atMs }
+  }
+  const isolate: Command = { kind: 'isolate', server: 3 }
+
+  it.each<readonly [string, number, string, readonly Command[]]>([
+    ['a follower of a frozen leader', 1, 'liveness', [{ kind: 'pause', server: 3, ms: 10_000 }]],
+    ['a follower of an isolated leader', 2, 'liveness', [isolate]],
+    ['an isolated leader', 3, 'liveness', [isolate]],
+    ['the winner of an election', 2, 'election.finalize', [{ kind: 'crash', server: 3 }]],
+  ])('expire at the announced time for %s', (_, server, timer, commands) => {
+    const { announced = NaN, expired } = deadlinesOf(server, timer, commands)
+    expect(expired).toBe(announced)
+  })
+
+  it('are not shown while heartbeats arrive', () => {
+    const views = viewsOf(playHealthy(wait(3000), create, wait(100))).slice(playHealthy().frames.length)
+    expect(new Set(views.flatMap(({ servers }) => servers.map(({ timeout }) => timeout)))).toEqual(new Set([undefined]))
   })
 })
 
