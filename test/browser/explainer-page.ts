@@ -59,9 +59,9 @@ export const boxOf = async (page: BrowserPage, selector: string): Promise<Box> =
 /** Returns the centre of a box. */
 export const middleOf = ({ left, top, right, bottom }: Box): Point => ({ x: (left + right) / 2, y: (top + bottom) / 2 })
 
-/** Returns the position of the slider. */
+/** Returns the position in the run. */
 export const positionOf = async (page: BrowserPage): Promise<number> =>
-  Number(await page.evaluate('document.querySelector(".slider input").value'))
+  Number(await page.evaluate('document.querySelector(".timeline input").dataset.position'))
 
 /** Returns the elements whose content is wider than they are, or is hidden below them. Only the time line may scroll. */
 export const clippedElements = (page: BrowserPage): Promise<unknown> =>

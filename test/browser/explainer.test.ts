@@ -24,6 +24,8 @@ const SITE = new URL('../../dist/explainer-site/', import.meta.url)
 const PAGE = new URL('index.html', SITE).href
 const MAX_COMPRESSED_BYTES = 300_000
 const MIN_TARGET_PIXELS = 44
+/** The width of a slider's thumb in Chromium. */
+const THUMB_PIXELS = 16
 
 const control = (name: string): string => `[data-control=${name}]`
 const PAUSED = `${control('play')}:not([data-state=Pause])`
@@ -67,7 +69,7 @@ const INPUTS: readonly Input[] = [
 describe('the first two scenarios', () => {
   it.each(INPUTS)('can be played with $name, and no control moves', async ({ device, activate }) => {
     const page = await openExplainer(PAGE, device)
-    const controls = await readAll(page, '[data-control], .slider', BOX)
+    const controls = await readAll(page, '[data-control], .timeline', BOX)
     await playUntil(page, '.write.acknowledged')
     await activate(page, '[data-server="3"]')
     await activate(page, CRASH)
@@ -88,7 +90,7 @@ describe('the first two scenarios', () => {
     await activate(page, control('play'))
     await playUntil(page, '[data-state=Replay]')
     expect(await readAll(page, '.entry')).toEqual(['1:1', '1:2', '1:1', '1:2', '1:1', '1:2'])
-    expect(await readAll(page, '[data-control], .slider', BOX)).toEqual(controls)
+    expect(await readAll(page, '[data-control], .timeline', BOX)).toEqual(controls)
   })
 })
 
@@ -120,7 +122,7 @@ describe('the controls', () => {
   it('step with the arrow keys wherever the focus is', async () => {
     const page = await openPaused('change-of-leader')
     for (const selector of [
-      '.slider input',
+      '.timeline input',
       '[data-server="1"]',
       '.narration',
       control('scenarios'),
@@ -129,8 +131,26 @@ describe('the controls', () => {
       await page.evaluate(`document.querySelector('${selector}').focus()`)
       const before = await positionOf(page)
       await page.press('ArrowRight')
-      await expectAll(page, '.slider input', 'Number(node.value)').toEqual([before + 1])
+      await expectAll(page, '.timeline input', 'Number(node.dataset.position)').toEqual([before + 1])
     }
+  })
+
+  it.each([DESKTOP, PHONE])('start each chapter below its name at a width of $viewport.width', async (device) => {
+    const page = await openPaused('change-of-leader', device)
+    for (const chapter of ['proposed', ...FAILOVER_CHAPTERS, 'outcome']) {
+      const name = `.chapters [data-chapter=${chapter}]`
+      await page.click(name)
+      await waitFor(page, `${name}[aria-current]`)
+      const { left, right } = await boxOf(page, '.timeline input')
+      const place = Number(await readAll(page, '.timeline input', 'node.value'))
+      const thumbX = left + THUMB_PIXELS / 2 + place * (right - left - THUMB_PIXELS)
+      expect(Math.abs(thumbX - Pages.middleOf(await boxOf(page, name)).x)).toBeLessThan(1)
+    }
+    // A click on the slider below a name opens that chapter.
+    const { x } = Pages.middleOf(await boxOf(page, '.chapters [data-chapter=truncated]'))
+    const below = { ...Pages.middleOf(await boxOf(page, '.timeline input')), x }
+    await page.drag(below, below)
+    await waitFor(page, '.narration[data-chapter=truncated]')
   })
 
   it('treat a double click as one click, and undo a change of the past', async () => {

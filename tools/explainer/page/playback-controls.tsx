@@ -3,6 +3,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks'
 import { lastOf } from '../run/timeline.js'
 import type { Chapter, Player } from '../stage/player.js'
 import { chaptersOf, hasEnded, seek, togglePlayback, undo } from '../stage/player.js'
+import { scaleOf, widthOfChapter, widthOfChapters } from '../stage/scale.js'
 
 /** Applies a transition to the player. */
 export type Update = (transition: (player: Player) => Player) => void
@@ -49,31 +50,13 @@ const Button = ({ label, control, shortcut, onClick, isUnavailable = false }: Bu
   </button>
 )
 
-/** Renders the chapters, the slider and the buttons. */
+/** Renders the time line and the buttons. */
 export const PlaybackControls = ({ player, update, back, forward }: Properties) => {
   const { position, start, isPlaying, undoable } = player
-  // A live run is simulated one position ahead. Without that position, the slider rests at its end.
-  const last = Math.max(position, lastOf(player.timeline) - (player.isLive ? 1 : 0))
-  const chapters = chaptersOf(player)
-  const go = (to: number): void => update((now) => seek(now, to))
   const whenPaused = hasEnded(player) ? 'Replay' : 'Play'
   return (
     <nav class="playback" aria-label="Playback">
-      <Chapters chapters={chapters} position={position} go={go} />
-      <div class="slider">
-        <input
-          type="range"
-          min={start}
-          max={last}
-          value={position}
-          aria-label="Position in the run"
-          aria-valuetext={isPlaying ? 'playing' : `step ${position - start + 1} of ${last - start + 1}`}
-          onInput={(event) => go(Number(event.currentTarget.value))}
-        />
-        {chapters.map(({ position: at }, index) =>
-          at === undefined ? null : <i key={index} style={{ '--at': (at - start) / Math.max(1, last - start) }} />,
-        )}
-      </div>
+      <TimeLine {...{ player, update, back, forward }} />
       <div class="buttons">
         <Button label="Back" control="back" shortcut="ArrowLeft" onClick={back} isUnavailable={position === start} />
         <Button
@@ -89,13 +72,46 @@ export const PlaybackControls = ({ player, update, back, forward }: Properties) 
   )
 }
 
+/** Renders the chapters above the slider. If the names do not fit, both scroll together. */
+const TimeLine = ({ player, update, back, forward }: Properties) => {
+  const { position, start, isPlaying } = player
+  // A live run is simulated one position ahead. Without that position, the slider rests at its end.
+  const last = Math.max(position, lastOf(player.timeline) - (player.isLive ? 1 : 0))
+  const chapters = chaptersOf(player)
+  const { placeOf, positionAt } = scaleOf(chapters, start, last)
+  const go = (to: number): void => update((now) => seek(now, to))
+  // The slider's own increment may be less than one position.
+  const step = (event: KeyboardEvent): void => {
+    if (event.key !== 'ArrowUp' && event.key !== 'ArrowDown') return
+    event.preventDefault()
+    if (event.key === 'ArrowUp') forward()
+    else back()
+  }
+  return (
+    <div class="timeline" style={{ '--characters': widthOfChapters(chapters) }}>
+      <Chapters chapters={chapters} position={position} go={go} />
+      <input
+        type="range"
+        max={1}
+        step="any"
+        value={placeOf(position)}
+        data-position={position}
+        aria-label="Position in the run"
+        aria-valuetext={isPlaying ? 'playing' : `step ${position - start + 1} of ${last - start + 1}`}
+        onInput={(event) => go(positionAt(event.currentTarget.valueAsNumber))}
+        onKeyDown={step}
+      />
+    </div>
+  )
+}
+
 interface ChaptersProperties {
   readonly chapters: readonly Chapter[]
   readonly position: number
   readonly go: (position: number) => void
 }
 
-/** Renders one button per chapter, and keeps the current one in view. */
+/** Renders one button per chapter, with its mark below its name, and keeps the current one in view. */
 const Chapters = ({ chapters, position, go }: ChaptersProperties) => {
   const list = useRef<HTMLOListElement>(null)
   const current = chapters.findLastIndex((chapter) => chapter.position !== undefined && chapter.position <= position)
@@ -104,16 +120,16 @@ const Chapters = ({ chapters, position, go }: ChaptersProperties) => {
   }, [current])
   return (
     <ol class="chapters" ref={list} aria-label="Chapters">
-      {chapters.map(({ title, position: at }, index) => (
-        <li key={index}>
+      {chapters.map((chapter, index) => (
+        <li key={index} style={{ flexGrow: widthOfChapter(chapter) }}>
           <button
             type="button"
-            data-chapter={title}
+            data-chapter={chapter.title}
             aria-current={index === current ? 'step' : undefined}
-            aria-disabled={at === undefined}
-            onClick={() => (at === undefined ? undefined : go(at))}
+            aria-disabled={chapter.position === undefined}
+            onClick={() => (chapter.position === undefined ? undefined : go(chapter.position))}
           >
-            {title}
+            {chapter.title}
           </button>
         </li>
       ))}
