@@ -8,14 +8,16 @@ import * as t from 'io-ts'
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { packToken, unpackToken } from '../../tools/cli/fuzz/token.js'
 import { explainerPage } from '../../tools/explainer/load-page.js'
-import { opening } from '../../tools/explainer/run/failover.js'
+import { changeOfLeader, opening } from '../../tools/explainer/run/failover.js'
 import { bugPresets } from '../../tools/explainer/run/scenarios.js'
 import { servePage } from '../../tools/explainer/serve.js'
 import { FAILOVER_CHAPTERS } from '../../tools/explainer/stage/captions.js'
+import { openPreset, tick } from '../../tools/explainer/stage/player.js'
 import { showCommand } from '../../model/simulator/command.js'
 import type { BrowserPage, Device, Point } from '../support/browser.mjs'
 import { jsonOf } from '../support/json.js'
 import { mentioning } from '../support/messages.js'
+import { unwrap } from '../tools/explainer/run/runs.js'
 import * as Pages from './explainer-page.js'
 
 const { DESKTOP, PHONE, boxOf, expectAll, openExplainer, playUntil, positionOf, readAll, waitFor } = Pages
@@ -127,6 +129,7 @@ describe('the controls', () => {
       '.narration',
       control('scenarios'),
       control('undo'),
+      control('speed'),
     ]) {
       await page.evaluate(`document.querySelector('${selector}').focus()`)
       const before = await positionOf(page)
@@ -151,6 +154,21 @@ describe('the controls', () => {
     const below = { ...Pages.middleOf(await boxOf(page, '.timeline input')), x }
     await page.drag(below, below)
     await waitFor(page, '.narration[data-chapter=truncated]')
+  })
+
+  it('play at the chosen speed', async () => {
+    const page = await openPaused('change-of-leader')
+    await page.evaluate(`document.querySelector('${control('speed')}').focus()`)
+    await page.press('End')
+    await expectAll(page, control('speed'), 'node.value').toEqual(['8'])
+    // The test supplies the animation frames, so that the speed of the machine cannot matter.
+    await page.evaluate('void (window.requestAnimationFrame = (callback) => { window.onFrame = callback })')
+    await page.click(control('play'))
+    await expectAll(page, 'body', '"onFrame" in window').toEqual([true])
+    await page.evaluate('for (let atMs = 0; atMs <= 3000; atMs += 50) onFrame(atMs)')
+    const start = unwrap(openPreset(changeOfLeader))
+    expect(tick(start, 8 * 3000).position).toBeGreaterThan(tick(start, 4 * 3000).position)
+    await expectAll(page, '.timeline input', 'Number(node.dataset.position)').toEqual([tick(start, 8 * 3000).position])
   })
 
   it('treat a double click as one click, and undo a change of the past', async () => {
@@ -377,7 +395,7 @@ describe.each(['light', 'dark'] as const)('the %s colour scheme', (colorScheme) 
       await check(chapter)
     }
     const isSmall = `node.checkVisibility() && Math.min(...${BOX}.slice(2)) < ${MIN_TARGET_PIXELS}`
-    expect(await readAll(page, 'button, input', isSmall)).not.toContain(true)
+    expect(await readAll(page, 'button, input, select', isSmall)).not.toContain(true)
     await page.click(control('scenarios'))
     await check('scenarios')
     await page.click('details:has([data-open=bug-ZK-4643]) > summary')

@@ -5,6 +5,7 @@ import { lastOf } from '../run/timeline.js'
 import type { Player } from '../stage/player.js'
 import * as Players from '../stage/player.js'
 import type { Act } from './controls.js'
+import { CopyLink } from './copy-link.js'
 import { Details } from './details.js'
 import { Header } from './header.js'
 import { useKeys } from './keys.js'
@@ -12,7 +13,7 @@ import type { Opened } from './link.js'
 import { openOrFirst } from './link.js'
 import { MainView } from './main-view.js'
 import type { Update } from './playback-controls.js'
-import { PlaybackControls } from './playback-controls.js'
+import { PlaybackControls, Speed } from './playback-controls.js'
 import { usePlayback } from './use-playback.js'
 
 interface Properties {
@@ -25,6 +26,7 @@ interface Properties {
 export const App = ({ first, openAddress }: Properties) => {
   const [{ player, problem }, setOpened] = useState(first)
   const [showsDetails, setShowsDetails] = useState(false)
+  const [speed, setSpeed] = useState(1)
   const [openMenus, setOpenMenus] = useState(0)
   const update: Update = useCallback((change) => setOpened((now) => ({ ...now, player: change(now.player) })), [])
   const open = useCallback((preset: Preset | AttackPreset): void => {
@@ -41,7 +43,7 @@ export const App = ({ first, openAddress }: Properties) => {
   const onMenu = useCallback((isOpen: boolean) => setOpenMenus((count) => Math.max(0, count + (isOpen ? 1 : -1))), [])
   usePlayback(
     player.isPlaying && openMenus === 0,
-    useCallback((deltaMs) => update((now) => (now.isPlaying ? Players.tick(now, deltaMs) : now)), []),
+    useCallback((deltaMs) => update((now) => (now.isPlaying ? Players.tick(now, speed * deltaMs) : now)), [speed]),
   )
   const keys = useMemo(() => keysOf(update, showsDetails), [showsDetails])
   useKeys(keys)
@@ -76,9 +78,12 @@ export const App = ({ first, openAddress }: Properties) => {
       </main>
       {useMemo(
         () => (
-          <PlaybackControls {...{ player, update }} back={keys.ArrowLeft} forward={keys.ArrowRight} />
+          <PlaybackControls {...{ player, update }} back={keys.ArrowLeft} forward={keys.ArrowRight}>
+            <Speed speed={speed} setSpeed={setSpeed} />
+            <CopyLink player={player} />
+          </PlaybackControls>
         ),
-        changes,
+        [...changes, speed],
       )}
     </>
   )

@@ -1,9 +1,8 @@
-/** The page header: the list of scenarios, the switch to the details, and the link to the current step. */
-import { useRef, useState } from 'preact/hooks'
+/** The page header: the list of scenarios and the switch to the details. */
+import { useRef } from 'preact/hooks'
 import type { AttackPreset, Preset } from '../run/scenarios.js'
 import { presetGroups } from '../run/scenarios.js'
 import type { Player } from '../stage/player.js'
-import { linkTo } from './link.js'
 
 interface Properties {
   readonly player: Player
@@ -20,7 +19,6 @@ export const Header = ({ player, open, showsDetails, toggleDetails }: Properties
     <button type="button" data-control="details" class={showsDetails ? 'primary' : ''} onClick={toggleDetails}>
       {showsDetails ? 'Return' : 'Details'}
     </button>
-    <CopyLink player={player} />
   </header>
 )
 
@@ -77,35 +75,5 @@ const ScenarioList = ({ current, open }: ListProperties) => {
         </div>
       </dialog>
     </>
-  )
-}
-
-/** The time for which the button confirms the copy. */
-const CONFIRMATION_MS = 2000
-
-/** Renders the button that writes the link to the current step into the address bar and the clipboard. */
-const CopyLink = ({ player }: Pick<Properties, 'player'>) => {
-  const [confirmation, confirm] = useState<string>()
-  const copy = async (): Promise<void> => {
-    history.replaceState(undefined, '', await linkTo(player))
-    try {
-      await navigator.clipboard.writeText(location.href)
-      confirm('Copied')
-    } catch {
-      // A page without HTTPS has no clipboard, and the user may deny access to it.
-      confirm('In URL')
-    }
-    setTimeout(() => confirm(undefined), CONFIRMATION_MS)
-  }
-  return (
-    <button
-      type="button"
-      data-control="link"
-      title="Copy a link to this step"
-      aria-live="polite"
-      onClick={() => void copy()}
-    >
-      {confirmation ?? 'Link'}
-    </button>
   )
 }

@@ -10,7 +10,7 @@ export interface Keys {
 }
 
 /** Selects the elements that handle Home, End or the space bar themselves. */
-const TAKES_OTHER_KEYS = 'input[type=radio], button, summary'
+const TAKES_OTHER_KEYS = 'input[type=radio], button, select, summary'
 
 /** Registers the shortcuts. The arrow keys step wherever the focus is, unless a dialog covers the page. */
 export const useKeys = (keys: Keys): void => {

@@ -1,4 +1,5 @@
 /** The time line with its chapters, and the playback buttons. Their positions do not depend on the run. */
+import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { lastOf } from '../run/timeline.js'
 import type { Chapter, Player } from '../stage/player.js'
@@ -50,8 +51,14 @@ const Button = ({ label, control, shortcut, onClick, isUnavailable = false }: Bu
   </button>
 )
 
-/** Renders the time line and the buttons. */
-export const PlaybackControls = ({ player, update, back, forward }: Properties) => {
+/** Renders the time line and the buttons. `children` follow the buttons. */
+export const PlaybackControls = ({
+  player,
+  update,
+  back,
+  forward,
+  children,
+}: Properties & { readonly children: ComponentChildren }) => {
   const { position, start, isPlaying, undoable } = player
   const whenPaused = hasEnded(player) ? 'Replay' : 'Play'
   return (
@@ -67,10 +74,31 @@ export const PlaybackControls = ({ player, update, back, forward }: Properties) 
         />
         <Button label="Step" control="step" shortcut="ArrowRight" onClick={forward} isUnavailable={hasEnded(player)} />
         <Button label="Undo" control="undo" onClick={() => update(undo)} isUnavailable={undoable.length === 0} />
+        {children}
       </div>
     </nav>
   )
 }
+
+/** The factors by which the user can speed up playback. */
+const SPEEDS = [0.5, 1, 2, 4, 8]
+
+/** Renders the choice of the playback speed. */
+export const Speed = ({ speed, setSpeed }: { readonly speed: number; readonly setSpeed: (speed: number) => void }) => (
+  <select
+    data-control="speed"
+    aria-label="Playback speed"
+    title="Playback speed"
+    value={speed}
+    onChange={(event) => setSpeed(Number(event.currentTarget.value))}
+  >
+    {SPEEDS.map((each) => (
+      <option key={each} value={each}>
+        {each}×
+      </option>
+    ))}
+  </select>
+)
 
 /** Renders the chapters above the slider. If the names do not fit, both scroll together. */
 const TimeLine = ({ player, update, back, forward }: Properties) => {

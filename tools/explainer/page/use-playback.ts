@@ -1,5 +1,5 @@
 /** Drives playback from the browser's animation frames. */
-import { useEffect } from 'preact/hooks'
+import { useLayoutEffect } from 'preact/hooks'
 
 /** Returns whether the user has asked for less motion. Messages then jump from one position to the next. */
 export const prefersReducedMotion = (): boolean => matchMedia('(prefers-reduced-motion: reduce)').matches
@@ -9,7 +9,7 @@ const MAX_FRAME_MS = 100
 
 /** Calls `onFrame` with the elapsed time in every animation frame, while `isRunning` is true. */
 export const usePlayback = (isRunning: boolean, onFrame: (deltaMs: number) => void): void => {
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (!isRunning) return undefined
     let previousMs: number | undefined
     const onAnimationFrame = (nowMs: number): void => {
