@@ -247,6 +247,18 @@ describe('links', () => {
     expect(gzipSync(readFileSync(new URL(PAGE))).length).toBeLessThan(MAX_COMPRESSED_BYTES)
   })
 
+  it('lead from the single file to the documentation, and from there to a scenario', async () => {
+    const page = await openPaused(opening.id)
+    await page.click(control('docs'))
+    await page.click('.documentation summary')
+    await expectAll(page, '.documentation details[open] img', 'node.naturalWidth > 0').toContain(true)
+    expect(await Pages.accessibilityViolations(page)).toEqual([])
+    const [link = ''] = String(await readAll(page, '.documentation a[href^="#"]', 'node.hash')).split(',')
+    await page.click(`.documentation a[href="${link}"]`)
+    await waitFor(page, `[data-preset=${link.slice('#scenario='.length)}]`)
+    expect([await readAll(page, 'dialog[open]'), page.requests]).toEqual([[], [PAGE]])
+  })
+
   it("contain the user's faults as a token that zab fuzz --replay accepts", async () => {
     const page = await openExplainer(PAGE)
     await page.click('[data-server="1"]')
@@ -284,6 +296,7 @@ describe('links', () => {
     const page = await openExplainer(served.right.url)
     await waitFor(page, '.narration.violation')
     expect(await page.evaluate('document.title')).toBe('a run')
+    expect(await readAll(page, '.documentation summary')).not.toHaveLength(0)
     await page.click(control('next'))
     await waitFor(page, `[data-preset=${opening.id}]`)
     await page.evaluate('history.back()')

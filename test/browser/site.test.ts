@@ -90,7 +90,7 @@ it('links to the explainer and back', async () => {
   await visit('')
   await page.click('header a[href$="/explain/"]')
   await expectAll('dialog [data-open]').not.toHaveLength(0)
-  await expectAll('a.home', 'node.href').toEqual([address])
+  await expectAll('a[data-control=docs]', 'node.href').toEqual([address])
   await expectClean('explainer')
 })
 

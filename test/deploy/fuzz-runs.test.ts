@@ -65,7 +65,7 @@ const report = t.type({
 
 beforeAll(() => {
   mkdirSync(checkout)
-  for (const name of [...FOLDERS, '.ci', 'package.json', 'package-lock.json', 'tsconfig.json'])
+  for (const name of [...FOLDERS, '.ci', 'docs', 'package.json', 'package-lock.json', 'tsconfig.json'])
     cpSync(path.join(root, name), path.join(checkout, name), { recursive: true })
 })
 

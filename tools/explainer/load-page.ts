@@ -4,19 +4,25 @@ import path from 'node:path'
 import { escapeText } from '../../model/reports/markup.js'
 import { makeDirectorySync } from '../../src/shell/storage/make-directory.js'
 import { checkout } from '../../src/shell/runtime/project.js'
+import { renderDocumentation } from './documentation.js'
 
 const BUILT = path.join('dist', 'bundle', 'explainer.html')
 
 /** The placeholder for an embedded run, which page/main.tsx reads. */
 const RUN_PLACEHOLDER = '<!-- embedded run -->'
 
-/** The placeholder for a link back to the documentation site. */
-const HOME_PLACEHOLDER = '<!-- home link -->'
+/** The placeholder for the documentation, or for a link to it, which page/header.tsx reads. */
+const DOCUMENTATION_PLACEHOLDER = '<!-- documentation -->'
 
-const readExplainer = (): string => {
+/** Returns the page with a link to the documentation site at `home`, or else with a copy of the first pages. */
+const readExplainer = (home?: string): string => {
   const file = path.join(checkout(), BUILT)
   if (!existsSync(file)) throw new Error(`${file} is missing. Run: npm run build`)
-  return readFileSync(file, 'utf8')
+  const documentation =
+    home === undefined
+      ? `<template id="documentation">${renderDocumentation()}</template>`
+      : `<link rel="help" href="${escapeText(home)}">`
+  return readFileSync(file, 'utf8').replace(DOCUMENTATION_PLACEHOLDER, () => documentation)
 }
 
 /**
@@ -33,16 +39,12 @@ export const explainerPage = (run?: { readonly token: string; readonly title: st
 }
 
 /**
- * Writes the explainer to `outDir/index.html` for static hosting, and returns that path. `home` is the target of an
- * optional back link.
+ * Writes the explainer to `outDir/index.html` for static hosting, and returns that path. `home` is the address of the
+ * documentation site, if there is one.
  */
 export const buildExplainer = (outDir: string, home?: string): string => {
-  const back = home === undefined ? '' : `<a class="home" href="${escapeText(home)}">← All pages</a>`
   makeDirectorySync(outDir)
   const file = path.join(outDir, 'index.html')
-  writeFileSync(
-    file,
-    explainerPage().replace(HOME_PLACEHOLDER, () => back),
-  )
+  writeFileSync(file, readExplainer(home))
   return file
 }

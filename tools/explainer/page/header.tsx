@@ -1,4 +1,5 @@
-/** The page header: the list of scenarios and the switch to the details. */
+/** The page header: the list of scenarios, the switch to the details, and the link to the documentation. */
+import type { ComponentChildren, RefObject } from 'preact'
 import { useRef } from 'preact/hooks'
 import type { AttackPreset, Preset } from '../run/scenarios.js'
 import { presetGroups } from '../run/scenarios.js'
@@ -19,8 +20,62 @@ export const Header = ({ player, open, showsDetails, toggleDetails }: Properties
     <button type="button" data-control="details" class={showsDetails ? 'primary' : ''} onClick={toggleDetails}>
       {showsDetails ? 'Return' : 'Details'}
     </button>
+    <Documentation />
   </header>
 )
+
+interface DialogProperties {
+  readonly dialog: RefObject<HTMLDialogElement>
+  readonly title: string
+  readonly children: ComponentChildren
+}
+
+/** Renders a dialog that closes on a click on its backdrop or on a link. */
+const Dialog = ({ dialog, title, children }: DialogProperties) => {
+  const close = (): void => dialog.current?.close()
+  const onClick = ({ target }: MouseEvent): void => {
+    if (target === dialog.current || (target instanceof Element && target.closest('a') !== null)) close()
+  }
+  return (
+    <dialog ref={dialog} aria-label={title} onClick={onClick}>
+      <div class="dialog-head">
+        <h2>{title}</h2>
+        <button type="button" onClick={close}>
+          Close
+        </button>
+      </div>
+      {children}
+    </dialog>
+  )
+}
+
+/** Renders a link to the documentation site, or else a button that opens the embedded pages (see load-page.ts). */
+const Documentation = () => {
+  const dialog = useRef<HTMLDialogElement>(null)
+  const site = document.querySelector<HTMLLinkElement>('link[rel=help]')
+  if (site !== null)
+    return (
+      <a data-control="docs" href={site.href}>
+        Docs
+      </a>
+    )
+  const pages = document.querySelector('#documentation')?.innerHTML ?? ''
+  return (
+    <>
+      <button type="button" data-control="docs" aria-haspopup="dialog" onClick={() => dialog.current?.showModal()}>
+        Docs
+      </button>
+      <Dialog dialog={dialog} title="Documentation">
+        <div class="documentation">
+          <div dangerouslySetInnerHTML={{ __html: pages }} />
+          <p>
+            For all other pages, start at <code>docs/README.md</code> in the repository or the package.
+          </p>
+        </div>
+      </Dialog>
+    </>
+  )
+}
 
 interface ListProperties extends Pick<Properties, 'open'> {
   readonly current: Player['preset']
@@ -29,13 +84,12 @@ interface ListProperties extends Pick<Properties, 'open'> {
 /** Renders a button with the title of the current scenario, and the dialog of all scenarios that it opens. */
 const ScenarioList = ({ current, open }: ListProperties) => {
   const dialog = useRef<HTMLDialogElement>(null)
-  const close = (): void => dialog.current?.close()
   const show = (): void => {
     dialog.current?.showModal()
     dialog.current?.querySelector<HTMLElement>('[aria-current]')?.focus()
   }
   const choose = (preset: Preset | AttackPreset): void => {
-    close()
+    dialog.current?.close()
     open(preset)
   }
   return (
@@ -43,17 +97,7 @@ const ScenarioList = ({ current, open }: ListProperties) => {
       <button type="button" data-control="scenarios" data-preset={current?.id} aria-haspopup="dialog" onClick={show}>
         <small>Scenario</small> <span>{current?.title ?? 'A shared run'}</span>
       </button>
-      <dialog
-        ref={dialog}
-        aria-labelledby="scenarios-title"
-        onClick={({ target }) => (target === dialog.current ? close() : undefined)}
-      >
-        <div class="dialog-head">
-          <h2 id="scenarios-title">Scenarios</h2>
-          <button type="button" onClick={close}>
-            Close
-          </button>
-        </div>
+      <Dialog dialog={dialog} title="Scenarios">
         <div class="groups">
           {presetGroups.map(({ title, about, presets }, index) => (
             <details key={title} open={index === 0 || title === current?.group}>
@@ -73,7 +117,7 @@ const ScenarioList = ({ current, open }: ListProperties) => {
             </details>
           ))}
         </div>
-      </dialog>
+      </Dialog>
     </>
   )
 }

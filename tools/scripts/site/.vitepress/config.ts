@@ -3,6 +3,7 @@ import { dirname, join, relative } from 'node:path'
 import { slug } from 'github-slugger'
 import type { MarkdownEnv, MarkdownRenderer } from 'vitepress'
 import { defineConfig } from 'vitepress'
+import { LOCAL_EXPLAINER } from '../../../explainer/documentation.js'
 import { buildExplainer } from '../../../explainer/load-page.js'
 import manifest from '../../../../package.json'
 import { buildApi } from '../api.js'
@@ -11,13 +12,11 @@ import { EXCLUDED, ROOT, isPage, urlOf, writeSource } from '../files.js'
 import { sidebar } from '../sidebar.js'
 
 const base = join('/', process.env['ZAB_SITE_BASE'] ?? '', '/')
-/** Pages link to the address of `npm run explain`. The site redirects these links to its own copy of the explainer. */
-const LOCAL_EXPLAINER = 'http://127.0.0.1:8765/'
 const linkedFiles = new Set<string>()
 
 /**
  * Overrides the Markdown rendering rules, so that pages written for GitHub work on the site. Links to repository files
- * point to the site's copies, and Mermaid blocks become diagrams.
+ * point to the site's copies, links to scenarios open the site's explainer, and Mermaid blocks become diagrams.
  */
 const renderLikeGitHub = ({ renderer: { rules } }: MarkdownRenderer): void => {
   const { link_open, fence, code_inline } = rules
