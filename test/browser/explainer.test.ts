@@ -62,6 +62,13 @@ const activateWithKeys = async (page: BrowserPage, selector: string): Promise<vo
   await page.press('Enter')
 }
 
+/** Selects a playback speed by typing it. */
+const chooseSpeed = async (page: BrowserPage, speed: number): Promise<void> => {
+  await page.evaluate(`document.querySelector('${control('speed')}').focus()`)
+  await page.press(String(speed))
+  await expectAll(page, control('speed'), 'Number(node.value)').toEqual([speed])
+}
+
 const INPUTS: readonly Input[] = [
   { name: 'a mouse', device: DESKTOP, activate: (page, selector) => page.click(selector) },
   { name: 'a keyboard', device: DESKTOP, activate: activateWithKeys },
@@ -72,6 +79,7 @@ describe('the first two scenarios', () => {
   it.each(INPUTS)('can be played with $name, and no control moves', async ({ device, activate }) => {
     const page = await openExplainer(PAGE, device)
     const controls = await readAll(page, '[data-control], .timeline', BOX)
+    await chooseSpeed(page, 4)
     await playUntil(page, '.write.acknowledged')
     await activate(page, '[data-server="3"]')
     await activate(page, CRASH)
@@ -105,17 +113,16 @@ describe('a timeout', () => {
       // The page records every change, so that the time between two looks cannot matter.
       await page.evaluate(`window.arcs = []; new MutationObserver(() => {
         const arc = document.querySelector('.timeout.running .arc')
-        window.hasExpired ||= document.querySelector('.timeout.expired') !== null
-        if (arc !== null && !hasExpired) arcs.push(parseFloat(arc.getAttribute('stroke-dasharray')))
+        if (document.querySelector('.timeout.expired') !== null) document.documentElement.className = 'has-expired'
+        if (arc !== null && document.querySelector('.has-expired') === null) arcs.push(parseFloat(arc.getAttribute('stroke-dasharray')))
       }).observe(document.body, { subtree: true, childList: true, attributes: true })`)
       await page.click('[data-server="3"]')
       await page.click('.menu:popover-open [data-command=pause]')
-      await playUntil(page, '.chapters [data-chapter=elected][aria-disabled=false]')
+      await playUntil(page, '.has-expired')
       const arcs = jsonOf(t.array(t.number), String(await page.evaluate('JSON.stringify([...new Set(arcs)])')))
       expect(arcs).toEqual(arcs.toSorted((one, other) => other - one))
       expect(arcs[0]).toBeGreaterThan(0.75)
       expect(arcs.at(-1)).toBeLessThan(0.3)
-      expect(await page.evaluate('hasExpired')).toBe(true)
     },
   )
 })
@@ -138,18 +145,8 @@ describe('the controls', () => {
     }
   })
 
-  it.each([DESKTOP, PHONE])('start each chapter below its name at a width of $viewport.width', async (device) => {
-    const page = await openPaused('change-of-leader', device)
-    for (const chapter of ['proposed', ...FAILOVER_CHAPTERS, 'outcome']) {
-      const name = `.chapters [data-chapter=${chapter}]`
-      await page.click(name)
-      await waitFor(page, `${name}[aria-current]`)
-      const { left, right } = await boxOf(page, '.timeline input')
-      const place = Number(await readAll(page, '.timeline input', 'node.value'))
-      const thumbX = left + THUMB_PIXELS / 2 + place * (right - left - THUMB_PIXELS)
-      expect(Math.abs(thumbX - Pages.middleOf(await boxOf(page, name)).x)).toBeLessThan(1)
-    }
-    // A click on the slider below a name opens that chapter.
+  it('open a chapter on a click on the slider below its name', async () => {
+    const page = await openPaused('change-of-leader')
     const { x } = Pages.middleOf(await boxOf(page, '.chapters [data-chapter=truncated]'))
     const below = { ...Pages.middleOf(await boxOf(page, '.timeline input')), x }
     await page.drag(below, below)
@@ -158,9 +155,7 @@ describe('the controls', () => {
 
   it('play at the chosen speed', async () => {
     const page = await openPaused('change-of-leader')
-    await page.evaluate(`document.querySelector('${control('speed')}').focus()`)
-    await page.press('End')
-    await expectAll(page, control('speed'), 'node.value').toEqual(['8'])
+    await chooseSpeed(page, 8)
     // The test supplies the animation frames, so that the speed of the machine cannot matter.
     await page.evaluate('void (window.requestAnimationFrame = (callback) => { window.onFrame = callback })')
     await page.click(control('play'))
@@ -406,6 +401,11 @@ describe.each(['light', 'dark'] as const)('the %s colour scheme', (colorScheme) 
       await page.click(`.chapters [data-chapter=${chapter}]`)
       await waitFor(page, `.narration[data-chapter=${chapter}]`)
       await check(chapter)
+      // The slider's thumb is below the middle of the chapter's name.
+      const { left, right } = await boxOf(page, '.timeline input')
+      const place = Number(await readAll(page, '.timeline input', 'node.value'))
+      const thumbX = left + THUMB_PIXELS / 2 + place * (right - left - THUMB_PIXELS)
+      expect(Math.abs(thumbX - Pages.middleOf(await boxOf(page, '.chapters [aria-current]')).x)).toBeLessThan(1)
     }
     const isSmall = `node.checkVisibility() && Math.min(...${BOX}.slice(2)) < ${MIN_TARGET_PIXELS}`
     expect(await readAll(page, 'button, input, select', isSmall)).not.toContain(true)
