@@ -13,7 +13,7 @@ import type { ConnectionSide, Notification, QuorumMessage } from '../../../src/c
 import type { Effect } from '../../../src/core/effect.js'
 import type { Event } from '../../../src/core/event.js'
 import { initial } from '../../../src/core/peer.js'
-import { isEnabled } from '../../../src/core/reconfiguration/configurations.js'
+import { isEnabled } from '../../../src/core/known-configurations.js'
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
 import { NO_SERVER } from '../../../src/core/configuration.js'
 import * as Histories from '../../../src/core/history.js'

@@ -5,7 +5,7 @@ import { NO_SERVER } from '../configuration.js'
 import type { Effect } from '../effect.js'
 import { allVoters } from '../membership.js'
 import type { Notification, ServerState } from '../message.js'
-import { isEnabled, advertisedConfiguration } from '../reconfiguration/configurations.js'
+import { isEnabled, advertisedConfiguration } from '../known-configurations.js'
 import type { Peer } from '../state.js'
 import type { Round, Vote } from '../vote.js'
 

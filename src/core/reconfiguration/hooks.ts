@@ -19,7 +19,7 @@ import type { Outcome } from '../step.js'
 import { andThen, become, outcome, roleFor, stay } from '../step.js'
 import type { Epoch, Zxid } from '../zxid.js'
 import * as Zxids from '../zxid.js'
-import * as Configurations from './configurations.js'
+import * as Configurations from '../known-configurations.js'
 
 // --- discovery
 

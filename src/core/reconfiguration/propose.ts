@@ -10,7 +10,7 @@ import { isLeading } from '../leader/learners.js'
 import type { Peer } from '../state.js'
 import type { Outcome } from '../step.js'
 import { andThen, outcome, stay } from '../step.js'
-import { isEnabled } from './configurations.js'
+import { isEnabled } from '../known-configurations.js'
 import { onLogged, updateCountedLearners } from './hooks.js'
 
 /** The reason why a reconfiguration cannot be proposed. */

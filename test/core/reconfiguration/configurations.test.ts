@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { Configuration } from '../../../src/core/configuration.js'
 import type { Entry, Notification, ServerState } from '../../../src/core/message.js'
 import { learnerRoleOf } from '../../../src/core/membership.js'
-import * as Reconfigurations from '../../../src/core/reconfiguration/configurations.js'
+import * as Reconfigurations from '../../../src/core/known-configurations.js'
 import * as Sequences from '../../../src/core/sequence.js'
 import type { Vote } from '../../../src/core/vote.js'
 import {
