@@ -7,7 +7,7 @@ import type { Shape } from './faults.js'
 import { faults, targetsOf } from './faults.js'
 
 /** Requests use only a few paths, so that they conflict. */
-const PATHS = ['/a', '/b', '/a/c', '/b/c'] as const
+export const PATHS = ['/a', '/b', '/a/c', '/b/c'] as const
 
 const path = fc.constantFrom(...PATHS)
 const value = fc.nat(999)

@@ -1,0 +1,86 @@
+/**
+ * Tests that the property of model-based.test.ts finds museum bugs with its own seed, ensemble and budget. Importing
+ * that file also runs its test, which is the control: the correct servers pass the same runs.
+ *
+ * The lists hold the bugs that several seeds find early, so they survive changes to the generators. A seed finds more.
+ */
+import fc from 'fast-check'
+import { expect, it } from 'vitest'
+import type { CheckedWorld } from '../../model/simulator/checked-world.js'
+import { makeCheckedWorld } from '../../model/simulator/checked-world.js'
+import type { WorldOptions } from '../../model/simulator/options.js'
+import type { Bug } from '../../proofs/museum/bug.js'
+import type { CatalogueId } from '../../proofs/museum/catalogue.js'
+import { catalogue, catalogueIds } from '../../proofs/museum/catalogue.js'
+import { behavesLikeTheModel, BUDGET } from './model-based.test.js'
+
+/** The bugs that the clients' responses alone reveal. */
+const FOUND_BY_CLIENTS: readonly CatalogueId[] = [
+  'ZK-962',
+  'ZK-1154',
+  'ZK-1319',
+  'leader-epoch-not-stored',
+  'commit-without-quorum',
+  'window-ignored',
+]
+
+/** The bugs that the test finds as it is, with the observers of the invariants. */
+const FOUND_WITH_OBSERVERS: readonly CatalogueId[] = [
+  ...FOUND_BY_CLIENTS,
+  'ZK-1156',
+  'ZK-1277',
+  'ZK-1282',
+  'ZK-1291',
+  'ZK-1367',
+  'ZK-2845',
+  'ZK-2959',
+  'ZK-3911',
+  'ZK-4643',
+  'promise-answered-early',
+  'entry-acknowledged-early',
+  'follower-ahead-ignored',
+  'established-without-quorum',
+]
+
+/** Injects only the bug. The options and the workload that the museum chooses for it are not used. */
+const withBug =
+  ({ variation: { rules, program } }: Bug) =>
+  (options: WorldOptions): CheckedWorld =>
+    makeCheckedWorld({ ...options, ...(rules && { rules }) }, program)
+
+/** Like `withBug`, but ignores the observers and hides the servers' commit log. Unavailability still counts. */
+const asClientsSeeIt =
+  (bug: Bug) =>
+  (options: WorldOptions): CheckedWorld => {
+    const world = withBug(bug)({ ...options, isUnchecked: true })
+    return {
+      ...world,
+      history: () => {
+        const { commits: _commits, ...responses } = world.history()
+        return responses
+      },
+      report: (clause, what) => {
+        throw new Error(`${clause}: ${what}`)
+      },
+    }
+  }
+
+/** Expects a failure that names a violated check. An undecided search or an exception in the test is not a finding. */
+const expectFinding = (makeWorld: (options: WorldOptions) => CheckedWorld): void => {
+  const { errorInstance } = fc.check(behavesLikeTheModel(makeWorld), { ...BUDGET, endOnFailure: true })
+  const check = errorInstance instanceof Error ? /^([A-Z\d-]+): /.exec(errorInstance.message)?.[1] : undefined
+  expect(check).toBeDefined()
+  expect(check).not.toBe('UNKNOWN')
+}
+
+it.each(FOUND_BY_CLIENTS)('finds %s from the responses alone', (id) => {
+  expectFinding(asClientsSeeIt(catalogue[id]))
+})
+
+it.each(FOUND_WITH_OBSERVERS)('finds %s with the observers', (id) => {
+  expectFinding(withBug(catalogue[id]))
+})
+
+it('lists most bugs of the museum', () => {
+  expect(new Set(FOUND_WITH_OBSERVERS).size).toBeGreaterThan(catalogueIds.length / 2)
+})

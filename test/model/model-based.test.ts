@@ -1,0 +1,112 @@
+/**
+ * The method of this project, in one test.
+ *
+ * 1. fast-check generates commands: requests of concurrent clients, crashes, restarts and partitions.
+ * 2. The real servers execute them in a simulated world, whose network, disks and clocks depend only on a seed.
+ * 3. The responses must be linearizable. The sequential model (model/sequential/operations.ts) is one tree that
+ *    executes one operation at a time. It must give the same responses, in an order that respects real time. As in
+ *    ZooKeeper, a read may miss recent writes of other clients, unless it follows a `sync`.
+ *
+ * After a failure, fast-check removes commands while the test still fails, and prints the rest with its seed. To replay
+ * seed 7, run `ZAB_SEED=7 npx vitest run model-based`. `zab fuzz` is the long-running form of the same commands.
+ */
+import fc from 'fast-check'
+import { it } from 'vitest'
+import { checkHistory } from '../../model/consistency/check.js'
+import { isCompleted, showCall } from '../../model/consistency/history/history.js'
+import { command, PATHS } from '../../model/schedules/commands.js'
+import { request } from '../../model/schedules/episodes.js'
+import { Shrinkable, withoutChunks } from '../../model/schedules/shrink.js'
+import { workloads } from '../../model/schedules/workloads/workloads.js'
+import { type CheckedWorld, makeCheckedWorld } from '../../model/simulator/checked-world.js'
+import { type Command, showCommand } from '../../model/simulator/command.js'
+import type { WorldOptions } from '../../model/simulator/options.js'
+import { LIVENESS_MS, settle } from '../../model/simulator/progress.js'
+
+/** Three voters and one non-voting server, with one client each. The small limits make the servers use snapshots. */
+const ENSEMBLE: WorldOptions = { seed: 0, voters: 3, observers: 1, clients: 4, committedWindow: 5, snapCount: 15 }
+
+// --- 1. Generate commands
+
+const faults = (['crash', 'crashAtSync', 'partition', 'reset'] as const).map((name) => [name, 1] as const)
+
+/** One request, wait, restart, repair or fault. A request does not wait for its response, so requests overlap. */
+const single = command({ servers: 4, clients: 4 }, { faults, faultPercent: 25, pace: 1 }).map((one) => [one])
+
+/** Short sequences that chance rarely produces, such as "isolate a server, send writes, crash it, restart it". */
+const episodes = (
+  ['bursts', 'uncommittedTails', 'frequentElections', 'crashesDuringSync', 'crashesInNewEpoch', 'cornerCases'] as const
+).map((name) => new Shrinkable(workloads[name](ENSEMBLE, 1), { simpler: withoutChunks, keyOf: JSON.stringify }))
+
+/**
+ * With a single client, `run` could compare each response with the model at once. Concurrent requests have no known
+ * order yet, so `run` only drives the world, which records every request and response for step 3.
+ */
+const toStep = (commands: readonly Command[]): fc.Command<object, CheckedWorld> => ({
+  check: () => true,
+  run: (_model, world) => commands.forEach(world.run),
+  toString: () => `\n  ${commands.map(showCommand).join('; ') || 'nothing'}`,
+})
+
+const steps = fc.commands(
+  [single, single, single, ...episodes].map((arbitrary) => arbitrary.map(toStep)),
+  { maxCommands: 24, size: 'max' },
+)
+
+// --- 2. Run the real servers
+
+/** Connects one client to each server and reads every path there, so that a diverged replica gives a wrong response. */
+const readEveryReplica = (world: CheckedWorld): void => {
+  const unreached = () => world.servers.filter((server, client) => world.clients[client]?.server() !== server)
+  for (let waitedMs = 0; waitedMs < LIVENESS_MS && unreached().length > 0; waitedMs += 500) {
+    for (const server of unreached()) world.run({ kind: 'move', client: server - 1, server })
+    world.run({ kind: 'advance', ms: 500 })
+  }
+  for (const server of unreached()) world.report('LIVENESS', `server ${server} accepts no client`)
+  for (const client of world.clients.keys()) {
+    world.run(request(client, { op: 'sync' }))
+    for (const path of ['/', ...PATHS]) world.run(request(client, { op: 'getChildren2', path }))
+  }
+  world.run({ kind: 'advance', ms: 500 })
+}
+
+// --- 3. Compare with the sequential model
+
+/** Throws unless the responses are proven linearizable. An empty history or an undecided search also fails. */
+const assertLinearizable = (world: CheckedWorld): void => {
+  const history = world.history()
+  if (!history.calls.some(isCompleted)) throw new Error('LIVENESS: no request has completed')
+  const verdict = checkHistory(history)
+  if (verdict.kind === 'Unknown') throw new Error(`UNKNOWN: ${verdict.why}`)
+  if (verdict.kind === 'Violated')
+    throw new Error([`${verdict.clause}: ${verdict.what}`, ...verdict.calls.map(showCall)].join('\n  '))
+}
+
+/**
+ * Many bugs reach a client only after a second, rare fault. Observers therefore also check the protocol's invariants at
+ * every step of every server, such as "a transaction is durable on a quorum when it commits".
+ */
+const assertInvariants = (world: CheckedWorld): void => {
+  const violation = world.violation()
+  if (violation !== undefined) throw new Error(`${violation.clause}: ${violation.what}`)
+}
+
+/** The property. model-based-bugs.test.ts passes worlds with known bugs, to show that the property can fail. */
+export const behavesLikeTheModel = (makeWorld: (options: WorldOptions) => CheckedWorld) =>
+  fc.property(fc.noShrink(fc.nat()), steps, (seed, drawn) => {
+    const world = makeWorld({ ...ENSEMBLE, seed })
+    fc.modelRun(() => ({ model: {}, real: world }), drawn)
+    // End all faults, restart the crashed servers, and wait until a write commits.
+    world.driver.cancelCrashes()
+    settle(world)
+    readEveryReplica(world)
+    assertInvariants(world)
+    assertLinearizable(world)
+  })
+
+/** `unbiased` stops fast-check from preferring the shortest lists of commands. */
+export const BUDGET = { numRuns: 50, unbiased: true }
+
+it('responds like the sequential model under concurrency, crashes, restarts and partitions', () => {
+  fc.assert(behavesLikeTheModel(makeCheckedWorld), BUDGET)
+})
