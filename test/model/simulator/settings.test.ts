@@ -18,7 +18,7 @@ describe('describeSettings', () => {
 
   it('describes a seed exactly if it changes the configuration of a server', () => {
     const configFor = (seed: number): string =>
-      JSON.stringify(configOf({ ...plain, seed }, 1, 0), (_, value) => (typeof value === 'bigint' ? 0 : value))
+      JSON.stringify(configOf({ ...plain, seed }, 1, 0), (_, value: unknown) => (typeof value === 'bigint' ? 0 : value))
     const seeds = Array.from({ length: 60 }, (_, seed) => seed)
     expect(seeds.filter((seed) => describeSettings({ ...plain, seed }).length > 0)).toEqual(
       seeds.filter((seed) => configFor(seed) !== configFor(plain.seed)),
