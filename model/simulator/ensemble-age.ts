@@ -17,9 +17,11 @@ export interface EnsembleAge {
   readonly countersUsed?: number
 }
 
-/** Returns the zxid of the initial snapshot. */
-export const originOf = ({ epochsUsed = 0, countersUsed = 0 }: EnsembleAge): Zxid =>
-  epochsUsed === 0 ? Zxids.ZERO : Zxids.zxid(epochsUsed, countersUsed + 1)
+/**
+ * Returns the zxid of the initial snapshot, ⟨e, 0⟩, which names no transaction. Apache ZooKeeper writes such a snapshot
+ * in an epoch without writes, so a leader must be able to synchronize a learner from it (SYNC-6).
+ */
+export const originOf = ({ epochsUsed = 0 }: EnsembleAge): Zxid => Zxids.newLeaderZxid(epochsUsed)
 
 /**
  * Returns the writes that initialize every disk. acceptedEpoch and currentEpoch both equal the snapshot's epoch, as
