@@ -4,7 +4,7 @@
  */
 import fc from 'fast-check'
 import type { ServerId } from '../../src/core/configuration.js'
-import type { ClientAction, Command, Loss } from '../simulator/command.js'
+import type { ClientAction, Command, Loss, Port } from '../simulator/command.js'
 import { faultNames } from '../simulator/faults.js'
 import type { WorldOptions } from '../simulator/options.js'
 import { isReconfigurable, serversOf } from '../simulator/options.js'
@@ -13,7 +13,7 @@ import { action, command, swarm } from './commands.js'
 
 type Commands = fc.Arbitrary<readonly Command[]>
 
-/** Generates at least `length` commands for a world. */
+/** Generates commands for a world. A workload of variable length generates at least `length`. */
 export type Workload = (options: WorldOptions, length: number) => Commands
 
 /** Generates exactly `length` independent commands, with a random subset of the world's faults. */
@@ -33,6 +33,8 @@ export interface Participants {
   readonly third: ServerId
   /** A voter or observer, chosen uniformly. */
   readonly anyServer: ServerId
+  /** The voter with the highest id in the initial configuration. */
+  readonly lastVoter: ServerId
   /** The server with the highest id. If some servers start outside the initial configuration, this is one of them. */
   readonly joiner: ServerId
   /** Two clients, which differ unless the world has only one. */
@@ -61,6 +63,30 @@ export const episodes =
     return extend([])
   }
 
+/** Returns a workload that runs each episode once, in a random order, so that one run reaches all their cases. */
+export const everyEpisode =
+  (...all: readonly Episode[]): Workload =>
+  (options) =>
+    using(fc.shuffledSubarray([...all], { minLength: all.length }), (shuffled) =>
+      shuffled.map((episode) => using(participantsOf(options), episode)),
+    )
+
+/**
+ * Makes `server` the leader before the episode starts, and `other` its successor. The last three voters restart with
+ * equal histories, so the highest id wins the election.
+ */
+export const withKnownLeader =
+  (episode: Episode): Episode =>
+  (participants) => {
+    const server = participants.lastVoter
+    const [other, third] = [Math.max(1, server - 1), Math.max(1, server - 2)]
+    const ids = [server, other, third]
+    return [
+      [wait(1000), ids.map((id) => crash(id)), ids.map(restart), wait(500)],
+      episode({ ...participants, server, other, third }),
+    ]
+  }
+
 /**
  * Generates the servers and clients of an episode. The three servers are neighbours in a ring of ids, in either
  * direction. The ring (`pool`) usually contains only the voters.
@@ -81,7 +107,7 @@ const participantsOf = (options: WorldOptions): fc.Arbitrary<Participants> => {
       // Adding `pool` keeps the step positive when the direction is -1. Server ids start at 1.
       const nth = (n: number): ServerId => ((first + n * (pool + direction)) % pool) + 1
       return {
-        ...{ server: nth(0), other: nth(1), third: nth(2), anyServer, joiner: servers },
+        ...{ server: nth(0), other: nth(1), third: nth(2), anyServer, lastVoter: voters, joiner: servers },
         ...{ client, otherClient: (client + 1) % clients },
         ownRequest: objects({ kind: 'request', client }, { action }),
         anyRequest: objects({ kind: 'request' }, { client: anyClient, action }),
@@ -125,8 +151,12 @@ export const crash = (server: ServerId, loss?: Loss): Command => ({ kind: 'crash
 export const restart = (server: ServerId): Command => ({ kind: 'restart', server })
 /** Cuts all links of a server. */
 export const isolate = (server: ServerId): Command => ({ kind: 'isolate', server })
+/** Holds back the traffic in one direction on one port, until `heal`. */
+export const cut = (from: ServerId, to: ServerId, port: Port): Command => ({ kind: 'cut', from, to, port })
 /** Multiplies the fsync latency of a server. */
 export const slowDisk = (server: ServerId, factor: number): Command => ({ kind: 'slowDisk', server, factor })
+/** Completes the fsync in progress, however slow the disk is. */
+export const flush = (server: ServerId): Command => ({ kind: 'flush', server })
 /** Makes one direction of a link 20 times slower. */
 export const slowLink = (from: ServerId, to: ServerId): Command => ({ kind: 'slowLink', from, to, factor: 20 })
 /** Resets the connections between two servers, which drops the messages in flight. */

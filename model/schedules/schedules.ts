@@ -34,10 +34,17 @@ export interface ScheduleConstraints {
 }
 
 const STATIC_MIX: readonly WorkloadName[] = [
-  ...(['random', 'random', 'bursts', 'cornerCases', 'cornerCases', 'rareStates', 'watchers', 'lostDisks'] as const),
-  ...(['frequentElections', 'uncommittedTails', 'crashesDuringSync', 'quickRestarts'] as const),
+  ...(['random', 'random', 'bursts', 'cornerCases', 'cornerCases', 'rareStates', 'rareStates'] as const),
+  ...([
+    'watchers',
+    'lostDisks',
+    'frequentElections',
+    'uncommittedTails',
+    'crashesDuringSync',
+    'quickRestarts',
+  ] as const),
 ]
-const RECONFIGURING_MIX: readonly WorkloadName[] = ['random', 'reconfigurations', 'reconfigurations']
+const RECONFIGURING_MIX: readonly WorkloadName[] = ['random', 'reconfigurations', 'staleConfiguration']
 
 /** Generates schedules that contain only the enabled faults. */
 export const schedules = (constraints: ScheduleConstraints): fc.Arbitrary<Schedule> => {
@@ -145,6 +152,9 @@ const subset = <A>(elements: readonly (readonly [oneIn: number, element: fc.Arbi
     .tuple(...elements.map(([oneIn, element]) => fc.tuple(between(1, oneIn), element)))
     .map((all) => all.filter(([roll]) => roll === 1).map(([, element]) => element))
 
+/** The features that change how sessions work. They are drawn more often than the others. */
+const SESSION_FEATURES: ServiceProfile['features'] = ['localSessions', 'upgradedSessions', 'readOnlyMode']
+
 /** A profile lowers only some of the limits, because one low limit can prevent a run from reaching the others. */
 const profile: fc.Arbitrary<ServiceProfile> = objects(
   {},
@@ -155,6 +165,6 @@ const profile: fc.Arbitrary<ServiceProfile> = objects(
         objects({ name }, { value: between(...limitRanges[name]) }),
       ]),
     ),
-    features: subset(features.map((feature) => [feature === 'readOnlyMode' ? 3 : 8, fc.constant(feature)])),
+    features: subset(features.map((feature) => [SESSION_FEATURES.includes(feature) ? 3 : 8, fc.constant(feature)])),
   },
 )

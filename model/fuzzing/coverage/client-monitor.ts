@@ -5,6 +5,7 @@
  */
 import * as Histories from '../../../src/core/history.js'
 import type { ServerId } from '../../../src/core/configuration.js'
+import * as Zxids from '../../../src/core/zxid.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
 import type { ConnectionId } from '../../../src/server/event.js'
 import type { ClientMessage } from '../../../src/service/response.js'
@@ -18,7 +19,11 @@ import type { Hit } from './probes.js'
 /** Returns a listener that records the client probes of one run. */
 export const monitorClients = (hit: Hit): StepListener => {
   const sessionServers = new Map<SessionId, ServerId>()
-  return (config, before, _event, _now, { server, effects }) => {
+  return (config, before, event, _now, { server, effects }) => {
+    if (event.kind === 'ClientConnect' && Zxids.isAfter(event.request.lastZxidSeen, before.lastProcessed)) {
+      if (before.isReadOnly) hit('laggingRefusesReadOnly')
+      else if (before.service.kind !== 'NotServing' && config.localSessions !== 'Disabled') hit('laggingRefusesLocal')
+    }
     for (const effect of effects)
       if (effect.kind === 'ClientSend') onMessage(hit, sessionServers, config.core.self, effect.message)
     onRestored(hit, effects)

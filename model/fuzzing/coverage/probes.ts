@@ -62,6 +62,8 @@ export const probes = {
   // clients
   sessionMoved: 'a session moves to another server',
   movedRefused: 'a request is rejected because its session has moved',
+  laggingRefusesLocal: 'a lagging server with local sessions refuses a client that has seen more',
+  laggingRefusesReadOnly: 'a lagging server in read-only mode refuses a client that has seen more',
   sessionExpired: 'a session expires',
   ephemeralGone: 'an ephemeral node is deleted with its session',
   sequential: 'a sequential node is created',

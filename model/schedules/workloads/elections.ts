@@ -8,8 +8,8 @@
 import fc from 'fast-check'
 import { objects } from '../combinators.js'
 import type { Episode, Workload } from '../episodes.js'
-import { append, crash, either, episodes, heal, isolate, maybe, moveClient } from '../episodes.js'
-import { repeat, reset, restart, slowDisk, wait, waitOneOf } from '../episodes.js'
+import { append, crash, cut, either, episodes, flush, heal, isolate, maybe, moveClient } from '../episodes.js'
+import { repeat, reset, restart, slowDisk, wait, waitOneOf, withKnownLeader } from '../episodes.js'
 
 const briefly = waitOneOf(1, 3, 10, 30)
 const forElection = waitOneOf(300, 1000, 3000)
@@ -61,9 +61,10 @@ export const returningLeader: Workload = (options, length) => {
 /** An isolated leader logs proposals and crashes. It rejoins during discovery with a longer history than the leader. */
 export const followerAhead: Episode = ({ server, other, third, client }) => [
   moveClient(client, server),
-  [slowDisk(other, 100), isolate(server), repeat(2, append(client)), wait(15)],
-  [reset(server, other), reset(server, third), crash(server, 'none'), heal, wait(200, 400)],
-  [restart(server), wait(1000), slowDisk(other, 1)],
+  [isolate(server), repeat(2, append(client)), wait(15)],
+  // The slow disk of `third` prolongs discovery.
+  [reset(server, other), reset(server, third), crash(server, 'none'), slowDisk(third, 1000), heal, wait(300, 900)],
+  [restart(server), wait(500), slowDisk(third, 1), flush(third), wait(500)],
 ]
 
 /** A follower acknowledges proposals that the leader has not synced. Both crash, and the leader loses the proposals. */
@@ -75,19 +76,27 @@ export const leaderLosesProposals: Episode = ({ server, other, third, client }) 
   [restart(other), wait(500)],
 ]
 
-/**
- * A leader promises epochs e and e+1, but its only follower persists neither promise. The other voters then establish
- * epoch e. Finally, the former leader and its observers rejoin with acceptedEpoch e+1.
- */
-export const unusedPromises: Episode = ({ server, other, third }) => {
+/** The leader and its observers promise epochs e and e+1, but its only follower persists neither promise. */
+const promiseTwoEpochs: Episode = ({ server, other, third }) => {
   const crashBoth = [crash(server, 'none'), crash(other, 'all')]
   return [
-    [wait(1000), crash(third)],
-    repeat(2, slowDisk(other, 1000), crashBoth, restart(server), restart(other), wait(300)),
-    [crashBoth, slowDisk(other, 1), restart(other), restart(third), wait(1000)],
-    [restart(server), wait(1000)],
+    [crash(third), slowDisk(other, 1000)],
+    repeat(2, crashBoth, restart(server), restart(other), wait(900)),
+    [crashBoth, slowDisk(other, 1)],
   ]
 }
+
+/** The other voters establish epoch e. The former leader and its observers then rejoin with acceptedEpoch e+1. */
+export const unusedPromises = withKnownLeader((all) => [
+  [promiseTwoEpochs(all), restart(all.other), restart(all.third), wait(1000)],
+  [restart(all.server), wait(1000)],
+])
+
+/** Like `unusedPromises`, but the former leader rejoins while a slow disk keeps its successor in discovery. */
+export const unusedPromisesInDiscovery = withKnownLeader((all) => [
+  [promiseTwoEpochs(all), slowDisk(all.third, 1000), restart(all.other), restart(all.third), wait(900)],
+  [restart(all.server), wait(500), slowDisk(all.third, 1), flush(all.third), wait(1000)],
+])
 
 /** An isolated leader with stalled timers remains leader while the other servers elect a new one. */
 export const staleLeader: Episode = ({ server, ownRequest }) => [
@@ -107,11 +116,11 @@ export const lateStart: Episode = ({ server, other, third, client }) => {
     [wait(1000), crash(third), crash(leader), crash(follower)],
     [slowDisk(follower, 300), restart(leader), restart(follower), wait(400)],
     // Hold back the ACKEPOCH. The follower then loses the connection, but the leader does not notice.
-    [{ kind: 'cut', from: follower, to: leader, port: 'quorum' }, wait(800)],
+    [cut(follower, leader, 'quorum'), wait(800)],
     { kind: 'halfOpen', first: follower, second: leader },
     // Hide the leader from the next election, which the other two servers complete.
-    { kind: 'cut', from: leader, to: follower, port: 'election' },
-    { kind: 'cut', from: leader, to: third, port: 'election' },
+    cut(leader, follower, 'election'),
+    cut(leader, third, 'election'),
     [slowDisk(follower, 1), restart(third), wait(600, 1500)],
     // Deliver the ACKEPOCH, and send a write.
     [heal, append(client), wait(1500)],

@@ -1,9 +1,9 @@
 /** A workload in which reconfigurations are interrupted, truncated, completed by a new leader or sent back to back. */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Command, Reconfiguration } from '../../simulator/command.js'
-import type { Episode } from '../episodes.js'
-import { append, crash, either, episodes, heal, isolate, maybe, moveClient } from '../episodes.js'
-import { reset, restart, slowLink, wait, waitOneOf } from '../episodes.js'
+import type { Episode, Workload } from '../episodes.js'
+import { append, crash, cut, either, episodes, everyEpisode, heal, isolate, maybe, moveClient } from '../episodes.js'
+import { reset, restart, sequence, slowDisk, slowLink, wait, waitOneOf, withKnownLeader } from '../episodes.js'
 
 const change = (client: number, members: Partial<Reconfiguration>): Command => ({
   ...{ kind: 'reconfigure', client, voters: [], observers: [], leaving: [] },
@@ -59,3 +59,26 @@ export const reconfigurations = episodes(
   removeLeader,
   swapRoles,
 )
+
+/**
+ * Only `third` stores a committed configuration. Its votes do not reach the next leader, which therefore first sees the
+ * newer version in FOLLOWERINFO (DISC-8). The other servers stay disconnected, because they would report it earlier.
+ */
+const learnerWithNewerConfiguration: Episode = ({ server, other, third, joiner, client }) => {
+  const separate: Command = { kind: 'partition', group: [server, other, third] }
+  return [
+    [moveClient(client, other), separate, slowDisk(server, 1000), slowDisk(third, 30)],
+    // `other` receives the proposal but not the commit, and the leader stores neither.
+    [change(client, { observers: [joiner] }), wait(25), cut(server, other, 'quorum'), wait(300)],
+    [reset(server, other), crash(server, 'all'), crash(third), slowDisk(server, 1), slowDisk(third, 1)],
+    [heal, separate, cut(third, server, 'election'), cut(third, other, 'election')],
+    [restart(third), restart(server), wait(500), heal, wait(1000)],
+  ]
+}
+
+/** Elects a leader with a stale configuration, while the voters are still known. Then runs `reconfigurations`. */
+export const staleConfiguration: Workload = (options, length) =>
+  sequence([
+    everyEpisode(withKnownLeader(learnerWithNewerConfiguration))(options, 0),
+    reconfigurations(options, length / 2),
+  ])

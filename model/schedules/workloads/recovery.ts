@@ -9,7 +9,7 @@ import fc from 'fast-check'
 import type { ServerId } from '../../../src/core/configuration.js'
 import { between, objects } from '../combinators.js'
 import type { Episode, Participants, Steps } from '../episodes.js'
-import { append, crash, either, episodes, heal, isolate, moveClient } from '../episodes.js'
+import { append, crash, cut, either, episodes, flush, heal, isolate, moveClient } from '../episodes.js'
 import { repeat, reset, restart, slowDisk, wait, waitOneOf } from '../episodes.js'
 
 const burst = ({ ownRequest }: Participants): Steps => repeat(between(3, 12), ownRequest)
@@ -54,8 +54,9 @@ export const reconnectBeforeCommit: Episode = ({ server, other, third, client })
 export const betweenHistoryAndEpoch: Episode = ({ server, other, client }) => [
   moveClient(client, other),
   [crash(server), append(client), wait(1000)],
-  // Each fsync now takes 100 to 300 ms, so the crash often interrupts the second or third one.
-  [slowDisk(server, 100), restart(server), wait(200, 600), crash(server, 'all')],
+  // The learner writes its promise, the history and the epoch. The crash usually follows the second write.
+  [slowDisk(server, 1000), restart(server), wait(300)],
+  [repeat(fc.constantFrom(1, 2, 2, 2, 2, 3), flush(server), wait(20)), crash(server, 'all')],
   [slowDisk(server, 1), restart(server), wait(300)],
 ]
 
@@ -65,15 +66,20 @@ export const betweenHistoryAndEpoch: Episode = ({ server, other, client }) => [
  */
 export const interruptedSnapshot: Episode = ({ server, other, third, client }) => {
   const forOthers = (stepsOf: (peer: number) => Steps): Steps => [other, third].map(stepsOf)
+  const breakAtRandomByte = forOthers((second) => ({ kind: 'reset', first: server, second, partial: true }))
+  const breakAfterSnap = [
+    heal,
+    forOthers((from) => [{ kind: 'arrive', from, to: server, port: 'quorum' }, reset(server, from)]),
+  ]
   return [
     // While `server` is down, the others start a new epoch and commit writes. Either of them may lead.
     [wait(1000), crash(server), forOthers((peer) => [crash(peer), restart(peer)]), wait(1500)],
-    [repeat(8, append(client)), wait(300)],
+    [repeat(between(8, 30), append(client)), wait(300)],
     // The slow disk leaves time to stall the link before the leader sends the snapshot.
     [slowDisk(server, 300), restart(server), wait(200)],
-    [forOthers((from) => ({ kind: 'cut', from, to: server, port: 'quorum' })), wait(900)],
-    // Break the connection at a random byte of the held-back data.
-    forOthers((second) => ({ kind: 'reset', first: server, second, partial: true })),
+    [forOthers((from) => cut(from, server, 'quorum')), wait(900)],
+    // Break the connection at a random byte of the held-back data, or just after the first packet.
+    either(breakAtRandomByte, breakAfterSnap, breakAfterSnap),
     [slowDisk(server, 1), heal, wait(300, 2000)],
   ]
 }

@@ -15,7 +15,8 @@ import type { RawRequest } from '../../simulator/raw-request.js'
 import { digestIdOf } from '../../simulator/service-profile.js'
 import { between, objects } from '../combinators.js'
 import type { Episode, Steps, Workload } from '../episodes.js'
-import { crash, either, episodes, heal, isolate, maybe, randomCommands, repeat, request, restart } from '../episodes.js'
+import { crash, cut, either, episodes, everyEpisode, heal, isolate, maybe } from '../episodes.js'
+import { randomCommands, repeat, request, restart } from '../episodes.js'
 import { sequence, slowDisk, slowLink, using, wait, waitOneOf } from '../episodes.js'
 import type { RawOp } from '../raw-requests.js'
 import { RAW_PATHS, rawOps, rawRequest } from '../raw-requests.js'
@@ -189,6 +190,40 @@ const outage: Episode = ({ server, other }) =>
     ],
   )
 
+/**
+ * A client sees a new zxid on `other`, and then connects to `server`, which has missed that write and must refuse the
+ * client (SESS-3). The profile decides whether the sessions are local.
+ */
+const moveToLaggingServer =
+  (fallBehind: Episode): Episode =>
+  (participants) => {
+    const { server, other } = participants
+    return using(anySlot, (slot) => [
+      [connect(slot, server, 'new'), wait(30), fallBehind(participants)],
+      [connect(slot, other, 'resume'), send(WRITES, ['/a'], [slot]), send(READS, ['/a'], [slot]), wait(100)],
+      // The mode `new` discards the session, so it comes last.
+      (['resume', 'readWrite', 'new'] as const).map((mode) => [connect(slot, server, mode), wait(20)]),
+      [heal, wait(500)],
+    ])
+  }
+
+/** A learner keeps serving while the messages of its leader are held back. */
+const stallLearner: Episode = ({ server, other, third }) => [cut(other, server, 'quorum'), cut(third, server, 'quorum')]
+
+/** A server is isolated until it enters read-only mode. */
+const becomeReadOnly: Episode = ({ server }) => [isolate(server), wait(5000)]
+
+/** Moves clients to a lagging learner and, if the profile has read-only mode, to a lagging server in that mode. */
+const laggingServers: Workload = (options, length) => {
+  const hasReadOnlyMode = options.profile?.features.includes('readOnlyMode') === true
+  // `stallLearner` has no effect if it picks the leader, so it runs twice.
+  const ways = [stallLearner, stallLearner, ...(hasReadOnlyMode ? [becomeReadOnly] : [])]
+  return sequence([
+    [heal, serversOf(options).map(restart), wait(1000)],
+    everyEpisode(...ways.map(moveToLaggingServer))(options, length),
+  ])
+}
+
 const serviceEpisodes = episodes(
   ...[anything, permissions, watches, reapable].flatMap((steps) => [() => steps, () => steps]),
   ...[freshAcl, pipeline, quotas, heartbeats].map((steps) => () => steps),
@@ -197,7 +232,10 @@ const serviceEpisodes = episodes(
   (participants) => either(wideNode(participants), [], [], []),
 )
 
-/** Creates a small tree and a restricted node, then runs episodes before and after a few random faults. */
+/**
+ * Creates a small tree and a restricted node, then runs episodes before and after a few random faults. Finally, clients
+ * move to lagging servers.
+ */
 export const service: Workload = (options, length) =>
   sequence([
     wait(600),
@@ -209,4 +247,5 @@ export const service: Workload = (options, length) =>
     serviceEpisodes(options, 3 * length),
     randomCommands(options, 8),
     serviceEpisodes(options, length),
+    laggingServers(options, length),
   ])

@@ -3,9 +3,9 @@ import type { Command } from '../../simulator/command.js'
 import type { WorldOptions } from '../../simulator/options.js'
 import { sample } from '../combinators.js'
 import type { Workload } from '../episodes.js'
-import { episodes, randomCommands } from '../episodes.js'
+import { episodes, everyEpisode, randomCommands, withKnownLeader } from '../episodes.js'
 import * as Elections from './elections.js'
-import { reconfigurations } from './reconfigurations.js'
+import { reconfigurations, staleConfiguration } from './reconfigurations.js'
 import * as Recovery from './recovery.js'
 import { service } from './service.js'
 import * as Sessions from './sessions.js'
@@ -22,6 +22,7 @@ export const workloads = {
   lostDisks: Recovery.lostDisks,
   watchers: Sessions.watchers,
   reconfigurations,
+  staleConfiguration,
   service,
   cornerCases: episodes(
     Elections.followerAhead,
@@ -33,7 +34,15 @@ export const workloads = {
     Sessions.orphanedSession,
     Sessions.moveWithPendingWrites,
   ),
-  rareStates: episodes(Sessions.syncOnLaggingServer, Recovery.interruptedSnapshot, Elections.lateStart),
+  rareStates: everyEpisode(
+    withKnownLeader(Elections.followerAhead),
+    Elections.unusedPromises,
+    Elections.unusedPromisesInDiscovery,
+    Elections.lateStart,
+    Recovery.betweenHistoryAndEpoch,
+    Recovery.interruptedSnapshot,
+    Sessions.syncOnLaggingServer,
+  ),
 } as const satisfies Readonly<Record<string, Workload>>
 
 export type WorkloadName = keyof typeof workloads

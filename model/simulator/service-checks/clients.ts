@@ -132,6 +132,11 @@ export class ClientsCheck {
     connection.timeoutMs = Math.min(config.maxSessionTimeoutMs, Math.max(config.minSessionTimeoutMs, timeoutMs))
     const needsWritableServer = before.isReadOnly && request.readOnly !== true
     const isClientAhead = Zxids.isAfter(request.lastZxidSeen, before.lastProcessed)
+    if (isClientAhead && !step.effects.some(({ kind }) => kind === 'ClientClose'))
+      step.report(
+        'SESS-3',
+        `accepts a client that has seen ${Zxids.show(request.lastZxidSeen)}, which it has not applied`,
+      )
     if (needsWritableServer || isClientAhead) connection.closing = 'required'
     else if (sessionId === 0n) {
       connection.phase = 'creating'

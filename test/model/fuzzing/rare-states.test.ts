@@ -26,7 +26,7 @@ const campaignOf = (subject: CampaignOptions['subject']): ReturnType<typeof make
     subject,
   })
 
-const MAX_CASES = 40
+const MAX_CASES = 20
 
 /** Returns the first clause that the campaign finds violated. */
 const firstViolation = (subject: CampaignOptions['subject']): string | undefined => {

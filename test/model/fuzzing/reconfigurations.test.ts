@@ -1,4 +1,4 @@
-/** Reconfiguration schedules reach every reconfiguration probe without a violation. */
+/** The reconfiguration probes need a reconfiguration. campaign.test.ts checks that a default run reaches them. */
 import { describe, expect, it } from 'vitest'
 import { makeCampaign } from '../../../model/fuzzing/campaign.js'
 import { probes } from '../../../model/fuzzing/coverage/probes.js'
@@ -24,15 +24,6 @@ const campaignWith = (fixed: { readonly reconfiguration: boolean; readonly joine
   })
 
 describe('reconfiguration schedules', () => {
-  it('reach every coverage probe for reconfiguration', () => {
-    const campaign = campaignWith({ reconfiguration: true, joiners: 1 })
-    const unreached = (): readonly string[] =>
-      PROBES.filter((probe) => campaign.reached().probes.get(probes[probe]) === 0)
-    for (let cases = 0; cases < 120 && unreached().length > 0; cases += 1)
-      expect(campaign.next().run.violation).toBeUndefined()
-    expect(unreached()).toEqual([])
-  })
-
   it('reach no reconfiguration probe if reconfiguration is disabled', () => {
     const campaign = campaignWith({ reconfiguration: false, joiners: 0 })
     for (let cases = 0; cases < 10; cases += 1) expect(campaign.next().run.violation).toBeUndefined()

@@ -17,8 +17,11 @@ import { dropsWatchEvents } from '../../../proofs/faults/server-patches.js'
 import { ProtocolClient } from '../../../src/client/client.js'
 import type { ClientEvent } from '../../../src/client/protocol.js'
 import { first } from '../../../src/core/sequence.js'
+import { ZERO } from '../../../src/core/zxid.js'
+import type { ServerConfig } from '../../../src/server/config.js'
 import type { ServerTimer } from '../../../src/server/event.js'
 import { initial, step } from '../../../src/server/server.js'
+import type { Server } from '../../../src/server/state.js'
 import { errorCode } from '../../../src/service/error.js'
 import * as SortedMaps from '../../../src/service/sorted-map.js'
 
@@ -73,6 +76,15 @@ const answeringSyncsEarly = rewriteSteps((before, event, result) =>
       }
     : result,
 )
+
+/** Builds a server that accepts a client that has seen a newer zxid, whenever `isAffected` holds. */
+const ignoringLastZxidSeen = (isAffected: (config: ServerConfig, server: Server) => boolean): Program => ({
+  initial,
+  step: (config, before, event, now) =>
+    event.kind === 'ClientConnect' && isAffected(config, before)
+      ? step(config, before, { ...event, request: { ...event.request, lastZxidSeen: ZERO } }, now)
+      : step(config, before, event, now),
+})
 
 const faults: readonly (readonly [name: string, clause: string, program: Program])[] = [
   ['expires sessions a tick early', 'SESS-2', skewed('session.expiry', 500)],
@@ -172,6 +184,13 @@ describe('simulations of service features', () => {
 
   it.each(faults)('detect a server that %s', (_name, clause, program) => {
     expect(firstViolation(program)).toBe(clause)
+  })
+
+  it.each([
+    ['local', ignoringLastZxidSeen(({ localSessions }, { isReadOnly }) => localSessions !== 'Disabled' && !isReadOnly)],
+    ['read-only', ignoringLastZxidSeen((_config, { isReadOnly }) => isReadOnly)],
+  ])('detect within ten runs a lagging server that grants a %s session', (_kind, program) => {
+    expect(firstViolation(program, cases.slice(0, 10))).toBe('SESS-3')
   })
 
   it.each(limitNames)('detect a server that ignores %s', (name) => {
