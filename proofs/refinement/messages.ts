@@ -137,7 +137,11 @@ export const checkClaim = (system: AbstractSystem, server: ServerId, to: ServerI
   const attempt = describeAttempt()
   const reasons = describeFacts(system.universe, factsOf(system.universe, formula, parameters))
   // One condition compares two arguments and reads no fact: `claimed` must differ from `epoch`.
-  const what = `${attempt}, but ${reasons.join('; ') || `its currentEpoch must be below ${epoch}`}`
+  const fallback =
+    claim.claimed === epoch
+      ? `its currentEpoch must be below ${epoch}`
+      : `the precondition of ${predicate} does not hold`
+  const what = `${attempt}, but ${reasons.join('; ') || fallback}`
   const guard = { name: `the precondition of ${predicate} holds`, formula }
   system.violated({ id: predicate, what, clauses: clausesOfPredicate[predicate] }, { attempt, guard, parameters })
 }

@@ -2,7 +2,7 @@
 import { expect, it, vi } from 'vitest'
 import * as Core from '../../src/core/index.js'
 
-it('the replicated counter meets every effect that its settings allow, and loses a write', async () => {
+it('the replicated counter executes every effect that its settings allow, and loses a write', async () => {
   const effects: Core.Effect<unknown>[] = []
   const events: Core.Event<unknown>[] = []
   const step: typeof Core.step = (config, peer, event) => {

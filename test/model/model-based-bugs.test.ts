@@ -2,7 +2,8 @@
  * Tests that the property of model-based.test.ts finds museum bugs with its own seed, ensemble and budget. Importing
  * that file also runs its test, which is the control: the correct servers pass the same runs.
  *
- * The lists hold the bugs that several seeds find early, so they survive changes to the generators. A seed finds more.
+ * The lists hold the bugs that several seeds find early, so they survive changes to the generators. Each seed
+ * also finds other bugs.
  */
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
@@ -67,13 +68,13 @@ const asClientsSeeIt =
 
 /** Expects a failure that names a violated check. An undecided search or an exception in the test is not a finding. */
 const expectFinding = (makeWorld: (options: WorldOptions) => CheckedWorld): void => {
-  const { errorInstance } = fc.check(behavesLikeTheModel(makeWorld), { ...BUDGET, endOnFailure: true })
+  const { errorInstance } = fc.check(behavesLikeTheModel(makeWorld), { ...BUDGET, seed: 1, endOnFailure: true })
   const check = errorInstance instanceof Error ? /^([A-Z\d-]+): /.exec(errorInstance.message)?.[1] : undefined
   expect(check).toBeDefined()
   expect(check).not.toBe('UNKNOWN')
 }
 
-it.each(FOUND_BY_CLIENTS)('finds %s from the responses alone', (id) => {
+it.each(FOUND_BY_CLIENTS)('finds %s from wrong or missing responses alone', (id) => {
   expectFinding(asClientsSeeIt(catalogue[id]))
 })
 

@@ -8,7 +8,7 @@
  *    ZooKeeper, a read may miss recent writes of other clients, unless it follows a `sync`.
  *
  * After a failure, fast-check removes commands while the test still fails, and prints the rest with its seed. To replay
- * seed 7, run `ZAB_SEED=7 npx vitest run model-based`. `zab fuzz` is the long-running form of the same commands.
+ * seed 7, run `ZAB_SEED=7 npx vitest run model-based.test`. `zab fuzz` is the long-running form of these commands.
  */
 import fc from 'fast-check'
 import { it } from 'vitest'

@@ -72,7 +72,7 @@ class SessionCheck {
         return
       }
       case 'SessionEnded':
-        // These clients send only digest credentials, which a server always accepts. A denied request is no reason.
+        // These clients send only digest credentials, which a server always accepts. NOAUTH must not end a session.
         if (notice.reason === 'AuthenticationFailed')
           this.report('ends its session, although no credential was rejected')
         return

@@ -13,8 +13,8 @@ const RECENT_MS = 100
 type Items = readonly JournalItem[]
 
 /**
- * Returns the narrative. It includes every fault and the violation. The other lines are chosen by their relevance to
- * the violation, and an uneventful startup is reduced to the line that names the first leader.
+ * Returns the narrative. It includes the violation and as many faults as fit. The other lines are chosen by their
+ * relevance to the violation, and an uneventful startup is reduced to the line that names the first leader.
  */
 export const renderNarrative = (journal: Items): string => {
   const violation = journal.find(isViolation)

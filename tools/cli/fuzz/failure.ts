@@ -85,15 +85,15 @@ export const violatedIdOf = ({ account: { violation }, planted, clauses }: Failu
 /** A schedule is longer than this only if shrinking did not finish. The replay token has all commands. */
 const MAX_COMMANDS = 40
 
-/** Returns the last commands with their numbers, followed by the commands with which every run ends. */
-const scheduleOf = ({ account: { commands }, commandsBefore }: Failure): readonly string[] => {
+/** Returns the last commands with their numbers. If the trace shows the final write of a run, explains that write. */
+const scheduleOf = ({ account: { commands, summary }, commandsBefore }: Failure): readonly string[] => {
   const numbered = commands.map((command, index) => `${String(index + 1).padStart(4)}. ${command}`)
   const omitted = commands.length - MAX_COMMANDS
   return [
     commandsBefore === commands.length ? 'schedule:' : `schedule (shrunk from ${commandsBefore}):`,
     ...(omitted > 0 ? [`      … ${pluralize(omitted, 'command')} omitted …`] : []),
     ...numbered.slice(-MAX_COMMANDS).flatMap(wrapNumbered),
-    '      every schedule ends with: stop all faults, client 0 creates /settled',
+    ...(summary.includes('/settled') ? ['      finally, all faults end and client 0 creates /settled'] : []),
   ]
 }
 
