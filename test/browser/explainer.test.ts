@@ -10,10 +10,10 @@ import { packToken, unpackToken } from '../../tools/cli/fuzz/token.js'
 import { explainerPage } from '../../tools/explainer/load-page.js'
 import { changeOfLeader, opening } from '../../tools/explainer/run/failover.js'
 import { bugPresets } from '../../tools/explainer/run/scenarios.js'
+import { describeCommand } from '../../tools/explainer/run/vocabulary.js'
 import { servePage } from '../../tools/explainer/serve.js'
 import { FAILOVER_CHAPTERS } from '../../tools/explainer/stage/captions.js'
 import { openPreset, tick } from '../../tools/explainer/stage/player.js'
-import { showCommand } from '../../model/simulator/command.js'
 import type { BrowserPage, Device, Point } from '../support/browser.mjs'
 import { jsonOf } from '../support/json.js'
 import { mentioning } from '../support/messages.js'
@@ -376,11 +376,11 @@ describe('the details', () => {
     )
     await page.drag(await middleOf('.message.packet'), await middleOf('.server'))
     await expectAll(page, '.event-log li span').toContainEqual(
-      expect.stringContaining(showCommand({ kind: 'arrive', from: 3, to: 1, port: 'quorum' })),
+      describeCommand({ kind: 'arrive', from: 3, to: 1, port: 'quorum' }, undefined),
     )
     await page.drag(await middleOf('.message.packet'), { x: 5, y: 80 })
     await expectAll(page, '.event-log li span').toContainEqual(
-      expect.stringContaining(showCommand({ kind: 'reset', first: 3, second: 2 })),
+      describeCommand({ kind: 'reset', first: 3, second: 2 }, undefined),
     )
   })
 })

@@ -1,6 +1,7 @@
 /** The words that the stage and the details share. Each key is a CSS class, a timer or a simulator command. */
 import type { Command } from '../../../model/simulator/command.js'
 import { showCommand } from '../../../model/simulator/command.js'
+import type { ServerId } from '../../../src/core/configuration.js'
 import type { Frame } from './frame.js'
 import type { Standing } from './standing.js'
 
@@ -45,14 +46,28 @@ export const FAULTS = {
 /** A frozen server stays frozen until the user resumes it, because no run lasts this long. */
 export const FREEZE_MS = 3_600_000
 
-/** Describes a command that follows the frame `before`. The verbs of `FAULTS` replace the simulator's. */
+/** Joins words as "a, b and c". */
+export const conjunction = new Intl.ListFormat('en-GB')
+
+/** Formats ids as "server 1" or "servers 1 and 2". */
+export const showServers = (ids: readonly ServerId[]): string =>
+  `${ids.length === 1 ? 'server' : 'servers'} ${conjunction.format(ids.toSorted((a, b) => a - b).map(String))}`
+
+/** Converts the first letter to upper case. */
+export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)
+
+/** Describes a command that follows the frame `before`. The stage's words replace the simulator's notation. */
 export const describeCommand = (command: Command, before: Frame | undefined): string => {
-  const verb = (kind: keyof typeof FAULTS): string => FAULTS[kind].label.toLowerCase()
-  if (command.kind === 'heal') return `${verb('heal')} all servers`
+  if (command.kind === 'heal') return `${FAULTS.heal.label} all servers`
+  if (command.kind === 'partition') return `${FAULTS.isolate.label} ${showServers(command.group)} from the others`
+  if (command.kind === 'cut') {
+    const where = command.port === undefined ? '' : ` on the ${command.port} port`
+    return `Messages from ${command.from} to ${command.to} are blocked${where}`
+  }
   if (command.kind === 'pause')
-    return `${verb('pause')} server ${command.server}${command.ms === FREEZE_MS ? '' : ` for ${command.ms} ms`}`
+    return `${FAULTS.pause.label} server ${command.server}${command.ms === FREEZE_MS ? '' : ` for ${command.ms} ms`}`
   // The simulator also repairs disks and clocks with this command.
   if (command.kind === 'repair' && before?.servers.some(({ id, isPaused }) => id === command.server && isPaused))
-    return `${verb('repair')} server ${command.server}`
-  return showCommand(command)
+    return `${FAULTS.repair.label} server ${command.server}`
+  return capitalize(showCommand(command).replace(/(\d+) → (\d+)/, 'from $1 to $2'))
 }

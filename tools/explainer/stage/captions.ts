@@ -6,6 +6,7 @@ import type { Command } from '../../../model/simulator/command.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { View } from '../run/view.js'
+import { capitalize, conjunction, showServers } from '../run/vocabulary.js'
 import type { ProtocolEvent, SyncStarted } from './events.js'
 import { isIsolated, isRunning } from './faults.js'
 import type { Overlap } from './quorums.js'
@@ -29,15 +30,6 @@ export interface Caption {
 /** The chapters of every change of leader, in order. */
 export const FAILOVER_CHAPTERS = ['elected', 'promised', 'synchronized', 'committed'] as const
 const [ELECTED, PROMISED, SYNCHRONIZED, COMMITTED] = FAILOVER_CHAPTERS
-
-const conjunction = new Intl.ListFormat('en-GB')
-
-/** Formats ids as "server 1" or "servers 1 and 2". */
-export const showServers = (ids: readonly ServerId[]): string =>
-  `${ids.length === 1 ? 'server' : 'servers'} ${conjunction.format(ids.toSorted((a, b) => a - b).map(String))}`
-
-/** Converts the first letter to upper case. */
-export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)
 
 const logOf = ({ logs }: View, id: ServerId): readonly string[] => [...(logs.rows.get(id)?.keys() ?? [])]
 
