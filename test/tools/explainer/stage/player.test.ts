@@ -43,6 +43,7 @@ describe('the opening', () => {
 
   it.each(['crash', 'pause', 'isolate'])('goes through all four chapters and on after the fault %s', (kind) => {
     const before = watch(start(), 8)
+    expect(Players.chaptersOf(before)).toEqual([])
     const { view } = momentOf(before)
     const actions = view.servers.slice(-1).flatMap((leader) => actionsFor(leader, view))
     const commands = actions.map(({ command }) => command).filter((command) => command.kind === kind)
