@@ -59,12 +59,12 @@ export const Details = ({ timeline, position, moment, act, go }: Properties) => 
         {frame === undefined ? null : <ServerControls view={view} chosen={server} choose={chooseServer} act={act} />}
       </div>
       <div class="panels">
+        <EventLog timeline={timeline} position={position} go={go} />
         <Findings findings={view.findings} bug={run?.bug} nextPosition={nextViolation(timeline, position)} go={go} />
         <Step view={view} />
         <Proof view={view} before={viewOf(timeline, position - 1)?.broken} />
         {run?.scenario.bug === undefined ? null : <ShortestCounterexample bug={run.scenario.bug} />}
         {frame === undefined ? null : <Choices frame={frame} act={act} />}
-        <EventLog timeline={timeline} position={position} go={go} />
       </div>
     </div>
   )

@@ -2,9 +2,9 @@
 import type { Timeline } from '../run/timeline.js'
 import { titlesOf } from '../run/timeline.js'
 
-/** The number of steps shown before and after the current step. Few come before, so that it stays in view. */
-const STEPS_BEFORE = 4
-const STEPS_AFTER = 10
+/** The number of steps shown before and after the current step. They are few, so that the next panel stays in view. */
+const STEPS_BEFORE = 2
+const STEPS_AFTER = 3
 
 interface Properties {
   readonly timeline: Timeline
