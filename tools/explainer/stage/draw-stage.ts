@@ -63,7 +63,7 @@ const drawLinks = ({ serverAt }: Layout, { servers, cuts }: View): readonly Shap
     const key = `link ${one} ${other}`
     const [from, to] = [serverAt(one), serverAt(other)]
     if (!isCut(one, other) && !isCut(other, one)) return [line(key, 'link', [from, to])]
-    const oneWay = isCut(one, other) ? `cut to ${other}` : `cut to ${one}`
+    const oneWay = isCut(one, other) ? `${one} → ${other} blocked` : `${other} → ${one} blocked`
     const label = isCut(one, other) && isCut(other, one) ? '✕' : oneWay
     return [line(key, 'link cut', [from, to]), pill(`${key} cut`, 'blocked', between(from, to, 0.5), label)]
   })
@@ -150,12 +150,12 @@ const drawQuorumLegend = (rows: number, overlap: Overlap): readonly Shape[] =>
 
 // --- logs
 
-const LOG_X = 68
+const LOG_X = 74
 const CELL_WIDTH = 43
 
 const rowY = (row: number): number => NETWORK_HEIGHT + LOG_ROW_HEIGHT * (row + 0.5)
 
-/** Draws the newest entries of a server's log. Equal zxids share a column, and an ellipsis stands for older ones. */
+/** Draws the newest entries of a server's log. Equal zxids share a column, and a small cell stands for older ones. */
 const drawLog = (moment: Moment, server: ServerView, row: number): readonly Shape[] => {
   const { logs } = moment.view
   const columns = shownZxids(logs)
@@ -170,8 +170,9 @@ const drawLog = (moment: Moment, server: ServerView, row: number): readonly Shap
     ])
   })
   const hasOlder = [...(logs.rows.get(server.id)?.keys() ?? [])].some((zxid) => !columns.includes(zxid))
-  const title = text('title', 3.8, `Log of ${server.name}${hasOlder ? ' …' : ''}`)
-  return [group(`log ${server.id}`, 'log', { x: 4, y: rowY(row) }, [title]), ...entries]
+  const older = hasOlder ? [pill(`older ${server.id}`, 'older', { x: LOG_X - 10, y: rowY(row) }, '…')] : []
+  const title = text('title', 3.8, `Log of ${server.name}`)
+  return [group(`log ${server.id}`, 'log', { x: 4, y: rowY(row) }, [title]), ...older, ...entries]
 }
 
 const STRIKE = line('strike', 'strike', [
