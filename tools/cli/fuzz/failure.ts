@@ -91,6 +91,7 @@ const scheduleOf = ({ account: { commands, summary }, commandsBefore }: Failure)
   const omitted = commands.length - MAX_COMMANDS
   return [
     commandsBefore === commands.length ? 'schedule:' : `schedule (shrunk from ${commandsBefore}):`,
+    ...(commands.length === 0 ? ['      the failure needs no faults and no other requests'] : []),
     ...(omitted > 0 ? [`      … ${pluralize(omitted, 'command')} omitted …`] : []),
     ...numbered.slice(-MAX_COMMANDS).flatMap(wrapNumbered),
     ...(summary.includes('/settled') ? ['      finally, all faults end and client 0 creates /settled'] : []),
