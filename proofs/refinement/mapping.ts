@@ -70,6 +70,13 @@ export type Observation<Kind extends keyof Details = keyof Details> = {
 /** The actions and comparisons for each kind of observation. */
 export type Mapping = { readonly [Kind in keyof Details]: (actor: Actor, observation: Observation<Kind>) => void }
 
+/** Commits `zxid` as part of the observed step. A violation names the step's last zxid, which the ACKs belong to. */
+export const commit = (actor: Actor, zxid: Zxid, { zxid: last, among }: Observation<'Committed'>): void => {
+  const parameters = { zxid: actor.reader.transactionOf(zxid) }
+  const required = actor.system.configurations?.toCommit(zxid)
+  actor.performWithQuorum('commit', `commits ${Zxids.show(last)} with ACKs`, parameters, among, required)
+}
+
 /** Performs the actions for an observation, or reports a violation if the state of the system forbids it. */
 export const applyObservation = <Kind extends keyof Details>(
   system: AbstractSystem,
@@ -141,11 +148,7 @@ export const abstractMapping: Mapping = {
   Acknowledged: ({ perform, node, reader }, { zxid }) =>
     perform('acknowledge', `acknowledges ${Zxids.show(zxid)}`, { server: node, zxid: reader.transactionOf(zxid) }),
 
-  Committed: ({ performWithQuorum, reader, system }, { zxid, among }) => {
-    const parameters = { zxid: reader.transactionOf(zxid) }
-    const required = system.configurations?.toCommit(zxid)
-    performWithQuorum('commit', `commits ${Zxids.show(zxid)} with ACKs`, parameters, among, required)
-  },
+  Committed: (actor, observation) => commit(actor, observation.zxid, observation),
 
   Applied: ({ perform, node, reader }, { zxid }) =>
     perform('deliver', `delivers ${Zxids.show(zxid)}`, { server: node, zxid: reader.transactionOf(zxid) }),

@@ -15,7 +15,7 @@ import * as Symbols from '../../spec/symbols.js'
 import type { Parameters } from './abstract-system.js'
 import type { Actor } from './actor.js'
 import type { Mapping, Observation } from './mapping.js'
-import { abstractMapping } from './mapping.js'
+import { abstractMapping, commit } from './mapping.js'
 import { describeClaim } from './messages.js'
 import type { Relation } from './reader.js'
 
@@ -65,12 +65,13 @@ export const protocolMapping: Mapping = {
     }),
 
   // Each `commit` action sends one COMMIT, so a step that commits several transactions takes several actions.
-  Committed: (actor, { zxid, among }) => {
+  Committed: (actor, observation) => {
+    const { zxid, among } = observation
     const { reader } = actor
     for (const learner of among) receiveAck(actor, learner, zxid)
     const epoch = reader.epochOf(zxid.epoch)
     const earlier = between(actor, Symbols.epochHistory, epoch, reader.lastZxidOf(Symbols.committedIn, epoch), zxid)
-    for (const each of [...earlier, zxid]) abstractMapping.Committed(actor, { kind: 'Committed', zxid: each, among })
+    for (const each of [...earlier, zxid]) commit(actor, each, observation)
   },
 
   Applied: (actor, { zxid }) => deliver(actor, zxid, zxid),

@@ -93,8 +93,8 @@ const assertInvariants = (world: CheckedWorld): void => {
 
 /** The property. model-based-bugs.test.ts passes worlds with known bugs, to show that the property can fail. */
 export const behavesLikeTheModel = (makeWorld: (options: WorldOptions) => CheckedWorld) =>
-  fc.property(fc.noShrink(fc.nat()), steps, (seed, drawn) => {
-    const world = makeWorld({ ...ENSEMBLE, seed })
+  fc.property(fc.noShrink(fc.nat().map((worldSeed) => ({ worldSeed }))), steps, ({ worldSeed }, drawn) => {
+    const world = makeWorld({ ...ENSEMBLE, seed: worldSeed })
     fc.modelRun(() => ({ model: {}, real: world }), drawn)
     // End all faults, restart the crashed servers, and wait until a write commits.
     world.driver.cancelCrashes()

@@ -17,7 +17,13 @@ const MAX_CHILDREN = 10_000
 const number = wholeNumber(0, MAX_NUMBER)
 const server = wholeNumber(1, MAX_NUMBER)
 const servers = t.readonlyArray(server, 'a list of servers')
-const path = textUpTo(MAX_PATH)
+/** UTF-8 cannot encode half of a surrogate pair, so no client could send one. */
+const text = t.refinement(
+  textUpTo(MAX_PATH),
+  (each) => !/\p{Cs}/u.test(each),
+  `valid Unicode of at most ${MAX_PATH} characters`,
+)
+const path = text
 const flag = optional(oneOf(true))
 
 const withValue = { path, value: number }
@@ -55,7 +61,6 @@ const action = taggedUnion<ClientAction, 'op'>('a request', 'op', {
 })
 
 const int32 = wholeNumber(-(2 ** 31), 2 ** 31 - 1)
-const text = textUpTo(MAX_PATH)
 const version = optional(int32)
 const paths = t.readonlyArray(path, 'a list of paths')
 const bytes = t.refinement(textUpTo(MAX_DATA_BYTES), (each) => !/[\u0100-\uffff]/.test(each), 'one character per byte')

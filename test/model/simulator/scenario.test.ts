@@ -77,6 +77,7 @@ describe('parseScenario', () => {
     [{ commands: [{ kind: 'request', client: 0 }] }, mentioning('commands[0].action')],
     [sending({ op: 'check', path: '/a' }), mentioning('commands[0].request.op', '"check"')],
     [sending({ op: 'setData', path: '/a', data: '節' }), mentioning('commands[0].request.data', '"節"')],
+    [sending({ op: 'create', path: '/\ud800' }), mentioning('commands[0].request.path')],
     [
       sending({ op: 'multi', operations: [{ op: 'delete', path: '/a', version: 2 ** 31 }] }),
       mentioning('commands[0].request.operations[0].version', 2 ** 31),
