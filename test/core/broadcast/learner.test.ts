@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import {
   broadcasting,
   commit,
+  entries,
   inform,
   leaderInfo,
   newLeader,
@@ -29,7 +30,7 @@ describe('BCAST-2, BCAST-3: PROPOSAL', () => {
   it('logs a proposal and acknowledges it once it is durable (RECV-6)', () => {
     const follower = broadcasting().receives(3, 'leader', proposal('1:1'))
     expect(follower.written()).toEqual(['Append'])
-    expect(follower.sent()).toEqual([])
+    expect([follower.sent(), follower.clauses]).toEqual([[], ['BCAST-2']])
     expect(follower.syncs().sent()).toEqual(['3: ACK 1:1'])
     expect(follower.clauses).toEqual(['BCAST-3', 'RECV-6'])
   })
@@ -90,7 +91,9 @@ describe('BCAST-6, BCAST-7: COMMIT', () => {
 describe('OBS-2, OBS-3: INFORM', () => {
   it('logs and delivers the entry without sending ACK', () => {
     const observer = observing().receives(3, 'leader', inform('1:1'))
-    expect(observer.written()).toEqual(['Append'])
+    expect(observer.effects).toContainEqual(
+      expect.objectContaining({ durable: { kind: 'Append', entries: entries('1:1') } }),
+    )
     expect(observer.delivered()).toEqual(['1:1'])
     expect(observer.syncs().sent()).toEqual([])
   })

@@ -5,6 +5,10 @@ import { ackEpoch, diskOf, elected, established, followerInfo, Server, vote } fr
 const withRegisteredFollower = (acceptedEpoch: number, setting = {}): Server =>
   elected(setting).connects(2, 'learner').receives(2, 'learner', followerInfo(acceptedEpoch))
 
+it('a leader with a complete history compares followers with its currentEpoch, not the epoch of its last zxid', () => {
+  expect(elected({ disk: diskOf(1, 0, '1:1') }).peer.role).toMatchObject({ summary: { currentEpoch: 0 } })
+})
+
 describe('DISC-2: choosing the epoch', () => {
   it('the leader waits until a quorum, including itself, has registered', () => {
     const leader = elected({ voters: [1, 2, 3, 4, 5] })

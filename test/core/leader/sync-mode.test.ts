@@ -97,6 +97,10 @@ describe('SYNC-4.4: a learner behind the committed window', () => {
     expect(behind(found)).toBe('DIFF 1:5 (log 1:2 to 1:3) 1:4 1:5')
   })
 
+  it('receives a DIFF if the log range is exactly as large as the limit', () => {
+    expect(behind({ ...found, transactions: 100, share: 0.33 })).toBe('DIFF 1:5 (log 1:2 to 1:3) 1:4 1:5')
+  })
+
   it("receives SNAP if the leader's log has a gap or exceeds a size limit", () => {
     expect(behind({ ...found, isWhole: false })).toBe('SNAP 1:5')
     expect(behind({ ...found, share: 0.34 })).toBe('SNAP 1:5')
