@@ -32,11 +32,12 @@ export const voteForSelf = ({ self, currentEpoch, history, incomplete }: Voter):
   const zxid = lastZxid(history)
   if (incomplete === undefined) return { leader: self, zxid, peerEpoch: currentEpoch }
   const hasNothing = incomplete.loss.kind === 'Unknown' && Zxids.equals(zxid, Zxids.ZERO)
-  return { leader: self, zxid: hasNothing ? Zxids.UNTRUSTED : zxid, peerEpoch: 0 }
+  return { leader: self, zxid: hasNothing ? Zxids.UNTRUSTED : zxid, peerEpoch: Zxids.NO_EPOCH }
 }
 
 /** Returns whether the vote names a candidate with a complete history. */
-export const isComplete = ({ peerEpoch, zxid }: Vote): boolean => peerEpoch > 0 && !Zxids.equals(zxid, Zxids.UNTRUSTED)
+export const isComplete = ({ peerEpoch, zxid }: Vote): boolean =>
+  peerEpoch > Zxids.NO_EPOCH && !Zxids.equals(zxid, Zxids.UNTRUSTED)
 
 /** Returns how recent the candidate's history is. An incomplete history counts with the epoch of its last zxid. */
 export const summaryOf = (vote: Vote): Summary => ({
@@ -57,7 +58,7 @@ export const recordReport = <T>(
   const { incomplete } = peer
   if (incomplete === undefined) return peer
   // An established leader reports its new epoch, which is above 0 and above the epoch in the votes that elected it.
-  const isCurrent = state === 'LOOKING' || vote.peerEpoch === 0 || Votes.Ord.equals(vote, proposal)
+  const isCurrent = state === 'LOOKING' || vote.peerEpoch === Zxids.NO_EPOCH || Votes.Ord.equals(vote, proposal)
   const before = incomplete.reports.get(from)
   // An incomplete voter does not become complete by voting for a complete candidate.
   if (isCurrent && before !== undefined && !isComplete(before) && isComplete(vote) && vote.leader !== from) return peer
@@ -143,6 +144,6 @@ const isAcceptable = (rules: Rules, peer: Voter, vote: Vote, kinds: readonly Req
 /** Returns whether this server may count toward the quorum of the vote's candidate. A complete server always may. */
 export const canSupport = (rules: Rules, peer: Voter, vote: Vote): boolean => isAcceptable(rules, peer, vote, ['Known'])
 
-/** Returns whether this server may adopt the vote or decide for it. A non-voter always may, as its vote never counts. */
+/** Returns whether this server may adopt the vote or decide for it. A non-voter always may: its vote never counts. */
 export const canVoteFor = (rules: Rules, peer: Voter, vote: Vote): boolean =>
   isAcceptable(rules, peer, vote, ['Known', 'Delegated']) || !isVotingMember(peer, peer.self)
