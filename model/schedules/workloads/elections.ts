@@ -98,6 +98,12 @@ export const unusedPromisesInDiscovery = withKnownLeader((all) => [
   [restart(all.server), wait(500), slowDisk(all.third, 1), flush(all.third), wait(1000)],
 ])
 
+/** Like `unusedPromises`, but the server with the slow disk may be the leader, which then loses its own promise. */
+export const lostPromises: Episode = (all) => [
+  [wait(1000), promiseTwoEpochs(all), restart(all.other), restart(all.third), wait(1000)],
+  [restart(all.server), wait(1000)],
+]
+
 /** An isolated leader with stalled timers remains leader while the other servers elect a new one. */
 export const staleLeader: Episode = ({ server, ownRequest }) => [
   [ownRequest, isolate(server), { kind: 'stallTimers', server, ms: 6000 }, wait(3000, 6000)],

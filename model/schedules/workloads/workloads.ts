@@ -27,7 +27,7 @@ export const workloads = {
   cornerCases: episodes(
     Elections.followerAhead,
     Elections.leaderLosesProposals,
-    Elections.unusedPromises,
+    Elections.lostPromises,
     Elections.staleLeader,
     Recovery.reconnectBeforeCommit,
     Recovery.betweenHistoryAndEpoch,
