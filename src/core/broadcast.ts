@@ -14,11 +14,10 @@
  * There is no abort. A follower either accepts a proposal or abandons the leader.
  */
 import { pipe } from 'fp-ts/lib/function.js'
-import { flatten } from 'fp-ts/lib/ReadonlyArray.js'
 import type { CoreConfig } from './config.js'
 import type { ServerId } from './configuration.js'
 import type { Effect } from './effect.js'
-import { withHistory } from './fast-copy.js'
+import { concatMap, withHistory } from './fast-copy.js'
 import * as Histories from './history.js'
 import type { Leader } from './leader/learners.js'
 import { isInForwardingSet, isLeading, send, withLeaderPhase, withOwnAck, withStage } from './leader/learners.js'
@@ -168,11 +167,11 @@ const hasAcknowledged = <T>({ self, role }: Leader<T>, server: ServerId, zxid: Z
 export const commitUpTo = <T>(config: CoreConfig, peer: Leader<T>, zxid: Zxid): Outcome<T, Leading> => {
   const entries = Histories.undeliveredUpTo(peer.history, zxid)
   if (entries.length === 0) return stay(peer)
-  const effects = entries.map((entry): readonly Effect<T>[] => [
+  const effects = concatMap(entries, (entry): readonly Effect<T>[] => [
     ...announceCommit(config, peer, entry),
     { kind: 'Deliver', entry },
   ])
-  const committed = outcome(markDelivered(config, peer, entries), flatten(effects), ['BCAST-5', 'BCAST-6'])
+  const committed = outcome(markDelivered(config, peer, entries), effects, ['BCAST-5', 'BCAST-6'])
   return Reconfiguration.afterLeaderDelivery(config, committed, entries)
 }
 

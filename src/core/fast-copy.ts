@@ -1,7 +1,9 @@
 /**
  * Fast equivalents of `{ ...state, field }`, for the fields that change with every transaction. A spread would more
- * than double the core's CPU time per write, so these functions list each field. The protocol does not depend on this.
+ * than double the core's CPU time per write, so these functions list each field. The file also holds the core's
+ * other V8 workarounds. The protocol does not depend on them.
  */
+import { flatten } from 'fp-ts/lib/ReadonlyArray.js'
 import type { History } from './history.js'
 import type { Leading, Learner, LearnerStage, Peer, Role } from './state.js'
 
@@ -62,4 +64,10 @@ export const copyLeading = (
 export const copyLearner = (learner: Learner, { stage }: { readonly stage: LearnerStage }): Learner => {
   const { id, isObserver, isCounted, activity, isOverdue } = learner
   return { id, isObserver, isCounted, stage, activity, isOverdue }
+}
+
+/** Returns `elements.flatMap(expand)`, which is slow in V8. Most commits have a single entry. */
+export const concatMap = <A, B>(elements: readonly A[], expand: (element: A) => readonly B[]): readonly B[] => {
+  const [only] = elements
+  return only !== undefined && elements.length === 1 ? expand(only) : flatten(elements.map(expand))
 }
