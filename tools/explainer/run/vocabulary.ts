@@ -69,5 +69,5 @@ export const describeCommand = (command: Command, before: Frame | undefined): st
   // The simulator also repairs disks and clocks with this command.
   if (command.kind === 'repair' && before?.servers.some(({ id, isPaused }) => id === command.server && isPaused))
     return `${FAULTS.repair.label} server ${command.server}`
-  return capitalize(showCommand(command).replace(/(\d+) → (\d+)/, 'from $1 to $2'))
+  return capitalize(showCommand(command).replace(/(\d{1,9}) → (\d{1,9})/, 'from $1 to $2'))
 }
