@@ -1,0 +1,39 @@
+/** The results of testing a server through the client protocol. */
+import type { Evidence } from '../verdict.js'
+
+/** A probed ability: an operation such as `create2`, or a variant of one such as TTL nodes. */
+export type Feature = string
+
+/** One cause for which a server behaves differently from Apache ZooKeeper. */
+export interface Difference {
+  /**
+   * The key in a file of known differences, such as `stat.cversion/after-delete`. It has no white space and no `#`.
+   * It is stable across runs and seeds, and specific enough that a known difference cannot hide a new one.
+   */
+  readonly id: string
+  /** A dialect is harmless. It never fails a scenario or the run. */
+  readonly kind: 'Violation' | 'Dialect'
+  /** One line, such as `cversion: expected 0, got 1`. It may quote the server, so renderers sanitize it. */
+  readonly what: string
+  /** The rule that Apache ZooKeeper follows, in one sentence. */
+  readonly rule: string
+  /** Ids of the clauses that state the rule. May be empty. */
+  readonly clauses: readonly string[]
+  /** The decoded requests and responses that matter, in order. The source of a place is a scenario or a history. */
+  readonly evidence: readonly Evidence[]
+  /** The names of the scenarios that show it. Empty if only the probe or the concurrent clients do. */
+  readonly scenarios: readonly string[]
+}
+
+export type Outcome =
+  | { readonly kind: 'Passed' }
+  /** `differences` has the ids of at least one violation. */
+  | { readonly kind: 'Failed'; readonly differences: readonly string[] }
+  | { readonly kind: 'NotSupported'; readonly features: readonly Feature[] }
+  /** The scenario has no result, for example after an interrupt. A run with this outcome never passes. */
+  | { readonly kind: 'NotRun'; readonly reason: string }
+
+export interface ScenarioResult {
+  readonly name: string
+  readonly outcome: Outcome
+}
