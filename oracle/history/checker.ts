@@ -11,7 +11,8 @@ import type { Verdict as ModelVerdict, Progress } from '../../model/consistency/
 import * as Zxids from '../../src/core/zxid.js'
 import type { Coverage, Evidence, Verdict } from '../verdict.js'
 import { inconclusive } from '../verdict.js'
-import type { ParsedHistory } from './reader.js'
+import type { ViolationKind } from './event.js'
+import type { ObservedViolation, ParsedHistory } from './reader.js'
 import { historyOf } from './reader.js'
 import { findUnrecordedState } from './unrecorded-state.js'
 
@@ -37,6 +38,7 @@ export const checkParsedHistory = (
     return inconclusive(
       `${source}:${unsortedLine}: "at" decreases, so the order of events is unknown. Sort the lines by time.`,
     )
+  if (reading.observed !== undefined) return observedViolationOf(source, reading.observed)
   const checked = checkAgainstModel(history, reading, maximumMoves)
   const { verdict } = checked
   const coverage = coverageOf(source, history, reading, checked)
@@ -64,6 +66,22 @@ const uncheckedPartsOf = (source: string, { calls }: History, { unchecked }: Par
   ...(calls.some(isCompleted) ? [] : ['the history has no response that the model can check']),
   ...[...unchecked].map(([reason, lines]) => `${showLines(source, lines)}: not checked: ${reason}`),
 ]
+
+const OBSERVED_CLAUSES: Readonly<Record<ViolationKind, string>> = {
+  'reordered-reply': 'FWD-2',
+  'unexpected-reply': 'FWD-3',
+  'replaced-session': 'SESS-1',
+  'malformed-message': 'WIRE',
+}
+
+const observedViolationOf = (source: string, { kind, text, evidence }: ObservedViolation): Verdict => ({
+  kind: 'Violation',
+  property: kind,
+  clauses: [OBSERVED_CLAUSES[kind]],
+  what: sentence(text),
+  instead: [],
+  evidence: evidence.map(([position, shown]) => ({ place: { source, unit: 'line', position }, text: shown })),
+})
 
 /** Converts a violation of the model to a verdict that cites the lines of the history. */
 const violationOf = (

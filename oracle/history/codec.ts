@@ -147,4 +147,10 @@ export const historyEvent = taggedUnion<HistoryEvent, 'event'>('a history event'
   connected: sessionFields,
   restored: { ...sessionFields, zxid },
   expired: sessionFields,
+  violation: {
+    ...sessionFields,
+    session: optional(session),
+    kind: oneOf('reordered-reply', 'unexpected-reply', 'replaced-session', 'malformed-message'),
+    text: t.string,
+  },
 })

@@ -39,6 +39,28 @@ export type HistoryEvent =
   | (SessionFields & { readonly event: 'restored'; readonly zxid: string })
   /** A server confirmed that the session has expired. */
   | (SessionFields & { readonly event: 'expired' })
+  | ViolationEvent
+
+/** A violation of the client protocol that the recorder observed. It makes the verdict a violation. */
+export interface ViolationEvent {
+  readonly event: 'violation'
+  readonly at?: number | undefined
+  /** Absent if the client had no session yet. */
+  readonly session?: string | undefined
+  readonly kind: ViolationKind
+  /** What the recorder observed, such as "the server replied to request 8 before request 7". */
+  readonly text: string
+}
+
+export type ViolationKind =
+  /** A reply overtook the reply to an earlier request on its connection. */
+  | 'reordered-reply'
+  /** A message answered no outstanding request. A second reply to a request is an example. */
+  | 'unexpected-reply'
+  /** A handshake succeeded with session id 0, or with another id than the client asked to resume. */
+  | 'replaced-session'
+  /** A message could not be decoded. */
+  | 'malformed-message'
 
 /** The first line of a history. */
 export interface HeaderEvent {

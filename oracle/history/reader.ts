@@ -19,7 +19,7 @@ import { isAfter, parse, ZERO } from '../../src/core/zxid.js'
 import type { SessionId } from '../../src/service/session.js'
 import { readEvent } from './codec.js'
 import { isRead, meaningOf } from './errors.js'
-import type { HistoryOperation, HistoryEvent, RecordedKind } from './event.js'
+import type { HistoryOperation, HistoryEvent, RecordedKind, ViolationKind } from './event.js'
 import { canonicalCall, normalize, variantOf } from './response.js'
 import type { SessionNames } from './sessions.js'
 import { makeSessionNames } from './sessions.js'
@@ -38,6 +38,10 @@ export interface ParsedHistory {
   /** Outstanding requests, keyed by session and xid. */
   readonly open: Map<string, Invocation>
   readonly lastXids: Map<SessionId, number>
+  /** The latest request of each session that a server has answered, and the line of the reply. */
+  readonly lastReplies: Map<SessionId, Invocation & { readonly returned: number }>
+  /** The first violation of the client protocol. The checker reports it without consulting the model. */
+  observed: ObservedViolation | undefined
   readonly calls: Call[]
   readonly syncs: Sync[]
   readonly events: WatchEvent[]
@@ -63,6 +67,13 @@ export interface ParsedHistory {
   unsortedLine: number | undefined
 }
 
+/** A violation of the client protocol that the recorder stated, or that the order of the replies shows. */
+export interface ObservedViolation {
+  readonly kind: ViolationKind
+  readonly text: string
+  readonly evidence: readonly (readonly [line: number, text: string])[]
+}
+
 interface Invocation {
   readonly session: SessionId
   readonly xid: number
@@ -76,6 +87,8 @@ export const createParsedHistory = (origin: Origin = 'any client'): ParsedHistor
   sessions: makeSessionNames(),
   open: new Map(),
   lastXids: new Map(),
+  lastReplies: new Map(),
+  observed: undefined,
   calls: [],
   syncs: [],
   events: [],
@@ -146,6 +159,9 @@ export const read = (reading: ParsedHistory, line: number, event: HistoryEvent):
     case 'expired':
       reading.ends.push({ session: sessions.idOf(event.session), receivedAt: line })
       return DONE
+    case 'violation':
+      reading.observed ??= statedViolation(reading, line, event)
+      return DONE
   }
 }
 
@@ -155,6 +171,47 @@ export const readText = (reading: ParsedHistory, line: number, text: string): Re
     readEvent(text),
     chain((event) => read(reading, line, event)),
   )
+
+// --- violations of the client protocol
+
+const showRequest = ({ sessions }: ParsedHistory, { session, xid, operation }: Invocation): string =>
+  `session ${sessions.nameOf(session)} #${xid} ${operation.op}${'path' in operation ? ` ${operation.path}` : ''}`
+
+/** The maximum number of outstanding requests that the evidence of a stated violation lists. */
+const MAX_OUTSTANDING_SHOWN = 4
+
+/** Returns the violation that a recorder stated, with the oldest outstanding requests of the session as evidence. */
+const statedViolation = (reading: ParsedHistory, line: number, event: EventOf<'violation'>): ObservedViolation => {
+  const { session, kind, text } = event
+  const outstanding = [...reading.open.values()]
+    .filter((invocation) => reading.sessions.nameOf(invocation.session) === session)
+    .slice(0, MAX_OUTSTANDING_SHOWN)
+    .map((invocation) => [invocation.invoked, `${showRequest(reading, invocation)}: invoked`] as const)
+  return {
+    kind,
+    text,
+    evidence: [...outstanding, [line, session === undefined ? text : `session ${session}: ${text}`]],
+  }
+}
+
+/** Checks that a server's reply follows the replies to all earlier requests of the session, including syncs (FWD-2). */
+const checkReplyOrder = (reading: ParsedHistory, line: number, invocation: Invocation): void => {
+  const later = reading.lastReplies.get(invocation.session)
+  if (later === undefined || later.xid < invocation.xid) {
+    reading.lastReplies.set(invocation.session, { ...invocation, returned: line })
+    return
+  }
+  reading.observed ??= {
+    kind: 'reordered-reply',
+    text: `the server replied to request ${later.xid} before request ${invocation.xid}`,
+    evidence: [
+      [invocation.invoked, `${showRequest(reading, invocation)}: invoked`],
+      [later.invoked, `${showRequest(reading, later)}: invoked`],
+      [later.returned, `${showRequest(reading, later)}: returned`],
+      [line, `${showRequest(reading, invocation)}: returned`],
+    ],
+  }
+}
 
 // --- requests and their outcomes
 
@@ -226,6 +283,7 @@ const keepResponse = (reading: ParsedHistory, invocation: Invocation, { line, zx
     if (zxid === undefined && reading.closed.has(invocation.session)) return DONE
     reading.closed.add(invocation.session)
   }
+  checkReplyOrder(reading, line, invocation)
   // ZERO below is a placeholder. Clearing `hasZxids` makes the checker search for the order instead.
   if (zxid === undefined) reading.hasZxids = false
   if (operation.op === 'sync' && result.error === 'OK') reading.syncs.push({ ...request, zxid: zxid ?? ZERO })
@@ -256,6 +314,8 @@ const interpret = (
       return keepResponse(reading, { ...invocation, operation }, { line, zxid, result })
     case 'rejected':
       append(reading.rejected, error, line)
+      // A client library may reject a request itself, ahead of earlier replies. Such an error has no zxid.
+      if (zxid !== undefined) checkReplyOrder(reading, line, invocation)
       // A server may drop watch events for a path that the session cannot read.
       if (error === 'NOAUTH' && isRead(operation.op) && 'path' in operation)
         reading.unreadable.add(pathKey(session, operation.path))

@@ -57,6 +57,42 @@ describe('an altered history', () => {
   })
 })
 
+describe('a violation of the client protocol', () => {
+  it.each([
+    ['reordered-reply', 'FWD-2'],
+    ['unexpected-reply', 'FWD-3'],
+    ['replaced-session', 'SESS-1'],
+    ['malformed-message', 'WIRE'],
+  ])('reaches the verdict if the recorder states the kind %s', (kind, clause) => {
+    const stated = JSON.stringify({ event: 'violation', session: 'writer', kind, text: 'observed' })
+    expect(checkLines([...written, invokeLine('writer', 3, get), stated])).toMatchObject({
+      property: kind,
+      clauses: [clause],
+      evidence: [5, 6].map((position) => ({ place: { position } })),
+    })
+  })
+
+  const swapped = (operation: object, zxid: string | undefined, result: object): readonly string[] => [
+    ...written,
+    invokeLine('writer', 3, get),
+    invokeLine('writer', 4, operation),
+    returnLine('writer', 4, zxid, result),
+    returnLine('writer', 3, '1:2', {}),
+  ]
+
+  it.each([
+    ['a read', swapped(get, '1:2', {})],
+    ['a sync', swapped({ op: 'sync' }, undefined, {})],
+    ['a rejected request', swapped(get, '1:2', { error: 'NOAUTH' })],
+  ])('is found if the reply to %s overtakes an earlier reply', (_, lines) => {
+    expect(checkLines(lines)).toMatchObject({ property: 'reordered-reply', clauses: ['FWD-2'] })
+  })
+
+  it('is not found if an error of the client library overtakes a reply', () => {
+    expect(kindOf(checkLines(swapped(get, undefined, { error: 'BADARGUMENTS' })))).toBe('Consistent')
+  })
+})
+
 describe('the history checker', () => {
   it('accepts responses with omitted fields', () => {
     expect(

@@ -20,12 +20,13 @@ const written = [
   '{"event":"expired","session":"a","at":1.5}',
   '{"event":"unsent","session":"a","xid":4}',
   '{"event":"unknown","session":"a","xid":4}',
+  '{"event":"violation","session":"a","kind":"reordered-reply","text":"8 before 7"}',
 ]
 
 it('the schema and the codec accept every event type', () => {
   expect(written.filter((line) => E.isLeft(readEvent(line)) || !isEvent(JSON.parse(line)))).toEqual([])
   const kinds = new Set(written.map((line) => /"event":"(\w+)"/.exec(line)?.[1]))
-  expect(kinds.size).toBe(9)
+  expect(kinds.size).toBe(10)
 })
 
 it('the schema and the codec agree on mutated events', () => {

@@ -21,10 +21,13 @@ export const eventsOf = (history: History): readonly HistoryEvent[] => {
     ...calls.flatMap(eventsOfCall),
     ...syncs.flatMap(({ session, xid, invoked, zxid }): readonly Timed[] => {
       const seen = { session: showSessionId(session), xid }
-      // The response time of a sync is not recorded, so its invocation time is used.
+      // The response time of a sync is not recorded. Use the earliest time that keeps the replies in order.
+      const returned = calls
+        .filter((call) => call.session === session && call.xid < xid)
+        .reduce((latest, { outcome }) => (outcome.kind === 'ok' ? Math.max(latest, outcome.returned) : latest), invoked)
       return [
         { at: invoked, event: { event: 'invoke', ...seen, operation: { op: 'sync' } } },
-        { at: invoked, event: { event: 'return', ...seen, zxid: show(zxid), result: {} } },
+        { at: returned, event: { event: 'return', ...seen, zxid: show(zxid), result: {} } },
       ]
     }),
     ...(events ?? []).map(
