@@ -32,6 +32,10 @@ export const NO_EPOCH: Epoch = 0
 /** The currentEpoch in the ACKEPOCH of a learner that had already promised the offered epoch (DISC-4.2). */
 export const REPEATED_PROMISE: Epoch = -1
 
+// This unused object stops V8 from storing the fields of a zxid as doubles. The large counter in UNTRUSTED would
+// otherwise put every counter in a separate heap object, which uses a third more memory.
+Object.freeze({ epoch: undefined, counter: undefined })
+
 /** Returns the zxid ⟨epoch, counter⟩, without range checks. */
 export const zxid = (epoch: Epoch, counter: number): Zxid => ({ epoch, counter })
 
