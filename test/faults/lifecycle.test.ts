@@ -12,6 +12,7 @@ import { ROOT } from '../support/server-process.js'
 import { expectEqualTrees } from '../support/trees.js'
 import { untilTrue, within } from '../support/wait.js'
 import { eventLine, lineWith } from '../support/messages.js'
+import { runZab } from '../support/zab-process.js'
 
 describe('SIGTERM', () => {
   it('stops each server with exit code 0 and preserves its data', async () => {
@@ -41,6 +42,8 @@ describe('zab start', () => {
       await started.waitForOutput(SUGGESTED_COMMAND)
       const connectString = CONNECT_STRING.exec(started.output())?.[0] ?? ''
       expect(connectString.split(',')).toHaveLength(3)
+      // The ensemble is ready with a quorum, so the third server may still be starting.
+      await untilTrue('all servers serve', () => runZab('status', connectString).status === 0)
       const [first = ''] = connectString.split(',')
       expect(await outputOf(['status', first, '--send', 'srvr'])).toMatch(
         /^Zookeeper version: .*\nMode: (leader|follower)$/ms,
