@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { connect, isError, type Client } from '../../src/shell/client/index.js'
 import { readStartConfiguration } from '../../src/shell/configuration/read.js'
+import { splitEvents } from '../support/apache.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { PYTHON } from '../support/kazoo.js'
 import { eventLine } from '../support/messages.js'
@@ -201,6 +202,6 @@ it('serves the TLS client examples of the installation guide', { timeout: 180_00
   expect(untested).toEqual([])
   expect(runScript(status)).toContain('leader')
   expect(runScript(`${PYTHON} connect.py`)).toBe("['zookeeper']\n")
-  expect(runScript(classPath + zkCli)).toContain('[zookeeper]\n')
+  expect(splitEvents(runScript(classPath + zkCli)).responses).toContain('[zookeeper]\n')
   expect(runScript(classPath + java)).toBe('[zookeeper]\n')
 })

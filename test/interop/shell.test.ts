@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { Shell } from '../../tools/cli/client/shell.js'
 import { permission } from '../../src/service/acl.js'
 import { connect } from '../../src/shell/client/index.js'
-import { zkCliArguments } from '../support/apache.js'
+import { splitEvents, zkCliArguments } from '../support/apache.js'
 import { startStandalone } from '../support/standalone.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { mentioning } from '../support/messages.js'
@@ -91,16 +91,8 @@ removewatches /cmp
 /** Masks times and zxids. */
 const masked = (text: string): string => text.replace(/^([cm]time = ).*$/gm, '$1…').replace(/0x[\da-f]{9,}/g, '0x…')
 
-/** zkCli.sh interleaves events and responses nondeterministically. */
-const EVENT = /^(?:|WATCHER::|WatchedEvent .*)$/
-
-const responsesIn = (output: string): readonly string[] => output.split('\n').filter((line) => !EVENT.test(line))
-
-const eventsIn = (output: string): readonly string[] =>
-  output.split('\n').filter((line) => line.startsWith('WatchedEvent '))
-
 /** Matches the banner that zkCli.sh prints while it connects. */
-const GREETING = /^[^]*?state:SyncConnected type:None path:null\n/
+const GREETING = /^[^]*?JLine support is \w+\n/
 
 const ZKCLI_NO_NODE = 'Node does not exist'
 const ZKCLI_NODE_EXISTS = 'Node already exists'
@@ -113,10 +105,11 @@ it('prints the same output and error prefixes as zkCli.sh of ZooKeeper 3.8.0', a
     encoding: 'utf8',
   })
   const ours = zab(['cli', server.address], SCRIPT)
-  const [output, theirOutput] = [masked(ours.stdout), masked(theirs.stdout).replace(GREETING, '')]
-  expect(responsesIn(output)).toEqual(responsesIn(theirOutput))
-  expect(eventsIn(output)).toEqual(eventsIn(theirOutput))
-  expect(eventsIn(output).length).toBeGreaterThan(5)
+  const [output, theirOutput] = [splitEvents(masked(ours.stdout)), splitEvents(masked(theirs.stdout))]
+  expect(output.responses.split('\n')).toEqual(theirOutput.responses.replace(GREETING, '').split('\n'))
+  // The first event of zkCli.sh announces the connection.
+  expect(output.events).toEqual(theirOutput.events.slice(1))
+  expect(output.events.length).toBeGreaterThan(5)
   const errors = masked(ours.stderr).split('\n')
   const expected = masked(theirs.stderr).split('\n')
   expect(expected.length).toBeGreaterThan(20)
@@ -196,7 +189,7 @@ it('ls -R -w watches the children of every listed node and the data of the first
   const { printed, run } = await openShell()
   for (const line of ['create /a', 'create /a/b', 'ls -R /a', 'create /a/unwatched', 'ls -R -w /a']) await run(line)
   for (const line of ['set /a/b unwatched', 'create /a/b/c', 'create /a/d', 'set /a new']) await run(line)
-  const events = (): readonly string[] => eventsIn(printed.join('\n'))
+  const events = (): readonly string[] => splitEvents(printed.join('\n')).events
   await untilTrue('three watch events', () => events().length >= 3)
   expect(events()).toEqual([
     expect.stringMatching(/type:NodeChildrenChanged path:\/a\/b$/),

@@ -30,6 +30,15 @@ export const zkCliArguments = (release = RELEASE): readonly string[] => [
   ...['-cp', apacheClassPath(release), 'org.apache.zookeeper.ZooKeeperMain'],
 ]
 
+/** Matches the text of a watch event in the shell. Another thread prints it, even in the middle of a response. */
+const ZKCLI_EVENT = /\n(?:WATCHER::|WatchedEvent .*)\n/g
+
+/** Splits the output of zkCli.sh into its responses and the lines of its watch events. */
+export const splitEvents = (output: string): { readonly responses: string; readonly events: readonly string[] } => ({
+  responses: output.replace(ZKCLI_EVENT, ''),
+  events: output.match(/^WatchedEvent .*/gm) ?? [],
+})
+
 /** Returns the command that starts a small server. Append the path of a `zoo.cfg`. */
 export const apacheCommand = (release = RELEASE): readonly string[] => [
   'java',
