@@ -30,18 +30,13 @@ if (!canOverrideHosts)
   it('WARNING: uses the system hosts file because mount namespaces are unavailable', () => undefined)
 
 describe('when localhost resolves to ::1 and 127.0.0.1', () => {
-  it.each<{ readonly name: string; readonly kinds: readonly Kind[]; readonly leader: number }>([
-    { name: 'Apache ZooKeeper servers join a zab leader', kinds: ['apache', 'apache', 'zab'], leader: 3 },
-    { name: 'zab servers join an Apache ZooKeeper leader', kinds: ['zab', 'zab', 'apache'], leader: 3 },
-  ])('$name', async ({ kinds, leader }) => {
+  it.each<{ readonly name: string; readonly kinds: readonly Kind[] }>([
+    { name: 'Apache ZooKeeper servers join a zab leader', kinds: ['apache', 'apache', 'zab'] },
+    { name: 'zab servers join an Apache ZooKeeper leader', kinds: ['zab', 'zab', 'apache'] },
+  ])('$name', async ({ kinds }) => {
     const wrapper = canOverrideHosts ? withHosts(hostsFile()) : []
     const ensemble = await makeEnsemble({ kinds, host: 'localhost', wrapper })
-    // The first two servers form a quorum and elect the higher id.
-    ensemble.server(leader).start()
-    ensemble.server(1).start()
-    await ensemble.waitUntilServing()
-    await ensemble.start()
-    expect((await ensemble.leader()).id).toBe(leader)
+    await ensemble.startLedByThird()
     for (const server of ensemble.servers) await (await connect(server.address)).create(`/by-${server.id}`)
     const tree = await expectEqualTrees(ensemble)
     for (const { id } of ensemble.servers) expect(tree.has(`/by-${id}`)).toBe(true)

@@ -22,7 +22,7 @@ import { startWriting } from '../support/writer.js'
 describe('a mixed ensemble of zab and Apache ZooKeeper servers', () => {
   it('fails over from an Apache ZooKeeper leader to a zab leader', async () => {
     const ensemble = await makeEnsemble({ kinds: ['zab', 'zab', 'apache'] })
-    await startWithLeader(ensemble, 3)
+    await ensemble.startLedByThird()
     await exercise(ensemble, 'led-by-apache')
     expect(await runKazoo(ensemble.connectString)).toBe('done\n')
 
@@ -34,7 +34,7 @@ describe('a mixed ensemble of zab and Apache ZooKeeper servers', () => {
 
   it('survives the crash of a zab leader with an Apache ZooKeeper follower', async () => {
     const ensemble = await makeEnsemble({ kinds: ['apache', 'zab', 'zab'] })
-    await startWithLeader(ensemble, 3)
+    await ensemble.startLedByThird()
     await exercise(ensemble, 'led-by-ours')
 
     await expectFailover(ensemble, 3)
@@ -45,7 +45,7 @@ describe('a mixed ensemble of zab and Apache ZooKeeper servers', () => {
 
   it('synchronizes an Apache ZooKeeper follower by DIFF and by SNAP', async () => {
     const ensemble = await makeEnsemble({ kinds: ['apache', 'zab', 'zab'], settings: { commitLogCount: 50 } })
-    await startWithLeader(ensemble, 3)
+    await ensemble.startLedByThird()
     const [apache, , leader] = ensemble.servers
     if (apache === undefined || leader === undefined) throw new Error('no such server')
     const client = await connect(leader.address)
@@ -68,7 +68,7 @@ describe('a mixed ensemble of zab and Apache ZooKeeper servers', () => {
     { leader: 'Apache ZooKeeper', tail: 'zab', kinds: ['zab', 'apache', 'zab'], by: 2 },
   ] as const)('truncates an uncommitted tail (leader: $leader, follower: $tail)', async ({ leader, kinds, by }) => {
     const ensemble = await makeEnsemble({ kinds, settings: SLOW })
-    await startWithLeader(ensemble, 3)
+    await ensemble.startLedByThird()
     await (await connect(ensemble.connectString)).create('/kept')
     const former = ensemble.server(3)
     await leaveDivergentTail(ensemble, former, '/never-acknowledged')
@@ -106,7 +106,7 @@ describe('a mixed ensemble of zab and Apache ZooKeeper servers', () => {
 
   it('keeps working when servers switch implementation and keep their data', async () => {
     const ensemble = await makeEnsemble({ kinds: ['apache', 'zab', 'zab'] })
-    await startWithLeader(ensemble, 3)
+    await ensemble.startLedByThird()
     await exercise(ensemble, 'before')
     expect(await ensemble.server(2).stop()).toBe(0)
     await ensemble.server(1).stop()
@@ -121,7 +121,7 @@ describe('a mixed ensemble of zab and Apache ZooKeeper servers', () => {
 describe('digests', () => {
   it('reveal a corrupted tree in both implementations', async () => {
     const ensemble = await makeEnsemble({ kinds: ['apache', 'zab', 'zab'] })
-    await startWithLeader(ensemble, 3)
+    await ensemble.startLedByThird()
     const client = await connect(ensemble.connectString)
     await client.create('/planted', 'right')
     await client.close()
@@ -135,7 +135,7 @@ describe('digests', () => {
     rewriteLog(ensemble.server(2), (payloads) => payloads.map(wrong))
     // Without this file, recovery would find the mismatch and the leader would repair the server.
     writeFileSync(join(ensemble.server(2).dataDirectory, 'initialize'), '')
-    await startWithLeader(ensemble, 3)
+    await ensemble.startLedByThird()
     await expect(expectNoMismatch(ensemble)).rejects.toThrow(
       /server 1 \(apache\): \d+\D+1:\d[^]*server 2 \(zab\): \d+\D+1:\d/,
     )
@@ -192,16 +192,6 @@ describe('the directory of a standalone server', () => {
     expect(before.has('/round-0/changed')).toBe(true)
   })
 })
-
-/** Starts server `id` and one other server first. With equal histories, they elect the higher id. */
-const startWithLeader = async (ensemble: Ensemble, id: number): Promise<void> => {
-  const other = ensemble.servers.find((server) => server.id !== id)
-  ensemble.server(id).start()
-  other?.start()
-  await ensemble.waitUntilServing()
-  await ensemble.start()
-  expect((await ensemble.leader()).id).toBe(id)
-}
 
 /** Writes through every server and asserts that all trees are equal. */
 const exercise = async (ensemble: Ensemble, name: string): Promise<void> => {

@@ -13,10 +13,7 @@ it.each([
   // Unlike JAVA_TOOL_OPTIONS, this variable overrides the command line.
   const ensemble = await makeEnsemble({ kinds: ['zab', 'zab', 'apache'], wrapper: ['env', `_JAVA_OPTIONS=${option}`] })
   const [follower, leader] = [ensemble.server(1), ensemble.server(3)]
-  for (const server of [leader, follower]) server.start()
-  await ensemble.waitUntilServing()
-  await ensemble.start()
-  expect((await ensemble.leader()).id).toBe(leader.id)
+  await ensemble.startLedByThird()
   const client = await connect(follower.address)
   for (const path of ['/größe', '/größe/€', '/plain', '/plain/child']) await client.create(path)
   await client.close()

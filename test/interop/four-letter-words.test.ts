@@ -144,7 +144,7 @@ describe('four-letter words', () => {
 
   it('match Apache ZooKeeper in every ensemble role, including the tree digests', async () => {
     const ensemble = await makeEnsemble({ kinds: ['zab', 'apache', 'zab', 'zab', 'apache'], observers: 2 })
-    await ensemble.start()
+    await ensemble.startLedByThird()
     const leader = await ensemble.leader()
     const client = await connect(leader.address)
     await populate(client, '/a')
@@ -161,7 +161,8 @@ describe('four-letter words', () => {
 
     const found = new Map<string, Awaited<ReturnType<typeof observe>>>()
     for (const server of ensemble.servers) found.set(`${await server.mode()} ${server.kind}`, await observe(server))
-    // Fail over to a leader of the other implementation.
+    // Fail over to a leader of the other implementation. With equal histories, server 2 wins.
+    await ensemble.waitForSync()
     await leader.kill()
     await untilTrue('a new leader is elected', async () => (await ensemble.leader()) !== leader)
     const next = await ensemble.leader()

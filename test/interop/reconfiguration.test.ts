@@ -35,7 +35,7 @@ describe('a reconfigurable ensemble', () => {
     'adds a server, removes the leader and keeps both changes across restarts: $name',
     async ({ kinds, contactId }) => {
       const ensemble = await makeEnsemble({ kinds, joiners: [4], settings: RECONFIGURABLE })
-      await startWithLeader(ensemble)
+      await ensemble.startLedByThird([ensemble.server(2)])
       const client = await connect([1, 2, 3].map((id) => ensemble.server(id).address).join(','))
       const load = loadFrom(client)
       await load.begin()
@@ -138,16 +138,6 @@ describe('a reconfigurable ensemble', () => {
     expect(await reconfigure(closed.server(1).address, { leaving: '2' })).toBe('NoAuthError')
   })
 })
-
-/** Starts servers 3 and 1 first. With equal histories, they elect the higher id. */
-const startWithLeader = async (ensemble: Ensemble): Promise<void> => {
-  ensemble.server(3).start()
-  ensemble.server(1).start()
-  await ensemble.waitUntilServing()
-  ensemble.server(2).start()
-  await ensemble.waitUntilServing()
-  expect((await ensemble.leader()).id).toBe(3)
-}
 
 /** Returns the sorted server ids in a configuration. */
 const membersIn = (text: string): readonly number[] =>

@@ -42,9 +42,9 @@ describe('an ensemble with quorum TLS', () => {
   it('works with Apache ZooKeeper as a follower and as the leader', async () => {
     const authority = new Authority(temporaryDirectory())
     const ensemble = await makeSecureEnsemble(authority, { kinds: ['zab', 'apache', 'zab'] })
-    await ensemble.start()
-    await ensemble.server(3).waitForMode('leader')
+    await ensemble.startLedByThird()
     await expectToServe(ensemble, 'following')
+    await ensemble.waitForSync()
     await ensemble.server(3).kill()
     await ensemble.server(2).waitForMode('leader')
     await expectToServe(ensemble, 'leading')

@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, onTestFinished } from 'vitest'
+import { afterAll, expect, onTestFinished } from 'vitest'
 import { freePorts } from './ports.js'
 import type { Kind } from './server-process.js'
 import { ServerProcess } from './server-process.js'
@@ -87,6 +87,18 @@ export class Ensemble {
   async start(): Promise<void> {
     for (const server of this.servers) if (!server.isRunning()) server.start()
     await this.waitUntilServing()
+  }
+
+  /**
+   * Starts an ensemble of three voters so that server 3 leads. Servers 3 and 1 start before `others`, and with equal
+   * histories they elect the higher id.
+   */
+  async startLedByThird(others: readonly ServerProcess[] = this.servers): Promise<void> {
+    for (const id of [3, 1]) this.server(id).start()
+    await this.waitUntilServing()
+    for (const server of others) if (!server.isRunning()) server.start()
+    await this.waitUntilServing()
+    expect((await this.leader()).id).toBe(3)
   }
 
   /** Waits until all running servers are serving. */
