@@ -47,7 +47,7 @@ const same = { status: 0, output: expect.stringMatching(/^\D*(\d+)\D+\1\D*$/) }
 const directory = sharedDirectory()
 const running: ServerProcess[] = []
 const start = async (kind: Kind): Promise<number> => {
-  const server = await startStandalone(kind, join(directory, kind))
+  const server = await startStandalone(kind, join(directory, kind), ['extendedTypesEnabled=true'])
   running.push(server)
   return server.clientPort
 }
@@ -76,7 +76,10 @@ const faults: Readonly<Record<string, Fault>> = {
   // Expect a different error code.
   'create: returns NODEEXISTS for an existing node': replaceBytes(/ffffff92$/, () => 'ffffff9b'),
   // Expect two equal zxids to differ.
-  'create2: returns the stat of the new node': replaceBytes(/G{32}/, () => 'G'.repeat(16) + 'H'.repeat(16)),
+  'create2: returns the name and the stat of the new node': replaceBytes(
+    /G{32}/,
+    () => 'G'.repeat(16) + 'H'.repeat(16),
+  ),
   // Expect two different zxids to be equal.
   'setData: does not change the parent': replaceBytes(/G{16}I{16}|H{16}I{16}/, (found) => found.slice(0, 16).repeat(2)),
   // Swap the order of two zxids.
@@ -137,7 +140,7 @@ describe.concurrent('API scenarios', () => {
     const silentPort = typeof address === 'object' ? (address?.port ?? 0) : 0
     // When a response times out, the checkers print the word `nothing` in place of its bytes.
     const silence = { status: 1, output: expect.stringMatching(/nothing\n\D*0\D+1\D*$/) }
-    expect(await check(silentPort, FOLDER, 'ping')).toEqual([silence, silence])
+    expect(await check(silentPort, FOLDER, 'ping:')).toEqual([silence, silence])
     silent.close()
   })
 

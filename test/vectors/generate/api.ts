@@ -9,7 +9,7 @@ import { scenarios } from './api/scenarios.js'
 const FILE = new URL('../../../spec/vectors/api/api.json', import.meta.url)
 
 const directory = mkdtempSync(join(tmpdir(), 'zab-api-'))
-const server = await startStandalone('apache', directory)
+const server = await startStandalone('apache', directory, ['extendedTypesEnabled=true'])
 try {
   const text = await record(server.clientPort)
   writeFileSync(FILE, text)

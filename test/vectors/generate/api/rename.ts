@@ -4,7 +4,7 @@
  */
 import type { Zxid } from '../../../../src/core/zxid.js'
 import type { ClientRequest, ConnectRequest } from '../../../../src/service/request.js'
-import type { ClientMessage, ResponseBody } from '../../../../src/service/response.js'
+import type { ClientMessage, MultiReadResult, MultiResult, ResponseBody } from '../../../../src/service/response.js'
 import type { SessionId } from '../../../../src/service/session.js'
 import type { Stat } from '../../../../src/service/stat.js'
 
@@ -59,14 +59,11 @@ const session = <M extends { readonly sessionId: SessionId; readonly password: U
 })
 
 const body = (original: ResponseBody, rename: Rename): ResponseBody => {
-  if (original.op === 'multi')
-    return {
-      ...original,
-      results: original.results.map((result) =>
-        'stat' in result ? { ...result, stat: stat(result.stat, rename) } : result,
-      ),
-    }
-  return 'stat' in original ? { ...original, stat: stat(original.stat, rename) } : original
+  const renamed = <R extends ResponseBody | MultiResult | MultiReadResult>(result: R): R =>
+    'stat' in result ? { ...result, stat: stat(result.stat, rename) } : result
+  if (original.op === 'multi') return { ...original, results: original.results.map(renamed) }
+  if (original.op === 'multiRead') return { ...original, results: original.results.map(renamed) }
+  return renamed(original)
 }
 
 /** Times are keyed by their transaction's zxid, because two transactions can have the same timestamp by chance. */

@@ -57,7 +57,7 @@ class ScenarioRunner {
 
   async perform(steps: readonly Step[]): Promise<readonly Line[]> {
     const start = this.lines.length
-    for (const step of steps) await within(JSON.stringify(step), this.take(step), LIMIT_MS)
+    for (const step of steps) await within(describe(step), this.take(step), LIMIT_MS)
     return this.lines.slice(start)
   }
 
@@ -174,7 +174,7 @@ const hasExpectedMultiErrors = (results: readonly ErrorName[] | undefined, { bod
   return errors.length === wanted.length && errors.every((error, index) => error === wanted[index])
 }
 
-const describe = (received: ClientMessage | undefined): string =>
+const describe = (received: Step | ClientMessage | undefined): string =>
   JSON.stringify(received ?? 'end of stream', (_, value: unknown) =>
     typeof value === 'bigint' ? String(value) : value,
   )

@@ -1,7 +1,9 @@
 /** Types and builders for scenarios. A scenario lists the requests and expected responses of each connection. */
+import type { Acl } from '../../../../src/service/acl.js'
 import type { ErrorName } from '../../../../src/service/error.js'
-import type { MultiOperation, Request } from '../../../../src/service/request.js'
+import type { CreateOperation, MultiOperation, Request } from '../../../../src/service/request.js'
 import type { WatchEventType } from '../../../../src/service/response.js'
+import { addWatchMode, watcherType } from '../../../../src/service/watcher-type.js'
 import { anyone } from './acl.js'
 
 /** The session to request: a new session, an unknown session, or the session of another connection. */
@@ -91,7 +93,7 @@ export const event = (type: WatchEventType, path: string): readonly Step[] => [
 ]
 
 /** Sends a request and expects success. `events` must arrive on the same connection before the reply. */
-export const ok = (request: Request, ...events: readonly (readonly Step[])[]): readonly Step[] =>
+export const ok = (request: Request | WatchesToRestore, ...events: readonly (readonly Step[])[]): readonly Step[] =>
   [sends(request), ...events, expectReply()].flat()
 
 export const fails = (error: ErrorName, request: Request): readonly Step[] =>
@@ -110,7 +112,14 @@ export const failsAt = (
 type Create = Extract<MultiOperation, { readonly op: 'create' | 'create2' }>
 
 /** The create mode flags. */
-export const mode = { ephemeral: 1, sequential: 2, ephemeralSequential: 3 } as const
+export const mode = {
+  ephemeral: 1,
+  sequential: 2,
+  ephemeralSequential: 3,
+  container: 4,
+  ttl: 5,
+  ttlSequential: 6,
+} as const
 
 export const create = (path: string, options: Partial<Create> = {}): Create => ({
   op: 'create',
@@ -123,6 +132,17 @@ export const create = (path: string, options: Partial<Create> = {}): Create => (
 
 export const create2 = (path: string, options: Partial<Create> = {}): Create =>
   create(path, { ...options, op: 'create2' })
+
+export const createContainer = (path: string): CreateOperation => ({
+  ...create(path, { flags: mode.container }),
+  op: 'createContainer',
+})
+
+export const createTtl = (path: string, ttlMs: bigint, flags: number = mode.ttl): CreateOperation => ({
+  ...create(path, { flags }),
+  op: 'createTTL',
+  ttlMs,
+})
 
 export const remove = (path: string, version = -1): Extract<MultiOperation, { readonly op: 'delete' }> => ({
   op: 'delete',
@@ -148,6 +168,33 @@ export const exists = read('exists')
 export const getData = read('getData')
 export const getChildren = read('getChildren')
 export const getChildren2 = read('getChildren2')
+
+export const multiRead = (...reads: readonly (readonly [op: 'getData' | 'getChildren', path: string])[]): Request => ({
+  op: 'multiRead',
+  operations: reads.map(([op, path]) => ({ op, path: ROOT + path })),
+})
+
+export const getAcl = (path: string): Request => ({ op: 'getACL', path: ROOT + path })
+
+export const setAcl = (path: string, acl: readonly Acl[], version = -1): Request => ({
+  op: 'setACL',
+  path: ROOT + path,
+  acl,
+  version,
+})
+
+export const addWatch = (path: string, kind: keyof typeof addWatchMode): Request => ({
+  op: 'addWatch',
+  path: ROOT + path,
+  mode: addWatchMode[kind],
+})
+
+const watchesOfType =
+  (op: 'checkWatches' | 'removeWatches') =>
+  (path: string, type: keyof typeof watcherType): Request => ({ op, path: ROOT + path, watcherType: watcherType[type] })
+
+export const checkWatches = watchesOfType('checkWatches')
+export const removeWatches = watchesOfType('removeWatches')
 
 export const text = (value: string): Uint8Array => new TextEncoder().encode(value)
 

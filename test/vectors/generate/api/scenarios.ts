@@ -1,11 +1,16 @@
 /** All scenarios, in a convenient order for implementing a new server. */
 import { access } from './scenarios/access.js'
+import { aclChanges } from './scenarios/acl-changes.js'
+import { bulkReads } from './scenarios/bulk-reads.js'
 import { creations } from './scenarios/create.js'
 import { data } from './scenarios/data.js'
 import { deletions } from './scenarios/delete.js'
+import { extendedNodes } from './scenarios/extended-nodes.js'
 import { multis } from './scenarios/multi.js'
 import { others } from './scenarios/others.js'
+import { persistentWatches } from './scenarios/persistent-watches.js'
 import { sessions } from './scenarios/sessions.js'
+import { watchRemovals } from './scenarios/watch-removal.js'
 import { watches } from './scenarios/watches.js'
 import type { Scenario } from './scenario.js'
 
@@ -14,8 +19,13 @@ export const scenarios: readonly Scenario[] = [
   ...deletions,
   ...data,
   ...access,
+  ...aclChanges,
   ...sessions,
   ...watches,
   ...multis,
+  ...persistentWatches,
+  ...watchRemovals,
+  ...bulkReads,
+  ...extendedNodes,
   ...others,
 ]

@@ -1,29 +1,24 @@
 /** ACL scenarios. The client is unauthenticated, so only world:anyone entries apply to it. */
-// The published vectors contain the following as test data.
 // The recorded vectors contain these test values.
 // cspell:ignore somebody
 import { anyone, entry } from '../acl.js'
 import {
   check,
+  closeSession,
   connects,
   create,
-  create2,
   exists,
-  expectReply,
   fails,
   failsAt,
   getChildren,
-  getChildren2,
   getData,
-  closeSession,
   mode,
   NOT_IN_3_8,
   ok,
   remove,
-  second,
-  sends,
-  setData,
   scenario,
+  second,
+  setData,
   text,
 } from '../scenario.js'
 import type { Scenario } from '../scenario.js'
@@ -34,7 +29,6 @@ export const access: readonly Scenario[] = [
     ok(create('/a', { acl: anyone('w') })),
     fails('NOAUTH', getData('/a')),
     fails('NOAUTH', getChildren('/a')),
-    fails('NOAUTH', getChildren2('/a')),
     ok(setData('/a', text('1'))),
     ok(remove('/a')),
   ),
@@ -50,7 +44,6 @@ export const access: readonly Scenario[] = [
     "access: the parent's ACL controls create, and NOAUTH takes precedence over an invalid name",
     ok(create('/a', { acl: anyone('rwda') })),
     fails('NOAUTH', create('/a/b')),
-    fails('NOAUTH', create2('/a/b')),
     fails('NOAUTH', create('/a/..')),
     ok(remove('/a')),
   ),
@@ -94,9 +87,9 @@ export const access: readonly Scenario[] = [
   ),
   scenario(
     `access: a missed watch event requires read permission${NOT_IN_3_8}`,
-    ok(create2('/a', { acl: anyone('w') })),
-    sends({ op: 'restoreWatches', since: -1, exist: ['/a'] }),
-    expectReply(),
+    ok(create('/a', { acl: anyone('w') })),
+    ok(exists('')),
+    ok({ op: 'restoreWatches', since: -1, exist: ['/a'] }),
     ok(remove('/a')),
   ),
   scenario(

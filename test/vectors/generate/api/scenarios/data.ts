@@ -1,18 +1,17 @@
 /** Scenarios for setData and the read operations. */
 import {
   create,
-  create2,
   exists,
+  expectReply,
   fails,
   getChildren,
   getChildren2,
   getData,
-  expectReply,
   ok,
   remove,
+  scenario,
   sends,
   setData,
-  scenario,
   text,
 } from '../scenario.js'
 import type { Scenario } from '../scenario.js'
@@ -20,7 +19,8 @@ import type { Scenario } from '../scenario.js'
 export const data: readonly Scenario[] = [
   scenario(
     'setData: updates the data, version, mzxid and mtime',
-    ok(create2('/a', { data: text('one') })),
+    ok(create('/a', { data: text('one') })),
+    ok(exists('/a')),
     ok(setData('/a', text('three'))),
     ok(getData('/a')),
     ok(remove('/a')),
@@ -57,11 +57,12 @@ export const data: readonly Scenario[] = [
     fails('BADARGUMENTS', setData('/a/', text('1'))),
   ),
   scenario(
-    'reads: return NONODE for a missing node or an invalid path',
-    ...[exists, getData, getChildren, getChildren2].flatMap((read) => [
-      fails('NONODE', read('/a')),
-      fails('NONODE', read('/a/')),
-    ]),
+    'reads: return NONODE for a missing node',
+    ...[exists, getData, getChildren].map((read) => fails('NONODE', read('/a'))),
+  ),
+  scenario(
+    'reads: return NONODE for a path with a trailing slash',
+    ...[exists, getData, getChildren].map((read) => fails('NONODE', read('/'))),
   ),
   scenario(
     'getChildren: returns the relative names of direct children',
@@ -77,10 +78,21 @@ export const data: readonly Scenario[] = [
     ok(remove('/a')),
   ),
   scenario(
+    'getChildren: omits the children of a sibling whose name has the same prefix',
+    ok(create('/a')),
+    ok(create('/ab')),
+    ok(create('/ab/c')),
+    ok(getChildren('/a')),
+    ok(remove('/a')),
+    ok(remove('/ab/c')),
+    ok(remove('/ab')),
+  ),
+  scenario(
     "getChildren2: also returns the parent's stat",
     ok(getChildren2('')),
     ok(create('/a', { data: text('1') })),
     ok(getChildren2('')),
+    fails('NONODE', getChildren2('/none')),
     ok(remove('/a')),
   ),
   scenario(

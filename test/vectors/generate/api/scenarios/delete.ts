@@ -1,17 +1,5 @@
 /** Scenarios for delete. */
-import {
-  create,
-  create2,
-  exists,
-  fails,
-  getChildren2,
-  getData,
-  ok,
-  remove,
-  setData,
-  scenario,
-  text,
-} from '../scenario.js'
+import { create, exists, fails, getChildren, getData, ok, remove, scenario, setData, text } from '../scenario.js'
 import type { Scenario } from '../scenario.js'
 
 export const deletions: readonly Scenario[] = [
@@ -21,7 +9,14 @@ export const deletions: readonly Scenario[] = [
     ok(remove('/a')),
     fails('NONODE', exists('/a')),
     fails('NONODE', getData('/a')),
-    ok(getChildren2('')),
+    ok(getChildren('')),
+  ),
+  scenario(
+    "delete: updates the parent's cversion, numChildren and pzxid",
+    ok(create('/a')),
+    ok(exists('')),
+    ok(remove('/a')),
+    ok(exists('')),
   ),
   scenario('delete: returns NONODE for a missing node', fails('NONODE', remove('/a')), fails('NONODE', remove('/a/b'))),
   scenario(
@@ -56,10 +51,11 @@ export const deletions: readonly Scenario[] = [
   ),
   scenario(
     'delete: a recreated node has a fresh stat',
-    ok(create2('/a')),
+    ok(create('/a')),
     ok(setData('/a', text('1'))),
     ok(remove('/a')),
-    ok(create2('/a')),
+    ok(create('/a')),
+    ok(exists('/a')),
     ok(remove('/a', 0)),
   ),
 ]

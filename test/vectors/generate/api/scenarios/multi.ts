@@ -13,8 +13,8 @@ import {
   NOT_IN_3_8,
   ok,
   remove,
-  setData,
   scenario,
+  setData,
   text,
 } from '../scenario.js'
 import type { Scenario } from '../scenario.js'
@@ -75,7 +75,8 @@ export const multis: readonly Scenario[] = [
   ),
   scenario(
     'multi: check compares the version and changes nothing',
-    ok(create2('/a')),
+    ok(create('/a')),
+    ok(exists('/a')),
     ok(multi(check('/a', 0), check('/a', -1))),
     failsAt(['BADVERSION', check('/a', 1)]),
     ok(exists('/a')),

@@ -1,0 +1,111 @@
+/** Scenarios for getACL and setACL, and for the identities that an auth request adds. */
+import { anyone, entry } from '../acl.js'
+import {
+  closeSession,
+  connects,
+  create,
+  event,
+  exists,
+  fails,
+  getAcl,
+  getData,
+  ok,
+  remove,
+  scenario,
+  second,
+  setAcl,
+  setData,
+  text,
+} from '../scenario.js'
+import type { Scenario } from '../scenario.js'
+
+/** The ACL and the credentials of the same user. */
+const ONLY_BOB = entry('digest', 'bob:fyVmFCwVbTJYrznoSu1koqYEYF0=')
+const authenticate = (credentials: string) => ok({ op: 'auth', scheme: 'digest', auth: text(credentials) })
+
+export const aclChanges: readonly Scenario[] = [
+  scenario(
+    'getACL: returns the ACL and the stat',
+    ok(create('/a', { acl: [...anyone('ra'), ...ONLY_BOB] })),
+    ok(getAcl('/a')),
+    ok(remove('/a')),
+  ),
+  scenario('getACL: returns NONODE for a missing node', fails('NONODE', getAcl('/a'))),
+  scenario(
+    'getACL: requires read or admin permission',
+    ok(create('/a', { acl: anyone('cdw') })),
+    fails('NOAUTH', getAcl('/a')),
+    ok(create('/b', { acl: anyone('a') })),
+    ok(getAcl('/b')),
+    ok(remove('/a')),
+    ok(remove('/b')),
+  ),
+  scenario(
+    'getACL: hides password digests from a client without admin permission',
+    ok(create('/a', { acl: [...anyone('r'), ...ONLY_BOB] })),
+    ok(getAcl('/a')),
+    ok(remove('/a')),
+  ),
+  scenario(
+    'setACL: replaces the ACL and changes only aversion in the stat',
+    ok(create('/a')),
+    ok(exists('/a')),
+    ok(setAcl('/a', anyone('ra'))),
+    ok(getAcl('/a')),
+    ok(remove('/a')),
+  ),
+  scenario(
+    'setACL: requires the current aversion or -1, whatever the data version is',
+    ok(create('/a')),
+    ok(setData('/a', text('1'))),
+    fails('BADVERSION', setAcl('/a', anyone('ra'), 1)),
+    ok(setAcl('/a', anyone('ra'), 0)),
+    fails('BADVERSION', setAcl('/a', anyone('ra'), 0)),
+    ok(setAcl('/a', anyone('ra'), -1)),
+    ok(remove('/a')),
+  ),
+  scenario(
+    'setACL: requires admin permission',
+    ok(create('/a', { acl: anyone('cdrw') })),
+    fails('NOAUTH', setAcl('/a', anyone('cdrwa'))),
+    ok(remove('/a')),
+  ),
+  scenario(
+    'setACL: the new ACL applies to the next request',
+    ok(create('/a')),
+    ok(setAcl('/a', anyone('ra'))),
+    fails('NOAUTH', setData('/a', text('1'))),
+    ok(setAcl('/a', anyone('cdrwa'))),
+    ok(setData('/a', text('1'))),
+    ok(remove('/a')),
+  ),
+  scenario(
+    'setACL: rejects an empty ACL and a missing node',
+    fails('INVALIDACL', setAcl('', [])),
+    fails('NONODE', setAcl('/a', anyone('r'))),
+  ),
+  scenario(
+    'setACL: triggers no watch',
+    ok(create('/a')),
+    ok(getData('/a', 'watch')),
+    ok(setAcl('/a', anyone('ra'))),
+    ok(remove('/a'), event('NodeDeleted', '/a')),
+  ),
+  scenario(
+    'auth: a digest ACL admits only the connection that sent the right password',
+    ok(create('/a', { acl: ONLY_BOB })),
+    connects(2),
+    second(authenticate('bob:secret'), ok(getData('/a'))),
+    authenticate('bob:wrong'),
+    fails('NOAUTH', getData('/a')),
+    closeSession(2),
+    ok(remove('/a')),
+  ),
+  scenario(
+    "auth: an ACL with the scheme auth is stored as the creator's identities",
+    authenticate('bob:secret'),
+    ok(create('/a', { acl: entry('auth', '') })),
+    ok(getAcl('/a')),
+    ok(remove('/a')),
+  ),
+]
