@@ -1,90 +1,102 @@
 /**
  * Checks the traces of all servers in one ensemble.
  * A trace's level says what it records: L1 has applied transactions, L2 adds messages, and L3 adds disk writes.
+ * The six delivery properties are checked at every level, to the end of the traces. The protocol checker handles L2 and
+ * L3, and may stop earlier.
  */
 import type { TracedEntry, TraceEvent, TraceHeader } from '../../src/wire/trace/line.js'
 import { hasTooManyVoters, TOO_MANY } from '../protocol/members.js'
 import type { ProtocolChecker, ProtocolOptions } from '../protocol/checker.js'
 import { createProtocolChecker } from '../protocol/checker.js'
 import type { Place, Verdict, Violation } from '../verdict.js'
-import { all, inconclusive, unconfirmed } from '../verdict.js'
-import type { DeliveryChecker } from './delivery-checker.js'
-import { createDeliveryChecker } from './delivery-checker.js'
-import { TraceGaps } from './gaps.js'
+import { all, inconclusive, showPlace, unconfirmed } from '../verdict.js'
 import { eventDetailOf } from './convert.js'
+import { TracedDeliveries } from './deliveries.js'
+import { TraceGaps } from './gaps.js'
 import { membersOf } from './members.js'
 import type { TraceSource } from './merge.js'
 import { mergeTraces } from './merge.js'
 
 /**
- * Merges the traces and returns the verdict. L1 traces go to the delivery checker, and others to the protocol checker.
- * A violation stays unconfirmed if events may be missing. May stop reading at the first violation.
+ * Merges the traces and returns the verdict. A violation stays unconfirmed if missing events could explain it.
+ * Rejects if a trace is unreadable, unless the lines before that point show a violation.
  */
 export const checkTraces = async (sources: readonly TraceSource[]): Promise<Verdict> => {
-  const check = new TraceCheck(sources.length)
-  for await (const { source, line, event } of mergeTraces(sources, (header) => check.addHeader(header))) {
-    const verdict = check.add({ source, unit: 'line', position: line }, event)
-    if (verdict !== undefined) return verdict
+  const check = new TraceCheck()
+  try {
+    for await (const { source, line, event } of mergeTraces(sources, (header) => check.addHeader(header)))
+      check.add({ source, unit: 'line', position: line }, event)
+  } catch (error) {
+    const verdict = check.end('interrupted')
+    if (verdict.kind === 'Violation') return verdict
+    throw error
   }
-  return check.end()
+  return check.end('complete')
 }
 
 /** The state of a check of merged traces. */
 class TraceCheck {
   /** Keyed by content, so that identical headers count once. */
   private readonly headers = new Map<string, TraceHeader>()
+  private readonly counts = new Map<string, number>()
   private readonly gaps = new TraceGaps()
-  private deliveryChecker: DeliveryChecker | undefined
+  private readonly deliveries = new TracedDeliveries()
   private protocolChecker: ProtocolChecker | undefined
-  private violation: Violation | undefined
-
-  constructor(private readonly traceCount: number) {}
+  /** The protocol checker stops at its first violation, or with the reason why it cannot continue. */
+  private stop: Violation | string | undefined
 
   addHeader(header: TraceHeader): void {
     this.headers.set(JSON.stringify(header), header)
   }
 
-  /** Checks the next event. Returns the verdict if no further events are needed. */
-  add(place: Place, event: TraceEvent): Verdict | undefined {
+  add(place: Place, event: TraceEvent): void {
+    this.counts.set(event.event, (this.counts.get(event.event) ?? 0) + 1)
     this.gaps.add(place.source, event)
-    // Later lines can still show that events were lost before a restart.
-    if (this.violation !== undefined) return undefined
-    const [header, ...others] = this.headers.values()
-    if (header === undefined) return inconclusiveAt(place, 'a trace must start with a header that lists the voters')
-    if (others.length > 0) return inconclusive('the trace headers have different members or levels')
-    if (header.level !== 'L1') return this.addProtocolEvent(header, place, event)
-    this.deliveryChecker ??= createDeliveryChecker(this.traceCount)
-    return this.deliveryChecker.add(place, event) === undefined ? undefined : this.end()
+    this.deliveries.add(place, event)
+    this.stop ??= this.checkProtocol(place, event)
   }
 
-  /** Checks an event of an L2 or L3 trace. Returns the verdict if no further events are needed. */
-  private addProtocolEvent(header: TraceHeader, place: Place, event: TraceEvent): Verdict | undefined {
+  /** Passes an event of an L2 or L3 trace to the protocol checker. Returns a value if that checker must stop. */
+  private checkProtocol(place: Place, event: TraceEvent): Violation | string | undefined {
+    const [header, ...others] = this.headers.values()
+    if (header === undefined) return `${showPlace(place)}: a trace must start with a header that lists the voters`
+    if (others.length > 0) return 'the trace headers have different members or levels'
+    if (header.level === 'L1') return undefined
     const unsupported = whyUnsupported(header, event)
-    if (unsupported !== undefined) return inconclusiveAt(place, unsupported)
+    if (unsupported !== undefined) return `${showPlace(place)}: ${unsupported}`
     this.protocolChecker ??= createProtocolChecker(settingOf(header))
     const detail = eventDetailOf(event)
-    this.violation = detail && this.protocolChecker.add({ place, detail })
-    if (this.violation === undefined) return undefined
-    this.gaps.addViolation(event, this.violation)
-    // Keep reading only if the server has just restarted, because a later gap may explain the violation.
-    return this.gaps.isRecovering(event.server) ? undefined : this.end()
+    const violation = detail && this.protocolChecker.add({ place, detail })
+    if (violation !== undefined) this.gaps.addViolation(event, violation)
+    return violation
   }
 
-  /** Returns the checker's verdict, weakened if events or whole traces are missing. */
-  end(): Verdict {
-    const { deliveryChecker, protocolChecker, gaps } = this
-    const checker = deliveryChecker ?? protocolChecker
-    const verdict = checker?.end() ?? inconclusive('the traces contain no events, so there is nothing to check')
-    // An L1 check tolerates missing events, but not an unreliable order.
-    const missing = deliveryChecker === undefined ? gaps.reasons() : gaps.splitTraces()
-    if (verdict.kind === 'Violation') return missing.length === 0 ? verdict : unconfirmed(verdict, missing)
-    const voters = [...this.headers.values()].flatMap((header) => header.voters)
-    return all([verdict, ...gaps.absentTraces(voters).map(inconclusive)])
+  /** Combines the verdicts. A protocol violation comes first, because it is closer to the cause. */
+  end(reading: 'complete' | 'interrupted'): Verdict {
+    if (this.counts.size === 0) return inconclusive('the traces contain no events, so there is nothing to check')
+    const absent = this.gaps.absentTraces([...this.headers.values()].flatMap((header) => header.voters))
+    const protocol = this.protocolVerdict()
+    const deliveries = this.deliveries.end(reading === 'complete' && absent.length === 0)
+    const missing = [...absent, ...this.gaps.splitTraces()].map(inconclusive)
+    // A complete protocol check covers the parts that the delivery check lists as unchecked.
+    if (protocol?.kind === 'Consistent' && deliveries.kind !== 'Violation')
+      return all([
+        protocol,
+        { kind: 'Consistent', coverage: { grain: deliveries.coverage.grain, counts: new Map() } },
+        ...missing,
+      ])
+    const observed: Verdict = { kind: 'Consistent', coverage: { grain: [], counts: this.counts } }
+    return all([protocol ?? observed, deliveries, ...missing])
+  }
+
+  /** Returns the verdict on the messages and disk writes, or undefined at level L1. */
+  private protocolVerdict(): Verdict | undefined {
+    if (typeof this.stop === 'string') return inconclusive(this.stop)
+    const verdict = this.protocolChecker?.end()
+    const missing = this.gaps.reasons()
+    return verdict?.kind === 'Violation' && missing.length > 0 ? unconfirmed(verdict, missing) : verdict
   }
 }
-
-const inconclusiveAt = ({ source, position }: Place, reason: string): Verdict =>
-  inconclusive(`${source}:${position}: ${reason}`)
 
 /** Returns the reason why the protocol checker cannot handle the ensemble's members at this event, if there is one. */
 const whyUnsupported = (header: TraceHeader, event: TraceEvent): string | undefined => {

@@ -99,6 +99,7 @@ const traceLine = taggedUnion<TraceLine, 'event'>('a trace line', 'event', {
   },
   stop: stamp,
   apply: { ...stamp, zxid, content: optional(text) },
+  broadcast: { ...stamp, zxid, content: optional(text) },
   install: { ...stamp, zxid },
   gap: stamp,
   send: { ...stamp, to: server, connection, message },

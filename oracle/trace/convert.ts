@@ -9,7 +9,7 @@ import type { Content, EventDetail, ReportedState } from '../protocol/event.js'
 import { asConfiguration } from '../protocol/members.js'
 import { membersOf } from './members.js'
 
-/** Converts a trace event. Returns undefined for heartbeats and messages that concern only clients. */
+/** Converts a trace event. Returns undefined if the protocol checker does not use it. */
 export const eventDetailOf = (event: TraceEvent): EventDetail | undefined => {
   const { server } = event
   switch (event.event) {
@@ -23,6 +23,9 @@ export const eventDetailOf = (event: TraceEvent): EventDetail | undefined => {
       const { content } = event
       return { kind: 'Delivered', server, zxid: readZxid(event.zxid), ...(content === undefined ? {} : { content }) }
     }
+    case 'broadcast':
+      // The protocol checker learns of a proposal from a message or a disk write.
+      return undefined
     case 'install':
       return { kind: 'Installed', server, zxid: readZxid(event.zxid) }
     case 'send': {

@@ -21,16 +21,20 @@ export class TraceGaps {
 
   /**
    * Tracks a server's state, and detects state that predates its trace. After a violation, looks only for a gap in the
-   * trace of the server that caused it.
+   * trace of the server that caused it, if that server had just restarted.
    */
   add(source: string, event: TraceEvent): void {
     const { server, event: kind } = event
-    if (kind === 'gap' && server === this.suspect) this.gapReasons.add(lostTail(server))
-    if (kind === 'gap' || this.suspect !== undefined) return
-    this.trackRecovery(event)
-    if (kind === 'receive' || kind === 'acceptedEpoch') this.active.add(server)
-    // State cannot come from this run before the server has received a message or promised an epoch.
-    if (!this.active.has(server) && hasState(event)) this.gapReasons.add(lateStart(server))
+    if (kind === 'gap') {
+      if (server === this.suspect && this.recovering.has(server)) this.gapReasons.add(lostTail(server))
+      return
+    }
+    if (this.suspect === undefined) {
+      this.trackRecovery(event)
+      if (kind === 'receive' || kind === 'acceptedEpoch') this.active.add(server)
+      // State cannot come from this run before the server has received a message or promised an epoch.
+      if (!this.active.has(server) && hasState(event)) this.gapReasons.add(lateStart(server))
+    }
     this.sources.set(server, (this.sources.get(server) ?? new Set<string>()).add(source))
   }
 
@@ -59,11 +63,7 @@ export class TraceGaps {
     // These properties mean that the server lost a promise, an adopted epoch or durable transactions.
     const hasLostState =
       ['promise', 'adopt'].includes(property) || (property === 'crash' && !this.truncating.has(server))
-    if (event === 'start' && this.isRecovering(server) && !hasLostState) this.gapReasons.add(lostTail(server))
-  }
-
-  isRecovering(server: ServerId): boolean {
-    return this.recovering.has(server)
+    if (event === 'start' && this.recovering.has(server) && !hasLostState) this.gapReasons.add(lostTail(server))
   }
 
   /** Returns the reasons why the events before the violation may be incomplete or out of order. */

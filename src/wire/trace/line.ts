@@ -14,7 +14,7 @@ export type ZxidText = string
 /**
  * The levels of detail of a trace. Each level includes the previous one.
  *
- * - L1: starts, stops and applied transactions.
+ * - L1: starts, stops, and applied and broadcast transactions.
  * - L2: sent and received messages.
  * - L3: durable writes.
  *
@@ -91,6 +91,8 @@ export type TraceEventBody =
   | { readonly event: 'stop' }
   /** The state machine has applied the next transaction. */
   | { readonly event: 'apply'; readonly zxid: ZxidText; readonly content?: string | undefined }
+  /** The primary has assigned a zxid to a new transaction. This event is optional. */
+  | { readonly event: 'broadcast'; readonly zxid: ZxidText; readonly content?: string | undefined }
   /** The state machine has loaded the state at `zxid`, from disk or from a leader's snapshot. */
   | { readonly event: 'install'; readonly zxid: ZxidText }
   /** Some events were not recorded. */

@@ -3,34 +3,14 @@ import fc from 'fast-check'
 import * as E from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { readLine } from '../../../oracle/trace/codec.js'
-import { checkTraces } from '../../../oracle/trace/checker.js'
-import type { TraceSource } from '../../../oracle/trace/merge.js'
 import type { Verdict } from '../../../oracle/verdict.js'
 import type { Bug, Variation } from '../../../proofs/museum/bug.js'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 import { catalogue } from '../../../proofs/museum/catalogue.js'
 import { mentioning } from '../../support/messages.js'
+import type { Files } from './files.js'
+import { check } from './files.js'
 import { simulateFiles } from './simulated.js'
-
-/** The lines of each server's trace file. */
-type Files = ReadonlyMap<number, readonly string[]>
-
-const sourceOf = (name: string, lines: readonly string[]): TraceSource => {
-  let line = 0
-  return {
-    name,
-    next: () => {
-      const text = lines[line]
-      if (text === undefined) return Promise.resolve(undefined)
-      line += 1
-      const read = readLine(text)
-      return E.isLeft(read) ? Promise.reject(new Error(read.left)) : Promise.resolve({ line, value: read.right })
-    },
-  }
-}
-
-const check = (files: Files): Promise<Verdict> =>
-  checkTraces([...files].map(([server, lines]) => sourceOf(`server.${server}`, lines)))
 
 describe('traces of simulated ensembles', () => {
   it.each<readonly [string, Variation]>([
@@ -105,11 +85,10 @@ describe('traces of applied transactions only (L1)', () => {
     }
     const left = lines.toSpliced(at, 1)
     const other = lines.with(at, (lines[at] ?? '').replace(/"content":"[^"]*"/, '"content":"other"'))
-    for (const changed of [left, other])
-      expect(await check(new Map([...files, [2, renumbered(changed)]]))).toMatchObject({
-        kind: 'Violation',
-        property: 'TOTAL-ORDER',
-      })
+    const checkChanged = (changed: readonly string[]): Promise<Verdict> =>
+      check(new Map([...files, [2, renumbered(changed)]]))
+    expect(await checkChanged(left)).toMatchObject({ kind: 'Violation', property: 'LOCAL-PRIMARY-ORDER' })
+    expect(await checkChanged(other)).toMatchObject({ kind: 'Violation', property: 'INTEGRITY' })
   })
 })
 
@@ -130,10 +109,9 @@ describe('a set of traces', () => {
   it.each(['"voters":[1,2,3]', '"level":"L3"'])('is inconclusive if the headers disagree on %s', async (field) => {
     const other = field.replace('[1,2,3]', '[1,2]').replace('L3', 'L2')
     const changed = (files.get(2) ?? []).map((line) => line.replace(field, other))
-    expect(await check(new Map([...files, [2, changed]]))).toEqual({
+    expect(await check(new Map([...files, [2, changed]]))).toMatchObject({
       kind: 'Inconclusive',
       reasons: [expect.any(String)],
-      coverage: { grain: [], counts: new Map() },
     })
   })
 })

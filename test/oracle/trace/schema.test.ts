@@ -18,6 +18,7 @@ const lines: readonly unknown[] = [
   { ...stamp, event: 'stop' },
   { ...stamp, event: 'gap', time: 1.5 },
   { ...stamp, event: 'apply', ...entry },
+  { ...stamp, event: 'broadcast', ...entry },
   { ...stamp, event: 'install', zxid: '0:0' },
   { ...stamp, event: 'receive', from: 2, connection: 4, message: { type: 'ACKEPOCH', zxid: '1:2', currentEpoch: -1 } },
   { ...stamp, event: 'receive', from: 2, message: { type: 'UPTODATE' } },

@@ -1,0 +1,177 @@
+/** The trace checker decides the six delivery properties as spec/properties.ts defines them, at every level. */
+import fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import type { Verdict } from '../../../oracle/verdict.js'
+import { evaluate } from '../../../spec/logic/evaluate.js'
+import type { RelationSymbol } from '../../../spec/logic/formula.js'
+import { assign, makeStructure, setRelation } from '../../../spec/logic/structure.js'
+import { properties } from '../../../spec/properties.js'
+import * as Symbols from '../../../spec/symbols.js'
+import { zab } from '../../../spec/zab.js'
+import type { Level, TraceEventBody } from '../../../src/wire/trace/line.js'
+import { levels } from '../../../src/wire/trace/line.js'
+import { check, filesOf } from './files.js'
+
+/**
+ * One line of words per server. `1:2` applies a transaction, `1:2=x` applies it with content x, `!1:2` broadcasts it,
+ * and `@1:2` loads a snapshot. `start` restarts the server, and `gap` loses events.
+ */
+type Run = readonly string[]
+
+const wordsOf = (line: string): readonly string[] => line.split(' ').filter((word) => word !== '')
+
+const eventOf = (word: string): TraceEventBody => {
+  if (word === 'start' || word === 'gap') return { event: word }
+  const [zxid = '', content = 'write'] = word.replace(/^[!@]/, '').split('=')
+  if (word.startsWith('@')) return { event: 'install', zxid }
+  return { event: word.startsWith('!') ? 'broadcast' : 'apply', zxid, content }
+}
+
+const checkRun = (run: Run, level: Level = 'L1', beginning = 'start @0:0'): Promise<Verdict> =>
+  check(
+    filesOf(
+      level,
+      run.map((line) => wordsOf(`${beginning} ${line}`).map(eventOf)),
+    ),
+  )
+
+const outcomeOf = (verdict: Verdict): string => (verdict.kind === 'Violation' ? verdict.property : verdict.kind)
+
+const ZXIDS = ['0:0', '1:1', '1:2', '2:1', '2:2', '3:1']
+const epochOf = (id: number): number => Number(ZXIDS[id]?.[0])
+
+/** Evaluates the formulas on a run of applications and broadcasts. Returns the ids of the false properties. */
+const falseProperties = (run: Run): readonly string[] => {
+  const structure = makeStructure(zab, { node: ['1', '2', '3', '4'], epoch: ['0', '1', '2', '3'], transaction: ZXIDS })
+  const set = ({ symbol }: { readonly symbol: RelationSymbol }, ...ids: number[]): boolean =>
+    setRelation(structure, symbol, ids, true)
+  for (const id of ZXIDS.keys()) {
+    assign(structure, Symbols.epochOf.symbol, [id], epochOf(id))
+    for (let lower = 0; lower <= id; lower += 1) {
+      set(Symbols.atMost, lower, id)
+      set(Symbols.epochAtMost, epochOf(lower), epochOf(id))
+    }
+  }
+  for (const [server, line] of run.entries()) {
+    const state: number[] = []
+    for (const word of wordsOf(line)) {
+      const id = ZXIDS.indexOf(word.replace('!', ''))
+      if (word.startsWith('!')) {
+        set(Symbols.broadcast, id)
+        for (const earlier of state) set(Symbols.deliveredAtBroadcast, id, earlier)
+        continue
+      }
+      for (const earlier of state) set(Symbols.everDeliveredBefore, server, earlier, id)
+      set(Symbols.delivered, server, id)
+      set(Symbols.everDelivered, server, id)
+      state.push(id)
+    }
+  }
+  return properties.flatMap(({ name, formula }) =>
+    evaluate(structure, formula) ? [] : [name.toUpperCase().replaceAll(' ', '-')],
+  )
+}
+
+describe('the six delivery properties', () => {
+  it.each<readonly [string, Run]>([
+    ['INTEGRITY', ['!1:1 1:1 1:2', '1:1 1:2']],
+    ['TOTAL-ORDER', ['!1:1 1:1 !2:1 2:1', '2:1']],
+    ['AGREEMENT', ['!1:1 1:1 !2:1', '2:1']],
+    ['LOCAL-PRIMARY-ORDER', ['!1:1 !1:2 1:2', '1:2']],
+    ['PRIMARY-INTEGRITY', ['!1:1 1:1 2:1', '!2:1 1:1 2:1']],
+  ])('has a run that only %s rejects', async (property, run) => {
+    expect([falseProperties(run), outcomeOf(await checkRun(run))]).toEqual([[property], property])
+  })
+
+  // Suppose that a server delivers 2:1 before 1:1. By primary integrity, the primary of epoch 2 delivered 1:1 before
+  // it broadcast 2:1. So that primary has 1:1 without 2:1, and total order is false as well.
+  it('has no run that only GLOBAL-PRIMARY-ORDER rejects, because two other properties imply it', async () => {
+    const run = ['!1:1 2:1 1:1', '!2:1 2:1 1:1']
+    expect(falseProperties(run)).toEqual(['GLOBAL-PRIMARY-ORDER', 'PRIMARY-INTEGRITY'])
+    expect(outcomeOf(await checkRun(run))).toBe('GLOBAL-PRIMARY-ORDER')
+  })
+
+  it('reports a property that the formulas reject, and accepts a run if they all hold', async () => {
+    const zxids = ZXIDS.slice(1)
+    const prefix = fc.nat(zxids.length).map((length) => zxids.slice(0, length))
+    const applied = fc.oneof({ arbitrary: prefix, weight: 6 }, fc.subarray(zxids), fc.shuffledSubarray(zxids))
+    // Server e is the primary of epoch e. It broadcasts after it has applied the earlier epochs, or before.
+    const primary = (epoch: number): fc.Arbitrary<string> =>
+      fc.tuple(applied, fc.nat(7)).map(([own, luck]) => {
+        const broadcasts = zxids.filter((zxid) => zxid.startsWith(`${epoch}:`)).map((zxid) => `!${zxid}`)
+        const at = luck === 0 ? 0 : own.filter((zxid) => zxid < `${epoch}:`).length
+        return own.toSpliced(at, 0, ...(luck === 1 && epoch > 1 ? [] : broadcasts)).join(' ')
+      })
+    const outcomes = new Set<string>()
+    await fc.assert(
+      fc.asyncProperty(fc.tuple(primary(1), primary(2), primary(3)), async (run) => {
+        const [expected, outcome] = [falseProperties(run), outcomeOf(await checkRun(run))]
+        outcomes.add(outcome)
+        expect(expected.length > 0 ? expected : ['Consistent', 'Inconclusive']).toContain(outcome)
+      }),
+      { seed: 1, numRuns: 300 },
+    )
+    expect(outcomes.size).toBeGreaterThan(properties.length)
+  })
+})
+
+describe.each(levels)('apply events at level %s', (level) => {
+  // The gap makes the protocol check of the higher levels inconclusive.
+  it.each<readonly [string, string, Run]>([
+    ['a lost write', 'TOTAL-ORDER', ['1:1 1:2 1:3 start @0:0 1:1 1:2 2:1', '1:1 1:2 2:1', '1:1 1:2 1:3']],
+    ['a write that only the old leader has', 'AGREEMENT', ['1:1 2:1', '1:1 2:1', '1:1 1:2']],
+    ['a write that a snapshot lacks', 'AGREEMENT', ['1:1 1:2', '@1:1 2:1', '@1:1 2:1']],
+    ['two contents for one zxid', 'INTEGRITY', ['1:1=a', '1:1=b']],
+    ['a skipped write', 'LOCAL-PRIMARY-ORDER', ['1:1 1:2 1:3', '1:1 1:3']],
+    ['reordered writes', 'LOCAL-PRIMARY-ORDER', ['1:2 1:1', '1:2 1:1']],
+    ['reordered epochs', 'GLOBAL-PRIMARY-ORDER', ['2:1 1:1', '2:1 1:1']],
+    ['a duplicate', 'TOTAL-ORDER', ['1:1 1:1', '1:1']],
+    ['a discarded write in a snapshot', 'TOTAL-ORDER', ['1:1 start @1:2 2:1', '1:1 2:1']],
+  ])('reveal %s as %s', async (_, property, run) => {
+    for (const servers of [run, run.toReversed()])
+      expect(outcomeOf(await checkRun(servers, level, 'start gap @0:0'))).toBe(property)
+  })
+})
+
+describe('a trace at level L1', () => {
+  it.each<readonly [string, Run]>([
+    ['a restart that applies the log again', ['1:1 1:2 start @0:0 1:1 start @1:1 1:2 2:1', '1:1 1:2 2:1']],
+    ['a state machine that survives a restart', ['1:1 start 1:2 2:1', '1:1 1:2 2:1']],
+    ['snapshots that skip transactions', ['1:1 1:2 2:1 2:2', '@1:2 2:1', '1:1 @2:0 2:1 2:2']],
+    ['an uncommitted tail that is loaded and truncated', ['1:1 start @1:2 @1:1 2:1', '1:1 2:1']],
+    ['servers that lag', ['1:1 1:2 2:1', '1:1', '']],
+    ['epochs and counters from 0', ['0:0 0:1 1:0 1:1', '0:0 0:1 1:0', '@1:0 1:1']],
+    ['counters that continue across epochs', ['1:10 1:20 4:30', '1:10 1:20 4:30']],
+    ['no-op entries that are not applied', ['1:2 1:4 2:2', '@1:3 1:4 2:2', '@2:1 2:2']],
+    ['broadcasts that are never delivered', ['!1:1 !1:2 1:1 2:1', '1:1 !2:1 !2:2 2:1']],
+    ['a late beginning', ['start 5:7 5:8 !5:9 5:9', 'start @5:5 5:6 5:7']],
+  ])('is consistent with %s', async (_, run) => {
+    expect(outcomeOf(await checkRun(run))).toBe('Consistent')
+  })
+
+  it('is inconclusive if a discarded zxid in a snapshot may be a no-op', async () => {
+    expect(outcomeOf(await checkRun(['1:2 start @1:3 2:2', '1:2 2:2']))).toBe('Inconclusive')
+  })
+
+  it('lists integrity and primary integrity as not checked without broadcast events', async () => {
+    const [without, complete] = [
+      await checkRun(['1:1 2:1', '1:1 2:1']),
+      await checkRun(['!1:1 1:1 2:1', '1:1 !2:1 2:1']),
+    ]
+    expect(without).toMatchObject({ kind: 'Consistent', coverage: { notChecked: { length: 2 } } })
+    expect(complete).toMatchObject({ kind: 'Consistent' })
+    expect(complete).not.toHaveProperty('coverage.notChecked')
+  })
+
+  it('reports a violation that precedes a torn line', async () => {
+    const torn = (run: Run): Promise<Verdict> => {
+      const files = filesOf(
+        'L1',
+        run.map((line) => wordsOf(`start @0:0 ${line}`).map(eventOf)),
+      )
+      return check(new Map([...files, [2, [...(files.get(2) ?? []), '{"server":2,']]]))
+    }
+    expect(outcomeOf(await torn(['1:1=a', '1:1=b']))).toBe('INTEGRITY')
+    await expect(torn(['1:1', '1:1'])).rejects.toThrow(Error)
+  })
+})
