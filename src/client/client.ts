@@ -24,6 +24,7 @@ import type {
   Credential,
   EndOfSession,
   OperationOutcome,
+  ProtocolViolation,
   SessionHandle,
   Submission,
 } from './protocol.js'
@@ -138,7 +139,7 @@ export class ProtocolClient<Token> {
       case 'Received':
         return this.onMessage(event.message)
       case 'Unreadable':
-        return this.reportViolation(event.problem)
+        return this.reportViolation('malformed-message', event.problem)
       case 'Disconnected':
         return this.onConnectionLost(event.reason)
     }
@@ -209,7 +210,8 @@ export class ProtocolClient<Token> {
     // A reply with any other xid is decoded without a body.
     const op = oldest?.xid === intAt(frame, 0) ? oldest.operation.op : 'ping'
     const message = phase.kind === 'Connected' ? decodeReply(frame, op) : decodeConnectResponse(frame)
-    if (isLeft(message)) this.reportViolation(`cannot decode the server's message: ${showWireError(message.left)}`)
+    if (isLeft(message))
+      this.reportViolation('malformed-message', `cannot decode the server's message: ${showWireError(message.left)}`)
     else this.onMessage(message.right)
   }
 
@@ -224,7 +226,7 @@ export class ProtocolClient<Token> {
     else if (phase.kind === 'Connected' && message.kind === 'WatchNotification') {
       this.watches.take(message)
       this.effects.push({ kind: 'WatchFired', notification: message })
-    } else this.reportViolation(`unexpected ${message.kind} in client phase ${phase.kind}`)
+    } else this.reportViolation('unexpected-reply', `unexpected ${message.kind} in client phase ${phase.kind}`)
   }
 
   /** Routes a reply by its xid. A ping reply needs no handling, because its arrival has already been recorded. */
@@ -239,6 +241,9 @@ export class ProtocolClient<Token> {
     const oldest = Sequences.first(connected.inFlight)
     if (oldest?.xid !== reply.xid)
       return this.reportViolation(
+        Sequences.toArray(connected.inFlight).some(({ xid }) => xid === reply.xid)
+          ? 'reordered-reply'
+          : 'unexpected-reply',
         `FWD-2: the server replied to request ${reply.xid}, but the next pending request is ${oldest?.xid ?? 'none'}`,
       )
     connected.inFlight = Sequences.drop(1)(connected.inFlight)
@@ -252,7 +257,8 @@ export class ProtocolClient<Token> {
   /** Completes the oldest auth request, unless the client resent it on its own. A rejection ends the session. */
   private onAuthReply(connected: Connected<Token>, reply: Reply): void {
     const oldest = connected.authenticating.shift()
-    if (oldest === undefined) return this.reportViolation('the server sent an auth reply without an auth request')
+    if (oldest === undefined)
+      return this.reportViolation('unexpected-reply', 'the server sent an auth reply without an auth request')
     if (oldest !== 'resent') this.complete(oldest, { kind: 'Answered', reply })
     if (reply.error !== errorCode.OK) this.end('AuthenticationFailed')
   }
@@ -260,7 +266,7 @@ export class ProtocolClient<Token> {
   /** Counts one setWatches request as done, and reports when the last one has restored its watches. */
   private onSetWatchesReply(connected: Connected<Token>, reply: Reply): void {
     if (connected.restoring === 0)
-      return this.reportViolation('the server sent a setWatches reply without a setWatches request')
+      return this.reportViolation('unexpected-reply', 'the server sent a setWatches reply without a setWatches request')
     // A server may reject setWatches under load. The watches would then never fire on this connection.
     if (reply.error !== errorCode.OK)
       return this.disconnect(`restoring the watches failed: ${errorNameOf(reply.error)}`)
@@ -357,7 +363,7 @@ export class ProtocolClient<Token> {
     // A server reports an expired session by granting no timeout.
     if (timeoutMs <= 0) return this.end('Expired')
     if (sessionId === 0n || (this.session.id !== 0n && this.session.id !== sessionId))
-      return this.reportViolation('SESS-1: the server returned an unexpected session id')
+      return this.reportViolation('replaced-session', 'SESS-1: the server returned an unexpected session id')
     const watches = this.watches.restoreRequests(this.watchesNotifiedUpTo)
     const connected: Connected<Token> = {
       kind: 'Connected',
@@ -404,8 +410,8 @@ export class ProtocolClient<Token> {
   }
 
   /** Reports a protocol violation and disconnects, because the server's later messages cannot be trusted. */
-  private reportViolation(reason: string): void {
-    this.effects.push({ kind: 'ProtocolViolated', server: this.server, reason })
+  private reportViolation(violation: ProtocolViolation, reason: string): void {
+    this.effects.push({ kind: 'ProtocolViolated', server: this.server, violation, reason })
     this.disconnect(reason)
   }
 

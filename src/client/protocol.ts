@@ -118,9 +118,25 @@ export type Notice<Token> =
       readonly reason: string
     }
   /** The server violated the protocol, so the client disconnects. */
-  | { readonly kind: 'ProtocolViolated'; readonly server: number; readonly reason: string }
+  | {
+      readonly kind: 'ProtocolViolated'
+      readonly server: number
+      readonly violation: ProtocolViolation
+      readonly reason: string
+    }
   /** The session has ended. No further effects follow. */
   | { readonly kind: 'SessionEnded'; readonly sessionId: SessionId; readonly reason: EndOfSession }
+
+/** The violations of the protocol that a client can detect in a single message. */
+export type ProtocolViolation =
+  /** A reply overtook the reply to an earlier request on its connection. */
+  | 'reordered-reply'
+  /** A message answered no outstanding request. A second reply to a request is an example. */
+  | 'unexpected-reply'
+  /** A handshake succeeded with session id 0, or with another id than the client asked to resume. */
+  | 'replaced-session'
+  /** A message could not be decoded. */
+  | 'malformed-message'
 
 /** The outcome of a submitted operation. */
 export type OperationOutcome =

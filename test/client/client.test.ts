@@ -230,17 +230,22 @@ describe('client authentication', () => {
 
 describe('client with a faulty server', () => {
   it.each([
-    ['an out-of-order reply', replyTo(2), messageWith('FWD-2', 2, 1)],
-    ['a reply with an unknown xid', replyTo(9), messageWith('FWD-2', 9, 1)],
-    ['an unsolicited auth reply', replyTo(-4), expect.stringMatching(/^(?!.*FWD-2)./)],
-    ['an unsolicited setWatches response', replyTo(-8), expect.stringMatching(/^(?!.*FWD-2)./)],
-    ['a second ConnectResponse', connectResponse(SESSION), messageWith('ConnectResponse', 'Connected')],
-  ])('disconnects on %s', (_, message, reason: unknown) => {
+    ['an out-of-order reply', replyTo(2), 'reordered-reply', messageWith('FWD-2', 2, 1)],
+    ['a reply with an unknown xid', replyTo(9), 'unexpected-reply', messageWith('FWD-2', 9, 1)],
+    ['an unsolicited auth reply', replyTo(-4), 'unexpected-reply', expect.stringMatching(/^(?!.*FWD-2)./)],
+    ['an unsolicited setWatches response', replyTo(-8), 'unexpected-reply', expect.stringMatching(/^(?!.*FWD-2)./)],
+    [
+      'a second ConnectResponse',
+      connectResponse(SESSION),
+      'unexpected-reply',
+      messageWith('ConnectResponse', 'Connected'),
+    ],
+  ])('disconnects on %s', (_, message, violation, reason: unknown) => {
     const driver = connected()
     driver.submit(READ, 'a')
     driver.submit(READ, 'b')
     expect(driver.receive(message)).toMatchObject([
-      { kind: 'ProtocolViolated', server: 0, reason },
+      { kind: 'ProtocolViolated', server: 0, violation, reason },
       { kind: 'Disconnect', connection: 0 },
       { kind: 'ConnectionLost', reason },
       { token: 'a', outcome: { kind: 'Unknown' } },
@@ -252,7 +257,7 @@ describe('client with a faulty server', () => {
   it('disconnects if the server returns a different or zero session id', () => {
     const driver = connected()
     driver.disconnect()
-    expect(driver.connect(SESSION + 1n)).toMatchObject([{ kind: 'ProtocolViolated' }, {}, {}, {}])
+    expect(driver.connect(SESSION + 1n)).toMatchObject([{ violation: 'replaced-session' }, {}, {}, {}])
     expect(new Driver().connect(0n)).toMatchObject([{ kind: 'ProtocolViolated' }, {}, {}, {}])
     expect(driver.client.session.id).toBe(SESSION)
   })
