@@ -72,6 +72,11 @@ const OBSERVED_CLAUSES: Readonly<Record<ViolationKind, string>> = {
   'unexpected-reply': 'FWD-3',
   'replaced-session': 'SESS-1',
   'malformed-message': 'WIRE',
+  'missing-reply': 'FWD-3',
+  'unexpected-error': 'FWD-3',
+  'early-expiry': 'SESS-2',
+  crash: 'LIVENESS',
+  unavailable: 'LIVENESS',
 }
 
 const observedViolationOf = (source: string, { kind, text, evidence }: ObservedViolation): Verdict => ({

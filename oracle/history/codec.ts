@@ -150,7 +150,17 @@ export const historyEvent = taggedUnion<HistoryEvent, 'event'>('a history event'
   violation: {
     ...sessionFields,
     session: optional(session),
-    kind: oneOf('reordered-reply', 'unexpected-reply', 'replaced-session', 'malformed-message'),
+    kind: oneOf(
+      'reordered-reply',
+      'unexpected-reply',
+      'replaced-session',
+      'malformed-message',
+      'missing-reply',
+      'unexpected-error',
+      'early-expiry',
+      'crash',
+      'unavailable',
+    ),
     text: t.string,
   },
 })

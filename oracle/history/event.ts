@@ -10,6 +10,7 @@
  * - `at`: an optional timestamp in any unit. It must not decrease.
  * The JSON Schema is in docs/schemas/history.schema.json.
  */
+import type { ProtocolViolation } from '../../src/client/protocol.js'
 import type { ErrorName } from '../../src/service/error.js'
 import type { WatchEventType } from '../../src/service/response.js'
 
@@ -53,14 +54,17 @@ export interface ViolationEvent {
 }
 
 export type ViolationKind =
-  /** A reply overtook the reply to an earlier request on its connection. */
-  | 'reordered-reply'
-  /** A message answered no outstanding request. A second reply to a request is an example. */
-  | 'unexpected-reply'
-  /** A handshake succeeded with session id 0, or with another id than the client asked to resume. */
-  | 'replaced-session'
-  /** A message could not be decoded. */
-  | 'malformed-message'
+  | ProtocolViolation
+  /** A request got no reply, although its connection stayed open. */
+  | 'missing-reply'
+  /** A valid request failed with an error that no state of the service explains. */
+  | 'unexpected-error'
+  /** A session expired well before its timeout. */
+  | 'early-expiry'
+  /** A standalone server stopped accepting sessions for some time. */
+  | 'crash'
+  /** No server granted a session before the recorder gave up. */
+  | 'unavailable'
 
 /** The first line of a history. */
 export interface HeaderEvent {

@@ -15,10 +15,13 @@ import type { ServerId } from '../../../src/core/configuration.js'
 import type { HistoryEvent } from '../../history/event.js'
 import { checkParsedHistory, MAXIMUM_MOVES } from '../../history/checker.js'
 import { createParsedHistory, read } from '../../history/reader.js'
+import type { Mix } from '../../history/workload.js'
+import { INGREDIENTS } from '../../history/workload.js'
 import type { CheckResult } from '../../report/results.js'
 import type { Verdict } from '../../verdict.js'
 import { inconclusive } from '../../verdict.js'
-import { record } from '../record/record.js'
+import { createRoot, drive } from '../api/drive.js'
+import { RecordedClient } from '../api/recorded-client.js'
 import { checkDisks, DRAIN_MS } from './member.js'
 import { CoverageTracker } from './coverage-tracker.js'
 import type { RelayedEnsemble } from './ensemble.js'
@@ -80,7 +83,10 @@ const exercise = async (run: FaultRun): Promise<Pick<Conformance, 'results' | 's
   const responseCount = (): number => clients.responseCount(subject)
   const hasFailedToStart = (): boolean => responseCount() === 0 && exits.length === MAX_FAILED_STARTS
   const isServing = await heal(ensemble, subject, responseCount, () => stop.aborted || hasFailedToStart())
-  if (hasFailedToStart()) return { results: [startupFailure(run)], script: [], walkMs: 0 }
+  if (hasFailedToStart()) {
+    clients.stop()
+    return { results: [startupFailure(run)], script: [], walkMs: 0 }
+  }
 
   const startMs = performance.now()
   const script = isServing ? await injectFaults(run) : []
@@ -221,16 +227,22 @@ const livenessViolation = (subject: ServerId, lastExit: string | undefined): Ver
 
 // --- clients
 
+/** The timeouts are short, so that clients detect a lost leader quickly and sessions can expire. */
+const CLIENT_CONFIG = { sessionTimeoutMs: 6000, connectTimeoutMs: 2000, reconnectDelayMs: 100, maxPending: 1000 }
+const MIX: Mix = { ingredients: new Set(INGREDIENTS), nodes: 6, maxInFlight: 8, maxPauseMs: 20, disruption: 'None' }
+const ROOT = '/conform'
+
 /** A recorded workload against each server. Events go to `file` and into one combined history. */
 class Clients {
   private readonly descriptor: number
   private readonly history = createParsedHistory('wire')
   private readonly responseCounts = new Map<ServerId, number>()
-  private readonly stop = new AbortController()
-  private readonly recordings: readonly Promise<void>[]
+  private readonly sessions = new Set<string>()
+  private readonly clients: readonly RecordedClient[]
+  private readonly workloads: readonly Promise<void>[]
+  private isEnding = false
   private line = 0
   private parseError: string | undefined
-  private protocolError: string | undefined
 
   constructor(
     ensemble: RelayedEnsemble,
@@ -238,7 +250,15 @@ class Clients {
     private readonly file: string,
   ) {
     this.descriptor = openSync(file, 'w')
-    this.recordings = IDS.map((server) => this.runAgainst(ensemble, server, seed * IDS.length + server))
+    this.append({
+      event: 'history',
+      version: 1,
+      records: ['connections', 'watches'],
+      note: `zab conform, seed ${seed}`,
+    })
+    // Each server gets one client, and the first servers get the remaining clients.
+    this.clients = [...IDS, ...IDS].slice(0, CLIENTS).map((server) => this.connectTo(ensemble, server))
+    this.workloads = this.clients.map((client, index) => this.run(client, String(index + 1), seed * CLIENTS + index))
   }
 
   /** Returns the number of responses that clients have received from `server`. */
@@ -248,44 +268,52 @@ class Clients {
 
   /** Stops the workload. Clients of an unresponsive server may never finish, so the wait is bounded. */
   async end(): Promise<void> {
-    this.stop.abort()
-    await Promise.race([Promise.all(this.recordings), pause(10_000, undefined, { ref: false })])
+    this.isEnding = true
+    await Promise.race([Promise.all(this.workloads), pause(10_000, undefined, { ref: false })])
+    this.stop()
   }
 
-  /**
-   * Checks the combined client history. `commits` lists the committed transactions, if they are known. A history that
-   * cannot be parsed, or a violation of the client protocol, prevents a consistent verdict.
-   */
+  /** Stops the clients at once. */
+  stop(): void {
+    for (const client of this.clients) client.stop()
+  }
+
+  /** Checks the combined client history. `commits` lists the committed transactions, if they are known. */
   check(commits: readonly Commit[] | undefined): Verdict {
-    const { file, history, parseError, protocolError } = this
-    const verdict =
-      parseError === undefined ? checkParsedHistory(file, history, MAXIMUM_MOVES, commits) : inconclusive(parseError)
-    return protocolError === undefined || verdict.kind === 'Violation' ? verdict : inconclusive(protocolError)
+    const { file, history, parseError } = this
+    return parseError === undefined
+      ? checkParsedHistory(file, history, MAXIMUM_MOVES, commits)
+      : inconclusive(parseError)
   }
 
-  /** Runs the clients of one server until `end` is called. */
-  private runAgainst(ensemble: RelayedEnsemble, server: ServerId, seed: number): Promise<void> {
-    return record({
+  private connectTo(ensemble: RelayedEnsemble, server: ServerId): RecordedClient {
+    return new RecordedClient({
       servers: [ensemble.clientsOf(server)],
-      // Each server gets one client, and the first server also gets the remaining clients.
-      clients: server === IDS[0] ? CLIENTS - IDS.length + 1 : 1,
-      seed,
-      root: '/conform',
-      stop: this.stop.signal,
-      write: (event) => this.append(server, event),
-      lost: () => undefined,
-      protocolViolated: (reason) => {
-        this.protocolError ??= `a client disconnected because server ${server} violated the client protocol: ${reason}`
+      config: CLIENT_CONFIG,
+      canResume: true,
+      responseTimeoutMs: RECOVERY_TIMEOUT_MS,
+      // A fault may last for any time. The run checks the recovery itself.
+      recoveryTimeoutMs: Infinity,
+      sessions: this.sessions,
+      write: (event) => {
+        if (event.event === 'return') this.responseCounts.set(server, this.responseCount(server) + 1)
+        this.append(event)
       },
     })
   }
 
-  /** Appends an event of one server's clients to the file and the history. Keeps only the first header. */
-  private append(server: ServerId, event: HistoryEvent): void {
-    if (event.event === 'history' && this.line > 0) return
+  /** Runs the workload of one client until `end` is called. */
+  private async run(client: RecordedClient, name: string, seed: number): Promise<void> {
+    await createRoot(client, ROOT)
+    const shouldContinue = (): boolean => !this.isEnding
+    await drive({ client, name, root: ROOT, mix: MIX, random: makeRandom(seed), shouldContinue, canSync: () => true })
+    await client.close()
+  }
+
+  /** Appends an event to the file and the history. */
+  private append(event: HistoryEvent): void {
     this.line += 1
     writeSync(this.descriptor, `${JSON.stringify(event)}\n`)
-    if (event.event === 'return') this.responseCounts.set(server, this.responseCount(server) + 1)
     const parsed = read(this.history, this.line, event)
     if (!isRight(parsed)) this.parseError ??= parsed.left
   }

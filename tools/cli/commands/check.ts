@@ -1,16 +1,14 @@
 /**
- * `zab check` checks the recorded behaviour of an implementation. It has one subcommand per kind of input, and
- * `record` creates a client history.
+ * `zab check` checks the recorded behaviour of an implementation. It has one subcommand per kind of input.
  *
  * Exit codes: 0 consistent, 1 violation, 2 usage error or unreadable file, 4 inconclusive.
  */
 import { addCheckData } from '../check/data.js'
 import { addCheckHistory } from '../check/history.js'
-import { addCheckRecord } from '../check/record.js'
 import { addCheckTrace } from '../check/trace.js'
 import type { AddCommand } from '../command.js'
 
-const kinds: readonly AddCommand[] = [addCheckRecord, addCheckHistory, addCheckData, addCheckTrace]
+const kinds: readonly AddCommand[] = [addCheckHistory, addCheckData, addCheckTrace]
 
 /** Registers `zab check`. */
 export const addCheck: AddCommand = (program, finish) => {

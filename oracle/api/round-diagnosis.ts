@@ -1,0 +1,113 @@
+/**
+ * Finds the causes of the violations in the history of one round.
+ *
+ * The history checker stops at its first violation. The diagnosis therefore checks *views* of the history, which hide
+ * stat fields, watches or syncs. The part whose presence makes a view fail names the cause.
+ */
+import { isLeft } from 'fp-ts/lib/Either.js'
+import { checkParsedHistory } from '../history/checker.js'
+import type { HistoryEvent, ViolationKind } from '../history/event.js'
+import { createParsedHistory, readText } from '../history/reader.js'
+import type { Verdict, Violation } from '../verdict.js'
+import { inconclusive } from '../verdict.js'
+import { STAT_FIELDS, withoutFields } from './omissions.js'
+import type { Difference } from './result.js'
+
+export interface Diagnosis {
+  readonly differences: readonly Difference[]
+  /** The reasons why the check is inconclusive. */
+  readonly reasons: readonly string[]
+}
+
+/** A part of a history that a view can hide. */
+type Part = (typeof PARTS)[number]
+const PARTS = ['watches', 'sync', ...STAT_FIELDS] as const
+
+const PROTOCOL_RULES: Readonly<Record<ViolationKind, string>> = {
+  'reordered-reply': 'A server replies to the requests of a connection in order.',
+  'unexpected-reply': 'A server sends one reply per request.',
+  'missing-reply': 'A server replies to a request or closes the connection.',
+  'unexpected-error': 'A valid request fails only because of the state of the tree, the session or the connection.',
+  'replaced-session': 'A session keeps its id, and no other session has that id.',
+  'early-expiry': 'A session does not expire before its timeout.',
+  'malformed-message': 'Every message follows the wire format.',
+  crash: 'A server keeps running, whatever its clients send.',
+  unavailable: 'The service becomes available again after a failure.',
+}
+
+const RESULTS_RULE = 'One order of all writes explains every response, and a session never goes back in that order.'
+
+const ruleOf = (part: Part): string => {
+  if (part === 'watches') return 'A watch fires once, for the next change, before its client can read that change.'
+  if (part === 'sync') return 'A read after a sync sees every write that was acknowledged before the sync.'
+  return `The ${part} of a node follows from the writes to the node and its children.`
+}
+
+/** Checks a history as `zab check history` does, and returns one difference per cause. */
+export const diagnose = (source: string, events: readonly HistoryEvent[]): Diagnosis => {
+  const stated = statedDifferences(source, events)
+  const checkParts = (parts: readonly Part[]): Verdict => check(source, events, viewOf(events, parts))
+  const whole = checkParts(PARTS)
+  if (whole.kind !== 'Violation')
+    return { differences: stated, reasons: whole.kind === 'Inconclusive' ? whole.reasons : [] }
+  // Wrong results make stats and watch events wrong too, so they are the only cause to report.
+  const results = checkParts([])
+  const found = results.kind === 'Violation' ? [] : PARTS.flatMap((part) => partDifference(part, checkParts([part])))
+  const fallback = differenceOf('results', RESULTS_RULE, results.kind === 'Violation' ? results : whole)
+  return { differences: [...stated, ...(found.length > 0 ? found : [fallback])], reasons: [] }
+}
+
+const partDifference = (part: Part, verdict: Verdict): readonly Difference[] =>
+  verdict.kind === 'Violation' ? [differenceOf(part, ruleOf(part), verdict)] : []
+
+/** Returns a difference for the first violation of each kind that the recorder stated. */
+const statedDifferences = (source: string, events: readonly HistoryEvent[]): readonly Difference[] => {
+  const stated = events.filter((event) => event.event === 'violation')
+  return stated
+    .filter((event) => event === stated.find(({ kind }) => kind === event.kind))
+    .flatMap((first) => {
+      const verdict = check(source, events, (event) =>
+        event.event !== 'violation' || event === first ? event : undefined,
+      )
+      return verdict.kind === 'Violation' ? [differenceOf(first.kind, PROTOCOL_RULES[first.kind], verdict)] : []
+    })
+}
+
+const differenceOf = (cause: string, rule: string, { what, clauses, evidence }: Violation): Difference => ({
+  id: `clients/${cause}`,
+  kind: 'Violation',
+  what,
+  rule,
+  clauses,
+  evidence,
+  scenarios: [],
+})
+
+// --- views
+
+/** Returns the event as the checker should see it, or undefined to hide it. */
+type View = (event: HistoryEvent) => HistoryEvent | undefined
+
+/** Returns the view that shows the requests, their results, and these parts. It hides stated violations. */
+const viewOf = (events: readonly HistoryEvent[], parts: readonly Part[]): View => {
+  const hiddenFields = STAT_FIELDS.filter((field) => !parts.includes(field))
+  const syncs = events.flatMap((event) => (event.event === 'invoke' && event.operation.op === 'sync' ? [event] : []))
+  const hiddenRequests = new Set(parts.includes('sync') ? [] : syncs.map(({ session, xid }) => `${session}/${xid}`))
+  const hasWatches = parts.includes('watches')
+  return (event) => {
+    if (event.event === 'violation' || (event.event === 'watch' && !hasWatches)) return undefined
+    if (event.event === 'history' && !hasWatches) return { ...event, records: ['connections'] }
+    if ('xid' in event && hiddenRequests.has(`${event.session}/${event.xid}`)) return undefined
+    return withoutFields(hiddenFields, event)
+  }
+}
+
+/** Checks a view. The events pass through the file format and keep their line numbers, as in the saved history. */
+const check = (source: string, events: readonly HistoryEvent[], view: View): Verdict => {
+  const history = createParsedHistory()
+  for (const [index, event] of events.map(view).entries()) {
+    const read = event && readText(history, index + 1, JSON.stringify(event))
+    if (read !== undefined && isLeft(read)) return inconclusive(`${source}:${index + 1}: ${read.left}`)
+  }
+  return checkParsedHistory(source, history)
+}

@@ -1,0 +1,154 @@
+/**
+ * The second phase of `zab conform HOST:PORT`. Concurrent clients run in short rounds, and each round's history is
+ * checked on its own. A finding therefore ends nothing, and its counterexample is small.
+ */
+import { randomBytes } from 'node:crypto'
+import type { Omissions } from '../../api/omissions.js'
+import { omissionsFor, withoutFields } from '../../api/omissions.js'
+import type { Difference, Feature } from '../../api/result.js'
+import { diagnose } from '../../api/round-diagnosis.js'
+import type { RoundPlan } from '../../api/round-plans.js'
+import { plansFor } from '../../api/round-plans.js'
+import { meaningOf } from '../../history/errors.js'
+import type { HistoryEvent } from '../../history/event.js'
+import type { Round, Target } from './round.js'
+import { recordRound } from './round.js'
+
+export interface ClientsOptions {
+  /** The features that the probe found to be missing. */
+  readonly unsupported: readonly Feature[]
+  /** The differences found so far. The clients avoid their causes. */
+  readonly differences: readonly Difference[]
+  readonly seed: number
+  /** No round starts after this time, provided that each kind of round has run. May be Infinity if `rounds` is given. */
+  readonly durationMs: number
+  /** The maximum number of rounds. */
+  readonly rounds?: number
+  /** The time for which a client waits for a reply or for a session. The default suits real servers. */
+  readonly timeoutMs?: number
+  readonly stop: AbortSignal
+  readonly onProgress?: (counts: ReadonlyMap<string, number>) => void
+}
+
+export interface ClientsResult {
+  /** One violation per cause. */
+  readonly differences: readonly Difference[]
+  readonly counts: ReadonlyMap<string, number>
+  /** The histories that the differences and the reasons cite, by file name, in the format of `zab check history`. */
+  readonly histories: ReadonlyMap<string, string>
+  /** The reasons why the phase is inconclusive. It passes if this list and `differences` are empty. */
+  readonly reasons: readonly string[]
+  /** What the clients left out or left behind, one sentence each. */
+  readonly notes: readonly string[]
+}
+
+/** The default timeouts. An ensemble may first have to detect the loss of its leader, and then elect another. */
+const TIMEOUT_MS = { standalone: 10_000, ensemble: 30_000 }
+/** A run with fewer checked responses is inconclusive. */
+const MIN_RESPONSES = 100
+/** One round may take this share of the duration. */
+const ROUND_SHARE = 1 / 4
+/** The run ends once this many rounds are inconclusive or have left nodes behind. */
+const MAX_PROBLEMS = 10
+
+/** Runs concurrent clients against a server or an ensemble, and checks their histories. */
+export const runClients = async (target: Target, options: ClientsOptions): Promise<ClientsResult> => {
+  const { seed, durationMs, rounds = Infinity, stop } = options
+  const { timeoutMs = target.servers.length > 1 ? TIMEOUT_MS.ensemble : TIMEOUT_MS.standalone } = options
+  const omissions = omissionsFor(options.unsupported, options.differences)
+  const plans = plansFor(omissions)
+  const findings = new Findings(omissions)
+  const prefix = `/zab-conform-${randomBytes(4).toString('hex')}`
+  const endMs = performance.now() + durationMs
+  const required = Math.min(plans.length, rounds)
+  let done = 0
+  for (const plan of cycle(plans)) {
+    const isLate = performance.now() >= endMs && (done >= required || findings.hasStalled())
+    if (done >= rounds || isLate || stop.aborted || findings.isBlocked()) break
+    done += 1
+    const root = `${prefix}-${done}`
+    const maxDurationMs = durationMs * ROUND_SHARE
+    const round = await recordRound({ ...target, plan, root, seed: seed * 1000 + done, timeoutMs, maxDurationMs, stop })
+    findings.add(`history-${done}.ndjson`, root, plan, round)
+    options.onProgress?.(findings.counts)
+  }
+  return findings.result(done < required ? [`the clients completed only ${done} of ${required} kinds of rounds`] : [])
+}
+
+function* cycle<A>(elements: readonly A[]): Generator<A, void> {
+  while (elements.length > 0) yield* elements
+}
+
+/** The accumulated results of the rounds. */
+class Findings {
+  readonly counts = new Map<string, number>()
+  private readonly differences = new Map<string, Difference>()
+  private readonly histories = new Map<string, string>()
+  private readonly reasons: string[] = []
+  private readonly leftovers: string[] = []
+  private inconclusiveRounds = 0
+  private obstacle: string | undefined
+
+  constructor(private readonly omissions: Omissions) {}
+
+  /** Checks the history of a round, and keeps it if it shows something new. */
+  add(name: string, root: string, plan: RoundPlan, round: Round): void {
+    const events = round.events.map((event) => withoutFields(this.omissions.fields, event))
+    const counts = countsOf(round)
+    for (const [key, count] of Object.entries(counts)) this.counts.set(key, (this.counts.get(key) ?? 0) + count)
+    const diagnosis = diagnose(name, events)
+    const found = diagnosis.differences.filter(({ id }) => !this.differences.has(id))
+    for (const difference of found) this.differences.set(difference.id, difference)
+    const reasons = round.obstacle === undefined ? [...diagnosis.reasons] : []
+    if (diagnosis.differences.length === 0 && 2 * counts['checked responses'] < counts.requests)
+      reasons.push(`${name}: most requests of the round "${plan.name}" got no result (${round.losses[0] ?? 'errors'})`)
+    this.reasons.push(...reasons)
+    if (reasons.length > 0) this.inconclusiveRounds += 1
+    if (found.length + reasons.length > 0)
+      this.histories.set(name, events.map((event) => `${JSON.stringify(event)}\n`).join(''))
+    if (!round.isRemoved) this.leftovers.push(root)
+    this.obstacle = this.differences.has('clients/unavailable') ? 'the server did not return' : round.obstacle
+  }
+
+  /** True if further rounds are pointless. */
+  isBlocked(): boolean {
+    return this.obstacle !== undefined || this.inconclusiveRounds >= MAX_PROBLEMS
+  }
+
+  /** True if a round has waited for a timeout, as each further round may. */
+  hasStalled(): boolean {
+    return this.differences.has('clients/missing-reply')
+  }
+
+  result(incomplete: readonly string[]): ClientsResult {
+    const { counts, histories, obstacle, leftovers } = this
+    const responses = counts.get('checked responses') ?? 0
+    const tooFew = responses < MIN_RESPONSES ? [`the clients got only ${responses} results`] : []
+    const early = obstacle === undefined ? [...incomplete, ...tooFew].slice(0, 1) : [obstacle]
+    const left = leftovers.length === 0 ? [] : [`The clients could not delete ${leftovers.join(', ')}.`]
+    return {
+      differences: [...this.differences.values()],
+      counts,
+      histories,
+      reasons: [...this.reasons, ...early],
+      notes: [...this.omissions.notes, ...left],
+    }
+  }
+}
+
+/** True if the event is a response that the sequential model checks. */
+const isChecked = (event: HistoryEvent): boolean =>
+  event.event === 'return' && meaningOf('create', event.result.error ?? 'OK') === 'modelled'
+
+const countsOf = ({ events, losses }: Round) => {
+  const count = (kind: HistoryEvent['event']): number => events.filter(({ event }) => event === kind).length
+  return {
+    rounds: 1,
+    requests: count('invoke'),
+    'checked responses': events.filter(isChecked).length,
+    'requests of unknown outcome': count('unknown'),
+    'watch events': count('watch'),
+    connections: count('connected'),
+    'connections lost unexpectedly': losses.length,
+  }
+}
