@@ -6,6 +6,7 @@ import { creations } from './scenarios/create.js'
 import { data } from './scenarios/data.js'
 import { deletions } from './scenarios/delete.js'
 import { extendedNodes } from './scenarios/extended-nodes.js'
+import { invalidRequests } from './scenarios/invalid.js'
 import { multis } from './scenarios/multi.js'
 import { others } from './scenarios/others.js'
 import { persistentWatches } from './scenarios/persistent-watches.js'
@@ -28,4 +29,5 @@ export const scenarios: readonly Scenario[] = [
   ...bulkReads,
   ...extendedNodes,
   ...others,
+  ...invalidRequests,
 ]

@@ -75,17 +75,6 @@ export const creations: readonly Scenario[] = [
     ok(remove('/a')),
   ),
   scenario(
-    'create: rejects invalid paths',
-    ...['/', '/.', '/..', '/\u0000', '/\u001f'].map((path) => fails('BADARGUMENTS', create(path))),
-    fails('BADARGUMENTS', create('', { path: 'relative' })),
-    fails('BADARGUMENTS', create('', { path: '' })),
-  ),
-  scenario(
-    'create: rejects unknown modes',
-    fails('BADARGUMENTS', create('/a', { flags: 7 })),
-    fails('BADARGUMENTS', create('/a', { flags: -1 })),
-  ),
-  scenario(
     'create: rejects invalid ACLs',
     fails('INVALIDACL', create('/a', { acl: [] })),
     fails('INVALIDACL', create('/a', { acl: null })),
@@ -96,8 +85,7 @@ export const creations: readonly Scenario[] = [
     fails('INVALIDACL', create('/a', { acl: [anyone('r'), entry('ip', '1.2.3')].flat() })),
   ),
   scenario(
-    'create: validates the mode, the ACL, the parent and the name, in that order',
-    fails('BADARGUMENTS', create('/none/a', { flags: 7, acl: [] })),
+    'create: validates the ACL, the parent and the name, in that order',
     fails('INVALIDACL', create('/none/a', { acl: [] })),
     fails('NONODE', create('/none/..')),
   ),

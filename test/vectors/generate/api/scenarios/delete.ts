@@ -45,11 +45,6 @@ export const deletions: readonly Scenario[] = [
     ok(remove('/a')),
   ),
   scenario(
-    'delete: rejects the root and invalid paths',
-    fails('BADARGUMENTS', { op: 'delete', path: '/', version: -1 }),
-    fails('BADARGUMENTS', { op: 'delete', path: 'relative', version: -1 }),
-  ),
-  scenario(
     'delete: a recreated node has a fresh stat',
     ok(create('/a')),
     ok(setData('/a', text('1'))),

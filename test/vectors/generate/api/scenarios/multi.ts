@@ -43,11 +43,6 @@ export const multis: readonly Scenario[] = [
     ok(remove('/a')),
   ),
   scenario(
-    `multi: an unknown create mode fails the whole request${NOT_IN_3_8}`,
-    fails('MARSHALLINGERROR', multi(create('/a'), create('/b', { flags: 7 }))),
-    fails('NONODE', exists('/a')),
-  ),
-  scenario(
     'multi: a failure changes nothing, and reports 0 for earlier operations and -2 for later ones',
     ok(create('/a')),
     failsAt(

@@ -1,7 +1,6 @@
-/** Scenarios for the remaining operations and for invalid requests. */
+/** Scenarios for ping, sync and failed authentication. */
 // The recorded vectors contain these test values.
 // cspell:ignore nobody
-import { opcode } from '../../../../../src/wire/client.js'
 import { connects, expectClose, fails, ok, ROOT, scenario, second, text } from '../scenario.js'
 import type { Scenario } from '../scenario.js'
 
@@ -16,15 +15,5 @@ export const others: readonly Scenario[] = [
     'auth: an unknown scheme closes the connection',
     connects(2),
     second(fails('AUTHFAILED', { op: 'auth', scheme: 'nobody', auth: text('x') }), expectClose()),
-  ),
-  scenario(
-    'a malformed request returns MARSHALLINGERROR and leaves the connection open',
-    ...[opcode.getData, opcode.create].map((code) => fails('MARSHALLINGERROR', { op: 'malformed', opcode: code })),
-    ok({ op: 'ping' }),
-  ),
-  scenario(
-    'an unknown opcode returns UNIMPLEMENTED and closes the connection',
-    connects(2),
-    second(fails('UNIMPLEMENTED', { op: 'unimplemented', opcode: 1000 }), expectClose()),
   ),
 ]
