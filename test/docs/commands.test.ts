@@ -15,6 +15,7 @@ const pages = [
   'SECURITY.md',
   'CHANGELOG.md',
   'docs/examples/README.md',
+  'oracle/runners/conform/README.md',
   'proofs/README.md',
   'proofs/exploration/README.md',
   'spec/clauses/README.md',

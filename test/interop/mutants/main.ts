@@ -1,7 +1,7 @@
 /**
  * Checks that `zab conform` detects bugs injected into live servers:
  * `npx tsx test/interop/mutants/main.ts [--budget 120s] [--seed 2] [ZK-1282 …]`
- * By default, it runs the bugs that docs/check.md lists as detectable in a live server. This takes minutes, because the
+ * By default, it runs the bugs that refuted.ts lists as detectable in a live server. This takes minutes, because the
  * bugs depend on timing.
  * Exits with 0 if each bug is reported with an expected clause, 1 otherwise, and 2 on a usage error.
  */

@@ -148,15 +148,12 @@ describe('the protocol checker', () => {
   })
 })
 
-it('the table in docs/check.md matches the detected bugs', () => {
-  const page = readFileSync(new URL('../../../docs/check.md', import.meta.url), 'utf8')
-  const columns = ['traces', 'wire', 'disks', 'live'] as const
-  const rows = Array.from(page.matchAll(/^\| (\S+) \| [^|]+((?: \| (?:yes|no))+) \|$/gm), ([, id, cells = '']) => [
-    id,
-    ...cells
-      .split('|')
-      .slice(1)
-      .flatMap((cell, index) => (cell.trim() === 'yes' ? [columns[index]] : [])),
-  ])
-  expect(rows).toEqual(refuted)
+it('the table in oracle/README.md matches the detected bugs', () => {
+  const page = readFileSync(new URL('../../../oracle/README.md', import.meta.url), 'utf8')
+  const rows = Array.from(page.matchAll(/^\| [^|]+ \| (ZK-[^|]+) \|/gm), ([, ids = '']) => ids.split(', '))
+  const missed = (['traces', 'wire', 'disks', 'live'] as const).map((method) =>
+    refuted.flatMap(([id, ...methods]) => (methods.includes(method) ? [] : [id])),
+  )
+  expect(rows).toEqual(missed)
+  expect(page).toContain(` ${refuted.length} bugs `)
 })

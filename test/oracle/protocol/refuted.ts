@@ -1,4 +1,4 @@
-/** Lists the kinds of evidence that reveal each bug in the museum. docs/check.md contains the same table. */
+/** Lists the kinds of evidence that reveal each bug in the museum. oracle/README.md summarizes this table. */
 import type { ScenarioName } from '../../../oracle/runners/conform/scenarios/scenarios.js'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 
