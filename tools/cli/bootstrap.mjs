@@ -38,7 +38,7 @@ const BUILDERS = [
 ]
 const SOURCES = [...FOLDERS, ...BUILDERS]
 /** These folders are inside `FOLDERS`, but the build does not read them. */
-const NOT_BUILT = ['spec/vectors', 'tools/scripts']
+const NOT_BUILT = ['spec/vectors/steps', 'tools/scripts']
 
 const EXIT_VIOLATED = 1
 const EXIT_USAGE = 2

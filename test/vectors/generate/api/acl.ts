@@ -20,6 +20,3 @@ export const entry = (scheme: string, id: string, letters = 'cdrwa'): readonly A
 
 /** Returns an ACL that grants these permissions to world:anyone. */
 export const anyone = (letters: string): readonly Acl[] => entry('world', 'anyone', letters)
-
-export const lettersOf = (permissions: number): string =>
-  bits.flatMap(([letter, bit]) => ((permissions & bit) === 0 ? [] : [letter])).join('')

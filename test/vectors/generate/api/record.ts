@@ -1,49 +1,91 @@
-/** Records a server's responses to all scenarios, in the format of api.json. */
-import { bytesOf } from '../../../support/raw.js'
-import { lettersFor, withLetters } from './letters.js'
-import { runScenario } from './run-scenario.js'
-import type { Line } from './run-scenario.js'
-import { substitute } from './rename.js'
-import type { Message, Rename } from './rename.js'
+/** Records a server's responses to all scenarios, with the runner of `zab conform`. */
+import { differencesIn } from '../../../../oracle/api/causes.js'
+import type * as Data from '../../../../oracle/api/scenario.js'
+import { encodeScenarios, fieldsIn, pairsOf, resultsIn } from '../../../../oracle/api/scenario.js'
+import type { Transcript } from '../../../../oracle/api/transcript.js'
+import { replyTo, statsIn } from '../../../../oracle/api/transcript.js'
+import { playAll } from '../../../../oracle/runners/api/play-all.js'
+import { ZERO } from '../../../../src/core/zxid.js'
+import { plaintext } from '../../../../src/shell/network/transport.js'
+import { WAIT_TIMEOUT_MS } from '../../../support/wait.js'
+import type { Step } from './scenario.js'
+import { ROOT } from './scenario.js'
 import { scenarios } from './scenarios.js'
-import { scenario } from './scenario.js'
-import { describeMessage } from './describe-message.js'
 
-/** Returns the content of api.json, with one frame per line. */
+/** Returns the content of api.json. Throws if the server contradicts the errors or events that a scenario states. */
 export const record = async (port: number): Promise<string> => {
-  const { before, after } = await runScenario(port, scenario('nothing'))
-  const parts = [`"before":${framesOf(before)}`, `"after":${framesOf(after)}`]
-  const entries: string[] = []
-  for (const each of scenarios) {
-    const transcript = await runScenario(port, each)
-    entries.push(`{"name":${JSON.stringify(each.name)},"frames":${framesOf(transcript.scenario)}}`)
+  const outlines = scenarios.map(({ name, steps }) => ({ name, steps: steps.map((step) => outline(step, steps)) }))
+  const target = { servers: [{ host: '127.0.0.1', port }], dial: plaintext.dial }
+  const played = await playAll(target, outlines, {
+    limits: { responseMs: WAIT_TIMEOUT_MS, overdueMs: WAIT_TIMEOUT_MS },
+  })
+  const transcripts = [...played].map(([{ name }, result]) => {
+    if (typeof result === 'string') throw new Error(`${name}: ${result}`)
+    return result
+  })
+  const differences = differencesIn(transcripts)
+  if (differences.length > 0) throw new Error(JSON.stringify(differences, undefined, 2))
+  return encodeScenarios(transcripts.map(complete))
+}
+
+/** Converts a step to data. A reply has only its error codes so far. */
+const outline = (step: Step, steps: readonly Step[]): Data.Step => {
+  const { on } = step
+  switch (step.kind) {
+    case 'connect':
+      return {
+        on,
+        kind: 'connect',
+        claim: step.isAhead ? 'ahead' : typeof step.claim === 'object' ? step.claim.of : step.claim,
+      }
+    case 'session': {
+      const isNew = steps.some((each) => each.kind === 'connect' && each.on === on && each.claim === 'new')
+      return { on, kind: 'session', session: step.isRefused ? 'refused' : isNew ? 'new' : 'resumed' }
+    }
+    case 'request': {
+      if (step.request.op !== 'restoreWatches') return { on, kind: 'send', request: step.request }
+      const { since, data, exist, child } = step.request
+      const below = (paths: readonly string[] = []): readonly string[] => paths.map((path) => ROOT + path)
+      const lists = { dataWatches: below(data), existWatches: below(exist), childWatches: below(child) }
+      return { on, kind: 'send', request: { op: 'setWatches', relativeZxid: ZERO, ...lists }, since }
+    }
+    case 'reply': {
+      const results = step.results && { results: step.results.map((err) => ({ op: 'error', err })) }
+      return { on, kind: 'reply', reply: { err: step.error, ...results } }
+    }
+    case 'event':
+      return { on, kind: 'event', type: step.type, path: step.path }
+    case 'end':
+      return { on, kind: 'end' }
   }
-  return `{"version":1,\n${parts.join(',\n')},\n"scenarios":[\n${entries.join(',\n')}]}\n`
 }
 
-const framesOf = (lines: readonly Line[]): string => {
-  const letters = lettersFor(
-    lines.flatMap((line) => ('sent' in line ? [line.sent] : [])),
-    lines.flatMap((line) => ('received' in line && line.received !== undefined ? [line.received] : [])),
-  )
-  return `[\n${lines.map((line) => JSON.stringify(frameOf(line, letters))).join(',\n')}]`
-}
-
-const frameOf = (line: Line, letters: Rename): Readonly<Record<string, unknown>> => {
-  if ('sent' in line) {
-    const sent = substitute(line.sent, letters)
-    return { on: line.on, send: describeMessage(sent), hex: hexOf(sent) }
+/** Replaces each reply with the recorded one. */
+const complete = (transcript: Transcript): Data.Scenario => {
+  const { name, steps } = transcript.scenario
+  const pairs = pairsOf(steps)
+  const zxids = transcript.entries
+    .flatMap((entry) => (entry.kind === 'Reply' ? statsIn(entry.fields) : []))
+    .flatMap(({ czxid, mzxid, pzxid }) => [czxid, mzxid, pzxid].map(String))
+  const sorted = [...new Set(zxids)].toSorted((a, b) => Number(BigInt(a) - BigInt(b)))
+  const completeStep = (step: Data.Step, index: number): Data.Step => {
+    if (step.kind !== 'reply') return step
+    const request = pairs.get(index) ?? -1
+    const [sent, reply] = [steps[request], replyTo(transcript, request)?.fields ?? {}]
+    const isMulti = sent?.kind === 'send' && sent.request.op === 'multi'
+    if (isMulti && step.reply['results'] === undefined && resultsIn(reply).some(({ op }) => op === 'error'))
+      throw new Error(`${name}: the multi at step ${index} failed`)
+    return { ...step, reply: withSymbols(reply, sorted) }
   }
-  if (line.received === undefined) return { on: line.on, expect: 'the end of the connection', hex: '' }
-  const received = substitute(line.received, letters)
-  return { on: line.on, expect: describeMessage(received), hex: hexOf(received) }
+  return { name, steps: steps.map(completeStep) }
 }
 
-/** Returns a message in hex with placeholders. A checker replaces the `n` placeholder with a unique node name. */
-const hexOf = (message: Message): string => {
-  const hex = withLetters(Buffer.from(bytesOf([message])).toString('hex')).replaceAll('6e'.repeat(8), 'n'.repeat(16))
-  // The server chooses the session timeout, so mask the four bytes after the length and the version.
-  return 'kind' in message && message.kind === 'ConnectResponse' && message.timeoutMs !== 0
-    ? `${hex.slice(0, 16)}........${hex.slice(24)}`
-    : hex
+/** Numbers the zxids in ascending order. A time gets the number of its transaction's zxid. */
+const withSymbols = (reply: Data.Fields, zxids: readonly string[]): Data.Fields => {
+  if (reply['results'] !== undefined)
+    return { ...reply, results: resultsIn(reply).map((each) => withSymbols(each, zxids)) }
+  if (reply['stat'] === undefined) return reply
+  const stat = fieldsIn(reply['stat'])
+  const [c, m, p] = [stat['czxid'], stat['mzxid'], stat['pzxid']].map((each) => zxids.indexOf(String(each)) + 1)
+  return { ...reply, stat: { ...stat, czxid: `z${c}`, mzxid: `z${m}`, pzxid: `z${p}`, ctime: `t${c}`, mtime: `t${m}` } }
 }

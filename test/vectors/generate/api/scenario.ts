@@ -1,4 +1,5 @@
 /** Types and builders for scenarios. A scenario lists the requests and expected responses of each connection. */
+import { ROOT } from '../../../../oracle/api/scenario.js'
 import type { Acl } from '../../../../src/service/acl.js'
 import type { ErrorName } from '../../../../src/service/error.js'
 import type { CreateOperation, MultiOperation, Request } from '../../../../src/service/request.js'
@@ -24,12 +25,11 @@ export interface WatchesToRestore {
 export type Step =
   /** Opens the connection. With `isAhead`, the client claims a last zxid that no server has reached. */
   | { readonly kind: 'connect'; readonly on: number; readonly claim: Claim; readonly isAhead: boolean }
-  /** Sends a request. `xid` overrides the next sequential xid. */
+  /** Sends a request. */
   | {
       readonly kind: 'request'
       readonly on: number
       readonly request: Request | WatchesToRestore
-      readonly xid?: number
     }
   /** Expects the ConnectResponse. */
   | { readonly kind: 'session'; readonly on: number; readonly isRefused: boolean }
@@ -49,8 +49,7 @@ export interface Scenario {
   readonly steps: readonly Step[]
 }
 
-/** The parent of all nodes that a scenario creates. A checker replaces the eight `n` characters with a unique name. */
-export const ROOT = '/api-nnnnnnnn'
+export { ROOT }
 
 /** Ends the name of each scenario that ZooKeeper 3.8.0 fails. */
 export const NOT_IN_3_8 = ' (not in 3.8.0)'
@@ -197,13 +196,3 @@ export const checkWatches = watchesOfType('checkWatches')
 export const removeWatches = watchesOfType('removeWatches')
 
 export const text = (value: string): Uint8Array => new TextEncoder().encode(value)
-
-// --- setup and teardown
-
-/** Opens connection 1 and creates ROOT. */
-export const BEFORE: readonly Step[] = [connects(1), ok(create(''))].flat()
-
-/** Deletes ROOT, which must be empty. The xids start at 1000, so the same frames can follow any scenario. */
-export const AFTER: readonly Step[] = [ok(remove('')), closeSession(1)]
-  .flat()
-  .map((step, index) => (step.kind === 'request' ? { ...step, xid: 1000 + index } : step))

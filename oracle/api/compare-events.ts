@@ -1,0 +1,198 @@
+/**
+ * Compares watch events. The replies on a connection divide its events into intervals. An event must arrive in the same
+ * interval as in the recording, so a missing or extra event does not affect the comparison of the others.
+ */
+import type { Request } from '../../src/service/request.js'
+import { watchedParentOf } from '../../src/service/path.js'
+import { addWatchMode } from '../../src/service/watcher-type.js'
+import type { Check, Checks, Finding } from './finding.js'
+import type { Step } from './scenario.js'
+import { operationsOf } from './scenario.js'
+import type { Transcript } from './transcript.js'
+
+interface Event {
+  readonly on: number
+  readonly type: string
+  readonly path: string
+  /** The number of earlier replies on the connection. */
+  readonly interval: number
+  /** The index of its step, or for a received event the last step that was sent. */
+  readonly step: number
+}
+
+export const compareEvents = (transcript: Transcript): Checks => {
+  const { steps } = transcript.scenario
+  const [expected, received] = [expectedEvents(steps), receivedEvents(transcript)]
+  const partners = match(expected, received)
+  const extra = received.filter((event) => ![...partners.values()].includes(event))
+  return [
+    ...expected.map((event) => compareEvent(steps, event, partners.get(event))),
+    ...extra.map((event) => describeExtra(steps, event, received)),
+    ...compareOrder(steps, expected, (event) => {
+      const partner = partners.get(event)
+      return partner === undefined || !isSame(event, partner) ? -1 : received.indexOf(partner)
+    }),
+  ]
+}
+
+const expectedEvents = (steps: readonly Step[]): readonly Event[] =>
+  steps.flatMap((each, step) => {
+    if (each.kind !== 'event') return []
+    const interval = steps.slice(0, step).filter(({ kind, on }) => kind === 'reply' && on === each.on).length
+    return [{ ...each, interval, step }]
+  })
+
+const receivedEvents = ({ entries }: Transcript): readonly Event[] => {
+  const replies = new Map<number, number>()
+  const events: Event[] = []
+  let step = 0
+  for (const entry of entries) {
+    const interval = replies.get(entry.on) ?? 0
+    if (entry.kind === 'Sent') step = entry.step
+    else if (entry.kind === 'Reply') replies.set(entry.on, interval + 1)
+    else if (entry.kind === 'Event') events.push({ ...entry, interval, step })
+  }
+  return events
+}
+
+const isSame = (a: Event, b: Event): boolean => a.on === b.on && a.type === b.type && a.path === b.path
+
+type Likeness = (expected: Event, received: Event) => boolean
+
+const isSimilar: Likeness = (a, b) => a.on === b.on && (a.type === b.type || a.path === b.path)
+
+/** The ways in which a received event can stand for an expected one, from the closest to the loosest. */
+const LIKENESSES: readonly Likeness[] = [
+  (a, b) => isSame(a, b) && a.interval === b.interval,
+  (a, b) => isSame(a, b) && a.interval < b.interval,
+  (a, b) => isSimilar(a, b) && a.interval === b.interval,
+  (a, b) => isSimilar(a, b) && a.interval + 1 === b.interval,
+]
+
+/** Returns the received event that stands for each expected one. */
+const match = (expected: readonly Event[], received: readonly Event[]): ReadonlyMap<Event, Event> => {
+  const partners = new Map<Event, Event>()
+  const unmatched = new Set(received)
+  for (const isAlike of LIKENESSES) {
+    for (const event of expected.filter((each) => !partners.has(each))) {
+      const partner = [...unmatched].find((each) => isAlike(event, each))
+      if (partner === undefined) continue
+      partners.set(event, partner)
+      unmatched.delete(partner)
+    }
+  }
+  return partners
+}
+
+const show = ({ type, path }: Event): string => `${type} ${path}`
+
+const compareEvent = (steps: readonly Step[], expected: Event, received: Event | undefined): Check | Finding => {
+  const { step, type } = expected
+  const watches = watchesFor(steps, expected)
+  const { family, kind } = watches.at(-1) ?? NO_WATCH
+  const what = `watch event: expected ${show(expected)}, got ${received === undefined ? 'nothing' : show(received)}`
+  const trigger = steps[triggerOf(steps, expected)]
+  const op = trigger?.kind === 'send' ? trigger.request.op : ''
+  const cause = op === 'multi' || op === 'closeSession' ? [op] : []
+  const check = { topic: 'event.missing', tags: [kind, type, ...cause] }
+  if (received === undefined) return { ...check, step, what, symptom: family, subject: family }
+  if (!isSame(received, expected)) {
+    const topic = received.type === type ? 'event.wrong-path' : 'event.wrong-type'
+    return { topic, tags: [type, ...cause, ...watches.flatMap((watch) => [watch.family, watch.kind])], step, what }
+  }
+  if (received.interval === expected.interval) return check
+  return {
+    topic: 'watches.late',
+    step,
+    what: `${show(expected)} arrived after the reply that shows the change`,
+    rule: 'A watch event arrives before any reply that shows the change.',
+    clauses: ['SESS-6'],
+  }
+}
+
+const describeExtra = (steps: readonly Step[], event: Event, received: readonly Event[]): Finding => {
+  const { family, kind, since } = watchesFor(steps, event).at(-1) ?? NO_WATCH
+  const earlier = received
+    .slice(0, received.indexOf(event))
+    .filter(({ on, path }) => on === event.on && path === event.path)
+  const isRepeated = earlier.some((each) => isSame(each, event) && each.interval === event.interval)
+  const hasFired = (family === 'watches' || family === 'setWatches') && earlier.some(({ step }) => step >= since)
+  const { step } = event
+  if (isRepeated || hasFired) {
+    const rule = 'A one-time watch fires once, and a connection receives one event per change and path.'
+    return {
+      topic: 'event.fires-twice',
+      symptom: family,
+      step,
+      what: `a ${kind} watch fired again with ${show(event)}`,
+      rule,
+    }
+  }
+  const what = `watch event: expected nothing, got ${show(event)}`
+  // The event has used up the watch, so the watch's proper event will be missing.
+  return { topic: 'event.extra', symptom: family, tags: [kind, event.type], step, what, isFinal: true }
+}
+
+/** ZooKeeper orders the events of different changes. It does not promise an order within one change. */
+const compareOrder = (
+  steps: readonly Step[],
+  expected: readonly Event[],
+  positionOf: (event: Event) => number,
+): Checks =>
+  expected.flatMap((event, index) => {
+    const overtaken = expected
+      .slice(0, index)
+      .filter((each) => each.on === event.on && positionOf(event) >= 0 && positionOf(each) > positionOf(event))
+      .find((each) => triggerOf(steps, each) !== triggerOf(steps, event))
+    if (overtaken === undefined) return []
+    const what = `${show(event)} arrived before ${show(overtaken)}`
+    return [
+      { topic: 'watches.order', step: event.step, what, rule: 'Watch events arrive in the order of the changes.' },
+    ]
+  })
+
+/** Returns the index of the last request before an event that can have caused it. */
+const triggerOf = (steps: readonly Step[], { step, path }: Event): number =>
+  steps.slice(0, step).findLastIndex((each) => {
+    if (each.kind !== 'send') return false
+    if (each.request.op === 'closeSession' || 'relativeZxid' in each.request) return true
+    return operationsOf(each.request).some(
+      (write) => ('flags' in write || 'version' in write) && [write.path, watchedParentOf(write.path)].includes(path),
+    )
+  })
+
+interface Watch {
+  /** The feature that the watch belongs to. */
+  readonly family: 'watches' | 'addWatch' | 'setWatches' | 'setWatches2' | 'removeWatches'
+  readonly kind: string
+}
+
+const NO_WATCH = { family: 'watches', kind: 'unwatched', since: Infinity } as const
+
+/** Returns the watches that the connection has set or removed for the path of an event, with the index of each step. */
+const watchesFor = (
+  steps: readonly Step[],
+  { on, step, path }: Event,
+): readonly (Watch & { readonly since: number })[] =>
+  steps.slice(0, step + 1).flatMap((each, since) => {
+    const watch = each.kind === 'send' && each.on === on ? watchOf(each.request, path) : undefined
+    return watch === undefined ? [] : [{ ...watch, since }]
+  })
+
+const watchOf = (request: Request, path: string): Watch | undefined => {
+  const isBelow = (parent: string): boolean => path === parent || path.startsWith(`${parent}/`)
+  if (request.op === 'addWatch' && isBelow(request.path))
+    return { family: 'addWatch', kind: request.mode === addWatchMode.recursive ? 'recursive' : 'persistent' }
+  if (request.op === 'removeWatches' && isBelow(request.path)) return { family: 'removeWatches', kind: 'removed' }
+  if (request.op === 'setWatches2') {
+    if (request.recursiveWatches.some(isBelow)) return { family: 'setWatches2', kind: 'restored-recursive' }
+    if (request.persistentWatches.includes(path)) return { family: 'setWatches2', kind: 'restored-persistent' }
+  }
+  if ('relativeZxid' in request) {
+    const lists = { data: request.dataWatches, exists: request.existWatches, child: request.childWatches }
+    const kind = Object.entries(lists).find(([, paths]) => paths.includes(path))?.[0]
+    return kind === undefined ? undefined : { family: 'setWatches', kind: `restored-${kind}` }
+  }
+  if (!('watch' in request) || !request.watch || request.path !== path) return undefined
+  return { family: 'watches', kind: request.op.startsWith('getChildren') ? 'child' : 'data' }
+}

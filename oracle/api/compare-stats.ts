@@ -1,0 +1,95 @@
+/** Compares the stats of a scenario. Zxids and times are symbols, so only their relations are compared. */
+import { watchedParentOf } from '../../src/service/path.js'
+import type { Check, Checks, Finding } from './finding.js'
+import { showMismatch } from './finding.js'
+import type { Fields, Step } from './scenario.js'
+import { operationsOf, pairsOf, resultsIn } from './scenario.js'
+
+/** A stat in the reply at `step`, and the recorded stat in the same place. */
+export interface StatPair {
+  readonly step: number
+  readonly path: string
+  readonly expected: Fields
+  readonly actual: Fields
+}
+
+/** The rule for each field. A symbol gets its value from the earliest field in this list, which is the simplest. */
+const RULES = {
+  czxid: 'czxid is the zxid of the transaction that created the node.',
+  mzxid: 'mzxid is the zxid of the last setData, or else of the create.',
+  pzxid: 'pzxid is the zxid of the last creation or deletion of a child, or else of the create.',
+  ctime: 'ctime is the time of the create, in milliseconds since 1970.',
+  mtime: 'mtime is the time of the last setData, or else of the create, in milliseconds since 1970.',
+  version: 'version starts at 0 and counts the setData operations on the node.',
+  cversion: 'cversion starts at 0 and counts the creations and deletions of children.',
+  aversion: 'aversion starts at 0 and counts the setACL operations on the node.',
+  ephemeralOwner: 'ephemeralOwner is the session that created an ephemeral node, and 0 for other nodes.',
+  dataLength: 'dataLength is the length of the data in bytes.',
+  numChildren: 'numChildren is the number of direct children.',
+}
+
+/** A smaller time is not in milliseconds, because it would be before 1974. */
+const MIN_TIME_MS = 1e11
+
+type Mismatch = Pick<Finding, 'what' | 'symptom'> | undefined
+
+export const compareStats = (steps: readonly Step[], pairs: readonly StatPair[]): Checks => {
+  const symbols = new Map<string, bigint>()
+  return Object.entries(RULES).flatMap(([field, rule]) =>
+    pairs.flatMap(({ step, path, expected, actual }): readonly (Check | Finding)[] => {
+      const [wanted, found] = [expected[field], actual[field]]
+      if (wanted === undefined || (typeof found !== 'string' && typeof found !== 'number')) return []
+      const isSymbol = typeof wanted === 'string' && /^[tz]\d+$/.test(wanted)
+      const mismatch = isSymbol ? bind(symbols, field, wanted, BigInt(found)) : compareValues(field, wanted, found)
+      const topic = `stat.${field}`
+      return [
+        mismatch === undefined ? { topic } : { topic, tags: changesOf(steps, step, path), step, rule, ...mismatch },
+      ]
+    }),
+  )
+}
+
+const compareValues = (field: string, expected: Fields[string], actual: string | number): Mismatch => {
+  if (expected === actual) return undefined
+  const direction = typeof actual === 'number' ? { symptom: actual > Number(expected) ? 'high' : 'low' } : {}
+  return { what: showMismatch(field, expected, actual), ...direction }
+}
+
+/** Gives a symbol its value, unless that contradicts the other symbols. Zxids increase with the symbol's number. */
+const bind = (symbols: Map<string, bigint>, field: string, symbol: string, actual: bigint): Mismatch => {
+  const mismatch = (expected: string, isHigh: boolean): Mismatch => ({
+    what: `${field}: expected ${expected}, got ${actual}`,
+    symptom: isHigh ? 'high' : 'low',
+  })
+  const known = symbols.get(symbol)
+  if (known !== undefined) return known === actual ? undefined : mismatch(String(known), actual > known)
+  if (symbol.startsWith('t')) {
+    // Clocks may stand still or go back, so times have no order.
+    if (actual < MIN_TIME_MS) return mismatch('a time in milliseconds', false)
+  } else {
+    for (const [other, value] of [['z0', 0n] as const, ...symbols].toReversed()) {
+      const order = other.startsWith('z') ? Number(symbol.slice(1)) - Number(other.slice(1)) : 0
+      if (order > 0 && actual <= value) return mismatch(`a zxid after ${value}`, false)
+      if (order < 0 && actual >= value) return mismatch(`a zxid before ${value}`, true)
+    }
+  }
+  symbols.set(symbol, actual)
+  return undefined
+}
+
+const CHANGES: Readonly<Record<string, string>> = { setData: 'write', setACL: 'acl-change', delete: 'delete' }
+
+/** Names the kinds of changes to a node and its children up to a step, such as `child-delete`. */
+const changesOf = (steps: readonly Step[], last: number, path: string): readonly string[] =>
+  [...pairsOf(steps)].flatMap(([replyStep, sendStep]) => {
+    const [send, response] = [steps[sendStep], steps[replyStep]]
+    if (replyStep > last || send?.kind !== 'send' || response?.kind !== 'reply') return []
+    if (response.reply['err'] !== 'OK' || resultsIn(response.reply).some(({ op }) => op === 'error')) return []
+    if (send.request.op === 'closeSession') return ['child-delete']
+    return operationsOf(send.request).flatMap((operation) => {
+      const change = 'flags' in operation ? 'create' : CHANGES[operation.op]
+      if (change === undefined || !('path' in operation) || operation.path === null) return []
+      if (operation.path === path) return change === 'create' ? [] : [change]
+      return watchedParentOf(operation.path) === path ? [`child-${change}`] : []
+    })
+  })

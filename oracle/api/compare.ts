@@ -1,0 +1,290 @@
+/** Compares what a server did in one scenario with what Apache ZooKeeper did. */
+import type { Request } from '../../src/service/request.js'
+import { showWireError } from '../../src/wire/error.js'
+import { compareEvents } from './compare-events.js'
+import type { StatPair } from './compare-stats.js'
+import { compareStats } from './compare-stats.js'
+import type { Check, Checks, Finding } from './finding.js'
+import { isFinding, showMismatch } from './finding.js'
+import type { Fields, Operation, Step } from './scenario.js'
+import { fieldsIn, operationsOf, pairsOf, resultsIn } from './scenario.js'
+import type { DecodedReply, Entry, Transcript } from './transcript.js'
+
+/** Returns all comparisons, except those that only show the effects of an earlier difference. */
+export const compare = (transcript: Transcript): Checks => {
+  const { scenario, entries } = transcript
+  const { steps } = scenario
+  const responseSteps = new Map([...pairsOf(steps)].map(([response, request]) => [request, response]))
+  const stats: StatPair[] = []
+  const checks = entries.flatMap((entry, index): Checks => {
+    if (entry.kind === 'Sent' || entry.kind === 'Event') return []
+    if (entry.kind === 'Stray') return [describeStray(entry, entries.slice(0, index))]
+    if (entry.kind === 'StillOpen') return describeStillOpen(transcript, entry)
+    const step = responseSteps.get(entry.step) ?? entry.step
+    const [sent, expected] = [steps[entry.step], steps[step]]
+    if (entry.kind === 'NoResponse') return transcript.outage ? [] : [describeNoResponse(sent, step, entry)]
+    if (entry.kind === 'Session') return compareSession(step, expected, entry)
+    if (sent?.kind !== 'send' || expected?.kind !== 'reply') return []
+    return [
+      ...compareOrder(steps, step, entry, entries.slice(0, index)),
+      ...compareReply({ step, request: sent.request, stats }, expected.reply, entry),
+    ]
+  })
+  const all = [...checks, ...compareStats(steps, stats), ...compareEvents(transcript)]
+  return [...withoutEffects(all, transcript), ...describeOutage(transcript)]
+}
+
+/** Drops the findings that follow a final one, and those that are due after the scenario has ended early. */
+const withoutEffects = (checks: Checks, { scenario: { steps }, entries, outage }: Transcript): Checks => {
+  const final = checks.flatMap((check) => (isFinding(check) && check.isFinal === true ? [check] : []))
+  const [first] = final.toSorted((a, b) => a.step - b.step)
+  // A request's events precede its reply, but they are effects of its outcome.
+  const isEventStep = (step: number): boolean => steps[step]?.kind === 'event'
+  const lastSent = entries.findLast((entry) => entry.kind === 'Sent')?.step ?? 0
+  const end = first?.step ?? (outage === undefined ? Infinity : lastSent)
+  const isEffect = ({ step }: Finding): boolean =>
+    step > end || (step < end && end < Infinity && steps.slice(step, end).every((_, at) => isEventStep(step + at)))
+  return checks.filter((check) => !isFinding(check) || check === first || !isEffect(check))
+}
+
+/** Names a request in an id. */
+const nameOf = (sent: Step | undefined): string => {
+  if (sent?.kind === 'send') return sent.request.op === 'unimplemented' ? 'unknown-opcode' : sent.request.op
+  return sent?.kind === 'connect' && sent.claim !== 'new' && sent.claim !== 'ahead' ? 'resumption' : 'connect'
+}
+
+// --- connections
+
+const compareSession = (
+  step: number,
+  expected: Step | undefined,
+  actual: Extract<Entry, { kind: 'Session' }>,
+): Checks => {
+  const wanted = expected?.kind === 'session' ? expected.session : 'closed'
+  const short = {
+    topic: 'handshake.short',
+    step,
+    what: 'the ConnectResponse has no readOnly byte',
+    rule: 'Since ZooKeeper 3.4, the response has this byte if the request has it. Clients accept both forms.',
+    isHarmless: true,
+  }
+  const dialects = actual.isShort && actual.session !== 'refused' ? [short] : []
+  if (actual.session === wanted) return dialects
+  const finding = { step, isFinal: true, what: showMismatch('session', wanted, actual.session) }
+  if (wanted === 'closed') {
+    const what = `a client with a future zxid: expected a closed connection, got a ${actual.session} session`
+    return [...dialects, { ...finding, topic: 'handshake.future-zxid', what, clauses: ['SESS-3'] }]
+  }
+  if (actual.session !== 'other')
+    return [...dialects, { ...finding, topic: `session.${actual.session}`, symptom: `not-${wanted}` }]
+  const what = 'session resumption: expected the requested session or a refusal, got a new session'
+  const rule = 'A client that reconnects gets its own session, or learns that the session has expired.'
+  return [...dialects, { ...finding, topic: 'session.resumption', symptom: 'new-session', what, rule }]
+}
+
+const describeNoResponse = (
+  sent: Step | undefined,
+  step: number,
+  { reason }: Extract<Entry, { kind: 'NoResponse' }>,
+): Finding => {
+  const name = nameOf(sent)
+  if (name === 'closeSession') {
+    const rule = 'ZooKeeper replies and then closes the connection. Clients do not need the reply.'
+    return { topic: 'closeSession.no-reply', step, what: 'closeSession gets no reply', rule, isHarmless: true }
+  }
+  const what = `${name}: expected a response, got ${reason === 'closed' ? 'a closed connection' : 'none in time'}`
+  return { topic: `${name}.no-response`, symptom: reason, step, what, isFinal: true }
+}
+
+const describeStillOpen = (
+  { scenario, entries }: Transcript,
+  { on, step }: Extract<Entry, { kind: 'StillOpen' }>,
+): Checks => {
+  const index = scenario.steps.slice(0, step).findLastIndex(({ kind }) => kind === 'send' || kind === 'connect')
+  const name = nameOf(scenario.steps[index])
+  const isMoved = scenario.steps[index]?.on !== on
+  // The missing reply to closeSession has its own finding.
+  if (entries.some((entry) => entry.kind === 'NoResponse' && entry.step === index)) return []
+  // A client closes the connection itself when its session ends, and it does not send unknown opcodes.
+  const isHarmless = !isMoved && name !== 'connect'
+  const what = `after ${name}: expected the server to close ${isMoved ? 'the old' : 'the'} connection, but it stayed open`
+  const topic = isHarmless ? 'connection.stays-open' : `${isMoved ? 'old-' : ''}connection.not-closed`
+  return [{ topic, step, what, isHarmless, clauses: isHarmless ? [] : [isMoved ? 'SESS-4' : 'SESS-3'] }]
+}
+
+const describeStray = ({ problem }: Extract<Entry, { kind: 'Stray' }>, earlier: readonly Entry[]): Finding => ({
+  topic: `frame.${problem}`,
+  step: earlier.findLast((entry) => entry.kind === 'Sent')?.step ?? 0,
+  what: problem === 'undecodable' ? 'a frame cannot be decoded' : 'a reply has the xid of no outstanding request',
+  rule: 'Each request gets one reply, which has the xid of the request.',
+  isFinal: true,
+})
+
+const describeOutage = ({ scenario, entries, outage }: Transcript): Checks => {
+  if (outage === undefined) return []
+  const { kind, isAttributed } = outage
+  const last =
+    entries.findLast((entry) => entry.kind === 'NoResponse') ?? entries.findLast((entry) => entry.kind === 'Sent')
+  const name = nameOf(scenario.steps[last?.step ?? -1])
+  const effect = kind === 'crash' ? 'crashed or closed all connections' : 'stopped responding on all connections'
+  const what = `the server ${effect} after ${name}${isAttributed ? '' : ' or a concurrent request'}`
+  const rule = 'No request makes the server unavailable to other clients.'
+  return [{ topic: `${kind}.${isAttributed ? name : 'unattributed'}`, step: last?.step ?? 0, what, rule }]
+}
+
+/** The replies to these requests may overtake others. */
+const UNORDERED: readonly string[] = ['ping', 'auth']
+
+const compareOrder = (
+  steps: readonly Step[],
+  step: number,
+  reply: Extract<Entry, { kind: 'Reply' }>,
+  earlier: readonly Entry[],
+): Checks => {
+  const isOrdered = (entry: { readonly step: number }): boolean => !UNORDERED.includes(nameOf(steps[entry.step]))
+  const overtaking = earlier
+    .filter((entry) => entry.kind === 'Reply')
+    .find((entry) => entry.on === reply.on && entry.step > reply.step && isOrdered(entry))
+  if (overtaking === undefined || !isOrdered(reply)) return []
+  const what = `the reply to ${nameOf(steps[reply.step])} arrived after that to a later ${nameOf(steps[overtaking.step])}`
+  const rule = 'Replies arrive in the order of the requests.'
+  return [{ topic: 'reply.order', step, what, rule, clauses: ['SESS-5'], isFinal: true }]
+}
+
+// --- replies
+
+interface Context {
+  readonly step: number
+  readonly request: Request
+  /** Collects the stats, which are compared together. */
+  readonly stats: StatPair[]
+}
+
+const isWrite = (operation: Request | Operation): boolean => 'flags' in operation || 'version' in operation
+
+const compareReply = (context: Context, expected: Fields, actual: DecodedReply): Checks => {
+  const { step, request } = context
+  const { fields, flaw } = actual
+  const dialects = dialectsOf(context, actual)
+  if (flaw !== undefined && expected['err'] === 'OK') {
+    const isTruncated = flaw.kind === 'Truncated'
+    const what = `the body of the ${request.op} reply is ${isTruncated ? 'truncated' : 'invalid'} (${showWireError(flaw)})`
+    const rule = 'A successful reply has the complete record for its opcode. Clients drop the connection otherwise.'
+    return [{ topic: `${request.op}.body`, symptom: isTruncated ? 'truncated' : 'invalid', step, what, rule }]
+  }
+  const failure = resultsIn(expected).find(({ err }) => err !== undefined && err !== 'OK')?.['err']
+  if (request.op === 'multi' && failure !== undefined && failure === fields['err']) {
+    const rule = 'A failed multi has OK in its header, and the errors in its results.'
+    return [{ topic: 'multi.header', step, what: showMismatch('multi: err in the header', 'OK', failure), rule }]
+  }
+  return [...dialects, ...compareResult(context, request, expected, fields)]
+}
+
+const dialectsOf = ({ step, request }: Context, { fields, zxid, hasTrailingBytes }: DecodedReply): Checks => {
+  const dialect = (topic: string, what: string, rule: string): Checks => [{ topic, step, what, rule, isHarmless: true }]
+  if (hasTrailingBytes === true)
+    return dialect('reply.trailing-bytes', `the ${request.op} reply has trailing bytes`, 'Clients ignore them.')
+  if (fields['err'] === 'OK' || zxid > 0n || !isWrite(request)) return []
+  const rule = 'ZooKeeper assigns a zxid to a failed write. Clients do not need it.'
+  return dialect('reply.no-zxid', 'the reply to a failed write has no zxid', rule)
+}
+
+/** Compares a reply, or one result of a multi or multiRead. */
+const compareResult = (context: Context, operation: Request | Operation, expected: Fields, actual: Fields): Checks => {
+  const error = compareError(context, operation, expected, actual)
+  if (isFinding(error)) return [error]
+  const others = Object.keys(expected).filter((name) => !['err', 'stat', 'results'].includes(name))
+  const checks = others.map((name) => compareField(context, operation, name, expected, actual))
+  if (expected['stat'] !== undefined) {
+    const path = String(expected['path'] ?? ('path' in operation ? operation.path : ''))
+    const isCounted = (name: string): boolean => checks.some((check) => isFinding(check) && check.topic.endsWith(name))
+    const { dataLength, numChildren, ...stat } = fieldsIn(expected['stat'])
+    const counts = {
+      ...(dataLength !== undefined && !isCounted('.data') && { dataLength }),
+      ...(numChildren !== undefined && !isCounted('.children') && { numChildren }),
+    }
+    context.stats.push({ step: context.step, path, expected: { ...stat, ...counts }, actual: fieldsIn(actual['stat']) })
+  }
+  return [error, ...checks, ...(expected['results'] === undefined ? [] : compareResults(context, expected, actual))]
+}
+
+const compareResults = (context: Context, expected: Fields, actual: Fields): Checks => {
+  const { step, request } = context
+  const [wanted, found] = [resultsIn(expected), resultsIn(actual)]
+  if (wanted.length !== found.length) {
+    const what = showMismatch(`${request.op}: number of results`, wanted.length, found.length)
+    return [{ topic: `${request.op}.results`, symptom: 'count', step, what, isFinal: true }]
+  }
+  const results = operationsOf(request).map((operation, index) =>
+    compareResult(context, operation, wanted[index] ?? {}, found[index] ?? {}),
+  )
+  // The first failure of a multi determines all its other results.
+  const hasFailed = ({ err }: Fields = {}): boolean => err !== undefined && err !== 'OK'
+  const decisive = results[wanted.findIndex((each, index) => hasFailed(each) || hasFailed(found[index]))]
+  return request.op === 'multi' && decisive?.some(isFinding) === true ? decisive : results.flat()
+}
+
+/** Variants of one operation usually share their code, and so their faults. */
+const BASE_OPERATIONS: Readonly<Record<string, string>> = {
+  create2: 'create',
+  getChildren2: 'getChildren',
+  unimplemented: 'unknown-opcode',
+}
+
+const baseOf = ({ op }: Request | Operation): string => BASE_OPERATIONS[op] ?? op
+
+const compareError = (
+  { step, request }: Context,
+  operation: Request | Operation,
+  expected: Fields,
+  actual: Fields,
+): Check | Finding => {
+  const [wanted, found] = [String(expected['err'] ?? 'OK'), String(actual['err'] ?? 'OK')]
+  const name = baseOf(operation)
+  const place = operation === request ? [] : [`in-${request.op}`]
+  const check =
+    wanted === 'OK' ? { topic: `${name}.fails`, tags: place } : { topic: `err.${wanted}`, tags: [name, ...place] }
+  if (wanted === found) return check
+  const what = showMismatch(`${operation.op}${operation === request ? '' : ` in ${request.op}`}: err`, wanted, found)
+  // Two different errors leave the same state. So does a read, unless it shows that a node is missing or left over.
+  const isRead = !isWrite(operation) && !('operations' in operation) && !('watch' in operation && operation.watch)
+  const isFinal = [wanted, found].includes('OK') && (!isRead || [wanted, found].includes('NONODE'))
+  return { ...check, step, what, symptom: found, subject: `${name} ${found}`, isFinal }
+}
+
+const compareField = (
+  { step, request }: Context,
+  operation: Request | Operation,
+  name: string,
+  expected: Fields,
+  actual: Fields,
+): Check | Finding => {
+  const [wanted, found] = [expected[name], actual[name]]
+  // A result of another type lacks some fields, and the type has its own finding.
+  const isSame = JSON.stringify(wanted) === JSON.stringify(found) || (name !== 'op' && expected['op'] !== actual['op'])
+  if (name === 'op') {
+    const what = showMismatch(`${operation.op} in ${request.op}: type of the result`, wanted, found)
+    const check = { topic: `${request.op}.result-type`, tags: [operation.op] }
+    return isSame ? check : { ...check, step, what, symptom: String(found) }
+  }
+  const topic = `${baseOf(operation)}.${name}`
+  if (isSame) return { topic }
+  const what = showMismatch(`${operation.op}: ${name}`, wanted, found)
+  if (name === 'data' && (wanted ?? '') === (found ?? '')) {
+    const rule =
+      'Null data and empty data are distinct, and the Java client returns them as null and as an empty array.'
+    return { topic: 'data.null-or-empty', symptom: found === null ? 'null' : 'empty', step, what, rule }
+  }
+  // Later requests name the node that the scenario expected.
+  const isCreate = 'flags' in operation
+  return {
+    topic,
+    step,
+    what,
+    isFinal: isCreate,
+    tags: isCreate && (operation.flags & SEQUENTIAL) !== 0 ? ['sequential'] : [],
+  }
+}
+
+/** The bit of a create mode that appends a counter to the name. */
+const SEQUENTIAL = 2

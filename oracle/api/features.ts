@@ -1,0 +1,178 @@
+/** Finds out which features a server has, and adapts the scenarios to them. */
+import { ZERO } from '../../src/core/zxid.js'
+import { OPEN } from '../../src/service/acl.js'
+import type { CreateOperation, MultiOperation, Request } from '../../src/service/request.js'
+import { addWatchMode, watcherType } from '../../src/service/watcher-type.js'
+import { differencesIn } from './causes.js'
+import type { Difference, Feature } from './result.js'
+import type { Fields, Operation, Scenario, Step } from './scenario.js'
+import { operationsOf, pairsOf, resultsIn, ROOT } from './scenario.js'
+import type { Transcript } from './transcript.js'
+import { replyTo } from './transcript.js'
+
+export interface Probe {
+  readonly unsupported: readonly Feature[]
+  /** Crashes, missing essential features, and differences in the handshake. */
+  readonly differences: readonly Difference[]
+  /** Why no scenario can run, if the server did not return from an outage. */
+  readonly obstacle?: string
+}
+
+const path = `${ROOT}/a`
+const create = (flags: number) => ({ op: 'create', path, data: null, acl: OPEN, flags }) as const
+const read = { path: ROOT, watch: false }
+const watchLists = { relativeZxid: ZERO, dataWatches: [], existWatches: [path], childWatches: [] }
+const watch: Request = { op: 'exists', path: ROOT, watch: true }
+
+/** A feature is supported if the last of its requests succeeds. */
+const PROBES: Readonly<Record<Feature, readonly Request[]>> = {
+  delete: [create(0), { op: 'delete', path, version: -1 }],
+  exists: [{ op: 'exists', ...read }],
+  getData: [{ op: 'getData', ...read }],
+  setData: [{ op: 'setData', path: ROOT, data: Uint8Array.of(0x31), version: -1 }],
+  getChildren: [{ op: 'getChildren', ...read }],
+  ping: [{ op: 'ping' }],
+  ephemeral: [create(1)],
+  sequential: [create(2)],
+  getChildren2: [{ op: 'getChildren2', ...read }],
+  sync: [{ op: 'sync', path: ROOT }],
+  multi: [{ op: 'multi', operations: [create(0)] }],
+  getACL: [{ op: 'getACL', path: ROOT }],
+  setACL: [{ op: 'setACL', path: ROOT, acl: OPEN, version: -1 }],
+  auth: [{ op: 'auth', scheme: 'digest', auth: new TextEncoder().encode('probe:probe') }],
+  setWatches: [{ op: 'setWatches', ...watchLists }],
+  create2: [{ ...create(0), op: 'create2' }],
+  createContainer: [{ ...create(4), op: 'createContainer' }],
+  createTTL: [{ ...create(5), op: 'createTTL', ttlMs: 3_600_000n }],
+  checkWatches: [watch, { op: 'checkWatches', path: ROOT, watcherType: watcherType.data }],
+  removeWatches: [watch, { op: 'removeWatches', path: ROOT, watcherType: watcherType.data }],
+  multiRead: [{ op: 'multiRead', operations: [{ op: 'getData', path: ROOT }] }],
+  getEphemerals: [{ op: 'getEphemerals', prefix: ROOT }],
+  getAllChildrenNumber: [{ op: 'getAllChildrenNumber', path: ROOT }],
+  addWatch: [{ op: 'addWatch', path: ROOT, mode: addWatchMode.persistent }],
+  setWatches2: [{ op: 'setWatches2', ...watchLists, persistentWatches: [], recursiveWatches: [] }],
+}
+
+/** A server that lacks one of these features fails, because hardly any client works without them. */
+const ESSENTIAL: readonly Feature[] = ['delete', 'exists', 'getData', 'setData', 'getChildren', 'ping']
+
+/** These errors show that the server knows the operation. The scenarios report them. */
+const KNOWN: readonly unknown[] = ['OK', 'NONODE', 'NOWATCHER', 'BADVERSION', 'NODEEXISTS']
+
+const RESUMPTION: Scenario = {
+  name: 'probe: session resumption',
+  steps: [
+    { on: 2, kind: 'connect', claim: 'new' },
+    { on: 2, kind: 'session', session: 'new' },
+    { on: 3, kind: 'connect', claim: 2 },
+    { on: 3, kind: 'session', session: 'resumed' },
+  ],
+}
+
+const nameFor = (feature: Feature): string => `probe: ${feature}`
+
+/** The scenarios that probe a server. Each has its own connection, because an unknown opcode may close it. */
+export const PROBE_SCENARIOS: readonly Scenario[] = [
+  RESUMPTION,
+  ...Object.entries(PROBES).map(([feature, requests]) => ({
+    name: nameFor(feature),
+    steps: requests.flatMap((request): readonly Step[] => [
+      { on: 1, kind: 'send', request },
+      { on: 1, kind: 'reply', reply: { err: 'OK' } },
+    ]),
+  })),
+]
+
+/** Interprets the transcripts of PROBE_SCENARIOS. A feature without a transcript is not listed as unsupported. */
+export const interpretProbes = (transcripts: readonly Transcript[]): Probe => {
+  const failed = Object.keys(PROBES).flatMap((feature) => {
+    const transcript = transcripts.find(({ scenario }) => scenario.name === nameFor(feature))
+    if (transcript === undefined) return []
+    const reply = replyTo(transcript, transcript.scenario.steps.length - 2)
+    const isSupported = transcript.outage?.isAttributed !== true && KNOWN.includes(reply?.fields['err'])
+    return isSupported ? [] : [{ feature, transcript }]
+  })
+  const missing = failed
+    .filter(({ feature }) => ESSENTIAL.includes(feature))
+    .map(
+      ({ feature, transcript }): Difference => ({
+        id: `unsupported.${feature}`,
+        kind: 'Violation',
+        what: `${feature} is not supported`,
+        rule: `Every server supports create, ${ESSENTIAL.join(', ')}.`,
+        clauses: [],
+        evidence: differencesIn([transcript]).at(-1)?.evidence ?? [],
+        scenarios: [],
+      }),
+    )
+  const resumption = differencesIn(transcripts.filter(({ scenario }) => scenario === RESUMPTION))
+  const outages = differencesIn(transcripts.filter(({ scenario }) => scenario !== RESUMPTION)).filter(isOutage)
+  const differences = [...missing, ...resumption, ...mergeOutages(outages)]
+  return {
+    unsupported: failed.map(({ feature }) => feature),
+    differences: differences.map((difference) => ({ ...difference, scenarios: [] })),
+  }
+}
+
+const isOutage = ({ id }: Difference): boolean => /^(?:crash|hang)\./.test(id)
+
+/** Several unsupported opcodes that crash the server have one cause. */
+const mergeOutages = (outages: readonly Difference[]): readonly Difference[] => {
+  const crashes = outages.filter(({ id }) => Object.keys(PROBES).some((feature) => id === `crash.${feature}`))
+  const [first] = crashes
+  if (first === undefined || crashes.length === 1) return outages
+  const names = crashes.map(({ id }) => id.slice('crash.'.length))
+  const what = `${first.what}, and also after ${names.slice(1).join(', ')}`
+  return [{ ...first, id: 'crash.unknown-opcode', what }, ...outages.filter((outage) => !crashes.includes(outage))]
+}
+
+// --- adapting scenarios
+
+/** The features that each create mode needs. */
+const MODES: readonly (readonly Feature[])[] = [[], ['ephemeral'], ['sequential'], ['ephemeral', 'sequential']]
+
+/** Returns the unsupported features that a scenario needs. */
+export const missingFor = ({ steps }: Scenario, unsupported: readonly Feature[]): readonly Feature[] => {
+  const needed = steps
+    .flatMap((step) => (step.kind === 'send' ? [step.request, ...operationsOf(step.request)] : []))
+    .flatMap((operation) => [operation.op, ...('flags' in operation ? (MODES[operation.flags] ?? []) : [])])
+  return unsupported.filter((feature) => needed.includes(feature))
+}
+
+/**
+ * Replaces an unsupported create2 or getChildren2 with the variant that returns no stat. A scenario whose name mentions
+ * the operation is about that operation, and keeps it.
+ */
+export const adapt = ({ name, steps }: Scenario, unsupported: readonly Feature[]): Scenario => {
+  const isReplaced = (operation: Request | Operation | undefined): boolean =>
+    (operation?.op === 'create2' || operation?.op === 'getChildren2') &&
+    unsupported.includes(operation.op) &&
+    !name.includes(operation.op)
+  const plainCreate = (operation: CreateOperation): CreateOperation =>
+    operation.op === 'create2' && isReplaced(operation) ? { ...operation, op: 'create' } : operation
+  const adaptRequest = (request: Request): Request => {
+    if (request.op === 'getChildren2' && isReplaced(request)) return { ...request, op: 'getChildren' }
+    if (request.op !== 'multi') return 'flags' in request ? plainCreate(request) : request
+    const operations = request.operations.map((each): MultiOperation => ('flags' in each ? plainCreate(each) : each))
+    return { ...request, operations }
+  }
+  const withoutStat = ({ stat: _, ...rest }: Fields): Fields =>
+    rest['op'] === 'create2' ? { ...rest, op: 'create' } : rest
+  const adaptReply = (request: Request, reply: Fields): Fields => {
+    if (request.op !== 'multi' || reply['results'] === undefined)
+      return isReplaced(request) ? withoutStat(reply) : reply
+    const results = resultsIn(reply).map((each, index) =>
+      isReplaced(request.operations[index]) ? withoutStat(each) : each,
+    )
+    return { ...reply, results }
+  }
+  const pairs = pairsOf(steps)
+  const adaptStep = (step: Step, index: number): Step => {
+    if (step.kind === 'send') return { ...step, request: adaptRequest(step.request) }
+    const sent = steps[pairs.get(index) ?? -1]
+    return step.kind === 'reply' && sent?.kind === 'send'
+      ? { ...step, reply: adaptReply(sent.request, step.reply) }
+      : step
+  }
+  return { name, steps: steps.map(adaptStep) }
+}

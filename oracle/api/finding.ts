@@ -1,0 +1,43 @@
+/** The results of single comparisons, before they are grouped by cause. */
+import type { Value } from './scenario.js'
+
+/** One comparison. Tags describe its circumstances, such as the operation, and contain no white space. */
+export interface Check {
+  /** What was compared, such as `stat.cversion`. It is the first part of the id of a difference. */
+  readonly topic: string
+  readonly tags?: readonly string[]
+}
+
+/** A comparison that failed. */
+export interface Finding extends Check {
+  /** The index of the step at which it failed. */
+  readonly step: number
+  readonly what: string
+  /** How the value differs, such as `high` or the name of an error. */
+  readonly symptom?: string
+  /** Findings on one topic with different subjects have different causes, unless the topic never passes. */
+  readonly subject?: string
+  /** The default is the name of the scenario. */
+  readonly rule?: string
+  readonly clauses?: readonly string[]
+  readonly isHarmless?: boolean
+  /** Whether the server's state now differs from the scenario's, so that later differences would only be effects. */
+  readonly isFinal?: boolean
+}
+
+/** The results of all comparisons of a scenario or step. Passed checks help to tell causes apart. */
+export type Checks = readonly (Check | Finding)[]
+
+export const isFinding = (check: Check | Finding): check is Finding => 'what' in check
+
+const MAX_VALUE_LENGTH = 200
+
+/** Formats a value in one short line. Names and symbols need no quotes. */
+export const showValue = (value: Value | undefined): string => {
+  if (value === undefined) return 'nothing'
+  const text = typeof value === 'string' && /^[\w$/:-]+$/.test(value) ? value : JSON.stringify(value)
+  return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : text
+}
+
+export const showMismatch = (name: string, expected: Value | undefined, actual: Value | undefined): string =>
+  `${name}: expected ${showValue(expected)}, got ${showValue(actual)}`

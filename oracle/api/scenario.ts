@@ -1,0 +1,199 @@
+/** The format of spec/vectors/api/api.json, which the README next to that file describes. */
+import { chain, isLeft } from 'fp-ts/lib/Either.js'
+import * as t from 'io-ts'
+import { parseAcl, showAcl } from '../../src/client/acl-text.js'
+import { toBigInt, ZERO } from '../../src/core/zxid.js'
+import type { Zxid } from '../../src/core/zxid.js'
+import type { Acl } from '../../src/service/acl.js'
+import type { Request } from '../../src/service/request.js'
+import { oneOf, showErrors } from '../../src/wire/json.js'
+
+/** The name of a scenario's root node. The runner replaces it with a unique name. */
+export const ROOT_NAME = '$root'
+export const ROOT = `/${ROOT_NAME}`
+
+export type Value = null | boolean | number | string | readonly Value[] | Fields
+
+/** A decoded message or record, with ZooKeeper's field names. */
+export interface Fields {
+  readonly [name: string]: Value
+}
+
+/** The session to request. A number stands for the session of that connection. `ahead` has a future last zxid. */
+export type Claim = 'new' | 'unknown' | 'ahead' | number
+
+/** An action or an expectation on the connection with the number `on`. */
+export type Step = { readonly on: number } & (
+  | { readonly kind: 'connect'; readonly claim: Claim }
+  /** `since` selects the relativeZxid of a setWatches, as an index into the sorted zxids of all stats so far. */
+  | { readonly kind: 'send'; readonly request: Request; readonly since?: number }
+  | { readonly kind: 'session'; readonly session: 'new' | 'resumed' | 'refused' }
+  /** The reply to the oldest request that has no reply step yet. Absent fields are not compared. */
+  | { readonly kind: 'reply'; readonly reply: Fields }
+  | { readonly kind: 'event'; readonly type: string; readonly path: string }
+  /** The server closes the connection. */
+  | { readonly kind: 'end' }
+)
+
+export interface Scenario {
+  readonly name: string
+  /** Connection 1 is open before the first step, and ROOT exists. */
+  readonly steps: readonly Step[]
+}
+
+export const isList = (value: Value | undefined): value is readonly Value[] => Array.isArray(value)
+
+/** Returns the value if it is a record, and otherwise no fields. */
+export const fieldsIn = (value: Value | undefined): Fields =>
+  typeof value === 'object' && value !== null && !isList(value) ? value : {}
+
+/** Returns the results of a multi or multiRead. */
+export const resultsIn = ({ results }: Fields): readonly Fields[] => (isList(results) ? results.map(fieldsIn) : [])
+
+/** Returns the index of the connect or send step that each session or reply step responds to. */
+export const pairsOf = (steps: readonly Step[]): ReadonlyMap<number, number> => {
+  const pairs = new Map<number, number>()
+  const outstanding = new Map<number, number[]>()
+  for (const [index, { kind, on }] of steps.entries()) {
+    if (kind === 'connect' || kind === 'send') outstanding.set(on, [...(outstanding.get(on) ?? []), index])
+    const oldest = kind === 'session' || kind === 'reply' ? outstanding.get(on)?.shift() : undefined
+    if (oldest !== undefined) pairs.set(index, oldest)
+  }
+  return pairs
+}
+
+/** Returns the operations of a multi or multiRead, and otherwise the request itself. */
+export const operationsOf = (request: Request): readonly (Request | Operation)[] =>
+  'operations' in request ? request.operations : [request]
+
+export type Operation = Extract<Request, { readonly operations: unknown }>['operations'][number]
+
+// --- from values to JSON
+
+const ZOOKEEPER_NAMES: Readonly<Record<string, string>> = {
+  ctimeMs: 'ctime',
+  mtimeMs: 'mtime',
+  childCount: 'numChildren',
+}
+
+const isZxid = (value: object): value is Zxid => 'epoch' in value
+const isAcl = (value: object): value is Acl => 'permissions' in value
+
+/** Converts a message to JSON. Data becomes text, and zxids and other 64-bit values become decimal strings. */
+export const plain = (value: unknown): Value => {
+  if (typeof value === 'boolean' || typeof value === 'number' || typeof value === 'string') return value
+  if (typeof value === 'bigint') return String(value)
+  if (typeof value !== 'object' || value === null) return null
+  if (value instanceof Uint8Array) return new TextDecoder().decode(value)
+  if (Array.isArray(value)) return value.map(plain)
+  if (isZxid(value)) return String(BigInt.asIntN(64, toBigInt(value)))
+  if (isAcl(value)) return showAcl(value)
+  return Object.fromEntries(Object.entries(value).map(([key, each]) => [ZOOKEEPER_NAMES[key] ?? key, plain(each)]))
+}
+
+/** Replaces a text in all strings of a value. */
+export const replaceIn = (value: Value, text: string, replacement: string): Value => {
+  if (typeof value === 'string') return value.split(text).join(replacement)
+  if (typeof value !== 'object' || value === null) return value
+  if (isList(value)) return value.map((each) => replaceIn(each, text, replacement))
+  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, replaceIn(each, text, replacement)]))
+}
+
+// --- from JSON to values
+
+/** Returns a decoder for a value that `plain` writes as a string. `parse` returns undefined for invalid text. */
+const fromText = <A>(name: string, parse: (text: string) => A | undefined): t.Type<A, unknown> =>
+  new t.Type<A, unknown>(
+    name,
+    (value): value is A => value !== undefined,
+    (input, context) =>
+      chain((text: string): t.Validation<A> => {
+        const value = parse(text)
+        return value === undefined ? t.failure(input, context) : t.success(value)
+      })(t.string.validate(input, context)),
+    plain,
+  )
+
+const data = t.union([t.null, fromText<Uint8Array>('text', (text) => new TextEncoder().encode(text))])
+const long = fromText('a decimal string', (text) => (/^-?\d{1,19}$/.test(text) ? BigInt(text) : undefined))
+const zero = fromText('"0"', (text) => (text === '0' ? ZERO : undefined))
+const aclEntry = fromText('scheme:id:permissions', (text) => {
+  const entry = parseAcl(text)
+  return isLeft(entry) ? undefined : entry.right
+})
+const acl = t.union([t.null, t.readonlyArray(aclEntry)])
+const path = t.string
+const paths = t.readonlyArray(path)
+const newNode = { path, data, acl, flags: t.number }
+const watchLists = { relativeZxid: zero, dataWatches: paths, existWatches: paths, childWatches: paths }
+
+const write = t.union([
+  t.type({ op: t.literal('create'), ...newNode }),
+  t.type({ op: t.literal('create2'), ...newNode }),
+  t.type({ op: t.literal('createContainer'), ...newNode }),
+  t.type({ op: t.literal('createTTL'), ...newNode, ttlMs: long }),
+  t.type({ op: t.literal('delete'), path, version: t.number }),
+  t.type({ op: t.literal('setData'), path, data, version: t.number }),
+])
+const check = t.type({ op: t.literal('check'), path, version: t.number })
+const read = t.type({ op: oneOf('getData', 'getChildren'), path })
+
+const request = t.union([
+  write,
+  t.type({ op: t.literal('multi'), operations: t.readonlyArray(t.union([write, check])) }),
+  t.type({ op: t.literal('multiRead'), operations: t.readonlyArray(read) }),
+  t.type({ op: t.literal('setACL'), path, acl, version: t.number }),
+  t.type({ op: oneOf('exists', 'getData', 'getChildren', 'getChildren2'), path, watch: t.boolean }),
+  t.type({ op: oneOf('getACL', 'getAllChildrenNumber'), path }),
+  t.type({ op: t.literal('getEphemerals'), prefix: path }),
+  t.type({ op: t.literal('sync'), path }),
+  t.type({ op: t.literal('setWatches'), ...watchLists }),
+  t.type({ op: t.literal('setWatches2'), ...watchLists, persistentWatches: paths, recursiveWatches: paths }),
+  t.type({ op: t.literal('addWatch'), path, mode: t.number }),
+  t.type({ op: oneOf('checkWatches', 'removeWatches'), path, watcherType: t.number }),
+  t.type({ op: t.literal('auth'), scheme: t.string, auth: data }),
+  t.type({ op: t.literal('ping') }),
+  t.type({ op: t.literal('closeSession') }),
+  t.type({ op: t.literal('malformed'), opcode: t.number }),
+  t.type({ op: t.literal('unimplemented'), opcode: t.number }),
+])
+
+const value: t.Type<Value> = t.recursion('a JSON value', () =>
+  t.union([t.null, t.boolean, t.number, t.string, t.readonlyArray(value), t.record(t.string, value)]),
+)
+
+const on = t.number
+const step = t.union([
+  t.type({ on, kind: t.literal('connect'), claim: t.union([oneOf('new', 'unknown', 'ahead'), t.number]) }),
+  t.intersection([t.type({ on, kind: t.literal('send'), request }), t.partial({ since: t.number })]),
+  t.type({ on, kind: t.literal('session'), session: oneOf('new', 'resumed', 'refused') }),
+  t.type({ on, kind: t.literal('reply'), reply: t.record(t.string, value) }),
+  t.type({ on, kind: t.literal('event'), type: t.string, path }),
+  t.type({ on, kind: t.literal('end') }),
+])
+
+const file = t.type({
+  version: t.literal(2),
+  scenarios: t.readonlyArray(t.type({ name: t.string, steps: t.readonlyArray(step) })),
+})
+
+/** The scenarios are part of this program, so invalid data is a bug and throws. */
+const decode = <A>(codec: t.Decoder<unknown, A>, json: unknown): A => {
+  const decoded = codec.decode(json)
+  if (isLeft(decoded)) throw new Error(`invalid scenario data: ${showErrors(decoded.left)}`)
+  return decoded.right
+}
+
+/** Decodes the content of api.json. */
+export const decodeScenarios = (json: unknown): readonly Scenario[] => decode(file, json).scenarios
+
+/** Returns the content of api.json, with one step per line. */
+export const encodeScenarios = (scenarios: readonly Scenario[]): string => {
+  const entryOf = ({ name, steps }: Scenario): string =>
+    `{"name":${JSON.stringify(name)},"steps":[\n${steps.map((each) => JSON.stringify(plain(each))).join(',\n')}]}`
+  return `{"version":2,"scenarios":[\n${scenarios.map(entryOf).join(',\n')}]}\n`
+}
+
+/** Returns the request for a root node with the given name. */
+export const relocate = (original: Request, name: string): Request =>
+  decode(request, replaceIn(plain(original), ROOT_NAME, name))

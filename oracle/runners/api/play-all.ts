@@ -1,0 +1,161 @@
+/**
+ * Plays many scenarios. The next scenario starts when the previous one ends or becomes slow. Waits therefore overlap,
+ * while a crash usually has only one possible cause.
+ */
+import { setTimeout as delay } from 'node:timers/promises'
+import type { Address } from '../../../src/service/configuration/host.js'
+import { showAddress } from '../../../src/service/configuration/host.js'
+import type { Scenario } from '../../api/scenario.js'
+import type { Transcript } from '../../api/transcript.js'
+import { Connection } from './connection.js'
+import type { Limits, Played } from './play.js'
+import { Play } from './play.js'
+import type { Target } from './round.js'
+
+export interface PlayOptions {
+  readonly stop?: AbortSignal
+  /** The defaults suit real servers. */
+  readonly limits?: Partial<Limits>
+  readonly onProgress?: (done: number, total: number) => void
+}
+
+const LIMITS: Limits = { responseMs: 5_000, overdueMs: 1_000, returnMs: 15_000 }
+/** A scenario has at most four connections, and ZooKeeper's default limit is 60 per client address. */
+const MAX_IN_FLIGHT = 10
+const SLOW_MS = 150
+const RETRY_MS = 100
+
+/** Returns the transcript of each scenario, or the reason why it did not run. */
+export const playAll = async (
+  target: Target,
+  scenarios: readonly Scenario[],
+  options: PlayOptions = {},
+): Promise<ReadonlyMap<Scenario, Transcript | string>> => {
+  const results = await new Player(target, scenarios, options).run()
+  return new Map(scenarios.map((scenario) => [scenario, results.get(scenario) ?? 'the run was stopped']))
+}
+
+/** Returns why a server grants no session, or undefined if it grants one. */
+export const findObstacle = async (
+  { dial }: Target,
+  server: Address,
+  { limits }: PlayOptions,
+): Promise<string | undefined> => {
+  const { responseMs, overdueMs } = { ...LIMITS, ...limits }
+  const connection = new Connection(dial(server))
+  const hasSession = await connection.hasSession(responseMs)
+  const obstacle = hasSession ? undefined : (connection.closure ?? 'the server granted no session in time')
+  if (hasSession) await connection.call({ op: 'closeSession' }, overdueMs)
+  connection.close()
+  return obstacle
+}
+
+interface Attempt {
+  readonly scenario: Scenario
+  readonly play: Play
+  readonly played: Played
+}
+
+const isDisrupted = ({ played }: Attempt): boolean =>
+  played.kind === 'NoSession' || (played.kind === 'Played' && played.transcript.outage !== undefined)
+
+const transcriptsOf = (attempts: readonly Attempt[]): readonly Transcript[] =>
+  attempts.flatMap(({ played }) => (played.kind === 'Played' ? [played.transcript] : []))
+
+class Player {
+  private readonly results = new Map<Scenario, Transcript | string>()
+  private readonly limits: Limits
+  /** Set once a server has failed to return. */
+  private obstacle: string | undefined
+
+  constructor(
+    private readonly target: Target,
+    private readonly scenarios: readonly Scenario[],
+    private readonly options: PlayOptions,
+  ) {
+    this.limits = { ...LIMITS, ...options.limits }
+  }
+
+  async run(): Promise<ReadonlyMap<Scenario, Transcript | string>> {
+    const queue = [...this.scenarios]
+    while (queue.length > 0 && this.canContinue()) await this.investigate(await this.playUntilDisrupted(queue))
+    for (const scenario of this.scenarios)
+      if (this.obstacle !== undefined && !this.results.has(scenario)) this.results.set(scenario, this.obstacle)
+    return this.results
+  }
+
+  private canContinue(): boolean {
+    return this.obstacle === undefined && this.options.stop?.aborted !== true
+  }
+
+  /** Takes scenarios from the queue until an outage. Returns the attempts that the outage disrupted. */
+  private async playUntilDisrupted(queue: Scenario[]): Promise<readonly Attempt[]> {
+    const disrupted: Attempt[] = []
+    const inFlight = new Set<Promise<void>>()
+    while (disrupted.length === 0 && this.canContinue()) {
+      const scenario = queue.shift()
+      if (scenario === undefined) break
+      const done: Promise<void> = this.attempt(scenario).then((attempt) => {
+        inFlight.delete(done)
+        if (isDisrupted(attempt)) disrupted.push(attempt)
+        else this.accept(attempt)
+      })
+      inFlight.add(done)
+      await Promise.race([done, delay(SLOW_MS, undefined, { ref: false })])
+      if (inFlight.size >= MAX_IN_FLIGHT) await Promise.race(inFlight)
+    }
+    await Promise.all(inFlight)
+    return disrupted
+  }
+
+  /** Finds the scenario that caused an outage, by repeating the disrupted ones alone. */
+  private async investigate(disrupted: readonly Attempt[]): Promise<void> {
+    if (disrupted.length === 0) return
+    await this.recover(disrupted)
+    const suspects = disrupted.filter(({ played }) => played.kind === 'Played')
+    const culprit = suspects.length === 1 ? suspects[0] : undefined
+    if (culprit !== undefined) this.accept(culprit)
+    const repeated: Attempt[] = []
+    for (const { scenario } of disrupted.filter((attempt) => attempt !== culprit)) {
+      if (!this.canContinue()) break
+      const attempt = await this.attempt(scenario)
+      repeated.push(attempt)
+      this.accept(attempt)
+      if (isDisrupted(attempt)) await this.recover([attempt])
+      // The server grants sessions but fails in the setup, so all other scenarios would fail too.
+      if (attempt.played.kind === 'NoSession') this.obstacle ??= attempt.played.reason
+    }
+    if (culprit !== undefined || transcriptsOf(repeated).some(({ outage }) => outage !== undefined)) return
+    // The outage did not recur, but it must still be reported.
+    const last = transcriptsOf(suspects).at(-1)
+    if (last?.outage !== undefined)
+      this.results.set(last.scenario, { ...last, outage: { ...last.outage, isAttributed: false } })
+  }
+
+  /** All connections of a scenario go to one server, because another server's reads may be stale. */
+  private async attempt(scenario: Scenario): Promise<Attempt> {
+    const { servers, dial } = this.target
+    const server = servers[this.scenarios.indexOf(scenario) % servers.length]
+    if (server === undefined) throw new Error('the target has no servers')
+    const play = new Play(scenario, () => dial(server), this.limits)
+    return { scenario, play, played: await play.run() }
+  }
+
+  private accept({ scenario, played }: Attempt): void {
+    this.results.set(scenario, played.kind === 'Played' ? played.transcript : played.reason)
+    this.options.onProgress?.(this.results.size, this.scenarios.length)
+  }
+
+  /** Waits until all servers grant sessions again, and deletes the nodes of the disrupted attempts. */
+  private async recover(disrupted: readonly Attempt[]): Promise<void> {
+    const deadline = performance.now() + this.limits.returnMs
+    for (const server of this.target.servers) {
+      while (this.canContinue() && (await findObstacle(this.target, server, this.options)) !== undefined) {
+        if (performance.now() > deadline)
+          this.obstacle = `${showAddress(server)} did not return after an outage. Run the server in a restart loop`
+        await delay(RETRY_MS)
+      }
+    }
+    if (this.canContinue()) await Promise.all(disrupted.map(({ play }) => play.cleanUp()))
+  }
+}
