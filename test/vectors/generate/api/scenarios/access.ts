@@ -30,7 +30,6 @@ export const access: readonly Scenario[] = [
     fails('NOAUTH', getData('/a')),
     fails('NOAUTH', getChildren('/a')),
     ok(setData('/a', text('1'))),
-    ok(remove('/a')),
   ),
   scenario(
     'access: a read-only ACL denies writes, and NOAUTH takes precedence over BADVERSION',
@@ -38,14 +37,12 @@ export const access: readonly Scenario[] = [
     fails('NOAUTH', setData('/a', text('1'))),
     fails('NOAUTH', setData('/a', text('1'), 7)),
     ok(getData('/a')),
-    ok(remove('/a')),
   ),
   scenario(
     "access: the parent's ACL controls create, and NOAUTH takes precedence over an invalid name",
     ok(create('/a', { acl: anyone('rwda') })),
     fails('NOAUTH', create('/a/b')),
     fails('NOAUTH', create('/a/..')),
-    ok(remove('/a')),
   ),
   scenario(
     "access: the parent's ACL controls delete, and NOAUTH takes precedence over NONODE and BADVERSION",
@@ -57,7 +54,7 @@ export const access: readonly Scenario[] = [
     fails('NOAUTH', remove('/a/none')),
     // Closing a session deletes its ephemeral nodes without an ACL check.
     closeSession(2),
-    ok(remove('/a')),
+    fails('NONODE', exists('/a/b')),
   ),
   scenario(
     'access: an ACL for another user denies access but does not prevent deleting the node',
@@ -71,13 +68,11 @@ export const access: readonly Scenario[] = [
     'access: a check in a multi requires read permission',
     ok(create('/a', { acl: anyone('w') })),
     failsAt(['NOAUTH', check('/a', 0)]),
-    ok(remove('/a')),
   ),
   scenario(
     `access: exists requires read permission${NOT_IN_3_8}`,
     ok(create('/a', { acl: anyone('w') })),
     fails('NOAUTH', exists('/a', 'watch')),
-    ok(remove('/a')),
   ),
   scenario(
     'access: a watch event requires read permission',
@@ -90,13 +85,11 @@ export const access: readonly Scenario[] = [
     ok(create('/a', { acl: anyone('w') })),
     ok(exists('')),
     ok({ op: 'restoreWatches', since: -1, exist: ['/a'] }),
-    ok(remove('/a')),
   ),
   scenario(
     `access: an ACL may contain an IPv6 range${NOT_IN_3_8}`,
     ok(create('/a', { acl: entry('ip', '2001:db8::/32') })),
     fails('NOAUTH', getData('/a')),
     fails('INVALIDACL', create('/b', { acl: entry('ip', '2001:db8::/129') })),
-    ok(remove('/a')),
   ),
 ]

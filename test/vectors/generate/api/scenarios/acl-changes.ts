@@ -1,7 +1,6 @@
 /** Scenarios for getACL and setACL, and for the identities that an auth request adds. */
 import { anyone, entry } from '../acl.js'
 import {
-  closeSession,
   connects,
   create,
   event,
@@ -28,7 +27,6 @@ export const aclChanges: readonly Scenario[] = [
     'getACL: returns the ACL and the stat',
     ok(create('/a', { acl: [...anyone('ra'), ...ONLY_BOB] })),
     ok(getAcl('/a')),
-    ok(remove('/a')),
   ),
   scenario('getACL: returns NONODE for a missing node', fails('NONODE', getAcl('/a'))),
   scenario(
@@ -37,14 +35,11 @@ export const aclChanges: readonly Scenario[] = [
     fails('NOAUTH', getAcl('/a')),
     ok(create('/b', { acl: anyone('a') })),
     ok(getAcl('/b')),
-    ok(remove('/a')),
-    ok(remove('/b')),
   ),
   scenario(
     'getACL: hides password digests from a client without admin permission',
     ok(create('/a', { acl: [...anyone('r'), ...ONLY_BOB] })),
     ok(getAcl('/a')),
-    ok(remove('/a')),
   ),
   scenario(
     'setACL: replaces the ACL and changes only aversion in the stat',
@@ -52,7 +47,6 @@ export const aclChanges: readonly Scenario[] = [
     ok(exists('/a')),
     ok(setAcl('/a', anyone('ra'))),
     ok(getAcl('/a')),
-    ok(remove('/a')),
   ),
   scenario(
     'setACL: requires the current aversion or -1, whatever the data version is',
@@ -62,13 +56,11 @@ export const aclChanges: readonly Scenario[] = [
     ok(setAcl('/a', anyone('ra'), 0)),
     fails('BADVERSION', setAcl('/a', anyone('ra'), 0)),
     ok(setAcl('/a', anyone('ra'), -1)),
-    ok(remove('/a')),
   ),
   scenario(
     'setACL: requires admin permission',
     ok(create('/a', { acl: anyone('cdrw') })),
     fails('NOAUTH', setAcl('/a', anyone('cdrwa'))),
-    ok(remove('/a')),
   ),
   scenario(
     'setACL: the new ACL applies to the next request',
@@ -77,7 +69,6 @@ export const aclChanges: readonly Scenario[] = [
     fails('NOAUTH', setData('/a', text('1'))),
     ok(setAcl('/a', anyone('cdrwa'))),
     ok(setData('/a', text('1'))),
-    ok(remove('/a')),
   ),
   scenario(
     'setACL: rejects an empty ACL and a missing node',
@@ -98,14 +89,11 @@ export const aclChanges: readonly Scenario[] = [
     second(authenticate('bob:secret'), ok(getData('/a'))),
     authenticate('bob:wrong'),
     fails('NOAUTH', getData('/a')),
-    closeSession(2),
-    ok(remove('/a')),
   ),
   scenario(
     "auth: an ACL with the scheme auth is stored as the creator's identities",
     authenticate('bob:secret'),
     ok(create('/a', { acl: entry('auth', '') })),
     ok(getAcl('/a')),
-    ok(remove('/a')),
   ),
 ]

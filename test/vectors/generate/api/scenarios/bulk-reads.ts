@@ -1,19 +1,6 @@
 /** Scenarios for the operations that read several nodes: multiRead, getAllChildrenNumber and getEphemerals. */
 import { anyone } from '../acl.js'
-import {
-  closeSession,
-  connects,
-  create,
-  fails,
-  mode,
-  multiRead,
-  ok,
-  remove,
-  ROOT,
-  scenario,
-  second,
-  text,
-} from '../scenario.js'
+import { connects, create, fails, mode, multiRead, ok, ROOT, scenario, second, text } from '../scenario.js'
 import type { Scenario } from '../scenario.js'
 
 const ephemeral = { flags: mode.ephemeral }
@@ -23,7 +10,6 @@ export const bulkReads: readonly Scenario[] = [
     'multiRead: returns one result per read, in order',
     ok(create('/a', { data: text('1') })),
     ok(multiRead(['getChildren', ''], ['getData', '/a'], ['getChildren', '/a'])),
-    ok(remove('/a')),
   ),
   scenario(
     'multiRead: a failed read does not affect the other reads',
@@ -33,7 +19,6 @@ export const bulkReads: readonly Scenario[] = [
     'multiRead: each read requires read permission',
     ok(create('/a', { acl: anyone('w') })),
     ok(multiRead(['getData', '/a'], ['getChildren', '/a'], ['getChildren', ''])),
-    ok(remove('/a')),
   ),
   scenario(
     'getAllChildrenNumber: counts all descendants of an existing node',
@@ -43,10 +28,6 @@ export const bulkReads: readonly Scenario[] = [
     ok(create('/ab')),
     ok({ op: 'getAllChildrenNumber', path: `${ROOT}/a` }),
     fails('NONODE', { op: 'getAllChildrenNumber', path: `${ROOT}/none` }),
-    ok(remove('/a/b/c')),
-    ok(remove('/a/b')),
-    ok(remove('/a')),
-    ok(remove('/ab')),
   ),
   scenario(
     "getEphemerals: lists only the session's own ephemeral nodes that have the prefix",
@@ -56,9 +37,5 @@ export const bulkReads: readonly Scenario[] = [
     ok(create('/a-persistent')),
     ok(create('/b', ephemeral)),
     ok({ op: 'getEphemerals', prefix: `${ROOT}/a` }),
-    closeSession(2),
-    ok(remove('/a-own')),
-    ok(remove('/a-persistent')),
-    ok(remove('/b')),
   ),
 ]

@@ -22,17 +22,11 @@ import type { Scenario } from '../scenario.js'
 const sequential = { flags: mode.sequential }
 
 export const creations: readonly Scenario[] = [
-  scenario(
-    'create: stores the data of a new node',
-    ok(create('/a', { data: text('hello') })),
-    ok(getData('/a')),
-    ok(remove('/a')),
-  ),
+  scenario('create: stores the data of a new node', ok(create('/a', { data: text('hello') })), ok(getData('/a'))),
   scenario(
     'create2: returns the name and the stat of the new node',
     ok(create2('/s-', { ...sequential, data: text('hello') })),
     ok(exists('/s-0000000000')),
-    ok(remove('/s-0000000000')),
   ),
   scenario('create2: fails like create', fails('NODEEXISTS', create2('')), fails('NONODE', create2('/a/b'))),
   scenario(
@@ -41,8 +35,6 @@ export const creations: readonly Scenario[] = [
     ok(getData('/none')),
     ok(create('/empty', { data: text('') })),
     ok(getData('/empty')),
-    ok(remove('/none')),
-    ok(remove('/empty')),
   ),
   scenario(
     "create: updates the parent's cversion, numChildren and pzxid",
@@ -50,21 +42,18 @@ export const creations: readonly Scenario[] = [
     ok(create('/a')),
     ok(exists('/a')),
     ok(exists('')),
-    ok(remove('/a')),
   ),
   scenario(
     'create: accepts non-ASCII names and data',
     ok(create('/grün-π', { data: text('€') })),
     ok(getChildren('')),
     ok(getData('/grün-π')),
-    ok(remove('/grün-π')),
   ),
   scenario(
     'create: returns NODEEXISTS for an existing node',
     ok(create('/a')),
     fails('NODEEXISTS', create('/a')),
     fails('NODEEXISTS', create('', { path: '/' })),
-    ok(remove('/a')),
   ),
   scenario('create: returns NONODE if the parent is missing', fails('NONODE', create('/a/b'))),
   scenario(
@@ -72,7 +61,6 @@ export const creations: readonly Scenario[] = [
     ok(create('/a', { flags: mode.ephemeral })),
     fails('NOCHILDRENFOREPHEMERALS', create('/a/b')),
     fails('NOCHILDRENFOREPHEMERALS', create('/a/b', { flags: mode.ephemeral })),
-    ok(remove('/a')),
   ),
   scenario(
     'create: rejects invalid ACLs',
@@ -93,8 +81,6 @@ export const creations: readonly Scenario[] = [
     'sequential: appends a ten-digit counter that starts at 0',
     ok(create('/s-', sequential)),
     ok(create('/s-', sequential)),
-    ok(remove('/s-0000000000')),
-    ok(remove('/s-0000000001')),
   ),
   scenario(
     'sequential: the counter includes every created child and ignores deletions',
@@ -104,9 +90,6 @@ export const creations: readonly Scenario[] = [
     ok(create('/other-', sequential)),
     fails('NODEEXISTS', create('/a')),
     ok(create('/', sequential)),
-    ok(remove('/a')),
-    ok(remove('/other-0000000002')),
-    ok(remove('/0000000003')),
   ),
   scenario(
     'sequential: each parent has its own counter, which restarts when the parent is recreated',
@@ -116,8 +99,6 @@ export const creations: readonly Scenario[] = [
     ok(remove('/a')),
     ok(create('/a')),
     ok(create('/a/s-', sequential)),
-    ok(remove('/a/s-0000000000')),
-    ok(remove('/a')),
   ),
   scenario(
     'sequential: pipelined requests complete in order',

@@ -23,7 +23,6 @@ export const data: readonly Scenario[] = [
     ok(exists('/a')),
     ok(setData('/a', text('three'))),
     ok(getData('/a')),
-    ok(remove('/a')),
   ),
   scenario(
     'setData: requires the current version or -1',
@@ -40,7 +39,6 @@ export const data: readonly Scenario[] = [
     ok(create('/a', { data: text('hello') })),
     ok(setData('/a', null)),
     ok(getData('/a')),
-    ok(remove('/a')),
   ),
   scenario(
     'setData: does not change the parent',
@@ -48,7 +46,6 @@ export const data: readonly Scenario[] = [
     ok(exists('')),
     ok(setData('/a', text('1'))),
     ok(exists('')),
-    ok(remove('/a')),
   ),
   scenario(
     'setData: returns NONODE for a missing node and BADARGUMENTS for an invalid path',
@@ -65,17 +62,13 @@ export const data: readonly Scenario[] = [
     ...[exists, getData, getChildren].map((read) => fails('NONODE', read('/'))),
   ),
   scenario(
-    'getChildren: returns the relative names of direct children',
+    'getChildren: returns the relative names of all direct children',
     ok(getChildren('')),
     ok(create('/a')),
     ok(create('/a/b')),
-    ok(create('/a/b/c')),
+    ok(create('/c')),
     ok(getChildren('')),
     ok(getChildren('/a')),
-    ok(getChildren('/a/b/c')),
-    ok(remove('/a/b/c')),
-    ok(remove('/a/b')),
-    ok(remove('/a')),
   ),
   scenario(
     'getChildren: omits the children of a sibling whose name has the same prefix',
@@ -83,9 +76,6 @@ export const data: readonly Scenario[] = [
     ok(create('/ab')),
     ok(create('/ab/c')),
     ok(getChildren('/a')),
-    ok(remove('/a')),
-    ok(remove('/ab/c')),
-    ok(remove('/ab')),
   ),
   scenario(
     "getChildren2: also returns the parent's stat",
@@ -93,7 +83,6 @@ export const data: readonly Scenario[] = [
     ok(create('/a', { data: text('1') })),
     ok(getChildren2('')),
     fails('NONODE', getChildren2('/none')),
-    ok(remove('/a')),
   ),
   scenario(
     'pipeline: a read sees all earlier writes and no later writes',
@@ -103,6 +92,5 @@ export const data: readonly Scenario[] = [
     sends(setData('/a', text('2'))),
     sends(getData('/a')),
     ...[1, 2, 3, 4].map(() => expectReply()),
-    ok(remove('/a')),
   ),
 ]

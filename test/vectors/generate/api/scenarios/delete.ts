@@ -41,8 +41,6 @@ export const deletions: readonly Scenario[] = [
     ok(create('/a/b')),
     fails('BADVERSION', remove('/a', 7)),
     fails('NOTEMPTY', remove('/a', 0)),
-    ok(remove('/a/b')),
-    ok(remove('/a')),
   ),
   scenario(
     'delete: a recreated node has a fresh stat',

@@ -8,7 +8,6 @@ import {
   exists,
   fails,
   mode,
-  multi,
   ok,
   remove,
   scenario,
@@ -19,12 +18,7 @@ import type { Scenario } from '../scenario.js'
 const HOUR_MS = 3_600_000n
 
 export const extendedNodes: readonly Scenario[] = [
-  scenario(
-    'container: the reply has the stat, and ephemeralOwner is 0',
-    ok(createContainer('/a')),
-    ok(exists('/a')),
-    ok(remove('/a')),
-  ),
+  scenario('container: the reply has the stat, and ephemeralOwner is 0', ok(createContainer('/a')), ok(exists('/a'))),
   scenario(
     'container: outlives its session and accepts children',
     connects(2),
@@ -32,28 +26,16 @@ export const extendedNodes: readonly Scenario[] = [
     closeSession(2),
     ok(create('/a/b')),
     fails('NOTEMPTY', remove('/a')),
-    ok(multi(remove('/a/b'), remove('/a'))),
   ),
-  scenario(
-    'TTL: the reply has the stat, and ephemeralOwner is 0',
-    ok(createTtl('/a', HOUR_MS)),
-    ok(exists('/a')),
-    ok(remove('/a')),
-  ),
+  scenario('TTL: the reply has the stat, and ephemeralOwner is 0', ok(createTtl('/a', HOUR_MS)), ok(exists('/a'))),
   scenario(
     'TTL: the node outlives its session and accepts children',
     connects(2),
     second(ok(createTtl('/a', HOUR_MS))),
     closeSession(2),
     ok(create('/a/b')),
-    ok(remove('/a/b')),
-    ok(remove('/a')),
   ),
-  scenario(
-    'TTL: the sequential mode appends a counter',
-    ok(createTtl('/s-', HOUR_MS, mode.ttlSequential)),
-    ok(remove('/s-0000000000')),
-  ),
+  scenario('TTL: the sequential mode appends a counter', ok(createTtl('/s-', HOUR_MS, mode.ttlSequential))),
   scenario(
     'TTL: must be positive and fit in 40 bits',
     ...[0n, -1n, 2n ** 40n].map((ttlMs) => fails('BADARGUMENTS', createTtl('/a', ttlMs))),

@@ -27,7 +27,6 @@ export const multis: readonly Scenario[] = [
     ok(create('/a')),
     ok(multi(check('/a', 0), create('/b', { data: text('1') }), setData('/a', text('2'), 0), remove('/b', 0))),
     ok(getData('/a')),
-    ok(remove('/a')),
   ),
   scenario('multi: accepts an empty list of operations', ok(multi())),
   scenario(
@@ -35,12 +34,10 @@ export const multis: readonly Scenario[] = [
     ok(multi(create('/a'), create('/a/b'), setData('/a', text('1'), 0), setData('/a', text('2'), 1))),
     ok(exists('/a')),
     ok(exists('/a/b')),
-    ok(multi(remove('/a/b'), remove('/a'))),
   ),
   scenario(
     `multi: create2 returns the stat of the new node${NOT_IN_3_8}`,
     ok(multi(create2('/a', { data: text('1') }), setData('/a', null))),
-    ok(remove('/a')),
   ),
   scenario(
     'multi: a failure changes nothing, and reports 0 for earlier operations and -2 for later ones',
@@ -54,7 +51,6 @@ export const multis: readonly Scenario[] = [
     ),
     fails('NONODE', exists('/b')),
     ok(getData('/a')),
-    ok(remove('/a')),
   ),
   scenario(
     'multi: the first failing operation determines the error',
@@ -75,14 +71,12 @@ export const multis: readonly Scenario[] = [
     ok(multi(check('/a', 0), check('/a', -1))),
     failsAt(['BADVERSION', check('/a', 1)]),
     ok(exists('/a')),
-    ok(remove('/a')),
   ),
   scenario(
     'multi: a failed multi does not consume a sequence number',
     ok(multi(create('/s-', sequential), create('/s-', sequential))),
     failsAt(['OK', create('/s-', sequential)], ['NONODE', remove('/none')]),
     ok(create('/s-', sequential)),
-    ok(multi(remove('/s-0000000000'), remove('/s-0000000001'), remove('/s-0000000002'))),
   ),
   scenario(
     'multi: watch events arrive in operation order, before the reply',

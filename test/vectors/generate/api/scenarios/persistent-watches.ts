@@ -79,9 +79,6 @@ export const persistentWatches: readonly Scenario[] = [
     ok(addWatch('/a', 'recursive')),
     ok(setData('/a/b', text('1')), event('NodeDataChanged', '/a/b')),
     ok(setData('/a/b/c', text('1')), event('NodeDataChanged', '/a/b/c')),
-    ok(remove('/a/b/c'), event('NodeDeleted', '/a/b/c')),
-    ok(remove('/a/b'), event('NodeDeleted', '/a/b')),
-    ok(remove('/a'), event('NodeDeleted', '/a')),
   ),
   scenario(
     'recursive watch: reports NodeCreated and NodeDeleted, and never NodeChildrenChanged',
@@ -96,7 +93,6 @@ export const persistentWatches: readonly Scenario[] = [
     ok(addWatch('/a', 'recursive')),
     ok(setData('', text('1'))),
     ok(create('/ab')),
-    ok(remove('/ab')),
   ),
   scenario(
     'recursive watch: overlapping watches send one event per change',
@@ -105,8 +101,6 @@ export const persistentWatches: readonly Scenario[] = [
     ok(addWatch('/a/b', 'recursive')),
     fails('NONODE', exists('/a/b', 'watch')),
     ok(create('/a/b'), event('NodeCreated', '/a/b')),
-    ok(remove('/a/b'), event('NodeDeleted', '/a/b')),
-    ok(remove('/a'), event('NodeDeleted', '/a')),
   ),
   scenario(
     "recursive watch: reports the deletion of a closed session's ephemeral node",
@@ -116,7 +110,6 @@ export const persistentWatches: readonly Scenario[] = [
     ok(addWatch('/a', 'recursive')),
     closeSession(2),
     event('NodeDeleted', '/a/b'),
-    ok(remove('/a'), event('NodeDeleted', '/a')),
   ),
   scenario(
     'recursive watch: an event requires read permission on the descendant',
@@ -134,10 +127,6 @@ export const persistentWatches: readonly Scenario[] = [
     ok(create('/a/c'), event('NodeChildrenChanged', '/a')),
     ok(create('/b'), event('NodeCreated', '/b')),
     ok(create('/b/c'), event('NodeCreated', '/b/c')),
-    ok(remove('/a/c'), event('NodeChildrenChanged', '/a')),
-    ok(remove('/a'), event('NodeDeleted', '/a')),
-    ok(remove('/b/c'), event('NodeDeleted', '/b/c')),
-    ok(remove('/b'), event('NodeDeleted', '/b')),
   ),
   scenario(
     'setWatches2: persistent and recursive watches do not report missed changes',
@@ -150,7 +139,5 @@ export const persistentWatches: readonly Scenario[] = [
     ok(create('/a')),
     ok(setWatches2({ data: ['/a'], exist: ['/b'] }), event('NodeDataChanged', '/a')),
     ok(create('/b'), event('NodeCreated', '/b')),
-    ok(remove('/a')),
-    ok(remove('/b')),
   ),
 ]

@@ -2,7 +2,6 @@
 import {
   addWatch,
   checkWatches,
-  closeSession,
   connects,
   create,
   event,
@@ -37,14 +36,12 @@ export const watchRemovals: readonly Scenario[] = [
     fails('NONODE', exists('/a', 'watch')),
     ok(create('/a'), event('NodeCreated', '/a')),
     fails('NOWATCHER', checkWatches('/a', 'any')),
-    ok(remove('/a')),
   ),
   scenario(
     'removeWatches: a removed watch does not fire',
     fails('NONODE', exists('/a', 'watch')),
     ok(removeWatches('/a', 'data')),
     ok(create('/a')),
-    ok(remove('/a')),
   ),
   scenario(
     'removeWatches: keeps the watches of other types',
@@ -54,8 +51,6 @@ export const watchRemovals: readonly Scenario[] = [
     ok(removeWatches('/a', 'children')),
     ok(create('/a/b')),
     ok(setData('/a', text('1')), event('NodeDataChanged', '/a')),
-    ok(remove('/a/b')),
-    ok(remove('/a')),
   ),
   scenario(
     'removeWatches: returns NOWATCHER if only another connection has the watch',
@@ -63,8 +58,6 @@ export const watchRemovals: readonly Scenario[] = [
     connects(2),
     second(fails('NOWATCHER', removeWatches('/a', 'any'))),
     ok(create('/a'), event('NodeCreated', '/a')),
-    closeSession(2),
-    ok(remove('/a')),
   ),
   scenario(
     'removeWatches: the type Any includes persistent and recursive watches',
@@ -74,8 +67,6 @@ export const watchRemovals: readonly Scenario[] = [
     ok(removeWatches('/b', 'any')),
     ok(create('/a')),
     ok(create('/b')),
-    ok(remove('/a')),
-    ok(remove('/b')),
   ),
   scenario(
     `removeWatches: removes the persistent and the recursive watch of one path separately${NOT_IN_3_8}`,

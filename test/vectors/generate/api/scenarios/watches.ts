@@ -1,6 +1,5 @@
 /** Watch scenarios. Each watch fires once, and its event arrives before any response that reveals the change. */
 import {
-  closeSession,
   connects,
   create,
   event,
@@ -25,7 +24,6 @@ export const watches: readonly Scenario[] = [
     ok(getData('/a', 'watch')),
     ok(setData('/a', text('1')), event('NodeDataChanged', '/a')),
     ok(setData('/a', text('2'))),
-    ok(remove('/a')),
   ),
   scenario(
     'watch: an exists watch fires when a missing node is created',
@@ -50,7 +48,6 @@ export const watches: readonly Scenario[] = [
     ok(getChildren('/a', 'watch')),
     ok(setData('/a/b', text('1'))),
     ok(remove('/a/b'), event('NodeChildrenChanged', '/a')),
-    ok(remove('/a')),
   ),
   scenario(
     'watch: a child watch fires when the watched node is deleted',
@@ -122,8 +119,6 @@ export const watches: readonly Scenario[] = [
     second(ok(getData('/a', 'watch'))),
     ok(setData('/a', text('1'))),
     second(event('NodeDataChanged', '/a'), ok(getData('/a'))),
-    closeSession(2),
-    ok(remove('/a')),
   ),
   scenario(
     'watch: each connection has its own watches',
@@ -132,7 +127,6 @@ export const watches: readonly Scenario[] = [
     ok(getData('/a', 'watch')),
     second(ok(getData('/a', 'watch')), ok(remove('/a'), event('NodeDeleted', '/a'))),
     event('NodeDeleted', '/a'),
-    closeSession(2),
   ),
   scenario(
     'setWatches: a data watch reports a missed change or deletion before the reply',
@@ -148,7 +142,6 @@ export const watches: readonly Scenario[] = [
     ok(exists('')),
     ok(create('/a')),
     ok({ op: 'restoreWatches', since: 0, exist: ['/a'] }, event('NodeCreated', '/a')),
-    ok(remove('/a')),
   ),
   scenario(
     'setWatches: a child watch reports a missed change or deletion before the reply',
@@ -168,8 +161,5 @@ export const watches: readonly Scenario[] = [
     ok(create('/b'), event('NodeCreated', '/b')),
     ok(setData('/a', text('1')), event('NodeDataChanged', '/a')),
     ok(create('/a/c'), event('NodeChildrenChanged', '/a')),
-    ok(remove('/a/c')),
-    ok(remove('/a')),
-    ok(remove('/b')),
   ),
 ]
