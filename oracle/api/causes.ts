@@ -126,6 +126,7 @@ const showSent = (step: Step | undefined): string => {
   if (step?.kind === 'send') return `sends ${showFields(fieldsIn(plain(step.request)), () => false)}`
   if (step?.kind !== 'connect' || step.claim === 'new') return 'connects'
   if (step.claim === 'ahead') return 'connects with a last zxid that the server has not reached'
+  if (step.claim === 'forged') return 'connects with the session of client 1 and a wrong password'
   return `connects with ${step.claim === 'unknown' ? 'an unknown session' : `the session of client ${step.claim}`}`
 }
 

@@ -19,8 +19,11 @@ export interface Fields {
   readonly [name: string]: Value
 }
 
-/** The session to request. A number stands for the session of that connection. `ahead` has a future last zxid. */
-export type Claim = 'new' | 'unknown' | 'ahead' | number
+/**
+ * The session to request. A number stands for the session of that connection. `forged` is the session of connection 1
+ * with a wrong password, and `ahead` has a future last zxid.
+ */
+export type Claim = 'new' | 'unknown' | 'forged' | 'ahead' | number
 
 /** An action or an expectation on the connection with the number `on`. */
 export type Step = { readonly on: number } & (
@@ -164,7 +167,7 @@ const value: t.Type<Value> = t.recursion('a JSON value', () =>
 
 const on = t.number
 const step = t.union([
-  t.type({ on, kind: t.literal('connect'), claim: t.union([oneOf('new', 'unknown', 'ahead'), t.number]) }),
+  t.type({ on, kind: t.literal('connect'), claim: t.union([oneOf('new', 'unknown', 'forged', 'ahead'), t.number]) }),
   t.intersection([t.type({ on, kind: t.literal('send'), request }), t.partial({ since: t.number })]),
   t.type({ on, kind: t.literal('session'), session: oneOf('new', 'resumed', 'refused') }),
   t.type({ on, kind: t.literal('reply'), reply: t.record(t.string, value) }),

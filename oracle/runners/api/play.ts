@@ -191,6 +191,7 @@ export class Play {
   private claimOf(claim: Claim): Partial<ConnectRequest> {
     if (claim === 'ahead') return { lastZxidSeen: zxid(MAX_EPOCH, 0) }
     if (claim === 'unknown') return { sessionId: UNKNOWN_SESSION }
+    if (claim === 'forged') return { ...this.claimOf(1), password: new Uint8Array(16).fill(1) }
     const session = claim === 'new' ? undefined : this.connections.get(claim)?.session
     return session === undefined ? {} : { sessionId: session.sessionId, password: session.password }
   }

@@ -7,8 +7,8 @@ import type { WatchEventType } from '../../../../src/service/response.js'
 import { addWatchMode, watcherType } from '../../../../src/service/watcher-type.js'
 import { anyone } from './acl.js'
 
-/** The session to request: a new session, an unknown session, or the session of another connection. */
-export type Claim = 'new' | 'unknown' | { readonly of: number }
+/** The session to request: a new or unknown one, that of connection 1 with a wrong password, or that of a connection. */
+export type Claim = 'new' | 'unknown' | 'forged' | { readonly of: number }
 
 /**
  * A setWatches request. `since` selects its zxid, as an index into the sorted zxids of all stats received so far. Index

@@ -83,6 +83,7 @@ export const sessions: readonly Scenario[] = [
     third(ok(getData('/a'))),
   ),
   scenario('session: a closed session cannot be resumed', connects(2), closeSession(2), expectRejection(3, { of: 2 })),
+  scenario('session: a wrong password is rejected', expectRejection(2, 'forged')),
   scenario('session: an unknown session is rejected', expectRejection(2, 'unknown')),
   scenario('session: a client whose last zxid is ahead of the server is disconnected without a response', [
     { kind: 'connect', on: 2, claim: 'new', isAhead: true },
