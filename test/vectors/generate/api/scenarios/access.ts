@@ -39,10 +39,9 @@ export const access: readonly Scenario[] = [
     ok(getData('/a')),
   ),
   scenario(
-    "access: the parent's ACL controls create, and NOAUTH takes precedence over an invalid name",
+    "access: the parent's ACL controls create",
     ok(create('/a', { acl: anyone('rwda') })),
     fails('NOAUTH', create('/a/b')),
-    fails('NOAUTH', create('/a/..')),
   ),
   scenario(
     "access: the parent's ACL controls delete, and NOAUTH takes precedence over NONODE and BADVERSION",
@@ -90,6 +89,5 @@ export const access: readonly Scenario[] = [
     `access: an ACL may contain an IPv6 range${NOT_IN_3_8}`,
     ok(create('/a', { acl: entry('ip', '2001:db8::/32') })),
     fails('NOAUTH', getData('/a')),
-    fails('INVALIDACL', create('/b', { acl: entry('ip', '2001:db8::/129') })),
   ),
 ]

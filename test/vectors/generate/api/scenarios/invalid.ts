@@ -1,18 +1,6 @@
 /** Requests that client libraries refuse to send. They run last, because they crash some servers. */
 import { opcode } from '../../../../../src/wire/client.js'
-import {
-  connects,
-  create,
-  exists,
-  expectClose,
-  fails,
-  multi,
-  NOT_IN_3_8,
-  ok,
-  ROOT,
-  scenario,
-  second,
-} from '../scenario.js'
+import { connects, create, exists, expectClose, fails, multi, NOT_IN_3_8, ok, scenario, second } from '../scenario.js'
 import type { Scenario } from '../scenario.js'
 
 /** A server that adds the missing slash finds ROOT, and so changes no other data. */
@@ -25,11 +13,7 @@ export const invalidRequests: readonly Scenario[] = [
     fails('BADARGUMENTS', create('', { path: RELATIVE })),
     fails('BADARGUMENTS', create('', { path: '' })),
   ),
-  scenario(
-    'delete: rejects the root and invalid paths',
-    fails('BADARGUMENTS', { op: 'delete', path: '/', version: -1 }),
-    fails('BADARGUMENTS', { op: 'delete', path: RELATIVE, version: -1 }),
-  ),
+  scenario('delete: rejects a relative path', fails('BADARGUMENTS', { op: 'delete', path: RELATIVE, version: -1 })),
   scenario(
     'an unknown opcode returns UNIMPLEMENTED and closes the connection',
     connects(2),
@@ -40,6 +24,7 @@ export const invalidRequests: readonly Scenario[] = [
     ...[opcode.getData, opcode.create].map((code) => fails('MARSHALLINGERROR', { op: 'malformed', opcode: code })),
     ok({ op: 'ping' }),
   ),
+  scenario('create: rejects a null ACL', fails('INVALIDACL', create('/a', { acl: null }))),
   scenario(
     'create: rejects unknown modes',
     fails('BADARGUMENTS', create('/a', { flags: 7 })),

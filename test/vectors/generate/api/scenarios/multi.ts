@@ -79,7 +79,7 @@ export const multis: readonly Scenario[] = [
     ok(create('/s-', sequential)),
   ),
   scenario(
-    'multi: watch events arrive in operation order, before the reply',
+    'multi: triggers watches before the reply, and only if it succeeds',
     fails('NONODE', exists('/b', 'watch')),
     ok(create('/a')),
     ok(getData('/a', 'watch')),

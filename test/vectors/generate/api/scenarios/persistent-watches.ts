@@ -15,7 +15,6 @@ import {
   NOT_IN_3_8,
   ok,
   remove,
-  ROOT,
   scenario,
   second,
   setData,

@@ -82,7 +82,7 @@ export const watches: readonly Scenario[] = [
     ok(remove('/a'), event('NodeDeleted', '/a')),
   ),
   scenario(
-    "watch: the node's event precedes the parent's event",
+    'watch: one write triggers the watches on the node and on its parent',
     fails('NONODE', exists('/a', 'watch')),
     ok(getChildren('', 'watch')),
     ok(create('/a'), event('NodeCreated', '/a'), event('NodeChildrenChanged', '')),
