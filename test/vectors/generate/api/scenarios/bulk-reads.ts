@@ -1,6 +1,6 @@
 /** Scenarios for the operations that read several nodes: multiRead, getAllChildrenNumber and getEphemerals. */
 import { anyone } from '../acl.js'
-import { connects, create, fails, mode, multiRead, ok, scenario, second, text } from '../scenario.js'
+import { connects, create, fails, mode, multiRead, ok, ROOT, scenario, second, text } from '../scenario.js'
 import type { Scenario } from '../scenario.js'
 
 const ephemeral = { flags: mode.ephemeral }

@@ -1,6 +1,18 @@
 /** Requests that client libraries refuse to send. They run last, because they crash some servers. */
 import { opcode } from '../../../../../src/wire/client.js'
-import { connects, create, exists, expectClose, fails, multi, NOT_IN_3_8, ok, scenario, second } from '../scenario.js'
+import {
+  connects,
+  create,
+  exists,
+  expectClose,
+  fails,
+  multi,
+  NOT_IN_3_8,
+  ok,
+  ROOT,
+  scenario,
+  second,
+} from '../scenario.js'
 import type { Scenario } from '../scenario.js'
 
 /** A server that adds the missing slash finds ROOT, and so changes no other data. */

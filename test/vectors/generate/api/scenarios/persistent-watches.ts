@@ -15,6 +15,7 @@ import {
   NOT_IN_3_8,
   ok,
   remove,
+  ROOT,
   scenario,
   second,
   setData,
