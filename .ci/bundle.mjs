@@ -9,10 +9,9 @@ import { build } from 'rolldown'
 
 const OUT = 'dist/bundle'
 
-/** The command, and the workers that it starts by file name. */
+/** The command, and the worker that it starts by file name. */
 const PROGRAMS = {
   main: 'dist/tools/cli/main.js',
-  'node-worker': 'dist/oracle/runners/node/node-worker.js',
   'z3-worker': 'dist/proofs/solvers/z3-worker.js',
 }
 

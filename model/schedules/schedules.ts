@@ -25,8 +25,6 @@ export interface ScheduleConstraints {
   readonly faults: readonly FaultName[]
   /** Overrides the random options, for example to expose an injected bug. */
   readonly fixed?: Partial<PlainOptions>
-  /** Disables weighted quorums and preset zxid counters, which other implementations may not support. */
-  readonly isPlain?: boolean
   /** The workloads to choose from. The default is a mix that suits the world. */
   readonly workloads?: readonly WorkloadName[] | undefined
   /** The percentage of worlds without reconfiguration that get a service profile and its workload. Defaults to 0. */
@@ -75,11 +73,10 @@ const NONE: Conditions = fc.constant({})
  * Generates world options. A quarter of the worlds are reconfigurable, and a third start at a high epoch. Among the
  * static worlds, a third have permanently faulty voters and a quarter have weighted quorum groups.
  */
-const worlds = ({ voters, observers, clients, faults, fixed, isPlain }: ScheduleConstraints) => {
-  // A plain world has no weighted groups and skips no zxid counters. `NONE` generates no extra options, and `merged`
-  // combines several sets of options.
-  const highEpoch = highEpochOf(isPlain === true)
-  const groups = isPlain === true ? NONE : objects({}, { groups: groupsOf(fixed?.voters ?? voters) })
+const worlds = ({ voters, observers, clients, faults, fixed }: ScheduleConstraints) => {
+  // `NONE` generates no extra options, and `merged` combines several sets of options.
+  const highEpoch = highEpochs()
+  const groups = objects({}, { groups: groupsOf(fixed?.voters ?? voters) })
   const canReconfigure = faults.includes('reconfigure')
   const conditions = weighted<Partial<PlainOptions>>(
     [
@@ -140,10 +137,10 @@ const EPOCH_HEADROOM = 2_000
  * Generates a high starting epoch, to expose overflow bugs. Usually the zxid counter also starts high, just below 2^31
  * or just below its maximum.
  */
-const highEpochOf = (isPlain: boolean): Conditions => {
+const highEpochs = (): Conditions => {
   const epochsUsed = fc.constantFrom(2 ** 21, 2 ** 30 + 1, RESERVED_EPOCH - EPOCH_HEADROOM)
   const countersUsed = weighted([2, between(2 ** 31 - 9, 2 ** 31 - 2)], [1, between(MAX_COUNTER - 20, MAX_COUNTER - 5)])
-  return weighted([1, objects({}, { epochsUsed })], [isPlain ? 0 : 3, objects({}, { epochsUsed, countersUsed })])
+  return weighted([1, objects({}, { epochsUsed })], [3, objects({}, { epochsUsed, countersUsed })])
 }
 
 /** Generates a subset that includes each element with probability 1/`oneIn`. */

@@ -8,7 +8,7 @@ import type { Command } from '../simulator/command.js'
 import type { WorldOptions } from '../simulator/options.js'
 import { plainOptions, serversOf } from '../simulator/options.js'
 import { command as commandCodec } from '../simulator/scenario/command-codec.js'
-import type { Run, Schedule } from '../simulator/schedule.js'
+import type { CheckedSchedule, Schedule } from '../simulator/schedule.js'
 import { describeSeed, describeSettings, settingNames } from '../simulator/settings.js'
 import type { Simplification } from './shrink.js'
 import { shrink, withoutChunks } from './shrink.js'
@@ -39,14 +39,16 @@ export const simplerSchedules = (fixed: Partial<WorldOptions> = {}): Simplificat
   }
 }
 
+type Outcome = Pick<CheckedSchedule, 'violation'>
+
 /**
  * Returns the simplest schedule found that violates the same clause as the run.
  *
  * @param execute runs a schedule with the program and checkers that found the violation
  */
 export const shrinkRun = (
-  { options, commands, violation }: Run,
-  execute: (schedule: Schedule) => Run | Promise<Run>,
+  { options, commands, violation }: CheckedSchedule,
+  execute: (schedule: Schedule) => Outcome | Promise<Outcome>,
   { fixed, isOver }: { readonly fixed?: Partial<WorldOptions>; readonly isOver?: () => boolean } = {},
 ): Promise<Schedule> =>
   shrink(

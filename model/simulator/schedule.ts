@@ -16,9 +16,12 @@ export interface Schedule {
   readonly commands: readonly Command[]
 }
 
-export interface Run extends Schedule {
-  readonly world: CheckedWorld
+export interface CheckedSchedule extends Schedule {
   readonly violation: Violation | undefined
+}
+
+export interface Run extends CheckedSchedule {
+  readonly world: CheckedWorld
 }
 
 /** Runs the commands in a new world, followed by the final checks. Returns the run and its first violation, if any. */

@@ -5,13 +5,10 @@ import type { CountingChecker } from '../../model/fuzzing/campaign.js'
 import type { FuzzTarget } from '../../model/fuzzing/execute.js'
 import { combineCheckers } from '../../model/simulator/observer.js'
 import type { PlainOptions } from '../../model/simulator/options.js'
-import type { ServerId } from '../../src/core/configuration.js'
 import type { Transaction } from '../../src/service/transaction.js'
 import type { Bug } from '../../proofs/museum/bug.js'
 import { catalogue, catalogueIds, findId } from '../../proofs/museum/catalogue.js'
 import { checkElections, checkVotes } from '../../model/simulator/checks/elections.js'
-import type { CallNode } from '../node/program.js'
-import { nodeProgram } from '../node/program.js'
 import { actionEvent, FULL_CHECK_INTERVAL, refinement, runEvents, situations } from '../../proofs/refinement.js'
 import { protocol } from '../../spec/protocol/system.js'
 
@@ -20,39 +17,19 @@ export interface FuzzSetup {
   /** The simulator options required to trigger the injected bug. */
   readonly fixed: Partial<PlainOptions>
   readonly bug: Bug | undefined
-  /** The command-line flags that select an external implementation. */
-  readonly nodeFlags?: string
 }
 
-/** An external implementation that replaces the listed servers, or all servers by default. */
-export interface ExternalNodes {
-  readonly ask: CallNode
-  readonly servers?: readonly ServerId[]
-  /** The command-line flags that select this implementation. */
-  readonly flags: string
-}
-
-/**
- * Returns the fuzz target: the production server, a museum mutant or an external implementation (docs/node.md). Returns
- * Left if the bug is unknown or is combined with an external implementation.
- */
-export const subjectOf = (id: string | undefined, external?: ExternalNodes): Either<string, FuzzSetup> => {
-  if (external !== undefined && id !== undefined)
-    return left('cannot inject a bug into an external implementation. Remove --bug or --node')
+/** Returns the fuzz target: the production server or a museum mutant. Returns Left if the bug is unknown. */
+export const subjectOf = (id: string | undefined): Either<string, FuzzSetup> => {
   const bug = id === undefined ? undefined : findBug(id)
   if (id !== undefined && bug === undefined) return left(`unknown bug "${id}". Choose from ${catalogueIds.join(', ')}`)
-  const { rules, options, ...variation } = bug?.variation ?? {}
-  const program =
-    external === undefined
-      ? variation.program
-      : nodeProgram(external.ask, (server) => external.servers?.includes(server) ?? true)
+  const { rules, options, program } = bug?.variation ?? {}
   return right({
     subject: {
       ...(rules === undefined ? {} : { rules }),
       ...(program === undefined ? {} : { program }),
-      // Skip the timing checks. External implementations may use different timers. With a museum bug, a timing failure
-      // could end the run before the bug causes its expected violation.
-      hasBudgets: bug === undefined && external === undefined,
+      // With a museum bug, a timing failure could end the run before the bug causes its expected violation.
+      hasBudgets: bug === undefined,
       observe: combineCheckers<Transaction>([
         checkElections,
         checkVotes,
@@ -62,7 +39,6 @@ export const subjectOf = (id: string | undefined, external?: ExternalNodes): Eit
     },
     fixed: options ?? {},
     bug,
-    ...(external && { nodeFlags: external.flags }),
   })
 }
 

@@ -35,7 +35,7 @@ export const defaultServing = {
 
 export interface ServerConfig {
   readonly core: CoreConfig
-  /** Replaces the core and its packet check with an implementation under test (docs/node.md). */
+  /** Replaces the core and its packet check with a version that has an injected bug. */
   readonly stepCore?: StepCore
   /** The tick length. Session deadlines are rounded up to a whole tick and checked once per tick (SESS-2). */
   readonly tickTimeMs: number

@@ -76,7 +76,7 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
     const output = await run(1, 'fuzz', '--bug', 'commit-without-quorum', '--html', 'failure.html')
     expect(existsSync(join(directory, 'failure.html'))).toBe(true)
     await run(1, 'fuzz', '--replay', /zab1\.[\w-]+/.exec(output)?.[0] ?? '')
-    await run(0, 'fuzz', '--cases', '1', '--node', `node ${join(ROOT, 'dist/oracle/runners/node/reference.js')}`)
+    await run(1, 'fuzz', '--node', "while read -r line; do echo '[]'; done")
   },
   conform: async ({ run }) => {
     await run(0, 'conform', '--server', `${zab} server {cfg}`, '--scenario', '3:sync', '--out-dir', 'run')

@@ -174,10 +174,15 @@ const checks: Readonly<Record<string, Check>> = {
   },
   'zab fuzz --replay docs/examples/change-of-leader.json': { kind: 'run' },
   'zab fuzz --replay docs/examples/stale-read.json': { kind: 'run' },
-  'zab fuzz --budget 5s --faults none --node-ids 1 --node "python3 -u docs/examples/silent-node.py"': {
+  "zab fuzz --cases 10 --node 'python3 docs/examples/node.py'": {
     kind: 'elsewhere',
     by: 'test/interop/node.test.ts',
-    evidence: 'docs/examples/silent-node.py',
+    evidence: 'python3 docs/examples/node.py',
+  },
+  "zab fuzz --node 'python3 docs/examples/node.py --ack-early'": {
+    kind: 'elsewhere',
+    by: 'test/interop/node.test.ts',
+    evidence: '--ack-early',
   },
   'zab status 127.0.0.1:2181 --send srvr': {
     kind: 'elsewhere',

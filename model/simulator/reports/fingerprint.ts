@@ -61,7 +61,7 @@ class Fnv1a {
 }
 
 /** Returns a 32-bit polynomial hash of the text. */
-const hashOf = (text: string): number => {
+export const hashOf = (text: string): number => {
   let sum = 7
   for (let index = 0; index < text.length; index += 1) sum = (Math.imul(sum, 31) + text.charCodeAt(index)) | 0
   return sum

@@ -23,7 +23,7 @@ export const renderNarrative = (journal: Items): string => {
   // Within each kind, later lines take precedence.
   for (const item of rank(items, violation).flatMap((kind) => kind.toReversed()))
     if (chosen.size < MAX_LINES) chosen.add(item)
-  return numberLines(items.filter((item) => chosen.has(item)).map(line)).join('\n')
+  return numberLines(items.filter((item) => chosen.has(item)).map(showItem)).join('\n')
 }
 
 const isViolation = (item: JournalItem): boolean => item.kind === 'note' && item.isViolation === true
@@ -97,7 +97,8 @@ const rank = (items: Items, violation: JournalItem | undefined): readonly Items[
   ]
 }
 
-const line = (item: JournalItem): string => {
+/** Formats an item as one line, with its time. */
+export const showItem = (item: JournalItem): string => {
   const time = `${item.atMs} ms`.padStart(9)
   if (item.kind === 'message') return `${time}  server ${item.to}: receives ${item.text} from ${item.from}`
   const subject = item.server === undefined ? '' : `server ${item.server}: `

@@ -60,12 +60,6 @@ describe('schedules', () => {
     expect(seeds.filter((seed) => hasReconfiguration(true, seed))).toEqual(seeds)
     expect(seeds.filter((seed) => hasReconfiguration(false, seed))).toEqual([])
   })
-
-  it('have neither weights nor preset counters if they must be plain', () => {
-    const isPlain = ({ options }: ReturnType<typeof drawn>[number]): boolean =>
-      options.groups === undefined && options.countersUsed === undefined
-    expect([drawn(50).every(isPlain), drawn(50, { isPlain: true }).every(isPlain)]).toEqual([false, true])
-  })
 })
 
 describe('requests', () => {

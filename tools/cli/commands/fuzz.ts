@@ -6,12 +6,12 @@
  * - 0: no violation was found. Without `--cases`, using up the budget is a success.
  * - 1: a violation was found.
  * - 2: usage error or unwritable report.
- * - 3: the budget ended before `--cases` schedules had run.
- * - 4: the search was interrupted, or the check of a client history was inconclusive.
+ * - 3: the budget ended before `--cases` schedules, or the first one, had run.
+ * - 4: the search was interrupted, or a check was inconclusive.
  */
 import { Option } from 'commander'
 import type { AddCommand } from '../command.js'
-import { integerBetween, serversOf, withExample } from '../command.js'
+import { integerBetween, withExample } from '../command.js'
 import { budgetOption, durationOption } from '../duration.js'
 import type { FuzzFlags } from '../fuzz/flags.js'
 import { faultsOption, shardOf } from '../fuzz/flags.js'
@@ -24,6 +24,9 @@ interface Flags extends FuzzFlags, ReplayFlags {
 
 /** The options that apply only to a search. A replayed schedule contains its own settings. */
 const SEARCH_OPTIONS = 'budget cases seed servers observers clients faults shard junit bug coverage shrink'.split(' ')
+
+/** The options that apply only to this project's servers. */
+const SERVER_OPTIONS = ['observers', 'clients', 'bug', 'coverage']
 
 /** Registers `zab fuzz`. */
 export const addFuzz: AddCommand = (program, finish) => {
@@ -52,8 +55,9 @@ export const addFuzz: AddCommand = (program, finish) => {
     .option('--bug <bug>', 'inject this bug from zab museum')
     .option('--coverage', 'print the situations, clauses and guards reached')
     .addOption(durationOption('--shrink', 'time limit for shrinking a failing schedule', '20s'))
-    .option('--node <command>', 'test an external implementation (see docs/node.md)')
-    .option('--node-ids <ids>', 'servers that run --node, such as 1,3 (default: all)', serversOf)
+    .addOption(
+      new Option('--node <command>', 'test any implementation of ZAB (see docs/node.md)').conflicts(SERVER_OPTIONS),
+    )
     .addOption(
       new Option('--replay <schedule>', 'replay a token, or a file that contains a schedule').conflicts(SEARCH_OPTIONS),
     )

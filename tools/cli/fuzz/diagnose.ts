@@ -11,6 +11,9 @@ import type { Command } from '../../../model/simulator/command.js'
 import type { PlainOptions } from '../../../model/simulator/options.js'
 import type { RunReport } from '../../../model/simulator/report.js'
 import { runReportOf } from '../../../model/simulator/report.js'
+import type { Shrinking } from '../../../oracle/fuzzing/fuzz.js'
+import type { NodeRun } from '../../../oracle/node/ensemble.js'
+import { nodeReportOf } from '../../../oracle/node/report.js'
 import { NO_DESCRIPTIONS, describeId } from '../../../oracle/report/descriptions.js'
 import type { ClauseId } from '../../../src/core/clause.js'
 import { readClauseDescriptions } from '../clauses/clause-descriptions.js'
@@ -34,30 +37,44 @@ const recordRun = (
 
 /** Runs a scenario and returns its report. `bug` is the injected bug, if any. A replay has no `shrinking`. */
 export const failureOf = (
-  { subject, bug, nodeFlags }: Pick<FuzzSetup, 'subject' | 'bug' | 'nodeFlags'>,
+  { subject, bug }: Pick<FuzzSetup, 'subject' | 'bug'>,
   scenario: Scenario,
-  shrinking?: Pick<Failure, 'commandsBefore' | 'isShrinkingCutShort'>,
+  shrinking?: Shrinking,
 ): Failure => {
   const { account, lastStep } = recordRun(subject, scenario.options, scenario.commands)
-  const { fingerprint, violation } = account
+  const { violation } = account
   // If the check was inconclusive, the report lists no violated clauses.
   const definiteViolation = violation?.clause === 'UNKNOWN' ? undefined : violation
   // An injected bug declares the clauses that it breaks. Otherwise they are inferred from the violation.
   const clauses = definiteViolation === undefined ? [] : (bug?.breaks ?? clausesOf(definiteViolation, lastStep))
   const titles = violation === undefined ? NO_DESCRIPTIONS : readClauseDescriptions()
   return {
-    account,
+    ...factsOf(account, scenario, shrinking),
     planted: bug === undefined ? undefined : { id: bug.id, title: bug.title },
     check: violation === undefined ? undefined : describeId(violation.clause, titles),
     clauses,
     // The same clauses, each with its title.
     broken: clauses.map((clause) => describeId(clause, titles)),
-    token: packToken({ ...scenario, fingerprint }),
-    ...(nodeFlags === undefined ? {} : { nodeFlags }),
-    options: scenario.options,
-    commandsBefore: shrinking?.commandsBefore ?? scenario.commands.length,
-    isShrinkingCutShort: shrinking?.isShrinkingCutShort ?? false,
-    // A fingerprint that differs from the recorded one means that the replay has diverged.
-    isAnotherRun: scenario.fingerprint !== undefined && scenario.fingerprint !== fingerprint,
   }
 }
+
+/**
+ * Returns the report of a run of the program `node`. It cites no clauses, because they describe ZooKeeper's design.
+ * @param fingerprint the fingerprint of another run of the same schedule
+ */
+export const nodeFailureOf = (node: string, run: NodeRun, fingerprint?: number, shrinking?: Shrinking): Failure => {
+  const { options, commands, violation } = run
+  const scenario = { options, commands, ...(fingerprint !== undefined && { fingerprint }) }
+  const facts = factsOf(nodeReportOf(run), scenario, shrinking)
+  return { ...facts, node, planted: undefined, check: violation?.clause, clauses: [], broken: [] }
+}
+
+const factsOf = (account: RunReport, scenario: Scenario, shrinking: Shrinking | undefined) => ({
+  account,
+  token: packToken({ ...scenario, fingerprint: account.fingerprint }),
+  options: scenario.options,
+  commandsBefore: shrinking?.commandsBefore ?? scenario.commands.length,
+  isShrinkingCutShort: shrinking?.isShrinkingCutShort ?? false,
+  // A fingerprint that differs from the recorded one means that the replay has diverged.
+  isAnotherRun: scenario.fingerprint !== undefined && scenario.fingerprint !== account.fingerprint,
+})

@@ -9,13 +9,14 @@ import type { PlainOptions } from '../../../model/simulator/options.js'
 import type { RunReport } from '../../../model/simulator/report.js'
 import { firstLine } from '../../../model/simulator/reports/narrative.js'
 import { describeSettings } from '../../../model/simulator/settings.js'
+import type { Shrinking } from '../../../oracle/fuzzing/fuzz.js'
 import type { Bug } from '../../../proofs/museum/bug.js'
 import { linesWithoutClauses } from '../../../proofs/refinement/violation.js'
 import type { ClauseId } from '../../../src/core/clause.js'
-import { ZAB } from '../command.js'
+import { shellQuote, ZAB } from '../command.js'
 import { pluralize } from '../../../src/service/format.js'
 
-export interface Failure {
+export interface Failure extends Shrinking {
   readonly account: RunReport
   /** The injected museum bug, if any. */
   readonly planted: Pick<Bug, 'id' | 'title'> | undefined
@@ -26,13 +27,9 @@ export interface Failure {
   /** The entries of `clauses`, each with its title. */
   readonly broken: readonly string[]
   readonly token: string
-  /** The flags that select an external implementation. The replay token does not include them. */
-  readonly nodeFlags?: string
+  /** The command of `--node`, if any. The replay token does not include it. */
+  readonly node?: string
   readonly options: PlainOptions
-  /** The number of commands before shrinking. */
-  readonly commandsBefore: number
-  /** True if the time limit or a signal ended the shrinking. */
-  readonly isShrinkingCutShort: boolean
   /** True if this run's fingerprint differs from the one in the replay token. */
   readonly isAnotherRun: boolean
 }
@@ -52,8 +49,8 @@ export const renderFailure = (failure: Failure): string => {
 }
 
 /** Returns the command line that replays the failure. */
-export const replayCommandOf = ({ token, nodeFlags }: Pick<Failure, 'token' | 'nodeFlags'>): string =>
-  [ZAB, 'fuzz', '--replay', token, ...(nodeFlags === undefined ? [] : [nodeFlags])].join(' ')
+export const replayCommandOf = ({ token, node }: Pick<Failure, 'token' | 'node'>): string =>
+  [ZAB, 'fuzz', '--replay', token, ...(node === undefined ? [] : ['--node', shellQuote(node)])].join(' ')
 
 /** Returns the header lines of a report: the verdict and its details. */
 export const verdictOf = (failure: Failure): readonly string[] => {
@@ -100,19 +97,25 @@ const scheduleOf = ({ account: { commands, summary }, commandsBefore }: Failure)
 
 /** Returns the `[label, text]` pairs below the verdict: the injected bug, the clauses, the check and the world. */
 const remarksOn = (failure: Failure): readonly Remark[] => {
-  const { account, check, planted, broken, options, isShrinkingCutShort, isAnotherRun } = failure
+  const { account, check, planted, broken, node, options, isShrinkingCutShort, isAnotherRun } = failure
   const { violation } = account
-  const { voters, observers, clients } = options
   return [
     ...(planted === undefined ? [] : [['injected bug', `${planted.id}: ${planted.title}`] as const]),
     ...broken.filter((clause) => clause !== check).map((clause) => ['clause', clause] as const),
     ...(violation === undefined
       ? []
       : [['found by', `the check ${check ?? violation.clause}, at ${violation.atMs} ms`] as const]),
+    ...(node === undefined ? describeWorld(options) : [['ensemble', pluralize(options.voters, 'server')] as const]),
+    ...(isShrinkingCutShort ? [['note', SHRINKING_NOTE] as const] : []),
+    ...(isAnotherRun ? [['note', node === undefined ? DIVERGENCE_NOTE : NODE_DIVERGENCE_NOTE] as const] : []),
+  ]
+}
+
+const describeWorld = (options: PlainOptions): readonly Remark[] => {
+  const { voters, observers, clients } = options
+  return [
     ['ensemble', `${pluralize(voters, 'voter')}, ${pluralize(observers, 'observer')}, ${pluralize(clients, 'client')}`],
     ...describeSettings(options).map((setting) => ['setting', setting] as const),
-    ...(isShrinkingCutShort ? [['note', SHRINKING_NOTE] as const] : []),
-    ...(isAnotherRun ? [['note', DIVERGENCE_NOTE] as const] : []),
   ]
 }
 
@@ -134,6 +137,8 @@ const SHRINKING_NOTE =
 
 const DIVERGENCE_NOTE =
   'this run differs from the recorded one, because the token comes from a different version of the code'
+
+const NODE_DIVERGENCE_NOTE = 'two runs of this schedule differ, so the program has changed or is not deterministic'
 
 /** Returns the failure for JSON output, without the long event journal. */
 export const failureToJson = ({ account: { items: _items, ...account }, ...failure }: Failure): FailureInJson => ({

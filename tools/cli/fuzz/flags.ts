@@ -2,7 +2,6 @@
 import { InvalidArgumentError, Option } from 'commander'
 import type { Shard } from '../../../model/fuzzing/campaign.js'
 import type { FuzzOptions } from '../../../oracle/fuzzing/fuzz.js'
-import type { ServerId } from '../../../src/core/configuration.js'
 import type { FaultName } from '../../../model/simulator/faults.js'
 import { faultGroups, faultNames } from '../../../model/simulator/faults.js'
 
@@ -15,8 +14,6 @@ export interface FuzzFlags extends FuzzOptions {
   readonly coverage?: true
   /** The shell command that starts an external implementation. */
   readonly node?: string
-  /** The servers that run the external implementation. The default is all servers. */
-  readonly nodeIds?: readonly ServerId[]
 }
 
 /** Parses a shard such as `2/4`, the second of four. Throws an InvalidArgumentError for other text. */

@@ -5,9 +5,14 @@
  */
 import { setImmediate } from 'node:timers/promises'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import type { Run } from '../../../model/simulator/schedule.js'
-import type { CampaignSummary, FuzzHost } from '../../../oracle/fuzzing/fuzz.js'
-import { search, shrinkFailure } from '../../../oracle/fuzzing/fuzz.js'
+import { makeExecutor } from '../../../model/fuzzing/execute.js'
+import { plainOptions } from '../../../model/simulator/options.js'
+import type { CheckedSchedule, Run, Schedule } from '../../../model/simulator/schedule.js'
+import type { CampaignSummary, FuzzHost, Search } from '../../../oracle/fuzzing/fuzz.js'
+import { makeServerCampaign, search, shrinkFailure } from '../../../oracle/fuzzing/fuzz.js'
+import { makeNodeCampaign } from '../../../oracle/node/campaign.js'
+import { runNodes } from '../../../oracle/node/ensemble.js'
+import { nodeReportOf } from '../../../oracle/node/report.js'
 import { stopOnSignal } from '../command.js'
 import { EXIT } from '../exit-code.js'
 import { makeProgressLine } from '../progress-line.js'
@@ -15,30 +20,52 @@ import type { Failure } from './failure.js'
 import type { FuzzFlags } from './flags.js'
 import { reportUsageError } from '../output.js'
 import { publish, checkReportPaths } from './report.js'
-import { failureOf } from './diagnose.js'
-import { validateNodes, nodesOf } from './nodes.js'
-import type { ExternalNodes, FuzzSetup } from '../../../oracle/fuzzing/subject.js'
+import { failureOf, nodeFailureOf } from './diagnose.js'
+import { nodeFaultsOf, withNodes } from './nodes.js'
 import { subjectOf } from '../../../oracle/fuzzing/subject.js'
 import { showProgress } from './summary.js'
 
 /** Runs a fuzzing campaign, writes its reports and returns the exit code. */
 export const fuzz = async (flags: FuzzFlags): Promise<number> => {
-  const { nodes, close } = nodesOf(flags)
+  const unwritable = checkReportPaths(flags)
+  if (unwritable !== undefined) return reportUsageError(unwritable)
+  const { signal, release } = stopOnSignal()
   try {
-    const usageError = validateNodes(flags, nodes)
-    return usageError === undefined ? await fuzzSubject(flags, nodes) : reportUsageError(usageError)
+    return await (flags.node === undefined ? fuzzServers(flags, signal) : fuzzNodes(flags.node, flags, signal))
   } finally {
-    close()
+    release()
   }
 }
 
-/** Validates the subject and the report paths, then runs the campaign. Returns the exit code. */
-const fuzzSubject = async (flags: FuzzFlags, nodes: ExternalNodes | undefined): Promise<number> => {
-  const target = subjectOf(flags.bug, nodes)
+const fuzzServers = async (flags: FuzzFlags, signal: AbortSignal): Promise<number> => {
+  const target = subjectOf(flags.bug)
   if (isLeft(target)) return reportUsageError(target.left)
-  const unwritable = checkReportPaths(flags)
-  if (unwritable !== undefined) return reportUsageError(unwritable)
-  return await searchAndReport(flags, target.right)
+  const { subject, bug } = target.right
+  const execute = ({ options, commands }: Schedule): Run => makeExecutor(subject)(options, commands)
+  return searchAndReport(flags, signal, makeServerCampaign(target.right, flags), async (failed, host) => {
+    const { simplest, shrinking } = await shrinkFailure(execute, failed, { limitMs: flags.shrink }, host)
+    const { options, commands } = simplest
+    return failureOf(target.right, { options: plainOptions(options), commands, ...(bug && { bug: bug.id }) }, shrinking)
+  })
+}
+
+const fuzzNodes = async (node: string, flags: FuzzFlags, signal: AbortSignal): Promise<number> => {
+  const { servers } = flags
+  const faults = nodeFaultsOf(flags.faults)
+  if (isLeft(faults)) return reportUsageError(faults.left)
+  return withNodes({ node, servers }, signal, (nodes) => {
+    const campaign = makeNodeCampaign(nodes, { ...flags, faults: faults.right })
+    const execute = (schedule: Schedule, isOver: () => boolean) => runNodes(nodes, schedule, isOver)
+    // In a smaller ensemble, the program could fail for another reason.
+    const limits = { limitMs: flags.shrink, fixed: { voters: servers } }
+    return searchAndReport(flags, signal, campaign, async (failed, host) => {
+      if (failed.violation?.clause === 'UNKNOWN') return nodeFailureOf(node, failed)
+      const { simplest, shrinking } = await shrinkFailure(execute, failed, limits, host)
+      // Report the observed run in any case. A second run only shows whether a replay can reproduce it.
+      const again = await execute(simplest, host.isStopped)
+      return nodeFailureOf(node, simplest, again && nodeReportOf(again).fingerprint, shrinking)
+    })
+  })
 }
 
 /** A long interval between progress lines keeps the log of an overnight run short. */
@@ -48,9 +75,13 @@ const LOG_MS = 30_000
  * Fuzzes until a failure, a signal or the end of the budget. Shrinks any failure, writes the reports and returns the
  * exit code.
  */
-const searchAndReport = async (flags: FuzzFlags, target: FuzzSetup): Promise<number> => {
+const searchAndReport = async <R extends CheckedSchedule>(
+  flags: FuzzFlags,
+  signal: AbortSignal,
+  campaign: Search<R>,
+  shrinkAndDiagnose: (failed: R, host: FuzzHost) => Promise<Failure>,
+): Promise<number> => {
   const line = makeProgressLine(process.stderr, undefined, LOG_MS)
-  const stop = stopOnSignal()
   const host: FuzzHost = {
     nowMs: () => performance.now(),
     pause: (progress) => {
@@ -60,24 +91,15 @@ const searchAndReport = async (flags: FuzzFlags, target: FuzzSetup): Promise<num
       // Yield to the event loop, so that signal handlers can run.
       return setImmediate()
     },
-    isStopped: () => stop.signal.aborted,
+    isStopped: () => signal.aborted,
   }
-  try {
-    const { summary, failed } = await search(target, flags, host)
-    const failure = failed && (await shrinkAndDiagnose(target, failed, flags.shrink, host))
-    line.end()
-    const writeErrors = await publish(flags, summary, failure)
-    for (const why of writeErrors) reportUsageError(why)
-    // A violation determines the exit code even if a report could not be written.
-    return writeErrors.length > 0 && summary.outcome !== 'violated' ? EXIT.usage : EXIT_OF[summary.outcome]
-  } finally {
-    stop.release()
-  }
-}
-
-const shrinkAndDiagnose = async (target: FuzzSetup, failed: Run, limitMs: number, host: FuzzHost): Promise<Failure> => {
-  const { scenario, isCutShort } = await shrinkFailure(target, failed, limitMs, host)
-  return failureOf(target, scenario, { commandsBefore: failed.commands.length, isShrinkingCutShort: isCutShort })
+  const { summary, failed } = await search(campaign, flags, host)
+  const failure = failed && (await shrinkAndDiagnose(failed, host))
+  line.end()
+  const writeErrors = await publish(flags, summary, failure)
+  for (const why of writeErrors) reportUsageError(why)
+  // A violation determines the exit code even if a report could not be written.
+  return writeErrors.length > 0 && summary.outcome !== 'violated' ? EXIT.usage : EXIT_OF[summary.outcome]
 }
 
 const EXIT_OF = {

@@ -1,67 +1,55 @@
-/** Manages the processes of the external implementation that `--node` selects. */
-import { isLeft } from 'fp-ts/lib/Either.js'
-import type { PlainOptions } from '../../../model/simulator/options.js'
-import { isReconfigurable, worldTiming } from '../../../model/simulator/options.js'
+/** Prepares the external implementation that `--node` selects. */
+import type { Either } from 'fp-ts/lib/Either.js'
+import { left, right } from 'fp-ts/lib/Either.js'
+import type { FaultName } from '../../../model/simulator/faults.js'
+import { faultGroups, faultNames } from '../../../model/simulator/faults.js'
 import type { Scenario } from '../../../model/simulator/scenario/scenario.js'
-import type { NodeEvent } from '../../../oracle/node/protocol/form.js'
-import { openNodes } from '../../../oracle/runners/node/processes.js'
-import { shellQuote } from '../command.js'
-import type { FuzzFlags } from './flags.js'
-import type { ExternalNodes } from '../../../oracle/fuzzing/subject.js'
+import { settingNames } from '../../../model/simulator/settings.js'
+import { checkStart } from '../../../oracle/node/ensemble.js'
+import type { Nodes } from '../../../oracle/node/protocol.js'
+import { isNodeCommand, nodeFaults } from '../../../oracle/node/schedules.js'
+import { openNodes } from '../../../oracle/runners/nodes.js'
+import { EXIT } from '../exit-code.js'
+import { reportUsageError } from '../output.js'
 
 const RESPONSE_TIMEOUT_MS = 10_000
 
-/** Returns the external nodes, if `--node` is given, and a function that stops their processes. */
-export const nodesOf = ({
-  node,
-  nodeIds,
-}: Pick<FuzzFlags, 'node' | 'nodeIds'>): { readonly nodes?: ExternalNodes; readonly close: () => void } => {
-  if (node === undefined) return { close: () => undefined }
-  const { callNode, close } = openNodes(node, RESPONSE_TIMEOUT_MS)
-  const flags = `--node ${shellQuote(node)}`
-  return {
-    nodes:
-      nodeIds === undefined
-        ? { ask: callNode, flags }
-        : { ask: callNode, flags: `${flags} --node-ids ${nodeIds.join(',')}`, servers: nodeIds },
-    close,
+/** Starts the program, calls `use` and kills the processes. A signal kills them at once. Returns the exit code. */
+export const withNodes = async (
+  {
+    node,
+    servers,
+    onStderr,
+  }: { readonly node: string; readonly servers: number; readonly onStderr?: (text: string) => void },
+  signal: AbortSignal,
+  use: (nodes: Nodes) => Promise<number>,
+): Promise<number> => {
+  const nodes = openNodes(node, { timeoutMs: RESPONSE_TIMEOUT_MS, ...(onStderr && { onStderr }) })
+  signal.addEventListener('abort', nodes.close)
+  try {
+    const problem = await checkStart(nodes, servers)
+    if (signal.aborted) return EXIT.unknown
+    return problem === undefined ? await use(nodes) : reportUsageError(`--node: ${problem}\nSee docs/node.md`)
+  } finally {
+    nodes.close()
   }
 }
 
-const START_EVENT: NodeEvent = {
-  kind: 'Started',
-  config: { self: 1, voters: [1, 2, 3], observers: [], timing: worldTiming },
-  durable: { acceptedEpoch: 0, currentEpoch: 0, base: { epoch: 0, counter: 0 }, entries: [], trusted: true },
+/** Narrows `all` and each group to the faults that apply to nodes. Returns Left for any other fault. */
+export const nodeFaultsOf = (faults: readonly FaultName[]): Either<string, readonly FaultName[]> => {
+  const applies = (name: FaultName): boolean => nodeFaults.includes(name)
+  const narrowed = [faultNames, ...Object.values(faultGroups)]
+    .filter((group) => group.some(applies) && group.every((name) => faults.includes(name)))
+    .flat()
+  const rejected = faults.find((name) => !applies(name) && !narrowed.includes(name))
+  return rejected === undefined
+    ? right(faults.filter(applies))
+    : left(`--faults: ${rejected} does not apply to --node. Choose from ${nodeFaults.join(', ')}`)
 }
 
-/**
- * Returns an error message if the `--node` options are invalid or the program does not respond. Without this check, a
- * setup error could be reported as a violation or go unnoticed.
- */
-export const validateNodes = (
-  { node, nodeIds = [], servers, observers }: FuzzFlags,
-  nodes: ExternalNodes | undefined,
-): string | undefined => {
-  if (nodes === undefined) return nodeIds.length > 0 ? '--node-ids requires --node' : undefined
-  const unknownId = nodeIds.find((id) => id < 1 || id > servers + observers)
-  if (unknownId !== undefined)
-    return `--node-ids: unknown server ${unknownId}. Use ids from 1 to ${servers + observers}`
-  // Send a start event to server 1 to check that the program responds.
-  const response = nodes.ask(1, JSON.stringify(START_EVENT))
-  return isLeft(response)
-    ? `--node ${node ?? ''}: ${response.left}. See docs/node.md for the expected responses`
-    : undefined
-}
-
-/** Returns an error message if external nodes cannot replay the schedule. */
-export const validateReplayOnNodes = ({ options }: Scenario): string | undefined => {
-  const feature = unsupportedOption(options)
-  return feature && `--node does not support ${feature}, which this schedule uses. Replay it without --node`
-}
-
-/** Names a feature that the node protocol cannot express. Using it would make a correct node appear faulty. */
-const unsupportedOption = (options: PlainOptions): string | undefined => {
-  if (options.groups !== undefined) return 'weighted quorums'
-  if (options.countersUsed !== undefined) return 'preset zxid counters'
-  return isReconfigurable(options) || (options.joiners ?? 0) > 0 ? 'reconfiguration' : undefined
-}
+/** Returns whether the schedule uses only what an ensemble of nodes has. */
+export const isNodeScenario = ({ options, commands, bug }: Scenario): boolean =>
+  bug === undefined &&
+  options.observers === 0 &&
+  !settingNames.some((name) => name in options) &&
+  commands.every(isNodeCommand)

@@ -10,15 +10,16 @@ import type { FuzzFlags } from './flags.js'
 import type { Failure } from './failure.js'
 import { failureToJson, renderFailure, verdictOf } from './failure.js'
 import { STANDARD_OUTPUT, reportUsageError, printReport, printText, checkWritable, writeOut } from '../output.js'
-import { failureOf } from './diagnose.js'
-import { nodesOf, validateReplayOnNodes } from './nodes.js'
+import { failureOf, nodeFailureOf } from './diagnose.js'
+import { isNodeScenario, withNodes } from './nodes.js'
 import { runPage } from './report.js'
-import type { ExternalNodes } from '../../../oracle/fuzzing/subject.js'
+import { runNodes } from '../../../oracle/node/ensemble.js'
+import { stopOnSignal } from '../command.js'
 import { subjectOf } from '../../../oracle/fuzzing/subject.js'
 import { TOKEN_HINT, unpackToken } from './token.js'
 import { problemOf } from '../../../src/shell/runtime/problem.js'
 
-export interface ReplayFlags extends Pick<FuzzFlags, 'node' | 'nodeIds'> {
+export interface ReplayFlags extends Pick<FuzzFlags, 'node'> {
   readonly summary?: true
   readonly mermaid?: true
   readonly html?: string
@@ -27,34 +28,36 @@ export interface ReplayFlags extends Pick<FuzzFlags, 'node' | 'nodeIds'> {
 
 /** Replays the schedule in a token or file, prints the result and returns the exit code. */
 export const replay = async (source: string, flags: ReplayFlags): Promise<number> => {
-  const { nodes, close } = nodesOf(flags)
-  try {
-    return await replayWith(nodes, source, flags)
-  } finally {
-    close()
-  }
-}
-
-/**
- * Runs the schedule, prints the result and writes any HTML report. Returns the exit code. `nodes` is the external
- * implementation, if `--node` selects one.
- */
-const replayWith = async (nodes: ExternalNodes | undefined, source: string, flags: ReplayFlags): Promise<number> => {
   const scenario = scenarioOf(source)
   if (isLeft(scenario)) return reportUsageError(scenario.left)
-  const unsupported = nodes && validateReplayOnNodes(scenario.right)
-  if (unsupported !== undefined) return reportUsageError(unsupported)
-  const target = subjectOf(scenario.right.bug, nodes)
-  if (isLeft(target)) return reportUsageError(target.left)
   const htmlProblem =
     flags.html === STANDARD_OUTPUT
       ? '--html -: cannot write HTML to standard output. Specify a file'
       : checkWritable('--html', flags.html)
   if (htmlProblem !== undefined) return reportUsageError(htmlProblem)
-  const failure = failureOf(target.right, scenario.right)
+  if (flags.node !== undefined) return replayOnNodes(flags.node, scenario.right, flags)
+  const target = subjectOf(scenario.right.bug)
+  return isLeft(target) ? reportUsageError(target.left) : report(failureOf(target.right, scenario.right), flags)
+}
+
+/** Replays the schedule on the program `node`, and passes its standard error through. */
+const replayOnNodes = async (node: string, scenario: Scenario, flags: ReplayFlags): Promise<number> => {
+  if (!isNodeScenario(scenario))
+    return reportUsageError(
+      'this schedule has settings or commands that do not apply to --node. Replay it without --node',
+    )
+  const { signal, release } = stopOnSignal()
+  const onStderr = (text: string): void => void process.stderr.write(text)
+  return withNodes({ node, servers: scenario.options.voters, onStderr }, signal, async (nodes) => {
+    const run = await runNodes(nodes, scenario, () => signal.aborted)
+    return run === undefined ? EXIT.unknown : report(nodeFailureOf(node, run, scenario.fingerprint), flags)
+  }).finally(release)
+}
+
+/** Prints the result and writes any HTML report. Returns the exit code. */
+const report = async (failure: Failure, flags: ReplayFlags): Promise<number> => {
   await (flags.json === true ? printText : printReport)(`${render(failure, flags)}\n`)
-  const writeError =
-    flags.html === undefined ? undefined : await writeOut('--html', flags.html, runPage(failure, flags))
+  const writeError = flags.html === undefined ? undefined : await writeOut('--html', flags.html, runPage(failure))
   return writeError === undefined ? exitCodeOf(failure.account) : reportUsageError(writeError)
 }
 

@@ -22,7 +22,7 @@ export const checkReportPaths = ({ junit, json, html }: Files): string | undefin
 
 /** Prints the results and writes all requested reports. Returns one error message per failed write. */
 export const publish = async (
-  flags: Files & Pick<FuzzFlags, 'node' | 'coverage'>,
+  flags: Files & Pick<FuzzFlags, 'coverage'>,
   summary: CampaignSummary,
   failure: Failure | undefined,
 ): Promise<readonly string[]> => {
@@ -41,7 +41,7 @@ export const publish = async (
       ? undefined
       : appendOutput('GITHUB_STEP_SUMMARY', GITHUB_STEP_SUMMARY, stepSummary(summary, failure)),
     junit === undefined ? undefined : await writeOut('--junit', junit, renderJunit(summary, failure)),
-    html === undefined || failure === undefined ? undefined : await writeOut('--html', html, runPage(failure, flags)),
+    html === undefined || failure === undefined ? undefined : await writeOut('--html', html, runPage(failure)),
   ]
   return problems.flatMap((problem) => problem ?? [])
 }
@@ -50,8 +50,8 @@ export const publish = async (
  * Returns the explainer with the run embedded. An external implementation cannot run in a browser, so it gets a static
  * report instead.
  */
-export const runPage = (failure: Failure, { node }: Pick<FuzzFlags, 'node'>): string => {
-  const { account, token } = failure
+export const runPage = (failure: Failure): string => {
+  const { account, token, node } = failure
   return node === undefined
     ? explainerPage({ token, title: titleOf(account) })
     : renderPage(account, replayCommandOf(failure), notesOf(failure))

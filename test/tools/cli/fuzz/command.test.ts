@@ -111,6 +111,10 @@ describe('zab fuzz', () => {
     [['--replay', 'run.json', '--seed', '2'], /--replay.*--seed/],
     [['--mermaid'], /--mermaid.*--replay/],
     [['--bug', 'nonsense'], /nonsense.*ZK-335/],
+    [['--node', 'true', '--observers', '1'], /--node.*--observers/],
+    [['--node', 'true', '--bug', 'ZK-335'], /--node.*--bug/],
+    [['--node', 'true', '--faults', 'crash,flip'], /flip.*--node/],
+    [['--node', 'true', '--faults', 'clock'], /drift.*--node/],
   ])('rejects %j as a usage error', async (args, values) => {
     const { status, stderr } = await run(['fuzz', ...args])
     expect(stderr).toMatch(values)
@@ -181,16 +185,17 @@ describe('zab fuzz', () => {
   })
 })
 
-describe('a saved schedule that the node protocol cannot express', () => {
+describe('a saved schedule that nodes cannot run', () => {
   const SILENT_NODE = "while read -r line; do echo '[]'; done"
 
   it.each([
     [{ groups: [[1, 2, 3].map((voter) => ({ voter, weight: voter }))] }],
     [{ epochsUsed: 2, countersUsed: 100 }],
     [{ reconfiguration: true }],
-    [{ joiners: 1 }],
+    [{ observers: 1 }],
+    [{ commands: [{ kind: 'replaceDisk', server: 1 }] }],
   ])('is a usage error with --node if it has %j', async (options) => {
-    const source = JSON.stringify({ seed: 1, voters: 3, observers: 0, clients: 1, ...options, commands: [] })
+    const source = JSON.stringify({ seed: 1, voters: 3, observers: 0, clients: 1, commands: [], ...options })
     const { status, stdout, stderr } = await run(['fuzz', '--replay', source, '--node', SILENT_NODE])
     expect([status, stdout]).toEqual([2, ''])
     expect(stderr).toContain('--node')

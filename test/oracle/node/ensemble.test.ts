@@ -1,0 +1,143 @@
+/** The simulator keeps the guarantees of docs/node.md, and gives each kind of node the right verdict. */
+import { right } from 'fp-ts/lib/Either.js'
+import { describe, expect, it } from 'vitest'
+import { sample } from '../../../model/schedules/combinators.js'
+import type { Command } from '../../../model/simulator/command.js'
+import { makeNodeCampaign } from '../../../oracle/node/campaign.js'
+import { runNodes } from '../../../oracle/node/ensemble.js'
+import type { NodeAction, NodeEvent, Nodes } from '../../../oracle/node/protocol.js'
+import { isNodeCommand, nodeFaults, nodeSchedules } from '../../../oracle/node/schedules.js'
+
+type TimedEvent = NodeEvent & { readonly now: number }
+type Handler = (event: TimedEvent, server: number) => readonly NodeAction[]
+
+const nodesOf = (handle: Handler): Nodes => ({
+  call: (server, line) => Promise.resolve(right(JSON.stringify(handle(JSON.parse(line) as TimedEvent, server)))),
+  stderrOf: () => '',
+})
+
+/** Server 1 is the only primary, and each message has the whole history. This is correct without crashes. */
+const fixedPrimary = (): Handler => {
+  let history: readonly string[] = []
+  return (event, server) => {
+    if (event.type === 'start') history = []
+    if (event.type === 'receive') return [{ type: 'restore', values: String(event.message).split(',') }]
+    if (event.type !== 'submit' || server !== 1) return []
+    history = [...history, event.value]
+    const sends = [1, 2, 3].map((to): NodeAction => ({ type: 'send', to, message: history.join(',') }))
+    return [{ type: 'broadcast', value: event.value, epoch: 0 }, ...sends]
+  }
+}
+
+const run = (handle: Handler, commands: readonly Command[] = []) =>
+  runNodes(nodesOf(handle), { options: { seed: 1, voters: 3, observers: 0, clients: 1 }, commands })
+
+const schedules = Array.from({ length: 8 }, (_, seed) => sample(nodeSchedules(3, nodeFaults, 100), seed))
+
+describe('an ensemble of nodes', () => {
+  it('can execute every generated command', () => {
+    expect(schedules.flatMap(({ commands }) => commands).filter((command) => !isNodeCommand(command))).toEqual([])
+  })
+
+  it('loses messages, but never leaves a gap without a reset', async () => {
+    const gaps = new Set<string>()
+    for (const schedule of schedules) {
+      const sent = new Map<number, number>()
+      const last = new Map<string, number>()
+      const resets = new Set<string>()
+      const numbering: Handler = (event, server) => {
+        if (event.type === 'start') for (const peer of [1, 2, 3]) resets.add(`${peer} ${server}`)
+        if (event.type === 'reset') resets.add(`${event.peer} ${server}`)
+        if (event.type === 'receive') {
+          const link = `${event.from} ${server}`
+          const isAnnounced = resets.delete(link)
+          if (event.message !== (last.get(link) ?? 0) + 1) gaps.add(isAnnounced ? 'announced' : 'silent')
+          last.set(link, Number(event.message))
+        }
+        if (event.type !== 'submit') return []
+        const message = (sent.get(server) ?? 0) + 1
+        sent.set(server, message)
+        return [1, 2, 3].map((to) => ({ type: 'send', to, message }))
+      }
+      await runNodes(nodesOf(numbering), schedule)
+    }
+    expect([...gaps]).toEqual(['announced'])
+  })
+
+  it('loses records in a crash, but only a suffix that is not durable', async () => {
+    const recoveries = new Set<string>()
+    for (const schedule of schedules) {
+      const written = new Map<number, number>()
+      const durable = new Map<number, number>()
+      const writing: Handler = (event, server) => {
+        const count = written.get(server) ?? 0
+        if (event.type === 'durable') durable.set(server, event.count)
+        if (event.type === 'start') {
+          const { records } = event
+          const isValid = records.length >= (durable.get(server) ?? 0) && records.every((each, index) => each === index)
+          if (isValid) recoveries.add(records.length < count ? 'suffix lost' : 'complete')
+          else recoveries.add('invalid')
+          written.set(server, records.length)
+        }
+        if (event.type !== 'submit') return []
+        written.set(server, count + 1)
+        return [{ type: 'write', record: count }]
+      }
+      await runNodes(nodesOf(writing), schedule)
+    }
+    expect(recoveries).toEqual(new Set(['complete', 'suffix lost']))
+  })
+
+  it('makes progress after a connection was half open', async () => {
+    const result = await run(fixedPrimary(), [{ kind: 'halfOpen', first: 2, second: 1 }])
+    expect(result).toMatchObject({ violation: undefined })
+  })
+
+  it('reports a server that delivers nothing while the others make progress', async () => {
+    const correct = fixedPrimary()
+    const result = await run((event, server) => (server === 3 ? [] : correct(event, server)))
+    expect(result?.violation?.clause).toBe('LIVENESS')
+  })
+
+  it('waits longer for a node with long timers', async () => {
+    const correct = fixedPrimary()
+    const result = await run((event, server) => {
+      if (event.type === 'start') return [{ type: 'timer', after: 600_000, timer: null }]
+      return event.now < 1_800_000 ? [] : correct(event, server)
+    })
+    expect(result).toMatchObject({ violation: undefined })
+  })
+
+  it('has no verdict for an endless loop of timers', async () => {
+    const result = await run(() => [{ type: 'timer', after: 0, timer: 'x'.repeat(1_000_000) }])
+    expect(result?.violation?.clause).toBe('UNKNOWN')
+  })
+
+  it.each([
+    ['to an unknown server', 4, 0],
+    ['with an integer that JSON would round', 1, { zxid: 2 ** 60 }],
+  ])('rejects a message %s', async (_, to, message) => {
+    expect((await run(() => [{ type: 'send', to, message }]))?.violation?.clause).toBe('NODE-FAILED')
+  })
+})
+
+describe('a campaign of nodes', () => {
+  const options = { seed: 1, shard: { index: 1, count: 1 }, servers: 3, faults: [] }
+  const firstRun = (handle: Handler) => makeNodeCampaign(nodesOf(handle), options).next(() => false)
+
+  it('accepts a deterministic node', async () => {
+    expect(await firstRun(fixedPrimary())).toMatchObject({ violation: undefined })
+  })
+
+  it('has no verdict for a node that remembers its state across a start', async () => {
+    const correct = fixedPrimary()
+    let starts = 0
+    const result = await firstRun((event, server) => {
+      const actions = correct(event, server)
+      if (event.type !== 'start') return actions
+      starts += 1
+      return [{ type: 'write', record: starts }]
+    })
+    expect(result?.violation?.clause).toBe('UNKNOWN')
+  })
+})

@@ -1,3 +1,0 @@
-import { testStepChecker } from './step-checker.js'
-
-testStepChecker('python3', 'py')
