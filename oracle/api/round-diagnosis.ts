@@ -12,6 +12,8 @@ import type { Verdict, Violation } from '../verdict.js'
 import { inconclusive } from '../verdict.js'
 import { STAT_FIELDS, withoutFields } from './omissions.js'
 import type { Difference } from './result.js'
+import type { SurplusEvent } from './surplus-events.js'
+import { findSurplusEvents } from './surplus-events.js'
 
 export interface Diagnosis {
   readonly differences: readonly Difference[]
@@ -45,8 +47,16 @@ const ruleOf = (part: Part): string => {
 
 /** Checks a history as `zab check history` does, and returns one difference per cause. */
 export const diagnose = (source: string, events: readonly HistoryEvent[]): Diagnosis => {
-  const stated = statedDifferences(source, events)
-  const checkParts = (parts: readonly Part[]): Verdict => check(source, events, viewOf(events, parts))
+  const surplus = findSurplusEvents(events)
+  const stated = [...statedDifferences(source, events), ...surplus.slice(0, 1).map((one) => surplusDifference(source, one))]
+  const reported = new Set<HistoryEvent>([
+    ...events.filter(({ event }) => event === 'violation'),
+    ...surplus.map(({ event }) => event),
+  ])
+  const checkParts = (parts: readonly Part[]): Verdict => {
+    const view = viewOf(events, parts)
+    return check(source, events, (event) => (reported.has(event) ? undefined : view(event)))
+  }
   const whole = checkParts(PARTS)
   if (whole.kind !== 'Violation')
     return { differences: stated, reasons: whole.kind === 'Inconclusive' ? whole.reasons : [] }
@@ -73,7 +83,14 @@ const statedDifferences = (source: string, events: readonly HistoryEvent[]): rea
     })
 }
 
-const differenceOf = (cause: string, rule: string, { what, clauses, evidence }: Violation): Difference => ({
+const surplusDifference = (source: string, { event, evidence }: SurplusEvent): Difference =>
+  differenceOf('surplus-watch-event', 'A session gets one event per change, and only while it has a watch on the node.', {
+    what: `The server sent ${event.type}, but the session had no watch left on the node.`,
+    clauses: ['SESS-6'],
+    evidence: evidence.map(([position, text]) => ({ place: { source, unit: 'line', position }, text })),
+  })
+
+const differenceOf = (cause: string, rule: string, { what, clauses, evidence }: Pick<Violation, 'what' | 'clauses' | 'evidence'>): Difference => ({
   id: `clients/${cause}`,
   kind: 'Violation',
   what,
@@ -88,14 +105,14 @@ const differenceOf = (cause: string, rule: string, { what, clauses, evidence }: 
 /** Returns the event as the checker should see it, or undefined to hide it. */
 type View = (event: HistoryEvent) => HistoryEvent | undefined
 
-/** Returns the view that shows the requests, their results, and these parts. It hides stated violations. */
+/** Returns the view that shows the requests, their results, and these parts. */
 const viewOf = (events: readonly HistoryEvent[], parts: readonly Part[]): View => {
   const hiddenFields = STAT_FIELDS.filter((field) => !parts.includes(field))
   const syncs = events.flatMap((event) => (event.event === 'invoke' && event.operation.op === 'sync' ? [event] : []))
   const hiddenRequests = new Set(parts.includes('sync') ? [] : syncs.map(({ session, xid }) => `${session}/${xid}`))
   const hasWatches = parts.includes('watches')
   return (event) => {
-    if (event.event === 'violation' || (event.event === 'watch' && !hasWatches)) return undefined
+    if (event.event === 'watch' && !hasWatches) return undefined
     if (event.event === 'history' && !hasWatches) return { ...event, records: ['connections'] }
     if ('xid' in event && hiddenRequests.has(`${event.session}/${event.xid}`)) return undefined
     return withoutFields(hiddenFields, event)
