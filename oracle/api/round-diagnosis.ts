@@ -5,18 +5,28 @@
  * stat fields, watches or syncs. The part whose presence makes a view fail names the cause.
  */
 import { isLeft } from 'fp-ts/lib/Either.js'
+import { groupBy } from '../../model/consistency/lists.js'
 import { checkParsedHistory } from '../history/checker.js'
-import type { HistoryEvent, ViolationKind } from '../history/event.js'
+import type { HistoryEvent, ViolationEvent, ViolationKind } from '../history/event.js'
 import { createParsedHistory, readText } from '../history/reader.js'
 import type { Verdict, Violation } from '../verdict.js'
 import { inconclusive } from '../verdict.js'
+import type { Omissions } from './omissions.js'
 import { STAT_FIELDS, withoutFields } from './omissions.js'
 import type { Difference } from './result.js'
+import type { Condition } from './round-plans.js'
+import { showConditions } from './round-plans.js'
 import type { SurplusEvent } from './surplus-events.js'
 import { findSurplusEvents } from './surplus-events.js'
 
+export interface Cause {
+  readonly difference: Difference
+  /** What was wrong, and in which kind of round. Absent if a single message shows the violation. */
+  readonly scope?: { readonly part: Part | 'results'; readonly conditions: readonly Condition[] }
+}
+
 export interface Diagnosis {
-  readonly differences: readonly Difference[]
+  readonly causes: readonly Cause[]
   /** The reasons why the check is inconclusive. */
   readonly reasons: readonly string[]
 }
@@ -37,18 +47,25 @@ const PROTOCOL_RULES: Readonly<Record<ViolationKind, string>> = {
   unavailable: 'The service becomes available again after a failure.',
 }
 
-const RESULTS_RULE = 'One order of all writes explains every response, and a session never goes back in that order.'
-
-const ruleOf = (part: Part): string => {
+const ruleOf = (part: Part | 'results'): string => {
+  if (part === 'results') return 'One order of all writes explains every response, and no session goes back in it.'
   if (part === 'watches') return 'A watch fires once, for the next change, before its client can read that change.'
   if (part === 'sync') return 'A read after a sync sees every write that was acknowledged before the sync.'
   return `The ${part} of a node follows from the writes to the node and its children.`
 }
 
-/** Checks a history as `zab check history` does, and returns one difference per cause. */
-export const diagnose = (source: string, events: readonly HistoryEvent[]): Diagnosis => {
+/** Checks the history of a round as `zab check history` does, apart from the omitted checks. */
+export const diagnose = (
+  source: string,
+  events: readonly HistoryEvent[],
+  conditions: readonly Condition[],
+  omissions: Omissions,
+): Diagnosis => {
   const surplus = findSurplusEvents(events)
-  const stated = [...statedDifferences(source, events), ...surplus.slice(0, 1).map((one) => surplusDifference(source, one))]
+  const direct = [
+    ...statedViolations(source, events),
+    ...(omissions.has('surplus watch events') ? [] : surplus.slice(0, 1).map((one) => surplusViolation(source, one))),
+  ].map((difference) => ({ difference }))
   const reported = new Set<HistoryEvent>([
     ...events.filter(({ event }) => event === 'violation'),
     ...surplus.map(({ event }) => event),
@@ -57,48 +74,63 @@ export const diagnose = (source: string, events: readonly HistoryEvent[]): Diagn
     const view = viewOf(events, parts)
     return check(source, events, (event) => (reported.has(event) ? undefined : view(event)))
   }
-  const whole = checkParts(PARTS)
-  if (whole.kind !== 'Violation')
-    return { differences: stated, reasons: whole.kind === 'Inconclusive' ? whole.reasons : [] }
+  const parts = PARTS.filter((part) => !omissions.has(part === 'watches' ? 'the order of watch events' : part))
+  const whole = checkParts(parts)
+  if (whole.kind !== 'Violation') return { causes: direct, reasons: whole.kind === 'Inconclusive' ? whole.reasons : [] }
+  const causesIn = (part: Part | 'results', verdict: Verdict): readonly Cause[] =>
+    verdict.kind === 'Violation' ? [causeOf(part, conditions, verdict)] : []
   // Wrong results make stats and watch events wrong too, so they are the only cause to report.
-  const results = checkParts([])
-  const found = results.kind === 'Violation' ? [] : PARTS.flatMap((part) => partDifference(part, checkParts([part])))
-  const fallback = differenceOf('results', RESULTS_RULE, results.kind === 'Violation' ? results : whole)
-  return { differences: [...stated, ...(found.length > 0 ? found : [fallback])], reasons: [] }
+  const results = causesIn('results', checkParts([]))
+  const found = results.length > 0 ? results : parts.flatMap((part) => causesIn(part, checkParts([part])))
+  return { causes: [...direct, ...(found.length > 0 ? found : causesIn('results', whole))], reasons: [] }
 }
 
-const partDifference = (part: Part, verdict: Verdict): readonly Difference[] =>
-  verdict.kind === 'Violation' ? [differenceOf(part, ruleOf(part), verdict)] : []
+/**
+ * Returns whether a cause probably explains another. A bug has many symptoms, and it recurs in every round that has its
+ * conditions. The simplest of these rounds therefore identifies the bug, and gives it its id.
+ */
+export const explains = ({ scope }: Cause, { scope: other }: Cause): boolean =>
+  scope !== undefined &&
+  other !== undefined &&
+  (scope.part === 'results' || scope.part === other.part) &&
+  scope.conditions.every((condition) => other.conditions.includes(condition))
+
+const causeOf = (part: Part | 'results', conditions: readonly Condition[], violation: Violation): Cause => {
+  const name = STAT_FIELDS.some((field) => field === part) ? `stat.${part}` : part
+  const difference = differenceOf(`${name}/${showConditions(conditions)}`, ruleOf(part), violation)
+  return { difference, scope: { part, conditions } }
+}
 
 /** Returns a difference for the first violation of each kind that the recorder stated. */
-const statedDifferences = (source: string, events: readonly HistoryEvent[]): readonly Difference[] => {
+const statedViolations = (source: string, events: readonly HistoryEvent[]): readonly Difference[] => {
   const stated = events.filter((event) => event.event === 'violation')
-  return stated
-    .filter((event) => event === stated.find(({ kind }) => kind === event.kind))
-    .flatMap((first) => {
-      const verdict = check(source, events, (event) =>
-        event.event !== 'violation' || event === first ? event : undefined,
-      )
-      return verdict.kind === 'Violation' ? [differenceOf(first.kind, PROTOCOL_RULES[first.kind], verdict)] : []
-    })
+  // The text of an unexpected error ends with the name of the error.
+  const nameOf = ({ kind, text }: ViolationEvent): string =>
+    kind === 'unexpected-error' ? `${kind}/${text.slice(text.lastIndexOf(' ') + 1)}` : kind
+  return [...groupBy(stated, nameOf)].flatMap(([name, [first]]) => {
+    const verdict = check(source, events, (event) =>
+      event.event !== 'violation' || event === first ? event : undefined,
+    )
+    return first && verdict.kind === 'Violation' ? [differenceOf(name, PROTOCOL_RULES[first.kind], verdict)] : []
+  })
 }
 
-const surplusDifference = (source: string, { event, evidence }: SurplusEvent): Difference =>
-  differenceOf('surplus-watch-event', 'A session gets one event per change, and only while it has a watch on the node.', {
-    what: `The server sent ${event.type}, but the session had no watch left on the node.`,
-    clauses: ['SESS-6'],
-    evidence: evidence.map(([position, text]) => ({ place: { source, unit: 'line', position }, text })),
-  })
+const surplusViolation = (source: string, { event, evidence }: SurplusEvent): Difference =>
+  differenceOf(
+    'surplus-watch-event',
+    'A session gets one event per change, and only while it has a watch on the node.',
+    {
+      what: `The server sent ${event.type}, but the session had no watch left on the node.`,
+      clauses: ['SESS-6'],
+      evidence: evidence.map(([position, text]) => ({ place: { source, unit: 'line', position }, text })),
+    },
+  )
 
-const differenceOf = (cause: string, rule: string, { what, clauses, evidence }: Pick<Violation, 'what' | 'clauses' | 'evidence'>): Difference => ({
-  id: `clients/${cause}`,
-  kind: 'Violation',
-  what,
-  rule,
-  clauses,
-  evidence,
-  scenarios: [],
-})
+const differenceOf = (
+  name: string,
+  rule: string,
+  { what, clauses, evidence }: Pick<Violation, 'what' | 'clauses' | 'evidence'>,
+): Difference => ({ id: `clients/${name}`, kind: 'Violation', what, rule, clauses, evidence, scenarios: [] })
 
 // --- views
 

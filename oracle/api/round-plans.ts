@@ -3,8 +3,11 @@ import type { Ingredient, Mix } from '../history/workload.js'
 import { INGREDIENTS } from '../history/workload.js'
 import type { Omissions } from './omissions.js'
 
+/** A way in which a round goes beyond one client that sends basic operations one at a time. */
+export type Condition = 'concurrent' | 'pipelined' | 'all-operations' | 'closed-sessions' | 'cut-connections'
+
 export interface RoundPlan {
-  readonly name: string
+  readonly conditions: readonly Condition[]
   readonly clients: number
   readonly requestsPerClient: number
   readonly mix: Mix
@@ -12,42 +15,55 @@ export interface RoundPlan {
   readonly canResume: boolean
 }
 
-interface Kind extends Pick<Mix, 'nodes' | 'maxInFlight' | 'disruption'> {
-  readonly name: string
-  readonly clients: number
+interface Kind {
+  readonly conditions: readonly Condition[]
+  readonly nodes: number
   readonly uses: readonly Ingredient[]
 }
 
-const WATCHES: readonly Ingredient[] = ['setData', 'watches']
-const TREE: readonly Ingredient[] = ['setData', 'nested', 'sequential', 'multi', 'create2', 'getChildren2']
-const UNWATCHED: readonly Ingredient[] = [...TREE, 'ephemeral']
+const BASIC: readonly Ingredient[] = ['setData', 'versions']
+const WATCHED: readonly Ingredient[] = [...BASIC, 'watches']
 
-/** Simple kinds come first, because the report keeps the first counterexample of each cause. */
+/** Simple kinds come first, because they give the clearest counterexamples. */
 const KINDS: readonly Kind[] = [
-  { name: 'one client', clients: 1, nodes: 2, maxInFlight: 1, disruption: 'None', uses: WATCHES },
-  { name: 'pipeline', clients: 1, nodes: 3, maxInFlight: 8, disruption: 'None', uses: UNWATCHED },
-  { name: 'contention', clients: 4, nodes: 1, maxInFlight: 1, disruption: 'None', uses: ['setData', 'sync'] },
-  { name: 'watches', clients: 3, nodes: 2, maxInFlight: 1, disruption: 'None', uses: WATCHES },
-  { name: 'tree', clients: 4, nodes: 2, maxInFlight: 4, disruption: 'None', uses: [...TREE, 'sync'] },
-  { name: 'sessions', clients: 3, nodes: 2, maxInFlight: 2, disruption: 'Close', uses: [...WATCHES, 'ephemeral'] },
-  { name: 'cuts', clients: 3, nodes: 3, maxInFlight: 3, disruption: 'Cut', uses: ['setData', 'ephemeral'] },
-  { name: 'restored watches', clients: 3, nodes: 3, maxInFlight: 2, disruption: 'Cut', uses: WATCHES },
-  { name: 'all operations', clients: 4, nodes: 6, maxInFlight: 8, disruption: 'None', uses: INGREDIENTS },
+  { conditions: [], nodes: 2, uses: WATCHED },
+  { conditions: ['pipelined'], nodes: 2, uses: WATCHED },
+  { conditions: ['all-operations'], nodes: 2, uses: INGREDIENTS },
+  { conditions: ['concurrent'], nodes: 1, uses: [...BASIC, 'sync'] },
+  { conditions: ['concurrent'], nodes: 2, uses: WATCHED },
+  { conditions: ['concurrent', 'all-operations'], nodes: 2, uses: INGREDIENTS },
+  { conditions: ['concurrent', 'closed-sessions'], nodes: 2, uses: [...WATCHED, 'ephemeral'] },
+  { conditions: ['concurrent', 'pipelined', 'cut-connections'], nodes: 3, uses: [...BASIC, 'ephemeral'] },
+  { conditions: ['concurrent', 'cut-connections'], nodes: 3, uses: WATCHED },
+  { conditions: ['concurrent', 'pipelined', 'all-operations'], nodes: 6, uses: INGREDIENTS },
 ]
 
 /** The number of requests in a round. The checker's search is exponential in the worst case, so rounds are short. */
 const REQUESTS_PER_ROUND = 240
+const CLIENTS = 4
+const MAX_IN_FLIGHT = 6
 const MAX_PAUSE_MS = 2
 
 /** Returns a plan for each kind of round, without the omitted ingredients. */
 export const plansFor = (omissions: Omissions): readonly RoundPlan[] =>
-  KINDS.map(({ name, clients, uses, ...shape }) => {
-    const ingredients = new Set(uses.filter((each) => !omissions.ingredients.has(each)))
+  KINDS.map(({ conditions, nodes, uses }) => {
+    const ingredients = new Set(uses.filter((each) => !omissions.has(each)))
+    const clients = conditions.includes('concurrent') ? CLIENTS : 1
+    const maxInFlight = conditions.includes('pipelined') && !omissions.has('pipelining') ? MAX_IN_FLIGHT : 1
+    const losesWatches = omissions.has('setWatches') && ingredients.has('watches')
     return {
-      name,
+      conditions,
       clients,
       requestsPerClient: REQUESTS_PER_ROUND / clients,
-      mix: { ...shape, ingredients, maxPauseMs: MAX_PAUSE_MS },
-      canResume: omissions.canResume && (omissions.canRestoreWatches || !ingredients.has('watches')),
+      mix: { ingredients, nodes, maxInFlight, maxPauseMs: MAX_PAUSE_MS, disruption: disruptionOf(conditions) },
+      canResume: !omissions.has('session resumption') && !losesWatches,
     }
   })
+
+const disruptionOf = (conditions: readonly Condition[]): Mix['disruption'] => {
+  if (conditions.includes('cut-connections')) return 'Cut'
+  return conditions.includes('closed-sessions') ? 'Close' : 'None'
+}
+
+/** Names a kind of round in ids and messages. */
+export const showConditions = (conditions: readonly Condition[]): string => conditions.join('+') || 'one-client'

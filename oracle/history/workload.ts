@@ -17,6 +17,7 @@ const SEQUENTIAL = 2
 /** The optional operations and variants. Every workload has create, delete, exists, getData and getChildren. */
 export const INGREDIENTS = [
   'setData',
+  'versions',
   'create2',
   'getChildren2',
   'multi',
@@ -25,6 +26,7 @@ export const INGREDIENTS = [
   'ephemeral',
   'sequential',
   'nested',
+  'null',
 ] as const
 export type Ingredient = (typeof INGREDIENTS)[number]
 
@@ -105,7 +107,7 @@ class RandomRequests {
     const op = pick(this.random, ['create', 'create', 'setData', 'delete'] as const)
     if (op === 'create') return this.create()
     if (op === 'delete' || !this.uses('setData')) return { op: 'delete', path, version: this.version(path) }
-    return { op, path, data: this.chance(5) ? null : this.uniqueData(), version: this.version(path) }
+    return { op, path, data: this.uses('null', 5) ? null : this.uniqueData(), version: this.version(path) }
   }
 
   /** Draws a create request. Most are persistent. */
@@ -135,7 +137,7 @@ class RandomRequests {
 
   /** Draws the expected version: the last version seen for the path, or -1, which matches any version. */
   private version(path: string): number {
-    return this.chance(50) ? (this.versions.get(path) ?? 0) : -1
+    return this.uses('versions', 50) ? (this.versions.get(path) ?? 0) : -1
   }
 
   private uniqueData(): Uint8Array {

@@ -4,9 +4,10 @@
  */
 import { randomBytes } from 'node:crypto'
 import type { Omissions } from '../../api/omissions.js'
-import { omissionsFor, withoutFields } from '../../api/omissions.js'
+import { omissionsFor, STAT_FIELDS, withoutFields } from '../../api/omissions.js'
 import type { Difference, Feature } from '../../api/result.js'
-import { diagnose } from '../../api/round-diagnosis.js'
+import type { Cause } from '../../api/round-diagnosis.js'
+import { diagnose, explains } from '../../api/round-diagnosis.js'
 import type { RoundPlan } from '../../api/round-plans.js'
 import { plansFor } from '../../api/round-plans.js'
 import { meaningOf } from '../../history/errors.js'
@@ -27,6 +28,8 @@ export interface ClientsOptions {
   /** The time for which a client waits for a reply or for a session. The default suits real servers. */
   readonly timeoutMs?: number
   readonly stop: AbortSignal
+  /** Receives the history of every round. */
+  readonly onHistory?: (name: string, text: string) => void
   readonly onProgress?: (counts: ReadonlyMap<string, number>) => void
 }
 
@@ -46,8 +49,9 @@ export interface ClientsResult {
 const TIMEOUT_MS = { standalone: 10_000, ensemble: 30_000 }
 /** A run with fewer checked responses is inconclusive. */
 const MIN_RESPONSES = 100
-/** One round may take this share of the duration. */
+/** A round on a slow server sends fewer requests, so that it takes at most this share of the duration, and a minute. */
 const ROUND_SHARE = 1 / 4
+const MAX_ROUND_MS = 60_000
 /** The run ends once this many rounds are inconclusive or have left nodes behind. */
 const MAX_PROBLEMS = 10
 
@@ -57,7 +61,7 @@ export const runClients = async (target: Target, options: ClientsOptions): Promi
   const { timeoutMs = target.servers.length > 1 ? TIMEOUT_MS.ensemble : TIMEOUT_MS.standalone } = options
   const omissions = omissionsFor(options.unsupported, options.differences)
   const plans = plansFor(omissions)
-  const findings = new Findings(omissions)
+  const findings = new Findings(omissions, options.onHistory)
   const prefix = `/zab-conform-${randomBytes(4).toString('hex')}`
   const endMs = performance.now() + durationMs
   const required = Math.min(plans.length, rounds)
@@ -67,7 +71,7 @@ export const runClients = async (target: Target, options: ClientsOptions): Promi
     if (done >= rounds || isLate || stop.aborted || findings.isBlocked()) break
     done += 1
     const root = `${prefix}-${done}`
-    const maxDurationMs = durationMs * ROUND_SHARE
+    const maxDurationMs = Math.min(durationMs * ROUND_SHARE, MAX_ROUND_MS)
     const round = await recordRound({ ...target, plan, root, seed: seed * 1000 + done, timeoutMs, maxDurationMs, stop })
     findings.add(`history-${done}.ndjson`, root, plan, round)
     options.onProgress?.(findings.counts)
@@ -82,57 +86,73 @@ function* cycle<A>(elements: readonly A[]): Generator<A, void> {
 /** The accumulated results of the rounds. */
 class Findings {
   readonly counts = new Map<string, number>()
-  private readonly differences = new Map<string, Difference>()
+  /** Invariant: no cause explains another. */
+  private causes: readonly Cause[] = []
   private readonly histories = new Map<string, string>()
   private readonly reasons: string[] = []
   private readonly leftovers: string[] = []
   private inconclusiveRounds = 0
   private obstacle: string | undefined
 
-  constructor(private readonly omissions: Omissions) {}
+  constructor(
+    private readonly omissions: Omissions,
+    private readonly onHistory: ClientsOptions['onHistory'],
+  ) {}
 
   /** Checks the history of a round, and keeps it if it shows something new. */
-  add(name: string, root: string, plan: RoundPlan, round: Round): void {
-    const events = round.events.map((event) => withoutFields(this.omissions.fields, event))
+  add(name: string, root: string, { conditions }: RoundPlan, round: Round): void {
+    const fields = STAT_FIELDS.filter((field) => this.omissions.has(field))
+    const events = round.events.map((event) => withoutFields(fields, event))
+    const text = events.map((event) => `${JSON.stringify(event)}\n`).join('')
+    this.onHistory?.(name, text)
     const counts = countsOf(round)
     for (const [key, count] of Object.entries(counts)) this.counts.set(key, (this.counts.get(key) ?? 0) + count)
-    const diagnosis = diagnose(name, events)
-    const found = diagnosis.differences.filter(({ id }) => !this.differences.has(id))
-    for (const difference of found) this.differences.set(difference.id, difference)
+    const diagnosis = diagnose(name, events, conditions, this.omissions)
+    const found = diagnosis.causes.filter(
+      (cause) => !this.has(cause.difference.id) && !this.causes.some((known) => explains(known, cause)),
+    )
+    this.causes = [...this.causes.filter((known) => !found.some((cause) => explains(cause, known))), ...found]
     const reasons = round.obstacle === undefined ? [...diagnosis.reasons] : []
-    if (diagnosis.differences.length === 0 && 2 * counts['checked responses'] < counts.requests)
-      reasons.push(`${name}: most requests of the round "${plan.name}" got no result (${round.losses[0] ?? 'errors'})`)
+    if (
+      round.obstacle === undefined &&
+      diagnosis.causes.length === 0 &&
+      2 * counts['checked responses'] < counts.requests
+    )
+      reasons.push(`${name}: most requests got no result (${round.losses[0] ?? 'the server rejected them'})`)
     this.reasons.push(...reasons)
     if (reasons.length > 0) this.inconclusiveRounds += 1
-    if (found.length + reasons.length > 0)
-      this.histories.set(name, events.map((event) => `${JSON.stringify(event)}\n`).join(''))
+    if (found.length + reasons.length > 0) this.histories.set(name, text)
     if (!round.isRemoved) this.leftovers.push(root)
-    this.obstacle = this.differences.has('clients/unavailable') ? 'the server did not return' : round.obstacle
+    this.obstacle = this.has('clients/unavailable') ? 'the server did not return' : round.obstacle
   }
 
   /** True if further rounds are pointless. */
   isBlocked(): boolean {
-    return this.obstacle !== undefined || this.inconclusiveRounds >= MAX_PROBLEMS
+    return this.obstacle !== undefined || this.inconclusiveRounds + this.leftovers.length >= MAX_PROBLEMS
   }
 
   /** True if a round has waited for a timeout, as each further round may. */
   hasStalled(): boolean {
-    return this.differences.has('clients/missing-reply')
+    return this.has('clients/missing-reply')
   }
 
   result(incomplete: readonly string[]): ClientsResult {
-    const { counts, histories, obstacle, leftovers } = this
+    const { counts, histories, obstacle, leftovers, omissions } = this
     const responses = counts.get('checked responses') ?? 0
     const tooFew = responses < MIN_RESPONSES ? [`the clients got only ${responses} results`] : []
     const early = obstacle === undefined ? [...incomplete, ...tooFew].slice(0, 1) : [obstacle]
-    const left = leftovers.length === 0 ? [] : [`The clients could not delete ${leftovers.join(', ')}.`]
-    return {
-      differences: [...this.differences.values()],
-      counts,
-      histories,
-      reasons: [...this.reasons, ...early],
-      notes: [...this.omissions.notes, ...left],
-    }
+    const notes = [
+      ...(omissions.size === 0
+        ? []
+        : [`The clients left out what is missing or differs: ${[...omissions].join(', ')}.`]),
+      ...(leftovers.length === 0 ? [] : [`The clients could not delete ${leftovers.join(', ')}.`]),
+    ]
+    const differences = this.causes.map(({ difference }) => difference)
+    return { differences, counts, histories, reasons: [...this.reasons, ...early], notes }
+  }
+
+  private has(id: string): boolean {
+    return this.causes.some(({ difference }) => difference.id === id)
   }
 }
 

@@ -94,12 +94,12 @@ export class RecordedClient {
     this.session.transport.dropConnection()
   }
 
-  /** Closes the session if it is connected. The client then opens a new one. */
+  /** Closes the session. The client then opens a new one. */
   async renewSession(): Promise<void> {
     const { session } = this
-    if (session === undefined || this.connection === undefined) return
-    session.isDisconnecting = true
-    await Promise.race([this.call({ op: 'closeSession' }), pause(CLOSE_TIMEOUT_MS, undefined, { ref: false })])
+    if (session?.granted === undefined) return
+    const closed = new Promise((resolve) => session.transport.submit({ op: 'closeSession' }, resolve))
+    await Promise.race([closed, pause(CLOSE_TIMEOUT_MS, undefined, { ref: false })])
     session.transport.abandon()
   }
 
@@ -149,10 +149,12 @@ export class RecordedClient {
     this.options.write({ event: 'violation', session: this.session?.granted?.name, kind, text })
   }
 
-  private recordRequest({ granted, inFlight }: Session, xid: number, request: Request): void {
+  private recordRequest(session: Session, xid: number, request: Request): void {
+    const { granted, inFlight } = session
     const operation = request.op === 'sync' ? ({ op: 'sync' } as const) : historyOperationOf(request as Operation)
     if (granted === undefined || operation === undefined) return
     inFlight.set(xid, operation)
+    if (operation.op === 'closeSession') session.isDisconnecting = true
     this.options.write({ event: 'invoke', session: granted.name, xid, operation })
   }
 

@@ -6,6 +6,7 @@ import { fourLetter } from '../../../src/shell/client/four-letter.js'
 import type { Address } from '../../../src/shell/network/address.js'
 import type { Transport } from '../../../src/shell/network/transport.js'
 import type { RoundPlan } from '../../api/round-plans.js'
+import { showConditions } from '../../api/round-plans.js'
 import type { HistoryEvent } from '../../history/event.js'
 import { createRoot, drive, removeRoot } from './drive.js'
 import { RecordedClient } from './recorded-client.js'
@@ -30,7 +31,7 @@ export interface Round {
   readonly events: readonly HistoryEvent[]
   /** The reasons why connections failed, apart from those that the clients cut. */
   readonly losses: readonly string[]
-  /** The reason why the clients could not start, if any. */
+  /** The reason why the clients could not do their work, if any. */
   readonly obstacle: string | undefined
   readonly isRemoved: boolean
 }
@@ -41,8 +42,10 @@ const CONFIG = { sessionTimeoutMs: 20_000, reconnectDelayMs: 20, maxPending: 100
 const CONNECT_TIMEOUT_MS = 2000
 /** The time allowed for the cleanup after an interrupt. */
 const INTERRUPT_TIMEOUT_MS = 2000
-/** A round has about a thousand events. It ends early if a server floods the clients. */
-const MAX_EVENTS = 20_000
+/** A round's history has about 100,000 characters. The round ends early if a server floods the clients. */
+const MAX_CHARACTERS = 2_000_000
+/** The time allowed for the last replies and the cleanup, in multiples of `timeoutMs`. */
+const DRAIN_TIMEOUTS = 3
 
 /** Runs a round. It leaves no socket or timer behind. */
 export const recordRound = (options: RoundOptions): Promise<Round> => new RoundRecorder(options).run()
@@ -54,18 +57,19 @@ class RoundRecorder {
   private readonly clients: RecordedClient[] = []
   /** The reason for the first failed handshake. */
   private refusal: string | undefined
-  private deadline: NodeJS.Timeout | undefined
+  private characters = 0
 
   constructor(private readonly options: RoundOptions) {
-    const note = `zab conform, round "${options.plan.name}", seed ${options.seed}`
+    const note = `zab conform, ${showConditions(options.plan.conditions)} round, seed ${options.seed}`
     this.events.push({ event: 'history', version: 1, records: ['connections', 'watches'], note })
   }
 
   async run(): Promise<Round> {
-    const { stop } = this.options
-    const onInterrupt = (): void => {
-      this.deadline = setTimeout(() => this.stopClients(), INTERRUPT_TIMEOUT_MS)
-    }
+    const { stop, maxDurationMs, timeoutMs } = this.options
+    const deadlines: NodeJS.Timeout[] = []
+    const stopAfter = (delayMs: number): void => void deadlines.push(setTimeout(() => this.stopClients(), delayMs))
+    const onInterrupt = (): void => stopAfter(INTERRUPT_TIMEOUT_MS)
+    stopAfter(maxDurationMs + DRAIN_TIMEOUTS * timeoutMs)
     stop.addEventListener('abort', onInterrupt)
     try {
       const outcome = await this.exercise()
@@ -73,7 +77,7 @@ class RoundRecorder {
       return { events: this.events, losses: this.losses, ...outcome }
     } finally {
       stop.removeEventListener('abort', onInterrupt)
-      clearTimeout(this.deadline)
+      for (const deadline of deadlines) clearTimeout(deadline)
       this.stopClients()
     }
   }
@@ -94,12 +98,12 @@ class RoundRecorder {
     await Promise.all(Array.from({ length: plan.clients }, (_, index) => this.runClient(index, endMs)))
     const isRemoved = await removeRoot(owner, root)
     await owner.close()
-    return { obstacle: undefined, isRemoved }
+    return { obstacle: this.characters > MAX_CHARACTERS ? 'the server sent too much data' : undefined, isRemoved }
   }
 
   private async runClient(index: number, endMs: number): Promise<void> {
     const { root, plan, seed, stop } = this.options
-    if (stop.aborted) return
+    if (stop.aborted || this.clients.some(({ isStopped }) => isStopped)) return
     const client = this.openClient(index)
     await drive({
       client,
@@ -150,7 +154,9 @@ class RoundRecorder {
       recoveryTimeoutMs: timeoutMs,
       sessions: this.sessions,
       write: (event) => {
-        if (this.events.push(event) === MAX_EVENTS) this.stopClients()
+        this.events.push(event)
+        this.characters += JSON.stringify(event).length
+        if (this.characters > MAX_CHARACTERS) this.stopClients()
       },
       onConnectionLost: ({ hadSession, reason }) => {
         if (hadSession) this.losses.push(reason)
