@@ -10,7 +10,7 @@ export type Verdict = Violation | Consistent | Inconclusive
 /** Behaviour that is impossible in a correct run of ZAB or of the ZooKeeper service. */
 export interface Violation {
   readonly kind: 'Violation'
-  /** The name of the violated property, invariant, action or message predicate. */
+  /** The violated rule, or the name of the violated property, invariant, action or message predicate. */
   readonly property: string
   /** Ids of the violated clauses or steps, such as `SYNC-2.3`. The most specific id comes first. */
   readonly clauses: readonly string[]
@@ -22,6 +22,8 @@ export interface Violation {
   readonly premise?: string
   /** The events that explain the violation, in order. The list ends with the invalid event. */
   readonly evidence: readonly Evidence[]
+  /** A shell command that repeats the check. */
+  readonly rerun?: string
 }
 
 export interface Consistent {

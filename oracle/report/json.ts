@@ -4,15 +4,26 @@ import { map } from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { oneOf, optional, readJson, record, taggedUnion, wholeNumber } from '../../src/wire/json.js'
 import { plainLines } from '../../src/wire/plain-text.js'
+import type { Difference, Feature, Outcome, ScenarioResult } from '../api/result.js'
 import type { Consistent, Coverage, Evidence, Inconclusive, Place, Verdict, Violation } from '../verdict.js'
 import type { CheckResult } from './results.js'
 
 const FORMAT = 2
 
-export interface ReportInJson {
-  readonly format: typeof FORMAT
+/** The fields that describe the run as a whole. Only `zab conform` sets them. */
+export interface RunInJson {
   /** Present if the time limit ended the run. */
   readonly endedBy?: 'budget'
+  readonly scenarios?: readonly ScenarioResult[]
+  readonly unsupported?: readonly Feature[]
+  /** All differences, including harmless and known ones. `results` has only those that fail the run. */
+  readonly differences?: readonly Difference[]
+  /** The ids of the known differences that the run did not observe. */
+  readonly absent?: readonly string[]
+}
+
+export interface ReportInJson extends RunInJson {
+  readonly format: typeof FORMAT
   readonly results: readonly { readonly subject: string; readonly verdict: VerdictInJson }[]
 }
 
@@ -26,10 +37,10 @@ export interface CoverageInJson extends Omit<Coverage, 'counts'> {
 }
 
 /** Returns the report as one line of JSON. Escapes control characters, invisible characters and GitHub log commands. */
-export const renderJson = (results: readonly CheckResult[], isOutOfTime = false): string => {
+export const renderJson = (results: readonly CheckResult[], run: RunInJson = {}): string => {
   const report: ReportInJson = {
     format: FORMAT,
-    ...(isOutOfTime && { endedBy: 'budget' }),
+    ...run,
     results: results.map(({ subject, verdict }) => ({ subject, verdict: toJson(verdict) })),
   }
   return plainLines(JSON.stringify(report)).replaceAll('##[', '#\\u0023[')
@@ -69,12 +80,14 @@ const place = record<Place>('a location', {
   position: count,
 })
 
-const evidence = record<Evidence>('a piece of evidence', {
+const event = record<Evidence>('a piece of evidence', {
   place,
   text: t.string,
   from: optional(server),
   to: optional(server),
 })
+
+const evidence = t.readonlyArray(event, 'a list of evidence')
 
 const coverage = record<CoverageInJson>('coverage', {
   grain: texts,
@@ -89,15 +102,37 @@ const verdict = taggedUnion<VerdictInJson, 'kind'>('a verdict', 'kind', {
     what: t.string,
     instead: texts,
     premise: optional(t.string),
-    evidence: t.readonlyArray(evidence, 'a list of evidence'),
+    evidence,
+    rerun: optional(t.string),
   },
   Consistent: { coverage },
   Inconclusive: { reasons: texts, coverage },
+})
+
+const outcome = taggedUnion<Outcome, 'kind'>('an outcome', 'kind', {
+  Passed: {},
+  Failed: { differences: texts },
+  NotSupported: { features: texts },
+  NotRun: { reason: t.string },
+})
+
+const difference = record<Difference>('a difference', {
+  id: t.string,
+  kind: oneOf('Violation', 'Dialect'),
+  what: t.string,
+  rule: t.string,
+  clauses: texts,
+  evidence,
+  scenarios: texts,
 })
 
 /** The schema of `--json`. */
 export const reportCodec: t.Type<ReportInJson> = record<ReportInJson>('a report', {
   format: t.literal(FORMAT),
   endedBy: optional(t.literal('budget')),
+  scenarios: optional(t.readonlyArray(record('a scenario', { name: t.string, outcome }), 'a list of scenarios')),
+  unsupported: optional(texts),
+  differences: optional(t.readonlyArray(difference, 'a list of differences')),
+  absent: optional(texts),
   results: t.readonlyArray(record('a check result', { subject: t.string, verdict }), 'a list of verdicts'),
 })

@@ -72,6 +72,7 @@ const violationParts = (violation: Violation, index: number, descriptions: Claus
         remarksOn(violation, descriptions).map((cells) => ({ cells })),
       ),
     ),
+    ...(violation.rerun === undefined ? [] : [section('Rerun', paragraph(violation.rerun))]),
   ]
 }
 

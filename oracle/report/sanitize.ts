@@ -40,14 +40,15 @@ const plainVerdict = (verdict: Verdict): Verdict => {
   }
 }
 
-const plainViolation = ({ property, clauses, what, instead, premise, evidence }: Violation): Violation => ({
+const plainViolation = ({ property, clauses, what, instead, premise, evidence, rerun }: Violation): Violation => ({
   kind: 'Violation',
-  property: name(property),
+  property: sentence(property),
   clauses: clauses.map(name),
   what: sentence(what),
   instead: sentences(instead),
   ...(premise === undefined ? {} : { premise: name(premise) }),
   evidence: evidence.map(plainEvidence),
+  ...(rerun === undefined ? {} : { rerun: sentence(rerun) }),
 })
 
 const plainEvidence = ({ place, text, ...servers }: Evidence): Evidence => ({

@@ -61,6 +61,8 @@ const renderViolation = (violation: Violation, descriptions: ClauseDescriptions)
     : ['', '  evidence (the last event is the violation)', ...renderEvidence(violation.evidence)]),
   '',
   ...inColumns(remarksOn(violation, descriptions)),
+  // A wrapped command could not be copied.
+  ...(violation.rerun === undefined ? [] : [`  rerun     ${violation.rerun}`]),
 ]
 
 /** Returns the labelled details of a violation in display order. */

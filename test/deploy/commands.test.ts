@@ -50,9 +50,9 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
     const ensemble = start('start', '--port', String(port), '--json')
     await ensemble.waitForOutput(/"event":"serving"/)
     await run(0, 'status', `127.0.0.1:${port}`)
-    await run(0, 'check', 'record', `127.0.0.1:${port}`, '--budget', '1s', '--clients', '2')
+    await run(0, 'conform', `127.0.0.1:${port}`, '--scenario', 'sync', 'clients', '--cases', '1', '--out-dir', '.')
     expect(await ensemble.interrupt()).toMatchObject({ code: 0 })
-    await run(0, 'check', 'history', 'history.ndjson', '--html', 'report.html')
+    await run(0, 'check', 'history', 'history-1.ndjson', '--html', 'report.html')
     await run(0, 'check', 'data', 'data/server.1', 'data/server.2', 'data/server.3')
   },
   'server cli backup restore': async (user) => {

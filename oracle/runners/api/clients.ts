@@ -24,12 +24,12 @@ export interface ClientsOptions {
   /** No round starts after this time, provided that each kind of round has run. May be Infinity if `rounds` is given. */
   readonly durationMs: number
   /** The maximum number of rounds. */
-  readonly rounds?: number
+  readonly rounds?: number | undefined
   /** The time for which a client waits for a reply or for a session. The default suits real servers. */
   readonly timeoutMs?: number
   readonly stop: AbortSignal
   /** Receives the history of every round. */
-  readonly onHistory?: (name: string, text: string) => void
+  readonly onHistory?: ((name: string, text: string) => void) | undefined
   readonly onProgress?: (counts: ReadonlyMap<string, number>) => void
 }
 

@@ -4,8 +4,10 @@ import type { Command } from 'commander'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { withoutCommands } from '../../../model/reports/github.js'
+import type { ClauseDescriptions } from '../../../oracle/report/descriptions.js'
 import { renderAnnotations, renderStepSummary } from '../../../oracle/report/github.js'
 import type { CheckResult } from '../../../oracle/report/results.js'
+import type { RunInJson } from '../../../oracle/report/json.js'
 import { renderJson } from '../../../oracle/report/json.js'
 import { renderJunit } from '../../../oracle/report/junit.js'
 import { renderPage } from '../../../oracle/report/page.js'
@@ -62,21 +64,28 @@ export const unwritableReport = ({ junit, html }: ReportFlags): string | undefin
     : undefined
 }
 
+interface PublishOptions {
+  /** Additional fields of the JSON report. */
+  readonly run?: RunInJson
+  /** Replaces the text report. It must sanitize untrusted text. */
+  readonly render?: (descriptions: ClauseDescriptions) => string
+}
+
 /**
  * Prints the verdicts and writes the requested reports. On GitHub Actions, it adds annotations and a job summary.
  * Resolves to the exit code of the worst verdict. Failing to write a report counts as a usage error.
- * `isOutOfTime` says that the budget ended the run, for the JSON report.
  */
 export const publish = async (
   results: readonly CheckResult[],
   { json, junit, html, coverage }: ReportFlags,
-  isOutOfTime = false,
+  { run, render }: PublishOptions = {},
 ): Promise<number> => {
   const clauseTexts = readClauseDescriptions()
   const isOnGithub = process.env['GITHUB_ACTIONS'] === 'true'
-  if (json === true) await printText(`${renderJson(results, isOutOfTime)}\n`)
+  if (json === true) await printText(`${renderJson(results, run)}\n`)
   else {
-    const text = renderText(results, { withCoverage: coverage === true, descriptions: clauseTexts })
+    const text =
+      render?.(clauseTexts) ?? renderText(results, { withCoverage: coverage === true, descriptions: clauseTexts })
     // The text quotes untrusted input, which GitHub must not interpret as workflow commands.
     await printReport(isOnGithub ? withoutCommands(text, randomUUID()) : text)
   }

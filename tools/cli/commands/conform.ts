@@ -1,40 +1,78 @@
 /**
- * `zab conform --server <command>` tests a live server against simulated peers and injects faults.
+ * `zab conform <hosts>` compares a running server with Apache ZooKeeper through the client protocol.
+ * `zab conform --server <command>` starts a server, and tests it with simulated peers and injected faults.
  *
- * Exit codes: 0 consistent, 1 violation, 2 usage error, 3 the budget ended before all of `--scenario` or `--cases`,
+ * Exit codes: 0 consistent, 1 violation, 2 usage error, 3 the budget ended before all selected scenarios,
  * 4 inconclusive.
  */
+import type { Command } from 'commander'
 import { Option } from 'commander'
 import { withReportOptions } from '../check/publish.js'
+import { withTls } from '../client/credentials.js'
 import type { AddCommand } from '../command.js'
 import { exceptOption, integerBetween, withExample } from '../command.js'
-import { budgetOption, durationOption } from '../duration.js'
+import type { AddressFlags } from '../conform/address.js'
 import type { ConformFlags } from '../conform/run.js'
+import { budgetOption, durationOption } from '../duration.js'
+
+type Flags = AddressFlags & Omit<ConformFlags, 'server' | 'budget'> & { readonly server?: string }
+
+/** The help lists the options of each form under its heading. */
+const WITH_HOSTS = 'Options with <hosts>:'
+const WITH_SERVER = 'Options with --server:'
+
+const SERVER_BUDGET_MS = 180_000
 
 /** Registers `zab conform`. */
 export const addConform: AddCommand = (program, finish) => {
   const command = program
     .command('conform')
-    .description('Test a live server with simulated peers and injected faults')
-    .requiredOption('--server <command>', 'command that starts the server ({cfg} becomes its zoo.cfg)')
-    .addOption(budgetOption('3m'))
-    .option('--seed <number>', 'random seed for the schedule', integerBetween(0, 2 ** 31), 1)
+    .description('Test a ZooKeeper-compatible server for conformance')
+    .usage('<hosts> [options]\n       zab conform --server <command> [options]')
+    .argument('[hosts]', 'client addresses of a running server or ensemble, such as 127.0.0.1:2181')
+    .addOption(budgetOption())
+    .option('--seed <number>', 'random seed', integerBetween(0, 2 ** 31), 1)
+    .option('--scenario <names...>', 'run only these scenarios')
+    .option('--cases <number>', 'stop after this many client rounds or generated scenarios', integerBetween(1, 2 ** 31))
+    .option('--out-dir <directory>', 'save the evidence here (default: temporary directory)')
+    .action(async (hosts: string | undefined, flags: Flags) => {
+      finish(await runForm(command, hosts, flags))
+    })
+  withReportOptions(command).helpOption('-h, --help')
+  withTls(command.optionsGroup(WITH_HOSTS))
+    .option('--expect <file>', 'do not fail on the known differences in this file')
+    .option('--write-expect <file>', 'write the differences of this run to this file')
+  withServerOptions(command.optionsGroup(WITH_SERVER))
+  withExample(command, 'zab conform 127.0.0.1:2181 --expect known-differences.txt')
+}
+
+const withServerOptions = (command: Command): Command =>
+  command
+    .option('--server <command>', 'start this server and simulate its peers for 3m ({cfg} becomes its zoo.cfg)')
     .addOption(durationOption('--shrink', 'time limit for shrinking each failure (default: 3m if generated, else 0)'))
     .addOption(new Option('--replay <schedule>', 'replay the file that an earlier run saved').conflicts('scenario'))
-    .option('--scenario <names...>', 'run only these scenarios or sequences, such as 3:sync,write,lead')
     .addOption(new Option('--generate', 'run only generated scenarios').conflicts(['scenario', 'replay']))
-    .addOption(
-      new Option('--cases <number>', 'stop after this many generated scenarios (implies --generate)')
-        .argParser(integerBetween(1, 2 ** 31))
-        .implies({ generate: true })
-        .conflicts(['scenario', 'replay']),
-    )
-    .option('--out-dir <directory>', 'save data and logs here (default: temporary directory)')
     .addOption(exceptOption())
-    .action(async (flags: ConformFlags) => {
-      const { runConform } = await import('../conform/run.js')
-      finish(await runConform(flags))
-    })
-  withReportOptions(command)
-  withExample(command, "zab conform --server 'zkServer.sh start-foreground {cfg}' --generate --budget 10m")
+
+/** Runs the form of the command that the arguments select. Resolves to the exit code. */
+const runForm = async (command: Command, hosts: string | undefined, flags: Flags): Promise<number> => {
+  const { server, budget = SERVER_BUDGET_MS } = flags
+  if (hosts !== undefined) {
+    rejectOptions(command, WITH_SERVER, `the address ${hosts}`)
+    const { runAtAddress } = await import('../conform/address.js')
+    return runAtAddress(hosts, flags)
+  }
+  if (server === undefined)
+    return command.error('error: pass an address, such as 127.0.0.1:2181, before the options, or pass --server')
+  rejectOptions(command, WITH_HOSTS, '--server')
+  const { runConform } = await import('../conform/run.js')
+  return runConform({ ...flags, server, budget })
+}
+
+/** Ends the command with a usage error if the command line has an option that is listed under `heading`. */
+const rejectOptions = (command: Command, heading: string, form: string): void => {
+  const misplaced = command.options.find(
+    (option) => option.helpGroupHeading === heading && command.getOptionValueSource(option.attributeName()) === 'cli',
+  )
+  if (misplaced !== undefined) command.error(`error: --${misplaced.name()} cannot be used with ${form}`)
 }

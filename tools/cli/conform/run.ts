@@ -1,5 +1,5 @@
 /**
- * The implementation of `zab conform`.
+ * The implementation of `zab conform --server`.
  *
  * The command tests a live server (the *subject*) against simulated peers. A *scenario* is a short sequence of faults.
  * The *walk* is a long random run, whose *moves* are saved as a *script* for `--replay`.
@@ -41,7 +41,7 @@ export interface ConformFlags extends ReportFlags {
   readonly except?: readonly string[]
   readonly scenario?: readonly string[]
   readonly generate?: true
-  /** The maximum number of generated scenarios. */
+  /** The maximum number of generated scenarios. It implies `generate`. */
   readonly cases?: number
 }
 
@@ -73,7 +73,9 @@ const parseSelection = (text: string): Either<string, Selection> => {
 type SeededPlan = Pick<ConformOptions, 'plan' | 'seed'>
 
 /** Returns the plan and the seed that the flags select, or a usage error. */
-const planOf = ({ replay, scenario, generate, cases = Infinity, seed }: ConformFlags): Either<string, SeededPlan> => {
+const planOf = ({ replay, scenario, generate, cases, seed }: ConformFlags): Either<string, SeededPlan> => {
+  if (cases !== undefined && (replay ?? scenario) !== undefined)
+    return left('--cases counts generated scenarios, so it cannot be used with --scenario or --replay')
   if (replay !== undefined) {
     const saved = loadScript(replay)
     if (isLeft(saved)) return left(`--replay ${replay}: ${saved.left}`)
@@ -83,8 +85,8 @@ const planOf = ({ replay, scenario, generate, cases = Infinity, seed }: ConformF
     const selections = traverseArray(parseSelection)(scenario)
     return isLeft(selections) ? selections : right({ plan: { kind: 'Scenarios', selections: selections.right }, seed })
   }
-  if (generate === undefined) return right({ plan: { kind: 'All' }, seed })
-  return right({ plan: { kind: 'Generated', limit: cases }, seed })
+  if (generate === undefined && cases === undefined) return right({ plan: { kind: 'All' }, seed })
+  return right({ plan: { kind: 'Generated', limit: cases ?? Infinity }, seed })
 }
 
 /** Runs the conformance test, prints the verdicts and saves the schedule. Resolves to the exit code. */
@@ -98,11 +100,9 @@ export const runConform = async (flags: ConformFlags): Promise<number> => {
   line.end()
   // Save the script for `--replay`.
   writeFileSync(join(settings.directory, 'moves.json'), `${JSON.stringify({ seed: settings.seed, moves })}\n`)
-  const exitCode = await publish(
-    [...failures.map(checkResultOf), ...conformance.results],
-    flags,
-    conformance.budget !== undefined,
-  )
+  const exitCode = await publish([...failures.map(checkResultOf), ...conformance.results], flags, {
+    run: conformance.budget === undefined ? {} : { endedBy: 'budget' },
+  })
   if (flags.json !== true) await printText(renderSummary({ ...conformance, failures }, settings, flags))
   return exitCode === EXIT.unknown && conformance.budget === 'TooShort' ? EXIT.budget : exitCode
 }

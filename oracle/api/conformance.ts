@@ -1,0 +1,63 @@
+/** The outcome of `zab conform HOST:PORT`, and its comparison with the known differences. */
+import type { Coverage } from '../verdict.js'
+import type { KnownDifferences } from './known-differences.js'
+import { isKnown } from './known-differences.js'
+import type { Difference, Feature, ScenarioResult } from './result.js'
+
+/** The name under which `--scenario` selects the concurrent clients. */
+export const CLIENTS = 'clients'
+
+/** Everything that one run observed. */
+export interface ApiRun {
+  readonly unsupported: readonly Feature[]
+  /** The results of the selected scenarios. */
+  readonly scenarios: readonly ScenarioResult[]
+  /** What the concurrent clients did. Absent if they did not run. */
+  readonly clients?: Coverage['counts']
+  /** One element per cause, from all phases. */
+  readonly differences: readonly Difference[]
+  /** What the run left out or left behind, one sentence each. */
+  readonly notes: readonly string[]
+  /** The reasons why the run is incomplete, apart from scenarios that did not run. */
+  readonly reasons: readonly string[]
+}
+
+export interface Assessment extends ApiRun {
+  /** The violations that fail the run. */
+  readonly unexpected: readonly Difference[]
+  /** The violations that are known differences. */
+  readonly expected: readonly Difference[]
+  /** The ids of the known differences that this run looked for and did not observe. */
+  readonly absent: readonly string[]
+  /** All reasons why the run is incomplete. The run passes if this list and `unexpected` are empty. */
+  readonly reasons: readonly string[]
+}
+
+/** Separates new violations from known ones, and collects the reasons why the run is incomplete. */
+export const assess = (run: ApiRun, known: KnownDifferences): Assessment => {
+  const violations = run.differences.filter(({ kind }) => kind === 'Violation')
+  const compared = run.scenarios.flatMap(({ name, outcome }) =>
+    outcome.kind === 'Passed' || outcome.kind === 'Failed' ? [name] : [],
+  )
+  const wasSought = (scenarios: readonly string[]): boolean =>
+    scenarios.length === 0 ? run.clients !== undefined : scenarios.some((name) => compared.includes(name))
+  const reasons = [...reasonsNotRun(run.scenarios), ...run.reasons]
+  const isEmpty = compared.length === 0 && run.clients === undefined
+  return {
+    ...run,
+    unexpected: violations.filter((difference) => !isKnown(known, difference)),
+    expected: violations.filter((difference) => isKnown(known, difference)),
+    absent: [...known].flatMap(([id, scenarios]) =>
+      wasSought(scenarios) && !run.differences.some((difference) => difference.id === id) ? [id] : [],
+    ),
+    reasons: isEmpty && reasons.length === 0 ? ['the server supports none of the selected scenarios'] : reasons,
+  }
+}
+
+/** Returns one sentence for each reason why scenarios did not run. */
+const reasonsNotRun = (scenarios: readonly ScenarioResult[]): readonly string[] => {
+  const reasons = scenarios.flatMap(({ outcome }) => (outcome.kind === 'NotRun' ? [outcome.reason] : []))
+  return [...new Set(reasons)].map(
+    (reason) => `${reasons.filter((other) => other === reason).length} of ${scenarios.length} not run: ${reason}`,
+  )
+}

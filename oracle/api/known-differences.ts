@@ -1,0 +1,71 @@
+/**
+ * The file of known differences, which `zab conform` reads with `--expect` and writes with `--write-expect`.
+ *
+ *     # A comment takes a whole line, or follows an id.
+ *     id-of-a-difference
+ *       the name of a scenario that shows it
+ *
+ * An id without scenarios covers every scenario.
+ */
+import type { Either } from 'fp-ts/lib/Either.js'
+import { left, right } from 'fp-ts/lib/Either.js'
+import { plainLine } from '../../src/wire/plain-text.js'
+import type { Difference } from './result.js'
+
+/** Maps the id of each known difference to the scenarios that may show it. */
+export type KnownDifferences = ReadonlyMap<string, readonly string[]>
+
+const HEADER = [
+  '# Known differences from Apache ZooKeeper, for `zab conform --expect`.',
+  '# Each id is followed by the scenarios that may show it. An id alone covers all scenarios.',
+]
+
+const MAX_QUOTE = 200
+
+/** Returns the scenarios that show a known difference although its entry does not list them. */
+export const unlistedScenarios = (known: KnownDifferences, { id, scenarios }: Difference): readonly string[] => {
+  const listed = known.get(id) ?? []
+  return listed.length === 0 ? [] : scenarios.filter((name) => !listed.includes(name))
+}
+
+/** A difference that spreads to another scenario is not known, because it may have a new cause. */
+export const isKnown = (known: KnownDifferences, difference: Difference): boolean =>
+  known.has(difference.id) && unlistedScenarios(known, difference).length === 0
+
+/** Returns a file that lists the violations. It is sorted, so that the files of two runs can be compared. */
+export const renderKnownDifferences = (differences: readonly Difference[]): string => {
+  const entries = differences
+    .filter(({ kind }) => kind === 'Violation')
+    .toSorted((one, other) => (one.id < other.id ? -1 : 1))
+    // The comment is the rule, because `what` may quote values that change between runs.
+    .flatMap(({ id, rule, scenarios }) => [
+      '',
+      `# ${plainLine(rule, MAX_QUOTE)}`,
+      id,
+      ...scenarios.toSorted().map((name) => `  ${name}`),
+    ])
+  return [...HEADER, ...entries, ''].join('\n')
+}
+
+/** Parses a file of known differences. An error starts with `source` and the line number. */
+export const parseKnownDifferences = (source: string, text: string): Either<string, KnownDifferences> => {
+  const known = new Map<string, readonly string[]>()
+  let scenarios: string[] | undefined
+  const lines = text.replace(/^\uFEFF/, '').split('\n')
+  for (const [index, line] of lines.entries()) {
+    const content = line.trim()
+    if (content === '' || content.startsWith('#')) continue
+    const fail = (problem: string) => left(`${source}:${index + 1}: "${plainLine(content, MAX_QUOTE)}" ${problem}`)
+    if (/^\s/.test(line)) {
+      if (scenarios === undefined) return fail('is indented like a scenario, but follows no id. Remove the indentation')
+      scenarios.push(content)
+      continue
+    }
+    const id = /^([^\s#]+)\s*(?:#|$)/.exec(content)?.[1]
+    if (id === undefined) return fail('is not an id. Indent the name of a scenario, or start a comment with #')
+    if (known.has(id)) return fail('repeats an id. Merge the two entries')
+    scenarios = []
+    known.set(id, scenarios)
+  }
+  return right(known)
+}

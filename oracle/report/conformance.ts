@@ -1,0 +1,101 @@
+/** Summarizes a run of `zab conform HOST:PORT`, and converts it to the results that the other renderers take. */
+import type { Remark } from '../../model/reports/columns.js'
+import { plainLine } from '../../src/wire/plain-text.js'
+import type { Assessment } from '../api/conformance.js'
+import type { Difference, Feature, Outcome, ScenarioResult } from '../api/result.js'
+import type { Coverage, Verdict } from '../verdict.js'
+import type { ClauseDescriptions } from './descriptions.js'
+import type { CheckResult } from './results.js'
+import { sanitizeResult } from './sanitize.js'
+import { renderFinding } from './text.js'
+
+export interface ConformanceReport extends Assessment {
+  /** The addresses of the servers. */
+  readonly subject: string
+  /** Returns the command that shows a difference again. */
+  readonly rerun: (difference: Difference) => string
+}
+
+const NO_COVERAGE: Coverage = { grain: [], counts: new Map() }
+const MAX_LINE = 300
+
+/** Returns one result per new violation, one per passed scenario, and one for the remainder of the run. */
+export const resultsOf = (report: ConformanceReport): readonly CheckResult[] => {
+  const { subject, scenarios, clients = NO_COVERAGE.counts, reasons } = report
+  const notChecked = toleratedIn(report).map(([label, text]) => `${label}: ${text}`)
+  const coverage = { ...NO_COVERAGE, counts: clients, ...(notChecked.length > 0 && { notChecked }) }
+  const remainder: Verdict =
+    reasons.length > 0 ? { kind: 'Inconclusive', reasons, coverage } : { kind: 'Consistent', coverage }
+  return [
+    ...violationsOf(report),
+    ...scenarios
+      .filter(({ outcome }) => outcome.kind === 'Passed')
+      .map(({ name }): CheckResult => ({ subject: name, verdict: { kind: 'Consistent', coverage: NO_COVERAGE } })),
+    { subject: `other checks of ${subject}`, verdict: remainder },
+  ]
+}
+
+const violationsOf = ({ unexpected, rerun }: ConformanceReport): readonly CheckResult[] =>
+  unexpected.map((difference) => {
+    const { id, what, rule, clauses, evidence } = difference
+    return {
+      subject: id,
+      verdict: { kind: 'Violation', property: rule, clauses, what, instead: [], evidence, rerun: rerun(difference) },
+    }
+  })
+
+/** Returns the counts, one line per cause, and then the details of each new violation. Untrusted text is sanitized. */
+export const renderConformance = (report: ConformanceReport, descriptions: ClauseDescriptions): string => {
+  const headline = `${report.subject}: ${verdictOf(report)}: ${countOutcomes(report.scenarios)}`
+  const remarks: readonly Remark[] = [
+    ...report.unexpected.map((difference): Remark => ['failed', describe(difference)]),
+    ...report.reasons.map((reason): Remark => ['incomplete', reason]),
+    ...toleratedIn(report),
+    ...report.absent.map((id): Remark => ['not observed', `${id}, which is a known difference`]),
+    ...(report.clients === undefined ? [] : [['clients', showCounts(report.clients)] as const]),
+  ]
+  const width = Math.max(0, ...new Set(remarks.map(([label]) => label.length)))
+  // The lines are not wrapped, so that each cause stays on one line.
+  const summary = [
+    headline,
+    ...remarks.map(([label, text]) => `  ${label.padEnd(width)}  ${plainLine(text, MAX_LINE)}`),
+  ]
+  const details = violationsOf(report)
+    .map(sanitizeResult)
+    .map(({ subject, verdict }) => renderFinding({ subjects: [subject], verdict }, { descriptions }))
+  // A log is read from its end, so the headline is repeated after the details.
+  return [`${summary.join('\n')}\n`, ...details, ...(details.length === 0 ? [] : [`${headline}\n`])].join('\n')
+}
+
+const verdictOf = ({ unexpected, reasons }: Assessment): string => {
+  if (unexpected.length > 0) return 'violation'
+  return reasons.length > 0 ? 'inconclusive' : 'consistent'
+}
+
+/** Returns a text such as `107 scenarios passed, 3 failed, 0 not supported`. */
+const countOutcomes = (scenarios: readonly ScenarioResult[]): string => {
+  const count = (kind: Outcome['kind']): number => scenarios.filter(({ outcome }) => outcome.kind === kind).length
+  const notRun = count('NotRun') === 0 ? '' : `, ${count('NotRun')} not run`
+  return `${inScenarios(count('Passed'))} passed, ${count('Failed')} failed, ${count('NotSupported')} not supported${notRun}`
+}
+
+/** Returns one remark for each observation that does not fail the run. */
+const toleratedIn = ({ expected, differences, unsupported, scenarios, notes }: Assessment): readonly Remark[] => [
+  ...expected.map((difference): Remark => ['known', describe(difference)]),
+  ...differences.filter(({ kind }) => kind === 'Dialect').map(({ what }): Remark => ['harmless', what]),
+  ...unsupported.map((feature): Remark => ['not supported', withCount(feature, countNeeding(feature, scenarios))]),
+  ...notes.map((note): Remark => ['note', note]),
+]
+
+const countNeeding = (feature: Feature, scenarios: readonly ScenarioResult[]): number =>
+  scenarios.filter(({ outcome }) => outcome.kind === 'NotSupported' && outcome.features.includes(feature)).length
+
+const describe = ({ what, scenarios }: Difference): string => withCount(what, scenarios.length)
+
+const withCount = (text: string, scenarios: number): string =>
+  scenarios === 0 ? text : `${text} (${inScenarios(scenarios)})`
+
+const inScenarios = (count: number): string => `${count} scenario${count === 1 ? '' : 's'}`
+
+const showCounts = (counts: Coverage['counts']): string =>
+  [...counts].map(([what, count]) => `${count} ${what}`).join(', ')

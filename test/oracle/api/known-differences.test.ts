@@ -1,0 +1,84 @@
+/** Tests the file of known differences, and how a run is compared with it. */
+import fc from 'fast-check'
+import { left, right } from 'fp-ts/lib/Either.js'
+import { describe, expect, it } from 'vitest'
+import type { ApiRun } from '../../../oracle/api/conformance.js'
+import { assess } from '../../../oracle/api/conformance.js'
+import { parseKnownDifferences, renderKnownDifferences } from '../../../oracle/api/known-differences.js'
+import type { Difference, Outcome } from '../../../oracle/api/result.js'
+import { messageWith } from '../../support/messages.js'
+
+const violation = (id: string, scenarios: readonly string[] = [], rule = ''): Difference => ({
+  id,
+  kind: 'Violation',
+  what: '',
+  rule,
+  clauses: [],
+  evidence: [],
+  scenarios,
+})
+
+describe('a file of known differences', () => {
+  it('is read as it was written', () => {
+    const names = fc.uniqueArray(fc.stringMatching(/^[a-z][ -~]{0,20}[!-~]$/))
+    const entry = fc.tuple(fc.stringMatching(/^[!"$-~]{1,20}$/), names, fc.string({ unit: 'binary' }))
+    fc.assert(
+      fc.property(fc.uniqueArray(entry, { selector: ([id]) => id }), (entries) => {
+        const text = renderKnownDifferences(entries.map(([id, scenarios, rule]) => violation(id, scenarios, rule)))
+        const expected = new Map(entries.map(([id, scenarios]) => [id, scenarios.toSorted()]))
+        expect(parseKnownDifferences('known', text)).toEqual(right(expected))
+      }),
+    )
+  })
+
+  it('does not depend on the order of the differences, and omits dialects', () => {
+    const dialect: Difference = { ...violation('c'), kind: 'Dialect' }
+    expect(renderKnownDifferences([violation('b', ['y', 'x']), dialect, violation('a')])).toBe(
+      renderKnownDifferences([violation('a'), violation('b', ['x', 'y'])]),
+    )
+  })
+
+  it('may have comments, a byte order mark and Windows line endings', () => {
+    expect(parseKnownDifferences('known', '\uFEFFa # issue 7\r\n  # soon\r\n\tone two\r\n\r\nb\r\n')).toEqual(
+      right(new Map(Object.entries({ a: ['one two'], b: [] }))),
+    )
+  })
+
+  it.each(['# comment\n  scenario', 'a\ntwo words', 'a\na'])('is rejected at its invalid line: %j', (text) => {
+    expect(parseKnownDifferences('known', text)).toEqual(left(messageWith('known:2')))
+  })
+})
+
+describe('the assessment of a run', () => {
+  const runOf = (outcomes: Readonly<Record<string, Outcome>>, ...differences: readonly Difference[]): ApiRun => ({
+    scenarios: Object.entries(outcomes).map(([name, outcome]) => ({ name, outcome })),
+    differences,
+    unsupported: [],
+    notes: [],
+    reasons: [],
+  })
+  const passed: Outcome = { kind: 'Passed' }
+  const known = new Map(Object.entries({ listed: ['x'], anywhere: [] }))
+
+  it.each([
+    [violation('listed', ['x']), 0],
+    [violation('anywhere', ['x', 'y']), 0],
+    [violation('listed', ['x', 'y']), 1],
+    [violation('other', ['x']), 1],
+  ])('counts %j as %i new differences', (difference, count) => {
+    expect(assess(runOf({ x: passed }, difference), known).unexpected).toHaveLength(count)
+  })
+
+  it('mentions a known difference that was not observed only if the run looked for it', () => {
+    expect(assess(runOf({ x: passed }), known)).toMatchObject({ absent: ['listed'], unexpected: [], reasons: [] })
+    expect(assess({ ...runOf({ y: passed }), clients: new Map() }, known).absent).toEqual(['anywhere'])
+  })
+
+  it.each<Readonly<Record<string, Outcome>>>([
+    {},
+    { x: { kind: 'NotSupported', features: ['multi'] } },
+    { x: passed, y: { kind: 'NotRun', reason: 'interrupted' }, z: { kind: 'NotRun', reason: 'interrupted' } },
+  ])('is incomplete for %j', (outcomes) => {
+    expect(assess(runOf(outcomes), known).reasons).toHaveLength(1)
+  })
+})

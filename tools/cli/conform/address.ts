@@ -1,0 +1,179 @@
+/** The implementation of `zab conform <hosts>`. */
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { Either } from 'fp-ts/lib/Either.js'
+import { isLeft, left, right } from 'fp-ts/lib/Either.js'
+import { assess, CLIENTS } from '../../../oracle/api/conformance.js'
+import type { KnownDifferences } from '../../../oracle/api/known-differences.js'
+import { parseKnownDifferences, renderKnownDifferences } from '../../../oracle/api/known-differences.js'
+import type { Difference } from '../../../oracle/api/result.js'
+import { renderConformance, resultsOf } from '../../../oracle/report/conformance.js'
+import type { ApiConformance } from '../../../oracle/runners/api/conform.js'
+import { conformAt } from '../../../oracle/runners/api/conform.js'
+import { scenarioNames } from '../../../oracle/runners/api/scenarios.js'
+import { inconclusive } from '../../../oracle/verdict.js'
+import { parseConnectString } from '../../../src/client/connect-string.js'
+import type { Address } from '../../../src/service/configuration/host.js'
+import { parsePort, showAddress } from '../../../src/service/configuration/host.js'
+import { plaintext } from '../../../src/shell/network/transport.js'
+import { problemOf } from '../../../src/shell/runtime/problem.js'
+import { makeDirectorySync } from '../../../src/shell/storage/make-directory.js'
+import type { ReportFlags } from '../check/publish.js'
+import { publish } from '../check/publish.js'
+import type { TlsFlags } from '../client/credentials.js'
+import { dialOf } from '../client/credentials.js'
+import { LOCAL_SERVER, shellQuote, stopOnSignal, ZAB } from '../command.js'
+import { EXIT } from '../exit-code.js'
+import { checkWritable, reportUsageError, STANDARD_OUTPUT, writeOut } from '../output.js'
+import { makeSteps } from '../progress-line.js'
+
+export interface AddressFlags extends ReportFlags, TlsFlags {
+  /** The time limit in milliseconds. The concurrent clients use the time that the scenarios leave. */
+  readonly budget?: number
+  readonly seed: number
+  readonly scenario?: readonly string[]
+  /** The maximum number of rounds of the concurrent clients. */
+  readonly cases?: number
+  readonly outDir?: string
+  readonly expect?: string
+  readonly writeExpect?: string
+}
+
+/** Tests the servers at `hosts`, prints the report and writes the requested files. Resolves to the exit code. */
+export const runAtAddress = async (hosts: string, flags: AddressFlags): Promise<number> => {
+  const prepared = prepare(hosts, flags)
+  if (isLeft(prepared)) return reportUsageError(prepared.left)
+  const { servers, names, known } = prepared.right
+  const { seed, budget: budgetMs, cases: rounds, outDir } = flags
+  const subject = servers.map(showAddress).join(',')
+  const progress = makeSteps(process.stderr)
+  const histories = new HistoryFiles(outDir)
+  const onHistory = outDir === undefined ? undefined : histories.save
+  const outcome = await conformAt(
+    { servers, dial: dialOf(flags) ?? plaintext.dial },
+    { names, seed, budgetMs, rounds, onHistory, progress, stop: stopOnSignal().signal },
+  )
+  progress.end()
+  if (isLeft(outcome)) return publish([{ subject, verdict: inconclusive(outcome.left) }], flags)
+  const { run, endedBy } = outcome.right
+  for (const [name, text] of outcome.right.histories) histories.save(name, text)
+  const report = { ...assess(run, known), subject, rerun: (found: Difference) => rerunOf(found, subject, flags) }
+  const { scenarios, unsupported, differences, absent } = report
+  const exitCode = await publish(resultsOf(report), flags, {
+    run: { ...(endedBy === 'budget' && { endedBy }), scenarios, unsupported, differences, absent },
+    render: (descriptions) => renderConformance(report, descriptions),
+  })
+  const problems = [histories.finish(), await saveKnownDifferences(outcome.right, flags)].flatMap((each) => each ?? [])
+  for (const problem of problems) reportUsageError(problem)
+  if (exitCode === EXIT.held && problems.length > 0) return EXIT.usage
+  return exitCode === EXIT.unknown && endedBy === 'budget' ? EXIT.budget : exitCode
+}
+
+interface Prepared {
+  readonly servers: readonly Address[]
+  readonly names: readonly string[]
+  readonly known: KnownDifferences
+}
+
+/** Validates the arguments and creates the output directory, so that no mistake shows only after the run. */
+const prepare = (hosts: string, flags: AddressFlags): Either<string, Prepared> => {
+  const servers = parseServers(hosts)
+  if (isLeft(servers)) return servers
+  const names = selectNames(flags.scenario)
+  if (isLeft(names)) return names
+  const known = readKnownDifferences(flags.expect)
+  if (isLeft(known)) return known
+  if (flags.writeExpect === STANDARD_OUTPUT)
+    return left('--write-expect -: standard output is reserved for the verdict. Pass a file name.')
+  const problem = createDirectory(flags.outDir) ?? checkWritable('--write-expect', flags.writeExpect)
+  if (problem !== undefined) return left(problem)
+  return right({ servers: servers.right, names: names.right, known: known.right })
+}
+
+/** Parses a connect string without a chroot, or a bare port on this machine. */
+const parseServers = (hosts: string): Either<string, readonly Address[]> => {
+  const port = parsePort(hosts)
+  if (port !== undefined) return right([{ ...LOCAL_SERVER, port }])
+  if (hosts.includes('://')) return left(`${hosts} is a URL. Pass host:port, such as 127.0.0.1:2181`)
+  const parsed = parseConnectString(hosts)
+  if (isLeft(parsed)) return parsed
+  const { servers, chroot } = parsed.right
+  return chroot === ''
+    ? right(servers)
+    : left(`${hosts}: remove the chroot ${chroot}. The test creates and deletes its own top-level nodes`)
+}
+
+/** Each text selects the scenario with that name, or else all scenarios whose names contain it. */
+const selectNames = (texts: readonly string[] | undefined): Either<string, readonly string[]> => {
+  const all = [...scenarioNames(), CLIENTS]
+  if (texts === undefined) return right(all)
+  const matching = (text: string) => (all.includes(text) ? [text] : all.filter((name) => name.includes(text)))
+  const unknown = texts.find((text) => matching(text).length === 0)
+  return unknown === undefined
+    ? right([...new Set(texts.flatMap(matching))])
+    : left(`--scenario ${unknown}: no such scenario. Pass part of a name, such as watch, or pass ${CLIENTS}`)
+}
+
+const readKnownDifferences = (file: string | undefined): Either<string, KnownDifferences> => {
+  if (file === undefined) return right(new Map())
+  try {
+    return parseKnownDifferences(file, readFileSync(file, 'utf8'))
+  } catch (error) {
+    return left(`--expect ${file}: ${problemOf(error)}. To create the file, run with --write-expect`)
+  }
+}
+
+/** Returns an error message if the directory cannot be created. */
+const createDirectory = (directory: string | undefined): string | undefined => {
+  try {
+    if (directory !== undefined) makeDirectorySync(directory)
+    return undefined
+  } catch (error) {
+    return `--out-dir ${directory}: ${problemOf(error)}. Choose another directory`
+  }
+}
+
+/** Returns the command that runs the first scenario that shows a difference, or else the concurrent clients. */
+const rerunOf = ({ scenarios: [first] }: Difference, subject: string, { seed, tlsCa, tlsKey }: AddressFlags): string =>
+  [
+    // A shell would expand the brackets of an IPv6 address.
+    `${ZAB} conform ${subject.includes('[') ? shellQuote(subject) : subject}`,
+    first === undefined ? `--scenario ${CLIENTS} --seed ${seed}` : `--scenario ${shellQuote(first)}`,
+    ...(tlsCa === undefined ? [] : ['--tls-ca FILE']),
+    ...(tlsKey === undefined ? [] : ['--tls-key FILE']),
+  ].join(' ')
+
+/** Saves client histories. Without a directory, the first history creates a temporary one. */
+class HistoryFiles {
+  private isUsed = false
+  private problem: string | undefined
+
+  constructor(private directory: string | undefined) {}
+
+  readonly save = (name: string, text: string): void => {
+    try {
+      this.directory ??= mkdtempSync(join(tmpdir(), 'zab-conform-'))
+      writeFileSync(join(this.directory, name), text)
+      this.isUsed = true
+    } catch (error) {
+      this.problem ??= `cannot save ${name}: ${problemOf(error)}. Choose another directory with --out-dir`
+    }
+  }
+
+  /** Prints where the histories are. Returns an error message if one is missing. */
+  finish(): string | undefined {
+    if (this.isUsed) process.stderr.write(`The client histories are in ${this.directory}\n`)
+    return this.problem
+  }
+}
+
+/** Writes the file of `--write-expect`. Returns an error message on failure. */
+const saveKnownDifferences = async (
+  { run, endedBy }: ApiConformance,
+  { writeExpect: file }: AddressFlags,
+): Promise<string | undefined> => {
+  if (file === undefined) return undefined
+  if (endedBy !== undefined) return `--write-expect ${file}: not written, because the run is incomplete`
+  return writeOut('--write-expect', file, renderKnownDifferences(run.differences))
+}
