@@ -1,10 +1,11 @@
 /** Reads client histories and traces from files. */
 import type { Either } from 'fp-ts/lib/Either.js'
-import { isLeft, left, map, right } from 'fp-ts/lib/Either.js'
+import { bimap, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import { checkParsedHistory } from '../history/checker.js'
 import { createParsedHistory, readText } from '../history/reader.js'
-import { createRegisters, isJepsen, readOperation, registersOf } from '../history/registers/jepsen.js'
+import { isJepsen, JepsenReader } from '../history/registers/jepsen.js'
+import type { RegisterOptions } from '../history/registers/checker.js'
 import { checkRegisters } from '../history/registers/checker.js'
 import { linesOf } from './lines.js'
 import type { Verdict } from '../verdict.js'
@@ -12,20 +13,13 @@ import { problemOf } from '../../src/shell/runtime/problem.js'
 import { readLine } from '../trace/codec.js'
 import type { TraceSource } from '../trace/merge.js'
 
-export interface HistoryOptions {
-  /** The initial value of Jepsen registers. */
-  readonly initial: string
-  /** The limit on the steps of the search for a valid order. */
-  readonly maxMoves: number
-}
-
 /** Reads a client history line by line, in the native or the Jepsen format. */
 interface HistoryChecker {
   readonly read: (line: number, text: string) => Either<string, undefined>
   readonly check: () => Either<string, Verdict>
 }
 
-const nativeChecker = (file: string, { maxMoves }: HistoryOptions): HistoryChecker => {
+const nativeChecker = (file: string, { maxMoves }: RegisterOptions): HistoryChecker => {
   const reading = createParsedHistory()
   return {
     read: (line, text) => readText(reading, line, text),
@@ -33,14 +27,17 @@ const nativeChecker = (file: string, { maxMoves }: HistoryOptions): HistoryCheck
   }
 }
 
-const jepsenChecker = (file: string, { initial, maxMoves }: HistoryOptions): HistoryChecker => {
-  const registers = createRegisters()
+const jepsenChecker = (file: string, options: RegisterOptions): HistoryChecker => {
+  const reader = new JepsenReader()
   return {
-    read: (line, text) => readOperation(registers, line, text),
+    read: (line, text) => reader.read(line, text),
     check: () =>
       pipe(
-        registersOf(registers),
-        map((all) => checkRegisters(file, all, { initial, maximumMoves: maxMoves }, registers.failed)),
+        reader.end(),
+        bimap(
+          (problem) => `${file}: ${problem}`,
+          (history) => checkRegisters(file, history, options),
+        ),
       ),
   }
 }
@@ -54,7 +51,7 @@ const PROGRESS_LINES = 1000
  */
 export const readHistoryFile = async (
   file: string,
-  options: HistoryOptions,
+  options: RegisterOptions,
   onProgress: (text: string) => void,
 ): Promise<Either<string, HistoryChecker['check']>> => {
   let history: HistoryChecker | undefined

@@ -1,166 +1,83 @@
 /**
- * Parses the histories of Jepsen register tests. Each line is one operation, such as `{:process 0, :type :invoke, :f
- * :write, :value 3}`. With independent keys, each value is `[key value]`.
+ * Reads the histories of Jepsen tests, whose operations look like `{:process 0, :type :invoke, :f :write, :value 3}`.
+ * It pairs each invocation with its completion. The checker (checker.ts) interprets the values.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
-import { chain, left, right } from 'fp-ts/lib/Either.js'
-import { pipe } from 'fp-ts/lib/function.js'
+import { left, right } from 'fp-ts/lib/Either.js'
 import type { Edn } from './edn.js'
-import { field, readEdn, showEdn } from './edn.js'
-import type { RegisterCall, RegisterOperation } from './register.js'
+import { EdnReader, field, showEdn } from './edn.js'
 
-/** The mutable parser state. Calls are grouped by register key, which is '' for a single register. */
-export interface Registers {
-  readonly calls: Map<string, RegisterCall[]>
-  /** The outstanding invocation of each process. */
-  readonly open: Map<string, Invocation>
-  /** Undefined before the first operation. */
-  hasKeys: boolean | undefined
-  /** Number of operations of type `:fail`. They had no effect. */
-  failed: number
-}
-
-interface Invocation {
-  readonly name: string
+/** An invocation or a completion. */
+export interface JepsenEvent {
   readonly value: Edn
-  readonly invoked: number
+  readonly line: number
+  /** The position in the history, which serves as the timestamp. Several events may share a line. */
+  readonly index: number
 }
 
-/** Returns the parser state for an empty Jepsen history. */
-export const createRegisters = (): Registers => ({ calls: new Map(), open: new Map(), hasKeys: undefined, failed: 0 })
-
-type Read = Either<string, undefined>
-
-const DONE: Read = right(undefined)
-const NIL: Edn = { kind: 'Atom', text: 'nil' }
-
-/** Returns whether the line is in Jepsen's EDN format rather than JSON. */
-export const isJepsen = (line: string): boolean => /^\s*(?:\{\s*:|#jepsen)/.test(line)
-
-/** Parses one line and adds its operation to `registers`. Returns an error if the line is invalid. */
-export const readOperation = (registers: Registers, line: number, text: string): Read =>
-  pipe(
-    readEdn(text),
-    chain((operation) => {
-      const [process, type, name] = [':process', ':type', ':f'].map((keyword) => {
-        const value = field(operation, keyword)
-        return value === undefined ? undefined : showEdn(value)
-      })
-      if (process === undefined || type === undefined || name === undefined)
-        return left('an operation must have :process, :type and :f')
-      // Skip the operations of fault injectors. A process with a non-numeric name may still be a client.
-      if (process === ':nemesis' || (!/^\d+$/.test(process) && ![':read', ':write', ':cas'].includes(name))) return DONE
-      const value = field(operation, ':value') ?? NIL
-      return type === ':invoke'
-        ? addInvocation(registers, line, process, { name, value, invoked: line })
-        : addCompletion(registers, line, process, type, { name, value })
-    }),
-  )
-
-/** Records an invocation. A process may have only one outstanding at a time. */
-const addInvocation = ({ open }: Registers, line: number, process: string, invocation: Invocation): Read => {
-  const before = open.get(process)
-  if (before !== undefined)
-    return left(`process ${process} still has an outstanding invocation from line ${before.invoked}`)
-  open.set(process, { ...invocation, invoked: line })
-  return DONE
+export interface JepsenCall {
+  readonly process: string
+  /** The value of `:f`. */
+  readonly name: string
+  /** The value of `:key`. Some tests name the register in this field. */
+  readonly key: Edn | undefined
+  readonly invocation: JepsenEvent
+  /** `:ok` took effect, `:fail` did not, and `:info` has an unknown outcome. */
+  readonly outcome: { readonly type: ':ok'; readonly completion: JepsenEvent } | { readonly type: ':fail' | ':info' }
 }
 
-/**
- * Completes the process's outstanding invocation. `:ok` took effect, `:fail` did not, and `:info` has an unknown
- * outcome.
- */
-const addCompletion = (
-  registers: Registers,
-  line: number,
-  process: string,
-  type: string,
-  { name, value }: Omit<Invocation, 'invoked'>,
-): Read => {
-  const invocation = registers.open.get(process)
-  if (invocation === undefined) return left(`process ${process} has no outstanding invocation`)
-  registers.open.delete(process)
-  if (name !== invocation.name || (type === ':ok' && !isCompletionOf(invocation, value)))
-    return left(`${name} ${showEdn(value)} does not match the invocation in line ${invocation.invoked}`)
-  switch (type) {
-    case ':fail':
-      registers.failed += 1
-      return DONE
-    case ':info':
-      return addCall(registers, process, invocation, invocation.value, undefined)
-    case ':ok':
-      // A read takes its value from the response, and a write from the invocation.
-      return addCall(registers, process, invocation, invocation.name === ':read' ? value : invocation.value, line)
-    default:
-      return left(`${type} is not a valid :type (expected :invoke, :ok, :fail or :info)`)
+export const NIL: Edn = { kind: 'Atom', text: 'nil' }
+
+export const REGISTER_FUNCTIONS: readonly string[] = [':read', ':write', ':cas']
+
+/** Returns whether the first line of a file starts EDN. A line of the JSON format starts with `{"`. */
+export const isJepsen = (line: string): boolean => /^\s*(?:[[(;#]|\{\s*(?::|$))/.test(line)
+
+/** Collects the calls of a history from its lines. */
+export class JepsenReader {
+  private readonly edn = new EdnReader((value, line) => this.add(value, line))
+  private readonly calls: JepsenCall[] = []
+  /** The outstanding invocation of each process. */
+  private readonly open = new Map<string, JepsenCall>()
+  private count = 0
+
+  read(line: number, text: string): Either<string, undefined> {
+    const problem = this.edn.read(line, text)
+    return problem === undefined ? right(undefined) : left(problem)
   }
-}
 
-/**
- * Returns whether a completion matches its invocation. A read must have the same key, if any. A write must have the
- * same value or nil.
- */
-const isCompletionOf = ({ name, value: argument }: Invocation, value: Edn): boolean => {
-  if (name !== ':read') return [argument, NIL].map(showEdn).includes(showEdn(value))
-  if (argument.kind !== 'List') return true
-  return value.kind === 'List' && showEdn(value.items[0] ?? NIL) === showEdn(argument.items[0] ?? NIL)
-}
+  /** Returns all calls. Outstanding invocations have an unknown outcome. */
+  end(): Either<string, readonly JepsenCall[]> {
+    const problem = this.edn.end()
+    return problem === undefined ? right([...this.calls, ...this.open.values()]) : left(problem)
+  }
 
-const isPair = (value: Edn): boolean => value.kind === 'List' && value.items.length === 2
-
-/**
- * Adds a call to its register. The first call determines whether values have the form `[key value]`. `returned` is the
- * line of the response, or undefined if the outcome is unknown.
- */
-const addCall = (
-  registers: Registers,
-  process: string,
-  { name, value: argument, invoked }: Invocation,
-  value: Edn,
-  returned: number | undefined,
-): Read => {
-  registers.hasKeys ??= hasKey(name, argument)
-  // Only a read without a response may lack the pair, because it has no result.
-  if (registers.hasKeys && !isPair(value) && (name !== ':read' || returned !== undefined))
-    return left(`${name} with ${showEdn(value)}: expected [key value], as in the first operation`)
-  const [key, content] = registers.hasKeys && value.kind === 'List' ? value.items : [undefined, value]
-  const operation = operationOf(name, content ?? NIL, returned !== undefined)
-  if (operation === undefined) return left(`${name} with ${showEdn(value)} is not a register operation`)
-  const registerKey = key === undefined ? '' : showEdn(key)
-  const calls = registers.calls.get(registerKey) ?? []
-  calls.push({ process, operation, invoked, returned })
-  registers.calls.set(registerKey, calls)
-  return DONE
-}
-
-/** Returns whether the argument is `[key value]`. A compare-and-set takes a pair even without a key. */
-const hasKey = (name: string, argument: Edn): boolean =>
-  argument.kind === 'List' && isPair(argument) && (name !== ':cas' || argument.items[1]?.kind === 'List')
-
-/** Converts Jepsen's `:f` and `:value` to a register operation. Returns undefined if they do not describe one. */
-const operationOf = (name: string, value: Edn, isCompleted: boolean): RegisterOperation | undefined => {
-  switch (name) {
-    case ':read':
-      return { kind: 'Read', value: isCompleted ? showEdn(value) : undefined }
-    case ':write':
-      return { kind: 'Write', value: showEdn(value) }
-    case ':cas': {
-      const [from, to] = value.kind === 'List' && isPair(value) ? value.items : []
-      return from === undefined || to === undefined
-        ? undefined
-        : { kind: 'CompareAndSet', from: showEdn(from), to: showEdn(to) }
-    }
-    default:
+  /** Adds one operation. Returns an error message if it is invalid. */
+  private add(operation: Edn, line: number): string | undefined {
+    const [process, type, name] = [':process', ':type', ':f'].map((keyword) => {
+      const value = field(operation, keyword)
+      return value === undefined ? undefined : showEdn(value)
+    })
+    if (process === undefined || type === undefined || name === undefined)
+      return 'expected a Jepsen operation with :process, :type and :f, or one JSON event per line'
+    // Skip the operations of fault injectors. A process with a non-numeric name may still be a client.
+    if (process === ':nemesis' || (!/^\d+$/.test(process) && !REGISTER_FUNCTIONS.includes(name))) return undefined
+    this.count += 1
+    const event = { value: field(operation, ':value') ?? NIL, line, index: this.count }
+    const call = this.open.get(process)
+    if (type === ':invoke') {
+      if (call !== undefined)
+        return `process ${process} still has an outstanding invocation from line ${call.invocation.line}`
+      const key = field(operation, ':key')
+      this.open.set(process, { process, name, key, invocation: event, outcome: { type: ':info' } })
       return undefined
+    }
+    if (type !== ':ok' && type !== ':fail' && type !== ':info')
+      return `${type} is not a valid :type (expected :invoke, :ok, :fail or :info)`
+    if (call === undefined) return `process ${process} has no outstanding invocation`
+    if (name !== call.name) return `${name} does not match the invocation in line ${call.invocation.line}`
+    this.open.delete(process)
+    this.calls.push({ ...call, outcome: type === ':ok' ? { type, completion: event } : { type } })
+    return undefined
   }
-}
-
-/** Returns the calls on each register. Outstanding invocations get an unknown outcome. */
-export const registersOf = (registers: Registers): Either<string, ReadonlyMap<string, readonly RegisterCall[]>> => {
-  for (const [process, invocation] of registers.open) {
-    const kept = addCall(registers, process, invocation, invocation.value, undefined)
-    if (kept._tag === 'Left') return kept
-  }
-  registers.open.clear()
-  return right(registers.calls)
 }

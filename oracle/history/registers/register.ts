@@ -12,16 +12,16 @@ export type RegisterOperation =
 export interface RegisterCall {
   readonly process: string
   readonly operation: RegisterOperation
-  /** The line of the invocation. Line numbers serve as timestamps. */
+  /** The time of the invocation. */
   readonly invoked: number
-  /** The line of the response, or undefined if the outcome is unknown. */
+  /** The time of the response, or undefined if the outcome is unknown. */
   readonly returned: number | undefined
 }
 
-export interface RegisterOrder {
+export interface RegisterOrder<Call> {
   readonly outcome: 'solved' | 'impossible' | 'bound'
-  /** The calls that were candidates to be linearized next when the search was at its deepest point. */
-  readonly stuckAt: readonly RegisterCall[]
+  /** The first call to return among those that the search could not linearize at its deepest point. */
+  readonly stuckAt: Call | undefined
   /** The largest number of completed operations that the search could linearize. */
   readonly explained: number
 }
@@ -84,10 +84,11 @@ const threadsOf = (calls: readonly RegisterCall[]): readonly (readonly TimedCall
 }
 
 /** Searches for a linearization. `maximumMoves` is the number of search moves allowed beyond one per call. */
-export const orderOf = (calls: readonly RegisterCall[], initial: string, maximumMoves: number): RegisterOrder => {
+export const orderOf = <Call extends RegisterCall>(
+  calls: readonly Call[],
+  initial: string,
+  maximumMoves: number,
+): RegisterOrder<Call> => {
   const { outcome, stuckAt, farthest } = linearize(threadsOf(calls), registerWith(initial), maximumMoves + calls.length)
-  // A call that was invoked after a pending call returned cannot be next, so it is not a candidate.
-  const firstReturn = stuckAt[0]?.returned ?? Infinity
-  const candidates = stuckAt.filter(({ invoked }) => invoked <= firstReturn).map(({ call }) => call)
-  return { outcome, stuckAt: candidates.sort((one, other) => one.invoked - other.invoked), explained: farthest }
+  return { outcome, stuckAt: calls.find((call) => call === stuckAt[0]?.call), explained: farthest }
 }

@@ -2,27 +2,57 @@
 import * as E from 'fp-ts/lib/Either.js'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { createRegisters, isJepsen, readOperation, registersOf } from '../../../oracle/history/registers/jepsen.js'
+import { isJepsen, JepsenReader } from '../../../oracle/history/registers/jepsen.js'
+import type { RegisterOptions } from '../../../oracle/history/registers/checker.js'
 import { checkRegisters } from '../../../oracle/history/registers/checker.js'
 import type { RegisterCall, RegisterOperation } from '../../../oracle/history/registers/register.js'
 import { orderOf } from '../../../oracle/history/registers/register.js'
+import type { Verdict } from '../../../oracle/verdict.js'
 import { mentioning } from '../../support/messages.js'
 
-const verdictOf = (text: string): string => {
-  const registers = createRegisters()
+const check = (text: string, options: Partial<RegisterOptions> = {}): Verdict | string => {
+  const reader = new JepsenReader()
   for (const [index, line] of text.trim().split('\n').entries()) {
-    const done = readOperation(registers, index + 1, line)
+    const done = reader.read(index + 1, line)
     if (E.isLeft(done)) return `${index + 1}: ${done.left}`
   }
-  const all = registersOf(registers)
-  return E.isLeft(all) ? all.left : checkRegisters('h', all.right, { initial: 'nil', maximumMoves: 10_000 }).kind
+  const history = reader.end()
+  return E.isLeft(history) ? history.left : checkRegisters('h', history.right, { maxMoves: 10_000, ...options })
 }
+
+/** Returns the kind of the verdict, followed by its reasons. */
+const verdictOf = (text: string, options?: Partial<RegisterOptions>): string => {
+  const verdict = check(text, options)
+  if (typeof verdict === 'string') return verdict
+  return [verdict.kind, ...(verdict.kind === 'Inconclusive' ? verdict.reasons : [])].join(' ')
+}
+
+const pair = (process: string, name: string, argument: string, result: string, type = ':ok'): string =>
+  `{:process ${process}, :type :invoke, :f ${name}, :value ${argument}}\n{:process ${process}, :type ${type}, :f ${name}, :value ${result}}\n`
+const write = pair('0', ':write', '1', '1')
 
 describe('a Jepsen history', () => {
   it('is recognized by its first line', () => {
-    expect([isJepsen('{:process 0'), isJepsen('#jepsen.history.Op{:index 0'), isJepsen('{"event":"history"}')]).toEqual(
-      [true, true, false],
-    )
+    const starts = ['{:process 0', '#jepsen.history.Op{:index 0', '[{:type', '({:type', '; a note', '[', '{']
+    expect(starts.filter((line) => !isJepsen(line))).toEqual([])
+    expect(['{"event":"history"}', ' { "event"', 'x'].filter(isJepsen)).toEqual([])
+  })
+
+  const nemesis = String.raw`{:process :nemesis :type :info :f :skew :value [##Inf \" \( #"a\"" #{1} #:a{:b 1} #inst "x"]}`
+
+  it.each<readonly [string, (text: string) => string]>([
+    ['a vector', (text) => `[${text}]`],
+    ['a list on one line', (text) => `(${text.replaceAll('\n', ' ')})`],
+    ['maps on several lines', (text) => text.replaceAll(', ', '\r\n')],
+    ['comments', (text) => `; [ "\n[${text.replaceAll('\n', ' ; }\n')}]`],
+    ['discarded values', (text) => `#_[1] [#_{:process 9} ${text.replaceAll(':value', '#_ #_ :value 7 :value')}]`],
+    ['strings on several lines', (text) => text.replaceAll('}', ' :error "a \\" ;\n}"}')],
+    ['any value in a nemesis operation', (text) => `${nemesis}\n${text}`],
+  ])('may have %s', (_, layout) => {
+    expect(['1', '2'].map((value) => verdictOf(layout(write + pair('1', ':read', 'nil', value))))).toEqual([
+      'Consistent',
+      'Violation',
+    ])
   })
 
   it('is consistent if it is linearizable', () => {
@@ -66,9 +96,11 @@ describe('a Jepsen history', () => {
   })
 
   it.each([
-    ['{:value [1 2}}', mentioning(/^1: /, 14)],
+    ['{:value [1 2}}', mentioning(/^1: /, 13)],
     ['{:process 7, :type :ok, :f :read, :value 1}', mentioning(/^1: /, 7)],
-    ['{:process 0, :type :invoke', mentioning(/^1: /, 27)],
+    ['[\n{:process 0, :type :invoke', mentioning('{', 2)],
+    ['{:process}', /^1: /],
+    ['['.repeat(200), /^1: /],
     ['{:a 1}', mentioning(/^1: /, ':process', ':type', ':f')],
   ])('fails to parse with a descriptive error for %s', (text, message) => {
     expect(verdictOf(text)).toMatch(message)
@@ -76,25 +108,48 @@ describe('a Jepsen history', () => {
 })
 
 describe('the register checker', () => {
-  const pair = (process: string, name: string, argument: string, result: string, type = ':ok'): string =>
-    `{:process ${process}, :type :invoke, :f ${name}, :value ${argument}}\n{:process ${process}, :type ${type}, :f ${name}, :value ${result}}\n`
-  const write = pair('0', ':write', '1', '1')
+  const triples = pair('0', ':write', '[1 2 3]', '[1 2 3]') + pair('0', ':read', 'nil', '[1 2 4]')
+  const pairs = pair('0', ':write', '[1 2]', '[1 2]') + pair('0', ':read', 'nil', 'nil')
+  const keyed = (key: string, text: string): string => text.replaceAll(':value', `:key ${key}, :value`)
 
   it.each([
     ['a named client', write + pair(':reader', ':read', 'nil', '2'), /^Violation/],
-    ['a second operation in a line', write + pair('1', ':read', 'nil', '2').replace('\n', ' '), /^3: /],
-    ['a completion whose value differs from the invocation', pair('0', ':write', '1', '2'), /^2: /],
-    ['a completion whose key differs from the invocation', pair('0', ':read', '[1 nil]', '[2 nil]'), /^2: /],
-    ['a completion whose :f differs from the invocation', write.replace(':write', ':read'), /^2: /],
+    ['a completion whose value differs from the invocation', pair('0', ':write', '1', '2'), /^Inconclusive h:1: /],
     [
-      'the third item of a value',
-      pair('0', ':write', '[1 2 3]', '[1 2 3]') + pair('0', ':read', 'nil', '[1 2 4]'),
-      /^Violation/,
+      'a completion whose key differs from the invocation',
+      pair('0', ':read', '[1 nil]', '[2 nil]'),
+      /^Inconclusive h:1: /,
     ],
-    ['a missing key', pair('0', ':write', '[1 2]', '[1 2]') + pair('0', ':read', 'nil', 'nil'), /^4: /],
+    ['a completion whose :f differs from the invocation', write.replace(':write', ':read'), /^2: /],
+    ['a :key field', keyed('1', write) + keyed('2', pair('0', ':read', 'nil', '1')), /^Violation/],
     ['the absence of results', pair('0', ':write', '1', '1', ':info'), /^Inconclusive/],
   ])('does not ignore %s', (_, text, expected) => {
     expect(verdictOf(text)).toMatch(expected)
+  })
+
+  it.each([':acquire', ':txn', ':enqueue'])('does not support %s, even if it failed', (name) => {
+    expect(verdictOf(write + pair('1', name, 'nil', 'nil', ':fail'))).toMatch(mentioning(/^Inconclusive h:3: /, name))
+  })
+
+  it.each([triples, pairs])('asks what a collection means', (text) => {
+    expect(verdictOf(text)).toMatch(mentioning(/^Inconclusive h:1: /, '--registers'))
+    expect(verdictOf(text, { registers: 'single' })).toBe('Violation')
+    expect(verdictOf(text, { registers: 'independent' })).toMatch(/^Inconclusive/)
+  })
+
+  it('states each assumption that no option has settled', () => {
+    const read = pair('0', ':read', '[7 nil]', '[7 0]')
+    expect(check(read)).toMatchObject({ what: expect.stringMatching(mentioning('--initial', '--registers')) })
+    expect(check(read, { initial: '0' })).toMatchObject({
+      coverage: { notChecked: [expect.stringContaining('--registers')] },
+    })
+    expect(check(read, { initial: '0', registers: 'independent' })).not.toHaveProperty('coverage.notChecked')
+  })
+
+  it('cites a stale read and the write that it misses', () => {
+    expect(check(write + pair('0', ':write', '2', '2') + pair('1', ':read', 'nil', '1'))).toMatchObject({
+      evidence: [4, 6].map((position) => ({ place: { position } })),
+    })
   })
 })
 

@@ -1,4 +1,5 @@
 /** `zab check history` checks the requests and responses that clients recorded. */
+import { Option } from 'commander'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, right } from 'fp-ts/lib/Either.js'
 import { MAXIMUM_MOVES } from '../../../oracle/history/checker.js'
@@ -11,7 +12,7 @@ import { EXIT } from '../exit-code.js'
 import { runTask } from '../task.js'
 import type { ReportFlags } from './publish.js'
 import { publish, withReportOptions } from './publish.js'
-import type { HistoryOptions } from '../../../oracle/runners/files.js'
+import type { RegisterOptions } from '../../../oracle/history/registers/checker.js'
 import { readHistoryFile } from '../../../oracle/runners/files.js'
 
 /** Registers `zab check history`. */
@@ -26,9 +27,15 @@ export const addCheckHistory: AddCommand = (check, finish) => {
       integerBetween(1, 1e9),
       MAXIMUM_MOVES,
     )
-    .option('--initial <value>', 'set the initial value of Jepsen registers', 'nil')
+    .option('--initial <value>', 'set the initial value of Jepsen registers (default: nil)')
+    .addOption(
+      new Option('--registers <layout>', 'say whether Jepsen values are [key value]').choices([
+        'single',
+        'independent',
+      ]),
+    )
   withExample(withReportOptions(command), 'zab check history run.ndjson').action(
-    async (files: readonly string[], flags: HistoryOptions & ReportFlags) => {
+    async (files: readonly string[], flags: RegisterOptions & ReportFlags) => {
       const results: CheckResult[] = []
       for (const file of files) {
         const task = await checkFile(file, flags)
@@ -48,7 +55,7 @@ export const addCheckHistory: AddCommand = (check, finish) => {
 }
 
 /** Reads and then checks one file. The outer Left is an interruption, and the inner Left is an error in the file. */
-const checkFile = async (file: string, options: HistoryOptions): Promise<Either<string, Either<string, Verdict>>> => {
+const checkFile = async (file: string, options: RegisterOptions): Promise<Either<string, Either<string, Verdict>>> => {
   const read = await runTask(`reading ${file}`, (setStatus) => readHistoryFile(file, options, setStatus))
   if (isLeft(read)) return read
   const check = read.right
