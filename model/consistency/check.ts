@@ -2,7 +2,7 @@
 import { equals, ZERO } from '../../src/core/zxid.js'
 import { checkCommits } from './checkers/commits.js'
 import { checkPipelines } from './checkers/fifo.js'
-import { checkNothingLost } from './checkers/lost.js'
+import { checkNothingLost, checkStats } from './checkers/lost.js'
 import type { Call, History } from './history/history.js'
 import { hasZxid, isCompleted } from './history/history.js'
 import { validateHistory } from './history/malformed.js'
@@ -27,7 +27,7 @@ import { checkWriteOrder } from './checkers/writes.js'
 export const checkHistory = (history: History, maximumMoves: number = DEFAULT_MAXIMUM_MOVES): Verdict => {
   const flaw = validateHistory(history)
   if (flaw !== undefined) return malformed(flaw)
-  return all([
+  const direct = all([
     // Check write order first. A write order violation often breaks FIFO order too, and the report should name the
     // stronger guarantee.
     checkWriteOrder(history),
@@ -38,8 +38,8 @@ export const checkHistory = (history: History, maximumMoves: number = DEFAULT_MA
     checkSyncs(history),
     checkEphemerals(history),
     checkWatches(history),
-    checkResults(history, maximumMoves),
   ])
+  return direct.kind === 'Violated' ? direct : all([direct, checkResults(history, maximumMoves)])
 }
 
 const malformed = (flaw: string): Verdict => unknown(`the history is malformed: ${flaw}`)
@@ -64,8 +64,20 @@ export const checkWithSomeZxids = (history: History, maximumMoves: number = DEFA
     checkSyncs({ calls: history.calls.filter(hasZxid), syncs: syncs.filter(({ zxid }) => !equals(zxid, ZERO)) }),
     checkEphemerals(known),
   ])
-  return verdict.kind === 'Violated' ? verdict : checkOrder({ ...history, calls }, maximumMoves)
+  if (verdict.kind === 'Violated') return verdict
+  const ordered = checkOrder({ ...history, calls }, maximumMoves)
+  // The search describes a violation better, but the stats can show a lost write even if the search is undecided.
+  return ordered.kind === 'Unknown' ? all([ordered, checkStats(history)]) : ordered
 }
+
+/** Returns the history without its commits, and without the zxids from reply headers. The zxids in stats remain. */
+export const withoutHeaderZxids = ({ commits: _, ...history }: History): History => ({
+  ...history,
+  calls: history.calls.map((call) =>
+    isCompleted(call) ? { ...call, outcome: { ...call.outcome, zxid: ZERO } } : call,
+  ),
+  syncs: (history.syncs ?? []).map((sync) => ({ ...sync, zxid: ZERO })),
+})
 
 /**
  * Searches for an order that explains the responses, syncs and watch events. Ignores all zxids and commits. `Held` and
@@ -75,9 +87,6 @@ export const checkWithoutZxids = (history: History, maximumMoves: number = DEFAU
   const flaw = validateHistory(history)
   if (flaw !== undefined) return malformed(flaw)
   const strip = (call: Call): Call =>
-    isCompleted(call)
-      ? { ...call, outcome: { ...call.outcome, zxid: ZERO, result: withoutZxids(call.outcome.result) } }
-      : call
-  const syncs = (history.syncs ?? []).map((sync) => ({ ...sync, zxid: ZERO }))
-  return checkWithSomeZxids({ ...history, calls: history.calls.map(strip), syncs }, maximumMoves)
+    isCompleted(call) ? { ...call, outcome: { ...call.outcome, result: withoutZxids(call.outcome.result) } } : call
+  return checkWithSomeZxids(withoutHeaderZxids({ ...history, calls: history.calls.map(strip) }), maximumMoves)
 }

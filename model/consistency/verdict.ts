@@ -1,5 +1,5 @@
 /** Three-valued verdicts of the checkers: held, violated, unknown. */
-import type { Call } from './history/history.js'
+import type { Call, WatchEvent } from './history/history.js'
 import { showCall } from './history/history.js'
 
 /** A violated clause or property, with a description and the calls that demonstrate the violation. */
@@ -8,6 +8,10 @@ export interface Violated {
   readonly clause: string
   readonly what: string
   readonly calls: readonly Call[]
+  /** A stable name for the symptom, such as `wrong-cversion`. Absent if the clause is specific enough. */
+  readonly anomaly?: string
+  /** The watch events that demonstrate the violation. */
+  readonly events?: readonly WatchEvent[]
 }
 
 /** The progress of a search that reached its limit. */

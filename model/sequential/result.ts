@@ -82,6 +82,62 @@ export const projectResult = (result: Result, recorded: PartialResult): PartialR
 const projectStat = (stat: NodeStat, recorded: Partial<NodeStat>): Partial<NodeStat> =>
   Object.fromEntries(Object.entries(stat).filter(([name]) => name in recorded))
 
+/** A field in which a response differs from the model's result. The values are formatted. */
+export interface FieldDifference {
+  readonly field: string
+  readonly expected: string
+  readonly got: string
+  /** The index of the operation within a multi. */
+  readonly index?: number
+}
+
+/** Returns the recorded fields that differ from the result. A different error hides all other fields. */
+export const differencesOf = (result: Result, recorded: PartialResult): readonly FieldDifference[] =>
+  compareResults(projectResult(result, recorded), recorded)
+
+const compareResults = (expected: PartialResult, got: PartialResult): readonly FieldDifference[] => {
+  const [wanted, actual] = [fieldsOf(expected), fieldsOf(got)]
+  const own = Object.entries(actual).flatMap(([field, value]) =>
+    value === undefined || value === wanted[field] ? [] : [{ field, expected: wanted[field] ?? 'none', got: value }],
+  )
+  if (expected.error !== got.error) return own.slice(0, 1)
+  const parts = (got.results ?? []).flatMap((part, index) =>
+    compareResults(expected.results?.[index] ?? part, part).map((difference) => ({ ...difference, index })),
+  )
+  // If the multi as a whole has another outcome, only the operation that failed matters.
+  const failures = parts.filter(({ expected: one, got: other }) => [one, other].every(isOwnError))
+  return [...own, ...(failureOf(expected) === failureOf(got) || failures.length === 0 ? parts : failures.slice(0, 1))]
+}
+
+const isOwnError = (error: string): boolean => error !== 'RUNTIMEINCONSISTENCY'
+
+/** Formats each field of a result, under its name in ZooKeeper. The most significant fields come first. */
+const fieldsOf = (result: PartialResult): Readonly<Record<string, string | undefined>> => {
+  const { error, path, data, children, acl, count, results, stat = {} } = result
+  return {
+    error,
+    path,
+    data: data === undefined ? undefined : showData(data),
+    children: children && `{${children.toSorted().join(' ')}}`,
+    acl: acl?.map(showAcl).join(),
+    count: count?.toString(),
+    results: results?.length.toString(),
+    version: stat.version?.toString(),
+    numChildren: stat.childCount?.toString(),
+    cversion: stat.cversion?.toString(),
+    aversion: stat.aversion?.toString(),
+    dataLength: stat.dataLength?.toString(),
+    ephemeralOwner: stat.ephemeralOwner === undefined ? undefined : `0x${stat.ephemeralOwner.toString(16)}`,
+    czxid: stat.czxid && showZxid(stat.czxid),
+    mzxid: stat.mzxid && showZxid(stat.mzxid),
+    pzxid: stat.pzxid && showZxid(stat.pzxid),
+  }
+}
+
+/** A search uses a fractional counter for the zxid of a write that no response has revealed. */
+const showZxid = ({ epoch, counter }: Zxid): string =>
+  Number.isInteger(counter) ? `${epoch}:${counter}` : 'the zxid of the last change'
+
 /** Formats a result as one line. Equal results produce equal strings. */
 export const showResult = (result: PartialResult): string => {
   if (result.error !== 'OK') return result.error
@@ -101,7 +157,7 @@ export const showResult = (result: PartialResult): string => {
 export const showAcl = ({ permissions, id }: Acl): string => `${id.scheme}:${id.id}:${permissions}`
 
 /** Formats data as text if it is printable ASCII, and otherwise as byte values. */
-const showData = (data: Uint8Array | null): string => {
+export const showData = (data: Uint8Array | null): string => {
   if (data === null) return 'null'
   const isPrintable = data.every((byte) => byte >= 0x20 && byte < 0x7f)
   if (!isPrintable) return `[${data.join(' ')}]`

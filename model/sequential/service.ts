@@ -15,7 +15,7 @@ import { countDescendants, deleteContainer, getAcl, getEphemerals, setAcl } from
 import type { Result } from './result.js'
 import { failed } from './result.js'
 import type { Tree } from './tree.js'
-import { makeTree, showNode, undo } from './tree.js'
+import { makeTree, undo } from './tree.js'
 
 export type Operation = WriteRequest | ReadRequest
 
@@ -32,8 +32,8 @@ export interface Service {
   readonly mark: () => number
   /** Reverts all changes made since the checkpoint. */
   readonly undo: (mark: number) => void
-  /** Serializes the whole state. Equal states produce equal strings. */
-  readonly show: () => string
+  /** Returns a short memoization key. Equal states have equal keys, and different states almost never do. */
+  readonly key: () => string
 }
 
 export type ServiceOptions = Partial<Settings>
@@ -48,13 +48,20 @@ export const createService = ({
   const tree = makeTree()
   const sessions = new Set<SessionId>()
   const state: State = { tree, sessions }
+  const numbers = new Map<SessionId, number>()
+  /** Returns a small number that stands for the session in keys. */
+  const numberOf = (session: SessionId): number => {
+    const number = numbers.get(session) ?? numbers.size
+    numbers.set(session, number)
+    return number
+  }
   return {
     execute: (session, operation, zxid, ids = 'everything') =>
       execute(state, { session, ids, zxid, ephemeralLimitBytes, hasExtendedTypes, hasSasl, enforcesQuotas }, operation),
     paths: () => [...tree.all.keys()].sort(),
     mark: () => tree.log.length,
     undo: (mark) => undo(tree.log, mark),
-    show: () => [...sessions].sort().join(' ') + [...tree.all].map(showNode).sort().join('\n'),
+    key: () => `${tree.digest()} ${[...sessions].map(numberOf).sort().join()}`,
   }
 }
 

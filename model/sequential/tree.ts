@@ -23,6 +23,8 @@ export interface Tree {
   /** Returns the names of the node's children. */
   readonly childrenOf: (path: string) => ReadonlySet<string>
   readonly ownedBy: (session: SessionId) => readonly string[]
+  /** Returns a 64-bit hash of all nodes. Its cost depends only on the nodes that changed since the previous call. */
+  readonly digest: () => string
   readonly log: UndoLog
 }
 
@@ -66,8 +68,10 @@ export const makeTree = (): Tree => {
   const all = new Map<string, Node>()
   const children = new Map<string, Set<string>>()
   const owned = new Map<SessionId, Set<string>>()
+  const changed = new Set<string>()
   /** Stores or deletes a node and updates both indexes, without logging an undo function. */
   const change = (path: string, node: Node | undefined): void => {
+    changed.add(path)
     const before = all.get(path)
     if (before !== undefined && before.ephemeralOwner !== NO_OWNER) owned.get(before.ephemeralOwner)?.delete(path)
     if (node !== undefined && node.ephemeralOwner !== NO_OWNER) setAt(owned, node.ephemeralOwner).add(path)
@@ -92,8 +96,37 @@ export const makeTree = (): Tree => {
     },
     childrenOf: (path) => children.get(path) ?? NONE,
     ownedBy: (session) => [...(owned.get(session) ?? [])],
+    digest: makeDigest(all, changed),
     log,
   }
+}
+
+/** Returns a function that gives the exclusive or of the hashes of all nodes. It empties `changed`. */
+const makeDigest = (all: ReadonlyMap<string, Node>, changed: Set<string>): (() => string) => {
+  const hashes = new Map<string, bigint>()
+  let digest = 0n
+  return () => {
+    for (const path of changed) {
+      const node = all.get(path)
+      const hash = node === undefined ? 0n : hashOf(showNode(path, node))
+      digest ^= (hashes.get(path) ?? 0n) ^ hash
+      hashes.set(path, hash)
+    }
+    changed.clear()
+    return digest.toString(36)
+  }
+}
+
+/** Returns a 64-bit hash. Each half multiplies by its own odd constant and folds its high bits into its low bits. */
+export const hashOf = (text: string): bigint => {
+  let [high, low] = [1, 2]
+  for (let index = 0; index < text.length; index += 1) {
+    high = Math.imul(high ^ text.charCodeAt(index), 0x21f0aaad)
+    high ^= high >>> 15
+    low = Math.imul(low ^ high, 0x735a2d97)
+    low ^= low >>> 15
+  }
+  return (BigInt(high >>> 0) << 32n) | BigInt(low >>> 0)
 }
 
 /** Returns the set under `key`, creating it if needed. */
@@ -116,8 +149,8 @@ export const statOf = (tree: Tree, path: string, node: Node): NodeStat => {
 /** Returns the size of a node's data in bytes. */
 export const lengthOf = (data: Uint8Array | null | undefined): number => data?.length ?? 0
 
-/** Serializes a node with all its fields, so that states can be compared as strings. */
-export const showNode = ([path, node]: readonly [string, Node]): string => {
+/** Serializes a node with all its fields. */
+const showNode = (path: string, node: Node): string => {
   const zxids = [node.czxid, node.mzxid, node.pzxid].map((zxid) => `${zxid.epoch}:${zxid.counter}`).join()
   const acl = node.acl.map(showAcl).join()
   const counters = `${node.aversion} ${node.version} ${node.created}`

@@ -2,17 +2,21 @@
  * Checks a client history against the consistency model.
  * The history parser (reader.ts) supplies `reading`. A move is one step of the search for a valid order of writes.
  */
-import { checkHistory, checkWithSomeZxids } from '../../model/consistency/check.js'
+import { checkHistory, checkWithSomeZxids, withoutHeaderZxids } from '../../model/consistency/check.js'
 import type { Call, Commit, History } from '../../model/consistency/history/history.js'
-import { isCompleted, isWrite, showCall } from '../../model/consistency/history/history.js'
+import { hasZxid, isCompleted, isWrite, showCall, showEvent } from '../../model/consistency/history/history.js'
 import { hasEffect } from '../../model/consistency/history/positions.js'
 import { DEFAULT_MAXIMUM_MOVES } from '../../model/consistency/placing/replay.js'
-import type { Verdict as ModelVerdict, Progress } from '../../model/consistency/verdict.js'
+import type { Verdict as ModelVerdict, Progress, Violated } from '../../model/consistency/verdict.js'
+import { showData } from '../../model/sequential/result.js'
+import type { Operation } from '../../model/sequential/service.js'
+import type { MultiOperation } from '../../src/service/request.js'
+import { showSessionId } from '../../src/service/session.js'
 import * as Zxids from '../../src/core/zxid.js'
-import type { Coverage, Evidence, Verdict } from '../verdict.js'
+import type { Coverage, Verdict } from '../verdict.js'
 import { inconclusive } from '../verdict.js'
 import type { ViolationKind } from './event.js'
-import type { ObservedViolation, ParsedHistory } from './reader.js'
+import type { CitedLine, ParsedHistory } from './reader.js'
 import { historyOf } from './reader.js'
 import { findUnrecordedState } from './unrecorded-state.js'
 
@@ -38,7 +42,10 @@ export const checkParsedHistory = (
     return inconclusive(
       `${source}:${unsortedLine}: "at" decreases, so the order of events is unknown. Sort the lines by time.`,
     )
-  if (reading.observed !== undefined) return observedViolationOf(source, reading.observed)
+  if (reading.observed !== undefined) {
+    const { kind, text, evidence } = reading.observed
+    return violationOf(source, reading, { clause: OBSERVED_CLAUSES[kind], anomaly: kind, what: text }, evidence)
+  }
   const checked = checkAgainstModel(history, reading, maximumMoves)
   const { verdict } = checked
   const coverage = coverageOf(source, history, reading, checked)
@@ -48,13 +55,13 @@ export const checkParsedHistory = (
     case 'Held':
       return unchecked.length === 0 ? { kind: 'Consistent', coverage } : undecided()
     case 'Unknown': {
-      const advice = verdict.progress === undefined ? [] : adviceOn(source, verdict.progress, reading, maximumMoves)
+      const advice = verdict.progress === undefined ? [] : adviceOn(source, verdict.progress, maximumMoves)
       return undecided(withSessionNames(reading, verdict.why), ...advice)
     }
     case 'Violated': {
       const unrecorded = findUnrecordedState(source, history.calls, reading)
       if (unrecorded === undefined || !DEPENDS_ON_TREE.includes(verdict.clause))
-        return violationOf(source, reading, verdict)
+        return violationOf(source, reading, verdict, linesOf(history, verdict))
       const what = withSessionNames(reading, verdict.what)
       return undecided(unrecorded, `This may explain an apparent violation of ${verdict.clause}: ${what}`)
     }
@@ -79,27 +86,21 @@ const OBSERVED_CLAUSES: Readonly<Record<ViolationKind, string>> = {
   unavailable: 'LIVENESS',
 }
 
-const observedViolationOf = (source: string, { kind, text, evidence }: ObservedViolation): Verdict => ({
-  kind: 'Violation',
-  property: kind,
-  clauses: [OBSERVED_CLAUSES[kind]],
-  what: sentence(text),
-  instead: [],
-  evidence: evidence.map(([position, shown]) => ({ place: { source, unit: 'line', position }, text: shown })),
-})
-
-/** Converts a violation of the model to a verdict that cites the lines of the history. */
+/** Returns a verdict that cites the given lines of the history, in order and once each. */
 const violationOf = (
   source: string,
   reading: ParsedHistory,
-  { clause, what, calls }: Extract<ModelVerdict, { readonly kind: 'Violated' }>,
+  { clause, anomaly = clause, what }: Pick<Violated, 'clause' | 'anomaly' | 'what'>,
+  lines: readonly CitedLine[],
 ): Verdict => ({
   kind: 'Violation',
-  property: clause,
+  property: anomaly,
   clauses: [clause],
   what: sentence(withSessionNames(reading, what)),
   instead: [],
-  evidence: calls.flatMap((call) => evidenceOf(source, call, reading)).toSorted(inOrder),
+  evidence: [...new Map(lines)]
+    .sort(([one], [other]) => one - other)
+    .map(([position, text]) => ({ place: { source, unit: 'line', position }, text: withSessionNames(reading, text) })),
 })
 
 /** Replaces session ids in the text with the names that the history uses. */
@@ -114,29 +115,40 @@ const DEPENDS_ON_TREE: readonly string[] = ['WRITE-LINEARIZABLE', 'READ-1', 'OSC
 
 interface ModelResult {
   readonly verdict: ModelVerdict
-  readonly counts: readonly (readonly [name: string, count: number])[]
   readonly notChecked?: string
 }
 
 /**
- * Runs the consistency model on the history. The zxids normally give the order of writes. A search is needed if zxids
- * are missing, or if watches are recorded and the name of a sequential node is unknown.
+ * Runs the consistency model on the history. The zxids in reply headers suggest an order, which is fast to check. But
+ * correct servers may differ in these zxids, so any other result than `Held` comes from a search without them.
  */
-const checkAgainstModel = (history: History, { hasZxids }: ParsedHistory, maximumMoves: number): ModelResult => {
+const checkAgainstModel = (history: History, reading: ParsedHistory, maximumMoves: number): ModelResult => {
+  const hasHeaderZxids = history.calls.some(hasZxid)
+  const hinted = checkWithHeaderZxids(history, reading, maximumMoves)
+  // A server whose commits were observed speaks ZooKeeper's quorum protocol, and shares its zxids with other servers.
+  const isExact = reading.hasExactZxids || history.commits !== undefined
+  if (hinted.verdict.kind === 'Held' || isExact || !hasHeaderZxids) return hinted
+  const verdict = checkWithSomeZxids(withoutHeaderZxids(history), maximumMoves)
+  if (hinted.verdict.kind === 'Unknown') return verdict.kind === 'Unknown' ? hinted : { verdict }
+  const suspicion = withSessionNames(reading, hinted.verdict.what)
+  return { verdict, notChecked: `the zxids in reply headers. If they had ZooKeeper's meaning, ${suspicion}.` }
+}
+
+/**
+ * Checks the order that the zxids in reply headers give. A search is needed if some are missing, or if watches are
+ * recorded and the name of a sequential node is unknown.
+ */
+const checkWithHeaderZxids = (history: History, { hasZxids }: ParsedHistory, maximumMoves: number): ModelResult => {
   const { calls, events, commits } = history
   const needsSearch = !hasZxids || (events !== undefined && calls.some(hidesSequentialName))
   const verdict = (needsSearch ? checkWithSomeZxids : checkHistory)(history, maximumMoves)
-  // The search reached its move limit. Report how many responses it left undecided.
-  if (verdict.kind === 'Unknown' && verdict.progress !== undefined)
-    return { verdict, counts: [['undecided responses', verdict.progress.responses - verdict.progress.explained]] }
-  if (needsSearch || verdict.kind !== 'Held' || events === undefined || commits !== undefined)
-    return { verdict, counts: [] }
+  if (needsSearch || verdict.kind !== 'Held' || events === undefined || commits !== undefined) return { verdict }
   // If a write or session expiry with an unknown outcome may have changed a znode, `checkHistory` accepts any watch
   // event on that znode. The search below checks these events exactly.
   const watches = checkWithSomeZxids({ ...history, syncs: [] }, Math.min(maximumMoves, DEFAULT_MAXIMUM_MOVES))
   return watches.kind === 'Unknown'
-    ? { verdict, counts: [], notChecked: 'whether writes of unknown outcome explain some of the watch events.' }
-    : { verdict: watches, counts: [] }
+    ? { verdict, notChecked: 'whether writes of unknown outcome explain some of the watch events.' }
+    : { verdict: watches }
 }
 
 /**
@@ -155,24 +167,14 @@ const hidesSequentialName = (call: Call): boolean => {
 const showLines = (source: string, [first = 0, ...others]: readonly number[]): string =>
   `${source}:${first}${others.length === 0 ? '' : ` and ${others.length} more`}`
 
-/** Describes what an unfinished search verified, and how to complete it. */
-const adviceOn = (
-  source: string,
-  { stuckAt }: Progress,
-  { hasZxids }: ParsedHistory,
-  maximumMoves: number,
-): readonly string[] => {
+/** Describes where an unfinished search stopped, and how to complete it. */
+const adviceOn = (source: string, { stuckAt }: Progress, maximumMoves: number): readonly string[] => {
   // `stuckAt` holds the calls that the search could not order. Cite the line of the first response among them.
   const line = stuckAt.find(isCompleted)?.outcome.returned
-  const start = line === undefined ? '' : `, starting at ${source}:${line}`
   return [
-    hasZxids
-      ? 'Verified for the whole history: zxids agree with real time, session order and syncs, ' +
-        'and no stat shows a lost write.'
-      : 'Verified for the whole history: responses arrive in request order, and the known zxids agree with real time.',
-    `Undecided: whether the remaining results are possible${start}.`,
+    `Undecided: whether the remaining results are possible${line === undefined ? '' : `, starting at ${source}:${line}`}.`,
     `Raise --max-moves (now ${maximumMoves}), or record several shorter runs. ` +
-      `${hasZxids ? 'Stats' : 'Zxids, stats'} and a distinct value per write shorten the search.`,
+      'Zxids, stats and a distinct value per write shorten the search.',
   ]
 }
 
@@ -186,18 +188,40 @@ const sentence = (text: string): string => `${text.charAt(0).toUpperCase()}${tex
 
 // --- evidence
 
-/** Returns one piece of evidence for the request and one for the response, if any. */
-const evidenceOf = (source: string, call: Call, reading: ParsedHistory): readonly Evidence[] => {
-  // `showCall` formats a call as "request → response".
-  const [request = '', response = ''] = withSessionNames(reading, showCall(call)).split(' → ')
-  const place = (position: number) => ({ source, unit: 'line', position }) as const
+/** Returns the lines of a violation: its requests, responses and watch events, and the sync that a read must obey. */
+const linesOf = ({ syncs = [] }: History, { clause, calls, events = [] }: Violated): readonly CitedLine[] => {
+  const read = clause === 'READ-2' ? calls.at(-1) : undefined
+  const sync = syncs.findLast(({ session, xid }) => session === read?.session && xid < read.xid)
   return [
-    { place: place(call.invoked), text: `${request}: invoked` },
-    ...(isCompleted(call) ? [{ place: place(call.outcome.returned), text: `${request}: ${response}` }] : []),
+    ...calls.flatMap(linesOfCall),
+    ...events.map((event): CitedLine => [event.receivedAt, showEvent(event)]),
+    ...(sync === undefined
+      ? []
+      : [[sync.invoked, `session ${showSessionId(sync.session)} #${sync.xid} sync: invoked`] as const]),
   ]
 }
 
-const inOrder = (one: Evidence, other: Evidence): number => one.place.position - other.place.position
+const linesOfCall = (call: Call): readonly CitedLine[] => {
+  // `showCall` formats a call as "request → response".
+  const [request = '', response = ''] = showCall(call).split(' → ')
+  const invocation: CitedLine = [call.invoked, `${request}${showArguments(call.operation)}: invoked`]
+  return isCompleted(call) ? [invocation, [call.outcome.returned, `${request}: ${response}`]] : [invocation]
+}
+
+/** Formats the arguments that follow the path, or the operations of a multi. Omits default values. */
+const showArguments = (operation: Operation | MultiOperation): string => {
+  if (operation.op === 'multi')
+    return ` (${operation.operations.map((each) => `${each.op} ${each.path}${showArguments(each)}`).join('; ')})`
+  // Bit 0 of `flags` means ephemeral, and bit 1 means sequential.
+  const flags = 'flags' in operation ? operation.flags : 0
+  return [
+    'data' in operation ? ` ${showData(operation.data)}` : '',
+    'version' in operation && operation.version !== -1 ? ` if version ${operation.version}` : '',
+    (flags & 1) === 0 ? '' : ' ephemeral',
+    (flags & 2) === 0 ? '' : ' sequential',
+    'watch' in operation && operation.watch ? ' with watch' : '',
+  ].join('')
+}
 
 // --- coverage
 
@@ -212,8 +236,9 @@ const coverageOf = (source: string, history: History, { rejected }: ParsedHistor
     ['watch events', history.events?.length ?? 0],
     ['new connections', history.reconnections?.length ?? 0],
     ...[...rejected].map(([error, lines]) => [`requests rejected with ${error}`, lines.length] as const),
-    ...checked.counts,
   ])
+  const progress = checked.verdict.kind === 'Unknown' ? checked.verdict.progress : undefined
+  if (progress !== undefined) counts.set('undecided responses', progress.responses - progress.explained)
   const notChecked = [
     ...[...rejected].map(
       ([error, lines]) => `${showLines(source, lines)}: whether the rejection with ${error} was justified.`,

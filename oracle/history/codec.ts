@@ -133,6 +133,7 @@ export const historyEvent = taggedUnion<HistoryEvent, 'event'>('a history event'
     records: optional(
       t.readonlyArray(oneOf<readonly RecordedKind[]>('connections', 'watches'), 'a list of recorded event kinds'),
     ),
+    zxids: optional(oneOf('hint', 'exact')),
     note: optional(t.string),
   },
   invoke: { ...sessionFields, xid, operation },

@@ -75,6 +75,11 @@ export interface HeaderEvent {
    * here, the verdict is inconclusive.
    */
   readonly records?: readonly RecordedKind[] | undefined
+  /**
+   * `exact` declares that each reply header has the last zxid that its server had applied, as in Apache ZooKeeper. By
+   * default, these zxids are only a hint and never cause a violation.
+   */
+  readonly zxids?: 'hint' | 'exact' | undefined
   /** Free text, such as the name of the recording tool. */
   readonly note?: string | undefined
 }

@@ -51,6 +51,8 @@ export interface ParsedHistory {
   records: readonly RecordedKind[] | undefined
   /** False if any response lacks a zxid. The checker must then search for the order. */
   hasZxids: boolean
+  /** True if the header declares that the zxids in reply headers have ZooKeeper's meaning. */
+  hasExactZxids: boolean
   /** Lines that the checkers cannot use, by reason. */
   readonly unchecked: Map<string, number[]>
   /** Lines of rejected requests, by error. */
@@ -71,8 +73,10 @@ export interface ParsedHistory {
 export interface ObservedViolation {
   readonly kind: ViolationKind
   readonly text: string
-  readonly evidence: readonly (readonly [line: number, text: string])[]
+  readonly evidence: readonly CitedLine[]
 }
+
+export type CitedLine = readonly [line: number, text: string]
 
 interface Invocation {
   readonly session: SessionId
@@ -96,6 +100,7 @@ export const createParsedHistory = (origin: Origin = 'any client'): ParsedHistor
   ends: [],
   records: undefined,
   hasZxids: true,
+  hasExactZxids: false,
   unchecked: new Map(),
   rejected: new Map(),
   unreadable: new Set(),
@@ -128,6 +133,7 @@ export const read = (reading: ParsedHistory, line: number, event: HistoryEvent):
     case 'history':
       if (!isFirst) return left('the header must be the first line')
       reading.records = event.records ?? []
+      reading.hasExactZxids = event.zxids === 'exact'
       return DONE
     case 'invoke':
       return addInvocation(reading, line, event)

@@ -9,9 +9,9 @@ const lines = readFileSync(new URL('../../docs/examples/history.ndjson', import.
 it('accepts a valid history and reports a wrong read', () => {
   expect(checkHistory(lines).kind).toBe('Consistent')
   const verdict = checkHistory(
-    lines.map((line) => line.replace('"zxid":"1:2","result":{"data":"new"}', '"zxid":"1:2","result":{"data":"old"}')),
+    lines.map((line) => line.replace('"zxid":"1:2","result":{"data":"new"}', '"zxid":"1:2","result":{"data":"other"}')),
   )
-  expect(renderText([{ subject: 'my run', verdict }])).toContain('READ-1')
+  expect(renderText([{ subject: 'my run', verdict }])).toContain('OSC')
 })
 
 it('returns an inconclusive verdict with the line number for a malformed line', () => {

@@ -3,7 +3,8 @@
  * node's earlier state. Indeterminate writes cannot explain such a read, so this check needs no search.
  */
 import * as Zxids from '../../../src/core/zxid.js'
-import type { CompletedCall, History } from '../history/history.js'
+import type { SessionId } from '../../../src/service/session.js'
+import type { Call, CompletedCall, History } from '../history/history.js'
 import { byZxid, isCompleted, isWrite } from '../history/history.js'
 import { nodesIn } from '../history/stats.js'
 import { append } from '../lists.js'
@@ -17,6 +18,7 @@ const ZXID_FIELDS = ['mzxid', 'pzxid'] as const
 interface StatObservation {
   readonly call: CompletedCall
   readonly zxid: Zxids.Zxid
+  readonly version?: number | undefined
 }
 
 /**
@@ -34,13 +36,56 @@ export const checkNothingLost = (history: History): Verdict => {
       const [earlier, later] = found
       // The key is "czxid path".
       const path = key.slice(key.indexOf(' ') + 1)
-      return violated(
-        'COMMITTED-DURABLE',
+      const what =
         `a client observed a change to ${path} at ${Zxids.show(earlier.zxid)}, but a read at ` +
-          `${Zxids.show(later.call.outcome.zxid)} returned the older state from ${Zxids.show(later.zxid)}`,
-        earlier.call,
-        later.call,
-      )
+        `${Zxids.show(later.call.outcome.zxid)} returned the older state from ${Zxids.show(later.zxid)}`
+      return { ...violated('COMMITTED-DURABLE', what, earlier.call, later.call), anomaly: 'missed-write' }
+    }
+  }
+  return held
+}
+
+/**
+ * Detects lost writes from stats alone. A read is at least as recent as every zxid that its session has seen in a stat,
+ * and each change of a node's data has a higher version than the changes before it. Takes O(n log n) time.
+ */
+export const checkStats = ({ calls }: History): Verdict => {
+  const answered = calls.filter(isCompleted).sort((one, other) => one.xid - other.xid)
+  // For each session, the highest zxid in its stats so far, and the call that showed it.
+  const highest = new Map<SessionId, StatObservation>()
+  const witnesses = new Map<Call, Call>()
+  const positioned = answered.map((call): Call => {
+    const zxids = nodesIn(call).flatMap(({ stat }) => ZXID_FIELDS.flatMap((field) => stat[field] ?? []))
+    const own = { call, zxid: zxids.reduce(Zxids.max, Zxids.ZERO) }
+    const before = highest.get(call.session) ?? own
+    const latest = Zxids.isAfter(before.zxid, own.zxid) ? before : own
+    highest.set(call.session, latest)
+    const copy = { ...call, outcome: { ...call.outcome, zxid: latest.zxid } }
+    witnesses.set(copy, latest.call)
+    return copy
+  })
+  const verdict = checkNothingLost({ calls: positioned })
+  if (verdict.kind !== 'Violated') return checkVersions(answered)
+  return {
+    ...verdict,
+    calls: [...verdict.calls.slice(-1).flatMap((read) => witnesses.get(read) ?? []), ...verdict.calls],
+  }
+}
+
+/** Checks that no change of a node's data reuses the version of an earlier change. */
+const checkVersions = (answered: readonly CompletedCall[]): Verdict => {
+  for (const observed of observationsByNode(answered, 'mzxid').values()) {
+    const ordered = observed.toSorted(
+      (one, other) => Zxids.compare(one.zxid, other.zxid) || (one.version ?? 0) - (other.version ?? 0),
+    )
+    for (const [index, later] of ordered.entries()) {
+      const earlier = ordered[index - 1]
+      if (earlier?.version === undefined || later.version === undefined) continue
+      if (later.version > earlier.version || Zxids.equals(earlier.zxid, later.zxid)) continue
+      const what =
+        `the change at ${Zxids.show(later.zxid)} ignores the change at ${Zxids.show(earlier.zxid)} ` +
+        `(version: expected more than ${earlier.version}, got ${later.version})`
+      return { ...violated('COMMITTED-DURABLE', what, earlier.call, later.call), anomaly: 'wrong-version' }
     }
   }
   return held
@@ -55,7 +100,8 @@ const observationsByNode = (
   for (const call of answered)
     for (const { path, stat } of nodesIn(call)) {
       const [zxid, czxid] = [stat[field], stat.czxid]
-      if (zxid !== undefined && czxid !== undefined) append(observed, `${Zxids.show(czxid)} ${path}`, { call, zxid })
+      if (zxid !== undefined && czxid !== undefined)
+        append(observed, `${Zxids.show(czxid)} ${path}`, { call, zxid, version: stat.version })
     }
   return observed
 }

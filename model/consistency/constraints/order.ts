@@ -6,55 +6,59 @@ import { partitionHistory } from '../history/partitions.js'
 import type { HistoryOrder } from '../search/history-order.js'
 import { orderHistory } from '../search/history-order.js'
 import type { Verdict } from '../verdict.js'
-import { undecided, unknown, violated } from '../verdict.js'
+import { undecided, unknown } from '../verdict.js'
+import { blameResponse, blameSync, blameWatch } from './blame.js'
 import type { SyncScope } from './syncs.js'
 import { syncConstraint } from './syncs.js'
+import type { WatchSpan } from './watch-spans.js'
 import { watchSpansOf } from './watch-spans.js'
+import type { Objection } from './watches.js'
 import { watchConstraint } from './watches.js'
 
-const NO_ORDER = 'no order of the operations explains the responses'
-const MISSED_WRITE = 'a read after a sync misses a write that completed before the sync'
+/** The moves per call that suffice to order almost every valid history. */
+const QUICK_MOVES = 5
 
 /**
- * Checks that a valid order exists. If none does, further searches with fewer constraints identify the violated clause.
+ * Checks that a valid order exists. If a short search finds none, longer searches add one constraint at a time. Fewer
+ * constraints are cheaper to refute, and the first constraint that fails identifies the clause.
  *
  * @param maximumMoves the move limit of each search
  */
 export const checkOrder = (history: History, maximumMoves: number): Verdict => {
   const watches = watchSpansOf(history)
   if (watches.verdict.kind === 'Violated') return watches.verdict
-  const search = (scope: SyncScope): HistoryOrder =>
-    orderHistory(history, maximumMoves, [syncConstraint(history, scope), watchConstraint(watches)])
+  const search = (scope: SyncScope, moves = maximumMoves): HistoryOrder =>
+    orderHistory(history, moves, [syncConstraint(history, scope), watchConstraint(watches)])
+  const quickMoves = Math.min(maximumMoves, QUICK_MOVES * history.calls.length)
+  if (search('every epoch', quickMoves).outcome === 'solved') return watches.verdict
+  const unfinished = (order: HistoryOrder) => undecided({ ...order, responses: checkable(history.calls).length })
+
+  const plain = orderHistory(history, maximumMoves, [])
+  if (plain.outcome === 'impossible') return blameResponse(history, plain)
+  if (plain.outcome === 'bound') return findPartitionViolation(history, maximumMoves) ?? unfinished(plain)
+
+  const objections = new Map<WatchSpan, Objection>()
+  const watched =
+    watches.spans.length === 0 ? plain : orderHistory(history, maximumMoves, [watchConstraint(watches, objections)])
+  if (watched.outcome === 'impossible') return blameWatch(history, watches, objections, watched)
+  if (watched.outcome === 'bound') return unfinished(watched)
+
   // First require each sync to cover all earlier writes. If that fails, exempt the writes of later epochs, which a
   // deposed leader may miss.
   const strict = search('every epoch')
-  if (strict.outcome === 'solved') return watches.verdict
-  const hasSyncs = (history.syncs?.length ?? 0) > 0
-  const { outcome, stuckAt } = hasSyncs && strict.outcome === 'impossible' ? search('same epoch') : strict
-  switch (outcome) {
-    case 'solved':
-      return ambiguousSync(strict.stuckAt)
-    case 'bound':
-      return (
-        findPartitionViolation(history, maximumMoves) ??
-        undecided({ ...strict, responses: checkable(history.calls).length })
-      )
-    case 'impossible':
-      // Drop the sync constraint, and then the watch constraint. The one whose removal allows an order is violated.
-      if (hasSyncs && orderHistory(history, maximumMoves, [watchConstraint(watches)]).outcome === 'solved')
-        return violated('READ-2', MISSED_WRITE, ...stuckAt)
-      if (watches.spans.length > 0 && orderHistory(history, maximumMoves, []).outcome === 'solved')
-        return violated('SESS-6', 'a watch event is missing, late, out of order or without a cause', ...stuckAt)
-      return violated('OSC', NO_ORDER, ...stuckAt)
-  }
+  if (strict.outcome !== 'impossible') return strict.outcome === 'solved' ? watches.verdict : unfinished(strict)
+  const lenient = search('same epoch')
+  if (lenient.outcome === 'impossible') return blameSync(history, lenient)
+  return lenient.outcome === 'solved' ? ambiguousSync(strict.stuckAt) : unfinished(strict)
 }
 
 /** Returns the verdict for a history that is valid only if a deposed leader answered a sync. */
 const ambiguousSync = (stuckAt: HistoryOrder['stuckAt']): Verdict =>
   unknown(
-    `READ-2: ${MISSED_WRITE} (${stuckAt.slice(0, 3).map(showCall).join('; ')}). ` +
+    `READ-2: a read after a sync misses a write that completed before the sync` +
+      ` (${stuckAt.slice(0, 3).map(showCall).join('; ')}). ` +
       'This is a violation unless a deposed leader answered the sync. ' +
-      'Record zxids or connections to tell the two cases apart.',
+      'Record stats or connections to tell the two cases apart.',
   )
 
 /**
@@ -65,8 +69,8 @@ const findPartitionViolation = (history: History, maximumMoves: number): Verdict
   const parts = partitionHistory(history)
   // A single partition would repeat the search that has just reached its limit.
   for (const part of parts.length > 1 ? parts : []) {
-    const { outcome, stuckAt } = orderHistory(part, maximumMoves, [])
-    if (outcome === 'impossible') return violated('OSC', NO_ORDER, ...stuckAt)
+    const order = orderHistory(part, maximumMoves, [])
+    if (order.outcome === 'impossible') return blameResponse(part, order)
   }
   return undefined
 }

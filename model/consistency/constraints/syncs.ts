@@ -8,7 +8,7 @@
 import * as Zxids from '../../../src/core/zxid.js'
 import { connectionsOf } from '../checkers/fifo.js'
 import type { CompletedCall, Call, History, Sync } from '../history/history.js'
-import { hasZxid, isWrite } from '../history/history.js'
+import { isWrite } from '../history/history.js'
 import { checkable } from '../history/indeterminate.js'
 import { hasEffect } from '../history/positions.js'
 import { firstIndex, groupBy } from '../lists.js'
@@ -57,14 +57,17 @@ interface EpochEvidence {
 
 /** Returns true if the history proves that the write is not from a later epoch than the sync. */
 const isInSameEpoch = (evidence: EpochEvidence, write: CompletedCall, synced: SyncedRead, prefix: Prefix): boolean => {
-  if (hasZxid(write) && write.outcome.zxid.epoch <= synced.sync.zxid.epoch) return true
+  if (hasEpoch(write.outcome.zxid) && write.outcome.zxid.epoch <= synced.sync.zxid.epoch) return true
   // The sync's zxid may predate its epoch, so use the read's epoch if both are known to be the same.
   if (!isReadInEpochOfSync(evidence, synced, prefix)) return false
   const readEpoch = Zxids.max(prefix.zxids.current, synced.read.outcome.zxid).epoch
-  if (hasZxid(write) && write.outcome.zxid.epoch <= readEpoch) return true
+  if (hasEpoch(write.outcome.zxid) && write.outcome.zxid.epoch <= readEpoch) return true
   // The write's epoch has also begun if the first change on its connection is ordered before the read.
   return prefix.calls.has(evidence.firstChanges.get(write) ?? write)
 }
+
+/** Returns false for a missing zxid, and for a plain counter such as an etcd revision or a Raft log index. */
+const hasEpoch = ({ epoch }: Zxids.Zxid): boolean => epoch > 0
 
 /** Returns true if the read provably ran in the epoch of its sync: both used the same connection. */
 const isReadInEpochOfSync = (

@@ -129,7 +129,7 @@ export const freeZxidFor = (placement: Placement, index: number): Zxids.Zxid | u
 
 /** Returns a memoization key that is equal for equivalent search states. */
 export const keyOf = ({ explained, position, placed, service }: Placement): string =>
-  [explained, Zxids.show(position), [...placed].sort().join(), service.show()].join('|')
+  [explained, Zxids.show(position), [...placed].sort().join(), service.key()].join('|')
 
 /** Applies a move. Returns false, without advancing the search, if the move is invalid. */
 export const applyMove = (placement: Placement, move: Move): boolean =>

@@ -3,13 +3,14 @@
  * reads (OSC).
  */
 import * as Zxids from '../../../src/core/zxid.js'
-import type { Result, PartialResult } from '../../sequential/result.js'
-import { projectResult, matchesResult, showResult } from '../../sequential/result.js'
+import type { PartialResult } from '../../sequential/result.js'
+import { matchesResult } from '../../sequential/result.js'
 import { createService } from '../../sequential/service.js'
 import type { Operation } from '../../sequential/service.js'
-import type { CompletedCall, Call, History } from '../history/history.js'
+import type { Call, History } from '../history/history.js'
 import { byZxid, isCompleted, isWrite, requestKey } from '../history/history.js'
 import { checkable } from '../history/indeterminate.js'
+import { mismatch } from '../mismatch.js'
 import type { PlacementResult } from './placing.js'
 import { placeAll } from './placing.js'
 import type { Verdict } from '../verdict.js'
@@ -136,21 +137,3 @@ const verdictOf = ({ outcome, stuck }: PlacementResult, atLimit: Verdict): Verdi
     }
   }
 }
-
-/** Returns the violation for a response that differs from the model's result. */
-const mismatch = (call: CompletedCall, expected: Result): Verdict => {
-  const actual = call.outcome.result
-  const predicted = projectResult(expected, actual)
-  const clause = isWrite(call) ? 'WRITE-LINEARIZABLE' : 'READ-1'
-  const what = `the server returned ${showResult(actual)}, but the sequential model returns ${showResult(predicted)}`
-  const fields = differingFields(actual.stat ?? {}, predicted.stat ?? {})
-  return violated(clause, fields.length === 0 ? what : `${what} (the stats differ in ${fields.join(', ')})`, call)
-}
-
-/** Returns the names of the fields that both stats have with different values. */
-const differingFields = (actual: Readonly<Record<string, unknown>>, predicted: typeof actual): readonly string[] =>
-  Object.keys(predicted).filter((name) => name in actual && showField(actual[name]) !== showField(predicted[name]))
-
-/** Formats a number, a session id or a zxid. */
-const showField = (value: unknown): string =>
-  typeof value === 'object' && value !== null ? Object.entries(value).toSorted().join() : String(value)

@@ -25,7 +25,7 @@ export interface SearchResult {
 }
 
 /** The budget for computing cache keys, in characters. Once it is spent, the search continues without the cache. */
-const MAX_KEY_CHARACTERS = 1 << 24
+const MAX_KEY_CHARACTERS = 1 << 26
 
 /** One state on the search path, with its remaining moves. */
 interface Frame<Move> {

@@ -10,13 +10,16 @@
  * sequential model, and `zxids` is the search's position in the sorted list of known zxids.
  */
 import * as Zxids from '../../../src/core/zxid.js'
+import type { Result } from '../../sequential/result.js'
 import type { Service } from '../../sequential/service.js'
 import { matchesResult } from '../../sequential/result.js'
 import { createService } from '../../sequential/service.js'
 import type { Call, History } from '../history/history.js'
 import { hasZxid, isWrite } from '../history/history.js'
 import { checkable, preexistingSessions } from '../history/indeterminate.js'
+import type { StatZxid } from '../history/stats.js'
 import { canProduceZxid } from '../history/stats.js'
+import { append } from '../lists.js'
 import type { Constraint, Step, UndoLog } from './constraint.js'
 import type { SearchResult } from './depth-first.js'
 import type { Applied, SequentialModel } from './linearization.js'
@@ -33,6 +36,32 @@ export interface HistoryOrder extends SearchResult {
   readonly explained: number
   /** Number of writes and session expiries that may or may not have happened. */
   readonly optional: number
+  /** The number of moves after which the search first reached its furthest point. */
+  readonly movesToStop: number
+  /** The next zxid at the furthest point of the search, if it appears only in a stat and no write had claimed it. */
+  readonly unclaimed: StatZxid | undefined
+  /** The results that the model gave instead of a call's response, since the search last matched that response. */
+  readonly mismatches: ReadonlyMap<Call, readonly Mismatch[]>
+}
+
+/** The steps of an order that changed the state, as a list from the last to the first. */
+export type Trail = { readonly step: Step; readonly previous: Trail } | undefined
+
+export interface Mismatch {
+  readonly expected: Result
+  /** The changes that led to this result. */
+  readonly trail: Trail
+}
+
+/** The maximum number of mismatches that are kept per call. */
+const MAX_MISMATCHES = 200
+
+/** Returns the sequential model in the state before the history. */
+export const initialServiceOf = (history: History): Service => {
+  const service = createService()
+  for (const session of preexistingSessions(history))
+    service.execute(session, { op: 'createSession', timeoutMs: 0 }, Zxids.ZERO)
+  return service
 }
 
 /**
@@ -44,17 +73,20 @@ export const orderHistory = (
   maximumMoves: number,
   constraints: readonly Constraint[],
 ): HistoryOrder => {
-  const service = createService()
-  for (const session of preexistingSessions(history))
-    service.execute(session, { op: 'createSession', timeoutMs: 0 }, Zxids.ZERO)
   const zxids = ZxidOrders.startOf(checkable(history.calls))
-  const state: State = { service, constraints, calls: new Set(), explained: 0, zxids }
+  const state: State = {
+    ...{ service: initialServiceOf(history), constraints, calls: new Set(), zxids, trail: undefined },
+    ...{ moves: 0, explained: 0, movesToStop: 0, unclaimed: ZxidOrders.unclaimed(zxids), mismatches: new Map() },
+  }
   const threads = threadsOf(history)
   const { outcome, tried, stuckAt } = linearize(threads, modelOf(state), maximumMoves + history.calls.length)
   return {
     outcome,
     tried,
     explained: state.explained,
+    movesToStop: state.movesToStop,
+    unclaimed: state.unclaimed,
+    mismatches: state.mismatches,
     stuckAt: stuckAt.flatMap(({ call }) => call ?? []),
     optional: threads.flat().filter(({ isOptional }) => isOptional).length,
   }
@@ -67,7 +99,12 @@ interface State {
   readonly calls: Set<Call>
   /** The largest size that `calls` has had. */
   explained: number
+  moves: number
+  movesToStop: number
+  unclaimed: StatZxid | undefined
+  readonly mismatches: Map<Call, Mismatch[]>
   zxids: ZxidOrder
+  trail: Trail
 }
 
 interface Attempt extends OrderedOperation {
@@ -94,7 +131,7 @@ const modelOf = (state: State): SequentialModel<Attempt> => {
     apply: (attempt) => apply(state, attempt),
     // The search uses this key to recognize a state that it has already tried.
     key: () =>
-      [state.zxids.next, state.zxids.current.counter, ...constraints.map(({ key }) => key?.()), service.show()].join(
+      [state.zxids.next, state.zxids.current.counter, ...constraints.map(({ key }) => key?.()), service.key()].join(
         '|',
       ),
     isComplete: () => constraints.every(({ isComplete }) => isComplete?.() ?? true),
@@ -104,13 +141,22 @@ const modelOf = (state: State): SequentialModel<Attempt> => {
 const isPinned = ({ call }: OrderedOperation): boolean => call !== undefined && hasZxid(call)
 
 /** Runs the operation on the service. Returns undefined if the result differs from the recorded response. */
-const execute = (service: Service, next: OrderedOperation, zxid: Zxids.Zxid): Step | undefined => {
+const execute = (state: State, next: OrderedOperation, zxid: Zxids.Zxid): Step | undefined => {
+  const { service, mismatches, trail } = state
   const { session, operation, call, response } = next
   // List the session's ephemeral nodes before the close deletes them, because their deletion triggers watches.
   const owned =
     operation.op === 'closeSession' ? service.execute(session, { op: 'getEphemerals', prefix: null }, zxid) : undefined
   const result = service.execute(session, operation, zxid)
-  if (response !== undefined && !matchesResult(result, response)) return undefined
+  if (call !== undefined && response !== undefined) {
+    if (!matchesResult(result, response)) {
+      const known = mismatches.get(call) ?? []
+      if (known.length < MAX_MISMATCHES && (known.length === 0 || known.at(-1)?.trail !== trail))
+        append(mismatches, call, { expected: result, trail })
+      return undefined
+    }
+    mismatches.delete(call)
+  }
   return { session, operation, call, zxid, result, released: owned?.children ?? [] }
 }
 
@@ -118,14 +164,15 @@ const execute = (service: Service, next: OrderedOperation, zxid: Zxids.Zxid): St
  * Returns whether the operation can run now without ruling out any order. It must match its response, change nothing
  * and affect no constraint. Leaves the state unchanged.
  */
-const isSafe = ({ service, zxids, constraints }: State, operation: OrderedOperation): boolean => {
+const isSafe = (state: State, operation: OrderedOperation): boolean => {
+  const { service, zxids, constraints } = state
   const { call } = operation
   if (call !== undefined && constraints.some(({ isSensitiveTo }) => isSensitiveTo?.(call))) return false
   // Advancing to a later zxid would exclude writes that may have to come first.
   if (isPinned(operation) && !Zxids.equals(ZxidOrders.afterEntry(zxids).current, zxids.current)) return false
   const mark = service.mark()
   // The mark is the length of the model's undo log, so an equal mark means that nothing changed.
-  const isMatch = execute(service, operation, zxids.current) !== undefined && service.mark() === mark
+  const isMatch = execute(state, operation, zxids.current) !== undefined && service.mark() === mark
   service.undo(mark)
   return isMatch
 }
@@ -135,24 +182,28 @@ const isSafe = ({ service, zxids, constraints }: State, operation: OrderedOperat
  * does not fit. An optional operation must also have an effect.
  */
 const apply = (state: State, attempt: Attempt): Applied | undefined => {
-  const { service, zxids, constraints } = state
+  const { service, zxids, trail, constraints } = state
   const { call, isOptional, isClaim } = attempt
+  state.moves += 1
   const mark = service.mark()
   const undoLog: UndoLog = []
   /** Restores the service, the zxid position and the constraints to their state before the attempt. */
   const undo = (): void => {
     service.undo(mark)
     state.zxids = zxids
+    state.trail = trail
     for (const revert of undoLog.toReversed()) revert()
   }
   const claim = isClaim === true ? ZxidOrders.unclaimed(zxids) : undefined
   const takesKnownZxid = claim !== undefined || isPinned(attempt)
   const afterKnownZxid = takesKnownZxid ? ZxidOrders.afterEntry(zxids) : undefined
   // `step` is undefined if the model's result differs from the response.
-  const step = execute(service, attempt, afterKnownZxid?.current ?? ZxidOrders.placeholder(zxids))
+  const step = execute(state, attempt, afterKnownZxid?.current ?? ZxidOrders.PLACEHOLDER)
   const hasChanged = service.mark() !== mark
+  // A server need not spend a zxid on a close that deletes no node.
+  const needsZxid = hasChanged && (attempt.operation.op !== 'closeSession' || step?.released.length !== 0)
   // Any other change needs an unused zxid before the next known one. `next` is undefined if none is free.
-  const next = afterKnownZxid ?? (hasChanged ? ZxidOrders.afterUnseen(zxids) : zxids)
+  const next = afterKnownZxid ?? (needsZxid ? ZxidOrders.afterUnseen(zxids) : zxids)
   const isPointless = isOptional && !hasChanged
   const fits = step !== undefined && next !== undefined && !isPointless && isClaimMet(service, claim, call)
   if (!fits || !constraints.every((constraint) => constraint.apply?.(step, state, undoLog) ?? true)) {
@@ -160,6 +211,7 @@ const apply = (state: State, attempt: Attempt): Applied | undefined => {
     return undefined
   }
   state.zxids = next
+  if (hasChanged) state.trail = { step, previous: trail }
   if (call !== undefined && !isOptional) markOrdered(state, call, undoLog)
   // A new zxid, a session expiry (which has no call) or a write can satisfy the constraints of waiting operations.
   return { hasChanged, mayUnblock: next !== zxids || call === undefined || isWrite(call), undo }
@@ -179,5 +231,8 @@ const isClaimMet = (
 const markOrdered = (state: State, call: Call, undoLog: UndoLog): void => {
   state.calls.add(call)
   undoLog.push(() => state.calls.delete(call))
-  state.explained = Math.max(state.explained, state.calls.size)
+  if (state.calls.size <= state.explained) return
+  state.explained = state.calls.size
+  state.movesToStop = state.moves
+  state.unclaimed = ZxidOrders.unclaimed(state.zxids)
 }

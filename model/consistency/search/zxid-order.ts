@@ -80,14 +80,10 @@ export const afterUnseen = (order: ZxidOrder): ZxidOrder | undefined => {
 }
 
 /**
- * Returns a placeholder for a zxid that was never observed. Its counter is fractional, so it matches no real zxid. All
- * writes between two known zxids use the same placeholder. This lets the search recognize a state that it has already
- * reached in a different order.
+ * Stands for every zxid that was never observed. Its counter is fractional, so it matches no real zxid. A single value
+ * lets the search recognize a state that it has already reached in a different order.
  */
-export const placeholder = ({ entries, next }: ZxidOrder): Zxids.Zxid => {
-  const { epoch, counter } = entries[next - 1]?.zxid ?? Zxids.ZERO
-  return Zxids.zxid(epoch, counter + 0.5)
-}
+export const PLACEHOLDER: Zxids.Zxid = Zxids.zxid(0, 0.5)
 
 /**
  * Returns whether the node at `path` now has `zxid` in the stat field in which the call `shownBy` saw it. The search

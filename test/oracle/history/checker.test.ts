@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { catalogue } from '../../../proofs/museum/catalogue.js'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 import { mentioning } from '../../support/messages.js'
-import { invokeLine, get, returnLine, checkLines, kindOf, written } from './lines.js'
+import { EXACT, invokeLine, get, returnLine, checkLines, kindOf, written } from './lines.js'
 import { linesOfRun } from './simulated.js'
 
 describe('the client history of a simulated ensemble', () => {
@@ -111,19 +111,16 @@ describe('the history checker', () => {
 
   it('rejects non-monotonic reads and cites the relevant lines', () => {
     const verdict = checkLines(back)
-    expect(verdict).toMatchObject({ kind: 'Violation', property: 'SESS-3' })
+    expect(verdict).toMatchObject({ kind: 'Violation', property: 'missed-write', clauses: ['OSC'] })
     expect(
       typeof verdict === 'object' && 'evidence' in verdict && verdict.evidence.map(({ place }) => place.position),
-    ).toEqual([5, 6, 7, 8])
+    ).toEqual([3, 4, 5, 6, 7, 8])
   })
 
-  it('rejects a read that does not match the state at its zxid', () => {
-    expect(
-      checkLines([...written, invokeLine('reader', 1, get), returnLine('reader', 1, '1:2', { data: 'old' })]),
-    ).toMatchObject({
-      kind: 'Violation',
-      property: 'READ-1',
-    })
+  it('rejects a read that does not match the state at its zxid only if the zxids are declared exact', () => {
+    const lines = [...written, invokeLine('reader', 1, get), returnLine('reader', 1, '1:2', { data: 'old' })]
+    expect(checkLines([EXACT, ...lines])).toMatchObject({ property: 'wrong-data', clauses: ['READ-1'] })
+    expect(checkLines(lines)).toMatchObject({ kind: 'Consistent', coverage: { notChecked: [expect.any(String)] } })
   })
 
   it('rejects non-monotonic reads even if the history has no zxids', () => {

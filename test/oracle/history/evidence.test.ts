@@ -1,9 +1,11 @@
-// Omitting zxids must not cause a false violation. The checker must still detect every anomaly that the remaining
-// evidence shows.
+// Missing zxids, and values in which correct servers may differ, must not cause a false violation. The checker must
+// still detect every anomaly that the remaining evidence shows, and cite the lines that matter.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import type { Random } from '../../../model/simulator/random.js'
 import { makeRandom } from '../../../model/simulator/random.js'
 import { showEvent } from '../../../oracle/history/codec.js'
+import type { Verdict } from '../../../oracle/verdict.js'
 import { large, SHAPE } from '../../model/consistency/large.js'
 import { simulate } from '../../model/consistency/simulation.js'
 import { mentioning } from '../../support/messages.js'
@@ -14,6 +16,58 @@ import { eventsOf } from './writer.js'
 const isResponse = (line: string): boolean => line.includes('"event":"return"')
 const stripZxid = (line: string): string => (isResponse(line) ? line.replace(/"zxid":"[^"]*",/, '') : line)
 
+const ZXID = /(?<=zxid":")(\d+):(\d+)/g
+const withHeader = (line: string, zxid: string): string => line.replace(/"zxid":"[^"]*"/, `"zxid":"${zxid}"`)
+
+/** Each dialect rewrites one line of a history, as another correct server might have produced it. */
+const DIALECTS: Readonly<Record<string, (line: string, random: Random) => string>> = {
+  'arbitrary header zxids': (line, random) => withHeader(line, `${random.below(3)}:${random.below(50)}`),
+  'a few late header zxids': (line, random) => (random.below(20) === 0 ? withHeader(line, '99:1') : line),
+  'no zxid on errors': (line) => (line.includes('"error"') ? withHeader(line, '0xffffffffffffffff') : line),
+  'a counter with gaps and no epochs': (line) =>
+    line.replace(ZXID, (_, epoch: string, counter: string) => `0:${Number(epoch) * 100_000 + Number(counter) * 3}`),
+  'reversed children': (line) =>
+    line.replace(/(?<="children":)\[[^\]]*\]/, (list) => `[${list.slice(1, -1).split(',').reverse().join()}]`),
+}
+
+const sizes = { sessions: 3, replicas: 3, steps: 100, paths: ['/a', '/a/x'], losses: 2, expiries: 1, pipeline: 3 }
+const abstractRun = (seed: number): readonly string[] =>
+  eventsOf(simulate(makeRandom(seed), { ...sizes, closes: true, watches: 60 })).map(showEvent)
+
+describe.each([
+  ['an abstract ensemble', abstractRun, 20],
+  ['simulated servers', (seed: number) => linesOfRun({}, seed), 3],
+])('in any dialect, a history of %s', (_, linesOf, numRuns) => {
+  const inDialects = (lines: readonly string[], seed: number): readonly (readonly string[])[] => {
+    const random = makeRandom(seed)
+    return Object.values(DIALECTS).map((rewrite) => lines.map((line) => rewrite(line, random)))
+  }
+
+  it('is consistent, and a value that was never written is found and cited', () => {
+    let injected = 0
+    fc.assert(
+      fc.property(fc.nat(), (seed) => {
+        const lines = linesOf(seed)
+        for (const variant of inDialects(lines, seed)) expect(checkLines(variant)).toMatchObject({ kind: 'Consistent' })
+        const at = lines.findLastIndex((line) => line.includes('"result":{"data":"'))
+        if (at < 0) return
+        injected += 1
+        const wrong = lines.map((line, index) => (index === at ? line.replace('"data":"', '"data":"never ') : line))
+        for (const variant of inDialects(wrong, seed))
+          expect(citedBy(checkLines(variant))).toEqual(['wrong-data', expect.arrayContaining([at + 1])])
+      }),
+      { seed: 1, numRuns },
+    )
+    expect(injected).toBeGreaterThan(0)
+  })
+})
+
+/** Returns the property of a violation and the lines of its evidence. */
+const citedBy = (verdict: Verdict | string): readonly unknown[] =>
+  typeof verdict === 'object' && verdict.kind === 'Violation'
+    ? [verdict.property, verdict.evidence.map(({ place }) => place.position)]
+    : [verdict]
+
 describe('a correct history', () => {
   const percent = fc.constantFrom(0, 50, 100)
   const degradation = fc.record({
@@ -23,9 +77,6 @@ describe('a correct history', () => {
     errors: fc.constantFrom(0, 10),
     error: fc.constantFrom('CONNECTIONLOSS', 'OPERATIONTIMEOUT', 'SESSIONEXPIRED', 'SYSTEMERROR'),
   })
-  const sizes = { sessions: 3, replicas: 3, steps: 100, paths: ['/a', '/a/x'], losses: 2, expiries: 1, pipeline: 3 }
-  const abstractRun = (seed: number): readonly string[] =>
-    eventsOf(simulate(makeRandom(seed), { ...sizes, closes: true, watches: 60 })).map(showEvent)
 
   it.each([
     ['an abstract ensemble', abstractRun, 150],
@@ -58,6 +109,8 @@ const stale = (session: string, xid: number) => call(session, xid, get, { data: 
 const fresh = (session: string, xid: number, stat?: object) => call(session, xid, get, { data: 'new', stat }, '1:3')
 const event = (type: string, path = '/a'): string => JSON.stringify({ event: 'watch', session: 'r', type, path })
 const changed = event('NodeDataChanged')
+const reconnected = '{"event":"connected","session":"r"}'
+const restored = '{"event":"restored","session":"r","zxid":"1:3"}'
 
 type Lines = readonly (string | readonly string[])[]
 
@@ -84,6 +137,8 @@ describe('the history checker, given any subset of the zxids', () => {
   ]
   const lock = [call('w', 1, { ...create, mode: 'EPHEMERAL' }, {}, '1:1'), watching]
   const released = call('r', 2, get, { error: 'NONODE' }, '1:2')
+  const deleted = call('w', 2, { op: 'delete', path: '/a' }, {}, '1:2')
+  const gone = event('NodeDeleted')
   const numbered = [
     created,
     call('r', 1, { op: 'exists', path: '/a/0000000000', watch: true }, { error: 'NONODE' }, '1:1'),
@@ -115,6 +170,24 @@ describe('the history checker, given any subset of the zxids', () => {
     ['an event before its change', [created, watching], [changed, updated], [updated, changed]],
     ['a stale read after an event', watched, [changed, stale('r', 2)], [stale('r', 2), changed]],
     ['reordered events', twoWatches, [changed, event('NodeCreated', '/b')], [event('NodeCreated', '/b'), changed]],
+    [
+      'an event lost in a reconnect',
+      [...watched, reconnected],
+      [restored, fresh('r', 2)],
+      [changed, restored, fresh('r', 2)],
+    ],
+    [
+      'a lost watch on a missing node',
+      [call('r', 1, { op: 'exists', path: '/a', watch: true }, { error: 'NONODE' }), ...both, reconnected],
+      [restored, fresh('r', 2, { version: 1 })],
+      [event('NodeCreated'), restored, fresh('r', 2, { version: 1 })],
+    ],
+    [
+      'a third NodeDeleted for two watches',
+      [created, watching, call('r', 2, { op: 'getChildren', path: '/a', watch: true }, {}), deleted, gone, gone],
+      [gone],
+      [],
+    ],
     ['a missing event for an expired lock', lock, [released], [event('NodeDeleted'), released]],
     [
       'a wrong event for a sequential node',
@@ -126,6 +199,50 @@ describe('the history checker, given any subset of the zxids', () => {
     expect(outcomesOf([...start, ...wrong])).toEqual(new Set(['Violation']))
     expect(outcomesOf([...start, ...right])).toEqual(new Set(['Consistent']))
   })
+})
+
+describe('a counterexample', () => {
+  const noise = (xid: number) => call('n', xid, { op: 'create', path: `/n${xid}` }, {}, `1:${xid}`)
+  const lost = call('w', 4, set, { stat: { version: 1 } }, '1:5')
+  const vanished = call('w', 4, get, { error: 'NONODE' }, '1:4')
+
+  it.each<readonly [property: string, all: Lines, cited: Lines]>([
+    ['wrong-version', [updated, noise(4), lost], [created, updated, lost]],
+    ['missed-write', [updated, stale('w', 4), noise(4)], [updated, stale('w', 4)]],
+    ['unexpected-NONODE', [noise(4), vanished], [created, vanished]],
+    ['stale-read-after-sync', [updated, synced, stale('r', 2)], [updated, synced.slice(0, 1), stale('r', 2)]],
+    ['repeated-watch-event', [watching, updated, changed, noise(4), changed], [watching, updated, changed, changed]],
+    ['missed-watch-event', [watching, updated, fresh('r', 2), noise(4)], [watching, updated, fresh('r', 2)]],
+  ])('of %s cites only the operations that matter', (property, rest, cited) => {
+    const lines = [HEADER, created, noise(2), ...rest].flat()
+    const positions = lines.flatMap((line, index) => (cited.flat().includes(line) ? [index + 1] : []))
+    expect(citedBy(checkLines(lines))).toEqual([property, positions])
+  })
+
+  it('names the field that differs, with both values', () => {
+    expect(checkLines([...created, ...fresh('w', 2, { cversion: 7 })])).toMatchObject({
+      what: expect.stringMatching(mentioning('"old"', '"new"', 'cversion', 0, 7)),
+    })
+  })
+})
+
+it('accepts a close that consumes no zxid', () => {
+  const close = call('c', 1, { op: 'closeSession' }, {}, '0:1')
+  const before = call('w', 1, create, { stat: { czxid: '0:1' } }, '0:1')
+  expect(outcomeOf(before, close, call('w', 2, set, { stat: { mzxid: '0:2' } }, '0:2'))).toBe('Consistent')
+})
+
+it.each([
+  ['a read', get, { czxid: '7:1', mzxid: '7:1' }],
+  ['a write', set, { czxid: '7:1', mzxid: '8:1', version: 1 }],
+])('the stats show a lost write in %s even if the search is undecided', (_, operation, stat) => {
+  const path = '/p0/c0'
+  const lines = [
+    ...eventsOf(large({ ...SHAPE, operations: 400, parents: 1, children: 1, losses: 100 })).map(showEvent),
+    ...call('w', 1, { ...set, path }, { stat: { czxid: '7:1', mzxid: '7:2', version: 1 } }),
+    ...call('w', 2, { ...operation, path }, { stat }),
+  ]
+  expect(checkLines(lines, 1)).toMatchObject({ clauses: ['COMMITTED-DURABLE'] })
 })
 
 describe('in a history without zxids, a stale read after a sync', () => {
@@ -144,6 +261,14 @@ describe('in a history without zxids, a stale read after a sync', () => {
     expect(outcomeAfter(created, updated)).toBe('Inconclusive')
     expect(outcomeAfter(HEADER, created, '{"event":"connected","session":"w"}', updated)).toBe('Inconclusive')
     expect(outcomeAfter(...withStats('2:1'))).toBe('Inconclusive')
+    // A counter without epochs does not reveal a leader change.
+    expect(
+      outcomeAfter(
+        withStats('1:2')
+          .flat()
+          .map((line) => line.replace('"1:', '"0:')),
+      ),
+    ).toBe('Inconclusive')
   })
 })
 
@@ -159,8 +284,8 @@ it.each<readonly [string, Lines]>([
     ),
   ],
   [
-    'a watch that outlives its connection',
-    [HEADER, created, watching.map(stripZxid), '{"event":"connected","session":"r"}', changed],
+    'an event for a watch whose restoration is not recorded',
+    [HEADER, created, watching, reconnected, stale('r', 2), updated, changed],
   ],
 ])('the verdict is inconclusive for %s', (_, lines) => {
   expect(outcomeOf(...lines)).toBe('Inconclusive')

@@ -43,10 +43,13 @@ export const call = (
   zxid?: string,
 ): readonly string[] => [invokeLine(session, xid, operation), returnLine(session, xid, zxid, result)]
 
-/** Returns the violated property, or the kind of verdict if there is no violation. */
+/** Returns the violated clause, or the kind of verdict if there is no violation. */
 export const outcomeOf = (...lines: readonly (string | readonly string[])[]): string => {
   const verdict = checkLines(lines.flat())
-  return typeof verdict === 'object' && verdict.kind === 'Violation' ? verdict.property : kindOf(verdict)
+  return typeof verdict === 'object' && verdict.kind === 'Violation' ? verdict.clauses.join() : kindOf(verdict)
 }
+
+/** Declares that the zxids in reply headers have ZooKeeper's meaning. */
+export const EXACT = JSON.stringify({ event: 'history', version: 1, zxids: 'exact' })
 
 export const HEADER = JSON.stringify({ event: 'history', version: 1, records: ['connections', 'watches'] })

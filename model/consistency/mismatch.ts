@@ -1,0 +1,27 @@
+/** Describes a response that differs from the result of the sequential model. */
+import type { FieldDifference, Result } from '../sequential/result.js'
+import { differencesOf } from '../sequential/result.js'
+import type { CompletedCall } from './history/history.js'
+import { isWrite } from './history/history.js'
+import type { Violated } from './verdict.js'
+import { violated } from './verdict.js'
+
+/** Returns the violation for a wrong response. Its anomaly names the most significant field that differs. */
+export const mismatch = (call: CompletedCall, expected: Result): Violated => {
+  const { operation, outcome } = call
+  const differences = differencesOf(expected, outcome.result)
+  const request = 'path' in operation ? `${operation.op} ${operation.path}` : operation.op
+  const what = `the response to ${request} is wrong (${differences.map(showDifference).join('; ')})`
+  return {
+    ...violated(isWrite(call) ? 'WRITE-LINEARIZABLE' : 'READ-1', what, call),
+    anomaly: differences[0] === undefined ? 'wrong-results' : anomalyOf(differences[0]),
+  }
+}
+
+const showDifference = ({ field, index, expected, got }: FieldDifference): string =>
+  `${index === undefined ? '' : `results[${index}].`}${field}: expected ${expected}, got ${got}`
+
+const anomalyOf = ({ field, expected, got }: FieldDifference): string => {
+  if (field !== 'error') return `wrong-${field}`
+  return got === 'OK' ? `missing-${expected}` : `unexpected-${got}`
+}
