@@ -24,7 +24,6 @@ export const showEvent = (event: HistoryEvent): string => JSON.stringify(event)
 
 // --- fields
 
-const MAX_UNSIGNED = 0xffff_ffff
 const MAX_SIGNED = 0x7fff_ffff
 
 /** Returns a codec for strings that match the pattern. `name` appears in error messages. */
@@ -52,12 +51,12 @@ const session = matching(
   /^(?:0x[\da-f]{1,16}|(?!0x)[^]{1,100})$/,
 )
 /** Ten digits can exceed 32 bits, so the reader checks the range later. */
-const zxid = matching('a zxid, as "epoch:counter" in decimal or as 0x…', /^(?:\d{1,10}:\d{1,10}|0x[\da-f]{1,16})$/)
+const zxid = matching('a zxid, as "epoch:counter" in decimal or as 0x…', /^(?:-?\d{1,10}:\d{1,10}|0x[\da-f]{1,16})$/)
 const xid = wholeNumber(0, MAX_SIGNED)
 const path = textUpTo(MAX_PATH)
-const version = optional(wholeNumber(-MAX_SIGNED - 1, MAX_SIGNED))
+/** Any value that the wire format allows. The checker judges whether it is right. */
+const integer = optional(wholeNumber(-MAX_SIGNED - 1, MAX_SIGNED))
 const flag = optional(oneOf(true, false))
-const count = wholeNumber(0, MAX_UNSIGNED)
 
 const base64 = record<{ readonly base64: string }>('bytes', {
   base64: matching('bytes in base64', BASE64),
@@ -74,14 +73,14 @@ const created = {
 const writes = {
   create: created,
   create2: created,
-  delete: { path, version },
-  setData: { path, data, version },
+  delete: { path, version: integer },
+  setData: { path, data, version: integer },
 }
 const read = { path, watch: flag }
 
 const element = taggedUnion<HistoryMultiOperation, 'op'>('an operation of a multi', 'op', {
   ...writes,
-  check: { path, version },
+  check: { path, version: integer },
 })
 
 const operation = taggedUnion<HistoryOperation, 'op'>('an operation', 'op', {
@@ -99,11 +98,11 @@ const stat = record<HistoryStat>('the stat of a node', {
   czxid: optional(zxid),
   mzxid: optional(zxid),
   pzxid: optional(zxid),
-  version,
-  cversion: version,
+  version: integer,
+  cversion: integer,
   ephemeralOwner: optional(session),
-  dataLength: optional(count),
-  numChildren: optional(count),
+  dataLength: integer,
+  numChildren: integer,
 })
 
 /** The cast is safe because every key of `errorCode` is an error name. */

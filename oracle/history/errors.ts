@@ -1,5 +1,5 @@
 /**
- * The meaning of every error code in a recorded history. docs/check.md has the same table.
+ * The meaning of every error code in a recorded history. README.md has the same table.
  *
  * A client library raises some errors itself, and others depend on settings that a history does not record. The
  * simulator controls the clients and the settings, so it does not need this table. It compares every response with the

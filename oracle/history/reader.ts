@@ -15,7 +15,7 @@ import { failureOf } from '../../model/sequential/result.js'
 import type { PartialResult } from '../../model/sequential/result.js'
 import { append } from '../../model/consistency/lists.js'
 import type { Zxid } from '../../src/core/zxid.js'
-import { isAfter, parse, ZERO } from '../../src/core/zxid.js'
+import { isAfter, max, ZERO } from '../../src/core/zxid.js'
 import type { SessionId } from '../../src/service/session.js'
 import { readEvent } from './codec.js'
 import { isRead, meaningOf } from './errors.js'
@@ -23,7 +23,7 @@ import type { HistoryOperation, HistoryEvent, RecordedKind, ViolationKind } from
 import { canonicalCall, normalize, variantOf } from './response.js'
 import type { SessionNames } from './sessions.js'
 import { makeSessionNames } from './sessions.js'
-import { operationOf, modelResultOf } from './values.js'
+import { operationOf, modelResultOf, zxidOf } from './values.js'
 
 /**
  * The source of the responses. `wire` means unaltered replies from servers that use no ACLs, quotas or throttling. The
@@ -273,12 +273,13 @@ interface Response {
  * first interpreted, because the library may have produced it.
  */
 const addResponse = (reading: ParsedHistory, line: number, event: EventOf<'return'>, invocation: Invocation): Read => {
-  const zxid = event.zxid === undefined ? undefined : parse(event.zxid)
+  const zxid = event.zxid === undefined ? undefined : zxidOf(event.zxid)
   const result = modelResultOf(event.result, reading.sessions)
   if ((event.zxid !== undefined && zxid === undefined) || result === undefined) return left(ZXID_TOO_LARGE)
-  if (reading.origin === 'wire') return keepResponse(reading, invocation, { line, zxid, result })
-  // Client libraries report a missing zxid as 0 or -1.
-  return interpret(reading, invocation, { line, zxid: zxid && isAfter(zxid, ZERO) ? zxid : undefined, result })
+  // Servers and client libraries report a missing zxid as 0 or −1. On the wire, 0 also stands for an empty tree.
+  const isKnown = zxid !== undefined && (reading.origin === 'wire' ? zxid.epoch >= 0 : isAfter(zxid, ZERO))
+  const response = { line, zxid: isKnown ? zxid : undefined, result }
+  return (reading.origin === 'wire' ? keepResponse : interpret)(reading, invocation, response)
 }
 
 /** Records a response that the model must reproduce. Also tracks syncs, closed sessions and missing zxids. */
@@ -346,13 +347,13 @@ const interpret = (
 /** Marks the session's latest connection as having re-registered its watches. */
 const addRestoration = ({ sessions, reconnections }: ParsedHistory, line: number, event: EventOf<'restored'>): Read => {
   const session = sessions.idOf(event.session)
-  const zxid = parse(event.zxid)
+  const zxid = zxidOf(event.zxid)
   if (zxid === undefined) return left(ZXID_TOO_LARGE)
   const at = reconnections.findLastIndex((each) => each.session === session)
   const latest = reconnections[at]
   if (latest === undefined)
     return left(`session ${event.session} has a "restored" event without an earlier "connected" event`)
-  reconnections[at] = { ...latest, restored: { at: line, zxid } }
+  reconnections[at] = { ...latest, restored: { at: line, zxid: max(zxid, ZERO) } }
   return DONE
 }
 

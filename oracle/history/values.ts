@@ -1,6 +1,6 @@
 /** Converts values from the history format to the types of the sequential model. */
 import type { Zxid } from '../../src/core/zxid.js'
-import { parse } from '../../src/core/zxid.js'
+import { MAX_COUNTER, MINIMAL, parse, zxid as makeZxid } from '../../src/core/zxid.js'
 import type { MultiOperation, ReadRequest, WriteRequest } from '../../src/service/request.js'
 import type { NodeStat, PartialResult } from '../../model/sequential/result.js'
 import { fromBase64 } from '../../src/service/base64.js'
@@ -16,6 +16,13 @@ const FLAGS: Readonly<Record<CreateMode, number>> = {
   EPHEMERAL: 1,
   PERSISTENT_SEQUENTIAL: 2,
   EPHEMERAL_SEQUENTIAL: 3,
+}
+
+/** Parses any 64-bit zxid. A server may send a negative one, such as −1. Returns undefined if it is out of range. */
+export const zxidOf = (text: string): Zxid | undefined => {
+  if (!text.startsWith('-')) return parse(text)
+  const [epoch = 0, counter = 0] = text.split(':').map(Number)
+  return epoch >= MINIMAL.epoch && counter <= MAX_COUNTER ? makeZxid(epoch, counter) : undefined
 }
 
 const bytesOf = (data: Data | undefined): Uint8Array | null => {
@@ -85,7 +92,7 @@ const statOf = (stat: HistoryStat, sessions: SessionNames): Partial<NodeStat> | 
   for (const name of ['czxid', 'mzxid', 'pzxid'] as const) {
     const text = stat[name]
     if (text === undefined) continue
-    const zxid = parse(text)
+    const zxid = zxidOf(text)
     if (zxid === undefined) return undefined
     zxids[name] = zxid
   }
