@@ -4,7 +4,7 @@
  * ```ts
  * import { checkHistory, renderText } from 'zab/oracle'
  *
- * const verdict = checkHistory(lines) // one event per line, see docs/check.md
+ * const verdict = checkHistory(lines) // one event per line, see oracle/history/README.md
  * if (verdict.kind !== 'Consistent') throw new Error(renderText([{ subject: 'my run', verdict }]))
  * ```
  */
