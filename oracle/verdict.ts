@@ -80,6 +80,12 @@ export const inconclusive = (reason: string): Inconclusive => ({
   coverage: NOTHING,
 })
 
+/** Returns a verdict that only lists parts of the evidence as not checked. Combine it with the verdict on the rest. */
+export const unchecked = (parts: readonly string[]): Consistent => ({
+  kind: 'Consistent',
+  coverage: { ...NOTHING, ...(parts.length > 0 && { notChecked: parts }) },
+})
+
 /** Downgrades a violation to an inconclusive verdict. `missing` describes the evidence needed to confirm it. */
 export const unconfirmed = ({ what, evidence }: Violation, missing: readonly string[]): Inconclusive => {
   const last = evidence.at(-1)

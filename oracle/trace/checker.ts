@@ -4,22 +4,25 @@
  * The six delivery properties are checked at every level, to the end of the traces. The protocol checker handles L2 and
  * L3, and may stop earlier.
  */
-import type { TracedEntry, TraceEvent, TraceHeader } from '../../src/wire/trace/line.js'
+import type { Level, TracedEntry, TraceEvent, TraceHeader } from '../../src/wire/trace/line.js'
+import { levels } from '../../src/wire/trace/line.js'
 import { hasTooManyVoters, TOO_MANY } from '../protocol/members.js'
 import type { ProtocolChecker, ProtocolOptions } from '../protocol/checker.js'
 import { createProtocolChecker } from '../protocol/checker.js'
 import type { Place, Verdict, Violation } from '../verdict.js'
-import { all, inconclusive, showPlace, unconfirmed } from '../verdict.js'
+import { all, inconclusive, showPlace, unchecked, unconfirmed } from '../verdict.js'
 import { eventDetailOf } from './convert.js'
 import { TracedDeliveries } from './deliveries.js'
 import { TraceGaps } from './gaps.js'
 import { membersOf } from './members.js'
 import type { TraceSource } from './merge.js'
 import { mergeTraces } from './merge.js'
+import type { Variant } from './variants.js'
+import { VARIANTS, Variants } from './variants.js'
 
 /**
- * Merges the traces and returns the verdict. A violation stays unconfirmed if missing events could explain it.
- * Rejects if a trace is unreadable, unless the lines before that point show a violation.
+ * Merges the traces and returns the verdict. A violation stays unconfirmed if missing events or another variant of ZAB
+ * could explain it. Rejects if a trace is unreadable, unless the lines before that point show a violation.
  */
 export const checkTraces = async (sources: readonly TraceSource[]): Promise<Verdict> => {
   const check = new TraceCheck()
@@ -41,6 +44,8 @@ class TraceCheck {
   private readonly counts = new Map<string, number>()
   private readonly gaps = new TraceGaps()
   private readonly deliveries = new TracedDeliveries()
+  private readonly variants = new Variants()
+  private eventsAboveLevel = 0
   private protocolChecker: ProtocolChecker | undefined
   /** The protocol checker stops at its first violation, or with the reason why it cannot continue. */
   private stop: Violation | string | undefined
@@ -53,6 +58,7 @@ class TraceCheck {
     this.counts.set(event.event, (this.counts.get(event.event) ?? 0) + 1)
     this.gaps.add(place.source, event)
     this.deliveries.add(place, event)
+    this.variants.add(event)
     this.stop ??= this.checkProtocol(place, event)
   }
 
@@ -61,13 +67,17 @@ class TraceCheck {
     const [header, ...others] = this.headers.values()
     if (header === undefined) return `${showPlace(place)}: a trace must start with a header that lists the voters`
     if (others.length > 0) return 'the trace headers have different members or levels'
-    if (header.level === 'L1') return undefined
+    const isAboveLevel = levels.indexOf(levelOf(event)) > levels.indexOf(header.level)
+    if (isAboveLevel) this.eventsAboveLevel += 1
+    if (isAboveLevel || header.level === 'L1') return undefined
     const unsupported = whyUnsupported(header, event)
     if (unsupported !== undefined) return `${showPlace(place)}: ${unsupported}`
     this.protocolChecker ??= createProtocolChecker(settingOf(header))
     const detail = eventDetailOf(event)
     const violation = detail && this.protocolChecker.add({ place, detail })
-    if (violation !== undefined) this.gaps.addViolation(event, violation)
+    if (violation === undefined) return undefined
+    this.gaps.addViolation(event, violation)
+    this.variants.addViolation(event, violation, header.voters.length)
     return violation
   }
 
@@ -77,7 +87,8 @@ class TraceCheck {
     const absent = this.gaps.absentTraces([...this.headers.values()].flatMap((header) => header.voters))
     const protocol = this.protocolVerdict()
     const deliveries = this.deliveries.end(reading === 'complete' && absent.length === 0)
-    const missing = [...absent, ...this.gaps.splitTraces()].map(inconclusive)
+    const skipped = this.eventsAboveLevel === 0 ? [] : [`${this.eventsAboveLevel} events above the level in the header`]
+    const missing = [...[...absent, ...this.gaps.splitTraces()].map(inconclusive), unchecked(skipped)]
     // A complete protocol check covers the parts that the delivery check lists as unchecked.
     if (protocol?.kind === 'Consistent' && deliveries.kind !== 'Violation')
       return all([
@@ -93,10 +104,20 @@ class TraceCheck {
   private protocolVerdict(): Verdict | undefined {
     if (typeof this.stop === 'string') return inconclusive(this.stop)
     const verdict = this.protocolChecker?.end()
-    const missing = this.gaps.reasons()
-    return verdict?.kind === 'Violation' && missing.length > 0 ? unconfirmed(verdict, missing) : verdict
+    if (verdict?.kind !== 'Violation') return verdict
+    const doubts = [...this.variants.end().map(describeVariant), ...this.gaps.reasons()]
+    return doubts.length === 0 ? verdict : unconfirmed(verdict, doubts)
   }
 }
+
+const levelOf = ({ event }: TraceEvent): Level => {
+  if (['send', 'receive', 'notify'].includes(event)) return 'L2'
+  return ['acceptedEpoch', 'currentEpoch', 'append', 'truncate', 'snapshot'].includes(event) ? 'L3' : 'L1'
+}
+
+const describeVariant = (variant: Variant): string =>
+  `not ZooKeeper's variant of ZAB: ${VARIANTS[variant]}. Only the delivery properties were checked to the end. ` +
+  'Trace at level L1 for a conclusive verdict'
 
 /** Returns the reason why the protocol checker cannot handle the ensemble's members at this event, if there is one. */
 const whyUnsupported = (header: TraceHeader, event: TraceEvent): string | undefined => {
