@@ -53,8 +53,8 @@ const message = taggedUnion<TracedMessage, 'type'>('a message', 'type', {
   FOLLOWERINFO: { zxid: epochAsZxid },
   OBSERVERINFO: { zxid: epochAsZxid },
   LEADERINFO: { zxid: epochAsZxid },
-  // With currentEpoch −1, the learner is synchronized but does not count toward the discovery quorum.
-  ACKEPOCH: { zxid, currentEpoch: wholeNumber(-1, 0x7fff_ffff) },
+  // With a negative currentEpoch, the learner is synchronized but does not count toward the discovery quorum.
+  ACKEPOCH: { zxid, currentEpoch: wholeNumber(-(2 ** 31), 0x7fff_ffff) },
   DIFF: { zxid },
   TRUNC: { zxid },
   SNAP: { zxid },

@@ -35,7 +35,7 @@ export const parseQuotaFields = (data: Uint8Array | null): QuotaFields =>
       .decode(data?.subarray(0, MAX_TEXT_BYTES))
       .split(/[,;]/)
       .map((pair) => pair.split('='))
-      .map(([name = '', value = '']) => [name, /^-?\d{1,15}$/.test(value) ? Number(value) : NOT_SET] as const),
+      .map(([name = '', value = '']) => [name, /^-?\d{1,19}$/.test(value) ? Number(value) : NOT_SET] as const),
   )
 
 const NOT_SET = -1

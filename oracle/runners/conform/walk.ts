@@ -130,7 +130,7 @@ const move = taggedUnion<Move, 'kind'>('a fault', 'kind', {
 })
 
 const script = record<Script>('a schedule', {
-  seed: wholeNumber(0, 2 ** 31),
+  seed: wholeNumber(0, 0xffff_ffff),
   moves: t.readonlyArray(record<TimedMove>('a step with a delay', { afterMs: durationMs, move }), 'moves'),
 })
 

@@ -15,7 +15,7 @@ export interface Quota {
 export const NO_QUOTA: Quota = { count: -1, bytes: -1, countHardLimit: -1, byteHardLimit: -1 }
 
 /** Formats a quota as zkCli.sh stores it. */
-const showQuota = ({ count, bytes, countHardLimit, byteHardLimit }: Quota): string =>
+export const showQuota = ({ count, bytes, countHardLimit, byteHardLimit }: Quota): string =>
   `count=${count},bytes=${bytes}=;byteHardLimit=${byteHardLimit};countHardLimit=${countHardLimit}`
 
 /** Parses the data of a quota node. Missing or non-numeric limits become −1. */
