@@ -1,4 +1,5 @@
 /** Checks the histories and epochs of several servers against each other. */
+import { votersOf } from '../../src/core/quorum.js'
 import * as Zxids from '../../src/core/zxid.js'
 import type { Coverage, Verdict } from '../verdict.js'
 import { unconfirmed } from '../verdict.js'
@@ -115,11 +116,14 @@ const gaps = (ensemble: EnsembleFiles): readonly string[] => {
 /** Summarizes what was checked. `pairs` is the number of server pairs whose histories were compared. */
 const coverageOf = (ensemble: EnsembleFiles, pairs: number): Coverage => {
   const lastKnownCommit = safeEnd(ensemble)
+  const voters = ensemble.quorums === undefined ? [] : votersOf(ensemble.quorums)
   return {
     grain: CHECKED_PROPERTIES,
     counts: new Map([
       ['directories', ensemble.servers.length],
       ['pairs of server histories compared', pairs],
+      // The voters may have been detected, so the report names them.
+      ...(voters.length === 0 ? [] : [[`voters assumed for quorums: ${voters.join(', ')}`, voters.length] as const]),
       ...(lastKnownCommit === undefined
         ? []
         : [

@@ -262,6 +262,9 @@ const checkDelivery = (
   abstract.observe(server, { kind: 'Applied', zxid })
 }
 
+/** The reason for an inconclusive verdict on events that are valid but show no established leader. */
+export const NO_LEADER = 'no leader was established, so there is nothing to check'
+
 /**
  * Returns the final verdict. It is inconclusive if events are missing, if violations were ignored, or if no leader was
  * established.
@@ -287,8 +290,7 @@ const verdictOf = (
       `First occurrence: ${first.what}`,
   )
   if (gaps.length + exceptions.length > 0) return { kind: 'Inconclusive', reasons: [...exceptions, ...gaps], coverage }
-  if ((abstract.counts.get('establish') ?? 0) === 0)
-    return { kind: 'Inconclusive', reasons: ['no leader was established, so there is nothing to check'], coverage }
+  if ((abstract.counts.get('establish') ?? 0) === 0) return { kind: 'Inconclusive', reasons: [NO_LEADER], coverage }
   return { kind: 'Consistent', coverage }
 }
 

@@ -84,6 +84,9 @@ export const openTrace = (file: string, onProgress: (text: string) => void): Tra
         line += 1
         if (line % PROGRESS_LINES === 0) onProgress(`checked ${file} up to line ${line}`)
         if (text.trim() === '') continue
+        // Decoding replaces invalid bytes, which would make different contents equal.
+        if (text.includes('\ufffd'))
+          throw new Error(`${file}:${line}: invalid UTF-8. Write binary content in hexadecimal`)
         const read = readLine(text)
         if (isLeft(read)) throw new Error(`${file}:${line}: ${read.left}`)
         return { line, value: read.right }

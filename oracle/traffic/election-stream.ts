@@ -1,6 +1,7 @@
 /** Decodes a connection to an election port (ELEC-2, ELEC-3). */
 import type { Either } from 'fp-ts/lib/Either.js'
-import { isLeft, left, right } from 'fp-ts/lib/Either.js'
+import { flatMap, isLeft, left, mapLeft, right, traverseArray } from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Notification } from '../../src/core/message.js'
 import { decodeHandshake, decodeNotification, MAXIMUM_NOTIFICATION_LENGTH } from '../../src/wire/election.js'
@@ -17,19 +18,13 @@ export class ElectionStream {
     listener: new FrameSplitter(MAXIMUM_NOTIFICATION_LENGTH),
   }
 
-  /** Returns the decoded notifications, or a fatal stream error. Skips malformed notifications, as servers do. */
+  /** Returns the decoded notifications, or the reason why the bytes are malformed. */
   feed(from: Side, bytes: Uint8Array): Either<string, readonly Notification[]> {
     // Only the side that opened the connection sends a handshake, before its first notification.
     const rest = from === 'dialler' && this.dialler === undefined ? this.readHandshake(bytes) : right(bytes)
     if (isLeft(rest)) return rest
     const frames = this.splitters[from].split(rest.right)
-    if (isLeft(frames)) return left(showWireError(frames.left))
-    return right(
-      frames.right.flatMap((frame) => {
-        const notification = decodeNotification(frame)
-        return isLeft(notification) ? [] : [notification.right]
-      }),
-    )
+    return pipe(frames, flatMap(traverseArray(decodeNotification)), mapLeft(showWireError))
   }
 
   /** Consumes the handshake and returns the remaining bytes. */

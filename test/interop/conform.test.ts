@@ -104,6 +104,17 @@ it('is inconclusive if only some of the selected scenarios run', async () => {
   expect(code, output).toBe(4)
 })
 
+it('is inconclusive if the data directory cannot be inspected', async () => {
+  const elsewhere = `sed 's|^dataDir=.*|&/../other|' {cfg} > {cfg}.2 && cp -r $(dirname {cfg})/data $(dirname {cfg})/other`
+  const { code, output } = await conform(
+    temporaryDirectory(),
+    `${elsewhere} && exec ${SERVER}.2`,
+    '--scenario',
+    '3:sync',
+  )
+  expect({ code, output }).toEqual({ code: 4, output: expect.stringContaining('version-2') })
+})
+
 it('is inconclusive if a selected scenario needs prlimit and that program is missing', async () => {
   const args = ['conform', '--server', SERVER, '--out-dir', temporaryDirectory(), '--scenario', 'full-disk-promise']
   const { code, output } = await startZab(args, ['env', 'PATH=/nonexistent']).waitForExit()

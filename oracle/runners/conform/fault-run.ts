@@ -19,7 +19,7 @@ import type { Mix } from '../../history/workload.js'
 import { INGREDIENTS } from '../../history/workload.js'
 import type { CheckResult } from '../../report/results.js'
 import type { Verdict } from '../../verdict.js'
-import { inconclusive } from '../../verdict.js'
+import { all, inconclusive, unchecked } from '../../verdict.js'
 import { createRoot, drive } from '../api/drive.js'
 import { RecordedClient } from '../api/recorded-client.js'
 import { checkDisks, DRAIN_MS } from './member.js'
@@ -43,13 +43,24 @@ export const runWithFaults = async (options: ConformOptions): Promise<Conformanc
   const coverage = new CoverageTracker(subject)
   const violationFound = new AbortController()
   const exits: string[] = []
+  const exitVerdicts = new Map<string, Verdict>()
+  // Whether the subject's current process has sent a message. A failed start may have a transient cause.
+  let hasTakenPart = false
   const ensemble = await makeRelayedEnsemble({
     ...options,
     subject,
-    onEvent: (event) => coverage.onEvent(event),
+    onEvent: (event) => {
+      coverage.onEvent(event)
+      if (event.kind === 'Started') hasTakenPart = false
+      if (event.kind === 'Sent' && event.from === subject) hasTakenPart = true
+    },
     onViolation: () => violationFound.abort(),
     onExit: (server, how) => {
+      const what = `server ${server} exited unexpectedly (${how}). See its output in ${options.directory}`
+      if (server === subject && hasTakenPart) exitVerdicts.set(`crash ${how}`, inconclusive(what))
+      else exitVerdicts.set(what, unchecked([`why ${what}`]))
       if (server !== subject) return
+      hasTakenPart = false
       if (exits.push(how) > MAX_FAILED_STARTS) exits.shift()
       coverage.count(`exited unexpectedly: ${how}`)
     },
@@ -57,7 +68,15 @@ export const runWithFaults = async (options: ConformOptions): Promise<Conformanc
   try {
     const stop = AbortSignal.any([options.stop, violationFound.signal])
     const outcome = await exercise({ options, ensemble, subject, coverage, exits, stop })
-    return { subject, ...outcome, failures: [], eventCounts: coverage.counts }
+    const processes =
+      exitVerdicts.size === 0 ? [] : [{ subject: 'processes', verdict: all([...exitVerdicts.values()]) }]
+    return {
+      subject,
+      ...outcome,
+      results: [...outcome.results, ...processes],
+      failures: [],
+      eventCounts: coverage.counts,
+    }
   } finally {
     await ensemble.close()
   }

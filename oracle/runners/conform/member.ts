@@ -5,13 +5,15 @@ import { once } from 'node:events'
 import { createWriteStream, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { rights } from 'fp-ts/lib/ReadonlyArray.js'
+import { isLeft } from 'fp-ts/lib/Either.js'
+import { separate } from 'fp-ts/lib/ReadonlyArray.js'
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
 import { configurationFrom } from '../../../src/service/configuration/text.js'
 import { makeDirectorySync } from '../../../src/shell/storage/make-directory.js'
 import { locate } from '../directories/location.js'
 import { readOnlyFiles } from '../../../src/shell/storage/read-only.js'
 import type { Verdict } from '../../verdict.js'
+import { all, inconclusive } from '../../verdict.js'
 import { checkDirectories } from '../directories/check.js'
 import { diagnose } from '../directories/diagnosis.js'
 import type { Recorder } from './recorder.js'
@@ -55,11 +57,11 @@ export const loopbackConfiguration = (
 }
 
 /** Compares the data directories of stopped servers. */
-export const checkDisks = (directories: readonly string[], countsQuorums: boolean): Promise<Verdict> =>
-  checkDirectories(readOnlyFiles(), rights(directories.map((each) => locate(each))), {
-    timing: 'Stopped',
-    countsQuorums,
-  })
+export const checkDisks = async (directories: readonly string[], countsQuorums: boolean): Promise<Verdict> => {
+  const { left: missing, right: locations } = separate(directories.map((each) => locate(each)))
+  const verdict = await checkDirectories(readOnlyFiles(), locations, { timing: 'Stopped', countsQuorums })
+  return all([verdict, ...missing.map(inconclusive)])
+}
 
 export interface MemberOptions {
   readonly id: ServerId
@@ -155,16 +157,18 @@ export class Member {
     await this.kill()
     await pause(DRAIN_MS)
     afterDrain?.()
-    // The loop runs once, or not at all if `locate` rejects the data directory.
-    for (const location of rights([locate(this.data)])) {
-      const { acceptedEpoch, currentEpoch, end } = await diagnose(location, () => undefined)
-      const found = {
-        ...(acceptedEpoch === undefined ? {} : { acceptedEpoch }),
-        ...(currentEpoch === undefined ? {} : { currentEpoch }),
-        lastZxid: end,
-      }
-      recorder.recordEvent({ kind: 'Started', server: this.options.id, found })
+    const { id: server } = this.options
+    const location = locate(this.data)
+    if (isLeft(location))
+      return recorder.recordProblem(`the disk of server ${server} was not checked: ${location.left}`)
+    const { acceptedEpoch, currentEpoch, end, problems } = await diagnose(location.right, () => undefined)
+    const found = {
+      ...(acceptedEpoch === undefined ? {} : { acceptedEpoch }),
+      ...(currentEpoch === undefined ? {} : { currentEpoch }),
+      lastZxid: end,
     }
+    recorder.recordEvent({ kind: 'Started', server, found })
+    for (const problem of problems) recorder.recordProblem(problem)
   }
 
   /** Suspends or resumes the process. */

@@ -10,6 +10,7 @@ import { membersIn } from '../../protocol/members.js'
 import { TrafficChecker } from '../../traffic/checker.js'
 import type { Destination, Feed } from '../../traffic/connection.js'
 import type { Verdict } from '../../verdict.js'
+import { all, inconclusive } from '../../verdict.js'
 
 /** The file with one line per event. */
 export const TRAFFIC_FILE = 'traffic.log'
@@ -30,6 +31,7 @@ export class Recorder {
   /** The open file. Undefined after a violation, a failure of the checker, or `end`. Later traffic is discarded. */
   private descriptor: number | undefined
   private stepCount = 0
+  private readonly problems = new Set<string>()
 
   /** Creates the file. Construct the recorder before any server starts, because the checker needs all traffic. */
   constructor(private readonly options: RecorderOptions) {
@@ -58,6 +60,11 @@ export class Recorder {
     this.check(() => this.checker.add(event))
   }
 
+  /** Records a problem outside the traffic, such as a damaged disk. The verdict is then at best inconclusive. */
+  recordProblem(why: string): void {
+    this.problems.add(why)
+  }
+
   /** Returns the committed transactions in order, or undefined if the traffic does not determine them. */
   commits(): readonly Commit[] | undefined {
     return this.checker.commits()
@@ -66,7 +73,7 @@ export class Recorder {
   /** Closes the file and returns the verdict. */
   end(): Verdict {
     this.stop()
-    return this.checker.verdict()
+    return all([this.checker.verdict(), ...[...this.problems].map(inconclusive)])
   }
 
   private stop(): void {

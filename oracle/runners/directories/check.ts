@@ -11,7 +11,7 @@ import { newestConfiguration } from '../../directories/ensemble-files.js'
 import { checkServerHistories } from '../../directories/histories.js'
 import { endOf } from '../../directories/lineage.js'
 import type { Coverage, Verdict, Violation } from '../../verdict.js'
-import { all } from '../../verdict.js'
+import { all, unchecked } from '../../verdict.js'
 import type { Location } from './location.js'
 import type { DirectoryScan } from './scan.js'
 import { readEntries, scanDirectory } from './scan.js'
@@ -49,7 +49,8 @@ export const checkDirectories = async (
   const states = await rebuildStates(fileSystem, scanned)
   // Check again, because the rebuilt data trees may reveal a newer configuration and thus different quorums.
   const verdict = checkServerHistories(ensembleOf(scanned, states, options))
-  return all([verdict, await checkRebuiltStates(fileSystem, states), checkReadability(scanned, states)])
+  const skipped = unchecked(scanned.flatMap(listUnchecked))
+  return all([verdict, await checkRebuiltStates(fileSystem, states), checkReadability(scanned, states), skipped])
 }
 
 /**
@@ -174,6 +175,20 @@ const statesCoverage = (compared: number, digests: number, snapshots: number): C
 })
 
 // --- inconclusive results
+
+/** Lists the parts of a directory that a correct server may have or lack, and that no check covers. */
+const listUnchecked = ({
+  files: { name, acceptedEpoch, currentEpoch, lineage },
+  repeated,
+}: DirectoryScan): readonly string[] => [
+  ...(acceptedEpoch === undefined || currentEpoch === undefined
+    ? [`the epochs of ${name}, which lacks an epoch file`]
+    : []),
+  ...(repeated > 0 ? [`the content of ${repeated} log records in ${name} that repeat an earlier zxid`] : []),
+  ...(lineage.replaced > 0
+    ? [`the order of ${lineage.replaced} log records in ${name} that a snapshot supersedes`]
+    : []),
+]
 
 /**
  * Returns the scan statistics as a verdict, which is inconclusive if files were unreadable or all histories are empty.

@@ -17,6 +17,7 @@ import type { FileSystem } from '../../../src/shell/storage/file-system.js'
 import { withFile } from '../../../src/shell/storage/file-system.js'
 import type { LogEnd } from '../../../src/shell/storage/log-reader.js'
 import { scanLog } from '../../../src/shell/storage/log-reader.js'
+import type { FilePrefix, NamedFile } from '../../../src/shell/storage/names.js'
 import { ACCEPTED_EPOCH, COMMITTED_ZXID, CURRENT_EPOCH, filesOf } from '../../../src/shell/storage/names.js'
 import { listSnapshots } from '../../../src/shell/storage/snapshots.js'
 import { showWireError } from '../../../src/wire/error.js'
@@ -75,7 +76,7 @@ export const scanDirectory = async (
   const problems: string[] = []
   const metadata = await readMetadata(directories, location.configuration, problems)
   const missingFiles = findMissingFiles(location, names, logs, metadata)
-  problems.push(...missingFiles)
+  problems.push(...missingFiles, ...findMisnamed(dataDirectory, names, 'snapshot', snapshots))
   const readEpoch = async (file: string): Promise<EpochFile | undefined> =>
     names.includes(file) ? epochIn(fileSystem, path.join(dataDirectory, file), problems) : undefined
   const files: ServerFiles = {
@@ -145,6 +146,22 @@ const findMissingFiles = (
   return messages
 }
 
+/**
+ * Returns a message for each file that has the prefix of a log or snapshot, but was not read as one. A crash may leave a
+ * temporary file, which holds nothing durable.
+ */
+const findMisnamed = (
+  directory: string,
+  names: readonly string[],
+  prefix: FilePrefix,
+  read: readonly NamedFile[],
+): readonly string[] => {
+  const known = new Set(read.map(({ name }) => name))
+  return names
+    .filter((name) => name.startsWith(`${prefix}.`) && !known.has(name) && !name.endsWith('.tmp'))
+    .map((name) => `${path.join(directory, name)}: not read, because of its name. Unpack, rename or remove the file`)
+}
+
 const newer = (one: Configuration | undefined, other: Configuration | undefined): Configuration | undefined =>
   one === undefined || (other !== undefined && Zxids.isAfter(other.version, one.version)) ? other : one
 
@@ -184,7 +201,9 @@ const scanLogs = async (
     if (status === 'Known') repeated += 1
     return undefined
   }
-  for (const { name } of filesOf('log', await fileSystem.list(directory))) {
+  const names = await fileSystem.list(directory)
+  const logs = filesOf('log', names)
+  for (const { name } of logs) {
     const file = await scanFile(fileSystem, path.join(directory, name), addRecord, progress)
     files.push(file)
     if (file.end.kind !== 'Damaged') continue
@@ -192,6 +211,7 @@ const scanLogs = async (
     // The rest of the damaged file is unknown, so the next record may not continue the history.
     lineage.interrupt()
   }
+  problems.push(...findMisnamed(directory, names, 'log', logs))
   const isPartial = problems.length > 0
   const records = files.reduce((sum, file) => sum + file.records, 0)
   return { files, lineage: lineage.end(), contents: contents.end(), records, repeated, problems, isPartial }

@@ -137,6 +137,28 @@ it('reports a gap if a log file is missing', async () => {
   })
 })
 
+describe('files that the checker cannot use', () => {
+  const checkWith = async (change: (disk: SimulatedDisk) => void | Promise<void>): Promise<Verdict> => {
+    const disk = makeDisk()
+    for (const id of [1, 2, 3]) await write(disk, id, at(1, 1, ...FIRST))
+    await change(disk)
+    return checkDirectories(disk.nextProcess(), locationsOf(3), { voters: [1, 2, 3] })
+  }
+
+  it.each([
+    ['log.100000004.gz', 'Inconclusive'],
+    ['snapshot.100000003.bak', 'Inconclusive'],
+    ['snapshot.100000003.tmp', 'Consistent'],
+  ])('include %s, with the verdict %s', async (name, kind) => {
+    expect(await checkWith((disk) => disk.put(`/1/version-2/${name}`, Uint8Array.of(1)))).toMatchObject({ kind })
+  })
+
+  it('are listed as not checked if an epoch file is missing', async () => {
+    expect(await checkWith(() => undefined)).not.toHaveProperty('coverage.notChecked')
+    expect(await checkWith((disk) => disk.remove('/1/version-2/acceptedEpoch'))).toHaveProperty('coverage.notChecked')
+  })
+})
+
 it.each([
   ['Q1', true, at(1, 1, ...FIRST)],
   ['H4', false, at(2, 2, ...FIRST, '1:4', '2:1')],

@@ -97,7 +97,13 @@ describe('traffic that cannot be checked', () => {
     encodeNotification({ state: 'LOOKING', vote, round: 9n, configurationVersion: ZERO }, ''),
   ].map((bytes): Chunk => ({ connection, from: 'dialler', bytes }))
 
+  const shortNotification = [
+    encodeHandshake({ id: 2, addresses: ['10.0.0.2:3888'] }),
+    Uint8Array.of(0, 0, 0, 1, 7),
+  ].map((bytes): Chunk => ({ connection, from: 'dialler', bytes }))
+
   it.each([
+    ['a malformed notification', shortNotification, 'server 1'],
     ['undecodable bytes', [garbage], 'server 1'],
     ['a vote from a non-member', nonMember, 'server 9'],
   ])('makes a correct run inconclusive: %s', (_, more, server) => {

@@ -7,6 +7,8 @@ import type { DirectoryOptions } from '../../../oracle/runners/directories/check
 import { checkDirectories } from '../../../oracle/runners/directories/check.js'
 import type { Location } from '../../../oracle/runners/directories/location.js'
 import { locateArgument, NAME_BOTH_DIRECTORIES } from '../../../oracle/runners/directories/location.js'
+import type { Verdict } from '../../../oracle/verdict.js'
+import { all, unchecked } from '../../../oracle/verdict.js'
 import { readOnlyFiles } from '../../../src/shell/storage/read-only.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Zxid } from '../../../src/core/zxid.js'
@@ -39,11 +41,11 @@ export const checkData = async (names: readonly string[], flags: DataFlags): Pro
   if (duplicate !== undefined) return reportUsageError(duplicate)
   try {
     if (flags.explain === true) return await explainEach(locations, flags)
-    const confirmed = await confirmLayout(locations)
+    const { confirmed, guesses } = await confirmLayout(locations)
     const task = await runTask(NOTHING_READ, (setStatus) =>
       checkDirectories(readOnlyFiles(), confirmed, optionsOf(flags, setStatus)),
     )
-    return await publish([{ subject: names.join(', '), verdict: verdictOfTask(task) }], flags)
+    return await publish([{ subject: names.join(', '), verdict: withGuesses(verdictOfTask(task), guesses) }], flags)
   } catch (thrown) {
     if (thrown instanceof StorageFailure) return reportUsageError(showStorageError(thrown.error))
     throw thrown
@@ -84,22 +86,30 @@ const showBytesRead = (setStatus: SetStatus): ((bytes: number, name: string) => 
  *
  * If such a member has no logs there, they may be elsewhere, which makes the verdict inconclusive. But members normally
  * share one layout. If another member has logs in its dataDir, the first has probably just received a snapshot. This
- * function then prints a warning and clears `isLogDirectoryAssumed`, which allows a definite verdict.
+ * function then returns that guess and clears `isLogDirectoryAssumed`, which allows a definite verdict.
  */
-const confirmLayout = async (locations: readonly Location[]): Promise<readonly Location[]> => {
+const confirmLayout = async (
+  locations: readonly Location[],
+): Promise<{ readonly confirmed: readonly Location[]; readonly guesses: readonly string[] }> => {
   const assumed = locations.filter(({ isLogDirectoryAssumed }) => isLogDirectoryAssumed === true)
   const withoutLogs: string[] = []
   for (const { directory, name } of assumed)
     if (filesOf('log', await readOnlyFiles().list(directory)).length === 0) withoutLogs.push(name)
   // If no member has logs in its dataDir, the layout remains unconfirmed.
-  if (withoutLogs.length === assumed.length) return locations
-  for (const name of withoutLogs)
-    await printText(
-      `warning: ${name} has no transaction logs. ${NAME_BOTH_DIRECTORIES}, if the logs are elsewhere\n`,
-      process.stderr,
-    )
-  return locations.map((location) => ({ ...location, isLogDirectoryAssumed: false }))
+  if (withoutLogs.length === assumed.length) return { confirmed: locations, guesses: [] }
+  return {
+    confirmed: locations.map((location) => ({ ...location, isLogDirectoryAssumed: false })),
+    guesses: withoutLogs.map(
+      (name) => `${name} has no transaction logs. ${NAME_BOTH_DIRECTORIES}, if they are elsewhere.`,
+    ),
+  }
 }
+
+/** Adds the guesses about the input to the verdict, so that every format of the report shows them. */
+const withGuesses = (verdict: Verdict, guesses: readonly string[]): Verdict =>
+  verdict.kind === 'Violation'
+    ? { ...verdict, what: [verdict.what, ...guesses].join(' ') }
+    : all([verdict, unchecked(guesses)])
 
 /**
  * Prints the diagnoses. Resolves to exit code 1 if a directory is damaged or a server would refuse to start from it. A

@@ -16,6 +16,7 @@ import { encodeHandshake, encodeNotification } from '../../../../src/wire/electi
 import type { Address } from '../../../../src/shell/network/address.js'
 import type { Destination, Side } from '../../../traffic/connection.js'
 import type { Verdict, Violation } from '../../../verdict.js'
+import { all, inconclusive } from '../../../verdict.js'
 import { Recorder } from '../recorder.js'
 import { checkDisks, HOST, loopbackConfiguration, Member } from '../member.js'
 import { ScriptedPeer } from './scripted-peer.js'
@@ -310,8 +311,9 @@ export class ScenarioHarness {
     if (traffic.kind === 'Violation') return traffic
     if (this.violation?.kind === 'Violation') return this.violation
     const disks = await this.checkDisks()
-    // Report only violations. Other verdicts mean little, because most of the directories are synthetic.
-    return disks.kind === 'Violation' && !this.isExcepted(disks) ? disks : traffic
+    // Most directories are synthetic, so only a violation counts. `crash` has recorded any damage to the real one.
+    if (disks.kind !== 'Violation') return traffic
+    return this.isExcepted(disks) ? all([traffic, inconclusive(`ignored as requested: ${disks.what}`)]) : disks
   }
 
   private isExcepted({ clauses: [first = ''] }: Violation): boolean {

@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import type { Random } from '../../../../model/simulator/random.js'
 import { makeRandom } from '../../../../model/simulator/random.js'
 import type { Verdict } from '../../../verdict.js'
-import { all, inconclusive } from '../../../verdict.js'
+import { NO_LEADER } from '../../../protocol/checker.js'
+import { all, inconclusive, unchecked } from '../../../verdict.js'
 import { ScenarioAborted } from './peer-connection.js'
 import { canFillDisk } from './full-disk.js'
 import { SequenceGenerator } from './generator.js'
@@ -73,6 +74,7 @@ export const runScenarios = async (
   const { seed, budgetMs, stop, progress } = options
   const endMs = performance.now() + budgetMs
   const verdicts: Verdict[] = []
+  const notChecked: string[] = []
   const counts = new Map<string, number>()
   const ordered = shuffled(selections, makeRandom(seed)).filter(canRun)
   let count = 0
@@ -86,17 +88,22 @@ export const runScenarios = async (
     const result = await runScenario(selection, { ...options, directory })
     const { verdict, abortReason, hasStarted } = result
     // If the server does not start, the remaining scenarios cannot run either.
+    if (!hasStarted && count > 0) verdicts.push(inconclusive(`the server did not start in ${title}. See ${directory}`))
     if (!hasStarted) break
     count += 1
     // The summary lists each outcome as a label with count 1.
     counts.set(`${title}: ${verdict.kind === 'Violation' ? 'violation' : (abortReason ?? 'completed')}`, 1)
     if (verdict.kind === 'Violation') return { verdicts, failures: [result], skipped: [], isOutOfTime, counts }
+    if (abortReason !== undefined) notChecked.push(`the end of ${title}, because ${abortReason}`)
     if (result.isReportable) verdicts.push(verdict)
     else if (typeof selection !== 'string')
       verdicts.push(inconclusive(`${title} checks nothing. Add a step in which the server takes part, such as sync`))
   }
   const skipped = [...ordered.slice(count), ...selections.filter((selection) => !ordered.includes(selection))]
   for (const selection of skipped) counts.set(`scenario ${showSelection(selection)}: not run`, 1)
+  if (skipped.length > 0) notChecked.push(`scenarios that did not run: ${skipped.map(showSelection).join(' ')}`)
+  // Without any verdict, the caller reports that nothing was checked.
+  if (verdicts.length > 0) verdicts.push(unchecked(notChecked))
   return { verdicts, failures: [], skipped, isOutOfTime, counts }
 }
 
@@ -181,9 +188,13 @@ export const runScenario = async (
     const incomplete = inconclusive(`scenario ${showSelection(ran)} ended early: ${abortReason}. See ${directory}`)
     return { ...result, verdict: all([checked, incomplete]), isReportable: true }
   }
-  // The checker counts the action `establish` whenever a leader completes synchronization with a quorum.
-  const hasLeader = checked.kind === 'Violation' || (checked.coverage.counts.get('establish') ?? 0) > 0
-  return { ...result, verdict: checked, isReportable: hasLeader && harness.hasConnected }
+  return { ...result, verdict: checked, isReportable: isReportable(checked, harness.hasConnected) }
+}
+
+/** Returns whether a verdict has a finding, or covers an established epoch in which the server took part. */
+const isReportable = (verdict: Verdict, hasConnected: boolean): boolean => {
+  if (verdict.kind === 'Inconclusive') return verdict.reasons.some((reason) => reason !== NO_LEADER)
+  return verdict.kind === 'Violation' || hasConnected
 }
 
 /** Runs a scenario. Resolves to the reason why it was aborted, or to undefined if it completed. */
