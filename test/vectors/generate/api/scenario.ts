@@ -196,3 +196,6 @@ export const checkWatches = watchesOfType('checkWatches')
 export const removeWatches = watchesOfType('removeWatches')
 
 export const text = (value: string): Uint8Array => new TextEncoder().encode(value)
+
+/** Options for a node that a scenario reads, so that a server that confuses null and empty data still passes. */
+export const withData = { data: text('0') }

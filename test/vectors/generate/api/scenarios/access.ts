@@ -20,6 +20,7 @@ import {
   second,
   setData,
   text,
+  withData,
 } from '../scenario.js'
 import type { Scenario } from '../scenario.js'
 
@@ -33,7 +34,7 @@ export const access: readonly Scenario[] = [
   ),
   scenario(
     'access: a read-only ACL denies writes, and NOAUTH takes precedence over BADVERSION',
-    ok(create('/a', { acl: anyone('r') })),
+    ok(create('/a', { ...withData, acl: anyone('r') })),
     fails('NOAUTH', setData('/a', text('1'))),
     fails('NOAUTH', setData('/a', text('1'), 7)),
     ok(getData('/a')),

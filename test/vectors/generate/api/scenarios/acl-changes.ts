@@ -15,6 +15,7 @@ import {
   setAcl,
   setData,
   text,
+  withData,
 } from '../scenario.js'
 import type { Scenario } from '../scenario.js'
 
@@ -77,14 +78,14 @@ export const aclChanges: readonly Scenario[] = [
   ),
   scenario(
     'setACL: triggers no watch',
-    ok(create('/a')),
+    ok(create('/a', withData)),
     ok(getData('/a', 'watch')),
     ok(setAcl('/a', anyone('ra'))),
     ok(remove('/a'), event('NodeDeleted', '/a')),
   ),
   scenario(
     'auth: a digest ACL admits only the connection that sent the right password',
-    ok(create('/a', { acl: ONLY_BOB })),
+    ok(create('/a', { ...withData, acl: ONLY_BOB })),
     connects(2),
     second(authenticate('bob:secret'), ok(getData('/a'))),
     authenticate('bob:wrong'),

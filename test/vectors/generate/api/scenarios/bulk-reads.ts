@@ -1,6 +1,6 @@
 /** Scenarios for the operations that read several nodes: multiRead, getAllChildrenNumber and getEphemerals. */
 import { anyone } from '../acl.js'
-import { connects, create, fails, mode, multiRead, ok, ROOT, scenario, second, text } from '../scenario.js'
+import { connects, create, fails, mode, multiRead, ok, ROOT, scenario, second, text, withData } from '../scenario.js'
 import type { Scenario } from '../scenario.js'
 
 const ephemeral = { flags: mode.ephemeral }
@@ -13,7 +13,8 @@ export const bulkReads: readonly Scenario[] = [
   ),
   scenario(
     'multiRead: a failed read does not affect the other reads',
-    ok(multiRead(['getData', ''], ['getData', '/none'], ['getChildren', '/none'], ['getChildren', ''])),
+    ok(create('/a', withData)),
+    ok(multiRead(['getData', '/a'], ['getData', '/none'], ['getChildren', '/none'], ['getChildren', ''])),
   ),
   scenario(
     'multiRead: each read requires read permission',

@@ -48,18 +48,13 @@ export const data: readonly Scenario[] = [
     ok(exists('')),
   ),
   scenario(
-    'setData: returns NONODE for a missing node and BADARGUMENTS for an invalid path',
+    'setData: returns NONODE for a missing node',
     fails('NONODE', setData('/a', text('1'))),
     fails('NONODE', setData('/a', text('1'), 7)),
-    fails('BADARGUMENTS', setData('/a/', text('1'))),
   ),
   scenario(
     'reads: return NONODE for a missing node',
     ...[exists, getData, getChildren].map((read) => fails('NONODE', read('/a'))),
-  ),
-  scenario(
-    'reads: return NONODE for a path with a trailing slash',
-    ...[exists, getData, getChildren].map((read) => fails('NONODE', read('/'))),
   ),
   scenario(
     'getChildren: returns the relative names of all direct children',

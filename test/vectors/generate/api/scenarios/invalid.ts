@@ -12,6 +12,8 @@ import {
   ROOT,
   scenario,
   second,
+  setData,
+  text,
 } from '../scenario.js'
 import type { Scenario } from '../scenario.js'
 
@@ -26,6 +28,7 @@ export const invalidRequests: readonly Scenario[] = [
     fails('BADARGUMENTS', create('', { path: '' })),
   ),
   scenario('delete: rejects a relative path', fails('BADARGUMENTS', { op: 'delete', path: RELATIVE, version: -1 })),
+  scenario('setData: rejects an invalid path', fails('BADARGUMENTS', setData('/a/', text('1')))),
   scenario(
     'an unknown opcode returns UNIMPLEMENTED and closes the connection',
     connects(2),

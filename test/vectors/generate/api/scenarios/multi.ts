@@ -16,6 +16,7 @@ import {
   scenario,
   setData,
   text,
+  withData,
 } from '../scenario.js'
 import type { Scenario } from '../scenario.js'
 
@@ -24,7 +25,7 @@ const sequential = { flags: mode.sequential }
 export const multis: readonly Scenario[] = [
   scenario(
     'multi: supports check, create, setData and delete',
-    ok(create('/a')),
+    ok(create('/a', withData)),
     ok(multi(check('/a', 0), create('/b', { data: text('1') }), setData('/a', text('2'), 0), remove('/b', 0))),
     ok(getData('/a')),
   ),
@@ -41,7 +42,7 @@ export const multis: readonly Scenario[] = [
   ),
   scenario(
     'multi: a failure changes nothing, and reports 0 for earlier operations and -2 for later ones',
-    ok(create('/a')),
+    ok(create('/a', withData)),
     failsAt(
       ['OK', create('/b')],
       ['OK', setData('/a', text('1'))],
@@ -81,7 +82,7 @@ export const multis: readonly Scenario[] = [
   scenario(
     'multi: triggers watches before the reply, and only if it succeeds',
     fails('NONODE', exists('/b', 'watch')),
-    ok(create('/a')),
+    ok(create('/a', withData)),
     ok(getData('/a', 'watch')),
     ok(multi(setData('/a', text('1')), create('/b')), event('NodeDataChanged', '/a'), event('NodeCreated', '/b')),
     ok(exists('/a', 'watch')),

@@ -20,6 +20,7 @@ import {
   second,
   setData,
   text,
+  withData,
 } from '../scenario.js'
 import type { Scenario } from '../scenario.js'
 
@@ -64,7 +65,7 @@ export const persistentWatches: readonly Scenario[] = [
   ),
   scenario(
     `persistent watch: outlives a one-time watch on the same path${NOT_IN_3_8}`,
-    ok(create('/a')),
+    ok(create('/a', withData)),
     ok(addWatch('/a', 'persistent')),
     ok(getData('/a', 'watch')),
     ok(setData('/a', null), event('NodeDataChanged', '/a')),

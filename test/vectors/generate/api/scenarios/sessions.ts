@@ -18,6 +18,7 @@ import {
   setData,
   text,
   third,
+  withData,
 } from '../scenario.js'
 import type { Scenario } from '../scenario.js'
 
@@ -53,7 +54,7 @@ export const sessions: readonly Scenario[] = [
   scenario(
     'session: closing triggers the watches on all its ephemeral nodes and their parent',
     connects(2),
-    second(ok(create('/a', ephemeral)), ok(create('/b', ephemeral))),
+    second(ok(create('/a', { ...withData, ...ephemeral })), ok(create('/b', { ...withData, ...ephemeral }))),
     ok(getData('/a', 'watch')),
     ok(getData('/b', 'watch')),
     ok(getChildren('', 'watch')),
@@ -74,7 +75,7 @@ export const sessions: readonly Scenario[] = [
   ),
   scenario(
     'session: watches do not move to a new connection',
-    ok(create('/a')),
+    ok(create('/a', withData)),
     connects(2),
     second(ok(getData('/a', 'watch'))),
     connects(3, { of: 2 }),

@@ -17,13 +17,14 @@ import {
   second,
   setData,
   text,
+  withData,
 } from '../scenario.js'
 import type { Scenario } from '../scenario.js'
 
 export const watchRemovals: readonly Scenario[] = [
   scenario(
     'checkWatches: finds a watch by its path and type',
-    ok(create('/a')),
+    ok(create('/a', withData)),
     ok(getData('/a', 'watch')),
     ok(checkWatches('/a', 'data')),
     ok(checkWatches('/a', 'any')),
@@ -45,7 +46,7 @@ export const watchRemovals: readonly Scenario[] = [
   ),
   scenario(
     'removeWatches: keeps the watches of other types',
-    ok(create('/a')),
+    ok(create('/a', withData)),
     ok(getData('/a', 'watch')),
     ok(getChildren('/a', 'watch')),
     ok(removeWatches('/a', 'children')),

@@ -14,13 +14,14 @@ import {
   second,
   setData,
   text,
+  withData,
 } from '../scenario.js'
 import type { Scenario } from '../scenario.js'
 
 export const watches: readonly Scenario[] = [
   scenario(
     'watch: a getData watch fires once when the data changes',
-    ok(create('/a')),
+    ok(create('/a', withData)),
     ok(getData('/a', 'watch')),
     ok(setData('/a', text('1')), event('NodeDataChanged', '/a')),
     ok(setData('/a', text('2'))),
@@ -67,7 +68,7 @@ export const watches: readonly Scenario[] = [
   ),
   scenario(
     'watch: a watch that is set twice fires once',
-    ok(create('/a')),
+    ok(create('/a', withData)),
     ok(getData('/a', 'watch')),
     ok(getData('/a', 'watch')),
     ok(setData('/a', text('1')), event('NodeDataChanged', '/a')),
@@ -75,7 +76,7 @@ export const watches: readonly Scenario[] = [
   ),
   scenario(
     'watch: deleting a node with data and child watches sends one event',
-    ok(create('/a')),
+    ok(create('/a', withData)),
     ok(getData('/a', 'watch')),
     ok(exists('/a', 'watch')),
     ok(getChildren('/a', 'watch')),
@@ -85,7 +86,7 @@ export const watches: readonly Scenario[] = [
     'watch: one write triggers the watches on the node and on its parent',
     fails('NONODE', exists('/a', 'watch')),
     ok(getChildren('', 'watch')),
-    ok(create('/a'), event('NodeCreated', '/a'), event('NodeChildrenChanged', '')),
+    ok(create('/a', withData), event('NodeCreated', '/a'), event('NodeChildrenChanged', '')),
     ok(getData('/a', 'watch')),
     ok(getChildren('', 'watch')),
     ok(remove('/a'), event('NodeDeleted', '/a'), event('NodeChildrenChanged', '')),
@@ -99,7 +100,7 @@ export const watches: readonly Scenario[] = [
   ),
   scenario(
     'watch: a failed write triggers no watch',
-    ok(create('/a')),
+    ok(create('/a', withData)),
     ok(getData('/a', 'watch')),
     fails('BADVERSION', setData('/a', text('1'), 7)),
     fails('BADVERSION', remove('/a', 7)),
@@ -107,14 +108,14 @@ export const watches: readonly Scenario[] = [
   ),
   scenario(
     'watch: a read without the watch flag keeps an existing watch',
-    ok(create('/a')),
+    ok(create('/a', withData)),
     ok(getData('/a', 'watch')),
     ok(getData('/a')),
     ok(remove('/a'), event('NodeDeleted', '/a')),
   ),
   scenario(
     "watch: the event for another client's write arrives before the new data",
-    ok(create('/a')),
+    ok(create('/a', withData)),
     connects(2),
     second(ok(getData('/a', 'watch'))),
     ok(setData('/a', text('1'))),
@@ -122,7 +123,7 @@ export const watches: readonly Scenario[] = [
   ),
   scenario(
     'watch: each connection has its own watches',
-    ok(create('/a')),
+    ok(create('/a', withData)),
     connects(2),
     ok(getData('/a', 'watch')),
     second(ok(getData('/a', 'watch')), ok(remove('/a'), event('NodeDeleted', '/a'))),
@@ -155,7 +156,7 @@ export const watches: readonly Scenario[] = [
   ),
   scenario(
     'setWatches: re-registers watches on unchanged nodes',
-    ok(create('/a')),
+    ok(create('/a', withData)),
     ok(getData('/a')),
     ok({ op: 'restoreWatches', since: -1, data: ['/a'], exist: ['/b'], child: ['/a'] }),
     ok(create('/b'), event('NodeCreated', '/b')),
