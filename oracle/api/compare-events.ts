@@ -2,8 +2,9 @@
  * Compares watch events. The replies on a connection divide its events into intervals. An event must arrive in the same
  * interval as in the recording, so a missing or extra event does not affect the comparison of the others.
  */
-import type { Request } from '../../src/service/request.js'
+import { isAnyone, permission } from '../../src/service/acl.js'
 import { watchedParentOf } from '../../src/service/path.js'
+import type { Request } from '../../src/service/request.js'
 import { addWatchMode } from '../../src/service/watcher-type.js'
 import type { Check, Checks, Finding } from './finding.js'
 import type { Step } from './scenario.js'
@@ -30,7 +31,8 @@ export const compareEvents = (transcript: Transcript): Checks => {
     ...extra.map((event) => describeExtra(steps, event, received)),
     ...compareOrder(steps, expected, (event) => {
       const partner = partners.get(event)
-      return partner === undefined || !isSame(event, partner) ? -1 : received.indexOf(partner)
+      // A late or wrong event has its own finding.
+      return partner !== undefined && isOnTime(event, partner) ? received.indexOf(partner) : -1
     }),
   ]
 }
@@ -59,11 +61,12 @@ const isSame = (a: Event, b: Event): boolean => a.on === b.on && a.type === b.ty
 
 type Likeness = (expected: Event, received: Event) => boolean
 
+const isOnTime: Likeness = (a, b) => isSame(a, b) && a.interval === b.interval
 const isSimilar: Likeness = (a, b) => a.on === b.on && (a.type === b.type || a.path === b.path)
 
 /** The ways in which a received event can stand for an expected one, from the closest to the loosest. */
 const LIKENESSES: readonly Likeness[] = [
-  (a, b) => isSame(a, b) && a.interval === b.interval,
+  isOnTime,
   (a, b) => isSame(a, b) && a.interval < b.interval,
   (a, b) => isSimilar(a, b) && a.interval === b.interval,
   (a, b) => isSimilar(a, b) && a.interval + 1 === b.interval,
@@ -89,7 +92,7 @@ const show = ({ type, path }: Event): string => `${type} ${path}`
 const compareEvent = (steps: readonly Step[], expected: Event, received: Event | undefined): Check | Finding => {
   const { step, type } = expected
   const watches = watchesFor(steps, expected)
-  const { family, kind } = watches.at(-1) ?? NO_WATCH
+  const { family, kind } = watches.findLast((watch) => watch.family === 'addWatch') ?? watches.at(-1) ?? NO_WATCH
   const what = `watch event: expected ${show(expected)}, got ${received === undefined ? 'nothing' : show(received)}`
   const trigger = steps[triggerOf(steps, expected)]
   const op = trigger?.kind === 'send' ? trigger.request.op : ''
@@ -101,6 +104,11 @@ const compareEvent = (steps: readonly Step[], expected: Event, received: Event |
     return { topic, tags: [type, ...cause, ...watches.flatMap((watch) => [watch.family, watch.kind])], step, what }
   }
   if (received.interval === expected.interval) return check
+  if (op.startsWith('setWatches') && received.interval === expected.interval + 1) {
+    const rule = 'ZooKeeper sends the missed events first. The reply to setWatches shows no change.'
+    const what = `${show(expected)} arrived after the reply to ${op}`
+    return { topic: 'event.after-setWatches', step, what, rule, isHarmless: true }
+  }
   return {
     topic: 'watches.late',
     step,
@@ -117,7 +125,11 @@ const describeExtra = (steps: readonly Step[], event: Event, received: readonly 
     .filter(({ on, path }) => on === event.on && path === event.path)
   const isRepeated = earlier.some((each) => isSame(each, event) && each.interval === event.interval)
   const hasFired = (family === 'watches' || family === 'setWatches') && earlier.some(({ step }) => step >= since)
-  const { step } = event
+  // The reply to the last request may show that the request wrongly succeeded, which would explain the event.
+  const step = Math.max(
+    event.step,
+    steps.findIndex(({ kind }, index) => index > event.step && kind === 'reply'),
+  )
   if (isRepeated || hasFired) {
     const rule = 'A one-time watch fires once, and a connection receives one event per change and path.'
     return {
@@ -129,9 +141,20 @@ const describeExtra = (steps: readonly Step[], event: Event, received: readonly 
     }
   }
   const what = `watch event: expected nothing, got ${show(event)}`
+  // A server that ignores ACLs also sends this event.
+  if (isUnreadable(steps, event.path))
+    return { topic: 'err.NOAUTH', tags: ['event'], symptom: 'OK', subject: 'event', step, what, isFinal: true }
   // The event has used up the watch, so the watch's proper event will be missing.
   return { topic: 'event.extra', symptom: family, tags: [kind, event.type], step, what, isFinal: true }
 }
+
+const isUnreadable = (steps: readonly Step[], path: string): boolean =>
+  steps.some((each) => {
+    if (each.kind !== 'send' || !('flags' in each.request) || each.request.path !== path) return false
+    return (
+      each.request.acl?.some(({ id, permissions }) => isAnyone(id) && (permissions & permission.READ) !== 0) !== true
+    )
+  })
 
 /** ZooKeeper orders the events of different changes. It does not promise an order within one change. */
 const compareOrder = (

@@ -1,7 +1,7 @@
 /** Compares the stats of a scenario. Zxids and times are symbols, so only their relations are compared. */
 import { watchedParentOf } from '../../src/service/path.js'
 import type { Check, Checks, Finding } from './finding.js'
-import { showMismatch } from './finding.js'
+import { showMismatch, STAT } from './finding.js'
 import type { Fields, Step } from './scenario.js'
 import { operationsOf, pairsOf, resultsIn } from './scenario.js'
 
@@ -41,7 +41,7 @@ export const compareStats = (steps: readonly Step[], pairs: readonly StatPair[])
       if (wanted === undefined || (typeof found !== 'string' && typeof found !== 'number')) return []
       const isSymbol = typeof wanted === 'string' && /^[tz]\d+$/.test(wanted)
       const mismatch = isSymbol ? bind(symbols, field, wanted, BigInt(found)) : compareValues(field, wanted, found)
-      const topic = `stat.${field}`
+      const topic = STAT + field
       return [
         mismatch === undefined ? { topic } : { topic, tags: changesOf(steps, step, path), step, rule, ...mismatch },
       ]
@@ -51,7 +51,8 @@ export const compareStats = (steps: readonly Step[], pairs: readonly StatPair[])
 
 const compareValues = (field: string, expected: Fields[string], actual: string | number): Mismatch => {
   if (expected === actual) return undefined
-  const direction = typeof actual === 'number' ? { symptom: actual > Number(expected) ? 'high' : 'low' } : {}
+  const isCounter = typeof actual === 'number' && typeof expected === 'number'
+  const direction = isCounter && { symptom: actual > expected ? 'high' : 'low' }
   return { what: showMismatch(field, expected, actual), ...direction }
 }
 

@@ -4,6 +4,7 @@ import { showWireError } from '../../src/wire/error.js'
 import { compareEvents } from './compare-events.js'
 import type { StatPair } from './compare-stats.js'
 import { compareStats } from './compare-stats.js'
+import { showRequest } from './evidence.js'
 import type { Check, Checks, Finding } from './finding.js'
 import { isFinding, showMismatch } from './finding.js'
 import type { Fields, Operation, Step } from './scenario.js'
@@ -42,8 +43,10 @@ const withoutEffects = (checks: Checks, { scenario: { steps }, entries, outage }
   const isEventStep = (step: number): boolean => steps[step]?.kind === 'event'
   const lastSent = entries.findLast((entry) => entry.kind === 'Sent')?.step ?? 0
   const end = first?.step ?? (outage === undefined ? Infinity : lastSent)
-  const isEffect = ({ step }: Finding): boolean =>
-    step > end || (step < end && end < Infinity && steps.slice(step, end).every((_, at) => isEventStep(step + at)))
+  const isEffect = ({ step, isFinal = false }: Finding): boolean =>
+    isFinal ||
+    step > end ||
+    (step < end && end < Infinity && steps.slice(step, end).every((_, at) => isEventStep(step + at)))
   return checks.filter((check) => !isFinding(check) || check === first || !isEffect(check))
 }
 
@@ -120,16 +123,24 @@ const describeStray = ({ problem }: Extract<Entry, { kind: 'Stray' }>, earlier: 
   isFinal: true,
 })
 
-const describeOutage = ({ scenario, entries, outage }: Transcript): Checks => {
+const describeOutage = ({ scenario: { steps }, entries, outage }: Transcript): Checks => {
   if (outage === undefined) return []
   const { kind, isAttributed } = outage
   const last =
     entries.findLast((entry) => entry.kind === 'NoResponse') ?? entries.findLast((entry) => entry.kind === 'Sent')
-  const name = nameOf(scenario.steps[last?.step ?? -1])
+  const step = last?.step ?? 0
+  const sent = steps[step]
   const effect = kind === 'crash' ? 'crashed or closed all connections' : 'stopped responding on all connections'
-  const what = `the server ${effect} after ${name}${isAttributed ? '' : ' or a concurrent request'}`
   const rule = 'No request makes the server unavailable to other clients.'
-  return [{ topic: `${kind}.${isAttributed ? name : 'unattributed'}`, step: last?.step ?? 0, what, rule }]
+  if (sent === undefined)
+    return [{ topic: `${kind}.unattributed`, step, what: `the server ${effect} between scenarios`, rule }]
+  const what = `the server ${effect} after ${sent.kind === 'send' ? showRequest(sent.request) : nameOf(sent)}`
+  if (!isAttributed) return [{ topic: `${kind}.unattributed`, step, what: `${what} or a concurrent request`, rule }]
+  // The error that the request deserves tells apart the crashes in one operation.
+  const expected = steps[[...pairsOf(steps)].find(([, request]) => request === step)?.[0] ?? -1]
+  const err = expected?.kind === 'reply' ? String(expected.reply['err']) : 'OK'
+  const symptom = err !== 'OK' && err !== 'UNIMPLEMENTED' && { symptom: `instead-of-${err}` }
+  return [{ topic: `${kind}.${nameOf(sent)}`, step, what, rule, ...symptom }]
 }
 
 /** The replies to these requests may overtake others. */
@@ -248,7 +259,9 @@ const compareError = (
   const what = showMismatch(`${operation.op}${operation === request ? '' : ` in ${request.op}`}: err`, wanted, found)
   // Two different errors leave the same state. So does a read, unless it shows that a node is missing or left over.
   const isRead = !isWrite(operation) && !('operations' in operation) && !('watch' in operation && operation.watch)
-  const isFinal = [wanted, found].includes('OK') && (!isRead || [wanted, found].includes('NONODE'))
+  const hasDiverged = [wanted, found].includes('OK') && (!isRead || [wanted, found].includes('NONODE'))
+  // The server may close the connection after these errors.
+  const isFinal = hasDiverged || found === 'UNIMPLEMENTED' || operation.op === 'malformed'
   return { ...check, step, what, symptom: found, subject: `${name} ${found}`, isFinal }
 }
 

@@ -19,17 +19,18 @@ export interface Probe {
 }
 
 const path = `${ROOT}/a`
-const create = (flags: number) => ({ op: 'create', path, data: null, acl: OPEN, flags }) as const
+const data = new TextEncoder().encode('1')
+const create = (flags: number) => ({ op: 'create', path, data, acl: OPEN, flags }) as const
 const read = { path: ROOT, watch: false }
 const watchLists = { relativeZxid: ZERO, dataWatches: [], existWatches: [path], childWatches: [] }
 const watch: Request = { op: 'exists', path: ROOT, watch: true }
 
-/** A feature is supported if the last of its requests succeeds. */
+/** A feature is supported if the server knows the last of its requests. */
 const PROBES: Readonly<Record<Feature, readonly Request[]>> = {
   delete: [create(0), { op: 'delete', path, version: -1 }],
   exists: [{ op: 'exists', ...read }],
   getData: [{ op: 'getData', ...read }],
-  setData: [{ op: 'setData', path: ROOT, data: Uint8Array.of(0x31), version: -1 }],
+  setData: [{ op: 'setData', path: ROOT, data, version: -1 }],
   getChildren: [{ op: 'getChildren', ...read }],
   ping: [{ op: 'ping' }],
   ephemeral: [create(1)],
@@ -56,8 +57,12 @@ const PROBES: Readonly<Record<Feature, readonly Request[]>> = {
 /** A server that lacks one of these features fails, because hardly any client works without them. */
 const ESSENTIAL: readonly Feature[] = ['delete', 'exists', 'getData', 'setData', 'getChildren', 'ping']
 
-/** These errors show that the server knows the operation. The scenarios report them. */
-const KNOWN: readonly unknown[] = ['OK', 'NONODE', 'NOWATCHER', 'BADVERSION', 'NODEEXISTS']
+/** Servers reject unknown opcodes with many errors, but not with these. */
+const SPECIFIC_ERRORS: readonly unknown[] = ['OK', 'NONODE', 'NOWATCHER', 'BADVERSION', 'NODEEXISTS']
+
+/** Returns whether a reply shows that the server knows the feature. The scenarios then report a wrong error. */
+const isKnown = (feature: Feature, err: unknown): boolean =>
+  ESSENTIAL.includes(feature) ? err !== undefined && err !== 'UNIMPLEMENTED' : SPECIFIC_ERRORS.includes(err)
 
 const RESUMPTION: Scenario = {
   name: 'probe: session resumption',
@@ -86,10 +91,12 @@ export const PROBE_SCENARIOS: readonly Scenario[] = [
 /** Interprets the transcripts of PROBE_SCENARIOS. A feature without a transcript is not listed as unsupported. */
 export const interpretProbes = (transcripts: readonly Transcript[]): Probe => {
   const failed = Object.keys(PROBES).flatMap((feature) => {
-    const transcript = transcripts.find(({ scenario }) => scenario.name === nameFor(feature))
+    const transcript = transcripts.find(
+      ({ scenario, outage }) => scenario.name === nameFor(feature) && outage?.isAttributed !== false,
+    )
     if (transcript === undefined) return []
     const reply = replyTo(transcript, transcript.scenario.steps.length - 2)
-    const isSupported = transcript.outage?.isAttributed !== true && KNOWN.includes(reply?.fields['err'])
+    const isSupported = transcript.outage === undefined && isKnown(feature, reply?.fields['err'])
     return isSupported ? [] : [{ feature, transcript }]
   })
   const missing = failed
@@ -114,7 +121,7 @@ export const interpretProbes = (transcripts: readonly Transcript[]): Probe => {
   }
 }
 
-const isOutage = ({ id }: Difference): boolean => /^(?:crash|hang)\./.test(id)
+export const isOutage = ({ id }: Difference): boolean => /^(?:crash|hang)\./.test(id)
 
 /** Several unsupported opcodes that crash the server have one cause. */
 const mergeOutages = (outages: readonly Difference[]): readonly Difference[] => {

@@ -1,6 +1,9 @@
 /** The results of single comparisons, before they are grouped by cause. */
 import type { Value } from './scenario.js'
 
+/** The start of the topics for the fields of a stat. */
+export const STAT = 'stat.'
+
 /** One comparison. Tags describe its circumstances, such as the operation, and contain no white space. */
 export interface Check {
   /** What was compared, such as `stat.cversion`. It is the first part of the id of a difference. */

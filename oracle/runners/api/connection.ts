@@ -1,4 +1,4 @@
-/** A client connection that sends exactly what a scenario says. It never pings, retries or reconnects. */
+/** A client connection that sends exactly what a scenario says. It never retries or reconnects. */
 import type { Socket } from 'node:net'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { ZERO } from '../../../src/core/zxid.js'
@@ -17,6 +17,8 @@ const RESERVED_XIDS: Readonly<Record<string, number>> = { ping: -2, auth: -4, se
 /** No scenario has a larger response, or more frames on one connection. */
 const MAX_FRAME_BYTES = 1 << 16
 const MAX_FRAMES = 500
+
+const MIN_PING_INTERVAL_MS = 100
 
 const NEW_SESSION: ConnectRequest = {
   protocolVersion: 0,
@@ -47,6 +49,7 @@ export class Connection {
   private outstanding: readonly Outstanding[] = []
   private xid = 0
   private frames = 0
+  private pings: NodeJS.Timeout | undefined
   private readonly splitter = new FrameSplitter(MAX_FRAME_BYTES)
   private readonly waiters = new Set<() => void>()
 
@@ -112,6 +115,7 @@ export class Connection {
 
   close(reason = 'the client closed the connection'): void {
     this.closure ??= reason
+    clearInterval(this.pings)
     this.socket.destroy()
     for (const check of this.waiters) check()
   }
@@ -130,8 +134,11 @@ export class Connection {
 
   private receiveSession(frame: Uint8Array): void {
     const response = decodeConnectResponse(frame)
-    if (isLeft(response)) this.reject()
-    else this.session = response.right
+    if (isLeft(response)) return this.reject()
+    this.session = response.right
+    // Without pings, a short session would expire while another connection waits.
+    const ping = (): void => (this.isIdle ? this.send({ op: 'ping' }, () => undefined) : undefined)
+    this.pings = setInterval(ping, Math.max(MIN_PING_INTERVAL_MS, this.session.timeoutMs / 3))
   }
 
   private receiveFrame(bytes: Uint8Array): void {

@@ -25,15 +25,17 @@ const MAX_IN_FLIGHT = 10
 const SLOW_MS = 150
 const RETRY_MS = 100
 
-/** Returns the transcript of each scenario, or the reason why it did not run. */
-export const playAll = async (
-  target: Target,
-  scenarios: readonly Scenario[],
-  options: PlayOptions = {},
-): Promise<ReadonlyMap<Scenario, Transcript | string>> => {
-  const results = await new Player(target, scenarios, options).run()
-  return new Map(scenarios.map((scenario) => [scenario, results.get(scenario) ?? 'the run was stopped']))
+export interface Plays {
+  /** The transcript of each scenario, or the reason why it did not run. */
+  readonly results: ReadonlyMap<Scenario, Transcript | string>
+  /** The outages that no single scenario reproduced. */
+  readonly unattributed: readonly Transcript[]
 }
+
+const BETWEEN_SCENARIOS: Transcript = { scenario: { name: 'setup or teardown', steps: [] }, entries: [] }
+
+export const playAll = (target: Target, scenarios: readonly Scenario[], options: PlayOptions = {}): Promise<Plays> =>
+  new Player(target, scenarios, options).run()
 
 /** Returns why a server grants no session, or undefined if it grants one. */
 export const findObstacle = async (
@@ -64,6 +66,7 @@ const transcriptsOf = (attempts: readonly Attempt[]): readonly Transcript[] =>
 
 class Player {
   private readonly results = new Map<Scenario, Transcript | string>()
+  private readonly unattributed: Transcript[] = []
   private readonly limits: Limits
   /** Set once a server has failed to return. */
   private obstacle: string | undefined
@@ -76,12 +79,12 @@ class Player {
     this.limits = { ...LIMITS, ...options.limits }
   }
 
-  async run(): Promise<ReadonlyMap<Scenario, Transcript | string>> {
+  async run(): Promise<Plays> {
     const queue = [...this.scenarios]
     while (queue.length > 0 && this.canContinue()) await this.investigate(await this.playUntilDisrupted(queue))
-    for (const scenario of this.scenarios)
-      if (this.obstacle !== undefined && !this.results.has(scenario)) this.results.set(scenario, this.obstacle)
-    return this.results
+    const reason = this.obstacle ?? 'the run was stopped'
+    const results = new Map(this.scenarios.map((scenario) => [scenario, this.results.get(scenario) ?? reason]))
+    return { results, unattributed: this.unattributed }
   }
 
   private canContinue(): boolean {
@@ -111,7 +114,7 @@ class Player {
   /** Finds the scenario that caused an outage, by repeating the disrupted ones alone. */
   private async investigate(disrupted: readonly Attempt[]): Promise<void> {
     if (disrupted.length === 0) return
-    await this.recover(disrupted)
+    const wasDown = await this.recover(disrupted)
     const suspects = disrupted.filter(({ played }) => played.kind === 'Played')
     const culprit = suspects.length === 1 ? suspects[0] : undefined
     if (culprit !== undefined) this.accept(culprit)
@@ -126,10 +129,14 @@ class Player {
       if (attempt.played.kind === 'NoSession') this.obstacle ??= attempt.played.reason
     }
     if (culprit !== undefined || transcriptsOf(repeated).some(({ outage }) => outage !== undefined)) return
-    // The outage did not recur, but it must still be reported.
-    const last = transcriptsOf(suspects).at(-1)
-    if (last?.outage !== undefined)
-      this.results.set(last.scenario, { ...last, outage: { ...last.outage, isAttributed: false } })
+    // The outage has no known cause, but it must still be reported.
+    const transcripts = transcriptsOf(suspects)
+    const likeliest =
+      transcripts.find(({ entries }) => entries.some(({ kind }) => kind === 'NoResponse')) ??
+      transcripts[0] ??
+      (wasDown ? BETWEEN_SCENARIOS : undefined)
+    if (likeliest === undefined) return
+    this.unattributed.push({ ...likeliest, outage: { kind: likeliest.outage?.kind ?? 'crash', isAttributed: false } })
   }
 
   /** All connections of a scenario go to one server, because another server's reads may be stale. */
@@ -146,16 +153,22 @@ class Player {
     this.options.onProgress?.(this.results.size, this.scenarios.length)
   }
 
-  /** Waits until all servers grant sessions again, and deletes the nodes of the disrupted attempts. */
-  private async recover(disrupted: readonly Attempt[]): Promise<void> {
+  /**
+   * Waits until all servers grant sessions again, and deletes the nodes of the disrupted attempts. Returns whether a
+   * server was unavailable.
+   */
+  private async recover(disrupted: readonly Attempt[]): Promise<boolean> {
     const deadline = performance.now() + this.limits.returnMs
+    let wasDown = false
     for (const server of this.target.servers) {
       while (this.canContinue() && (await findObstacle(this.target, server, this.options)) !== undefined) {
+        wasDown = true
         if (performance.now() > deadline)
           this.obstacle = `${showAddress(server)} did not return after an outage. Run the server in a restart loop`
         await delay(RETRY_MS)
       }
     }
     if (this.canContinue()) await Promise.all(disrupted.map(({ play }) => play.cleanUp()))
+    return wasDown
   }
 }

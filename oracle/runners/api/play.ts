@@ -21,7 +21,9 @@ export interface Limits {
   readonly returnMs: number
 }
 
-/** The wait for duplicate events after a scenario's last reply, and for the effects of an unconfirmed closeSession. */
+/** The wait for the reply to closeSession in the teardown. Some servers send none. */
+const CLOSE_MS = 250
+/** The wait for duplicate events after a scenario's last reply. */
 const SETTLE_MS = 50
 /** Limits the cleanup, because a faulty server can list children without end. */
 const MAX_CLEANUP_REQUESTS = 100
@@ -134,7 +136,7 @@ export class Play {
   }
 
   private async end(connection: Connection): Promise<void> {
-    if (connection.session !== undefined) await connection.call({ op: 'closeSession' }, this.limits.overdueMs)
+    if (connection.session !== undefined) await connection.call({ op: 'closeSession' }, CLOSE_MS)
     connection.close()
   }
 

@@ -5,7 +5,7 @@ import recording from '../../../spec/vectors/api/api.json' with { type: 'json' }
 import { showAddress } from '../../../src/service/configuration/host.js'
 import { differencesIn } from '../../api/causes.js'
 import type { Probe } from '../../api/features.js'
-import { adapt, interpretProbes, missingFor, PROBE_SCENARIOS } from '../../api/features.js'
+import { adapt, interpretProbes, isOutage, missingFor, PROBE_SCENARIOS } from '../../api/features.js'
 import type { Difference, Outcome, ScenarioResult } from '../../api/result.js'
 import type { Scenario } from '../../api/scenario.js'
 import { decodeScenarios } from '../../api/scenario.js'
@@ -24,7 +24,8 @@ export const probe = async (target: Target, options: PlayOptions = {}): Promise<
     const remedy = 'Check that the server is running, has a quorum, and that this is its client port.'
     return left(`Cannot open a session at ${showAddress(server)}: ${obstacle}. ${remedy}`)
   }
-  const results = [...(await playAll(target, PROBE_SCENARIOS, options)).values()]
+  const plays = await playAll(target, PROBE_SCENARIOS, options)
+  const results = [...plays.results.values(), ...plays.unattributed]
   const transcripts = results.filter((result) => typeof result !== 'string')
   const obstacle = results.find((result) => typeof result === 'string')
   if (transcripts.length === 0) return left(`Cannot probe ${target.servers.map(showAddress).join(',')}: ${obstacle}.`)
@@ -47,8 +48,13 @@ export const runScenarios = async (
     .filter(({ name }) => names.includes(name))
     .map((scenario) => adapt(scenario, unsupported))
   const supported = scenarios.filter((scenario) => missingFor(scenario, unsupported).length === 0)
-  const played = await playAll(target, obstacle === undefined ? supported : [], options)
-  const found = differencesIn([...played.values()].filter((result) => typeof result !== 'string'))
+  const { results: played, unattributed } = await playAll(target, obstacle === undefined ? supported : [], options)
+  const found = [
+    ...differencesIn([...played.values()].filter((result) => typeof result !== 'string')),
+    ...differencesIn(unattributed)
+      .filter(isOutage)
+      .map((outage) => ({ ...outage, scenarios: [] })),
+  ]
   const outcomeOf = (scenario: Scenario): Outcome => {
     if (!supported.includes(scenario)) return { kind: 'NotSupported', features: missingFor(scenario, unsupported) }
     const result = played.get(scenario) ?? obstacle

@@ -16,7 +16,7 @@ import { scenarios } from './scenarios.js'
 export const record = async (port: number): Promise<string> => {
   const outlines = scenarios.map(({ name, steps }) => ({ name, steps: steps.map((step) => outline(step, steps)) }))
   const target = { servers: [{ host: '127.0.0.1', port }], dial: plaintext.dial }
-  const played = await playAll(target, outlines, {
+  const { results: played } = await playAll(target, outlines, {
     limits: { responseMs: WAIT_TIMEOUT_MS, overdueMs: WAIT_TIMEOUT_MS },
   })
   const transcripts = [...played].map(([{ name }, result]) => {

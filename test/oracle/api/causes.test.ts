@@ -1,0 +1,183 @@
+/** Tests the comparison and the grouping by cause, with the transcripts of a correct server that are then altered. */
+import { describe, expect, it } from 'vitest'
+import { differencesIn } from '../../../oracle/api/causes.js'
+import { adapt, missingFor } from '../../../oracle/api/features.js'
+import type { Fields, Scenario, Step, Value } from '../../../oracle/api/scenario.js'
+import { decodeScenarios, fieldsIn, pairsOf, resultsIn } from '../../../oracle/api/scenario.js'
+import type { Entry, Transcript } from '../../../oracle/api/transcript.js'
+import { decodeFrame } from '../../../oracle/api/transcript.js'
+import recording from '../../../spec/vectors/api/api.json' with { type: 'json' }
+import { Writer } from '../../../src/wire/jute.js'
+
+const scenarios = decodeScenarios(recording)
+
+/** Gives zxids gaps and lets the clock go back, as on a busy server with an unreliable clock. */
+const valueOf = (symbol: Value): Value => {
+  if (typeof symbol !== 'string' || !/^[tz]\d+$/.test(symbol)) return symbol
+  const number = Number(symbol.slice(1))
+  return symbol.startsWith('z') ? String(100 * number) : 2e12 - number
+}
+
+const mapStats = (reply: Fields, change: (stat: Fields) => Fields): Fields => ({
+  ...reply,
+  ...(reply['stat'] !== undefined && { stat: change(fieldsIn(reply['stat'])) }),
+  ...(reply['results'] !== undefined && { results: resultsIn(reply).map((each) => mapStats(each, change)) }),
+})
+
+const correctTranscript = (scenario: Scenario): Transcript => {
+  const pairs = pairsOf(scenario.steps)
+  const withValues = (stat: Fields): Fields =>
+    Object.fromEntries(Object.entries(stat).map(([name, value]) => [name, valueOf(value)]))
+  const entries = scenario.steps.flatMap((each, index): readonly Entry[] => {
+    const [{ on }, step] = [each, pairs.get(index) ?? index]
+    if (each.kind === 'connect' || each.kind === 'send') return [{ on, kind: 'Sent', step }]
+    if (each.kind === 'session') return [{ on, kind: 'Session', step, session: each.session, isShort: false }]
+    if (each.kind === 'reply') return [{ on, kind: 'Reply', step, zxid: 1n, fields: mapStats(each.reply, withValues) }]
+    return each.kind === 'event' ? [{ on, kind: 'Event', type: each.type, path: each.path }] : []
+  })
+  return { scenario, entries }
+}
+
+const correct = scenarios.map(correctTranscript)
+
+type Fault = (entries: readonly Entry[], steps: readonly Step[]) => readonly Entry[]
+
+const differencesWith = (fault: Fault, transcripts = correct) =>
+  differencesIn(transcripts.map(({ scenario, entries }) => ({ scenario, entries: fault(entries, scenario.steps) })))
+
+const idsWith = (fault: Fault): readonly string[] => differencesWith(fault).map(({ id }) => id)
+
+const inReplies =
+  (change: (fields: Fields, op: string) => Fields): Fault =>
+  (entries, steps) =>
+    entries.map((entry) => {
+      const sent = entry.kind === 'Reply' ? steps[entry.step] : undefined
+      if (entry.kind !== 'Reply' || sent?.kind !== 'send') return entry
+      return { ...entry, fields: change(entry.fields, sent.request.op) }
+    })
+
+const inStats = (change: (stat: Fields) => Fields): Fault =>
+  inReplies((fields) => mapStats(fields, (stat) => ({ ...stat, ...change(stat) })))
+
+const inEvents =
+  (change: (event: Extract<Entry, { readonly kind: 'Event' }>) => readonly Entry[]): Fault =>
+  (entries) =>
+    entries.flatMap((entry) => (entry.kind === 'Event' ? change(entry) : [entry]))
+
+/** Swaps the first two adjacent entries that have these kinds. */
+const swap =
+  (first: Entry['kind'], second: Entry['kind']): Fault =>
+  (entries) => {
+    const at = entries.findIndex(({ kind }, index) => kind === first && entries[index + 1]?.kind === second)
+    return at < 0 ? entries : entries.toSpliced(at, 2, ...entries.slice(at, at + 2).toReversed())
+  }
+
+describe('the comparison of scenarios', () => {
+  it.each<[string, Fault]>([
+    ['a correct server', (entries) => entries],
+    ['another order of the events of one change', swap('Event', 'Event')],
+  ])('accepts %s', (_, variation) => {
+    expect(idsWith(variation)).toEqual([])
+  })
+
+  it.each<[string, Fault]>([
+    ['stat.version/high', inStats(({ version }) => ({ version: Number(version) + 1 }))],
+    ['stat.mzxid/low/write', inStats(({ czxid = null }) => ({ mzxid: czxid }))],
+    ['stat.pzxid/low/child-create', inStats(({ czxid = null }) => ({ pzxid: czxid }))],
+    ['stat.ctime+mtime/low', inStats(() => ({ ctime: 0, mtime: 0 }))],
+    ['stat.ephemeralOwner', inStats(() => ({ ephemeralOwner: 0 }))],
+    ['data.null-or-empty/empty', inReplies((fields) => (fields['data'] === null ? { ...fields, data: '' } : fields))],
+    ['err.NOTEMPTY/OK/delete', inReplies((fields) => (fields['err'] === 'NOTEMPTY' ? { err: 'OK' } : fields))],
+    ['sync.fails/NONODE', inReplies((fields, op) => (op === 'sync' ? { err: 'NONODE' } : fields))],
+    ['reply.order', swap('Reply', 'Reply')],
+    [
+      'event.wrong-type/NodeCreated',
+      inEvents((event) => [{ ...event, type: event.type.replace('Created', 'Deleted') }]),
+    ],
+  ])('reports only %s for one fault', (id, fault) => {
+    expect(idsWith(fault)).toEqual([id])
+  })
+
+  it.each<[string, Fault]>([
+    ['event.missing', inEvents(() => [])],
+    ['event.fires-twice', inEvents((event) => [event, event])],
+    ['watches.late', swap('Event', 'Reply')],
+  ])('reports %s once for all kinds of watches', (topic, fault) => {
+    const violations = differencesWith(fault).filter(({ kind }) => kind === 'Violation')
+    expect(violations.map(({ id }) => id.split('/')[0])).toEqual([topic])
+  })
+
+  it('reports two faults separately, and continues after a field difference', () => {
+    const fault = inStats(({ aversion, numChildren }) => ({
+      aversion: Number(aversion) + 1,
+      numChildren: Math.min(0, Number(numChildren)),
+    }))
+    expect(idsWith(fault)).toEqual(['stat.aversion/high', 'stat.numChildren/low/child-create'])
+  })
+
+  it('reports an ephemeral node that outlives its session once, with all effects', () => {
+    const keepsEphemerals: Fault = (entries, steps) => {
+      const close = steps.findIndex((step) => step.kind === 'send' && step.request.op === 'closeSession')
+      const at = entries.findIndex((entry) => entry.kind === 'Sent' && entry.step === close)
+      if (at < 0) return entries
+      const stillExists = inReplies((fields) => (fields['err'] === 'NONODE' ? { err: 'OK' } : fields))
+      return [...entries.slice(0, at), ...stillExists(entries.slice(at), steps).filter(({ kind }) => kind !== 'Event')]
+    }
+    expect(idsWith(keepsEphemerals)).toEqual(['ephemeral.not-deleted'])
+  })
+
+  it('changes the id if a field also differs in new circumstances', () => {
+    const afterWrite = inStats(({ version, cversion }) => ({ cversion: Number(cversion) + Number(version) }))
+    const always = inStats(({ cversion }) => ({ cversion: Number(cversion) + 1 }))
+    expect([idsWith(afterWrite), idsWith(always)]).toEqual([['stat.cversion/high/write'], ['stat.cversion/high']])
+  })
+
+  it('reports a short handshake and missing zxids as one dialect each', () => {
+    const dialects: Fault = (entries) =>
+      entries.map((entry) => {
+        if (entry.kind === 'Session') return { ...entry, isShort: true }
+        return entry.kind === 'Reply' ? { ...entry, zxid: 0n } : entry
+      })
+    expect(differencesWith(dialects).map(({ id, kind }) => [id, kind])).toEqual([
+      ['reply.no-zxid', 'Dialect'],
+      ['handshake.short', 'Dialect'],
+    ])
+  })
+})
+
+describe('the decoding of replies', () => {
+  const decode = (
+    op: 'getChildren' | 'addWatch',
+    err: number,
+    writeBody: (writer: Writer) => void = () => undefined,
+  ) => {
+    const writer = new Writer()
+    writer.int(1)
+    writer.long(7n)
+    writer.int(err)
+    writeBody(writer)
+    const frame = decodeFrame(writer.written())
+    return frame.kind === 'Reply' ? frame.decode(op) : undefined
+  }
+
+  it('sorts children, reads a null list as empty, and accepts trailing bytes', () => {
+    expect(decode('getChildren', 0, (writer) => writer.strings(['b', 'a']))?.fields['children']).toEqual(['a', 'b'])
+    expect(decode('getChildren', 0, (writer) => writer.long(-1n))).toMatchObject({
+      fields: { children: [] },
+      hasTrailingBytes: true,
+    })
+  })
+
+  it('keeps an unknown error code, and detects a missing body', () => {
+    expect(decode('getChildren', -999)?.fields).toEqual({ err: '-999' })
+    expect(decode('addWatch', 0)?.flaw?.kind).toBe('Truncated')
+  })
+})
+
+describe('a missing operation', () => {
+  it.each(['create2', 'getChildren2'])('costs only the scenarios about %s', (op) => {
+    const lost = scenarios.filter((scenario) => missingFor(adapt(scenario, [op]), [op]).length > 0)
+    expect(lost.length).toBeGreaterThan(0)
+    expect(lost.filter(({ name }) => !name.includes(op))).toEqual([])
+  })
+})

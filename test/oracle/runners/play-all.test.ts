@@ -1,0 +1,93 @@
+/** Tests how the runner of the API scenarios handles outages, with a stub that accepts every request but one. */
+import { once } from 'node:events'
+import { createServer } from 'node:net'
+import type { Socket } from 'node:net'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { differencesIn } from '../../../oracle/api/causes.js'
+import type { Scenario } from '../../../oracle/api/scenario.js'
+import { ROOT } from '../../../oracle/api/scenario.js'
+import type { Limits } from '../../../oracle/runners/api/play.js'
+import { playAll } from '../../../oracle/runners/api/play-all.js'
+import { ZERO } from '../../../src/core/zxid.js'
+import type { Request } from '../../../src/service/request.js'
+import { plaintext } from '../../../src/shell/network/transport.js'
+import { decodeClientRequest } from '../../../src/wire/client.js'
+import { value } from '../../support/decoded.js'
+import { RawConnection } from '../../support/raw.js'
+import { WAIT_TIMEOUT_MS } from '../../support/wait.js'
+
+/** What the stub does when it receives a sync. After `exit`, it closes every new connection. */
+type Reaction = 'disconnect' | 'restart' | 'exit'
+
+const SESSION = { timeoutMs: 600_000, sessionId: 1n, password: new Uint8Array(16), readOnly: false }
+
+const startStub = async (reaction: Reaction): Promise<number> => {
+  const sockets = new Set<Socket>()
+  let hasExited = false
+  const serve = async (connection: RawConnection): Promise<void> => {
+    await connection.nextFrame()
+    if (hasExited) return connection.close()
+    connection.write([{ kind: 'ConnectResponse', ...SESSION }])
+    for (let frame = await connection.nextFrame(); frame !== undefined; frame = await connection.nextFrame()) {
+      const { xid, request } = value(decodeClientRequest(frame))
+      if (request.op === 'sync') {
+        hasExited = reaction === 'exit'
+        for (const socket of reaction === 'disconnect' ? [connection.socket] : sockets) socket.destroy()
+      }
+      const body = request.op === 'create' ? { op: request.op, path: request.path } : undefined
+      connection.write([{ kind: 'Reply', xid, zxid: ZERO, error: 0, body }])
+    }
+  }
+  const server = createServer((socket) => {
+    sockets.add(socket)
+    void serve(new RawConnection(socket))
+  }).listen(0, '127.0.0.1')
+  onTestFinished(() => void server.close())
+  await once(server, 'listening')
+  const address = server.address()
+  return typeof address === 'object' ? (address?.port ?? 0) : 0
+}
+
+const scenarioOf = (name: string, request: Request): Scenario => ({
+  name,
+  steps: [
+    { on: 1, kind: 'send', request },
+    { on: 1, kind: 'reply', reply: { err: 'OK' } },
+  ],
+})
+
+const culprit = scenarioOf('culprit', { op: 'sync', path: ROOT })
+const next = scenarioOf('next', { op: 'ping' })
+
+const run = async (reaction: Reaction, scenarios: readonly Scenario[], limits: Partial<Limits> = {}) => {
+  const target = { servers: [{ host: '127.0.0.1', port: await startStub(reaction) }], dial: plaintext.dial }
+  const { results } = await playAll(target, scenarios, { limits: { responseMs: WAIT_TIMEOUT_MS, ...limits } })
+  const transcripts = [...results.values()].filter((result) => typeof result !== 'string')
+  return {
+    played: transcripts.map(({ scenario }) => scenario.name),
+    differences: differencesIn(transcripts).map(({ id, scenarios: names }) => [id, names]),
+  }
+}
+
+describe('the runner of the API scenarios', () => {
+  it('does not take one closed connection for a crash', async () => {
+    expect(await run('disconnect', [culprit, next])).toEqual({
+      played: ['culprit', 'next'],
+      differences: [['sync.no-response/closed', ['culprit']]],
+    })
+  })
+
+  it('attributes a crash to its request, and continues when the server returns', async () => {
+    expect(await run('restart', [culprit, next])).toEqual({
+      played: ['culprit', 'next'],
+      differences: [['crash.sync', ['culprit']]],
+    })
+  })
+
+  it('reports a crash and ends if the server does not return', async () => {
+    expect(await run('exit', [culprit], { returnMs: 0 })).toEqual({
+      played: ['culprit'],
+      differences: [['crash.sync', ['culprit']]],
+    })
+  })
+})
