@@ -77,7 +77,7 @@ const episodesOf = (voters: number, faults: readonly FaultName[], electionMs: nu
   const events = (max: number): Steps => objects({ kind: 'next' }, { count: between(1, max) })
   const partOfRecovery = events(15 * voters)
   const commit = [forElection, load, wait(30)]
-  const uncommittedTail = [servers.map(isolate), repeat(between(1, 4), submit)]
+  const uncommittedTail = [servers.map(isolate), repeat(between(1, 4), submit), briefly]
   const withSlowDisk = (server: ServerId, ...steps: readonly Steps[]): Steps => [
     either(...[10, 100, 1000].map((factor) => slowDisk(server, factor))),
     steps,
