@@ -36,7 +36,8 @@ export const invalidRequests: readonly Scenario[] = [
   ),
   scenario(
     'a malformed request returns MARSHALLINGERROR and leaves the connection open',
-    ...[opcode.getData, opcode.create].map((code) => fails('MARSHALLINGERROR', { op: 'malformed', opcode: code })),
+    // This must be a read. A malformed write can stall an ensemble of Apache ZooKeeper 3.9.6.
+    fails('MARSHALLINGERROR', { op: 'malformed', opcode: opcode.getData }),
     ok({ op: 'ping' }),
   ),
   scenario('create: rejects a null ACL', fails('INVALIDACL', create('/a', { acl: null }))),
