@@ -54,7 +54,7 @@ const session = matching(
 const zxid = matching('a zxid, as "epoch:counter" in decimal or as 0x…', /^(?:-?\d{1,10}:\d{1,10}|0x[\da-f]{1,16})$/)
 const xid = wholeNumber(0, MAX_SIGNED)
 const path = textUpTo(MAX_PATH)
-/** Any value that the wire format allows. The checker judges whether it is right. */
+/** Any value that the wire format allows. The model decides whether it is right. */
 const integer = optional(wholeNumber(-MAX_SIGNED - 1, MAX_SIGNED))
 const flag = optional(oneOf(true, false))
 
