@@ -125,14 +125,17 @@ const CHILD_FIELDS = new Set(['path', 'children', 'numChildren', 'cversion', 'pz
 
 /** Returns the watch keys of the changes that determine the first wrong field of a response. */
 const keysBehind = ({ operation, outcome }: CompletedCall, expected: Mismatch['expected']): readonly string[] => {
-  const [{ field = '', index = 0, ...values } = {}] = differencesOf(expected, outcome.result)
+  const [difference] = differencesOf(expected, outcome.result)
+  if (difference === undefined) return []
+  const { field, index = 0 } = difference
+  const values = [difference.expected, difference.got]
   const request = operation.op === 'multi' ? operation.operations[index] : operation
   if (request === undefined || !('path' in request)) return []
   const { path } = request
   // The name of a sequential node depends on the children of its parent.
   if (field === 'path') return [`child ${parentOf(path)}`]
-  const isAboutChildren = CHILD_FIELDS.has(field) || Object.values(values).includes('NOTEMPTY')
-  const isAboutParent = 'flags' in request && Object.values(values).includes('NONODE')
+  const isAboutChildren = CHILD_FIELDS.has(field) || values.includes('NOTEMPTY')
+  const isAboutParent = 'flags' in request && values.includes('NONODE')
   return [`data ${isAboutParent ? parentOf(path) : path}`, ...(isAboutChildren ? [`child ${path}`] : [])]
 }
 
