@@ -35,6 +35,9 @@ export interface Diagnosis {
 type Part = (typeof PARTS)[number]
 const PARTS = ['watches', 'sync', ...STAT_FIELDS] as const
 
+/** The limit of one search. A round needs about one move per request, and an interrupt waits for the search. */
+const MAX_MOVES = 100_000
+
 const PROTOCOL_RULES: Readonly<Record<ViolationKind, string>> = {
   'reordered-reply': 'A server replies to the requests of a connection in order.',
   'unexpected-reply': 'A server sends one reply per request.',
@@ -158,5 +161,5 @@ const check = (source: string, events: readonly HistoryEvent[], view: View): Ver
     const read = event && readText(history, index + 1, JSON.stringify(event))
     if (read !== undefined && isLeft(read)) return inconclusive(`${source}:${index + 1}: ${read.left}`)
   }
-  return checkParsedHistory(source, history)
+  return checkParsedHistory(source, history, MAX_MOVES)
 }

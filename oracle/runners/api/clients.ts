@@ -47,8 +47,10 @@ export interface ClientsResult {
 
 /** The default timeouts. An ensemble may first have to detect the loss of its leader, and then elect another. */
 const TIMEOUT_MS = { standalone: 10_000, ensemble: 30_000 }
-/** A run with fewer checked responses is inconclusive. */
+/** A run with fewer checked responses is inconclusive, as is a run in which most requests have none. */
 const MIN_RESPONSES = 100
+/** A round that loses more connections is inconclusive. The failure of a server costs each client about one. */
+const MAX_LOSSES = 15
 /** A round on a slow server sends fewer requests, so that it takes at most this share of the duration, and a minute. */
 const ROUND_SHARE = 1 / 4
 const MAX_ROUND_MS = 60_000
@@ -113,12 +115,9 @@ class Findings {
     )
     this.causes = [...this.causes.filter((known) => !found.some((cause) => explains(cause, known))), ...found]
     const reasons = round.obstacle === undefined ? [...diagnosis.reasons] : []
-    if (
-      round.obstacle === undefined &&
-      diagnosis.causes.length === 0 &&
-      2 * counts['checked responses'] < counts.requests
-    )
-      reasons.push(`${name}: most requests got no result (${round.losses[0] ?? 'the server rejected them'})`)
+    const { losses } = round
+    if (losses.length > MAX_LOSSES)
+      reasons.push(`${name}: the clients lost ${losses.length} connections (${losses[0]})`)
     this.reasons.push(...reasons)
     if (reasons.length > 0) this.inconclusiveRounds += 1
     if (found.length + reasons.length > 0) this.histories.set(name, text)
@@ -139,7 +138,9 @@ class Findings {
   result(incomplete: readonly string[]): ClientsResult {
     const { counts, histories, obstacle, leftovers, omissions } = this
     const responses = counts.get('checked responses') ?? 0
-    const tooFew = responses < MIN_RESPONSES ? [`the clients got only ${responses} results`] : []
+    const requests = counts.get('requests') ?? 0
+    const isEnough = responses >= MIN_RESPONSES && 2 * responses >= requests
+    const tooFew = isEnough ? [] : [`the clients got only ${responses} results for ${requests} requests`]
     const early = obstacle === undefined ? [...incomplete, ...tooFew].slice(0, 1) : [obstacle]
     const notes = [
       ...(omissions.size === 0

@@ -44,6 +44,8 @@ const CONNECT_TIMEOUT_MS = 2000
 const INTERRUPT_TIMEOUT_MS = 2000
 /** A round's history has about 100,000 characters. The round ends early if a server floods the clients. */
 const MAX_CHARACTERS = 2_000_000
+/** The clients send no further requests after this many unknown outcomes, because each can double the checker's work. */
+const MAX_UNKNOWN_OUTCOMES = 16
 /** The time allowed for the last replies and the cleanup, in multiples of `timeoutMs`. */
 const DRAIN_TIMEOUTS = 3
 
@@ -58,6 +60,7 @@ class RoundRecorder {
   /** The reason for the first failed handshake. */
   private refusal: string | undefined
   private characters = 0
+  private unknownOutcomes = 0
 
   constructor(private readonly options: RoundOptions) {
     const note = `zab conform, ${showConditions(options.plan.conditions)} round, seed ${options.seed}`
@@ -104,6 +107,8 @@ class RoundRecorder {
   private async runClient(index: number, endMs: number): Promise<void> {
     const { root, plan, seed, stop } = this.options
     if (stop.aborted || this.clients.some(({ isStopped }) => isStopped)) return
+    const isOver = (): boolean =>
+      stop.aborted || performance.now() >= endMs || this.unknownOutcomes >= MAX_UNKNOWN_OUTCOMES
     const client = this.openClient(index)
     await drive({
       client,
@@ -111,7 +116,7 @@ class RoundRecorder {
       root,
       mix: plan.mix,
       random: makeRandom(seed * 1000 + index),
-      shouldContinue: (count) => count < plan.requestsPerClient && performance.now() < endMs && !stop.aborted,
+      shouldContinue: (count) => count < plan.requestsPerClient && !isOver(),
       canSync: await this.syncPermissionOf(client),
     })
     await client.close()
@@ -155,6 +160,7 @@ class RoundRecorder {
       sessions: this.sessions,
       write: (event) => {
         this.events.push(event)
+        if (event.event === 'unknown') this.unknownOutcomes += 1
         this.characters += JSON.stringify(event).length
         if (this.characters > MAX_CHARACTERS) this.stopClients()
       },
