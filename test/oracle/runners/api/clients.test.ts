@@ -1,0 +1,228 @@
+/** Runs the concurrent clients against our server, behind a relay that injects a fault or imitates a dialect. */
+import { isRight } from 'fp-ts/lib/Either.js'
+import { describe, expect, it } from 'vitest'
+import type { Difference } from '../../../../oracle/api/result.js'
+import { checkParsedHistory } from '../../../../oracle/history/checker.js'
+import { createParsedHistory, readText } from '../../../../oracle/history/reader.js'
+import type { ClientsOptions, ClientsResult } from '../../../../oracle/runners/api/clients.js'
+import { runClients } from '../../../../oracle/runners/api/clients.js'
+import type { Verdict } from '../../../../oracle/verdict.js'
+import { fromBigInt, ZERO } from '../../../../src/core/zxid.js'
+import { errorCode } from '../../../../src/service/error.js'
+import type { Reply } from '../../../../src/service/response.js'
+import { connect } from '../../../../src/shell/client/connect.js'
+import { parseAddress } from '../../../../src/shell/network/address.js'
+import { plaintext } from '../../../../src/shell/network/transport.js'
+import type { Changes } from '../../../support/client-relay.js'
+import { listen, startRelay } from '../../../support/client-relay.js'
+import { makeEnsemble } from '../../../support/ensemble.js'
+import type { ServerProcess } from '../../../support/server-process.js'
+
+/** The numbers of the first round that pipelines requests, of the first that cuts connections, and of the last kind. */
+const ROUND = { pipeline: 2, cuts: 8, last: 10 }
+
+const run = (hosts: string, options: Partial<ClientsOptions>): Promise<ClientsResult> =>
+  runClients(
+    { servers: hosts.split(',').flatMap((host) => parseAddress(host) ?? []), dial: plaintext.dial },
+    {
+      unsupported: [],
+      differences: [],
+      seed: 1,
+      durationMs: Infinity,
+      rounds: 1,
+      stop: new AbortController().signal,
+      ...options,
+    },
+  )
+
+const startServer = async (): Promise<ServerProcess> => {
+  const ensemble = await makeEnsemble({ kinds: ['zab'], settings: { maxSessionTimeout: 20_000 } })
+  await ensemble.start()
+  return ensemble.server(1)
+}
+
+const runBehindRelay = async (changes: () => Changes, options: Partial<ClientsOptions> = {}): Promise<ClientsResult> =>
+  run(await startRelay((await startServer()).clientPort, changes), options)
+
+const idsOf = ({ differences }: ClientsResult): readonly string[] => differences.map(({ id }) => id)
+
+/** Checks a saved history as `zab check history` does. */
+const checkText = (text: string): Verdict => {
+  const history = createParsedHistory()
+  for (const [index, line] of text.trimEnd().split('\n').entries())
+    expect(isRight(readText(history, index + 1, line))).toBe(true)
+  return checkParsedHistory('saved', history)
+}
+
+const expectSavedViolation = ({ histories }: ClientsResult): void =>
+  expect([...histories.values()].map((text) => checkText(text).kind)).toContain('Violation')
+
+const topLevelNodes = async (hosts: string): Promise<readonly string[]> => {
+  const client = await connect(hosts)
+  await client.sync('/')
+  const children = await client.children('/')
+  await client.close()
+  return children
+}
+
+/** Changes the first successful reply to a setData, on whichever connection it occurs. */
+const onFirstWrite = (change: (reply: Reply) => readonly Reply[]): (() => Changes) => {
+  let isDone = false
+  return () => ({
+    reply: (reply) => {
+      if (isDone || reply.body?.op !== 'setData') return [reply]
+      isDone = true
+      return change(reply)
+    },
+  })
+}
+
+const swappingReplies = (): Changes => {
+  const held: Reply[] = []
+  return {
+    reply: (reply, _, outstanding) => {
+      if (held.length > 0 || outstanding === 0 || reply.xid < 0) return [reply, ...held.splice(0)]
+      held.push(reply)
+      return []
+    },
+  }
+}
+
+const losingNodes = (): Changes => ({
+  reply: (reply, { op }) => [op === 'exists' ? { ...reply, error: errorCode.NONODE } : reply],
+})
+
+const withWrongCversion: Changes = {
+  reply: ({ body, ...reply }) => [
+    { ...reply, body: body?.op === 'exists' ? { ...body, stat: { ...body.stat, cversion: 99 } } : body },
+  ],
+}
+
+describe('a faulty server', () => {
+  it.each<readonly [id: string, changes: () => Changes, rounds: number]>([
+    ['clients/reordered-reply', swappingReplies, ROUND.pipeline],
+    ['clients/unexpected-reply', onFirstWrite((reply) => [reply, reply]), 1],
+    ['clients/malformed-message', onFirstWrite((reply) => [{ ...reply, body: undefined }]), 1],
+    ['clients/unexpected-error/SYSTEMERROR', onFirstWrite((reply) => [{ ...reply, error: errorCode.SYSTEMERROR }]), 1],
+    ['clients/replaced-session', () => ({ connectRequest: (request) => ({ ...request, sessionId: 0n }) }), ROUND.cuts],
+    ['clients/surplus-watch-event', () => ({ event: (event) => [event, event] }), 1],
+    ['clients/results/one-client', losingNodes, ROUND.pipeline],
+    ['clients/watches/one-client', () => ({ event: () => [] }), 1],
+  ])('is reported as %s, also by the saved history', async (id, changes, rounds) => {
+    const result = await runBehindRelay(changes, { rounds })
+    expect(idsOf(result)).toEqual([id])
+    expectSavedViolation(result)
+  })
+
+  it('is reported if it expires a young session', async () => {
+    const result = await runBehindRelay(() => ({
+      connectResponse: (response) => ({ ...response, timeoutMs: 3_600_000 }),
+      reply: (reply, { op }) => [op === 'exists' ? { ...reply, error: errorCode.SESSIONEXPIRED } : reply],
+    }))
+    expect(idsOf(result)).toContain('clients/early-expiry')
+    expectSavedViolation(result)
+  })
+
+  it('is reported if it never answers a request', async () => {
+    const result = await runBehindRelay(
+      onFirstWrite(() => []),
+      { timeoutMs: 2000 },
+    )
+    expect(idsOf(result)).toContain('clients/missing-reply')
+    expectSavedViolation(result)
+  })
+
+  it('gets one line for each of two bugs, and for no bug that is already known', async () => {
+    const changes = (): Changes => ({ ...withWrongCversion, event: () => [] })
+    const hosts = await startRelay((await startServer()).clientPort, changes)
+    const first = await run(hosts, { rounds: 2 })
+    expect(idsOf(first).toSorted()).toEqual(['clients/stat.cversion/one-client', 'clients/watches/one-client'])
+    const differences: readonly Difference[] = first.differences
+      .slice(0, 1)
+      .map((each) => ({ ...each, id: 'stat.cversion/high' }))
+    expect(idsOf(await run(hosts, { differences }))).toEqual(['clients/watches/one-client'])
+  })
+
+  it('is reported if it crashes, and is tested further when it returns', async () => {
+    const server = await startServer()
+    let connections = 0
+    // The server is down for the second connection.
+    const hosts = await startRelay(server.clientPort, () => {
+      connections += 1
+      return connections === 2 ? { connectResponse: (response) => ({ ...response, timeoutMs: 0 }) } : {}
+    })
+    const result = await run(hosts, { rounds: 2 })
+    expect(idsOf(result)).toEqual(['clients/crash'])
+    expect(result.counts.get('rounds')).toBe(2)
+    expectSavedViolation(result)
+  })
+
+  it('is reported if it never returns', async () => {
+    const result = await run(await listen((socket) => socket.destroy()), { rounds: ROUND.last, timeoutMs: 200 })
+    expect(idsOf(result)).toEqual(['clients/unavailable'])
+    expect(result.reasons).toHaveLength(1)
+    expectSavedViolation(result)
+  })
+
+  it('does not pass if it rejects most requests', async () => {
+    const result = await runBehindRelay(() => ({
+      request: (request) => ('path' in request && request.path?.includes('/n') === true ? { op: 'ping' } : request),
+      reply: (reply, request) => [
+        'path' in request && request.path?.includes('/n') === true ? { ...reply, error: errorCode.THROTTLEDOP } : reply,
+      ],
+    }))
+    expect(result.differences).toEqual([])
+    expect(result.reasons).not.toEqual([])
+  })
+})
+
+describe('a correct server', () => {
+  it('passes with harmless dialects, and keeps none of the nodes', async () => {
+    const unsupported = ['create2', 'multi', 'sync', 'setWatches']
+    const sent = new Set<string>()
+    const failedZxids = [ZERO, fromBigInt(-1n), fromBigInt(1n)]
+    const server = await startServer()
+    const hosts = await startRelay(server.clientPort, () => ({
+      connectResponse: (response) => ({ ...response, readOnly: undefined, timeoutMs: 10_000 }),
+      reply: (reply, { op }) => {
+        sent.add(op)
+        if (op === 'closeSession') return []
+        return [reply.error === errorCode.OK ? reply : { ...reply, zxid: failedZxids[reply.xid % 3] ?? ZERO }]
+      },
+    }))
+    expect(await run(hosts, { unsupported, rounds: ROUND.last })).toMatchObject({ differences: [], reasons: [] })
+    expect(unsupported.filter((op) => sent.has(op))).toEqual([])
+    expect(await topLevelNodes(server.address)).toEqual(['zookeeper'])
+  })
+
+  it('passes although the leader of its ensemble is killed during a round', async () => {
+    const ensemble = await makeEnsemble()
+    await ensemble.start()
+    const leader = await ensemble.leader()
+    let replies = 0
+    const countReply: Changes['reply'] = (reply) => {
+      replies += 1
+      // A round has about 250 replies, and the fourth is the first with several clients.
+      if (replies === 850) void leader.kill()
+      return [reply]
+    }
+    const relays = ensemble.servers.map(({ clientPort }) => startRelay(clientPort, () => ({ reply: countReply })))
+    const result = await run((await Promise.all(relays)).join(','), { rounds: ROUND.last })
+    expect(result).toMatchObject({ differences: [], reasons: [] })
+    expect(leader.isRunning()).toBe(false)
+  })
+
+  it('is inconclusive after an interrupt, and keeps none of the nodes', async () => {
+    const stop = new AbortController()
+    const server = await startServer()
+    const interrupting = onFirstWrite((reply) => {
+      stop.abort()
+      return [reply]
+    })
+    const result = await run(await startRelay(server.clientPort, interrupting), { rounds: 100, stop: stop.signal })
+    expect(result.counts.get('rounds')).toBe(1)
+    expect(result.differences).toEqual([])
+    expect(result.reasons).toHaveLength(1)
+    expect(await topLevelNodes(server.address)).toEqual(['zookeeper'])
+  })
+})
