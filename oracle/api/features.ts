@@ -1,12 +1,12 @@
-/** Finds out which features a server has, and adapts the scenarios to them. */
+/** Finds out which features a server has, and which scenarios need them. */
 import { ZERO } from '../../src/core/zxid.js'
 import { OPEN } from '../../src/service/acl.js'
-import type { CreateOperation, MultiOperation, Request } from '../../src/service/request.js'
+import type { Request } from '../../src/service/request.js'
 import { addWatchMode, watcherType } from '../../src/service/watcher-type.js'
 import { differencesIn } from './causes.js'
 import type { Difference, Feature } from './result.js'
-import type { Fields, Operation, Scenario, Step } from './scenario.js'
-import { operationsOf, pairsOf, resultsIn, ROOT } from './scenario.js'
+import type { Scenario, Step } from './scenario.js'
+import { operationsOf, ROOT } from './scenario.js'
 import type { Transcript } from './transcript.js'
 import { replyTo } from './transcript.js'
 
@@ -133,7 +133,7 @@ const mergeOutages = (outages: readonly Difference[]): readonly Difference[] => 
   return [{ ...first, id: 'crash.unknown-opcode', what }, ...outages.filter((outage) => !crashes.includes(outage))]
 }
 
-// --- adapting scenarios
+// --- selecting scenarios
 
 /** The features that each create mode needs. */
 const MODES: readonly (readonly Feature[])[] = [[], ['ephemeral'], ['sequential'], ['ephemeral', 'sequential']]
@@ -144,42 +144,4 @@ export const missingFor = ({ steps }: Scenario, unsupported: readonly Feature[])
     .flatMap((step) => (step.kind === 'send' ? [step.request, ...operationsOf(step.request)] : []))
     .flatMap((operation) => [operation.op, ...('flags' in operation ? (MODES[operation.flags] ?? []) : [])])
   return unsupported.filter((feature) => needed.includes(feature))
-}
-
-/**
- * Replaces an unsupported create2 or getChildren2 with the variant that returns no stat. A scenario whose name mentions
- * the operation is about that operation, and keeps it.
- */
-export const adapt = ({ name, steps }: Scenario, unsupported: readonly Feature[]): Scenario => {
-  const isReplaced = (operation: Request | Operation | undefined): boolean =>
-    (operation?.op === 'create2' || operation?.op === 'getChildren2') &&
-    unsupported.includes(operation.op) &&
-    !name.includes(operation.op)
-  const plainCreate = (operation: CreateOperation): CreateOperation =>
-    operation.op === 'create2' && isReplaced(operation) ? { ...operation, op: 'create' } : operation
-  const adaptRequest = (request: Request): Request => {
-    if (request.op === 'getChildren2' && isReplaced(request)) return { ...request, op: 'getChildren' }
-    if (request.op !== 'multi') return 'flags' in request ? plainCreate(request) : request
-    const operations = request.operations.map((each): MultiOperation => ('flags' in each ? plainCreate(each) : each))
-    return { ...request, operations }
-  }
-  const withoutStat = ({ stat: _, ...rest }: Fields): Fields =>
-    rest['op'] === 'create2' ? { ...rest, op: 'create' } : rest
-  const adaptReply = (request: Request, reply: Fields): Fields => {
-    if (request.op !== 'multi' || reply['results'] === undefined)
-      return isReplaced(request) ? withoutStat(reply) : reply
-    const results = resultsIn(reply).map((each, index) =>
-      isReplaced(request.operations[index]) ? withoutStat(each) : each,
-    )
-    return { ...reply, results }
-  }
-  const pairs = pairsOf(steps)
-  const adaptStep = (step: Step, index: number): Step => {
-    if (step.kind === 'send') return { ...step, request: adaptRequest(step.request) }
-    const sent = steps[pairs.get(index) ?? -1]
-    return step.kind === 'reply' && sent?.kind === 'send'
-      ? { ...step, reply: adaptReply(sent.request, step.reply) }
-      : step
-  }
-  return { name, steps: steps.map(adaptStep) }
 }

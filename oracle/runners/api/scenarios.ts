@@ -5,7 +5,7 @@ import recording from '../../../spec/vectors/api/api.json' with { type: 'json' }
 import { showAddress } from '../../../src/service/configuration/host.js'
 import { differencesIn } from '../../api/causes.js'
 import type { Probe } from '../../api/features.js'
-import { adapt, interpretProbes, isOutage, missingFor, PROBE_SCENARIOS } from '../../api/features.js'
+import { interpretProbes, isOutage, missingFor, PROBE_SCENARIOS } from '../../api/features.js'
 import type { Difference, Outcome, ScenarioResult } from '../../api/result.js'
 import type { Scenario } from '../../api/scenario.js'
 import { decodeScenarios } from '../../api/scenario.js'
@@ -44,9 +44,7 @@ export const runScenarios = async (
   { unsupported, differences: probed, obstacle }: Probe,
   { names = scenarioNames(), ...options }: PlayOptions & { readonly names?: readonly string[] } = {},
 ): Promise<ScenariosResult> => {
-  const scenarios = decodeScenarios(recording)
-    .filter(({ name }) => names.includes(name))
-    .map((scenario) => adapt(scenario, unsupported))
+  const scenarios = decodeScenarios(recording).filter(({ name }) => names.includes(name))
   const supported = scenarios.filter((scenario) => missingFor(scenario, unsupported).length === 0)
   const { results: played, unattributed } = await playAll(target, obstacle === undefined ? supported : [], options)
   const found = [

@@ -1,7 +1,7 @@
 /** Tests the comparison and the grouping by cause, with the transcripts of a correct server that are then altered. */
 import { describe, expect, it } from 'vitest'
 import { differencesIn } from '../../../oracle/api/causes.js'
-import { adapt, missingFor } from '../../../oracle/api/features.js'
+import { missingFor } from '../../../oracle/api/features.js'
 import type { Fields, Scenario, Step, Value } from '../../../oracle/api/scenario.js'
 import { decodeScenarios, fieldsIn, pairsOf, resultsIn } from '../../../oracle/api/scenario.js'
 import type { Entry, Transcript } from '../../../oracle/api/transcript.js'
@@ -176,7 +176,7 @@ describe('the decoding of replies', () => {
 
 describe('a missing operation', () => {
   it.each(['create2', 'getChildren2'])('costs only the scenarios about %s', (op) => {
-    const lost = scenarios.filter((scenario) => missingFor(adapt(scenario, [op]), [op]).length > 0)
+    const lost = scenarios.filter((scenario) => missingFor(scenario, [op]).length > 0)
     expect(lost.length).toBeGreaterThan(0)
     expect(lost.filter(({ name }) => !name.includes(op))).toEqual([])
   })
