@@ -27,7 +27,7 @@ const watch: Request = { op: 'exists', path: ROOT, watch: true }
 
 /** A feature is supported if the server knows the last of its requests. */
 const PROBES: Readonly<Record<Feature, readonly Request[]>> = {
-  delete: [create(0), { op: 'delete', path, version: -1 }],
+  delete: [{ op: 'delete', path: ROOT, version: -1 }],
   exists: [{ op: 'exists', ...read }],
   getData: [{ op: 'getData', ...read }],
   setData: [{ op: 'setData', path: ROOT, data, version: -1 }],

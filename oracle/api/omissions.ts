@@ -39,7 +39,7 @@ const unusable = (op: string): RegExp => new RegExp(`^(?:(?:crash|hang)\\.${op}|
  * persistent watches require none, because the clients use none of these.
  */
 const CAUSES: readonly (readonly [Omission, ...RegExp[]])[] = [
-  ...STAT_FIELDS.map((field) => [field, new RegExp(`^stat\\.${field}\\b`)] as const),
+  ...STAT_FIELDS.map((field) => [field, new RegExp(`^stat\\.(?:\\w+\\+)*${field}\\b`)] as const),
   ['setData', unusable('setData')],
   ['create2', unusable('create2')],
   ['getChildren2', unusable('getChildren2')],
@@ -74,7 +74,7 @@ export const omissionsFor = (unsupported: readonly Feature[], differences: reado
   )
   return new Set([
     ...CAUSES.filter((row) => isOmitted(...row)).map(([name]) => name),
-    ...(hasWrongEphemerals || isOmitted('ephemeral') ? (['ephemeral'] as const) : []),
+    ...(hasWrongEphemerals || isOmitted('ephemeral', /^ephemeral\./) ? (['ephemeral'] as const) : []),
   ])
 }
 

@@ -204,7 +204,8 @@ export class RecordedClient {
     }
     if (session.granted === undefined && sessions.has(name)) {
       this.report('replaced-session', `the server gave a new session the id ${name} of an earlier session`)
-      return session.transport.abandon()
+      // Retries would get the same id, and the server would then look unavailable.
+      return this.stop()
     }
     sessions.add(name)
     session.granted = { name, timeoutMs: Math.min(notice.timeoutMs, session.granted?.timeoutMs ?? Infinity) }
