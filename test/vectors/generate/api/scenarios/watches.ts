@@ -41,14 +41,18 @@ export const watches: readonly Scenario[] = [
     ok(remove('/a'), event('NodeDeleted', '/a')),
   ),
   scenario(
-    'watch: a child watch fires when a child is created or deleted, but not on data changes',
+    'watch: a child watch fires when a child is created or deleted',
+    ok(getChildren('', 'watch')),
+    ok(create('/a'), event('NodeChildrenChanged', '')),
+    ok(getChildren('', 'watch')),
+    ok(remove('/a'), event('NodeChildrenChanged', '')),
+  ),
+  scenario(
+    'watch: a child watch ignores changes to the data of its node and of a child',
     ok(create('/a')),
-    ok(getChildren('/a', 'watch')),
+    ok(getChildren('', 'watch')),
+    ok(setData('', text('1'))),
     ok(setData('/a', text('1'))),
-    ok(create('/a/b'), event('NodeChildrenChanged', '/a')),
-    ok(getChildren('/a', 'watch')),
-    ok(setData('/a/b', text('1'))),
-    ok(remove('/a/b'), event('NodeChildrenChanged', '/a')),
   ),
   scenario(
     'watch: a child watch fires when the watched node is deleted',
@@ -77,9 +81,9 @@ export const watches: readonly Scenario[] = [
   scenario(
     'watch: deleting a node with data and child watches sends one event',
     ok(create('/a', withData)),
+    ok(getChildren('/a', 'watch')),
     ok(getData('/a', 'watch')),
     ok(exists('/a', 'watch')),
-    ok(getChildren('/a', 'watch')),
     ok(remove('/a'), event('NodeDeleted', '/a')),
   ),
   scenario(
