@@ -73,7 +73,7 @@ class TraceCheck {
     const unsupported = whyUnsupported(header, event)
     if (unsupported !== undefined) return `${showPlace(place)}: ${unsupported}`
     this.protocolChecker ??= createProtocolChecker(settingOf(header))
-    const detail = eventDetailOf(event)
+    const detail = eventDetailOf(this.variants.translate(event))
     const violation = detail && this.protocolChecker.add({ place, detail })
     if (violation === undefined) return undefined
     this.gaps.addViolation(event, violation)
@@ -104,7 +104,9 @@ class TraceCheck {
   private protocolVerdict(): Verdict | undefined {
     if (typeof this.stop === 'string') return inconclusive(this.stop)
     const verdict = this.protocolChecker?.end()
-    if (verdict?.kind !== 'Violation') return verdict
+    if (verdict === undefined) return undefined
+    if (verdict.kind !== 'Violation')
+      return all([verdict, ...this.variants.translated().map(describeVariant).map(inconclusive)])
     const doubts = [...this.variants.end().map(describeVariant), ...this.gaps.reasons()]
     return doubts.length === 0 ? verdict : unconfirmed(verdict, doubts)
   }
@@ -116,8 +118,7 @@ const levelOf = ({ event }: TraceEvent): Level => {
 }
 
 const describeVariant = (variant: Variant): string =>
-  `not ZooKeeper's variant of ZAB: ${VARIANTS[variant]}. Only the delivery properties were checked to the end. ` +
-  'Trace at level L1 for a conclusive verdict'
+  `not ZooKeeper's variant of ZAB: ${VARIANTS[variant]}. Trace at level L1 for a conclusive verdict`
 
 /** Returns the reason why the protocol checker cannot handle the ensemble's members at this event, if there is one. */
 const whyUnsupported = (header: TraceHeader, event: TraceEvent): string | undefined => {

@@ -105,6 +105,18 @@ export class Variants {
     this.addSentByLearner(event, to, message)
   }
 
+  /** Returns the latest event as ZooKeeper would have sent it, so that the protocol check can continue. */
+  translate(event: TraceEvent): TraceEvent {
+    return event === this.lastRepeatedPromise && event.event === 'send' && event.message.type === 'ACKEPOCH'
+      ? { ...event, message: { ...event.message, currentEpoch: Zxids.REPEATED_PROMISE } }
+      : event
+  }
+
+  /** Returns the choices that `translate` has hidden from the protocol checker. */
+  translated(): readonly Variant[] {
+    return this.lastRepeatedPromise === undefined ? [] : ['repeatedPromise']
+  }
+
   /** Records the protocol checker's violation at the latest event. */
   addViolation(event: TraceEvent, { property, premise = '' }: Violation, voterCount: number): void {
     const term = this.terms.get(event.server)
@@ -115,7 +127,6 @@ export class Variants {
     if (term !== undefined && mayBeFetch) this.explain = () => (mayHaveFetched(term, voterCount) ? 'fetch' : undefined)
     else if (property === 'NEWLEADER') this.explain = () => (term?.hasAdoptedLate === true ? 'lateAdoption' : undefined)
     else if (property === 'SNAP' && term?.phase !== 'Established') this.explain = () => 'uncommittedSnapshot'
-    else if (property === 'ACKEPOCH' && event === this.lastRepeatedPromise) this.explain = () => 'repeatedPromise'
     else if (EVERY_ENTRY_IS_APPLIED.includes(premise)) this.explain = () => 'noOps'
   }
 
@@ -166,7 +177,7 @@ export class Variants {
     const connection = this.connections.get(server)
     if (connection?.leader !== to) return
     if (['DIFF', 'TRUNC', 'SNAP', 'PROPOSAL'].includes(message.type)) this.pervasive.add('fetch')
-    if (message.type !== 'ACKEPOCH') return
+    if (message.type !== 'ACKEPOCH' || message.currentEpoch < 0) return
     const promise = `${connection.offer} ${to}`
     if (connection.offer === connection.acceptedEpoch && this.promises.get(server) === promise)
       this.lastRepeatedPromise = event

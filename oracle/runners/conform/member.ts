@@ -159,8 +159,10 @@ export class Member {
     afterDrain?.()
     const { id: server } = this.options
     const location = locate(this.data)
-    if (isLeft(location))
-      return recorder.recordProblem(`the disk of server ${server} was not checked: ${location.left}`)
+    if (isLeft(location)) {
+      recorder.recordProblem(`the disk of server ${server} was not checked: ${location.left}`)
+      return
+    }
     const { acceptedEpoch, currentEpoch, end, problems } = await diagnose(location.right, () => undefined)
     const found = {
       ...(acceptedEpoch === undefined ? {} : { acceptedEpoch }),

@@ -133,7 +133,7 @@ describe('a trace of an implementation', () => {
     ['proposes to itself', 'loopback', 'loopback'],
     ['counts from 0', 'numbering', 'numbering'],
     ['batches', 'Consistent', 'Consistent'],
-    ['repeats promises', 'repeatedPromise', 'Consistent'],
+    ['repeats promises', 'repeatedPromise', 'repeatedPromise'],
     ['adopts late', 'Consistent', 'lateAdoption'],
     ['sends snapshots', 'uncommittedSnapshot', 'uncommittedSnapshot'],
     ['has no-ops', 'noOps', 'noOps'],

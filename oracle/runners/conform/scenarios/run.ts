@@ -63,8 +63,10 @@ export interface ScenarioSummary {
 export const showSelection = (selection: Selection): string =>
   typeof selection === 'string' ? selection : showSequence(selection)
 
+const isFullDisk = (selection: Selection): boolean => showSelection(selection).startsWith('full-disk')
+
 /** False for a scenario that fills the disk, if this system cannot simulate that. */
-const canRun = (selection: Selection): boolean => !showSelection(selection).startsWith('full-disk') || canFillDisk()
+const canRun = (selection: Selection): boolean => !isFullDisk(selection) || canFillDisk()
 
 /** Runs scenarios until the first violation. The seed determines their order and their parameters. */
 export const runScenarios = async (
@@ -94,7 +96,9 @@ export const runScenarios = async (
     // The summary lists each outcome as a label with count 1.
     counts.set(`${title}: ${verdict.kind === 'Violation' ? 'violation' : (abortReason ?? 'completed')}`, 1)
     if (verdict.kind === 'Violation') return { verdicts, failures: [result], skipped: [], isOutOfTime, counts }
-    if (abortReason !== undefined) notChecked.push(`the end of ${title}, because ${abortReason}`)
+    // A correct server ends a full-disk scenario early, because it cannot respond.
+    if (abortReason !== undefined && !isFullDisk(selection))
+      notChecked.push(`the end of ${title}, because ${abortReason}`)
     if (result.isReportable) verdicts.push(verdict)
     else if (typeof selection !== 'string')
       verdicts.push(inconclusive(`${title} checks nothing. Add a step in which the server takes part, such as sync`))
