@@ -36,7 +36,7 @@ import { readNodeLine, showNodeLine } from '../../tools/transfer/node-line.js'
 import { drawSchedule } from '../oracle/runners/schedule.js'
 import { address, configuration } from '../service/configuration/arbitraries.js'
 import { makeDisk } from '../shell/storage/support/simulated-disk.js'
-import * as Wire from './arbitraries.js'
+import * as Wire from '../wire/arbitraries.js'
 
 const FEW = { numRuns: 20 }
 
