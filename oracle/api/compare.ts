@@ -8,7 +8,7 @@ import { showRequest } from './evidence.js'
 import type { Check, Checks, Finding } from './finding.js'
 import { isFinding, showMismatch } from './finding.js'
 import type { Fields, Operation, Step } from './scenario.js'
-import { fieldsIn, operationsOf, pairsOf, resultsIn } from './scenario.js'
+import { fieldsIn, operationsOf, pairsOf, resultsIn, textIn } from './scenario.js'
 import type { DecodedReply, Entry, Transcript } from './transcript.js'
 
 /** Returns all comparisons, except those that only show the effects of an earlier difference. */
@@ -138,7 +138,7 @@ const describeOutage = ({ scenario: { steps }, entries, outage }: Transcript): C
   if (!isAttributed) return [{ topic: `${kind}.unattributed`, step, what: `${what} or a concurrent request`, rule }]
   // The error that the request deserves tells apart the crashes in one operation.
   const expected = steps[[...pairsOf(steps)].find(([, request]) => request === step)?.[0] ?? -1]
-  const err = expected?.kind === 'reply' ? String(expected.reply['err']) : 'OK'
+  const err = expected?.kind === 'reply' ? textIn(expected.reply['err']) : 'OK'
   const symptom = err !== 'OK' && err !== 'UNIMPLEMENTED' && { symptom: `instead-of-${err}` }
   return [{ topic: `${kind}.${nameOf(sent)}`, step, what, rule, ...symptom }]
 }
@@ -207,7 +207,7 @@ const compareResult = (context: Context, operation: Request | Operation, expecte
   const others = Object.keys(expected).filter((name) => !['err', 'stat', 'results'].includes(name))
   const checks = others.map((name) => compareField(context, operation, name, expected, actual))
   if (expected['stat'] !== undefined) {
-    const path = String(expected['path'] ?? ('path' in operation ? operation.path : ''))
+    const path = textIn(expected['path'] ?? ('path' in operation ? operation.path : ''))
     const isCounted = (name: string): boolean => checks.some((check) => isFinding(check) && check.topic.endsWith(name))
     const { dataLength, numChildren, ...stat } = fieldsIn(expected['stat'])
     const counts = {
@@ -250,7 +250,7 @@ const compareError = (
   expected: Fields,
   actual: Fields,
 ): Check | Finding => {
-  const [wanted, found] = [String(expected['err'] ?? 'OK'), String(actual['err'] ?? 'OK')]
+  const [wanted, found] = [textIn(expected['err'], 'OK'), textIn(actual['err'], 'OK')]
   const name = baseOf(operation)
   const place = operation === request ? [] : [`in-${request.op}`]
   const check =
@@ -278,7 +278,7 @@ const compareField = (
   if (name === 'op') {
     const what = showMismatch(`${operation.op} in ${request.op}: type of the result`, wanted, found)
     const check = { topic: `${request.op}.result-type`, tags: [operation.op] }
-    return isSame ? check : { ...check, step, what, symptom: String(found) }
+    return isSame ? check : { ...check, step, what, symptom: textIn(found) }
   }
   const topic = `${baseOf(operation)}.${name}`
   if (isSame) return { topic }

@@ -50,6 +50,10 @@ export const isList = (value: Value | undefined): value is readonly Value[] => A
 export const fieldsIn = (value: Value | undefined): Fields =>
   typeof value === 'object' && value !== null && !isList(value) ? value : {}
 
+/** Returns the value if it is a string, and otherwise the fallback. */
+export const textIn = (value: Value | undefined, fallback = ''): string =>
+  typeof value === 'string' ? value : fallback
+
 /** Returns the results of a multi or multiRead. */
 export const resultsIn = ({ results }: Fields): readonly Fields[] => (isList(results) ? results.map(fieldsIn) : [])
 

@@ -6,7 +6,7 @@ import { fromBigInt, MAX_EPOCH, zxid } from '../../../src/core/zxid.js'
 import { OPEN } from '../../../src/service/acl.js'
 import type { ConnectRequest, Request } from '../../../src/service/request.js'
 import type { Claim, Fields, Scenario, Step, Value } from '../../api/scenario.js'
-import { fieldsIn, isList, pairsOf, relocate, replaceIn, resultsIn, ROOT_NAME } from '../../api/scenario.js'
+import { fieldsIn, isList, pairsOf, relocate, replaceIn, resultsIn, ROOT_NAME, textIn } from '../../api/scenario.js'
 import type { DecodedReply, Entry, Outage, Transcript } from '../../api/transcript.js'
 import { statsIn } from '../../api/transcript.js'
 import type { Unsolicited } from './connection.js'
@@ -90,7 +90,7 @@ export class Play {
     if (err === 'OK') return undefined
     if (err === undefined) return { kind: 'NoSession', reason: `no reply to create: ${control.closure ?? 'timeout'}` }
     this.created.clear()
-    return { kind: 'NoRoot', reason: `the server refuses to create a top-level node: ${String(err)}` }
+    return { kind: 'NoRoot', reason: `the server refuses to create a top-level node: ${textIn(err)}` }
   }
 
   private createRoot(control: Connection): Promise<DecodedReply | undefined> {
@@ -204,7 +204,7 @@ export class Play {
     const replies = this.entries.filter((entry) => entry.kind === 'Reply')
     const zxids = replies
       .flatMap(({ fields }) => statsIn(fields))
-      .flatMap(({ czxid, mzxid, pzxid }) => [czxid, mzxid, pzxid].map((each) => BigInt(String(each))))
+      .flatMap(({ czxid, mzxid, pzxid }) => [czxid, mzxid, pzxid].map((each) => BigInt(textIn(each))))
       .filter((each) => each > 0n)
     const sorted = [...new Set(zxids)].toSorted((a, b) => Number(a - b))
     return { ...relocated, relativeZxid: fromBigInt(sorted.at(since) ?? replies.at(-1)?.zxid ?? 0n) }
@@ -244,7 +244,10 @@ export class Play {
   private async awaitSession(connection: Connection, on: number, step: number): Promise<string | undefined> {
     const isGranted = await connection.hasSession(this.limits.responseMs)
     const { session: response } = connection
-    if (response === undefined) return void this.noteNoResponse(connection, on, step)
+    if (response === undefined) {
+      this.noteNoResponse(connection, on, step)
+      return undefined
+    }
     const connect = this.scenario.steps[step]
     const requested = connect?.kind === 'connect' ? this.claimOf(connect.claim).sessionId : undefined
     const resumed = response.sessionId === requested ? 'resumed' : 'other'

@@ -26,7 +26,7 @@ const startStub = async (reaction: Reaction): Promise<number> => {
   let hasExited = false
   const serve = async (connection: RawConnection): Promise<void> => {
     await connection.nextFrame()
-    if (hasExited) return connection.close()
+    if (hasExited) connection.close()
     connection.write([{ kind: 'ConnectResponse', ...SESSION }])
     for (let frame = await connection.nextFrame(); frame !== undefined; frame = await connection.nextFrame()) {
       const { xid, request } = value(decodeClientRequest(frame))

@@ -1,7 +1,7 @@
 /** Records a server's responses to all scenarios, with the runner of `zab conform`. */
 import { differencesIn } from '../../../../oracle/api/causes.js'
 import type * as Data from '../../../../oracle/api/scenario.js'
-import { encodeScenarios, fieldsIn, pairsOf, resultsIn } from '../../../../oracle/api/scenario.js'
+import { encodeScenarios, fieldsIn, pairsOf, resultsIn, textIn } from '../../../../oracle/api/scenario.js'
 import type { Transcript } from '../../../../oracle/api/transcript.js'
 import { replyTo, statsIn } from '../../../../oracle/api/transcript.js'
 import { playAll } from '../../../../oracle/runners/api/play-all.js'
@@ -86,6 +86,6 @@ const withSymbols = (reply: Data.Fields, zxids: readonly string[]): Data.Fields 
     return { ...reply, results: resultsIn(reply).map((each) => withSymbols(each, zxids)) }
   if (reply['stat'] === undefined) return reply
   const stat = fieldsIn(reply['stat'])
-  const [c, m, p] = [stat['czxid'], stat['mzxid'], stat['pzxid']].map((each) => zxids.indexOf(String(each)) + 1)
+  const [c, m, p] = [stat['czxid'], stat['mzxid'], stat['pzxid']].map((each) => zxids.indexOf(textIn(each)) + 1)
   return { ...reply, stat: { ...stat, czxid: `z${c}`, mzxid: `z${m}`, pzxid: `z${p}`, ctime: `t${c}`, mtime: `t${m}` } }
 }
