@@ -1,4 +1,4 @@
-/** Behaviours of other implementations, for the relay of client-relay.ts. Each call returns one with fresh state. */
+/** Dialects and faults of other implementations, for the relay of client-relay.ts. */
 import type { Zxid } from '../../src/core/zxid.js'
 import { ZERO } from '../../src/core/zxid.js'
 import { errorCode } from '../../src/service/error.js'

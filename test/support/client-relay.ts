@@ -22,8 +22,8 @@ export interface Changes {
   readonly event?: (event: WatchNotification) => readonly WatchNotification[]
 }
 
-/** Starts a relay that stops when the test ends, and returns its address. `changes` is called for each connection. */
-export const startRelay = (serverPort: number, changes: () => Changes): Promise<string> =>
+/** Starts a relay that stops when the test ends, and returns its port. `changes` is called for each connection. */
+export const startRelay = (serverPort: number, changes: () => Changes): Promise<number> =>
   listen((socket) => {
     const upstream = connect({ host: '127.0.0.1', port: serverPort, noDelay: true })
     socket.on('close', () => upstream.end())
@@ -31,13 +31,13 @@ export const startRelay = (serverPort: number, changes: () => Changes): Promise<
     relay(new RawConnection(socket), new RawConnection(upstream), changes())
   })
 
-/** Accepts connections on a loopback port until the test ends, and returns the address. */
-export const listen = async (onConnection: (socket: Socket) => void): Promise<string> => {
+/** Accepts connections on a loopback port until the test ends, and returns the port. */
+export const listen = async (onConnection: (socket: Socket) => void): Promise<number> => {
   const port = await freePort()
   const listener = createServer({ noDelay: true }, (socket) => onConnection(socket.on('error', () => undefined)))
   await once(listener.listen(port, '127.0.0.1'), 'listening')
   onTestFinished(() => void listener.close())
-  return `127.0.0.1:${port}`
+  return port
 }
 
 const relay = (client: RawConnection, server: RawConnection, changes: Changes): void => {

@@ -20,8 +20,9 @@ const violation = (id: string, scenarios: readonly string[] = [], rule = ''): Di
 
 describe('a file of known differences', () => {
   it('is read as it was written', () => {
-    const names = fc.uniqueArray(fc.stringMatching(/^[a-z][ -~]{0,20}[!-~]$/))
-    const entry = fc.tuple(fc.stringMatching(/^[!"$-~]{1,20}$/), names, fc.string({ unit: 'binary' }))
+    const textOf = (characters: string) => fc.string({ unit: fc.constantFrom(...characters), minLength: 1 })
+    const names = fc.uniqueArray(textOf('a :#é').map((middle) => `a${middle}z`))
+    const entry = fc.tuple(textOf('ab./+-'), names, textOf('a #\n\r\u2028'))
     fc.assert(
       fc.property(fc.uniqueArray(entry, { selector: ([id]) => id }), (entries) => {
         const text = renderKnownDifferences(entries.map(([id, scenarios, rule]) => violation(id, scenarios, rule)))

@@ -130,7 +130,7 @@ const createDirectory = (directory: string | undefined): string | undefined => {
     if (directory !== undefined) makeDirectorySync(directory)
     return undefined
   } catch (error) {
-    return `--out-dir ${directory}: ${problemOf(error)}. Choose another directory`
+    return `--out-dir ${directory}: ${problemOf(error)}`
   }
 }
 

@@ -1,0 +1,158 @@
+/** Runs `zab conform HOST:PORT` against real servers, and against a relay that imitates other implementations. */
+import { execFile } from 'node:child_process'
+import { existsSync, readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { isLeft } from 'fp-ts/lib/Either.js'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { reportCodec } from '../../oracle/report/json.js'
+import { readJson } from '../../src/wire/json.js'
+import type { Behaviour } from '../support/client-dialects.js'
+import * as dialects from '../support/client-dialects.js'
+import { listen, startRelay } from '../support/client-relay.js'
+import { makeEnsemble, sharedDirectory, temporaryDirectory } from '../support/ensemble.js'
+import { mentioning } from '../support/messages.js'
+import { freePort } from '../support/ports.js'
+import type { ServerProcess } from '../support/server-process.js'
+import { startStandalone } from '../support/standalone.js'
+import { untilTrue } from '../support/wait.js'
+import { startZab, zabProgram } from '../support/zab-process.js'
+
+/** Bounds the concurrent phase by a count: one round of each kind. */
+const ROUNDS = ['--cases', '10']
+
+/** Runs the command, and returns its exit code, its JSON report and the ids of the violations in that report. */
+const conform = async (hosts: string | number, ...options: readonly string[]) => {
+  const args = [zabProgram(), 'conform', String(hosts), '--json', '--out-dir', temporaryDirectory(), ...options]
+  const { code, stdout } = await new Promise<{ code: unknown; stdout: string }>((resolve) => {
+    execFile(process.execPath, args, (error, text) => resolve({ code: error?.code ?? 0, stdout: text }))
+  })
+  const report = readJson(reportCodec, stdout)
+  if (isLeft(report)) throw new Error(`exit code ${String(code)}: ${report.left}`)
+  const violations = report.right.results.filter(({ verdict }) => verdict.kind === 'Violation')
+  return { ...report.right, code, ids: violations.map(({ subject }) => subject) }
+}
+
+const startingWith = (prefix: string): unknown => expect.stringMatching(new RegExp(`^${prefix}`))
+
+describe('behind a relay', () => {
+  const directory = sharedDirectory()
+  let server: ServerProcess
+  beforeAll(async () => {
+    server = await startStandalone('zab', directory, ['extendedTypesEnabled=true'])
+  })
+  afterAll(() => server.kill())
+
+  /** Chains one relay per behaviour, and returns the port of the outermost. */
+  const relayed = async (...behaviours: readonly Behaviour[]): Promise<number> => {
+    let port = server.clientPort
+    for (const behaviour of behaviours) port = await startRelay(port, behaviour)
+    return port
+  }
+
+  it('mentions each harmless dialect once, and passes', async () => {
+    expect(await conform(await relayed(...Object.values(dialects.HARMLESS)), '--cases', '7')).toMatchObject({
+      code: 0,
+      unsupported: ['create2'],
+      differences: [{ id: 'handshake.short' }, { id: 'reply.no-zxid' }, { id: 'closeSession.no-reply' }],
+    })
+  })
+
+  it("names each of ClickHouse Keeper's reported differences once", async () => {
+    const port = await relayed(
+      dialects.cversionCountsSetData(),
+      dialects.pzxidIgnoresDelete(),
+      dialects.recursiveEventAtWatchedPath,
+      dialects.replacedSession,
+      dialects.addWatchWithoutBody,
+    )
+    const { code, ids } = await conform(port, ...ROUNDS)
+    const topics = ['addWatch.body', 'event.wrong-path', 'session.resumption', 'stat.cversion', 'stat.pzxid']
+    expect({ code, ids: ids.toSorted() }).toEqual({ code: 1, ids: topics.map(startingWith) })
+  })
+
+  it.each([
+    ['clients/reordered-reply', dialects.reorderedReplies],
+    ['clients/surplus-watch-event', dialects.duplicatedEvents],
+  ])('reports %s from the concurrent clients', async (id, behaviour) => {
+    const { code, ids } = await conform(await relayed(behaviour), '--scenario', 'clients', '--cases', '2')
+    expect({ code, ids }).toEqual({ code: 1, ids: [startingWith(id)] })
+  })
+
+  it('fails only on differences that the file of --expect does not list', async () => {
+    const file = join(temporaryDirectory(), 'known.txt')
+    const run = async (port: number, option: string) => conform(port, '--scenario', 'recursive', option, file)
+    const faulty = await relayed(dialects.addWatchWithoutBody)
+    const { ids } = await run(faulty, '--write-expect')
+    expect(ids).toHaveLength(1)
+    expect(await run(faulty, '--expect')).toMatchObject({ code: 0, absent: [] })
+    expect(await run(server.clientPort, '--expect')).toMatchObject({ code: 0, absent: ids })
+    const worse = await relayed(dialects.recursiveEventAtWatchedPath, dialects.addWatchWithoutBody)
+    expect(await run(worse, '--expect')).toMatchObject({
+      code: 1,
+      ids: [startingWith('event.wrong-path')],
+    })
+  })
+
+  it('exits with 3 and writes no file of known differences if the budget ends first', async () => {
+    const file = join(temporaryDirectory(), 'known.txt')
+    const report = await conform(server.address, '--budget', '1ms', '--write-expect', file)
+    expect(report).toMatchObject({ code: 3, endedBy: 'budget' })
+    expect(existsSync(file)).toBe(false)
+  })
+})
+
+it('reports a crash, and continues when the server returns', async () => {
+  const server = await startStandalone('zab', temporaryDirectory())
+  onTestFinished(() => server.kill())
+  let restart: Promise<void> | undefined
+  const port = await startRelay(server.clientPort, () => ({
+    request: (request) => {
+      // The signal precedes the request, so the server never replies.
+      if (request.op === 'getAllChildrenNumber') restart ??= server.kill().then(() => server.start())
+      return request
+    },
+  }))
+  expect(await conform(port, '--scenario', 'delete: returns NONODE')).toMatchObject({
+    code: 1,
+    ids: [startingWith('crash.')],
+    scenarios: [{ outcome: { kind: 'Passed' } }],
+  })
+  await restart
+})
+
+it('passes Apache ZooKeeper', async () => {
+  const ensemble = await makeEnsemble({ kinds: ['apache'], settings: { tickTime: 2000 } })
+  await ensemble.start()
+  expect(await conform(ensemble.connectString, ...ROUNDS)).toMatchObject({ code: 0, differences: [] })
+})
+
+it('passes an ensemble, finds no violation across a leader crash, and never passes after an interrupt', async () => {
+  const ensemble = await makeEnsemble({ settings: { tickTime: 2000 } })
+  await ensemble.start()
+  expect(await conform(ensemble.connectString, ...ROUNDS)).toMatchObject({ code: 0, differences: [] })
+  const directory = temporaryDirectory()
+  const options = ['--scenario', 'clients', '--budget', '10m', '--out-dir', directory]
+  const clients = startZab(['conform', ensemble.connectString, ...options])
+  const rounds = (): number => readdirSync(directory).length
+  await untilTrue('the first round ends', () => rounds() > 0)
+  await (await ensemble.leader()).kill()
+  const before = rounds()
+  await untilTrue('two more rounds end', () => rounds() >= before + 2)
+  const { code, output } = await clients.interrupt()
+  expect(code, output).toBe(4)
+  expect(await startZab(['check', 'history', join(directory, 'history-1.ndjson')]).waitForExit()).toMatchObject({
+    code: 0,
+  })
+})
+
+it.each<readonly [string, () => Promise<number>]>([
+  ['is closed', freePort],
+  ['speaks HTTP', () => listen((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'))],
+  ['closes each connection', () => listen((socket) => socket.destroy())],
+])('is inconclusive if the port %s', async (_, open) => {
+  const port = await open()
+  expect(await conform(port)).toMatchObject({
+    code: 4,
+    results: [{ verdict: { reasons: [expect.stringMatching(mentioning(`127.0.0.1:${port}`))] } }],
+  })
+})
