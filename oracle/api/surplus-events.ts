@@ -18,6 +18,8 @@ interface Watched {
   /** The reads in flight that ask for a watch, by xid. */
   readonly reads: Map<number, string>
   readonly evidence: (readonly [line: number, text: string])[]
+  /** The type of the latest event, unless one of those reads has returned since. */
+  lastType?: string | undefined
 }
 
 const MAX_EVIDENCE = 4
@@ -46,8 +48,10 @@ const observe = (paths: Map<string, Watched>, line: number, event: HistoryEvent)
   if (event.event !== 'watch') return []
   const watched = watchedAt(event.path)
   const remaining = watched.kinds.filter((kind) => !fires(event.type, kind))
-  // An event that overtakes the reply to its read is early, and not surplus.
-  const isSurplus = remaining.length === watched.kinds.length && watched.reads.size === 0
+  // An event that overtakes the reply to its read is early, and not surplus, unless it repeats the last event.
+  const isEarly = watched.reads.size > 0 && watched.lastType !== event.type
+  const isSurplus = remaining.length === watched.kinds.length && !isEarly
+  watched.lastType = event.type
   watched.kinds = remaining
   watched.evidence.push([line, `session ${event.session}: ${event.type} ${event.path}`])
   return isSurplus ? [{ event, evidence: watched.evidence.slice(-MAX_EVIDENCE) }] : []
@@ -63,6 +67,7 @@ const onReturn = (
   const op = watched.reads.get(xid)
   if (op === undefined) return
   watched.reads.delete(xid)
+  watched.lastType = undefined
   watched.evidence.push([line, `session ${session} #${xid} ${op} ${path} with a watch: ${error}`])
   if (error === 'OK' || (op === 'exists' && error === 'NONODE'))
     watched.kinds = [...watched.kinds, op === 'exists' || op === 'getData' ? 'data' : 'child']
