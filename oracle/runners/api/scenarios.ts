@@ -21,14 +21,17 @@ export const probe = async (target: Target, options: PlayOptions = {}): Promise<
   for (const server of target.servers) {
     const obstacle = await findObstacle(target, server, options)
     if (obstacle === undefined) continue
-    const remedy = 'Check that the server is running, has a quorum, and that this is its client port.'
+    const remedy = 'Check that this is the client port of a writable server with a quorum. For TLS, pass --tls-ca.'
     return left(`Cannot open a session at ${showAddress(server)}: ${obstacle}. ${remedy}`)
   }
   const plays = await playAll(target, PROBE_SCENARIOS, options)
   const results = [...plays.results.values(), ...plays.unattributed]
   const transcripts = results.filter((result) => typeof result !== 'string')
   const obstacle = results.find((result) => typeof result === 'string')
-  if (transcripts.length === 0) return left(`Cannot probe ${target.servers.map(showAddress).join(',')}: ${obstacle}.`)
+  if (transcripts.length === 0) {
+    const remedy = 'The server must let a client without credentials create a node under /.'
+    return left(`Cannot probe ${target.servers.map(showAddress).join(',')}: ${obstacle}. ${remedy}`)
+  }
   return right({ ...interpretProbes(transcripts), ...(obstacle !== undefined && { obstacle }) })
 }
 

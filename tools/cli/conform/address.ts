@@ -135,14 +135,21 @@ const createDirectory = (directory: string | undefined): string | undefined => {
 }
 
 /** Returns the command that runs the first scenario that shows a difference, or else the concurrent clients. */
-const rerunOf = ({ scenarios: [first] }: Difference, subject: string, { seed, tlsCa, tlsKey }: AddressFlags): string =>
-  [
+const rerunOf = ({ scenarios: [first] }: Difference, subject: string, flags: AddressFlags): string => {
+  const { seed, cases, budget, tlsCa, tlsKey } = flags
+  const clients = [
+    `--scenario ${CLIENTS} --seed ${seed}`,
+    ...(cases === undefined ? [] : [`--cases ${cases}`]),
+    ...(budget === undefined ? [] : [`--budget ${Math.ceil(budget / 1000)}s`]),
+  ]
+  return [
     // A shell would expand the brackets of an IPv6 address.
     `${ZAB} conform ${subject.includes('[') ? shellQuote(subject) : subject}`,
-    first === undefined ? `--scenario ${CLIENTS} --seed ${seed}` : `--scenario ${shellQuote(first)}`,
+    ...(first === undefined ? clients : [`--scenario ${shellQuote(first)}`]),
     ...(tlsCa === undefined ? [] : ['--tls-ca FILE']),
     ...(tlsKey === undefined ? [] : ['--tls-key FILE']),
   ].join(' ')
+}
 
 /** Saves client histories. Without a directory, the first history creates a temporary one. */
 class HistoryFiles {

@@ -1,0 +1,57 @@
+/** Tests the report of `zab conform HOST:PORT`. */
+import { describe, expect, it } from 'vitest'
+import { assess } from '../../../oracle/api/conformance.js'
+import type { Difference } from '../../../oracle/api/result.js'
+import { renderConformance, resultsOf } from '../../../oracle/report/conformance.js'
+import { NO_DESCRIPTIONS } from '../../../oracle/report/descriptions.js'
+import { lineWith, matchingLines, mentioning, numbersIn } from '../../support/messages.js'
+
+const difference = (id: string, kind: Difference['kind']): Difference => ({
+  id,
+  kind,
+  what: `what-${id} \u001b[2J\n`,
+  rule: `rule-${id}`,
+  clauses: [],
+  evidence: [{ place: { source: 'b', unit: 'event', position: 1 }, text: `request-${id} \u001b[2J` }],
+  scenarios: ['b', 'c'],
+})
+
+const failed = { kind: 'Failed', differences: ['new', 'old'] } as const
+const assessment = assess(
+  {
+    unsupported: ['multi'],
+    scenarios: [
+      { name: 'a', outcome: { kind: 'Passed' } },
+      { name: 'b', outcome: failed },
+      { name: 'c', outcome: failed },
+    ],
+    differences: [difference('new', 'Violation'), difference('old', 'Violation'), difference('short', 'Dialect')],
+    notes: [],
+    reasons: [],
+  },
+  new Map(Object.entries({ old: [], fixed: ['a'] })),
+)
+const report = { ...assessment, subject: 'host', rerun: ({ id }: Difference) => `rerun-${id}` }
+
+describe('the report of a conformance run', () => {
+  const text = renderConformance(report, NO_DESCRIPTIONS)
+  const [summary = '', ...details] = text.split('\n\n')
+
+  it('starts with the counts and one line per cause', () => {
+    expect(numbersIn(summary.split('\n')[0])).toEqual([1, 2, 0])
+    for (const cause of ['what-new', 'what-old', 'what-short', 'multi', 'fixed'])
+      expect(matchingLines(summary, lineWith(cause))).toHaveLength(1)
+    expect(summary.split('\n')).toHaveLength(6)
+  })
+
+  it('has details only for a new violation', () => {
+    expect(details.join('\n')).toMatch(mentioning('request-new', 'rule-new', 'rerun-new'))
+    expect(details.join('\n')).not.toMatch(/-old|-short/)
+    const violations = resultsOf(report).filter(({ verdict }) => verdict.kind === 'Violation')
+    expect(violations).toMatchObject([{ subject: 'new' }])
+  })
+
+  it('escapes control characters', () => {
+    expect(text).not.toContain('\u001b')
+  })
+})
