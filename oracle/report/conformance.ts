@@ -37,7 +37,11 @@ export const resultsOf = (report: ConformanceReport): readonly CheckResult[] => 
 
 const violationsOf = ({ unexpected, rerun }: ConformanceReport): readonly CheckResult[] =>
   unexpected.map((difference) => {
-    const { id, what, rule, clauses, evidence } = difference
+    const { id, what, rule, clauses, scenarios } = difference
+    // The name of the scenario is too long to repeat on every line, and the command has it.
+    const evidence = difference.evidence.map((event) =>
+      event.place.source === scenarios[0] ? { ...event, place: { ...event.place, source: 'scenario' } } : event,
+    )
     return {
       subject: id,
       verdict: { kind: 'Violation', property: rule, clauses, what, instead: [], evidence, rerun: rerun(difference) },
