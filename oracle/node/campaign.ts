@@ -6,7 +6,7 @@ import type { NodeRun } from './ensemble.js'
 import { runNodes } from './ensemble.js'
 import type { Nodes } from './protocol.js'
 import { quote } from './protocol.js'
-import { nodeSchedules } from './schedules.js'
+import { nodeSchedules } from '../../model/schedules/nodes.js'
 
 /** One schedule in this many runs twice, starting with the first. */
 const REPEAT_INTERVAL = 32

@@ -6,7 +6,7 @@ import type { Command } from '../../../model/simulator/command.js'
 import { makeNodeCampaign } from '../../../oracle/node/campaign.js'
 import { runNodes } from '../../../oracle/node/ensemble.js'
 import type { NodeAction, NodeEvent, Nodes } from '../../../oracle/node/protocol.js'
-import { isNodeCommand, nodeFaults, nodeSchedules } from '../../../oracle/node/schedules.js'
+import { isNodeCommand, nodeFaults, nodeSchedules } from '../../../model/schedules/nodes.js'
 
 type TimedEvent = NodeEvent & { readonly now: number }
 type Handler = (event: TimedEvent, server: number) => readonly NodeAction[]

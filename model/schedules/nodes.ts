@@ -1,14 +1,14 @@
-/** The schedules for nodes. They assume nothing about which server leads. */
+/** The schedules for the programs of `zab fuzz --node`. They assume nothing about which server leads. */
 import fc from 'fast-check'
-import { between, objects } from '../../model/schedules/combinators.js'
-import { fault } from '../../model/schedules/commands.js'
-import type { Episode, Steps } from '../../model/schedules/episodes.js'
-import { crash, either, episodes, heal, isolate, maybe, repeat, request } from '../../model/schedules/episodes.js'
-import { reset, restart, slowDisk, using, wait } from '../../model/schedules/episodes.js'
-import type { Command } from '../../model/simulator/command.js'
-import type { FaultName } from '../../model/simulator/faults.js'
-import { faultOf, isAllowed } from '../../model/simulator/faults.js'
-import type { Schedule } from '../../model/simulator/schedule.js'
+import { between, objects } from './combinators.js'
+import { fault } from './commands.js'
+import type { Episode, Steps } from './episodes.js'
+import { crash, either, episodes, heal, isolate, maybe, repeat, request } from './episodes.js'
+import { reset, restart, slowDisk, using, wait } from './episodes.js'
+import type { Command } from '../simulator/command.js'
+import type { FaultName } from '../simulator/faults.js'
+import { faultOf, isAllowed } from '../simulator/faults.js'
+import type { Schedule } from '../simulator/schedule.js'
 import type { ServerId } from '../../src/core/configuration.js'
 
 /** The faults that ZAB itself must survive. The others concern ZooKeeper's ports, files, clocks and clients. */
