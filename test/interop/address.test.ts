@@ -20,6 +20,9 @@ import { startZab, zabProgram } from '../support/zab-process.js'
 /** Bounds the concurrent phase by a count: one round of each kind. */
 const ROUNDS = ['--cases', '10']
 
+/** The command has fixed timeouts, which a busy disk must not exceed. */
+const SETTINGS = { tickTime: 2000, forceSync: 'no' }
+
 /** Runs the command, and returns its exit code, its JSON report and the ids of the violations in that report. */
 const conform = async (hosts: string | number, ...options: readonly string[]) => {
   const args = [zabProgram(), 'conform', String(hosts), '--json', '--out-dir', temporaryDirectory(), ...options]
@@ -70,12 +73,10 @@ describe('behind a relay', () => {
     expect({ code, ids: ids.toSorted() }).toEqual({ code: 1, ids: topics.map(startingWith) })
   })
 
-  it.each([
-    ['clients/reordered-reply', dialects.reorderedReplies],
-    ['clients/surplus-watch-event', dialects.duplicatedEvents],
-  ])('reports %s from the concurrent clients', async (id, behaviour) => {
-    const { code, ids } = await conform(await relayed(behaviour), '--scenario', 'clients', '--cases', '2')
-    expect({ code, ids }).toEqual({ code: 1, ids: [startingWith(id)] })
+  it('fails on a violation that only the concurrent clients see', async () => {
+    const port = await relayed(dialects.reorderedReplies)
+    const report = await conform(port, '--scenario', 'clients', '--cases', '2')
+    expect(report).toMatchObject({ code: 1, ids: ['clients/reordered-reply'] })
   })
 
   it('fails only on differences that the file of --expect does not list', async () => {
@@ -121,13 +122,13 @@ it('reports a crash, and continues when the server returns', async () => {
 })
 
 it('passes Apache ZooKeeper', async () => {
-  const ensemble = await makeEnsemble({ kinds: ['apache'], settings: { tickTime: 2000 } })
+  const ensemble = await makeEnsemble({ kinds: ['apache'], settings: SETTINGS })
   await ensemble.start()
   expect(await conform(ensemble.connectString, ...ROUNDS)).toMatchObject({ code: 0, differences: [] })
 })
 
 it('passes an ensemble, finds no violation across a leader crash, and never passes after an interrupt', async () => {
-  const ensemble = await makeEnsemble({ settings: { tickTime: 2000 } })
+  const ensemble = await makeEnsemble({ settings: SETTINGS })
   await ensemble.start()
   expect(await conform(ensemble.connectString, ...ROUNDS)).toMatchObject({ code: 0, differences: [] })
   const directory = temporaryDirectory()

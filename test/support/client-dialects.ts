@@ -89,7 +89,7 @@ export const reorderedReplies: Behaviour = () => {
   const held: Reply[] = []
   return {
     reply: (reply, _, outstanding) => {
-      if (held.length > 0 || outstanding === 0) return [reply, ...held.splice(0)]
+      if (held.length > 0 || outstanding === 0 || reply.xid < 0) return [reply, ...held.splice(0)]
       held.push(reply)
       return []
     },

@@ -1,6 +1,6 @@
 /** Runs the concurrent clients against our server, behind a relay that injects a fault or imitates a dialect. */
 import { isRight } from 'fp-ts/lib/Either.js'
-import { describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import type { Difference } from '../../../../oracle/api/result.js'
 import { checkParsedHistory } from '../../../../oracle/history/checker.js'
 import { createParsedHistory, readText } from '../../../../oracle/history/reader.js'
@@ -11,38 +11,39 @@ import { fromBigInt, ZERO } from '../../../../src/core/zxid.js'
 import { errorCode } from '../../../../src/service/error.js'
 import type { Reply } from '../../../../src/service/response.js'
 import { connect } from '../../../../src/shell/client/connect.js'
-import { parseAddress } from '../../../../src/shell/network/address.js'
 import { plaintext } from '../../../../src/shell/network/transport.js'
+import type { Behaviour } from '../../../support/client-dialects.js'
+import { duplicatedEvents, reorderedReplies, replacedSession } from '../../../support/client-dialects.js'
 import type { Changes } from '../../../support/client-relay.js'
 import { listen, startRelay } from '../../../support/client-relay.js'
-import { makeEnsemble } from '../../../support/ensemble.js'
+import { makeEnsemble, sharedDirectory, temporaryDirectory } from '../../../support/ensemble.js'
 import type { ServerProcess } from '../../../support/server-process.js'
+import { startStandalone } from '../../../support/standalone.js'
+import { WAIT_TIMEOUT_MS } from '../../../support/wait.js'
 
 /** The numbers of the first round that pipelines requests, of the first that cuts connections, and of the last kind. */
 const ROUND = { pipeline: 2, cuts: 8, last: 10 }
 
-const run = (hosts: string, options: Partial<ClientsOptions>): Promise<ClientsResult> =>
+const run = (ports: readonly number[], options: Partial<ClientsOptions>): Promise<ClientsResult> =>
   runClients(
-    { servers: hosts.split(',').flatMap((host) => parseAddress(host) ?? []), dial: plaintext.dial },
+    { servers: ports.map((port) => ({ host: '127.0.0.1', port })), dial: plaintext.dial },
     {
       unsupported: [],
       differences: [],
       seed: 1,
       durationMs: Infinity,
       rounds: 1,
+      timeoutMs: WAIT_TIMEOUT_MS,
       stop: new AbortController().signal,
       ...options,
     },
   )
 
 const startServer = async (): Promise<ServerProcess> => {
-  const ensemble = await makeEnsemble({ kinds: ['zab'], settings: { maxSessionTimeout: 20_000 } })
-  await ensemble.start()
-  return ensemble.server(1)
+  const server = await startStandalone('zab', temporaryDirectory())
+  onTestFinished(() => server.kill())
+  return server
 }
-
-const runBehindRelay = async (changes: () => Changes, options: Partial<ClientsOptions> = {}): Promise<ClientsResult> =>
-  run(await startRelay((await startServer()).clientPort, changes), options)
 
 const idsOf = ({ differences }: ClientsResult): readonly string[] => differences.map(({ id }) => id)
 
@@ -66,7 +67,7 @@ const topLevelNodes = async (hosts: string): Promise<readonly string[]> => {
 }
 
 /** Changes the first successful reply to a setData, on whichever connection it occurs. */
-const onFirstWrite = (change: (reply: Reply) => readonly Reply[]): (() => Changes) => {
+const onFirstWrite = (change: (reply: Reply) => readonly Reply[]): Behaviour => {
   let isDone = false
   return () => ({
     reply: (reply) => {
@@ -75,17 +76,6 @@ const onFirstWrite = (change: (reply: Reply) => readonly Reply[]): (() => Change
       return change(reply)
     },
   })
-}
-
-const swappingReplies = (): Changes => {
-  const held: Reply[] = []
-  return {
-    reply: (reply, _, outstanding) => {
-      if (held.length > 0 || outstanding === 0 || reply.xid < 0) return [reply, ...held.splice(0)]
-      held.push(reply)
-      return []
-    },
-  }
 }
 
 const losingNodes = (): Changes => ({
@@ -99,17 +89,27 @@ const withWrongCversion: Changes = {
 }
 
 describe('a faulty server', () => {
-  it.each<readonly [id: string, changes: () => Changes, rounds: number]>([
-    ['clients/reordered-reply', swappingReplies, ROUND.pipeline],
+  const directory = sharedDirectory()
+  let server: ServerProcess
+  beforeAll(async () => {
+    server = await startStandalone('zab', directory)
+  })
+  afterAll(() => server.kill())
+
+  const runBehindRelay = async (behaviour: Behaviour, options: Partial<ClientsOptions> = {}): Promise<ClientsResult> =>
+    run([await startRelay(server.clientPort, behaviour)], options)
+
+  it.each<readonly [id: string, behaviour: Behaviour, rounds: number]>([
+    ['clients/reordered-reply', reorderedReplies, ROUND.pipeline],
     ['clients/unexpected-reply', onFirstWrite((reply) => [reply, reply]), 1],
     ['clients/malformed-message', onFirstWrite((reply) => [{ ...reply, body: undefined }]), 1],
     ['clients/unexpected-error/SYSTEMERROR', onFirstWrite((reply) => [{ ...reply, error: errorCode.SYSTEMERROR }]), 1],
-    ['clients/replaced-session', () => ({ connectRequest: (request) => ({ ...request, sessionId: 0n }) }), ROUND.cuts],
-    ['clients/surplus-watch-event', () => ({ event: (event) => [event, event] }), 1],
+    ['clients/replaced-session', replacedSession, ROUND.cuts],
+    ['clients/surplus-watch-event', duplicatedEvents, 1],
     ['clients/results/one-client', losingNodes, ROUND.pipeline],
     ['clients/watches/one-client', () => ({ event: () => [] }), 1],
-  ])('is reported as %s, also by the saved history', async (id, changes, rounds) => {
-    const result = await runBehindRelay(changes, { rounds })
+  ])('is reported as %s, also by the saved history', async (id, behaviour, rounds) => {
+    const result = await runBehindRelay(behaviour, { rounds })
     expect(idsOf(result)).toEqual([id])
     expectSavedViolation(result)
   })
@@ -126,7 +126,7 @@ describe('a faulty server', () => {
   it('is reported if it never answers a request', async () => {
     const result = await runBehindRelay(
       onFirstWrite(() => []),
-      { timeoutMs: 2000 },
+      { timeoutMs: 5000 },
     )
     expect(idsOf(result)).toContain('clients/missing-reply')
     expectSavedViolation(result)
@@ -134,31 +134,29 @@ describe('a faulty server', () => {
 
   it('gets one line for each of two bugs, and for no bug that is already known', async () => {
     const changes = (): Changes => ({ ...withWrongCversion, event: () => [] })
-    const hosts = await startRelay((await startServer()).clientPort, changes)
-    const first = await run(hosts, { rounds: 2 })
+    const first = await runBehindRelay(changes, { rounds: 2 })
     expect(idsOf(first).toSorted()).toEqual(['clients/stat.cversion/one-client', 'clients/watches/one-client'])
     const differences: readonly Difference[] = first.differences
       .slice(0, 1)
       .map((each) => ({ ...each, id: 'stat.cversion/high' }))
-    expect(idsOf(await run(hosts, { differences }))).toEqual(['clients/watches/one-client'])
+    expect(idsOf(await runBehindRelay(changes, { differences }))).toEqual(['clients/watches/one-client'])
   })
 
   it('is reported if it crashes, and is tested further when it returns', async () => {
-    const server = await startServer()
     let connections = 0
     // The server is down for the second connection.
-    const hosts = await startRelay(server.clientPort, () => {
+    const refusingOnce: Behaviour = () => {
       connections += 1
       return connections === 2 ? { connectResponse: (response) => ({ ...response, timeoutMs: 0 }) } : {}
-    })
-    const result = await run(hosts, { rounds: 2 })
+    }
+    const result = await runBehindRelay(refusingOnce, { rounds: 2 })
     expect(idsOf(result)).toEqual(['clients/crash'])
     expect(result.counts.get('rounds')).toBe(2)
     expectSavedViolation(result)
   })
 
   it('is reported if it never returns', async () => {
-    const result = await run(await listen((socket) => socket.destroy()), { rounds: ROUND.last, timeoutMs: 200 })
+    const result = await run([await listen((socket) => socket.destroy())], { rounds: ROUND.last, timeoutMs: 200 })
     expect(idsOf(result)).toEqual(['clients/unavailable'])
     expect(result.reasons).toHaveLength(1)
     expectSavedViolation(result)
@@ -182,7 +180,7 @@ describe('a correct server', () => {
     const sent = new Set<string>()
     const failedZxids = [ZERO, fromBigInt(-1n), fromBigInt(1n)]
     const server = await startServer()
-    const hosts = await startRelay(server.clientPort, () => ({
+    const port = await startRelay(server.clientPort, () => ({
       connectResponse: (response) => ({ ...response, readOnly: undefined, timeoutMs: 10_000 }),
       reply: (reply, { op }) => {
         sent.add(op)
@@ -190,13 +188,13 @@ describe('a correct server', () => {
         return [reply.error === errorCode.OK ? reply : { ...reply, zxid: failedZxids[reply.xid % 3] ?? ZERO }]
       },
     }))
-    expect(await run(hosts, { unsupported, rounds: ROUND.last })).toMatchObject({ differences: [], reasons: [] })
+    expect(await run([port], { unsupported, rounds: ROUND.last })).toMatchObject({ differences: [], reasons: [] })
     expect(unsupported.filter((op) => sent.has(op))).toEqual([])
     expect(await topLevelNodes(server.address)).toEqual(['zookeeper'])
   })
 
   it('passes although the leader of its ensemble is killed during a round', async () => {
-    const ensemble = await makeEnsemble()
+    const ensemble = await makeEnsemble({ settings: { tickTime: 2000, forceSync: 'no' } })
     await ensemble.start()
     const leader = await ensemble.leader()
     let replies = 0
@@ -207,7 +205,7 @@ describe('a correct server', () => {
       return [reply]
     }
     const relays = ensemble.servers.map(({ clientPort }) => startRelay(clientPort, () => ({ reply: countReply })))
-    const result = await run((await Promise.all(relays)).join(','), { rounds: ROUND.last })
+    const result = await run(await Promise.all(relays), { rounds: ROUND.last })
     expect(result).toMatchObject({ differences: [], reasons: [] })
     expect(leader.isRunning()).toBe(false)
   })
@@ -219,7 +217,7 @@ describe('a correct server', () => {
       stop.abort()
       return [reply]
     })
-    const result = await run(await startRelay(server.clientPort, interrupting), { rounds: 100, stop: stop.signal })
+    const result = await run([await startRelay(server.clientPort, interrupting)], { rounds: 100, stop: stop.signal })
     expect(result.counts.get('rounds')).toBe(1)
     expect(result.differences).toEqual([])
     expect(result.reasons).toHaveLength(1)
