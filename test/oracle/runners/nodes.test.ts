@@ -1,9 +1,10 @@
 /** A program that misbehaves fails its call, and leaves no process behind. */
-import { once } from 'node:events'
-import { createServer } from 'node:net'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { STOPPED } from '../../../oracle/node/protocol.js'
 import { openNodes } from '../../../oracle/runners/nodes.js'
+import { listen } from '../../support/client-relay.js'
+import { untilTrue } from '../../support/wait.js'
 
 const open = (command: string, timeoutMs = 50_000) => {
   const nodes = openNodes(command, { timeoutMs })
@@ -19,7 +20,8 @@ describe('the process of a node', () => {
 
   it.each([
     ['exits', 'exit 7', /\b7\b/],
-    ['prints two lines', 'read -r line; printf "debug\\n[]\\n"; cat', /debug/],
+    // The builtin printf of some shells writes each line separately.
+    ['prints two lines', 'read -r line; env printf "debug\\n[]\\n"; cat', /debug/],
     ['floods one line', 'cat /dev/zero', /\b4194304\b/],
   ])('fails if it %s', async (_, command, why) => {
     expect(await open(command).call(1, 'a')).toEqual(left(expect.stringMatching(why)))
@@ -43,20 +45,13 @@ describe('the process of a node', () => {
 
   it('is killed with its descendants', async () => {
     // The descendant holds a connection, which ends only when the descendant does.
-    const server = createServer().listen(0, '127.0.0.1')
-    onTestFinished(() => void server.close())
-    await once(server, 'listening')
-    const address = server.address()
-    const port = typeof address === 'object' ? address?.port : undefined
+    let isConnectionClosed = false
+    const port = await listen((socket) => {
+      socket.on('close', () => (isConnectionClosed = true)).resume()
+      nodes.close()
+    })
     const nodes = open(`'${process.execPath}' -e 'net.connect(${port}, "127.0.0.1")' & wait`)
-    const response = nodes.call(1, 'a')
-    const closed = new Promise((resolve) =>
-      server.on('connection', (socket) => {
-        socket.on('error', resolve).on('close', resolve).resume()
-        nodes.close()
-      }),
-    )
-    await closed
-    expect(await response).toEqual(left(expect.any(String)))
+    expect(await nodes.call(1, 'a')).toEqual(left(STOPPED))
+    await untilTrue('the connection of the descendant ends', () => isConnectionClosed)
   })
 })

@@ -1,8 +1,6 @@
 /** Tests how the runner of the API scenarios handles outages, with a stub that accepts every request but one. */
-import { once } from 'node:events'
-import { createServer } from 'node:net'
 import type { Socket } from 'node:net'
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { differencesIn } from '../../../oracle/api/causes.js'
 import type { Scenario } from '../../../oracle/api/scenario.js'
 import { ROOT } from '../../../oracle/api/scenario.js'
@@ -12,6 +10,7 @@ import { ZERO } from '../../../src/core/zxid.js'
 import type { Request } from '../../../src/service/request.js'
 import { plaintext } from '../../../src/shell/network/transport.js'
 import { decodeClientRequest } from '../../../src/wire/client.js'
+import { listen } from '../../support/client-relay.js'
 import { value } from '../../support/decoded.js'
 import { RawConnection } from '../../support/raw.js'
 import { WAIT_TIMEOUT_MS } from '../../support/wait.js'
@@ -21,7 +20,7 @@ type Reaction = 'disconnect' | 'restart' | 'exit'
 
 const SESSION = { timeoutMs: 600_000, sessionId: 1n, password: new Uint8Array(16), readOnly: false }
 
-const startStub = async (reaction: Reaction): Promise<number> => {
+const startStub = (reaction: Reaction): Promise<number> => {
   const sockets = new Set<Socket>()
   let hasExited = false
   const serve = async (connection: RawConnection): Promise<void> => {
@@ -38,14 +37,10 @@ const startStub = async (reaction: Reaction): Promise<number> => {
       connection.write([{ kind: 'Reply', xid, zxid: ZERO, error: 0, body }])
     }
   }
-  const server = createServer((socket) => {
+  return listen((socket) => {
     sockets.add(socket)
     void serve(new RawConnection(socket))
-  }).listen(0, '127.0.0.1')
-  onTestFinished(() => void server.close())
-  await once(server, 'listening')
-  const address = server.address()
-  return typeof address === 'object' ? (address?.port ?? 0) : 0
+  })
 }
 
 const scenarioOf = (name: string, request: Request): Scenario => ({
