@@ -13,9 +13,9 @@ import type { Unsolicited } from './connection.js'
 import { Connection } from './connection.js'
 
 export interface Limits {
-  /** A request without a response after this time has failed. */
+  /** The time allowed for a response, or for a disconnect that a scenario expects. */
   readonly responseMs: number
-  /** The wait for an event or a disconnect that is already due. */
+  /** The wait for an event that is already due, or for a closed session to end. */
   readonly overdueMs: number
   /** The wait for a server that has crashed or hangs. */
   readonly returnMs: number
@@ -283,7 +283,7 @@ export class Play {
   private async awaitEnd(connection: Connection, on: number, step: number): Promise<boolean> {
     const isHandshake = this.scenario.steps[step - 1]?.kind === 'connect'
     const hasSession = (): boolean => isHandshake && connection.session !== undefined
-    await connection.until(hasSession, isHandshake ? this.limits.responseMs : this.limits.overdueMs)
+    await connection.until(hasSession, this.limits.responseMs)
     if (hasSession()) await this.awaitSession(connection, on, step - 1)
     else if (connection.isOpen) {
       this.entries.push({ on, kind: 'StillOpen', step })
