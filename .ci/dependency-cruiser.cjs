@@ -206,8 +206,8 @@ module.exports = {
   ],
   options: {
     doNotFollow: { path: 'node_modules' },
-    // The site is a separate package, and the checkers of the vectors are standalone programs.
-    exclude: { path: '^(tools/scripts/site|spec/vectors)/' },
+    // The site is a separate package.
+    exclude: { path: '^tools/scripts/site/' },
     // Type-only imports also count as dependencies.
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.json' },

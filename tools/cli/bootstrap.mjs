@@ -37,8 +37,8 @@ const BUILDERS = [
   'package-lock.json',
 ]
 const SOURCES = [...FOLDERS, ...BUILDERS]
-/** These folders are inside `FOLDERS`, but the build does not read them. */
-const NOT_BUILT = ['spec/vectors/steps', 'tools/scripts']
+/** This folder is inside `FOLDERS`, but the build does not read it. */
+const NOT_BUILT = 'tools/scripts'
 
 const EXIT_VIOLATED = 1
 const EXIT_USAGE = 2
@@ -71,7 +71,7 @@ export const missingPackages = (lockFile, installed) =>
 export const sourceDigest = (root) => {
   const hash = createHash('sha256')
   const add = (name) => {
-    if (NOT_BUILT.includes(name)) return
+    if (name === NOT_BUILT) return
     const file = path.join(root, name)
     const stat = statSync(file, { throwIfNoEntry: false })
     if (stat?.isDirectory()) {
