@@ -23,7 +23,7 @@ const HEADER = [
 const MAX_QUOTE = 200
 
 /** Returns the scenarios that show a known difference although its entry does not list them. */
-export const unlistedScenarios = (known: KnownDifferences, { id, scenarios }: Difference): readonly string[] => {
+const unlistedScenarios = (known: KnownDifferences, { id, scenarios }: Difference): readonly string[] => {
   const listed = known.get(id) ?? []
   return listed.length === 0 ? [] : scenarios.filter((name) => !listed.includes(name))
 }

@@ -104,7 +104,9 @@ class NodeProcess {
     const output = this.partialLine
     const { respond } = this
     if (respond === undefined || output.indexOf('\n') < output.length - 1)
-      return this.fail(`wrote more than one line for an event. Log to standard error\noutput: ${quote(JSON.stringify(output))}`)
+      return this.fail(
+        `wrote more than one line for an event. Log to standard error\noutput: ${quote(JSON.stringify(output))}`,
+      )
     this.partialLine = ''
     this.respond = undefined
     respond(right(output.trimEnd()))

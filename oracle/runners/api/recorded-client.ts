@@ -3,8 +3,7 @@
  * the protocol. It opens a new session when its session ends.
  */
 import { setTimeout as pause } from 'node:timers/promises'
-import { resultOf } from '../../../model/simulator/clients/result.js'
-import type { Operation } from '../../../model/sequential/service.js'
+import { operationOf, resultOf } from '../../../model/simulator/clients/result.js'
 import { failureOf } from '../../../model/sequential/result.js'
 import type { ClientOperation, Notice, OperationOutcome } from '../../../src/client/protocol.js'
 import type { Zxid } from '../../../src/core/zxid.js'
@@ -151,7 +150,8 @@ export class RecordedClient {
 
   private recordRequest(session: Session, xid: number, request: Request): void {
     const { granted, inFlight } = session
-    const operation = request.op === 'sync' ? ({ op: 'sync' } as const) : historyOperationOf(request as Operation)
+    const modelled = operationOf(request)
+    const operation = request.op === 'sync' ? ({ op: 'sync' } as const) : modelled && historyOperationOf(modelled)
     if (granted === undefined || operation === undefined) return
     inFlight.set(xid, operation)
     if (operation.op === 'closeSession') session.isDisconnecting = true
