@@ -9,7 +9,8 @@ import { differencesOf, matchesResult } from '../../sequential/result.js'
 import type { Call, CompletedCall, History } from '../history/history.js'
 import { isCompleted, isWrite, showEvent } from '../history/history.js'
 import type { StatZxid } from '../history/stats.js'
-import { parentOf } from '../history/touches.js'
+import { hasEffect } from '../history/positions.js'
+import { dataKey, parentOf, touchedKeys, writtenDataKeys } from '../history/touches.js'
 import { mismatch } from '../mismatch.js'
 import type { Constraint, Step } from '../search/constraint.js'
 import type { HistoryOrder, Mismatch, Trail } from '../search/history-order.js'
@@ -106,8 +107,10 @@ const describeMismatch = (history: History, call: CompletedCall, { expected, tra
   // Only reads have a `watch` field.
   const changes = 'watch' in operation ? changesTo([`data ${operation.path}`, `child ${operation.path}`]) : []
   const missed = firstMissedBy(history, call, steps, new Set(changes))
-  if (missed === undefined)
-    return { ...violation, calls: [...callsOf(changesTo(keysBehind(call, expected)).slice(-2)), call] }
+  if (missed === undefined) {
+    const writes = callsOf(changesTo(keysBehind(call, expected)).slice(-2))
+    return { ...violation, calls: [...writes, ...failedWritesBehind(history, call, writes.at(-1)), call] }
+  }
   // The session's previous response is usually the reason why the read may not be stale.
   const previous = history.calls.findLast(
     (own) => own.session === call.session && own.xid < call.xid && isCompleted(own),
@@ -119,6 +122,32 @@ const describeMismatch = (history: History, call: CompletedCall, { expected, tra
     ...(call.outcome.result.error === 'OK' && { anomaly: 'missed-write' }),
   }
 }
+
+/** The maximum number of failed writes in a counterexample. */
+const MAX_FAILED_WRITES = 3
+
+/**
+ * Returns the failed writes that may explain a wrong response, if the server has applied them after all. They touch the
+ * response's paths, and they overlap or follow the last successful write.
+ */
+const failedWritesBehind = (history: History, call: CompletedCall, last: Call | undefined): readonly Call[] => {
+  const paths = pathsIn(call)
+  const failed = history.calls
+    .filter(isCompleted)
+    .filter((each) => each !== call && isWrite(each) && !hasEffect(each))
+    .filter(
+      ({ invoked, outcome }) => invoked < call.outcome.returned && outcome.returned > (last?.invoked ?? -Infinity),
+    )
+    .filter((each) => touchedKeys(each).some((key) => paths.includes(key)))
+  const { data } = call.outcome.result
+  const shown = data === undefined ? [] : paths.map((path) => dataKey(path, data))
+  const authors = failed.filter(({ operation }) => writtenDataKeys(operation).some((key) => shown.includes(key)))
+  return (authors.length > 0 ? authors : failed).slice(-MAX_FAILED_WRITES)
+}
+
+/** Returns the paths that a call names. */
+const pathsIn = ({ operation }: Call): readonly string[] =>
+  (operation.op === 'multi' ? operation.operations : [operation]).flatMap((each) => ('path' in each ? [each.path] : []))
 
 /** The fields that a change of a node's children affects. */
 const CHILD_FIELDS = new Set(['path', 'children', 'numChildren', 'cversion', 'pzxid'])

@@ -205,10 +205,12 @@ describe('a counterexample', () => {
   const noise = (xid: number) => call('n', xid, { op: 'create', path: `/n${xid}` }, {}, `1:${xid}`)
   const lost = call('w', 4, set, { stat: { version: 1 } }, '1:5')
   const vanished = call('w', 4, get, { error: 'NONODE' }, '1:4')
+  const rejected = call('x', 1, { ...set, version: 7 }, { error: 'BADVERSION' }, '1:4')
 
   it.each<readonly [property: string, all: Lines, cited: Lines]>([
     ['wrong-version', [updated, noise(4), lost], [created, updated, lost]],
     ['missed-write', [updated, stale('w', 4), noise(4)], [updated, stale('w', 4)]],
+    ['wrong-data', [rejected, noise(5), fresh('w', 4)], [created, rejected, fresh('w', 4)]],
     ['unexpected-NONODE', [noise(4), vanished], [created, vanished]],
     ['stale-read-after-sync', [updated, synced, stale('r', 2)], [updated, synced.slice(0, 1), stale('r', 2)]],
     ['repeated-watch-event', [watching, updated, changed, noise(4), changed], [watching, updated, changed, changed]],
