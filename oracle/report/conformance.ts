@@ -94,7 +94,9 @@ const toleratedIn = ({ expected, differences, unsupported, scenarios, notes }: A
 const countNeeding = (feature: Feature, scenarios: readonly ScenarioResult[]): number =>
   scenarios.filter(({ outcome }) => outcome.kind === 'NotSupported' && outcome.features.includes(feature)).length
 
-const describe = ({ what, scenarios }: Difference): string => withCount(what, scenarios.length)
+/** Adds the scenario of the example, because a text such as `err: expected NOAUTH, got OK` needs its context. */
+const describe = ({ what, scenarios: [first, ...others] }: Difference): string =>
+  first === undefined ? what : `${what} (in "${first}"${others.length === 0 ? '' : ` and ${others.length} more`})`
 
 const withCount = (text: string, scenarios: number): string =>
   scenarios === 0 ? text : `${text} (${inScenarios(scenarios)})`
