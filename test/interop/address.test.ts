@@ -121,6 +121,21 @@ it('reports a crash, and continues when the server returns', async () => {
   await restart
 })
 
+it('runs the concurrent clients before the invalid requests', async () => {
+  const server = await startStandalone('zab', temporaryDirectory())
+  onTestFinished(() => server.kill())
+  const kinds: string[] = []
+  const port = await startRelay(server.clientPort, () => ({
+    request: (request) => {
+      if (request.op === 'create' && request.acl === null) kinds.push('invalid')
+      if (request.op === 'create' && request.path?.endsWith('-1') === true) kinds.push('round')
+      return request
+    },
+  }))
+  expect(await conform(port, '--scenario', 'null ACL', 'clients', '--cases', '1')).toMatchObject({ code: 0 })
+  expect([...new Set(kinds)]).toEqual(['round', 'invalid'])
+})
+
 it('passes Apache ZooKeeper', async () => {
   const ensemble = await makeEnsemble({ kinds: ['apache'], settings: SETTINGS })
   await ensemble.start()

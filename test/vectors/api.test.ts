@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { afterAll, describe, expect, it } from 'vitest'
-import { probe, runScenarios, scenarioNames } from '../../oracle/runners/api/scenarios.js'
+import { probe, ScenarioRun, scenarioNames } from '../../oracle/runners/api/scenarios.js'
 import { plaintext } from '../../src/shell/network/transport.js'
 import { RELEASE } from '../support/apache.js'
 import { sharedDirectory } from '../support/ensemble.js'
@@ -33,7 +33,9 @@ const notPassedBy = async (port: number): Promise<readonly string[]> => {
   const limits = { responseMs: WAIT_TIMEOUT_MS }
   const probed = await probe(target, { limits })
   if (isLeft(probed)) throw new Error(probed.left)
-  const { results } = await runScenarios(target, probed.right, { limits })
+  const run = new ScenarioRun(target, probed.right, { limits })
+  await run.play(scenarioNames())
+  const { results } = run.result(scenarioNames())
   expect(results.map(({ name }) => name)).toEqual(scenarioNames())
   return results.filter(({ outcome }) => outcome.kind !== 'Passed').map(({ name }) => name)
 }

@@ -3,10 +3,12 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { ApiRun } from '../../api/conformance.js'
 import { CLIENTS } from '../../api/conformance.js'
-import type { ClientsOptions } from './clients.js'
+import type { Probe } from '../../api/features.js'
+import type { ClientsOptions, ClientsResult } from './clients.js'
 import { runClients } from './clients.js'
 import type { Target } from './round.js'
-import { probe, runScenarios } from './scenarios.js'
+import type { ScenariosResult } from './scenarios.js'
+import { isInvalid, probe, ScenarioRun } from './scenarios.js'
 
 export interface ApiOptions extends Pick<ClientsOptions, 'seed' | 'rounds' | 'onHistory' | 'stop'> {
   /** The scenarios to run. The name CLIENTS selects the concurrent clients. */
@@ -33,7 +35,7 @@ const MIN_CLIENTS_MS = 1000
 const EARLY_ENDS = {
   interrupt: 'the run was interrupted',
   budget: 'the budget ended the run. Raise --budget',
-  server: 'the concurrent clients did not run, because the server was unavailable',
+  server: 'the run ended early, because the server was unavailable',
 } as const
 
 /** Tests the servers. Returns Left with a message if they cannot be tested at all. */
@@ -47,42 +49,47 @@ export const conformAt = async (target: Target, options: ApiOptions): Promise<Ei
   if (isLeft(probed) && !stop.aborted) return left(probed.left)
   // After an early stop, the scenarios are listed as not run.
   const found = isLeft(probed) ? { unsupported: [], differences: [] } : probed.right
-  if (!stop.aborted && names.some((name) => name !== CLIENTS)) progress.step('Running the scenarios')
-  const { results, differences } = await runScenarios(target, found, { names, stop, onProgress })
-  const run: ApiRun = { unsupported: found.unsupported, scenarios: results, differences, notes: [], reasons: [] }
+  const scenarios = new ScenarioRun(target, found, { stop, onProgress })
+  const play = (title: string, selected: readonly string[]): Promise<boolean> => {
+    if (!stop.aborted && selected.some((name) => name !== CLIENTS)) progress.step(title)
+    return scenarios.play(selected)
+  }
+  const conclude = (endedBy: ApiConformance['endedBy'], clients?: ClientsResult): Either<string, ApiConformance> =>
+    right(conclusionOf(found, scenarios.result(names), clients, options.stop.aborted ? 'interrupt' : endedBy))
   const hasClients = names.includes(CLIENTS)
-  const isPartial = results.some(({ outcome }) => outcome.kind === 'NotRun')
+  // Invalid requests may crash the server, so they follow the clients. With a budget, the clients use all that remains.
+  const late = hasClients && budgetMs === undefined ? names.filter(isInvalid) : []
+  const early = names.filter((name) => !late.includes(name))
+  if (!(await play('Running the scenarios', early))) return conclude(stop.aborted ? 'budget' : 'server')
+  if (!hasClients || options.stop.aborted) return conclude(undefined)
   const remainingMs = endMs - performance.now()
-  if (options.stop.aborted) return right(endEarly(run, 'interrupt'))
-  if (hasClients ? remainingMs < MIN_CLIENTS_MS : isPartial && stop.aborted) return right(endEarly(run, 'budget'))
-  if (!hasClients) return right({ run, histories: new Map(), ...(isPartial && { endedBy: 'server' }) })
-  if (isPartial) return right(endEarly(run, 'server'))
-  const durationMs = budgetMs === undefined && rounds === undefined ? CLIENTS_MS : remainingMs
-  return right(await addClients(target, run, durationMs, options))
-}
-
-const endEarly = (run: ApiRun, endedBy: keyof typeof EARLY_ENDS): ApiConformance => ({
-  run: { ...run, reasons: [...run.reasons, EARLY_ENDS[endedBy]] },
-  histories: new Map(),
-  endedBy,
-})
-
-/** Runs the concurrent clients, and adds their results to those of the scenarios. */
-const addClients = async (
-  target: Target,
-  { unsupported, scenarios, differences }: ApiRun,
-  durationMs: number,
-  { progress, ...options }: ApiOptions,
-): Promise<ApiConformance> => {
+  if (remainingMs < MIN_CLIENTS_MS) return conclude('budget')
   progress.step('Running concurrent clients')
-  const { counts, histories, notes, reasons, ...found } = await runClients(target, {
+  const clients = await runClients(target, {
     ...options,
-    unsupported,
-    differences,
-    durationMs,
+    unsupported: found.unsupported,
+    differences: scenarios.result(early).differences,
+    durationMs: budgetMs === undefined && rounds === undefined ? CLIENTS_MS : remainingMs,
     onProgress: (counts) => progress.tick(`${counts.get('requests') ?? 0} requests`),
   })
-  const all = [...differences, ...found.differences]
-  const run = { unsupported, scenarios, clients: counts, differences: all, notes, reasons }
-  return options.stop.aborted ? { ...endEarly(run, 'interrupt'), histories } : { run, histories }
+  return conclude((await play('Sending invalid requests', late)) ? undefined : 'server', clients)
 }
+
+/** Combines the results of the phases. */
+const conclusionOf = (
+  { unsupported }: Probe,
+  { results, differences }: ScenariosResult,
+  clients: ClientsResult | undefined,
+  endedBy: ApiConformance['endedBy'],
+): ApiConformance => ({
+  run: {
+    unsupported,
+    scenarios: results,
+    ...(clients !== undefined && { clients: clients.counts }),
+    differences: [...differences, ...(clients?.differences ?? [])],
+    notes: clients?.notes ?? [],
+    reasons: [...(clients?.reasons ?? []), ...(endedBy === undefined ? [] : [EARLY_ENDS[endedBy]])],
+  },
+  histories: clients?.histories ?? new Map(),
+  ...(endedBy !== undefined && { endedBy }),
+})

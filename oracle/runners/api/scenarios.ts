@@ -9,6 +9,7 @@ import { interpretProbes, isOutage, missingFor, PROBE_SCENARIOS } from '../../ap
 import type { Difference, Outcome, ScenarioResult } from '../../api/result.js'
 import type { Scenario } from '../../api/scenario.js'
 import { decodeScenarios } from '../../api/scenario.js'
+import type { Transcript } from '../../api/transcript.js'
 import type { PlayOptions } from './play-all.js'
 import { findObstacle, playAll } from './play-all.js'
 import type { Target } from './round.js'
@@ -41,36 +42,63 @@ export interface ScenariosResult {
   readonly differences: readonly Difference[]
 }
 
-/** Runs the scenarios with these names, or else all. */
-export const runScenarios = async (
-  target: Target,
-  { unsupported, differences: probed, obstacle }: Probe,
-  { names = scenarioNames(), ...options }: PlayOptions & { readonly names?: readonly string[] } = {},
-): Promise<ScenariosResult> => {
-  const scenarios = decodeScenarios(recording).filter(({ name }) => names.includes(name))
-  const supported = scenarios.filter((scenario) => missingFor(scenario, unsupported).length === 0)
-  const { results: played, unattributed } = await playAll(target, obstacle === undefined ? supported : [], options)
-  const found = [
-    ...differencesIn([...played.values()].filter((result) => typeof result !== 'string')),
-    ...differencesIn(unattributed)
-      .filter(isOutage)
-      .map((outage) => ({ ...outage, scenarios: [] })),
-  ]
-  const outcomeOf = (scenario: Scenario): Outcome => {
-    if (!supported.includes(scenario)) return { kind: 'NotSupported', features: missingFor(scenario, unsupported) }
-    const result = played.get(scenario) ?? obstacle
+/** True for a scenario whose requests no client library sends. Servers are most likely to crash on these. */
+export const isInvalid = (name: string): boolean => name.startsWith('invalid: ')
+
+/** Plays the scenarios in one or more parts, and groups the differences of all parts. */
+export class ScenarioRun {
+  private readonly played = new Map<string, Transcript | string>()
+  private readonly unattributed: Transcript[] = []
+  private readonly scenarios = decodeScenarios(recording)
+
+  constructor(
+    private readonly target: Target,
+    private readonly probed: Probe,
+    private readonly options: PlayOptions = {},
+  ) {}
+
+  /** Plays the supported scenarios among `names`. Resolves to false if a stop or an outage left some out. */
+  async play(names: readonly string[]): Promise<boolean> {
+    const { unsupported, obstacle } = this.probed
+    if (obstacle !== undefined) return false
+    const supported = this.named(names).filter((scenario) => missingFor(scenario, unsupported).length === 0)
+    const { results, unattributed } = await playAll(this.target, supported, this.options)
+    for (const [{ name }, result] of results) this.played.set(name, result)
+    this.unattributed.push(...unattributed)
+    return [...results.values()].every((result) => typeof result !== 'string')
+  }
+
+  /** Returns the differences so far, and the outcomes of the scenarios with these names. */
+  result(names: readonly string[]): ScenariosResult {
+    const probed = this.probed.differences
+    const found = [
+      ...differencesIn([...this.played.values()].filter((result) => typeof result !== 'string')),
+      ...differencesIn(this.unattributed)
+        .filter(isOutage)
+        .map((outage) => ({ ...outage, scenarios: [] })),
+    ]
+    const sameAs = ({ id }: Difference, others: readonly Difference[]) => others.find((other) => other.id === id)
+    return {
+      results: this.named(names).map((scenario) => ({ name: scenario.name, outcome: this.outcomeOf(scenario, found) })),
+      differences: [
+        ...probed.map((difference) => ({ ...difference, scenarios: sameAs(difference, found)?.scenarios ?? [] })),
+        ...found.filter((difference) => sameAs(difference, probed) === undefined),
+      ],
+    }
+  }
+
+  private named(names: readonly string[]): readonly Scenario[] {
+    return this.scenarios.filter(({ name }) => names.includes(name))
+  }
+
+  private outcomeOf(scenario: Scenario, found: readonly Difference[]): Outcome {
+    const features = missingFor(scenario, this.probed.unsupported)
+    if (features.length > 0) return { kind: 'NotSupported', features }
+    const result = this.played.get(scenario.name) ?? this.probed.obstacle ?? 'the run ended early'
     if (typeof result === 'string') return { kind: 'NotRun', reason: result }
     const violations = found.filter(({ kind, scenarios }) => kind === 'Violation' && scenarios.includes(scenario.name))
     return violations.length === 0
       ? { kind: 'Passed' }
       : { kind: 'Failed', differences: violations.map(({ id }) => id) }
-  }
-  const sameAs = ({ id }: Difference, others: readonly Difference[]) => others.find((other) => other.id === id)
-  return {
-    results: scenarios.map((scenario) => ({ name: scenario.name, outcome: outcomeOf(scenario) })),
-    differences: [
-      ...probed.map((difference) => ({ ...difference, scenarios: sameAs(difference, found)?.scenarios ?? [] })),
-      ...found.filter((difference) => sameAs(difference, probed) === undefined),
-    ],
   }
 }
