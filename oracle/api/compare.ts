@@ -96,7 +96,10 @@ const describeNoResponse = (
     return { topic: 'closeSession.no-reply', step, what: 'closeSession gets no reply', rule, isHarmless: true }
   }
   const what = `${name}: expected a response, got ${reason === 'closed' ? 'a closed connection' : 'none in time'}`
-  return { topic: `${name}.no-response`, symptom: reason, step, what, isFinal: true }
+  const finding = { topic: `${name}.no-response`, symptom: reason, step, what, isFinal: true }
+  if (name !== 'unknown-opcode') return finding
+  const rule = 'ZooKeeper replies with UNIMPLEMENTED. Clients send only the opcodes that their server supports.'
+  return { ...finding, rule, isHarmless: true }
 }
 
 const describeStillOpen = (

@@ -132,6 +132,19 @@ describe('the comparison of scenarios', () => {
     expect([idsWith(afterWrite), idsWith(always)]).toEqual([['stat.cversion/high/write'], ['stat.cversion/high']])
   })
 
+  it.each(['closed', 'timeout'] as const)('accepts no response (%s) only to an unknown opcode', (reason) => {
+    const ignoring =
+      (op: string): Fault =>
+      (entries, steps) =>
+        entries.map((entry) => {
+          const sent = entry.kind === 'Reply' ? steps[entry.step] : undefined
+          if (entry.kind !== 'Reply' || sent?.kind !== 'send' || sent.request.op !== op) return entry
+          return { on: entry.on, kind: 'NoResponse', step: entry.step, reason }
+        })
+    expect(differencesWith(ignoring('unimplemented'))).toMatchObject([{ kind: 'Dialect' }])
+    expect(differencesWith(ignoring('sync'))).toMatchObject([{ kind: 'Violation' }])
+  })
+
   it('reports a short handshake and missing zxids as one dialect each', () => {
     const dialects: Fault = (entries) =>
       entries.map((entry) => {
