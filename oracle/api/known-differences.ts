@@ -22,6 +22,9 @@ const HEADER = [
 
 const MAX_QUOTE = 200
 
+/** Matches the ids of races between an event and another message. A race shows in other scenarios in each run. */
+const RACE = /^watches\.(?:late|order)\b/
+
 /** Returns the scenarios that show a known difference although its entry does not list them. */
 const unlistedScenarios = (known: KnownDifferences, { id, scenarios }: Difference): readonly string[] => {
   const listed = known.get(id) ?? []
@@ -42,7 +45,7 @@ export const renderKnownDifferences = (differences: readonly Difference[]): stri
       '',
       `# ${plainLine(rule, MAX_QUOTE)}`,
       id,
-      ...scenarios.toSorted().map((name) => `  ${name}`),
+      ...(RACE.test(id) ? [] : scenarios).toSorted().map((name) => `  ${name}`),
     ])
   return [...HEADER, ...entries, ''].join('\n')
 }

@@ -39,6 +39,13 @@ describe('a file of known differences', () => {
     )
   })
 
+  it('does not limit a race to the scenarios that showed it in one run', () => {
+    const text = renderKnownDifferences([violation('watches.late', ['x']), violation('event.missing', ['x'])])
+    expect(parseKnownDifferences('known', text)).toEqual(
+      right(new Map(Object.entries({ 'watches.late': [], 'event.missing': ['x'] }))),
+    )
+  })
+
   it('may have comments, a byte order mark and Windows line endings', () => {
     expect(parseKnownDifferences('known', '\uFEFFa # issue 7\r\n  # soon\r\n\tone two\r\n\r\nb\r\n')).toEqual(
       right(new Map(Object.entries({ a: ['one two'], b: [] }))),
