@@ -12,6 +12,12 @@ const open = (command: string, timeoutMs = 50_000) => {
   return nodes
 }
 
+/** Returns a command that runs a script in Node, because a machine may have no other programs. */
+const script = (source: string): string => `'${process.execPath}' -e '${source}'`
+
+/** Keeps a shell alive until its input ends. */
+const IDLE = 'while read -r line; do :; done'
+
 describe('the process of a node', () => {
   it('responds to each line, and accepts a response in several writes', async () => {
     const nodes = open('while read -r line; do printf "$line"; printf "!\\r\\n"; done')
@@ -20,25 +26,24 @@ describe('the process of a node', () => {
 
   it.each([
     ['exits', 'exit 7', /\b7\b/],
-    // The builtin printf of some shells writes each line separately.
-    ['prints two lines', 'read -r line; env printf "debug\\n[]\\n"; cat', /debug/],
-    ['floods one line', 'cat /dev/zero', /\b4194304\b/],
+    ['prints two lines', script('process.stdin.on("data", () => console.log("debug\\n[]"))'), /debug/],
+    ['floods one line', script('process.stdin.on("data", () => process.stdout.write("x".repeat(5e6)))'), /\b4194304\b/],
   ])('fails if it %s', async (_, command, why) => {
     expect(await open(command).call(1, 'a')).toEqual(left(expect.stringMatching(why)))
   })
 
   it('fails if it does not flush a line in time', async () => {
-    expect(await open('cat >/dev/null', 20).call(1, 'a')).toEqual(left(expect.stringMatching(/\b20\b/)))
+    expect(await open(IDLE, 20).call(1, 'a')).toEqual(left(expect.stringMatching(/\b20\b/)))
   })
 
   it('keeps only the end of its standard error', async () => {
-    const nodes = open('yes | head -n 100000 >&2; echo last >&2')
+    const nodes = open(script('console.error("y\\n".repeat(100000) + "last")'))
     await nodes.call(1, 'a')
     expect(nodes.stderrOf(1)).toMatch(/^[y\n]{1,2000}last\n$/)
   })
 
   it('is replaced after a failure', async () => {
-    const nodes = open('read -r line; [ "$line" = good ] && echo "$line" && cat')
+    const nodes = open(`read -r line; [ "$line" = good ] && echo "$line" && ${IDLE}`)
     await nodes.call(1, 'bad')
     expect(await nodes.call(1, 'good')).toEqual(right('good'))
   })
@@ -50,7 +55,7 @@ describe('the process of a node', () => {
       socket.on('close', () => (isConnectionClosed = true)).resume()
       nodes.close()
     })
-    const nodes = open(`'${process.execPath}' -e 'net.connect(${port}, "127.0.0.1")' & wait`)
+    const nodes = open(`${script(`net.connect(${port}, "127.0.0.1")`)} & wait`)
     expect(await nodes.call(1, 'a')).toEqual(left(STOPPED))
     await untilTrue('the connection of the descendant ends', () => isConnectionClosed)
   })
