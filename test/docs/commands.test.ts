@@ -80,6 +80,9 @@ const conformance = (evidence: string): Check => ({
   evidence,
 })
 
+const ADDRESS = 'zab conform 127.0.0.1:2181'
+const address = (evidence: string): Check => ({ kind: 'elsewhere', by: 'test/interop/address.test.ts', evidence })
+
 const checks: Readonly<Record<string, Check>> = {
   'npm start': { kind: 'elsewhere', by: 'test/faults/lifecycle.test.ts', evidence: 'bootstrap.mjs' },
   'npm test': { kind: 'elsewhere', by: '.ci/run', evidence: 'npm test' },
@@ -156,6 +159,9 @@ const checks: Readonly<Record<string, Check>> = {
   'python3 docs/findings/reproduce.py lost-writes --set snapshotSizeFactor=-1': finding('lost_writes=0'),
   'python3 docs/findings/reproduce.py failed-restart': finding('failed_starts=3'),
   'zab check history docs/findings/lost-write.ndjson': finding('check history'),
+  [ADDRESS]: address("'conform'"),
+  [`${ADDRESS} --write-expect known-differences.txt`]: address("'--write-expect'"),
+  [`${ADDRESS} --expect known-differences.txt`]: address("'--expect'"),
   [`${CONFORM} --generate --budget 10m`]: conformance("'--cases'"),
   [`${CONFORM} --scenario log-gap-5`]: conformance("'log-gap-5'"),
   [`${CONFORM} --scenario 3:write,snap-kill`]: conformance('3:write,snap-kill'),
