@@ -22,7 +22,9 @@ export const writeUntil = async (
   stop: AbortSignal,
 ): Promise<Acknowledgement> => {
   const over = new AbortController()
-  const signal = AbortSignal.any([over.signal, stop, AbortSignal.timeout(limitMs)])
+  // `AbortSignal.any` holds its sources weakly. Without a later use, the timeout would be collected and never fire.
+  const limit = AbortSignal.timeout(limitMs)
+  const signal = AbortSignal.any([over.signal, stop, limit])
   let last: Acknowledgement | undefined
   /** Keeps the first acknowledgement that satisfies `isLast`, and stops all clients. */
   const onAcknowledged = (acknowledgement: Acknowledgement): void => {
@@ -31,7 +33,7 @@ export const writeUntil = async (
     over.abort()
   }
   await Promise.all(addresses.map((address) => writeWithReconnects(address, onAcknowledged, signal)))
-  if (last === undefined) throw new Error(stop.aborted ? 'interrupted' : `no write within ${limitMs / 1000} s`)
+  if (last === undefined) throw new Error(limit.aborted ? `no write within ${limitMs / 1000} s` : 'interrupted')
   return last
 }
 

@@ -42,7 +42,9 @@ const EARLY_ENDS = {
 export const conformAt = async (target: Target, options: ApiOptions): Promise<Either<string, ApiConformance>> => {
   const { names, budgetMs, rounds, progress } = options
   const endMs = performance.now() + (budgetMs ?? Infinity)
-  const stop = AbortSignal.any([options.stop, ...(budgetMs === undefined ? [] : [AbortSignal.timeout(budgetMs)])])
+  // `AbortSignal.any` holds its sources weakly. Without a later use, the timeout would be collected and never fire.
+  const timeout = budgetMs === undefined ? undefined : AbortSignal.timeout(budgetMs)
+  const stop = timeout === undefined ? options.stop : AbortSignal.any([options.stop, timeout])
   const onProgress = (done: number, total: number): void => progress.tick(`${done} of ${total}`)
   progress.step('Probing the supported operations')
   const probed = await probe(target, { stop, onProgress })
@@ -60,7 +62,7 @@ export const conformAt = async (target: Target, options: ApiOptions): Promise<Ei
   // Invalid requests may crash the server, so they follow the clients. With a budget, the clients use all that remains.
   const late = hasClients && budgetMs === undefined ? names.filter(isInvalid) : []
   const early = names.filter((name) => !late.includes(name))
-  if (!(await play('Running the scenarios', early))) return conclude(stop.aborted ? 'budget' : 'server')
+  if (!(await play('Running the scenarios', early))) return conclude(timeout?.aborted === true ? 'budget' : 'server')
   if (!hasClients || options.stop.aborted) return conclude(undefined)
   const remainingMs = endMs - performance.now()
   if (remainingMs < MIN_CLIENTS_MS) return conclude('budget')
