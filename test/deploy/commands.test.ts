@@ -7,6 +7,7 @@ import type { Packed } from '../support/packed.js'
 import { install, pack } from '../support/packed.js'
 import { freePort, freeRange } from '../support/ports.js'
 import { ROOT } from '../support/server-process.js'
+import { untilTrue } from '../support/wait.js'
 import { startInstallation } from '../support/zab-process.js'
 
 let packed: Packed = { folder: '', tarball: '' }
@@ -49,7 +50,9 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
     const port = await freeRange()
     const ensemble = start('start', '--port', String(port), '--json')
     await ensemble.waitForOutput(/"event":"serving"/)
-    await run(0, 'status', `127.0.0.1:${port}`)
+    // The ensemble is ready with a quorum, so one server may still be starting.
+    const hosts = [0, 1, 2].map((offset) => `127.0.0.1:${port + offset}`).join(',')
+    await untilTrue('all servers serve', async () => (await start('status', hosts).waitForExit()).code === 0)
     await run(0, 'conform', `127.0.0.1:${port}`, '--scenario', 'sync', 'clients', '--cases', '1', '--out-dir', '.')
     expect(await ensemble.interrupt()).toMatchObject({ code: 0 })
     await run(0, 'check', 'history', 'history-1.ndjson', '--html', 'report.html')
