@@ -1,4 +1,4 @@
-/** The random fault schedule of `zab conform`, and its file format. */
+/** The random fault schedule of `zab conform --server`, and its file format. */
 import type { Random } from '../../../model/simulator/random.js'
 import { pick } from '../../../model/simulator/random.js'
 import type { ServerId } from '../../../src/core/configuration.js'

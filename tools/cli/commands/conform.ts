@@ -48,7 +48,7 @@ export const addConform: AddCommand = (program, finish) => {
 
 const withServerOptions = (command: Command): Command =>
   command
-    .option('--server <command>', 'start this server and simulate its peers for 3m ({cfg} becomes its zoo.cfg)')
+    .option('--server <command>', 'start this server among simulated peers ({cfg} becomes its zoo.cfg)')
     .addOption(durationOption('--shrink', 'time limit for shrinking each failure (default: 3m if generated, else 0)'))
     .addOption(new Option('--replay <schedule>', 'replay the file that an earlier run saved').conflicts('scenario'))
     .addOption(new Option('--generate', 'run only generated scenarios').conflicts(['scenario', 'replay']))
