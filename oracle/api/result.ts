@@ -7,8 +7,8 @@ export type Feature = string
 /** One cause for which a server behaves differently from Apache ZooKeeper. */
 export interface Difference {
   /**
-   * The key in a file of known differences, such as `stat.cversion/after-delete`. It has no white space and no `#`.
-   * It is stable across runs and seeds, and specific enough that a known difference cannot hide a new one.
+   * The key in a file of known differences, such as `addWatch.body/truncated`. It has no white space and no `#`.
+   * It is stable across runs and seeds. Two causes with the same symptom may share an id.
    */
   readonly id: string
   /** A dialect is harmless. It never fails a scenario or the run. */
