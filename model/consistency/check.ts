@@ -3,6 +3,7 @@ import { equals, ZERO } from '../../src/core/zxid.js'
 import { checkCommits } from './checkers/commits.js'
 import { checkPipelines } from './checkers/fifo.js'
 import { checkNothingLost, checkStats } from './checkers/lost.js'
+import { checkNotOverwritten } from './checkers/overwritten.js'
 import type { Call, History } from './history/history.js'
 import { hasZxid, isCompleted } from './history/history.js'
 import { validateHistory } from './history/malformed.js'
@@ -65,9 +66,11 @@ export const checkWithSomeZxids = (history: History, maximumMoves: number = DEFA
     checkEphemerals(known),
   ])
   if (verdict.kind === 'Violated') return verdict
-  const ordered = checkOrder({ ...history, calls }, maximumMoves)
-  // The search describes a violation better, but the stats can show a lost write even if the search is undecided.
-  return ordered.kind === 'Unknown' ? all([ordered, checkStats(history)]) : ordered
+  // Data and stats can show a lost write without a search. A short search still runs, because it describes it better.
+  const shown = all([checkNotOverwritten(history), checkStats(history)])
+  const moves = shown.kind === 'Violated' ? Math.min(maximumMoves, DEFAULT_MAXIMUM_MOVES) : maximumMoves
+  const ordered = checkOrder({ ...history, calls }, moves)
+  return ordered.kind === 'Unknown' ? all([ordered, shown]) : ordered
 }
 
 /** Returns the history without its commits, and without the zxids from reply headers. The zxids in stats remain. */

@@ -247,6 +247,26 @@ it.each([
   expect(checkLines(lines, 1)).toMatchObject({ clauses: ['COMMITTED-DURABLE'] })
 })
 
+describe('if the search is undecided, a history without stats', () => {
+  const long = eventsOf(large({ ...SHAPE, operations: 400, parents: 1, children: 1, losses: 100 })).map(showEvent)
+  const start = [...long, ...call('w', 1, create, {}), ...call('w', 2, set, {})]
+  const deleted = call('w', 3, { op: 'delete', path: '/a' }, {})
+  // Under /p0, the search cannot check the node apart from the long history.
+  const linesOf = (end: Lines): readonly string[] =>
+    [...start, ...end.flat()].map((line) => stripZxid(line).replace('"/a"', '"/p0/a"'))
+
+  it.each<readonly [name: string, wrong: Lines, right: Lines]>([
+    ['a lost setData', [stale('w', 3)], [stale('r', 1)]],
+    ['a non-monotonic read', [fresh('r', 1), stale('r', 2)], [stale('r', 1), fresh('r', 2)]],
+    ['a lost create', [call('r', 1, set, { error: 'NONODE' })], [call('r', 1, get, { error: 'NONODE' })]],
+    ['a lost delete', [deleted, call('r', 1, set, {})], [deleted, fresh('r', 1)]],
+  ])('still shows %s', (_, wrong, right) => {
+    const lines = linesOf(wrong)
+    expect(citedBy(checkLines(lines, 1))).toEqual(['missed-write', expect.arrayContaining([lines.length])])
+    expect(kindOf(checkLines(linesOf(right), 1))).toBe('Inconclusive')
+  })
+})
+
 describe('in a history without zxids, a stale read after a sync', () => {
   const outcomeAfter = (...lines: Lines): string => outcomeOf([...lines, synced, stale('r', 2)].flat().map(stripZxid))
   const withStats = (mzxid: string): Lines => [
