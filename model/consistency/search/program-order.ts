@@ -29,7 +29,7 @@ export const threadsOf = (history: History): readonly (readonly OrderedOperation
   const calls = [...checkable(history.calls), ...unknownWrites(history)].sort((first, second) => first.xid - second.xid)
   const ends = new Map(expiries(history).map((expiry) => [expiry.session, expiry]))
   return [...groupBy(calls, ({ session }) => session)].flatMap(([session, own], index) => {
-    const writes = own.filter(isWrite)
+    const writes = own.filter((call) => isWrite(call) && !isRedundantClose(call, own))
     const reads = own.filter((call) => !isWrite(call))
     const writeThread = THREADS_PER_SESSION * index
     const readThread = writeThread + 1
@@ -41,6 +41,13 @@ export const threadsOf = (history: History): readonly (readonly OrderedOperation
     ]
   })
 }
+
+/**
+ * True for a session's last call if it is a close of unknown outcome. Such a close doubles the search, and adds no
+ * order: if a client could observe it, the session has an expiry with the same effect.
+ */
+const isRedundantClose = (call: Call, own: readonly Call[]): boolean =>
+  call.operation.op === 'closeSession' && !isCompleted(call) && call === own.at(-1)
 
 /**
  * Converts the calls of one thread to operations, each of which waits for the session's other thread. `others` holds

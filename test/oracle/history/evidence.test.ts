@@ -9,7 +9,7 @@ import type { Verdict } from '../../../oracle/verdict.js'
 import { large, SHAPE } from '../../model/consistency/large.js'
 import { simulate } from '../../model/consistency/simulation.js'
 import { mentioning } from '../../support/messages.js'
-import { call, create, get, HEADER, checkLines, kindOf, outcomeOf, set } from './lines.js'
+import { call, create, get, HEADER, checkLines, invokeLine, kindOf, outcomeOf, set } from './lines.js'
 import { linesOfRun } from './simulated.js'
 import { eventsOf } from './writer.js'
 
@@ -226,6 +226,13 @@ describe('a counterexample', () => {
       what: expect.stringMatching(mentioning('"old"', '"new"', 'cversion', 0, 7)),
     })
   })
+})
+
+it('decides a history with many closes that get no reply', () => {
+  const closes = Array.from({ length: 30 }, (_, index) => [invokeLine(`c${index}`, 1, { op: 'closeSession' })])
+  const start = [call('w', 1, create, {}), ...closes]
+  expect(outcomeOf(...start, call('w', 2, get, { data: 'old' }))).toBe('Consistent')
+  expect(outcomeOf(...start, call('w', 2, create, {}))).toBe('WRITE-LINEARIZABLE')
 })
 
 it('accepts a close that consumes no zxid', () => {
