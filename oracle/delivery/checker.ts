@@ -74,11 +74,20 @@ interface Delivered {
   longestMove: Move | undefined
 }
 
+/** An event of a server whose state is unknown. */
+interface BlindMove {
+  /** The newest state that the server had been seen in. */
+  readonly newest: Zxid | undefined
+  readonly to: Transfer
+}
+
 const VERBS = { Broadcast: 'broadcasts', Applied: 'applies', Installed: 'loads the state at' } as const
 
 class Deliveries implements DeliveryChecker {
   /** The event that set each server's state, if that state is known. */
   private readonly states = new Map<ServerId, Step>()
+  /** The newest state that each server has been seen in. */
+  private readonly newestStates = new Map<ServerId, Zxid>()
   /** These three maps are keyed by zxid. */
   private readonly delivered = new Map<string, Delivered>()
   private readonly broadcasts = new Map<string, Transfer>()
@@ -87,7 +96,7 @@ class Deliveries implements DeliveryChecker {
   private readonly primaries = new Map<Epoch, Move>()
   /** Applications on top of a snapshot. */
   private readonly resumptions: Move[] = []
-  private unknownStates = 0
+  private readonly blindMoves: BlindMove[] = []
   /** The first violation that one event showed by itself. */
   private violation: Violation | undefined
 
@@ -99,8 +108,13 @@ class Deliveries implements DeliveryChecker {
       return
     }
     const from = this.states.get(event.server)
-    if (event.kind !== 'Broadcast') this.states.set(event.server, event)
+    const newest = this.newestStates.get(event.server)
+    if (event.kind !== 'Broadcast') {
+      this.states.set(event.server, event)
+      if (!hasReached(newest, event.zxid)) this.newestStates.set(event.server, event.zxid)
+    }
     if (event.kind === 'Installed') return
+    if (from === undefined) this.blindMoves.push({ newest, to: event })
     const move = from && { from, to: event }
     this.violation ??= this.checkContent(event)
     if (event.kind === 'Broadcast') return this.addBroadcast(event, move)
@@ -118,6 +132,8 @@ class Deliveries implements DeliveryChecker {
     if (violation !== undefined) return violation
     const stale = this.checkSnapshots(sequence)
     if (stale !== undefined) return hasUnappliedZxids(sequence) ? unconfirmed(stale, [MAY_BE_NO_OP]) : stale
+    const suspected = this.checkBlindMoves(sequence)
+    if (suspected !== undefined) return unconfirmed(suspected, [STATE_IS_UNKNOWN])
     const notChecked = this.listUnchecked(sequence)
     const coverage = { grain: [CHECKED], counts: new Map(), ...(notChecked.length > 0 && { notChecked }) }
     return sequence.some(({ servers }) => servers.length > 1)
@@ -136,10 +152,7 @@ class Deliveries implements DeliveryChecker {
     const delivered = this.delivered.get(key) ?? { first: event, servers: [], longestMove: move }
     this.delivered.set(key, delivered)
     if (!delivered.servers.includes(event.server)) delivered.servers.push(event.server)
-    if (move === undefined) {
-      this.unknownStates += 1
-      return
-    }
+    if (move === undefined) return
     if (move.from.kind === 'Installed') this.resumptions.push(move)
     const { longestMove } = delivered
     if (longestMove === undefined || Zxids.isBefore(move.from.zxid, longestMove.from.zxid)) delivered.longestMove = move
@@ -221,6 +234,20 @@ class Deliveries implements DeliveryChecker {
     return undefined
   }
 
+  /** Checks that a server in an unknown state needs no transaction beyond those that it has been seen with. */
+  private checkBlindMoves(sequence: readonly Delivered[]): Violation | undefined {
+    for (const { newest, to } of this.blindMoves) {
+      const { epoch, counter } = to.zxid
+      const isPrimary = to.kind === 'Broadcast'
+      const broadcast =
+        isPrimary || counter === 0 ? undefined : this.broadcasts.get(Zxids.show(Zxids.zxid(epoch, counter - 1)))
+      const needed = broadcast ?? sequence[countBefore(sequence, isPrimary ? Zxids.zxid(epoch, 0) : to.zxid) - 1]?.first
+      if (needed !== undefined && !hasReached(newest, needed.zxid))
+        return this.report(isPrimary ? 'PRIMARY-INTEGRITY' : 'AGREEMENT', [needed, to], this.without(needed))
+    }
+    return undefined
+  }
+
   /** Lists the parts of the properties that these events cannot show. */
   private listUnchecked(sequence: readonly Delivered[]): readonly string[] {
     const unmatched = [...this.delivered.keys()].filter((key) => !this.broadcasts.has(key)).length
@@ -233,7 +260,7 @@ class Deliveries implements DeliveryChecker {
       [unseen, 'primary integrity (epochs without a broadcast from a known state'],
       [unlabelled, 'equal content on all servers (transactions without content'],
       [snapshots, 'the content of snapshots (snapshots'],
-      [this.unknownStates, 'transactions skipped after a start or a gap (applications to an unknown state'],
+      [this.blindMoves.length, 'the state after a start or a gap (events in an unknown state'],
     ] as const
     return parts.flatMap(([count, text]) => (count === 0 ? [] : [`${text}: ${count})`]))
   }
@@ -260,6 +287,9 @@ class Deliveries implements DeliveryChecker {
 const CHECKED = 'the six delivery properties: servers apply the same transactions in zxid order, and skip none'
 const NOTHING_TO_COMPARE = 'no transaction was applied by two servers, so there is nothing to compare'
 const MAY_BE_NO_OP = 'some zxids are never applied. Identify each snapshot by the last transaction that was applied'
+const STATE_IS_UNKNOWN = 'the state of a server is unknown after a start or a gap. Follow each with an install event'
+
+const hasReached = (state: Zxid | undefined, zxid: Zxid): boolean => state !== undefined && !Zxids.isBefore(state, zxid)
 
 const isSkippedBy = ({ from, to }: Move, zxid: Zxid): boolean =>
   Zxids.isBefore(from.zxid, zxid) && Zxids.isBefore(zxid, to.zxid)

@@ -26,6 +26,8 @@ export class TracedDeliveries {
     if (event.event === 'start' || this.sources.get(server) !== place.source)
       this.checker.add({ kind: 'Unknown', place, server })
     this.sources.set(server, place.source)
+    if (event.event === 'start' && event.lastZxid === '0:0')
+      this.checker.add({ kind: 'Installed', place, server, zxid: Zxids.ZERO })
     if (event.event === 'send' && this.firstBroadcast === undefined) this.addMessage(place, server, event.message)
     if (event.event === 'install') this.checker.add({ kind: 'Installed', place, server, zxid: readZxid(event.zxid) })
     if (event.event !== 'apply' && event.event !== 'broadcast') return

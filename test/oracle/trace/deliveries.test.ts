@@ -14,7 +14,7 @@ import { check, filesOf } from './files.js'
 
 /**
  * One line of words per server. `1:2` applies a transaction, `1:2=x` applies it with content x, `!1:2` broadcasts it,
- * and `@1:2` loads a snapshot. `start` restarts the server, and `gap` loses events.
+ * and `@1:2` loads a snapshot. `start` restarts the server, `empty` does so with an empty log, and `gap` loses events.
  */
 type Run = readonly string[]
 
@@ -22,6 +22,7 @@ const wordsOf = (line: string): readonly string[] => line.split(' ').filter((wor
 
 const eventOf = (word: string): TraceEventBody => {
   if (word === 'start' || word === 'gap') return { event: word }
+  if (word === 'empty') return { event: 'start', lastZxid: '0:0' }
   const [zxid = '', content = 'write'] = word.replace(/^[!@]/, '').split('=')
   if (word.startsWith('@')) return { event: 'install', zxid }
   return { event: word.startsWith('!') ? 'broadcast' : 'apply', zxid, content }
@@ -144,9 +145,24 @@ describe('a trace at level L1', () => {
     ['counters that continue across epochs', ['1:10 1:20 4:30', '1:10 1:20 4:30']],
     ['no-op entries that are not applied', ['1:2 1:4 2:2', '@1:3 1:4 2:2', '@2:1 2:2']],
     ['broadcasts that are never delivered', ['!1:1 !1:2 1:1 2:1', '1:1 !2:1 !2:2 2:1']],
-    ['a late beginning', ['start 5:7 5:8 !5:9 5:9', 'start @5:5 5:6 5:7']],
+    ['a late beginning', ['start @5:6 5:7 5:8 !5:9 5:9', 'start 5:6 5:7']],
   ])('is consistent with %s', async (_, run) => {
     expect(outcomeOf(await checkRun(run))).toBe('Consistent')
+  })
+
+  it.each<readonly [string, Run]>([
+    ['AGREEMENT', ['1:1', '2:1', '2:1']],
+    ['LOCAL-PRIMARY-ORDER', ['!1:1 !1:2 1:2', '1:2']],
+    ['PRIMARY-INTEGRITY', ['!1:1 1:1 2:1', '!2:1 1:1 2:1']],
+  ])('violates %s from an empty state, and is inconclusive from an unknown one', async (property, run) => {
+    const verdicts = [await checkRun(run, 'L1', 'empty'), await checkRun(run, 'L1', 'start')]
+    expect(verdicts.map(outcomeOf)).toEqual([property, 'Inconclusive'])
+  })
+
+  it('needs no install event if each server continues from a state that it has been seen in', async () => {
+    const run = ['!1:1 1:1 !1:2 1:2 start 1:1 start !2:1 2:1', '1:1 start 1:2 2:1']
+    expect(outcomeOf(await checkRun(run, 'L1', 'start'))).toBe('Consistent')
+    expect(outcomeOf(await checkRun([...run, '1:1 start 2:1'], 'L1', 'start'))).toBe('Inconclusive')
   })
 
   it('is inconclusive if a discarded zxid in a snapshot may be a no-op', async () => {
