@@ -6,7 +6,7 @@ import type { CitedCall, Layout } from './interpret.js'
 import { registersOf } from './interpret.js'
 import type { JepsenCall } from './jepsen.js'
 import type { RegisterCall, RegisterOperation } from './register.js'
-import { orderOf } from './register.js'
+import { orderOf, relevantOf } from './register.js'
 
 export interface RegisterOptions {
   /** The value of a register before its first write. The default is nil. */
@@ -95,7 +95,7 @@ const MAX_CONCURRENT = 6
 
 /** Returns the last write that completed before the call, and the writes that may have run concurrently with it. */
 const writesAround = (stuck: CitedCall, calls: readonly CitedCall[]): readonly CitedCall[] => {
-  const writes = calls
+  const writes = relevantOf(calls)
     .filter((call) => call !== stuck && call.operation.kind !== 'Read' && call.invoked < (stuck.returned ?? Infinity))
     .sort((one, other) => one.invoked - other.invoked)
   const isBefore = ({ returned = Infinity }: CitedCall): boolean => returned < stuck.invoked

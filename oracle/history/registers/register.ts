@@ -64,23 +64,39 @@ const registerWith = (initial: string): SequentialModel<TimedCall> => {
 }
 
 /**
+ * Omits each call with an unknown outcome, unless it writes a value that some call expects. A linearization never needs
+ * such a call, but each one would double the search.
+ */
+export const relevantOf = <Call extends RegisterCall>(calls: readonly Call[]): readonly Call[] => {
+  const expected = new Set(
+    calls.flatMap(({ operation }) => {
+      if (operation.kind === 'Write') return []
+      return operation.kind === 'Read' ? (operation.value ?? []) : operation.from
+    }),
+  )
+  return calls.filter(({ operation, returned }) => {
+    if (returned !== undefined) return true
+    return operation.kind !== 'Read' && expected.has(operation.kind === 'Write' ? operation.value : operation.to)
+  })
+}
+
+/**
  * Distributes the calls over few threads. A call joins a thread whose last call has returned, so the thread adds
  * nothing to real-time order. A call with an unknown outcome may take effect at any time, so it gets its own thread.
  */
 const threadsOf = (calls: readonly RegisterCall[]): readonly (readonly TimedCall[])[] => {
   const completed: TimedCall[][] = []
   const indeterminate: TimedCall[][] = []
-  for (const call of calls.toSorted((one, other) => one.invoked - other.invoked)) {
-    const { invoked, returned = Infinity, operation } = call
+  for (const call of relevantOf(calls).toSorted((one, other) => one.invoked - other.invoked)) {
+    const { invoked, returned = Infinity } = call
     // All calls access the same variable, so they all list the same name in `touched`.
     const timed = { call, invoked, returned, isOptional: call.returned === undefined, touched: ['value'] }
     const idle = completed.find((thread) => (thread.at(-1)?.returned ?? Infinity) < invoked)
-    // A read without a response does not constrain the order.
-    if (timed.isOptional) indeterminate.push(operation.kind === 'Read' ? [] : [timed])
+    if (timed.isOptional) indeterminate.push([timed])
     else if (idle === undefined) completed.push([timed])
     else idle.push(timed)
   }
-  return [...completed, ...indeterminate.filter(({ length }) => length > 0)]
+  return [...completed, ...indeterminate]
 }
 
 /** Searches for a linearization. `maximumMoves` is the number of search moves allowed beyond one per call. */

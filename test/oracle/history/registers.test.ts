@@ -146,6 +146,17 @@ describe('the register checker', () => {
     expect(check(read, { initial: '0', registers: 'independent' })).not.toHaveProperty('coverage.notChecked')
   })
 
+  it('decides despite many writes of unknown outcome that no operation observes', () => {
+    const crashed = Array.from({ length: 40 }, (_, index) =>
+      pair(`${10 + index}`, ':write', `${10 + index}`, 'nil', ':info'),
+    )
+    const start = crashed.join('') + write + pair('0', ':write', '2', '2')
+    expect(verdictOf(start + pair('1', ':read', 'nil', '25'))).toBe('Consistent')
+    expect(check(start + pair('1', ':read', 'nil', '1'))).toMatchObject({
+      evidence: [84, 86].map((position) => ({ place: { position } })),
+    })
+  })
+
   it('cites a stale read and the write that it misses', () => {
     expect(check(write + pair('0', ':write', '2', '2') + pair('1', ':read', 'nil', '1'))).toMatchObject({
       evidence: [4, 6].map((position) => ({ place: { position } })),
