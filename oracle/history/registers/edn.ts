@@ -122,7 +122,8 @@ export const field = (map: Edn, keyword: string): Edn | undefined => {
 
 /** Formats a value with normalized spacing and order, so that values can be compared as strings. */
 export const showEdn = (value: Edn): string => {
-  if (value.kind === 'Atom') return value.text
+  // The suffix N marks a big integer, which equals the plain integer.
+  if (value.kind === 'Atom') return value.text.replace(/^(-?\d+)N$/, '$1')
   const items = value.items.map(showEdn)
   if (value.kind === 'List') return `[${items.join(' ')}]`
   if (value.kind === 'Set') return `#{${items.sort().join(' ')}}`

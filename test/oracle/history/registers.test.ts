@@ -47,6 +47,7 @@ describe('a Jepsen history', () => {
     ['comments', (text) => `; [ "\n[${text.replaceAll('\n', ' ; }\n')}]`],
     ['discarded values', (text) => `#_[1] [#_{:process 9} ${text.replaceAll(':value', '#_ #_ :value 7 :value')}]`],
     ['strings on several lines', (text) => text.replaceAll('}', ' :error "a \\" ;\n}"}')],
+    ['big integers', (text) => text.replace(/(?=}\n$)/, 'N')],
     ['any value in a nemesis operation', (text) => `${nemesis}\n${text}`],
   ])('may have %s', (_, layout) => {
     expect(['1', '2'].map((value) => verdictOf(layout(write + pair('1', ':read', 'nil', value))))).toEqual([
