@@ -174,7 +174,8 @@ export const read = (reading: ParsedHistory, line: number, event: HistoryEvent):
 /** Parses one line of JSON and adds its event to the history. Returns an error if the line is invalid. */
 export const readText = (reading: ParsedHistory, line: number, text: string): Read =>
   pipe(
-    readEvent(text),
+    // `trim` also removes a byte order mark, which some Windows tools write.
+    readEvent(text.trim()),
     chain((event) => read(reading, line, event)),
   )
 
