@@ -128,7 +128,7 @@ it('runs the concurrent clients before the invalid requests', async () => {
   const port = await startRelay(server.clientPort, () => ({
     request: (request) => {
       if (request.op === 'create' && request.acl === null) kinds.push('invalid')
-      if (request.op === 'create' && request.path?.endsWith('-1') === true) kinds.push('round')
+      if (request.op === 'create' && request.path?.endsWith('-1')) kinds.push('round')
       return request
     },
   }))
