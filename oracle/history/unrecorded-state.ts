@@ -4,6 +4,7 @@
  */
 import type { CompletedCall, Call } from '../../model/consistency/history/history.js'
 import { isCompleted } from '../../model/consistency/history/history.js'
+import { namedPathsOf } from '../../model/consistency/history/touches.js'
 import { failureOf } from '../../model/sequential/result.js'
 import { isAfter, ZERO } from '../../src/core/zxid.js'
 import { CONFIGURATION_PATH, isLocal, watchedParentOf } from '../../src/service/path.js'
@@ -17,7 +18,7 @@ export const findUnrecordedState = (
 ): string | undefined => {
   // Unaltered server replies are checked strictly, so unrecorded state excuses nothing.
   if (reading.origin === 'wire') return undefined
-  const requested = new Set(['/', ...calls.flatMap(pathsOf)])
+  const requested = new Set(['/', ...calls.flatMap(namedPathsOf)])
   for (const call of calls.filter(isCompleted)) {
     if (failureOf(call.outcome.result) !== 'OK') continue
     const reason = unknownParent(call, requested) ?? unknownRoot(call) ?? unknownOwner(call, reading)
@@ -28,12 +29,9 @@ export const findUnrecordedState = (
 
 const SEQUENCE_NUMBER = /\d{10}$/
 
-const pathsOf = ({ operation }: Call): readonly string[] =>
-  (operation.op === 'multi' ? operation.operations : [operation]).flatMap((each) => ('path' in each ? each.path : []))
-
 /** Describes a parent node that the successful call proves to exist, although no request mentions it. */
 const unknownParent = (call: CompletedCall, requested: ReadonlySet<string>): string | undefined => {
-  const parent = pathsOf(call)
+  const parent = namedPathsOf(call)
     .filter((path) => !isLocal(path) && path !== '/')
     .map(watchedParentOf)
     // A request names a sequential node without the number that the server appends.

@@ -10,7 +10,7 @@ import type { Call, CompletedCall, History } from '../history/history.js'
 import { isCompleted, isWrite } from '../history/history.js'
 import { checkable, unknownWrites } from '../history/indeterminate.js'
 import { hasEffect } from '../history/positions.js'
-import { dataKey } from '../history/touches.js'
+import { dataKey, partsOf } from '../history/touches.js'
 import { append, firstIndex, groupBy } from '../lists.js'
 import type { Verdict } from '../verdict.js'
 import { all, held, violated } from '../verdict.js'
@@ -106,8 +106,6 @@ const NEED_THEIR_NODE: readonly string[] = ['exists', 'getData', 'getChildren', 
 /** Returns false for the initial nodes, and for a name that a sequential create may have produced. */
 const hasOnlyNamedWrites = (path: string): boolean =>
   path.length > 1 && !path.startsWith('/zookeeper') && !/\d{9}$/.test(path)
-
-const partsOf = ({ operation }: Call) => (operation.op === 'multi' ? operation.operations : [operation])
 
 /** Returns the keys of the changes that a call makes if it succeeds. */
 const keysOf = (call: Call): readonly string[] =>

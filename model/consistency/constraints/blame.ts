@@ -10,7 +10,7 @@ import type { Call, CompletedCall, History } from '../history/history.js'
 import { isCompleted, isWrite, showEvent } from '../history/history.js'
 import type { StatZxid } from '../history/stats.js'
 import { hasEffect } from '../history/positions.js'
-import { dataKey, parentOf, touchedKeys, writtenDataKeys } from '../history/touches.js'
+import { dataKey, namedPathsOf, parentOf, touchedKeys, writtenDataKeys } from '../history/touches.js'
 import { mismatch } from '../mismatch.js'
 import type { Constraint, Step } from '../search/constraint.js'
 import type { HistoryOrder, Mismatch, Trail } from '../search/history-order.js'
@@ -131,7 +131,7 @@ const MAX_FAILED_WRITES = 3
  * response's paths, and they overlap or follow the last successful write.
  */
 const failedWritesBehind = (history: History, call: CompletedCall, last: Call | undefined): readonly Call[] => {
-  const paths = pathsIn(call)
+  const paths = namedPathsOf(call)
   const failed = history.calls
     .filter(isCompleted)
     .filter((each) => each !== call && isWrite(each) && !hasEffect(each))
@@ -144,10 +144,6 @@ const failedWritesBehind = (history: History, call: CompletedCall, last: Call | 
   const authors = failed.filter(({ operation }) => writtenDataKeys(operation).some((key) => shown.includes(key)))
   return (authors.length > 0 ? authors : failed).slice(-MAX_FAILED_WRITES)
 }
-
-/** Returns the paths that a call names. */
-const pathsIn = ({ operation }: Call): readonly string[] =>
-  (operation.op === 'multi' ? operation.operations : [operation]).flatMap((each) => ('path' in each ? [each.path] : []))
 
 /** The fields that a change of a node's children affects. */
 const CHILD_FIELDS = new Set(['path', 'children', 'numChildren', 'cversion', 'pzxid'])

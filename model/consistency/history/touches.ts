@@ -13,6 +13,14 @@ import { isCompleted, isWrite } from './history.js'
 /** Returns the parent path. The root is its own parent. */
 export const parentOf = (path: string): string => path.slice(0, Math.max(1, path.lastIndexOf('/')))
 
+/** Returns the operations of a multi, or else the call's own operation. */
+export const partsOf = ({ operation }: Call): readonly (Operation | MultiOperation)[] =>
+  operation.op === 'multi' ? operation.operations : [operation]
+
+/** Returns the paths that a request names. */
+export const namedPathsOf = (call: Call): readonly string[] =>
+  partsOf(call).flatMap((part) => ('path' in part ? [part.path] : []))
+
 /** Returns whether the operation requests an ephemeral node, directly or within a multi. */
 export const makesEphemeral = (operation: Operation): boolean =>
   elementsOf(operation).some((element) => 'flags' in element && (element.flags & 1) !== 0)
