@@ -22,7 +22,7 @@ const HEADER = [
 
 const MAX_QUOTE = 200
 
-/** Matches the ids of races between an event and another message. A race shows in other scenarios in each run. */
+/** Matches the ids of races between an event and another message. The affected scenarios vary between runs. */
 const RACE = /^watches\.(?:late|order)\b/
 
 /** Returns the scenarios that show a known difference although its entry does not list them. */
