@@ -129,6 +129,8 @@ export default tseslint.config(
   { files: ['oracle/**/*.ts'], rules: { 'no-restricted-syntax': ['error', RECURSIVE] } },
   {
     files: PURE_ALL,
+    // These parts of `zab/testing` use sockets and replace Node's timers.
+    ignores: ['model/testing/bridge.ts', 'model/testing/simulated-time.ts'],
     rules: {
       'no-restricted-imports': ['error', { patterns: [FP_TS, NODE] }],
       'no-restricted-globals': ['error', ...GLOBALS],

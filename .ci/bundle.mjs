@@ -39,7 +39,8 @@ const bundleCode = async () => {
     logLevel: 'warn',
     // node_modules may be a link to another checkout.
     resolve: { symlinks: false },
-    external: [...Object.keys(manifest.dependencies), ...Object.keys(manifest.peerDependencies)],
+    // `zab fuzz` needs its own fast-check, because a replay depends on the version.
+    external: Object.keys(manifest.peerDependencies).filter((name) => name !== 'fast-check'),
     plugins: [esModules],
     output: { dir: OUT, comments: false },
   })
@@ -57,7 +58,10 @@ const copyTypes = () => {
     ...options,
     ...libraries.map(([, module]) => `${module}.d.ts`),
   ]
-  const bundled = Object.keys(manifest.devDependencies).map((name) => `node_modules/${name}`)
+  // The types of a peer dependency must be the user's own.
+  const bundled = Object.keys(manifest.devDependencies)
+    .filter((name) => !(name in manifest.peerDependencies))
+    .map((name) => `node_modules/${name}`)
   const files = execFileSync(process.execPath, tsc, { encoding: 'utf8' })
     .trim()
     .split('\n')

@@ -20,6 +20,9 @@ const only = (name, from, folders, comment) => ({
 /** The parts of the oracle that start processes or read files. */
 const RUNNERS = '^oracle/runners/'
 
+/** The parts of `zab/testing` that use sockets and replace Node's timers. */
+const TESTING_EDGE = '^model/testing/(bridge|simulated-time)\\.ts$'
+
 const PURE = '^(src/(core|service|server|wire|client)|spec|model|oracle)/'
 
 /** Packages that pure code may import. They do no I/O, and they also run in a browser. */
@@ -150,7 +153,7 @@ module.exports = {
       name: 'pure-code-without-node',
       severity: 'error',
       comment: 'This folder is pure. Move code that needs a Node.js module to src/shell.',
-      from: { path: PURE, pathNot: RUNNERS },
+      from: { path: PURE, pathNot: [RUNNERS, TESTING_EDGE] },
       to: { dependencyTypes: ['core'] },
     },
     {

@@ -29,6 +29,8 @@ import { makeWorld } from './world.js'
 
 /** A world, and the facts that only its checkers can derive. */
 export interface CheckedWorld extends World {
+  /** Returns the committed sequence so far. */
+  readonly committed: Checks['committed']
   /** Returns the committed transactions in the form that the client history uses. */
   readonly commits: () => readonly Commit[]
   readonly history: () => History
@@ -63,6 +65,7 @@ export const makeCheckedWorld = (options: WorldOptions, program: Program = serve
   }
   return {
     ...world,
+    committed: checks.committed,
     commits,
     history: () => historyOf(world.clients, commits()),
     isRecovering: () => budgets?.isRecovering() === true,

@@ -56,6 +56,8 @@ export interface WorldOptions extends EnsembleAge {
   readonly lasting?: PersistentFault
   /** The faults that random schedules may inject. Defaults to all faults. */
   readonly faults?: readonly FaultName[]
+  /** Changes the configuration of each process before it starts. Not supported with `profile`. */
+  readonly configure?: (config: ServerConfig) => ServerConfig
   /** Replaces ZAB's rules with those of a mutant. */
   readonly rules?: Rules
   /**
@@ -65,7 +67,7 @@ export interface WorldOptions extends EnsembleAge {
   readonly isReckless?: boolean
   /** Ignores all violations except livelock. Used to record complete traces of buggy servers. */
   readonly isUnchecked?: boolean
-  /** Enforces the progress budgets of this project's server (docs/testing.md). */
+  /** Enforces the progress budgets of this project's server (model/README.md). */
   readonly hasBudgets?: boolean
   /** Ends the run by slowing down the leader's disk and then timing a failover. Requires `hasBudgets`. */
   readonly failover?: boolean
@@ -78,11 +80,12 @@ export interface WorldOptions extends EnsembleAge {
 /** The options that are stored in a replay token. */
 export type PlainOptions = Omit<
   WorldOptions,
-  'rules' | 'isReckless' | 'isUnchecked' | 'hasBudgets' | 'observe' | 'isRecorded'
+  'configure' | 'rules' | 'isReckless' | 'isUnchecked' | 'hasBudgets' | 'observe' | 'isRecorded'
 >
 
 /** Returns the options that a replay token stores. */
 export const plainOptions = ({
+  configure: _configure,
   rules: _rules,
   isReckless: _isReckless,
   isUnchecked: _isUnchecked,
@@ -223,5 +226,5 @@ export const configOf = (options: WorldOptions, self: ServerId, nowMs: number): 
     // The transaction that closes a session lists all its ephemeral nodes, and must fit the limit above.
     ephemeralLimitBytes: MAXIMUM_TRANSACTION_BYTES - CLOSING_OVERHEAD_BYTES,
   }
-  return options.profile === undefined ? config : withProfile(config, options.profile)
+  return options.profile === undefined ? (options.configure?.(config) ?? config) : withProfile(config, options.profile)
 }

@@ -24,6 +24,7 @@ import { makeClock } from './clock.js'
 import type { Command, Port } from './command.js'
 import { showCommand } from './command.js'
 import { canLoseDisk } from './disks/disk-loss.js'
+import * as DiskQueues from './disks/disk-queue.js'
 import type { Disk } from './disks/disk.js'
 import { makeDisk } from './disks/disk.js'
 import { makeTear, reread } from './disks/codec.js'
@@ -93,7 +94,10 @@ export interface WorldDriver {
   /** Registers a client connection. The endpoint's callbacks run synchronously within server steps. */
   readonly open: (server: ServerId, endpoint: ClientEndpoint) => ConnectionId
   readonly receive: (server: ServerId, event: ServerEvent) => void
-  readonly note: (text: string) => void
+  /** Delays every fsync that starts within the next `ms` until the end of that time. No transaction commits meanwhile. */
+  readonly stallDisks: (ms: number) => void
+  /** Delays the packets that the learner's leader sends within the next `ms` until the end of that time. */
+  readonly lag: (learner: ServerId, ms: number) => void
   /** Cancels the crashes that wait for an effect or a disk operation. */
   readonly cancelCrashes: () => void
 }
@@ -184,7 +188,10 @@ const driverOf = (world: WorldState): WorldDriver => ({
   runNext: (untilMs) => world.violation === undefined && world.clock.runNext(untilMs),
   open: (id, endpoint) => open(world, id, endpoint),
   receive: (id, event) => receiveAwake(world, id, event),
-  note: (text) => note(world, 'helpful', undefined, text),
+  stallDisks: (ms) => {
+    for (const { queue } of world.nodes.values()) DiskQueues.stall(queue, ms)
+  },
+  lag: (learner, ms) => Networks.lag(world.network, learner, ms),
   cancelCrashes: () => cancelCrashes(world),
 })
 
@@ -328,8 +335,6 @@ const clientHostOf = (options: WorldOptions, environment: Environment, world: ()
     servers: serversOf(options),
     codecs: options.codecs === true,
     receive: (id, event) => receiveAwake(world(), id, event),
-    // Partitions never affect these clients.
-    whenReachable: (run) => run(),
     // The logical clock that orders the events of all clients.
     stamp: () => (stampCount += 1),
     open: (id, endpoint) => open(world(), id, endpoint),

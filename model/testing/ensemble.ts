@@ -1,31 +1,33 @@
 /**
- * A simulated ensemble runs the real server code in this process, without sockets or real time. The same seed and
- * program always produce the same run.
- *
- * Simulated time advances only while the program under test waits. The program must therefore await only the ensemble
- * and its clients. Use `sleep` instead of `setTimeout`.
+ * A simulated ensemble runs the real server code in this process. Without `listen`, it uses no sockets and no real time,
+ * and the same seed and program always produce the same run.
  */
-import type { Client } from '../../src/client/api/client.js'
-import type { ClientState, SessionOptions } from '../../src/client/api/options.js'
-import { sessionRules } from '../../src/client/api/options.js'
 import { ApplicationSession } from '../../src/client/api/application-session.js'
+import type { Client } from '../../src/client/api/client.js'
+import type { SessionOptions } from '../../src/client/api/options.js'
+import { sessionRules } from '../../src/client/api/options.js'
 import { SessionClient } from '../../src/client/api/session-client.js'
 import { path } from '../../src/client/api/signatures.js'
-import { callback, checkArguments, flag, oneOf, optionsOf } from '../../src/client/validation.js'
+import { callback, checkArguments, flag, integer, oneOf, optionsOf, rule } from '../../src/client/validation.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { History } from '../consistency/history/history.js'
 import type { Verdict } from '../consistency/verdict.js'
-import { violated } from '../consistency/verdict.js'
+import { unknown, violated } from '../consistency/verdict.js'
 import type { Program } from '../simulator/machines/node.js'
-import { renderNarrative } from '../simulator/reports/narrative.js'
-import type { CheckedWorld } from '../simulator/checked-world.js'
-import { makeCheckedWorld } from '../simulator/checked-world.js'
+import { makeRandom } from '../simulator/random.js'
+import { openPorts, runInRealTime, warmUp } from './bridge.js'
 import type { Fault } from './fault.js'
-import { showFault } from './fault.js'
-import { Scheduler } from './scheduler.js'
-import type { ClientHost, SimulatedTransport } from './simulated-transport.js'
+import { isInForce } from './injector.js'
+import type { Tree } from './report.js'
+import { HEADING, reportOf, treeOf, waitsIn } from './report.js'
+import { Overdue } from './scheduler.js'
+import { leaderOf } from './servers.js'
+import type { Time } from './simulated-time.js'
+import { withSimulatedTime } from './simulated-time.js'
+import type { SimulatedTransport } from './simulated-transport.js'
 import { simulatedTransport } from './simulated-transport.js'
-import { duration, faultRule, worldRules } from './validation.js'
+import type { Simulation } from './simulation.js'
+import { makeSimulation, waitFor } from './simulation.js'
 import { recordedHistory, verdictOf } from './verdict.js'
 
 export interface EnsembleOptions {
@@ -33,7 +35,7 @@ export interface EnsembleOptions {
   readonly servers?: number | undefined
   readonly observers?: number | undefined
   readonly seed?: number | undefined
-  /** The session timeout that clients request. Defaults to 4,000 ms. Servers clamp it to 1,000–10,000 ms. */
+  /** The session timeout that simulated clients request. Defaults to 4,000 ms. Servers grant 1,000 to 40,000 ms. */
   readonly sessionTimeoutMs?: number | undefined
   /** Encodes messages in ZooKeeper's wire format and splits them at random offsets. This slows the simulation. */
   readonly codecs?: boolean | undefined
@@ -46,46 +48,75 @@ export interface ClientOptions extends SessionOptions {
   readonly server?: ServerId | undefined
 }
 
+export interface Listening {
+  /** The servers' addresses, such as `127.0.0.1:40001,127.0.0.1:40002,127.0.0.1:40003`. */
+  readonly connectString: string
+  /** Closes the ports and stops the clock. Rejects if a server has violated an invariant. */
+  readonly close: () => Promise<void>
+}
+
 export interface Ensemble {
   readonly servers: readonly ServerId[]
-  /** Returns a `zab/client` client that uses a simulated connection. Requests are queued until the client connects. */
+  /** Returns a `zab/client` client that uses a simulated connection. Its requests reject outside `run` and `listen`. */
   readonly client: (options?: ClientOptions) => Client
   /**
-   * Advances simulated time until the program finishes, and returns its result. Rejects if the program fails, a server
-   * violates a clause, or `limitMs` of simulated time passes (default: ten minutes).
+   * Advances simulated time until the program finishes, and returns its result. The program's timers, clocks and
+   * `Math.random` are simulated too. While the ensemble listens, the program runs in real time instead.
+   *
+   * Rejects if the program fails, a server violates a clause, or `limitMs` passes (default: ten minutes). The error's
+   * message ends with `summary()`.
    */
   readonly run: <A>(program: () => Promise<A>, limitMs?: number) => Promise<A>
-  /** Resolves after the given number of simulated milliseconds. Call it inside `run`. */
+  /** Serves the ensemble on free loopback ports, in real time, for any ZooKeeper client. Not deterministic. */
+  readonly listen: () => Promise<Listening>
+  /** Resolves after the given number of simulated milliseconds. */
   readonly sleep: (ms: number) => Promise<void>
-  /** Injects a fault immediately. Throws if the fault is malformed. */
-  readonly inject: (fault: Fault) => void
-  /** Ends all active faults. Restores links, clocks and disks, and restarts stopped servers. */
+  /**
+   * Injects faults. The promise resolves when each has taken effect, or has begun to wait for a response, a write or a
+   * watch event. Throws BADARGUMENTS, and injects nothing, if a fault is malformed or names an unknown server or client.
+   */
+  readonly inject: (faults: Fault | readonly Fault[]) => Promise<void>
+  /** Cancels the waiting faults, restores all links, clocks and disks, and restarts the stopped servers. */
   readonly heal: () => void
   readonly isUp: (server: ServerId) => boolean
   readonly leader: () => ServerId | undefined
   readonly nowMs: () => number
-  readonly history: () => History
-  /**
-   * Returns the first violation of a server invariant. If there is none, returns the result of checking the client
-   * history.
-   */
-  readonly verdict: () => Verdict
-  /** Returns the main events of the run, in at most twenty lines. */
+  /** Returns the committed nodes. It sends no request, so no fault can affect it. */
+  readonly tree: () => Tree
+  /** Returns each client's requests, the lost responses and their effects, what still waits, and the tree. */
   readonly summary: () => string
+  /** Returns the calls of the simulated clients. */
+  readonly history: () => History
+  /** Returns the first violation of a server invariant, or else the result of checking `history()`. */
+  readonly verdict: () => Verdict
   /** Returns a hash of the run, for checking determinism. */
   readonly fingerprint: () => number
 }
 
 const DEFAULT_LIMIT_MS = 600_000
 const DEFAULT_TIMEOUT_MS = 4000
+const MAX_SERVERS = 255
 
 const ensembleOptions = optionsOf<EnsembleOptions>({
-  servers: worldRules.voters,
-  observers: worldRules.observers,
-  seed: worldRules.seed,
+  servers: integer(1, MAX_SERVERS),
+  observers: integer(0, MAX_SERVERS),
+  seed: integer(Number.MIN_SAFE_INTEGER),
   sessionTimeoutMs: sessionRules.sessionTimeoutMs,
   codecs: flag,
 })
+
+const duration = rule('zero or more milliseconds', (value) => typeof value === 'number' && value >= 0)
+
+interface State extends Simulation {
+  readonly options: EnsembleOptions
+  readonly time: Time
+  readonly clients: SimulatedTransport[]
+  /** The logical clock that orders the events of all clients. */
+  stampCount: number
+  hasListened: boolean
+  /** Defined while the ensemble listens. It settles when the clock stops. */
+  realTime: Promise<void> | undefined
+}
 
 /**
  * Creates an ensemble whose servers start at simulated time 0. Throws if the options are invalid.
@@ -95,119 +126,139 @@ const ensembleOptions = optionsOf<EnsembleOptions>({
 export const createEnsemble = (options: EnsembleOptions = {}, program?: Program): Ensemble => {
   checkArguments('createEnsemble', { options: ensembleOptions }, [options])
   const { servers: voters = 3, observers = 0, seed = 1, codecs = false } = options
-  // The world gets no built-in clients, because the program under test creates its own.
-  const world = makeCheckedWorld({ seed, voters, observers, clients: 0, codecs, isRecorded: true }, program)
-  const scheduler = new Scheduler(world)
-  const state: EnsembleState = { options, codecs, world, scheduler, clients: [], stampCount: 0 }
+  const simulation = makeSimulation({ seed, voters, observers, codecs }, program)
+  const { world, scheduler, injector } = simulation
+  // The program gets its own random numbers, so that drawing one does not change the servers' delays.
+  const time = { nowMs: world.nowMs, setTimer: scheduler.setTimer, random: makeRandom(~seed) }
+  const state: State = {
+    ...simulation,
+    options,
+    time,
+    clients: [],
+    stampCount: 0,
+    hasListened: false,
+    realTime: undefined,
+  }
   return {
     servers: world.servers,
     client: (clientOptions = {}) => addClient(state, clientOptions),
-    run: async (start, limitMs = DEFAULT_LIMIT_MS) => {
-      checkArguments('run', { program: callback, limitMs: duration }, [start, limitMs])
-      return scheduler.run(start, limitMs)
-    },
-    sleep: (ms) => sleep(scheduler, ms),
-    inject: (fault) => {
-      checkArguments('inject', { fault: faultRule }, [fault])
-      inject(state, fault)
-    },
-    heal: () => heal(state),
+    run: (start, limitMs = DEFAULT_LIMIT_MS) => run(state, start, limitMs),
+    listen: () => listen(state),
+    sleep: (ms) => sleep(state, ms),
+    inject: (faults) => inject(state, [faults].flat()),
+    heal: () => injector.heal(),
     isUp: world.isUp,
     leader: () => leaderOf(world),
     nowMs: world.nowMs,
+    tree: () => treeOf(simulation),
+    summary: () => reportOf(simulation),
     history: () => recordedHistory(state.clients, world.commits()),
     verdict: () => checkRun(state),
-    summary: () => renderNarrative(world.journal()),
     fingerprint: world.fingerprint,
   }
 }
 
-interface EnsembleState {
-  readonly options: EnsembleOptions
-  readonly codecs: boolean
-  readonly world: CheckedWorld
-  readonly scheduler: Scheduler
-  readonly clients: SimulatedTransport[]
-  /** The logical clock that orders the events of all clients. */
-  stampCount: number
-}
-
 /** Validates the options, and creates a client on a new simulated transport. */
-const addClient = (state: EnsembleState, own: ClientOptions): Client => {
-  const { options, world, scheduler, clients } = state
+const addClient = (state: State, own: ClientOptions): Client => {
+  const { options, world, clients } = state
   const rules = optionsOf<ClientOptions>({ ...sessionRules, chroot: path, server: oneOf(world.servers) })
   checkArguments('client', { options: rules }, [own])
-  const host: ClientHost = {
-    world,
-    scheduler,
-    name: `client ${clients.length}`,
+  const transport = simulatedTransport(state, {
     timeoutMs: own.sessionTimeoutMs ?? options.sessionTimeoutMs ?? DEFAULT_TIMEOUT_MS,
-    codecs: state.codecs,
+    codecs: options.codecs === true,
     // By default, clients are spread over the servers in turn.
     firstServer: own.server ?? world.servers[clients.length % world.servers.length] ?? 1,
     stamp: () => (state.stampCount += 1),
-  }
-  const transport = simulatedTransport(host)
+  })
   clients.push(transport)
-  return makeClient(host, transport, own)
+  const { chroot = '/' } = own
+  // The session prepends the chroot to each path, so the root becomes the empty prefix.
+  return new SessionClient(new ApplicationSession(transport, chroot === '/' ? '' : chroot, own))
 }
 
-/** Resolves after `ms` of simulated time. Rejects if `ms` is not a valid duration. */
-const sleep = (scheduler: Scheduler, ms: number): Promise<void> =>
+const run = async <A>(state: State, program: () => Promise<A>, limitMs: number): Promise<A> => {
+  checkArguments('run', { program: callback, limitMs: duration }, [program, limitMs])
+  const { scheduler, time, realTime } = state
+  try {
+    if (realTime === undefined) return await withSimulatedTime(time, () => scheduler.run(program, limitMs))
+    const overdue = sleep(state, limitMs).then(() => Promise.reject(new Overdue(limitMs)))
+    const stopped = realTime.then(() =>
+      Promise.reject(new Error('the ensemble was closed before the program finished')),
+    )
+    return await Promise.race([(async () => program())(), overdue, stopped])
+  } catch (error) {
+    // A program that waits for none of its clients probably waits for a file or a socket.
+    const isWaitingForIo = error instanceof Overdue && realTime === undefined && waitsIn(state).length === 0
+    throw withReport(isWaitingForIo ? new Error(`${error.message}. ${NO_REAL_IO}`) : error, reportOf(state))
+  }
+}
+
+const NO_REAL_IO = 'Simulated time does not wait for real I/O. Await it outside ensemble.run, or use ensemble.listen.'
+
+/** Appends the report to an error. The error keeps its identity, so that a test runner can still show its diff. */
+const withReport = (error: unknown, report: string): Error => {
+  // A program can throw the same error in several runs.
+  const append = (text: string): string => `${text.split(`\n\n${HEADING}`, 1)[0]}\n\n${report}\n`
+  if (error instanceof Error) {
+    const { message, stack = '' } = error
+    const longer = append(message)
+    if (Reflect.set(error, 'message', longer)) {
+      // Node prints the stack, which has its own copy of the message.
+      Reflect.set(
+        error,
+        'stack',
+        message !== '' && stack.includes(message) ? stack.replace(message, () => longer) : append(stack),
+      )
+      return error
+    }
+  }
+  return new Error(append(String(error)), { cause: error })
+}
+
+const listen = async (state: State): Promise<Listening> => {
+  if (state.hasListened || state.scheduler.isRunning())
+    throw new Error('Call ensemble.listen only once per ensemble, and not inside ensemble.run.')
+  state.hasListened = true
+  await warmUp(state)
+  const ports = await openPorts(() => state)
+  let stop = (): void => undefined
+  // The ports close with the clock, even after a violation. `run` and `close` report that failure.
+  const realTime = runInRealTime(state, new Promise((resolve) => (stop = resolve))).finally(() => {
+    state.realTime = undefined
+    ports.close()
+  })
+  realTime.catch(() => undefined)
+  state.realTime = realTime
+  const close = (): Promise<void> => {
+    stop()
+    return realTime
+  }
+  return { connectString: ports.addresses.join(','), close }
+}
+
+/** Resolves after `ms` of simulated time. Rejects if `ms` is not a valid duration, or outside a run. */
+const sleep = ({ scheduler }: State, ms: number): Promise<void> =>
   new Promise((resolve) => {
     checkArguments('sleep', { ms: duration }, [ms])
+    scheduler.requireRun()
     scheduler.setTimer(ms, resolve)
   })
 
-/** Cancels the crashes that still wait for their trigger, and then restores the links and each server. */
-const heal = (state: EnsembleState): void => {
-  state.world.driver.cancelCrashes()
-  inject(state, { kind: 'heal' })
-  for (const server of state.world.servers) {
-    inject(state, { kind: 'repair', server })
-    inject(state, { kind: 'restart', server })
-  }
+/** Not an async function, so that an invalid fault throws even if the caller ignores the promise. */
+const inject = (state: State, faults: readonly unknown[]): Promise<void> => {
+  const { injector, scheduler } = state
+  const injections = faults.map((fault) => injector.prepare(fault))
+  for (const injection of injections) injector.submit(injection)
+  const isReady = (): boolean => injections.every(isInForce)
+  // Outside a run, time stands still, so waiting would never end.
+  return isReady() || !scheduler.isRunning() ? Promise.resolve() : waitFor(state, isReady).then(() => undefined)
 }
 
 /** Returns the first violation of a server invariant, or else the verdict on the client history. */
-const checkRun = ({ world, clients }: EnsembleState): Verdict => {
+const checkRun = ({ world, injector, clients }: State): Verdict => {
   const violation = world.violation()
   if (violation !== undefined) return violated(violation.clause, violation.what)
+  if (injector.gateway.clients.length > clients.length)
+    return unknown('the history lacks the calls of clients on sockets')
   return verdictOf(recordedHistory(clients, world.commits()))
-}
-
-/** An isolated former leader may not have stepped down yet, so this picks the leader with the highest epoch. */
-const leaderOf = (world: CheckedWorld): ServerId | undefined =>
-  world.servers
-    .flatMap((id) => {
-      const service = world.stateOf(id)?.service
-      return service?.kind === 'Leader' ? [{ id, epoch: service.epoch }] : []
-    })
-    .toSorted((first, second) => second.epoch - first.epoch)[0]?.id
-
-/** Creates an API client on a simulated transport. Its state changes also appear in the run's event log. */
-const makeClient = (host: ClientHost, transport: SimulatedTransport, options: ClientOptions): Client => {
-  const { chroot = '/' } = options
-  const onStateChange = (state: ClientState): void => {
-    host.world.driver.note(`${host.name} is ${state}`)
-    return options.onStateChange?.(state)
-  }
-  return new SessionClient(
-    // The session prepends the chroot to each path, so the root becomes the empty prefix.
-    new ApplicationSession(transport, chroot === '/' ? '' : chroot, { ...options, onStateChange }),
-  )
-}
-
-/** Applies a fault to a client's connection or to the servers. `heal` also ends the partitions of all clients. */
-const inject = ({ world, clients }: EnsembleState, fault: Fault): void => {
-  if (fault.kind === 'cutClient' || fault.kind === 'dropClient') {
-    world.driver.note(showFault(fault))
-    // Client indexes wrap around, so that any generated fault has a target.
-    const client = clients[fault.client % Math.max(1, clients.length)]
-    if (fault.kind === 'cutClient') client?.connectivity.cut()
-    else client?.session.drop()
-    return
-  }
-  world.run(fault)
-  if (fault.kind === 'heal') for (const { connectivity } of clients) connectivity.heal()
 }

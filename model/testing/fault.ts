@@ -1,31 +1,129 @@
-/** The faults that a test can inject into a simulated ensemble. */
+/** The faults that a test can inject into a simulated ensemble, and their validation. See docs/testing.md. */
+import * as t from 'io-ts'
+import type { ServerId } from '../../src/core/configuration.js'
+import { optional, taggedUnion, textUpTo, wholeNumber } from '../../src/wire/json.js'
 import type { Command } from '../simulator/command.js'
 import { showCommand } from '../simulator/command.js'
+import { MAX_NUMBER, serverFaultFields } from '../simulator/scenario/command-codec.js'
 
-/** A fault in a server's process, network, disk or clock. See model/simulator/command.ts. */
-export type MachineFault = Exclude<Command, { readonly kind: 'advance' | 'request' | 'move' | 'drop' | 'storm' }>
+interface Targeted {
+  /**
+   * The client's number, or its session id as a decimal or `0x` string. Clients are numbered from 0: a simulated client
+   * when it is created, and a client on a socket when it gets its session.
+   */
+  readonly client?: number | string | undefined
+}
 
-/** Returns whether the command is a fault in a server. */
-export const isMachineFault = (command: Command): command is MachineFault =>
-  !['advance', 'request', 'move', 'drop', 'storm'].includes(command.kind)
+interface Matching extends Targeted {
+  /** Matches only paths that start with this text. The path includes the client's chroot. */
+  readonly path?: string | undefined
+}
 
-/** A fault in a client's connection. Clients are numbered from 0 in creation order. */
+interface Lasting {
+  /** The duration of the fault, in milliseconds. */
+  readonly ms?: number | undefined
+}
+
+/** A fault that waits for the next matching write or watch event. Without `client`, it matches any client. */
+export type MessageFault =
+  /** The write is executed, and the connection breaks instead of delivering the response. */
+  | ({ readonly kind: 'loseResponse' } & Matching)
+  /** The connection breaks before the write reaches the server. */
+  | ({ readonly kind: 'loseRequest' } & Matching)
+  /** The connection breaks, and the write commits `ms` later. The client has usually reconnected by then. */
+  | ({ readonly kind: 'delayRequest' } & Matching & Lasting)
+  /** The watch event arrives `ms` late. Later responses wait behind it, as ZooKeeper guarantees. */
+  | ({ readonly kind: 'delayWatchEvent' } & Matching & Lasting)
+
+/** A fault in one client's session or connection. Without `client`, it hits the client that got the latest response. */
 export type ClientFault =
-  /** Silently blocks the client's traffic in both directions until `heal`. */
-  | { readonly kind: 'cutClient'; readonly client: number }
-  /** Breaks the connection, possibly in the middle of a message. The client then tries another server. */
-  | { readonly kind: 'dropClient'; readonly client: number }
+  /** The connection breaks and the session ends. The client learns of the expiry when it reconnects. */
+  | ({ readonly kind: 'expireSession' } & Targeted)
+  /** The connection breaks. The client reconnects to a server that then receives no commits for `ms`. */
+  | ({ readonly kind: 'moveToLaggingServer' } & Targeted & Lasting)
+  /** The client's traffic is silently blocked for `ms`, or by default until `heal`. */
+  | ({ readonly kind: 'cutClient' } & Targeted & Lasting)
+  /** The connection breaks, and the responses in flight are lost. */
+  | ({ readonly kind: 'dropClient' } & Targeted)
 
-export type Fault = MachineFault | ClientFault
+/** The leader crashes, and restarts `ms` later. */
+export type LeaderFault = { readonly kind: 'crashLeader' } & Lasting
 
-/** Formats a fault as one line. */
+/** A fault in a server's process, links, disk or clock, or its repair. See model/simulator/command.ts. */
+export type ServerFault = Extract<Command, { readonly kind: ServerFaultKind }>
+
+type ServerFaultKind =
+  | ('crash' | 'restart' | 'pause' | 'repair')
+  | ('cut' | 'isolate' | 'partition' | 'slowLink' | 'reset' | 'halfOpen' | 'heal')
+  | ('slowDisk' | 'failDisk' | 'replaceDisk' | 'flip')
+  | ('drift' | 'jump' | 'stallTimers')
+
+export type ImmediateFault = MessageFault | ClientFault | LeaderFault | ServerFault
+
+export type Fault = ImmediateFault & {
+  /** Postpones the fault until the clients have together received this many more responses. Pings do not count. */
+  readonly after?: number | undefined
+}
+
+/** The faults with their relative frequencies. Writes with an unknown outcome cause most bugs in applications. */
+const WEIGHTS: readonly (readonly [weight: number, fault: MessageFault | ClientFault | LeaderFault])[] = [
+  [5, { kind: 'loseResponse' }],
+  [4, { kind: 'delayRequest' }],
+  [2, { kind: 'loseRequest' }],
+  [3, { kind: 'expireSession' }],
+  [1, { kind: 'delayWatchEvent' }],
+  [1, { kind: 'moveToLaggingServer' }],
+  [1, { kind: 'dropClient' }],
+  // Longer than the default session timeout, so the session expires before the client can be notified.
+  [1, { kind: 'cutClient', ms: 6000 }],
+  [1, { kind: 'crashLeader' }],
+]
+
+/** The faults from which `arbitraries` and `--chaos` choose uniformly. Each ends by itself and names no target. */
+export const DEFAULT_FAULTS = WEIGHTS.flatMap(([weight, fault]) => Array.from({ length: weight }, () => fault))
+
+const MAX_TEXT = 1000
+
+/** An optional count or duration. */
+export const amount = optional(wholeNumber(0, MAX_NUMBER))
+const sessionId = t.refinement(textUpTo(MAX_TEXT), (text) => /^(?:-?\d+|0x[\da-f]+)$/i.test(text), 'a session id')
+const client = optional(t.union([wholeNumber(0, MAX_NUMBER), sessionId]))
+const path = optional(t.refinement(textUpTo(MAX_TEXT), (text) => text.startsWith('/'), 'text that starts with /'))
+
+/** Validates the fields of a fault other than `after`. */
+export const immediateFault = taggedUnion<ImmediateFault, 'kind'>('a fault', 'kind', {
+  loseResponse: { client, path },
+  loseRequest: { client, path },
+  delayRequest: { client, path, ms: amount },
+  delayWatchEvent: { client, path, ms: amount },
+  expireSession: { client },
+  moveToLaggingServer: { client, ms: amount },
+  cutClient: { client, ms: amount },
+  dropClient: { client },
+  crashLeader: { ms: amount },
+  ...serverFaultFields,
+})
+
+/** Returns whether the fault waits for a write or a watch event. */
+export const isMessageFault = (fault: ImmediateFault): fault is MessageFault =>
+  ['loseResponse', 'loseRequest', 'delayRequest', 'delayWatchEvent'].includes(fault.kind)
+
+/** Returns whether the fault hits one client's session or connection. */
+export const isClientFault = (fault: ImmediateFault): fault is ClientFault =>
+  ['expireSession', 'moveToLaggingServer', 'cutClient', 'dropClient'].includes(fault.kind)
+
+/** Returns the servers that a fault names. */
+export const serversIn = (fault: ImmediateFault): readonly ServerId[] => {
+  if ('server' in fault) return [fault.server]
+  if ('from' in fault) return [fault.from, fault.to]
+  if ('first' in fault) return [fault.first, fault.second]
+  return 'group' in fault ? fault.group : []
+}
+
+/** Formats a fault as one line, such as `loseResponse (client 0, path /lock)`. */
 export const showFault = (fault: Fault): string => {
-  switch (fault.kind) {
-    case 'cutClient':
-      return `isolate client ${fault.client}`
-    case 'dropClient':
-      return `break the connection of client ${fault.client}`
-    default:
-      return showCommand(fault)
-  }
+  if (!isMessageFault(fault) && !isClientFault(fault) && fault.kind !== 'crashLeader') return showCommand(fault)
+  const { kind, ...options } = fault
+  const shown = Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [`${name} ${value}`]))
+  return shown.length === 0 ? kind : `${kind} (${shown.join(', ')})`
 }

@@ -1,6 +1,8 @@
 /** Alternates between the program under test and the simulation. Time advances only when the promise queue is empty. */
-import { renderNarrative } from '../simulator/reports/narrative.js'
 import type { World } from '../simulator/world.js'
+
+/** Waits for a moment of real time. Resolves to the number of milliseconds by which the simulation may then advance. */
+export type Pace = () => Promise<number>
 
 export class Scheduler {
   private state: 'idle' | 'program' | 'simulation' = 'idle'
@@ -8,6 +10,18 @@ export class Scheduler {
   private failure: { readonly error: unknown } | undefined
 
   constructor(private readonly world: World) {}
+
+  isRunning(): boolean {
+    return this.state !== 'idle'
+  }
+
+  /** Throws outside a run, where time stands still and the caller would wait forever. */
+  requireRun(): void {
+    if (!this.isRunning())
+      throw new Error(
+        'Simulated time advances only inside ensemble.run. Move this call into the program that you pass to it.',
+      )
+  }
 
   /** Schedules a callback of the program under test in simulated time. Returns a function that cancels the callback. */
   readonly setTimer = (afterMs: number, task: () => void): (() => void) => {
@@ -44,15 +58,16 @@ export class Scheduler {
   /**
    * Calls `start`, and advances simulated time until its promise settles. Returns the program's result. Rejects if the
    * program or one of its callbacks fails, if the servers violate an invariant, or after `limitMs` of simulated time.
+   * With `pace`, simulated time follows real time and has no limit.
    */
-  async run<A>(start: () => Promise<A>, limitMs: number): Promise<A> {
+  async run<A>(start: () => Promise<A>, limitMs: number, pace?: Pace): Promise<A> {
     const { world } = this
-    if (this.state !== 'idle')
+    if (this.isRunning())
       throw new Error('ensemble.run is already active. Use Promise.all inside one run for concurrent work.')
     this.state = 'program'
     const queue = watchPromiseQueue()
     try {
-      const untilMs = world.nowMs() + limitMs
+      let allowedMs = world.nowMs() + (pace === undefined ? limitMs : 0)
       const program = Promise.resolve(start())
       let hasEnded = false
       const noteEnd = (): void => {
@@ -62,9 +77,13 @@ export class Scheduler {
       for (;;) {
         // Let the program run until it waits, and then advance the simulation until it wakes the program.
         await queue.drain()
+        const violation = world.violation()
+        if (violation !== undefined) throw new Error(`the servers violated ${violation.clause}: ${violation.what}`)
         if (this.failure !== undefined) throw this.failure.error
-        if (hasEnded && world.violation() === undefined) return await program
-        if (hasEnded || !this.advance(untilMs)) throw new Error(whyStopped(world, limitMs))
+        if (hasEnded) return await program
+        if (this.advance(allowedMs) || world.violation() !== undefined) continue
+        if (pace === undefined) throw new Overdue(limitMs)
+        allowedMs += await pace()
       }
     } finally {
       queue.close()
@@ -103,15 +122,9 @@ const watchPromiseQueue = (): { readonly drain: () => Promise<void>; readonly cl
   }
 }
 
-const NO_REAL_WAITS =
-  'The simulation does not wait for real timers or I/O. Use ensemble.sleep, and await I/O outside ensemble.run.'
-
-/** Returns the error message for a run that ended with a violation or a timeout, followed by the run's main events. */
-const whyStopped = (world: World, limitMs: number): string => {
-  const violation = world.violation()
-  const why =
-    violation === undefined
-      ? `the program did not finish within ${limitMs} ms of simulated time. ${NO_REAL_WAITS}`
-      : `the servers violated ${violation.clause}: ${violation.what}`
-  return `${why}\n${renderNarrative(world.journal())}`
+/** The error of a run that reaches its time limit. */
+export class Overdue extends Error {
+  constructor(limitMs: number) {
+    super(`the program did not finish within ${limitMs} ms`)
+  }
 }

@@ -6,19 +6,13 @@ import type { ServerId } from '../../src/core/configuration.js'
 import type { ClientRequest } from '../../src/service/request.js'
 import { encodeClientRequest } from '../../src/wire/client.js'
 import { Writer } from '../../src/wire/jute.js'
-import { showCall } from '../consistency/history/history.js'
 import type { ClientLog } from '../simulator/clients/client-log.js'
 import { makeClientLog } from '../simulator/clients/client-log.js'
 import { SimulatedSession } from '../simulator/clients/session.js'
-import type { World } from '../simulator/world.js'
-import type { Connectivity } from './connectivity.js'
-import { makeConnectivity } from './connectivity.js'
-import type { Scheduler } from './scheduler.js'
+import { Caller } from './gateway.js'
+import type { Simulation } from './simulation.js'
 
-export interface ClientHost {
-  readonly world: World
-  readonly scheduler: Scheduler
-  readonly name: string
+export interface TransportOptions {
   readonly timeoutMs: number
   readonly firstServer: ServerId
   /** Encodes messages in the wire format instead of passing objects. */
@@ -27,10 +21,7 @@ export interface ClientHost {
   readonly stamp: () => number
 }
 
-/** A transport with the handles that the ensemble needs for faults and verdicts. */
 export interface SimulatedTransport extends ClientTransport {
-  readonly session: SimulatedSession<PendingRequest>
-  readonly connectivity: Connectivity
   readonly log: ClientLog
 }
 
@@ -45,16 +36,15 @@ const isOversized = (request: ClientRequest): boolean => {
 }
 
 /** Creates a client transport. The first connection attempt starts when simulated time next advances. */
-export const simulatedTransport = (host: ClientHost): SimulatedTransport => {
-  const { world, scheduler, codecs, timeoutMs, firstServer, stamp } = host
-  const connectivity = makeConnectivity(world.driver.schedule)
-  const { whenReachable } = connectivity
-  // To a partitioned client, every server appears to be down.
-  const isUp = (server: ServerId): boolean => !connectivity.isCut() && world.isUp(server)
+export const simulatedTransport = (simulation: Simulation, options: TransportOptions): SimulatedTransport => {
+  const { world, scheduler } = simulation
+  const { gateway } = simulation.injector
+  const { codecs, timeoutMs, firstServer, stamp } = options
+  const caller = gateway.register(new Caller())
   const log = makeClientLog(stamp)
   let notify: ((notice: Notice<PendingRequest>) => void) | undefined
   const session = new SimulatedSession<PendingRequest>(
-    { ...world, ...world.driver, isUp, whenReachable, codecs },
+    { ...gateway.hostOf(caller), codecs },
     {
       timeoutMs,
       firstServer,
@@ -62,11 +52,12 @@ export const simulatedTransport = (host: ClientHost): SimulatedTransport => {
       sending: (xid, request) => {
         log.sending(xid, request)
         // A real server would close the connection.
-        if (isOversized({ xid, request })) session.drop()
+        if (!isOversized({ xid, request })) return
+        gateway.recordDropped(caller, request)
+        session.drop()
       },
       onNotice: (notice) => {
-        const call = log.onNotice(notice)
-        if (call !== undefined) world.driver.note(`${host.name}: ${showCall(call)}`)
+        log.onNotice(notice)
         notify?.(notice)
       },
     },
@@ -75,12 +66,17 @@ export const simulatedTransport = (host: ClientHost): SimulatedTransport => {
     notify = listener
     return session
   }
-  const { setTimer, defer, reportError } = scheduler
-  return { session, connectivity, log, setTimer, defer, reportError, open, servers: addressesOf(host) }
+  /** Every request starts with its timeout, so this also rejects a request outside a run. */
+  const setTimer: ClientTransport['setTimer'] = (afterMs, task) => {
+    scheduler.requireRun()
+    return scheduler.setTimer(afterMs, task)
+  }
+  const { defer, reportError } = scheduler
+  return { log, setTimer, defer, reportError, open, servers: addressesOf(world.servers, firstServer) }
 }
 
 /** Returns nominal addresses of the servers, in the order in which the client tries them. */
-const addressesOf = ({ world: { servers }, firstServer }: ClientHost): readonly string[] => {
+const addressesOf = (servers: readonly ServerId[], firstServer: ServerId): readonly string[] => {
   const first = servers.indexOf(firstServer)
   return [...servers.slice(first), ...servers.slice(0, first)].map((id) => `server-${id}:2181`)
 }

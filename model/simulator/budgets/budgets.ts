@@ -1,6 +1,6 @@
 /**
  * Progress budgets are limits on how long servers may take to make progress. They are derived from the configuration
- * and the simulated delays, and listed in docs/testing.md.
+ * and the simulated delays, and listed in model/README.md.
  */
 import { MAX_SYNC_MS } from '../disks/disk-queue.js'
 import { MAX_DELAY_MS } from '../network/links.js'

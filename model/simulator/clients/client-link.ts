@@ -15,8 +15,6 @@ export interface LinkHost {
   readonly schedule: (afterMs: number, run: () => void) => void
   readonly random: Random
   readonly receive: (server: ServerId, event: ServerEvent) => void
-  /** Runs the callback now, or defers it while the client is partitioned. */
-  readonly whenReachable: (run: () => void) => void
 }
 
 /** The client's end of a connection. It receives the server's messages and back-pressure signals. */
@@ -104,13 +102,11 @@ const sendToServer = (link: ClientLink, item: ServerEvent | Uint8Array): void =>
   link.inFlight += 1
   link.toServerAtMs = Math.max(link.toServerAtMs, host.nowMs() + delayMs(host))
   host.schedule(link.toServerAtMs - host.nowMs(), () => {
-    host.whenReachable(() => {
-      link.inFlight -= 1
-      link.left -= 1
-      const isFirstLost = link.left === -1
-      if (link.left >= 0 || isEnd(item)) arrive(link, item)
-      else if (isFirstLost && item instanceof Uint8Array) arrive(link, item.subarray(0, host.random.below(item.length)))
-    })
+    link.inFlight -= 1
+    link.left -= 1
+    const isFirstLost = link.left === -1
+    if (link.left >= 0 || isEnd(item)) arrive(link, item)
+    else if (isFirstLost && item instanceof Uint8Array) arrive(link, item.subarray(0, host.random.below(item.length)))
   })
 }
 
@@ -166,7 +162,5 @@ export const deliver = (
 const sendToClient = (link: ClientLink, arriveAtClient: () => void): void => {
   const { host } = link
   link.toClientAtMs = Math.max(link.toClientAtMs, host.nowMs() + delayMs(host))
-  host.schedule(link.toClientAtMs - host.nowMs(), () => {
-    host.whenReachable(arriveAtClient)
-  })
+  host.schedule(link.toClientAtMs - host.nowMs(), arriveAtClient)
 }

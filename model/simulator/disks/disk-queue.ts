@@ -36,6 +36,8 @@ export interface DiskQueue {
   syncing: Sync | undefined
   /** The multiplier for fsync latency. */
   factor: number
+  /** No new fsync completes before this time. */
+  stalledUntilMs: number
   /** The error to inject into the next fsync. */
   failure: 'EIO' | 'ENOSPC' | undefined
   /** The pending crash, if one is scheduled. */
@@ -52,6 +54,7 @@ export const makeDiskQueue = (disk: Disk, host: DiskQueueHost): DiskQueue => ({
   host,
   syncing: undefined,
   factor: 1,
+  stalledUntilMs: 0,
   failure: undefined,
   crash: undefined,
 })
@@ -67,13 +70,19 @@ const startSync = (queue: DiskQueue): void => {
   const { disk, host } = queue
   const count = disk.pendingCount()
   if (queue.syncing !== undefined || count === 0) return
-  const afterMs = host.random.between(MIN_SYNC_MS, MAX_SYNC_MS) * queue.factor
+  const latencyMs = host.random.between(MIN_SYNC_MS, MAX_SYNC_MS) * queue.factor
+  const afterMs = Math.max(latencyMs, queue.stalledUntilMs - host.nowMs())
   const syncing: Sync = { count, atMs: host.nowMs() + afterMs }
   queue.syncing = syncing
   host.schedule(afterMs, () => {
     // The fsync may have completed early or been cancelled by a crash.
     if (queue.syncing === syncing) finishSync(queue, count)
   })
+}
+
+/** Delays every fsync that starts within the next `ms` until the end of that time. */
+export const stall = (queue: DiskQueue, ms: number): void => {
+  queue.stalledUntilMs = Math.max(queue.stalledUntilMs, queue.host.nowMs() + ms)
 }
 
 /** Completes the fsync in progress immediately. */
@@ -149,5 +158,6 @@ export const stop = (queue: DiskQueue): void => {
 /** Restores normal latency and clears any injected error. */
 export const repair = (queue: DiskQueue): void => {
   queue.factor = 1
+  queue.stalledUntilMs = 0
   queue.failure = undefined
 }

@@ -468,6 +468,12 @@ export const halfOpen = (network: Network, first: ServerId, second: ServerId): v
   }
 }
 
+/** Delays the packets that the learner's leader sends within the next `ms` until the end of that time. */
+export const lag = ({ ends, host }: Network, learner: ServerId, ms: number): void => {
+  for (const end of ends.values())
+    if (end.server === learner && end.side === 'leader') end.freeAtMs = Math.max(end.freeAtMs, host.nowMs() + ms)
+}
+
 /** Clears all link faults and reschedules the blocked deliveries. */
 export const healAll = (network: Network): void => {
   network.links.heal()

@@ -114,27 +114,8 @@ const rawRequest = taggedUnion<RawRequest, 'op'>('a request', 'op', {
   unimplemented: { opcode: int32 },
 })
 
-export const command = taggedUnion<Command, 'kind'>('a command', 'kind', {
-  advance: { ms: number },
-  next: { count: number },
-  arrive: { from: server, to: server, port: oneOf('election', 'quorum') },
-  delay: { from: server, to: server, port: oneOf('election', 'quorum'), ms: number },
-  lose: { from: server, to: server },
-  flush: { server },
-  fire: { server, timer: oneOf(...serverTimers) },
-  request: { client: number, action },
-  move: { client: number, server, abrupt: flag },
-  drop: { client: number },
-  rawConnect: { slot: number, server, timeoutMs: number, mode: oneOf(...rawConnectModes) },
-  rawSend: { slot: number, request: rawRequest },
-  storm: { path, count: wholeNumber(1, 1000) },
-  reconfigure: {
-    client: number,
-    voters: servers,
-    observers: servers,
-    leaving: optional(servers),
-    version: optional(oneOf('last', 'unknown')),
-  },
+/** The fields of the commands that damage or repair a server or its links. */
+export const serverFaultFields = {
   crash: {
     server,
     effect: optional(number),
@@ -158,4 +139,28 @@ export const command = taggedUnion<Command, 'kind'>('a command', 'kind', {
   jump: { server, ms: wholeNumber(-MAX_NUMBER, MAX_NUMBER) },
   stallTimers: { server, ms: number },
   repair: { server },
+}
+
+export const command = taggedUnion<Command, 'kind'>('a command', 'kind', {
+  advance: { ms: number },
+  next: { count: number },
+  arrive: { from: server, to: server, port: oneOf('election', 'quorum') },
+  delay: { from: server, to: server, port: oneOf('election', 'quorum'), ms: number },
+  lose: { from: server, to: server },
+  flush: { server },
+  fire: { server, timer: oneOf(...serverTimers) },
+  request: { client: number, action },
+  move: { client: number, server, abrupt: flag },
+  drop: { client: number },
+  rawConnect: { slot: number, server, timeoutMs: number, mode: oneOf(...rawConnectModes) },
+  rawSend: { slot: number, request: rawRequest },
+  storm: { path, count: wholeNumber(1, 1000) },
+  reconfigure: {
+    client: number,
+    voters: servers,
+    observers: servers,
+    leaving: optional(servers),
+    version: optional(oneOf('last', 'unknown')),
+  },
+  ...serverFaultFields,
 })

@@ -8,16 +8,16 @@ import { makeRandom } from '../../../model/simulator/random.js'
 import { runReportOf, explain } from '../../../model/simulator/report.js'
 import type { Run } from '../../../model/simulator/schedule.js'
 import { runSchedule } from '../../../model/simulator/schedule.js'
-import { arbitraries } from '../../../model/testing/arbitraries.js'
 import { faults as injected } from '../../../proofs/faults/catalogue.js'
 import type { Fault } from '../../../proofs/faults/fault.js'
 import { rewriteEffects } from '../../../proofs/faults/fault.js'
 import { dropsWatchEvents } from '../../../proofs/faults/server-patches.js'
+import { randomSchedules } from './random-schedules.js'
 
 /** Searches at most `numRuns` runs for a violation and returns the shrunk run. */
 const find = ({ rules, program }: Fault, numRuns: number): Run | undefined => {
   const holds = fc.property(
-    arbitraries(fc).schedule({ voters: 3, observers: 0, clients: 3, rules }),
+    randomSchedules({ voters: 3, observers: 0, clients: 3, rules }),
     ({ options, commands }) => runSchedule(options, commands, program).violation === undefined,
   )
   const [found] = fc.check(holds, { seed: 1, numRuns }).counterexample ?? []

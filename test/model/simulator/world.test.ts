@@ -2,11 +2,13 @@
 // refine the specification. Client histories must have linearizable writes and satisfy OSC(writes). A write must
 // commit after the last fault.
 // Set ZAB_SEED and ZAB_RUNS to change the seed and the number of runs.
-import { describe, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import fc from 'fast-check'
 import type { WorldOptions } from '../../../model/simulator/options.js'
-import { arbitraries, assertWorld } from '../../../model/testing/index.js'
+import { explain } from '../../../model/simulator/report.js'
+import { runSchedule } from '../../../model/simulator/schedule.js'
 import { refinement } from '../../../proofs/refinement.js'
+import { randomSchedules } from './random-schedules.js'
 
 const seed = Number(process.env['ZAB_SEED'] ?? 1)
 const runs = Number(process.env['ZAB_RUNS'] ?? 300)
@@ -14,8 +16,12 @@ const CLIENTS = 3
 
 /** Runs random schedules and fails with a shrunk counterexample on the first violation. */
 const check = (shape: Pick<WorldOptions, 'voters' | 'observers'>, numRuns: number): void => {
-  const schedules = arbitraries(fc).schedule({ ...shape, clients: CLIENTS, observe: refinement() })
-  fc.assert(fc.property(schedules, assertWorld), { seed, numRuns })
+  const schedules = randomSchedules({ ...shape, clients: CLIENTS, observe: refinement() })
+  const holds = fc.property(schedules, ({ options, commands }) => {
+    const run = runSchedule(options, commands)
+    if (run.violation !== undefined) expect.fail(explain(run))
+  })
+  fc.assert(holds, { seed, numRuns })
 }
 
 describe(`a simulated ensemble, ZAB_SEED=${seed} ZAB_RUNS=${runs}`, () => {

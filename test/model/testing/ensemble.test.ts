@@ -147,15 +147,15 @@ describe('watches', () => {
       await client.exists('/b', watcher)
       await client.exists('/c', watcher)
       await client.children('/a', watcher)
-      ensemble.inject({ kind: 'cutClient', client: 0 })
-      ensemble.inject({ kind: 'dropClient', client: 0 })
+      await ensemble.inject({ kind: 'cutClient', client: 0 })
+      await ensemble.inject({ kind: 'dropClient', client: 0 })
       await other.set('/a', 'changed')
       await other.delete('/b')
       await other.create('/c')
       await other.create('/a/child')
       await ensemble.sleep(500)
       expect(seen).toEqual([])
-      ensemble.inject({ kind: 'heal' })
+      await ensemble.inject({ kind: 'heal' })
       await client.sync()
       expect(seen.toSorted()).toEqual([
         'NodeChildrenChanged /a',
@@ -177,7 +177,7 @@ describe('fault injection', () => {
         await Promise.all(clients.map((client, index) => client.create(`/before-${index}`)))
         const outcomes = clients.map((client, index) => settled(client.create(`/after-${index}`)))
         await ensemble.sleep(seed * 2)
-        ensemble.inject({ kind: 'crash', server: leader })
+        await ensemble.inject({ kind: 'crash', server: leader })
         const known = await Promise.all(outcomes)
         expect(known.filter((settledAs) => settledAs !== 'done' && !settledAs.startsWith('CONNECTIONLOSS'))).toEqual([])
         expect(ensemble.isUp(leader)).toBe(false)
@@ -197,10 +197,10 @@ describe('fault injection', () => {
   it('writes succeed only while a majority is connected (LIVE-1, LIVE-4)', async () => {
     await withClient(async (client, ensemble) => {
       await client.create('/a')
-      ensemble.inject({ kind: 'partition', group: [1] })
+      await ensemble.inject({ kind: 'partition', group: [1] })
       await ensemble.sleep(5000)
       await client.set('/a', 'served by the others')
-      ensemble.inject({ kind: 'isolate', server: 2 })
+      await ensemble.inject({ kind: 'isolate', server: 2 })
       const write = settled(client.set('/a', 'no quorum'))
       const first = await Promise.race([write, ensemble.sleep(20_000).then(() => 'time')])
       expect(first).not.toBe('done')
@@ -222,14 +222,14 @@ describe('fault injection', () => {
       await other.exists('/mine', ({ type }) => {
         gone = type === 'NodeDeleted'
       })
-      ensemble.inject({ kind: 'cutClient', client: 1 })
+      await ensemble.inject({ kind: 'cutClient', client: 1 })
       await ensemble.sleep(3000)
       expect([client.state, gone]).toEqual(['connecting', false])
       await ensemble.sleep(7000)
       expect([client.state, gone]).toEqual(['expired', true])
       expect(await other.children('/')).not.toContain('mine')
       const write = settled(client.set('/left', ''))
-      ensemble.inject({ kind: 'heal' })
+      await ensemble.inject({ kind: 'heal' })
       expect(await write).toBe('SESSIONEXPIRED /left')
       expect(await settled(client.get('/left'))).toBe('SESSIONEXPIRED /left')
       expect(states).toEqual(['connected', 'connecting', 'expired'])
@@ -247,9 +247,9 @@ describe('fault injection', () => {
           order.push(index)
         })
         for (let round = 0; round < 4; round += 1) {
-          ensemble.inject({ kind: 'cutClient', client: 0 })
+          await ensemble.inject({ kind: 'cutClient', client: 0 })
           await ensemble.sleep(20)
-          ensemble.inject({ kind: 'heal' })
+          await ensemble.inject({ kind: 'heal' })
           await ensemble.sleep(3)
         }
         await Promise.all(responses)
@@ -264,7 +264,7 @@ describe('fault injection', () => {
       await client.create('/mine', '', { ephemeral: true })
       const session = client.sessionId
       const failure = client.set('/mine', 'x').catch((error: unknown) => error)
-      ensemble.inject({ kind: 'dropClient', client: 0 })
+      await ensemble.inject({ kind: 'dropClient', client: 0 })
       expect(await failure).toMatchObject({ code: 'CONNECTIONLOSS', path: '/mine', outcome: 'unknown' })
       await client.sync()
       expect(await client.exists('/mine')).toBeDefined()
@@ -297,7 +297,7 @@ describe('the ensemble', () => {
       const client = ensemble.client()
       for (let turn = 0; turn < 5; turn += 1) {
         await settled(client.create(`/${turn}`))
-        for (const each of list) ensemble.inject(each)
+        for (const each of list) await ensemble.inject(each)
         await ensemble.sleep(500)
       }
       ensemble.heal()
@@ -311,7 +311,7 @@ describe('the ensemble', () => {
 describe('heal', () => {
   it('cancels a deferred crash', async () => {
     const ensemble = createEnsemble({ seed: 3 })
-    ensemble.inject({ kind: 'crash', server: 1, effect: 0 })
+    await ensemble.inject({ kind: 'crash', server: 1, effect: 0 })
     ensemble.heal()
     await ensemble.run(() => ensemble.sleep(2000))
     expect(ensemble.isUp(1)).toBe(true)
@@ -320,14 +320,15 @@ describe('heal', () => {
 
 describe('a run', () => {
   const { fault } = arbitraries(fc)
-  const faults = fc.array(fc.tuple(fault(), fc.constantFrom(1, 10, 100, 1000)), { maxLength: 12, size: 'max' })
+  const serverFault = fc.record({
+    kind: fc.constantFrom('crash', 'restart', 'isolate'),
+    server: fc.integer({ min: 1, max: 4 }),
+  })
+  const anyFault = fc.oneof(fault(), serverFault)
+  const faults = fc.array(fc.tuple(anyFault, fc.constantFrom(1, 10, 100, 1000)), { maxLength: 12, size: 'max' })
 
   /** Runs two clients that create and delete nodes under faults. Returns the ensemble and the results. */
-  const runWorkload = async (
-    seed: number,
-    codecs: boolean,
-    steps: readonly (readonly [Parameters<Ensemble['inject']>[0], number])[],
-  ) => {
+  const runWorkload = async (seed: number, codecs: boolean, steps: readonly (readonly [Fault, number])[]) => {
     const ensemble = createEnsemble({ seed, codecs, observers: 1 })
     const seen: string[] = []
     let isOver = false
@@ -344,7 +345,7 @@ describe('a run', () => {
     }
     const injectFaults = async (): Promise<void> => {
       for (const [each, ms] of steps) {
-        ensemble.inject(each)
+        await ensemble.inject(each)
         await ensemble.sleep(ms)
       }
       ensemble.heal()
@@ -376,13 +377,13 @@ describe('a run', () => {
     await fc.assert(holds, { seed: 1, numRuns: 15 })
   })
 
-  it('stops at its time limit and reports recent events', async () => {
+  it('stops at its time limit, and names the remedy for a program that waits for no client', async () => {
     const ensemble = createEnsemble()
     ensemble.client()
     const message = await settled(ensemble.run(() => new Promise(() => undefined), 5000))
     expect(message.split('\n')[0]).toMatch(mentioning(5000))
     expect(message).toContain('client 0')
-    expect(message).toContain('ensemble.sleep')
+    expect(message).toContain('ensemble.listen')
     expect(ensemble.nowMs()).toBe(5000)
     expect(await ensemble.run(async () => 1)).toBe(1)
   })
@@ -424,9 +425,30 @@ describe('a run', () => {
     ({ sleep }) => sleep(NaN),
     ({ run }) => run(async () => 0, -1),
     ({ inject }) => inject(untyped({ kind: 'crash', server: undefined })),
-    ({ inject }) => inject(untyped({ kind: 'cutClient' })),
+    ({ inject }) => inject({ kind: 'cutClient' }),
+    ({ inject }) => inject({ kind: 'cutClient', client: 0 }),
+    ({ inject }) => inject({ kind: 'loseResponse', client: '0x1' }),
+    ({ inject }) => inject({ kind: 'loseResponse', path: 'lock' }),
+    ({ inject }) => inject({ kind: 'loseResponse', after: -1 }),
+    ({ inject }) => inject({ kind: 'crash', server: 4 }),
+    ({ inject }) => inject({ kind: 'cut', from: 1, to: 4 }),
+    ({ inject }) => inject({ kind: 'reset', first: 4, second: 1 }),
+    ({ inject }) => inject({ kind: 'partition', group: [1, 4] }),
+    ({ inject }) => inject(untyped({ kind: 'advance', ms: 1 })),
+    ({ inject }) => inject(untyped({ kind: 'loseResponse', clients: 0 })),
   ])('rejects invalid argument %#', async (call) => {
     expect(await settled(Promise.resolve(createEnsemble()).then(call))).toBe('BADARGUMENTS')
+  })
+
+  it('rejects a request and a sleep outside a run', async () => {
+    const ensemble = createEnsemble()
+    const client = ensemble.client()
+    await expect(client.create('/early')).rejects.toThrow('ensemble.run')
+    await ensemble.run(() => client.create('/inside'))
+    await expect(client.create('/late')).rejects.toThrow('ensemble.run')
+    await expect(ensemble.sleep(1)).rejects.toThrow('ensemble.run')
+    await ensemble.run(() => client.sync())
+    expect(Object.keys(ensemble.tree())).toEqual(['/inside'])
   })
 
   it('rejects a nested run', async () => {
@@ -479,7 +501,7 @@ describe("the ensemble's checks", () => {
     await ensemble.run(async () => {
       const [client, other] = [ensemble.client(), ensemble.client()]
       await client.exists('/a', () => undefined)
-      if (isLost) ensemble.inject({ kind: 'dropClient', client: 0 })
+      if (isLost) await ensemble.inject({ kind: 'dropClient', client: 0 })
       await other.create('/a')
       await client.sync()
       await client.exists('/a')
@@ -494,14 +516,14 @@ describe("the ensemble's checks", () => {
         const client = ensemble.client()
         for (let turn = 0; turn < 5; turn += 1) {
           await client.create('/a-', '', { sequential: true }).catch(() => undefined)
-          for (const id of ensemble.servers) ensemble.inject({ kind: 'crash', server: id })
-          for (const id of ensemble.servers) ensemble.inject({ kind: 'restart', server: id })
+          for (const id of ensemble.servers) await ensemble.inject({ kind: 'crash', server: id })
+          for (const id of ensemble.servers) await ensemble.inject({ kind: 'restart', server: id })
         }
       }),
     )
     const [headline, ...narrative] = message.split('\n')
     expect(headline).toContain('LEADERSHIP')
-    expect(narrative).toContainEqual(expect.stringContaining('LEADERSHIP'))
+    expect(narrative).toContainEqual(expect.stringContaining('FAULT'))
     expect(ensemble.verdict().kind).toBe('Violated')
   })
 })

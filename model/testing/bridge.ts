@@ -1,0 +1,166 @@
+/** Serves a simulated ensemble on loopback ports, in real time. Each socket becomes a simulated connection. */
+import { once } from 'node:events'
+import type { Server, Socket } from 'node:net'
+import { createServer } from 'node:net'
+import { isLeft } from 'fp-ts/lib/Either.js'
+import type { ServerId } from '../../src/core/configuration.js'
+import type { ConnectRequest } from '../../src/service/request.js'
+import { decodeClientRequest, decodeConnectRequest, encodeClientMessage } from '../../src/wire/client.js'
+import { showWireError } from '../../src/wire/error.js'
+import { FrameSplitter } from '../../src/wire/frame.js'
+import { Writer } from '../../src/wire/jute.js'
+import type { ClientLink, FromServer } from '../simulator/clients/client-link.js'
+import * as Links from '../simulator/clients/client-link.js'
+import { WALL_START_MS } from '../simulator/options.js'
+import { Caller } from './gateway.js'
+import type { Pace } from './scheduler.js'
+import { areAllServing } from './servers.js'
+import type { Simulation } from './simulation.js'
+import { waitFor } from './simulation.js'
+
+/** Captured at load time, so that a test's fake timers cannot stop the ensemble. */
+const { setTimeout, performance } = globalThis
+const realNowMs = performance.now.bind(performance)
+
+/** After a longer pause of the process, as at a breakpoint, simulated time does not catch up. Sessions would expire. */
+const MAX_STEP_MS = 100
+/** The simulated time in which the servers may elect their first leader before the ports open. */
+const STARTUP_MS = 5000
+
+/** Lets the servers start to serve, and sets their wall clocks to the real time. Takes a few milliseconds. */
+export const warmUp = async (simulation: Simulation): Promise<void> => {
+  const { world, scheduler } = simulation
+  await scheduler.run(() => waitFor(simulation, () => areAllServing(world), STARTUP_MS), Infinity)
+  // Applications compare the times in a node's stat with their own clock.
+  const offsetMs = Date.now() - WALL_START_MS - world.nowMs()
+  for (const server of world.servers) world.run({ kind: 'jump', server, ms: offsetMs })
+}
+
+/** Runs a simulation in real time until `stop` resolves. Rejects if a server violates an invariant. */
+export const runInRealTime = ({ scheduler }: Simulation, stop: Promise<void>): Promise<void> => {
+  let lastMs = Math.floor(realNowMs())
+  const pace: Pace = async () => {
+    await new Promise((resolve) => setTimeout(resolve, 1))
+    const stepMs = Math.floor(realNowMs()) - lastMs
+    lastMs += stepMs
+    return Math.min(stepMs, MAX_STEP_MS)
+  }
+  return scheduler.run(() => stop, Infinity, pace)
+}
+
+export interface Ports {
+  /** The `host:port` of each server, in the order of the server ids. */
+  readonly addresses: readonly string[]
+  /** Breaks all connections. */
+  readonly disconnect: () => void
+  readonly close: () => void
+}
+
+/** Opens a free loopback port per server. `current` returns the simulation that takes a new connection. */
+export const openPorts = async (current: () => Simulation): Promise<Ports> => {
+  const sockets = new Set<Socket>()
+  const listeners = current().world.servers.map((server) =>
+    createServer({ noDelay: true }, (socket) => {
+      sockets.add(socket.once('close', () => sockets.delete(socket)))
+      serve(current(), server, socket)
+    }).listen(0, '127.0.0.1'),
+  )
+  const disconnect = (): void => {
+    for (const socket of sockets) socket.destroy()
+  }
+  const close = (): void => {
+    for (const listener of listeners) listener.close()
+    disconnect()
+  }
+  try {
+    return { addresses: await Promise.all(listeners.map(addressOf)), disconnect, close }
+  } catch (error) {
+    close()
+    throw error
+  }
+}
+
+/** Waits until the listener is bound, and returns its `host:port`. */
+export const addressOf = async (
+  listener: Pick<Server, 'address' | 'listening'> & NodeJS.EventEmitter,
+): Promise<string> => {
+  if (!listener.listening) await once(listener, 'listening')
+  const bound = listener.address()
+  return typeof bound === 'object' && bound !== null ? `${bound.address}:${bound.port}` : ''
+}
+
+/** The default `jute.maxbuffer`. */
+const MAX_FRAME_BYTES = 0xfffff
+/** A client that leaves this much output unread is disconnected. */
+const MAX_UNREAD_BYTES = 64 << 20
+
+/** Decodes a socket's frames. The first one opens a simulated connection, and the others are requests on it. */
+const serve = (simulation: Simulation, server: ServerId, socket: Socket): void => {
+  const splitter = new FrameSplitter(MAX_FRAME_BYTES)
+  let link: ClientLink | undefined
+  let client: Caller | undefined
+  const refuse = (problem: string): void => {
+    simulation.story.add('event', client?.number, `a server closes the connection: ${problem}`)
+    socket.destroy()
+  }
+  const onFrame = (frame: Uint8Array): void => {
+    if (link !== undefined) {
+      const decoded = decodeClientRequest(frame)
+      if (isLeft(decoded)) return refuse(showWireError(decoded.left))
+      return Links.request(link, decoded.right.xid, decoded.right.request)
+    }
+    const decoded = decodeConnectRequest(frame)
+    if (isLeft(decoded)) return refuse(showWireError(decoded.left))
+    client = simulation.injector.gateway.clientOf(decoded.right.sessionId) ?? new Caller()
+    link = connect(simulation, client, server, socket, decoded.right)
+  }
+  socket.on('error', () => undefined)
+  socket.on('close', () => link && Links.close(link))
+  socket.on('data', (chunk: Buffer) => {
+    const word = link === undefined && splitter.pending === 0 ? chunk.toString('latin1', 0, 4) : ''
+    if (/^[a-z]{4}$/.test(word)) return void socket.end(respondTo(word, simulation.world.isUp(server)))
+    const frames = splitter.split(chunk)
+    if (isLeft(frames)) return refuse(showWireError(frames.left))
+    // The copy keeps a stored value from holding on to the whole chunk.
+    for (const frame of frames.right) if (!socket.destroyed) onFrame(frame.slice())
+  })
+}
+
+/** Answers a four-letter word like a server with `4lw.commands.whitelist=ruok`. */
+const respondTo = (word: string, isUp: boolean): string => {
+  if (!isUp) return ''
+  return word === 'ruok' ? 'imok' : `${word} is not executed because it is not in the whitelist.\n`
+}
+
+/** Opens the simulated connection for a socket, or closes the socket if the server is unreachable. */
+const connect = (
+  { injector }: Simulation,
+  client: Caller,
+  server: ServerId,
+  socket: Socket,
+  request: ConnectRequest,
+): ClientLink | undefined => {
+  const host = injector.gateway.hostOf(client)
+  if (!host.isUp(server)) return void socket.destroy()
+  const id = host.open(server, {
+    deliver: (message) => Links.deliver(link, message, (received) => write(socket, received)),
+    setPaused: (isPaused) => {
+      Links.setPaused(link, isPaused)
+      if (isPaused) socket.pause()
+      else socket.resume()
+    },
+  })
+  const link = Links.makeClientLink(host, id, server, undefined)
+  Links.open(link, request)
+  return link
+}
+
+const write = (socket: Socket, message: FromServer): void => {
+  if (!socket.writable || message instanceof Uint8Array) return
+  // A paused socket would never notice that the client has closed its end.
+  if (message === 'closed') return void socket.end().resume()
+  if (socket.writableLength > MAX_UNREAD_BYTES) return void socket.destroy()
+  const writer = new Writer(256)
+  encodeClientMessage(writer, message)
+  socket.write(writer.subarray())
+}

@@ -1,0 +1,256 @@
+/**
+ * The gateway stands between all clients and the simulated servers. It records every request in the story, and it can
+ * break or hold up a connection between any two messages. Simulated clients and clients on sockets both pass through it.
+ */
+import { kindsRemovedBy, WatchTable, watchSetBy } from '../../src/client/watches.js'
+import type { ServerId } from '../../src/core/configuration.js'
+import type { ConnectionId, ServerEvent } from '../../src/server/event.js'
+import { isOrdered } from '../../src/server/replies.js'
+import type { Request } from '../../src/service/request.js'
+import type { ClientMessage, ConnectResponse, Reply, WatchNotification } from '../../src/service/response.js'
+import type { SessionId } from '../../src/service/session.js'
+import { showSessionId } from '../../src/service/session.js'
+import { requestKey } from '../consistency/history/history.js'
+import type { ClientEndpoint } from '../simulator/clients/client-link.js'
+import type { SessionHost } from '../simulator/clients/session.js'
+import type { World } from '../simulator/world.js'
+import type { Step, Story } from './story.js'
+import { showPublicRequest, showResult } from './story.js'
+
+/** One client, with at most one session and one connection. */
+export class Caller {
+  /** The position in `Gateway.clients`. Undefined until a client on a socket has a session. */
+  number: number | undefined
+  sessionId: SessionId = 0n
+  connection: Connection | undefined
+  /** The highest xid that the servers have received in this session. */
+  lastXid = 0
+  readonly watches = new WatchTable<true>()
+  /** Traffic is held up and new connections are refused until this time. */
+  cutUntilMs = 0
+  /** New connections are refused while the session is being expired. */
+  isExpiring = false
+}
+
+export interface Connection {
+  readonly id: ConnectionId
+  readonly client: Caller
+  readonly server: ServerId
+  readonly endpoint: ClientEndpoint
+  /** The requests without a response, by the xid that the server sees. */
+  readonly inFlight: Map<number, Exchange>
+  /** The traffic that is held up in each direction. */
+  readonly toServer: ServerEvent[]
+  readonly toClient: (ClientMessage | 'closed')[]
+  /** Traffic to the client is held up until this time. */
+  delayedUntilMs: number
+}
+
+interface Exchange {
+  /** The xid that the client chose. */
+  readonly xid: number
+  readonly request: Request
+  readonly step: Step
+  readonly fate: Fate
+}
+
+/** What happens to a request. `abandon` forwards it, and breaks the connection without waiting for the response. */
+export type Fate = 'deliver' | 'loseRequest' | 'loseResponse' | 'abandon'
+
+/** The decisions that injected faults make. The last three are called in the middle of a server's step. */
+export interface Interceptor {
+  /** Returns the server that takes a new connection. */
+  readonly route: (client: Caller, server: ServerId) => ServerId
+  readonly onWrite: (client: Caller, request: Request) => Fate
+  readonly onConnected: (connection: Connection) => void
+  /** Returns the delay of the event, in milliseconds. */
+  readonly onWatchEvent: (client: Caller, event: WatchNotification) => number
+  readonly onResponse: (client: Caller) => void
+}
+
+type Requested = Extract<ServerEvent, { readonly kind: 'ClientRequested' }>
+
+const isRecorded = (event: ServerEvent): event is Requested =>
+  event.kind === 'ClientRequested' && event.request.request.op !== 'ping'
+
+/** Returns whether a request changes the tree. */
+const isWrite = (request: Request): boolean =>
+  isOrdered(request) && request.op !== 'sync' && request.op !== 'closeSession'
+
+export class Gateway {
+  readonly clients: Caller[] = []
+  private readonly sessions = new Map<SessionId, Caller>()
+
+  constructor(
+    private readonly world: World,
+    private readonly story: Story,
+    private readonly interceptor: Interceptor,
+  ) {}
+
+  /** Gives the client the next number. */
+  register(client: Caller): Caller {
+    client.number ??= this.clients.push(client) - 1
+    return client
+  }
+
+  clientOf(sessionId: SessionId): Caller | undefined {
+    return this.sessions.get(sessionId)
+  }
+
+  /** Returns the servers as one client sees them. */
+  hostOf(client: Caller): Omit<SessionHost, 'codecs'> {
+    const { world } = this
+    const { schedule, random } = world.driver
+    return {
+      ...{ schedule, random, nowMs: world.nowMs, servers: world.servers, report: world.report },
+      isUp: (server) => world.isUp(server) && !client.isExpiring && world.nowMs() >= client.cutUntilMs,
+      open: (server, endpoint) => this.open(client, this.interceptor.route(client, server), endpoint),
+      receive: (_server, event) => {
+        const { connection } = client
+        if (connection !== undefined && 'connection' in event && event.connection === connection.id)
+          this.fromClient(connection, event)
+        // The request was on its way when its connection broke.
+        else if (isRecorded(event)) this.recordDropped(client, event.request.request)
+      },
+    }
+  }
+
+  /** Breaks the client's connection, if it has one. Held traffic and the responses in flight are lost. */
+  disconnect(client: Caller): void {
+    const { connection } = client
+    if (connection === undefined) return
+    const { id, server, endpoint, inFlight } = connection
+    client.connection = undefined
+    for (const [xid, { request, step }] of inFlight)
+      step.state = { kind: 'lost', key: isWrite(request) ? requestKey(client.sessionId, xid) : undefined }
+    endpoint.deliver('closed')
+    // The server may be in the middle of a step.
+    this.world.driver.schedule(0, () => this.world.driver.receive(server, { kind: 'ClientClosed', connection: id }))
+  }
+
+  /** Passes on the client's traffic, in order, unless it is still held up. */
+  flush({ connection }: Caller): void {
+    if (connection !== undefined) this.flushToServer(connection)
+    if (connection !== undefined) this.flushToClient(connection)
+  }
+
+  /** Records a request that the client has sent, but that no server will receive. */
+  recordDropped(client: Caller, request: Request): void {
+    this.story.add('dropped', client.number, showPublicRequest(request))
+  }
+
+  /** Opens a connection, which replaces the client's previous one. */
+  private open(client: Caller, server: ServerId, endpoint: ClientEndpoint): ConnectionId {
+    this.disconnect(client)
+    const deliver: ClientEndpoint['deliver'] = (message) => this.fromServer(connection, message)
+    const id = this.world.driver.open(server, { deliver, setPaused: endpoint.setPaused })
+    const queues = { inFlight: new Map(), toServer: [], toClient: [], delayedUntilMs: 0 }
+    const connection: Connection = { id, client, server, endpoint, ...queues }
+    client.connection = connection
+    return id
+  }
+
+  private isFlowing(connection: Connection): boolean {
+    return connection.client.connection === connection && this.world.nowMs() >= connection.client.cutUntilMs
+  }
+
+  // --- from the client to the server
+
+  private fromClient(connection: Connection, event: ServerEvent): void {
+    if (isRecorded(event)) return this.request(connection, event)
+    connection.toServer.push(event)
+    this.flushToServer(connection)
+  }
+
+  /** Records a request, and forwards it unless a fault drops it. */
+  private request(connection: Connection, event: Requested): void {
+    const { client } = connection
+    const { xid, request } = event.request
+    // Some clients restart their xids on each connection. Unique xids link each write to its transaction.
+    if (xid >= 0) client.lastXid = Math.max(xid, client.lastXid + 1)
+    const uniqueXid = xid < 0 ? xid : client.lastXid
+    const fate = isWrite(request) ? this.interceptor.onWrite(client, request) : 'deliver'
+    if (fate === 'loseRequest') {
+      this.recordDropped(client, request)
+      return this.disconnect(client)
+    }
+    // Requests with a reserved, negative xid can share it. The story shows the first one in flight.
+    if (!connection.inFlight.has(uniqueXid)) {
+      const step = this.story.add('pending', client.number, showPublicRequest(request))
+      connection.inFlight.set(uniqueXid, { xid, request, step, fate })
+    }
+    connection.toServer.push({ ...event, request: { xid: uniqueXid, request } })
+    this.flushToServer(connection)
+    if (fate === 'abandon') this.disconnect(client)
+  }
+
+  private flushToServer(connection: Connection): void {
+    while (this.isFlowing(connection)) {
+      const event = connection.toServer.shift()
+      if (event === undefined) return
+      // A server can stop between accepting a connection and receiving its first bytes.
+      if (event.kind === 'ClientClosed' || !this.world.isUp(connection.server)) this.disconnect(connection.client)
+      else this.world.driver.receive(connection.server, event)
+    }
+  }
+
+  // --- from the server to the client
+
+  private fromServer(connection: Connection, message: ClientMessage | 'closed'): void {
+    if (connection.client.connection !== connection) return
+    const isEvent = message !== 'closed' && message.kind === 'WatchNotification'
+    const delayMs = isEvent ? this.interceptor.onWatchEvent(connection.client, message) : 0
+    if (delayMs > 0) {
+      connection.delayedUntilMs = Math.max(connection.delayedUntilMs, this.world.nowMs() + delayMs)
+      this.world.driver.schedule(delayMs, () => this.flushToClient(connection))
+    }
+    connection.toClient.push(message)
+    this.flushToClient(connection)
+  }
+
+  private flushToClient(connection: Connection): void {
+    while (this.isFlowing(connection) && this.world.nowMs() >= connection.delayedUntilMs) {
+      const message = connection.toClient.shift()
+      if (message === undefined) return
+      if (message === 'closed') this.disconnect(connection.client)
+      else if (message.kind === 'Reply') this.reply(connection, message)
+      else if (message.kind === 'ConnectResponse') this.connected(connection, message)
+      else this.notify(connection, message)
+    }
+  }
+
+  /** Delivers a response under the client's own xid, unless a fault drops it. */
+  private reply({ client, endpoint, inFlight }: Connection, reply: Reply): void {
+    const exchange = inFlight.get(reply.xid)
+    if (exchange === undefined) return endpoint.deliver(reply)
+    const { xid, request, step, fate } = exchange
+    if (fate === 'loseResponse') return this.disconnect(client)
+    inFlight.delete(reply.xid)
+    step.state = { kind: 'answered', result: showResult(reply), afterMs: this.world.nowMs() - step.atMs }
+    const watch = 'watch' in request || request.op === 'addWatch' ? watchSetBy(request, reply) : undefined
+    if (watch !== undefined) client.watches.add(watch.kind, watch.path, true)
+    if (request.op === 'removeWatches') client.watches.remove(kindsRemovedBy(request.watcherType), request.path)
+    endpoint.deliver({ ...reply, xid })
+    // Negative xids belong to the requests that a client library repeats after each reconnect.
+    if (xid >= 0) this.interceptor.onResponse(client)
+  }
+
+  private connected(connection: Connection, response: ConnectResponse): void {
+    const { client, server, endpoint } = connection
+    const { sessionId, timeoutMs } = response
+    endpoint.deliver(response)
+    // A timeout of 0 reports an expired session.
+    if (timeoutMs === 0) return void this.story.add('event', client.number, 'learns that its session has expired')
+    const text = client.sessionId === 0n ? `opens session ${showSessionId(sessionId)} at` : 'reconnects to'
+    client.sessionId = sessionId
+    this.sessions.set(sessionId, this.register(client))
+    this.story.add('event', client.number, `${text} server ${server}`)
+    this.interceptor.onConnected(connection)
+  }
+
+  private notify({ client, endpoint }: Connection, event: WatchNotification): void {
+    client.watches.take(event)
+    this.story.add('event', client.number, `watch event ${event.type} ${event.path}`)
+    endpoint.deliver(event)
+  }
+}

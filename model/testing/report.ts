@@ -1,0 +1,183 @@
+/** Explains a run to the author of an application: what each client did, what still waits, and the final tree. */
+import { errorCode } from '../../src/service/error.js'
+import type { RequestResult } from '../../src/service/apply.js'
+import { alignColumns, pluralize } from '../../src/service/format.js'
+import { isLocal } from '../../src/service/path.js'
+import { showSessionId } from '../../src/service/session.js'
+import * as SortedMaps from '../../src/service/sorted-map.js'
+import type { Node } from '../../src/service/tree.js'
+import { find, statOf, subtree } from '../../src/service/tree.js'
+import { showFault } from './fault.js'
+import type { Caller } from './gateway.js'
+import type { Committed } from './servers.js'
+import { roleOf } from './servers.js'
+import type { Simulation } from './simulation.js'
+import type { Step } from './story.js'
+import { showData, showResult } from './story.js'
+
+export interface TreeNode {
+  /** The data, decoded as UTF-8. */
+  readonly data: string
+  readonly version: number
+  /** The names of the children, in order. */
+  readonly children: readonly string[]
+  /** The id of the session that owns an ephemeral node, in the form that faults accept as `client`. */
+  readonly owner?: string
+}
+
+/** The committed nodes by path, without the root and ZooKeeper's own nodes. */
+export type Tree = Readonly<Record<string, TreeNode>>
+
+const nodesOf = ({ database }: Committed): readonly (readonly [path: string, node: Node])[] =>
+  [...subtree('', database.tree.root)].filter(([path]) => path !== '' && !isLocal(`${path}/`))
+
+/** Returns the tree after all committed transactions. */
+export const treeOf = ({ committed }: Simulation): Tree => {
+  const view = (node: Node): TreeNode => {
+    const { version, ephemeralOwner } = statOf(node)
+    const content = {
+      data: new TextDecoder().decode(node.data ?? undefined),
+      version,
+      children: SortedMaps.keys(node.children),
+    }
+    return ephemeralOwner === 0n ? content : { ...content, owner: showSessionId(ephemeralOwner) }
+  }
+  return Object.fromEntries(nodesOf(committed()).map(([path, node]) => [path, view(node)]))
+}
+
+/** The first line of every report. */
+export const HEADING = 'Requests and faults:'
+
+/** Returns the report. Unless `isComplete`, it selects from a long story and shortens long lists. */
+export const reportOf = (simulation: Simulation, isComplete = false): string => {
+  const { world, injector, story } = simulation
+  const committed = simulation.committed()
+  const list = (lines: readonly string[]): readonly string[] =>
+    isComplete || lines.length <= MAX_LIST
+      ? lines
+      : [...lines.slice(0, MAX_LIST), `… and ${lines.length - MAX_LIST} more`]
+  const section = (heading: string, lines: readonly string[]): readonly string[] =>
+    lines.length === 0 ? [`${heading} none`] : [heading, ...lines.map((line) => `  ${line}`)]
+  const unacknowledged = story.steps.filter((step) => hasSucceeded(resultOf(step, committed)))
+  const showUnacknowledged = ({ atMs, client, text }: Step): string => `client ${client} at ${atMs} ms: ${text}`
+  const unused = [...injector.waiting].map(({ fault }) => showFault(fault))
+  return [
+    ...section(HEADING, storyLines(simulation, committed, isComplete)),
+    ...section('Writes that took effect without a response:', list(unacknowledged.map(showUnacknowledged))),
+    ...section('Still waiting:', list(waitsIn(simulation))),
+    ...section('Final tree:', list(nodesOf(committed).map(([path, node]) => `${path} ${showNode(simulation, node)}`))),
+    ...(unused.length === 0 ? [] : [`Faults that never started: ${list(unused).join(', ')}`]),
+    `Servers: ${world.servers.map((id) => `${id} ${roleOf(world, id)}`).join(', ')}`,
+  ].join('\n')
+}
+
+const MAX_LIST = 30
+
+// --- the story
+
+const storyLines = ({ story }: Simulation, committed: Committed, isComplete: boolean): readonly string[] => {
+  const { steps, discarded } = story
+  const shown = isComplete || steps.length <= MAX_STEPS ? new Set(steps) : select(steps, committed)
+  const rows: (readonly string[])[] = []
+  let omitted = discarded
+  for (const step of steps) {
+    if (!shown.has(step)) {
+      omitted += 1
+      continue
+    }
+    if (omitted > 0) rows.push(['', '', `… ${pluralize(omitted, 'step')} omitted`])
+    omitted = 0
+    rows.push([`${step.atMs} ms`, step.client === undefined ? '' : `client ${step.client}`, showStep(step, committed)])
+  }
+  return alignColumns('rll', rows)
+}
+
+/** A story of at most this many steps is shown in full. */
+const MAX_STEPS = 60
+const MAX_PER_KIND = 8
+/** A lost write is followed by a reconnection, perhaps a setWatches, and the program's reaction. */
+const STEPS_AFTER_LOSS = 4
+
+/** Selects the latest faults, losses and steps of each client, and the lost writes that took effect. */
+const select = (steps: readonly Step[], committed: Committed): ReadonlySet<Step> => {
+  const ofClient = (client: number | undefined): readonly Step[] => steps.filter((step) => step.client === client)
+  const lost = steps.filter(({ state }) => state.kind === 'lost' || state.kind === 'dropped')
+  const applied = lost.filter((step) => hasSucceeded(resultOf(step, committed)))
+  const withContext = (step: Step): readonly Step[] => {
+    const own = ofClient(step.client)
+    const index = own.indexOf(step)
+    return own.slice(Math.max(0, index - 1), index + 1 + STEPS_AFTER_LOSS)
+  }
+  const recentClients = [...new Set(steps.map(({ client }) => client).reverse())].slice(0, MAX_PER_KIND)
+  return new Set([
+    ...steps.filter(({ state }) => state.kind === 'fault').slice(-MAX_PER_KIND),
+    ...lost.slice(-MAX_PER_KIND),
+    // The first of these writes is often the cause, and the last ones are closest to the failure.
+    ...[...applied.slice(0, MAX_PER_KIND / 2), ...applied.slice(-MAX_PER_KIND / 2)].flatMap(withContext),
+    ...recentClients.flatMap((client) => ofClient(client).slice(-MAX_PER_KIND)),
+  ])
+}
+
+/** The report shows the latency of a response from this value on. */
+const SLOW_MS = 100
+
+const showStep = (step: Step, committed: Committed): string => {
+  const { text, state } = step
+  switch (state.kind) {
+    case 'event':
+      return text
+    case 'fault':
+      return `FAULT ${text}`
+    case 'pending':
+      return `${text} → no response yet`
+    case 'answered':
+      return `${text} → ${state.result}${state.afterMs < SLOW_MS ? '' : ` (after ${state.afterMs} ms)`}`
+    case 'dropped':
+      return `${text} → NO RESPONSE, and it never reached a server`
+    case 'lost':
+      return `${text} → NO RESPONSE${state.key === undefined ? '' : showEffect(resultOf(step, committed))}`
+  }
+}
+
+/** Returns the committed result of a write whose response was lost. */
+const resultOf = ({ state }: Step, { results }: Committed): RequestResult | undefined =>
+  state.kind === 'lost' && state.key !== undefined ? results.get(state.key) : undefined
+
+/** A failed multi reports its error in the body. */
+const hasSucceeded = (result: RequestResult | undefined): boolean =>
+  result?.error === errorCode.OK &&
+  (result.body?.op !== 'multi' || result.body.results.every(({ op }) => op !== 'error'))
+
+const showEffect = (result: RequestResult | undefined): string => {
+  if (result === undefined) return ', and it has not taken effect'
+  return `, ${hasSucceeded(result) ? 'but it TOOK EFFECT' : 'and it failed'}: ${showResult(result)}`
+}
+
+// --- the final state
+
+/** Lists what the clients with a live session wait for: connections, responses and watch events. */
+export const waitsIn = (simulation: Simulation): readonly string[] => {
+  const committed = simulation.committed()
+  return simulation.injector.gateway.clients.flatMap((client) => waitsOf(simulation, committed, client))
+}
+
+const waitsOf = (simulation: Simulation, { database }: Committed, client: Caller): readonly string[] => {
+  const { number, sessionId, connection, watches } = client
+  if (sessionId !== 0n && !SortedMaps.has(database.sessions, sessionId)) return []
+  const showWatch = (path: string): string => {
+    const node = find(database.tree, path)
+    return `watches ${path} ${node === undefined ? '(missing)' : showNode(simulation, node)}`
+  }
+  return [
+    ...(sessionId === 0n || connection === undefined ? ['is not connected'] : []),
+    ...[...(connection?.inFlight.values() ?? [])].map(({ step }) => `awaits the response to ${step.text}`),
+    ...watches.paths().map(showWatch),
+  ].map((text) => `client ${number} ${text}`)
+}
+
+const showNode = ({ injector }: Simulation, node: Node): string => {
+  const { version, dataLength, ephemeralOwner } = statOf(node)
+  const data = dataLength === 0 ? [] : [showData(node.data)]
+  const owner = ephemeralOwner === 0n ? [] : [`owned by client ${injector.gateway.clientOf(ephemeralOwner)?.number}`]
+  return `(${[...data, `version ${version}`, ...owner].join(', ')})`
+}

@@ -1,0 +1,47 @@
+/** Assembles the parts behind `createEnsemble` and `zab sandbox`. */
+import type { EnsembleAge } from '../simulator/ensemble-age.js'
+import type { CheckedWorld } from '../simulator/checked-world.js'
+import { makeCheckedWorld } from '../simulator/checked-world.js'
+import type { Program } from '../simulator/machines/node.js'
+import { Injector } from './injector.js'
+import { Scheduler } from './scheduler.js'
+import type { Committed } from './servers.js'
+import { followCommits, forApplications } from './servers.js'
+import { Story } from './story.js'
+
+export interface SimulationOptions extends EnsembleAge {
+  readonly seed: number
+  readonly voters: number
+  readonly observers: number
+  readonly codecs?: boolean
+}
+
+export interface Simulation {
+  readonly world: CheckedWorld
+  readonly scheduler: Scheduler
+  readonly story: Story
+  readonly injector: Injector
+  readonly committed: () => Committed
+}
+
+/** Starts the servers at simulated time 0. `program` replaces their implementation, for example with a mutant. */
+export const makeSimulation = (options: SimulationOptions, program?: Program): Simulation => {
+  // The world gets no built-in clients, because the application brings its own.
+  const world = makeCheckedWorld({ ...options, clients: 0, configure: forApplications(options) }, program)
+  const story = new Story(world.nowMs)
+  const injector = new Injector(world, story)
+  return { world, story, injector, scheduler: new Scheduler(world), committed: followCommits(world) }
+}
+
+/** Resolves as soon as the condition holds, or to false after `limitMs` of simulated time. Requires a running clock. */
+export const waitFor = (
+  { world, injector, scheduler }: Simulation,
+  condition: () => boolean,
+  limitMs = Infinity,
+): Promise<boolean> =>
+  new Promise((resolve) => {
+    const untilMs = world.nowMs() + limitMs
+    const hasEnded = (): boolean => condition() || world.nowMs() >= untilMs
+    // The timer stops the clock, so that the waiting program runs first.
+    injector.when(hasEnded, () => scheduler.setTimer(0, () => resolve(world.nowMs() < untilMs)))
+  })

@@ -1,0 +1,81 @@
+/** The story of a run: the requests, events and faults at the clients' connections, in order. */
+import { errorCode, errorNameOf } from '../../src/service/error.js'
+import type { Request } from '../../src/service/request.js'
+import type { Reply, ResponseBody } from '../../src/service/response.js'
+import { showRequest } from '../simulator/reports/show-request.js'
+
+/** One line of the story. It holds text instead of messages, which can be large. */
+export interface Step {
+  readonly atMs: number
+  /** The number of the client, or undefined for a fault in the servers. */
+  readonly client: number | undefined
+  readonly text: string
+  state: StepState
+}
+
+export type StepState =
+  | { readonly kind: 'fault' | 'event' | 'pending' }
+  | { readonly kind: 'answered'; readonly result: string; readonly afterMs: number }
+  /** The request never reached a server. */
+  | { readonly kind: 'dropped' }
+  /** The connection ended before the response. For a write, `key` identifies its transaction (`requestKey`). */
+  | { readonly kind: 'lost'; readonly key: string | undefined }
+
+/** The story keeps at least this many of the latest steps. */
+const KEPT_STEPS = 10_000
+
+export class Story {
+  readonly steps: Step[] = []
+  /** The number of old steps that were discarded. */
+  discarded = 0
+
+  constructor(private readonly nowMs: () => number) {}
+
+  /** Appends a step and returns it, so that the caller can complete a pending request. */
+  add(kind: 'fault' | 'event' | 'pending' | 'dropped', client: number | undefined, text: string): Step {
+    if (this.steps.length >= 2 * KEPT_STEPS) this.discarded += this.steps.splice(0, KEPT_STEPS).length
+    const step = { atMs: this.nowMs(), client, text: shorten(text, MAX_LINE), state: { kind } }
+    this.steps.push(step)
+    return step
+  }
+}
+
+const MAX_LINE = 200
+const MAX_DATA = 40
+
+const shorten = (text: string, length: number): string => (text.length > length ? `${text.slice(0, length)}…` : text)
+
+/** Quotes the first characters of a node's data. */
+export const showData = (data: Uint8Array | null): string =>
+  JSON.stringify(shorten(new TextDecoder().decode(data?.subarray(0, 4 * (MAX_DATA + 1))), MAX_DATA))
+
+/** Formats a request with the start of its data. Omits credentials, because reports end up in CI logs. */
+export const showPublicRequest = (request: Request): string => {
+  if (request.op === 'auth') return `auth ${request.scheme}`
+  if (!('data' in request) || request.data === null || request.data.length === 0) return showRequest(request)
+  return `${showRequest({ ...request, data: new Uint8Array() })} ${showData(request.data)}`
+}
+
+/** Formats the error of a response, or the part of its body that programs usually act on. */
+export const showResult = ({ error, body }: Pick<Reply, 'error' | 'body'>): string =>
+  error === errorCode.OK && body !== undefined ? shorten(showBody(body), MAX_LINE) : errorNameOf(error)
+
+const showBody = (body: ResponseBody): string => {
+  switch (body.op) {
+    case 'create':
+    case 'create2':
+      return body.path
+    case 'getData':
+      return `${showData(body.data)}, version ${body.stat.version}`
+    case 'setData':
+    case 'exists':
+      return `version ${body.stat.version}`
+    case 'getChildren':
+    case 'getChildren2':
+      return `[${[...body.children].join(', ')}]`
+    case 'multi':
+      return `[${body.results.map((each) => (each.op === 'error' ? errorNameOf(each.error) : 'path' in each ? each.path : 'OK')).join(', ')}]`
+    default:
+      return 'OK'
+  }
+}
