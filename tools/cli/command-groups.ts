@@ -18,6 +18,7 @@ export const commandGroups: Readonly<Record<string, Loaders>> = {
   },
   Verify: {
     fuzz: async () => (await import('./commands/fuzz.js')).addFuzz,
+    sandbox: async () => (await import('./commands/sandbox.js')).addSandbox,
     prove: async () => (await import('./commands/prove.js')).addProve,
     explore: async () => (await import('./commands/explore.js')).addExplore,
     check: async () => (await import('./commands/check.js')).addCheck,

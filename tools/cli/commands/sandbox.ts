@@ -1,0 +1,32 @@
+/** `zab sandbox` serves a simulated ensemble on loopback ports, and injects faults on request. */
+import type { AddCommand } from '../command.js'
+import { integerBetween, withExample } from '../command.js'
+import type { SandboxFlags } from '../sandbox/run.js'
+
+const MAX_SERVERS = 31
+
+const DESCRIPTION = `Serve a simulated ensemble on free loopback ports, for testing any ZooKeeper application.
+An HTTP interface injects faults. Nothing is stored on disk. See docs/testing.md.
+
+With a command, run it with ZAB_CONNECT and ZAB_CONTROL in its environment, and exit with its exit code.
+If the command fails, print each client's requests and the faults.`
+
+/** Registers `zab sandbox`. */
+export const addSandbox: AddCommand = (program, finish) => {
+  const command = program
+    .command('sandbox')
+    .summary('Test an application against an ensemble that fails on request')
+    .description(DESCRIPTION)
+    .usage('[options] [-- command...]')
+    .argument('[command...]', 'command to run against the ensemble')
+    .option('--servers <number>', 'number of voters', integerBetween(1, MAX_SERVERS), 3)
+    .option('--observers <number>', 'number of observers', integerBetween(0, MAX_SERVERS), 0)
+    .option('--chaos', 'inject random faults')
+    .option('--seed <number>', 'seed of the faults and delays (default: random)', integerBetween(0, 0xffff_ffff))
+    .option('--json', 'print the addresses as one line of JSON')
+    .action(async (words: readonly string[], flags: SandboxFlags) => {
+      const { runSandbox } = await import('../sandbox/run.js')
+      finish(await runSandbox(flags, words))
+    })
+  withExample(command, 'zab sandbox --chaos -- pytest')
+}

@@ -1,0 +1,89 @@
+/** Implements `zab sandbox`. */
+import { spawn } from 'node:child_process'
+import { randomInt } from 'node:crypto'
+import { once } from 'node:events'
+import { constants } from 'node:os'
+import { addressOf } from '../../../model/testing/bridge.js'
+import { reportOf } from '../../../model/testing/report.js'
+import { pluralize } from '../../../src/service/format.js'
+import { problemOf } from '../../../src/shell/runtime/problem.js'
+import { stopOnSignal } from '../command.js'
+import { EXIT } from '../exit-code.js'
+import type { JsonFlag } from '../output.js'
+import { printText, reportError, reportUsageError } from '../output.js'
+import { openControl } from './control.js'
+import type { Round } from './sandbox.js'
+import { openSandbox } from './sandbox.js'
+
+export interface SandboxFlags extends JsonFlag {
+  readonly servers: number
+  readonly observers: number
+  readonly chaos?: true
+  readonly seed?: number
+}
+
+/** Random seeds are short, so that they are easy to copy. */
+const SEED_COUNT = 1_000_000
+
+/** Serves until a signal arrives, or until the command in `words` ends. Resolves to the exit code. */
+export const runSandbox = async (flags: SandboxFlags, words: readonly string[]): Promise<number> => {
+  const { servers: voters, observers, seed = randomInt(SEED_COUNT) } = flags
+  const stop = stopOnSignal('once')
+  let violation: string | undefined
+  const onViolation = (error: unknown): void => {
+    violation = problemOf(error)
+    stop.abort()
+  }
+  const sandbox = await openSandbox({ voters, observers, seed, hasChaos: flags.chaos === true, onViolation })
+  const connectString = sandbox.ports.addresses.join(',')
+  const control = `http://${await addressOf(openControl(sandbox))}`
+  const text = `connect string: ${connectString}\ncontrol: ${control}\nseed: ${seed}`
+  const [program, ...args] = words
+  // A command keeps standard output for itself.
+  const stream = program === undefined ? process.stdout : process.stderr
+  await printText(`${flags.json === true ? JSON.stringify({ connectString, control, seed }) : text}\n`, stream)
+
+  let exitCode: number = EXIT.held
+  if (program !== undefined) {
+    const env = { ...process.env, ZAB_CONNECT: connectString, ZAB_CONTROL: control }
+    try {
+      exitCode = await runCommand(program, args, env, stop.signal)
+    } catch (error) {
+      return reportUsageError(`cannot run ${program}: ${problemOf(error)}. Check its name and PATH`)
+    }
+    await printText(`${conclusionOf(sandbox.round(), exitCode, seed)}\n`, process.stderr)
+  } else if (!stop.signal.aborted) await once(stop.signal, 'abort')
+  return violation === undefined ? exitCode : reportError(`${violation}. Please report this bug in zab`, EXIT.violated)
+}
+
+/** The exit code that a shell reports for a signal is this number plus the signal's number. */
+const SIGNAL_BASE = 128
+
+/** Runs the command, terminates it when `stop` aborts, and resolves to its exit code. Rejects if it cannot start. */
+const runCommand = async (
+  program: string,
+  args: readonly string[],
+  env: NodeJS.ProcessEnv,
+  stop: AbortSignal,
+): Promise<number> => {
+  const child = spawn(program, args, { env, stdio: 'inherit' })
+  // Ctrl-C also reaches the command, which may need the ensemble to clean up.
+  const terminate = (): void => void setTimeout(() => child.kill(), GRACE_MS)
+  if (stop.aborted) terminate()
+  else stop.addEventListener('abort', terminate)
+  await once(child, 'exit')
+  return child.exitCode ?? SIGNAL_BASE + constants.signals[child.signalCode ?? 'SIGTERM']
+}
+
+const GRACE_MS = 2000
+
+/** Returns the report after a failure, and one line after a success. */
+const conclusionOf = (round: Round, exitCode: number, firstSeed: number): string => {
+  const { injector, seed } = round
+  const hasBeenReset = seed !== firstSeed
+  if (injector.gateway.clients.length === 0 && !hasBeenReset)
+    return 'warning: no client has connected to the sandbox. The command must take its servers from $ZAB_CONNECT'
+  const faults = `${pluralize(injector.startedCount, 'fault')}${hasBeenReset ? ' since the last reset' : ''}`
+  if (exitCode === 0) return `The command succeeded with ${faults} (seed ${firstSeed}).`
+  return `\n${reportOf(round)}\n\nThe command exited with ${exitCode} after ${faults} (seed ${firstSeed}).`
+}

@@ -1,0 +1,57 @@
+/** The simulation behind `zab sandbox`. A reset replaces it while the ports stay open. */
+import type { Ports } from '../../../model/testing/bridge.js'
+import { openPorts, runInRealTime, warmUp } from '../../../model/testing/bridge.js'
+import { startChaos } from '../../../model/testing/chaos.js'
+import type { Injection } from '../../../model/testing/injector.js'
+import type { Simulation, SimulationOptions } from '../../../model/testing/simulation.js'
+import { makeSimulation } from '../../../model/testing/simulation.js'
+
+export interface SandboxOptions extends SimulationOptions {
+  readonly hasChaos: boolean
+  /** Called if a server violates an invariant, which stops the simulation. */
+  readonly onViolation: (error: unknown) => void
+}
+
+/** One simulation, from the start or a reset until the next reset. */
+export interface Round extends Simulation {
+  readonly seed: number
+  /** The faults from the HTTP interface. A fault's id is its index. */
+  readonly injections: Injection[]
+  /** Defined while random faults are injected. */
+  stopChaos: (() => void) | undefined
+  readonly stop: () => void
+  readonly stopped: Promise<void>
+}
+
+export interface Sandbox {
+  readonly ports: Ports
+  readonly round: () => Round
+  /** Replaces the ensemble with an empty one that uses the next seed. All sessions expire. */
+  readonly reset: () => Promise<void>
+}
+
+/** Starts an ensemble, and resolves when it serves on its ports. */
+export const openSandbox = async (options: SandboxOptions): Promise<Sandbox> => {
+  let round = await startRound(options)
+  const ports = await openPorts(() => round)
+  const replaceRound = async (): Promise<void> => {
+    const { world, seed, stop } = round
+    // A server ignores a client that has seen a higher zxid. In a later epoch, it reports the old session as expired.
+    const epochsUsed = world.servers.reduce((last, id) => Math.max(last, world.diskOf(id)?.acceptedEpoch() ?? 0), 0)
+    stop()
+    round = await startRound({ ...options, seed: seed + 1, epochsUsed })
+    ports.disconnect()
+  }
+  // Concurrent resets run one after another.
+  let resetting = Promise.resolve()
+  return { ports, round: () => round, reset: () => (resetting = resetting.then(replaceRound)) }
+}
+
+const startRound = async ({ hasChaos, onViolation, ...options }: SandboxOptions): Promise<Round> => {
+  const simulation = makeSimulation(options)
+  await warmUp(simulation)
+  let stop = (): void => undefined
+  const stopped = runInRealTime(simulation, new Promise((resolve) => (stop = resolve))).catch(onViolation)
+  const stopChaos = hasChaos ? startChaos(simulation, options.seed) : undefined
+  return { ...simulation, seed: options.seed, injections: [], stopChaos, stop, stopped }
+}
