@@ -13,14 +13,14 @@ export interface Scenario {
 export interface Arbitraries {
   /** Generates one fault that follows a random response and ends by itself. It suits any ensemble and any clients. */
   readonly fault: () => Arbitrary<Fault>
-  /** Generates a seed and up to five faults. It shrinks toward fewer and earlier faults. */
+  /** Generates a seed and up to six faults. It shrinks toward fewer and earlier faults. */
   readonly scenario: () => Arbitrary<Scenario>
 }
 
 /** Each scale is equally likely, so that faults hit programs with three requests and with hundreds. */
 const SCALES = [2, 8, 32, 256]
 
-const MAX_FAULTS = 5
+const MAX_FAULTS = 6
 
 /** Returns the arbitraries. `fc` is the default export of the fast-check 4 that runs the test. */
 export const arbitraries = (fc: typeof FastCheck): Arbitraries => {
@@ -31,7 +31,7 @@ export const arbitraries = (fc: typeof FastCheck): Arbitraries => {
     fc
       .noBias(fc.tuple(kind, position))
       .map(([each, after]) => ({ ...each, after: isMessageFault(each) ? after : after + 1 }))
-  const faults = fc.array(fault(), { minLength: 1, maxLength: MAX_FAULTS, size: 'max' })
+  const faults = fc.array(fault(), { maxLength: MAX_FAULTS, size: 'max' })
   // The seed does not shrink, because a different seed gives an unrelated run.
   const seed = fc.noShrink(fc.noBias(fc.nat()))
   return { fault, scenario: () => fc.tuple(seed, fc.noBias(faults)).map(([seed, faults]) => ({ seed, faults })) }

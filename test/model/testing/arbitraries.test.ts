@@ -1,0 +1,55 @@
+// Tests that the default scenarios find the classic bugs of a lock without tuning, and accept a correct lock.
+import fc from 'fast-check'
+import { expect, it } from 'vitest'
+import type { Client } from '../../../model/testing/index.js'
+import { arbitraries, createEnsemble, isError } from '../../../model/testing/index.js'
+
+/** Finds the node of a create whose response was lost. */
+type Lookup = (client: Client) => Promise<readonly string[]>
+
+const lookups = {
+  none: async () => [],
+  withoutSync: (client) => client.ephemerals('/'),
+  correct: (client) => client.sync().then(() => client.ephemerals('/')),
+} satisfies Record<string, Lookup>
+
+/** Creates the client's node for a lock, and returns the nodes that its session then owns. */
+const join = async (client: Client, lookup: Lookup): Promise<readonly string[]> => {
+  for (let isRetry = false; ; isRetry = true)
+    try {
+      if (!isRetry || (await lookup(client)).length === 0)
+        await client.create('/n-', '', { ephemeral: true, sequential: true })
+      return await client.ephemerals('/')
+    } catch (error) {
+      if (isError(error, 'SESSIONEXPIRED')) return []
+      if (!isError(error, 'CONNECTIONLOSS')) throw error
+    }
+}
+
+const leavesNoOrphan = (lookup: Lookup) =>
+  fc.asyncProperty(arbitraries(fc).scenario(), async ({ seed, faults }) => {
+    const ensemble = createEnsemble({ seed })
+    const owned = await ensemble.run(async () => {
+      await ensemble.inject(faults)
+      return Promise.all([1, 2].map(() => join(ensemble.client(), lookup)))
+    })
+    return owned.every(({ length }) => length <= 1) && ensemble.verdict().kind === 'Held'
+  })
+
+it.each(['none', 'withoutSync'] as const)(
+  'finds the orphan within 100 runs of each seed (lookup: %s)',
+  async (name) => {
+    for (let seed = 1; seed <= 10; seed += 1) {
+      const { failed, counterexample } = await fc.check(leavesNoOrphan(lookups[name]), { seed, endOnFailure: true })
+      expect(failed).toBe(true)
+      expect(await leavesNoOrphan(lookups.correct).run(counterexample ?? expect.fail())).toBeNull()
+    }
+  },
+)
+
+it('shrinks a failure to the one fault that causes it', async () => {
+  const { counterexample } = await fc.check(leavesNoOrphan(lookups.withoutSync), { seed: 1 })
+  expect(counterexample?.[0].faults).toEqual([{ kind: 'delayRequest', after: 0 }])
+})
+
+it('accepts the correct lookup', () => fc.assert(leavesNoOrphan(lookups.correct), { seed: 1 }))

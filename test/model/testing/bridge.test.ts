@@ -1,0 +1,74 @@
+// Tests `ensemble.listen` with clients on real sockets. test/interop/sandbox.test.ts runs other client libraries.
+import { createHash } from 'node:crypto'
+import { createConnection } from 'node:net'
+import { text } from 'node:stream/consumers'
+import { expect, it, onTestFinished } from 'vitest'
+import { createEnsemble, permission } from '../../../model/testing/index.js'
+import { forgetsEpochs } from '../../../proofs/faults/server-patches.js'
+import { connect } from '../../../src/shell/client/index.js'
+
+const listen = async () => {
+  const ensemble = createEnsemble()
+  const { connectString, close } = await ensemble.listen()
+  const client = await connect(connectString)
+  onTestFinished(() => client.close().then(close))
+  return { ensemble, connectString, client }
+}
+
+/** Sends bytes to the first server, and returns its output once it has closed the connection. */
+const exchange = (connectString: string, bytes: string | Uint8Array): Promise<string> => {
+  const socket = createConnection(Number(/:(\d+)/.exec(connectString)?.[1]), '127.0.0.1')
+  socket.write(bytes)
+  return text(socket)
+}
+
+it('serves watches, SHA-1 digests and the real time, beside a simulated client', async () => {
+  const startMs = Date.now()
+  const { ensemble, client } = await listen()
+  const digest = createHash('sha1').update('user:secret').digest('base64')
+  const acl = [{ permissions: permission.READ, id: { scheme: 'digest', id: `user:${digest}` } }]
+  const event = new Promise((resolve) => void client.exists('/a', resolve))
+  await client.sync()
+  await ensemble.client().create('/a')
+  expect(await event).toEqual({ type: 'NodeCreated', path: '/a' })
+  await client.create('/secret', '', { acl })
+  await expect(client.get('/secret')).rejects.toMatchObject({ code: 'NOAUTH' })
+  await client.addAuth('digest', 'user:secret')
+  expect((await client.get('/secret')).stat.ctimeMs).toBeGreaterThanOrEqual(startMs)
+  expect(ensemble.verdict().kind).toBe('Unknown')
+})
+
+it('injects faults into a client on a socket, and reports them when the program fails', async () => {
+  const { ensemble, client } = await listen()
+  const run = ensemble.run(async () => {
+    await ensemble.inject({ kind: 'loseResponse' })
+    await client.create('/lock', '', { ephemeral: true })
+  })
+  await expect(run).rejects.toMatchObject({ code: 'CONNECTIONLOSS', message: expect.stringContaining('EFFECT: /lock') })
+  await ensemble.inject({ kind: 'expireSession', client: 0 })
+  expect(ensemble.tree()).toEqual({})
+  await expect(client.sync()).rejects.toMatchObject({ code: 'SESSIONEXPIRED' })
+})
+
+it('answers ruok, closes a connection that sends garbage, and keeps serving', async () => {
+  const { connectString, client } = await listen()
+  expect(await exchange(connectString, 'ruok')).toBe('imok')
+  for (const bytes of [Uint8Array.of(0, 0, 0, 1, 0), Uint8Array.of(255, 255, 255, 255), 'GET / HTTP/1.1\r\n\r\n'])
+    expect(await exchange(connectString, bytes)).toBe('')
+  expect(await client.create('/a')).toBe('/a')
+})
+
+it('limits a run in real time', async () => {
+  const { ensemble } = await listen()
+  await expect(ensemble.run(() => new Promise(() => undefined), 20)).rejects.toThrow('20 ms')
+})
+
+it('closes its ports and reports the clause when a server violates an invariant', async () => {
+  const ensemble = createEnsemble({}, forgetsEpochs)
+  const { connectString, close } = await ensemble.listen()
+  for (const kind of ['crash', 'restart'] as const)
+    await ensemble.inject(ensemble.servers.map((server) => ({ kind, server })))
+  await expect(ensemble.run(() => new Promise(() => undefined))).rejects.toThrow('LEADERSHIP')
+  await expect(close()).rejects.toThrow('LEADERSHIP')
+  await expect(exchange(connectString, 'ruok')).rejects.toMatchObject({ code: 'ECONNREFUSED' })
+})

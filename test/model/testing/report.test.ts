@@ -1,0 +1,102 @@
+// Tests the report with which every failed run ends.
+import { expect, it } from 'vitest'
+import type { Client, Ensemble } from '../../../model/testing/index.js'
+import { createEnsemble } from '../../../model/testing/index.js'
+
+const ignore = (): undefined => undefined
+
+/** Runs a program that must fail, and returns the error's message. */
+const failureOf = async (program: (ensemble: Ensemble, client: Client) => Promise<unknown>): Promise<string> => {
+  const ensemble = createEnsemble()
+  const run = ensemble.run(() => program(ensemble, ensemble.client()).then(() => Promise.reject(new Error())), 60_000)
+  return run.catch((error: unknown) => (error instanceof Error ? error.message : ''))
+}
+
+/** Returns the indented lines below the heading that starts with `word`. */
+const section = (report: string, word: string): readonly string[] => {
+  const [first = ''] = report.slice(report.indexOf(`\n${word} `) + 1).split(/\n(?! )/)
+  return first.split('\n').slice(1)
+}
+
+const linesWith = (report: string, text: string): readonly string[] =>
+  section(report, 'Requests').filter((line) => line.includes(text))
+
+it('explains a deadlock by the lost create, the watch on its node and the tree', async () => {
+  const report = await failureOf(async (ensemble, client) => {
+    await ensemble.inject({ kind: 'loseResponse' })
+    const create = () => client.create('/n-', 'me', { ephemeral: true, sequential: true })
+    await create().catch(create)
+    await new Promise((wake) => void client.exists('/n-0000000000', wake))
+  })
+  expect(linesWith(report, 'NO RESPONSE')).toEqual([expect.stringMatching(/client 0 .*TOOK EFFECT: \/n-0000000000$/)])
+  expect(section(report, 'Still')).toEqual([expect.stringMatching(/client 0 .*\/n-0000000000 .*client 0/)])
+  expect(section(report, 'Final')).toEqual([0, 1].map((n) => expect.stringContaining(`/n-000000000${n} ("me"`)))
+  expect(report).not.toContain('I/O')
+})
+
+it('lists only the lost writes that succeeded as having taken effect', async () => {
+  const report = await failureOf(async (ensemble, client) => {
+    await client.create('/exists')
+    const faults = { '/exists': 'loseResponse', '/lost': 'loseRequest', '/late': 'delayRequest' } as const
+    for (const [path, kind] of Object.entries(faults)) {
+      await ensemble.inject({ kind })
+      await client.create(path).catch(ignore)
+    }
+    await client.sync()
+    await Promise.all([client.create('/unsent').catch(ignore), ensemble.inject({ kind: 'dropClient' })])
+  })
+  const lost = ['/exists .*NODEEXISTS', '/lost', '/late .*TOOK EFFECT', '/unsent']
+  expect(linesWith(report, 'NO RESPONSE')).toEqual(lost.map((pattern) => expect.stringMatching(pattern)))
+  expect(section(report, 'Writes')).toEqual([expect.stringContaining('/late')])
+})
+
+it('keeps an early lost write and its retry when it shortens a long story', async () => {
+  const report = await failureOf(async (ensemble, client) => {
+    await ensemble.inject({ kind: 'loseResponse', path: '/7' })
+    for (let count = 0; count < 200; count += 1) await client.create(`/${count}`).catch(() => client.exists('/7'))
+  })
+  expect(linesWith(report, '/7 ')).toHaveLength(2)
+  expect(linesWith(report, '/199 ')).toHaveLength(1)
+  expect(report.split('\n').length).toBeLessThan(70)
+})
+
+it('names a pending request and a fault that never started, but no password', async () => {
+  const report = await failureOf(async (ensemble, client) => {
+    await client.addAuth('digest', 'user:secret')
+    await ensemble.inject([{ kind: 'delayWatchEvent' }, { kind: 'cutClient', client: 0 }])
+    await Promise.race([client.create('/pending'), ensemble.sleep(100)])
+  })
+  expect(section(report, 'Still')).toEqual([expect.stringContaining('/pending')])
+  expect(report).toContain('delayWatchEvent')
+  expect(report).not.toContain('secret')
+})
+
+it('is added once to the message and the stack of the error that the program throws', async () => {
+  const error = new RangeError('injected')
+  for (const path of ['/first', '/second']) {
+    const ensemble = createEnsemble()
+    const run = ensemble.run(() =>
+      ensemble
+        .client()
+        .create(path)
+        .then(() => Promise.reject(error)),
+    )
+    await expect(run).rejects.toBe(error)
+  }
+  for (const text of [error.message, error.stack])
+    expect([text?.includes('injected'), text?.includes('/first'), text?.includes('/second')]).toEqual([
+      true,
+      false,
+      true,
+    ])
+})
+
+it.each([Object.freeze(new Error()), new DOMException(), 7])('wraps %s, which cannot carry it', async (cause) => {
+  const ensemble = createEnsemble()
+  const run = ensemble.run(async () => {
+    await ensemble.client().create('/a')
+    const thrown: unknown = cause
+    throw thrown
+  })
+  await expect(run).rejects.toMatchObject({ cause, message: expect.stringContaining('/a') })
+})
