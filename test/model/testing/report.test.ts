@@ -30,7 +30,9 @@ it('explains a deadlock by the lost create, the watch on its node and the tree',
   })
   expect(linesWith(report, 'NO RESPONSE')).toEqual([expect.stringMatching(/client 0 .*TOOK EFFECT: \/n-0000000000$/)])
   expect(section(report, 'Still')).toEqual([expect.stringMatching(/client 0 .*\/n-0000000000 .*client 0/)])
-  expect(section(report, 'Final')).toEqual([0, 1].map((n) => expect.stringContaining(`/n-000000000${n} ("me"`)))
+  expect(section(report, 'Final')).toEqual(
+    [0, 1].map((n): unknown => expect.stringContaining(`/n-000000000${n} ("me"`)),
+  )
   expect(report).not.toContain('I/O')
 })
 
@@ -46,7 +48,7 @@ it('lists only the lost writes that succeeded as having taken effect', async () 
     await Promise.all([client.create('/unsent').catch(ignore), ensemble.inject({ kind: 'dropClient' })])
   })
   const lost = ['/exists .*NODEEXISTS', '/lost', '/late .*TOOK EFFECT', '/unsent']
-  expect(linesWith(report, 'NO RESPONSE')).toEqual(lost.map((pattern) => expect.stringMatching(pattern)))
+  expect(linesWith(report, 'NO RESPONSE')).toEqual(lost.map((pattern): unknown => expect.stringMatching(pattern)))
   expect(section(report, 'Writes')).toEqual([expect.stringContaining('/late')])
 })
 
