@@ -178,6 +178,13 @@ module.exports = {
       to: { path: 'node_modules/', pathNot: [...PURE_PACKAGES, 'node_modules/fast-check/'] },
     },
     {
+      name: 'testing-with-the-users-fast-check',
+      severity: 'error',
+      comment: "zab/testing must use the caller's copy of fast-check. Use `import type`.",
+      from: { path: '^model/testing/' },
+      to: { path: 'node_modules/fast-check/', dependencyTypesNot: ['type-only'] },
+    },
+    {
       name: 'no-development-packages-at-run-time',
       severity: 'error',
       comment: 'Shipped code may import only the packages in PURE_PACKAGES and SHELL_PACKAGES.',

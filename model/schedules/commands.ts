@@ -37,7 +37,7 @@ export const action = weighted<ClientAction>(
 )
 
 /** The relative frequency of each enabled fault. */
-export type FaultWeights = readonly (readonly [fault: FaultName, weight: number])[]
+type FaultWeights = readonly (readonly [fault: FaultName, weight: number])[]
 
 /** The proportions of the commands in a schedule. */
 export interface Mix {

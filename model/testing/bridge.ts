@@ -5,6 +5,7 @@ import { createServer } from 'node:net'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { ConnectRequest } from '../../src/service/request.js'
+import { isPasswordOf } from '../../src/service/session.js'
 import { decodeClientRequest, decodeConnectRequest, encodeClientMessage } from '../../src/wire/client.js'
 import { showWireError } from '../../src/wire/error.js'
 import { FrameSplitter } from '../../src/wire/frame.js'
@@ -12,9 +13,9 @@ import { Writer } from '../../src/wire/jute.js'
 import type { ClientLink, FromServer } from '../simulator/clients/client-link.js'
 import * as Links from '../simulator/clients/client-link.js'
 import { WALL_START_MS } from '../simulator/options.js'
-import { Caller } from './gateway.js'
+import { ClientRecord } from './gateway.js'
 import type { Pace } from './scheduler.js'
-import { areAllServing } from './servers.js'
+import { areAllServing, MAX_FRAME_BYTES } from './servers.js'
 import type { Simulation } from './simulation.js'
 import { waitFor } from './simulation.js'
 
@@ -36,8 +37,14 @@ export const warmUp = async (simulation: Simulation): Promise<void> => {
   for (const server of world.servers) world.run({ kind: 'jump', server, ms: offsetMs })
 }
 
-/** Runs a simulation in real time until `stop` resolves. Rejects if a server violates an invariant. */
-export const runInRealTime = ({ scheduler }: Simulation, stop: Promise<void>): Promise<void> => {
+export interface RealTimeRun {
+  readonly stop: () => void
+  /** Resolves after `stop`. Rejects if a server violates an invariant. */
+  readonly stopped: Promise<void>
+}
+
+/** Starts to advance a simulation in real time. */
+export const runInRealTime = ({ scheduler }: Simulation): RealTimeRun => {
   let lastMs = Math.floor(realNowMs())
   const pace: Pace = async () => {
     await new Promise((resolve) => setTimeout(resolve, 1))
@@ -45,7 +52,9 @@ export const runInRealTime = ({ scheduler }: Simulation, stop: Promise<void>): P
     lastMs += stepMs
     return Math.min(stepMs, MAX_STEP_MS)
   }
-  return scheduler.run(() => stop, Infinity, pace)
+  let stop = (): void => undefined
+  const stopping = new Promise<void>((resolve) => (stop = resolve))
+  return { stop, stopped: scheduler.run(() => stopping, Infinity, pace) }
 }
 
 export interface Ports {
@@ -89,8 +98,6 @@ export const addressOf = async (
   return typeof bound === 'object' && bound !== null ? `${bound.address}:${bound.port}` : ''
 }
 
-/** The default `jute.maxbuffer`. */
-const MAX_FRAME_BYTES = 0xfffff
 /** A client that leaves this much output unread is disconnected. */
 const MAX_UNREAD_BYTES = 64 << 20
 
@@ -98,9 +105,9 @@ const MAX_UNREAD_BYTES = 64 << 20
 const serve = (simulation: Simulation, server: ServerId, socket: Socket): void => {
   const splitter = new FrameSplitter(MAX_FRAME_BYTES)
   let link: ClientLink | undefined
-  let client: Caller | undefined
+  let client: ClientRecord | undefined
   const refuse = (problem: string): void => {
-    simulation.story.add('event', client?.number, `a server closes the connection: ${problem}`)
+    simulation.timeline.add('event', client?.number, `a server closes the connection: ${problem}`)
     socket.destroy()
   }
   const onFrame = (frame: Uint8Array): void => {
@@ -111,7 +118,9 @@ const serve = (simulation: Simulation, server: ServerId, socket: Socket): void =
     }
     const decoded = decodeConnectRequest(frame)
     if (isLeft(decoded)) return refuse(showWireError(decoded.left))
-    client = simulation.injector.gateway.clientOf(decoded.right.sessionId) ?? new Caller()
+    const { sessionId, password } = decoded.right
+    const known = isPasswordOf(sessionId, password) ? simulation.injector.gateway.clientOf(sessionId) : undefined
+    client = known ?? new ClientRecord()
     link = connect(simulation, client, server, socket, decoded.right)
   }
   socket.on('error', () => undefined)
@@ -135,7 +144,7 @@ const respondTo = (word: string, isUp: boolean): string => {
 /** Opens the simulated connection for a socket, or closes the socket if the server is unreachable. */
 const connect = (
   { injector }: Simulation,
-  client: Caller,
+  client: ClientRecord,
   server: ServerId,
   socket: Socket,
   request: ConnectRequest,

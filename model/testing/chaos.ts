@@ -1,27 +1,34 @@
 /** Injects an endless sequence of faults, for `zab sandbox --chaos`. The seed fixes their kinds and positions. */
 import { makeRandom } from '../simulator/random.js'
 import { DEFAULT_FAULTS, isClientFault, isMessageFault } from './fault.js'
+import type { Injection } from './injector.js'
 import type { Simulation } from './simulation.js'
 
-/** The gaps between faults grow up to this many responses. A short test then meets several, and a long one still ends. */
+/** The gaps between faults grow up to this many responses. A short test then gets several, and a long one still ends. */
 const MAX_GAP = 200
 /** If the clients send no request for this long, a fault hits one of them anyway. */
 const IDLE_MS = 5000
 
 /** Starts the faults, and returns a function that stops adding more. */
-export const startChaos = ({ world, injector, story }: Simulation, seed: number): (() => void) => {
+export const startChaos = ({ world, injector, timeline }: Simulation, seed: number): (() => void) => {
   const [random, idleRandom] = [makeRandom(seed), makeRandom(~seed)]
+  const latestOfKind = new Map<string, Injection>()
   let isActive = true
 
   /** Submits fault number `count`, and the next one when this one is due. */
   const plan = (count: number): void => {
-    // Faults that find no write or watch event must not pile up.
-    const waitingKinds = [...injector.waiting].map(({ fault }) => fault.kind)
-    const choices = DEFAULT_FAULTS.filter((fault) => !isMessageFault(fault) || !waitingKinds.includes(fault.kind))
-    const fault = choices[random.below(choices.length)]
+    const fault = DEFAULT_FAULTS[random.below(DEFAULT_FAULTS.length)]
     if (!isActive || fault === undefined) return
     const after = random.between(count === 1 && isMessageFault(fault) ? 0 : 1, Math.min(1 + count, MAX_GAP))
-    injector.submit({ ...injector.prepare({ ...fault, after }), onDue: () => plan(count + 1) })
+    const onDue = (): void => {
+      // Faults that find no write or watch event must not pile up.
+      const older = latestOfKind.get(fault.kind)
+      if (older !== undefined) injector.cancel(older)
+      latestOfKind.set(fault.kind, injection)
+      plan(count + 1)
+    }
+    const injection: Injection = { ...injector.prepare({ ...fault, after }), onDue }
+    injector.submit(injection)
   }
 
   const disturbIdleClients = (): void => {
@@ -29,7 +36,7 @@ export const startChaos = ({ world, injector, story }: Simulation, seed: number)
     world.driver.schedule(IDLE_MS, disturbIdleClients)
     const connected = injector.gateway.clients.filter(({ connection }) => connection !== undefined)
     const client = connected[idleRandom.below(connected.length)]
-    if (client === undefined || world.nowMs() - (story.steps.at(-1)?.atMs ?? 0) < IDLE_MS) return
+    if (client === undefined || world.nowMs() - (timeline.steps.at(-1)?.atMs ?? 0) < IDLE_MS) return
     const choices = DEFAULT_FAULTS.filter(isClientFault)
     injector.submit(injector.prepare({ ...choices[idleRandom.below(choices.length)], client: client.number }))
   }

@@ -17,9 +17,9 @@ import type { Program } from '../simulator/machines/node.js'
 import { makeRandom } from '../simulator/random.js'
 import { openPorts, runInRealTime, warmUp } from './bridge.js'
 import type { Fault } from './fault.js'
-import { isInForce } from './injector.js'
+import { isArmedOrDone } from './injector.js'
 import type { Tree } from './report.js'
-import { HEADING, reportOf, treeOf, waitsIn } from './report.js'
+import { HEADING, reportOf, treeOf } from './report.js'
 import { Overdue } from './scheduler.js'
 import { leaderOf } from './servers.js'
 import type { Time } from './simulated-time.js'
@@ -73,10 +73,12 @@ export interface Ensemble {
   readonly sleep: (ms: number) => Promise<void>
   /**
    * Injects faults. The promise resolves when each has taken effect, or has begun to wait for a response, a write or a
-   * watch event. Throws BADARGUMENTS, and injects nothing, if a fault is malformed or names an unknown server or client.
+   * watch event. Outside a run, it resolves at once.
+   *
+   * Throws BADARGUMENTS, and injects nothing, if a fault is malformed or names an unknown server or client.
    */
   readonly inject: (faults: Fault | readonly Fault[]) => Promise<void>
-  /** Cancels the waiting faults, restores all links, clocks and disks, and restarts the stopped servers. */
+  /** Cancels the waiting faults and repairs all links and servers. An expiry or a lag that has begun still completes. */
   readonly heal: () => void
   readonly isUp: (server: ServerId) => boolean
   readonly leader: () => ServerId | undefined
@@ -187,13 +189,13 @@ const run = async <A>(state: State, program: () => Promise<A>, limitMs: number):
     )
     return await Promise.race([(async () => program())(), overdue, stopped])
   } catch (error) {
-    // A program that waits for none of its clients probably waits for a file or a socket.
-    const isWaitingForIo = error instanceof Overdue && realTime === undefined && waitsIn(state).length === 0
-    throw withReport(isWaitingForIo ? new Error(`${error.message}. ${NO_REAL_IO}`) : error, reportOf(state))
+    // Without a fault, a program that never finishes may be waiting for a file or a socket.
+    const mayAwaitIo = error instanceof Overdue && realTime === undefined && state.injector.startedCount === 0
+    throw withReport(mayAwaitIo ? new Error(`${error.message}. ${IO_HINT}`) : error, reportOf(state))
   }
 }
 
-const NO_REAL_IO = 'Simulated time does not wait for real I/O. Await it outside ensemble.run, or use ensemble.listen.'
+const IO_HINT = 'If it waits for a file or a socket, do that outside ensemble.run, or use ensemble.listen.'
 
 /** Appends the report to an error. The error keeps its identity, so that a test runner can still show its diff. */
 const withReport = (error: unknown, report: string): Error => {
@@ -221,9 +223,9 @@ const listen = async (state: State): Promise<Listening> => {
   state.hasListened = true
   await warmUp(state)
   const ports = await openPorts(() => state)
-  let stop = (): void => undefined
+  const { stop, stopped } = runInRealTime(state)
   // The ports close with the clock, even after a violation. `run` and `close` report that failure.
-  const realTime = runInRealTime(state, new Promise((resolve) => (stop = resolve))).finally(() => {
+  const realTime = stopped.finally(() => {
     state.realTime = undefined
     ports.close()
   })
@@ -249,7 +251,7 @@ const inject = (state: State, faults: readonly unknown[]): Promise<void> => {
   const { injector, scheduler } = state
   const injections = faults.map((fault) => injector.prepare(fault))
   for (const injection of injections) injector.submit(injection)
-  const isReady = (): boolean => injections.every(isInForce)
+  const isReady = (): boolean => injections.every(isArmedOrDone)
   // Outside a run, time stands still, so waiting would never end.
   return isReady() || !scheduler.isRunning() ? Promise.resolve() : waitFor(state, isReady).then(() => undefined)
 }

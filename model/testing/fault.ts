@@ -1,7 +1,7 @@
 /** The faults that a test can inject into a simulated ensemble, and their validation. See docs/testing.md. */
 import * as t from 'io-ts'
 import type { ServerId } from '../../src/core/configuration.js'
-import { optional, taggedUnion, textUpTo, wholeNumber } from '../../src/wire/json.js'
+import { fromGuard, optional, taggedUnion, textUpTo, wholeNumber } from '../../src/wire/json.js'
 import type { Command } from '../simulator/command.js'
 import { showCommand } from '../simulator/command.js'
 import { MAX_NUMBER, serverFaultFields } from '../simulator/scenario/command-codec.js'
@@ -85,22 +85,23 @@ export const DEFAULT_FAULTS = WEIGHTS.flatMap(([weight, fault]) => Array.from({ 
 const MAX_TEXT = 1000
 
 /** An optional count or duration. */
-export const amount = optional(wholeNumber(0, MAX_NUMBER))
-const sessionId = t.refinement(textUpTo(MAX_TEXT), (text) => /^(?:-?\d+|0x[\da-f]+)$/i.test(text), 'a session id')
-const client = optional(t.union([wholeNumber(0, MAX_NUMBER), sessionId]))
+export const optionalCount = optional(wholeNumber(0, MAX_NUMBER))
+const isClient = (value: unknown): value is number | string =>
+  typeof value === 'string' ? /^(?:-?\d{1,20}|0x[\da-f]{1,16})$/i.test(value) : wholeNumber(0, MAX_NUMBER).is(value)
+const client = optional(fromGuard("a client's number, or a session id as a string", isClient))
 const path = optional(t.refinement(textUpTo(MAX_TEXT), (text) => text.startsWith('/'), 'text that starts with /'))
 
 /** Validates the fields of a fault other than `after`. */
 export const immediateFault = taggedUnion<ImmediateFault, 'kind'>('a fault', 'kind', {
   loseResponse: { client, path },
   loseRequest: { client, path },
-  delayRequest: { client, path, ms: amount },
-  delayWatchEvent: { client, path, ms: amount },
+  delayRequest: { client, path, ms: optionalCount },
+  delayWatchEvent: { client, path, ms: optionalCount },
   expireSession: { client },
-  moveToLaggingServer: { client, ms: amount },
-  cutClient: { client, ms: amount },
+  moveToLaggingServer: { client, ms: optionalCount },
+  cutClient: { client, ms: optionalCount },
   dropClient: { client },
-  crashLeader: { ms: amount },
+  crashLeader: { ms: optionalCount },
   ...serverFaultFields,
 })
 

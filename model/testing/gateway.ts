@@ -1,6 +1,6 @@
 /**
- * The gateway stands between all clients and the simulated servers. It records every request in the story, and it can
- * break or hold up a connection between any two messages. Simulated clients and clients on sockets both pass through it.
+ * The gateway proxies all connections to the simulated servers. It records every request in the timeline, and it can
+ * break or delay a connection between any two messages. Simulated clients and clients on sockets both pass through it.
  */
 import { kindsRemovedBy, WatchTable, watchSetBy } from '../../src/client/watches.js'
 import type { ServerId } from '../../src/core/configuration.js'
@@ -14,11 +14,11 @@ import { requestKey } from '../consistency/history/history.js'
 import type { ClientEndpoint } from '../simulator/clients/client-link.js'
 import type { SessionHost } from '../simulator/clients/session.js'
 import type { World } from '../simulator/world.js'
-import type { Step, Story } from './story.js'
-import { showPublicRequest, showResult } from './story.js'
+import type { Step, Timeline } from './timeline.js'
+import { showPublicRequest, showResult } from './timeline.js'
 
 /** One client, with at most one session and one connection. */
-export class Caller {
+export class ClientRecord {
   /** The position in `Gateway.clients`. Undefined until a client on a socket has a session. */
   number: number | undefined
   sessionId: SessionId = 0n
@@ -26,23 +26,25 @@ export class Caller {
   /** The highest xid that the servers have received in this session. */
   lastXid = 0
   readonly watches = new WatchTable<true>()
-  /** Traffic is held up and new connections are refused until this time. */
+  /** Traffic is delayed and new connections are refused until this time. */
   cutUntilMs = 0
   /** New connections are refused while the session is being expired. */
   isExpiring = false
+  /** Whether the client has asked to close its session. */
+  hasClosed = false
 }
 
 export interface Connection {
   readonly id: ConnectionId
-  readonly client: Caller
+  readonly client: ClientRecord
   readonly server: ServerId
   readonly endpoint: ClientEndpoint
   /** The requests without a response, by the xid that the server sees. */
   readonly inFlight: Map<number, Exchange>
-  /** The traffic that is held up in each direction. */
+  /** The traffic that is delayed in each direction. */
   readonly toServer: ServerEvent[]
   readonly toClient: (ClientMessage | 'closed')[]
-  /** Traffic to the client is held up until this time. */
+  /** Traffic to the client is delayed until this time. */
   delayedUntilMs: number
 }
 
@@ -51,21 +53,21 @@ interface Exchange {
   readonly xid: number
   readonly request: Request
   readonly step: Step
-  readonly fate: Fate
+  readonly disposition: Disposition
 }
 
 /** What happens to a request. `abandon` forwards it, and breaks the connection without waiting for the response. */
-export type Fate = 'deliver' | 'loseRequest' | 'loseResponse' | 'abandon'
+export type Disposition = 'deliver' | 'loseRequest' | 'loseResponse' | 'abandon'
 
 /** The decisions that injected faults make. The last three are called in the middle of a server's step. */
 export interface Interceptor {
   /** Returns the server that takes a new connection. */
-  readonly route: (client: Caller, server: ServerId) => ServerId
-  readonly onWrite: (client: Caller, request: Request) => Fate
+  readonly route: (client: ClientRecord, server: ServerId) => ServerId
+  readonly onWrite: (client: ClientRecord, request: Request) => Disposition
   readonly onConnected: (connection: Connection) => void
   /** Returns the delay of the event, in milliseconds. */
-  readonly onWatchEvent: (client: Caller, event: WatchNotification) => number
-  readonly onResponse: (client: Caller) => void
+  readonly onWatchEvent: (client: ClientRecord, event: WatchNotification) => number
+  readonly onResponse: (client: ClientRecord) => void
 }
 
 type Requested = Extract<ServerEvent, { readonly kind: 'ClientRequested' }>
@@ -78,27 +80,27 @@ const isWrite = (request: Request): boolean =>
   isOrdered(request) && request.op !== 'sync' && request.op !== 'closeSession'
 
 export class Gateway {
-  readonly clients: Caller[] = []
-  private readonly sessions = new Map<SessionId, Caller>()
+  readonly clients: ClientRecord[] = []
+  private readonly sessions = new Map<SessionId, ClientRecord>()
 
   constructor(
     private readonly world: World,
-    private readonly story: Story,
+    private readonly timeline: Timeline,
     private readonly interceptor: Interceptor,
   ) {}
 
   /** Gives the client the next number. */
-  register(client: Caller): Caller {
+  register(client: ClientRecord): ClientRecord {
     client.number ??= this.clients.push(client) - 1
     return client
   }
 
-  clientOf(sessionId: SessionId): Caller | undefined {
+  clientOf(sessionId: SessionId): ClientRecord | undefined {
     return this.sessions.get(sessionId)
   }
 
   /** Returns the servers as one client sees them. */
-  hostOf(client: Caller): Omit<SessionHost, 'codecs'> {
+  hostOf(client: ClientRecord): Omit<SessionHost, 'codecs'> {
     const { world } = this
     const { schedule, random } = world.driver
     return {
@@ -109,14 +111,14 @@ export class Gateway {
         const { connection } = client
         if (connection !== undefined && 'connection' in event && event.connection === connection.id)
           this.fromClient(connection, event)
-        // The request was on its way when its connection broke.
+        // The request was in flight when its connection broke.
         else if (isRecorded(event)) this.recordDropped(client, event.request.request)
       },
     }
   }
 
-  /** Breaks the client's connection, if it has one. Held traffic and the responses in flight are lost. */
-  disconnect(client: Caller): void {
+  /** Breaks the client's connection, if it has one. Delayed traffic and the responses in flight are lost. */
+  disconnect(client: ClientRecord): void {
     const { connection } = client
     if (connection === undefined) return
     const { id, server, endpoint, inFlight } = connection
@@ -128,19 +130,19 @@ export class Gateway {
     this.world.driver.schedule(0, () => this.world.driver.receive(server, { kind: 'ClientClosed', connection: id }))
   }
 
-  /** Passes on the client's traffic, in order, unless it is still held up. */
-  flush({ connection }: Caller): void {
+  /** Passes on the client's traffic, in order, unless it is still delayed. */
+  flush({ connection }: ClientRecord): void {
     if (connection !== undefined) this.flushToServer(connection)
     if (connection !== undefined) this.flushToClient(connection)
   }
 
   /** Records a request that the client has sent, but that no server will receive. */
-  recordDropped(client: Caller, request: Request): void {
-    this.story.add('dropped', client.number, showPublicRequest(request))
+  recordDropped(client: ClientRecord, request: Request): void {
+    this.timeline.add('dropped', client.number, showPublicRequest(request))
   }
 
   /** Opens a connection, which replaces the client's previous one. */
-  private open(client: Caller, server: ServerId, endpoint: ClientEndpoint): ConnectionId {
+  private open(client: ClientRecord, server: ServerId, endpoint: ClientEndpoint): ConnectionId {
     this.disconnect(client)
     const deliver: ClientEndpoint['deliver'] = (message) => this.fromServer(connection, message)
     const id = this.world.driver.open(server, { deliver, setPaused: endpoint.setPaused })
@@ -166,22 +168,23 @@ export class Gateway {
   private request(connection: Connection, event: Requested): void {
     const { client } = connection
     const { xid, request } = event.request
+    if (request.op === 'closeSession') client.hasClosed = true
     // Some clients restart their xids on each connection. Unique xids link each write to its transaction.
     if (xid >= 0) client.lastXid = Math.max(xid, client.lastXid + 1)
     const uniqueXid = xid < 0 ? xid : client.lastXid
-    const fate = isWrite(request) ? this.interceptor.onWrite(client, request) : 'deliver'
-    if (fate === 'loseRequest') {
+    const disposition = isWrite(request) ? this.interceptor.onWrite(client, request) : 'deliver'
+    if (disposition === 'loseRequest') {
       this.recordDropped(client, request)
       return this.disconnect(client)
     }
-    // Requests with a reserved, negative xid can share it. The story shows the first one in flight.
+    // Requests with a reserved, negative xid can share it. The timeline shows the first one in flight.
     if (!connection.inFlight.has(uniqueXid)) {
-      const step = this.story.add('pending', client.number, showPublicRequest(request))
-      connection.inFlight.set(uniqueXid, { xid, request, step, fate })
+      const step = this.timeline.add('pending', client.number, showPublicRequest(request))
+      connection.inFlight.set(uniqueXid, { xid, request, step, disposition })
     }
     connection.toServer.push({ ...event, request: { xid: uniqueXid, request } })
     this.flushToServer(connection)
-    if (fate === 'abandon') this.disconnect(client)
+    if (disposition === 'abandon') this.disconnect(client)
   }
 
   private flushToServer(connection: Connection): void {
@@ -223,8 +226,8 @@ export class Gateway {
   private reply({ client, endpoint, inFlight }: Connection, reply: Reply): void {
     const exchange = inFlight.get(reply.xid)
     if (exchange === undefined) return endpoint.deliver(reply)
-    const { xid, request, step, fate } = exchange
-    if (fate === 'loseResponse') return this.disconnect(client)
+    const { xid, request, step, disposition } = exchange
+    if (disposition === 'loseResponse') return this.disconnect(client)
     inFlight.delete(reply.xid)
     step.state = { kind: 'answered', result: showResult(reply), afterMs: this.world.nowMs() - step.atMs }
     const watch = 'watch' in request || request.op === 'addWatch' ? watchSetBy(request, reply) : undefined
@@ -240,17 +243,22 @@ export class Gateway {
     const { sessionId, timeoutMs } = response
     endpoint.deliver(response)
     // A timeout of 0 reports an expired session.
-    if (timeoutMs === 0) return void this.story.add('event', client.number, 'learns that its session has expired')
+    if (timeoutMs === 0)
+      return void this.timeline.add(
+        'event',
+        client.number,
+        client.number === undefined ? 'an unknown session is refused' : 'learns that its session has expired',
+      )
     const text = client.sessionId === 0n ? `opens session ${showSessionId(sessionId)} at` : 'reconnects to'
     client.sessionId = sessionId
     this.sessions.set(sessionId, this.register(client))
-    this.story.add('event', client.number, `${text} server ${server}`)
+    this.timeline.add('event', client.number, `${text} server ${server}`)
     this.interceptor.onConnected(connection)
   }
 
   private notify({ client, endpoint }: Connection, event: WatchNotification): void {
     client.watches.take(event)
-    this.story.add('event', client.number, `watch event ${event.type} ${event.path}`)
+    this.timeline.add('event', client.number, `watch event ${event.type} ${event.path}`)
     endpoint.deliver(event)
   }
 }

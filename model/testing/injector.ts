@@ -1,4 +1,4 @@
-/** Validates faults, holds each one until its moment, and carries it out through the gateway and the simulator. */
+/** Validates faults, holds each one until its trigger, and carries it out through the gateway and the simulator. */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { ZooKeeperError } from '../../src/client/error.js'
 import { isRecord } from '../../src/client/validation.js'
@@ -14,16 +14,16 @@ import { showErrors } from '../../src/wire/json.js'
 import { requestOf } from '../simulator/clients/client-wire.js'
 import type { World } from '../simulator/world.js'
 import type { ClientFault, ImmediateFault, MessageFault } from './fault.js'
-import { amount, immediateFault, isClientFault, isMessageFault, serversIn, showFault } from './fault.js'
-import type { Caller, Connection, Fate, Interceptor } from './gateway.js'
+import { optionalCount, immediateFault, isClientFault, isMessageFault, serversIn, showFault } from './fault.js'
+import type { ClientRecord, Connection, Disposition, Interceptor } from './gateway.js'
 import { Gateway } from './gateway.js'
 import { leaderOf, servingIn } from './servers.js'
-import type { Story } from './story.js'
+import type { Timeline } from './timeline.js'
 
 export interface Injection {
   readonly fault: ImmediateFault
   /** The client that the fault names, if any. */
-  readonly client: Caller | undefined
+  readonly client: ClientRecord | undefined
   /** The number of responses for which the fault still waits. */
   after: number
   /** Called after the last of those responses. */
@@ -33,7 +33,7 @@ export interface Injection {
 }
 
 /** Returns whether the fault has taken effect, or waits for a response, a write or a watch event. */
-export const isInForce = ({ fault, after, state }: Injection): boolean =>
+export const isArmedOrDone = ({ fault, after, state }: Injection): boolean =>
   state === 'waiting' ? after > 0 || isMessageFault(fault) : state !== 'active'
 
 /** The default duration of a fault. It is shorter than the servers' `syncLimit`, so it causes no election. */
@@ -42,6 +42,8 @@ const DEFAULT_MS = 1000
 const DEFAULT_REQUEST_DELAY_MS = 1500
 /** The time that a client has to notice its broken connection, before its ephemeral nodes are deleted. */
 const EXPIRY_NOTICE_MS = 200
+/** The time in which a healthy ensemble commits a write that is on its disks. */
+const COMMIT_MS = 20
 const POLL_MS = 10
 
 export class Injector implements Interceptor {
@@ -50,16 +52,18 @@ export class Injector implements Interceptor {
   readonly waiting = new Set<Injection>()
   /** The number of faults that have started. */
   startedCount = 0
-  /** The client that got the latest response. */
-  private latest: Caller | undefined
+  /** The clients that have not closed or lost their sessions, ordered by their latest response. */
+  private readonly recent = new Set<ClientRecord>()
+  /** The number of calls to `heal`. A pending restart from before the last one is obsolete. */
+  private healCount = 0
   /** The clients whose next connection goes to a lagging server, with the duration of the lag. */
-  private readonly moving = new Map<Caller, number>()
+  private readonly moving = new Map<ClientRecord, number>()
 
   constructor(
     private readonly world: World,
-    private readonly story: Story,
+    private readonly timeline: Timeline,
   ) {
-    this.gateway = new Gateway(world, story, this)
+    this.gateway = new Gateway(world, timeline, this)
   }
 
   /**
@@ -73,33 +77,39 @@ export class Injector implements Interceptor {
     const { after = 0, ...fields } = value
     const decoded = immediateFault.decode(fields)
     if (isLeft(decoded)) return refuse(showErrors(decoded.left))
-    if (!amount.is(after)) return refuse(`after: expected ${amount.name}`)
+    if (!optionalCount.is(after)) return refuse(`after: expected ${optionalCount.name}`)
     const fault = decoded.right
     const { servers } = this.world
     const unknown = serversIn(fault).find((server) => !servers.includes(server))
     if (unknown !== undefined) refuse(`server ${unknown} does not exist. The servers are ${servers.join(', ')}`)
     const name = 'client' in fault ? fault.client : undefined
-    if (name === undefined && isClientFault(fault) && after === 0 && this.latest === undefined)
-      refuse(`${fault.kind} needs a client, because no client has received a response yet`)
+    if (name === undefined && isClientFault(fault) && after === 0 && this.recent.size === 0)
+      refuse(`${fault.kind} has no target, because no client with a session has received a response`)
     return { fault, client: name === undefined ? undefined : this.find(name), after: after ?? 0, state: 'waiting' }
   }
 
-  /** Starts the fault, or holds it until its moment. */
+  /** Starts the fault, or holds it until its trigger. */
   submit(injection: Injection): void {
     this.waiting.add(injection)
-    if (injection.after === 0) this.start(injection, this.latest)
+    if (injection.after === 0) this.trigger(injection, [...this.recent].at(-1))
   }
 
-  /** Cancels the waiting faults, restores all links, clocks and disks, and restarts the stopped servers. */
+  /** Withdraws a fault that has not started. */
+  cancel(injection: Injection): void {
+    if (this.waiting.delete(injection)) injection.state = 'cancelled'
+  }
+
+  /** Cancels the waiting faults, repairs all links and machines, and restarts the stopped servers. */
   heal(): void {
     const { world } = this
-    for (const injection of this.waiting) injection.state = 'cancelled'
-    this.waiting.clear()
+    for (const injection of this.waiting) this.cancel(injection)
+    this.healCount += 1
     this.moving.clear()
     world.driver.cancelCrashes()
-    this.story.add('fault', undefined, 'heal everything')
-    for (const server of world.servers) world.run({ kind: 'repair', server })
-    for (const server of world.servers) world.run({ kind: 'restart', server })
+    this.timeline.add('fault', undefined, 'heal everything')
+    // `flush` completes an fsync that a fault has delayed.
+    for (const kind of ['repair', 'flush', 'restart'] as const)
+      for (const server of world.servers) world.run({ kind, server })
     this.healLinks()
   }
 
@@ -111,7 +121,7 @@ export class Injector implements Interceptor {
 
   // --- the gateway's hooks
 
-  route(client: Caller, server: ServerId): ServerId {
+  route(client: ClientRecord, server: ServerId): ServerId {
     if (!this.moving.has(client)) return server
     const learners = servingIn(this.world).filter((id) => id !== leaderOf(this.world))
     return learners.includes(server) ? server : (learners[0] ?? server)
@@ -123,37 +133,49 @@ export class Injector implements Interceptor {
     if (ms !== undefined) this.world.driver.lag(server, ms)
   }
 
-  onWrite(client: Caller, request: Request): Fate {
+  onWrite(client: ClientRecord, request: Request): Disposition {
     const paths = (request.op === 'multi' ? request.operations : [request]).map((each) =>
       'path' in each ? each.path : null,
     )
-    const fault = this.take(client, paths, ['loseResponse', 'loseRequest', 'delayRequest'])
-    if (fault?.kind === 'loseResponse' || fault?.kind === 'loseRequest') return fault.kind
-    if (fault === undefined) return 'deliver'
+    const injection = this.take(client, paths, ['loseResponse', 'loseRequest', 'delayRequest'])
+    if (injection === undefined) return 'deliver'
+    const { fault } = injection
+    if (fault.kind === 'loseResponse' || fault.kind === 'loseRequest') {
+      const { connection } = client
+      this.finishWhen(injection, () => client.connection !== connection)
+      return fault.kind
+    }
     // A write that reaches the leader after its session has reconnected is refused (SESS-4). To take effect late, it
     // must be proposed now and committed later.
-    this.world.driver.stallDisks(fault.ms ?? DEFAULT_REQUEST_DELAY_MS)
+    const ms = durationOf(fault, DEFAULT_REQUEST_DELAY_MS)
+    this.world.driver.stallDisks(ms)
+    this.finishAfter(injection, ms + COMMIT_MS)
     return 'abandon'
   }
 
-  onWatchEvent(client: Caller, { path }: WatchNotification): number {
-    const fault = this.take(client, [path], ['delayWatchEvent'])
-    return fault?.kind === 'delayWatchEvent' ? (fault.ms ?? DEFAULT_MS) : 0
+  onWatchEvent(client: ClientRecord, { path }: WatchNotification): number {
+    const injection = this.take(client, [path], ['delayWatchEvent'])
+    if (injection === undefined) return 0
+    const ms = durationOf(injection.fault, DEFAULT_MS)
+    this.finishAfter(injection, ms)
+    return ms
   }
 
-  onResponse(client: Caller): void {
-    this.latest = client
+  onResponse(client: ClientRecord): void {
+    this.recent.delete(client)
+    if (client.hasClosed) return
+    this.recent.add(client)
     for (const injection of this.waiting) {
       if (injection.after === 0) continue
       injection.after -= 1
       // The server must finish its step first.
-      if (injection.after === 0) this.world.driver.schedule(0, () => this.start(injection, client))
+      if (injection.after === 0) this.world.driver.schedule(0, () => this.trigger(injection, client))
     }
   }
 
   // --- faults
 
-  private find(name: number | string): Caller {
+  private find(name: number | string): ClientRecord {
     const { gateway } = this
     const found = typeof name === 'number' ? gateway.clients[name] : gateway.clientOf(BigInt.asIntN(64, BigInt(name)))
     const known = `The ensemble has ${pluralize(gateway.clients.length, 'client')}, numbered from 0`
@@ -161,27 +183,40 @@ export class Injector implements Interceptor {
   }
 
   /** Starts and returns the oldest waiting fault of these kinds that matches a message. */
-  private take(client: Caller, paths: readonly (string | null)[], kinds: readonly string[]): MessageFault | undefined {
+  private take(
+    client: ClientRecord,
+    paths: readonly (string | null)[],
+    kinds: readonly MessageFault['kind'][],
+  ): Injection | undefined {
     for (const injection of this.waiting) {
       const { fault, after, client: target = client } = injection
       if (!isMessageFault(fault) || !kinds.includes(fault.kind) || after > 0 || target !== client) continue
       if (fault.path !== undefined && !paths.some((path) => path?.startsWith(fault.path ?? ''))) continue
-      this.begin(injection, client)
-      injection.state = 'done'
-      return fault
+      this.markStarted(injection, client)
+      return injection
     }
     return undefined
   }
 
-  private begin(injection: Injection, client: Caller | undefined, detail = ''): void {
+  private markStarted(injection: Injection, client: ClientRecord | undefined, detail = ''): void {
     this.waiting.delete(injection)
     injection.state = 'active'
     this.startedCount += 1
-    this.story.add('fault', client?.number, showFault(injection.fault) + detail)
+    this.timeline.add('fault', client?.number, showFault(injection.fault) + detail)
+  }
+
+  private finishWhen(injection: Injection, isComplete: () => boolean): void {
+    this.when(isComplete, () => {
+      injection.state = 'done'
+    })
+  }
+
+  private finishAfter(injection: Injection, ms: number): void {
+    this.world.driver.schedule(ms, () => this.finishWhen(injection, always))
   }
 
   /** Starts a fault whose `after` has elapsed, as soon as it has a target. A message fault keeps waiting. */
-  private start(injection: Injection, latest: Caller | undefined): void {
+  private trigger(injection: Injection, latest: ClientRecord | undefined): void {
     const { fault, client = latest } = injection
     injection.onDue?.()
     if (isMessageFault(fault)) return
@@ -189,13 +224,10 @@ export class Injector implements Interceptor {
       fault.kind === 'crashLeader'
         ? leaderOf(this.world) !== undefined
         : fault.kind !== 'expireSession' || client?.sessionId !== 0n
-    const finish = (): void => {
-      injection.state = 'done'
-    }
     this.when(
       () => injection.state !== 'waiting' || hasTarget(),
       () => {
-        if (injection.state === 'waiting') this.when(this.perform(injection, fault, client), finish)
+        if (injection.state === 'waiting') this.finishWhen(injection, this.perform(injection, fault, client))
       },
     )
   }
@@ -204,27 +236,30 @@ export class Injector implements Interceptor {
   private perform(
     injection: Injection,
     fault: Exclude<ImmediateFault, MessageFault>,
-    client: Caller | undefined,
+    client: ClientRecord | undefined,
   ): () => boolean {
     const { world } = this
     if (isClientFault(fault)) {
-      this.begin(injection, client)
+      this.markStarted(injection, client)
       return client === undefined ? always : this.performOnClient(fault, client)
     }
     if (fault.kind === 'crashLeader') {
       const server = leaderOf(world) ?? 1
-      this.begin(injection, undefined, `: server ${server}`)
+      this.markStarted(injection, undefined, `: server ${server}`)
       world.run({ kind: 'crash', server })
-      world.driver.schedule(fault.ms ?? DEFAULT_MS, () => world.run({ kind: 'restart', server }))
+      const { healCount } = this
+      world.driver.schedule(fault.ms ?? DEFAULT_MS, () => {
+        if (healCount === this.healCount) world.run({ kind: 'restart', server })
+      })
       return () => leaderOf(world) !== undefined
     }
-    this.begin(injection, undefined)
+    this.markStarted(injection, undefined)
     if (fault.kind === 'heal') this.healLinks()
     else world.run(fault)
     return always
   }
 
-  private performOnClient(fault: ClientFault, client: Caller): () => boolean {
+  private performOnClient(fault: ClientFault, client: ClientRecord): () => boolean {
     const { world, gateway, moving } = this
     if (fault.kind !== 'cutClient') gateway.disconnect(client)
     switch (fault.kind) {
@@ -239,13 +274,14 @@ export class Injector implements Interceptor {
         return () => !moving.has(client) || hasEnded(world, client.sessionId)
       case 'expireSession':
         client.isExpiring = true
+        this.recent.delete(client)
         world.driver.schedule(EXPIRY_NOTICE_MS, () => this.expire(client))
         return () => !client.isExpiring
     }
   }
 
   /** Asks the leader to close the client's session, and repeats that until the session has ended. */
-  private expire(client: Caller): void {
+  private expire(client: ClientRecord): void {
     const { world } = this
     client.isExpiring = !hasEnded(world, client.sessionId)
     if (!client.isExpiring) return
@@ -258,10 +294,14 @@ export class Injector implements Interceptor {
     this.world.run({ kind: 'heal' })
     for (const client of this.gateway.clients) {
       client.cutUntilMs = 0
+      if (client.connection !== undefined) client.connection.delayedUntilMs = 0
       this.gateway.flush(client)
     }
   }
 }
+
+const durationOf = (fault: ImmediateFault, defaultMs: number): number =>
+  ('ms' in fault ? fault.ms : undefined) ?? defaultMs
 
 const always = (): boolean => true
 

@@ -8,12 +8,12 @@ import * as SortedMaps from '../../src/service/sorted-map.js'
 import type { Node } from '../../src/service/tree.js'
 import { find, statOf, subtree } from '../../src/service/tree.js'
 import { showFault } from './fault.js'
-import type { Caller } from './gateway.js'
+import type { ClientRecord } from './gateway.js'
 import type { Committed } from './servers.js'
 import { roleOf } from './servers.js'
 import type { Simulation } from './simulation.js'
-import type { Step } from './story.js'
-import { showData, showResult } from './story.js'
+import type { Step } from './timeline.js'
+import { showData, showResult } from './timeline.js'
 
 export interface TreeNode {
   /** The data, decoded as UTF-8. */
@@ -48,9 +48,9 @@ export const treeOf = ({ committed }: Simulation): Tree => {
 /** The first line of every report. */
 export const HEADING = 'Requests and faults:'
 
-/** Returns the report. Unless `isComplete`, it selects from a long story and shortens long lists. */
+/** Returns the report. Unless `isComplete`, it selects from a long timeline and shortens long lists. */
 export const reportOf = (simulation: Simulation, isComplete = false): string => {
-  const { world, injector, story } = simulation
+  const { world, injector, timeline } = simulation
   const committed = simulation.committed()
   const list = (lines: readonly string[]): readonly string[] =>
     isComplete || lines.length <= MAX_LIST
@@ -58,11 +58,12 @@ export const reportOf = (simulation: Simulation, isComplete = false): string => 
       : [...lines.slice(0, MAX_LIST), `… and ${lines.length - MAX_LIST} more`]
   const section = (heading: string, lines: readonly string[]): readonly string[] =>
     lines.length === 0 ? [`${heading} none`] : [heading, ...lines.map((line) => `  ${line}`)]
-  const unacknowledged = story.steps.filter((step) => hasSucceeded(resultOf(step, committed)))
+  const unacknowledged = timeline.steps.filter((step) => hasSucceeded(resultOf(step, committed)))
   const showUnacknowledged = ({ atMs, client, text }: Step): string => `client ${client} at ${atMs} ms: ${text}`
-  const unused = [...injector.waiting].map(({ fault }) => showFault(fault))
+  // The random faults of `--chaos`, which have `onDue`, always include some that have not started.
+  const unused = [...injector.waiting].flatMap(({ fault, onDue }) => (onDue === undefined ? showFault(fault) : []))
   return [
-    ...section(HEADING, storyLines(simulation, committed, isComplete)),
+    ...section(HEADING, timelineLines(simulation, committed, isComplete)),
     ...section('Writes that took effect without a response:', list(unacknowledged.map(showUnacknowledged))),
     ...section('Still waiting:', list(waitsIn(simulation))),
     ...section('Final tree:', list(nodesOf(committed).map(([path, node]) => `${path} ${showNode(simulation, node)}`))),
@@ -73,26 +74,21 @@ export const reportOf = (simulation: Simulation, isComplete = false): string => 
 
 const MAX_LIST = 30
 
-// --- the story
+// --- the timeline
 
-const storyLines = ({ story }: Simulation, committed: Committed, isComplete: boolean): readonly string[] => {
-  const { steps, discarded } = story
-  const shown = isComplete || steps.length <= MAX_STEPS ? new Set(steps) : select(steps, committed)
-  const rows: (readonly string[])[] = []
-  let omitted = discarded
-  for (const step of steps) {
-    if (!shown.has(step)) {
-      omitted += 1
-      continue
-    }
-    if (omitted > 0) rows.push(['', '', `… ${pluralize(omitted, 'step')} omitted`])
-    omitted = 0
-    rows.push([`${step.atMs} ms`, step.client === undefined ? '' : `client ${step.client}`, showStep(step, committed)])
-  }
+const timelineLines = ({ timeline }: Simulation, committed: Committed, isComplete: boolean): readonly string[] => {
+  const { steps } = timeline
+  const selected = isComplete || steps.length <= MAX_STEPS ? undefined : select(steps, committed)
+  const shown = steps.filter((step) => selected?.has(step) ?? true)
+  const rows = shown.flatMap((step, position) => {
+    const omitted = step.index - (shown[position - 1]?.index ?? -1) - 1
+    const row = [`${step.atMs} ms`, step.client === undefined ? '' : `client ${step.client}`, showStep(step, committed)]
+    return omitted === 0 ? [row] : [['', '', `… ${pluralize(omitted, 'step')} omitted`], row]
+  })
   return alignColumns('rll', rows)
 }
 
-/** A story of at most this many steps is shown in full. */
+/** A timeline of at most this many steps is shown in full. */
 const MAX_STEPS = 60
 const MAX_PER_KIND = 8
 /** A lost write is followed by a reconnection, perhaps a setWatches, and the program's reaction. */
@@ -155,15 +151,18 @@ const showEffect = (result: RequestResult | undefined): string => {
 
 // --- the final state
 
-/** Lists what the clients with a live session wait for: connections, responses and watch events. */
-export const waitsIn = (simulation: Simulation): readonly string[] => {
+/** Lists what the clients wait for: connections, responses and watch events. */
+const waitsIn = (simulation: Simulation): readonly string[] => {
   const committed = simulation.committed()
   return simulation.injector.gateway.clients.flatMap((client) => waitsOf(simulation, committed, client))
 }
 
-const waitsOf = (simulation: Simulation, { database }: Committed, client: Caller): readonly string[] => {
+const waitsOf = (simulation: Simulation, { database }: Committed, client: ClientRecord): readonly string[] => {
   const { number, sessionId, connection, watches } = client
-  if (sessionId !== 0n && !SortedMaps.has(database.sessions, sessionId)) return []
+  if (sessionId !== 0n && !SortedMaps.has(database.sessions, sessionId))
+    return client.hasClosed
+      ? []
+      : watches.paths().map((path) => `client ${number} has expired, so its watch on ${path} never fires`)
   const showWatch = (path: string): string => {
     const node = find(database.tree, path)
     return `watches ${path} ${node === undefined ? '(missing)' : showNode(simulation, node)}`

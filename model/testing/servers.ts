@@ -1,4 +1,4 @@
-/** Starts the servers for an application's test, and reads their roles and their committed state. */
+/** Configures the servers for an application's test, and reads their roles and their committed state. */
 import { sha1 } from '@noble/hashes/legacy.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { ServerConfig } from '../../src/server/config.js'
@@ -11,6 +11,9 @@ import { requestKey } from '../consistency/history/history.js'
 import type { CheckedWorld } from '../simulator/checked-world.js'
 import type { EnsembleAge } from '../simulator/ensemble-age.js'
 import type { World } from '../simulator/world.js'
+
+/** The default `jute.maxbuffer`. A server closes the connection on a longer request. */
+export const MAX_FRAME_BYTES = 0xfffff
 
 /** ZooKeeper's default limit. */
 const MAX_SESSION_TIMEOUT_MS = 40_000

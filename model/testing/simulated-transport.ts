@@ -9,7 +9,8 @@ import { Writer } from '../../src/wire/jute.js'
 import type { ClientLog } from '../simulator/clients/client-log.js'
 import { makeClientLog } from '../simulator/clients/client-log.js'
 import { SimulatedSession } from '../simulator/clients/session.js'
-import { Caller } from './gateway.js'
+import { ClientRecord } from './gateway.js'
+import { MAX_FRAME_BYTES } from './servers.js'
 import type { Simulation } from './simulation.js'
 
 export interface TransportOptions {
@@ -25,14 +26,11 @@ export interface SimulatedTransport extends ClientTransport {
   readonly log: ClientLog
 }
 
-/** The default `jute.maxbuffer` plus the length prefix. A real server closes the connection on a longer request. */
-const MAXIMUM_REQUEST_BYTES = 0xfffff + 4
-
 /** Returns whether the encoded request exceeds the size that a real server accepts. */
 const isOversized = (request: ClientRequest): boolean => {
   const writer = new Writer(256)
   encodeClientRequest(writer, request)
-  return writer.length > MAXIMUM_REQUEST_BYTES
+  return writer.length > Int32Array.BYTES_PER_ELEMENT + MAX_FRAME_BYTES
 }
 
 /** Creates a client transport. The first connection attempt starts when simulated time next advances. */
@@ -40,11 +38,11 @@ export const simulatedTransport = (simulation: Simulation, options: TransportOpt
   const { world, scheduler } = simulation
   const { gateway } = simulation.injector
   const { codecs, timeoutMs, firstServer, stamp } = options
-  const caller = gateway.register(new Caller())
+  const client = gateway.register(new ClientRecord())
   const log = makeClientLog(stamp)
   let notify: ((notice: Notice<PendingRequest>) => void) | undefined
   const session = new SimulatedSession<PendingRequest>(
-    { ...gateway.hostOf(caller), codecs },
+    { ...gateway.hostOf(client), codecs },
     {
       timeoutMs,
       firstServer,
@@ -53,7 +51,7 @@ export const simulatedTransport = (simulation: Simulation, options: TransportOpt
         log.sending(xid, request)
         // A real server would close the connection.
         if (!isOversized({ xid, request })) return
-        gateway.recordDropped(caller, request)
+        gateway.recordDropped(client, request)
         session.drop()
       },
       onNotice: (notice) => {

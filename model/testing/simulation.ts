@@ -7,7 +7,7 @@ import { Injector } from './injector.js'
 import { Scheduler } from './scheduler.js'
 import type { Committed } from './servers.js'
 import { followCommits, forApplications } from './servers.js'
-import { Story } from './story.js'
+import { Timeline } from './timeline.js'
 
 export interface SimulationOptions extends EnsembleAge {
   readonly seed: number
@@ -19,7 +19,7 @@ export interface SimulationOptions extends EnsembleAge {
 export interface Simulation {
   readonly world: CheckedWorld
   readonly scheduler: Scheduler
-  readonly story: Story
+  readonly timeline: Timeline
   readonly injector: Injector
   readonly committed: () => Committed
 }
@@ -28,9 +28,9 @@ export interface Simulation {
 export const makeSimulation = (options: SimulationOptions, program?: Program): Simulation => {
   // The world gets no built-in clients, because the application brings its own.
   const world = makeCheckedWorld({ ...options, clients: 0, configure: forApplications(options) }, program)
-  const story = new Story(world.nowMs)
-  const injector = new Injector(world, story)
-  return { world, story, injector, scheduler: new Scheduler(world), committed: followCommits(world) }
+  const timeline = new Timeline(world.nowMs)
+  const injector = new Injector(world, timeline)
+  return { world, timeline, injector, scheduler: new Scheduler(world), committed: followCommits(world) }
 }
 
 /** Resolves as soon as the condition holds, or to false after `limitMs` of simulated time. Requires a running clock. */

@@ -57,7 +57,7 @@ const showValue = (value: unknown): string => {
 // --- codecs that io-ts lacks (their names appear in error messages)
 
 /** Returns a codec that validates a value without converting it. */
-const fromGuard = <A>(name: string, is: t.Is<A>): t.Type<A> =>
+export const fromGuard = <A>(name: string, is: t.Is<A>): t.Type<A> =>
   new t.Type(name, is, (value, context) => (is(value) ? t.success(value) : t.failure(value, context)), t.identity)
 
 /** Returns a codec for integers from `min` to `max`, inclusive. */

@@ -98,6 +98,7 @@ describe('import rules', () => {
       ['pure-code-with-pure-packages', 'model/p16.ts', "import 'pino'"],
       ['core-with-fp-ts-only', 'src/core/p23.ts', "import 'pino'"],
       ['fast-check-for-schedules', 'model/testing/p21.ts', "import 'pino'"],
+      ['testing-with-the-users-fast-check', 'model/testing/p21b.ts', "import 'fast-check'"],
       ['no-development-packages-at-run-time', 'tools/cli/p17.ts', "import 'yaml'"],
       ['no-cycles', 'src/core/p18.ts', "import { y } from './p18b.js'\nexport const x = (): unknown => y"],
       ['no-type-cycles', 'src/core/p19.ts', "import type { Y } from './p19b.js'\nexport type X = Y[]"],

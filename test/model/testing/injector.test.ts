@@ -76,9 +76,12 @@ describe('expireSession', () => {
       expect(await codeOf(client.sync())).toBe('SESSIONEXPIRED')
     }))
 
-  it('hits the client that got the latest response', () =>
+  it('hits the live client that got the latest response', () =>
     check(async (ensemble, client, other) => {
       await other.sync()
+      const helper = ensemble.client()
+      await helper.sync()
+      await helper.close()
       await ensemble.inject({ kind: 'expireSession' })
       expect([await codeOf(client.sync()), await codeOf(other.sync())]).toEqual(['OK', 'SESSIONEXPIRED'])
     }))
@@ -140,6 +143,29 @@ it('crashLeader resolves under a new leader, and the old one restarts', () =>
       expect(ensemble.servers.filter((id) => id !== first)).toContain(ensemble.leader())
       await ensemble.sleep(1000)
       expect(ensemble.isUp(first)).toBe(true)
+    },
+    [3],
+  ))
+
+it('heal ends the delays that have begun, and the timer that restarts a crashed leader', () =>
+  check(
+    async (ensemble, client, other) => {
+      await client.exists('/new', () => undefined)
+      await ensemble.inject({ kind: 'delayWatchEvent', ms: 2000 })
+      await other.create('/new')
+      await ensemble.inject({ kind: 'delayRequest', ms: 2000 })
+      await codeOf(other.set('/new', ''))
+      await ensemble.sleep(20)
+      const healedMs = ensemble.nowMs()
+      ensemble.heal()
+      await client.set('/new', '')
+      expect(ensemble.nowMs() - healedMs).toBeLessThan(100)
+      const server = ensemble.leader() ?? 0
+      await ensemble.inject({ kind: 'crashLeader', ms: 5000 })
+      ensemble.heal()
+      await ensemble.inject({ kind: 'crash', server })
+      await ensemble.sleep(6000)
+      expect(ensemble.isUp(server)).toBe(false)
     },
     [3],
   ))

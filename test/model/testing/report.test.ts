@@ -33,7 +33,26 @@ it('explains a deadlock by the lost create, the watch on its node and the tree',
   expect(section(report, 'Final')).toEqual(
     [0, 1].map((n): unknown => expect.stringContaining(`/n-000000000${n} ("me"`)),
   )
-  expect(report).not.toContain('I/O')
+  expect(report).not.toContain('ensemble.listen')
+})
+
+it('keeps the lost write of a program that then polls for a long time', async () => {
+  const report = await failureOf(async (ensemble, client) => {
+    const poll = (count: number) => Promise.all(Array.from({ length: count }, () => client.exists('/')))
+    await poll(2000)
+    await ensemble.inject({ kind: 'loseResponse' })
+    await client.create('/orphan').catch(ignore)
+    for (let round = 0; round < 20; round += 1) await poll(1000)
+  })
+  expect(section(report, 'Writes')).toEqual([expect.stringContaining('/orphan')])
+})
+
+it('names the watch of a client whose session has expired', async () => {
+  const report = await failureOf(async (ensemble, client) => {
+    await client.exists('/never', ignore)
+    await ensemble.inject({ kind: 'expireSession' })
+  })
+  expect(section(report, 'Still')).toEqual([expect.stringMatching(/expired.*\/never/)])
 })
 
 it('lists only the lost writes that succeeded as having taken effect', async () => {
@@ -52,7 +71,7 @@ it('lists only the lost writes that succeeded as having taken effect', async () 
   expect(section(report, 'Writes')).toEqual([expect.stringContaining('/late')])
 })
 
-it('keeps an early lost write and its retry when it shortens a long story', async () => {
+it('keeps an early lost write and its retry when it shortens a long timeline', async () => {
   const report = await failureOf(async (ensemble, client) => {
     await ensemble.inject({ kind: 'loseResponse', path: '/7' })
     for (let count = 0; count < 200; count += 1) await client.create(`/${count}`).catch(() => client.exists('/7'))

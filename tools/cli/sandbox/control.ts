@@ -3,7 +3,7 @@ import type { IncomingMessage, Server } from 'node:http'
 import { createServer } from 'node:http'
 import { startChaos } from '../../../model/testing/chaos.js'
 import type { Injection } from '../../../model/testing/injector.js'
-import { isInForce } from '../../../model/testing/injector.js'
+import { isArmedOrDone } from '../../../model/testing/injector.js'
 import { reportOf, treeOf } from '../../../model/testing/report.js'
 import { areAllServing, leaderOf, roleOf } from '../../../model/testing/servers.js'
 import { waitFor } from '../../../model/testing/simulation.js'
@@ -14,34 +14,34 @@ import { problemOf } from '../../../src/shell/runtime/problem.js'
 import type { Round, Sandbox } from './sandbox.js'
 
 /** An HTTP status, with a body that is plain text or becomes JSON. */
-type Answer = readonly [status: number, body: string | object]
+type HttpResponse = readonly [status: number, body: string | object]
 
 /** `argument` is the part of the path that follows the route's name. */
-type Route = (sandbox: Sandbox, body: string, argument: string) => Answer | Promise<Answer>
+type Route = (sandbox: Sandbox, body: string, argument: string) => HttpResponse | Promise<HttpResponse>
 
 const MAX_BODY_BYTES = 1 << 16
 const MAX_WAIT_MS = 30_000
 
-const failure = (status: number, error: string): Answer => [status, { error }]
+const failure = (status: number, error: string): HttpResponse => [status, { error }]
 
 /** Starts the HTTP server on a free loopback port. */
 export const openControl = (sandbox: Sandbox): Server =>
   createServer((request, response) => {
-    const send = ([status, body]: Answer): void => {
+    const send = ([status, body]: HttpResponse): void => {
       const [type, text] = typeof body === 'string' ? ['text/plain', body] : ['application/json', JSON.stringify(body)]
       response.writeHead(status, { 'Content-Type': `${type}; charset=utf-8` }).end(`${text}\n`)
     }
-    answer(sandbox, request).then(send, (error: unknown) =>
+    respond(sandbox, request).then(send, (error: unknown) =>
       send(isError(error, 'BADARGUMENTS') ? failure(400, error.message) : failure(500, problemOf(error))),
     )
   }).listen(0, '127.0.0.1')
 
-const answer = async (sandbox: Sandbox, request: IncomingMessage): Promise<Answer> => {
+const respond = async (sandbox: Sandbox, request: IncomingMessage): Promise<HttpResponse> => {
   const { method, url = '', headers } = request
   if (!isAllowedHost(headers.host, '127.0.0.1') || isCrossSite(headers))
     return failure(403, 'requests from web pages and for other hosts are not allowed')
-  const [, name, argument = ''] = url.split(/[/?]/)
-  const route = routes.get(`${method} /${name}`)
+  const [, name, argument = ''] = url.replace(/\?.*/s, '').split('/')
+  const route = routes.get(`${method} /${name}${argument === '' ? '' : '/ID'}`)
   if (route === undefined) return failure(404, `unknown request. Use ${[...routes.keys()].join(', ')}`)
   let body = ''
   for await (const chunk of request.setEncoding('utf8')) if (body.length <= MAX_BODY_BYTES) body += String(chunk)
@@ -49,16 +49,16 @@ const answer = async (sandbox: Sandbox, request: IncomingMessage): Promise<Answe
   return route(sandbox, body, argument)
 }
 
-/** Answers with `view()` once the condition holds. Fails after a time limit, or if the ensemble is reset meanwhile. */
-const answerWhen = async (
+/** Responds with `view()` once the condition holds. Fails after a time limit, or if the ensemble is reset meanwhile. */
+const respondWhen = async (
   round: Round,
   condition: () => boolean,
   what: string,
   view: () => object,
-): Promise<Answer> => {
+): Promise<HttpResponse> => {
   const hasHeld = await Promise.race([waitFor(round, condition, MAX_WAIT_MS), round.stopped])
   if (hasHeld === undefined) return failure(409, `the ensemble was reset while waiting for ${what}`)
-  return hasHeld ? [200, view()] : failure(504, `still waiting for ${what} after ${MAX_WAIT_MS} ms. See GET /story`)
+  return hasHeld ? [200, view()] : failure(504, `still waiting for ${what} after ${MAX_WAIT_MS} ms. See GET /summary`)
 }
 
 const viewOf = ({ fault, state }: Injection, id: number): object => ({ id, fault, state })
@@ -91,9 +91,9 @@ const inject: Route = (sandbox, body) => {
   const injection = round.injector.prepare(fault)
   const id = round.injections.push(injection) - 1
   round.injector.submit(injection)
-  return answerWhen(
+  return respondWhen(
     round,
-    () => isInForce(injection),
+    () => isArmedOrDone(injection),
     `fault ${id}`,
     () => viewOf(injection, id),
   )
@@ -102,9 +102,10 @@ const inject: Route = (sandbox, body) => {
 const awaitFault: Route = (sandbox, _body, id) => {
   const round = sandbox.round()
   const injection = /^\d+$/.test(id) ? round.injections[Number(id)] : undefined
-  if (injection === undefined) return failure(404, 'no such fault. Use GET /faults/ID with an id from POST /inject')
+  if (injection === undefined)
+    return failure(404, 'no such fault. Use an id that POST /inject has returned since the last reset')
   const hasEnded = (): boolean => injection.state === 'done' || injection.state === 'cancelled'
-  return answerWhen(round, hasEnded, `fault ${id}`, () => viewOf(injection, Number(id)))
+  return respondWhen(round, hasEnded, `fault ${id}`, () => viewOf(injection, Number(id)))
 }
 
 const heal: Route = (sandbox) => {
@@ -112,7 +113,7 @@ const heal: Route = (sandbox) => {
   round.stopChaos?.()
   round.stopChaos = undefined
   round.injector.heal()
-  return answerWhen(
+  return respondWhen(
     round,
     () => areAllServing(round.world),
     'all servers to serve',
@@ -128,11 +129,11 @@ const chaos: Route = (sandbox) => {
 
 const routes: ReadonlyMap<string, Route> = new Map<string, Route>([
   ['POST /inject', inject],
-  ['GET /faults', awaitFault],
+  ['GET /faults/ID', awaitFault],
   ['POST /heal', heal],
   ['POST /chaos', chaos],
   ['POST /reset', (sandbox) => sandbox.reset().then(() => [200, statusOf(sandbox)])],
   ['GET /status', (sandbox) => [200, statusOf(sandbox)]],
   ['GET /tree', ({ round }) => [200, treeOf(round())]],
-  ['GET /story', ({ round }) => [200, reportOf(round(), true)]],
+  ['GET /summary', ({ round }) => [200, reportOf(round(), true)]],
 ])

@@ -84,6 +84,9 @@ const conclusionOf = (round: Round, exitCode: number, firstSeed: number): string
   if (injector.gateway.clients.length === 0 && !hasBeenReset)
     return 'warning: no client has connected to the sandbox. The command must take its servers from $ZAB_CONNECT'
   const faults = `${pluralize(injector.startedCount, 'fault')}${hasBeenReset ? ' since the last reset' : ''}`
-  if (exitCode === 0) return `The command succeeded with ${faults} (seed ${firstSeed}).`
-  return `\n${reportOf(round)}\n\nThe command exited with ${exitCode} after ${faults} (seed ${firstSeed}).`
+  if (exitCode === 0) return `The command succeeded (seed ${firstSeed}, ${faults}).`
+  const scope = hasBeenReset
+    ? `\nThis report begins at the last reset (seed ${seed}). For an earlier test, print GET /summary before its reset.`
+    : ''
+  return `\n${reportOf(round)}\n\nThe command exited with ${exitCode} (seed ${firstSeed}, ${faults}).${scope}`
 }

@@ -1,5 +1,5 @@
 /** The simulation behind `zab sandbox`. A reset replaces it while the ports stay open. */
-import type { Ports } from '../../../model/testing/bridge.js'
+import type { Ports, RealTimeRun } from '../../../model/testing/bridge.js'
 import { openPorts, runInRealTime, warmUp } from '../../../model/testing/bridge.js'
 import { startChaos } from '../../../model/testing/chaos.js'
 import type { Injection } from '../../../model/testing/injector.js'
@@ -13,14 +13,12 @@ export interface SandboxOptions extends SimulationOptions {
 }
 
 /** One simulation, from the start or a reset until the next reset. */
-export interface Round extends Simulation {
+export interface Round extends Simulation, RealTimeRun {
   readonly seed: number
   /** The faults from the HTTP interface. A fault's id is its index. */
   readonly injections: Injection[]
   /** Defined while random faults are injected. */
   stopChaos: (() => void) | undefined
-  readonly stop: () => void
-  readonly stopped: Promise<void>
 }
 
 export interface Sandbox {
@@ -50,8 +48,8 @@ export const openSandbox = async (options: SandboxOptions): Promise<Sandbox> => 
 const startRound = async ({ hasChaos, onViolation, ...options }: SandboxOptions): Promise<Round> => {
   const simulation = makeSimulation(options)
   await warmUp(simulation)
-  let stop = (): void => undefined
-  const stopped = runInRealTime(simulation, new Promise((resolve) => (stop = resolve))).catch(onViolation)
+  const { stop, stopped } = runInRealTime(simulation)
+  stopped.catch(onViolation)
   const stopChaos = hasChaos ? startChaos(simulation, options.seed) : undefined
   return { ...simulation, seed: options.seed, injections: [], stopChaos, stop, stopped }
 }

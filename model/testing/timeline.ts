@@ -1,11 +1,13 @@
-/** The story of a run: the requests, events and faults at the clients' connections, in order. */
+/** The timeline of a run: the requests, events and faults at the clients' connections, in order. */
 import { errorCode, errorNameOf } from '../../src/service/error.js'
 import type { Request } from '../../src/service/request.js'
 import type { Reply, ResponseBody } from '../../src/service/response.js'
 import { showRequest } from '../simulator/reports/show-request.js'
 
-/** One line of the story. It holds text instead of messages, which can be large. */
+/** One line of the timeline. It holds text instead of messages, which can be large. */
 export interface Step {
+  /** The position among all steps, including the discarded ones. */
+  readonly index: number
   readonly atMs: number
   /** The number of the client, or undefined for a fault in the servers. */
   readonly client: number | undefined
@@ -21,22 +23,32 @@ export type StepState =
   /** The connection ended before the response. For a write, `key` identifies its transaction (`requestKey`). */
   | { readonly kind: 'lost'; readonly key: string | undefined }
 
-/** The story keeps at least this many of the latest steps. */
-const KEPT_STEPS = 10_000
+/** The timeline keeps at least this many of the latest steps. */
+const LATEST_STEPS = 10_000
+/** It also keeps this many of the first steps and of the older lost writes, which often explain a failure. */
+const OLD_STEPS = 1000
 
-export class Story {
-  readonly steps: Step[] = []
-  /** The number of old steps that were discarded. */
-  discarded = 0
+export class Timeline {
+  steps: Step[] = []
+  private count = 0
 
   constructor(private readonly nowMs: () => number) {}
 
   /** Appends a step and returns it, so that the caller can complete a pending request. */
   add(kind: 'fault' | 'event' | 'pending' | 'dropped', client: number | undefined, text: string): Step {
-    if (this.steps.length >= 2 * KEPT_STEPS) this.discarded += this.steps.splice(0, KEPT_STEPS).length
-    const step = { atMs: this.nowMs(), client, text: shorten(text, MAX_LINE), state: { kind } }
+    if (this.steps.length >= 2 * LATEST_STEPS) this.discardOldSteps()
+    const step = { index: this.count, atMs: this.nowMs(), client, text: shorten(text, MAX_LINE), state: { kind } }
+    this.count += 1
     this.steps.push(step)
     return step
+  }
+
+  private discardOldSteps(): void {
+    const { steps } = this
+    const lost = steps
+      .slice(OLD_STEPS, -LATEST_STEPS)
+      .filter(({ state }) => state.kind === 'lost' && state.key !== undefined)
+    this.steps = [...steps.slice(0, OLD_STEPS), ...lost.slice(-OLD_STEPS), ...steps.slice(-LATEST_STEPS)]
   }
 }
 
