@@ -9,15 +9,20 @@ const MAX_GAP = 200
 /** If the clients send no request for this long, a fault hits one of them anyway. */
 const IDLE_MS = 5000
 
-/** Starts the faults, and returns a function that stops adding more. */
-export const startChaos = ({ world, injector, timeline }: Simulation, seed: number): (() => void) => {
+/** Starts the faults, except those of the given kinds. Returns a function that stops adding more. */
+export const startChaos = (
+  { world, injector, timeline }: Simulation,
+  seed: number,
+  except: readonly string[],
+): (() => void) => {
   const [random, idleRandom] = [makeRandom(seed), makeRandom(~seed)]
   const latestOfKind = new Map<string, Injection>()
+  const faults = DEFAULT_FAULTS.filter(({ kind }) => !except.includes(kind))
   let isActive = true
 
   /** Submits fault number `count`, and the next one when this one is due. */
   const plan = (count: number): void => {
-    const fault = DEFAULT_FAULTS[random.below(DEFAULT_FAULTS.length)]
+    const fault = faults[random.below(faults.length)]
     if (!isActive || fault === undefined) return
     const after = random.between(count === 1 && isMessageFault(fault) ? 0 : 1, Math.min(1 + count, MAX_GAP))
     const onDue = (): void => {
@@ -34,11 +39,15 @@ export const startChaos = ({ world, injector, timeline }: Simulation, seed: numb
   const disturbIdleClients = (): void => {
     if (!isActive) return
     world.driver.schedule(IDLE_MS, disturbIdleClients)
-    const connected = injector.gateway.clients.filter(({ connection }) => connection !== undefined)
-    const client = connected[idleRandom.below(connected.length)]
-    if (client === undefined || world.nowMs() - (timeline.steps.at(-1)?.atMs ?? 0) < IDLE_MS) return
-    const choices = DEFAULT_FAULTS.filter(isClientFault)
-    injector.submit(injector.prepare({ ...choices[idleRandom.below(choices.length)], client: client.number }))
+    // A client that has lost a response may be deadlocked on its own node. An expiry would hide that bug.
+    const clients = injector.gateway.clients.filter(
+      (each) => each.connection !== undefined && each.serverOfLostWrite === undefined,
+    )
+    const choices = faults.filter(isClientFault)
+    const [client, fault] = [clients[idleRandom.below(clients.length)], choices[idleRandom.below(choices.length)]]
+    const isIdle = world.nowMs() - (timeline.steps.at(-1)?.atMs ?? 0) >= IDLE_MS
+    if (isIdle && client !== undefined && fault !== undefined)
+      injector.submit(injector.prepare({ ...fault, client: client.number }))
   }
 
   plan(1)

@@ -2,17 +2,18 @@
  * The gateway proxies all connections to the simulated servers. It records every request in the timeline, and it can
  * break or delay a connection between any two messages. Simulated clients and clients on sockets both pass through it.
  */
-import { kindsRemovedBy, WatchTable, watchSetBy } from '../../src/client/watches.js'
+import { ALL, kindsRemovedBy, WatchTable, watchSetBy } from '../../src/client/watches.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { ConnectionId, ServerEvent } from '../../src/server/event.js'
 import { isOrdered } from '../../src/server/replies.js'
-import type { Request } from '../../src/service/request.js'
+import type { Request, SetWatches } from '../../src/service/request.js'
 import type { ClientMessage, ConnectResponse, Reply, WatchNotification } from '../../src/service/response.js'
 import type { SessionId } from '../../src/service/session.js'
 import { showSessionId } from '../../src/service/session.js'
 import { requestKey } from '../consistency/history/history.js'
 import type { ClientEndpoint } from '../simulator/clients/client-link.js'
 import type { SessionHost } from '../simulator/clients/session.js'
+import { watchListsOf } from '../simulator/reports/show-request.js'
 import type { World } from '../simulator/world.js'
 import type { Step, Timeline } from './timeline.js'
 import { showPublicRequest, showResult } from './timeline.js'
@@ -25,7 +26,9 @@ export class ClientRecord {
   connection: Connection | undefined
   /** The highest xid that the servers have received in this session. */
   lastXid = 0
-  readonly watches = new WatchTable<true>()
+  watches = new WatchTable<true>()
+  /** The server that received the latest write whose response was lost. */
+  serverOfLostWrite: ServerId | undefined
   /** Traffic is delayed and new connections are refused until this time. */
   cutUntilMs = 0
   /** New connections are refused while the session is being expired. */
@@ -79,6 +82,11 @@ const isRecorded = (event: ServerEvent): event is Requested =>
 const isWrite = (request: Request): boolean =>
   isOrdered(request) && request.op !== 'sync' && request.op !== 'closeSession'
 
+const restoreWatches = ({ watches }: ClientRecord, request: SetWatches): void => {
+  const lists = new Map(watchListsOf(request))
+  for (const kind of ALL) for (const path of lists.get(kind) ?? []) watches.add(kind, path, true)
+}
+
 export class Gateway {
   readonly clients: ClientRecord[] = []
   private readonly sessions = new Map<SessionId, ClientRecord>()
@@ -123,8 +131,10 @@ export class Gateway {
     if (connection === undefined) return
     const { id, server, endpoint, inFlight } = connection
     client.connection = undefined
-    for (const [xid, { request, step }] of inFlight)
-      step.state = { kind: 'lost', key: isWrite(request) ? requestKey(client.sessionId, xid) : undefined }
+    for (const { step } of inFlight.values()) {
+      step.state = { kind: 'lost' }
+      if (step.key !== undefined) client.serverOfLostWrite = server
+    }
     endpoint.deliver('closed')
     // The server may be in the middle of a step.
     this.world.driver.schedule(0, () => this.world.driver.receive(server, { kind: 'ClientClosed', connection: id }))
@@ -169,6 +179,7 @@ export class Gateway {
     const { client } = connection
     const { xid, request } = event.request
     if (request.op === 'closeSession') client.hasClosed = true
+    if ('relativeZxid' in request) restoreWatches(client, request)
     // Some clients restart their xids on each connection. Unique xids link each write to its transaction.
     if (xid >= 0) client.lastXid = Math.max(xid, client.lastXid + 1)
     const uniqueXid = xid < 0 ? xid : client.lastXid
@@ -179,7 +190,8 @@ export class Gateway {
     }
     // Requests with a reserved, negative xid can share it. The timeline shows the first one in flight.
     if (!connection.inFlight.has(uniqueXid)) {
-      const step = this.timeline.add('pending', client.number, showPublicRequest(request))
+      const key = isWrite(request) ? requestKey(client.sessionId, uniqueXid) : undefined
+      const step = this.timeline.add('pending', client.number, showPublicRequest(request), key)
       connection.inFlight.set(uniqueXid, { xid, request, step, disposition })
     }
     connection.toServer.push({ ...event, request: { xid: uniqueXid, request } })
@@ -251,6 +263,8 @@ export class Gateway {
       )
     const text = client.sessionId === 0n ? `opens session ${showSessionId(sessionId)} at` : 'reconnects to'
     client.sessionId = sessionId
+    // Watches belong to a connection. Most client libraries restore them, but kazoo does not.
+    client.watches = new WatchTable()
     this.sessions.set(sessionId, this.register(client))
     this.timeline.add('event', client.number, `${text} server ${server}`)
     this.interceptor.onConnected(connection)

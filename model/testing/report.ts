@@ -98,7 +98,7 @@ const STEPS_AFTER_LOSS = 4
 const select = (steps: readonly Step[], committed: Committed): ReadonlySet<Step> => {
   const ofClient = (client: number | undefined): readonly Step[] => steps.filter((step) => step.client === client)
   const lost = steps.filter(({ state }) => state.kind === 'lost' || state.kind === 'dropped')
-  const applied = lost.filter((step) => hasSucceeded(resultOf(step, committed)))
+  const applied = steps.filter((step) => hasSucceeded(resultOf(step, committed)))
   const withContext = (step: Step): readonly Step[] => {
     const own = ofClient(step.client)
     const index = own.indexOf(step)
@@ -125,26 +125,28 @@ const showStep = (step: Step, committed: Committed): string => {
     case 'fault':
       return `FAULT ${text}`
     case 'pending':
-      return `${text} → no response yet`
+      return `${text} → no response yet${showEffect(step, committed)}`
     case 'answered':
       return `${text} → ${state.result}${state.afterMs < SLOW_MS ? '' : ` (after ${state.afterMs} ms)`}`
     case 'dropped':
       return `${text} → NO RESPONSE, and it never reached a server`
     case 'lost':
-      return `${text} → NO RESPONSE${state.key === undefined ? '' : showEffect(resultOf(step, committed))}`
+      return `${text} → NO RESPONSE${showEffect(step, committed)}`
   }
 }
 
-/** Returns the committed result of a write whose response was lost. */
-const resultOf = ({ state }: Step, { results }: Committed): RequestResult | undefined =>
-  state.kind === 'lost' && state.key !== undefined ? results.get(state.key) : undefined
+/** Returns the committed result of a write that has no response. */
+const resultOf = ({ state, key }: Step, { results }: Committed): RequestResult | undefined =>
+  state.kind === 'answered' || key === undefined ? undefined : results.get(key)
 
 /** A failed multi reports its error in the body. */
 const hasSucceeded = (result: RequestResult | undefined): boolean =>
   result?.error === errorCode.OK &&
   (result.body?.op !== 'multi' || result.body.results.every(({ op }) => op !== 'error'))
 
-const showEffect = (result: RequestResult | undefined): string => {
+const showEffect = (step: Step, committed: Committed): string => {
+  if (step.key === undefined) return ''
+  const result = resultOf(step, committed)
   if (result === undefined) return ', and it has not taken effect'
   return `, ${hasSucceeded(result) ? 'but it TOOK EFFECT' : 'and it failed'}: ${showResult(result)}`
 }

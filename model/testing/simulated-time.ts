@@ -40,6 +40,8 @@ class Timer {
   private cancel = (): void => undefined
   readonly ref = (): this => this
   readonly unref = (): this => this
+  /** After a run, Node's own `clearImmediate` may receive this handle. Without this field, it corrupts its queue. */
+  readonly _destroyed = true
   readonly hasRef = (): boolean => true
 
   constructor(

@@ -12,6 +12,8 @@ export interface Step {
   /** The number of the client, or undefined for a fault in the servers. */
   readonly client: number | undefined
   readonly text: string
+  /** For a write that was sent to a server, the `requestKey` of its transaction. */
+  readonly key: string | undefined
   state: StepState
 }
 
@@ -20,8 +22,8 @@ export type StepState =
   | { readonly kind: 'answered'; readonly result: string; readonly afterMs: number }
   /** The request never reached a server. */
   | { readonly kind: 'dropped' }
-  /** The connection ended before the response. For a write, `key` identifies its transaction (`requestKey`). */
-  | { readonly kind: 'lost'; readonly key: string | undefined }
+  /** The connection ended before the response. */
+  | { readonly kind: 'lost' }
 
 /** The timeline keeps at least this many of the latest steps. */
 const LATEST_STEPS = 10_000
@@ -35,9 +37,9 @@ export class Timeline {
   constructor(private readonly nowMs: () => number) {}
 
   /** Appends a step and returns it, so that the caller can complete a pending request. */
-  add(kind: 'fault' | 'event' | 'pending' | 'dropped', client: number | undefined, text: string): Step {
+  add(kind: 'fault' | 'event' | 'pending' | 'dropped', client: number | undefined, text: string, key?: string): Step {
     if (this.steps.length >= 2 * LATEST_STEPS) this.discardOldSteps()
-    const step = { index: this.count, atMs: this.nowMs(), client, text: shorten(text, MAX_LINE), state: { kind } }
+    const step = { index: this.count, atMs: this.nowMs(), client, text: shorten(text, MAX_LINE), key, state: { kind } }
     this.count += 1
     this.steps.push(step)
     return step
@@ -47,7 +49,7 @@ export class Timeline {
     const { steps } = this
     const lost = steps
       .slice(OLD_STEPS, -LATEST_STEPS)
-      .filter(({ state }) => state.kind === 'lost' && state.key !== undefined)
+      .filter(({ state, key }) => state.kind === 'lost' && key !== undefined)
     this.steps = [...steps.slice(0, OLD_STEPS), ...lost.slice(-OLD_STEPS), ...steps.slice(-LATEST_STEPS)]
   }
 }

@@ -31,15 +31,28 @@ describe('a fault in a write', () => {
     ['loseRequest', { beforeSync: false, afterSync: false }],
     ['delayRequest', { beforeSync: false, afterSync: true }],
   ] as const)('%s fails the write, whose node is then visible as in %j', (kind, expected) =>
-    check(async (ensemble, client) => {
-      await ensemble.inject({ kind })
-      expect(await codeOf(client.create('/new'))).toBe('CONNECTIONLOSS')
-      const beforeSync = (await client.exists('/new')) !== undefined
-      await client.sync()
-      expect({ beforeSync, afterSync: (await client.exists('/new')) !== undefined }).toEqual(expected)
-      expect(await codeOf(client.create('/next'))).toBe('OK')
-    }),
+    check(
+      async (ensemble, client) => {
+        await ensemble.inject({ kind })
+        expect(await codeOf(client.create('/new'))).toBe('CONNECTIONLOSS')
+        const beforeSync = (await client.exists('/new')) !== undefined
+        await client.sync()
+        expect({ beforeSync, afterSync: (await client.exists('/new')) !== undefined }).toEqual(expected)
+        expect(await codeOf(client.create('/next'))).toBe('OK')
+      },
+      [3, 3, 5],
+    ),
   )
+
+  it('delayRequest hides no write from a client that returns to the same server, as in Apache ZooKeeper', () =>
+    check(
+      async (ensemble, client) => {
+        await ensemble.inject({ kind: 'delayRequest' })
+        expect(await codeOf(client.create('/new'))).toBe('CONNECTIONLOSS')
+        expect(await client.exists('/new')).toBeDefined()
+      },
+      [1],
+    ))
 
   it('skips reads, other clients and other paths, and matches inside a multi', () =>
     check(async (ensemble, client, other) => {

@@ -47,6 +47,17 @@ it('keeps the lost write of a program that then polls for a long time', async ()
   expect(section(report, 'Writes')).toEqual([expect.stringContaining('/orphan')])
 })
 
+it('names a write that has taken effect while its response is delayed, and a restored watch', async () => {
+  const report = await failureOf(async (ensemble, client) => {
+    await Promise.all(['/a', '/b'].map((path) => client.exists(path, ignore)))
+    await ensemble.inject([{ kind: 'dropClient' }, { kind: 'delayWatchEvent' }])
+    await ensemble.sleep(500)
+    await Promise.race([client.create('/a'), ensemble.sleep(100)])
+  })
+  expect(section(report, 'Writes')).toEqual([expect.stringContaining('/a')])
+  expect(section(report, 'Still')).toContainEqual(expect.stringContaining('/b'))
+})
+
 it('names the watch of a client whose session has expired', async () => {
   const report = await failureOf(async (ensemble, client) => {
     await client.exists('/never', ignore)

@@ -62,3 +62,9 @@ it('keeps concurrent runs and the code outside them on their own clocks, and res
   expect(await Promise.all(runs)).toEqual([1000, 3000])
   expect(globals()).toEqual(before)
 })
+
+it('leaves real immediates working when a simulated one is cleared after its run', async () => {
+  const immediate = await create().run(async () => ({ handle: setImmediate(() => undefined) }))
+  clearImmediate(immediate.handle)
+  expect(await promises.setImmediate(1)).toBe(1)
+})

@@ -1,9 +1,13 @@
 /** `zab sandbox` serves a simulated ensemble on loopback ports, and injects faults on request. */
+import { Option } from 'commander'
+import { DEFAULT_FAULTS } from '../../../model/testing/fault.js'
 import type { AddCommand } from '../command.js'
 import { integerBetween, withExample } from '../command.js'
 import type { SandboxFlags } from '../sandbox/run.js'
 
 const MAX_SERVERS = 31
+
+const KINDS = [...new Set(DEFAULT_FAULTS.map(({ kind }) => kind))]
 
 const DESCRIPTION = `Serve a simulated ensemble on free loopback ports, for testing any ZooKeeper application.
 An HTTP interface injects faults. Nothing is stored on disk. See docs/testing.md.
@@ -22,6 +26,7 @@ export const addSandbox: AddCommand = (program, finish) => {
     .option('--servers <number>', 'number of voters', integerBetween(1, MAX_SERVERS), 3)
     .option('--observers <number>', 'number of observers', integerBetween(0, MAX_SERVERS), 0)
     .option('--chaos', 'inject random faults')
+    .addOption(new Option('--except <kinds...>', 'leave these kinds out of the random faults').choices(KINDS))
     .option('--seed <number>', 'seed of the faults and delays (default: random)', integerBetween(0, 0xffff_ffff))
     .option('--json', 'print the addresses as one line of JSON')
     .action(async (words: readonly string[], flags: SandboxFlags) => {

@@ -1,7 +1,6 @@
 /** The HTTP interface of `zab sandbox`. See docs/testing.md. */
 import type { IncomingMessage, Server } from 'node:http'
 import { createServer } from 'node:http'
-import { startChaos } from '../../../model/testing/chaos.js'
 import type { Injection } from '../../../model/testing/injector.js'
 import { isArmedOrDone } from '../../../model/testing/injector.js'
 import { reportOf, treeOf } from '../../../model/testing/report.js'
@@ -64,11 +63,11 @@ const respondWhen = async (
 const viewOf = ({ fault, state }: Injection, id: number): object => ({ id, fault, state })
 
 const statusOf = ({ ports, round }: Sandbox): object => {
-  const { world, injector, injections, seed, stopChaos } = round()
+  const { world, injector, injections, seed, hasChaos } = round()
   return {
     connectString: ports.addresses.join(','),
     seed,
-    chaos: stopChaos !== undefined,
+    chaos: hasChaos(),
     leader: leaderOf(world) ?? null,
     servers: world.servers.map((id, index) => ({ id, address: ports.addresses[index], role: roleOf(world, id) })),
     clients: injector.gateway.clients.map(({ number, sessionId, connection }) => ({
@@ -110,8 +109,7 @@ const awaitFault: Route = (sandbox, _body, id) => {
 
 const heal: Route = (sandbox) => {
   const round = sandbox.round()
-  round.stopChaos?.()
-  round.stopChaos = undefined
+  round.setChaos(false)
   round.injector.heal()
   return respondWhen(
     round,
@@ -122,8 +120,7 @@ const heal: Route = (sandbox) => {
 }
 
 const chaos: Route = (sandbox) => {
-  const round = sandbox.round()
-  round.stopChaos ??= startChaos(round, round.seed)
+  sandbox.round().setChaos(true)
   return [200, statusOf(sandbox)]
 }
 

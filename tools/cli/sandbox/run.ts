@@ -19,6 +19,7 @@ export interface SandboxFlags extends JsonFlag {
   readonly servers: number
   readonly observers: number
   readonly chaos?: true
+  readonly except?: readonly string[]
   readonly seed?: number
 }
 
@@ -27,14 +28,14 @@ const SEED_COUNT = 1_000_000
 
 /** Serves until a signal arrives, or until the command in `words` ends. Resolves to the exit code. */
 export const runSandbox = async (flags: SandboxFlags, words: readonly string[]): Promise<number> => {
-  const { servers: voters, observers, seed = randomInt(SEED_COUNT) } = flags
-  const stop = stopOnSignal('once')
+  const { servers: voters, observers, except = [], seed = randomInt(SEED_COUNT) } = flags
+  const stop = stopOnSignal()
   let violation: string | undefined
   const onViolation = (error: unknown): void => {
     violation = problemOf(error)
     stop.abort()
   }
-  const sandbox = await openSandbox({ voters, observers, seed, hasChaos: flags.chaos === true, onViolation })
+  const sandbox = await openSandbox({ voters, observers, seed, except, hasChaos: flags.chaos === true, onViolation })
   const connectString = sandbox.ports.addresses.join(',')
   const control = `http://${await addressOf(openControl(sandbox))}`
   const text = `connect string: ${connectString}\ncontrol: ${control}\nseed: ${seed}`
@@ -68,14 +69,18 @@ const runCommand = async (
 ): Promise<number> => {
   const child = spawn(program, args, { env, stdio: 'inherit' })
   // Ctrl-C also reaches the command, which may need the ensemble to clean up.
-  const terminate = (): void => void setTimeout(() => child.kill(), GRACE_MS)
+  const terminate = (): void => {
+    setTimeout(() => child.kill('SIGTERM'), TERMINATE_AFTER_MS)
+    setTimeout(() => child.kill('SIGKILL'), KILL_AFTER_MS)
+  }
   if (stop.aborted) terminate()
   else stop.addEventListener('abort', terminate)
   await once(child, 'exit')
   return child.exitCode ?? SIGNAL_BASE + constants.signals[child.signalCode ?? 'SIGTERM']
 }
 
-const GRACE_MS = 2000
+const TERMINATE_AFTER_MS = 2000
+const KILL_AFTER_MS = 10_000
 
 /** Returns the report after a failure, and one line after a success. */
 const conclusionOf = (round: Round, exitCode: number, firstSeed: number): string => {

@@ -8,6 +8,8 @@ import { makeSimulation } from '../../../model/testing/simulation.js'
 
 export interface SandboxOptions extends SimulationOptions {
   readonly hasChaos: boolean
+  /** The kinds of fault that are never chosen at random. */
+  readonly except: readonly string[]
   /** Called if a server violates an invariant, which stops the simulation. */
   readonly onViolation: (error: unknown) => void
 }
@@ -17,8 +19,9 @@ export interface Round extends Simulation, RealTimeRun {
   readonly seed: number
   /** The faults from the HTTP interface. A fault's id is its index. */
   readonly injections: Injection[]
-  /** Defined while random faults are injected. */
-  stopChaos: (() => void) | undefined
+  readonly hasChaos: () => boolean
+  /** Starts or stops the random faults. */
+  readonly setChaos: (isOn: boolean) => void
 }
 
 export interface Sandbox {
@@ -45,11 +48,17 @@ export const openSandbox = async (options: SandboxOptions): Promise<Sandbox> => 
   return { ports, round: () => round, reset: () => (resetting = resetting.then(replaceRound)) }
 }
 
-const startRound = async ({ hasChaos, onViolation, ...options }: SandboxOptions): Promise<Round> => {
+const startRound = async ({ hasChaos, except, onViolation, ...options }: SandboxOptions): Promise<Round> => {
   const simulation = makeSimulation(options)
   await warmUp(simulation)
   const { stop, stopped } = runInRealTime(simulation)
   stopped.catch(onViolation)
-  const stopChaos = hasChaos ? startChaos(simulation, options.seed) : undefined
-  return { ...simulation, seed: options.seed, injections: [], stopChaos, stop, stopped }
+  const { seed } = options
+  let stopChaos: (() => void) | undefined
+  const setChaos = (isOn: boolean): void => {
+    if (!isOn) stopChaos?.()
+    stopChaos = isOn ? (stopChaos ?? startChaos(simulation, seed, except)) : undefined
+  }
+  setChaos(hasChaos)
+  return { ...simulation, seed, injections: [], hasChaos: () => stopChaos !== undefined, setChaos, stop, stopped }
 }
