@@ -70,6 +70,12 @@ describe('the package', () => {
     for (const name of ['fp-ts', 'asn1js', '@peculiar/x509']) expect(licenses).toContain(`== ${name} `)
   })
 
+  it('includes the declarations of fp-ts, but no copy of those of fast-check', () => {
+    const files = createPackageFromTarballData(readFileSync(packed.tarball)).listFiles()
+    expect(files.filter((name) => name.includes('/fp-ts/'))).not.toEqual([])
+    expect(files.filter((name) => /fast-check.*\.d\.[cm]?ts$/.test(name))).toEqual([])
+  })
+
   it('prints its version', () => {
     const { stdout } = spawnSync(zab, ['--version'], { encoding: 'utf8' })
     expect(stdout).toBe('0.1.0\n')
@@ -110,8 +116,8 @@ describe('a project with only the package installed', () => {
     expect(stdout.trim()).not.toBe('')
   })
 
-  it('type-checks every entry point', () => {
-    const source = `${reexport(ENTRY_POINTS)}
+  it('type-checks every entry point but zab/testing, whose types need fast-check', () => {
+    const source = `${reexport(ENTRY_POINTS.filter((name) => name !== 'zab/testing'))}
 import { connect } from 'zab/client'
 export const path: Promise<string> = connect('127.0.0.1').then((client) => client.create('/a'))
 // @ts-expect-error a path must be a string

@@ -1,0 +1,110 @@
+/** Compiles the TypeScript samples of the docs against the packed package, and runs the tutorial of docs/testing.md. */
+import { spawnSync } from 'node:child_process'
+import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import * as t from 'io-ts'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { jsonOf } from '../support/json.js'
+import type { Packed } from '../support/packed.js'
+import { installInProject, pack } from '../support/packed.js'
+import { samplesIn } from '../support/samples.js'
+import { ROOT } from '../support/server-process.js'
+
+let packed: Packed = { folder: '', tarball: '' }
+let project = ''
+beforeAll(() => {
+  packed = pack()
+  project = installInProject(packed)
+  mkdirSync(join(project, 'node_modules/@types'))
+  for (const name of ['fast-check', 'vitest', '@types/node'])
+    symlinkSync(join(ROOT, 'node_modules', name), join(project, 'node_modules', name))
+})
+afterAll(() => rmSync(packed.folder, { recursive: true, force: true }))
+
+const save = (path: string, content: string): void => {
+  mkdirSync(dirname(join(project, path)), { recursive: true })
+  writeFileSync(join(project, path), content)
+}
+
+const runTool = (script: string, ...args: readonly string[]) =>
+  spawnSync(process.execPath, [join(ROOT, 'node_modules', script), ...args], {
+    cwd: project,
+    encoding: 'utf8',
+    timeout: 280_000,
+  })
+
+describe('the TypeScript samples', () => {
+  const compile = (directory: string) => {
+    const compilerOptions = { strict: true, noEmit: true, module: 'nodenext', target: 'es2022', types: ['node'] }
+    save(`${directory}/tsconfig.json`, JSON.stringify({ compilerOptions }))
+    return runTool('@typescript/native/bin/tsc', '-p', directory)
+  }
+
+  it('compile under --strict', () => {
+    const docs = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
+    const setup = samplesIn('docs/client.md', 'js').find(({ code }) => code.includes('const hosts'))?.code
+    for (const page of ['README.md', ...docs.filter((name) => name.endsWith('.md')).map((name) => `docs/${name}`)]) {
+      const prelude = page === 'docs/client.md' ? `import { expect } from 'vitest'\n${setup}` : ''
+      for (const [index, { file, code }] of samplesIn(page, '(?:ts|typescript)').entries()) {
+        save(`samples/${page}/${index}.ts`, prelude + code)
+        // Other samples import this one by its name.
+        if (file !== undefined) save(`samples/${page}/${file}`, prelude + code)
+      }
+    }
+    expect(readdirSync(join(project, 'samples/docs'))).toEqual(expect.arrayContaining(['client.md', 'testing.md']))
+    expect(compile('samples')).toMatchObject({ status: 0, stdout: '' })
+  })
+
+  it('do not compile with a misspelled field of a generated scenario', () => {
+    for (const { file, code } of samplesIn('docs/testing.md', 'ts'))
+      save(`wrong/${file}`, code.replace('{ seed, faults }', '{ seed, fautls: faults }'))
+    expect(compile('wrong').stdout).toMatch(/lock\.test\.ts.* TS2339: .*'fautls'/)
+  })
+})
+
+describe('the tutorial of docs/testing.md', () => {
+  const samples = samplesIn('docs/testing.md', 'ts')
+  const versionsOf = (name: string) => samples.filter(({ file }) => file === name).map(({ code }) => code)
+  const [obviousJoin = '', correctJoin = ''] = versionsOf('join.ts')
+  const [obviousElection = ''] = versionsOf('election.ts')
+
+  const outcome = t.type({ status: t.string, failureMessages: t.array(t.string) })
+  const results = t.type({ testResults: t.array(t.type({ assertionResults: t.array(outcome) })) })
+
+  /** Saves the final version of each file, applies the replacements, and returns the outcomes of one test file. */
+  const run = (test: string, replacements: Readonly<Record<string, string>> = {}) => {
+    for (const { file = '', code } of samples) save(`tutorial/${file}`, replacements[file] ?? code)
+    // Vitest's JSON omits the cause of an error, which holds the report. Shrinking would take most of the time.
+    const options = { seed: 1, endOnFailure: true, includeErrorInReport: true }
+    save('setup.js', `import fc from 'fast-check'\nfc.configureGlobal(${JSON.stringify(options)})`)
+    save('vitest.config.js', "export default { test: { setupFiles: 'setup.js', testTimeout: 60_000 } }")
+    rmSync(join(project, 'results.json'), { force: true })
+    runTool('vitest/vitest.mjs', 'run', '--reporter=json', '--outputFile=results.json', `tutorial/${test}`)
+    const { testResults } = jsonOf(results, readFileSync(join(project, 'results.json'), 'utf8'))
+    return testResults.flatMap(({ assertionResults }) => assertionResults)
+  }
+
+  const failure = (report: RegExp) => [{ status: 'failed', failureMessages: [expect.stringMatching(report)] }]
+
+  it('fails with the obvious join.ts, and reports the create that took effect', () => {
+    expect(run('lock.test.ts', { 'join.ts': obviousJoin })).toMatchObject(
+      failure(/FAULT (?:loseResponse|delayRequest)[^]*TOOK EFFECT: \/lock\/n-/),
+    )
+  })
+
+  it('fails with delayRequest if the correct join.ts omits its sync', () => {
+    expect(run('lock.test.ts', { 'join.ts': correctJoin.replace(/^.*client\.sync\(.*\n/m, '') })).toMatchObject(
+      failure(/FAULT delayRequest[^]*TOOK EFFECT: \/lock\/n-/),
+    )
+  })
+
+  it('fails with the obvious election.ts, because leaders overlap', () => {
+    expect(run('election.test.ts', { 'election.ts': obviousElection })).toMatchObject(
+      failure(/expected \[ 'n-[^]*FAULT (?:expireSession|cutClient)/),
+    )
+  })
+
+  it.each(['lock.test.ts', 'election.test.ts', 'listen.test.ts'])('passes %s with the correct files', (test) => {
+    expect(run(test)).toMatchObject([{ status: 'passed', failureMessages: [] }])
+  })
+})
