@@ -1,0 +1,177 @@
+/** Tests the `zab sandbox` process: its output, its HTTP interface and its exit codes. */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { readdirSync } from 'node:fs'
+import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http'
+import { request } from 'node:http'
+import { createInterface } from 'node:readline'
+import { text } from 'node:stream/consumers'
+import * as t from 'io-ts'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { showSessionId } from '../../../src/service/session.js'
+import { connect } from '../../../src/shell/client/index.js'
+import { temporaryDirectory } from '../../support/ensemble.js'
+import { jsonOf } from '../../support/json.js'
+import { untilTrue, within } from '../../support/wait.js'
+import { runZab, zabProgram } from '../../support/zab-process.js'
+
+const announcement = t.type({ connectString: t.string, control: t.string, seed: t.number })
+
+/** Starts a sandbox in an empty directory, and waits until it prints its addresses. */
+const start = async (...flags: readonly string[]) => {
+  const cwd = temporaryDirectory()
+  const args = [zabProgram(), 'sandbox', '--json', ...flags]
+  const child = spawn(process.execPath, args, { cwd, stdio: ['ignore', 'pipe', 'inherit'] })
+  onTestFinished(() => void child.kill('SIGKILL'))
+  const [line]: unknown[] = await within('the addresses', once(createInterface(child.stdout), 'line'))
+  const addresses = jsonOf(announcement, String(line))
+
+  /** Sends a request such as `GET /tree`. Unlike `fetch`, `request` can set the Host header. */
+  const send = async (route: string, body: string | object = '', headers: OutgoingHttpHeaders = {}) => {
+    const [method, path] = route.split(' ')
+    const response = await new Promise<IncomingMessage>((resolve, reject) =>
+      request(addresses.control, { method, path, headers, agent: false }, resolve)
+        .on('error', reject)
+        .end(typeof body === 'string' ? body : JSON.stringify(body)),
+    )
+    const content = await text(response)
+    const isJson = response.headers['content-type']?.startsWith('application/json') === true
+    return { status: response.statusCode, body: isJson ? jsonOf(t.unknown, content) : content }
+  }
+  /** Returns the body of a response that must have status 200. */
+  const ask = async (route: string, fault?: object): Promise<unknown> => {
+    const { status, body } = await send(route, fault)
+    expect(status, JSON.stringify(body)).toBe(200)
+    return body
+  }
+  const client = async () => {
+    const connected = await connect(addresses.connectString, { sessionTimeoutMs: 40_000 })
+    onTestFinished(() => connected.close())
+    return connected
+  }
+  return { ...addresses, child, cwd, send, ask, client }
+}
+
+describe('zab sandbox', () => {
+  it('prints its addresses and seed as JSON, and serves its own tree beside another sandbox', async () => {
+    const [first, second] = await Promise.all([start('--seed', '7'), start('--servers', '1', '--observers', '1')])
+    expect(first.seed).toBe(7)
+    expect(first.control).toMatch(/^http:\/\/127\.0\.0\.1:\d+$/)
+    expect(first.connectString).toMatch(/^(?:127\.0\.0\.1:\d+,?){3}$/)
+    expect(second.connectString).toMatch(/^(?:127\.0\.0\.1:\d+,?){2}$/)
+    await (await first.client()).create('/first', 'a')
+    await (await second.client()).create('/second', 'b')
+    expect(await first.ask('GET /tree')).toEqual({ '/first': { data: 'a', version: 0, children: [] } })
+    expect(await second.ask('GET /tree')).toEqual({ '/second': { data: 'b', version: 0, children: [] } })
+  })
+
+  it.each(['SIGINT', 'SIGTERM'] as const)('exits with 0 on %s, and leaves its directory empty', async (signal) => {
+    const { child, cwd, client } = await start()
+    const writer = await client()
+    await writer.create('/a')
+    await writer.close()
+    child.kill(signal)
+    expect(await within('the exit', once(child, 'exit'))).toEqual([0, null])
+    expect(readdirSync(cwd)).toEqual([])
+  })
+})
+
+describe('the HTTP interface', () => {
+  it('injects a fault, reports when it has taken effect, and shows it in the status and the summary', async () => {
+    const { ask, client, connectString } = await start()
+    const writer = await client()
+    const fault = { kind: 'loseResponse', path: '/job' }
+    expect(await ask('POST /inject', fault)).toEqual({ id: 0, fault, state: 'waiting' })
+    const ended = ask('GET /faults/0')
+    await writer.create('/other')
+    await expect(writer.create('/job')).rejects.toMatchObject({ code: 'CONNECTIONLOSS' })
+    expect(await ended).toEqual({ id: 0, fault, state: 'done' })
+    expect(await ask('GET /tree')).toHaveProperty(['/job'])
+    expect(await ask('GET /summary')).toMatch(/FAULT loseResponse[^]*TOOK EFFECT: \/job/)
+    expect(await ask('GET /status')).toMatchObject({
+      connectString,
+      servers: connectString.split(',').map((address, index) => ({ id: index + 1, address })),
+      clients: [{ client: 0, session: showSessionId(writer.sessionId) }],
+      faults: [{ id: 0, fault, state: 'done' }],
+    })
+  })
+
+  it('rejects invalid requests without injecting a fault', async () => {
+    const { send, ask } = await start()
+    const valid = { kind: 'crash', server: 1 }
+    const cases: readonly (readonly [status: number, ...Parameters<typeof send>])[] = [
+      [400, 'POST /inject', { kind: 'explode' }],
+      [400, 'POST /inject', { ...valid, server: 4 }],
+      [400, 'POST /inject', { ...valid, unknown: 1 }],
+      [400, 'POST /inject', { kind: 'expireSession', client: 0 }],
+      [400, 'POST /inject', { kind: 'expireSession', client: '0x123' }],
+      [400, 'POST /inject', 'kind=crash'],
+      [403, 'POST /inject', valid, { origin: 'https://example.org' }],
+      [403, 'POST /inject', valid, { host: 'example.org' }],
+      [404, 'GET /inject'],
+      [404, 'GET /unknown'],
+      [404, 'GET /faults/0'],
+      [413, 'POST /inject', JSON.stringify(valid).padEnd(65_537)],
+    ]
+    for (const [index, [status, ...args]] of cases.entries())
+      expect(await send(...args), `case ${index}`).toEqual({ status, body: { error: expect.any(String) } })
+    expect(await ask('POST /inject', valid)).toEqual({ id: 0, fault: valid, state: 'done' })
+  })
+
+  it('heals a crashed server, cancels a waiting fault and stops the random faults', async () => {
+    const { ask, client } = await start('--seed', '1')
+    expect(await ask('POST /chaos')).toMatchObject({ chaos: true })
+    await ask('POST /inject', { kind: 'crash', server: 1 })
+    await ask('POST /inject', { kind: 'loseRequest' })
+    expect(await ask('GET /status')).toHaveProperty('servers.0.role', 'down')
+    const healed = await ask('POST /heal')
+    expect(healed).toMatchObject({ chaos: false })
+    expect(healed).toHaveProperty('servers.0.role', expect.stringMatching(/^(?:lead|follow)/))
+    expect(await ask('GET /faults/1')).toMatchObject({ state: 'cancelled' })
+    // The first random fault would follow at most two responses.
+    const writer = await client()
+    for (let count = 0; count < 10; count += 1) await writer.create(`/${count}`)
+    expect(
+      String(await ask('GET /summary'))
+        .split('FAULT heal')
+        .slice(1),
+    ).toEqual([expect.not.stringContaining('FAULT')])
+  })
+
+  it('resets to an empty tree on the same ports, and expires an old session instead of reusing its id', async () => {
+    // A session id contains its server's id, so both clients must use the same server.
+    const { ask, client, connectString } = await start('--seed', '1', '--servers', '1')
+    const old = await client()
+    const { sessionId } = old
+    await old.create('/old')
+    expect(await ask('POST /reset')).toMatchObject({ connectString, seed: 2, faults: [] })
+    expect(await ask('GET /tree')).toEqual({})
+    const fresh = await client()
+    expect(fresh.sessionId).not.toBe(sessionId)
+    await fresh.create('/new', '', { ephemeral: true })
+    await untilTrue('the old session expires', () => old.state === 'expired')
+    expect(await fresh.ephemerals()).toEqual(['/new'])
+  })
+})
+
+describe('zab sandbox -- COMMAND', () => {
+  const WARNING = /^warning: .*ZAB_CONNECT/m
+
+  it('passes on the addresses and standard output, and exits with the code of the command after a report', () => {
+    const script = 'echo "$ZAB_CONNECT $ZAB_CONTROL"; "$@" cli "$ZAB_CONNECT" create /a >&2; exit 7'
+    const command = ['sh', '-c', script, 'sh', process.execPath, zabProgram()]
+    const { status, stdout, stderr } = runZab('sandbox', '--json', '--', ...command)
+    const { connectString, control } = jsonOf(announcement, stderr.split('\n')[0] ?? '')
+    expect({ status, stdout }).toEqual({ status: 7, stdout: `${connectString} ${control}\n` })
+    expect(stderr).toMatch(/client 0 +create \/a/)
+    expect(stderr).not.toMatch(WARNING)
+  })
+
+  it.each([
+    [0, 'succeeds without connecting', ['sh', '-c', ':'], WARNING],
+    [137, 'is killed', ['sh', '-c', 'kill -9 $$'], WARNING],
+    [2, 'does not exist', ['no-such-program'], /no-such-program/],
+  ])('exits with %i and a message if the command %s', (code, _title, command, message) => {
+    expect(runZab('sandbox', '--', ...command)).toMatchObject({ status: code, stderr: expect.stringMatching(message) })
+  })
+})
