@@ -82,6 +82,7 @@ const conformance = (evidence: string): Check => ({
 
 const ADDRESS = 'zab conform 127.0.0.1:2181'
 const address = (evidence: string): Check => ({ kind: 'elsewhere', by: 'test/interop/address.test.ts', evidence })
+const sandbox = (evidence: string): Check => ({ kind: 'elsewhere', by: 'test/interop/sandbox.test.ts', evidence })
 
 const checks: Readonly<Record<string, Check>> = {
   'npm start': { kind: 'elsewhere', by: 'test/faults/lifecycle.test.ts', evidence: 'bootstrap.mjs' },
@@ -166,6 +167,8 @@ const checks: Readonly<Record<string, Check>> = {
   [`${CONFORM} --scenario log-gap-5`]: conformance("'log-gap-5'"),
   [`${CONFORM} --scenario 3:write,snap-kill`]: conformance('3:write,snap-kill'),
   [`${CONFORM} --scenario 3:write,snap,tail,sync,crash`]: conformance('3:write,snap,tail,sync,crash'),
+  'zab sandbox --chaos -- python3 jobs.py': sandbox("runDocumented('jobs.py'"),
+  'zab sandbox -- python3 expiry.py': sandbox("runDocumented('expiry.py'"),
   'zab museum --search': { kind: 'elsewhere', by: GROUPS, evidence: '${ZAB} museum --search' },
   'zab museum ZK-4643': { kind: 'elsewhere', by: 'test/docs/exercises.test.ts', evidence: 'docs/exercises.md' },
   'zab prove --only promise --conjunct "one leader per promise"': {

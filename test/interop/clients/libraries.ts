@@ -13,13 +13,17 @@ const here = (path: string): string => fileURLToPath(new URL(path, import.meta.u
 /** A Java compiler that needs no JDK. */
 const COMPILER_JAR = '/usr/share/java/eclipse-jdt-core.jar'
 
+/** Compiles Java source files into a directory. */
+export const compileJava = (files: readonly string[], classPath: string, directory: string): void => {
+  const compiler = ['-cp', COMPILER_JAR, 'org.eclipse.jdt.internal.compiler.batch.Main', '-11', '-nowarn', '-proc:none']
+  execFileSync('java', [...JAVA_OPTIONS, ...compiler, '-cp', classPath, '-d', directory, ...files])
+}
+
 /** Compiles all programs into a directory. */
 export const compile = (directory: string): void => {
   const sources = readdirSync(here('java')).filter((name) => name.endsWith('.java'))
-  const compiler = ['-cp', COMPILER_JAR, 'org.eclipse.jdt.internal.compiler.batch.Main', '-11', '-nowarn', '-proc:none']
-  const libraries = ['-cp', apacheClassPath()]
   const files = sources.map((name) => here(`java/${name}`))
-  execFileSync('java', [...JAVA_OPTIONS, ...compiler, ...libraries, '-d', directory, ...files])
+  compileJava(files, apacheClassPath(), directory)
   const warnings = ['-std=gnu11', '-Wall', '-Wextra', '-Werror']
   const output = join(directory, 'client')
   execFileSync('gcc', [...warnings, '-DTHREADED', '-o', output, here('c/client.c'), '-lzookeeper_mt'])
