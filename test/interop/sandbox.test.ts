@@ -64,8 +64,8 @@ describe('docs/testing.md', () => {
     return zab(command.code.trim().replace('zab sandbox', `sandbox --seed ${seed}`).split(' '), directory)
   }
 
-  it('expiry.py passes the lock to the waiter', () => {
-    const { status, stderr } = runDocumented('expiry.py', 1)
+  it('test_expiry.py passes the lock to the waiter', () => {
+    const { status, stderr } = runDocumented('test_expiry.py', 1)
     expect(status, stderr).toBe(0)
   })
 
