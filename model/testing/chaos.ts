@@ -40,9 +40,7 @@ export const startChaos = (
     if (!isActive) return
     world.driver.schedule(IDLE_MS, disturbIdleClients)
     // A client that has lost a response may be deadlocked on its own node. An expiry would hide that bug.
-    const clients = injector.gateway.clients.filter(
-      (each) => each.connection !== undefined && each.serverOfLostWrite === undefined,
-    )
+    const clients = injector.gateway.clients.filter((each) => each.connection !== undefined && !each.hasLostWrite)
     const choices = faults.filter(isClientFault)
     const [client, fault] = [clients[idleRandom.below(clients.length)], choices[idleRandom.below(choices.length)]]
     const isIdle = world.nowMs() - (timeline.steps.at(-1)?.atMs ?? 0) >= IDLE_MS

@@ -5,7 +5,7 @@
 import { ALL, kindsRemovedBy, WatchTable, watchSetBy } from '../../src/client/watches.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { ConnectionId, ServerEvent } from '../../src/server/event.js'
-import { isOrdered } from '../../src/server/replies.js'
+import { isOrdered } from '../../src/server/ordered.js'
 import type { Request, SetWatches } from '../../src/service/request.js'
 import type { ClientMessage, ConnectResponse, Reply, WatchNotification } from '../../src/service/response.js'
 import type { SessionId } from '../../src/service/session.js'
@@ -27,8 +27,8 @@ export class ClientRecord {
   /** The highest xid that the servers have received in this session. */
   lastXid = 0
   watches = new WatchTable<true>()
-  /** The server that received the latest write whose response was lost. */
-  serverOfLostWrite: ServerId | undefined
+  /** Whether the response to one of the client's writes was lost. */
+  hasLostWrite = false
   /** Traffic is delayed and new connections are refused until this time. */
   cutUntilMs = 0
   /** New connections are refused while the session is being expired. */
@@ -133,7 +133,7 @@ export class Gateway {
     client.connection = undefined
     for (const { step } of inFlight.values()) {
       step.state = { kind: 'lost' }
-      if (step.key !== undefined) client.serverOfLostWrite = server
+      if (step.key !== undefined) client.hasLostWrite = true
     }
     endpoint.deliver('closed')
     // The server may be in the middle of a step.

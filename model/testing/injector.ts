@@ -56,8 +56,6 @@ export class Injector implements Interceptor {
   private readonly recent = new Set<ClientRecord>()
   /** The number of calls to `heal`. A pending restart from before the last one is obsolete. */
   private healCount = 0
-  /** The end of the latest `delayRequest`. */
-  private stalledUntilMs = 0
   /** The clients whose next connection goes to a lagging server, with the duration of the lag. */
   private readonly moving = new Map<ClientRecord, number>()
 
@@ -124,15 +122,9 @@ export class Injector implements Interceptor {
   // --- the gateway's hooks
 
   route(client: ClientRecord, server: ServerId): ServerId {
-    const { world } = this
-    // Apache ZooKeeper makes a read wait for the session's earlier writes at the same server, even after a reconnect.
-    // Our server does not. Only at another server is a delayed write invisible in both.
-    const excluded = [
-      ...(world.nowMs() < this.stalledUntilMs ? [client.serverOfLostWrite] : []),
-      ...(this.moving.has(client) ? [leaderOf(world)] : []),
-    ]
-    const allowed = servingIn(world).filter((id) => !excluded.includes(id))
-    return excluded.length === 0 || allowed.includes(server) ? server : (allowed[0] ?? server)
+    if (!this.moving.has(client)) return server
+    const learners = servingIn(this.world).filter((id) => id !== leaderOf(this.world))
+    return learners.includes(server) ? server : (learners[0] ?? server)
   }
 
   onConnected({ client, server }: Connection): void {
@@ -148,17 +140,15 @@ export class Injector implements Interceptor {
     const injection = this.take(client, paths, ['loseResponse', 'loseRequest', 'delayRequest'])
     if (injection === undefined) return 'deliver'
     const { fault } = injection
-    // With one server, the client cannot reconnect to another one and miss its write.
-    if (fault.kind !== 'delayRequest' || this.world.servers.length === 1) {
+    if (fault.kind === 'loseResponse' || fault.kind === 'loseRequest') {
       const { connection } = client
       this.finishWhen(injection, () => client.connection !== connection)
-      return fault.kind === 'loseRequest' ? 'loseRequest' : 'loseResponse'
+      return fault.kind
     }
     // A write that reaches the leader after its session has reconnected is refused (SESS-4). To take effect late, it
     // must be proposed now and committed later.
     const ms = durationOf(fault, DEFAULT_REQUEST_DELAY_MS)
     this.world.driver.stallDisks(ms)
-    this.stalledUntilMs = Math.max(this.stalledUntilMs, this.world.nowMs() + ms)
     this.finishAfter(injection, ms + COMMIT_MS)
     return 'abandon'
   }

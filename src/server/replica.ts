@@ -20,7 +20,7 @@ import type { Transaction, TransactionRecord } from '../service/transaction.js'
 import { auditClosing } from './audit.js'
 import { checkedStep } from './claims.js'
 import type { ServerConfig } from './config.js'
-import { accept, close, connectionOfSession, reject } from './connections.js'
+import { accept, close, connectionOfSession, reject, releaseAbandonedWrite } from './connections.js'
 import { reportLeaderLoss, reportQuorumLoss, reportSynchronization } from './diagnostics.js'
 import { checkDigest } from './divergence.js'
 import type { Packet } from './packet.js'
@@ -138,6 +138,7 @@ const deliver = (turn: Turn, entry: Entry<Transaction>): void => {
   trackSessions(turn, entry.transaction)
   if (config.isAudited && record.type === 'closeSession') auditClosing(turn, sessionId, changes)
   respondToWrite(turn, entry, result)
+  releaseAbandonedWrite(turn, entry.transaction)
   saveSnapshotWhenDue(turn)
   // READ-2: complete syncs after each commit, even within one step. Reads queued behind a sync must not see later
   // commits.

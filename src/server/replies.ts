@@ -33,37 +33,10 @@ import {
   touch,
 } from './connections.js'
 import type { ConnectionId } from './event.js'
+import { isOrdered, isUnfinished } from './ordered.js'
 import { OK, restoreWatches, serveLocally } from './reads.js'
 import type { ImmediateRequest } from './reads.js'
-import type { Connection, Draft, OrderedRequest, PendingRequest, Turn } from './state.js'
-
-/** Returns true if the request must go through the leader. FWD-1. */
-export const isOrdered = (request: Request): request is OrderedRequest => {
-  switch (request.op) {
-    case 'create':
-    case 'create2':
-    case 'createContainer':
-    case 'createTTL':
-    case 'delete':
-    case 'deleteContainer':
-    case 'setData':
-    case 'setACL':
-    case 'multi':
-    case 'reconfig':
-    case 'createSession':
-    case 'closeSession':
-    case 'sync':
-      return true
-    default:
-      // The compiler checks that the list above is complete.
-      request satisfies Exclude<Request, OrderedRequest>
-      return false
-  }
-}
-
-/** Returns true for a write or sync whose outcome is not known yet. */
-export const isUnfinished = ({ request, outcome }: PendingRequest): boolean =>
-  outcome === undefined && isOrdered(request)
+import type { Connection, Draft, PendingRequest, Turn } from './state.js'
 
 // --- Adding and completing requests
 

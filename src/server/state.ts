@@ -81,8 +81,11 @@ export interface Connection {
   readonly responses: 'flowing' | 'awaiting'
   /** The bytes that the server may still send before it waits for the client to read. */
   readonly credit: number
-  /** Reading is paused when this connection (`full`) or the whole server (`busy`) has too many pending requests. */
-  readonly reading: 'on' | 'full' | 'busy'
+  /**
+   * Reading is paused when this connection (`full`) or the whole server (`busy`) has too many pending requests, and
+   * while the session has an abandoned write (`behind`).
+   */
+  readonly reading: 'on' | 'full' | 'busy' | 'behind'
   readonly lastTouch: LastTouch
 }
 
@@ -166,6 +169,8 @@ export interface Server {
   readonly connections: SortedMap<ConnectionId, Connection>
   /** The connection of each session on this server. */
   readonly connectionOf: SortedMap<SessionId, ConnectionId>
+  /** The xid of each session's last write that is still in flight although its connection has closed. FWD-2. */
+  readonly abandonedWrites: SortedMap<SessionId, number>
   /** The number of pending requests across all connections. */
   readonly outstandingRequests: number
   /** The approximate memory of all pending requests. */

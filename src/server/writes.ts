@@ -26,7 +26,7 @@ import { continueLater, NO_SESSION } from './connections.js'
 import type { ForwardedRequest, Packet } from './packet.js'
 import { ensembleOf } from './reconfiguration.js'
 import { queueSync, runCore } from './replica.js'
-import { isOrdered } from './replies.js'
+import { isOrdered } from './ordered.js'
 import type { Closing, Draft, Leadership, Outstanding, SessionTracker, Turn } from './state.js'
 import * as Trackers from './tracker.js'
 

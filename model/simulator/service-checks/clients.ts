@@ -9,7 +9,7 @@
  */
 import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
-import { isOrdered } from '../../../src/server/replies.js'
+import { isOrdered } from '../../../src/server/ordered.js'
 import { memoryOf } from '../../../src/server/requests.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
 import type { ConnectionId } from '../../../src/server/event.js'

@@ -1,7 +1,7 @@
 /** Invariants of a server's connection state. */
 import * as Sequences from '../../../src/core/sequence.js'
 import * as SortedMaps from '../../../src/service/sorted-map.js'
-import { isUnfinished } from '../../../src/server/replies.js'
+import { isUnfinished } from '../../../src/server/ordered.js'
 import type { Connection, Server } from '../../../src/server/state.js'
 import { sumOf } from './step.js'
 
@@ -76,10 +76,12 @@ const INVARIANTS: readonly Invariant[] = [
       connections.every(({ id, reading }) => reading !== 'busy' || Sequences.toArray(paused).includes(id)),
   },
   {
-    claim: 'every paused connection has a pending request whose completion can resume it',
-    holds: (_, connections) =>
-      connections.every(
-        ({ reading, phase, pending }) => reading === 'on' || phase !== 'open' || !Sequences.isEmpty(pending),
+    claim: 'every paused connection has a pending request or an abandoned write whose completion can resume it',
+    holds: ({ abandonedWrites }, connections) =>
+      connections.every(({ reading, phase, pending, sessionId }) =>
+        reading === 'behind'
+          ? SortedMaps.has(abandonedWrites, sessionId)
+          : reading === 'on' || phase !== 'open' || !Sequences.isEmpty(pending),
       ),
   },
 ]

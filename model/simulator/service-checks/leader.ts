@@ -16,7 +16,7 @@ import type { MultiOperation, SetAclRequest, WriteRequest } from '../../../src/s
 import type { SessionId } from '../../../src/service/session.js'
 import { showSessionId } from '../../../src/service/session.js'
 import type { Transaction, TransactionRecord } from '../../../src/service/transaction.js'
-import { isOrdered } from '../../../src/server/replies.js'
+import { isOrdered } from '../../../src/server/ordered.js'
 import { requestKey } from '../../consistency/history/history.js'
 import type { Result } from '../../sequential/result.js'
 import type { TimerModel } from './lifetimes.js'
