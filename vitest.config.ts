@@ -3,6 +3,8 @@
  * `--mode any PATH` runs the files under a path, regardless of their group.
  */
 import { availableParallelism } from 'node:os'
+import { join, relative } from 'node:path'
+import type { Plugin } from 'vitest/config'
 import { defineConfig } from 'vitest/config'
 import { groupOf, groups, testFiles } from './test/groups/groups.js'
 
@@ -19,6 +21,21 @@ const common = { testTimeout: 300_000, hookTimeout: 300_000, setupFiles: 'test/s
 /** Workers are reused, because loading the sources takes longer than running most files. */
 const computing = { ...common, isolate: false, maxWorkers: Math.min(8, availableParallelism()) }
 
+const BUILT = /\/dist\/(src|spec|model|proofs|oracle)\/.*\.js$/
+
+/**
+ * Redirects imports of the sources to dist/, which Node loads directly. Vitest turns each use of an import into a
+ * getter call, which slows long computations by about 40%. `--mode any` runs the sources, for exact stack traces.
+ */
+const useBuild: Plugin = {
+  name: 'use-build',
+  enforce: 'pre',
+  resolveId: (source, importer = '') => {
+    const built = join(import.meta.dirname, 'dist', relative(import.meta.dirname, join(importer, '..', source)))
+    return source.startsWith('.') && BUILT.test(built) ? built : undefined
+  },
+}
+
 const optionsFor = (mode: string) => {
   const files = testFiles()
   if (mode === 'any') return { ...computing, include: [...files] }
@@ -27,7 +44,7 @@ const optionsFor = (mode: string) => {
     return { ...computing, include: ['test/**/*.test.ts'], exclude, env: SAMPLE }
   }
   const own = files.filter((file) => groupOf(file) === mode)
-  if (mode === 'explore') return { ...computing, include: [...own, SAMPLED] }
+  if (mode === 'explore') return { ...computing, include: [...own, SAMPLED], server: { deps: { external: [BUILT] } } }
   const stages = [
     // Tests of real servers mostly wait, so four run at once.
     { name: 'parallel', include: own.filter((file) => !EXCLUSIVE.test(file)), maxWorkers: 4 },
@@ -38,4 +55,7 @@ const optionsFor = (mode: string) => {
   }
 }
 
-export default defineConfig(({ mode }) => ({ test: { globalSetup: 'test/support/setup.ts', ...optionsFor(mode) } }))
+export default defineConfig(({ mode }) => ({
+  plugins: mode === 'explore' ? [useBuild] : [],
+  test: { globalSetup: 'test/support/setup.ts', ...optionsFor(mode) },
+}))
