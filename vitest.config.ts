@@ -6,7 +6,7 @@ import { availableParallelism } from 'node:os'
 import { join, relative } from 'node:path'
 import type { Plugin } from 'vitest/config'
 import { defineConfig } from 'vitest/config'
-import { groupOf, groups, testFiles } from './test/groups/groups.js'
+import { EXPLORE_TIMEOUT_MS, groupOf, groups, testFiles } from './test/groups/groups.js'
 
 /** This file runs a few seeds in `npm test` and all of its seeds in the explore group. */
 const SAMPLED = 'test/model/simulator/world.test.ts'
@@ -44,7 +44,11 @@ const optionsFor = (mode: string) => {
     return { ...computing, include: ['test/**/*.test.ts'], exclude, env: SAMPLE }
   }
   const own = files.filter((file) => groupOf(file) === mode)
-  if (mode === 'explore') return { ...computing, include: [...own, SAMPLED], server: { deps: { external: [BUILT] } } }
+  if (mode === 'commands') return { ...computing, include: own }
+  if (mode === 'explore') {
+    const timeouts = { testTimeout: EXPLORE_TIMEOUT_MS, hookTimeout: EXPLORE_TIMEOUT_MS }
+    return { ...computing, ...timeouts, include: [...own, SAMPLED], server: { deps: { external: [BUILT] } } }
+  }
   const stages = [
     // Tests of real servers mostly wait, so four run at once.
     { name: 'parallel', include: own.filter((file) => !EXCLUSIVE.test(file)), maxWorkers: 4 },

@@ -28,11 +28,12 @@ export const runGroup = async (
 ): Promise<Outcome> => {
   const missing = missingFor(group)
   if (missing.length > 0) return { kind: 'not run', missing }
+  const timeout = group.timeoutMs ?? COMMAND_TIMEOUT_MS
   const failed: string[] = []
   for (const command of group.commands) {
     onCommand(command)
     // With exec, a signal reaches the command and not only its shell.
-    const child = spawn(`exec ${command}`, { shell: true, stdio: 'inherit', signal, timeout: COMMAND_TIMEOUT_MS })
+    const child = spawn(`exec ${command}`, { shell: true, stdio: 'inherit', signal, timeout })
     await once(child, 'exit')
     if (child.exitCode !== 0 || child.killed) failed.push(command)
   }

@@ -27,27 +27,20 @@ const detectable = ids.flatMap((id): readonly (readonly [CatalogueId, Detectable
 const isSmall = ({ bounds: { servers, timeouts, restarts } }: Detectable): boolean =>
   servers < 3 || timeouts + restarts === 0
 
-/** A timeout that allows for a heavily loaded machine. */
-const TIMEOUT_MS = 300_000
-
 describe('exploration', () => {
-  it.each(detectable)(
-    'finds the recorded counterexample for %s',
-    (id, target) => {
-      const exploration = exploreBug(catalogue[id], target, 'shortest')
-      const { verdict, counterexample } = exploration
-      expect([verdict, counterexample?.violation.id, counterexample?.path.length]).toEqual([
-        'Violated',
-        target.check,
-        target.steps,
-      ])
-      const report = renderExplorationReport(catalogue[id], target, exploration, (clause) => titles.get(clause))
-      const file = `${golden}${id}.txt`
-      if (process.env['ZAB_GOLDEN'] === 'write') writeFileSync(file, report)
-      else expect(report).toBe(readFileSync(file, 'utf8'))
-    },
-    TIMEOUT_MS,
-  )
+  it.each(detectable)('finds the recorded counterexample for %s', (id, target) => {
+    const exploration = exploreBug(catalogue[id], target, 'shortest')
+    const { verdict, counterexample } = exploration
+    expect([verdict, counterexample?.violation.id, counterexample?.path.length]).toEqual([
+      'Violated',
+      target.check,
+      target.steps,
+    ])
+    const report = renderExplorationReport(catalogue[id], target, exploration, (clause) => titles.get(clause))
+    const file = `${golden}${id}.txt`
+    if (process.env['ZAB_GOLDEN'] === 'write') writeFileSync(file, report)
+    else expect(report).toBe(readFileSync(file, 'utf8'))
+  })
 
   it('covers most bugs and has one report for each of them', () => {
     expect(2 * detectable.length).toBeGreaterThan(ids.length)

@@ -28,7 +28,7 @@ describe('the directory lock under every interleaving', () => {
     const result = await explore(['lock.1'], [realAlgorithm, realAlgorithm, realAlgorithm], 1, LIMIT)
     expectNoViolation(result)
     expect(result.states).toBeGreaterThan(1000)
-  }, 180_000)
+  })
 })
 
 test('never has two owners while it is released and reacquired', async () => {
