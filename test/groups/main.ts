@@ -33,12 +33,14 @@ const detailsOf = (outcome: Outcome): readonly string[] => {
 const program = new Command('npm run test:all --')
   .description('Run the tests that npm test leaves out.')
   .addArgument(new Argument('[groups...]', 'groups to run; all by default').choices(groups.map(({ name }) => name)))
+  .option('--except', 'select all groups but the named ones')
   .option('--install', 'install missing packages instead of running tests')
   .addHelpText('after', HELP)
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? EXIT.held : EXIT.usage))
   .parse()
 
-const selected = groups.filter(({ name }) => program.args.length === 0 || program.args.includes(name))
+const isExcept = program.opts()['except'] === true
+const selected = groups.filter(({ name }) => program.args.length === 0 || program.args.includes(name) !== isExcept)
 
 const install = (): number => {
   for (const command of installCommands(selected.flatMap(missingFor))) {
