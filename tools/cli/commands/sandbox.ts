@@ -26,7 +26,7 @@ export const addSandbox: AddCommand = (program, finish) => {
     .option('--servers <number>', 'number of voters', integerBetween(1, MAX_SERVERS), 3)
     .option('--observers <number>', 'number of observers', integerBetween(0, MAX_SERVERS), 0)
     .option('--chaos', 'inject random faults')
-    .addOption(new Option('--except <kinds...>', 'leave these kinds out of the random faults').choices(KINDS))
+    .addOption(new Option('--without <kinds...>', 'leave these kinds out of the random faults').choices(KINDS))
     .option('--seed <number>', 'seed of the faults and delays (default: random)', integerBetween(0, 0xffff_ffff))
     .option('--json', 'print the addresses as one line of JSON')
     .action(async (words: readonly string[], flags: SandboxFlags) => {

@@ -19,7 +19,7 @@ export interface SandboxFlags extends JsonFlag {
   readonly servers: number
   readonly observers: number
   readonly chaos?: true
-  readonly except?: readonly string[]
+  readonly without?: readonly string[]
   readonly seed?: number
 }
 
@@ -28,7 +28,7 @@ const SEED_COUNT = 1_000_000
 
 /** Serves until a signal arrives, or until the command in `words` ends. Resolves to the exit code. */
 export const runSandbox = async (flags: SandboxFlags, words: readonly string[]): Promise<number> => {
-  const { servers: voters, observers, except = [], seed = randomInt(SEED_COUNT) } = flags
+  const { servers: voters, observers, without: except = [], seed = randomInt(SEED_COUNT) } = flags
   const stop = stopOnSignal()
   let violation: string | undefined
   const onViolation = (error: unknown): void => {
