@@ -28,7 +28,7 @@ const MAX_STEP_MS = 100
 /** The simulated time in which the servers may elect their first leader before the ports open. */
 const STARTUP_MS = 5000
 
-/** Lets the servers start to serve, and sets their wall clocks to the real time. Takes a few milliseconds. */
+/** Lets the servers start to serve, and sets their wall clocks to the real time. */
 export const warmUp = async (simulation: Simulation): Promise<void> => {
   const { world, scheduler } = simulation
   await scheduler.run(() => waitFor(simulation, () => areAllServing(world), STARTUP_MS), Infinity)

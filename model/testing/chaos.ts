@@ -13,11 +13,11 @@ const IDLE_MS = 5000
 export const startChaos = (
   { world, injector, timeline }: Simulation,
   seed: number,
-  except: readonly string[],
+  without: readonly string[],
 ): (() => void) => {
   const [random, idleRandom] = [makeRandom(seed), makeRandom(~seed)]
   const latestOfKind = new Map<string, Injection>()
-  const faults = DEFAULT_FAULTS.filter(({ kind }) => !except.includes(kind))
+  const faults = DEFAULT_FAULTS.filter(({ kind }) => !without.includes(kind))
   let isActive = true
 
   /** Submits fault number `count`, and the next one when this one is due. */

@@ -52,7 +52,7 @@ export class Injector implements Interceptor {
   readonly waiting = new Set<Injection>()
   /** The number of faults that have started. */
   startedCount = 0
-  /** The clients that have not closed or lost their sessions, ordered by their latest response. */
+  /** The clients that have not closed their sessions, ordered by their latest response. */
   private readonly recent = new Set<ClientRecord>()
   /** The number of calls to `heal`. A pending restart from before the last one is obsolete. */
   private healCount = 0
@@ -83,7 +83,7 @@ export class Injector implements Interceptor {
     const unknown = serversIn(fault).find((server) => !servers.includes(server))
     if (unknown !== undefined) refuse(`server ${unknown} does not exist. The servers are ${servers.join(', ')}`)
     const name = 'client' in fault ? fault.client : undefined
-    if (name === undefined && isClientFault(fault) && after === 0 && this.recent.size === 0)
+    if (name === undefined && isClientFault(fault) && after === 0 && this.latestLiveClient() === undefined)
       refuse(`${fault.kind} has no target, because no client with a session has received a response`)
     return { fault, client: name === undefined ? undefined : this.find(name), after: after ?? 0, state: 'waiting' }
   }
@@ -91,7 +91,7 @@ export class Injector implements Interceptor {
   /** Starts the fault, or holds it until its trigger. */
   submit(injection: Injection): void {
     this.waiting.add(injection)
-    if (injection.after === 0) this.trigger(injection, [...this.recent].at(-1))
+    if (injection.after === 0) this.trigger(injection, this.latestLiveClient())
   }
 
   /** Withdraws a fault that has not started. */
@@ -174,6 +174,10 @@ export class Injector implements Interceptor {
   }
 
   // --- faults
+
+  private latestLiveClient(): ClientRecord | undefined {
+    return [...this.recent].findLast(({ isExpiring, sessionId }) => !isExpiring && !hasEnded(this.world, sessionId))
+  }
 
   private find(name: number | string): ClientRecord {
     const { gateway } = this
@@ -276,7 +280,6 @@ export class Injector implements Interceptor {
         return () => !moving.has(client) || hasEnded(world, client.sessionId)
       case 'expireSession':
         client.isExpiring = true
-        this.recent.delete(client)
         world.driver.schedule(EXPIRY_NOTICE_MS, () => this.expire(client))
         return () => !client.isExpiring
     }

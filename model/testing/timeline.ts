@@ -1,7 +1,7 @@
 /** The timeline of a run: the requests, events and faults at the clients' connections, in order. */
 import { errorCode, errorNameOf } from '../../src/service/error.js'
 import type { Request } from '../../src/service/request.js'
-import type { Reply, ResponseBody } from '../../src/service/response.js'
+import type { MultiResult, Reply, ResponseBody } from '../../src/service/response.js'
 import { showRequest } from '../simulator/reports/show-request.js'
 
 /** One line of the timeline. It holds text instead of messages, which can be large. */
@@ -88,8 +88,13 @@ const showBody = (body: ResponseBody): string => {
     case 'getChildren2':
       return `[${[...body.children].join(', ')}]`
     case 'multi':
-      return `[${body.results.map((each) => (each.op === 'error' ? errorNameOf(each.error) : 'path' in each ? each.path : 'OK')).join(', ')}]`
+      return `[${body.results.map(showPart).join(', ')}]`
     default:
       return 'OK'
   }
+}
+
+const showPart = (result: MultiResult): string => {
+  if (result.op === 'error') return errorNameOf(result.error)
+  return 'path' in result ? result.path : 'OK'
 }

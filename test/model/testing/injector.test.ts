@@ -99,6 +99,14 @@ describe('expireSession', () => {
       expect([await codeOf(client.sync()), await codeOf(other.sync())]).toEqual(['OK', 'SESSIONEXPIRED'])
     }))
 
+  it('skips a client whose session has timed out', () =>
+    check(async (ensemble, _client, other) => {
+      await ensemble.inject({ kind: 'cutClient', client: 0 })
+      await ensemble.sleep(6000)
+      await ensemble.inject({ kind: 'expireSession' })
+      expect(await codeOf(other.sync())).toBe('SESSIONEXPIRED')
+    }))
+
   it('completes after an outage of the whole ensemble', () =>
     check(async (ensemble, client) => {
       await client.create('/lock', '', { ephemeral: true })

@@ -28,14 +28,14 @@ const SEED_COUNT = 1_000_000
 
 /** Serves until a signal arrives, or until the command in `words` ends. Resolves to the exit code. */
 export const runSandbox = async (flags: SandboxFlags, words: readonly string[]): Promise<number> => {
-  const { servers: voters, observers, without: except = [], seed = randomInt(SEED_COUNT) } = flags
+  const { servers: voters, observers, without = [], seed = randomInt(SEED_COUNT) } = flags
   const stop = stopOnSignal()
   let violation: string | undefined
   const onViolation = (error: unknown): void => {
     violation = problemOf(error)
     stop.abort()
   }
-  const sandbox = await openSandbox({ voters, observers, seed, except, hasChaos: flags.chaos === true, onViolation })
+  const sandbox = await openSandbox({ voters, observers, seed, without, hasChaos: flags.chaos === true, onViolation })
   const connectString = sandbox.ports.addresses.join(',')
   const control = `http://${await addressOf(openControl(sandbox))}`
   const text = `connect string: ${connectString}\ncontrol: ${control}\nseed: ${seed}`

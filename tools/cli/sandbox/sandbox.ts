@@ -9,7 +9,7 @@ import { makeSimulation } from '../../../model/testing/simulation.js'
 export interface SandboxOptions extends SimulationOptions {
   readonly hasChaos: boolean
   /** The kinds of fault that are never chosen at random. */
-  readonly except: readonly string[]
+  readonly without: readonly string[]
   /** Called if a server violates an invariant, which stops the simulation. */
   readonly onViolation: (error: unknown) => void
 }
@@ -48,7 +48,7 @@ export const openSandbox = async (options: SandboxOptions): Promise<Sandbox> => 
   return { ports, round: () => round, reset: () => (resetting = resetting.then(replaceRound)) }
 }
 
-const startRound = async ({ hasChaos, except, onViolation, ...options }: SandboxOptions): Promise<Round> => {
+const startRound = async ({ hasChaos, without, onViolation, ...options }: SandboxOptions): Promise<Round> => {
   const simulation = makeSimulation(options)
   await warmUp(simulation)
   const { stop, stopped } = runInRealTime(simulation)
@@ -57,7 +57,7 @@ const startRound = async ({ hasChaos, except, onViolation, ...options }: Sandbox
   let stopChaos: (() => void) | undefined
   const setChaos = (isOn: boolean): void => {
     if (!isOn) stopChaos?.()
-    stopChaos = isOn ? (stopChaos ?? startChaos(simulation, seed, except)) : undefined
+    stopChaos = isOn ? (stopChaos ?? startChaos(simulation, seed, without)) : undefined
   }
   setChaos(hasChaos)
   return { ...simulation, seed, injections: [], hasChaos: () => stopChaos !== undefined, setChaos, stop, stopped }
