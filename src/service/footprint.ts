@@ -11,7 +11,7 @@ import type { PersistedStat } from './stat.js'
 export interface Footprint {
   readonly bytes: number
   /** The number of znodes per ACL, except the open one. Znodes share equal ACLs, so each ACL counts once. */
-  readonly aclUses: SortedMap<string, number>
+  readonly aclUses: SortedMap<string, { readonly acl: readonly Acl[]; readonly uses: number }>
 }
 
 export const NO_FOOTPRINT: Footprint = { bytes: 0, aclUses: SortedMaps.empty() }
@@ -57,9 +57,12 @@ const withAcl = (footprint: Footprint, acl: readonly Acl[], sign: 1 | -1): Footp
   if (acl === OPEN) return footprint
   const { bytes, aclUses } = footprint
   const text = textOf(acl)
-  const uses = (SortedMaps.get(aclUses, text) ?? 0) + sign
+  const uses = (SortedMaps.get(aclUses, text)?.uses ?? 0) + sign
   // The characters are stored twice: in the entries and in `text`.
   const size = ACL_BYTES + ACL_ENTRY_BYTES * acl.length + 2 * CHARACTER_BYTES * text.length
   if (uses === 0) return { bytes: bytes - size, aclUses: SortedMaps.remove(aclUses, text) }
-  return { bytes: uses === 1 && sign === 1 ? bytes + size : bytes, aclUses: SortedMaps.set(aclUses, text, uses) }
+  return {
+    bytes: uses === 1 && sign === 1 ? bytes + size : bytes,
+    aclUses: SortedMaps.set(aclUses, text, { acl, uses }),
+  }
 }

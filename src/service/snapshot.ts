@@ -11,7 +11,13 @@ import type { Zxid } from '../core/zxid.js'
 import type { Database, Draft } from './database.js'
 import type { SessionId } from './session.js'
 
-export type SnapshotItem = { readonly kind: 'session'; readonly id: SessionId; readonly timeoutMs: number } | NodeItem
+export type SnapshotItem = SessionItem | NodeItem
+
+interface SessionItem {
+  readonly kind: 'session'
+  readonly id: SessionId
+  readonly timeoutMs: number
+}
 
 /** A znode. `acl` is empty if it has none. The open ACL, which ZooKeeper stores as aclId −1, is explicit. */
 interface NodeItem extends Trees.NodeContent {
@@ -21,7 +27,12 @@ interface NodeItem extends Trees.NodeContent {
 }
 
 /** The input to the snapshot encoder. It can be iterated repeatedly. */
-export type SnapshotItems = Iterable<SnapshotItem>
+export interface SnapshotItems extends Iterable<SnapshotItem> {
+  /** Lists the sessions and the ACLs in use. Without it, the encoder must visit every znode to find them. */
+  readonly tables?: () => Iterable<TableItem>
+}
+
+type TableItem = SessionItem | { readonly kind: 'acl'; readonly acl: NodeItem['acl'] }
 
 /**
  * A left fold over the items of a decoded snapshot. Each builder serves one snapshot and may be mutated.
@@ -38,7 +49,15 @@ export interface SnapshotFold<D, Builder = unknown> {
 }
 
 /** Returns a lazy, reusable iterable over the sessions and then the znodes in pre-order. */
-export const itemsOf = (database: Database): SnapshotItems => ({ [Symbol.iterator]: () => walk(database) })
+export const itemsOf = (database: Database): SnapshotItems => ({
+  [Symbol.iterator]: () => walk(database),
+  tables: () => tablesOf(database),
+})
+
+function* tablesOf(database: Database): Generator<TableItem, void> {
+  for (const [id, timeoutMs] of sessionsOf(database)) yield { kind: 'session', id, timeoutMs }
+  for (const [, { acl }] of SortedMaps.entries(database.tree.footprint.aclUses)) yield { kind: 'acl', acl }
+}
 
 function* walk(database: Database): Generator<SnapshotItem, void> {
   for (const [id, timeoutMs] of sessionsOf(database)) yield { kind: 'session', id, timeoutMs }

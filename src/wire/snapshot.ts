@@ -69,7 +69,7 @@ function* collectTables(items: SnapshotItems): Generator<Uint8Array, { sessions:
   const sessions: Session[] = []
   const aclIds = new Map([[canonicalAcl(OPEN), OPEN_ACL_ID]])
   let scanned = 0
-  for (const item of items) {
+  for (const item of items.tables?.() ?? items) {
     if (item.kind === 'session') sessions.push(item)
     else if (!aclIds.has(canonicalAcl(item.acl))) {
       aclIds.set(canonicalAcl(item.acl), aclIds.size)
