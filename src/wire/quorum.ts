@@ -328,6 +328,16 @@ export interface QuorumDecoderOptions {
    */
   readonly held?: Amount
   readonly fold: SnapshotFold<Database>
+  /** Called when a snapshot starts. Returns a receiver for its bytes. */
+  readonly copySnapshot?: (zxid: Zxid) => SnapshotCopy
+}
+
+/** Receives the body of a snapshot as the leader has encoded it. */
+export interface SnapshotCopy {
+  /** Receives the next decoded records. The bytes are valid only during the call. */
+  write(bytes: Uint8Array): void
+  /** Called after the last bytes, and only if they form a valid snapshot. The SNAP packet carries the same object. */
+  end(database: Database): void
 }
 
 /** A list element (an operation, path or identity) needs about a quarter of the memory of a znode. */
@@ -347,13 +357,26 @@ interface Head {
 interface Snap {
   readonly zxid: Zxid
   readonly snapshot: SnapshotDecoder<Database>
+  readonly copy: SnapshotCopy | undefined
+  /** The offset in the current input of the first record that `copy` has not received, if there is one. */
+  uncopiedOffset: number | undefined
+}
+
+/** Passes the snapshot's records at the end of `consumed`, which is a prefix of the current input, to its copy. */
+const copyRecords = (snap: Snap, consumed: Uint8Array): void => {
+  if (snap.uncopiedOffset !== undefined && snap.uncopiedOffset < consumed.length)
+    snap.copy?.write(consumed.subarray(snap.uncopiedOffset))
+  snap.uncopiedOffset = undefined
 }
 
 /** Decodes the packets of one connection, one record at a time: a packet, an identity or a snapshot node. */
 export class QuorumDecoder {
   /** The number of packets skipped because their type is unknown or invalid for the sender's role. */
   ignored = 0
-  private readonly stream = new RecordStream({ readRecord: (reader) => this.readRecord(reader) })
+  private readonly stream = new RecordStream({
+    readRecord: (reader) => this.readRecord(reader),
+    onConsumed: (bytes) => this.snap && copyRecords(this.snap, bytes),
+  })
   /** The packets that the current chunk has completed. */
   private packets: DecodedPacket[] = []
   private head: Head | undefined
@@ -468,12 +491,15 @@ export class QuorumDecoder {
 
   /** Emits a complete packet, or counts it as ignored. SNAP is emitted later, after the snapshot that follows it. */
   private endPacket(packet: Head['packet'], ids: readonly Id[]): WireError | undefined {
-    const { held, fold } = this.options
+    const { copySnapshot, held, fold } = this.options
     if (packet === undefined) this.ignored++
     else if (packet.type !== 'SNAP') this.packets.push(fromWire(packet, ids))
     // After UPTODATE the memory limit covers only proposals, so a snapshot would be unbounded.
     else if (this.isSyncComplete && held !== undefined) return wireError('BadValue', 'SNAP after UPTODATE', 0)
-    else this.snap = { zxid: packet.zxid, snapshot: new SnapshotDecoder(fold, this.maximumLength) }
+    else {
+      const snapshot = new SnapshotDecoder(fold, this.maximumLength)
+      this.snap = { zxid: packet.zxid, snapshot, copy: copySnapshot?.(packet.zxid), uncopiedOffset: undefined }
+    }
     return undefined
   }
 
@@ -498,15 +524,18 @@ export class QuorumDecoder {
   /** Reads one record of a snapshot. After the last one, checks the signature and emits the SNAP packet. */
   private readSnapshotRecord(reader: Reader, snap: Snap): WireError | undefined {
     if (!snap.snapshot.isDone()) {
+      snap.uncopiedOffset ??= reader.offset
       snap.snapshot.readRecord(reader)
       return undefined
     }
+    copyRecords(snap, reader.bytes.subarray(0, reader.offset))
     const signature = reader.string('signature')
     if (reader.hasFailed()) return undefined
     if (signature !== SNAP_SIGNATURE) return wireError('BadValue', 'signature of a snapshot', reader.offset)
     const database = this.options.fold.finish(snap.snapshot.gathered, snap.zxid)
     if (isLeft(database)) return wireError('BadValue', database.left, reader.offset)
     this.snap = undefined
+    snap.copy?.end(database.right)
     this.packets.push({ packet: { type: 'SNAP', zxid: snap.zxid, snapshot: database.right } })
     return undefined
   }

@@ -56,36 +56,49 @@ const digestTrailer = struct<{ readonly zxid: Zxid; readonly digest: bigint | un
 
 // --- writing
 
-/**
- * Yields a snapshot file in the format that ZooKeeper 3.8 and 3.9 read, in chunks of about 64 KiB.
- *
- * @param digest adds the digest trailer, which servers with digests enabled expect
- * @param lastZxid adds the last-zxid trailer of ZooKeeper 3.9
- */
+/** Computes the bytes that surround a snapshot body in a file, in the format that ZooKeeper 3.8 and 3.9 read. */
+export class SnapshotSealer {
+  readonly header = header.encode({})
+  private checksum = adler32(this.header)
+
+  /** Adds the next chunk of the body to the checksum, and returns that chunk. */
+  add(chunk: Uint8Array): Uint8Array {
+    this.checksum = adler32(chunk, this.checksum)
+    return chunk
+  }
+
+  /**
+   * Returns the bytes that follow the body.
+   *
+   * @param digest adds the digest trailer, which servers with digests enabled expect
+   * @param lastZxid adds the last-zxid trailer of ZooKeeper 3.9
+   */
+  trailers(digest: SnapshotDigest | undefined, lastZxid: Zxid | undefined): Uint8Array {
+    const writer = new Writer(64)
+    const writeSeal = (): void => seal.write(writer, { seal: adler32(writer.subarray(), this.checksum) })
+    writeSeal()
+    if (digest !== undefined) {
+      digestTrailer.write(writer, digest)
+      writeSeal()
+    }
+    if (lastZxid !== undefined) {
+      zxid.write(writer, lastZxid)
+      writeSeal()
+    }
+    return writer.written()
+  }
+}
+
+/** Yields a snapshot file in chunks of about 64 KiB. `SnapshotSealer.trailers` explains the last two parameters. */
 export function* encodeSnapshotFile(
   items: SnapshotItems,
   digest: SnapshotDigest | undefined,
   lastZxid: Zxid | undefined,
 ): Generator<Uint8Array, void> {
-  const start = header.encode({})
-  let checksum = adler32(start)
-  yield start
-  for (const chunk of encodeSnapshot(items)) {
-    checksum = adler32(chunk, checksum)
-    yield chunk
-  }
-  const writer = new Writer(64)
-  const writeSeal = (): void => seal.write(writer, { seal: adler32(writer.subarray(), checksum) })
-  writeSeal()
-  if (digest !== undefined) {
-    digestTrailer.write(writer, digest)
-    writeSeal()
-  }
-  if (lastZxid !== undefined) {
-    zxid.write(writer, lastZxid)
-    writeSeal()
-  }
-  yield writer.written()
+  const sealer = new SnapshotSealer()
+  yield sealer.header
+  for (const chunk of encodeSnapshot(items)) yield sealer.add(chunk)
+  yield sealer.trailers(digest, lastZxid)
 }
 
 // --- reading

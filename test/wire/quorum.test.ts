@@ -6,7 +6,8 @@ import { ZERO, zxid } from '../../src/core/zxid.js'
 import type { Packet } from '../../src/server/packet.js'
 import { configurationFrom } from '../../src/service/configuration/text.js'
 import { encodePacket, encodeSnapshotStream, packetType, QuorumDecoder } from '../../src/wire/quorum.js'
-import type { DecodedPacket } from '../../src/wire/quorum.js'
+import type { DecodedPacket, SnapshotCopy } from '../../src/wire/quorum.js'
+import { encodeSnapshot } from '../../src/wire/snapshot.js'
 import { leaderPacket, learnerPacket } from './arbitraries.js'
 import { collected, collectingFold } from './collecting-fold.js'
 import { chunksOf, concat, encoded, fromHex, toHex, value } from './support.js'
@@ -43,6 +44,27 @@ describe('quorum packet codecs', () => {
       { numRuns: 200 },
     ),
   )
+
+  test('copy exactly the body of each snapshot, however the bytes are split', () =>
+    fc.assert(
+      fc.property(fc.array(leaderPacket, { maxLength: 9 }), fc.array(fc.nat(), { maxLength: 30 }), (packets, cuts) => {
+        const copies: string[] = []
+        const copySnapshot = (): SnapshotCopy => {
+          let hex = ''
+          return { write: (bytes) => (hex += toHex(bytes)), end: () => copies.push(hex) }
+        }
+        const decoder = new QuorumDecoder({
+          sender: 'leader',
+          maximumLength: LIMIT,
+          fold: collectingFold,
+          copySnapshot,
+        })
+        for (const chunk of chunksOf(concat(packets.map(bytesOf)), cuts)) decoder.feed(chunk)
+        const snapshots = packets.flatMap((packet) => (packet.type === 'SNAP' ? [collected(packet.snapshot)] : []))
+        expect(copies).toEqual(snapshots.map(({ items }) => toHex(concat(encodeSnapshot(items)))))
+      }),
+      { numRuns: 300 },
+    ))
 })
 
 describe('time and memory bounds', () => {

@@ -31,6 +31,7 @@ import type { LoopTurn } from '../runtime/loop-turn.js'
 import { machineBytes } from '../runtime/memory.js'
 import { snapshotFold } from '../runtime/snapshot-fold.js'
 import type { LoggedTransaction } from '../storage/log-range.js'
+import type { Storage } from '../storage/storage.js'
 import type { Address } from './address.js'
 import { PeerAdmission, type PeerAdmissionOptions } from './admission.js'
 import { Connection, type ConnectionOptions, makeBudgets } from './connection.js'
@@ -44,9 +45,13 @@ export interface QuorumPortOptions extends PeerAdmissionOptions, PacketContext {
   readonly aliveMs: number
   readonly dispatch: (event: ServerEvent) => void
   readonly backlog: Backlog
+  readonly snapshots: SnapshotStore
   readonly turn: LoopTurn
   readonly log: Log
 }
+
+/** Stores the leader's snapshot while it arrives. */
+export type SnapshotStore = Pick<Storage, 'receiveSnapshot' | 'discardIncoming'>
 
 export class QuorumPort {
   /** The connections by the role of the remote end and by server id. There is at most one leader. */
@@ -73,12 +78,13 @@ export class QuorumPort {
 
   /** Connects to a leader. A Connected or Disconnected event with side `leader` follows. */
   connect(to: ServerId): void {
-    const { addressOf, dispatch, transport } = this.options
+    const { addressOf, dispatch, snapshots, transport } = this.options
     for (const former of this.links.leader.keys()) this.disconnect(former, 'leader')
     const address = addressOf(to)
     if (address === undefined) return dispatch({ kind: 'Disconnected', from: to, side: 'leader' })
     const connected = (): void => dispatch({ kind: 'Connected', from: to, side: 'leader' })
-    this.register(new Link(Connection.dial(transport, address, this.connectionOptions, connected), 'leader'), to)
+    const connection = Connection.dial(transport, address, this.connectionOptions, connected)
+    this.register(new Link(connection, 'leader', snapshots), to)
   }
 
   /** Closes a connection. No Disconnected event follows. */
@@ -104,7 +110,7 @@ export class QuorumPort {
 
   /** Waits for the FOLLOWERINFO packet of an incoming connection. */
   accept(socket: Socket): void {
-    const link = new Link(new Connection(socket, this.connectionOptions), 'learner')
+    const link = new Link(new Connection(socket, this.connectionOptions), 'learner', this.options.snapshots)
     this.admission.expect(link.connection)
     // The first packet identifies the learner. `addLearner` then replaces this handler.
     link.onPackets = (packets) => packets[0] && this.addLearner(link, packets[0], packets)
@@ -152,7 +158,7 @@ export class QuorumPort {
 
   /** Routes the events of a connection to the server. */
   private register(link: Link, from: ServerId): void {
-    const { backlog, dispatch, log } = this.options
+    const { backlog, dispatch, log, snapshots } = this.options
     const { connection, side } = link
     this.links[side].set(from, link)
     const receive = withBackPressure(link, backlog, (packet) => dispatch({ kind: 'Received', from, side, packet }))
@@ -162,6 +168,7 @@ export class QuorumPort {
     }
     link.onProgress = () => dispatch({ kind: 'Progressed', from, side })
     connection.onClose = (reason = connection.error) => {
+      if (side === 'leader') snapshots.discardIncoming()
       // This server has already removed the link, so no event follows.
       if (this.links[side].get(from) !== link) return
       this.links[side].delete(from)
@@ -235,6 +242,7 @@ class Link {
   constructor(
     readonly connection: Connection,
     readonly side: ConnectionSide,
+    snapshots: SnapshotStore,
   ) {
     this.decoder = new QuorumDecoder({
       sender: side,
@@ -243,6 +251,7 @@ class Link {
       ...(side === 'learner' ? { maximumFirstLength: limits.sliceBytes } : {}),
       held: memoryForPeer(),
       fold: snapshotFold,
+      copySnapshot: (zxid) => snapshots.receiveSnapshot(zxid, connection.socket),
     })
     connection.onStreamed = (bytes) => this.countProgress(bytes)
     connection.readMessages(

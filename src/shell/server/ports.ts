@@ -9,7 +9,7 @@ import { type AdmissionControl, makeAdmissionControl } from '../network/admissio
 import { ClientPort, type ClientPortOptions } from '../network/client-port.js'
 import { ElectionPort } from '../network/election-port.js'
 import { listen, type Listener, listenWithRetry } from '../network/listener.js'
-import { QuorumPort } from '../network/quorum-port.js'
+import { QuorumPort, type SnapshotStore } from '../network/quorum-port.js'
 import type { Backlog } from '../runtime/backlog.js'
 import { exitCode, LARGEST_MAX_BUFFER_BYTES } from '../runtime/limits.js'
 import type { Log } from '../runtime/log.js'
@@ -34,6 +34,7 @@ export interface PortsHost {
   readonly config: ServerConfig
   readonly engine: ServerEngine
   readonly backlog: Backlog
+  readonly snapshots: SnapshotStore
   readonly turn: LoopTurn
   readonly log: Log
   readonly statistics: StatisticsRecorder
@@ -61,6 +62,7 @@ export const makePorts = (host: PortsHost): ServerPorts => {
       addressOf: roundRobin(addresses('quorumPort')),
       aliveMs: configuration.tickTimeMs,
       configurationText: config.configurationText,
+      snapshots: host.snapshots,
     }),
     election: new ElectionPort({
       ...peers,

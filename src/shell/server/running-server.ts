@@ -148,6 +148,7 @@ class Shell {
     this.ports = makePorts({
       ...{ configuration, config, engine, log, statistics, transports, turn },
       backlog: data.disk.backlog,
+      snapshots: data.disk,
       notified: (from, payload) => this.receiveNotification(from, payload),
       respondToWord: makeFourLetterHandler(words, this.administered),
       isServing: () => this.isServing(),

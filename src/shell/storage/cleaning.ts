@@ -14,6 +14,7 @@ import { COMPARE_FIRST } from '../../server/log-event.js'
 import type { Database } from '../../service/database.js'
 import type { Transaction } from '../../service/transaction.js'
 import { removeDurably, replaceFile } from './file-system.js'
+import { IncomingSnapshot } from './incoming-snapshot.js'
 import { makeRecordBatch } from './log-writer.js'
 import type { WindowLimits } from './replay-window.js'
 import { showStorageError, StorageFailure, toStorageError } from './error.js'
@@ -87,12 +88,14 @@ const requireRecordsAfter = async (directories: Directories, base: Zxid, point: 
 export const installSnapshot = async (
   directories: Directories,
   zxid: Zxid,
-  snapshot: Database,
+  snapshot: Database | IncomingSnapshot,
   entries: readonly Entry<Transaction>[],
 ): Promise<void> => {
   const { fileSystem, dataDirectory } = directories
   const writing = path.join(dataDirectory, fileName('installing-snapshot', zxid))
-  await writeSnapshot(directories, writing, zxid, snapshot)
+  await (snapshot instanceof IncomingSnapshot
+    ? snapshot.moveTo(writing)
+    : writeSnapshot(directories, writing, zxid, snapshot))
   // Make the snapshot's name durable first. If recovery found only the `installed-log`, it would treat the installation
   // as committed.
   await fileSystem.syncDirectory(dataDirectory)
@@ -192,7 +195,11 @@ export const discardUnfinished = async (directories: Directories): Promise<void>
   }
   // Make the log's deletion durable first. An `installed-log` on its own would look like a committed installation.
   if (uncommittedLogs.length > 0) await fileSystem.syncDirectory(directory)
-  for (const { name } of [...filesOf('saving-snapshot', names), ...installing]) {
+  for (const { name } of [
+    ...filesOf('saving-snapshot', names),
+    ...filesOf('receiving-snapshot', names),
+    ...installing,
+  ]) {
     await fileSystem.remove(path.join(dataDirectory, name))
   }
 }

@@ -44,6 +44,8 @@ export type FilePrefix =
   /** A local snapshot that is being written. Recovery deletes it. */
   | 'saving-snapshot'
   /** A snapshot from the leader that is being written. Recovery deletes it. */
+  | 'receiving-snapshot'
+  /** A snapshot that is about to replace the history. Recovery deletes it. */
   | 'installing-snapshot'
   /**
    * A complete snapshot from the leader. It replaces the old history as soon as the rename to this prefix is durable

@@ -51,16 +51,21 @@ export const isSnapshotName = (name: string): boolean => listSnapshots([name]).l
  * state.
  */
 export const writeSnapshot = (
-  { compression = 'none', fileSystem }: SnapshotDirectory,
+  directory: SnapshotDirectory,
   location: string,
   zxid: Zxid,
   database: Database,
   isCancelled = (): boolean => false,
-): Promise<void> => {
-  const write = (file: File): Promise<void> =>
-    writeInBatches(file, compress(compression, chunksOf(zxid, database, isCancelled)), isCancelled)
-  return withFile(fileSystem, location, write, 'replace')
-}
+): Promise<void> => writeSnapshotBytes(directory, location, chunksOf(zxid, database, isCancelled), isCancelled)
+
+/** Compresses, writes and fsyncs the chunks of an encoded snapshot file. The caller must sync the directory. */
+export const writeSnapshotBytes = (
+  { compression = 'none', fileSystem }: SnapshotDirectory,
+  location: string,
+  chunks: AsyncIterable<Uint8Array>,
+  isCancelled = (): boolean => false,
+): Promise<void> =>
+  withFile(fileSystem, location, (file) => writeInBatches(file, compress(compression, chunks), isCancelled), 'replace')
 
 /**
  * Writes and fsyncs the chunks in batches, and fills the next batch while the disk stores the previous one. Each batch

@@ -19,6 +19,7 @@ import type { Epoch, Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
 import type { Database } from '../../service/database.js'
 import type { Transaction } from '../../service/transaction.js'
+import type { SnapshotCopy } from '../../wire/quorum.js'
 import { Backlog } from '../runtime/backlog.js'
 import { limits } from '../runtime/limits.js'
 import type { LogAtLevel } from '../runtime/log.js'
@@ -29,6 +30,7 @@ import { DiskWatch, watchedFileSystem } from './disk-watch.js'
 import { type Epochs, writeEpoch } from './epoch-files.js'
 import { showStorageError, type StorageError, StorageFailure, toStorageError } from './error.js'
 import { type FileSystem, nodeFileSystem, removeDurably } from './file-system.js'
+import { IncomingSnapshot, type SnapshotSource } from './incoming-snapshot.js'
 import { acquireLocks, checkStillHeld, type Lock } from './lock.js'
 import { type LoggedTransaction, readLogRange, seekLogRange } from './log-range.js'
 import { type LogWriter, makeLogWriter, makeRecordBatch } from './log-writer.js'
@@ -98,6 +100,8 @@ export class Storage {
   private readonly lock: Lock
   private readonly writer: LogWriter
   private readonly snapshotter: Snapshotter
+  /** The leader's snapshot, from its first byte until `persist` takes it. */
+  private incoming: IncomingSnapshot | undefined
   private readonly batch = makeRecordBatch()
   /** The zxid of the first record in `batch`. Undefined if the batch is empty. */
   private batchStart: Zxid | undefined
@@ -148,10 +152,41 @@ export class Storage {
   /** Enqueues a write. Tokens complete in order. `snapshot` is required if `durable.kind` is Snapshot. */
   persist(token: Token, durable: Durable<Transaction>, snapshot: Database | undefined): void {
     if (this.needsRewrite) this.replaceDamagedFiles(durable.kind)
-    if (durable.kind !== 'Append')
-      return this.enqueue(() => this.writeBarrier(durable, snapshot).then(() => this.report(token)))
+    if (durable.kind !== 'Append') {
+      const content = snapshot && (this.takeIncoming(snapshot) ?? snapshot)
+      return this.enqueue(() => this.writeBarrier(durable, content).then(() => this.report(token)))
+    }
     for (const entry of durable.entries) this.backlog.add(weightOf(entry))
     this.enqueue({ token, entries: durable.entries, next: 0 })
+  }
+
+  /**
+   * Returns a receiver that stores the bytes of the leader's snapshot. The history changes only when `persist` is called
+   * with the decoded snapshot. The caller must call `discardIncoming` when the connection ends.
+   */
+  receiveSnapshot(zxid: Zxid, source: SnapshotSource): SnapshotCopy {
+    this.discardIncoming()
+    const incoming = (this.incoming = new IncomingSnapshot(this.directories, zxid, source))
+    // An earlier transfer may have had the same file name. Its rename or deletion is ahead in the queue.
+    this.enqueue(() => checkStillHeld(this.lock).then(() => incoming.start()))
+    return incoming
+  }
+
+  /** Deletes the leader's snapshot, unless `persist` has taken it. */
+  discardIncoming(): void {
+    const { incoming } = this
+    if (incoming === undefined) return
+    this.incoming = undefined
+    incoming.cancel()
+    this.enqueue(() => incoming.remove())
+  }
+
+  /** Returns the leader's snapshot if its content is `database`. The caller then owns its file. */
+  private takeIncoming(database: Database): IncomingSnapshot | undefined {
+    const { incoming } = this
+    if (incoming?.database !== database) return undefined
+    this.incoming = undefined
+    return incoming
   }
 
   /** Rolls the log and writes this snapshot in the background. Skipped while another one is being written. */
@@ -219,6 +254,7 @@ export class Storage {
   async close(): Promise<void> {
     for (const timer of this.timers) clearInterval(timer)
     this.snapshotter.cancel()
+    this.discardIncoming()
     await this.working
     // The queue may have started a snapshot, which in turn enqueues its rename.
     await this.snapshotter.written
@@ -329,7 +365,7 @@ export class Storage {
   /** Durably performs a request other than an append. It runs alone, after all earlier requests are durable. */
   private async writeBarrier(
     durable: Exclude<Durable<Transaction>, { kind: 'Append' }>,
-    snapshot?: Database,
+    snapshot?: Database | IncomingSnapshot,
   ): Promise<void> {
     const { directories, end } = this
     switch (durable.kind) {

@@ -11,9 +11,10 @@ import { Backlog } from '../../../src/shell/runtime/backlog.js'
 import { limits } from '../../../src/shell/runtime/limits.js'
 import { makeLoopTurn } from '../../../src/shell/runtime/loop-turn.js'
 import type { LoggedTransaction } from '../../../src/shell/storage/log-range.js'
-import { entries } from '../storage/support/harness.js'
+import { entries, open } from '../storage/support/harness.js'
 import { listenOnLoopback, Mailbox, recordingLog, type RecordingLog } from './support.js'
 import { eventLine } from '../../support/messages.js'
+import { makeDisk } from '../storage/support/simulated-disk.js'
 
 interface End {
   readonly port: QuorumPort
@@ -35,6 +36,7 @@ const start = async (
   const log = recordingLog()
   const port: QuorumPort = new QuorumPort({
     backlog: new Backlog(Infinity),
+    snapshots: (await open(makeDisk())).storage,
     self,
     addressOf: (server) => {
       const number = numbers.get(server)

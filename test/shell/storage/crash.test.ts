@@ -13,7 +13,7 @@ import type { Database } from '../../../src/service/database.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import { showStorageError } from '../../../src/shell/storage/error.js'
 import type { Opened } from './support/harness.js'
-import { configurationOf, databaseAt, entries, errorOf, nameOf, open } from './support/harness.js'
+import { configurationOf, databaseAt, entries, errorOf, nameOf, open, receive } from './support/harness.js'
 import type { SimulatedDisk, Survival } from './support/simulated-disk.js'
 import { keepAll, keepSome, loseUnsynced, makeDisk } from './support/simulated-disk.js'
 
@@ -164,6 +164,8 @@ const run = async (disk: SimulatedDisk, scenario: Scenario): Promise<Run> => {
   try {
     const each = await open(disk, { preAllocSizeKiB: 1, dataLogDir: scenario.dataLogDir })
     for (const [index, step] of scenario.steps.entries()) {
+      // Snapshots from the leader arrive as bytes. A rewrite of damaged files encodes its snapshot (recovery.test.ts).
+      if (step.snapshot !== undefined) receive(each, step.snapshot).end(step.snapshot)
       await each.persist(step.durable, step.snapshot)
       done = index + 1
       memory = after(memory, step)

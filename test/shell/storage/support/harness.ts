@@ -7,12 +7,16 @@ import type { Zxid } from '../../../../src/core/zxid.js'
 import * as Zxids from '../../../../src/core/zxid.js'
 import type { Database } from '../../../../src/service/database.js'
 import * as Databases from '../../../../src/service/database.js'
+import { itemsOf } from '../../../../src/service/snapshot.js'
 import type { Transaction } from '../../../../src/service/transaction.js'
 import type { StorageError } from '../../../../src/shell/storage/error.js'
 import { StorageFailure, toStorageError } from '../../../../src/shell/storage/error.js'
 import type { FileSystem } from '../../../../src/shell/storage/file-system.js'
+import type { SnapshotSource } from '../../../../src/shell/storage/incoming-snapshot.js'
 import type { Storage, StorageOptions } from '../../../../src/shell/storage/storage.js'
 import { openStorageOn } from '../../../../src/shell/storage/storage.js'
+import type { SnapshotCopy } from '../../../../src/wire/quorum.js'
+import { encodeSnapshot } from '../../../../src/wire/snapshot.js'
 import { encodeTransaction } from '../../../../src/wire/transaction.js'
 
 /** Creates a record with `size` data bytes. `tag` distinguishes records that have the same zxid. */
@@ -126,6 +130,17 @@ export const watch = (): {
 export const open = async (fileSystem: FileSystem, options: Partial<StorageOptions> = {}): Promise<Opened> => {
   const { on, bind } = watch()
   return bind(await openStorageOn(fileSystem, { ...defaultOptions, ...options }, on))
+}
+
+/** Starts the transfer of a snapshot from the leader and delivers its whole body, but does not end it. */
+export const receive = (
+  { storage }: Opened,
+  database: Database,
+  source: SnapshotSource = { pause: () => undefined, resume: () => undefined },
+): SnapshotCopy => {
+  const copy = storage.receiveSnapshot(database.lastProcessed, source)
+  for (const chunk of encodeSnapshot(itemsOf(database))) copy.write(chunk)
+  return copy
 }
 
 /** Returns the StorageError that the promise rejects with, or undefined if it resolves. */
