@@ -168,7 +168,11 @@ export const withEphemeral = (
 }
 
 /** Adds a new znode to the ephemerals table, unless it is persistent. */
-export const addEphemeral = (draft: Draft, path: string, { ephemeralOwner }: PersistedStat): void => {
+export const addEphemeral = (
+  draft: Pick<Draft, 'ephemerals'>,
+  path: string,
+  { ephemeralOwner }: PersistedStat,
+): void => {
   const key = ephemeralKeyOf(ephemeralOwner)
   if (key !== undefined) draft.ephemerals = withEphemeral(draft.ephemerals, key, path)
 }

@@ -1,14 +1,14 @@
 /** Converts a database to and from snapshot items. Sessions come first, then znodes with parents before children. */
 import * as E from 'fp-ts/lib/Either.js'
-import { ZERO } from '../core/zxid.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import { canonicalAcl } from './access/authorization.js'
-import { addEphemeral, draftOf, finish, sessionsOf } from './database.js'
+import { addEphemeral, sessionsOf } from './database.js'
 import * as SortedMaps from './sorted-map.js'
-import { compactStat, ZERO_STAT } from './stat.js'
+import { compactStat } from './stat.js'
 import * as Trees from './tree.js'
 import type { Either } from 'fp-ts/lib/Either.js'
 import type { Zxid } from '../core/zxid.js'
-import type { Database, Draft } from './database.js'
+import type { Database } from './database.js'
 import type { SessionId } from './session.js'
 
 export type SnapshotItem = SessionItem | NodeItem
@@ -67,43 +67,31 @@ function* walk(database: Database): Generator<SnapshotItem, void> {
 
 /** The mutable state for loading a snapshot. It must not be shared, or used after `finish`. */
 export interface DatabaseBuilder {
-  readonly draft: Draft
-  /** False while the draft's root is still a placeholder. */
-  hasRoot: boolean
-  /** The first path that could not be inserted. */
-  invalidPath: string | undefined
-}
-
-const PLACEHOLDER: Database = {
-  lastProcessed: ZERO,
-  tree: Trees.ofRoot({ data: null, acl: [], stat: ZERO_STAT }),
-  sessions: SortedMaps.empty(),
-  ephemerals: SortedMaps.empty(),
+  sessions: Database['sessions']
+  ephemerals: Database['ephemerals']
+  /** Undefined before the first znode. If that znode is not the root, holds its path as a Left. */
+  tree: Either<string, Trees.Loader> | undefined
 }
 
 /** Builds a database from snapshot items. If a znode is a duplicate or has no parent, fails with that znode's path. */
 export const databaseFold: SnapshotFold<Database, DatabaseBuilder> = {
-  start: () => ({ draft: draftOf(PLACEHOLDER), hasRoot: false, invalidPath: undefined }),
+  start: () => ({ sessions: SortedMaps.empty(), ephemerals: SortedMaps.empty(), tree: undefined }),
   add: (builder, item) => {
-    const { draft } = builder
-    if (item.kind === 'session') draft.sessions = SortedMaps.set(draft.sessions, item.id, item.timeoutMs)
-    else if (builder.invalidPath === undefined && !addNode(builder, item)) builder.invalidPath = item.path
+    if (item.kind === 'session') builder.sessions = SortedMaps.set(builder.sessions, item.id, item.timeoutMs)
+    else addNode(builder, item)
     return builder
   },
-  finish: ({ draft, hasRoot, invalidPath }, zxid) => {
-    if (invalidPath !== undefined || !hasRoot) return E.left(invalidPath ?? '')
-    draft.lastProcessed = zxid
-    return E.right(finish(draft))
-  },
+  finish: ({ sessions, ephemerals, tree = E.left('') }, lastProcessed) =>
+    pipe(
+      tree,
+      E.flatMap((loader) => loader.finish()),
+      E.map((loaded) => ({ lastProcessed, tree: loaded, sessions, ephemerals })),
+    ),
 }
 
-/** Adds a znode. Returns false if its path is invalid, orphaned or a duplicate. */
-const addNode = (builder: DatabaseBuilder, { path, data, acl, stat }: NodeItem): boolean => {
-  const { draft } = builder
+const addNode = (builder: DatabaseBuilder, { path, data, acl, stat }: NodeItem): void => {
   const content = { data, acl: canonicalAcl(acl), stat: compactStat(stat) }
-  addEphemeral(draft, path, stat)
-  if (builder.hasRoot) return Trees.insert(draft.tree, path, content)
-  Trees.update(draft.tree, '', content)
-  builder.hasRoot = true
-  return path === ''
+  addEphemeral(builder, path, stat)
+  if (builder.tree === undefined) builder.tree = path === '' ? E.right(new Trees.Loader(content)) : E.left(path)
+  else if (E.isRight(builder.tree)) builder.tree.right.add(path, content)
 }

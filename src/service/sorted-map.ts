@@ -7,7 +7,9 @@
  * An update marks nodes of the earlier version as shared, and the tree's shape depends on the order of updates.
  * Do not deep-freeze, clone, serialize or structurally compare a map: use its `entries`.
  */
+import { type Either, left, right } from 'fp-ts/lib/Either.js'
 import sortedBtree from 'sorted-btree'
+import { bulkLoad } from 'sorted-btree/extended/bulkLoad.js'
 
 export type Key = string | number | bigint
 
@@ -70,6 +72,18 @@ export const fromEntries = <K extends Key, V>(pairs: Iterable<readonly [K, V]>):
   const map = mutable<K, V>()
   for (const [key, value] of pairs) map.set(key, value)
   return map
+}
+
+/**
+ * Builds a map from pairs in any order, several times faster than by insertion. Sorts the array in place. Returns a
+ * duplicate key as a Left.
+ */
+export const fromDistinct = <K extends Key, V>(pairs: { key: K; value: V }[]): Either<K, SortedMap<K, V>> => {
+  const keys = pairs.sort((one, other) => compare(one.key, other.key)).map(({ key }) => key)
+  const duplicate = keys.find((key, index) => index > 0 && key === keys[index - 1])
+  if (duplicate !== undefined) return left(duplicate)
+  const values = pairs.map(({ value }) => value)
+  return right(bulkLoad(keys, values, FANOUT, compare, 1))
 }
 
 const EMPTY = fromEntries<never, never>([])

@@ -5,6 +5,7 @@
  * modifies the copy in place. One write therefore copies only the znodes on its path, and loading a snapshot copies
  * none. No function recurses, because a path may have thousands of components.
  */
+import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { NO_NON_ASCII, nodeDigest, withNonAscii } from './digest.js'
 import { type Footprint, NO_FOOTPRINT, withChange, withNode } from './footprint.js'
 import { detachString, nameOf, parentOf } from './path.js'
@@ -244,4 +245,69 @@ const addToTotals = (draft: Draft, path: string, node: Node, sign: 1 | -1): void
   draft.approximateDataSize += sign * (path.length + lengthOf(node.data))
   draft.digest += BigInt(sign * (node.digest >>> 0))
   draft.nonAscii = withNonAscii(draft.nonAscii, path, node, sign)
+}
+
+// --- loading
+
+/** A znode whose children are still arriving. */
+interface OpenNode {
+  readonly path: string
+  readonly node: Mutable<Node>
+  readonly children: { key: string; value: Node }[]
+}
+
+/**
+ * Builds a tree from znodes that follow their parents. It is fastest in pre-order, in which it builds each map of
+ * children at once. Siblings may then arrive in any order, as they do from Apache ZooKeeper.
+ */
+export class Loader {
+  private readonly draft: Draft
+  /** The last znode and its ancestors, starting at the root. It stays empty once a znode was not in pre-order. */
+  private readonly open: OpenNode[]
+  private invalidPath: string | undefined
+
+  constructor(root: NodeContent) {
+    this.draft = draftOf(ofRoot(root))
+    this.draft.root = own(this.draft, this.draft.root)
+    this.open = [{ path: '', node: this.draft.root, children: [] }]
+  }
+
+  add(path: string, content: NodeContent): void {
+    const { draft, open } = this
+    const parent = this.closeUpTo(path.endsWith('/') ? undefined : parentOf(path))
+    if (parent === undefined) {
+      if (!insert(draft, path, content)) this.invalidPath ??= path
+      return
+    }
+    const node = makeLeaf(path, content, draft.generation)
+    parent.children.push({ key: detachString(path.slice(parent.path.length + 1)), value: node })
+    open.push({ path, node, children: [] })
+    addToTotals(draft, path, node, 1)
+  }
+
+  /** Returns the tree, or the path of a znode that is a duplicate or has no parent. */
+  finish(): Either<string, Tree> {
+    this.closeUpTo(undefined)
+    return this.invalidPath === undefined ? right(finish(this.draft)) : left(this.invalidPath)
+  }
+
+  /** Completes the open znodes below `path`, and returns the one at `path`. If it is not open, completes all. */
+  private closeUpTo(path: string | undefined): OpenNode | undefined {
+    for (let last = this.open.at(-1); last !== undefined; last = this.open.at(-1)) {
+      if (last.path === path) return last
+      this.open.pop()
+      if (last.children.length > 0) this.attachChildren(last)
+    }
+    return undefined
+  }
+
+  private attachChildren({ path, node, children }: OpenNode): void {
+    for (const { value } of children) {
+      node.descendantCount += 1 + value.descendantCount
+      node.descendantBytes += lengthOf(value.data) + value.descendantBytes
+    }
+    const map = SortedMaps.fromDistinct(children)
+    if (isLeft(map)) this.invalidPath ??= `${path}/${map.left}`
+    else node.children = map.right
+  }
 }
