@@ -33,11 +33,22 @@ const drive = (job: Job, sessions: readonly Session[], seconds: number, name: st
     : driveOneByOne(sessions, next, bounds, onProgress)
 }
 
+/**
+ * Generates load for the whole warm-up time. Pipelined creates continue as updates after the job's operation limit, so
+ * that a faster server does not end up with a larger tree.
+ */
+const warmUp = async (job: Job, sessions: readonly Session[]): Promise<void> => {
+  const isGrowing = job.kind === 'pipeline' && job.operation === 'create'
+  const createSeconds = isGrowing ? (await drive(job, sessions, job.warmupSeconds, 'warmup')).seconds : 0
+  const unlimited = { ...job, operation: isGrowing ? 'set' : job.operation, operations: Infinity }
+  if (createSeconds < job.warmupSeconds) await drive(unlimited, sessions, job.warmupSeconds - createSeconds, 'warmup')
+}
+
 /** Warms up, measures and closes the sessions. Before each of the last two steps, waits for a line from the parent. */
 const run = async (job: Job): Promise<void> => {
   const sessions = await openSessions(job)
   await prepareNodes(sessions, job.sizeBytes)
-  if (job.warmupSeconds > 0) await drive(job, sessions, job.warmupSeconds, 'warmup')
+  if (job.warmupSeconds > 0) await warmUp(job, sessions)
   report({ event: 'ready' })
   await once(process.stdin, 'data')
   report({ event: 'done', outcome: await drive(job, sessions, job.seconds, 'measured') })
