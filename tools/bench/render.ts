@@ -54,7 +54,7 @@ const describe = (setting: BenchSetting): string => {
   ]
   const ensemble = `${servers} servers${observers === 0 ? '' : ` and ${pluralize(observers, 'observer')}`}, fsync on`
   const ran = details.flatMap(([about, text]) => (about.some((phase) => phases.has(phase)) ? [text] : []))
-  return `${[ensemble, ...ran].join('; ')}. Figures are medians.`
+  return `${[ensemble, ...ran].join('; ')}. Figures are medians, with the range in parentheses.`
 }
 
 /** Warns if the number of logged writes differs from the number of acknowledged writes. */

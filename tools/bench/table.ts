@@ -1,6 +1,7 @@
 /** Formats benchmark results as a text or Markdown table. */
 import type { MetricName, Samples } from './metric.js'
 import { classifyRatio, METRIC_NAMES, METRICS, summarize } from './metric.js'
+import { median } from './statistics.js'
 import { alignColumns, markdownTable } from '../../src/service/format.js'
 
 export interface Comparison {
@@ -21,18 +22,21 @@ const rowsOf = ({ ours, theirs }: Comparison): readonly Row[] => {
     ['', 'zab', ...(theirs ? [theirs.name, `zab / ${theirs.name}`] : [])],
     ...METRIC_NAMES.filter((name) => (own[name] ?? other[name]) !== undefined).map((name) => [
       METRICS[name].title,
-      showValue(name, own[name]),
-      ...(theirs ? [showValue(name, other[name]), showRatio(name, own[name], other[name])] : []),
+      showSamples(name, ours),
+      ...(theirs ? [showSamples(name, theirs.samples), showRatio(name, own[name], other[name])] : []),
     ]),
   ]
 }
 
-/** Formats a value with the metric's precision and unit, or returns `-` if it is missing. */
-const showValue = (name: MetricName, value: number | undefined): string => {
+/** Formats the median with its unit, and the range of several samples: `12 ms (11–15)`. Returns `-` without samples. */
+const showSamples = (name: MetricName, { [name]: samples = [] }: Samples): string => {
   const { digits, unit } = METRICS[name]
-  if (value === undefined) return '-'
-  const text = value.toLocaleString('en-US', { minimumFractionDigits: digits, maximumFractionDigits: digits })
-  return unit.startsWith('/') ? `${text}${unit}` : `${text} ${unit}`
+  const middle = median(samples)
+  if (middle === undefined) return '-'
+  const show = (value: number): string =>
+    value.toLocaleString('en-US', { minimumFractionDigits: digits, maximumFractionDigits: digits })
+  const range = samples.length > 1 ? ` (${show(Math.min(...samples))}–${show(Math.max(...samples))})` : ''
+  return `${show(middle)}${unit.startsWith('/') ? '' : ' '}${unit}${range}`
 }
 
 /** Formats `value / other` with its classification, as in `1.25 better`. Returns `-` if there is no ratio. */
