@@ -11,7 +11,7 @@ import { awaitFirstWrite } from './first-write.js'
 import type { Samples } from './metric.js'
 import { joinSamples } from './metric.js'
 import type { BenchOptions, Contender, Phase } from './options.js'
-import { measureCatchUp, measureRestart, recoverySettings } from './recovery.js'
+import { measureRecovery, recoverySettings } from './recovery.js'
 import { leaderShareOf, measureOneByOne, measurePipeline, throughputOf } from './under-load.js'
 import { largestMiB } from './usage.js'
 
@@ -23,11 +23,8 @@ export interface BenchRound {
   readonly written: { readonly acknowledged: number; readonly zxidGrowth: number } | undefined
 }
 
-/** Each recovery phase starts a fresh ensemble, so other phases cannot affect its results. */
-const RECOVERIES = [
-  ['restart', measureRestart],
-  ['catch-up', measureCatchUp],
-] as const
+/** These phases have an ensemble of their own, so the other phases cannot affect their results. */
+const RECOVERIES: readonly Phase[] = ['catch-up', 'restart']
 
 /**
  * Runs the selected phases and returns their samples. Creates `directory` and leaves it empty. Rejects if a phase fails
@@ -38,20 +35,18 @@ export const measureRound = async (
   options: BenchOptions,
   directory: string,
 ): Promise<BenchRound> => {
-  const recoveries = RECOVERIES.filter(([phase]) => options.phases.has(phase))
-  let round: BenchRound = { samples: {}, written: undefined }
+  const recoveries = RECOVERIES.filter((phase) => options.phases.has(phase))
   const hasOtherPhases = options.phases.size > recoveries.length
-  if (hasOtherPhases) round = await measureService(contender, options, directory)
-  for (const [phase, measure] of recoveries) {
-    const ensemble = await start(contender, options, path.join(directory, phase), recoverySettings(options))
-    try {
-      await awaitLeader(ensemble, options.stop)
-      round = { ...round, samples: joinSamples(round.samples, await measure(ensemble, options)) }
-    } finally {
-      await stopEnsemble(ensemble)
-    }
+  const round = hasOtherPhases
+    ? await measureService(contender, options, directory)
+    : { samples: {}, written: undefined }
+  if (recoveries.length === 0) return round
+  const ensemble = await start(contender, options, path.join(directory, 'recovery'), recoverySettings(options))
+  try {
+    return { ...round, samples: joinSamples(round.samples, await measureRecovery(ensemble, options)) }
+  } finally {
+    await stopEnsemble(ensemble)
   }
-  return round
 }
 
 /** Runs all phases except the recovery phases. They run in sequence on one ensemble. */

@@ -9,8 +9,8 @@ export const PHASES = [
   'latency',
   'failover',
   'pause',
-  'restart',
   'catch-up',
+  'restart',
 ] as const
 
 export type Phase = (typeof PHASES)[number]

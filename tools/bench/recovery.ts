@@ -17,14 +17,25 @@ export const recoverySettings = ({ nodes }: BenchOptions): readonly string[] => 
   `initLimit=${Math.max(10, Math.ceil(nodes / 10_000))}`,
 ]
 
+/** Builds one tree, and runs the selected phases on it: first the catch-up, then the restart. */
+export const measureRecovery = async (ensemble: Ensemble, options: BenchOptions): Promise<Samples> => {
+  const { phases, stop } = options
+  const leader = await awaitLeader(ensemble, stop)
+  const absent = phases.has('catch-up') ? ensemble.servers.find((server) => server !== leader) : undefined
+  const others = ensemble.servers.filter((server) => server !== absent)
+  if (absent !== undefined) await kill([absent])
+  await createNodes(ensemble, others, options)
+  const catchUp = absent && (await measureCatchUp(ensemble, options, leader, absent))
+  return { ...catchUp, ...(phases.has('restart') ? await measureRestart(ensemble, options) : {}) }
+}
+
 /**
  * Kills and restarts all servers, and measures the time to the first write. CPU time and memory are sampled once every
  * server is serving, so slow servers are included.
  */
-export const measureRestart = async (ensemble: Ensemble, options: BenchOptions): Promise<Samples> => {
+const measureRestart = async (ensemble: Ensemble, options: BenchOptions): Promise<Samples> => {
   const { progress, stop } = options
   const { contender, servers } = ensemble
-  await createNodes(ensemble, servers, options)
   progress.step(`${contender.name}: restart after a full crash`)
   await kill(servers)
   const beforeMs = performance.now()
@@ -40,14 +51,14 @@ export const measureRestart = async (ensemble: Ensemble, options: BenchOptions):
 }
 
 /** Measures how long a restarted follower takes to apply the writes that it missed. */
-export const measureCatchUp = async (ensemble: Ensemble, options: BenchOptions): Promise<Samples> => {
+const measureCatchUp = async (
+  ensemble: Ensemble,
+  options: BenchOptions,
+  leader: BenchServer,
+  follower: BenchServer,
+): Promise<Samples> => {
   const { progress, stop } = options
-  const leader = await awaitLeader(ensemble, stop)
-  const follower = ensemble.servers.find((server) => server !== leader)
-  if (follower === undefined) throw new Error('there is no follower')
   const others = ensemble.servers.filter((server) => server !== follower)
-  await kill([follower])
-  await createNodes(ensemble, others, options)
   const zxid = (await queryStatus(leader))?.zxid
   if (zxid === undefined) throw new Error('the leader does not respond')
   progress.step(`${ensemble.contender.name}: follower catch-up`)
