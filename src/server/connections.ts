@@ -1,4 +1,5 @@
 /** The table of client connections: lookup, session activity, the end of the handshake, closing and back-pressure. */
+import { lastZxid } from '../core/history.js'
 import * as Sequences from '../core/sequence.js'
 import type { Zxid } from '../core/zxid.js'
 import type { ClientMessage } from '../service/response.js'
@@ -42,6 +43,7 @@ export const copyOf = (connection: Connection): Draft<Connection> => ({
   isLocal: connection.isLocal,
   timeoutMs: connection.timeoutMs,
   readOnly: connection.readOnly,
+  acceptedAfter: connection.acceptedAfter,
   pending: connection.pending,
   pendingBytes: connection.pendingBytes,
   localWeight: connection.localWeight,
@@ -107,7 +109,8 @@ const recordTouch = (turn: Turn, connection: Connection, lastTouch: LastTouch): 
 export const accept = (turn: Turn, connection: Connection): void => {
   const { id, sessionId, timeoutMs } = connection
   const isBehind = SortedMaps.has(turn.server.abandonedWrites, sessionId)
-  const open: Connection = { ...connection, phase: 'open', reading: isBehind ? 'behind' : 'on' }
+  const acceptedAfter = lastZxid(turn.server.peer.history)
+  const open: Connection = { ...connection, phase: 'open', acceptedAfter, reading: isBehind ? 'behind' : 'on' }
   putConnection(turn, open)
   const password = passwordOf(sessionId)
   // Old clients omit the read-only flag, and the response then omits it too.

@@ -233,11 +233,13 @@ const releaseSyncs = (turn: Turn): void => {
   }
 }
 
-/** Completes a sync for a local client, or sends SYNC to the learner that forwarded it. */
+/** Completes a sync for a local client, or sends SYNC or REVALIDATED to the learner that waits for it. */
 const respondToSync = (turn: Turn, from: PendingSync['from']): void => {
   if (from.kind === 'Client') return completeSync(turn, from.connection)
   turn.clauses.push('READ-2')
-  turn.effects.push({ kind: 'Send', to: from.learner, side: 'learner', packet: { type: 'SYNC' } })
+  const packet: Packet =
+    from.kind === 'Learner' ? { type: 'SYNC' } : { type: 'REVALIDATED', sessionId: from.sessionId, valid: true }
+  turn.effects.push({ kind: 'Send', to: from.learner, side: 'learner', packet })
 }
 
 /**
@@ -247,9 +249,7 @@ const respondToSync = (turn: Turn, from: PendingSync['from']): void => {
 export const dropSyncsOf = ({ server: { leadership } }: Turn, learner: ServerId): void => {
   if (leadership === undefined) return
   const syncs = Sequences.toArray(leadership.syncs)
-  leadership.syncs = Sequences.fromArray(
-    syncs.filter(({ from }) => from.kind !== 'Learner' || from.learner !== learner),
-  )
+  leadership.syncs = Sequences.fromArray(syncs.filter(({ from }) => from.kind === 'Client' || from.learner !== learner))
 }
 
 // --- Snapshots, digests and the committed window

@@ -7,7 +7,7 @@
  */
 import type { Entry } from '../core/message.js'
 import * as Sequences from '../core/sequence.js'
-import { UNTRUSTED } from '../core/zxid.js'
+import { isAfter, UNTRUSTED } from '../core/zxid.js'
 import type { Zxid } from '../core/zxid.js'
 import { withRequestedStats } from '../service/apply.js'
 import type { RequestResult } from '../service/apply.js'
@@ -71,6 +71,8 @@ export const completeWrite = (
   entry: Entry<Transaction>,
   outcome: RequestResult,
 ): void => {
+  // Some clients restart their xids, so a write from an earlier connection may have the xid of a pending one.
+  if (!isAfter(entry.zxid, connection.acceptedAfter)) return
   const write = findUnfinished(
     connection,
     ({ xid, request }) => xid === entry.transaction.cxid && request.op !== 'sync',

@@ -5,6 +5,8 @@
  * is used in read-only mode and with `localSessionsEnabled`, and cannot own ephemeral nodes.
  */
 import type { ServerId } from '../core/configuration.js'
+import { indexAfter } from '../core/history.js'
+import { isLeading, learnerOf } from '../core/leader/learners.js'
 import * as Sequences from '../core/sequence.js'
 import * as Zxids from '../core/zxid.js'
 import { addressId, NO_IDS, SUPER } from '../service/acl.js'
@@ -25,6 +27,7 @@ import {
 } from './connections.js'
 import type { ClientOpened, ConnectionId } from './event.js'
 import type { SessionTouch } from './packet.js'
+import { queueSync } from './replica.js'
 import { UNTOUCHED } from './state.js'
 import type { Connection, Turn } from './state.js'
 import * as Trackers from './tracker.js'
@@ -54,6 +57,7 @@ const newConnection = ({ config }: Turn, { address, connection: id, subject }: C
   isLocal: false,
   timeoutMs: 0,
   readOnly: undefined,
+  acceptedAfter: Zxids.ZERO,
   pending: Sequences.empty(),
   pendingBytes: 0,
   localWeight: 0,
@@ -178,8 +182,19 @@ const isAliveElsewhere = ({ server, config }: Turn, sessionId: SessionId): boole
 export const revalidate = (turn: Turn, learner: ServerId, sessionId: SessionId, timeoutMs: number): void => {
   if (!isSynchronized(turn, learner)) return
   const valid = canActFor(turn, learner, sessionId) && reattach(turn, sessionId, timeoutMs, learner)
+  const { peer } = turn.server
+  const isObserver = isLeading(peer) && learnerOf(peer.role, learner)?.isObserver === true
+  // FWD-3: an observer receives no proposals, so the response waits until the session's old writes are committed.
+  if (valid && isObserver && hasProposalInFlight(turn, sessionId))
+    return queueSync(turn, { kind: 'Revalidation', learner, sessionId })
   turn.effects.push({ kind: 'Send', to: learner, side: 'learner', packet: { type: 'REVALIDATED', sessionId, valid } })
 }
+
+/** Returns true if this server's history has a transaction of the session that is not applied yet. */
+const hasProposalInFlight = ({ server: { peer, lastProcessed } }: Turn, sessionId: SessionId): boolean =>
+  Sequences.slice(peer.history.entries, indexAfter(peer.history, lastProcessed)).some(
+    ({ transaction }) => transaction.sessionId === sessionId,
+  )
 
 /** Makes `owner` the session's owner on the leader. Returns false if the session is unknown or closing. SESS-4. */
 const reattach = (turn: Turn, sessionId: SessionId, timeoutMs: number, owner: ServerId): boolean => {

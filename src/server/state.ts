@@ -66,6 +66,8 @@ export interface Connection {
   readonly timeoutMs: number
   /** The client's optional readOnly byte. The ConnectResponse includes this field only if the request did. */
   readonly readOnly: boolean | undefined
+  /** The last proposal known at the end of the handshake. This connection's writes all get later zxids. FWD-3. */
+  readonly acceptedAfter: Zxid
   /**
    * The requests in arrival order. The first is an unfinished write or sync, unless the server is waiting for the
    * client to read.
@@ -113,10 +115,11 @@ export interface Outstanding {
   readonly applied: ApplyResult
 }
 
-/** The source of a sync: a learner, or a client of the leader itself. */
+/** The source of a sync: a learner, a client of the leader itself, or an observer's REVALIDATE (FWD-3). */
 type SyncSource =
   | { readonly kind: 'Learner'; readonly learner: ServerId }
   | { readonly kind: 'Client'; readonly connection: ConnectionId }
+  | { readonly kind: 'Revalidation'; readonly learner: ServerId; readonly sessionId: SessionId }
 
 /** A pending sync. `after` is the zxid that must be delivered before the sync completes. READ-2. */
 export interface PendingSync {

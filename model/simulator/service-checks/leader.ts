@@ -8,6 +8,7 @@ import type { ServerId } from '../../../src/core/configuration.js'
 import { lastZxid } from '../../../src/core/history.js'
 import type { Entry } from '../../../src/core/message.js'
 import * as Sequences from '../../../src/core/sequence.js'
+import type { Learner } from '../../../src/core/state.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { errorCodeOf, errorNameOf } from '../../../src/service/error.js'
@@ -17,6 +18,7 @@ import type { SessionId } from '../../../src/service/session.js'
 import { showSessionId } from '../../../src/service/session.js'
 import type { Transaction, TransactionRecord } from '../../../src/service/transaction.js'
 import { isOrdered } from '../../../src/server/ordered.js'
+import type { Packet } from '../../../src/server/packet.js'
 import { requestKey } from '../../consistency/history/history.js'
 import type { Result } from '../../sequential/result.js'
 import type { TimerModel } from './lifetimes.js'
@@ -29,12 +31,22 @@ import { expectAtMost, expectEqual, sumOf, utf8Bytes } from './step.js'
 /** The zxid, session and time of a proposal. */
 type ProposalContext = Omit<ModelWrite, 'ids' | 'operation'>
 
+/** A REVALIDATED that the leader must send as soon as it has committed `awaited`. */
+interface Revalidation {
+  readonly to: ServerId
+  readonly packet: Packet
+  readonly awaited: Zxid
+}
+
 export class LeaderCheck {
   /**
    * For each learner, the zxids that must commit before its pending syncs complete. A sync waits for the last proposal
    * that preceded it.
    */
   private readonly syncs = new Map<ServerId, Zxid[]>()
+  private revalidations: readonly Revalidation[] = []
+  /** The zxid of each session's last proposal. */
+  private readonly lastProposed = new Map<SessionId, Zxid>()
   readonly leases: Leases
   private readonly reaping: ReapingCheck
   /** Sessions that have ended, but for which the leader has not yet proposed a closeSession. */
@@ -70,6 +82,7 @@ export class LeaderCheck {
     this.leases.check(step)
     this.reaping.check(step)
     this.checkSyncs(step)
+    this.checkRevalidations(step)
   }
 
   /** Resumes a session on the given server (SESS-4). Returns whether the session is still alive. */
@@ -82,9 +95,9 @@ export class LeaderCheck {
   /** Tracks a synchronized learner's session activity and syncs, and checks its revalidations (SESS-4). */
   private receiveFromLearner(step: ObservedStep): void {
     const { event, effects } = step
-    const { role } = step.before.peer
-    if (event.kind !== 'Received' || event.side !== 'learner' || role.kind !== 'Leading') return
-    if (!role.learners.some(({ id, stage }) => id === event.from && stage.kind === 'Synced')) return
+    if (event.kind !== 'Received' || event.side !== 'learner') return
+    const learner = syncedLearnersOf(step.before).find(({ id }) => id === event.from)
+    if (learner === undefined) return
     const { packet } = event
     if (packet.type === 'PING') for (const { id } of packet.touched ?? []) this.leases.touch(step, id, 'required')
     if (packet.type === 'REQUEST' && packet.request.request.op === 'sync')
@@ -93,7 +106,25 @@ export class LeaderCheck {
     const { sessionId, timeoutMs } = packet
     const sent = effects.flatMap((effect) => (effect.kind === 'Send' ? [effect.packet] : []))
     const valid = this.resume(step, sessionId, timeoutMs, event.from)
-    expectEqual(step, 'SESS-4', 'revalidation', sent, [{ type: 'REVALIDATED', sessionId, valid }])
+    const response: Packet = { type: 'REVALIDATED', sessionId, valid }
+    const hasWriteInFlight = Zxids.isAfter(this.lastProposed.get(sessionId) ?? Zxids.ZERO, step.before.lastProcessed)
+    const isDelayed = valid && learner.isObserver && hasWriteInFlight
+    const awaited = isDelayed ? lastZxid(step.before.peer.history) : Zxids.ZERO
+    this.revalidations = [...this.revalidations, { to: event.from, packet: response, awaited }]
+    expectEqual(step, 'SESS-4', 'revalidation', sent, isDelayed ? [] : [response])
+  }
+
+  /** Checks that each learner that is still connected gets exactly the REVALIDATED packets that are due (FWD-3). */
+  private checkRevalidations(step: ObservedStep): void {
+    const isSynced = (to: ServerId): boolean => syncedLearnersOf(step.after).some(({ id }) => id === to)
+    const isPending = ({ awaited }: Revalidation): boolean => Zxids.isAfter(awaited, step.after.lastProcessed)
+    const owed = this.revalidations.filter(({ to }) => isSynced(to))
+    this.revalidations = owed.filter(isPending)
+    const due = owed.filter((each) => !isPending(each)).map(({ to, packet }) => [to, packet])
+    const sent = step.effects.flatMap((each) =>
+      each.kind === 'Send' && each.packet.type === 'REVALIDATED' && isSynced(each.to) ? [[each.to, each.packet]] : [],
+    )
+    expectEqual(step, 'FWD-3', 'responses to REVALIDATE', sent, due)
   }
 
   /** Checks that the leader answers a forwarded sync only after every earlier proposal has committed (READ-2). */
@@ -119,6 +150,7 @@ export class LeaderCheck {
   private checkProposal(step: ObservedStep, { zxid, transaction }: Entry<Transaction>): void {
     const { sessionId: session, cxid, record, bytes } = transaction
     const received = this.requests.get(requestKey(session, cxid))
+    this.lastProposed.set(session, zxid)
     const context = { zxid, session, timeMs: step.now.wallMs }
     expectAtMost(step, `bytes of a ${record.type} transaction`, bytes.length, step.config.maximumTransactionBytes)
     // The leader composes every closeSession itself, even if a client asked for it.
@@ -239,6 +271,9 @@ export class LeaderCheck {
     return undefined
   }
 }
+
+const syncedLearnersOf = ({ peer: { role } }: ObservedStep['after']): readonly Learner[] =>
+  role.kind === 'Leading' ? role.learners.filter(({ stage }) => stage.kind === 'Synced') : []
 
 const CHECKED_BEFORE_SESSION: readonly ErrorName[] = [
   'BADARGUMENTS',

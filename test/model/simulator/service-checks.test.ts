@@ -40,6 +40,21 @@ it.each<[string, readonly Command[]]>([
   expect(violation).toBeUndefined()
 })
 
+it('accepts a session that moves to an observer while its write is in flight', () => {
+  const profile = { limits: [], features: [] }
+  const { violation } = runSchedule({ seed: 1, voters: 3, observers: 1, clients: 1, profile }, [
+    wait(3000),
+    { kind: 'move', client: 0, server: 1 },
+    wait(1000),
+    ...[1, 2, 3].map((id): Command => ({ kind: 'slowDisk', server: id, factor: 1000 })),
+    { kind: 'request', client: 0, action: { op: 'create', path: '/a', value: 1 } },
+    wait(30),
+    { kind: 'move', client: 0, server: 4 },
+    wait(5000),
+  ])
+  expect(violation).toBeUndefined()
+})
+
 /** Starts one of three voters from the database, and returns the violated clauses. The server does not serve yet. */
 const violationsAtStartup = (database: Database): readonly string[] => {
   const clauses: string[] = []

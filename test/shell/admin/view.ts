@@ -65,6 +65,7 @@ const connectionOf = (id: number, sessionId: bigint, timeoutMs: number): Connect
   authentication: undefined,
   timeoutMs,
   readOnly: false,
+  acceptedAfter: zxid(0, 0),
   pending: Sequences.empty(),
   pendingBytes: 0,
   localWeight: 0,
