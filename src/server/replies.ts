@@ -231,7 +231,7 @@ const replyTo = (
   if (request.op === 'setWatches' || request.op === 'setWatches2')
     return replyToSetWatches(turn, connection, xid, request, limit === UNLIMITED ? limit : config.limits.watchesPerStep)
   const result = isOrdered(request) ? (outcome ?? OK) : serveLocally(turn, connection, request)
-  if (result.error === errorCode.SESSIONMOVED) {
+  if (hasMoved(result)) {
     // SESS-4: the session has moved to another server, so the stale connection closes without a reply.
     turn.clauses.push('SESS-4')
     return 'close'
@@ -241,6 +241,12 @@ const replyTo = (
   if (request.op === 'getEphemerals') connection.credit -= ephemeralBytesOf(server.database, connection.sessionId)
   if (config.isAudited) audit(turn, connection, request, result)
   return isFinal(request) ? 'close' : 'done'
+}
+
+/** Returns true if the leader refused a write because its session has moved. A multi fails at its first operation. */
+const hasMoved = ({ error, body }: RequestResult): boolean => {
+  const first = body?.op === 'multi' ? body.results[0] : undefined
+  return (first?.op === 'error' ? first.error : error) === errorCode.SESSIONMOVED
 }
 
 /** Restores up to `limit` watches. The reply is sent after all the events that the client missed (SESS-6). */

@@ -38,7 +38,7 @@ describe.each(['follower', 'leader', 'observer'] as const)('after a move to the 
     expect(moveTo(servers[role]).request(exists('/'))?.error).toBe(errorCode.OK)
   })
 
-  it.each<Request>([create('/old')])(
+  it.each<Request>([create('/old'), { op: 'multi', operations: [create('/old')] }])(
     'closes the connection without a response if a late $op has the xid of a new write (SESS-4)',
     (late) => {
       const { ensemble, old, servers, moveTo } = start()

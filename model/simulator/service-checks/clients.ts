@@ -27,7 +27,7 @@ import { checkDatabase } from './database.js'
 import type { LeaderCheck } from './leader.js'
 import type { Activity, Leases } from './lifetimes.js'
 import type { ModelEvent, ModelReplica, ReceivedRequest } from './replica.js'
-import { changesOf } from './replica.js'
+import { changesOf, errorOf } from './replica.js'
 import type { ObservedStep } from './step.js'
 import { expectEqual, hasFired, sumOf } from './step.js'
 import { showWatchEvent } from './watches.js'
@@ -379,7 +379,7 @@ export class ClientsCheck {
   private checkClosed(step: ObservedStep, id: ConnectionId, { closing, pending, endedAt }: ConnectionCheck): void {
     const outcome = pending[0]?.outcome
     // The server closes the connection of a session that has moved, instead of answering.
-    if (closing === 'forbidden' && outcome?.result.error !== 'SESSIONMOVED')
+    if (closing === 'forbidden' && (outcome === undefined || errorOf(outcome.result) !== 'SESSIONMOVED'))
       step.report('FWD-4', `closed connection ${id} without a reason`)
     // The oldest unanswered request is the one whose transaction (`endedAt`) has ended the session.
     const isCloseUnanswered = outcome?.zxid !== undefined && outcome.zxid === endedAt

@@ -64,7 +64,7 @@ export class ConnectionCheck {
     const isNotProposed = expected === undefined
     const isNotApplied = outcome?.zxid !== undefined && Zxids.isAfter(outcome.zxid, reply.zxid)
     if (isNotProposed || isNotApplied) return step.report('FWD-3', `sent the ${subject} before the write was committed`)
-    if (expected.error === 'SESSIONMOVED') step.report('SESS-4', `the ${subject} goes to a session that has moved`)
+    if (errorOf(expected) === 'SESSIONMOVED') step.report('SESS-4', `the ${subject} goes to a session that has moved`)
     // The result of checkWatches or removeWatches (`watcherType`) is predictable only if the watches are known.
     if (this.areWatchesKnown || !('watcherType' in request))
       expectEqual(step, outcome ? 'FWD-3' : 'READ-1', subject, resultOf(reply), expected)
