@@ -100,6 +100,8 @@ export const worldTiming: Timing = {
   tickTimeMs: 500,
   initLimit: 10,
   syncLimit: 4,
+  // Equal to syncLimit, so that one budget covers silent and lagging learners.
+  minAckTimeoutMs: 2000,
   finalizeWaitMs: 200,
   minNotificationIntervalMs: 200,
   maxNotificationIntervalMs: 3000,

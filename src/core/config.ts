@@ -27,6 +27,8 @@ export interface Timing {
   readonly initLimit: number
   /** The number of ticks of silence after which a leader or learner is considered failed. */
   readonly syncLimit: number
+  /** The time that a responsive voter has to acknowledge a proposal, if syncLimit is shorter (BCAST-8.1). */
+  readonly minAckTimeoutMs: number
   /** The time to wait for a better vote after a quorum agrees (ELEC-5). */
   readonly finalizeWaitMs: number
   /** The initial interval for resending notifications. It doubles after each resend (ELEC-11). */
@@ -55,6 +57,7 @@ export const defaultTiming: Timing = {
   tickTimeMs: 2000,
   initLimit: 10,
   syncLimit: 5,
+  minAckTimeoutMs: 5000,
   finalizeWaitMs: 200,
   minNotificationIntervalMs: 200,
   maxNotificationIntervalMs: 60_000,

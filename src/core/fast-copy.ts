@@ -58,6 +58,7 @@ export const copyLeading = (
   committedFloor: role.committedFloor,
   ownAck,
   lagMark: role.lagMark,
+  lagMarkAge: role.lagMarkAge,
 })
 
 /** Returns `{ ...learner, stage }`. */

@@ -208,8 +208,10 @@ export interface Leading {
   readonly committedFloor: Zxid
   /** The highest zxid known to be durable on the leader's own disk (BCAST-4). Invariant: ownAck ≤ lastZxid(history). */
   readonly ownAck: Zxid
-  /** The last proposed zxid at the previous liveness check. A voter that has not acknowledged it is lagging. */
+  /** The last proposed zxid at the previous lag check. A voter that has not acknowledged it is lagging. */
   readonly lagMark: Zxid
+  /** The number of liveness checks since the previous lag check. */
+  readonly lagMarkAge: number
 }
 
 /** The phases of a leader, in protocol order. Invariant: `epoch` is the new epoch and equals acceptedEpoch. */

@@ -35,6 +35,7 @@ const leading = (phase: LeaderPhase, learners: readonly Learner[]): Role<unknown
   committedFloor: ZERO,
   ownAck: ZERO,
   lagMark: ZERO,
+  lagMarkAge: 0,
 })
 
 const batch = { snapshot: undefined, entries: Sequences.empty<never>(), committedZxid: ZERO }

@@ -44,6 +44,7 @@ export const startLeading = <T>(
     // Placeholders. Synchronization sets the leader's own ACK and the mark for lagging followers.
     ownAck: Zxids.ZERO,
     lagMark: Zxids.ZERO,
+    lagMarkAge: 0,
   }
   return pipe(
     outcome({ ...peer, role }, [initLimitTimer(config.timing)]),

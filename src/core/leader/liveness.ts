@@ -39,26 +39,30 @@ export const onPingTimer = <T>(config: CoreConfig, peer: Leader<T>): Outcome<T, 
 export const onLivenessTimer = <T>(config: CoreConfig, peer: Leader<T>): Outcome<T, Leading> => {
   const { phase, lagMark } = peer.role
   if (phase.kind !== 'Broadcasting') return outcome(peer, [])
-  // `lagMark` is the last zxid proposed before the previous check. A voter that has not acknowledged it is lagging.
-  const checked = checkLearners(peer, (learner) => checkLiveness(learner, lagMark))
+  // Only every Nth liveness check is also a lag check, so that a short syncLimit tolerates a slow fsync.
+  const { minAckTimeoutMs, syncLimit, tickTimeMs } = config.timing
+  const lagMarkAge = peer.role.lagMarkAge + 1
+  const isLagCheck = lagMarkAge * syncLimit * tickTimeMs >= minAckTimeoutMs
+  const checked = checkLearners(peer, (learner) => checkLiveness(learner, isLagCheck ? lagMark : undefined))
+  const mark = isLagCheck ? { lagMark: phase.lastProposed, lagMarkAge: 0 } : { lagMarkAge }
   return outcome(
-    { ...checked.state, role: { ...checked.state.role, lagMark: phase.lastProposed } },
+    { ...checked.state, role: { ...checked.state.role, ...mark } },
     [...checked.effects, leaderLivenessTimer(config.timing)],
     ['BCAST-8'],
   )
 }
 
 /**
- * Returns the learner after one liveness check, or undefined to disconnect it. `lagMark` is the last zxid proposed
- * before the previous check. A voter that lacks its ACK at two consecutive checks is disconnected.
+ * Returns the learner after one liveness check, or undefined to disconnect it. A lag check passes `lagMark`, the last
+ * zxid proposed before the previous one. A voter that lacks its ACK at two consecutive lag checks is disconnected.
  */
-const checkLiveness = (learner: Learner, lagMark: Zxids.Zxid): Learner | undefined => {
+const checkLiveness = (learner: Learner, lagMark: Zxids.Zxid | undefined): Learner | undefined => {
   if (learner.stage.kind !== 'Synced') return learner
   const activity = ageActivity(learner.activity)
+  if (activity === undefined) return undefined
+  if (lagMark === undefined) return { ...learner, activity }
   const isLagging = learner.isCounted && Zxids.isBefore(learner.stage.acked, lagMark)
-  return activity === undefined || (isLagging && learner.isOverdue)
-    ? undefined
-    : { ...learner, activity, isOverdue: isLagging }
+  return isLagging && learner.isOverdue ? undefined : { ...learner, activity, isOverdue: isLagging }
 }
 
 /**

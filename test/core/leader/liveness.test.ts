@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { ack, ackEpoch, elected, established, followerInfo, joins, ping, synchronizing } from '../support/server.js'
 
 const LIVENESS = 'liveness'
+const SHORT = { tickTimeMs: 500, syncLimit: 3 }
 
 describe('a leader', () => {
   it('sends a PING every half tick to each learner that receives its transactions', () => {
@@ -55,6 +56,19 @@ describe('learner timeouts', () => {
     // therefore cannot detect lag.
     leader.fires(LIVENESS).receives(2, 'learner', heartbeat())
     expect(leader.closed()).toEqual([])
+    expect(leader.fires(LIVENESS).closed()).toEqual(['learner 2'])
+  })
+
+  it('gives a responsive follower at least 5 s to acknowledge, although syncLimit is 1.5 s (BCAST-8)', () => {
+    const leader = established({ timing: SHORT }).submits('a')
+    // The checks are 750 ms apart. The fourth marks the proposal, and the twelfth follows 6 s later.
+    for (let check = 1; check < 12; check++)
+      expect(leader.receives(2, 'learner', ping('1:0')).fires(LIVENESS).closed()).toEqual([])
+    expect(leader.receives(2, 'learner', ping('1:0')).fires(LIVENESS).closed()).toEqual(['learner 2'])
+  })
+
+  it('disconnects a silent learner between two lag checks', () => {
+    const leader = established({ timing: SHORT }).fires(LIVENESS).fires(LIVENESS)
     expect(leader.fires(LIVENESS).closed()).toEqual(['learner 2'])
   })
 

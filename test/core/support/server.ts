@@ -38,6 +38,7 @@ export interface Setting {
   readonly ensemble?: Configuration
   readonly rules?: Rules
   readonly limits?: Partial<Limits>
+  readonly timing?: Partial<CoreConfig['timing']>
   readonly reconfiguration?: CoreConfig['reconfiguration']
   readonly disk?: Partial<DurableState<string>>
   /** Replaces the core's step function. */
@@ -124,7 +125,7 @@ export class Server {
       self,
       ensemble: setting.ensemble ?? ensembleOf(setting.voters ?? [1, 2, 3], setting.observers),
       reconfiguration: setting.reconfiguration ?? 'Disabled',
-      timing: defaultTiming,
+      timing: { ...defaultTiming, ...setting.timing },
       limits: { ...defaultLimits, ...setting.limits },
       rules: setting.rules ?? rules,
     }

@@ -108,6 +108,7 @@ export const leading: Leading = {
   committedFloor: zxid(4, 9),
   ownAck: zxid(5, 31),
   lagMark: zxid(5, 29),
+  lagMarkAge: 0,
 }
 
 const memberOf = (id: number, role: Member['role']): Member => ({
