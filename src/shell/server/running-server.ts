@@ -8,7 +8,6 @@ import type { ServerId } from '../../core/configuration.js'
 import type { ServiceState } from '../../core/effect.js'
 import type { Notification } from '../../core/message.js'
 import type { ServerEffect } from '../../server/effect.js'
-import type { ServerTimer } from '../../server/event.js'
 import { COMPARE_FIRST } from '../../server/log-event.js'
 import type { ServerConfig } from '../../server/server.js'
 import { decodeNotification, encodeNotification } from '../../wire/election.js'
@@ -40,6 +39,7 @@ import { listenOnPorts, makePorts, type PortName, type ServerPorts } from './por
 import { ProtocolMeters } from './protocol-meters.js'
 import { openServerData, type ServerData } from './server-data.js'
 import { makeStandaloneGuard, type StandaloneGuard } from './standalone-guard.js'
+import { Timers } from './timers.js'
 import { openTrace, type TraceFile } from './trace-file.js'
 import { openTransports, type Transports } from './transports.js'
 import { describeWait, makeWaitReporter, type WaitReporter } from './waiting.js'
@@ -85,7 +85,6 @@ export const startServer = async (
 /** The components of one server. */
 class Shell {
   private readonly turn = makeLoopTurn()
-  private readonly timers = new Map<ServerTimer, NodeJS.Timeout>()
   private readonly listeners = new Map<PortName, Listener>()
   private readonly protocol = new ProtocolMeters(() => performance.now())
   /** Time taken to open storage, in milliseconds. */
@@ -101,6 +100,7 @@ class Shell {
   private readonly statistics: StatisticsRecorder
   private readonly config: ServerConfig
   private readonly engine: ServerEngine
+  private readonly timers: Timers
   private readonly transports: Transports
   private readonly ports: ServerPorts
   /** Set if the `initialize` file declared this empty server new. */
@@ -143,6 +143,7 @@ class Shell {
         this.handOver.onStep(server)
       },
     ))
+    this.timers = new Timers(config.tickTimeMs, (timer) => engine.dispatch({ kind: 'TimerFired', timer }))
     // Read-only mode always allows `isro`, because clients use it to find a read-write server.
     const words = fourLetterWords === 'all' || !readOnlyMode ? fourLetterWords : [...fourLetterWords, 'isro']
     this.ports = makePorts({
@@ -231,13 +232,10 @@ class Shell {
         const { learner, most, range } = effect
         return void disk.seekLog(range, most).then((found) => dispatch({ kind: 'LogSought', learner, range, found }))
       }
-      case 'SetTimer': {
-        const { afterMs, timer } = effect
-        clearTimeout(this.timers.get(timer))
-        return void this.timers.set(timer, setTimeout(dispatch, afterMs, { kind: 'TimerFired', timer }))
-      }
+      case 'SetTimer':
+        return this.timers.set(effect.timer, effect.afterMs)
       case 'CancelTimer':
-        return clearTimeout(this.timers.get(effect.timer))
+        return this.timers.cancel(effect.timer)
       case 'Continue':
         return this.turn.later(() => dispatch({ kind: 'Continued' }))
       case 'ServiceChanged':
@@ -371,7 +369,7 @@ class Shell {
     const hasLed = code === exitCode.stopped && (await this.handOver.drain())
     this.engine.stop()
     this.committed.stop(code === exitCode.stopped)
-    for (const timer of this.timers.values()) clearTimeout(timer)
+    this.timers.stop()
     // The election port stays open for the final vote.
     for (const [name, listener] of this.listeners) if (name !== 'election') listener.close()
     for (const each of [this.waiting, this.http, this.ports.clients, this.ports.quorum]) each?.stop()
