@@ -43,6 +43,8 @@ export interface QuorumPortOptions extends PeerAdmissionOptions, PacketContext {
   readonly transport: Transport
   /** A learner that has been sent NEWLEADER keeps its id against new connections if it sent data within this time. */
   readonly aliveMs: number
+  /** The interval of the PINGs that a learner sends while it does not read from its leader. */
+  readonly heartbeatMs: number
   readonly dispatch: (event: ServerEvent) => void
   readonly backlog: Backlog
   readonly snapshots: SnapshotStore
@@ -83,8 +85,9 @@ export class QuorumPort {
     const address = addressOf(to)
     if (address === undefined) return dispatch({ kind: 'Disconnected', from: to, side: 'leader' })
     const connected = (): void => dispatch({ kind: 'Connected', from: to, side: 'leader' })
-    const connection = Connection.dial(transport, address, this.connectionOptions, connected)
-    this.register(new Link(connection, 'leader', snapshots), to)
+    const link = new Link(Connection.dial(transport, address, this.connectionOptions, connected), 'leader', snapshots)
+    this.register(link, to)
+    link.pingWhilePaused(this.options)
   }
 
   /** Closes a connection. No Disconnected event follows. */
@@ -101,6 +104,11 @@ export class QuorumPort {
   /** Streams committed transactions from the log on disk (SYNC-5). Later packets are queued behind them. */
   sendLog(to: ServerId, transactions: AsyncIterable<readonly LoggedTransaction[]>): void {
     this.links.learner.get(to)?.connection.stream(encodeLog(transactions))
+  }
+
+  /** True while a full backlog keeps this server from reading its leader's packets. */
+  isLeaderPaused(): boolean {
+    return this.options.backlog.isFull && [...this.links.leader.values()].some((link) => link.isPaused)
   }
 
   /** Returns the connected learners, for monitoring. */
@@ -271,6 +279,22 @@ class Link {
       // The learner now forwards client requests, so raise its packet size limit.
       this.decoder.trust()
     }
+  }
+
+  get isPaused(): boolean {
+    return this.connection.socket.isPaused()
+  }
+
+  /**
+   * Sends heartbeats while back-pressure keeps this learner from reading the leader's PINGs (LIVE-3). They start after
+   * UPTODATE, because an Apache ZooKeeper leader rejects a PING during synchronization.
+   */
+  pingWhilePaused(options: QuorumPortOptions): void {
+    const interval = setInterval(() => {
+      if (!this.connection.isOpen) clearInterval(interval)
+      else if (this.isPaused && this.decoder.isSyncComplete)
+        this.send({ type: 'PING', zxid: Zxids.ZERO, touched: [] }, options)
+    }, options.heartbeatMs).unref()
   }
 
   /** Returns the learner's state and statistics for admin commands. */

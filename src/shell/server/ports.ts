@@ -61,6 +61,7 @@ export const makePorts = (host: PortsHost): ServerPorts => {
       ...peers,
       addressOf: roundRobin(addresses('quorumPort')),
       aliveMs: configuration.tickTimeMs,
+      heartbeatMs: configuration.tickTimeMs / 2,
       configurationText: config.configurationText,
       snapshots: host.snapshots,
     }),

@@ -45,6 +45,7 @@ const start = async (
     transport: plaintext,
     admissionControl: { check: () => ({ kind: 'Member' }) },
     aliveMs: 0,
+    heartbeatMs: 1000,
     handshakeTimeoutMs: 10_000,
     configurationText: 'version=0',
     ...choices,
