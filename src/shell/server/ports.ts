@@ -45,6 +45,8 @@ export interface PortsHost {
   readonly isServing: ClientPortOptions['isServing']
 }
 
+const MIN_HANDSHAKE_TIMEOUT_MS = 6000
+
 /** Creates the quorum, election and client ports. They are not yet listening. */
 export const makePorts = (host: PortsHost): ServerPorts => {
   const { backlog, configuration, config, engine, turn, log, statistics, transports } = host
@@ -53,8 +55,8 @@ export const makePorts = (host: PortsHost): ServerPorts => {
   const member = ensemble.members.find(({ id }) => id === self)
   const addresses = memberAddresses(() => knownConfigurations(host))
   const admissionControl = startAdmissionControl(host, addresses('quorumPort'))
-  // An incoming peer must identify itself within three ticks.
-  const handshakeTimeoutMs = 3 * configuration.tickTimeMs
+  // An incoming peer must identify itself within three ticks. A short tick must not exclude a busy or distant peer.
+  const handshakeTimeoutMs = Math.max(3 * configuration.tickTimeMs, MIN_HANDSHAKE_TIMEOUT_MS)
   const peers = { ...shared, transport: transports.servers, admissionControl, handshakeTimeoutMs }
   return {
     quorum: new QuorumPort({
