@@ -18,8 +18,8 @@ it('serves over TLS while the leader is isolated, and resynchronizes it afterwar
   expect(runZab('init', '--hosts', addresses.join(), '--out-dir', out)).toMatchObject({ status: 0, stderr: '' })
   for (const [index, { wrapper }] of hosts.entries()) {
     const file = join(out, `server.${index + 1}/zoo.cfg`)
-    // A short tick speeds up failure detection.
-    appendFileSync(file, 'tickTime=500\n')
+    // A longer syncLimit tolerates a busy machine.
+    appendFileSync(file, 'syncLimit=5\n')
     startZab(['server', file], wrapper)
   }
 
@@ -68,7 +68,7 @@ it('reconnects to each server after it restarts with a new IP address', async ()
   const zabAt = ({ wrapper }: Server, ...args: readonly string[]): ZabProcess =>
     startZab(args, [...wrapper, ...withHosts(names)])
   const fileOf = ({ id }: Server): string => join(out, `server.${id}/zoo.cfg`)
-  for (const server of servers) appendFileSync(fileOf(server), 'tickTime=500\n')
+  for (const server of servers) appendFileSync(fileOf(server), 'syncLimit=5\n')
   const start = (server: Server): ZabProcess => zabAt(server, 'server', fileOf(server))
   const access = ['--tls-ca', join(out, 'clients/authority.pem'), '--tls-key', join(out, 'clients/program.pem')]
   const untilDone = (server: Server, ...args: readonly string[]): Promise<string> =>

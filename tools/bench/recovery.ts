@@ -8,13 +8,14 @@ import type { Samples } from './metric.js'
 import type { BenchOptions } from './options.js'
 import { cpuUsOf, largestMiB } from './usage.js'
 import { showCount } from '../../src/service/format.js'
+import { GENERATED_TIMING } from '../../src/shell/configuration/generated-timing.js'
 
 /** Timeout for building or recovering the tree: ten minutes, plus one millisecond per node. */
 const timeoutMs = ({ nodes }: BenchOptions): number => 600_000 + nodes
 
-/** A follower must synchronize within `initLimit` ticks, so the limit grows by one tick per 10,000 nodes. */
+/** A follower must synchronize within `initLimit` ticks, so it gets 2 s per 10,000 nodes, and at least 20 s. */
 export const recoverySettings = ({ nodes }: BenchOptions): readonly string[] => [
-  `initLimit=${Math.max(10, Math.ceil(nodes / 10_000))}`,
+  `initLimit=${Math.ceil((2000 * Math.max(10, nodes / 10_000)) / GENERATED_TIMING.tickTime)}`,
 ]
 
 /** Builds one tree, and runs the selected phases on it: first the catch-up, then the restart. */

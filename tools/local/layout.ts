@@ -5,6 +5,7 @@ import type { Secret } from '../../src/service/secret.js'
 import { ensembleProperties } from '../../src/service/configuration/ensemble.js'
 import type { Address } from '../../src/service/configuration/host.js'
 import { renderProperties } from '../../src/service/configuration/properties.js'
+import { GENERATED_TIMING } from '../../src/shell/configuration/generated-timing.js'
 import { PROMETHEUS } from '../../src/shell/configuration/keys.js'
 
 export interface Ports {
@@ -41,7 +42,6 @@ export interface ServerSpec {
 const HOST = '127.0.0.1'
 
 export const DEFAULT_CLIENT_PORT = 2181
-export const TICK_TIME_MS = 2000
 
 /** Returns the initial configuration for these servers, with majority quorums. */
 export const ensembleOf = (specs: readonly ServerSpec[]): Configuration => {
@@ -104,9 +104,7 @@ const zooCfgOf = (
 ): string => {
   const lines = {
     dataDir,
-    tickTime: TICK_TIME_MS,
-    initLimit: 10,
-    syncLimit: 5,
+    ...GENERATED_TIMING,
     standaloneEnabled: ensemble.members.length === 1,
     clientPort: client,
     clientPortAddress: host,

@@ -4,9 +4,9 @@ import { ensembleProperties } from '../../src/service/configuration/ensemble.js'
 import { ANY_HOST, isLoopbackHost } from '../../src/service/configuration/host.js'
 import { renderProperties } from '../../src/service/configuration/properties.js'
 import type { Secret } from '../../src/service/secret.js'
+import { GENERATED_TIMING } from '../../src/shell/configuration/generated-timing.js'
 import { PROMETHEUS } from '../../src/shell/configuration/keys.js'
 import type { ServerSpec } from '../local/layout.js'
-import { TICK_TIME_MS } from '../local/layout.js'
 import { SERVER_FILES } from './files.js'
 
 /** The subject of the admin's certificate. */
@@ -26,9 +26,7 @@ export const secureZooCfg = (
 ): string => {
   const lines = {
     dataDir: join(''),
-    tickTime: TICK_TIME_MS,
-    initLimit: 10,
-    syncLimit: 5,
+    ...GENERATED_TIMING,
     standaloneEnabled: false,
     // The metrics port has no TLS. It stays on loopback until the operator sets metricsProvider.httpHost.
     plaintextBeyondLoopback: 'metrics',

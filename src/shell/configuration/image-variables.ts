@@ -7,6 +7,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import type { ConfigurationError } from '../../service/configuration/error.js'
 import { renderProperties } from '../../service/configuration/properties.js'
+import { GENERATED_TIMING } from './generated-timing.js'
 import { isSecretKey, ROWS } from './keys.js'
 import { resolveSettings } from './start-configuration.js'
 import { isUnknownKey } from './unsupported-keys.js'
@@ -57,11 +58,14 @@ export const zooCfgOf = (variables: Variables): Either<readonly ConfigurationErr
   const splitErrors = LISTS.flatMap((name) => splitValueErrors(name, valueOf(variables, name)))
   if (splitErrors.length > 0) return left(splitErrors)
   // The zoo.cfg lines, each with the name of its variable. An error's line number then identifies the variable.
+  const listed = LISTS.flatMap((name) => entriesOf(name, valueOf(variables, name)))
+  const timing = defaultTimingOf(variables, listed)
   const lines = [
     ...KEY_VARIABLES.map(({ key, image: [name] }) => ({ name, key, value: valueOf(variables, name) })).filter(
-      ({ value }) => value !== '',
+      ({ key, value }) => value !== '' && !timing.some((line) => line.key === key),
     ),
-    ...LISTS.flatMap((name) => entriesOf(name, valueOf(variables, name))),
+    ...timing,
+    ...listed,
   ]
   const text = renderProperties(lines.map(({ key, value }) => [key, value]))
   const parsed = parse(text, '')
@@ -79,11 +83,29 @@ export const zooCfgOf = (variables: Variables): Either<readonly ConfigurationErr
   return completed._tag === 'Left' ? left(completed.left.map((error) => ({ ...error, line: 0 }))) : right(text)
 }
 
+/** A zoo.cfg line, and the name of the variable that sets it. */
+interface Line {
+  readonly name: string
+  readonly key: string
+  readonly value: string
+}
+
+/**
+ * Returns the lines of `GENERATED_TIMING` that `listed` lacks. Returns none if the user sets the tick or a limit in
+ * ticks, because such a value assumes the defaults of the official image.
+ */
+const defaultTimingOf = (variables: Variables, listed: readonly Line[]): readonly Line[] => {
+  const isListed = (key: string): boolean => listed.some((line) => line.key === key)
+  const setsTicks = KEY_VARIABLES.some(
+    ({ key, image: [name] }) => key in GENERATED_TIMING && (isListed(key) || (variables[name] ?? '').trim() !== ''),
+  )
+  return Object.entries(GENERATED_TIMING).flatMap(([key, value]) =>
+    setsTicks || isListed(key) ? [] : [{ name: 'ZOO_CFG_EXTRA', key, value: String(value) }],
+  )
+}
+
 /** Splits a variable into whitespace-separated `key=value` entries. */
-const entriesOf = (
-  name: string,
-  text: string,
-): readonly { readonly name: string; readonly key: string; readonly value: string }[] =>
+const entriesOf = (name: string, text: string): readonly Line[] =>
   wordsOf(text).map((word) => {
     const key = keyOf(word)
     return { name, key, value: word.slice(key.length + 1) }

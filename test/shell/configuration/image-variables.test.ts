@@ -5,6 +5,7 @@
 import { describe, expect, it } from 'vitest'
 import { showError } from '../../../src/service/configuration/error.js'
 import type { Variables } from '../../../src/shell/configuration/image-variables.js'
+import { parse } from '../../../src/shell/configuration/zoo-cfg.js'
 import { myIdOf, imageDirectoriesOf, zooCfgOf } from '../../../src/shell/configuration/image-variables.js'
 import { errorsIn, problem } from './problems.js'
 
@@ -16,18 +17,20 @@ const linesOf = (variables: Variables): readonly string[] => {
 }
 
 describe('zoo.cfg', () => {
-  it('defaults to one server with the settings of the official image', () => {
+  it('defaults to one server with the settings of the official image, but a shorter failover', () => {
     expect(linesOf({})).toEqual([
       'dataDir=/data',
       'dataLogDir=/datalog',
-      'tickTime=2000',
-      'initLimit=5',
-      'syncLimit=2',
       'autopurge.snapRetainCount=3',
       'autopurge.purgeInterval=0',
       'maxClientCnxns=60',
       'standaloneEnabled=true',
       'admin.enableServer=true',
+      'tickTime=500',
+      'initLimit=40',
+      'syncLimit=3',
+      'minSessionTimeout=4000',
+      'maxSessionTimeout=40000',
       'server.1=localhost:2888:3888;2181',
     ])
   })
@@ -44,6 +47,15 @@ describe('zoo.cfg', () => {
     for (const line of ['tickTime=500', 'initLimit=5', '4lw.commands.whitelist=srvr, mntr', 'dataLogDir=/data'])
       expect(lines).toContain(line)
     expect(lines.slice(-5)).toEqual([...THREE.split(/\s+/), 'quorumListenOnAllIPs=true', 'snapCount=5000'])
+  })
+
+  it.each<[Variables, object]>([
+    [{ ZOO_TICK_TIME: '3000' }, { tickTimeMs: 3000, initLimit: 5, syncLimit: 2, maxSessionTimeoutMs: 60_000 }],
+    [{ ZOO_INIT_LIMIT: '10' }, { tickTimeMs: 2000, initLimit: 10, syncLimit: 2 }],
+    [{ ZOO_CFG_EXTRA: 'syncLimit=5' }, { tickTimeMs: 2000, initLimit: 5, syncLimit: 5 }],
+    [{ ZOO_CFG_EXTRA: 'maxSessionTimeout=90000' }, { tickTimeMs: 500, syncLimit: 3, maxSessionTimeoutMs: 90_000 }],
+  ])('uses the ticks of the official image only if a variable sets ticks: %j', (variables, settings) => {
+    expect(parse(linesOf(variables).join('\n'), 'zoo.cfg')).toMatchObject({ right: { settings } })
   })
 
   it('does not let a value inject another line', () => {

@@ -21,8 +21,8 @@ const run = (change: Partial<BenchOptions>) => runBench(shortBench({ ours: conte
 
 describe('runBench', () => {
   it('measures every metric, and the number of acknowledged writes matches the growth of the zxid', async () => {
-    // With the default syncLimit, followers would take 10 s to detect the paused leader.
-    const zab = zabContender('zab', (zooCfg) => appendFileSync(zooCfg, 'syncLimit=1\n'))
+    // A longer syncLimit tolerates a busy machine.
+    const zab = zabContender('zab', (zooCfg) => appendFileSync(zooCfg, 'syncLimit=4\n'))
     const { ours, theirs, written } = await run({ ours: zab })
     expect(theirs).toBeUndefined()
     expect(written).toHaveLength(1)
