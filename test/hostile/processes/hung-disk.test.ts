@@ -1,33 +1,14 @@
 /** A server whose disk hangs warns, is not ready, bounds its memory, and ends if the stall continues (RECV-14). */
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it } from 'vitest'
 import { memoryLimitsOf } from '../../../src/shell/runtime/memory.js'
 import { connect } from '../../support/client.js'
 import { makeEnsemble } from '../../support/ensemble.js'
 import { get, withHttp } from '../../support/http.js'
-import type { ServerProcess } from '../../support/server-process.js'
 import { untilTrue } from '../../support/wait.js'
+import { hangDisk } from './support/hang-disk.js'
 
 const HEAP_MIB = 80
 const { backlogBytes } = memoryLimitsOf(HEAP_MIB * 2 ** 20)
-
-/** While a process holds a lease on a file, Linux blocks other processes in `open` for up to 45 s. */
-const LEASE = `
-import fcntl, os, signal, sys
-signal.signal(signal.SIGIO, signal.SIG_IGN)
-fcntl.fcntl(os.open(sys.argv[1], os.O_CREAT | os.O_RDONLY), fcntl.F_SETLEASE, fcntl.F_RDLCK)
-print(flush=True)
-sys.stdin.read()`
-
-/** Blocks the server's disk queue in a system call after its first commit. Returns a function that ends the stall. */
-const hangDisk = async ({ dataDirectory }: ServerProcess): Promise<() => void> => {
-  const holder = spawn('/usr/bin/python3', ['-c', LEASE, `${dataDirectory}/version-2/committedZxid.tmp`])
-  const release = (): void => void holder.kill()
-  onTestFinished(release)
-  await once(holder.stdout, 'data')
-  return release
-}
 
 /** Starts three servers, hangs the disk of one, and connects a client to a healthy follower. */
 const start = async (role: 'leader' | 'follower') => {

@@ -1,0 +1,22 @@
+/** Stalls the disk of a real server process. */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { onTestFinished } from 'vitest'
+import type { ServerProcess } from '../../../support/server-process.js'
+
+/** While a process holds a lease on a file, Linux blocks other processes in `open` for up to 45 s. */
+const LEASE = `
+import fcntl, os, signal, sys
+signal.signal(signal.SIGIO, signal.SIG_IGN)
+fcntl.fcntl(os.open(sys.argv[1], os.O_CREAT | os.O_RDONLY), fcntl.F_SETLEASE, fcntl.F_RDLCK)
+print(flush=True)
+sys.stdin.read()`
+
+/** Blocks the server's disk queue in a system call after its first commit. Returns a function that ends the stall. */
+export const hangDisk = async ({ dataDirectory }: ServerProcess): Promise<() => void> => {
+  const holder = spawn('/usr/bin/python3', ['-c', LEASE, `${dataDirectory}/version-2/committedZxid.tmp`])
+  const release = (): void => void holder.kill()
+  onTestFinished(release)
+  await once(holder.stdout, 'data')
+  return release
+}
