@@ -1,5 +1,4 @@
 /** The result type of the core's handlers, and combinators for composing handlers. */
-import { pipe } from 'fp-ts/lib/function.js'
 import type { ClauseId } from './clause.js'
 import type { Durable, Effect } from './effect.js'
 import { withWrites } from './fast-copy.js'
@@ -106,15 +105,20 @@ export const andThen =
     }
   }
 
-/** Runs `step` for each element in order, stopping at the first role change request. */
+/** Runs `step` for each element in order, stopping at the first role change request. Takes linear time. */
 export const forEach =
   <T, R extends Role<T>, A>(elements: readonly A[], step: (state: Peer<T, R>, element: A) => Outcome<T, R>) =>
-  (state: Peer<T, R>): Outcome<T, R> =>
-    elements.reduce<Outcome<T, R>>(
-      (before, element) =>
-        pipe(
-          before,
-          andThen((current) => step(current, element)),
-        ),
-      stay(state),
-    )
+  (state: Peer<T, R>): Outcome<T, R> => {
+    let last: Outcome<T, R> = stay(state)
+    const outcomes: Outcome<T, R>[] = []
+    for (const element of elements) {
+      if (last.become !== undefined) break
+      last = step(last.state, element)
+      outcomes.push(last)
+    }
+    return {
+      ...last,
+      effects: outcomes.flatMap(({ effects }) => effects),
+      clauses: outcomes.flatMap(({ clauses }) => clauses),
+    }
+  }

@@ -36,4 +36,9 @@ describe('andThen', () => {
     const leavesAtTwo = forEach([1, 2, 3], (_, number) => (number === 2 ? leaves : first))
     expect(leavesAtTwo(peer).effects).toEqual([effect('leader.ping')])
   })
+
+  it('collects the effects of as many handlers as a long synchronization has proposals', () => {
+    // Copying the effects for each element would not finish within the test's time limit.
+    expect(forEach(Array.from({ length: 500_000 }), () => first)(peer).effects).toHaveLength(500_000)
+  })
 })
