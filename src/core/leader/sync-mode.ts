@@ -3,7 +3,7 @@
  *
  * The choice depends on the leader's history, its commit point and the learner's last zxid.
  */
-import type { CoreConfig } from '../config.js'
+import { type CoreConfig, defaultLimits } from '../config.js'
 import type { History } from '../history.js'
 import { between, committedZxid } from '../history.js'
 import type { FoundLog, LogExtent, LogRange } from '../log-range.js'
@@ -58,9 +58,12 @@ export const syncSourceOf = <T>(
   logLimit: logLimitOf(config),
 })
 
-/** Returns the maximum amount of on-disk log to send. It leaves a quarter of the learner's buffer for new proposals. */
+/**
+ * Returns the maximum amount of on-disk log to send. It leaves a quarter of the learner's buffer for new proposals. That
+ * buffer may have the default size even if this server's is larger.
+ */
 export const logLimitOf = ({ limits: { learnerInbox, snapshotSizeFactor } }: CoreConfig): LogExtent => ({
-  transactions: Math.floor((learnerInbox * 3) / 4),
+  transactions: Math.floor((Math.min(learnerInbox, defaultLimits.learnerInbox) * 3) / 4),
   share: snapshotSizeFactor,
 })
 

@@ -1,6 +1,7 @@
 /** The limits that depend on the memory of this process. */
 import { totalmem } from 'node:os'
 import { getHeapStatistics } from 'node:v8'
+import { defaultLimits } from '../../core/config.js'
 import { type ServerLimits, serverLimits } from '../../server/limits.js'
 import { SESSION_BYTES } from '../../service/footprint.js'
 import { limits } from './limits.js'
@@ -28,9 +29,14 @@ export const usableBytes = (): number =>
 /** The heap that a server without data needs. */
 const IDLE_BYTES = 16 * MIB
 
+/** The memory of a queued transaction's objects, apart from its encoding. */
+export const ENTRY_BYTES = 1000
+
 export interface MemoryLimits extends Pick<ServerLimits, 'treeBytes' | 'sessions' | 'windowBytes'> {
   /** The transactions that wait for the disk. */
   readonly backlogBytes: number
+  /** The transactions that a learner buffers while it synchronizes. */
+  readonly learnerInbox: number
 }
 
 /**
@@ -44,6 +50,8 @@ export const memoryLimitsOf = (bytes: number): MemoryLimits => {
     sessions: Math.floor(free / 16 / SESSION_BYTES),
     windowBytes: Math.min(serverLimits.windowBytes, Math.floor(free / 16)),
     backlogBytes: Math.min(limits.bufferBytes, Math.floor(free / 8)),
+    // A larger tree takes longer to transfer, and more writes arrive meanwhile.
+    learnerInbox: Math.max(defaultLimits.learnerInbox, Math.floor(free / 4 / ENTRY_BYTES)),
   }
 }
 

@@ -1,6 +1,6 @@
 /** Translates the settings in zoo.cfg into the configuration of the server state machine. */
 import { createHash, createHmac, randomBytes } from 'node:crypto'
-import { defaultLimits, defaultTiming } from '../../core/config.js'
+import { defaultTiming } from '../../core/config.js'
 import { rules } from '../../core/rules.js'
 import type { ServerConfig } from '../../server/server.js'
 import { serverLimits } from '../../server/limits.js'
@@ -50,7 +50,7 @@ const coreConfigOf = (configuration: StartConfiguration, isTraced: boolean): Ser
     ensemble,
     timing: { ...defaultTiming, tickTimeMs, initLimit, syncLimit },
     reconfiguration: isReconfigurable(configuration) ? 'Enabled' : 'Disabled',
-    limits: { ...defaultLimits, committedWindow: commitLogCount, snapshotSizeFactor },
+    limits: { committedWindow: commitLogCount, learnerInbox: memoryLimits.learnerInbox, snapshotSizeFactor },
     rules,
   }
 }

@@ -23,7 +23,7 @@ import type { SnapshotCopy } from '../../wire/quorum.js'
 import { Backlog } from '../runtime/backlog.js'
 import { limits } from '../runtime/limits.js'
 import type { LogAtLevel } from '../runtime/log.js'
-import { memoryLimits } from '../runtime/memory.js'
+import { ENTRY_BYTES, memoryLimits } from '../runtime/memory.js'
 import { type Directories, installSnapshot, logReplacement, logTruncation, purge, truncateHistory } from './cleaning.js'
 import type { Compression } from './compression.js'
 import { DiskWatch, watchedFileSystem } from './disk-watch.js'
@@ -87,9 +87,6 @@ interface Append {
 }
 
 type Barrier = () => Promise<void>
-
-/** The memory of a queued transaction's objects, apart from its encoding. */
-const ENTRY_BYTES = 1000
 
 const weightOf = ({ transaction }: Entry<Transaction>): number => ENTRY_BYTES + transaction.bytes.length
 
