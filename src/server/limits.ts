@@ -56,6 +56,8 @@ export interface ServerLimits {
   readonly expiredPerStep: number
   /** Container and TTL nodes checked per step. */
   readonly reapedPerStep: number
+  /** Transactions that a learner applies per step after its synchronization. */
+  readonly appliedPerStep: number
 
   // --- Back-pressure. Reading pauses at a limit and resumes at half of it.
 
@@ -104,6 +106,7 @@ export const serverLimits: ServerLimits = {
   endedNodesPerStep: 2 * queueItems,
   expiredPerStep: sliceItems,
   reapedPerStep: 2 * sliceItems,
+  appliedPerStep: sliceItems,
   pendingRequests: queueItems,
   pendingBytes: bufferBytes / 4,
   outstandingBytes: bufferBytes,

@@ -3,7 +3,7 @@
  * that waited for them.
  */
 import type { ServerId } from '../core/configuration.js'
-import type { Effect } from '../core/effect.js'
+import type { Effect, ServiceState } from '../core/effect.js'
 import type { Event } from '../core/event.js'
 import type { Entry, QuorumMessage } from '../core/message.js'
 import { trimWindow } from '../core/peer.js'
@@ -20,7 +20,7 @@ import type { Transaction, TransactionRecord } from '../service/transaction.js'
 import { auditClosing } from './audit.js'
 import { checkedStep } from './claims.js'
 import type { ServerConfig } from './config.js'
-import { accept, close, connectionOfSession, reject, releaseAbandonedWrite } from './connections.js'
+import { accept, close, connectionOfSession, continueLater, reject, releaseAbandonedWrite } from './connections.js'
 import { reportLeaderLoss, reportQuorumLoss, reportSynchronization } from './diagnostics.js'
 import { checkDigest } from './divergence.js'
 import type { Packet } from './packet.js'
@@ -49,7 +49,9 @@ export const runCore = (turn: Turn, event: Event<Transaction>, prepared?: Outsta
     updateReadOnlyMode(turn, before)
   }
   for (const clause of step.clauses) turn.clauses.push(clause)
-  for (const effect of step.effects) perform(turn, effect, prepared)
+  const startsLearning = before.service.kind === 'NotServing' && isLearnerService(server.peer.service)
+  if (startsLearning && isLongBatch(config, step.effects)) startCatchUp(turn, step.effects)
+  else for (const effect of step.effects) perform(turn, effect, prepared)
 }
 
 /** Handles one effect of the core, or passes it on to the shell. `prepared` is as in `runCore`. */
@@ -81,10 +83,15 @@ const perform = (turn: Turn, effect: Effect<Transaction>, prepared: Outstanding 
       break
     }
     case 'Deliver':
-      return deliver(turn, effect.entry)
+      if (Sequences.isEmpty(server.unapplied)) return deliver(turn, effect.entry)
+      // Apply one transaction for each new one, so that the queue cannot grow.
+      server.unapplied = Sequences.append(effect.entry)(server.unapplied)
+      return applyUnapplied(turn, 1)
     case 'InstallSnapshot':
       return installSnapshot(turn, effect.zxid)
     case 'ServiceChanged':
+      // The next role expects a state that matches the core's commit point.
+      applyUnapplied(turn, server.unapplied.length)
       return changeService(turn, effect.service)
     case 'Disconnect':
       if (effect.side === 'learner') dropSyncsOf(turn, effect.from)
@@ -120,6 +127,40 @@ const recordOutstanding = (turn: Turn, zxid: Zxid, prepared: Outstanding): void 
     const reason = `a transaction was proposed as ${Zxids.show(zxid)} but encoded as ${Zxids.show(prepared.zxid)}`
     turn.effects.push({ kind: 'Fatal', reason })
   }
+}
+
+// --- Catching up. UPTODATE can deliver a hundred thousand transactions. A learner that applied them in one step would
+// be silent for seconds, and the leader would disconnect it.
+
+const isLearnerService = ({ kind }: ServiceState): boolean => kind === 'Follower' || kind === 'Observer'
+
+/** A batch of up to eight steps' worth is applied at once, so that a brief absence does not delay the service. */
+const isLongBatch = ({ limits }: ServerConfig, effects: readonly Effect<Transaction>[]): boolean =>
+  effects.filter(({ kind }) => kind === 'Deliver').length > 8 * limits.appliedPerStep
+
+/** Performs the effects of UPTODATE, but queues the transactions and postpones the service. */
+const startCatchUp = (turn: Turn, effects: readonly Effect<Transaction>[]): void => {
+  for (const effect of effects)
+    if (effect.kind !== 'Deliver' && effect.kind !== 'ServiceChanged') perform(turn, effect, undefined)
+  turn.server.unapplied = Sequences.fromArray(effects.flatMap((each) => (each.kind === 'Deliver' ? [each.entry] : [])))
+  catchUp(turn)
+}
+
+/** Applies the next batch of queued transactions, and starts to serve clients after the last one. SYNC-3. */
+export const catchUp = (turn: Turn): void => {
+  const { server, config } = turn
+  if (Sequences.isEmpty(server.unapplied)) return
+  applyUnapplied(turn, config.limits.appliedPerStep)
+  if (Sequences.isEmpty(server.unapplied)) changeService(turn, server.peer.service)
+  else continueLater(turn)
+}
+
+/** Applies up to `count` queued transactions, oldest first. */
+const applyUnapplied = (turn: Turn, count: number): void => {
+  const { unapplied } = turn.server
+  const end = Math.min(count, unapplied.length)
+  for (const entry of Sequences.slice(unapplied, 0, end)) deliver(turn, entry)
+  turn.server.unapplied = Sequences.drop(end)(unapplied)
 }
 
 // --- Delivering transactions

@@ -28,7 +28,7 @@ import {
   withDialledAddress,
   withRecoveredConfigurations,
 } from './reconfiguration.js'
-import { dropSyncsOf, runCore, snapshotDueAfter } from './replica.js'
+import { catchUp, dropSyncsOf, runCore, snapshotDueAfter } from './replica.js'
 import { completeSync, onClientReady } from './replies.js'
 import { onClientRequest } from './requests.js'
 import { beginReadOnly } from './role.js'
@@ -55,6 +55,7 @@ export const initial = (config: ServerConfig): Server => {
     database,
     lastProcessed: database.lastProcessed,
     snapshot: undefined,
+    unapplied: Sequences.empty(),
     connections: SortedMaps.empty(),
     connectionOf: SortedMaps.empty(),
     abandonedWrites: SortedMaps.empty(),
@@ -129,9 +130,10 @@ const handle = (turn: Turn, event: ServerEvent): void => {
       return connection && forget(turn, connection)
     }
     case 'Continued':
-      // Run the next batch of background work: remove the watches of closed connections, and the ephemeral nodes of
-      // closing sessions.
+      // Run the next batch of background work: apply delivered transactions, and remove the watches of closed
+      // connections and the ephemeral nodes of closing sessions.
       turn.server.isContinuing = false
+      catchUp(turn)
       sweepWatches(turn, turn.server.watches)
       return closeNext(turn)
   }
@@ -232,6 +234,7 @@ const draftOf = (server: Server): Turn['server'] => ({
   database: server.database,
   lastProcessed: server.lastProcessed,
   snapshot: server.snapshot,
+  unapplied: server.unapplied,
   connections: server.connections,
   connectionOf: server.connectionOf,
   abandonedWrites: server.abandonedWrites,

@@ -2,6 +2,7 @@
 import type { ClauseId } from '../core/clause.js'
 import type { ServerId } from '../core/configuration.js'
 import type { ServiceState } from '../core/effect.js'
+import type { Entry } from '../core/message.js'
 import type { Peer } from '../core/peer.js'
 import type { Sequence } from '../core/sequence.js'
 import type { Zxid } from '../core/zxid.js'
@@ -169,6 +170,11 @@ export interface Server {
   readonly lastProcessed: Zxid
   /** The snapshot from the last SNAP, kept until it is installed and passed to storage. */
   readonly snapshot: Database | undefined
+  /**
+   * The delivered transactions that a learner must still apply after UPTODATE. While there are any, the core takes part
+   * in the broadcast, but `service` is still NotServing.
+   */
+  readonly unapplied: Sequence<Entry<Transaction>>
   readonly connections: SortedMap<ConnectionId, Connection>
   /** The connection of each session on this server. */
   readonly connectionOf: SortedMap<SessionId, ConnectionId>

@@ -291,12 +291,12 @@ export class Ensemble {
   }
 
   /** Resumes a paused server. Overdue timers fire before the buffered events. */
-  resume(id: ServerId): void {
+  resume(id: ServerId, run = (): void => this.run()): void {
     this.world.run({ kind: 'repair', server: id })
     // The repair has restored the disk's usual latency.
     this.world.run({ kind: 'slowDisk', server: id, factor: 0 })
     this.world.run({ kind: 'flush', server: id })
-    this.run()
+    run()
   }
 
   private readHeldRequests(client: Client): void {

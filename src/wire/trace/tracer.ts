@@ -96,8 +96,9 @@ const advance = (
   const install = (zxid: Zxid): TraceEventBody => ({ event: 'install', zxid: Zxids.show(zxid) })
   // The server has just started, or a snapshot has moved its state backward.
   if (before === undefined || Zxids.isBefore(now, before)) return [install(now)]
-  // Transactions up to `history.base` are not in memory, so they appear as one jump.
-  const from = Zxids.max(before, history.base)
+  // Transactions up to `history.base` are not in memory, so they appear as one jump. A learner that is
+  // catching up may not have reached that base.
+  const from = Zxids.max(before, Zxids.isBefore(now, history.base) ? now : history.base)
   return [
     ...(Zxids.isAfter(from, before) ? [install(from)] : []),
     ...Histories.between(history, from, now).map(({ zxid, transaction }) => ({
