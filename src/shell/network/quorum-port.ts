@@ -87,7 +87,7 @@ export class QuorumPort {
     const connected = (): void => dispatch({ kind: 'Connected', from: to, side: 'leader' })
     const link = new Link(Connection.dial(transport, address, this.connectionOptions, connected), 'leader', snapshots)
     this.register(link, to)
-    link.pingWhilePaused(this.options)
+    this.pingWhilePaused(link.connection, to)
   }
 
   /** Closes a connection. No Disconnected event follows. */
@@ -104,11 +104,6 @@ export class QuorumPort {
   /** Streams committed transactions from the log on disk (SYNC-5). Later packets are queued behind them. */
   sendLog(to: ServerId, transactions: AsyncIterable<readonly LoggedTransaction[]>): void {
     this.links.learner.get(to)?.connection.stream(encodeLog(transactions))
-  }
-
-  /** True while a full backlog keeps this server from reading its leader's packets. */
-  isLeaderPaused(): boolean {
-    return this.options.backlog.isFull && [...this.links.leader.values()].some((link) => link.isPaused)
   }
 
   /** Returns the connected learners, for monitoring. */
@@ -166,13 +161,17 @@ export class QuorumPort {
 
   /** Routes the events of a connection to the server. */
   private register(link: Link, from: ServerId): void {
-    const { backlog, dispatch, log, snapshots } = this.options
+    const { backlog, dispatch, log, snapshots, turn } = this.options
     const { connection, side } = link
     this.links[side].set(from, link)
     const receive = withBackPressure(link, backlog, (packet) => dispatch({ kind: 'Received', from, side, packet }))
     link.onPackets = (packets) => {
       for (const [index, { packet }] of packets.entries())
         if (connection.isOpen && !isRedundantAck(packet, packets[index + 1]?.packet)) receive(packet)
+      // Node reads up to 2 MiB from a socket per turn. Handling them could take seconds, without a heartbeat.
+      if (!turn.flushIfLong() || connection.socket.isPaused()) return
+      connection.socket.pause()
+      setImmediate(() => connection.socket.resume())
     }
     link.onProgress = () => dispatch({ kind: 'Progressed', from, side })
     connection.onClose = (reason = connection.error) => {
@@ -185,6 +184,20 @@ export class QuorumPort {
       else log.warn(`${text}: ${reason}`, 'quorum-link.closed')
       dispatch({ kind: 'Disconnected', from, side })
     }
+  }
+
+  /**
+   * Stands in for the leader's PINGs while a full backlog keeps this learner from reading them (LIVE-3). The learner then
+   * keeps its leader, and its replies keep its own connection and its clients' sessions alive.
+   */
+  private pingWhilePaused(connection: Connection, from: ServerId): void {
+    const { backlog, dispatch, heartbeatMs } = this.options
+    const packet: Packet = { type: 'PING', zxid: Zxids.ZERO, touched: undefined }
+    const interval = setInterval(() => {
+      if (!connection.isOpen) clearInterval(interval)
+      else if (backlog.isFull && connection.socket.isPaused())
+        dispatch({ kind: 'Received', from, side: 'leader', packet })
+    }, heartbeatMs).unref()
   }
 
   /** At the limit, evicts the oldest non-member (RECFG-10). A learner that has since become a member is exempt. */
@@ -279,22 +292,6 @@ class Link {
       // The learner now forwards client requests, so raise its packet size limit.
       this.decoder.trust()
     }
-  }
-
-  get isPaused(): boolean {
-    return this.connection.socket.isPaused()
-  }
-
-  /**
-   * Sends heartbeats while back-pressure keeps this learner from reading the leader's PINGs (LIVE-3). They start after
-   * UPTODATE, because an Apache ZooKeeper leader rejects a PING during synchronization.
-   */
-  pingWhilePaused(options: QuorumPortOptions): void {
-    const interval = setInterval(() => {
-      if (!this.connection.isOpen) clearInterval(interval)
-      else if (this.isPaused && this.decoder.isSyncComplete)
-        this.send({ type: 'PING', zxid: Zxids.ZERO, touched: [] }, options)
-    }, options.heartbeatMs).unref()
   }
 
   /** Returns the learner's state and statistics for admin commands. */

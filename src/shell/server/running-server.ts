@@ -8,7 +8,6 @@ import type { ServerId } from '../../core/configuration.js'
 import type { ServiceState } from '../../core/effect.js'
 import type { Notification } from '../../core/message.js'
 import type { ServerEffect } from '../../server/effect.js'
-import type { ServerTimer } from '../../server/event.js'
 import { COMPARE_FIRST } from '../../server/log-event.js'
 import type { ServerConfig } from '../../server/server.js'
 import { decodeNotification, encodeNotification } from '../../wire/election.js'
@@ -144,7 +143,7 @@ class Shell {
         this.handOver.onStep(server)
       },
     ))
-    this.timers = new Timers(config.tickTimeMs, (timer) => this.fire(timer))
+    this.timers = new Timers(config.tickTimeMs, (timer) => engine.dispatch({ kind: 'TimerFired', timer }))
     // Read-only mode always allows `isro`, because clients use it to find a read-write server.
     const words = fourLetterWords === 'all' || !readOnlyMode ? fourLetterWords : [...fourLetterWords, 'isro']
     this.ports = makePorts({
@@ -253,15 +252,6 @@ class Shell {
       case 'Fatal':
         return this.fail(effect.reason)
     }
-  }
-
-  /**
-   * Reports an expired timer. A learner that does not read from its leader postpones the liveness check, because it
-   * cannot tell whether the leader is silent. `fullBacklogTimeoutMs` bounds that state.
-   */
-  private fire(timer: ServerTimer): void {
-    if (timer === 'liveness' && this.ports.quorum.isLeaderPaused()) this.timers.set(timer, this.config.tickTimeMs)
-    else this.engine.dispatch({ kind: 'TimerFired', timer })
   }
 
   /**

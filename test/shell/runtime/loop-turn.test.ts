@@ -34,6 +34,19 @@ it('defers outputs added during a flush to the next event loop turn', () => {
   expect(flushed).toEqual(['later'])
 })
 
+it('flushes in the middle of a turn only if the turn is long', () => {
+  let monotonicMs = 0
+  const turn = makeLoopTurn(
+    () => undefined,
+    () => ({ wallMs: 0, monotonicMs }),
+  )
+  let flushes = 0
+  turn.add({ flush: () => (flushes += 1) })
+  expect([turn.flushIfLong(), flushes]).toEqual([false, 0])
+  monotonicMs = 10 * limits.sliceMs
+  expect([turn.flushIfLong(), flushes]).toEqual([true, 1])
+})
+
 it('reads the clocks once per event loop turn', () => {
   const { scheduled, turn } = setup()
   expect(turn.now()).toBe(turn.now())
