@@ -14,6 +14,7 @@ import { find } from '../service/tree.js'
 import type { Node } from '../service/tree.js'
 import { CLOSING_OVERHEAD_BYTES } from './config.js'
 import { close, connectionOfSession, continueLater, NO_SESSION } from './connections.js'
+import { MAX_CLOSES_IN_FLIGHT } from './limits.js'
 import type { Turn } from './state.js'
 import * as Trackers from './tracker.js'
 import { encode, hasTooManyEphemerals, prepareAndPropose, propose, speculative, submit } from './writes.js'
@@ -25,6 +26,9 @@ export const expireSessions = (turn: Turn): void => {
   const { server, config, now, effects } = turn
   const { leadership } = server
   if (leadership === undefined) return
+  // Clients' writes wait behind the proposals in flight, so a mass expiry must not run ahead of the followers.
+  if (server.database.sessions.size - speculative(turn).sessions.size >= MAX_CLOSES_IN_FLIGHT)
+    return resumeSoon(turn, 'session.expiry')
   if (canExpireSessions(turn)) {
     const { endedNodesPerStep, expiredPerStep } = config.limits
     // The fraction of one step that expiring a session takes. A batch has a budget of 1.

@@ -125,6 +125,12 @@ export const serverLimits: ServerLimits = {
  */
 export const MAX_PENDING_PER_CONNECTION = 16 * queueItems
 
+/** A sync batch of up to this multiple of `appliedPerStep` is applied at once, so a brief absence delays no client. */
+export const STEPS_APPLIED_AT_ONCE = 8
+
+/** The number of uncommitted closeSession transactions at which the leader stops expiring sessions. */
+export const MAX_CLOSES_IN_FLIGHT = 2 * sliceItems
+
 /** Identities per connection. They are forwarded with every write. Exceeding the limit fails with AUTHFAILED. */
 export const MAX_IDS_PER_CONNECTION = sliceItems
 

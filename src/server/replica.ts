@@ -23,6 +23,7 @@ import type { ServerConfig } from './config.js'
 import { accept, close, connectionOfSession, continueLater, reject, releaseAbandonedWrite } from './connections.js'
 import { reportLeaderLoss, reportQuorumLoss, reportSynchronization } from './diagnostics.js'
 import { checkDigest } from './divergence.js'
+import { STEPS_APPLIED_AT_ONCE } from './limits.js'
 import type { Packet } from './packet.js'
 import { completeSync, completeWrite, replyBeforeWrite } from './replies.js'
 import { changeService, updateReadOnlyMode } from './role.js'
@@ -134,9 +135,8 @@ const recordOutstanding = (turn: Turn, zxid: Zxid, prepared: Outstanding): void 
 
 const isLearnerService = ({ kind }: ServiceState): boolean => kind === 'Follower' || kind === 'Observer'
 
-/** A batch of up to eight steps' worth is applied at once, so that a brief absence does not delay the service. */
 const isLongBatch = ({ limits }: ServerConfig, effects: readonly Effect<Transaction>[]): boolean =>
-  effects.filter(({ kind }) => kind === 'Deliver').length > 8 * limits.appliedPerStep
+  effects.filter(({ kind }) => kind === 'Deliver').length > STEPS_APPLIED_AT_ONCE * limits.appliedPerStep
 
 /** Performs the effects of UPTODATE, but queues the transactions and postpones the service. */
 const startCatchUp = (turn: Turn, effects: readonly Effect<Transaction>[]): void => {

@@ -1,7 +1,7 @@
 /** The leader ends sessions in batches that do not delay other work, and deletes empty containers and TTL nodes. */
 import { describe, expect, it } from 'vitest'
 import type { ServerEffect } from '../../src/server/effect.js'
-import type { ServerLimits } from '../../src/server/limits.js'
+import { MAX_CLOSES_IN_FLIGHT, type ServerLimits } from '../../src/server/limits.js'
 import { ephemeralCountOf, sessionsOf } from '../../src/service/database.js'
 import { errorCode } from '../../src/service/error.js'
 import * as SortedMaps from '../../src/service/sorted-map.js'
@@ -126,6 +126,19 @@ describe('simultaneous expiry of many sessions', () => {
     // Expect one scan per tick, and one extra scan if expiry takes several steps. Scanning in every step would add
     // twenty scans.
     expect(reads).toBeLessThanOrEqual(100 * (8000 / 2000 + 3))
+  })
+
+  it('expires no more sessions while many closes are uncommitted', () => {
+    const ensemble = started({ expiredPerStep: 1 })
+    for (let index = 0; index < MAX_CLOSES_IN_FLIGHT + 9; index += 1)
+      ensemble.connect(ensemble.leader, { timeoutMs: 4000 })
+    const leader = () => ensemble.server(ensemble.leader)
+    ensemble.holdsPersisted = true
+    ensemble.advance(8000)
+    expect(leader().leadership?.outstanding.length).toBe(MAX_CLOSES_IN_FLIGHT)
+    ensemble.releasePersisted()
+    ensemble.advance(100)
+    expect(leader().database.sessions.size).toBe(0)
   })
 
   it('closes all sessions in one step if the per-step limit is disabled', () => {
