@@ -37,8 +37,8 @@ type AclIds = ReadonlyMap<readonly Acl[], number>
 /**
  * Yields a snapshot in chunks of about 64 KiB, interleaved with empty PAUSE chunks.
  *
- * The session and ACL tables precede the nodes, so encoding takes two passes. A single-use iterable, such as a
- * generator, is first copied to an array.
+ * The session and ACL tables precede the nodes, so items without `tables` take two passes. A single-use iterable, such
+ * as a generator, is first copied to an array.
  */
 export function* encodeSnapshot(items: SnapshotItems): Generator<Uint8Array, void> {
   // A single-use iterable is its own iterator.
