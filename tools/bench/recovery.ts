@@ -13,9 +13,13 @@ import { GENERATED_TIMING } from '../../src/shell/configuration/generated-timing
 /** Timeout for building or recovering the tree: ten minutes, plus one millisecond per node. */
 const timeoutMs = ({ nodes }: BenchOptions): number => 600_000 + nodes
 
-/** A follower must synchronize within `initLimit` ticks, so it gets 2 s per 10,000 nodes, and at least 20 s. */
+/**
+ * A follower must synchronize within `initLimit` ticks, so it gets 2 s per 10,000 nodes, and at least 20 s. `syncLimit`
+ * is 10 s, because a garbage collection in a large tree must not end the measurement with an election.
+ */
 export const recoverySettings = ({ nodes }: BenchOptions): readonly string[] => [
   `initLimit=${Math.ceil((2000 * Math.max(10, nodes / 10_000)) / GENERATED_TIMING.tickTime)}`,
+  `syncLimit=${10_000 / GENERATED_TIMING.tickTime}`,
 ]
 
 /** Builds one tree, and runs the selected phases on it: first the catch-up, then the restart. */
