@@ -34,11 +34,15 @@ export const initLimitTimer = ({ initLimit, tickTimeMs }: Timing): SetTimer => (
 })
 
 /** Schedules the leader's next liveness check, after half of syncLimit (BCAST-8.1). */
-export const leaderLivenessTimer = ({ syncLimit, tickTimeMs }: Timing): SetTimer => ({
+export const leaderLivenessTimer = (timing: Timing): SetTimer => ({
   kind: 'SetTimer',
   timer: 'liveness',
-  afterMs: (syncLimit * tickTimeMs) / 2,
+  afterMs: leaderSyncLimitMs(timing) / 2,
 })
+
+/** Returns the syncLimit that a leader applies to its learners, in milliseconds. */
+export const leaderSyncLimitMs = ({ leaderSyncLimit = 0, syncLimit, tickTimeMs }: Timing): number =>
+  Math.max(leaderSyncLimit, syncLimit) * tickTimeMs
 
 /** Schedules the next PING, after half a tick (BCAST-8). */
 export const pingTimer = ({ tickTimeMs }: Timing): SetTimer => ({

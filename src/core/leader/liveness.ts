@@ -6,7 +6,7 @@ import type { ServerId } from '../configuration.js'
 import type { Leading, Learner } from '../state.js'
 import type { Outcome } from '../step.js'
 import { become, outcome, stay } from '../step.js'
-import { initLimitTimer, ageActivity, leaderLivenessTimer, pingTimer } from '../timer.js'
+import { initLimitTimer, ageActivity, leaderLivenessTimer, leaderSyncLimitMs, pingTimer } from '../timer.js'
 import * as Zxids from '../zxid.js'
 import type { Leader } from './learners.js'
 import { isCountedWith, disconnect, isInForwardingSet, learnerOf, send, withLearner, withLearners } from './learners.js'
@@ -40,9 +40,8 @@ export const onLivenessTimer = <T>(config: CoreConfig, peer: Leader<T>): Outcome
   const { phase, lagMark } = peer.role
   if (phase.kind !== 'Broadcasting') return outcome(peer, [])
   // Only every Nth liveness check is also a lag check, so that a short syncLimit tolerates a slow fsync.
-  const { minAckTimeoutMs, syncLimit, tickTimeMs } = config.timing
   const lagMarkAge = peer.role.lagMarkAge + 1
-  const isLagCheck = lagMarkAge * syncLimit * tickTimeMs >= minAckTimeoutMs
+  const isLagCheck = lagMarkAge * leaderSyncLimitMs(config.timing) >= config.timing.minAckTimeoutMs
   const checked = checkLearners(peer, (learner) => checkLiveness(learner, isLagCheck ? lagMark : undefined))
   const mark = isLagCheck ? { lagMark: phase.lastProposed, lagMarkAge: 0 } : { lagMarkAge }
   return outcome(

@@ -120,6 +120,9 @@ const basicKeys = (key: Key) => ({
     description: 'Timeout in ticks after which a silent leader or follower is disconnected. Required in an ensemble.',
     image: ['ZOO_SYNC_LIMIT', '2'],
   }),
+  leaderSyncLimit: key('leaderSyncLimit', decimal({ min: 0 }), 0, {
+    description: 'Ticks that a leader waits for a silent follower, if more than `syncLimit`. Not in Apache ZooKeeper.',
+  }),
 })
 
 /** Defines the keys for snapshots, transaction logs and purging. */

@@ -45,6 +45,7 @@ export const settingsOf = (
     quorumTls: !standalone && (values.serversSpeakTls || values.serversMaySpeakEither) ? quorumTls : undefined,
     initLimit: Math.min(values.initLimit, maxTicks),
     syncLimit: Math.min(values.syncLimit, maxTicks),
+    leaderSyncLimit: Math.min(values.leaderSyncLimit, maxTicks),
     minSessionTimeoutMs: values.minSessionTimeoutMs === -1 ? 2 * tickTimeMs : values.minSessionTimeoutMs,
     maxSessionTimeoutMs: values.maxSessionTimeoutMs === -1 ? 20 * tickTimeMs : values.maxSessionTimeoutMs,
     /** If undefined, the paths of a session's ephemeral nodes must fit in one closeSession transaction. */
@@ -140,7 +141,7 @@ export const checkSettings = (values: Values, settings: Settings, report: Report
       `${minSessionTimeoutMs} ms exceeds maxSessionTimeout (${maxSessionTimeoutMs} ms)`,
       'raise maxSessionTimeout (20 ticks by default) or lower minSessionTimeout',
     )
-  for (const key of ['initLimit', 'syncLimit'] as const)
+  for (const key of ['initLimit', 'syncLimit', 'leaderSyncLimit'] as const)
     if (values[key] > settings[key])
       report.warn(key, `using ${settings[key]} instead of ${values[key]}, which exceeds the maximum timer delay`)
   checkMembers(values, settings, report)

@@ -55,6 +55,8 @@ export interface QuorumPortOptions extends PeerAdmissionOptions, PacketContext {
 /** Stores the leader's snapshot while it arrives. */
 export type SnapshotStore = Pick<Storage, 'receiveSnapshot' | 'discardIncoming'>
 
+const STEPS_PER_CLOCK_READING = 32
+
 export class QuorumPort {
   /** The connections by the role of the remote end and by server id. There is at most one leader. */
   private readonly links = { learner: new Map<ServerId, Link>(), leader: new Map<ServerId, Link>() }
@@ -62,6 +64,8 @@ export class QuorumPort {
   private readonly connectionOptions: ConnectionOptions
   /** The next id for a legacy learner that sends no server id. */
   private nextAnonymousId: ServerId = -1
+  /** The steps since `onStep` last read the clock. */
+  private steps = 0
 
   constructor(private readonly options: QuorumPortOptions) {
     const { log, turn } = options
@@ -104,6 +108,16 @@ export class QuorumPort {
   /** Streams committed transactions from the log on disk (SYNC-5). Later packets are queued behind them. */
   sendLog(to: ServerId, transactions: AsyncIterable<readonly LoggedTransaction[]>): void {
     this.links.learner.get(to)?.connection.stream(encodeLog(transactions))
+  }
+
+  /**
+   * Called after each step of the server. In a long turn, sends the waiting packets, because they are also heartbeats.
+   * While V8 marks a large heap, a turn can take seconds.
+   */
+  onStep(): void {
+    this.steps = (this.steps + 1) % STEPS_PER_CLOCK_READING
+    if (this.steps > 0 || !this.options.turn.isLong()) return
+    for (const { connection } of [...this.links.learner.values(), ...this.links.leader.values()]) connection.flush()
   }
 
   /** Returns the connected learners, for monitoring. */
@@ -169,7 +183,7 @@ export class QuorumPort {
       for (const [index, { packet }] of packets.entries())
         if (connection.isOpen && !isRedundantAck(packet, packets[index + 1]?.packet)) receive(packet)
       // Node reads up to 2 MiB from a socket per turn. Handling them could take seconds, without a heartbeat.
-      if (!turn.flushIfLong() || connection.socket.isPaused()) return
+      if (!turn.isLong() || connection.socket.isPaused()) return
       connection.socket.pause()
       setImmediate(() => connection.socket.resume())
     }

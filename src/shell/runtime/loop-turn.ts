@@ -22,8 +22,8 @@ export interface LoopTurn {
   readonly later: (slice: () => void) => void
   /** Counts client input. Returns false if this turn's input budget is exceeded and the client should be throttled. */
   readonly countInput: (bytes: number) => boolean
-  /** Flushes the outputs at once if this turn has taken so long that peers miss heartbeats. Returns true if it has. */
-  readonly flushIfLong: () => boolean
+  /** Returns true if this turn has taken so long that output for peers should not wait for its end. */
+  readonly isLong: () => boolean
   /** Returns the current time, which is read once per turn. */
   readonly now: () => Now
 }
@@ -71,11 +71,7 @@ class Scheduler implements LoopTurn {
     return this.inputBytes <= INPUT_PER_TURN_BYTES
   }
 
-  readonly flushIfLong = (): boolean => {
-    const isLong = this.clocks().monotonicMs - this.now().monotonicMs > LONG_TURN_MS
-    if (isLong) this.flush()
-    return isLong
-  }
+  readonly isLong = (): boolean => this.clocks().monotonicMs - this.now().monotonicMs > LONG_TURN_MS
 
   /** Reads the clocks on the first call of a turn, and returns the same time until the turn ends. */
   readonly now = (): Now => {
@@ -98,14 +94,10 @@ class Scheduler implements LoopTurn {
     this.isEndScheduled = false
     this.timeOfTurn = undefined
     this.inputBytes = 0
-    this.flush()
-    if (this.slices.length > 0) this.runSlices()
-  }
-
-  private flush(): void {
     const { outputs } = this
     this.outputs = []
     for (const output of outputs) output.flush()
+    if (this.slices.length > 0) this.runSlices()
   }
 
   /** Runs at least one slice, and more until the time budget is spent. New slices join the back of the queue. */

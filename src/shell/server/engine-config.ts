@@ -42,13 +42,13 @@ export const engineConfigOf = (
 
 /** Returns the configuration of the replication protocol. */
 const coreConfigOf = (configuration: StartConfiguration, isTraced: boolean): ServerConfig['core'] => {
-  const { self, ensemble, tickTimeMs, initLimit, syncLimit, commitLogCount } = configuration
+  const { self, ensemble, tickTimeMs, initLimit, syncLimit, leaderSyncLimit, commitLogCount } = configuration
   // Tracing disables synchronization from the on-disk log, because those transactions would not appear in the trace.
   const snapshotSizeFactor = isTraced ? -1 : shareOf(configuration)
   return {
     self,
     ensemble,
-    timing: { ...defaultTiming, tickTimeMs, initLimit, syncLimit },
+    timing: { ...defaultTiming, tickTimeMs, initLimit, syncLimit, leaderSyncLimit },
     reconfiguration: isReconfigurable(configuration) ? 'Enabled' : 'Disabled',
     limits: { committedWindow: commitLogCount, learnerInbox: memoryLimits.learnerInbox, snapshotSizeFactor },
     rules,

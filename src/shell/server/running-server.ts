@@ -141,6 +141,7 @@ class Shell {
       (event, server) => {
         this.protocol.stepped(event, server)
         this.handOver.onStep(server)
+        this.ports.quorum.onStep()
       },
     ))
     this.timers = new Timers(config.tickTimeMs, (timer) => engine.dispatch({ kind: 'TimerFired', timer }))

@@ -1,5 +1,7 @@
 /** Tests of failure detection at the leader (BCAST-8). */
 import { describe, expect, it } from 'vitest'
+import { defaultTiming } from '../../../src/core/config.js'
+import { leaderLivenessTimer } from '../../../src/core/timer.js'
 import { ack, ackEpoch, elected, established, followerInfo, joins, ping, synchronizing } from '../support/server.js'
 
 const LIVENESS = 'liveness'
@@ -65,6 +67,13 @@ describe('learner timeouts', () => {
     for (let check = 1; check < 12; check++)
       expect(leader.receives(2, 'learner', ping('1:0')).fires(LIVENESS).closed()).toEqual([])
     expect(leader.receives(2, 'learner', ping('1:0')).fires(LIVENESS).closed()).toEqual(['learner 2'])
+  })
+
+  it.each([
+    [0, 750],
+    [10, 2500],
+  ])('with a leaderSyncLimit of %i, checks its learners every %i ms', (leaderSyncLimit, afterMs) => {
+    expect(leaderLivenessTimer({ ...defaultTiming, ...SHORT, leaderSyncLimit }).afterMs).toBe(afterMs)
   })
 
   it('disconnects a silent learner between two lag checks', () => {

@@ -17,7 +17,8 @@ const SMALL_HEAP_MIB = 80
 /** Starts three servers, and connects a client to the leader. The followers have a small heap, and a small backlog. */
 const start = async () => {
   const ensemble = await makeEnsemble({
-    settings: GENERATED_TIMING,
+    // The generated leaderSyncLimit would outlast the stall by itself.
+    settings: { ...GENERATED_TIMING, leaderSyncLimit: 0 },
     wrapper: [
       'sh',
       '-c',

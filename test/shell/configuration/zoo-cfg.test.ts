@@ -30,6 +30,7 @@ const DEFAULTS: Settings = {
   tickTimeMs: 3000,
   initLimit: 10,
   syncLimit: 5,
+  leaderSyncLimit: 0,
   minSessionTimeoutMs: 6000,
   maxSessionTimeoutMs: 60_000,
   maxClientCnxns: 60,

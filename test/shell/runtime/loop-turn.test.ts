@@ -34,17 +34,15 @@ it('defers outputs added during a flush to the next event loop turn', () => {
   expect(flushed).toEqual(['later'])
 })
 
-it('flushes in the middle of a turn only if the turn is long', () => {
+it('reports a turn as long once it has taken several slices', () => {
   let monotonicMs = 0
   const turn = makeLoopTurn(
     () => undefined,
     () => ({ wallMs: 0, monotonicMs }),
   )
-  let flushes = 0
-  turn.add({ flush: () => (flushes += 1) })
-  expect([turn.flushIfLong(), flushes]).toEqual([false, 0])
+  expect(turn.isLong()).toBe(false)
   monotonicMs = 10 * limits.sliceMs
-  expect([turn.flushIfLong(), flushes]).toEqual([true, 1])
+  expect(turn.isLong()).toBe(true)
 })
 
 it('reads the clocks once per event loop turn', () => {

@@ -95,6 +95,7 @@ describe('planEnsemble', () => {
             tickTimeMs: 500,
             initLimit: 40,
             syncLimit: 3,
+            leaderSyncLimit: 10,
             minSessionTimeoutMs: 4000,
             maxSessionTimeoutMs: 40_000,
             fourLetterWords: 'all',
