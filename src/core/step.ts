@@ -1,4 +1,5 @@
 /** The result type of the core's handlers, and combinators for composing handlers. */
+import { pipe } from 'fp-ts/lib/function.js'
 import type { ClauseId } from './clause.js'
 import type { Durable, Effect } from './effect.js'
 import { withWrites } from './fast-copy.js'
@@ -105,20 +106,14 @@ export const andThen =
     }
   }
 
-/** Runs `step` for each element in order, stopping at the first role change request. Takes linear time. */
+/**
+ * Runs `step` for each element in order, stopping at the first role change request. `andThen` copies the effects, so
+ * halving the list avoids quadratic time.
+ */
 export const forEach =
   <T, R extends Role<T>, A>(elements: readonly A[], step: (state: Peer<T, R>, element: A) => Outcome<T, R>) =>
   (state: Peer<T, R>): Outcome<T, R> => {
-    let last: Outcome<T, R> = stay(state)
-    const outcomes: Outcome<T, R>[] = []
-    for (const element of elements) {
-      if (last.become !== undefined) break
-      last = step(last.state, element)
-      outcomes.push(last)
-    }
-    return {
-      ...last,
-      effects: outcomes.flatMap(({ effects }) => effects),
-      clauses: outcomes.flatMap(({ clauses }) => clauses),
-    }
+    if (elements.length <= 1) return elements.map((element) => step(state, element))[0] ?? stay(state)
+    const middle = Math.floor(elements.length / 2)
+    return pipe(forEach(elements.slice(0, middle), step)(state), andThen(forEach(elements.slice(middle), step)))
   }
