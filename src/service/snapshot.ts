@@ -84,7 +84,7 @@ export const databaseFold: SnapshotFold<Database, DatabaseBuilder> = {
   finish: ({ sessions, ephemerals, tree = E.left('') }, lastProcessed) =>
     pipe(
       tree,
-      E.flatMap((loader) => loader.finish()),
+      E.flatMap(Trees.finishLoading),
       E.map((loaded) => ({ lastProcessed, tree: loaded, sessions, ephemerals })),
     ),
 }
@@ -92,6 +92,6 @@ export const databaseFold: SnapshotFold<Database, DatabaseBuilder> = {
 const addNode = (builder: DatabaseBuilder, { path, data, acl, stat }: NodeItem): void => {
   const content = { data, acl: canonicalAcl(acl), stat: compactStat(stat) }
   addEphemeral(builder, path, stat)
-  if (builder.tree === undefined) builder.tree = path === '' ? E.right(new Trees.Loader(content)) : E.left(path)
-  else if (E.isRight(builder.tree)) builder.tree.right.add(path, content)
+  if (builder.tree === undefined) builder.tree = path === '' ? E.right(Trees.startLoading(content)) : E.left(path)
+  else if (E.isRight(builder.tree)) Trees.load(builder.tree.right, path, content)
 }

@@ -257,57 +257,58 @@ interface OpenNode {
 }
 
 /**
- * Builds a tree from znodes that follow their parents. It is fastest in pre-order, in which it builds each map of
- * children at once. Siblings may then arrive in any order, as they do from Apache ZooKeeper.
+ * A tree that is being built from znodes that follow their parents. Loading is fastest in pre-order, in which each map
+ * of children is built at once. Siblings may then arrive in any order, as they do from Apache ZooKeeper.
  */
-export class Loader {
-  private readonly draft: Draft
+export interface Loader {
+  readonly draft: Draft
   /** The last znode and its ancestors, starting at the root. It stays empty once a znode was not in pre-order. */
-  private readonly open: OpenNode[]
-  private invalidPath: string | undefined
+  readonly open: OpenNode[]
+  invalidPath: string | undefined
+}
 
-  constructor(root: NodeContent) {
-    this.draft = draftOf(ofRoot(root))
-    this.draft.root = own(this.draft, this.draft.root)
-    this.open = [{ path: '', node: this.draft.root, children: [] }]
-  }
+/** Starts to load a tree with the given root. */
+export const startLoading = (root: NodeContent): Loader => {
+  const draft = draftOf(ofRoot(root))
+  draft.root = own(draft, draft.root)
+  return { draft, open: [{ path: '', node: draft.root, children: [] }], invalidPath: undefined }
+}
 
-  add(path: string, content: NodeContent): void {
-    const { draft, open } = this
-    const parent = this.closeUpTo(path.endsWith('/') ? undefined : parentOf(path))
-    if (parent === undefined) {
-      if (!insert(draft, path, content)) this.invalidPath ??= path
-      return
-    }
-    const node = makeLeaf(path, content, draft.generation)
-    parent.children.push({ key: detachString(path.slice(parent.path.length + 1)), value: node })
-    open.push({ path, node, children: [] })
-    addToTotals(draft, path, node, 1)
+/** Adds a znode. `finishLoading` reports an invalid one. */
+export const load = (loader: Loader, path: string, content: NodeContent): void => {
+  const { draft, open } = loader
+  const parent = closeUpTo(loader, path.endsWith('/') ? undefined : parentOf(path))
+  if (parent === undefined) {
+    if (!insert(draft, path, content)) loader.invalidPath ??= path
+    return
   }
+  const node = makeLeaf(path, content, draft.generation)
+  parent.children.push({ key: detachString(path.slice(parent.path.length + 1)), value: node })
+  open.push({ path, node, children: [] })
+  addToTotals(draft, path, node, 1)
+}
 
-  /** Returns the tree, or the path of a znode that is a duplicate or has no parent. */
-  finish(): Either<string, Tree> {
-    this.closeUpTo(undefined)
-    return this.invalidPath === undefined ? right(finish(this.draft)) : left(this.invalidPath)
-  }
+/** Returns the tree, or the path of a znode that is a duplicate or has no parent. */
+export const finishLoading = (loader: Loader): Either<string, Tree> => {
+  closeUpTo(loader, undefined)
+  return loader.invalidPath === undefined ? right(finish(loader.draft)) : left(loader.invalidPath)
+}
 
-  /** Completes the open znodes below `path`, and returns the one at `path`. If it is not open, completes all. */
-  private closeUpTo(path: string | undefined): OpenNode | undefined {
-    for (let last = this.open.at(-1); last !== undefined; last = this.open.at(-1)) {
-      if (last.path === path) return last
-      this.open.pop()
-      if (last.children.length > 0) this.attachChildren(last)
-    }
-    return undefined
+/** Completes the open znodes below `path`, and returns the one at `path`. If it is not open, completes all. */
+const closeUpTo = (loader: Loader, path: string | undefined): OpenNode | undefined => {
+  const { open } = loader
+  for (let last = open.at(-1); last !== undefined; last = open.at(-1)) {
+    if (last.path === path) return last
+    open.pop()
+    if (last.children.length > 0) attachChildren(loader, last)
   }
+  return undefined
+}
 
-  private attachChildren({ path, node, children }: OpenNode): void {
-    for (const { value } of children) {
-      node.descendantCount += 1 + value.descendantCount
-      node.descendantBytes += lengthOf(value.data) + value.descendantBytes
-    }
-    const map = SortedMaps.fromDistinct(children)
-    if (isLeft(map)) this.invalidPath ??= `${path}/${map.left}`
-    else node.children = map.right
-  }
+const attachChildren = (loader: Loader, { path, node, children }: OpenNode): void => {
+  for (const { value } of children)
+    addToDescendants([node], 1 + value.descendantCount, lengthOf(value.data) + value.descendantBytes)
+  const map = SortedMaps.fromDistinct(children)
+  if (isLeft(map)) loader.invalidPath ??= `${path}/${map.left}`
+  else node.children = map.right
 }

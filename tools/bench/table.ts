@@ -1,7 +1,7 @@
 /** Formats benchmark results as a text or Markdown table. */
 import type { MetricName, Samples } from './metric.js'
 import { classifyRatio, METRIC_NAMES, METRICS, summarize } from './metric.js'
-import { median } from './statistics.js'
+import { median, percentile } from './statistics.js'
 import { alignColumns, markdownTable } from '../../src/service/format.js'
 
 export interface Comparison {
@@ -35,7 +35,8 @@ const showSamples = (name: MetricName, { [name]: samples = [] }: Samples): strin
   if (middle === undefined) return '-'
   const show = (value: number): string =>
     value.toLocaleString('en-US', { minimumFractionDigits: digits, maximumFractionDigits: digits })
-  const range = samples.length > 1 ? ` (${show(Math.min(...samples))}–${show(Math.max(...samples))})` : ''
+  const extremes = [0, 1].map((fraction) => show(percentile(samples, fraction) ?? middle))
+  const range = samples.length > 1 ? ` (${extremes.join('–')})` : ''
   return `${show(middle)}${unit.startsWith('/') ? '' : ' '}${unit}${range}`
 }
 

@@ -22,7 +22,7 @@ export interface LoopTurn {
   readonly later: (slice: () => void) => void
   /** Counts client input. Returns false if this turn's input budget is exceeded and the client should be throttled. */
   readonly countInput: (bytes: number) => boolean
-  /** Returns true if this turn has taken so long that output for peers should not wait for its end. */
+  /** Returns true if this turn is too long to delay the output for peers until its end. */
   readonly isLong: () => boolean
   /** Returns the current time, which is read once per turn. */
   readonly now: () => Now
