@@ -18,7 +18,7 @@ resources:
   limits: { memory: 2Gi }
 
 # Additional zoo.cfg settings, such as snapCount: 100000. See docs/configuration.md.
-# To change the timeouts, set tickTime, initLimit and syncLimit together. See docs/operate.md#timeouts.
+# To change the timeouts, set all six keys of docs/operate.md#timeouts.
 configuration: {}
 
 # Lists of NetworkPolicy peers that may connect. If `clients` is empty, any client may connect.

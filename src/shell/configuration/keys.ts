@@ -109,7 +109,7 @@ const basicKeys = (key: Key) => ({
     }),
   },
   tickTimeMs: key('tickTime', decimal({ min: 1, max: MAX_TICK_MS }), 3000, {
-    description: 'Length of a tick in milliseconds. `initLimit` and `syncLimit` are measured in ticks.',
+    description: 'Length of a tick in milliseconds. The following limits are measured in ticks.',
     image: ['ZOO_TICK_TIME', '2000'],
   }),
   initLimit: key('initLimit', decimal({ min: 1 }), 10, {
@@ -121,7 +121,7 @@ const basicKeys = (key: Key) => ({
     image: ['ZOO_SYNC_LIMIT', '2'],
   }),
   leaderSyncLimit: key('leaderSyncLimit', decimal({ min: 0 }), 0, {
-    description: 'Ticks that a leader waits for a silent follower, if more than `syncLimit`. Not in Apache ZooKeeper.',
+    description: 'Replaces `syncLimit` at the leader, if it is larger. Not in Apache ZooKeeper.',
   }),
 })
 
