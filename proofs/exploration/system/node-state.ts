@@ -93,6 +93,7 @@ const normalizeRole = (role: Role<Transaction>): Role<Transaction> => {
         ...role,
         finalVote: voteFor(role.finalVote.vote.leader),
         lagMark: Zxids.ZERO,
+        lagMarkAge: 0,
         learners: role.learners
           .map((learner) => ({ ...learner, activity: 'active' as const, isOverdue: false }))
           .sort((a, b) => a.id - b.id),
