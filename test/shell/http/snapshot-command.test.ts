@@ -6,6 +6,7 @@ import type { Acl } from '../../../src/service/acl.js'
 import { OPEN, permission, SUPER } from '../../../src/service/acl.js'
 import { databaseFold } from '../../../src/service/snapshot.js'
 import { empty } from '../../../src/service/database.js'
+import { ofRoot } from '../../../src/service/tree.js'
 import type { HttpResponse, HttpRequest } from '../../../src/shell/http/http-port.js'
 import type { SnapshotHost } from '../../../src/shell/http/snapshot-command.js'
 import { makeSnapshotCommand, hasFullAccess } from '../../../src/shell/http/snapshot-command.js'
@@ -25,7 +26,7 @@ const aclOf = (...permissions: readonly number[]): readonly Acl[] =>
 
 const withRootAcl = (acl: readonly Acl[]) => ({
   ...empty,
-  tree: { ...empty.tree, root: { ...empty.tree.root, acl } },
+  tree: ofRoot({ ...empty.tree.root, acl }),
 })
 
 const make = (changes: Partial<SnapshotHost> = {}) => {
