@@ -20,6 +20,10 @@ import { listSnapshots } from './snapshots.js'
 /** An encoded transaction, as stored in the log and sent in a PROPOSAL. */
 export interface LoggedTransaction {
   readonly zxid: Zxid
+  /**
+   * A view of the read buffer. While V8 marks a large heap, each new ArrayBuffer can cost a marking step of 5 ms, so
+   * one copy per record would block the leader for seconds.
+   */
   readonly bytes: Uint8Array
 }
 
@@ -82,7 +86,7 @@ class RangeScanner {
     let scannedBytes = 0
     /** Collects a record if it is in the range. Returns false to stop the scan. */
     const collect = (record: ScannedRecord): boolean => {
-      if (this.isNextInRange(record)) transactions.push({ zxid: record.zxid, bytes: record.payload.slice() })
+      if (this.isNextInRange(record)) transactions.push({ zxid: record.zxid, bytes: record.payload })
       scannedBytes += record.payload.length
       return scannedBytes < SLICE_BYTES && !this.isComplete()
     }

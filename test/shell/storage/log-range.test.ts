@@ -55,6 +55,17 @@ describe('reading a log range', () => {
     await storage.close()
   })
 
+  test('does not allocate a buffer per record', async () => {
+    const { storage, append } = await open(makeDisk())
+    await append(entries(1, 1, 1000, 100))
+    const buffers = new Set<ArrayBufferLike>()
+    for await (const slice of storage.readLog({ after: z(1, 1), upTo: z(1, 1000) }))
+      for (const { bytes } of slice) buffers.add(bytes.buffer)
+    expect(buffers.size).toBeGreaterThan(0)
+    expect(buffers.size).toBeLessThan(20)
+    await storage.close()
+  })
+
   test('succeeds only if the log contains the whole range and the record just before it', async () => {
     const disk = makeDisk()
     const { storage, append } = await open(disk)
