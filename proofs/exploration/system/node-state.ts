@@ -134,7 +134,11 @@ export const serializeNodeWithConfiguration = ({ peer, disk, writes }: NodeState
   serialize([withoutConstantFields(peer), disk, writes])
 
 /** Omits fields that are constant after normalization, to shorten the serialized state. */
-const withoutConstantFields = (peer: Peer<Transaction>): object => ({ ...peer, failedLeaders: undefined })
+const withoutConstantFields = (peer: Peer<Transaction>): object => ({
+  ...peer,
+  failedLeaders: undefined,
+  role: { ...peer.role, lagMarkAge: undefined },
+})
 
 /** Returns true if the server has an open connection to its leader. */
 export const isLinked = ({ role }: Peer<Transaction>): boolean =>
