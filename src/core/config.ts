@@ -29,7 +29,7 @@ export interface Timing {
   readonly syncLimit: number
   /** Replaces `syncLimit` at the leader, if it is larger. It does not delay the detection of a silent leader. */
   readonly leaderSyncLimit?: number
-  /** The time that a responsive voter has to acknowledge a proposal, if syncLimit is shorter (BCAST-8.1). */
+  /** The time for which a responsive voter may stop acknowledging, if syncLimit is shorter (BCAST-8.1). */
   readonly minAckTimeoutMs: number
   /** The time to wait for a better vote after a quorum agrees (ELEC-5). */
   readonly finalizeWaitMs: number
