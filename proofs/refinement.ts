@@ -11,17 +11,14 @@
  * - A leader proposes a reconfiguration.
  *
  * From that event on, the run is checked against the *abstract system* (spec/zab.ts, refinement/mapping.ts). It
- * continues in the same state, because the protocol's state and invariant include those of the abstract system. A run
- * without such an event is checked entirely against the protocol. That includes crashes, torn writes and failed fsyncs.
+ * continues in the same state, because that state is valid with one configuration. A run without such an event is
+ * checked entirely against the protocol. That includes crashes, torn writes and failed fsyncs.
  *
- * Both proofs assume fixed quorums. If the host supplies an initial configuration, the checker also supports
- * reconfiguration:
+ * If the host supplies an initial configuration, the checker also supports reconfiguration:
  *
  * - It derives the required quorums from the abstract histories and commits, independently of the core's configuration
  *   (configuration-rules.ts: RECFG-1, 3, 6). Each such quorum is an element of the sort `quorum`.
  * - A server may activate only a committed configuration (RECFG-5, RECFG-9).
- * - It skips the invariants that quantify over quorums (monitors.ts), and runs all other checks as usual. It still
- *   checks that later epochs contain every committed transaction, but no inductive argument backs this.
  *
  * The abstract system never loses durable data. An incomplete server (ELEC-10) therefore keeps its former abstract log
  * until it adopts an epoch. That explains every run in which complete servers form the quorum of discovery. Otherwise a
@@ -52,11 +49,11 @@ import type { Storage, StorageStep } from './refinement/disk.js'
 import { completeWrite, emptyDisk, issueWrite, lastZxidOn, logOf, observeRecovery } from './refinement/disk.js'
 import type { Observation } from './refinement/mapping.js'
 import { abstractMapping, applyObservation } from './refinement/mapping.js'
-import type { Quorums } from './refinement/monitors.js'
 import { monitorFor, violationOfStatement } from './refinement/monitors.js'
 import type { Context } from './refinement/observe.js'
 import { contextOfStep, NO_CONTEXT, observeMessage, observeStep } from './refinement/observe.js'
 import { protocolMapping } from './refinement/protocol-mapping.js'
+import type { Quorums } from './refinement/quorums.js'
 import { countSituations, situations } from './refinement/situations.js'
 import type { Universe } from './refinement/universe.js'
 import { makeUniverse } from './refinement/universe.js'
@@ -92,10 +89,19 @@ export const runEvents = {
 /** Returns the name under which `count` receives an action. The two systems share some names of actions. */
 export const actionEvent = (system: 'protocol' | 'abstract', action: string): string => `${system} action: ${action}`
 
-const compiledProtocol = compileSystem(protocol)
+const union = <Item>(one: readonly Item[], other: readonly Item[]): readonly Item[] => [...new Set([...one, ...other])]
 
-/** The abstract system, for a state that also has the symbols of the protocol. */
-const abstractContinuation = compileSystem({ ...protocol, name: zab.name, actions: zab.actions })
+/** The symbols of both systems, so that a run can continue from one on the other. */
+const jointVocabulary: System = {
+  ...protocol,
+  sorts: union(protocol.sorts, zab.sorts),
+  rigid: union(protocol.rigid, zab.rigid),
+  state: union(protocol.state, zab.state),
+  initial: union(protocol.initial, zab.initial),
+}
+
+const compiledProtocol = compileSystem(jointVocabulary)
+const abstractContinuation = compileSystem({ ...jointVocabulary, name: zab.name, actions: zab.actions })
 
 const isOnProtocol = ({ specification }: AbstractSystem): boolean => specification === compiledProtocol
 
@@ -132,7 +138,7 @@ const startRun = (host: Host, options: RefinementOptions): AbstractRun => {
   const { structure } = universe
   // The host supplies a configuration only with reconfiguration.
   const quorums = configuration === undefined ? 'Fixed' : 'Changing'
-  const checkState = makeStateCheck(specification.system, structure, quorums, options)
+  const checkState = makeStateCheck(specification.system, structure, options)
   const show = (changes: readonly Change[]): readonly string[] => changes.map((each) => showChange(structure, each))
   // The real step in progress and its abstract changes, for the violation message.
   let current = { what: (): string => 'start', changes: new Array<readonly Change[]>() }
@@ -195,7 +201,6 @@ const universeOf = ({ voters, observers, configuration, quorums, origin }: Host,
 const makeStateCheck = (
   system: System,
   structure: Structure,
-  quorums: Quorums,
   { checkState, fullCheckInterval = Infinity }: RefinementOptions,
 ): ((changes: readonly Change[]) => Violation | undefined) => {
   let checks = 0
@@ -204,7 +209,7 @@ const makeStateCheck = (
       checkState(structure)
       return undefined
     }
-    const monitor = monitorFor(system, quorums)
+    const monitor = monitorFor(system)
     checks += 1
     const broken = checks % fullCheckInterval === 0 ? monitor.checkAll(structure) : monitor.check(structure, changes)
     return broken && violationOfStatement(broken)

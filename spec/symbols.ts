@@ -5,8 +5,7 @@
  * history is sorted by zxid. A prefix is a downward-closed subset, and truncation removes all transactions above a
  * zxid. Avoiding sequences and arithmetic keeps every formula in a decidable fragment.
  *
- * zab.ts needs no other symbols, because its actions read promises and acknowledgements from the global state.
- * protocol/symbols.ts adds connections and messages.
+ * zab.ts adds the configurations of configurations.ts. protocol/symbols.ts adds connections and messages.
  */
 import type { Formula, Term, Variable } from './logic/formula.js'
 import { all, and, constant, different, equal, functionOf, or, relation, variable, when } from './logic/formula.js'
@@ -88,6 +87,11 @@ export const established = relation('established', 'epoch')
 /** The quorum that established an epoch by adopting it. Ghost state. */
 export const adoptionQuorum = functionOf('adoptionQuorum', ['epoch'], 'quorum')
 
+/** `omitted(e, t)`: an epoch after e has started without t in its initial history. Ghost state. */
+export const omitted = relation('omitted', 'epoch', 'transaction')
+/** `skipped(e)`: an epoch after e has started from a server whose `currentEpoch` was below e. Ghost state. */
+export const skipped = relation('skipped', 'epoch')
+
 /** States that transaction `b` is in the initial history of epoch `a` (I_e in the paper). */
 export const initialHistory = (a: Term<Epoch>, b: Term<Transaction>): Formula =>
   and(epochHistory(a, b), or(different(epochOf(b), a), equal(a, genesis)))
@@ -136,6 +140,8 @@ export const stateSymbols = [
   adopted,
   established,
   adoptionQuorum,
+  omitted,
+  skipped,
   acknowledged,
   committedIn,
   committed,

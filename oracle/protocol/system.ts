@@ -1,12 +1,18 @@
 /**
  * The abstract system, without the state variables that only the proof uses. Updating those variables would slow down
  * every action.
+ *
+ * It also lacks the guards about configurations, because the window may evict a configuration's version. The
+ * configuration tracker applies the same rules, and offers an action only the quorums that they allow.
  */
+import { isAboutConfigurations } from '../../spec/configurations.js'
 import type { Formula } from '../../spec/logic/formula.js'
 import { occurrencesIn } from '../../spec/logic/occurrences.js'
 import { compileSystem } from '../../spec/logic/perform.js'
 import type { Definition, System } from '../../spec/logic/system.js'
 import { messagePredicates } from '../../spec/messages.js'
+import { commit } from '../../spec/protocol/broadcast.js'
+import { commitQuorum } from '../../spec/symbols.js'
 import { zab } from '../../spec/zab.js'
 
 /** Returns the names of all symbols that the formulas depend on, directly or through updates. */
@@ -31,15 +37,28 @@ const namesIn = (formula: Formula): readonly string[] => occurrencesIn(formula).
 const valueOf = (update: Definition): Formula =>
   update.kind === 'Relation' ? update.value : { kind: 'Equal', left: update.value, right: update.value }
 
+/**
+ * Replaces the update of `commitQuorum` with that of the protocol, which keeps the last quorum instead of the first.
+ * Committed transactions then have the same facts, so that the window can merge them.
+ */
+const withLastQuorum = (update: Definition): Definition =>
+  commit.updates.find(({ symbol }) => symbol === commitQuorum.symbol && symbol === update.symbol) ?? update
+
+const actions = zab.actions.map((action) => ({
+  ...action,
+  updates: action.updates.map(withLastQuorum),
+  guards: action.guards.filter((guard) => !isAboutConfigurations(guard)),
+}))
+
 /** The symbols that guards and message predicates depend on. */
 export const checkedSymbols = symbolsRead(zab, [
-  ...zab.actions.flatMap(({ guards }) => guards.map(({ formula }) => formula)),
+  ...actions.flatMap(({ guards }) => guards.map(({ formula }) => formula)),
   ...Object.values(messagePredicates),
 ])
 
 export const checkedSystem = compileSystem({
   ...zab,
-  actions: zab.actions.map((action) => ({
+  actions: actions.map((action) => ({
     ...action,
     updates: action.updates.filter(({ symbol }) => checkedSymbols.has(symbol.name)),
   })),

@@ -2,155 +2,79 @@
  * Helper lemmas (*cuts*) that split a hard proof into smaller solver queries. Each follows from the invariant and an
  * action's guards. Once proved, it serves as a hypothesis for later lemmas and for the action's other obligations. Free
  * variables are the action's parameters.
+ *
+ * Both systems use the lemmas in this file. Each passes the lemmas that it needs first, if any.
  */
-import { all, and, different, not, or, when } from '../../spec/logic/formula.js'
-import { variable } from '../../spec/logic/formula.js'
-import { choosable, canStillSatisfy } from './invariant.js'
+import { all, and, different, not, variable, when } from '../../spec/logic/formula.js'
 import type { Statement } from '../../spec/logic/system.js'
-import {
-  acknowledged,
-  adopted,
-  adoptionQuorum,
-  atMost,
-  commitQuorum,
-  committedIn,
-  discoveryQuorum,
-  e,
-  genesis,
-  k,
-  left,
-  member,
-  q,
-  epochAtMost,
-  epochBelow,
-  epochOf,
-  established,
-  f,
-  epochHistory,
-  n,
-  reported,
-  started,
-  t,
-  committed,
-} from '../../spec/symbols.js'
+import * as Symbols from '../../spec/symbols.js'
+import { fact, hasAcknowledged, isKept } from './invariant.js'
 
-const epoch = variable('epoch', 'epoch')
-const adoptedEpoch = variable('adoptedEpoch', 'epoch')
+const { acknowledged, adopted, atMost, committed, committedIn, epochAtMost, epochBelow, epochHistory } = Symbols
+const { epochOf, established, genesis, initialHistory, left, member, reported, skipped, started } = Symbols
+const { e, f, n, t, u } = Symbols
+
+export const [epoch, adoptedEpoch] = [variable('epoch', 'epoch'), variable('adoptedEpoch', 'epoch')]
+export const [source, quorum] = [variable('source', 'node'), variable('quorum', 'quorum')]
+export const zxid = variable('zxid', 'transaction')
 const sourceLineage = variable('sourceLineage', 'epoch')
-const source = variable('source', 'node')
-const zxid = variable('zxid', 'transaction')
 
-export const cuts: Readonly<Record<string, readonly Statement[]>> = {
-  startEpoch: [
-    {
-      name: 'the epoch is new',
-      why: 'otherwise two intersecting quorums would have promised the epoch to different leaders',
-      formula: not(started(epoch)),
-    },
-    {
-      name: 'the new epoch has no state',
-      why: 'an epoch has no epoch history, adoptions or commits before it starts',
-      formula: and(
-        different(epoch, epochOf(variable('zxid', 'transaction'))),
-        not(established(epoch)),
-        all(t)(not(epochHistory(epoch, t))),
-        all(n)(not(adopted(n, epoch))),
-        all(t)(not(committedIn(epoch, t))),
-      ),
-    },
-    {
-      name: 'the new epoch has no transactions',
-      why: 'a transaction first appears in the epoch history of its own epoch',
-      formula: and(
-        all(n, t)(when(acknowledged(n, t)).then(different(epochOf(t), epoch))),
-        all(t)(when(committed(t)).then(different(epochOf(t), epoch))),
-        all(f, t)(when(epochHistory(f, t)).then(different(epochOf(t), epoch))),
-      ),
-    },
-    {
-      name: 'the report is from an older epoch',
-      why: 'a server reports its log when it promises the epoch',
-      formula: and(
-        started(sourceLineage),
-        epochBelow(sourceLineage, epoch),
-        epochAtMost(adoptedEpoch, sourceLineage),
-        all(t)(when(reported(source, epoch, t)).then(epochHistory(sourceLineage, t))),
-      ),
-    },
-    {
-      name: 'no quorum can adopt an epoch between the last adopted one and the new one',
-      why: 'every quorum contains a member of the discovery quorum, and that member can no longer adopt a lower epoch',
-      formula: all(
-        q,
-        e,
-      )(when(epochBelow(e, epoch), canStillSatisfy(q, e, adopted(k, e))).then(epochAtMost(e, adoptedEpoch))),
-    },
-    {
-      name: 'choosable implies adoptable',
-      why: 'a server acknowledges in an epoch only if it has adopted that epoch',
-      formula: all(q, e, t)(when(choosable(q, e, t)).then(canStillSatisfy(q, e, adopted(k, e)))),
-    },
-    {
-      name: 'the chosen log has the choosable transactions of older epochs',
-      why: 'the server that supplies the initial history adopted a later epoch, so K3b applies',
-      formula: all(q, e, t)(when(epochBelow(e, adoptedEpoch), choosable(q, e, t)).then(reported(source, epoch, t))),
-    },
-    {
-      name: 'the chosen log ends at or after the choosable transactions of its epoch',
-      why: 'a quorum member that adopted the same epoch reports the transaction, and the source is at least as up to date',
-      formula: all(q, t)(when(choosable(q, adoptedEpoch, t)).then(atMost(t, zxid))),
-    },
-    {
-      name: 'the chosen log has the choosable transactions of its own epoch',
-      why: 'the log chosen as the initial history is a prefix of an epoch history that contains the transaction',
-      formula: all(q, t)(when(choosable(q, adoptedEpoch, t)).then(reported(source, epoch, t))),
-    },
-    {
-      name: 'choosable implies reported',
-      why: 'by case analysis on the preceding lemmas',
-      formula: all(q, e, t)(when(epochBelow(e, epoch), choosable(q, e, t)).then(reported(source, epoch, t))),
-    },
-    {
-      name: 'the report has no discarded transactions',
-      why: 'the reported log is a prefix of an earlier epoch history, to which K2 applies',
-      formula: all(
-        q,
-        e,
-        t,
-      )(
-        when(
-          started(e),
-          epochBelow(e, epoch),
-          reported(source, epoch, t),
-          epochBelow(epochOf(t), e),
-          canStillSatisfy(q, e, adopted(k, e)),
-        ).then(epochHistory(e, t)),
-      ),
-    },
-    {
-      name: 'committed implies choosable',
-      why: 'the quorum that committed the transaction is the witness',
-      formula: all(
-        e,
-        t,
-      )(
-        when(committedIn(e, t), different(e, genesis)).then(
-          or(choosable(adoptionQuorum(e), e, t), choosable(commitQuorum(t), e, t)),
-        ),
-      ),
-    },
-    {
-      name: 'later discovery quorums have promised a higher epoch',
-      why: 'every member has promised the later epoch',
-      formula: all(n, e)(when(started(e), epochBelow(epoch, e), member(n, discoveryQuorum(e))).then(left(n, epoch))),
-    },
-    {
-      name: 'once a later epoch starts, no quorum remains in this epoch',
-      why: 'every quorum intersects the discovery quorum of the later epoch',
-      formula: all(
-        q,
-        e,
-      )(when(started(e), epochBelow(epoch, e)).then(not(all(k)(when(member(k, q)).then(not(left(k, epoch))))))),
-    },
-  ],
-}
+/** Returns the lemmas of `startEpoch`. `aboutQuorums` must show that its quorum intersects the earlier ones. */
+// biome-ignore format: two lines per lemma keep the argument compact.
+export const startEpochCuts = (aboutQuorums: readonly Statement[]): readonly Statement[] => [
+  fact('the report is from an older epoch', 'a server reports its log when it promises the epoch',
+    and(started(sourceLineage), epochBelow(sourceLineage, epoch), epochAtMost(adoptedEpoch, sourceLineage),
+      all(t)(when(reported(source, epoch, t)).then(epochHistory(sourceLineage, t))))),
+  fact('the report has the kept transactions of older epochs', 'the source adopted a later epoch, so K3b applies',
+    all(e, t)(when(epochBelow(e, adoptedEpoch), isKept(e, t)).then(reported(source, epoch, t)))),
+  fact('the members have left the earlier epochs', 'each has promised the new epoch, and none has adopted a later epoch than the source',
+    all(n, e)(when(member(n, quorum), epochBelow(e, epoch)).then(and(left(n, e), when(adopted(n, e)).then(epochAtMost(e, adoptedEpoch)))))),
+  fact('the report is a prefix of the last adopted epoch', 'a later epoch history has the kept transactions of that epoch',
+    all(t)(when(epochHistory(adoptedEpoch, t), isKept(adoptedEpoch, t), atMost(t, zxid)).then(reported(source, epoch, t)))),
+  fact('a member reports the kept transactions that it acknowledged', 'by K3a',
+    all(n, e, t)(when(member(n, quorum), hasAcknowledged(n, e, t), epochBelow(e, epoch), isKept(e, t))
+      .then(and(reported(n, epoch, t), adopted(n, e), epochHistory(e, t))))),
+  fact('the report has the kept transactions that a member acknowledged', 'the source is at least as up to date as the member',
+    all(n, e, t)(when(member(n, quorum), hasAcknowledged(n, e, t), epochBelow(e, epoch), isKept(e, t)).then(reported(source, epoch, t)))),
+  fact('the report has the kept initial histories', 'the source adopted that epoch or a later one',
+    all(e, t)(when(initialHistory(e, t), epochAtMost(e, adoptedEpoch), isKept(e, t)).then(reported(source, epoch, t)))),
+  ...aboutQuorums,
+  fact('the epoch is new', 'otherwise two intersecting quorums would have promised the epoch to different leaders',
+    not(started(epoch))),
+  fact('the new epoch has no state', 'an epoch has no epoch history, adoptions or commits before it starts',
+    and(different(epoch, epochOf(zxid)), not(established(epoch)), all(t)(not(epochHistory(epoch, t))),
+      all(n)(not(adopted(n, epoch))), all(t)(not(committedIn(epoch, t))))),
+  fact('the new epoch has no transactions', 'a transaction first appears in the epoch history of its own epoch',
+    and(all(n, t)(when(acknowledged(n, t)).then(different(epochOf(t), epoch))),
+      all(t)(when(committed(t)).then(different(epochOf(t), epoch))),
+      all(f, t)(when(epochHistory(f, t)).then(different(epochOf(t), epoch))))),
+  fact('no established epoch is skipped', 'a member of the quorum has adopted that epoch or a later one',
+    all(e)(when(established(e), epochBelow(e, epoch)).then(epochAtMost(e, adoptedEpoch)))),
+  fact('the report has all earlier commits', 'a member of the quorum has acknowledged each, or adopted a later epoch',
+    all(e, t)(when(committedIn(e, t), epochBelow(e, epoch)).then(reported(source, epoch, t)))),
+  fact('the report has no discarded transactions', 'the reported log is a prefix of an earlier epoch history, to which K2b applies',
+    all(e, t)(when(epochAtMost(e, adoptedEpoch), reported(source, epoch, t), epochBelow(epochOf(t), e), not(skipped(e))).then(epochHistory(e, t)))),
+]
+
+/** Returns the lemmas of `establish`. `aboutQuorums` must show that K1b applies to its quorum. */
+// biome-ignore format: two lines per lemma keep the argument compact.
+export const establishCuts = (aboutQuorums: readonly Statement[]): readonly Statement[] => [
+  fact('the epoch has started', 'a quorum is not empty', started(epoch)),
+  ...aboutQuorums,
+  fact('the epoch is not skipped', 'by K1b', not(skipped(epoch))),
+  fact('later epochs contain the initial history', 'by K2a',
+    all(f, t)(when(initialHistory(epoch, t), started(f), epochAtMost(epoch, f)).then(epochHistory(f, t)))),
+  fact('the initial history and earlier commits form one sequence', 'the later of the two epochs contains both',
+    all(t, u)(when(initialHistory(epoch, t), committed(u)).then(
+      and(when(atMost(t, u)).then(epochHistory(epochOf(u), t)), when(atMost(u, t)).then(epochHistory(epochOf(t), u)))))),
+]
+
+/** Returns the lemmas of `commit`. `aboutQuorums` must show that K1a applies to its quorum. */
+// biome-ignore format: two lines per lemma keep the argument compact.
+export const commitCuts = (aboutQuorums: readonly Statement[]): readonly Statement[] => [
+  fact('the zxid was proposed', 'a quorum is not empty',
+    and(epochHistory(epochOf(zxid), zxid), different(epochOf(zxid), genesis), established(epochOf(zxid)))),
+  ...aboutQuorums,
+  fact('the history up to the zxid is kept', 'by K1a, because an ACK covers the earlier proposals',
+    all(t)(when(epochHistory(epochOf(zxid), t), atMost(t, zxid)).then(isKept(epochOf(zxid), t)))),
+]

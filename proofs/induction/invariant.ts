@@ -1,18 +1,22 @@
 /**
- * The inductive invariant of spec/zab.ts. It implies the six delivery properties for any number of servers, epochs and
- * transactions. obligations.ts generates the proof obligations, and recorded-cores.ts lists the hypotheses of each.
+ * The part of the inductive invariant that both systems share. It implies the six delivery properties for any number of
+ * servers, epochs and transactions. obligations.ts generates the proof obligations, and recorded-cores.ts lists the
+ * hypotheses of each.
  *
- * A *report* is the log that a server has when it promises an epoch. A transaction is *choosable* in an epoch if a
- * quorum has acknowledged it there or still can, so every committed transaction is choosable. The central conjuncts:
+ * A *report* is the log that a server has when it promises an epoch. A transaction is *kept* after an epoch if every
+ * later epoch has started with it, and *omitted* otherwise. An epoch is *skipped* if a later one has started from a
+ * server with a lower `currentEpoch`. The central conjuncts:
  *
- * - K3 and K4: a server stores and reports a choosable transaction if it acknowledged it or adopted a later epoch.
- * - K1: by quorum intersection, every later epoch therefore starts with that transaction.
- * - K2: if an established epoch starts without an older transaction, no later epoch contains that transaction.
+ * - K3 and K4: a server stores and reports a kept transaction if it acknowledged it or adopted a later epoch.
+ * - K1: by quorum intersection, no quorum can therefore commit an omitted proposal or adopt a skipped epoch.
+ * - K2: unless an epoch is skipped, later epochs agree with its initial history.
+ * - C1: a committed transaction is therefore kept.
  *
- * Most other conjuncts state that logs and reports are prefixes of epoch histories, so that K1 and K2 apply to them.
+ * Only K1 quantifies over quorums, so each system has its own: configurations.ts and ../protocol/invariant.ts. Most
+ * other conjuncts state that logs and reports are prefixes of epoch histories.
  */
 import type { Formula, Term } from '../../spec/logic/formula.js'
-import { all, and, different, equal, iff, not, or, when } from '../../spec/logic/formula.js'
+import { all, and, different, equal, iff, not, or, some, when } from '../../spec/logic/formula.js'
 import type { Statement } from '../../spec/logic/system.js'
 import type { Epoch, Node, Quorum, Transaction } from '../../spec/symbols.js'
 import {
@@ -51,12 +55,13 @@ import {
   m,
   member,
   n,
+  omitted,
   origin,
   promised,
   promisedTo,
-  q,
   reported,
   reportedLineage,
+  skipped,
   started,
   t,
   u,
@@ -66,24 +71,24 @@ import {
  * States that the server acknowledged the transaction in the epoch, either as a proposal or by adopting the initial
  * history.
  */
-const hasAcknowledged = (server: Term<Node>, epoch: Term<Epoch>, zxid: Term<Transaction>): Formula =>
+export const hasAcknowledged = (server: Term<Node>, epoch: Term<Epoch>, zxid: Term<Transaction>): Formula =>
   or(
     and(adopted(server, epoch), initialHistory(epoch, zxid)),
     and(equal(epochOf(zxid), epoch), acknowledged(server, zxid)),
   )
 
-/** States that every quorum member `k` satisfies the condition or has not yet promised a later epoch. */
-export const canStillSatisfy = (quorum: Term<Quorum>, epoch: Term<Epoch>, condition: Formula): Formula =>
-  all(k)(when(member(k, quorum)).then(or(condition, not(left(k, epoch)))))
+/** States that some member `k` of the quorum has promised a later epoch, without having satisfied the condition. */
+export const isBlocked = (quorum: Term<Quorum>, epoch: Term<Epoch>, condition: Formula): Formula =>
+  some(k)(and(member(k, quorum), left(k, epoch), not(condition)))
 
-/** States that the quorum has committed the transaction in the epoch or can still commit it. */
-export const choosable = (quorum: Term<Quorum>, epoch: Term<Epoch>, zxid: Term<Transaction>): Formula =>
-  and(epochHistory(epoch, zxid), canStillSatisfy(quorum, epoch, hasAcknowledged(k, epoch, zxid)))
+/** States that every epoch that has started after this one has the transaction in its initial history. */
+export const isKept = (epoch: Term<Epoch>, zxid: Term<Transaction>): Formula => not(omitted(epoch, zxid))
 
-const fact = (name: string, why: string, formula: Formula): Statement => ({ name, why, formula })
+/** Returns a named conjunct or lemma. */
+export const fact = (name: string, why: string, formula: Formula): Statement => ({ name, why, formula })
 
 // biome-ignore format: two lines per conjunct keep the invariant compact.
-export const invariant: readonly Statement[] = [
+export const commonInvariant: readonly Statement[] = [
   // --- promises
   fact('one leader per promise', 'a server promises each epoch to at most one leader (DISC-4, DISC-7)',
     all(n, e, l, m)(when(promisedTo(n, e, l), promisedTo(n, e, m)).then(equal(l, m)))),
@@ -163,21 +168,31 @@ export const invariant: readonly Statement[] = [
   fact('committer', 'every committed transaction was committed in some epoch',
     all(t)(when(committed(t)).then(committedIn(committer(t), t)))),
   // --- committed transactions survive leader changes
-  fact('later epochs contain choosable transactions', 'K1: an epoch starts with every transaction that an earlier epoch may commit (DISC-5)',
-    all(q, e, f, t)(when(started(e), started(f), epochBelow(e, f), choosable(q, e, t)).then(epochHistory(f, t)))),
-  fact('discarded transactions never reappear', 'K2: if a quorum can adopt an epoch that omits an older transaction, later epochs omit it too (DISC-5)',
-    all(q, e, f, t)(when(started(e), started(f), epochBelow(e, f), epochHistory(f, t), epochBelow(epochOf(t), e), canStillSatisfy(q, e, adopted(k, e)))
-      .then(epochHistory(e, t)))),
-  fact('acknowledging servers report choosable transactions', 'K3a: if a transaction may commit, a server that acknowledged it reports it in later promises (RECV-2, RECV-6)',
-    all(q, n, e, f, t)(when(started(e), hasAcknowledged(n, e, t), epochBelow(e, f), promised(n, f), choosable(q, e, t)).then(reported(n, f, t)))),
-  fact('servers in later epochs report choosable transactions', 'K3b: a server that adopted an epoch reports every transaction that an earlier epoch may commit',
-    all(q, n, e, f, g, t)(when(started(e), epochBelow(e, f), adopted(n, f), epochBelow(f, g), promised(n, g), choosable(q, e, t))
-      .then(reported(n, g, t)))),
-  fact('acknowledging servers store choosable transactions', 'K4a: if a transaction may commit, a server that acknowledged it keeps it on disk (RECV-4, RECV-6, SYNC-14)',
-    all(q, n, e, t)(when(started(e), hasAcknowledged(n, e, t), choosable(q, e, t)).then(durable(n, t)))),
-  fact('servers in later epochs store choosable transactions', 'K4b: a server that adopted an epoch stores every transaction that an earlier epoch may commit (RECV-3, SYNC-14)',
-    all(q, n, e, f, t)(when(started(e), epochBelow(e, f), adopted(n, f), choosable(q, e, t)).then(durable(n, t)))),
-  fact('later epochs contain committed transactions', 'C1: a committed transaction is choosable, so by K1 every later epoch contains it',
+  fact('later epochs start with kept transactions', 'an epoch that starts without a transaction omits it for all earlier epochs',
+    all(e, f, t)(when(started(f), epochBelow(e, f), isKept(e, t)).then(initialHistory(f, t)))),
+  fact('omission extends to earlier epochs', 'an epoch that is later than one epoch is also later than all lower ones',
+    all(e, f, t)(when(omitted(f, t), epochAtMost(e, f)).then(omitted(e, t)))),
+  fact('an epoch that starts late is skipped', 'the next later epoch cannot have started from a server that adopted it',
+    all(e, f)(when(started(f), epochBelow(e, f), not(started(e))).then(skipped(e)))),
+  fact('an epoch with omissions has started or is skipped', 'only the start of a later epoch omits a transaction',
+    all(e, t)(when(omitted(e, t), not(started(e))).then(skipped(e)))),
+  fact('the initial history is kept', 'K2a: unless an epoch is skipped, later epochs start with its initial history (DISC-5)',
+    all(e, t)(when(initialHistory(e, t), not(skipped(e))).then(isKept(e, t)))),
+  fact('discarded transactions never reappear', 'K2b: unless an epoch is skipped, later epochs lack the older transactions that it lacks (DISC-5)',
+    all(e, f, t)(when(epochBelow(e, f), epochHistory(f, t), epochBelow(epochOf(t), e), not(skipped(e))).then(epochHistory(e, t)))),
+  fact('acknowledging servers report kept transactions', 'K3a: a server that acknowledged a kept transaction reports it in later promises (RECV-2, RECV-6)',
+    all(n, e, f, t)(when(hasAcknowledged(n, e, t), epochBelow(e, f), promised(n, f), isKept(e, t)).then(reported(n, f, t)))),
+  fact('servers in later epochs report kept transactions', 'K3b: a server that adopted an epoch reports every transaction that is kept after an earlier epoch',
+    all(n, e, f, g, t)(when(epochBelow(e, f), adopted(n, f), epochBelow(f, g), promised(n, g), isKept(e, t)).then(reported(n, g, t)))),
+  fact('acknowledging servers store kept transactions', 'K4a: a server that acknowledged a kept transaction has it on disk (RECV-4, RECV-6, SYNC-14)',
+    all(n, e, t)(when(hasAcknowledged(n, e, t), isKept(e, t)).then(durable(n, t)))),
+  fact('servers in later epochs store kept transactions', 'K4b: a server that adopted an epoch stores every transaction that is kept after an earlier epoch (RECV-3, SYNC-14)',
+    all(n, e, f, t)(when(epochBelow(e, f), adopted(n, f), isKept(e, t)).then(durable(n, t)))),
+  fact('established epochs are not skipped', 'by K1, the quorum that adopted the epoch prevents that (SYNC-3, DISC-5)',
+    all(e)(when(established(e)).then(not(skipped(e))))),
+  fact('committed transactions are kept', 'by K1, the quorum that committed a transaction prevents its omission (BCAST-5, DISC-5)',
+    all(e, t)(when(committedIn(e, t)).then(isKept(e, t)))),
+  fact('later epochs contain committed transactions', 'C1: a committed transaction is kept, so every later epoch contains it',
     all(e, f, t)(when(committedIn(e, t), started(f), epochBelow(e, f)).then(epochHistory(f, t)))),
   // --- the committed sequence
   fact('committed transactions form one sequence', 'any two committed transactions are in a common epoch history',

@@ -37,22 +37,26 @@ spec/symbols.ts and spec/protocol/symbols.ts explain each field of \`Rigid\` and
   ]),
 }
 
-/**
- * The proof that the abstract system is safe. Its modules are generated on demand. It has no witness: it shares the
- * protocol's axioms, but Lean does not check that its actions can occur.
- */
+/** The proof that the abstract system is safe, including reconfiguration. Its modules are generated on demand. */
 export const abstractProject: Project = {
   ...abstractProof,
   hints: abstractHints,
   namespace: 'Zab.Abstract',
-  about: 'The abstract system and its properties. The statement of `Zab.Abstract.safe` uses no other definitions.',
-  witnesses: [],
+  about: 'ZAB with reconfiguration, without messages. The statement of `Zab.Abstract.safe` uses no other definitions.',
+  witnesses: ['ReconfigurationWitness'],
   statements: new Map([
     [
       'Zab.Abstract.safe',
-      '{Node Quorum Epoch Transaction : Type} {R : Zab.Abstract.Rigid Node Quorum Epoch Transaction} ' +
+      '{Node Quorum Epoch Transaction Configuration : Type} ' +
+        '{R : Zab.Abstract.Rigid Node Quorum Epoch Transaction Configuration} ' +
         '{s : Zab.Abstract.State R} (a : Zab.Abstract.Axioms R) (reachable : Zab.Abstract.Reachable R s) : ' +
         'Zab.Abstract.Safety R s',
+    ],
+    ['Zab.Abstract.Witness.axioms_hold', ': Zab.Abstract.Axioms Zab.Abstract.Witness.R'],
+    [
+      'Zab.Abstract.Witness.replaces_all_voters',
+      ': ∃ s, Zab.Abstract.Reachable Zab.Abstract.Witness.R s ∧ s.delivered 0 1 ∧ s.delivered 1 11 ∧ ' +
+        '¬s.promised 0 2 ∧ ¬s.log 0 11',
     ],
   ]),
 }

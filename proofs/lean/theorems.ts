@@ -50,15 +50,12 @@ export const showConsecution = (proof: HintedProof, action: Action): readonly st
   const values = `R s ${showNames(parameters)}`
   // Braces make the parameters implicit, so that Lean infers them from the guards `h`.
   const implicit = showBinders(parameters).replaceAll('(', '{').replaceAll(')', '}')
-  // A hand-written Lean lemma that this action's proofs need, if any.
-  const lemma = proof.hints.lemmas[name]
   return [
     lines(
       `variable ${implicit}`,
       `  (a : Axioms R) (i : Invariant R s) (h : ${name}.Guards ${values})`,
       'include a i h',
     ),
-    ...(lemma === undefined ? [] : [lemma.trim()]),
     ...obligationsOfStep(proof, name).map((obligation) => showActionTheorem(proof, action, obligation)),
     // `i with` takes the conjuncts that the action leaves unchanged from the invariant before the step.
     showSummary(proof, name, `Invariant R (${name}.next ${values})`, 'a i h', 'i with'),
@@ -110,8 +107,8 @@ const showSummary = (proof: HintedProof, step: string, type: string, context: st
 
 /** Returns the hand-written proof if there is one, and a generated proof otherwise. */
 const prove = (proof: HintedProof, obligation: Obligation, action?: Action): readonly string[] => {
-  const written = proof.hints.proofs[obligation.name]
-  if (written !== undefined) return written.trim().split(/\n */)
+  const written = proof.hints[obligation.name]
+  if (written !== undefined) return unindent(written)
   const facts = recordedFactsOf(proof, obligation, action)
   return [
     ...facts.flatMap((fact) => assume(fact)),
@@ -120,6 +117,12 @@ const prove = (proof: HintedProof, obligation: Obligation, action?: Action): rea
     `clear a i${action === undefined ? '' : ' h'}`,
     'automatic',
   ]
+}
+
+/** Returns the lines of a text that starts with a line break, without the indentation of the first line. */
+const unindent = (text: string): readonly string[] => {
+  const rows = text.split('\n').slice(1)
+  return rows.map((row) => row.slice(rows[0]?.search(/\S/)))
 }
 
 /** Returns the recorded hypotheses of an obligation. A recorded name that no longer exists is left out. */

@@ -2,8 +2,9 @@
  * The lemmas (*cuts*) of each action of the protocol. Each is proved before it is used. A guard that spec/zab.ts
  * assumes is a lemma here, and follows from the local guards and the invariant.
  */
+import { isAboutConfigurations } from '../../spec/configurations.js'
 import type { Formula, Term } from '../../spec/logic/formula.js'
-import { all, and, different, equal, iff, not, when } from '../../spec/logic/formula.js'
+import { all, and, equal, iff, not, when } from '../../spec/logic/formula.js'
 import { substitute } from '../../spec/logic/substitute.js'
 import type { Action, Statement } from '../../spec/logic/system.js'
 import { commitPoint, connection, last, learner, ownEpoch, point, zxid } from '../../spec/protocol/action.js'
@@ -13,16 +14,16 @@ import type { Transaction } from '../../spec/protocol/symbols.js'
 import * as Symbols from '../../spec/protocol/symbols.js'
 import { adopt, establish, logAfter } from '../../spec/protocol/synchronization.js'
 import { zab } from '../../spec/zab.js'
-import { cuts as abstractCuts } from '../induction/cuts.js'
+import { commitCuts, establishCuts, startEpochCuts } from '../induction/cuts.js'
 
 const { atMost, basis, below, commitQuorum, committed, committedIn, delivered, earliest, epochAtMost } = Symbols
-const { epochHistory, epochOf, genesis, inBatch, inSnapshot, isAnswered, isOpen, isServed, isSynced } = Symbols
+const { epochHistory, epochOf, inBatch, inSnapshot, isAnswered, isOpen, isServed, isSynced } = Symbols
 const { leaderOf, left, lineage, log, member, origin, promised, sentAck, sentDiff, sentProposal, sentSnap } = Symbols
 const { sentTrunc, started, withinCommitPoint, t, u } = Symbols
 
 const lemma = (name: string, why: string, formula: Formula): Statement => ({ name, why, formula })
 
-/** Returns the guards that the action of the same name has only in spec/zab.ts. */
+/** Returns the guards that the action of the same name has only in spec/zab.ts, except those about configurations. */
 const abstractGuardsOf = (action: Action): readonly Statement[] => {
   const ends = new Map<string, Term>([
     ['server', learner],
@@ -33,6 +34,7 @@ const abstractGuardsOf = (action: Action): readonly Statement[] => {
     .filter(({ name }) => name === action.name)
     .flatMap(({ guards }) => guards)
     .filter((abstract) => !action.guards.some(({ name }) => name === abstract.name))
+    .filter((abstract) => !isAboutConfigurations(abstract))
     .map(({ name, formula }) => lemma(name, 'a guard of spec/zab.ts', atLearner(formula)))
 }
 
@@ -107,7 +109,7 @@ const following: readonly Statement[] = [
 ]
 
 export const cuts: Readonly<Record<string, readonly Statement[]>> = {
-  startEpoch: [...abstractGuardsOf(startEpoch), ...(abstractCuts['startEpoch'] ?? [])],
+  startEpoch: [...abstractGuardsOf(startEpoch), ...startEpochCuts([])],
   sendDiff: answering(last),
   sendTrunc: answering(
     point,
@@ -120,7 +122,7 @@ export const cuts: Readonly<Record<string, readonly Statement[]>> = {
     ),
     lemma(
       'the learner has the truncation point',
-      'by K2, the established leader that proposed the last zxid of the learner had the truncation point',
+      'by K2b, the established leader that proposed the last zxid of the learner had the truncation point',
       when(awaiting).then(epochHistory(epochOf(last), point)),
     ),
     // No other obligation needs this lemma. It shows that SYNC-4 needs no rule for that case.
@@ -172,16 +174,9 @@ export const cuts: Readonly<Record<string, readonly Statement[]>> = {
     ),
   ],
   adopt: abstractGuardsOf(adopt),
-  establish: abstractGuardsOf(establish),
+  establish: [...abstractGuardsOf(establish), ...establishCuts([])],
   acknowledge: abstractGuardsOf(acknowledge),
-  commit: [
-    ...abstractGuardsOf(commit),
-    lemma(
-      'the zxid was proposed',
-      'a quorum is not empty',
-      and(epochHistory(epochOf(zxid), zxid), different(epochOf(zxid), genesis)),
-    ),
-  ],
+  commit: [...abstractGuardsOf(commit), ...commitCuts([])],
   deliver: [
     ...following,
     lemma('the leader has committed the entry', 'commit points are true', committedIn(ownEpoch, zxid)),

@@ -58,8 +58,8 @@ export interface AbstractSystem {
   /** Performs an action, or reports its failed guards. `attempt` describes the concrete step for that report. */
   readonly perform: (action: string, attempt: string, parameters: Parameters) => void
   /**
-   * Returns a required quorum within `among`, preferably one that enables the action. Reports a violation and returns
-   * undefined if `among` contains no such quorum.
+   * Adds the configurations and a required quorum within `among` to the parameters, preferably one that enables the
+   * action. Reports a violation and returns undefined if `among` contains no such quorum.
    */
   readonly chooseQuorum: (
     action: string,
@@ -67,7 +67,7 @@ export interface AbstractSystem {
     parameters: Parameters,
     among: readonly ServerId[],
     required?: QuorumRequirement,
-  ) => number | undefined
+  ) => Parameters | undefined
 }
 
 const compiledZab = compileSystem(zab)
@@ -79,7 +79,12 @@ const clausesOf = ({ system }: CompiledSystem, action: string): readonly string[
 export const makeAbstractSystem = (options: AbstractSystemOptions): AbstractSystem => {
   const { universe, specification = compiledZab, isSame = Object.is, isOver, onViolation, onChange } = options
   const { structure } = universe
-  const voters: QuorumRequirement = { quorums: universe.quorums, description: 'the voters', clauses: [] }
+  const voters: QuorumRequirement = {
+    quorums: universe.quorums,
+    parameters: { active: 0, latest: 0 },
+    description: 'the voters',
+    clauses: [],
+  }
   specification.initialize(structure)
 
   const violated: AbstractSystem['violated'] = (violation, failed) => {
@@ -101,20 +106,17 @@ export const makeAbstractSystem = (options: AbstractSystemOptions): AbstractSyst
     violated({ id: action, what, clauses }, failed[0] && { attempt, guard: failed[0], parameters })
   }
 
-  /**
-   * Returns the id of a required quorum whose members are all in `among`, preferably one that enables the action.
-   * Reports a violation and returns undefined if there is no such quorum.
-   */
   const chooseQuorum: AbstractSystem['chooseQuorum'] = (action, attempt, parameters, among, required = voters) => {
     // If no quorum enables the action, the quorum with the fewest failed guards gives the clearest message.
-    let best: { readonly quorum: number; readonly failures: number } | undefined
+    let best: { readonly chosen: Parameters; readonly failures: number } | undefined
     for (const { id: quorum, members } of required.quorums) {
       if (!members.every((member) => among.includes(member))) continue
-      const failures = system.specification.failing(structure, action, { ...parameters, quorum }).length
-      if (failures === 0) return quorum
-      if (best === undefined || failures < best.failures) best = { quorum, failures }
+      const chosen = { ...parameters, ...required.parameters, quorum }
+      const failures = system.specification.failing(structure, action, chosen).length
+      if (failures === 0) return chosen
+      if (best === undefined || failures < best.failures) best = { chosen, failures }
     }
-    if (best !== undefined) return best.quorum
+    if (best !== undefined) return best.chosen
     const what = `${attempt}: [${among.join(', ')}] is not a quorum of ${required.description}`
     violated({
       id: action,

@@ -30,8 +30,8 @@ export const actorOf = (system: AbstractSystem, server: ServerId): Actor => ({
   perform: (action, description, parameters) => system.perform(action, `server ${server} ${description}`, parameters),
   performWithQuorum: (action, description, parameters, among, required) => {
     const attempt = `server ${server} ${description} from [${among.join(', ')}]`
-    const quorum = system.chooseQuorum(action, attempt, parameters, among, required)
-    if (quorum !== undefined) system.perform(action, attempt, { ...parameters, quorum })
+    const chosen = system.chooseQuorum(action, attempt, parameters, among, required)
+    if (chosen !== undefined) system.perform(action, attempt, chosen)
   },
   violated: (id, description, clauses) => system.violated({ id, what: `server ${server} ${description}`, clauses }),
 })

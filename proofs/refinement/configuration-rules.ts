@@ -13,7 +13,7 @@ import * as Zxids from '../../src/core/zxid.js'
 /** A reconfiguration in a history. Its version is the zxid of its transaction. */
 export interface Reconfiguration {
   readonly configuration: Configuration
-  /** Whether the reconfiguration has been committed in any epoch. */
+  /** Whether the deciding epoch or an earlier one has committed it. A later epoch does not count. */
   readonly isCommitted: boolean
 }
 

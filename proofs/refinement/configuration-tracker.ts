@@ -1,6 +1,7 @@
 /**
  * Applies the rules of configuration-rules.ts to a run. It records reconfigurations when they are proposed, and reads
- * everything else from the abstract state.
+ * everything else from the abstract state. It only chooses the quorums and configurations of an action. The guards in
+ * spec/configurations.ts then check that choice, except in the oracle.
  *
  * The *abstract state* is the state of the specification (spec/zab.ts). A reconfiguration is a transaction, and its
  * zxid is the `version` of the new configuration. `count` records that the run reached a rare case.
@@ -60,14 +61,14 @@ class Tracker implements ConfigurationTracker {
    * a pending reconfiguration removes the leader from the voters.
    */
   toStart(leader: ServerId, node: number, epoch: number): QuorumRequirement {
-    const reported = this.reconfigurationsIn(Symbols.reported, node, epoch)
+    const reported = this.reconfigurationsIn(epoch, Symbols.reported, node, epoch)
     if (isLastPending(reported)) this.count(reconfigurationSituations.unfinished)
     return this.requirementOf(reported, ['RECFG-6', 'RECFG-3'], leader)
   }
 
   toEstablish(epoch: number): QuorumRequirement {
     // An epoch has no proposals before it is established, so its epoch history is still the initial history.
-    return this.requirementOf(this.reconfigurationsIn(Symbols.epochHistory, epoch), ['RECFG-6'])
+    return this.requirementOf(this.reconfigurationsIn(epoch, Symbols.epochHistory, epoch), ['RECFG-6'])
   }
 
   /** Returns the quorums that may commit the zxid, given the reconfigurations up to it. */
@@ -86,6 +87,10 @@ class Tracker implements ConfigurationTracker {
     this.count(reconfigurationSituations.proposed)
     const others = this.known.filter(({ version }) => !Zxids.equals(version, zxid))
     this.known = [...others, { ...configuration, version: zxid }].toSorted(byVersion)
+    const { universe, reader } = this.system
+    universe.configurations?.define(reader.transactionOf(zxid), configuration.quorums)
+    // The invariant speaks of all quorums of the configuration, so add them before any action needs one.
+    universe.quorumsOf([configuration.quorums])
   }
 
   /** Checks that the server activates a committed configuration (RECFG-5, RECFG-9). */
@@ -109,15 +114,22 @@ class Tracker implements ConfigurationTracker {
     return transaction !== undefined && this.system.reader.holds(relation, ...first, transaction)
   }
 
-  /** Returns the proposed reconfigurations t for which `relation(...first, t)` holds, marked as committed or not. */
-  private reconfigurationsIn(relation: Relation, ...first: readonly number[]): Reconfigurations {
+  /** Returns the proposed reconfigurations t for which `relation(...first, t)` holds, as `epoch` may regard them. */
+  private reconfigurationsIn(epoch: number, relation: Relation, ...first: readonly number[]): Reconfigurations {
     return this.known
       .filter((configuration) => this.isIn(configuration, relation, ...first))
-      .map((configuration) => ({ configuration, isCommitted: this.isIn(configuration, Symbols.committed) }))
+      .map((configuration) => ({ configuration, isCommitted: this.isCommittedBy(epoch, configuration) }))
   }
 
-  private inEpochOf({ epoch }: Zxid): Reconfigurations {
-    return this.reconfigurationsIn(Symbols.epochHistory, this.system.reader.epochOf(epoch))
+  /** Returns whether this epoch or an earlier one has committed the configuration. */
+  private isCommittedBy(epoch: number, configuration: Configuration): boolean {
+    for (let each = epoch; each > 0; each -= 1) if (this.isIn(configuration, Symbols.committedIn, each)) return true
+    return false
+  }
+
+  private inEpochOf(zxid: Zxid): Reconfigurations {
+    const epoch = this.system.reader.epochOf(zxid.epoch)
+    return this.reconfigurationsIn(epoch, Symbols.epochHistory, epoch)
   }
 
   /**
@@ -132,7 +144,14 @@ class Tracker implements ConfigurationTracker {
     const configurations = requiredConfigurations(this.initial, history)
     const systems = configurations.map(({ quorums }) => quorums)
     const quorums = this.system.universe.quorumsOf(systems, including)
-    return { quorums, description: describeConfigurations(configurations), clauses }
+    const [active = 0, latest = active] = configurations.map((each) => this.indexOf(each))
+    return { quorums, parameters: { active, latest }, description: describeConfigurations(configurations), clauses }
+  }
+
+  private indexOf(configuration: Configuration): number {
+    const { universe, reader } = this.system
+    if (configuration === this.initial) return 0
+    return universe.configurations?.idOf(reader.transactionOf(configuration.version)) ?? 0
   }
 
   /**

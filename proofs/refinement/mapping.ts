@@ -141,8 +141,8 @@ export const abstractMapping: Mapping = {
   Proposed: ({ perform, server, reader, system }, { epoch, entry: { zxid, transaction, configuration } }) => {
     const id = system.universe.transactionOf(zxid) ?? system.universe.propose(zxid)
     system.contents[id] = transaction
-    perform('propose', `proposes ${Zxids.show(zxid)}`, { epoch: reader.epochOf(epoch), zxid: id })
     if (configuration !== undefined) system.configurations?.proposed(server, zxid, configuration)
+    perform('propose', `proposes ${Zxids.show(zxid)}`, { epoch: reader.epochOf(epoch), zxid: id })
   },
 
   Acknowledged: ({ perform, node, reader }, { zxid }) =>

@@ -14,9 +14,9 @@ import type { Peer } from '../../src/core/peer.js'
 import type { LeaderPhase, Leading, Learner } from '../../src/core/state.js'
 import type { Epoch, Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
+import type { Quorums } from './quorums.js'
 import type { Observation } from './mapping.js'
 import { claimOf } from './messages.js'
-import type { Quorums } from './monitors.js'
 
 /** The epoch in which a server is acting, and its leader. Each is 0 if it is not yet known. */
 export interface Context {

@@ -8,6 +8,9 @@ import type { ServerId } from '../../src/core/configuration.js'
 import type { QuorumSystem } from '../../src/core/quorum.js'
 import { isQuorum, votersOf } from '../../src/core/quorum.js'
 
+/** Whether a run may reconfigure the ensemble. */
+export type Quorums = 'Fixed' | 'Changing'
+
 export interface QuorumElement {
   readonly id: number
   readonly members: readonly ServerId[]
@@ -16,6 +19,8 @@ export interface QuorumElement {
 /** The quorums that can authorize an action. */
 export interface QuorumRequirement {
   readonly quorums: readonly QuorumElement[]
+  /** The configurations that they are quorums of, as the action's parameters (spec/configurations.ts). */
+  readonly parameters: Readonly<Record<'active' | 'latest', number>>
   /** A description of the voters or configurations, for violation messages. */
   readonly description: string
   readonly clauses: readonly string[]

@@ -3,13 +3,13 @@
  * chunks and then one at a time. Fewer hypotheses can slow the solver down, so a removal is kept only if the proof
  * stays about as fast.
  */
+import { symbolsOf } from '../../spec/logic/substitute.js'
 import type { Statement, System } from '../../spec/logic/system.js'
 import { recordedCoreOf } from '../induction/cores.js'
 import type { Obligation } from '../induction/obligations.js'
 import { hypothesesOf } from '../induction/obligations.js'
 import type { Proof } from '../induction/proof.js'
 import { labelledQueryOf, queryOf } from '../induction/smt.js'
-import { quantifiesOver } from '../refinement/quantifiers.js'
 import type { Engine } from './engine.js'
 
 const CORE_MS = 10_000
@@ -65,7 +65,7 @@ const candidatesOf = (
     [...usedBy([obligation]), obligation.goal.name, ...namesOf(hypotheses.filter((each) => !invariant.includes(each)))],
     usedBy(obligations.filter(({ goal }) => goal.name === obligation.goal.name)),
     usedBy(obligations.filter(({ step }) => step === obligation.step)),
-    namesOf(hypotheses.filter(({ formula }) => !quantifiesOver('quorum')(formula))),
+    namesOf(hypotheses.filter(({ formula }) => !symbolsOf(formula).has('member'))),
     namesOf(hypotheses),
   ]
   return additions.map((_, index) => {

@@ -12,6 +12,7 @@
  */
 import { all, and, choose, different, equal, not, or, variable, when } from '../logic/formula.js'
 import { add, define, defineFunction, guard, remove, replace } from '../logic/system.js'
+import { recordLosses } from '../zab.js'
 import type { ProtocolAction } from './action.js'
 import * as Actions from './action.js'
 import * as Symbols from './symbols.js'
@@ -130,5 +131,6 @@ export const startEpoch: ProtocolAction = {
     replace(epochHistory, e, t)(equal(e, epoch), reported(source, epoch, t)),
     // Ghost state.
     defineFunction(discoveryQuorum, e)(choose(equal(e, epoch), quorum, discoveryQuorum(e))),
+    ...recordLosses,
   ],
 }

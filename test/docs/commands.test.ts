@@ -96,11 +96,6 @@ const checks: Readonly<Record<string, Check>> = {
   'npm run test:all explore': TEST_GROUP,
   'npm run test:all faults': TEST_GROUP,
   'npm run test:all interop': TEST_GROUP,
-  'zab prove --lean --system abstract': {
-    kind: 'elsewhere',
-    by: 'test/tools/cli/prove/lean.test.ts',
-    evidence: "'abstract'",
-  },
   'zab prove --lean': { kind: 'elsewhere', by: 'test/tools/cli/prove/lean.test.ts', evidence: "'--lean'" },
   'npx vitest run --mode hostile test/hostile/records.test.ts': { kind: 'run' },
   'zab cli 127.0.0.1:2181 create /hello world': {

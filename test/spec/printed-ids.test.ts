@@ -50,9 +50,9 @@ describe('ids that checkers print', () => {
 
   it('have the same titles in the bug museum as in invariants.md', () => {
     const titles = invariants.map(({ id }) => [id, describeCheck(id, () => undefined)] as const)
-    // The K and C invariants are used only in the proof, so the museum never reports them.
-    expect(titles.filter(([id]) => !/^[KC]\d$/.test(id))).toEqual(
-      invariants.flatMap(({ id, title }) => (/^[KC]\d$/.test(id) ? [] : [[id, `${title}.`]])),
+    // The K, C and R invariants are used only in the proof, so the museum never reports them.
+    expect(titles.filter(([id]) => !/^[KCR]\d$/.test(id))).toEqual(
+      invariants.flatMap(({ id, title }) => (/^[KCR]\d$/.test(id) ? [] : [[id, `${title}.`]])),
     )
   })
 })

@@ -10,13 +10,12 @@
  * guard treats alike. If a step does need a removed fact, the result is a spurious counterexample, which explore.ts
  * detects.
  *
- * An explored run is therefore a run of the protocol, and the proof gives the invariant and the properties. No proof
- * covers reconfiguration. Its projection keeps every symbol that the properties mention. The invariant is known to hold
- * only in the one full state per projection in which it is evaluated.
+ * An explored run is therefore a run of the specification, and its proof gives the invariant and the properties.
  *
  * A `node` is a server's index in the abstract state. Epoch 0 and transaction 0 stand for the initial state. A server
  * has *left* an epoch once it has promised a later one.
  */
+import { successorOf, superseded, supersededIn } from '../../../spec/configurations.js'
 import type { SymbolOf } from '../../../spec/logic/formula.js'
 import { assign, valueOf } from '../../../spec/logic/structure.js'
 import { basis, earliest } from '../../../spec/protocol/symbols.js'
@@ -32,7 +31,13 @@ const namesOf = (...symbols: readonly { readonly symbol: SymbolOf }[]): Readonly
   new Set(symbols.map(({ symbol }) => symbol.name))
 
 /** Ghost state that only the invariant reads. */
-const invariantOnly = [Symbols.committer, Symbols.discoveryQuorum, Symbols.adoptionQuorum]
+const invariantOnly = [
+  Symbols.committer,
+  Symbols.discoveryQuorum,
+  Symbols.adoptionQuorum,
+  Symbols.omitted,
+  Symbols.skipped,
+]
 
 /** The projection for each system. A ledger has no dead facts. */
 export const deadVariables: Readonly<Record<CheckedSystem, Projection | undefined>> = {
@@ -52,13 +57,13 @@ export const deadVariables: Readonly<Record<CheckedSystem, Projection | undefine
     },
   },
   abstract: {
-    omittedSymbols: namesOf(...invariantOnly),
+    omittedSymbols: namesOf(...invariantOnly, superseded, supersededIn, successorOf),
     releasesOf: () => [],
     of: (structure) => {
       const facts = factsIn(structure)
       return (step) => {
         dropDiscovery(facts, step)
-        dropCommits(facts)
+        dropAcknowledgements(facts)
       }
     },
   },
@@ -138,16 +143,14 @@ const dropAdoptions = (facts: Facts, node: number): void => {
 }
 
 /**
- * Drops the acknowledgements of the abstract system that no leader can use for a commit. Also drops `committedIn` for
- * transactions from other epochs. A COMMIT of such a transaction is checked against the epoch's initial history.
+ * Drops the acknowledgements of the abstract system that no leader can use for a commit.
  *
- * The other commits determine the required quorums, so they are kept. So is `established`: the leader of an ended epoch
- * may have given the initial configuration its version, and a server may learn that version much later (RECFG-9).
+ * The commits determine the required quorums, so they are kept. So is `established`: the leader of an ended epoch may
+ * have given the initial configuration its version, and a server may learn that version much later (RECFG-9).
  */
-const dropCommits = (facts: Facts): void => {
+const dropAcknowledgements = (facts: Facts): void => {
   for (const transaction of facts.transactions) {
     const ownEpoch = valueOf(facts.structure, Symbols.epochOf.symbol, [transaction])
-    for (const epoch of facts.epochs) if (epoch !== 0 && epoch !== ownEpoch) facts.committedIn.drop(epoch, transaction)
     if (hasEnded(facts, ownEpoch) || facts.committedIn.holds(ownEpoch, transaction))
       for (const node of facts.nodes) facts.acknowledged.drop(node, transaction)
   }

@@ -161,55 +161,67 @@ abbrev Conjunct.committed_is_a_prefix (s : State R) : Prop :=
 abbrev Conjunct.committer (s : State R) : Prop :=
   ∀ (t : Transaction), s.committed t → s.committedIn (s.committer t) t
 
-/-- K1: an epoch starts with every transaction that an earlier epoch may commit (DISC-5). -/
-abbrev Conjunct.later_epochs_contain_choosable_transactions (s : State R) : Prop :=
-  ∀ (q : Quorum) (e f : Epoch) (t : Transaction), s.started e → s.started f → R.epochAtMost e f → e ≠ f →
-    s.epochHistory e t →
-    (∀ (k : Node), R.member k q →
-      ((s.adopted k e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨
-        (R.epochOf t = e ∧ s.acknowledged k t)) ∨ ¬ s.left k e) → s.epochHistory f t
+/-- An epoch that starts without a transaction omits it for all earlier epochs. -/
+abbrev Conjunct.later_epochs_start_with_kept_transactions (s : State R) : Prop :=
+  ∀ (e f : Epoch) (t : Transaction), s.started f → R.epochAtMost e f → e ≠ f → ¬ s.omitted e t → s.epochHistory f t ∧
+    (R.epochOf t ≠ f ∨ f = R.genesis)
 
-/-- K2: if a quorum can adopt an epoch that omits an older transaction, later epochs omit it too (DISC-5). -/
+/-- An epoch that is later than one epoch is also later than all lower ones. -/
+abbrev Conjunct.omission_extends_to_earlier_epochs (s : State R) : Prop :=
+  ∀ (e f : Epoch) (t : Transaction), s.omitted f t → R.epochAtMost e f → s.omitted e t
+
+/-- The next later epoch cannot have started from a server that adopted it. -/
+abbrev Conjunct.an_epoch_that_starts_late_is_skipped (s : State R) : Prop :=
+  ∀ (e f : Epoch), s.started f → R.epochAtMost e f → e ≠ f → ¬ s.started e → s.skipped e
+
+/-- Only the start of a later epoch omits a transaction. -/
+abbrev Conjunct.an_epoch_with_omissions_has_started_or_is_skipped (s : State R) : Prop :=
+  ∀ (e : Epoch) (t : Transaction), s.omitted e t → ¬ s.started e → s.skipped e
+
+/-- K2a: unless an epoch is skipped, later epochs start with its initial history (DISC-5). -/
+abbrev Conjunct.the_initial_history_is_kept (s : State R) : Prop :=
+  ∀ (e : Epoch) (t : Transaction), s.epochHistory e t → (R.epochOf t ≠ e ∨ e = R.genesis) → ¬ s.skipped e →
+    ¬ s.omitted e t
+
+/-- K2b: unless an epoch is skipped, later epochs lack the older transactions that it lacks (DISC-5). -/
 abbrev Conjunct.discarded_transactions_never_reappear (s : State R) : Prop :=
-  ∀ (q : Quorum) (e f : Epoch) (t : Transaction), s.started e → s.started f → R.epochAtMost e f → e ≠ f →
-    s.epochHistory f t → R.epochAtMost (R.epochOf t) e → R.epochOf t ≠ e →
-    (∀ (k : Node), R.member k q → s.adopted k e ∨ ¬ s.left k e) → s.epochHistory e t
+  ∀ (e f : Epoch) (t : Transaction), R.epochAtMost e f → e ≠ f → s.epochHistory f t → R.epochAtMost (R.epochOf t) e →
+    R.epochOf t ≠ e → ¬ s.skipped e → s.epochHistory e t
 
-/-- K3a: if a transaction may commit, a server that acknowledged it reports it in later promises (RECV-2, RECV-6). -/
-abbrev Conjunct.acknowledging_servers_report_choosable_transactions (s : State R) : Prop :=
-  ∀ (q : Quorum) (n : Node) (e f : Epoch) (t : Transaction), s.started e →
+/-- K3a: a server that acknowledged a kept transaction reports it in later promises (RECV-2, RECV-6). -/
+abbrev Conjunct.acknowledging_servers_report_kept_transactions (s : State R) : Prop :=
+  ∀ (n : Node) (e f : Epoch) (t : Transaction),
     ((s.adopted n e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨
-      (R.epochOf t = e ∧ s.acknowledged n t)) → R.epochAtMost e f → e ≠ f → s.promised n f → s.epochHistory e t →
-    (∀ (k : Node), R.member k q →
-      ((s.adopted k e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨
-        (R.epochOf t = e ∧ s.acknowledged k t)) ∨ ¬ s.left k e) → s.reported n f t
+      (R.epochOf t = e ∧ s.acknowledged n t)) → R.epochAtMost e f → e ≠ f → s.promised n f → ¬ s.omitted e t →
+    s.reported n f t
 
-/-- K3b: a server that adopted an epoch reports every transaction that an earlier epoch may commit. -/
-abbrev Conjunct.servers_in_later_epochs_report_choosable_transactions (s : State R) : Prop :=
-  ∀ (q : Quorum) (n : Node) (e f g : Epoch) (t : Transaction), s.started e → R.epochAtMost e f → e ≠ f → s.adopted n f →
-    R.epochAtMost f g → f ≠ g → s.promised n g → s.epochHistory e t →
-    (∀ (k : Node), R.member k q →
-      ((s.adopted k e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨
-        (R.epochOf t = e ∧ s.acknowledged k t)) ∨ ¬ s.left k e) → s.reported n g t
+/-- K3b: a server that adopted an epoch reports every transaction that is kept after an earlier epoch. -/
+abbrev Conjunct.servers_in_later_epochs_report_kept_transactions (s : State R) : Prop :=
+  ∀ (n : Node) (e f g : Epoch) (t : Transaction), R.epochAtMost e f → e ≠ f → s.adopted n f → R.epochAtMost f g →
+    f ≠ g → s.promised n g → ¬ s.omitted e t → s.reported n g t
 
-/-- K4a: if a transaction may commit, a server that acknowledged it keeps it on disk (RECV-4, RECV-6, SYNC-14). -/
-abbrev Conjunct.acknowledging_servers_store_choosable_transactions (s : State R) : Prop :=
-  ∀ (q : Quorum) (n : Node) (e : Epoch) (t : Transaction), s.started e →
+/-- K4a: a server that acknowledged a kept transaction has it on disk (RECV-4, RECV-6, SYNC-14). -/
+abbrev Conjunct.acknowledging_servers_store_kept_transactions (s : State R) : Prop :=
+  ∀ (n : Node) (e : Epoch) (t : Transaction),
     ((s.adopted n e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨
-      (R.epochOf t = e ∧ s.acknowledged n t)) → s.epochHistory e t →
-    (∀ (k : Node), R.member k q →
-      ((s.adopted k e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨
-        (R.epochOf t = e ∧ s.acknowledged k t)) ∨ ¬ s.left k e) → s.durable n t
+      (R.epochOf t = e ∧ s.acknowledged n t)) → ¬ s.omitted e t → s.durable n t
 
-/-- K4b: a server that adopted an epoch stores every transaction that an earlier epoch may commit (RECV-3, SYNC-14). -/
-abbrev Conjunct.servers_in_later_epochs_store_choosable_transactions (s : State R) : Prop :=
-  ∀ (q : Quorum) (n : Node) (e f : Epoch) (t : Transaction), s.started e → R.epochAtMost e f → e ≠ f → s.adopted n f →
-    s.epochHistory e t →
-    (∀ (k : Node), R.member k q →
-      ((s.adopted k e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨
-        (R.epochOf t = e ∧ s.acknowledged k t)) ∨ ¬ s.left k e) → s.durable n t
+/--
+K4b: a server that adopted an epoch stores every transaction that is kept after an earlier epoch (RECV-3, SYNC-14).
+-/
+abbrev Conjunct.servers_in_later_epochs_store_kept_transactions (s : State R) : Prop :=
+  ∀ (n : Node) (e f : Epoch) (t : Transaction), R.epochAtMost e f → e ≠ f → s.adopted n f → ¬ s.omitted e t →
+    s.durable n t
 
-/-- C1: a committed transaction is choosable, so by K1 every later epoch contains it. -/
+/-- By K1, the quorum that adopted the epoch prevents that (SYNC-3, DISC-5). -/
+abbrev Conjunct.established_epochs_are_not_skipped (s : State R) : Prop :=
+  ∀ (e : Epoch), s.established e → ¬ s.skipped e
+
+/-- By K1, the quorum that committed a transaction prevents its omission (BCAST-5, DISC-5). -/
+abbrev Conjunct.committed_transactions_are_kept (s : State R) : Prop :=
+  ∀ (e : Epoch) (t : Transaction), s.committedIn e t → ¬ s.omitted e t
+
+/-- C1: a committed transaction is kept, so every later epoch contains it. -/
 abbrev Conjunct.later_epochs_contain_committed_transactions (s : State R) : Prop :=
   ∀ (e f : Epoch) (t : Transaction), s.committedIn e t → s.started f → R.epochAtMost e f → e ≠ f → s.epochHistory f t
 
@@ -259,6 +271,15 @@ abbrev Conjunct.broadcasts_are_the_proposals (s : State R) : Prop :=
 abbrev Conjunct.primaries_deliver_first (s : State R) : Prop :=
   ∀ (e : Epoch) (t u : Transaction), s.epochHistory e u → R.epochOf u = e → e ≠ R.genesis → s.epochHistory e t →
     (R.epochOf t ≠ e ∨ e = R.genesis) → s.deliveredAtBroadcast u t
+
+/-- K1a: every quorum intersects the one that started an epoch without the proposal (DISC-5). -/
+abbrev Conjunct.no_quorum_can_commit_an_omitted_proposal (s : State R) : Prop :=
+  ∀ (q : Quorum) (t : Transaction), s.omitted (R.epochOf t) t → ∃ (k : Node), R.member k q ∧ s.left k (R.epochOf t) ∧
+    ¬ s.acknowledged k t
+
+/-- K1b: every quorum intersects the one that skipped the epoch (DISC-5). -/
+abbrev Conjunct.no_quorum_can_adopt_a_skipped_epoch (s : State R) : Prop :=
+  ∀ (q : Quorum) (e : Epoch), s.skipped e → ∃ (k : Node), R.member k q ∧ s.left k e ∧ ¬ s.adopted k e
 
 /-- After a promise, a server adopts no lower epoch, so its report stays true. -/
 abbrev Conjunct.ACKEPOCH_reports_the_adopted_epochs (s : State R) : Prop :=
@@ -482,12 +503,18 @@ structure Invariant (s : State R) : Prop where
   initial_history_is_committed : Conjunct.initial_history_is_committed R s
   committed_is_a_prefix : Conjunct.committed_is_a_prefix R s
   committer : Conjunct.committer R s
-  later_epochs_contain_choosable_transactions : Conjunct.later_epochs_contain_choosable_transactions R s
+  later_epochs_start_with_kept_transactions : Conjunct.later_epochs_start_with_kept_transactions R s
+  omission_extends_to_earlier_epochs : Conjunct.omission_extends_to_earlier_epochs R s
+  an_epoch_that_starts_late_is_skipped : Conjunct.an_epoch_that_starts_late_is_skipped R s
+  an_epoch_with_omissions_has_started_or_is_skipped : Conjunct.an_epoch_with_omissions_has_started_or_is_skipped R s
+  the_initial_history_is_kept : Conjunct.the_initial_history_is_kept R s
   discarded_transactions_never_reappear : Conjunct.discarded_transactions_never_reappear R s
-  acknowledging_servers_report_choosable_transactions : Conjunct.acknowledging_servers_report_choosable_transactions R s
-  servers_in_later_epochs_report_choosable_transactions : Conjunct.servers_in_later_epochs_report_choosable_transactions R s
-  acknowledging_servers_store_choosable_transactions : Conjunct.acknowledging_servers_store_choosable_transactions R s
-  servers_in_later_epochs_store_choosable_transactions : Conjunct.servers_in_later_epochs_store_choosable_transactions R s
+  acknowledging_servers_report_kept_transactions : Conjunct.acknowledging_servers_report_kept_transactions R s
+  servers_in_later_epochs_report_kept_transactions : Conjunct.servers_in_later_epochs_report_kept_transactions R s
+  acknowledging_servers_store_kept_transactions : Conjunct.acknowledging_servers_store_kept_transactions R s
+  servers_in_later_epochs_store_kept_transactions : Conjunct.servers_in_later_epochs_store_kept_transactions R s
+  established_epochs_are_not_skipped : Conjunct.established_epochs_are_not_skipped R s
+  committed_transactions_are_kept : Conjunct.committed_transactions_are_kept R s
   later_epochs_contain_committed_transactions : Conjunct.later_epochs_contain_committed_transactions R s
   committed_transactions_form_one_sequence : Conjunct.committed_transactions_form_one_sequence R s
   the_committed_sequence_has_no_gaps : Conjunct.the_committed_sequence_has_no_gaps R s
@@ -500,6 +527,8 @@ structure Invariant (s : State R) : Prop where
   past_deliveries_are_in_zxid_order : Conjunct.past_deliveries_are_in_zxid_order R s
   broadcasts_are_the_proposals : Conjunct.broadcasts_are_the_proposals R s
   primaries_deliver_first : Conjunct.primaries_deliver_first R s
+  no_quorum_can_commit_an_omitted_proposal : Conjunct.no_quorum_can_commit_an_omitted_proposal R s
+  no_quorum_can_adopt_a_skipped_epoch : Conjunct.no_quorum_can_adopt_a_skipped_epoch R s
   ACKEPOCH_reports_the_adopted_epochs : Conjunct.ACKEPOCH_reports_the_adopted_epochs R s
   a_candidate_has_not_started_its_epoch : Conjunct.a_candidate_has_not_started_its_epoch R s
   a_leader_has_promised_its_epoch : Conjunct.a_leader_has_promised_its_epoch R s

@@ -66,6 +66,8 @@ structure State (R : Rigid Node Quorum Epoch Transaction Connection) where
   adopted : Node → Epoch → Prop
   established : Epoch → Prop
   adoptionQuorum : Epoch → Quorum
+  omitted : Epoch → Transaction → Prop
+  skipped : Epoch → Prop
   acknowledged : Node → Transaction → Prop
   committedIn : Epoch → Transaction → Prop
   committed : Transaction → Prop
@@ -177,7 +179,10 @@ noncomputable abbrev startEpoch.next (s : State R) (leader : Node) (epoch : Epoc
     started := fun e => s.started e ∨ e = epoch
     leaderOf := fun e => (if e = epoch then leader else s.leaderOf e)
     epochHistory := fun e t => (e = epoch ∧ s.reported source epoch t) ∨ (e ≠ epoch ∧ s.epochHistory e t)
-    discoveryQuorum := fun e => (if e = epoch then quorum else s.discoveryQuorum e) }
+    discoveryQuorum := fun e => (if e = epoch then quorum else s.discoveryQuorum e)
+    omitted := fun e t => s.omitted e t ∨ (R.epochAtMost e epoch ∧ e ≠ epoch ∧ ¬ s.reported source epoch t)
+    skipped := fun e => s.skipped e ∨
+      (R.epochAtMost adoptedEpoch e ∧ adoptedEpoch ≠ e ∧ R.epochAtMost e epoch ∧ e ≠ epoch) }
 
 /-- Models sending DIFF and the sync batch (SYNC-4, SYNC-5, SYNC-7). -/
 structure sendDiff.Guards (s : State R) (connection : Connection) (last commitPoint : Transaction) : Prop where
@@ -477,6 +482,8 @@ structure Initial (s : State R) : Prop where
   epochHistory : s.epochHistory = fun e t => e = R.genesis ∧ t = R.origin
   adopted : s.adopted = fun _ e => e = R.genesis
   established : s.established = fun e => e = R.genesis
+  omitted : s.omitted = fun _ _ => False
+  skipped : s.skipped = fun _ => False
   acknowledged : s.acknowledged = fun _ _ => False
   committedIn : s.committedIn = fun e t => e = R.genesis ∧ t = R.origin
   committed : s.committed = fun t => t = R.origin

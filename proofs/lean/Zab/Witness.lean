@@ -41,6 +41,8 @@ abbrev start : State R where
   adopted _ e := e = 0
   established e := e = 0
   adoptionQuorum _ := 0
+  omitted _ _ := False
+  skipped _ := False
   acknowledged _ _ := False
   committedIn e t := e = 0 ∧ t = 0
   committed t := t = 0

@@ -68,10 +68,10 @@ describe('report', () => {
   })
 
   it.each(Object.entries(subjects))(
-    'states the theorem for the system %s with all 14 axioms',
-    (_, { system, conclusion }) => {
+    'states the theorem for the system %s with all its axioms',
+    (name, { system, conclusion }) => {
       const text = renderTheorem(system, conclusion)
-      expect(system.axioms.filter(({ name }) => text.includes(name))).toHaveLength(14)
+      expect(system.axioms.filter((axiom) => text.includes(axiom.name))).toHaveLength(name === 'protocol' ? 14 : 16)
       expect(text.split('\n').filter(({ length }) => length > 80)).toEqual([])
     },
   )

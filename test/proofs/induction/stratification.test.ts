@@ -8,7 +8,7 @@ import { all, some } from '../../../spec/logic/formula.js'
 import { e, lineage, n } from '../../../spec/symbols.js'
 import { subjects } from '../../../tools/cli/prove/subjects.js'
 
-/** The dependencies between sorts follow the order transaction, epoch, quorum, node. */
+/** The dependencies between sorts follow the order configuration, transaction, epoch, quorum, node. */
 const EDGES = [
   'epoch → node',
   'epoch → quorum',
@@ -20,7 +20,7 @@ const EDGES = [
 
 describe('stratification', () => {
   it.each([
-    ['abstract', EDGES],
+    ['abstract', ['configuration → epoch', 'configuration → transaction', ...EDGES]],
     ['protocol', ['connection → epoch', 'connection → node', ...EDGES]],
   ] as const)('holds for every obligation of the system %s', (name, expected) => {
     const { system, obligations } = subjects[name]

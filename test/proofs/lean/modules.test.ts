@@ -27,13 +27,13 @@ describe('the checked-in modules', () => {
 
   it('are the only modules apart from the hand-written ones', () => {
     const files = readdirSync(join(FOLDER, 'Zab'), { recursive: true, encoding: 'utf8' }).map((file) => `Zab/${file}`)
-    const expected = [...modules.keys(), ...handwrittenFilesOf(protocolProject)]
+    const expected = [...modules.keys(), ...[protocolProject, abstractProject].flatMap(handwrittenFilesOf)]
     expect(files.filter((file) => file.endsWith('.lean') && !expected.includes(file))).toEqual([])
   })
 })
 
 describe.each([protocolProject, abstractProject])('the project $namespace', (project) => {
-  const { system, obligations, hints } = project
+  const { obligations, hints } = project
 
   it('states a theorem for each obligation', () => {
     const texts = [...generateModules(project).values()]
@@ -41,19 +41,13 @@ describe.each([protocolProject, abstractProject])('the project $namespace', (pro
     expect(obligations.filter(({ step, goal }) => !stated.has(`${step}.${identifierOf(goal.name)}`))).toEqual([])
   })
 
-  it('has hints only for existing obligations and actions', () => {
-    expect(obligations.map(({ name }) => name)).toEqual(expect.arrayContaining(Object.keys(hints.proofs)))
-    expect(system.actions.map(({ name }) => name)).toEqual(expect.arrayContaining(Object.keys(hints.lemmas)))
+  it('has hints only for existing obligations', () => {
+    expect(obligations.map(({ name }) => name)).toEqual(expect.arrayContaining(Object.keys(hints)))
   })
 })
 
-describe('the witness', () => {
-  it('takes every action of the protocol', () => {
-    const taken = new Set(read('Zab/Witness.lean').match(/(?<=^ {2}have run := run\.step \(\.)\w+/gm))
-    expect(taken).toEqual(new Set(protocolProject.system.actions.map(({ name }) => name)))
-  })
-
-  it('covers the axioms of the abstract system too', () => {
-    expect(abstractProject.system.axioms).toEqual(protocolProject.system.axioms)
-  })
+it.each([protocolProject, abstractProject])('the witness of $namespace takes every action', ({ system, witnesses }) => {
+  const text = witnesses.map((name) => read(`Zab/${name}.lean`)).join('')
+  const taken = new Set(text.match(/(?<=^ {2}have run := run\.step \(\.)\w+/gm))
+  expect(taken).toEqual(new Set(system.actions.map(({ name }) => name)))
 })

@@ -7,7 +7,7 @@ import { findCore, updateCore } from '../../../proofs/solvers/record.js'
 import { showFormula } from '../../../spec/logic/smt-lib.js'
 
 const obligation = abstractProof.obligations.at(-1) ?? expect.fail('no obligation')
-const [NEEDED, OTHER] = ['commit quorum', 'quorums intersect']
+const [NEEDED, OTHER] = ['commit quorum', 'versions are unique']
 const needed = hypothesesOf(obligation).find(({ name }) => name === NEEDED) ?? expect.fail(NEEDED)
 
 /** Returns a solver that proves exactly the queries that contain `part`. Its unsat cores contain every hypothesis. */

@@ -1,7 +1,7 @@
 /** Compares the compiled evaluator with the naive reference evaluator. */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { invariant } from '../../../proofs/induction/invariant.js'
+import { invariant } from '../../../proofs/induction/configurations.js'
 import type { Branch, Plan } from '../../../spec/logic/plan.js'
 import { planSearch } from '../../../spec/logic/plan.js'
 import { waysToFail } from '../../../spec/logic/cases.js'

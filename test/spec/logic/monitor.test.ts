@@ -1,7 +1,7 @@
 /** Checks that the incremental monitor finds a violation exactly when a full evaluation does. */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { invariant } from '../../../proofs/induction/invariant.js'
+import { invariant } from '../../../proofs/induction/configurations.js'
 import type { Formula, SymbolOf } from '../../../spec/logic/formula.js'
 import { all, not, or, some, when } from '../../../spec/logic/formula.js'
 import { makeMonitor } from '../../../spec/logic/monitor.js'
@@ -75,7 +75,7 @@ test('agrees with the naive evaluator on random statements after random changes'
         return
       }
     }),
-    { seed: 1, numRuns: 600 },
+    { seed: 1, numRuns: 800 },
   )
   expect(broken).toBeGreaterThan(40)
 })

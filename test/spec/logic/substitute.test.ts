@@ -2,7 +2,7 @@
 import fc from 'fast-check'
 import { isRight } from 'fp-ts/lib/Either.js'
 import { expect, test } from 'vitest'
-import { invariant } from '../../../proofs/induction/invariant.js'
+import { invariant } from '../../../proofs/induction/configurations.js'
 import { evaluate } from '../../../spec/logic/evaluate.js'
 import type { Term } from '../../../spec/logic/formula.js'
 import { all, and, equal, some } from '../../../spec/logic/formula.js'

@@ -1,10 +1,11 @@
 /** Small structures for spec/zab.ts that satisfy the axioms, with random or reachable states. */
+import { quorumOf, reconfigures, version } from '../../../spec/configurations.js'
 import type { SymbolOf } from '../../../spec/logic/formula.js'
 import type { CompiledSystem } from '../../../spec/logic/perform.js'
 import type { Change, Structure } from '../../../spec/logic/structure.js'
 import { assign, forEachTuple, makeStructure, lookUpIndex, setRelation, sizeOf } from '../../../spec/logic/structure.js'
 import { isRight } from 'fp-ts/lib/Either.js'
-import { atMost, epochAtMost, epochOf, member, sorts } from '../../../spec/symbols.js'
+import { atMost, epochAtMost, epochOf, member } from '../../../spec/symbols.js'
 import { zab } from '../../../spec/zab.js'
 
 /** Returns a random integer in [0, bound). */
@@ -47,11 +48,16 @@ export const makeUniverse = ({ nodes, epochs, transactionsOfEpoch }: Sizes): Str
     quorum: names('q', quorums.length),
     epoch: names('e', epochs),
     transaction: transactions,
+    configuration: names('c', 2),
   })
   quorums.forEach((set, quorum) => {
     for (let node = 0; node < nodes; node++)
       setRelation(structure, member.symbol, [node, quorum], ((set >> node) & 1) === 1)
+    for (const configuration of [0, 1]) setRelation(structure, quorumOf.symbol, [quorum, configuration], true)
   })
+  // The last transaction proposes a second configuration with the same quorums.
+  assign(structure, version.symbol, [1], transactions.length - 1)
+  for (const zxid of [0, transactions.length - 1]) setRelation(structure, reconfigures.symbol, [zxid], true)
   for (let low = 0; low < epochs; low++)
     for (let high = low; high < epochs; high++) setRelation(structure, epochAtMost.symbol, [low, high], true)
   for (let low = 0; low < transactions.length; low++) {
@@ -71,7 +77,7 @@ export const fillAtRandom = (structure: Structure, random: Random, sparsity: num
 }
 
 const sortIndicesOf = (symbol: SymbolOf): readonly number[] => {
-  const indices = new Map<string, number>(sorts.map((sort, index) => [sort, index]))
+  const indices = new Map<string, number>(zab.sorts.map((sort, index) => [sort, index]))
   return symbol.sorts.map((sort) => lookUpIndex(indices, sort))
 }
 

@@ -15,7 +15,8 @@ import { EXIT } from '../exit-code.js'
 import { printResult } from '../output.js'
 import { makeProgressLine } from '../progress-line.js'
 import { reportInterruption } from '../task.js'
-import type { Flags } from './flags.js'
+import type { Flags, SystemName } from './flags.js'
+import type { Subject } from './subjects.js'
 import { buildWithLake } from '../../../proofs/solvers/lake.js'
 
 const read = (file: string): string => readFileSync(path.join(checkout(), 'proofs/lean', file), 'utf8')
@@ -30,40 +31,50 @@ const SUBJECTS = {
 export const filesOf = (project: Project): Files =>
   new Map([...handwrittenFilesOf(project).map((file) => [file, read(file)] as const), ...generateModules(project)])
 
-/** Generates the proof from the specification, checks it with Lean, prints the verdict and returns the exit code. */
-export const proveWithLean = async (flags: Pick<Flags, 'system' | 'jobs' | 'json'>): Promise<number> => {
-  const { project, duration } = SUBJECTS[flags.system]
-  const version = findLean()
-  if (version === undefined) return EXIT.usage
+/** The verdict on one system. */
+interface Result extends Verdict {
+  readonly proved: boolean
+  readonly system: SystemName
+  /** The version of Lean. */
+  readonly lean: string
+  readonly seconds: number
+}
+
+/** Generates each proof from the specification, checks it with Lean, prints the verdicts and returns the exit code. */
+export const proveWithLean = async (subjects: readonly Subject[], flags: Flags): Promise<number> => {
+  const lean = findLean()
+  if (lean === undefined) return EXIT.usage
   const stop = stopOnSignal()
   process.on('SIGQUIT', stop.abort)
   // A closed terminal or pipe also stops the build.
   process.stderr.on('error', stop.abort)
   const line = makeProgressLine(process.stderr)
-  let status = `checking the proof with Lean ${version}, which takes ${duration} of CPU time`
-  line.show(status)
-  const startMs = performance.now()
-  const files = filesOf(project)
-  const onProgress = (text: string): void => {
-    status = text
-    line.show(text)
+  const results: Result[] = []
+  for (const { name: system } of subjects) {
+    const { project, duration } = SUBJECTS[system]
+    let status = ''
+    const onProgress = (text: string): void => {
+      status = `${system}: ${text}`
+      line.show(status)
+    }
+    onProgress(`checking the proof with Lean ${lean}, which takes ${duration} of CPU time`)
+    const startMs = performance.now()
+    const files = filesOf(project)
+    const build = await buildWithLake(files, { jobs: flags.jobs, signal: stop.signal, onProgress })
+    if (stop.signal.aborted) {
+      line.end()
+      return reportInterruption(flags, `interrupted: ${status}`)
+    }
+    const verdict = verdictOf(project.statements, files, build)
+    // Only the protocol's modules are checked in.
+    const problems = [...verdict.problems, ...(project === protocolProject ? findOutdated(files) : [])]
+    const seconds = Math.round((performance.now() - startMs) / 1000)
+    results.push({ proved: problems.length === 0, system, lean, seconds, ...verdict, problems })
   }
-  const build = await buildWithLake(files, { jobs: flags.jobs, signal: stop.signal, onProgress })
   line.end()
-  if (stop.signal.aborted) return reportInterruption(flags, `interrupted: ${status}`)
-  const { theorems, problems } = verdictOf(project.statements, files, build)
-  // Only the protocol's modules are checked in.
-  const outdated = project === protocolProject ? findOutdated(files) : []
-  const verdict = { theorems, problems: [...problems, ...outdated] }
-  const proved = verdict.problems.length === 0
-  const seconds = Math.round((performance.now() - startMs) / 1000)
-  const count = project.obligations.length
-  const summary = `${count} obligations and the induction in ${seconds} s, with Lean ${version}`
-  await printResult(
-    flags,
-    { proved, system: flags.system, lean: version, seconds, ...verdict },
-    render(verdict, summary),
-  )
+  const proved = results.every((result) => result.proved)
+  const texts = [...results.map(render), ...(proved ? [renderGuarantees(properties)] : [])]
+  await printResult(flags, results.length > 1 ? results : { ...results[0] }, texts.join('\n\n'))
   // A failed build does not refute the theorem, so the result is inconclusive.
   return proved ? EXIT.held : EXIT.unknown
 }
@@ -91,16 +102,15 @@ export const findOutdated = (modules: Files): readonly Problem[] =>
     .filter(([file, text]) => !existsSync(path.join(checkout(), 'proofs/lean', file)) || read(file) !== text)
     .map(([file]) => ({ kind: 'Outdated', file }))
 
-/**
- * Lists the problems if there are any. Otherwise lists the proved theorems with their axioms, and what they guarantee.
- */
-const render = ({ theorems, problems }: Verdict, summary: string): string =>
-  problems.length > 0
-    ? [...problems.map(showProblem), '', 'NOT proved. To look for a counterexample, run without --lean.'].join('\n')
-    : [
-        ...theorems.map(
-          ({ name, statement, axioms }) => `${statement}\n'${name}' depends on axioms: [${axioms.join(', ')}]`,
-        ),
-        `proved: ${summary}`,
-        renderGuarantees(properties),
-      ].join('\n\n')
+/** Lists the problems if there are any. Otherwise lists the proved theorems with their axioms. */
+const render = ({ proved, system, lean, seconds, theorems, problems }: Result): string => {
+  const remedy = `To look for a counterexample, run with --system ${system} and without --lean.`
+  if (!proved) return [...problems.map(showProblem), '', `NOT proved. ${remedy}`].join('\n')
+  const count = SUBJECTS[system].project.obligations.length
+  return [
+    ...theorems.map(
+      ({ name, statement, axioms }) => `${statement}\n'${name}' depends on axioms: [${axioms.join(', ')}]`,
+    ),
+    `proved: ${count} obligations and the induction in ${seconds} s, with Lean ${lean}`,
+  ].join('\n\n')
+}

@@ -29,7 +29,7 @@ import {
 } from '../../../proofs/induction/report.js'
 import { smtFile, smtFileName } from '../../../proofs/induction/smt.js'
 import { EXIT } from '../exit-code.js'
-import type { Flags } from './flags.js'
+import type { Flags, SystemName } from './flags.js'
 import type { Engine } from '../../../proofs/solvers/engine.js'
 import { select, startZ3 } from '../../../proofs/solvers/choose.js'
 import { dischargeAll } from '../../../proofs/solvers/discharge.js'
@@ -39,17 +39,21 @@ import { reportInterruption, runTask } from '../task.js'
 import { findCore, updateCore } from '../../../proofs/solvers/record.js'
 import { proveWithLean } from './lean.js'
 import type { Subject } from './subjects.js'
-import { subjects } from './subjects.js'
+import { subjectsOf } from './subjects.js'
 
 /** The number of seeds tried per obligation. A stability run (`--seeds`) tries only one seed per round. */
 const ATTEMPTS = 2
 
 /** Runs `zab prove` and returns the exit code. */
-export const prove = async (flags: Flags, subject: Subject = subjects[flags.system]): Promise<number> => {
-  // The audit checks that the obligations together form a complete proof.
-  const gaps = subject.audit(subject.obligations)
-  if (gaps.length > 0) return reportGaps(gaps, flags)
-  if (flags.lean === true) return proveWithLean(flags)
+export const prove = async (flags: Flags, subjects = subjectsOf(flags)): Promise<number> => {
+  for (const { name, audit, obligations } of subjects) {
+    // The audit checks that the obligations together form a complete proof.
+    const gaps = audit(obligations)
+    if (gaps.length > 0) return reportGaps(name, gaps, flags)
+  }
+  if (flags.lean === true) return proveWithLean(subjects, flags)
+  // Only a whole proof has a second subject.
+  const [subject, ...others] = subjects
   const selected = select(subject.obligations, flags.only, flags.conjunct)
   if (isLeft(selected)) {
     process.stderr.write(`error: ${selected.left}\n`)
@@ -62,7 +66,7 @@ export const prove = async (flags: Flags, subject: Subject = subjects[flags.syst
   try {
     return flags.record === true
       ? await record(engine, subject, obligations.filter(isInductive), flags)
-      : await proveWithEachSeed(engine, subject, obligations, flags)
+      : await proveWithEachSeed(engine, [{ ...subject, obligations }, ...others], flags)
   } finally {
     engine.close()
   }
@@ -71,34 +75,36 @@ export const prove = async (flags: Flags, subject: Subject = subjects[flags.syst
 /**
  * Prints the missing or unsound obligations that the audit found, and returns the exit code for an inconclusive proof.
  */
-const reportGaps = async (gaps: readonly Gap[], flags: Flags): Promise<number> => {
+const reportGaps = async (system: SystemName, gaps: readonly Gap[], flags: Flags): Promise<number> => {
   const conclusion = `NOT proved: the audit found ${gaps.length} gaps in the proof obligations. Check proofs/induction/obligations.ts, proofs/protocol/locality.ts and spec/properties.ts.`
-  await printResult(flags, { proved: false, system: flags.system, gaps }, [...gaps.map(showGap), conclusion].join('\n'))
+  await printResult(flags, { proved: false, system, gaps }, [...gaps.map(showGap), conclusion].join('\n'))
   return EXIT.unknown
 }
 
-/** Runs the proof once per seed and prints the reports. Returns the exit code. */
-const proveWithEachSeed = async (
-  engine: Engine,
-  subject: Subject,
-  obligations: readonly Obligation[],
-  flags: Flags,
-): Promise<number> => {
+/** Runs each proof once per seed and prints the reports. Returns the exit code. */
+const proveWithEachSeed = async (engine: Engine, subjects: readonly Subject[], flags: Flags): Promise<number> => {
   const reports: Report[] = []
-  for (let seed = flags.seed; seed < flags.seed + flags.seeds; seed += 1) {
-    const task = await runTask(`seed ${seed}: no obligation discharged`, (setStatus) =>
-      proveOnce(engine, subject, obligations, flags, seed, setStatus),
-    )
-    if (isLeft(task)) return reportInterruption(flags, task.left)
-    reports.push(task.right)
-    if (flags.json !== true) await printReport(`${(flags.seeds > 1 ? renderRun : renderText)(task.right)}\n`)
+  const render = flags.seeds > 1 ? renderRun : renderText
+  for (const subject of subjects) {
+    if (flags.json !== true && subjects.length > 1)
+      await printText(`${reports.length > 0 ? '\n' : ''}${subject.title}\n\n`)
+    for (let seed = flags.seed; seed < flags.seed + flags.seeds; seed += 1) {
+      const task = await runTask(`seed ${seed}: no obligation discharged`, (setStatus) =>
+        proveOnce(engine, subject, flags, seed, setStatus),
+      )
+      if (isLeft(task)) return reportInterruption(flags, task.left)
+      reports.push(task.right)
+      if (flags.json !== true) await printReport(`${render(task.right)}\n`)
+    }
   }
   const coversAllObligations = flags.only === undefined && flags.conjunct === undefined
   if (flags.json === true) {
     const objects = reports.map(renderJson).join(',\n')
-    await printText(flags.seeds > 1 ? `[${objects}]\n` : `${objects}\n`)
-  } else if (coversAllObligations && reports.every(isProved))
-    await printText(`\n${renderTheorem(subject.system, subject.conclusion)}\n\n${renderGuarantees(properties)}\n`)
+    await printText(reports.length > 1 ? `[${objects}]\n` : `${objects}\n`)
+  } else if (coversAllObligations && reports.every(isProved)) {
+    const theorems = subjects.map(({ system, conclusion }) => renderTheorem(system, conclusion))
+    await printText(`\n${[...theorems, renderGuarantees(properties)].join('\n\n')}\n`)
+  }
   return exitCodeOf(reports)
 }
 
@@ -113,8 +119,7 @@ export const exitCodeOf = (reports: readonly Report[]): number => {
 /** Sends every obligation to the solver, starting from the given seed, and returns the timed results. */
 const proveOnce = async (
   engine: Engine,
-  { system, cores }: Proof,
-  obligations: readonly Obligation[],
+  { name, system, cores, obligations }: Subject,
   flags: Flags,
   seed: number,
   setStatus: SetStatus,
@@ -137,7 +142,7 @@ const proveOnce = async (
     },
   )
   const seconds = (performance.now() - startMs) / 1000
-  return { system: flags.system, engine: engine.name, seed, results, seconds, asked: obligations.length }
+  return { system: name, engine: engine.name, seed, results, seconds, asked: obligations.length }
 }
 
 /** Updates the unsat cores of the given obligations. Keeps the cores of all other obligations that still exist. */
@@ -161,7 +166,7 @@ const record = async (
   const recorded = found.size - unproved.length
   await printResult(
     flags,
-    { system: flags.system, recorded, unproved },
+    { system: subject.name, recorded, unproved },
     `${lines.join('')}${recorded} unsat cores recorded`,
   )
   return unproved.length === 0 ? EXIT.held : EXIT.unknown
@@ -200,7 +205,7 @@ const mergeWithRecorded = ({ obligations, cores }: Proof, found: FoundCores): Co
 /** Writes one SMT-LIB file per obligation. An obligation without a recorded core gets all of its hypotheses. */
 const exportSmtLib = async (
   directory: string,
-  proof: Proof,
+  proof: Subject,
   obligations: readonly Obligation[],
   flags: Flags,
 ): Promise<number> => {
@@ -211,6 +216,6 @@ const exportSmtLib = async (
     writeFileSync(path.join(directory, smtFileName(obligation)), smtFile(proof.system, obligation, hypotheses))
   }
   const files = obligations.length
-  await printResult(flags, { system: flags.system, directory, files }, `wrote ${files} files to ${directory}`)
+  await printResult(flags, { system: proof.name, directory, files }, `wrote ${files} files to ${directory}`)
   return EXIT.held
 }

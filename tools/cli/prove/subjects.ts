@@ -9,10 +9,13 @@ import { localityOf, stabilityOf } from '../../../proofs/protocol/locality.js'
 import { protocolProof } from '../../../proofs/protocol/proof.js'
 import type { Protocol } from '../../../spec/protocol/system.js'
 import { protocol } from '../../../spec/protocol/system.js'
-import type { Flags } from './flags.js'
+import type { Flags, SystemName } from './flags.js'
 
 /** A proof with all the obligations that Z3 must discharge, which may be more than those of the induction. */
 export interface Subject extends Proof {
+  readonly name: SystemName
+  /** The heading of its results, in a run that proves both systems. */
+  readonly title: string
   /** Returns the reasons why discharging the given obligations would not prove the theorem. */
   readonly audit: (obligations: readonly Obligation[]) => readonly Gap[]
   /** The conclusion of the theorem, in lines of at most 80 columns. */
@@ -26,26 +29,38 @@ export const subjectOf = (system: Protocol): Subject => {
   const proof = proofOf({ ...protocolProof, system })
   return {
     ...proof,
+    name: 'protocol',
+    title: 'The protocol, with messages and fixed voters',
     obligations: [...proof.obligations, ...system.actions.flatMap(localityOf), ...system.actions.flatMap(stabilityOf)],
     audit: (obligations) => [...audit(system, proof.invariant, obligations), ...auditLocality(system, obligations)],
     conclusion: [
-      'Then every execution of the protocol (spec/protocol) has the six delivery',
-      `properties (spec/properties.ts). Each of its ${system.actions.length} actions reads only the state`,
-      'and the messages of its actor, except for one guard that names a ghost value.',
+      'Then every execution of the protocol (spec/protocol), whose voters are fixed,',
+      `has the six delivery properties (spec/properties.ts). Each of its ${system.actions.length} actions`,
+      'reads only the state and the messages of its actor, except for one guard that',
+      'names a ghost value.',
     ],
     coresFile: 'proofs/protocol/recorded-cores.ts',
   }
 }
 
-export const subjects: Readonly<Record<Flags['system'], Subject>> = {
+export const subjects: Readonly<Record<SystemName, Subject>> = {
   protocol: subjectOf(protocol),
   abstract: {
     ...abstractProof,
+    name: 'abstract',
+    title: 'The abstract system, with reconfiguration',
     audit: (obligations) => audit(abstractProof.system, abstractProof.invariant, obligations),
     conclusion: [
       'Then every execution of the abstract system (spec/zab.ts) has the six delivery',
-      'properties (spec/properties.ts).',
+      'properties (spec/properties.ts), across any number of reconfigurations.',
     ],
     coresFile: 'proofs/induction/recorded-cores.ts',
   },
+}
+
+/** Returns the chosen system. The default is both for a whole proof, and the protocol for any other task. */
+export const subjectsOf = ({ system, only, conjunct, smtlib, record }: Flags): readonly [Subject, ...Subject[]] => {
+  if (system !== undefined) return [subjects[system]]
+  const isWholeProof = [only, conjunct, smtlib, record].every((flag) => flag === undefined)
+  return isWholeProof ? [subjects.protocol, subjects.abstract] : [subjects.protocol]
 }

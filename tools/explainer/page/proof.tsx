@@ -1,7 +1,7 @@
 /** The panel that shows which delivery properties and invariants hold. */
 import type { Statement } from '../../../spec/logic/system.js'
 import { properties } from '../../../spec/properties.js'
-import { invariant } from '../../../proofs/induction/invariant.js'
+import { fixedQuorumInvariant as invariant } from '../../../proofs/protocol/invariant.js'
 import type { ViolatedStatements } from '../run/statements.js'
 import type { View } from '../run/view.js'
 import { verdictOf } from '../run/view.js'

@@ -1,5 +1,5 @@
-/** Evaluates the delivery properties and the invariant of the abstract system, which both systems preserve. */
-import { invariant } from '../../../proofs/induction/invariant.js'
+/** Evaluates the delivery properties and the invariant, which both systems preserve while the membership is fixed. */
+import { fixedQuorumInvariant as invariant } from '../../../proofs/protocol/invariant.js'
 import type { Monitor, Violation } from '../../../spec/logic/monitor.js'
 import { makeMonitor } from '../../../spec/logic/monitor.js'
 import type { Structure } from '../../../spec/logic/structure.js'

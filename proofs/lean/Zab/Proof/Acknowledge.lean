@@ -77,54 +77,31 @@ theorem acknowledge.commit_quorum :
   clear a i h
   automatic
 
-theorem acknowledge.later_epochs_contain_choosable_transactions :
-    Conjunct.later_epochs_contain_choosable_transactions R (acknowledge.next R s connection zxid) := by
-  dsimp only [Conjunct.later_epochs_contain_choosable_transactions, acknowledge.next]
-  have := acknowledge.no_later_promise a i h
-  have := fun q (_ : Marked q) e f t => i.later_epochs_contain_choosable_transactions q e f t
-  intro q
-  have := mark q
-  clear a i h
-  automatic
-
-theorem acknowledge.acknowledging_servers_report_choosable_transactions :
-    Conjunct.acknowledging_servers_report_choosable_transactions R (acknowledge.next R s connection zxid) := by
-  dsimp only [Conjunct.acknowledging_servers_report_choosable_transactions, acknowledge.next]
-  have := acknowledge.no_later_promise a i h
+theorem acknowledge.acknowledging_servers_report_kept_transactions :
+    Conjunct.acknowledging_servers_report_kept_transactions R (acknowledge.next R s connection zxid) := by
+  dsimp only [Conjunct.acknowledging_servers_report_kept_transactions, acknowledge.next]
+  have := h.the_connection_is_open
+  have := h.the_zxid_belongs_to_the_epoch
   have := i.a_promise_excludes_lower_epochs
-  have := fun q (_ : Marked q) n e f t => i.acknowledging_servers_report_choosable_transactions q n e f t
-  intro q
-  have := mark q
+  have := i.acknowledging_servers_report_kept_transactions
+  have := i.an_open_connection_is_in_acceptedEpoch
   clear a i h
   automatic
 
-theorem acknowledge.servers_in_later_epochs_report_choosable_transactions :
-    Conjunct.servers_in_later_epochs_report_choosable_transactions R (acknowledge.next R s connection zxid) := by
-  dsimp only [Conjunct.servers_in_later_epochs_report_choosable_transactions, acknowledge.next]
-  have := acknowledge.no_later_promise a i h
-  have := fun q (_ : Marked q) n e f g t => i.servers_in_later_epochs_report_choosable_transactions q n e f g t
-  intro q
-  have := mark q
-  clear a i h
-  automatic
-
-theorem acknowledge.acknowledging_servers_store_choosable_transactions :
-    Conjunct.acknowledging_servers_store_choosable_transactions R (acknowledge.next R s connection zxid) := by
-  dsimp only [Conjunct.acknowledging_servers_store_choosable_transactions, acknowledge.next]
+theorem acknowledge.acknowledging_servers_store_kept_transactions :
+    Conjunct.acknowledging_servers_store_kept_transactions R (acknowledge.next R s connection zxid) := by
+  dsimp only [Conjunct.acknowledging_servers_store_kept_transactions, acknowledge.next]
   have := h.the_transaction_is_durable
-  have := acknowledge.no_later_promise a i h
   have := i.durable_is_a_prefix
-  have := fun q (_ : Marked q) n e t => i.acknowledging_servers_store_choosable_transactions q n e t
-  intro q
-  have := mark q
+  have := i.acknowledging_servers_store_kept_transactions
   clear a i h
   automatic
 
-theorem acknowledge.servers_in_later_epochs_store_choosable_transactions :
-    Conjunct.servers_in_later_epochs_store_choosable_transactions R (acknowledge.next R s connection zxid) := by
-  dsimp only [Conjunct.servers_in_later_epochs_store_choosable_transactions, acknowledge.next]
+theorem acknowledge.no_quorum_can_commit_an_omitted_proposal :
+    Conjunct.no_quorum_can_commit_an_omitted_proposal R (acknowledge.next R s connection zxid) := by
+  dsimp only [Conjunct.no_quorum_can_commit_an_omitted_proposal, acknowledge.next]
   have := acknowledge.no_later_promise a i h
-  have := fun q (_ : Marked q) n e f t => i.servers_in_later_epochs_store_choosable_transactions q n e f t
+  have := fun q (_ : Marked q) t => i.no_quorum_can_commit_an_omitted_proposal q t
   intro q
   have := mark q
   clear a i h
@@ -171,11 +148,9 @@ theorem acknowledge.all : Invariant R (acknowledge.next R s connection zxid) :=
     acknowledged_implies_adopted := acknowledge.acknowledged_implies_adopted a i h
     acknowledgements_are_cumulative := acknowledge.acknowledgements_are_cumulative a i h
     commit_quorum := acknowledge.commit_quorum a i h
-    later_epochs_contain_choosable_transactions := acknowledge.later_epochs_contain_choosable_transactions a i h
-    acknowledging_servers_report_choosable_transactions := acknowledge.acknowledging_servers_report_choosable_transactions a i h
-    servers_in_later_epochs_report_choosable_transactions := acknowledge.servers_in_later_epochs_report_choosable_transactions a i h
-    acknowledging_servers_store_choosable_transactions := acknowledge.acknowledging_servers_store_choosable_transactions a i h
-    servers_in_later_epochs_store_choosable_transactions := acknowledge.servers_in_later_epochs_store_choosable_transactions a i h
+    acknowledging_servers_report_kept_transactions := acknowledge.acknowledging_servers_report_kept_transactions a i h
+    acknowledging_servers_store_kept_transactions := acknowledge.acknowledging_servers_store_kept_transactions a i h
+    no_quorum_can_commit_an_omitted_proposal := acknowledge.no_quorum_can_commit_an_omitted_proposal a i h
     the_learner_applies_the_sync_mode_first := acknowledge.the_learner_applies_the_sync_mode_first a i h
     no_ACK_can_arrive_during_a_pending_truncation := acknowledge.no_ACK_can_arrive_during_a_pending_truncation a i h
     an_ACK_that_can_arrive_is_valid := acknowledge.an_ACK_that_can_arrive_is_valid a i h

@@ -92,70 +92,48 @@ theorem adopt.adoption_quorum :
   clear a i h
   automatic
 
-theorem adopt.later_epochs_contain_choosable_transactions :
-    Conjunct.later_epochs_contain_choosable_transactions R (adopt.next R s connection) := by
-  dsimp only [Conjunct.later_epochs_contain_choosable_transactions, adopt.next]
-  have := adopt.no_later_promise a i h
-  have := fun q (_ : Marked q) e f t => i.later_epochs_contain_choosable_transactions q e f t
-  intro q
-  have := mark q
-  clear a i h
-  automatic
-
-theorem adopt.discarded_transactions_never_reappear :
-    Conjunct.discarded_transactions_never_reappear R (adopt.next R s connection) := by
-  dsimp only [Conjunct.discarded_transactions_never_reappear, adopt.next]
-  have := adopt.no_later_promise a i h
-  have := fun q (_ : Marked q) e f t => i.discarded_transactions_never_reappear q e f t
-  intro q
-  have := mark q
-  clear a i h
-  automatic
-
-theorem adopt.acknowledging_servers_report_choosable_transactions :
-    Conjunct.acknowledging_servers_report_choosable_transactions R (adopt.next R s connection) := by
-  dsimp only [Conjunct.acknowledging_servers_report_choosable_transactions, adopt.next]
+theorem adopt.acknowledging_servers_report_kept_transactions :
+    Conjunct.acknowledging_servers_report_kept_transactions R (adopt.next R s connection) := by
+  dsimp only [Conjunct.acknowledging_servers_report_kept_transactions, adopt.next]
   have := adopt.no_later_promise a i h
   have := i.a_promise_excludes_lower_epochs
-  have := fun q (_ : Marked q) n e f t => i.acknowledging_servers_report_choosable_transactions q n e f t
-  intro q
-  have := mark q
+  have := i.acknowledging_servers_report_kept_transactions
   clear a i h
   automatic
 
-theorem adopt.servers_in_later_epochs_report_choosable_transactions :
-    Conjunct.servers_in_later_epochs_report_choosable_transactions R (adopt.next R s connection) := by
-  dsimp only [Conjunct.servers_in_later_epochs_report_choosable_transactions, adopt.next]
+theorem adopt.servers_in_later_epochs_report_kept_transactions :
+    Conjunct.servers_in_later_epochs_report_kept_transactions R (adopt.next R s connection) := by
+  dsimp only [Conjunct.servers_in_later_epochs_report_kept_transactions, adopt.next]
   have := adopt.no_later_promise a i h
   have := i.a_promise_excludes_lower_epochs
-  have := fun q (_ : Marked q) n e f g t => i.servers_in_later_epochs_report_choosable_transactions q n e f g t
-  intro q
-  have := mark q
+  have := i.servers_in_later_epochs_report_kept_transactions
   clear a i h
   automatic
 
-theorem adopt.acknowledging_servers_store_choosable_transactions :
-    Conjunct.acknowledging_servers_store_choosable_transactions R (adopt.next R s connection) := by
-  dsimp only [Conjunct.acknowledging_servers_store_choosable_transactions, adopt.next]
-  have := adopt.no_later_promise a i h
+theorem adopt.acknowledging_servers_store_kept_transactions :
+    Conjunct.acknowledging_servers_store_kept_transactions R (adopt.next R s connection) := by
+  dsimp only [Conjunct.acknowledging_servers_store_kept_transactions, adopt.next]
   have := adopt.the_initial_history_is_durable a i h
-  have := fun q (_ : Marked q) n e t => i.acknowledging_servers_store_choosable_transactions q n e t
-  intro q
-  have := mark q
+  have := i.acknowledging_servers_store_kept_transactions
   clear a i h
   automatic
 
-theorem adopt.servers_in_later_epochs_store_choosable_transactions :
-    Conjunct.servers_in_later_epochs_store_choosable_transactions R (adopt.next R s connection) := by
-  dsimp only [Conjunct.servers_in_later_epochs_store_choosable_transactions, adopt.next]
-  have := a.epoch_order_is_antisymmetric
+theorem adopt.servers_in_later_epochs_store_kept_transactions :
+    Conjunct.servers_in_later_epochs_store_kept_transactions R (adopt.next R s connection) := by
+  dsimp only [Conjunct.servers_in_later_epochs_store_kept_transactions, adopt.next]
   have := adopt.the_log_is_synchronized_with_the_epoch a i h
-  have := adopt.no_later_promise a i h
   have := adopt.the_initial_history_is_durable a i h
-  have := i.epoch_histories_are_well_formed
   have := i.a_log_comes_from_a_promised_epoch
-  have := fun q (_ : Marked q) e f t => i.later_epochs_contain_choosable_transactions q e f t
-  have := fun q (_ : Marked q) n e f t => i.servers_in_later_epochs_store_choosable_transactions q n e f t
+  have := i.later_epochs_start_with_kept_transactions
+  have := i.servers_in_later_epochs_store_kept_transactions
+  clear a i h
+  automatic
+
+theorem adopt.no_quorum_can_adopt_a_skipped_epoch :
+    Conjunct.no_quorum_can_adopt_a_skipped_epoch R (adopt.next R s connection) := by
+  dsimp only [Conjunct.no_quorum_can_adopt_a_skipped_epoch, adopt.next]
+  have := adopt.no_later_promise a i h
+  have := fun q (_ : Marked q) e => i.no_quorum_can_adopt_a_skipped_epoch q e
   intro q
   have := mark q
   clear a i h
@@ -185,11 +163,10 @@ theorem adopt.all : Invariant R (adopt.next R s connection) :=
     adopted_implies_promised := adopt.adopted_implies_promised a i h
     acknowledged_implies_adopted := adopt.acknowledged_implies_adopted a i h
     adoption_quorum := adopt.adoption_quorum a i h
-    later_epochs_contain_choosable_transactions := adopt.later_epochs_contain_choosable_transactions a i h
-    discarded_transactions_never_reappear := adopt.discarded_transactions_never_reappear a i h
-    acknowledging_servers_report_choosable_transactions := adopt.acknowledging_servers_report_choosable_transactions a i h
-    servers_in_later_epochs_report_choosable_transactions := adopt.servers_in_later_epochs_report_choosable_transactions a i h
-    acknowledging_servers_store_choosable_transactions := adopt.acknowledging_servers_store_choosable_transactions a i h
-    servers_in_later_epochs_store_choosable_transactions := adopt.servers_in_later_epochs_store_choosable_transactions a i h
+    acknowledging_servers_report_kept_transactions := adopt.acknowledging_servers_report_kept_transactions a i h
+    servers_in_later_epochs_report_kept_transactions := adopt.servers_in_later_epochs_report_kept_transactions a i h
+    acknowledging_servers_store_kept_transactions := adopt.acknowledging_servers_store_kept_transactions a i h
+    servers_in_later_epochs_store_kept_transactions := adopt.servers_in_later_epochs_store_kept_transactions a i h
+    no_quorum_can_adopt_a_skipped_epoch := adopt.no_quorum_can_adopt_a_skipped_epoch a i h
     ACKEPOCH_reports_the_adopted_epochs := adopt.ACKEPOCH_reports_the_adopted_epochs a i h
     ACK_of_NEWLEADER_implies_adopted := adopt.ACK_of_NEWLEADER_implies_adopted a i h }

@@ -160,93 +160,66 @@ theorem applyTrunc.acknowledgements_are_cumulative :
 theorem applyTrunc.commit_quorum :
     Conjunct.commit_quorum R (applyTrunc.next R s connection point) := by
   dsimp only [Conjunct.commit_quorum, applyTrunc.next]
-  have := applyTrunc.the_epoch_has_started a i h
   have := applyTrunc.truncation_is_safe a i h
   have := i.durable_implies_logged
   have := i.commit_quorum
   have := i.committed_implies_established
-  have := fun q (_ : Marked q) n e t => i.acknowledging_servers_store_choosable_transactions q n e t
-  have := fun e t (_ : s.committedIn e t) => mark (s.commitQuorum t)
+  have := i.acknowledging_servers_store_kept_transactions
+  have := i.committed_transactions_are_kept
   clear a i h
   automatic
 
-theorem applyTrunc.later_epochs_contain_choosable_transactions :
-    Conjunct.later_epochs_contain_choosable_transactions R (applyTrunc.next R s connection point) := by
-  dsimp only [Conjunct.later_epochs_contain_choosable_transactions, applyTrunc.next]
-  have := fun q (_ : Marked q) e f t => i.later_epochs_contain_choosable_transactions q e f t
-  intro q
-  have := mark q
+theorem applyTrunc.acknowledging_servers_report_kept_transactions :
+    Conjunct.acknowledging_servers_report_kept_transactions R (applyTrunc.next R s connection point) := by
+  dsimp only [Conjunct.acknowledging_servers_report_kept_transactions, applyTrunc.next]
+  have := i.acknowledging_servers_report_kept_transactions
   clear a i h
   automatic
 
-theorem applyTrunc.acknowledging_servers_report_choosable_transactions :
-    Conjunct.acknowledging_servers_report_choosable_transactions R (applyTrunc.next R s connection point) := by
-  dsimp only [Conjunct.acknowledging_servers_report_choosable_transactions, applyTrunc.next]
-  have := fun q (_ : Marked q) n e f t => i.acknowledging_servers_report_choosable_transactions q n e f t
-  intro q
-  have := mark q
-  clear a i h
-  automatic
-
-theorem applyTrunc.servers_in_later_epochs_report_choosable_transactions :
-    Conjunct.servers_in_later_epochs_report_choosable_transactions R (applyTrunc.next R s connection point) := by
-  dsimp only [Conjunct.servers_in_later_epochs_report_choosable_transactions, applyTrunc.next]
-  have := fun q (_ : Marked q) n e f g t => i.servers_in_later_epochs_report_choosable_transactions q n e f g t
-  intro q
-  have := mark q
-  clear a i h
-  automatic
-
-theorem applyTrunc.acknowledging_servers_store_choosable_transactions :
-    Conjunct.acknowledging_servers_store_choosable_transactions R (applyTrunc.next R s connection point) := by
-  dsimp only [Conjunct.acknowledging_servers_store_choosable_transactions, applyTrunc.next]
-  intro q n e t started acknowledged inHistory choosable
-  replace choosable := fun k member => (choosable k member).imp_left (Or.imp_right (And.imp_right And.left))
-  have k1 := i.later_epochs_contain_choosable_transactions q e (R.epochOn connection) t started
-  replace k1 := fun later atMost differs => k1 later atMost differs inHistory choosable
-  have := applyTrunc.the_epoch_has_started a i h
+theorem applyTrunc.acknowledging_servers_store_kept_transactions :
+    Conjunct.acknowledging_servers_store_kept_transactions R (applyTrunc.next R s connection point) := by
+  dsimp only [Conjunct.acknowledging_servers_store_kept_transactions, applyTrunc.next]
+  have := a.epoch_order_is_total
   have := applyTrunc.no_later_promise a i h
-  have := applyTrunc.truncation_is_safe a i h t
-  have := (applyTrunc.the_new_log_is_a_prefix a i h).1
-  have := a.origin_is_the_least_zxid
-  have := i.durable_implies_logged n t
-  have := i.epoch_histories_are_well_formed e t
-  have := a.epoch_order_is_antisymmetric e (R.epochOn connection)
-  have before := i.acknowledging_servers_store_choosable_transactions q n e t started
-  replace before := before (acknowledged.imp_right (And.imp_right And.left)) inHistory choosable
-  have := i.acknowledged_implies_adopted n t
-  have := i.adopted_implies_promised n e
-  have := i.a_promise_excludes_lower_epochs n e (R.epochOn connection)
-  have := a.epoch_order_is_total e (R.epochOn connection)
-  have := a.genesis_is_the_least_epoch (R.epochOn connection)
-  have := a.only_origin_is_in_the_genesis_epoch t
-  clear a i h choosable
+  have := applyTrunc.the_new_log_is_in_the_epoch_history a i h
+  have := applyTrunc.the_new_log_is_a_prefix a i h
+  have := applyTrunc.truncation_is_safe a i h
+  have := i.a_promise_excludes_lower_epochs
+  have := i.genesis
+  have := i.epoch_histories_are_well_formed
+  have := i.durable_implies_logged
+  have := i.adopted_implies_promised
+  have := i.acknowledged_implies_adopted
+  have := i.later_epochs_start_with_kept_transactions
+  have := i.acknowledging_servers_store_kept_transactions
+  clear a i h
   automatic
 
-theorem applyTrunc.servers_in_later_epochs_store_choosable_transactions :
-    Conjunct.servers_in_later_epochs_store_choosable_transactions R (applyTrunc.next R s connection point) := by
-  dsimp only [Conjunct.servers_in_later_epochs_store_choosable_transactions, applyTrunc.next]
-  intro q n e f t started atMost differs adopted inHistory choosable
-  replace choosable := fun k member => (choosable k member).imp_left (Or.imp_right (And.imp_right And.left))
-  have k1 := i.later_epochs_contain_choosable_transactions q e (R.epochOn connection) t started
-  replace k1 := fun later atMost differs => k1 later atMost differs inHistory choosable
-  have := applyTrunc.the_epoch_has_started a i h
+theorem applyTrunc.servers_in_later_epochs_store_kept_transactions :
+    Conjunct.servers_in_later_epochs_store_kept_transactions R (applyTrunc.next R s connection point) := by
+  dsimp only [Conjunct.servers_in_later_epochs_store_kept_transactions, applyTrunc.next]
+  have := a.epoch_order_is_antisymmetric
+  have := a.epoch_order_is_transitive
+  have := a.epoch_order_is_total
+  have := a.genesis_is_the_least_epoch
   have := applyTrunc.no_later_promise a i h
-  have := applyTrunc.truncation_is_safe a i h t
-  have := (applyTrunc.the_new_log_is_a_prefix a i h).1
-  have := a.origin_is_the_least_zxid
-  have := i.durable_implies_logged n t
-  have := i.epoch_histories_are_well_formed e t
-  have := a.epoch_order_is_antisymmetric e (R.epochOn connection)
-  have before := i.servers_in_later_epochs_store_choosable_transactions q n e f t started
-  replace before := before atMost differs adopted inHistory choosable
-  have := i.adopted_implies_promised n f
-  have := i.a_promise_excludes_lower_epochs n f (R.epochOn connection)
-  have := a.epoch_order_is_total f (R.epochOn connection)
-  have := a.epoch_order_is_transitive e f (R.epochOn connection)
-  have := a.epoch_order_is_antisymmetric e f
-  have := a.genesis_is_the_least_epoch e
-  clear a i h choosable
+  have := applyTrunc.the_epoch_has_started a i h
+  have := applyTrunc.truncation_is_safe a i h
+  have := i.a_promise_excludes_lower_epochs
+  have := i.durable_implies_logged
+  have := i.adopted_implies_promised
+  have := i.later_epochs_start_with_kept_transactions
+  have := i.servers_in_later_epochs_store_kept_transactions
+  clear a i h
+  automatic
+
+theorem applyTrunc.no_quorum_can_commit_an_omitted_proposal :
+    Conjunct.no_quorum_can_commit_an_omitted_proposal R (applyTrunc.next R s connection point) := by
+  dsimp only [Conjunct.no_quorum_can_commit_an_omitted_proposal, applyTrunc.next]
+  have := fun q (_ : Marked q) t => i.no_quorum_can_commit_an_omitted_proposal q t
+  intro q
+  have := mark q
+  clear a i h
   automatic
 
 theorem applyTrunc.a_zxid_determines_the_log_before_it :
@@ -403,11 +376,10 @@ theorem applyTrunc.all : Invariant R (applyTrunc.next R s connection point) :=
     acknowledged_implies_adopted := applyTrunc.acknowledged_implies_adopted a i h
     acknowledgements_are_cumulative := applyTrunc.acknowledgements_are_cumulative a i h
     commit_quorum := applyTrunc.commit_quorum a i h
-    later_epochs_contain_choosable_transactions := applyTrunc.later_epochs_contain_choosable_transactions a i h
-    acknowledging_servers_report_choosable_transactions := applyTrunc.acknowledging_servers_report_choosable_transactions a i h
-    servers_in_later_epochs_report_choosable_transactions := applyTrunc.servers_in_later_epochs_report_choosable_transactions a i h
-    acknowledging_servers_store_choosable_transactions := applyTrunc.acknowledging_servers_store_choosable_transactions a i h
-    servers_in_later_epochs_store_choosable_transactions := applyTrunc.servers_in_later_epochs_store_choosable_transactions a i h
+    acknowledging_servers_report_kept_transactions := applyTrunc.acknowledging_servers_report_kept_transactions a i h
+    acknowledging_servers_store_kept_transactions := applyTrunc.acknowledging_servers_store_kept_transactions a i h
+    servers_in_later_epochs_store_kept_transactions := applyTrunc.servers_in_later_epochs_store_kept_transactions a i h
+    no_quorum_can_commit_an_omitted_proposal := applyTrunc.no_quorum_can_commit_an_omitted_proposal a i h
     a_zxid_determines_the_log_before_it := applyTrunc.a_zxid_determines_the_log_before_it a i h
     no_entry_is_later_than_the_promise := applyTrunc.no_entry_is_later_than_the_promise a i h
     a_sync_mode_is_an_answer := applyTrunc.a_sync_mode_is_an_answer a i h

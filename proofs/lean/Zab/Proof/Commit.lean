@@ -22,10 +22,23 @@ theorem commit.a_quorum_has_acknowledged :
   automatic
 
 theorem commit.the_zxid_was_proposed :
-    s.epochHistory (R.epochOf zxid) zxid ∧ R.epochOf zxid ≠ R.genesis := by
+    s.epochHistory (R.epochOf zxid) zxid ∧ R.epochOf zxid ≠ R.genesis ∧ s.established (R.epochOf zxid) := by
   have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
   have := commit.a_quorum_has_acknowledged a i h
+  have := i.proposed_implies_established
   have := i.acknowledged_implies_adopted
+  have := mark quorum
+  clear a i h
+  automatic
+
+theorem commit.the_history_up_to_the_zxid_is_kept :
+    ∀ (t : Transaction), s.epochHistory (R.epochOf zxid) t → R.atMost t zxid → ¬ s.omitted (R.epochOf zxid) t := by
+  have := commit.a_quorum_has_acknowledged a i h
+  have := commit.the_zxid_was_proposed a i h
+  have := i.acknowledgements_are_cumulative
+  have := i.the_initial_history_is_kept
+  have := i.established_epochs_are_not_skipped
+  have := fun q (_ : Marked q) t => i.no_quorum_can_commit_an_omitted_proposal q t
   have := mark quorum
   clear a i h
   automatic
@@ -80,16 +93,20 @@ theorem commit.committer :
   clear a i h
   automatic
 
+theorem commit.committed_transactions_are_kept :
+    Conjunct.committed_transactions_are_kept R (commit.next R s zxid quorum) := by
+  dsimp only [Conjunct.committed_transactions_are_kept, commit.next]
+  have := commit.the_history_up_to_the_zxid_is_kept a i h
+  have := i.committed_transactions_are_kept
+  clear a i h
+  automatic
+
 theorem commit.later_epochs_contain_committed_transactions :
     Conjunct.later_epochs_contain_committed_transactions R (commit.next R s zxid quorum) := by
   dsimp only [Conjunct.later_epochs_contain_committed_transactions, commit.next]
-  have := commit.a_quorum_has_acknowledged a i h
-  have := i.epoch_histories_are_well_formed
-  have := i.acknowledged_implies_adopted
-  have := i.acknowledgements_are_cumulative
-  have := fun q (_ : Marked q) e f t => i.later_epochs_contain_choosable_transactions q e f t
+  have := commit.the_history_up_to_the_zxid_is_kept a i h
+  have := i.later_epochs_start_with_kept_transactions
   have := i.later_epochs_contain_committed_transactions
-  have := mark quorum
   clear a i h
   automatic
 
@@ -97,18 +114,14 @@ theorem commit.committed_transactions_form_one_sequence :
     Conjunct.committed_transactions_form_one_sequence R (commit.next R s zxid quorum) := by
   dsimp only [Conjunct.committed_transactions_form_one_sequence, commit.next]
   have := a.zxid_order_respects_epoch_order
-  have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
-  have := commit.a_quorum_has_acknowledged a i h
-  have := i.epoch_histories_are_well_formed
-  have := i.proposed_implies_established
-  have := i.acknowledged_implies_adopted
-  have := i.acknowledgements_are_cumulative
+  have := commit.the_zxid_was_proposed a i h
+  have := commit.the_history_up_to_the_zxid_is_kept a i h
   have := i.committed_implies_established
   have := i.initial_history_is_committed
-  have := fun q (_ : Marked q) e f t => i.later_epochs_contain_choosable_transactions q e f t
+  have := i.later_epochs_start_with_kept_transactions
+  have := i.committed_transactions_form_one_sequence
   have := i.initial_histories_contain_earlier_commits
   have := i.committed_implies_proposed
-  have := mark quorum
   clear a i h
   automatic
 
@@ -124,17 +137,13 @@ theorem commit.the_committed_sequence_has_no_gaps :
 theorem commit.initial_histories_contain_earlier_commits :
     Conjunct.initial_histories_contain_earlier_commits R (commit.next R s zxid quorum) := by
   dsimp only [Conjunct.initial_histories_contain_earlier_commits, commit.next]
-  have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
-  have := commit.a_quorum_has_acknowledged a i h
-  have := i.epoch_histories_agree_on_prefixes
-  have := i.proposed_implies_established
+  have := commit.the_zxid_was_proposed a i h
+  have := commit.the_history_up_to_the_zxid_is_kept a i h
   have := i.established_implies_started
-  have := i.acknowledged_implies_adopted
   have := i.committed_implies_established
   have := i.initial_history_is_committed
-  have := fun q (_ : Marked q) e f t => i.later_epochs_contain_choosable_transactions q e f t
+  have := i.later_epochs_start_with_kept_transactions
   have := i.initial_histories_contain_earlier_commits
-  have := mark quorum
   clear a i h
   automatic
 
@@ -151,22 +160,17 @@ theorem commit.committed_implies_proposed :
 theorem commit.delivered_is_a_prefix :
     Conjunct.delivered_is_a_prefix R (commit.next R s zxid quorum) := by
   dsimp only [Conjunct.delivered_is_a_prefix, commit.next]
-  have := a.zxid_order_is_total
   have := a.zxid_order_respects_epoch_order
-  have := commit.a_quorum_has_acknowledged a i h
-  have := i.epoch_histories_are_well_formed
-  have := i.epoch_histories_agree_on_prefixes
-  have := i.proposed_implies_established
-  have := i.acknowledged_implies_adopted
+  have := commit.the_zxid_was_proposed a i h
+  have := commit.the_history_up_to_the_zxid_is_kept a i h
   have := i.committed_implies_established
   have := i.initial_history_is_committed
-  have := fun q (_ : Marked q) e f t => i.later_epochs_contain_choosable_transactions q e f t
+  have := i.later_epochs_start_with_kept_transactions
   have := i.the_committed_sequence_has_no_gaps
   have := i.committed_implies_proposed
   have := i.delivered_is_a_prefix
   have := i.deliveries_are_recorded
   have := i.past_deliveries_are_committed
-  have := mark quorum
   clear a i h
   automatic
 
@@ -181,19 +185,15 @@ theorem commit.past_deliveries_form_a_prefix :
     Conjunct.past_deliveries_form_a_prefix R (commit.next R s zxid quorum) := by
   dsimp only [Conjunct.past_deliveries_form_a_prefix, commit.next]
   have := a.zxid_order_respects_epoch_order
-  have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
-  have := commit.a_quorum_has_acknowledged a i h
-  have := i.epoch_histories_are_well_formed
-  have := i.proposed_implies_established
-  have := i.acknowledged_implies_adopted
+  have := commit.the_zxid_was_proposed a i h
+  have := commit.the_history_up_to_the_zxid_is_kept a i h
   have := i.committed_implies_established
   have := i.initial_history_is_committed
-  have := fun q (_ : Marked q) e f t => i.later_epochs_contain_choosable_transactions q e f t
+  have := i.later_epochs_start_with_kept_transactions
   have := i.the_committed_sequence_has_no_gaps
   have := i.committed_implies_proposed
   have := i.past_deliveries_are_committed
   have := i.past_deliveries_form_a_prefix
-  have := mark quorum
   clear a i h
   automatic
 
@@ -258,6 +258,7 @@ theorem commit.all : Invariant R (commit.next R s zxid quorum) :=
     initial_history_is_committed := commit.initial_history_is_committed a i h
     committed_is_a_prefix := commit.committed_is_a_prefix a i h
     committer := commit.committer a i h
+    committed_transactions_are_kept := commit.committed_transactions_are_kept a i h
     later_epochs_contain_committed_transactions := commit.later_epochs_contain_committed_transactions a i h
     committed_transactions_form_one_sequence := commit.committed_transactions_form_one_sequence a i h
     the_committed_sequence_has_no_gaps := commit.the_committed_sequence_has_no_gaps a i h

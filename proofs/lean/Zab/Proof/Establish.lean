@@ -14,47 +14,49 @@ variable {epoch : Epoch} {quorum : Quorum}
   (a : Axioms R) (i : Invariant R s) (h : establish.Guards R s epoch quorum)
 include a i h
 
-/-- K1 for the initial history that this step commits: every later epoch contains it. -/
-theorem establish.is_kept (adopted : ∀ n, R.member n quorum → s.adopted n epoch) :
-    s.started epoch ∧ ∀ f t, s.started f → R.epochAtMost epoch f → epoch ≠ f → s.epochHistory epoch t →
-      R.epochOf t ≠ epoch ∨ epoch = R.genesis → s.epochHistory f t := by
-  have started : s.started epoch := by
-    have ⟨n, member, _⟩ := a.quorums_intersect quorum quorum
-    have := i.adopted_implies_promised n epoch (adopted n member)
-    have := i.genesis.1
-    automatic
-  refine ⟨started, fun f t later atMost differs inHistory initial => ?_⟩
-  refine i.later_epochs_contain_choosable_transactions quorum epoch f t started later atMost differs inHistory ?_
-  exact fun k member => .inl (.inl ⟨adopted k member, inHistory, initial⟩)
-
-/-- The initial history and the earlier commits form one sequence, because the later of two epochs contains both. -/
-theorem establish.is_ordered (adopted : ∀ n, R.member n quorum → s.adopted n epoch) (t u : Transaction)
-    (first : s.committed t ∨ s.initialHistory epoch t) (second : s.committed u ∨ s.initialHistory epoch u)
-    (atMost : R.atMost t u) : s.epochHistory (R.epochOf u) t := by
-  have lasts v (isCommitted : s.committed v ∨ s.initialHistory epoch v) :
-      ∃ e, s.started e ∧ ∀ f, s.started f → R.epochAtMost e f → s.epochHistory f v := by
-    rcases isCommitted with earlier | initial
-    · have committedIn := i.committer v earlier
-      have ⟨established, _, _⟩ := i.committed_implies_established _ v committedIn
-      refine ⟨_, i.established_implies_started _ established, fun f => ?_⟩
-      have := i.later_epochs_contain_committed_transactions _ f v committedIn
-      automatic
-    · have ⟨started, kept⟩ := establish.is_kept a i h adopted
-      refine ⟨epoch, started, fun f => ?_⟩
-      have := kept f v
-      automatic
-  have ⟨e, eStarted, hasT⟩ := lasts t first
-  have ⟨f, fStarted, hasU⟩ := lasts u second
-  rcases a.epoch_order_is_total e f with order | order
-  · have reflexive := a.epoch_order_is_reflexive f
-    exact (i.epoch_histories_agree_on_prefixes f u t (hasU f fStarted reflexive) atMost).mp (hasT f fStarted order)
-  · have reflexive := a.epoch_order_is_reflexive e
-    exact (i.epoch_histories_agree_on_prefixes e u t (hasU e eStarted order) atMost).mp (hasT e eStarted reflexive)
-
 theorem establish.a_quorum_has_adopted :
     ∀ (n : Node), R.member n quorum → s.adopted n epoch := by
   have := h.a_quorum_has_acknowledged_NEWLEADER
   have := i.ACK_of_NEWLEADER_implies_adopted
+  clear a i h
+  automatic
+
+theorem establish.the_epoch_has_started :
+    s.started epoch := by
+  have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
+  have := establish.a_quorum_has_adopted a i h
+  have := i.genesis
+  have := i.adopted_implies_promised
+  have := mark quorum
+  clear a i h
+  automatic
+
+theorem establish.the_epoch_is_not_skipped :
+    ¬ s.skipped epoch := by
+  have := establish.a_quorum_has_adopted a i h
+  have := fun q (_ : Marked q) e => i.no_quorum_can_adopt_a_skipped_epoch q e
+  have := mark quorum
+  clear a i h
+  automatic
+
+theorem establish.later_epochs_contain_the_initial_history :
+    ∀ (f : Epoch) (t : Transaction), s.epochHistory epoch t → (R.epochOf t ≠ epoch ∨ epoch = R.genesis) → s.started f → R.epochAtMost epoch f → s.epochHistory f t := by
+  have := establish.the_epoch_is_not_skipped a i h
+  have := i.later_epochs_start_with_kept_transactions
+  have := i.the_initial_history_is_kept
+  clear a i h
+  automatic
+
+theorem establish.the_initial_history_and_earlier_commits_form_one_sequence :
+    ∀ (t u : Transaction), s.epochHistory epoch t → (R.epochOf t ≠ epoch ∨ epoch = R.genesis) → s.committed u → (R.atMost t u → s.epochHistory (R.epochOf u) t) ∧ (R.atMost u t → s.epochHistory (R.epochOf t) u) := by
+  have := a.epoch_order_is_total
+  have := establish.the_epoch_has_started a i h
+  have := establish.later_epochs_contain_the_initial_history a i h
+  have := i.epoch_histories_agree_on_prefixes
+  have := i.established_implies_started
+  have := i.committed_implies_established
+  have := i.committer
+  have := i.later_epochs_contain_committed_transactions
   clear a i h
   automatic
 
@@ -130,21 +132,39 @@ theorem establish.committer :
   clear a i h
   automatic
 
+theorem establish.established_epochs_are_not_skipped :
+    Conjunct.established_epochs_are_not_skipped R (establish.next R s epoch quorum) := by
+  dsimp only [Conjunct.established_epochs_are_not_skipped, establish.next]
+  have := establish.the_epoch_is_not_skipped a i h
+  have := i.established_epochs_are_not_skipped
+  clear a i h
+  automatic
+
+theorem establish.committed_transactions_are_kept :
+    Conjunct.committed_transactions_are_kept R (establish.next R s epoch quorum) := by
+  dsimp only [Conjunct.committed_transactions_are_kept, establish.next]
+  have := establish.the_epoch_is_not_skipped a i h
+  have := i.the_initial_history_is_kept
+  have := i.committed_transactions_are_kept
+  clear a i h
+  automatic
+
 theorem establish.later_epochs_contain_committed_transactions :
     Conjunct.later_epochs_contain_committed_transactions R (establish.next R s epoch quorum) := by
   dsimp only [Conjunct.later_epochs_contain_committed_transactions, establish.next]
-  have := establish.a_quorum_has_adopted a i h
-  have := i.epoch_histories_are_well_formed
-  have := fun q (_ : Marked q) e f t => i.later_epochs_contain_choosable_transactions q e f t
+  have := establish.later_epochs_contain_the_initial_history a i h
   have := i.later_epochs_contain_committed_transactions
-  have := mark quorum
   clear a i h
   automatic
 
 theorem establish.committed_transactions_form_one_sequence :
     Conjunct.committed_transactions_form_one_sequence R (establish.next R s epoch quorum) := by
   dsimp only [Conjunct.committed_transactions_form_one_sequence, establish.next]
-  exact establish.is_ordered a i h (establish.a_quorum_has_adopted a i h)
+  have := establish.the_initial_history_and_earlier_commits_form_one_sequence a i h
+  have := i.epoch_histories_agree_on_prefixes
+  have := i.committed_transactions_form_one_sequence
+  clear a i h
+  automatic
 
 theorem establish.the_committed_sequence_has_no_gaps :
     Conjunct.the_committed_sequence_has_no_gaps R (establish.next R s epoch quorum) := by
@@ -159,22 +179,17 @@ theorem establish.the_committed_sequence_has_no_gaps :
 theorem establish.initial_histories_contain_earlier_commits :
     Conjunct.initial_histories_contain_earlier_commits R (establish.next R s epoch quorum) := by
   dsimp only [Conjunct.initial_histories_contain_earlier_commits, establish.next]
-  intro e t
-  have adopted := establish.a_quorum_has_adopted a i h
-  have ⟨_, _⟩ := establish.is_kept a i h adopted
-  have := i.initial_histories_contain_earlier_commits e t
-  have := i.committer t
-  have := i.committed_implies_established (s.committer t) t
-  have := i.later_epochs_contain_committed_transactions (s.committer t) epoch t
-  have := i.discarded_transactions_never_reappear quorum epoch (s.committer t) t
-  have := i.discarded_transactions_never_reappear (s.adoptionQuorum e) e epoch t
+  have := a.epoch_order_is_total
+  have := establish.the_epoch_has_started a i h
+  have := establish.the_epoch_is_not_skipped a i h
+  have := establish.later_epochs_contain_the_initial_history a i h
   have := i.established_implies_started
-  have := i.adoption_quorum
-  have := i.genesis
-  have := a.epoch_order_is_total (s.committer t) epoch
-  have := a.epoch_order_is_total e epoch
-  have := a.epoch_order_is_antisymmetric
-  have := a.genesis_is_the_least_epoch
+  have := i.committed_implies_established
+  have := i.committer
+  have := i.discarded_transactions_never_reappear
+  have := i.established_epochs_are_not_skipped
+  have := i.later_epochs_contain_committed_transactions
+  clear a i h
   automatic
 
 theorem establish.committed_implies_proposed :
@@ -190,11 +205,13 @@ theorem establish.committed_implies_proposed :
 theorem establish.delivered_is_a_prefix :
     Conjunct.delivered_is_a_prefix R (establish.next R s epoch quorum) := by
   dsimp only [Conjunct.delivered_is_a_prefix, establish.next]
-  intro n t u delivered isCommitted atMost
-  have committed := i.past_deliveries_are_committed n u (i.deliveries_are_recorded n u delivered)
-  have inHistory := establish.is_ordered a i h (establish.a_quorum_has_adopted a i h) t u isCommitted (.inl committed) atMost
-  have earlier := i.the_committed_sequence_has_no_gaps t u committed inHistory atMost
-  exact i.delivered_is_a_prefix n t u delivered earlier atMost
+  have := establish.the_initial_history_and_earlier_commits_form_one_sequence a i h
+  have := i.the_committed_sequence_has_no_gaps
+  have := i.delivered_is_a_prefix
+  have := i.deliveries_are_recorded
+  have := i.past_deliveries_are_committed
+  clear a i h
+  automatic
 
 theorem establish.past_deliveries_are_committed :
     Conjunct.past_deliveries_are_committed R (establish.next R s epoch quorum) := by
@@ -206,11 +223,12 @@ theorem establish.past_deliveries_are_committed :
 theorem establish.past_deliveries_form_a_prefix :
     Conjunct.past_deliveries_form_a_prefix R (establish.next R s epoch quorum) := by
   dsimp only [Conjunct.past_deliveries_form_a_prefix, establish.next]
-  intro n t u delivered isCommitted atMost
-  have committed := i.past_deliveries_are_committed n u delivered
-  have inHistory := establish.is_ordered a i h (establish.a_quorum_has_adopted a i h) t u isCommitted (.inl committed) atMost
-  have earlier := i.the_committed_sequence_has_no_gaps t u committed inHistory atMost
-  exact i.past_deliveries_form_a_prefix n t u delivered earlier atMost
+  have := establish.the_initial_history_and_earlier_commits_form_one_sequence a i h
+  have := i.the_committed_sequence_has_no_gaps
+  have := i.past_deliveries_are_committed
+  have := i.past_deliveries_form_a_prefix
+  clear a i h
+  automatic
 
 theorem establish.the_earliest_committer_has_committed :
     Conjunct.the_earliest_committer_has_committed R (establish.next R s epoch quorum) := by
@@ -281,6 +299,8 @@ theorem establish.all : Invariant R (establish.next R s epoch quorum) :=
     initial_history_is_committed := establish.initial_history_is_committed a i h
     committed_is_a_prefix := establish.committed_is_a_prefix a i h
     committer := establish.committer a i h
+    established_epochs_are_not_skipped := establish.established_epochs_are_not_skipped a i h
+    committed_transactions_are_kept := establish.committed_transactions_are_kept a i h
     later_epochs_contain_committed_transactions := establish.later_epochs_contain_committed_transactions a i h
     committed_transactions_form_one_sequence := establish.committed_transactions_form_one_sequence a i h
     the_committed_sequence_has_no_gaps := establish.the_committed_sequence_has_no_gaps a i h

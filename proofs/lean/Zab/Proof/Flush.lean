@@ -37,21 +37,17 @@ theorem flush.durable_is_a_prefix :
   clear a i h
   automatic
 
-theorem flush.acknowledging_servers_store_choosable_transactions :
-    Conjunct.acknowledging_servers_store_choosable_transactions R (flush.next R s server point) := by
-  dsimp only [Conjunct.acknowledging_servers_store_choosable_transactions, flush.next]
-  have := fun q (_ : Marked q) n e t => i.acknowledging_servers_store_choosable_transactions q n e t
-  intro q
-  have := mark q
+theorem flush.acknowledging_servers_store_kept_transactions :
+    Conjunct.acknowledging_servers_store_kept_transactions R (flush.next R s server point) := by
+  dsimp only [Conjunct.acknowledging_servers_store_kept_transactions, flush.next]
+  have := i.acknowledging_servers_store_kept_transactions
   clear a i h
   automatic
 
-theorem flush.servers_in_later_epochs_store_choosable_transactions :
-    Conjunct.servers_in_later_epochs_store_choosable_transactions R (flush.next R s server point) := by
-  dsimp only [Conjunct.servers_in_later_epochs_store_choosable_transactions, flush.next]
-  have := fun q (_ : Marked q) n e f t => i.servers_in_later_epochs_store_choosable_transactions q n e f t
-  intro q
-  have := mark q
+theorem flush.servers_in_later_epochs_store_kept_transactions :
+    Conjunct.servers_in_later_epochs_store_kept_transactions R (flush.next R s server point) := by
+  dsimp only [Conjunct.servers_in_later_epochs_store_kept_transactions, flush.next]
+  have := i.servers_in_later_epochs_store_kept_transactions
   clear a i h
   automatic
 
@@ -60,5 +56,5 @@ theorem flush.all : Invariant R (flush.next R s server point) :=
     origin_is_durable := flush.origin_is_durable a i h
     durable_implies_logged := flush.durable_implies_logged a i h
     durable_is_a_prefix := flush.durable_is_a_prefix a i h
-    acknowledging_servers_store_choosable_transactions := flush.acknowledging_servers_store_choosable_transactions a i h
-    servers_in_later_epochs_store_choosable_transactions := flush.servers_in_later_epochs_store_choosable_transactions a i h }
+    acknowledging_servers_store_kept_transactions := flush.acknowledging_servers_store_kept_transactions a i h
+    servers_in_later_epochs_store_kept_transactions := flush.servers_in_later_epochs_store_kept_transactions a i h }

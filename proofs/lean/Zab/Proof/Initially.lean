@@ -15,7 +15,7 @@ include a i
 
 /-- Replaces each state symbol with its initial value. -/
 local macro "unfold_initial" i:ident : tactic =>
-  `(tactic| simp only [($i).promisedTo, ($i).promised, ($i).left, ($i).reported, ($i).reportedLineage, ($i).log, ($i).durable, ($i).lineage, ($i).started, ($i).epochHistory, ($i).adopted, ($i).established, ($i).acknowledged, ($i).committedIn, ($i).committed, ($i).committer, ($i).delivered, ($i).everDelivered, ($i).everDeliveredBefore, ($i).broadcast, ($i).deliveredAtBroadcast, ($i).reportedEpoch, ($i).sentAckEpoch, ($i).sentAckNewLeader, ($i).sentAck, ($i).sentDiff, ($i).sentTrunc, ($i).sentSnap, ($i).inSnapshot, ($i).inBatch, ($i).sentProposal, ($i).sentCommit, ($i).sentUpToDate, ($i).candidate, ($i).wasOpened, ($i).isOpen, ($i).isSynced, ($i).received, ($i).settled, ($i).isAnswered, ($i).isServed, ($i).counted, ($i).basis, ($i).earliest])
+  `(tactic| simp only [($i).promisedTo, ($i).promised, ($i).left, ($i).reported, ($i).reportedLineage, ($i).log, ($i).durable, ($i).lineage, ($i).started, ($i).epochHistory, ($i).adopted, ($i).established, ($i).omitted, ($i).skipped, ($i).acknowledged, ($i).committedIn, ($i).committed, ($i).committer, ($i).delivered, ($i).everDelivered, ($i).everDeliveredBefore, ($i).broadcast, ($i).deliveredAtBroadcast, ($i).reportedEpoch, ($i).sentAckEpoch, ($i).sentAckNewLeader, ($i).sentAck, ($i).sentDiff, ($i).sentTrunc, ($i).sentSnap, ($i).inSnapshot, ($i).inBatch, ($i).sentProposal, ($i).sentCommit, ($i).sentUpToDate, ($i).candidate, ($i).wasOpened, ($i).isOpen, ($i).isSynced, ($i).received, ($i).settled, ($i).isAnswered, ($i).isServed, ($i).counted, ($i).basis, ($i).earliest])
 
 theorem initially.one_leader_per_promise :
     Conjunct.one_leader_per_promise R s := by
@@ -196,34 +196,72 @@ theorem initially.committer :
   unfold Conjunct.committer
   unfold_initial i <;> automatic
 
-theorem initially.later_epochs_contain_choosable_transactions :
-    Conjunct.later_epochs_contain_choosable_transactions R s := by
-  unfold Conjunct.later_epochs_contain_choosable_transactions
+theorem initially.later_epochs_start_with_kept_transactions :
+    Conjunct.later_epochs_start_with_kept_transactions R s := by
+  have := a.epoch_order_is_antisymmetric
+  have := a.genesis_is_the_least_epoch
+  unfold Conjunct.later_epochs_start_with_kept_transactions
+  unfold_initial i <;> automatic
+
+theorem initially.omission_extends_to_earlier_epochs :
+    Conjunct.omission_extends_to_earlier_epochs R s := by
+  unfold Conjunct.omission_extends_to_earlier_epochs
+  unfold_initial i <;> automatic
+
+theorem initially.an_epoch_that_starts_late_is_skipped :
+    Conjunct.an_epoch_that_starts_late_is_skipped R s := by
+  have := a.epoch_order_is_antisymmetric
+  have := a.genesis_is_the_least_epoch
+  unfold Conjunct.an_epoch_that_starts_late_is_skipped
+  unfold_initial i <;> automatic
+
+theorem initially.an_epoch_with_omissions_has_started_or_is_skipped :
+    Conjunct.an_epoch_with_omissions_has_started_or_is_skipped R s := by
+  unfold Conjunct.an_epoch_with_omissions_has_started_or_is_skipped
+  unfold_initial i <;> automatic
+
+theorem initially.the_initial_history_is_kept :
+    Conjunct.the_initial_history_is_kept R s := by
+  unfold Conjunct.the_initial_history_is_kept
   unfold_initial i <;> automatic
 
 theorem initially.discarded_transactions_never_reappear :
     Conjunct.discarded_transactions_never_reappear R s := by
+  have := a.epoch_order_is_antisymmetric
+  have := a.origin_is_in_the_genesis_epoch
   unfold Conjunct.discarded_transactions_never_reappear
   unfold_initial i <;> automatic
 
-theorem initially.acknowledging_servers_report_choosable_transactions :
-    Conjunct.acknowledging_servers_report_choosable_transactions R s := by
-  unfold Conjunct.acknowledging_servers_report_choosable_transactions
+theorem initially.acknowledging_servers_report_kept_transactions :
+    Conjunct.acknowledging_servers_report_kept_transactions R s := by
+  unfold Conjunct.acknowledging_servers_report_kept_transactions
   unfold_initial i <;> automatic
 
-theorem initially.servers_in_later_epochs_report_choosable_transactions :
-    Conjunct.servers_in_later_epochs_report_choosable_transactions R s := by
-  unfold Conjunct.servers_in_later_epochs_report_choosable_transactions
+theorem initially.servers_in_later_epochs_report_kept_transactions :
+    Conjunct.servers_in_later_epochs_report_kept_transactions R s := by
+  unfold Conjunct.servers_in_later_epochs_report_kept_transactions
   unfold_initial i <;> automatic
 
-theorem initially.acknowledging_servers_store_choosable_transactions :
-    Conjunct.acknowledging_servers_store_choosable_transactions R s := by
-  unfold Conjunct.acknowledging_servers_store_choosable_transactions
+theorem initially.acknowledging_servers_store_kept_transactions :
+    Conjunct.acknowledging_servers_store_kept_transactions R s := by
+  unfold Conjunct.acknowledging_servers_store_kept_transactions
   unfold_initial i <;> automatic
 
-theorem initially.servers_in_later_epochs_store_choosable_transactions :
-    Conjunct.servers_in_later_epochs_store_choosable_transactions R s := by
-  unfold Conjunct.servers_in_later_epochs_store_choosable_transactions
+theorem initially.servers_in_later_epochs_store_kept_transactions :
+    Conjunct.servers_in_later_epochs_store_kept_transactions R s := by
+  have := a.epoch_order_is_antisymmetric
+  have := a.genesis_is_the_least_epoch
+  unfold Conjunct.servers_in_later_epochs_store_kept_transactions
+  unfold_initial i <;> automatic
+
+theorem initially.established_epochs_are_not_skipped :
+    Conjunct.established_epochs_are_not_skipped R s := by
+  unfold Conjunct.established_epochs_are_not_skipped
+  unfold_initial i <;> automatic
+
+theorem initially.committed_transactions_are_kept :
+    Conjunct.committed_transactions_are_kept R s := by
+  unfold Conjunct.committed_transactions_are_kept
   unfold_initial i <;> automatic
 
 theorem initially.later_epochs_contain_committed_transactions :
@@ -286,6 +324,16 @@ theorem initially.broadcasts_are_the_proposals :
 theorem initially.primaries_deliver_first :
     Conjunct.primaries_deliver_first R s := by
   unfold Conjunct.primaries_deliver_first
+  unfold_initial i <;> automatic
+
+theorem initially.no_quorum_can_commit_an_omitted_proposal :
+    Conjunct.no_quorum_can_commit_an_omitted_proposal R s := by
+  unfold Conjunct.no_quorum_can_commit_an_omitted_proposal
+  unfold_initial i <;> automatic
+
+theorem initially.no_quorum_can_adopt_a_skipped_epoch :
+    Conjunct.no_quorum_can_adopt_a_skipped_epoch R s := by
+  unfold Conjunct.no_quorum_can_adopt_a_skipped_epoch
   unfold_initial i <;> automatic
 
 theorem initially.ACKEPOCH_reports_the_adopted_epochs :
@@ -542,12 +590,18 @@ theorem initially.all : Invariant R s :=
     initial_history_is_committed := initially.initial_history_is_committed a i
     committed_is_a_prefix := initially.committed_is_a_prefix a i
     committer := initially.committer a i
-    later_epochs_contain_choosable_transactions := initially.later_epochs_contain_choosable_transactions a i
+    later_epochs_start_with_kept_transactions := initially.later_epochs_start_with_kept_transactions a i
+    omission_extends_to_earlier_epochs := initially.omission_extends_to_earlier_epochs a i
+    an_epoch_that_starts_late_is_skipped := initially.an_epoch_that_starts_late_is_skipped a i
+    an_epoch_with_omissions_has_started_or_is_skipped := initially.an_epoch_with_omissions_has_started_or_is_skipped a i
+    the_initial_history_is_kept := initially.the_initial_history_is_kept a i
     discarded_transactions_never_reappear := initially.discarded_transactions_never_reappear a i
-    acknowledging_servers_report_choosable_transactions := initially.acknowledging_servers_report_choosable_transactions a i
-    servers_in_later_epochs_report_choosable_transactions := initially.servers_in_later_epochs_report_choosable_transactions a i
-    acknowledging_servers_store_choosable_transactions := initially.acknowledging_servers_store_choosable_transactions a i
-    servers_in_later_epochs_store_choosable_transactions := initially.servers_in_later_epochs_store_choosable_transactions a i
+    acknowledging_servers_report_kept_transactions := initially.acknowledging_servers_report_kept_transactions a i
+    servers_in_later_epochs_report_kept_transactions := initially.servers_in_later_epochs_report_kept_transactions a i
+    acknowledging_servers_store_kept_transactions := initially.acknowledging_servers_store_kept_transactions a i
+    servers_in_later_epochs_store_kept_transactions := initially.servers_in_later_epochs_store_kept_transactions a i
+    established_epochs_are_not_skipped := initially.established_epochs_are_not_skipped a i
+    committed_transactions_are_kept := initially.committed_transactions_are_kept a i
     later_epochs_contain_committed_transactions := initially.later_epochs_contain_committed_transactions a i
     committed_transactions_form_one_sequence := initially.committed_transactions_form_one_sequence a i
     the_committed_sequence_has_no_gaps := initially.the_committed_sequence_has_no_gaps a i
@@ -560,6 +614,8 @@ theorem initially.all : Invariant R s :=
     past_deliveries_are_in_zxid_order := initially.past_deliveries_are_in_zxid_order a i
     broadcasts_are_the_proposals := initially.broadcasts_are_the_proposals a i
     primaries_deliver_first := initially.primaries_deliver_first a i
+    no_quorum_can_commit_an_omitted_proposal := initially.no_quorum_can_commit_an_omitted_proposal a i
+    no_quorum_can_adopt_a_skipped_epoch := initially.no_quorum_can_adopt_a_skipped_epoch a i
     ACKEPOCH_reports_the_adopted_epochs := initially.ACKEPOCH_reports_the_adopted_epochs a i
     a_candidate_has_not_started_its_epoch := initially.a_candidate_has_not_started_its_epoch a i
     a_leader_has_promised_its_epoch := initially.a_leader_has_promised_its_epoch a i

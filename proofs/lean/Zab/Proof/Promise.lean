@@ -141,59 +141,37 @@ theorem promise.adopted_implies_promised :
   clear a i h
   automatic
 
-theorem promise.later_epochs_contain_choosable_transactions :
-    Conjunct.later_epochs_contain_choosable_transactions R (promise.next R s server leader epoch) := by
-  dsimp only [Conjunct.later_epochs_contain_choosable_transactions, promise.next]
-  have := fun q (_ : Marked q) e f t => i.later_epochs_contain_choosable_transactions q e f t
-  intro q
-  have := mark q
-  clear a i h
-  automatic
-
-theorem promise.discarded_transactions_never_reappear :
-    Conjunct.discarded_transactions_never_reappear R (promise.next R s server leader epoch) := by
-  dsimp only [Conjunct.discarded_transactions_never_reappear, promise.next]
-  have := fun q (_ : Marked q) e f t => i.discarded_transactions_never_reappear q e f t
-  intro q
-  have := mark q
-  clear a i h
-  automatic
-
-theorem promise.acknowledging_servers_report_choosable_transactions :
-    Conjunct.acknowledging_servers_report_choosable_transactions R (promise.next R s server leader epoch) := by
-  dsimp only [Conjunct.acknowledging_servers_report_choosable_transactions, promise.next]
+theorem promise.acknowledging_servers_report_kept_transactions :
+    Conjunct.acknowledging_servers_report_kept_transactions R (promise.next R s server leader epoch) := by
+  dsimp only [Conjunct.acknowledging_servers_report_kept_transactions, promise.next]
   have := i.durable_implies_logged
-  have := fun q (_ : Marked q) n e f t => i.acknowledging_servers_report_choosable_transactions q n e f t
-  have := fun q (_ : Marked q) n e t => i.acknowledging_servers_store_choosable_transactions q n e t
-  intro q
-  have := mark q
+  have := i.acknowledging_servers_report_kept_transactions
+  have := i.acknowledging_servers_store_kept_transactions
   clear a i h
   automatic
 
-theorem promise.servers_in_later_epochs_report_choosable_transactions :
-    Conjunct.servers_in_later_epochs_report_choosable_transactions R (promise.next R s server leader epoch) := by
-  dsimp only [Conjunct.servers_in_later_epochs_report_choosable_transactions, promise.next]
+theorem promise.servers_in_later_epochs_report_kept_transactions :
+    Conjunct.servers_in_later_epochs_report_kept_transactions R (promise.next R s server leader epoch) := by
+  dsimp only [Conjunct.servers_in_later_epochs_report_kept_transactions, promise.next]
   have := i.durable_implies_logged
-  have := fun q (_ : Marked q) n e f g t => i.servers_in_later_epochs_report_choosable_transactions q n e f g t
-  have := fun q (_ : Marked q) n e f t => i.servers_in_later_epochs_store_choosable_transactions q n e f t
+  have := i.servers_in_later_epochs_report_kept_transactions
+  have := i.servers_in_later_epochs_store_kept_transactions
+  clear a i h
+  automatic
+
+theorem promise.no_quorum_can_commit_an_omitted_proposal :
+    Conjunct.no_quorum_can_commit_an_omitted_proposal R (promise.next R s server leader epoch) := by
+  dsimp only [Conjunct.no_quorum_can_commit_an_omitted_proposal, promise.next]
+  have := fun q (_ : Marked q) t => i.no_quorum_can_commit_an_omitted_proposal q t
   intro q
   have := mark q
   clear a i h
   automatic
 
-theorem promise.acknowledging_servers_store_choosable_transactions :
-    Conjunct.acknowledging_servers_store_choosable_transactions R (promise.next R s server leader epoch) := by
-  dsimp only [Conjunct.acknowledging_servers_store_choosable_transactions, promise.next]
-  have := fun q (_ : Marked q) n e t => i.acknowledging_servers_store_choosable_transactions q n e t
-  intro q
-  have := mark q
-  clear a i h
-  automatic
-
-theorem promise.servers_in_later_epochs_store_choosable_transactions :
-    Conjunct.servers_in_later_epochs_store_choosable_transactions R (promise.next R s server leader epoch) := by
-  dsimp only [Conjunct.servers_in_later_epochs_store_choosable_transactions, promise.next]
-  have := fun q (_ : Marked q) n e f t => i.servers_in_later_epochs_store_choosable_transactions q n e f t
+theorem promise.no_quorum_can_adopt_a_skipped_epoch :
+    Conjunct.no_quorum_can_adopt_a_skipped_epoch R (promise.next R s server leader epoch) := by
+  dsimp only [Conjunct.no_quorum_can_adopt_a_skipped_epoch, promise.next]
+  have := fun q (_ : Marked q) e => i.no_quorum_can_adopt_a_skipped_epoch q e
   intro q
   have := mark q
   clear a i h
@@ -337,12 +315,10 @@ theorem promise.all : Invariant R (promise.next R s server leader epoch) :=
     report_is_a_prefix := promise.report_is_a_prefix a i h
     a_report_is_at_least_as_recent_as_earlier_adopted_epochs := promise.a_report_is_at_least_as_recent_as_earlier_adopted_epochs a i h
     adopted_implies_promised := promise.adopted_implies_promised a i h
-    later_epochs_contain_choosable_transactions := promise.later_epochs_contain_choosable_transactions a i h
-    discarded_transactions_never_reappear := promise.discarded_transactions_never_reappear a i h
-    acknowledging_servers_report_choosable_transactions := promise.acknowledging_servers_report_choosable_transactions a i h
-    servers_in_later_epochs_report_choosable_transactions := promise.servers_in_later_epochs_report_choosable_transactions a i h
-    acknowledging_servers_store_choosable_transactions := promise.acknowledging_servers_store_choosable_transactions a i h
-    servers_in_later_epochs_store_choosable_transactions := promise.servers_in_later_epochs_store_choosable_transactions a i h
+    acknowledging_servers_report_kept_transactions := promise.acknowledging_servers_report_kept_transactions a i h
+    servers_in_later_epochs_report_kept_transactions := promise.servers_in_later_epochs_report_kept_transactions a i h
+    no_quorum_can_commit_an_omitted_proposal := promise.no_quorum_can_commit_an_omitted_proposal a i h
+    no_quorum_can_adopt_a_skipped_epoch := promise.no_quorum_can_adopt_a_skipped_epoch a i h
     ACKEPOCH_reports_the_adopted_epochs := promise.ACKEPOCH_reports_the_adopted_epochs a i h
     a_candidate_has_not_started_its_epoch := promise.a_candidate_has_not_started_its_epoch a i h
     a_leader_has_promised_its_epoch := promise.a_leader_has_promised_its_epoch a i h

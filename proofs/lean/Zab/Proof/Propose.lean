@@ -139,24 +139,22 @@ theorem propose.committed_is_a_prefix :
   clear a i h
   automatic
 
-theorem propose.later_epochs_contain_choosable_transactions :
-    Conjunct.later_epochs_contain_choosable_transactions R (propose.next R s epoch zxid) := by
-  dsimp only [Conjunct.later_epochs_contain_choosable_transactions, propose.next]
-  have := a.epoch_order_is_antisymmetric
-  have := a.origin_is_in_the_genesis_epoch
+theorem propose.later_epochs_start_with_kept_transactions :
+    Conjunct.later_epochs_start_with_kept_transactions R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.later_epochs_start_with_kept_transactions, propose.next]
+  have := i.later_epochs_start_with_kept_transactions
+  clear a i h
+  automatic
+
+theorem propose.the_initial_history_is_kept :
+    Conjunct.the_initial_history_is_kept R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.the_initial_history_is_kept, propose.next]
   have := a.only_origin_is_in_the_genesis_epoch
-  have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
+  have := h.the_epoch_is_established
   have := h.the_zxid_belongs_to_the_epoch
-  have := i.promisedTo_implies_promised
-  have := i.a_promise_excludes_lower_epochs
-  have := i.discovery_quorum
-  have := i.epoch_histories_are_well_formed
   have := i.epoch_histories_start_at_zxid_0_0
-  have := i.acknowledged_implies_adopted
-  have := fun q (_ : Marked q) e f t => i.later_epochs_contain_choosable_transactions q e f t
-  intro q
-  have := mark q
-  have := fun e (_ : s.started e) => mark (s.discoveryQuorum e)
+  have := i.established_implies_started
+  have := i.the_initial_history_is_kept
   clear a i h
   automatic
 
@@ -165,76 +163,31 @@ theorem propose.discarded_transactions_never_reappear :
   dsimp only [Conjunct.discarded_transactions_never_reappear, propose.next]
   have := a.epoch_order_is_antisymmetric
   have := h.the_zxid_belongs_to_the_epoch
-  have := fun q (_ : Marked q) e f t => i.discarded_transactions_never_reappear q e f t
-  intro q
-  have := mark q
+  have := i.discarded_transactions_never_reappear
   clear a i h
   automatic
 
-theorem propose.acknowledging_servers_report_choosable_transactions :
-    Conjunct.acknowledging_servers_report_choosable_transactions R (propose.next R s epoch zxid) := by
-  dsimp only [Conjunct.acknowledging_servers_report_choosable_transactions, propose.next]
+theorem propose.acknowledging_servers_report_kept_transactions :
+    Conjunct.acknowledging_servers_report_kept_transactions R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.acknowledging_servers_report_kept_transactions, propose.next]
   have := a.only_origin_is_in_the_genesis_epoch
-  have := h.the_zxid_belongs_to_the_epoch
-  have := i.origin_is_reported
-  have := i.acknowledged_implies_adopted
-  have := fun q (_ : Marked q) n e f t => i.acknowledging_servers_report_choosable_transactions q n e f t
-  intro q
-  have := mark q
-  clear a i h
-  automatic
-
-theorem propose.servers_in_later_epochs_report_choosable_transactions :
-    Conjunct.servers_in_later_epochs_report_choosable_transactions R (propose.next R s epoch zxid) := by
-  dsimp only [Conjunct.servers_in_later_epochs_report_choosable_transactions, propose.next]
-  intro q n e f g t
-  have ⟨k, _, _⟩ := a.quorums_intersect q (s.discoveryQuorum f)
-  have := i.servers_in_later_epochs_report_choosable_transactions q n e f g t
-  have := i.discovery_quorum k f
-  have := i.promisedTo_implies_promised k f (s.leaderOf f)
-  have := i.a_promise_excludes_lower_epochs k f e
-  have := i.adopted_implies_promised n f
-  have := i.acknowledged_implies_adopted k t
-  have := i.epoch_histories_start_at_zxid_0_0 e
-  have := h.the_zxid_extends_the_epoch_history t
-  have := h.the_zxid_belongs_to_the_epoch
-  have := a.genesis_is_the_least_epoch e
-  have := a.epoch_order_is_antisymmetric e f
-  have := a.only_origin_is_in_the_genesis_epoch t
-  automatic
-
-theorem propose.acknowledging_servers_store_choosable_transactions :
-    Conjunct.acknowledging_servers_store_choosable_transactions R (propose.next R s epoch zxid) := by
-  dsimp only [Conjunct.acknowledging_servers_store_choosable_transactions, propose.next]
-  have := a.only_origin_is_in_the_genesis_epoch
+  have := h.the_epoch_is_established
   have := h.the_zxid_belongs_to_the_epoch
   have := i.epoch_histories_start_at_zxid_0_0
-  have := i.acknowledged_implies_adopted
-  have := fun q (_ : Marked q) n e t => i.acknowledging_servers_store_choosable_transactions q n e t
-  intro q
-  have := mark q
+  have := i.established_implies_started
+  have := i.acknowledging_servers_report_kept_transactions
   clear a i h
   automatic
 
-theorem propose.servers_in_later_epochs_store_choosable_transactions :
-    Conjunct.servers_in_later_epochs_store_choosable_transactions R (propose.next R s epoch zxid) := by
-  dsimp only [Conjunct.servers_in_later_epochs_store_choosable_transactions, propose.next]
-  have := a.epoch_order_is_antisymmetric
-  have := a.origin_is_in_the_genesis_epoch
+theorem propose.acknowledging_servers_store_kept_transactions :
+    Conjunct.acknowledging_servers_store_kept_transactions R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.acknowledging_servers_store_kept_transactions, propose.next]
   have := a.only_origin_is_in_the_genesis_epoch
-  have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
+  have := h.the_epoch_is_established
   have := h.the_zxid_belongs_to_the_epoch
-  have := i.promisedTo_implies_promised
-  have := i.a_promise_excludes_lower_epochs
-  have := i.discovery_quorum
-  have := i.epoch_histories_are_well_formed
   have := i.epoch_histories_start_at_zxid_0_0
-  have := i.adopted_implies_promised
-  have := i.acknowledged_implies_adopted
-  have := fun q (_ : Marked q) n e f t => i.servers_in_later_epochs_store_choosable_transactions q n e f t
-  intro q
-  have := mark q
-  have := fun e (_ : s.started e) => mark (s.discoveryQuorum e)
+  have := i.established_implies_started
+  have := i.acknowledging_servers_store_kept_transactions
   clear a i h
   automatic
 
@@ -423,12 +376,11 @@ theorem propose.all : Invariant R (propose.next R s epoch zxid) :=
     committed_implies_established := propose.committed_implies_established a i h
     initial_history_is_committed := propose.initial_history_is_committed a i h
     committed_is_a_prefix := propose.committed_is_a_prefix a i h
-    later_epochs_contain_choosable_transactions := propose.later_epochs_contain_choosable_transactions a i h
+    later_epochs_start_with_kept_transactions := propose.later_epochs_start_with_kept_transactions a i h
+    the_initial_history_is_kept := propose.the_initial_history_is_kept a i h
     discarded_transactions_never_reappear := propose.discarded_transactions_never_reappear a i h
-    acknowledging_servers_report_choosable_transactions := propose.acknowledging_servers_report_choosable_transactions a i h
-    servers_in_later_epochs_report_choosable_transactions := propose.servers_in_later_epochs_report_choosable_transactions a i h
-    acknowledging_servers_store_choosable_transactions := propose.acknowledging_servers_store_choosable_transactions a i h
-    servers_in_later_epochs_store_choosable_transactions := propose.servers_in_later_epochs_store_choosable_transactions a i h
+    acknowledging_servers_report_kept_transactions := propose.acknowledging_servers_report_kept_transactions a i h
+    acknowledging_servers_store_kept_transactions := propose.acknowledging_servers_store_kept_transactions a i h
     later_epochs_contain_committed_transactions := propose.later_epochs_contain_committed_transactions a i h
     committed_transactions_form_one_sequence := propose.committed_transactions_form_one_sequence a i h
     the_committed_sequence_has_no_gaps := propose.the_committed_sequence_has_no_gaps a i h

@@ -52,14 +52,10 @@ theorem sendTrunc.the_learner_has_the_truncation_point :
   have := h.the_last_committed_zxid_up_to_that_of_the_learner
   have := sendTrunc.the_commit_point_ends_a_prefix a i h
   have := sendTrunc.the_last_zxid_of_the_learner_was_proposed a i h
-  have := i.epoch_histories_are_well_formed
   have := i.epoch_histories_agree_on_prefixes
   have := i.proposed_implies_established
-  have := i.adoption_quorum
-  have := i.initial_history_is_committed
-  have := fun q (_ : Marked q) e f t => i.discarded_transactions_never_reappear q e f t
-  have := i.later_epochs_contain_committed_transactions
-  have := fun e (_ : s.established e) => mark (s.adoptionQuorum e)
+  have := i.discarded_transactions_never_reappear
+  have := i.established_epochs_are_not_skipped
   clear a i h
   automatic
 

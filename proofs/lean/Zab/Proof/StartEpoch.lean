@@ -48,6 +48,74 @@ theorem startEpoch.no_quorum_member_with_the_same_epoch_has_a_later_zxid :
   clear a i h
   automatic
 
+theorem startEpoch.the_report_is_from_an_older_epoch :
+    s.started sourceLineage ∧ R.epochAtMost sourceLineage epoch ∧ sourceLineage ≠ epoch ∧ R.epochAtMost adoptedEpoch sourceLineage ∧ (∀ (t : Transaction), s.reported source epoch t → s.epochHistory sourceLineage t) := by
+  have := h.the_lineage_of_the_source
+  have := startEpoch.the_source_adopted_the_epoch_that_it_reports a i h
+  have := fun n e f => (i.reports_are_well_formed n e f R.origin).1
+  have := fun n e t => (i.reports_are_well_formed n e R.genesis t).2
+  have := i.a_reported_log_is_part_of_one_epoch_history
+  have := i.a_report_is_at_least_as_recent_as_earlier_adopted_epochs
+  clear a i h
+  automatic
+
+theorem startEpoch.the_report_has_the_kept_transactions_of_older_epochs :
+    ∀ (e : Epoch) (t : Transaction), R.epochAtMost e adoptedEpoch → e ≠ adoptedEpoch → ¬ s.omitted e t → s.reported source epoch t := by
+  have := h.the_lineage_of_the_source
+  have := startEpoch.the_source_adopted_the_epoch_that_it_reports a i h
+  have := fun n e f => (i.reports_are_well_formed n e f R.origin).1
+  have := fun n e t => (i.reports_are_well_formed n e R.genesis t).2
+  have := i.servers_in_later_epochs_report_kept_transactions
+  clear a i h
+  automatic
+
+theorem startEpoch.the_members_have_left_the_earlier_epochs :
+    ∀ (n : Node) (e : Epoch), R.member n quorum → R.epochAtMost e epoch → e ≠ epoch → s.left n e ∧ (s.adopted n e → R.epochAtMost e adoptedEpoch) := by
+  have := h.a_quorum_has_promised
+  have := startEpoch.no_quorum_member_adopted_a_later_epoch a i h
+  have := i.promisedTo_implies_promised
+  have := i.a_promise_excludes_lower_epochs
+  clear a i h
+  automatic
+
+theorem startEpoch.the_report_is_a_prefix_of_the_last_adopted_epoch :
+    ∀ (t : Transaction), s.epochHistory adoptedEpoch t → ¬ s.omitted adoptedEpoch t → R.atMost t zxid → s.reported source epoch t := by
+  have := h.the_lineage_of_the_source
+  have := h.the_last_zxid_of_the_source
+  have := startEpoch.the_report_is_from_an_older_epoch a i h
+  have := i.report_is_a_prefix
+  have := i.later_epochs_start_with_kept_transactions
+  clear a i h
+  automatic
+
+theorem startEpoch.a_member_reports_the_kept_transactions_that_it_acknowledged :
+    ∀ (n : Node) (e : Epoch) (t : Transaction), R.member n quorum → ((s.adopted n e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨ (R.epochOf t = e ∧ s.acknowledged n t)) → R.epochAtMost e epoch → e ≠ epoch → ¬ s.omitted e t → s.reported n epoch t ∧ s.adopted n e ∧ s.epochHistory e t := by
+  have := h.a_quorum_has_promised
+  have := i.promisedTo_implies_promised
+  have := i.acknowledged_implies_adopted
+  have := i.acknowledging_servers_report_kept_transactions
+  clear a i h
+  automatic
+
+theorem startEpoch.the_report_has_the_kept_transactions_that_a_member_acknowledged :
+    ∀ (n : Node) (e : Epoch) (t : Transaction), R.member n quorum → ((s.adopted n e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨ (R.epochOf t = e ∧ s.acknowledged n t)) → R.epochAtMost e epoch → e ≠ epoch → ¬ s.omitted e t → s.reported source epoch t := by
+  have := startEpoch.no_quorum_member_adopted_a_later_epoch a i h
+  have := startEpoch.no_quorum_member_with_the_same_epoch_has_a_later_zxid a i h
+  have := startEpoch.the_report_has_the_kept_transactions_of_older_epochs a i h
+  have := startEpoch.the_report_is_a_prefix_of_the_last_adopted_epoch a i h
+  have := startEpoch.a_member_reports_the_kept_transactions_that_it_acknowledged a i h
+  clear a i h
+  automatic
+
+theorem startEpoch.the_report_has_the_kept_initial_histories :
+    ∀ (e : Epoch) (t : Transaction), s.epochHistory e t → (R.epochOf t ≠ e ∨ e = R.genesis) → R.epochAtMost e adoptedEpoch → ¬ s.omitted e t → s.reported source epoch t := by
+  have := h.the_currentEpoch_of_the_source
+  have := startEpoch.the_report_has_the_kept_transactions_of_older_epochs a i h
+  have := i.acknowledging_servers_report_kept_transactions
+  have := i.ACKEPOCH_reports_the_adopted_epochs
+  clear a i h
+  automatic
+
 theorem startEpoch.the_epoch_is_new :
     ¬ s.started epoch := by
   have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
@@ -88,93 +156,32 @@ theorem startEpoch.the_new_epoch_has_no_transactions :
   clear a i h
   automatic
 
-theorem startEpoch.the_report_is_from_an_older_epoch :
-    s.started sourceLineage ∧ R.epochAtMost sourceLineage epoch ∧ sourceLineage ≠ epoch ∧ R.epochAtMost adoptedEpoch sourceLineage ∧ (∀ (t : Transaction), s.reported source epoch t → s.epochHistory sourceLineage t) := by
-  have := h.the_lineage_of_the_source
-  have := startEpoch.the_source_adopted_the_epoch_that_it_reports a i h
-  have := fun n e f => (i.reports_are_well_formed n e f R.origin).1
-  have := fun n e t => (i.reports_are_well_formed n e R.genesis t).2
-  have := i.a_reported_log_is_part_of_one_epoch_history
-  have := i.a_report_is_at_least_as_recent_as_earlier_adopted_epochs
-  clear a i h
-  automatic
-
-theorem startEpoch.no_quorum_can_adopt_an_epoch_between_the_last_adopted_one_and_the_new_one :
-    ∀ (q : Quorum) (e : Epoch), R.epochAtMost e epoch → e ≠ epoch → (∀ (k : Node), R.member k q → s.adopted k e ∨ ¬ s.left k e) → R.epochAtMost e adoptedEpoch := by
+theorem startEpoch.no_established_epoch_is_skipped :
+    ∀ (e : Epoch), s.established e → R.epochAtMost e epoch → e ≠ epoch → R.epochAtMost e adoptedEpoch := by
+  have := a.genesis_is_the_least_epoch
   have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
-  have := h.a_quorum_has_promised
   have := startEpoch.no_quorum_member_adopted_a_later_epoch a i h
-  have := i.promisedTo_implies_promised
-  have := i.a_promise_excludes_lower_epochs
-  intro q
+  have := i.adoption_quorum
   have := mark quorum
-  have := mark q
+  have := fun e (_ : s.established e) => mark (s.adoptionQuorum e)
   clear a i h
   automatic
 
-theorem startEpoch.choosable_implies_adoptable :
-    ∀ (q : Quorum) (e : Epoch) (t : Transaction), s.epochHistory e t → (∀ (k : Node), R.member k q → ((s.adopted k e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨ (R.epochOf t = e ∧ s.acknowledged k t)) ∨ ¬ s.left k e) → ∀ (k : Node), R.member k q → s.adopted k e ∨ ¬ s.left k e := by
-  have := i.acknowledged_implies_adopted
+theorem startEpoch.the_report_has_all_earlier_commits :
+    ∀ (e : Epoch) (t : Transaction), s.committedIn e t → R.epochAtMost e epoch → e ≠ epoch → s.reported source epoch t := by
+  intro e t committed atMost differs
+  have ⟨established, _, _⟩ := i.committed_implies_established e t committed
+  have ⟨k, _, _⟩ := a.quorums_intersect quorum (s.commitQuorum t)
+  have := i.commit_quorum k e t committed
+  have := i.committed_transactions_are_kept e t committed
+  have := startEpoch.no_established_epoch_is_skipped a i h e established atMost differs
+  have := startEpoch.the_report_has_the_kept_initial_histories a i h e t
+  have := startEpoch.the_report_has_the_kept_transactions_that_a_member_acknowledged a i h k e t
   clear a i h
-  automatic
-
-theorem startEpoch.the_chosen_log_has_the_choosable_transactions_of_older_epochs :
-    ∀ (q : Quorum) (e : Epoch) (t : Transaction), R.epochAtMost e adoptedEpoch → e ≠ adoptedEpoch → s.epochHistory e t → (∀ (k : Node), R.member k q → ((s.adopted k e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨ (R.epochOf t = e ∧ s.acknowledged k t)) ∨ ¬ s.left k e) → s.reported source epoch t := by
-  have := h.the_last_zxid_of_the_source
-  have := startEpoch.the_source_adopted_the_epoch_that_it_reports a i h
-  have := i.epoch_histories_are_well_formed
-  have := fun n e f => (i.reports_are_well_formed n e f R.origin).1
-  have := fun n e t => (i.reports_are_well_formed n e R.genesis t).2
-  have := fun q (_ : Marked q) n e f g t => i.servers_in_later_epochs_report_choosable_transactions q n e f g t
-  intro q
-  have := mark quorum
-  have := mark q
-  clear a i h
-  automatic
-
-theorem startEpoch.the_chosen_log_ends_at_or_after_the_choosable_transactions_of_its_epoch :
-    ∀ (q : Quorum) (t : Transaction), s.epochHistory adoptedEpoch t → (∀ (k : Node), R.member k q → ((s.adopted k adoptedEpoch ∧ s.epochHistory adoptedEpoch t ∧ (R.epochOf t ≠ adoptedEpoch ∨ adoptedEpoch = R.genesis)) ∨ (R.epochOf t = adoptedEpoch ∧ s.acknowledged k t)) ∨ ¬ s.left k adoptedEpoch) → R.atMost t zxid := by
-  have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
-  have := h.a_quorum_has_promised
-  have := startEpoch.the_source_adopted_the_epoch_that_it_reports a i h
-  have := startEpoch.no_quorum_member_with_the_same_epoch_has_a_later_zxid a i h
-  have := i.promisedTo_implies_promised
-  have := i.a_promise_excludes_lower_epochs
-  have := i.epoch_histories_are_well_formed
-  have := i.acknowledged_implies_adopted
-  have := fun q (_ : Marked q) n e f t => i.acknowledging_servers_report_choosable_transactions q n e f t
-  intro q
-  have := mark quorum
-  have := mark q
-  clear a i h
-  automatic
-
-theorem startEpoch.the_chosen_log_has_the_choosable_transactions_of_its_own_epoch :
-    ∀ (q : Quorum) (t : Transaction), s.epochHistory adoptedEpoch t → (∀ (k : Node), R.member k q → ((s.adopted k adoptedEpoch ∧ s.epochHistory adoptedEpoch t ∧ (R.epochOf t ≠ adoptedEpoch ∨ adoptedEpoch = R.genesis)) ∨ (R.epochOf t = adoptedEpoch ∧ s.acknowledged k t)) ∨ ¬ s.left k adoptedEpoch) → s.reported source epoch t := by
-  have := h.the_lineage_of_the_source
-  have := h.the_last_zxid_of_the_source
-  have := startEpoch.the_report_is_from_an_older_epoch a i h
-  have := fun q (_ : Marked q) t => startEpoch.the_chosen_log_ends_at_or_after_the_choosable_transactions_of_its_epoch a i h q t
-  have := i.epoch_histories_are_well_formed
-  have := i.report_is_a_prefix
-  have := fun q (_ : Marked q) e f t => i.later_epochs_contain_choosable_transactions q e f t
-  intro q
-  have := mark quorum
-  have := mark q
-  clear a i h
-  automatic
-
-theorem startEpoch.choosable_implies_reported :
-    ∀ (q : Quorum) (e : Epoch) (t : Transaction), R.epochAtMost e epoch → e ≠ epoch → s.epochHistory e t → (∀ (k : Node), R.member k q → ((s.adopted k e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨ (R.epochOf t = e ∧ s.acknowledged k t)) ∨ ¬ s.left k e) → s.reported source epoch t := by
-  intro q e t atMost differs inHistory choosable
-  have adoptable := startEpoch.choosable_implies_adoptable a i h q e t inHistory choosable
-  have := startEpoch.no_quorum_can_adopt_an_epoch_between_the_last_adopted_one_and_the_new_one a i h q e
-  have := startEpoch.the_chosen_log_has_the_choosable_transactions_of_its_own_epoch a i h q t
-  have := startEpoch.the_chosen_log_has_the_choosable_transactions_of_older_epochs a i h q e t
   automatic
 
 theorem startEpoch.the_report_has_no_discarded_transactions :
-    ∀ (q : Quorum) (e : Epoch) (t : Transaction), s.started e → R.epochAtMost e epoch → e ≠ epoch → s.reported source epoch t → R.epochAtMost (R.epochOf t) e → R.epochOf t ≠ e → (∀ (k : Node), R.member k q → s.adopted k e ∨ ¬ s.left k e) → s.epochHistory e t := by
+    ∀ (e : Epoch) (t : Transaction), R.epochAtMost e adoptedEpoch → s.reported source epoch t → R.epochAtMost (R.epochOf t) e → R.epochOf t ≠ e → ¬ s.skipped e → s.epochHistory e t := by
   have := a.epoch_order_is_transitive
   have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
   have := h.a_quorum_has_promised
@@ -182,43 +189,8 @@ theorem startEpoch.the_report_has_no_discarded_transactions :
   have := startEpoch.the_report_is_from_an_older_epoch a i h
   have := i.promisedTo_implies_promised
   have := i.a_promise_excludes_lower_epochs
-  have := fun q (_ : Marked q) e f t => i.discarded_transactions_never_reappear q e f t
-  intro q
+  have := i.discarded_transactions_never_reappear
   have := mark quorum
-  have := mark q
-  clear a i h
-  automatic
-
-theorem startEpoch.committed_implies_choosable :
-    ∀ (e : Epoch) (t : Transaction), s.committedIn e t → e ≠ R.genesis → (s.epochHistory e t ∧ (∀ (k : Node), R.member k (s.adoptionQuorum e) → ((s.adopted k e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨ (R.epochOf t = e ∧ s.acknowledged k t)) ∨ ¬ s.left k e)) ∨ (s.epochHistory e t ∧ (∀ (k : Node), R.member k (s.commitQuorum t) → ((s.adopted k e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨ (R.epochOf t = e ∧ s.acknowledged k t)) ∨ ¬ s.left k e)) := by
-  have := i.adoption_quorum
-  have := i.commit_quorum
-  have := i.committed_implies_established
-  clear a i h
-  automatic
-
-theorem startEpoch.later_discovery_quorums_have_promised_a_higher_epoch :
-    ∀ (n : Node) (e : Epoch), s.started e → R.epochAtMost epoch e → epoch ≠ e → R.member n (s.discoveryQuorum e) → s.left n epoch := by
-  have := a.epoch_order_is_antisymmetric
-  have := a.epoch_order_is_transitive
-  have := a.origin_is_in_the_genesis_epoch
-  have := startEpoch.the_report_is_from_an_older_epoch a i h
-  have := i.promisedTo_implies_promised
-  have := i.a_promise_excludes_lower_epochs
-  have := i.discovery_quorum
-  have := i.epoch_histories_are_well_formed
-  have := i.epoch_histories_start_at_zxid_0_0
-  clear a i h
-  automatic
-
-theorem startEpoch.once_a_later_epoch_starts_no_quorum_remains_in_this_epoch :
-    ∀ (q : Quorum) (e : Epoch), s.started e → R.epochAtMost epoch e → epoch ≠ e → ¬ (∀ (k : Node), R.member k q → ¬ s.left k epoch) := by
-  have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
-  have := startEpoch.later_discovery_quorums_have_promised_a_higher_epoch a i h
-  intro q
-  have := mark quorum
-  have := mark q
-  have := fun e (_ : s.started e) => mark (s.discoveryQuorum e)
   clear a i h
   automatic
 
@@ -387,111 +359,125 @@ theorem startEpoch.committed_is_a_prefix :
   clear a i h
   automatic
 
-theorem startEpoch.later_epochs_contain_choosable_transactions :
-    Conjunct.later_epochs_contain_choosable_transactions R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
-  dsimp only [Conjunct.later_epochs_contain_choosable_transactions, startEpoch.next]
-  have := startEpoch.the_new_epoch_has_no_state a i h
+theorem startEpoch.later_epochs_start_with_kept_transactions :
+    Conjunct.later_epochs_start_with_kept_transactions R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.later_epochs_start_with_kept_transactions, startEpoch.next]
+  have := startEpoch.the_report_is_from_an_older_epoch a i h
   have := startEpoch.the_new_epoch_has_no_transactions a i h
-  have := fun q (_ : Marked q) e t => startEpoch.choosable_implies_reported a i h q e t
-  have := fun q (_ : Marked q) e => startEpoch.once_a_later_epoch_starts_no_quorum_remains_in_this_epoch a i h q e
-  have := fun q (_ : Marked q) e f t => i.later_epochs_contain_choosable_transactions q e f t
-  intro q
-  have := mark quorum
-  have := mark q
+  have := i.later_epochs_start_with_kept_transactions
+  clear a i h
+  automatic
+
+theorem startEpoch.omission_extends_to_earlier_epochs :
+    Conjunct.omission_extends_to_earlier_epochs R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.omission_extends_to_earlier_epochs, startEpoch.next]
+  have := a.epoch_order_is_antisymmetric
+  have := a.epoch_order_is_transitive
+  have := i.omission_extends_to_earlier_epochs
+  clear a i h
+  automatic
+
+theorem startEpoch.an_epoch_that_starts_late_is_skipped :
+    Conjunct.an_epoch_that_starts_late_is_skipped R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.an_epoch_that_starts_late_is_skipped, startEpoch.next]
+  have := a.epoch_order_is_transitive
+  have := a.epoch_order_is_total
+  have := startEpoch.the_report_is_from_an_older_epoch a i h
+  have := i.an_epoch_that_starts_late_is_skipped
+  clear a i h
+  automatic
+
+theorem startEpoch.an_epoch_with_omissions_has_started_or_is_skipped :
+    Conjunct.an_epoch_with_omissions_has_started_or_is_skipped R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.an_epoch_with_omissions_has_started_or_is_skipped, startEpoch.next]
+  have := a.epoch_order_is_transitive
+  have := a.epoch_order_is_total
+  have := h.the_last_zxid_of_the_source
+  have := startEpoch.the_report_is_from_an_older_epoch a i h
+  have := startEpoch.the_report_has_the_kept_transactions_of_older_epochs a i h
+  have := startEpoch.the_new_epoch_has_no_state a i h
+  have := startEpoch.no_established_epoch_is_skipped a i h
+  have := startEpoch.the_report_has_no_discarded_transactions a i h
+  have := i.epoch_histories_are_well_formed
+  have := i.epoch_histories_agree_on_prefixes
+  have := i.proposed_implies_established
+  have := i.an_epoch_with_omissions_has_started_or_is_skipped
+  clear a i h
+  automatic
+
+theorem startEpoch.the_initial_history_is_kept :
+    Conjunct.the_initial_history_is_kept R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.the_initial_history_is_kept, startEpoch.next]
+  have := a.epoch_order_is_total
+  have := startEpoch.the_report_has_the_kept_initial_histories a i h
+  have := startEpoch.the_epoch_is_new a i h
+  have := i.an_epoch_with_omissions_has_started_or_is_skipped
+  have := i.the_initial_history_is_kept
   clear a i h
   automatic
 
 theorem startEpoch.discarded_transactions_never_reappear :
     Conjunct.discarded_transactions_never_reappear R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
   dsimp only [Conjunct.discarded_transactions_never_reappear, startEpoch.next]
-  have := startEpoch.the_epoch_is_new a i h
-  have := fun q (_ : Marked q) e t => startEpoch.the_report_has_no_discarded_transactions a i h q e t
-  have := fun q (_ : Marked q) e => startEpoch.once_a_later_epoch_starts_no_quorum_remains_in_this_epoch a i h q e
-  have := i.genesis
-  have := i.adopted_implies_promised
-  have := fun q (_ : Marked q) e f t => i.discarded_transactions_never_reappear q e f t
-  intro q
-  have := mark quorum
-  have := mark q
-  clear a i h
-  automatic
-
-theorem startEpoch.acknowledging_servers_report_choosable_transactions :
-    Conjunct.acknowledging_servers_report_choosable_transactions R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
-  dsimp only [Conjunct.acknowledging_servers_report_choosable_transactions, startEpoch.next]
+  have := a.epoch_order_is_total
   have := startEpoch.the_new_epoch_has_no_state a i h
-  have := startEpoch.the_new_epoch_has_no_transactions a i h
-  have := fun q (_ : Marked q) n e f t => i.acknowledging_servers_report_choosable_transactions q n e f t
-  intro q
-  have := mark quorum
-  have := mark q
+  have := startEpoch.the_report_has_no_discarded_transactions a i h
+  have := i.discarded_transactions_never_reappear
   clear a i h
   automatic
 
-theorem startEpoch.servers_in_later_epochs_report_choosable_transactions :
-    Conjunct.servers_in_later_epochs_report_choosable_transactions R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
-  dsimp only [Conjunct.servers_in_later_epochs_report_choosable_transactions, startEpoch.next]
-  have := startEpoch.the_epoch_is_new a i h
-  have := startEpoch.the_new_epoch_has_no_transactions a i h
-  have := fun q (_ : Marked q) e => startEpoch.once_a_later_epoch_starts_no_quorum_remains_in_this_epoch a i h q e
-  have := i.genesis
-  have := i.adopted_implies_promised
-  have := fun q (_ : Marked q) n e f g t => i.servers_in_later_epochs_report_choosable_transactions q n e f g t
-  intro q
-  have := mark quorum
-  have := mark q
+theorem startEpoch.acknowledging_servers_report_kept_transactions :
+    Conjunct.acknowledging_servers_report_kept_transactions R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.acknowledging_servers_report_kept_transactions, startEpoch.next]
+  have := startEpoch.the_new_epoch_has_no_state a i h
+  have := i.acknowledging_servers_report_kept_transactions
   clear a i h
   automatic
 
-theorem startEpoch.acknowledging_servers_store_choosable_transactions :
-    Conjunct.acknowledging_servers_store_choosable_transactions R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
-  dsimp only [Conjunct.acknowledging_servers_store_choosable_transactions, startEpoch.next]
-  have := startEpoch.the_epoch_is_new a i h
-  have := i.genesis
-  have := i.adopted_implies_promised
-  have := i.acknowledged_implies_adopted
-  have := fun q (_ : Marked q) n e t => i.acknowledging_servers_store_choosable_transactions q n e t
-  intro q
-  have := mark quorum
-  have := mark q
+theorem startEpoch.servers_in_later_epochs_report_kept_transactions :
+    Conjunct.servers_in_later_epochs_report_kept_transactions R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.servers_in_later_epochs_report_kept_transactions, startEpoch.next]
+  have := i.servers_in_later_epochs_report_kept_transactions
   clear a i h
   automatic
 
-theorem startEpoch.servers_in_later_epochs_store_choosable_transactions :
-    Conjunct.servers_in_later_epochs_store_choosable_transactions R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
-  dsimp only [Conjunct.servers_in_later_epochs_store_choosable_transactions, startEpoch.next]
-  have := startEpoch.the_epoch_is_new a i h
-  have := startEpoch.the_new_epoch_has_no_transactions a i h
-  have := fun q (_ : Marked q) e => startEpoch.once_a_later_epoch_starts_no_quorum_remains_in_this_epoch a i h q e
-  have := i.genesis
-  have := i.adopted_implies_promised
-  have := fun q (_ : Marked q) n e f t => i.servers_in_later_epochs_store_choosable_transactions q n e f t
-  intro q
-  have := mark quorum
-  have := mark q
+theorem startEpoch.acknowledging_servers_store_kept_transactions :
+    Conjunct.acknowledging_servers_store_kept_transactions R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.acknowledging_servers_store_kept_transactions, startEpoch.next]
+  have := startEpoch.the_new_epoch_has_no_state a i h
+  have := i.acknowledging_servers_store_kept_transactions
+  clear a i h
+  automatic
+
+theorem startEpoch.servers_in_later_epochs_store_kept_transactions :
+    Conjunct.servers_in_later_epochs_store_kept_transactions R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.servers_in_later_epochs_store_kept_transactions, startEpoch.next]
+  have := i.servers_in_later_epochs_store_kept_transactions
+  clear a i h
+  automatic
+
+theorem startEpoch.established_epochs_are_not_skipped :
+    Conjunct.established_epochs_are_not_skipped R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.established_epochs_are_not_skipped, startEpoch.next]
+  have := a.epoch_order_is_antisymmetric
+  have := startEpoch.no_established_epoch_is_skipped a i h
+  have := i.established_epochs_are_not_skipped
+  clear a i h
+  automatic
+
+theorem startEpoch.committed_transactions_are_kept :
+    Conjunct.committed_transactions_are_kept R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.committed_transactions_are_kept, startEpoch.next]
+  have := startEpoch.the_report_has_all_earlier_commits a i h
+  have := i.committed_transactions_are_kept
   clear a i h
   automatic
 
 theorem startEpoch.later_epochs_contain_committed_transactions :
     Conjunct.later_epochs_contain_committed_transactions R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
   dsimp only [Conjunct.later_epochs_contain_committed_transactions, startEpoch.next]
-  have := a.epoch_order_is_antisymmetric
-  have := a.origin_is_in_the_genesis_epoch
-  have := a.only_origin_is_in_the_genesis_epoch
-  have := h.the_last_zxid_of_the_source
-  have := fun q (_ : Marked q) e t => startEpoch.choosable_implies_reported a i h q e t
-  have := startEpoch.committed_implies_choosable a i h
-  have := i.epoch_histories_are_well_formed
-  have := i.epoch_histories_start_at_zxid_0_0
-  have := fun n e f => (i.reports_are_well_formed n e f R.origin).1
-  have := fun n e t => (i.reports_are_well_formed n e R.genesis t).2
-  have := i.origin_is_reported
-  have := i.committed_implies_established
+  have := startEpoch.the_report_has_all_earlier_commits a i h
   have := i.later_epochs_contain_committed_transactions
-  have := i.committed_implies_proposed
-  have := mark quorum
-  have := fun e (_ : s.established e) => mark (s.adoptionQuorum e)
-  have := fun e t (_ : s.committedIn e t) => mark (s.commitQuorum t)
   clear a i h
   automatic
 
@@ -530,8 +516,8 @@ theorem startEpoch.committed_implies_proposed :
 theorem startEpoch.broadcasts_are_the_proposals :
     Conjunct.broadcasts_are_the_proposals R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
   dsimp only [Conjunct.broadcasts_are_the_proposals, startEpoch.next]
-  have := startEpoch.the_new_epoch_has_no_transactions a i h
   have := startEpoch.the_report_is_from_an_older_epoch a i h
+  have := startEpoch.the_new_epoch_has_no_transactions a i h
   have := i.broadcasts_are_the_proposals
   clear a i h
   automatic
@@ -543,6 +529,32 @@ theorem startEpoch.primaries_deliver_first :
   have := startEpoch.the_report_is_from_an_older_epoch a i h
   have := i.epoch_histories_are_well_formed
   have := i.primaries_deliver_first
+  clear a i h
+  automatic
+
+theorem startEpoch.no_quorum_can_commit_an_omitted_proposal :
+    Conjunct.no_quorum_can_commit_an_omitted_proposal R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.no_quorum_can_commit_an_omitted_proposal, startEpoch.next]
+  have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
+  have := startEpoch.the_members_have_left_the_earlier_epochs a i h
+  have := startEpoch.the_report_has_the_kept_transactions_that_a_member_acknowledged a i h
+  have := fun q (_ : Marked q) t => i.no_quorum_can_commit_an_omitted_proposal q t
+  intro q
+  have := mark quorum
+  have := mark q
+  clear a i h
+  automatic
+
+theorem startEpoch.no_quorum_can_adopt_a_skipped_epoch :
+    Conjunct.no_quorum_can_adopt_a_skipped_epoch R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+  dsimp only [Conjunct.no_quorum_can_adopt_a_skipped_epoch, startEpoch.next]
+  have := a.epoch_order_is_antisymmetric
+  have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
+  have := startEpoch.the_members_have_left_the_earlier_epochs a i h
+  have := fun q (_ : Marked q) e => i.no_quorum_can_adopt_a_skipped_epoch q e
+  intro q
+  have := mark quorum
+  have := mark q
   clear a i h
   automatic
 
@@ -690,12 +702,18 @@ theorem startEpoch.all : Invariant R (startEpoch.next R s leader epoch quorum so
     committed_implies_established := startEpoch.committed_implies_established a i h
     initial_history_is_committed := startEpoch.initial_history_is_committed a i h
     committed_is_a_prefix := startEpoch.committed_is_a_prefix a i h
-    later_epochs_contain_choosable_transactions := startEpoch.later_epochs_contain_choosable_transactions a i h
+    later_epochs_start_with_kept_transactions := startEpoch.later_epochs_start_with_kept_transactions a i h
+    omission_extends_to_earlier_epochs := startEpoch.omission_extends_to_earlier_epochs a i h
+    an_epoch_that_starts_late_is_skipped := startEpoch.an_epoch_that_starts_late_is_skipped a i h
+    an_epoch_with_omissions_has_started_or_is_skipped := startEpoch.an_epoch_with_omissions_has_started_or_is_skipped a i h
+    the_initial_history_is_kept := startEpoch.the_initial_history_is_kept a i h
     discarded_transactions_never_reappear := startEpoch.discarded_transactions_never_reappear a i h
-    acknowledging_servers_report_choosable_transactions := startEpoch.acknowledging_servers_report_choosable_transactions a i h
-    servers_in_later_epochs_report_choosable_transactions := startEpoch.servers_in_later_epochs_report_choosable_transactions a i h
-    acknowledging_servers_store_choosable_transactions := startEpoch.acknowledging_servers_store_choosable_transactions a i h
-    servers_in_later_epochs_store_choosable_transactions := startEpoch.servers_in_later_epochs_store_choosable_transactions a i h
+    acknowledging_servers_report_kept_transactions := startEpoch.acknowledging_servers_report_kept_transactions a i h
+    servers_in_later_epochs_report_kept_transactions := startEpoch.servers_in_later_epochs_report_kept_transactions a i h
+    acknowledging_servers_store_kept_transactions := startEpoch.acknowledging_servers_store_kept_transactions a i h
+    servers_in_later_epochs_store_kept_transactions := startEpoch.servers_in_later_epochs_store_kept_transactions a i h
+    established_epochs_are_not_skipped := startEpoch.established_epochs_are_not_skipped a i h
+    committed_transactions_are_kept := startEpoch.committed_transactions_are_kept a i h
     later_epochs_contain_committed_transactions := startEpoch.later_epochs_contain_committed_transactions a i h
     committed_transactions_form_one_sequence := startEpoch.committed_transactions_form_one_sequence a i h
     the_committed_sequence_has_no_gaps := startEpoch.the_committed_sequence_has_no_gaps a i h
@@ -703,6 +721,8 @@ theorem startEpoch.all : Invariant R (startEpoch.next R s leader epoch quorum so
     committed_implies_proposed := startEpoch.committed_implies_proposed a i h
     broadcasts_are_the_proposals := startEpoch.broadcasts_are_the_proposals a i h
     primaries_deliver_first := startEpoch.primaries_deliver_first a i h
+    no_quorum_can_commit_an_omitted_proposal := startEpoch.no_quorum_can_commit_an_omitted_proposal a i h
+    no_quorum_can_adopt_a_skipped_epoch := startEpoch.no_quorum_can_adopt_a_skipped_epoch a i h
     a_candidate_has_not_started_its_epoch := startEpoch.a_candidate_has_not_started_its_epoch a i h
     a_leader_has_promised_its_epoch := startEpoch.a_leader_has_promised_its_epoch a i h
     a_zxid_determines_the_log_before_it := startEpoch.a_zxid_determines_the_log_before_it a i h

@@ -9,7 +9,6 @@ import { captureOutput } from '../../../support/run-command.js'
 
 /** The time limit only detects hangs. */
 const FLAGS: Flags = {
-  system: 'protocol',
   engine: 'npm',
   jobs: 1,
   seed: 0,
@@ -21,7 +20,7 @@ const FLAGS: Flags = {
 
 /** Returns the exit code and the report. */
 export const proveAsJson = async (subject: Subject, flags: Partial<Flags> = {}) => {
-  const { status, stdout } = await captureOutput(() => prove({ ...FLAGS, ...flags }, subject))
+  const { status, stdout } = await captureOutput(() => prove({ ...FLAGS, ...flags }, [subject]))
   const json: unknown = JSON.parse(stdout)
   return { status, json }
 }

@@ -17,25 +17,12 @@ beforeAll(addLeanToPath)
 /** A whole proof takes minutes, and it shares the machine with other tests. */
 const PROOF_TIMEOUT_MS = 1_800_000
 
-/** Checks a whole proof, which must succeed, and returns the standard output. */
-const prove = (...args: readonly string[]): string => {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [...PROVE, ...args], { encoding: 'utf8' })
-  expect(status, `${stdout}${stderr}`).toBe(0)
-  return stdout
-}
-
-it('prints the theorems and their axioms as proofs/README.md shows them', { timeout: PROOF_TIMEOUT_MS }, () => {
+it('prints the theorems of both systems as proofs/README.md shows them', { timeout: PROOF_TIMEOUT_MS }, () => {
   const documented = readFileSync(join(ROOT, 'proofs/README.md'), 'utf8').match(/(?<=```text\n)Zab\.[^`]+/g) ?? []
-  expect(documented[0]).toMatch(/^Zab\.safe /)
-  const stdout = prove()
+  expect(documented.slice(0, 2).map((text) => text.split(' ')[0])).toEqual(['Zab.safe', 'Zab.Abstract.safe'])
+  const { status, stdout, stderr } = spawnSync(process.execPath, PROVE, { encoding: 'utf8' })
+  expect(status, `${stdout}${stderr}`).toBe(0)
   for (const text of documented) expect(stdout).toContain(text)
-})
-
-it('proves the abstract system safe under another name', { timeout: PROOF_TIMEOUT_MS }, () => {
-  expect(JSON.parse(prove('--system', 'abstract', '--json'))).toMatchObject({
-    proved: true,
-    theorems: [{ name: 'Zab.Abstract.safe' }],
-  })
 })
 
 it('names the pinned version and exits with 2 if Lean is missing', () => {

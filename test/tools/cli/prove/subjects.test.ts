@@ -7,6 +7,7 @@ import { ownEpoch, zxid } from '../../../../spec/protocol/action.js'
 import { leaderOf, log } from '../../../../spec/protocol/symbols.js'
 import type { Subject } from '../../../../tools/cli/prove/subjects.js'
 import { subjectOf, subjects } from '../../../../tools/cli/prove/subjects.js'
+import { reconfigurationFaults } from '../../../proofs/induction/reconfiguration-faults.js'
 import { changeGuards, proveAsJson, without } from './harness.js'
 
 it.each(['protocol', 'abstract'] as const)(
@@ -71,6 +72,10 @@ describe('the proof of the abstract system', () => {
     )
     return expectRefuted(variant({ system: { ...abstractProof.system, actions } }), action, conjunct)
   })
+
+  it.each(reconfigurationFaults)('fails for the fault $name, at $breaks', ({ system, action, breaks }) =>
+    expectRefuted(variant({ system }), action, breaks),
+  )
 
   it('fails for a property if the invariant lacks a conjunct that it needs', () => {
     const invariant = abstractProof.invariant.filter(({ name }) => name !== 'past deliveries are committed')
