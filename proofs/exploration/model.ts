@@ -44,7 +44,7 @@ export const makeModel = (setting: ModelOptions): Model => {
     width: layout.width,
     initial: initialState(ensemble),
     successors: (state, visit) => successors(ensemble, state, visit),
-    transitionsFrom: (state) => transitionsFrom(ensemble, state),
+    transitionsFrom: (state) => transitionsOf(ensemble, (visit) => successors(ensemble, state, visit)),
     budgetOf: (state) => state[layout.budget] ?? 0,
     canonicalize,
     permute: (transition, permutation) => permuteTransition(transition, imagesOf(permutation)),
@@ -71,18 +71,21 @@ const hooksOf = (reductions: Reductions, system: CheckedSystem): Parameters<type
 })
 
 /**
- * Returns, for each successor of the state, the transitions that lead to it. A successor can take several, because
- * reductions merge steps. The search itself does not record transitions, so this repeats the expansion with recording
- * on.
+ * Returns, for each successor that `expand` visits, the transitions that lead to it. A successor can take several,
+ * because reductions merge steps. The search itself does not record transitions, so this repeats the expansion with
+ * recording on.
  */
-const transitionsFrom = (ensemble: EnsembleModel, state: State): readonly (readonly Transition[])[] => {
+export const transitionsOf = (
+  ensemble: EnsembleModel,
+  expand: (visit: () => void) => void,
+): readonly (readonly Transition[])[] => {
   const { channels, events, taken } = ensemble
   const found: (readonly Transition[])[] = []
   ensemble.isRecording = true
   const record = (): void => {
     found.push(taken.map((packed) => unpackTransition(packed, channels.itemOf, events.configurationOf)))
   }
-  successors(ensemble, state, record)
+  expand(record)
   ensemble.isRecording = false
   return found
 }

@@ -139,6 +139,12 @@ export const faults = {
   'incomplete server does not wait for enough reports': premises({ 'ELEC-10.allReported': () => true }),
   'incomplete server never becomes complete': patchCore(Core.staysIncomplete),
 
+  // --- progress
+  'leader waits for every voter': premises({
+    'SYNC-3.quorum': (systems, isIn) => systems.every((system) => votersOf(system).every(isIn)),
+  }),
+  'server never resends its vote': patchCore(Core.omitsResendTimer),
+
   // --- reconfiguration
   'commit uses only the old configuration': premises({ 'BCAST-5.quorum': oldQuorum }),
   'commit uses only the new configuration': premises({ 'BCAST-5.quorum': newQuorum }),

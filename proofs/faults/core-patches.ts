@@ -276,6 +276,13 @@ export const deliversWholeLog: CoreProgram = (config, before, event) => {
   return step(config, { ...before, role: { ...before.role, phase } }, event)
 }
 
+// --- progress
+
+/** Violates ELEC-11, so one lost notification can block an election. */
+export const omitsResendTimer = dropEffects(
+  (effect) => effect.kind === 'SetTimer' && effect.timer === 'election.resend',
+)
+
 // --- reconfiguration
 
 /** Sends the `lastSeen` configuration in NEWLEADER even if it is uncommitted. Apache ZooKeeper behaves this way. */

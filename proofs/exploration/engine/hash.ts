@@ -1,4 +1,4 @@
-/** Hashing and memoization. Hashes depend only on content, so they are the same in every run. */
+/** Hashing and memoization. Hashes depend only on their input, so they are the same in every run. */
 
 /**
  * Writes two independent 32-bit hashes of the text to `into[0]` and `into[1]`. Each is a multiply-and-shift hash. The
@@ -12,6 +12,21 @@ export const hashText = (text: string, into: Int32Array): void => {
     high = Math.imul(high ^ code, 0x85ebca6b)
     high ^= high >>> 13
     low = Math.imul(low ^ code, 0xcc9e2d51)
+    low ^= low >>> 15
+  }
+  into[0] = mix32(high)
+  into[1] = mix32(low)
+}
+
+/** Like `hashText`, but hashes a vector of integers. */
+export const hashVector = (vector: Int32Array, into: Int32Array): void => {
+  let high = 0x9e3779b9 | 0
+  let low = 0x7f4a7c15 | 0
+  for (let index = 0; index < vector.length; index += 1) {
+    const number = vector[index] ?? 0
+    high = Math.imul(high ^ number, 0x85ebca6b)
+    high ^= high >>> 13
+    low = Math.imul(low ^ number, 0xcc9e2d51)
     low ^= low >>> 15
   }
   into[0] = mix32(high)

@@ -44,7 +44,7 @@ export interface SearchResult<Transition, Violation> extends Progress {
 }
 
 /** Number of states to expand between calls to `shouldContinue`. */
-const STATES_PER_POLL = 2048
+export const STATES_PER_POLL = 2048
 
 /** Searches until it finds a violation, reaches a resource limit or has visited every reachable state. */
 export const search = <Transition, Violation>(

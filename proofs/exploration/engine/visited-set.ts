@@ -93,6 +93,10 @@ export const addVisited = (
   return state
 }
 
+/** Returns whether the set contains or subsumes the state. */
+export const hasVisited = (visited: VisitedSet, high: number, low: number, budget: number): boolean =>
+  findSlot(visited, high, low, budget) === NONE
+
 /** Returns the id of the state's parent, or `NONE` for the initial state. */
 export const parentOf = ({ records }: VisitedSet, state: number): number => records[RECORD_WIDTH * state + 2] ?? NONE
 /** Returns the index of the transition from the state's parent to the state. */

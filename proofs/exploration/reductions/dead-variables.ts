@@ -68,6 +68,7 @@ export const deadVariables: Readonly<Record<CheckedSystem, Projection | undefine
     },
   },
   ledger: undefined,
+  progress: undefined,
 }
 
 /** Removes the dead promises, reports and adoptions. Both systems have them. */

@@ -21,7 +21,7 @@ import type { EnabledActions } from './enabled.js'
 import { isLeader } from './enabled.js'
 import type { Violation } from '../../refinement/violation.js'
 
-type Successors = Visit<Violation>
+export type Successors = Visit<Violation>
 
 /** Calls `visit` with the result of each action that is enabled in `state`. */
 export const successors = (ensemble: EnsembleModel, state: State, visit: Successors): void => {
@@ -36,13 +36,18 @@ export const successors = (ensemble: EnsembleModel, state: State, visit: Success
     sync(ensemble, state, server, enabled, visit)
     crash(ensemble, state, server, enabled, visit)
     damage(ensemble, state, server, enabled, visit)
-    for (const other of servers) {
-      if (other === server) continue
-      // Receive from `other` as a learner (true), then as a leader (false).
-      receive(ensemble, state, server, other, true, visit)
-      receive(ensemble, state, server, other, false, visit)
-      if (hasElections) receiveNotification(ensemble, state, server, other, visit)
-    }
+    receiveAny(ensemble, state, server, visit)
+  }
+}
+
+/** Generates the arrivals from each of the server's incoming channels. */
+export const receiveAny = (ensemble: EnsembleModel, state: State, server: ServerId, visit: Successors): void => {
+  for (const other of ensemble.servers) {
+    if (other === server) continue
+    // Receive from `other` as a learner (true), then as a leader (false).
+    receive(ensemble, state, server, other, true, visit)
+    receive(ensemble, state, server, other, false, visit)
+    if (ensemble.hasElections) receiveNotification(ensemble, state, server, other, visit)
   }
 }
 
@@ -52,7 +57,7 @@ export const successors = (ensemble: EnsembleModel, state: State, visit: Success
  * Copies the state to `next` and adds `cost`, such as one restart, to the budget that it has used. The remaining
  * parameters label the transition in counterexamples (see `PackedTransition`).
  */
-const beginTransition = (
+export const beginTransition = (
   ensemble: EnsembleModel,
   state: State,
   cost: number,
@@ -73,7 +78,7 @@ const beginTransition = (
  * Applies the event and the reductions to the successor state, then visits that state. Skips a state that exceeds the
  * election bound, unless there is a violation.
  */
-const finishTransition = (ensemble: EnsembleModel, server: ServerId, event: number, visit: Successors): void => {
+export const finishTransition = (ensemble: EnsembleModel, server: ServerId, event: number, visit: Successors): void => {
   const { next, bounds, layout } = ensemble
   const violation = applyEvent(ensemble, server, event) ?? ensemble.reduce(ensemble)
   const exceedsBound =
@@ -228,10 +233,7 @@ const timeOut = (ensemble: EnsembleModel, state: State, server: ServerId, visit:
   finishTransition(ensemble, server, ensemble.events.phaseLimit, visit)
 }
 
-/**
- * Generates a leader's own transitions: it times out, proposes a transaction, proposes a reconfiguration, or loses a
- * learner. `Preparing` means that the leader is not yet established.
- */
+/** Generates a leader's own transitions. `Preparing` means that the leader is not yet established. */
 const lead = (
   ensemble: EnsembleModel,
   state: State,
@@ -239,14 +241,26 @@ const lead = (
   enabled: EnabledActions,
   visit: Successors,
 ): void => {
-  const { events, layout } = ensemble
-  const { role, hasQuorum, configurationView } = enabled
+  const { role, hasQuorum } = enabled
   if (role === 'Preparing') timeOut(ensemble, state, server, visit)
   if (role === 'Broadcasting' && !hasQuorum) {
     // This timeout does not count toward the bound. The failures that disconnected the followers already counted.
     beginTransition(ensemble, state, 0, 'TimeOut', server)
-    finishTransition(ensemble, server, events.leaderPing, visit)
+    finishTransition(ensemble, server, ensemble.events.leaderPing, visit)
   }
+  proposeOrDrop(ensemble, state, server, enabled, visit)
+}
+
+/** Lets a leader propose a transaction, propose a reconfiguration or lose a learner, if the budget allows it. */
+export const proposeOrDrop = (
+  ensemble: EnsembleModel,
+  state: State,
+  server: ServerId,
+  enabled: EnabledActions,
+  visit: Successors,
+): void => {
+  const { events, layout } = ensemble
+  const { role, configurationView } = enabled
   if (role === 'Broadcasting' && hasBudget(ensemble, state, 'transactions')) {
     // Transactions are numbered from 1 in submission order.
     const transaction = 1 + usageOf(state[layout.budget] ?? 0, 'transactions')
@@ -280,7 +294,7 @@ const dropLearners = (
 // --- disks, crashes, connections
 
 /** Generates one transition per possible fsync. Each makes the server's `count` oldest pending writes durable. */
-const sync = (
+export const sync = (
   ensemble: EnsembleModel,
   state: State,
   server: ServerId,
@@ -297,7 +311,7 @@ const sync = (
  * Generates one crash and restart per possible disk state, if the budget allows it. The `kept` oldest unsynced writes
  * survive, and so do the first `entries` entries of the next write. `records` has the entry count of each write.
  */
-const crash = (
+export const crash = (
   ensemble: EnsembleModel,
   state: State,
   server: ServerId,

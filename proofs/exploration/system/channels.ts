@@ -36,7 +36,7 @@ export interface Channels {
   readonly afterClosed: (channel: number) => number
   /** Returns the channel that results from transforming each item. */
   readonly map: (channel: number, transform: (item: Item) => Item) => number
-  readonly contents: Pick<Interner<readonly Item[]>, 'highOf' | 'lowOf' | 'size'>
+  readonly contents: Pick<Interner<readonly Item[]>, 'valueOf' | 'highOf' | 'lowOf' | 'size'>
 }
 
 interface ChannelInfo {

@@ -6,12 +6,16 @@ import type { Violation } from '../../refinement/violation.js'
 import type { Counterexample } from '../engine/search.js'
 import { showConfiguration, showMessage, showServers } from '../../refinement/show.js'
 
-/** Formats a counterexample as numbered steps, followed by the violation. */
-export const showCounterexample = ({ violation, path }: Counterexample<Transition, Violation>): string => {
+/** Formats a counterexample as numbered steps, followed by the violation. A heading precedes the step with its index. */
+export const showCounterexample = (
+  { violation, path }: Counterexample<Transition, Violation>,
+  headings: readonly (readonly [index: number, heading: string])[] = [],
+): string => {
   const width = String(path.length).length
   const steps = path.map((step, index) => `${String(index + 1).padStart(width)}. ${showTransition(step)}`)
   const clauses = violation.clauses.length === 0 ? '' : ` (${violation.clauses.join(', ')})`
-  return [...steps, `violated: ${violation.id}${clauses}`, `  ${violation.what}`].join('\n')
+  const lines = headings.reduceRight((all, [index, heading]) => all.toSpliced(index, 0, heading), steps)
+  return [...lines, `violated: ${violation.id}${clauses}`, `  ${violation.what}`].join('\n')
 }
 
 /** Describes one transition in a single line. */
@@ -50,6 +54,16 @@ export const showTransition = (transition: Transition): string => {
       return `${server} loses the connection to learner ${transition.learner}`
     case 'Lost':
       return `${server} loses the connection to server ${transition.from} and the messages in flight`
+    case 'Expire':
+      return `${transition.afterMs === 0 ? '' : `${transition.afterMs} ms later, `}timer ${transition.timer} of ${server} fires`
+    case 'ExpireEarly':
+      return `timer ${transition.timer} of ${server} fires early`
+    case 'MissNotification':
+      return `${server} misses a notification from server ${transition.from}`
+    case 'Stop':
+      return `${server} stops for ever, and its connections close`
+    case 'Hang':
+      return `${server} hangs for ever, and its connections stay open`
     case 'Arrive':
       switch (transition.item.kind) {
         case 'Open':

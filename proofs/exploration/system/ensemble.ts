@@ -30,12 +30,13 @@ import { makeLedger } from './ledger.js'
 import type { EnabledActions } from './enabled.js'
 import { readEnabledActions } from './enabled.js'
 import type { Network, NetworkOperation } from './network.js'
-import { makeNetwork, operationOf } from './network.js'
+import { makeNetwork, operationOf, timerOperationOf } from './network.js'
 import type { Violation } from '../../refinement/violation.js'
 import { oracle } from './oracle.js'
 import type { Reductions } from '../reductions.js'
 import type { NodeState } from './node-state.js'
 import { serializeNode, serializeNodeWithConfiguration } from './node-state.js'
+import { noAbstraction, serializeTimedNode, timed } from './timed.js'
 import type { FreshStep, StepCache } from './step-cache.js'
 import { makeStepCache } from './step-cache.js'
 
@@ -106,9 +107,8 @@ export const makeEnsembleModel = (options: ModelOptions, hooks: Hooks): Ensemble
   const { hasElections } = semantics
   const servers = serversOf(bounds)
   const configs = configsOf(options, semantics)
-  const layout = layoutOf(servers, hasElections)
-  const textOfNode = hasReconfigurations(bounds) ? serializeNodeWithConfiguration : serializeNode
-  const abstraction = systemFor(bounds) === 'ledger' ? makeLedger() : makeAbstraction(bounds, hooks.projection)
+  const layout = layoutOf(servers, semantics)
+  const { textOfNode, abstraction } = encodingOf(bounds, hooks.projection)
   const channels = makeChannels()
   const summarize = makeSummarizer(channels, layout, semantics, textOfNode, hooks)
   const releasesOf = hooks.projection?.releasesOf ?? (() => [])
@@ -136,9 +136,23 @@ export const makeEnsembleModel = (options: ModelOptions, hooks: Hooks): Ensemble
   }
 }
 
-/** Selects real elections if the bounds limit them, and otherwise an oracle. `core` is a step function with a bug. */
+/** Returns what a state records for the checked system: the fields of each server, and the abstract state. */
+const encodingOf = (
+  bounds: Bounds,
+  projection: Projection | undefined,
+): { readonly textOfNode: (node: NodeState) => string; readonly abstraction: Abstraction } => {
+  const system = systemFor(bounds)
+  if (system === 'progress') return { textOfNode: serializeTimedNode, abstraction: noAbstraction }
+  return {
+    textOfNode: hasReconfigurations(bounds) ? serializeNodeWithConfiguration : serializeNode,
+    abstraction: system === 'ledger' ? makeLedger() : makeAbstraction(bounds, projection),
+  }
+}
+
+/** Selects the model of elections and timers that the bounds require. `core` is a step function with a bug. */
 const semanticsOf = ({ bounds, core }: ModelOptions): Semantics => {
-  const base = bounds.elections === undefined ? oracle : fastElection
+  const untimed = bounds.elections === undefined ? oracle : fastElection
+  const base = systemFor(bounds) === 'progress' ? timed : untimed
   return core === undefined ? base : { ...base, step: core }
 }
 
@@ -189,8 +203,11 @@ const makeSummarizer = (
     return {
       node,
       observed,
-      sent: result.outputs.map((output) => operationOf(channels, layout, config.self, output)),
-      cost: semantics.hasElections && result.isElection ? unitOf.elections : 0,
+      sent: [
+        ...result.outputs.map((output) => operationOf(channels, layout, config.self, output)),
+        ...(semantics.hasDeadlines ? result.timers.map((effect) => timerOperationOf(layout, config.self, effect)) : []),
+      ],
+      cost: semantics.hasElections && !semantics.hasDeadlines && result.isElection ? unitOf.elections : 0,
       violation: result.violation ?? checked.get(node),
       isInvisible: classification?.isInvisible ?? false,
       isEagerSync: classification?.isEagerSync ?? false,

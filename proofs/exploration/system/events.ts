@@ -1,6 +1,7 @@
 /** Gives each event that a server can handle an integer id. Equal events get the same id. */
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
 import type { Event } from '../../../src/core/event.js'
+import { timerNames } from '../../../src/core/timer.js'
 import type { Channels, Item } from './channels.js'
 import { configurationWith, votersFor } from './configurations.js'
 import { memoize } from '../engine/hash.js'
@@ -16,6 +17,8 @@ export interface Events {
   readonly finalize: number
   readonly resend: number
   readonly leaderPing: number
+  /** The expiry of each timer, in the order of `timerNames`. */
+  readonly timers: readonly number[]
   /** A notification from server `through` that makes the receiver accept `leader` as elected (oracle.ts). */
   readonly elected: (through: ServerId, leader: ServerId) => number
   readonly submitted: (transaction: Transaction) => number
@@ -30,6 +33,7 @@ export interface Events {
   /** A crash that damages the log. `entries` is the number of log entries that survive. */
   readonly damaged: (kept: number, entries: number) => number
   readonly wiped: number
+  readonly stopped: number
   /** The arrival of a channel item from a leader or a learner. */
   readonly arrived: (item: number, from: ServerId, isFromLearner: boolean) => number
   readonly announced: (configuration: number, from: ServerId) => number
@@ -74,6 +78,7 @@ export const makeEvents = (
     finalize: core({ kind: 'TimerFired', timer: 'election.finalize' }),
     resend: core({ kind: 'TimerFired', timer: 'election.resend' }),
     leaderPing: core({ kind: 'TimerFired', timer: 'leader.ping' }),
+    timers: timerNames.map((timer) => core({ kind: 'TimerFired', timer })),
     elected: memoizePair(SERVER_RADIX, (through, leader) => core(electionNotification(leader, through))),
     submitted: memoize((transaction) => core({ kind: 'Submitted', transaction })),
     reconfigured: memoize((transaction) =>
@@ -86,6 +91,7 @@ export const makeEvents = (
     ),
     damaged: memoizePair(ENTRY_RADIX, (kept, entries) => steps.internEvent({ kind: 'Damage', kept, entries })),
     wiped: steps.internEvent({ kind: 'Wipe' }),
+    stopped: steps.internEvent({ kind: 'Stop' }),
     arrived: (item, from, isFromLearner) => (isFromLearner ? fromLearner(item, from) : fromLeader(item, from)),
     announced: memoizePair(SERVER_RADIX, (configuration, from) =>
       core(configurationNotification(from, configurations.valueOf(configuration))),

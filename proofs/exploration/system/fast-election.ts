@@ -86,6 +86,7 @@ const beforeDecision = (
 
 export const fastElection: Semantics = {
   hasElections: true,
+  hasDeadlines: false,
   step,
   configurationOf: (rules, self, members, voters, window = defaultLimits.committedWindow, reconfiguration) => ({
     ...configurationOf(rules, self, members, voters, window, reconfiguration),

@@ -10,16 +10,16 @@ import type { Channels } from './channels.js'
 import { EMPTY } from './channels.js'
 import type { Layout } from './layout.js'
 import type { EnabledActions } from './enabled.js'
-import type { Output } from './node-step.js'
+import type { Output, TimerEffect } from './node-step.js'
 
-/** An operation on one of a server's connections. */
+/** An operation on one of a server's connections or timers. */
 export interface NetworkOperation {
-  readonly kind: 'Open' | 'FromLearner' | 'FromLeader' | 'LearnerCloses' | 'LeaderCloses' | 'Notify'
-  /** Index of the channel to which the server writes. */
+  readonly kind: 'Open' | 'FromLearner' | 'FromLeader' | 'LearnerCloses' | 'LeaderCloses' | 'Notify' | 'Timer'
+  /** Index of the channel or timer to which the server writes. */
   readonly outgoing: number
   /** Index of the channel from which the server reads. Equals `outgoing` for a notification. */
   readonly incoming: number
-  /** The item id of the message. Unused when opening or closing. */
+  /** The item id of the message, or the new value of the timer. Unused when opening or closing. */
   readonly item: number
 }
 
@@ -82,6 +82,9 @@ const applyOperation = (channels: Channels, state: Int32Array, operation: Networ
       return leaderCloses(channels, state, outgoing, incoming)
     case 'Notify':
       return append(channels, state, outgoing, item)
+    case 'Timer':
+      state[outgoing] = item
+      return
   }
 }
 
@@ -100,6 +103,12 @@ const leaderCloses = (channels: Channels, state: Int32Array, outgoing: number, i
   const unread = state[incoming] ?? EMPTY
   if (!channels.isClosed(unread)) append(channels, state, outgoing, channels.closed)
   state[incoming] = channels.afterClosed(unread)
+}
+
+/** Translates a timer effect of server `self` into an operation that overwrites the timer (layout.ts). */
+export const timerOperationOf = (layout: Layout, self: ServerId, effect: TimerEffect): NetworkOperation => {
+  const index = layout.timer(self, effect.timer)
+  return { outgoing: index, incoming: index, kind: 'Timer', item: effect.kind === 'SetTimer' ? 1 + effect.afterMs : 0 }
 }
 
 /**

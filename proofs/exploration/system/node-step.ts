@@ -18,6 +18,7 @@ import type { Configuration, ServerId } from '../../../src/core/configuration.js
 import { NO_SERVER } from '../../../src/core/configuration.js'
 import * as Histories from '../../../src/core/history.js'
 import * as Sequences from '../../../src/core/sequence.js'
+import { timerNames } from '../../../src/core/timer.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { PendingWrite, StorageStep } from '../../refinement/disk.js'
 import { completeWrite, emptyDisk, issueWrite, lastZxidOn, observeRecovery } from '../../refinement/disk.js'
@@ -45,6 +46,8 @@ export type LocalEvent =
   | { readonly kind: 'Damage'; readonly kept: number; readonly entries: number }
   /** The server crashes and restarts with an empty disk. */
   | { readonly kind: 'Wipe' }
+  /** The server stops for ever. */
+  | { readonly kind: 'Stop' }
 
 export type Output =
   | {
@@ -57,10 +60,14 @@ export type Output =
   | { readonly kind: 'Close'; readonly to: ServerId; readonly side: ConnectionSide }
   | { readonly kind: 'Notify'; readonly to: ServerId; readonly notification: Notification }
 
+export type TimerEffect = Extract<Effect<Transaction>, { readonly kind: 'SetTimer' | 'CancelTimer' }>
+
 export interface LocalStep {
   readonly node: NodeState
   /** The network operations, in order. */
   readonly outputs: readonly Output[]
+  /** The changes to the server's timers, in order. */
+  readonly timers: readonly TimerEffect[]
   /** The input of the refinement mapping, in order. */
   readonly observations: readonly Observation[]
   /** Whether the server starts an election. */
@@ -111,6 +118,12 @@ export const takeStep = (
       builder.disk = { ...emptyDisk, loss: { kind: 'Empty' } }
       restart(config, builder)
       break
+    case 'Stop':
+      // The server never reads its disk again, so one state stands for all stopped states.
+      builder.peer = initial(config)
+      builder.disk = emptyDisk
+      discardVolatileState(builder)
+      break
   }
   return finishStep(builder)
 }
@@ -123,6 +136,7 @@ interface StepBuilder {
   writes: NodeState['writes']
   isLinked: boolean
   readonly outputs: Output[]
+  readonly timers: TimerEffect[]
   readonly observations: Observation[]
   isElection: boolean
   violation: Violation | undefined
@@ -132,6 +146,7 @@ const beginStep = (node: NodeState, semantics: Semantics): StepBuilder => ({
   ...node,
   semantics,
   outputs: [],
+  timers: [],
   observations: [],
   isLinked: isLinked(node.peer),
   isElection: false,
@@ -145,12 +160,14 @@ const finishStep = ({
   disk,
   writes,
   outputs,
+  timers,
   observations,
   isElection,
   violation,
 }: StepBuilder): LocalStep => ({
   node: { peer: semantics.normalize(peer), disk, writes },
   outputs,
+  timers,
   observations,
   isElection,
   violation,
@@ -176,8 +193,9 @@ const runCore = (config: CoreConfig, builder: StepBuilder, event: Event<Transact
     checkDeliveries(Histories.committedZxid(before.history), before, state, effects) ??
     checkProposals(state, observations, effects)
   const context = contextOfStep(before, state)
-  // A leader chosen by the oracle is always reachable. After a real election, connecting is a separate transition.
-  const canConnect = !builder.semantics.hasElections || isRedial(event)
+  // A leader chosen by the oracle is always reachable. After a real election, connecting is a separate transition. With
+  // deadlines, a server that does not lead closes the connection, and the core retries.
+  const canConnect = !builder.semantics.hasElections || builder.semantics.hasDeadlines || isRedial(event)
   const executed = effects.filter(({ kind }) => kind !== 'Connect' || canConnect)
   for (const effect of executed) executeEffect(builder, effect, context)
   // Connecting is modelled as one atomic step, because nothing that the server does while connecting can affect the
@@ -197,7 +215,7 @@ const executeEffect = (builder: StepBuilder, effect: Effect<Transaction>, contex
   const server = builder.peer.self
   switch (effect.kind) {
     case 'Send': {
-      const message = withoutSuccessor(server, effect.message)
+      const message = builder.semantics.hasElections ? effect.message : withoutSuccessor(server, effect.message)
       builder.observations.push(...observeMessage(effect.to, context.epoch, message))
       builder.outputs.push({ kind: 'Send', to: effect.to, side: effect.side, message })
       return
@@ -231,9 +249,11 @@ const executeEffect = (builder: StepBuilder, effect: Effect<Transaction>, contex
       if (builder.semantics.hasElections)
         builder.outputs.push({ kind: 'Notify', to: effect.to, notification: effect.notification })
       return
-    // The explorer fires timers nondeterministically, and state-machine.ts checks deliveries and proposals.
     case 'SetTimer':
     case 'CancelTimer':
+      builder.timers.push(effect)
+      return
+    // state-machine.ts checks deliveries and proposals.
     case 'Deliver':
     case 'InstallSnapshot':
     case 'ServiceChanged':
@@ -286,11 +306,17 @@ const damageLog = (disk: NodeState['disk'], count: number): NodeState['disk'] =>
   return { ...damaged, loss: { kind: 'Bounded', upTo: lastZxidOn(damaged) } }
 }
 
-/** Discards the unsynced writes and the connection to the leader, records the crash, and starts from the disk. */
-const restart = (config: CoreConfig, builder: StepBuilder): void => {
-  const { disk, peer, observations } = builder
+/** Discards the unsynced writes, the connection to the leader and the timers. */
+const discardVolatileState = (builder: StepBuilder): void => {
   builder.writes = []
   builder.isLinked = false
+  for (const timer of timerNames) builder.timers.push({ kind: 'CancelTimer', timer })
+}
+
+/** Records the crash, and starts from the disk. */
+const restart = (config: CoreConfig, builder: StepBuilder): void => {
+  const { disk, peer, observations } = builder
+  discardVolatileState(builder)
   // `applied` is zero because the state machine is lost. Recovery then reloads it from the snapshot on disk.
   observations.push({ kind: 'Crashed', zxid: lastZxidOn(disk), applied: Zxids.ZERO }, ...observeRecovery(disk))
   if (peer.role.kind === 'Leading') observations.push({ kind: 'SteppedDown' })

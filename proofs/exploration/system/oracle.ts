@@ -87,6 +87,7 @@ export const configurationNotification = (from: ServerId, configuration: Configu
 
 export const oracle: Semantics = {
   hasElections: false,
+  hasDeadlines: false,
   step,
   configurationOf,
   normalize: normalizePeer,

@@ -11,6 +11,8 @@ import type { Transaction } from './node-state.js'
 export interface Semantics {
   /** True if election notifications and timers are modelled. Otherwise an oracle elects leaders. */
   readonly hasElections: boolean
+  /** True if timers fire at their deadlines. Otherwise the explorer fires them nondeterministically. */
+  readonly hasDeadlines: boolean
   /** Returns one server's configuration. Voters have equal weight, and all other members are observers. */
   readonly configurationOf: (
     rules: Rules,

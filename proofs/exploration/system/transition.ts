@@ -1,5 +1,7 @@
 /** The transition labels that appear in counterexamples. */
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
+import type { TimerName } from '../../../src/core/timer.js'
+import { timerNames } from '../../../src/core/timer.js'
 import type { Item } from './channels.js'
 import type { Voters } from './configurations.js'
 import { permuteConfiguration, votersFor } from './configurations.js'
@@ -35,10 +37,18 @@ export type Transition =
   | { readonly kind: 'Drop'; readonly server: ServerId; readonly learner: ServerId }
   | { readonly kind: 'Arrive'; readonly server: ServerId; readonly from: ServerId; readonly item: Item }
   | { readonly kind: 'Lost'; readonly server: ServerId; readonly from: ServerId }
+  /** `afterMs` milliseconds pass, and then the timer reaches its deadline. */
+  | { readonly kind: 'Expire'; readonly server: ServerId; readonly timer: TimerName; readonly afterMs: number }
+  | { readonly kind: 'ExpireEarly'; readonly server: ServerId; readonly timer: TimerName }
+  | { readonly kind: 'MissNotification'; readonly server: ServerId; readonly from: ServerId }
+  /** The server stops for ever, and its connections close. */
+  | { readonly kind: 'Stop'; readonly server: ServerId }
+  /** The server stops for ever, but its connections stay open. */
+  | { readonly kind: 'Hang'; readonly server: ServerId }
 
 /**
- * A compact transition label. Depending on `kind`, `other` is a server id, a write count or a transaction. `item` is an
- * item id, a configuration id or an entry count.
+ * A compact transition label. Depending on `kind`, `other` is a server id, a write count, a transaction or a timer's
+ * index. `item` is an item id, a configuration id, an entry count or a duration.
  */
 export interface PackedTransition {
   readonly kind: Transition['kind']
@@ -59,6 +69,8 @@ export const unpackTransition = (
     case 'Resend':
     case 'TimeOut':
     case 'Wipe':
+    case 'Stop':
+    case 'Hang':
       return { kind, server }
     case 'Follow':
     case 'Dial':
@@ -81,7 +93,12 @@ export const unpackTransition = (
     case 'Arrive':
       return { kind, server, from: other, item: itemOf(item) }
     case 'Lost':
+    case 'MissNotification':
       return { kind, server, from: other }
+    case 'Expire':
+      return { kind, server, timer: timerNames[other] ?? timerNames[0], afterMs: item }
+    case 'ExpireEarly':
+      return { kind, server, timer: timerNames[other] ?? timerNames[0] }
   }
 }
 
@@ -99,6 +116,10 @@ export const permuteTransition = (transition: Transition, images: readonly Serve
     case 'Crash':
     case 'Damage':
     case 'Wipe':
+    case 'Expire':
+    case 'ExpireEarly':
+    case 'Stop':
+    case 'Hang':
       return { ...transition, server }
     case 'Follow':
     case 'Dial':
@@ -118,6 +139,7 @@ export const permuteTransition = (transition: Transition, images: readonly Serve
     case 'Arrive':
       return { ...transition, server, from: image(transition.from), item: permuteItem(transition.item, images) }
     case 'Lost':
+    case 'MissNotification':
       return { ...transition, server, from: image(transition.from) }
   }
 }

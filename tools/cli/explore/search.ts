@@ -28,6 +28,7 @@ const LIMITS = {
   budget: 'the time limit. Raise --budget',
   states: 'the state limit. Raise --max-states',
   memory: 'the memory limit. Raise --max-megabytes',
+  length: 'the limit on the length of a run, with neither a commit nor a cycle. Suspect a livelock',
   heap: "Node's heap limit. Raise it with NODE_OPTIONS=--max-old-space-size=<megabytes>",
 } as const
 
@@ -39,10 +40,10 @@ const EXIT_CODES = { Held: EXIT.held, Violated: EXIT.violated, Ended: EXIT.budge
 const USABLE_HEAP_FRACTION = 0.75
 
 /** Runs a search within the limits, prints its report and returns the exit code. */
-export const runSearch = async (
+export const runSearch = async <Result extends Exploration & { readonly endedBy?: Limit }>(
   flags: SearchFlags,
-  search: (shouldContinue: (progress: Progress) => boolean) => Exploration,
-  reportOf: (result: Exploration, seconds: number) => SearchReport,
+  search: (shouldContinue: (progress: Progress) => boolean) => Result,
+  reportOf: (result: Result, seconds: number) => SearchReport,
 ): Promise<number> => {
   const startMs = performance.now()
   const seconds = (): number => (performance.now() - startMs) / 1000
@@ -59,8 +60,8 @@ export const runSearch = async (
   if (isLeft(result)) return reportInterruption(flags, result.left)
   const { verdict } = result.right
   const { counterexample, details, json } = reportOf(result.right, seconds())
-  // The search checks the state limit itself.
-  const endedBy = verdict === 'Ended' ? (reached ?? 'states') : undefined
+  // The search checks the limits on states and on the length of a run itself.
+  const endedBy = verdict === 'Ended' ? (result.right.endedBy ?? reached ?? 'states') : undefined
   const headline = endedBy === undefined ? verdict.toLowerCase() : `incomplete: the search reached ${LIMITS[endedBy]}`
   const lines = [...(counterexample === undefined ? [] : [counterexample]), headline, ...details]
   await printResult(flags, { ...json, endedBy }, lines.join('\n'))
