@@ -143,6 +143,12 @@ const checks: Readonly<Record<string, Check>> = {
   'zab fuzz --cases 100': { kind: 'run' },
   'zab fuzz --budget 60s': { kind: 'elsewhere', by: GROUPS, evidence: '${ZAB} fuzz --budget' },
   'zab explore --servers 2 --transactions 1 --timeouts 1': { kind: 'run' },
+  'zab explore --progress --transactions 0': { kind: 'run' },
+  "zab explore --progress --bug 'leader waits for every voter'": {
+    kind: 'elsewhere',
+    by: 'test/tools/cli/explore/command.test.ts',
+    evidence: "['--progress', '--bug', 'leader waits for every voter']",
+  },
   'zab explore --servers 1 --observers 1 --transactions 2 --timeouts 1 --restarts 1 --window 0': { kind: 'run' },
   'zab explore --servers 2 --joiners 1 --reconfigurations 1 --transactions 0 --timeouts 0 --restarts 0': {
     kind: 'begin',

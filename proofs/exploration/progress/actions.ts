@@ -136,6 +136,7 @@ const probeStatusOf = (
   const node = state[server - 1] ?? 0
   if (ensemble.enabledAt(node).role !== 'Broadcasting') return 'NotLeader'
   const { history, currentEpoch } = ensemble.nodes.valueOf(node).peer
+  // The probe is the only write of the stable phase, so it ends the log.
   const last = Sequences.at(history.entries, history.entries.length - 1)
   if (last?.transaction !== probeOf(ensemble) || last.zxid.epoch !== currentEpoch) return 'Missing'
   return history.delivered === history.entries.length ? 'Committed' : 'Proposed'
@@ -145,10 +146,17 @@ const probeStatusOf = (
 export const hasCommittedProbe = (ensemble: EnsembleModel, state: State): boolean =>
   ensemble.servers.some((server) => probeStatusOf(ensemble, state, server) === 'Committed')
 
-/** Generates the steps after the last fault. The client submits the probe at once to each established leader. */
+/**
+ * Generates the steps after the last fault. The client submits the probe to each established leader as soon as that
+ * leader accepts it. A leader that is handing over its role refuses writes, which leaves its state unchanged.
+ */
 export const stableSuccessors = (ensemble: EnsembleModel, state: State, visit: Successors): void => {
-  const leader = ensemble.servers.find((server) => probeStatusOf(ensemble, state, server) === 'Missing')
+  const submitted = ensemble.events.submitted(probeOf(ensemble))
+  const leader = ensemble.servers.find((server) => {
+    const node = state[server - 1] ?? 0
+    return probeStatusOf(ensemble, state, server) === 'Missing' && ensemble.steps.take(node, submitted).node !== node
+  })
   if (leader === undefined) return timelySuccessors(ensemble, state, visit)
   beginTransition(ensemble, state, 0, 'Submit', leader, probeOf(ensemble))
-  finishTransition(ensemble, leader, ensemble.events.submitted(probeOf(ensemble)), visit)
+  finishTransition(ensemble, leader, submitted, visit)
 }

@@ -61,7 +61,7 @@ export const showTransition = (transition: Transition): string => {
     case 'MissNotification':
       return `${server} misses a notification from server ${transition.from}`
     case 'Stop':
-      return `${server} stops for ever, and its connections close`
+      return `${server} stops for ever, and closes every current and future connection`
     case 'Hang':
       return `${server} hangs for ever, and its connections stay open`
     case 'Arrive':

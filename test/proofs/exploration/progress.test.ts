@@ -57,7 +57,8 @@ describe('the correct core', () => {
   it.each([
     [{ servers: 2, transactions: 1, restarts: 1 }, 133_285],
     [{ servers: 2, transactions: 1, timeouts: 1 }, 443_057],
-    [{ servers: 3, stops: 1 }, 115_633],
+    [{ servers: 2, restarts: 1, reconfigurations: 1 }, 577_858],
+    [{ servers: 1, joiners: 1, restarts: 1, reconfigurations: 1 }, 492_214],
     [{ servers: 3, transactions: 1, stops: 1 }, 1_424_506],
   ])('makes progress within %o', (bounds, states) => {
     expect(run(noFault, bounds)).toMatchObject({ verdict: 'Held', states, queue: 0 })
@@ -98,6 +99,15 @@ describe('an injected bug', () => {
     const { violation, path, stableFrom } = lassoOf({ rules: withPremises({ 'BCAST-5.quorum': () => false }) }, {})
     expect([violation.id, stableFrom]).toEqual(['livelock', 0])
     expect(path.map(({ kind }) => kind)).toContain('Submit')
+  })
+
+  it.each([
+    ['server ids decide between equal zxids of different epochs', { servers: 3, stops: 1 }],
+    ['sync batch omits outstanding proposals', { restarts: 1 }],
+  ] as const)('causes a cycle that replays: %s', (name, bounds) => {
+    const lasso = lassoOf(faults[name], bounds)
+    expect(lasso.violation.id).toBe('livelock')
+    replay(faults[name], bounds, lasso, 2)
   })
 
   it('blocks progress if followers do not detect a hung leader', () => {

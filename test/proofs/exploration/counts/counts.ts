@@ -30,6 +30,12 @@ export const largeCounts: readonly PinnedCount[] = [
   [[2, 0, 1, 0, 1, 1]],
 ]
 
+/** Searches with `--progress --stops 0` that are too slow for CI. */
+export const largeProgressCounts: readonly PinnedCount[] = [
+  [[2, 1, 1, 1], 4_726_815],
+  [[3, 0, 1, 0], 42_064_613],
+]
+
 /** Lifts Node's heap limit, so that only `--max-megabytes` bounds the memory. */
 const HEAP_OPTION = `--max-old-space-size=${Math.floor(totalmem() / 2 ** 20)}`
 

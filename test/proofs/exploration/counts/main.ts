@@ -1,4 +1,7 @@
 /** Checks the pinned state counts. Passes its arguments, such as `--budget 10m`, to each `zab explore`. */
-import { checkCounts, largeCounts, smallCounts } from './counts.js'
+import { checkCounts, largeCounts, largeProgressCounts, smallCounts } from './counts.js'
 
-process.exitCode = checkCounts([...smallCounts, ...largeCounts], process.argv.slice(2))
+const options = process.argv.slice(2)
+process.exitCode =
+  checkCounts([...smallCounts, ...largeCounts], options) ||
+  checkCounts(largeProgressCounts, ['--progress', '--stops=0', ...options])
