@@ -79,7 +79,7 @@ export const faultySuccessors = (ensemble: EnsembleModel, state: State, visit: S
 const isStopped = ({ enabledAt }: EnsembleModel, state: State, server: ServerId): boolean =>
   enabledAt(state[server - 1] ?? 0).role === 'Stopped'
 
-/** Stops the server for ever, once with its connections closed and once with them open. */
+/** Stops the server forever, once with its connections closed and once with them open. */
 const stop = (ensemble: EnsembleModel, state: State, server: ServerId, visit: Successors): void => {
   const { layout, network, events, next } = ensemble
   beginTransition(ensemble, state, 0, 'Stop', server)

@@ -61,9 +61,9 @@ export const showTransition = (transition: Transition): string => {
     case 'MissNotification':
       return `${server} misses a notification from server ${transition.from}`
     case 'Stop':
-      return `${server} stops for ever, and closes every current and future connection`
+      return `${server} stops forever, and closes every current and future connection`
     case 'Hang':
-      return `${server} hangs for ever, and its connections stay open`
+      return `${server} hangs forever, and its connections stay open`
     case 'Arrive':
       switch (transition.item.kind) {
         case 'Open':

@@ -46,7 +46,7 @@ export type LocalEvent =
   | { readonly kind: 'Damage'; readonly kept: number; readonly entries: number }
   /** The server crashes and restarts with an empty disk. */
   | { readonly kind: 'Wipe' }
-  /** The server stops for ever. */
+  /** The server stops forever. */
   | { readonly kind: 'Stop' }
 
 export type Output =

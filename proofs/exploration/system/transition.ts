@@ -41,9 +41,9 @@ export type Transition =
   | { readonly kind: 'Expire'; readonly server: ServerId; readonly timer: TimerName; readonly afterMs: number }
   | { readonly kind: 'ExpireEarly'; readonly server: ServerId; readonly timer: TimerName }
   | { readonly kind: 'MissNotification'; readonly server: ServerId; readonly from: ServerId }
-  /** The server stops for ever, and its connections close. */
+  /** The server stops forever, and its connections close. */
   | { readonly kind: 'Stop'; readonly server: ServerId }
-  /** The server stops for ever, but its connections stay open. */
+  /** The server stops forever, but its connections stay open. */
   | { readonly kind: 'Hang'; readonly server: ServerId }
 
 /**
