@@ -139,7 +139,8 @@ const startRun = (host: Host, options: RefinementOptions): AbstractRun => {
   // The host supplies a configuration only with reconfiguration.
   const quorums = configuration === undefined ? 'Fixed' : 'Changing'
   const checkState = makeStateCheck(specification.system, structure, options)
-  const show = (changes: readonly Change[]): readonly string[] => changes.map((each) => showChange(structure, each))
+  const show = (changes: readonly Change[]): readonly string[] =>
+    changes.filter(isWorthShowing).map((each) => showChange(structure, each))
   // The real step in progress and its abstract changes, for the violation message.
   let current = { what: (): string => 'start', changes: new Array<readonly Change[]>() }
   let isOver = false
@@ -178,6 +179,10 @@ const startRun = (host: Host, options: RefinementOptions): AbstractRun => {
   count?.(runEvents.started)
   return { system, quorums, attempt, leaveProtocol, begin: (what) => (current = { what, changes: [] }) }
 }
+
+/** `omitted` changes for every earlier epoch at once, which would hide the other changes. */
+const isWorthShowing = (change: Change): boolean =>
+  change.kind !== 'Relation' || change.symbol !== Symbols.omitted.symbol
 
 /** Counts a performed action and the situations that it reached. */
 const countAction = (
