@@ -156,6 +156,7 @@ const [LAST, ALONE] = ['they are its last configurations', 'only a committed con
 const R1 = 'a configuration commits its successor'
 const CONSULTED = 'each reported configuration is consulted or superseded'
 const [R2B, R2C] = ['current configurations establish an epoch', 'current configurations commit a proposal']
+const SUPERSEDES = 'the step supersedes at most the active configuration'
 const IS_COMMITTED = 'the active configuration is committed'
 
 // biome-ignore format: one line per fault
@@ -167,9 +168,9 @@ export const reconfigurationFaults: readonly ReconfigurationFault[] = [
   fault('establishment uses only the old configuration', ['establish', NEW, R2B], oldVotersEstablish),
   fault('establishment uses only the new configuration', ['establish', OLD, R1], newVotersEstablish),
   fault('leader allows concurrent reconfigurations', ['propose', 'no other reconfiguration is pending', 'one pending reconfiguration'], twoPending),
-  fault('commit ignores the pending configuration', ['commit', LAST, R2C], oldVotersCommit),
+  fault('commit ignores the pending configuration', ['commit', LAST, SUPERSEDES], oldVotersCommit),
   fault('discovery ignores the pending configuration', ['startEpoch', LAST, CONSULTED], oldVotersStart),
-  fault('establishment ignores the pending configuration', ['establish', LAST, R2B], oldVotersEstablish),
+  fault('establishment ignores the pending configuration', ['establish', LAST, SUPERSEDES], oldVotersEstablish),
   fault('commit activates an uncommitted configuration', ['commit', ALONE, IS_COMMITTED], newVotersCommit),
   fault('discovery activates an uncommitted configuration', ['startEpoch', ALONE, IS_COMMITTED], newVotersStart),
   fault('establishment activates an uncommitted configuration', ['establish', ALONE, IS_COMMITTED], newVotersEstablish),

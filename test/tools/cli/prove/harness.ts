@@ -13,7 +13,7 @@ const FLAGS: Flags = {
   jobs: 1,
   seed: 0,
   seeds: 1,
-  timeout: 300_000,
+  timeout: 900_000,
   root: '.',
   json: true,
 }

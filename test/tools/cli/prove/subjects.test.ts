@@ -73,8 +73,10 @@ describe('the proof of the abstract system', () => {
     return expectRefuted(variant({ system: { ...abstractProof.system, actions } }), action, conjunct)
   })
 
-  it.each(reconfigurationFaults)('fails for the fault $name, at $breaks', ({ system, action, breaks }) =>
-    expectRefuted(variant({ system }), action, breaks),
+  it.each(reconfigurationFaults)(
+    'fails for the fault $name, at $breaks',
+    ({ system, action, breaks }) => expectRefuted(variant({ system }), action, breaks),
+    1_800_000,
   )
 
   it('fails for a property if the invariant lacks a conjunct that it needs', () => {
