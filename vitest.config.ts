@@ -15,8 +15,13 @@ const SAMPLE = { ZAB_RUNS: process.env['ZAB_RUNS'] ?? '25' }
 /** These files load or disturb real servers for a fixed time, so each needs the whole machine. */
 const EXCLUSIVE = /^test\/(tools\/bench\/|hostile\/processes\/impostor|interop\/conform)/
 
+const tags = [
+  { name: 'gate', description: 'Too slow for npm test, which runs the other tests of the file.' },
+  { name: 'full', description: 'Too slow for the gate. Only the full run includes it.' },
+]
+
 /** Timeouts only detect hangs. They are long enough for a machine that is busy with other work. */
-const common = { testTimeout: 300_000, hookTimeout: 300_000, setupFiles: 'test/support/seed.ts' }
+const common = { tags, testTimeout: 300_000, hookTimeout: 300_000, setupFiles: 'test/support/seed.ts' }
 
 /** Workers are reused, because loading the sources takes longer than running most files. */
 const computing = { ...common, isolate: false, maxWorkers: Math.min(8, availableParallelism()) }
