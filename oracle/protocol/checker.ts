@@ -1,13 +1,12 @@
 /**
  * Finds the first protocol event that is impossible in ZAB. Each event is checked against the actions in spec/zab.ts
  * and the message predicates in spec/messages.ts.
- * The checker assumes that unobserved steps were correct. For example, without storage events it assumes that every
- * acknowledged write was durable. It can therefore miss violations. The verdict's `grain` lists the checked properties.
+ * The checker assumes that unobserved steps were correct. For example, it assumes that every acknowledged write was
+ * durable. It can therefore miss violations. The verdict's `grain` lists the checked properties.
  * `abstract.observe` applies a step to the abstract system and checks its guards. `abstract.refute` reports a
  * violation.
  */
 import type { ServerId } from '../../src/core/configuration.js'
-import type { Entry } from '../../src/core/message.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { sizeOf } from '../../spec/logic/structure.js'
@@ -15,21 +14,15 @@ import * as Symbols from '../../spec/symbols.js'
 import type { Coverage, Verdict, Violation } from '../verdict.js'
 import type { Abstract } from './abstract.js'
 import { makeAbstract } from './abstract.js'
-import type { Content, EventDetail, ProtocolEvent } from './event.js'
-import type { CheckContext, RecordedEventKinds } from './leader-steps.js'
+import type { EventDetail, ProtocolEvent } from './event.js'
+import type { CheckContext } from './leader-steps.js'
 import type { Members } from './members.js'
-import { commit, establish } from './leader-steps.js'
 import { checkReportedState } from './reported-state.js'
-import { isLearnerMessage, recordReceipt, recordTracedReceipt, checkSent } from './messages.js'
+import { recordReceipt, checkSent } from './messages.js'
 import type { ObservedServer } from './servers.js'
 import { makeServer } from './servers.js'
-import { checkPersisted } from './storage.js'
-import { ORIGIN_ELEMENT } from './window.js'
-
-export type { RecordedEventKinds } from './leader-steps.js'
 
 export interface ProtocolOptions extends Members {
-  readonly records: RecordedEventKinds
   /** The last zxid of the history before the first event. Defaults to an empty history. */
   readonly origin?: Zxid
   /** Ids of clauses with known violations. The checker counts these violations, skips the step and continues. */
@@ -53,22 +46,19 @@ export const checkProtocol = (setting: ProtocolOptions, events: Iterable<Protoco
 
 /** Returns an incremental checker. Call `add` for each event in causal order, and then `end` for the verdict. */
 export const createProtocolChecker = ({
-  records,
   origin = Zxids.ZERO,
   except,
   ...members
 }: ProtocolOptions): ProtocolChecker => {
   const abstract = makeAbstract(members, origin, except)
-  const context: CheckContext = { abstract, records, serverOf: makeServerLookup(abstract) }
+  const context: CheckContext = { abstract, serverOf: makeServerLookup(abstract) }
   const counts = new Map<string, number>()
-  const gaps = new Set<string>()
   return {
     add: (event) => {
       if (abstract.violations.violation !== undefined) return abstract.violations.violation
       const { detail } = event
       const name = 'message' in detail ? `${detail.kind} ${detail.message.type}` : detail.kind
       counts.set(name, (counts.get(name) ?? 0) + 1)
-      if (detail.kind === 'Gap') gaps.add(describeGap(detail.server))
       abstract.violations.at(event)
       // Let the window reuse the transactions that the previous event referred to.
       abstract.window.begin()
@@ -76,7 +66,7 @@ export const createProtocolChecker = ({
       return abstract.violations.violation
     },
     committed: () => (areCommitsCertain(abstract) ? historyUpTo(abstract, origin) : undefined),
-    end: () => verdictOf(abstract, records, counts, [...gaps]),
+    end: () => verdictOf(abstract, counts),
   }
 }
 
@@ -110,12 +100,6 @@ const historyUpTo = ({ histories, reader, window }: Abstract, origin: Zxid): rea
   return history.reverse()
 }
 
-const describeGap = (server: ServerId | undefined): string =>
-  server === undefined
-    ? 'events are missing, so later events cannot be checked'
-    : `events of server ${server} are missing, so later events cannot be checked: ` +
-      'supply its whole trace, from its first start'
-
 /** Checks one event and applies it to the tracked state. Violations are recorded in `context.abstract`. */
 const checkEvent = (context: CheckContext, event: ProtocolEvent): void => {
   const { detail } = event
@@ -123,34 +107,18 @@ const checkEvent = (context: CheckContext, event: ProtocolEvent): void => {
   switch (detail.kind) {
     case 'Started':
       return checkStart(context, serverOf(detail.server), detail)
-    case 'Stopped': {
-      const server = serverOf(detail.server)
-      server.connection = undefined
-      server.leadership = undefined
-      return
-    }
-    case 'Connected':
-    case 'Disconnected':
-      serverOf(detail.learner).connection = undefined
-      return
     case 'Sent':
       return checkSend(context, detail, event)
     case 'Received':
-      return checkReceipt(context, detail)
+      return recordLateReceipt(context, detail)
     case 'Notified':
       return checkNotification(context, serverOf(detail.from), detail)
-    case 'Persisted':
-      return checkPersisted(context, serverOf(detail.server), detail.durable)
-    case 'Delivered':
-      return checkDelivery(context, serverOf(detail.server), detail)
-    case 'Installed':
-      return checkInstall(context, detail.server, detail.zxid)
     case 'Gap':
       return
   }
 }
 
-/** Checks a sent message. If the input has no `Received` events, the message also counts as received at once. */
+/** Checks a sent message. It counts as received at once, if its sender is connected to that leader. */
 const checkSend = (
   context: CheckContext,
   { from, to, message }: Extract<EventDetail, { readonly kind: 'Sent' }>,
@@ -158,43 +126,22 @@ const checkSend = (
 ): void => {
   const [sender, receiver] = [context.serverOf(from), context.serverOf(to)]
   checkSent(context, sender, receiver, message, event)
-  if (!context.records.receipts && isLearnerMessage(message)) recordReceipt(sender, receiver, message)
+  if (sender.connection?.leader === to) recordReceipt(sender, receiver, message)
 }
 
-/** Checks the content of a received transaction, and records a received acknowledgement. */
-const checkReceipt = (
-  context: CheckContext,
-  { from, to, message, isLate }: Extract<EventDetail, { readonly kind: 'Received' }>,
+/** Records a message from a replaced connection. An acknowledgement still counts toward the leader's quorum. */
+const recordLateReceipt = (
+  { abstract, serverOf }: CheckContext,
+  { from, to, message }: Extract<EventDetail, { readonly kind: 'Received' }>,
 ): void => {
-  const { abstract, records, serverOf } = context
-  if ('entry' in message) checkReceivedEntry(context, to, message.entry)
   const isProposalAck = message.type === 'ACK' && message.zxid.counter > 0
   // A late ACK had no `Sent` event, so apply it now.
-  if (isLate === true && isProposalAck && abstract.histories.has(message.zxid))
+  if (isProposalAck && abstract.histories.has(message.zxid))
     abstract.observe(serverOf(from), { kind: 'Acknowledged', zxid: message.zxid })
-  if (records.receipts) recordTracedReceipt(serverOf(from), serverOf(to), message)
-  else recordReceipt(serverOf(from), serverOf(to), message, isLate)
+  recordReceipt(serverOf(from), serverOf(to), message)
 }
 
-/** Checks that a snapshot ends at a proposed transaction, and delivers the history up to that transaction. */
-const checkInstall = (context: CheckContext, id: ServerId, zxid: Zxid): void => {
-  const { abstract, serverOf } = context
-  // The last known transaction at or before the snapshot's zxid.
-  const point = abstract.histories.pointIn(zxid.epoch, zxid)
-  // Counter 0 marks an epoch start, and transactions up to the origin are not tracked.
-  const isCheckedTransaction = zxid.counter > 0 && Zxids.isAfter(zxid, abstract.window.zxidOf(ORIGIN_ELEMENT))
-  if (isCheckedTransaction && !Zxids.equals(point, zxid))
-    return abstract.refute({
-      property: 'deliver',
-      clauses: ['SYNC-8', 'RECV-3'],
-      what: `Server ${id} installs a snapshot at ${Zxids.show(zxid)}, but that transaction was never proposed.`,
-    })
-  // If the server is a leader, the snapshot implies that it has committed `point`.
-  inferCommit(context, serverOf(id), point)
-  abstract.observe(serverOf(id), { kind: 'Delivered', zxid: point, entries: [], hasSnapshot: true })
-}
-
-/** Handles a restart (RECV-10). The state machine is empty until the server installs a snapshot. */
+/** Handles a restart, and checks the recovered state (RECV-10). */
 const checkStart = (
   context: CheckContext,
   server: ObservedServer,
@@ -226,40 +173,10 @@ const checkNotification = (
   }
   server.leadership = undefined
   server.endAtActivation = undefined
-  // The epoch that the previous leader offered no longer applies. If the server promises an epoch without a new offer,
-  // assume that it leads that epoch.
-  if (server.offer !== undefined) server.offer = { epoch: server.offer.epoch, leader: server.id }
-  // Use only the first vote for itself in a round, and only if no storage events show the server's state directly.
-  if (context.records.storage || vote.leader !== server.id || round === server.votedInRound) return
+  // Use only the first vote for itself in a round.
+  if (vote.leader !== server.id || round === server.votedInRound) return
   server.votedInRound = round
   checkReportedState(context, server, { currentEpoch: vote.peerEpoch, lastZxid: vote.zxid })
-}
-
-/** When a leader delivers a transaction, infers that the leader has already committed it or established the epoch. */
-const inferCommit = (context: CheckContext, server: ObservedServer, zxid: Zxid): void => {
-  const { leadership } = server
-  if (leadership === undefined) return
-  // A transaction of an earlier epoch is in the initial history, which the leader commits by establishing its epoch.
-  if (zxid.epoch < leadership.epoch) establish(context, server, leadership)
-  else commit(context, server, leadership, zxid)
-}
-
-/** Checks the delivery of one transaction (BCAST-6, SYNC-3). */
-const checkDelivery = (
-  context: CheckContext,
-  server: ObservedServer,
-  { zxid, content }: Extract<EventDetail, { readonly kind: 'Delivered' }>,
-): void => {
-  const { abstract } = context
-  const known = abstract.histories.contentOf(zxid)
-  if (content !== undefined && known !== undefined && known !== content)
-    return abstract.refute({
-      property: 'H2',
-      clauses: ['BCAST-6', 'BCAST-1'],
-      what: `Server ${server.id} applies ${Zxids.show(zxid)} with content that differs from the proposal.`,
-    })
-  inferCommit(context, server, zxid)
-  abstract.observe(server, { kind: 'Applied', zxid })
 }
 
 /** The reason for an inconclusive verdict on events that are valid but show no established leader. */
@@ -269,13 +186,9 @@ export const NO_LEADER = 'no leader was established, so there is nothing to chec
  * Returns the final verdict. It is inconclusive if events are missing, if violations were ignored, or if no leader was
  * established.
  */
-const verdictOf = (
-  abstract: Abstract,
-  records: RecordedEventKinds,
-  counts: ReadonlyMap<string, number>,
-  gaps: readonly string[],
-): Verdict => {
-  const coverage: Coverage = { grain: checkedPropertiesOf(records), counts: new Map([...counts, ...abstract.counts]) }
+const verdictOf = (abstract: Abstract, counts: ReadonlyMap<string, number>): Verdict => {
+  const coverage: Coverage = { grain: CHECKED_PROPERTIES, counts: new Map([...counts, ...abstract.counts]) }
+  const gaps = counts.has('Gap') ? ['events are missing, so later events cannot be checked'] : []
   const violation = abstract.violations.violation
   if (violation !== undefined && gaps.length === 0) return violation
   if (violation !== undefined)
@@ -294,26 +207,7 @@ const verdictOf = (
   return { kind: 'Consistent', coverage }
 }
 
-/** Describes the properties that the recorded kinds of events allow the checker to verify. */
-const checkedPropertiesOf = ({ storage, deliveries }: RecordedEventKinds): readonly string[] => [
+const CHECKED_PROPERTIES: readonly string[] = [
   'messages between servers follow the rules for promises, histories, acknowledgements and commits',
-  ...(storage
-    ? ['each write is durable before a message depends on it']
-    : ['no server reports losing state that it acknowledged (disk writes are not observed)']),
-  ...(deliveries ? ['each server applies only committed transactions, in order'] : []),
+  'no server reports losing state that it acknowledged (disk writes are not observed)',
 ]
-
-/** Checks that a received transaction has the content that the leader proposed. */
-const checkReceivedEntry = (
-  { abstract }: CheckContext,
-  server: ServerId,
-  { zxid, transaction }: Entry<Content>,
-): void => {
-  const known = abstract.histories.contentOf(zxid)
-  if (known !== undefined && known !== transaction)
-    abstract.refute({
-      property: 'H2',
-      clauses: ['BCAST-1', 'BCAST-2'],
-      what: `Server ${server} receives ${Zxids.show(zxid)} with content that differs from the proposal.`,
-    })
-}

@@ -14,24 +14,13 @@ import type { Content } from './event.js'
 import type { ObservedLeadership, ObservedServer } from './servers.js'
 import { makeLeadership } from './servers.js'
 
-/** The optional event kinds in the input. Each kind must be recorded completely or not at all. */
-export interface RecordedEventKinds {
-  /** `Persisted` events. If false, writes are assumed to be durable before they are acknowledged. */
-  readonly storage: boolean
-  /** `Delivered` events. If false, a leader is assumed to deliver its initial history before it proposes. */
-  readonly deliveries: boolean
-  /** `Received` events. If false, messages are assumed to arrive immediately. */
-  readonly receipts: boolean
-}
-
 export interface CheckContext {
   readonly abstract: Abstract
-  readonly records: RecordedEventKinds
   readonly serverOf: (id: number) => ObservedServer
 }
 
 /** Records that a leader offers an epoch, and checks that the epoch is new (DISC-2, DISC-3). */
-export const offerEpoch = ({ abstract, records }: CheckContext, leader: ObservedServer, epoch: Epoch): void => {
+export const offerEpoch = ({ abstract }: CheckContext, leader: ObservedServer, epoch: Epoch): void => {
   // The leader sends the same offer to each learner. Only the first offer starts a term.
   if (leader.leadership?.epoch === epoch) return
   leader.leadership = makeLeadership(epoch)
@@ -49,8 +38,8 @@ export const offerEpoch = ({ abstract, records }: CheckContext, leader: Observed
       premise: 'not promised before',
       instead: [`LEADERINFO with epoch ${leader.offered + 1} or higher`],
     })
-  // The leader also promises its own epoch. If storage events are recorded, one of them shows that promise.
-  if (!records.storage) abstract.observe(leader, { kind: 'Offered', epoch })
+  // The leader also promises its own epoch.
+  abstract.observe(leader, { kind: 'Offered', epoch })
 }
 
 /** Starts the epoch with the leader's history as the initial history (DISC-5). */
@@ -80,12 +69,12 @@ export const establish = (context: CheckContext, leader: ObservedServer, leaders
   if (leadership.isEstablished) return
   adoptOwnEpoch(context, leader, leadership)
   leadership.isEstablished = true
-  const { abstract, records } = context
+  const { abstract } = context
   const { epoch, newLeaderAcks } = leadership
   abstract.observe(leader, { kind: 'Established', epoch, among: [leader.id, ...newLeaderAcks] })
   const upTo = abstract.histories.initialEndOf(epoch)
   // Assume that the leader delivers the whole initial history at once, as if it installed a snapshot.
-  if (!records.deliveries) abstract.observe(leader, { kind: 'Delivered', zxid: upTo, entries: [], hasSnapshot: true })
+  abstract.observe(leader, { kind: 'Delivered', zxid: upTo, entries: [], hasSnapshot: true })
 }
 
 /** Records a proposal (BCAST-1). A repeated proposal must have the same content. */
@@ -133,11 +122,11 @@ const checkRepeatedProposal = (
 /** Limits the number of unsent proposals that the checker infers. */
 const MAX_UNSENT = 100_000
 
-/** Infers proposals that a leader logged but never sent. Applies only if the input has no storage events. */
+/** Infers proposals that a leader logged but never sent. */
 export const proposeUnsent = (context: CheckContext, leader: ObservedServer, { epoch, counter }: Zxid): void => {
   const { histories, isOver } = context.abstract
   const leadership = leader.formerLeadership
-  if (context.records.storage || leadership?.epoch !== epoch) return
+  if (leadership?.epoch !== epoch) return
   // The leader may have crashed after establishing the epoch but before sending UPTODATE.
   establish(context, leader, leadership)
   const last = histories.lastOf(epoch)
@@ -159,7 +148,7 @@ export const commit = (
   leadership: ObservedLeadership,
   zxid: Zxid,
 ): void => {
-  const { abstract, records } = context
+  const { abstract } = context
   const { reader } = abstract
   // Only proposals of this epoch are committed individually. `establish` commits the earlier transactions.
   if (zxid.epoch !== leadership.epoch || !abstract.histories.has(zxid)) return
@@ -174,7 +163,7 @@ export const commit = (
   const isQuorum = abstract
     .quorumsToCommit(zxid)
     .some(({ members }) => members.every((id) => ackedFollowers.includes(id)))
-  if (!records.storage && !isQuorum) persistLog(context, leader, zxid.epoch, zxid)
+  if (!isQuorum) persistLog(context, leader, zxid.epoch, zxid)
   const isDurable = reader.holds(Symbols.durable, node, transaction)
   // The leader sends no ACK. Its own durable copy counts as one.
   if (isDurable) abstract.observe(leader, { kind: 'Acknowledged', zxid })
@@ -185,7 +174,7 @@ export const commit = (
   })
 }
 
-/** Infers that the server has persisted the epoch history up to `zxid`. Used when there are no storage events. */
+/** Infers that the server has persisted the epoch history up to `zxid`. */
 export const persistLog = ({ abstract }: CheckContext, server: ObservedServer, epoch: Epoch, zxid: Zxid): void => {
   const { reader, observe } = abstract
   const node = reader.nodeOf(server.id)
@@ -195,10 +184,10 @@ export const persistLog = ({ abstract }: CheckContext, server: ObservedServer, e
   observe(server, { kind: 'Flushed', zxid })
 }
 
-/** Infers that the server has persisted the initial history and `currentEpoch`, if there are no storage events. */
+/** Infers that the server has persisted the initial history and `currentEpoch`. */
 export const inferAdoption = (context: CheckContext, server: ObservedServer, epoch: Epoch): void => {
   const { reader, histories, observe } = context.abstract
-  if (context.records.storage || reader.holds(Symbols.adopted, reader.nodeOf(server.id), reader.epochOf(epoch))) return
+  if (reader.holds(Symbols.adopted, reader.nodeOf(server.id), reader.epochOf(epoch))) return
   persistLog(context, server, epoch, histories.initialEndOf(epoch))
   observe(server, { kind: 'Adopted', epoch })
 }

@@ -1,14 +1,13 @@
 /**
  * Checks each quorum message when it is sent, and records acknowledgements when they are received.
  * `abstract.observe` applies a step to the abstract system (spec/zab.ts) and checks its guards. `abstract.refute`
- * reports a violation. `records` lists the optional event kinds in the input. On a connection, `end` is the learner's
- * expected last zxid, and `endAtNewLeader` is set once NEWLEADER is sent. `histories.pointIn(epoch, zxid)` is the last
- * transaction at or before `zxid` in the history of `epoch`.
+ * reports a violation. On a connection, `end` is the learner's expected last zxid, and `endAtNewLeader` is set once
+ * NEWLEADER is sent. `histories.pointIn(epoch, zxid)` is the last transaction at or before `zxid` in the history of
+ * `epoch`.
  */
 import type { LeaderMessage, LearnerMessage, QuorumMessage } from '../../src/core/message.js'
 import type { Epoch, Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
-import * as Symbols from '../../spec/symbols.js'
 import { claimOf } from '../../proofs/refinement/messages.js'
 import type { Content, ProtocolEvent } from './event.js'
 import type { CheckContext } from './leader-steps.js'
@@ -42,7 +41,7 @@ interface Link {
 }
 
 /** Returns whether only learners send this type of message. */
-export const isLearnerMessage = (message: Message): message is LearnerMessage =>
+const isLearnerMessage = (message: Message): message is LearnerMessage =>
   message.type === 'FOLLOWERINFO' || message.type === 'ACKEPOCH' || message.type === 'ACK'
 
 /** Checks a message at the time that it is sent. Ignores PING. */
@@ -97,21 +96,20 @@ const checkFollowerInfo = (
   learner.leadership = undefined
   learner.votedInRound = undefined
   learner.endAtActivation = undefined
-  // Without storage events, this message is the only evidence of the epoch on the learner's disk.
-  if (!context.records.storage) checkReportedState(context, learner, { acceptedEpoch })
+  // This message is the only evidence of the epoch on the learner's disk.
+  checkReportedState(context, learner, { acceptedEpoch })
 }
 
 type AckEpoch = Extract<LearnerMessage, { readonly type: 'ACKEPOCH' }>
 
 /** Checks an ACKEPOCH, which promises the offered epoch and reports the end of the learner's log. */
 const checkAckEpoch = (context: CheckContext, link: Link, message: AckEpoch, event: ProtocolEvent): void => {
-  const { abstract, records } = context
+  const { abstract } = context
   const { leader, learner, connection, epoch } = link
   const isValid = checkEpochReport(context, link, message)
   // Record the promise even if the report caused an ignored violation.
-  if (!records.storage) abstract.observe(learner, { kind: 'Promised', epoch, leader: leader.id })
+  abstract.observe(learner, { kind: 'Promised', epoch, leader: leader.id })
   connection.end = abstract.histories.pointIn(message.lastZxid.epoch, message.lastZxid)
-  learner.ackEpochConnections.set(leader.id, connection)
   learner.lastAck = event
   // Without a log to report, the message claims only the promise, like a repeated one.
   const currentEpoch = reportsLog(message) ? message.currentEpoch : -1
@@ -124,35 +122,18 @@ const reportsLog = ({ lastZxid }: AckEpoch): boolean => !Zxids.equals(lastZxid, 
 /** Checks the promise and the state that an ACKEPOCH reports. Returns false if they are invalid. */
 const checkEpochReport = (context: CheckContext, link: Link, message: AckEpoch): boolean => {
   const { currentEpoch, lastZxid } = message
-  const { abstract, records } = context
+  const { abstract } = context
   const { learner, leader, epoch } = link
   // A learner sends a `currentEpoch` of -1 if it had already promised this epoch.
   const isNewPromise = currentEpoch >= 0
-  // Without storage events, this message is the only evidence of the promise and of the learner's log.
-  if (!records.storage && isNewPromise) checkNewPromise(context, learner, leader, epoch)
+  // This message is the only evidence of the promise and of the learner's log.
+  if (isNewPromise) checkNewPromise(context, learner, leader, epoch)
   const isPromiseValid = !abstract.isOver()
   const isLogReported = reportsLog(message)
-  if (records.storage && isLogReported) checkReportedLog(context, learner, lastZxid)
-  if (!records.storage && isPromiseValid)
+  if (isPromiseValid)
     checkReportedState(context, learner, { ...(isNewPromise && { currentEpoch }), ...(isLogReported && { lastZxid }) })
   // `resume` clears an ignored violation, and returns whether there was one.
   return isPromiseValid && !abstract.violations.resume()
-}
-
-/** ELEC-1, DISC-4: the reported last zxid must match the log on disk. */
-const checkReportedLog = ({ abstract }: CheckContext, learner: ObservedServer, reported: Zxid): void => {
-  const { histories, reader } = abstract
-  const end = reader.lastZxidOf(Symbols.log, reader.nodeOf(learner.id))
-  if (Zxids.equals(histories.pointIn(reported.epoch, reported), end)) return
-  abstract.refute({
-    property: 'ACKEPOCH',
-    clauses: ['ELEC-1', 'DISC-4', 'RECV-13'],
-    what:
-      `Server ${learner.id} reports last zxid ${Zxids.show(reported)}, ` +
-      `but its log on disk ends at ${Zxids.show(end)}.`,
-    instead: [`ACKEPOCH with last zxid ${Zxids.show(end)}`],
-    because: [learner.lastAck],
-  })
 }
 
 /** DISC-4: a server may promise an epoch only if it is higher than all epochs that it promised before. */
@@ -187,7 +168,7 @@ const checkNewLeaderAck = (context: CheckContext, link: Link, zxid: Zxid): void 
 
 /** Checks an ACK of a proposal, which implies that the learner has persisted the proposal (SYNC-10, BCAST-3). */
 const checkProposalAck = (context: CheckContext, link: Link, zxid: Zxid): void => {
-  const { abstract, records } = context
+  const { abstract } = context
   const { end = Zxids.ZERO, endAtNewLeader, initialEnd, hasJoined } = link.connection
   // The ACK is valid only if the leader has sent NEWLEADER and the proposal, the learner has acknowledged NEWLEADER
   // (`hasJoined`), and that earlier ACK did not already cover the proposal.
@@ -196,7 +177,7 @@ const checkProposalAck = (context: CheckContext, link: Link, zxid: Zxid): void =
   if (!hasJoined) return abstract.refute(ackBeforeJoining(link, zxid))
   const isInInitialHistory = initialEnd !== undefined && !Zxids.isAfter(zxid, initialEnd)
   if (isInInitialHistory) return abstract.refute(ackOfInitialHistory(link, zxid))
-  if (!records.storage) persistLog(context, link.learner, link.epoch, zxid)
+  persistLog(context, link.learner, link.epoch, zxid)
   abstract.observe(link.learner, { kind: 'Acknowledged', zxid })
 }
 
@@ -232,32 +213,10 @@ const ackOfInitialHistory = ({ learner, epoch }: Link, zxid: Zxid): ViolationRep
   because: [learner.lastAck],
 })
 
-/**
- * Handles a `receive` event from a trace.
- * Uses the receiver's own trace to determine which connection a handshake message belongs to. At this point in the
- * merged trace, the learner may already have reconnected or restarted.
- */
-export const recordTracedReceipt = (from: ObservedServer, to: ObservedServer, message: Message): void => {
-  if (message.type === 'LEADERINFO') {
-    to.offer = { epoch: message.epoch, leader: from.id }
-    if (to.connection?.leader === from.id) to.connection.epoch = message.epoch
-  }
-  // Bind the leader's later messages to the connection on which the learner sent this ACKEPOCH.
-  const ackEpochConnection = from.ackEpochConnections.get(to.id)
-  if (message.type === 'ACKEPOCH' && ackEpochConnection !== undefined)
-    to.leadership?.connections.set(from.id, ackEpochConnection)
-  // The trace proves the receipt, so the message counts even if the sender has disconnected since.
-  const isLate = true
-  recordReceipt(from, to, message, isLate)
-}
-
-/**
- * Records an ACKEPOCH or ACK that the leader may now count toward a quorum. With `isLate`, the message counts even if
- * the sender is no longer connected to that leader. The ACK of NEWLEADER has counter 0.
- */
-export const recordReceipt = (from: ObservedServer, to: ObservedServer, message: Message, isLate = false): void => {
+/** Records an ACKEPOCH or ACK that the leader may now count toward a quorum. The ACK of NEWLEADER has counter 0. */
+export const recordReceipt = (from: ObservedServer, to: ObservedServer, message: Message): void => {
   const { leadership } = to
-  if (leadership === undefined || !(isLate || from.connection?.leader === to.id)) return
+  if (leadership === undefined) return
   // A `currentEpoch` of -1 means that the learner had already promised this epoch, so the reply does not count.
   if (message.type === 'ACKEPOCH' && message.currentEpoch >= 0) leadership.epochAcks.add(from.id)
   if (message.type !== 'ACK' || message.zxid.epoch !== leadership.epoch) return
@@ -304,12 +263,9 @@ const checkLeaderInfo = (
   epoch: Epoch,
 ): void => {
   // A leader that a reconfiguration appointed casts no vote. Assume that it logged all that it was sent.
-  if (!context.records.storage && leader.endAtActivation !== undefined)
-    checkReportedState(context, leader, { lastZxid: leader.endAtActivation })
+  if (leader.endAtActivation !== undefined) checkReportedState(context, leader, { lastZxid: leader.endAtActivation })
   leader.endAtActivation = undefined
   offerEpoch(context, leader, epoch)
-  // Without `Received` events, the offer arrives immediately.
-  if (!context.records.receipts) learner.offer = { epoch, leader: leader.id }
   if (learner.connection?.leader === leader.id) {
     learner.connection.epoch = epoch
     leader.leadership?.connections.set(learner.id, learner.connection)
@@ -479,7 +435,7 @@ const checkInitialHistoryWasSent = ({ abstract }: CheckContext, link: Link): voi
  * example, a COMMIT requires that its transaction is committed.
  */
 const checkPredicate = (
-  { abstract, records }: CheckContext,
+  { abstract }: CheckContext,
   from: ObservedServer,
   to: ObservedServer,
   epoch: Epoch,
@@ -489,8 +445,8 @@ const checkPredicate = (
   const claim = claimOf(message)
   // ⟨e, 0⟩ stands for the end of the initial history of epoch e.
   const resolved = claim.zxid?.counter === 0 ? { zxid: abstract.histories.pointIn(epoch, claim.zxid) } : {}
-  // Without delivery events, the checker cannot tell what the leader has delivered. SNAP then gets the weaker
-  // precondition of DIFF, which allows any point in the leader's history.
-  const weakened = claim.predicate === 'SNAP' && !records.deliveries ? ({ weakenedTo: 'DIFF' } as const) : {}
+  // Messages do not show what the leader has delivered. SNAP therefore gets the weaker precondition of DIFF,
+  // which allows any point in the leader's history.
+  const weakened = claim.predicate === 'SNAP' ? ({ weakenedTo: 'DIFF' } as const) : {}
   abstract.observe(from, { kind: 'Sent', to: to.id, claim: { ...claim, ...resolved, ...weakened, senderEpoch: epoch } })
 }

@@ -1,7 +1,7 @@
 /**
  * Checks the epochs and last zxid that a server reports.
- * Without storage events, these reports are the only evidence of its durable state. A server may lose unacknowledged
- * transactions, but it must keep everything that it has acknowledged.
+ * These reports are the only evidence of its durable state. A server may lose unacknowledged transactions, but it
+ * must keep everything that it has acknowledged.
  * `abstract.observe` applies a step to the abstract system (spec/zab.ts), and `abstract.refute` reports a violation.
  */
 import type { Epoch, Zxid } from '../../src/core/zxid.js'

@@ -15,10 +15,6 @@ export interface ObservedServer {
   /** The highest epoch that the server has offered as a leader. */
   offered: Epoch
   connection: ObservedConnection | undefined
-  /** For each leader, the connection on which this server last sent ACKEPOCH. */
-  readonly ackEpochConnections: Map<ServerId, ObservedConnection>
-  /** The last epoch offered to the server. `leader` becomes the server's own id when it returns to LOOKING. */
-  offer: { readonly epoch: Epoch; readonly leader: ServerId } | undefined
   /** The `acceptedEpoch` that the server last reported. */
   accepted: Epoch
   /**
@@ -74,8 +70,6 @@ export const makeServer = (id: ServerId): ObservedServer => ({
   formerLeadership: undefined,
   offered: 0,
   connection: undefined,
-  ackEpochConnections: new Map(),
-  offer: undefined,
   accepted: 0,
   wasTruncated: false,
   lastReplacement: undefined,

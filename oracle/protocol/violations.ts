@@ -3,7 +3,6 @@
  * checker skips the invalid step and continues.
  */
 import type { Violation } from '../verdict.js'
-import { clausesAt } from './clauses.js'
 import { evidenceOf } from './describe.js'
 import type { EventDetail, ProtocolEvent } from './event.js'
 
@@ -24,7 +23,7 @@ export interface IgnoredViolations {
 }
 
 /** Returns whether to ignore a violation because the message arrived on a connection that its sender has replaced. */
-const isExempt = (detail: EventDetail): boolean => detail.kind === 'Received' && detail.isLate === true
+const isExempt = (detail: EventDetail): boolean => detail.kind === 'Received'
 
 export class Violations {
   /** The first violation, which ends the check. */
@@ -81,7 +80,7 @@ export class Violations {
   }
 }
 
-/** Completes a report with its clauses and its evidence, which ends with the event `last`. */
+/** Completes a report with its evidence, which ends with the event `last`. */
 const violationAt = (
   last: ProtocolEvent,
   { property, clauses, what, instead = [], premise, because = [] }: ViolationReport,
@@ -90,7 +89,7 @@ const violationAt = (
   return {
     kind: 'Violation',
     property,
-    clauses: clausesAt(last.detail, property, premise, clauses),
+    clauses: [...new Set(clauses)],
     what,
     instead,
     ...(premise === undefined ? {} : { premise }),

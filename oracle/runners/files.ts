@@ -10,8 +10,8 @@ import { checkRegisters } from '../history/registers/checker.js'
 import { linesOf } from './lines.js'
 import type { Verdict } from '../verdict.js'
 import { problemOf } from '../../src/shell/runtime/problem.js'
-import { readLine } from '../trace/codec.js'
-import type { TraceSource } from '../trace/merge.js'
+import { readLine } from '../trace/line.js'
+import type { Trace } from '../trace/checker.js'
 
 /** Reads a client history line by line, in the native or the Jepsen format. */
 interface HistoryChecker {
@@ -71,26 +71,17 @@ export const readHistoryFile = async (
   return right((history ?? nativeChecker(file, options)).check)
 }
 
-/** Opens a trace file. On an invalid line, `next` rejects with `file:line: reason`. */
-export const openTrace = (file: string, onProgress: (text: string) => void): TraceSource => {
-  const lines = linesOf(file)
+/** Yields the lines of a trace file. On an invalid line, it rejects with `file:line: reason`. */
+export async function* openTrace(file: string, onProgress: (text: string) => void): Trace {
   let line = 0
-  return {
-    name: file,
-    next: async () => {
-      for (;;) {
-        const { done, value: text } = await lines.next()
-        if (done === true) return undefined
-        line += 1
-        if (line % PROGRESS_LINES === 0) onProgress(`checked ${file} up to line ${line}`)
-        if (text.trim() === '') continue
-        // Decoding replaces invalid bytes, which would make different contents equal.
-        if (text.includes('\ufffd'))
-          throw new Error(`${file}:${line}: invalid UTF-8. Write binary content in hexadecimal`)
-        const read = readLine(text)
-        if (isLeft(read)) throw new Error(`${file}:${line}: ${read.left}`)
-        return { line, value: read.right }
-      }
-    },
+  for await (const text of linesOf(file)) {
+    line += 1
+    if (line % PROGRESS_LINES === 0) onProgress(`checked ${file} up to line ${line}`)
+    if (text.trim() === '') continue
+    // Decoding replaces invalid bytes, which would make different contents equal.
+    if (text.includes('\ufffd')) throw new Error(`${file}:${line}: invalid UTF-8. Write binary content in hexadecimal`)
+    const read = readLine(text)
+    if (isLeft(read)) throw new Error(`${file}:${line}: ${read.left}`)
+    yield { place: { source: file, unit: 'line', position: line }, line: read.right }
   }
 }

@@ -1,144 +1,122 @@
 /**
- * Checks the traces of all servers in one ensemble.
- * A trace's level says what it records: L1 has applied transactions, L2 adds messages, and L3 adds disk writes.
- * The six delivery properties are checked at every level, to the end of the traces. The protocol checker handles L2 and
- * L3, and may stop earlier.
+ * Checks the six delivery properties on the traces of all servers in one ensemble.
+ * The properties do not depend on the order of events across servers, so the traces are read one after another.
  */
-import type { Level, TracedEntry, TraceEvent, TraceHeader } from '../../src/wire/trace/line.js'
-import { levels } from '../../src/wire/trace/line.js'
-import { hasTooManyVoters, TOO_MANY } from '../protocol/members.js'
-import type { ProtocolChecker, ProtocolOptions } from '../protocol/checker.js'
-import { createProtocolChecker } from '../protocol/checker.js'
-import type { Place, Verdict, Violation } from '../verdict.js'
-import { all, inconclusive, showPlace, unchecked, unconfirmed } from '../verdict.js'
-import { eventDetailOf } from './convert.js'
-import { TracedDeliveries } from './deliveries.js'
-import { TraceGaps } from './gaps.js'
-import { membersOf } from './members.js'
-import type { TraceSource } from './merge.js'
-import { mergeTraces } from './merge.js'
-import type { Variant } from './variants.js'
-import { VARIANTS, Variants } from './variants.js'
+import type { ServerId } from '../../src/core/configuration.js'
+import type { Zxid } from '../../src/core/zxid.js'
+import * as Zxids from '../../src/core/zxid.js'
+import { createDeliveryChecker } from '../delivery/checker.js'
+import type { Place, Verdict } from '../verdict.js'
+import { all, inconclusive } from '../verdict.js'
+import type { TraceEvent, TraceHeader, TraceLine } from './line.js'
+import { readZxid } from './line.js'
+
+/** The lines of one trace file. The iteration throws at a line that cannot be read. */
+export type Trace = AsyncIterable<{ readonly place: Place; readonly line: TraceLine }>
 
 /**
- * Merges the traces and returns the verdict. A violation stays unconfirmed if missing events or another variant of ZAB
- * could explain it. Rejects if a trace is unreadable, unless the lines before that point show a violation.
+ * Returns the verdict on the traces. Without a violation, it is inconclusive if a trace or an event is missing.
+ * Rejects if a trace is unreadable, unless its earlier lines and the other traces show a violation.
  */
-export const checkTraces = async (sources: readonly TraceSource[]): Promise<Verdict> => {
+export const checkTraces = async (traces: readonly Trace[]): Promise<Verdict> => {
   const check = new TraceCheck()
-  try {
-    for await (const { source, line, event } of mergeTraces(sources, (header) => check.addHeader(header)))
-      check.add({ source, unit: 'line', position: line }, event)
-  } catch (error) {
-    const verdict = check.end('interrupted')
-    if (verdict.kind === 'Violation') return verdict
-    throw error
-  }
-  return check.end('complete')
+  const errors: unknown[] = []
+  for (const trace of traces) await check.read(trace).catch((error: unknown) => errors.push(error))
+  const verdict = check.end(errors.length === 0 ? 'complete' : 'interrupted')
+  if (errors.length > 0 && verdict.kind !== 'Violation') throw errors[0]
+  return verdict
 }
 
-/** The state of a check of merged traces. */
+/** Passes trace events to the delivery checker, and tracks the evidence that is missing. */
 class TraceCheck {
-  /** Keyed by content, so that identical headers count once. */
-  private readonly headers = new Map<string, TraceHeader>()
+  private readonly deliveries = createDeliveryChecker()
   private readonly counts = new Map<string, number>()
-  private readonly gaps = new TraceGaps()
-  private readonly deliveries = new TracedDeliveries()
-  private readonly variants = new Variants()
-  private eventsAboveLevel = 0
-  private protocolChecker: ProtocolChecker | undefined
-  /** The protocol checker stops at its first violation, or with the reason why it cannot continue. */
-  private stop: Violation | string | undefined
+  /** The voters that the headers list. Keyed by content, so that identical lists count once. */
+  private readonly voterLists = new Map<string, readonly ServerId[]>()
+  /** The file of each server's latest event. */
+  private readonly sources = new Map<ServerId, string>()
+  private readonly serversWithGaps = new Set<ServerId>()
+  /** Defects of the files that rule out a consistent verdict. */
+  private readonly defects = new Set<string>()
+  /** The lowest zxid in a `broadcast` event. */
+  private firstBroadcast: Zxid | undefined
 
-  addHeader(header: TraceHeader): void {
-    this.headers.set(JSON.stringify(header), header)
+  /** Adds all lines of one file. Sequence numbers restart after each header, and any other jump is a gap. */
+  async read(trace: Trace): Promise<void> {
+    let lastSeq: number | undefined
+    for await (const { place, line } of trace) {
+      if (line.event === 'trace') {
+        this.addHeader(line)
+        lastSeq = 0
+        continue
+      }
+      if (lastSeq === undefined) this.defects.add(`${place.source} must start with a header that lists the voters`)
+      if (line.seq !== (lastSeq ?? 0) + 1) this.addGap(place, line.server)
+      lastSeq = line.seq
+      this.trackSource(place, line.server)
+      this.addEvent(place, line)
+    }
   }
 
-  add(place: Place, event: TraceEvent): void {
-    this.counts.set(event.event, (this.counts.get(event.event) ?? 0) + 1)
-    this.gaps.add(place.source, event)
-    this.deliveries.add(place, event)
-    this.variants.add(event)
-    this.stop ??= this.checkProtocol(place, event)
-  }
-
-  /** Passes an event of an L2 or L3 trace to the protocol checker. Returns a value if that checker must stop. */
-  private checkProtocol(place: Place, event: TraceEvent): Violation | string | undefined {
-    const [header, ...others] = this.headers.values()
-    if (header === undefined) return `${showPlace(place)}: a trace must start with a header that lists the voters`
-    if (others.length > 0) return 'the trace headers have different members or levels'
-    const isAboveLevel = levels.indexOf(levelOf(event)) > levels.indexOf(header.level)
-    if (isAboveLevel) this.eventsAboveLevel += 1
-    if (isAboveLevel || header.level === 'L1') return undefined
-    const unsupported = whyUnsupported(header, event)
-    if (unsupported !== undefined) return `${showPlace(place)}: ${unsupported}`
-    this.protocolChecker ??= createProtocolChecker(settingOf(header))
-    const detail = eventDetailOf(this.variants.translate(event))
-    const violation = detail && this.protocolChecker.add({ place, detail })
-    if (violation === undefined) return undefined
-    this.gaps.addViolation(event, violation)
-    this.variants.addViolation(event, violation, header.voters.length)
-    return violation
-  }
-
-  /** Combines the verdicts. A protocol violation comes first, because it is closer to the cause. */
+  /** Returns the verdict on the lines that were read. */
   end(reading: 'complete' | 'interrupted'): Verdict {
     if (this.counts.size === 0) return inconclusive('the traces contain no events, so there is nothing to check')
-    const absent = this.gaps.absentTraces([...this.headers.values()].flatMap((header) => header.voters))
-    const protocol = this.protocolVerdict()
-    const deliveries = this.deliveries.end(reading === 'complete' && absent.length === 0)
-    const skipped = this.eventsAboveLevel === 0 ? [] : [`${this.eventsAboveLevel} events above the level in the header`]
-    const missing = [...[...absent, ...this.gaps.splitTraces()].map(inconclusive), unchecked(skipped)]
-    // A complete protocol check covers the parts that the delivery check lists as unchecked.
-    if (protocol?.kind === 'Consistent' && deliveries.kind !== 'Violation')
-      return all([
-        protocol,
-        { kind: 'Consistent', coverage: { grain: deliveries.coverage.grain, counts: new Map() } },
-        ...missing,
-      ])
-    const observed: Verdict = { kind: 'Consistent', coverage: { grain: [], counts: this.counts } }
-    return all([protocol ?? observed, deliveries, ...missing])
+    const absent = [...this.voterLists.values()].flat().filter((server) => !this.sources.has(server))
+    const missing = [...absent.map(describeAbsence), ...[...this.serversWithGaps].map(describeGap)]
+    // Only complete traces can show that a transaction was never broadcast.
+    const isComplete = reading === 'complete' && missing.length === 0
+    return all([
+      { kind: 'Consistent', coverage: { grain: [], counts: this.counts } },
+      ...[...this.defects, ...missing].map(inconclusive),
+      this.deliveries.end(isComplete ? this.firstBroadcast : undefined),
+    ])
   }
 
-  /** Returns the verdict on the messages and disk writes, or undefined at level L1. */
-  private protocolVerdict(): Verdict | undefined {
-    if (typeof this.stop === 'string') return inconclusive(this.stop)
-    const verdict = this.protocolChecker?.end()
-    if (verdict === undefined) return undefined
-    if (verdict.kind !== 'Violation')
-      return all([verdict, ...this.variants.translated().map(describeVariant).map(inconclusive)])
-    const doubts = [...this.variants.end().map(describeVariant), ...this.gaps.reasons()]
-    return doubts.length === 0 ? verdict : unconfirmed(verdict, doubts)
+  private addHeader({ voters }: TraceHeader): void {
+    this.voterLists.set(voters.join(), voters)
+    if (this.voterLists.size > 1) this.defects.add('the trace headers list different voters')
+  }
+
+  /** Detects a server with several files. They have no reliable order, so its state is unknown in the next file. */
+  private trackSource(place: Place, server: ServerId): void {
+    const previous = this.sources.get(server) ?? place.source
+    this.sources.set(server, place.source)
+    if (previous === place.source) return
+    this.defects.add(`server ${server} has several trace files. Concatenate them, oldest first.`)
+    this.deliveries.add({ kind: 'Unknown', place, server })
+  }
+
+  private addEvent(place: Place, event: TraceEvent): void {
+    const { deliveries, counts } = this
+    const { server } = event
+    counts.set(event.event, (counts.get(event.event) ?? 0) + 1)
+    switch (event.event) {
+      case 'start':
+        if (event.lastZxid === '0:0') return deliveries.add({ kind: 'Installed', place, server, zxid: Zxids.ZERO })
+        return deliveries.add({ kind: 'Unknown', place, server })
+      case 'install':
+        return deliveries.add({ kind: 'Installed', place, server, zxid: readZxid(event.zxid) })
+      case 'apply':
+        return deliveries.add({ kind: 'Applied', place, server, zxid: readZxid(event.zxid), content: event.content })
+      case 'broadcast': {
+        const zxid = readZxid(event.zxid)
+        if (this.firstBroadcast === undefined || Zxids.isBefore(zxid, this.firstBroadcast)) this.firstBroadcast = zxid
+        return deliveries.add({ kind: 'Broadcast', place, server, zxid, content: event.content })
+      }
+      case 'gap':
+        return this.addGap(place, server)
+      case 'stop':
+        return
+    }
+  }
+
+  private addGap(place: Place, server: ServerId): void {
+    this.serversWithGaps.add(server)
+    this.deliveries.add({ kind: 'Unknown', place, server })
   }
 }
 
-const levelOf = ({ event }: TraceEvent): Level => {
-  if (['send', 'receive', 'notify'].includes(event)) return 'L2'
-  return ['acceptedEpoch', 'currentEpoch', 'append', 'truncate', 'snapshot'].includes(event) ? 'L3' : 'L1'
-}
+const describeAbsence = (server: ServerId): string => `server ${server} was not observed. Add its trace.`
 
-const describeVariant = (variant: Variant): string =>
-  `not ZooKeeper's variant of ZAB: ${VARIANTS[variant]}. Trace at level L1 for a conclusive verdict`
-
-/** Returns the reason why the protocol checker cannot handle the ensemble's members at this event, if there is one. */
-const whyUnsupported = (header: TraceHeader, event: TraceEvent): string | undefined => {
-  const reconfiguration = reconfigurationIn(event)
-  const memberships = typeof reconfiguration === 'object' ? [header, reconfiguration] : [header]
-  if (memberships.some(hasTooManyVoters)) return TOO_MANY
-  if (header.level === 'L2' && memberships.some(({ voters }) => voters.length === 1))
-    return 'a single voter commits without sending messages. Trace at level L3.'
-  if (reconfiguration === true)
-    return 'a reconfiguration does not list the new voters, so later events cannot be checked'
-  return undefined
-}
-
-const settingOf = (header: TraceHeader): ProtocolOptions => ({
-  ...membersOf(header),
-  records: { storage: header.level === 'L3', deliveries: true, receipts: true },
-})
-
-/** Returns the new members of a reconfiguration, `true` if the trace omits them, or undefined for any other event. */
-const reconfigurationIn = (event: TraceEvent): TracedEntry['reconfiguration'] => {
-  if ('reconfiguration' in event) return event.reconfiguration
-  return 'message' in event && 'reconfiguration' in event.message ? event.message.reconfiguration : undefined
-}
+const describeGap = (server: ServerId): string =>
+  `events of server ${server} are missing, so some applied transactions may be unchecked`

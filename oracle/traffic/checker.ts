@@ -12,7 +12,7 @@ import type { Destination, Feed } from './connection.js'
 import { TrafficDecoder } from './decoder.js'
 import { SeenTransactions } from './seen-transactions.js'
 
-export interface TrafficOptions extends Omit<ProtocolOptions, 'records'> {
+export interface TrafficOptions extends ProtocolOptions {
   /** The name of a listing with one event per line. The evidence of a violation cites its lines. */
   readonly source: string
   /** Receives each event before it is checked. */
@@ -30,8 +30,7 @@ export class TrafficChecker {
 
   constructor(private readonly options: TrafficOptions) {
     const { source: _source, onEvent: _onEvent, ...setting } = options
-    const records = { storage: false, deliveries: false, receipts: false }
-    this.checker = createProtocolChecker({ ...setting, records })
+    this.checker = createProtocolChecker(setting)
     this.decoder = new TrafficDecoder([...setting.voters, ...setting.observers], {
       onEvent: (detail) => this.add(detail),
       onProposal: (entry) => this.transactions.add(entry),

@@ -4,9 +4,7 @@ import type { ServerId } from '../../src/core/configuration.js'
 import type { Entry, QuorumMessage } from '../../src/core/message.js'
 import type { Packet } from '../../src/server/packet.js'
 import type { Transaction } from '../../src/service/transaction.js'
-import { tracedMessage } from '../../src/wire/trace/render.js'
 import type { Content, EventDetail } from '../protocol/event.js'
-import { messageOf } from '../trace/convert.js'
 import type { Destination, Feed, Side } from './connection.js'
 import { DuplicateFilter } from './duplicate-filter.js'
 import { ElectionStream } from './election-stream.js'
@@ -81,10 +79,7 @@ export class TrafficDecoder {
         if (!this.isMember(learner)) return unknownDialler(learner)
         if (isReconfiguration(packet)) return 'reconfiguration is not supported'
         if ('entry' in packet) this.listener.onProposal(packet.entry)
-        // Convert through the trace format, which replaces each transaction with its fingerprint.
-        const traced = tracedMessage(packet, fingerprintOf)
-        const message = traced && messageOf(traced)
-        // Heartbeats and client requests do not affect replication.
+        const message = messageOf(packet)
         if (message !== undefined) this.emitMessage(connection, learner, from, message)
       }
       return undefined
@@ -102,12 +97,37 @@ export class TrafficDecoder {
     const ends = from === 'dialler' ? { from: learner, to: leader } : { from: leader, to: learner }
     if (latest === connection) this.listener.onEvent({ kind: 'Sent', ...ends, message })
     // This message was in flight when the learner reconnected. If the message is an acknowledgement, it still counts.
-    else if (from === 'dialler') this.listener.onEvent({ kind: 'Received', ...ends, message, isLate: true })
+    else if (from === 'dialler') this.listener.onEvent({ kind: 'Received', ...ends, message })
     else if (latest?.leader !== leader) this.listener.onEvent({ kind: 'Sent', ...ends, message })
   }
 
   private isMember(server: ServerId | undefined): server is ServerId {
     return server !== undefined && this.members.includes(server)
+  }
+}
+
+/**
+ * Returns the message in a packet, with a fingerprint in place of its transaction and without a snapshot or
+ * configuration. Returns undefined for heartbeats and client requests, which do not affect replication.
+ */
+const messageOf = (packet: Packet): QuorumMessage<Content> | undefined => {
+  switch (packet.type) {
+    case 'PROPOSAL':
+    case 'INFORM':
+    case 'INFORMANDACTIVATE':
+      return { ...packet, entry: { zxid: packet.entry.zxid, transaction: fingerprintOf(packet.entry.transaction) } }
+    case 'SNAP':
+      return { type: packet.type, zxid: packet.zxid }
+    case 'NEWLEADER':
+      return { type: packet.type, epoch: packet.epoch }
+    case 'PING':
+    case 'REQUEST':
+    case 'REVALIDATE':
+    case 'REVALIDATED':
+    case 'SYNC':
+      return undefined
+    default:
+      return packet
   }
 }
 

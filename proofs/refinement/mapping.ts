@@ -3,7 +3,7 @@
  * protocol-mapping.ts has the actions of spec/protocol for the same facts. Both tables are part of the trusted base.
  *
  * Checkers differ only in how they obtain the observations. The simulator's checker and the explorer read them from the
- * core's state and writes (observe.ts, disk.ts). The oracle infers them from messages and traces.
+ * core's state and writes (observe.ts, disk.ts). The oracle infers them from messages.
  * Elections, timers and pings produce no observation, so they are stuttering steps.
  */
 import type { Configuration, ServerId } from '../../src/core/configuration.js'

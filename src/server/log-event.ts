@@ -324,12 +324,6 @@ export const LOG_EVENTS = {
     means: 'The server could not notify systemd of a state change.',
     remedy: 'Check that systemd-notify is installed.',
   },
-  'trace.refused': {
-    level: 'error',
-    means: 'The server cannot write the --trace file and exits.',
-    remedy: 'Choose a writable path.',
-  },
-  'trace.ended': { level: 'warn', means: 'Tracing has stopped. The server keeps running.', remedy: 'Free disk space.' },
   'log.limited': { level: 'warn', means: 'The rate limit dropped some log lines.' },
   'log.limited-errors': {
     level: 'error',

@@ -3,7 +3,7 @@
  * codecs, zoo.cfg and the configuration texts have their properties next to their other tests.
  */
 import fc from 'fast-check'
-import { map, right } from 'fp-ts/lib/Either.js'
+import { map } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { drawCommands } from '../../model/schedules/workloads/workloads.js'
 import type { CheckResult } from '../../oracle/report/results.js'
@@ -11,8 +11,7 @@ import { parseReport, renderJson } from '../../oracle/report/json.js'
 import { SequenceGenerator } from '../../oracle/runners/conform/scenarios/generator.js'
 import { parseSequence, showSequence } from '../../oracle/runners/conform/scenarios/steps.js'
 import { readScript } from '../../oracle/runners/conform/walk.js'
-import { readLine } from '../../oracle/trace/codec.js'
-import { readZxid } from '../../oracle/trace/convert.js'
+import { readZxid } from '../../oracle/trace/line.js'
 import type { Verdict } from '../../oracle/verdict.js'
 import { makeRandom } from '../../model/simulator/random.js'
 import { parseAcl, showAcl } from '../../src/client/acl-text.js'
@@ -28,8 +27,6 @@ import { parseAddress } from '../../src/shell/network/address.js'
 import { recoverEpochs, writeEpochs } from '../../src/shell/storage/epoch-files.js'
 import { fileName, filesOf } from '../../src/shell/storage/names.js'
 import * as StateFiles from '../../src/shell/storage/state-files.js'
-import type { TraceEventBody } from '../../src/wire/trace/line.js'
-import { traceHeader, tracedMessage, tracedNotification, tracedWrite } from '../../src/wire/trace/render.js'
 import { packToken, unpackToken } from '../../tools/cli/fuzz/token.js'
 import { packInBrowser, unpackInBrowser } from '../../tools/explainer/token.js'
 import { readNodeLine, showNodeLine } from '../../tools/transfer/node-line.js'
@@ -72,7 +69,7 @@ describe('a value as text', () => {
   it('zxid', async () => {
     await roundTrips(zxid, (value) => Zxids.parse(Zxids.show(value)))
     await roundTrips(Wire.anyZxid, (value) => Zxids.parse(Zxids.toHex(value)))
-    await roundTrips(Wire.anyZxid, (value) => readZxid(Zxids.show(value)))
+    await roundTrips(zxid, (value) => readZxid(Zxids.show(value)))
   })
 
   it('file name', async () => {
@@ -118,36 +115,6 @@ describe('a value as text', () => {
 })
 
 describe('a file', () => {
-  it('trace', () => {
-    const contentOf = (): string => 'content'
-    const sent = fc.oneof(Wire.learnerPacket, Wire.leaderPacket).map((packet): readonly TraceEventBody[] => {
-      const message = tracedMessage(packet, contentOf)
-      return message === undefined ? [] : [{ event: 'receive', from: 1, message }]
-    })
-    const written = fc
-      .tuple(Wire.anyZxid, fc.array(Wire.entry, { maxLength: 2 }), Wire.epoch)
-      .map(([at, entries, epoch]) =>
-        (
-          [
-            { kind: 'AcceptedEpoch', epoch },
-            { kind: 'Append', entries },
-            { kind: 'Truncate', zxid: at },
-          ] as const
-        ).flatMap((durable) => tracedWrite(durable, contentOf)),
-      )
-    const notified = Wire.notification.map((notification) => [tracedNotification(1, notification)])
-    const events = fc
-      .oneof(sent, written, notified)
-      .map((bodies) => bodies.map((body) => ({ server: 2, seq: 1, ...body })))
-    const header = configuration.map(({ quorums }) => [traceHeader(quorums, [])])
-    fc.assert(
-      fc.property(fc.oneof(events, header), (lines) => {
-        for (const line of lines) expect(readLine(JSON.stringify(line))).toEqual(right(line))
-      }),
-      { numRuns: 300 },
-    )
-  })
-
   it('JSON report', () => {
     const texts = fc.array(anyText, { maxLength: 2 })
     const counts = fc.array(fc.tuple(anyText, fc.maxSafeNat()), { maxLength: 1 }).map((entries) => new Map(entries))

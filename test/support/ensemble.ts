@@ -23,7 +23,6 @@ export interface Options {
   readonly hasDistinctAddresses?: boolean
   /** A command prefix for each server. See {@link ServerProcess}. */
   readonly wrapper?: readonly string[]
-  readonly isTraced?: boolean
   /**
    * Whether to create the `initialize` file on every server. The file lets a test start only a majority. Default: true.
    */
@@ -155,14 +154,7 @@ export const makeEnsemble = async (options: Options = {}): Promise<Ensemble> => 
   const servers = kinds.map((kind, index) => {
     const id = index + 1
     const [client = 0] = portsOf(index)
-    const server = new ServerProcess(
-      id,
-      kind,
-      join(directory, `server.${id}`),
-      client,
-      options.wrapper,
-      options.isTraced,
-    )
+    const server = new ServerProcess(id, kind, join(directory, `server.${id}`), client, options.wrapper)
     const lines = [
       ...Object.entries({ ...SETTINGS, ...settings }).map(([key, value]) => `${key}=${value}`),
       `dataDir=${server.dataDirectory}`,

@@ -51,7 +51,6 @@ export class ServerProcess {
   /**
    * @param directory contains zoo.cfg and the `data` directory
    * @param wrapper a command prefix that executes the server, such as `unshare`
-   * @param isTraced whether to record a protocol trace (ignored for Apache ZooKeeper)
    * @param checkout the checkout of this project that provides the server build
    */
   constructor(
@@ -60,7 +59,6 @@ export class ServerProcess {
     readonly directory: string,
     readonly clientPort: number,
     private readonly wrapper: readonly string[] = [],
-    private readonly isTraced = false,
     private readonly checkout = ROOT,
   ) {}
 
@@ -70,10 +68,6 @@ export class ServerProcess {
 
   get dataDirectory(): string {
     return join(this.directory, 'data')
-  }
-
-  get traceFile(): string {
-    return join(this.directory, 'trace.ndjson')
   }
 
   get pid(): number {
@@ -92,10 +86,9 @@ export class ServerProcess {
     this.logStart = this.log().length
     const output = openSync(this.logFile, 'a')
     const configuration = join(this.directory, 'zoo.cfg')
-    const trace = this.isTraced ? ['--trace', this.traceFile] : []
     const command: readonly string[] =
       this.kind === 'zab'
-        ? [...this.wrapper, process.execPath, executableOf(this.checkout), 'server', configuration, ...trace]
+        ? [...this.wrapper, process.execPath, executableOf(this.checkout), 'server', configuration]
         : [...this.wrapper, 'setpriv', '--pdeathsig', 'KILL', ...apacheCommand(), configuration]
     const [program = '', ...rest] = command
     const child = spawn(program, rest, {

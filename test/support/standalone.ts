@@ -25,7 +25,7 @@ export const startStandalone = async (
   checkout?: string,
 ): Promise<ServerProcess> => {
   const clientPort = await freePort()
-  const server = new ServerProcess(1, kind, directory, clientPort, wrapper, false, checkout)
+  const server = new ServerProcess(1, kind, directory, clientPort, wrapper, checkout)
   mkdirSync(server.dataDirectory, { recursive: true })
   const locations = [`dataDir=${server.dataDirectory}`, `clientPort=${clientPort}`, 'clientPortAddress=127.0.0.1']
   // The server reads myid only if `lines` configures an ensemble.

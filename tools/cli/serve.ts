@@ -9,7 +9,7 @@ import { runServer } from '../../src/shell/server/run.js'
 import { plainLines } from '../../src/wire/plain-text.js'
 
 /** Runs a server from a zoo.cfg until SIGINT, SIGTERM or a fatal error. Resolves to the exit code. */
-export const serve = async (file: string, trace?: string): Promise<number> => {
+export const serve = async (file: string): Promise<number> => {
   surviveBrokenStreams()
   const read = await readStartConfiguration(file)
   if (read._tag === 'Left') {
@@ -22,7 +22,7 @@ export const serve = async (file: string, trace?: string): Promise<number> => {
   }
   for (const warning of read.right.warnings) report('warning', showWarning(warning))
   for (const note of read.right.notes) report('note', showWarning(note))
-  return runServer(read.right.configuration, trace)
+  return runServer(read.right.configuration)
 }
 
 const report = (kind: string, text: string): void => {

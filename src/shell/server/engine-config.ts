@@ -15,12 +15,8 @@ import { isReconfigurable } from './membership.js'
  * Returns the configuration of the server state machine.
  * @param startedAtMs the wall-clock start time, which seeds the session ids of this process
  */
-export const engineConfigOf = (
-  configuration: StartConfiguration,
-  startedAtMs: number,
-  isTraced = false,
-): ServerConfig => ({
-  core: coreConfigOf(configuration, isTraced),
+export const engineConfigOf = (configuration: StartConfiguration, startedAtMs: number): ServerConfig => ({
+  core: coreConfigOf(configuration),
   tickTimeMs: configuration.tickTimeMs,
   minSessionTimeoutMs: configuration.minSessionTimeoutMs,
   maxSessionTimeoutMs: configuration.maxSessionTimeoutMs,
@@ -41,10 +37,9 @@ export const engineConfigOf = (
 })
 
 /** Returns the configuration of the replication protocol. */
-const coreConfigOf = (configuration: StartConfiguration, isTraced: boolean): ServerConfig['core'] => {
+const coreConfigOf = (configuration: StartConfiguration): ServerConfig['core'] => {
   const { self, ensemble, tickTimeMs, initLimit, syncLimit, leaderSyncLimit, commitLogCount } = configuration
-  // Tracing disables synchronization from the on-disk log, because those transactions would not appear in the trace.
-  const snapshotSizeFactor = isTraced ? -1 : shareOf(configuration)
+  const snapshotSizeFactor = shareOf(configuration)
   return {
     self,
     ensemble,

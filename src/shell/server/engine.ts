@@ -5,7 +5,6 @@
 import type { ServerEffect } from '../../server/effect.js'
 import type { Now, ServerEvent } from '../../server/event.js'
 import { initial, step, type Server, type ServerConfig } from '../../server/server.js'
-import type { TraceFile } from './trace-file.js'
 
 export interface ServerEngine {
   /** Processes the event synchronously. An event raised by an effect waits until the current step ends. */
@@ -17,20 +16,14 @@ export interface ServerEngine {
   readonly stop: () => void
 }
 
-type Trace = Pick<TraceFile, 'onEvent' | 'afterStep' | 'onEffect' | 'flush'>
-
-/**
- * Creates an engine in the initial server state.
- * @param trace records each step and is flushed before the step's effects are performed
- */
+/** Creates an engine in the initial server state. */
 export const makeEngine = (
   config: ServerConfig,
   now: () => Now,
   perform: (effect: ServerEffect) => void,
-  trace?: Trace,
   /** Called after each step, before its effects are performed. */
   observe: (event: ServerEvent, server: Server) => void = () => undefined,
-): ServerEngine => new Engine(config, now, perform, trace, observe)
+): ServerEngine => new Engine(config, now, perform, observe)
 
 class Engine implements ServerEngine {
   private state: Server
@@ -44,7 +37,6 @@ class Engine implements ServerEngine {
     private readonly config: ServerConfig,
     private readonly now: () => Now,
     private readonly perform: (effect: ServerEffect) => void,
-    private readonly trace: Trace | undefined,
     private readonly observe: (event: ServerEvent, server: Server) => void,
   ) {
     this.state = initial(config)
@@ -71,26 +63,17 @@ class Engine implements ServerEngine {
     this.isStopped = true
   }
 
-  /** Runs one step of the state machine, stores and traces the result, and performs its effects. */
+  /** Runs one step of the state machine, stores the result, and performs its effects. */
   private runStep(event: ServerEvent): void {
-    this.trace?.onEvent(event)
     const { server, effects } = step(this.config, this.state, event, this.now())
     this.state = server
     this.observe(event, server)
-    if (this.trace !== undefined) traceStep(this.trace, server, effects)
     for (const effect of effects) {
       this.perform(effect)
       // The server must send nothing after a Fatal effect.
       if (this.isStopped) return
     }
   }
-}
-
-/** Writes the new state and the effects of one step to the trace. */
-const traceStep = (trace: Trace, server: Server, effects: readonly ServerEffect[]): void => {
-  trace.afterStep(server)
-  for (const effect of effects) trace.onEffect(effect)
-  trace.flush()
 }
 
 /**

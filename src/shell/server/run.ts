@@ -12,10 +12,8 @@ import { surviveBrokenStreams } from '../runtime/standard-streams.js'
 /**
  * Runs one server until SIGINT, SIGTERM or a fatal error, and returns the exit code.
  * With ZAB_EXIT_ON_STDIN_END=1, the server also stops when stdin closes, so that it never outlives a test.
- *
- * @param trace path of the trace file to write
  */
-export const runServer = async (configuration: StartConfiguration, trace?: string): Promise<number> => {
+export const runServer = async (configuration: StartConfiguration): Promise<number> => {
   surviveBrokenStreams()
   const log = makeLog()
   exitOnUncaughtError(log)
@@ -23,7 +21,7 @@ export const runServer = async (configuration: StartConfiguration, trace?: strin
   const stopping = makeShutdownSignal(log)
   const manager = makeServiceManager(log)
   stopping.addEventListener('abort', manager.stopping, { once: true })
-  const started = await startServer(configuration, log, stopping, trace, manager.status)
+  const started = await startServer(configuration, log, stopping, manager.status)
   if (E.isLeft(started)) return started.left
   const server = started.right
   manager.ready()

@@ -40,7 +40,6 @@ import { ProtocolMeters } from './protocol-meters.js'
 import { openServerData, type ServerData } from './server-data.js'
 import { makeStandaloneGuard, type StandaloneGuard } from './standalone-guard.js'
 import { Timers } from './timers.js'
-import { openTrace, type TraceFile } from './trace-file.js'
 import { openTransports, type Transports } from './transports.js'
 import { describeWait, makeWaitReporter, type WaitReporter } from './waiting.js'
 
@@ -58,28 +57,18 @@ export interface RunningServer {
  * Starts a server. On failure, logs the reason and returns the exit code as a Left.
  *
  * @param stopping cancels the wait for an unavailable listen address. The result is then `exitCode.stopped`.
- * @param traceFile path of the trace file to write
  * @param showStatus receives a status message whenever the service state changes
  */
 export const startServer = async (
   configuration: StartConfiguration,
   log: Log,
   stopping: AbortSignal = new AbortController().signal,
-  traceFile?: string,
   showStatus: (text: string) => void = () => undefined,
 ): Promise<Either<number, RunningServer>> => {
-  const { ensemble, self } = configuration
   const startedAtMs = performance.now()
-  const trace = traceFile === undefined ? right(undefined) : openTrace(traceFile, self, ensemble, log)
-  if (isLeft(trace)) {
-    log.error(`cannot open the trace file: ${trace.left}`, 'trace.refused')
-    return left(exitCode.storage)
-  }
   const data = await openServerData(configuration, log)
-  if (!isLeft(data))
-    return new Shell(configuration, log, data.right, trace.right, showStatus, startedAtMs).start(stopping)
-  trace.right?.close()
-  return data
+  if (isLeft(data)) return data
+  return new Shell(configuration, log, data.right, showStatus, startedAtMs).start(stopping)
 }
 
 /** The components of one server. */
@@ -122,7 +111,6 @@ class Shell {
     private readonly configuration: StartConfiguration,
     private readonly log: Log,
     private readonly data: ServerData,
-    private readonly trace: TraceFile | undefined,
     private readonly showStatus: (text: string) => void,
     startedAtMs: number,
   ) {
@@ -131,13 +119,12 @@ class Shell {
     const { turn } = this
     this.loadingTime.add(performance.now() - startedAtMs)
     const statistics = (this.statistics = new StatisticsRecorder(startedAtMs))
-    const config = (this.config = engineConfigOf(configuration, Date.now(), trace !== undefined))
+    const config = (this.config = engineConfigOf(configuration, Date.now()))
     const transports = (this.transports = openTransports(configuration, log))
     const engine = (this.engine = makeEngine(
       config,
       turn.now,
       (effect) => this.perform(effect),
-      trace,
       (event, server) => {
         this.protocol.stepped(event, server)
         this.handOver.onStep(server)
@@ -381,7 +368,6 @@ class Shell {
     this.transports.stop()
     const waitMs = this.data.disk.watch.isStalled ? limits.intervalMs : limits.stopTimeoutMs
     await Promise.race([saved, delay(waitMs, undefined, { ref: false })])
-    this.trace?.close()
     this.audit?.close()
     this.onEnd(code)
     return code

@@ -10,7 +10,7 @@ import { roll } from './roll.js'
 const replaceWith =
   (checkout: string): Successor =>
   ({ clientPort, directory, id }) =>
-    new ServerProcess(id, 'zab', directory, clientPort, [], false, checkout)
+    new ServerProcess(id, 'zab', directory, clientPort, [], checkout)
 
 it('upgrades and rolls back without losing an acknowledged write', async () => {
   const older = getOrElseW(expect.unreachable)(buildOlder(process.env['ZAB_OLDER'] ?? OLDER))

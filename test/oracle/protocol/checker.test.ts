@@ -1,4 +1,4 @@
-// The protocol checker accepts correct runs and detects known bugs, from server traces or from messages alone.
+// The protocol checker accepts correct runs and detects known bugs from their messages.
 import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
@@ -33,7 +33,7 @@ const ensembles: readonly (readonly [string, Variation])[] = [
 ]
 
 describe.each(ensembles)('a correct run with %s', (_, variation) => {
-  it.each<EvidenceKind>(['traces', 'wire'])('a correct run is accepted (evidence: %s)', (grain) => {
+  it.each<EvidenceKind>(['restarts', 'wire'])('a correct run is accepted (evidence: %s)', (grain) => {
     for (const seed of SEEDS)
       expect({ seed, kind: checkRecording(run(variation, seed), grain).kind }).toMatchObject({ kind: 'Consistent' })
   })
@@ -56,7 +56,7 @@ const firstViolation = (variation: Variation, grain: EvidenceKind, firstSeed = 1
 }
 
 describe('the protocol checker on known bugs', () => {
-  const random = refutedBy('traces', 'wire').filter(([id, grain]) => grain === 'traces' || !scriptedBugs.includes(id))
+  const random = refutedBy('wire').filter(([id]) => !scriptedBugs.includes(id))
   it.each(random)('detects %s and names a violated clause (evidence: %s)', (id, grain) => {
     const { variation, breaks }: Bug = catalogue[id]
     const violation = firstViolation(variation, grain, firstSeeds[id])
@@ -76,7 +76,7 @@ describe('the protocol checker during reconfiguration', () => {
     ['starts a reconfiguration while another is pending', { 'RECFG-1.single': () => true }, /RECFG-1/],
   ])('detects a leader that %s', (_, changed, clause) => {
     const variation = { options: RECONFIGURED, rules: withPremises(changed) }
-    for (const grain of ['traces', 'wire'] as const)
+    for (const grain of ['restarts', 'wire'] as const)
       expect(firstViolation(variation, grain)?.clauses.join(' ')).toMatch(clause)
   })
 })
@@ -85,23 +85,23 @@ describe('the protocol checker', () => {
   const recording = run({}, 1)
   const events = recording.events.length
 
-  it('gives an inconclusive verdict if the trace ends before a leader is established', () => {
-    expect(checkRecording({ ...recording, events: [] }, 'traces').kind).toBe('Inconclusive')
-    expect(checkRecording({ ...recording, events: recording.events.slice(0, 5) }, 'traces').kind).toBe('Inconclusive')
+  it('gives an inconclusive verdict if the recording ends before a leader is established', () => {
+    expect(checkRecording({ ...recording, events: [] }, 'restarts').kind).toBe('Inconclusive')
+    expect(checkRecording({ ...recording, events: recording.events.slice(0, 5) }, 'restarts').kind).toBe('Inconclusive')
   })
 
-  it('gives an inconclusive verdict if the trace has a gap, regardless of later events', () => {
+  it('gives an inconclusive verdict if the recording has a gap, regardless of later events', () => {
     const gap: ProtocolEvent = {
       place: { source: 'run', unit: 'event', position: 0 },
-      detail: { kind: 'Gap', server: 2 },
+      detail: { kind: 'Gap' },
     }
     const verdict = checkRecording(
       { ...recording, events: [...recording.events.slice(0, 20), gap, ...recording.events.slice(40)] },
-      'traces',
+      'restarts',
     )
     expect(verdict).toMatchObject({
       kind: 'Inconclusive',
-      reasons: expect.arrayContaining([expect.stringMatching(mentioning('server 2'))]),
+      reasons: expect.arrayContaining([expect.stringMatching(mentioning('missing'))]),
     })
   })
 
@@ -118,7 +118,7 @@ describe('the protocol checker', () => {
           if (damage === 'drop') damaged.splice(one, 1)
           else if (damage === 'repeat') damaged.splice(other, 0, first)
           else [damaged[one], damaged[other]] = [second, first]
-          for (const grain of ['traces', 'wire'] as const)
+          for (const grain of ['restarts', 'wire'] as const)
             expect(['Violation', 'Consistent', 'Inconclusive']).toContain(
               checkRecording({ ...recording, events: damaged }, grain).kind,
             )
@@ -139,7 +139,7 @@ describe('the protocol checker', () => {
       place: { source: 'run', unit: 'event', position: 0 },
       detail: early,
     })
-    for (const grain of ['traces', 'wire'] as const)
+    for (const grain of ['restarts', 'wire'] as const)
       expect(checkRecording({ ...recording, events }, grain)).toMatchObject({
         kind: 'Violation',
         property: 'commit',
@@ -151,7 +151,7 @@ describe('the protocol checker', () => {
 it('the table in oracle/README.md matches the detected bugs', () => {
   const page = readFileSync(new URL('../../../oracle/README.md', import.meta.url), 'utf8')
   const rows = Array.from(page.matchAll(/^\| [^|]+ \| (ZK-[^|]+) \|/gm), ([, ids = '']) => ids.split(', '))
-  const missed = (['traces', 'wire', 'disks', 'live'] as const).map((method) =>
+  const missed = (['wire', 'disks', 'live'] as const).map((method) =>
     refuted.flatMap(([id, ...methods]) => (methods.includes(method) ? [] : [id])),
   )
   expect(rows).toEqual(missed)

@@ -2,34 +2,34 @@
 import type { ScenarioName } from '../../../oracle/runners/conform/scenarios/scenarios.js'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 
-/** Server traces, messages between servers, data directories after a crash, or a live server under `zab conform`. */
-export type Evidence = 'traces' | 'wire' | 'disks' | 'live'
+/** Messages between servers, data directories after a crash, or a live server under `zab conform`. */
+export type Evidence = 'wire' | 'disks' | 'live'
 
 /** Ids that start with ZK are Apache ZooKeeper issues. The other bugs are synthetic. */
 export const refuted: readonly (readonly [CatalogueId, ...Evidence[]])[] = [
-  ['ZK-335', 'traces', 'wire', 'live'],
-  ['ZK-962', 'traces', 'wire', 'disks', 'live'],
-  ['ZK-1154', 'traces', 'wire', 'disks', 'live'],
-  ['ZK-1156', 'traces', 'wire', 'disks', 'live'],
-  ['ZK-1277', 'traces', 'wire', 'disks', 'live'],
-  ['ZK-1282', 'traces', 'wire', 'live'],
-  ['ZK-1291', 'traces', 'wire', 'live'],
-  ['ZK-1319', 'traces', 'wire', 'disks', 'live'],
-  ['ZK-1551', 'traces', 'disks'],
-  ['ZK-2845', 'traces', 'wire', 'disks', 'live'],
-  ['ZK-2959', 'traces', 'wire', 'live'],
+  ['ZK-335', 'wire', 'live'],
+  ['ZK-962', 'wire', 'disks', 'live'],
+  ['ZK-1154', 'wire', 'disks', 'live'],
+  ['ZK-1156', 'wire', 'disks', 'live'],
+  ['ZK-1277', 'wire', 'disks', 'live'],
+  ['ZK-1282', 'wire', 'live'],
+  ['ZK-1291', 'wire', 'live'],
+  ['ZK-1319', 'wire', 'disks', 'live'],
+  ['ZK-1551', 'disks'],
+  ['ZK-2845', 'wire', 'disks', 'live'],
+  ['ZK-2959', 'wire', 'live'],
   ['ZK-3104', 'disks', 'live'],
-  ['ZK-3911', 'traces', 'live'],
-  ['ZK-4643', 'traces', 'wire', 'disks', 'live'],
-  ['promise-answered-early', 'traces', 'wire', 'live'],
-  ['entry-acknowledged-early', 'traces', 'wire', 'disks', 'live'],
-  ['leader-epoch-not-stored', 'traces', 'wire', 'disks', 'live'],
-  ['follower-ahead-ignored', 'traces', 'wire', 'disks', 'live'],
-  ['commit-without-quorum', 'traces', 'wire', 'disks', 'live'],
-  ['established-without-quorum', 'traces', 'wire', 'disks', 'live'],
-  ['discovery-without-quorum', 'traces', 'live'],
-  ['older-epoch-accepted', 'traces', 'wire', 'live'],
-  ['window-ignored', 'traces', 'wire', 'disks', 'live'],
+  ['ZK-3911', 'live'],
+  ['ZK-4643', 'wire', 'disks', 'live'],
+  ['promise-answered-early', 'wire', 'live'],
+  ['entry-acknowledged-early', 'wire', 'disks', 'live'],
+  ['leader-epoch-not-stored', 'wire', 'disks', 'live'],
+  ['follower-ahead-ignored', 'wire', 'disks', 'live'],
+  ['commit-without-quorum', 'wire', 'disks', 'live'],
+  ['established-without-quorum', 'wire', 'disks', 'live'],
+  ['discovery-without-quorum', 'live'],
+  ['older-epoch-accepted', 'wire', 'live'],
+  ['window-ignored', 'wire', 'disks', 'live'],
 ]
 
 /**

@@ -1,4 +1,4 @@
-/** Runs simulations and checks them from server traces or from messages alone. */
+/** Runs simulations and checks them from their messages, with or without the state that each restart recovers. */
 import { drawCommands } from '../../../model/schedules/workloads/workloads.js'
 import type { Verdict } from '../../../oracle/verdict.js'
 import { checkProtocol } from '../../../oracle/protocol/checker.js'
@@ -10,7 +10,7 @@ import { runSchedule } from '../../../model/simulator/schedule.js'
 import type { Recording } from './simulated.js'
 import { onTheWire, makeRecorder } from './simulated.js'
 
-/** Returns false for disk damage, which traces cannot represent. */
+/** Returns false for disk damage, which the recorded events cannot represent. */
 export const isTraceable = (command: Command): boolean =>
   !['olderDisk', 'emptyDisk', 'flip', 'scatteredWrites'].includes(faultOf(command) ?? '')
 
@@ -23,7 +23,7 @@ export const run = (variation: Variation, seed: number): Recording => {
   return recording
 }
 
-const evidence = { traces: (recording: Recording): Recording => recording, wire: onTheWire } as const
+const evidence = { restarts: (recording: Recording): Recording => recording, wire: onTheWire } as const
 
 export type EvidenceKind = keyof typeof evidence
 

@@ -11,7 +11,7 @@ type SentMessage = readonly [from: number, to: number, message: QuorumMessage<Co
 
 const check = (script: readonly (SentMessage | EventDetail)[], ...except: readonly string[]) =>
   checkProtocol(
-    { voters: [1, 2, 3], observers: [], records: { storage: false, deliveries: false, receipts: false }, except },
+    { voters: [1, 2, 3], observers: [], except },
     script.map(
       (each, position): ProtocolEvent => ({
         place: { source: 'script', unit: 'line', position },
@@ -68,6 +68,11 @@ it('accepts a late COMMIT from a paused leader after a later epoch committed the
 it('rejects a COMMIT that no follower acknowledged', () => {
   const others = acknowledged.filter(([, , message]) => message.type !== 'ACK' || message.zxid !== write)
   expect(check([...others, [2, 1, { type: 'COMMIT', zxid: write }]])).toMatchObject({ kind: 'Violation' })
+})
+
+it('rejects two proposals with the same zxid and different content', () => {
+  const other: SentMessage = [2, 3, { type: 'PROPOSAL', entry: { zxid: write, transaction: 'b' } }]
+  expect(check([...acknowledged.slice(0, -3), other])).toMatchObject({ kind: 'Violation', property: 'H2' })
 })
 
 it('rejects a COMMIT to a follower that was not sent the proposal', () => {
@@ -134,6 +139,22 @@ it('infers from an election vote that NEWLEADER was acknowledged before currentE
     kind: 'Violation',
     clauses: ['SYNC-2', 'RECV-4', 'DISC-4'],
   })
+})
+
+it('infers from a restart that NEWLEADER was acknowledged before the history was persisted (ZK-3911)', () => {
+  const afterAck: readonly SentMessage[] = [...synchronizing, [1, 3, { type: 'ACK', zxid: zxid(2, 0) }]]
+  const recovers = (lastZxid: Zxid): EventDetail => ({
+    kind: 'Started',
+    server: 1,
+    found: { currentEpoch: 2, lastZxid },
+  })
+  expect(check([...afterAck, recovers(write)]).kind).toBe('Consistent')
+  expect(check([...afterAck, recovers(ZERO)])).toMatchObject({ clauses: ['SYNC-2', 'RECV-4', 'RECV-13'] })
+})
+
+it('rejects an epoch that starts without a quorum of new promises', () => {
+  const repeated: SentMessage = [1, 2, { type: 'ACKEPOCH', currentEpoch: -1, lastZxid: ZERO }]
+  expect(check(joins(1, 2, 1).with(2, repeated))).toMatchObject({ kind: 'Violation', property: 'startEpoch' })
 })
 
 it('rejects an ACK of the initial history after the ACK of NEWLEADER, as Apache ZooKeeper 3.8.0 sends it', () => {

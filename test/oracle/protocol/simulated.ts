@@ -1,13 +1,10 @@
-/** Records simulated runs as the protocol events that instrumented servers would emit. */
+/** Records the messages and restarts of simulated runs as protocol events. */
 import type { Program } from '../../../model/simulator/machines/node.js'
 import type { Observe } from '../../../model/simulator/observer.js'
 import type { ProtocolEvent, EventDetail } from '../../../oracle/protocol/event.js'
 import type { ProtocolOptions } from '../../../oracle/protocol/checker.js'
-import type { Durable } from '../../../src/core/effect.js'
-import * as Histories from '../../../src/core/history.js'
 import type { Entry, QuorumMessage } from '../../../src/core/message.js'
 import * as Sequences from '../../../src/core/sequence.js'
-import * as Zxids from '../../../src/core/zxid.js'
 import * as server from '../../../src/server/server.js'
 
 export interface Recording {
@@ -21,7 +18,7 @@ export const makeRecorder = (
 ): { readonly recording: Recording; readonly observe: Observe<unknown>; readonly program: Program } => {
   const recording: Recording = {
     events: [],
-    setting: { voters: [], observers: [], records: { storage: true, deliveries: true, receipts: false } },
+    setting: { voters: [], observers: [] },
   }
   const names = new Map<unknown, string>()
   const contentOf = (transaction: unknown): string => {
@@ -53,33 +50,19 @@ export const makeRecorder = (
       observers,
       ...(quorums === undefined ? {} : { quorums }),
       ...(origin === undefined ? {} : { origin }),
-      records: recording.setting.records,
     }
     return {
       started: (server, { acceptedEpoch, currentEpoch, base, entries }) => {
         const lastZxid = Sequences.toArray(entries).at(-1)?.zxid ?? base
         record({ kind: 'Started', server, found: { acceptedEpoch, currentEpoch, lastZxid } })
-        record({ kind: 'Installed', server, zxid: base })
       },
-      stepped: (server, before, after) => {
-        const [former, upTo] = [Histories.committedZxid(before.history), Histories.committedZxid(after.history)]
-        if (Zxids.equals(former, upTo)) return
-        const from = Zxids.max(former, after.history.base)
-        if (Zxids.isBefore(upTo, former)) return record({ kind: 'Installed', server, zxid: upTo })
-        if (Zxids.isAfter(from, former)) record({ kind: 'Installed', server, zxid: from })
-        for (const { zxid, transaction } of Histories.between(after.history, from, upTo))
-          record({ kind: 'Delivered', server, zxid, content: contentOf(transaction) })
-      },
+      stepped: () => undefined,
       sent: (from, to, message) => {
         record({ kind: 'Sent', from, to, message: messageOf(message, entryOf) })
       },
       written: () => undefined,
-      synced: (server, durable) => {
-        record({ kind: 'Persisted', server, durable: durableOf(durable, entryOf) })
-      },
-      crashed: (server) => {
-        record({ kind: 'Stopped', server })
-      },
+      synced: () => undefined,
+      crashed: () => undefined,
     }
   }
   return { recording, observe, program: instrumented }
@@ -90,11 +73,8 @@ type EntryOf = (entry: Entry<unknown>) => Entry<string>
 const messageOf = (message: QuorumMessage<unknown>, entryOf: EntryOf): QuorumMessage<string> =>
   'entry' in message ? { ...message, entry: entryOf(message.entry) } : message
 
-const durableOf = (durable: Durable<unknown>, entryOf: EntryOf): Durable<string> =>
-  'entries' in durable ? { ...durable, entries: durable.entries.map(entryOf) } : durable
-
 /** Keeps only the events that are visible in the traffic between servers. */
 export const onTheWire = ({ events, setting }: Recording): Recording => ({
   events: events.filter(({ detail: { kind } }) => kind === 'Sent' || kind === 'Notified'),
-  setting: { ...setting, records: { storage: false, deliveries: false, receipts: false } },
+  setting,
 })

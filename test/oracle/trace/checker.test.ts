@@ -1,10 +1,8 @@
-/** The trace checker accepts correct traces in any interleaving of their files, and detects altered traces. */
+/** The trace checker accepts correct traces and detects injected bugs and altered traces. */
 import fc from 'fast-check'
-import * as E from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
-import { readLine } from '../../../oracle/trace/codec.js'
 import type { Verdict } from '../../../oracle/verdict.js'
-import type { Bug, Variation } from '../../../proofs/museum/bug.js'
+import type { Variation } from '../../../proofs/museum/bug.js'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 import { catalogue } from '../../../proofs/museum/catalogue.js'
 import { mentioning } from '../../support/messages.js'
@@ -26,39 +24,15 @@ describe('traces of simulated ensembles', () => {
       })
   })
 
-  it.each<CatalogueId>(['ZK-1282', 'ZK-2845', 'commit-without-quorum'])('reveal the injected bug %s', async (id) => {
-    const { variation, breaks }: Bug = catalogue[id]
-    const verdicts = await Promise.all(Array.from({ length: 20 }, (_, seed) => check(simulateFiles(variation, seed))))
-    const clauses = verdicts.flatMap((verdict) => (verdict.kind === 'Violation' ? verdict.clauses : []))
-    expect(clauses).toContain(breaks[0])
-  })
-})
-
-describe('traces of applied transactions only (L1)', () => {
-  const applied = (files: Files): Files =>
-    new Map(
-      [...files].map(([server, lines]) => {
-        let seq = 0
-        const kept = lines
-          .map((line) => JSON.parse(line) as Record<string, unknown>)
-          .filter(({ event }) => ['trace', 'start', 'stop', 'apply', 'install'].includes(String(event)))
-        return [
-          server,
-          kept.map((line) => {
-            if (line['event'] === 'start') seq = 0
-            return JSON.stringify(line['event'] === 'trace' ? { ...line, level: 'L1' } : { ...line, seq: (seq += 1) })
-          }),
-        ]
-      }),
-    )
-
-  it('are consistent if all servers apply the same transactions', async () => {
-    for (let seed = 1; seed <= 15; seed += 1)
-      expect({ seed, kind: (await check(applied(simulateFiles({}, seed)))).kind }).toEqual({ seed, kind: 'Consistent' })
+  it.each<readonly [CatalogueId, number, string]>([
+    ['ZK-1154', 1, 'TOTAL-ORDER'],
+    ['ZK-2845', 3, 'TOTAL-ORDER'],
+  ])('reveal the injected bug %s with seed %i as %s', async (id, seed, property) => {
+    expect(await check(simulateFiles(catalogue[id].variation, seed))).toMatchObject({ kind: 'Violation', property })
   })
 
   it('are inconclusive if an event is missing or only one server is traced', async () => {
-    const files = applied(simulateFiles({}, 3))
+    const files = simulateFiles({}, 3)
     const lines = files.get(2) ?? []
     const at = lines.findIndex((line) => line.includes('"apply"'))
     expect((await check(new Map([...files, [2, lines.toSpliced(at, 1)]]))).kind).toBe('Inconclusive')
@@ -66,12 +40,12 @@ describe('traces of applied transactions only (L1)', () => {
   })
 
   it('are inconclusive if the only traced server applies its transactions again after a restart', async () => {
-    const lines = applied(simulateFiles({}, 3)).get(2) ?? []
+    const lines = simulateFiles({}, 3).get(2) ?? []
     expect((await check(new Map([[2, [...lines, ...lines.slice(1)]]]))).kind).toBe('Inconclusive')
   })
 
   it('are rejected if a server skips a transaction or applies a different one', async () => {
-    const files = applied(simulateFiles({}, 3))
+    const files = simulateFiles({}, 3)
     const lines = files.get(2) ?? []
     const at = lines.findIndex(
       (line, index) => line.includes('"apply"') && (lines[index + 1] ?? '').includes('"apply"'),
@@ -106,9 +80,20 @@ describe('a set of traces', () => {
     }
   })
 
-  it.each(['"voters":[1,2,3]', '"level":"L3"'])('is inconclusive if the headers disagree on %s', async (field) => {
-    const other = field.replace('[1,2,3]', '[1,2]').replace('L3', 'L2')
-    const changed = (files.get(2) ?? []).map((line) => line.replace(field, other))
+  it('is inconclusive if a server has two files', async () => {
+    expect(await reasonsOf(new Map([...files, [4, files.get(2) ?? []]]))).toMatch(mentioning('server 2'))
+  })
+
+  it('is inconclusive if a file has no header', async () => {
+    expect(await reasonsOf(new Map([...files, [2, files.get(2)?.slice(1) ?? []]]))).toMatch(mentioning('server.2'))
+  })
+
+  it('is inconclusive without events', async () => {
+    expect((await check(new Map())).kind).toBe('Inconclusive')
+  })
+
+  it('is inconclusive if the headers list different voters', async () => {
+    const changed = (files.get(2) ?? []).map((line) => line.replace('[1,2,3]', '[1,2]'))
     expect(await check(new Map([...files, [2, changed]]))).toMatchObject({
       kind: 'Inconclusive',
       reasons: [expect.any(String)],
@@ -138,7 +123,7 @@ describe('an altered trace', () => {
     )
   })
 
-  it('is not accepted if a transaction or zxid is changed', async () => {
+  it('is not accepted if the content or zxid of an applied transaction is changed', async () => {
     await fc.assert(
       fc.asyncProperty(at, fc.constantFrom('content', 'zxid'), async (index, field) => {
         const text = lines[index] ?? ''
@@ -147,8 +132,7 @@ describe('an altered trace', () => {
             ? '"content":"other"'
             : `"zxid":"${old.replace(/\d+$/, (counter) => String(Number(counter) + 1))}"`,
         )
-        // Election notifications are only hints, so a changed notification may still be valid.
-        fc.pre(changed !== text && !text.includes('"notify"') && E.isRight(readLine(changed)))
+        fc.pre(text.includes('"apply"'))
         expect({ text, kind: (await checkAltered(lines.with(index, changed))).kind }).not.toEqual({
           text,
           kind: 'Consistent',
@@ -159,7 +143,7 @@ describe('an altered trace', () => {
   })
 })
 
-describe('the trace checker with partial traces and skewed clocks', () => {
+describe('the trace checker with partial traces', () => {
   const fraction = fc.noBias(fc.nat(99)).map((percent) => percent / 100)
   const isHeader = (line: string): boolean => line.includes('"trace"')
   /** Returns the index of the first header at or after `at`. */
@@ -176,51 +160,22 @@ describe('the trace checker with partial traces and skewed clocks', () => {
     losesLinesBeforeRestart: (lines, at) => [[...lines.slice(0, at), ...lines.slice(restartFrom(lines, at))]],
     rotated: (lines, at) => [lines.slice(restartFrom(lines, at)), lines.slice(0, restartFrom(lines, at))],
   }
-  const clock = fc.record({
-    offset: fc.constantFrom(0, 5, -5, 3_600_000, -3_600_000),
-    rate: fc.integer({ min: -1, max: 3 }),
-  })
-  const timed = (lines: readonly string[], { offset, rate } = { offset: 0, rate: 1 }): readonly string[] =>
-    lines.map((line, index) => (isHeader(line) ? line : line.replace('{', `{"time":${offset + rate * index},`)))
-  const clocks = fc.tuple(clock, clock, clock)
   const runs = (['random', 'crashesDuringSync', 'uncommittedTails'] as const).flatMap((schedule) =>
     [5, 12].map((seed) => [...simulateFiles({ schedule }, seed).values()]),
   )
   const run = fc.nat(runs.length - 1)
 
-  it('accepts complete traces of a correct run regardless of clock skew', async () => {
-    await fc.assert(
-      fc.asyncProperty(run, clocks, async (index, times) => {
-        const files = (runs[index] ?? []).map((lines, server) => timed(lines, times[server]))
-        expect(await check(new Map(files.entries()))).toMatchObject({ kind: 'Consistent' })
-      }),
-      { seed: 1, numRuns: 30 },
-    )
-  })
-
   it('does not find a violation in any part of a correct run', async () => {
     const defect = fc.option(fc.tuple(fc.constantFrom(...Object.keys(defects)), fraction), { freq: 2 })
     await fc.assert(
-      fc.asyncProperty(run, clocks, fc.tuple(defect, defect, defect), async (index, times, chosen) => {
-        const files = (runs[index] ?? []).flatMap((untimed, server) => {
-          const lines = timed(untimed, times[server])
+      fc.asyncProperty(run, fc.tuple(defect, defect, defect), async (index, chosen) => {
+        const files = (runs[index] ?? []).flatMap((lines, server) => {
           const [name, at] = chosen[server] ?? ['', 0]
           return defects[name]?.(lines, Math.floor(at * lines.length)) ?? [lines]
         })
         expect(await check(new Map(files.entries()))).not.toMatchObject({ kind: 'Violation' })
       }),
       { seed: 1, numRuns: 200 },
-    )
-  })
-
-  it('detects a commit without a quorum regardless of clock skew', async () => {
-    const buggy = [...simulateFiles(catalogue['commit-without-quorum'].variation, 1).values()]
-    await fc.assert(
-      fc.asyncProperty(clocks, async (times) => {
-        const files = buggy.map((lines, server) => timed(lines, times[server]))
-        expect(await check(new Map(files.entries()))).toMatchObject({ kind: 'Violation', property: 'commit' })
-      }),
-      { seed: 1, numRuns: 15 },
     )
   })
 })

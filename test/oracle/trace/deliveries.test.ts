@@ -1,4 +1,4 @@
-/** The trace checker decides the six delivery properties as spec/properties.ts defines them, at every level. */
+/** The trace checker decides the six delivery properties as spec/properties.ts defines them. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Verdict } from '../../../oracle/verdict.js'
@@ -8,8 +8,7 @@ import { assign, makeStructure, setRelation } from '../../../spec/logic/structur
 import { properties } from '../../../spec/properties.js'
 import * as Symbols from '../../../spec/symbols.js'
 import { zab } from '../../../spec/zab.js'
-import type { Level, TraceEventBody } from '../../../src/wire/trace/line.js'
-import { levels } from '../../../src/wire/trace/line.js'
+import type { TraceEventBody } from '../../../oracle/trace/line.js'
 import { check, filesOf } from './files.js'
 
 /**
@@ -28,13 +27,8 @@ const eventOf = (word: string): TraceEventBody => {
   return { event: word.startsWith('!') ? 'broadcast' : 'apply', zxid, content }
 }
 
-const checkRun = (run: Run, level: Level = 'L1', beginning = 'start @0:0'): Promise<Verdict> =>
-  check(
-    filesOf(
-      level,
-      run.map((line) => wordsOf(`${beginning} ${line}`).map(eventOf)),
-    ),
-  )
+const checkRun = (run: Run, beginning = 'start @0:0'): Promise<Verdict> =>
+  check(filesOf(run.map((line) => wordsOf(`${beginning} ${line}`).map(eventOf))))
 
 const outcomeOf = (verdict: Verdict): string => (verdict.kind === 'Violation' ? verdict.property : verdict.kind)
 
@@ -116,8 +110,7 @@ describe('the six delivery properties', () => {
   })
 })
 
-describe.each(levels)('apply events at level %s', (level) => {
-  // The gap makes the protocol check of the higher levels inconclusive.
+describe('apply events after a gap', () => {
   it.each<readonly [string, string, Run]>([
     ['a lost write', 'TOTAL-ORDER', ['1:1 1:2 1:3 start @0:0 1:1 1:2 2:1', '1:1 1:2 2:1', '1:1 1:2 1:3']],
     ['a write that only the old leader has', 'AGREEMENT', ['1:1 2:1', '1:1 2:1', '1:1 1:2']],
@@ -130,11 +123,11 @@ describe.each(levels)('apply events at level %s', (level) => {
     ['a discarded write in a snapshot', 'TOTAL-ORDER', ['1:1 start @1:2 2:1', '1:1 2:1']],
   ])('reveal %s as %s', async (_, property, run) => {
     for (const servers of [run, run.toReversed()])
-      expect(outcomeOf(await checkRun(servers, level, 'start gap @0:0'))).toBe(property)
+      expect(outcomeOf(await checkRun(servers, 'start gap @0:0'))).toBe(property)
   })
 })
 
-describe('a trace at level L1', () => {
+describe('a trace', () => {
   it.each<readonly [string, Run]>([
     ['a restart that applies the log again', ['1:1 1:2 start @0:0 1:1 start @1:1 1:2 2:1', '1:1 1:2 2:1']],
     ['a state machine that survives a restart', ['1:1 start 1:2 2:1', '1:1 1:2 2:1']],
@@ -155,14 +148,14 @@ describe('a trace at level L1', () => {
     ['LOCAL-PRIMARY-ORDER', ['!1:1 !1:2 1:2', '1:2']],
     ['PRIMARY-INTEGRITY', ['!1:1 1:1 2:1', '!2:1 1:1 2:1']],
   ])('violates %s from an empty state, and is inconclusive from an unknown one', async (property, run) => {
-    const verdicts = [await checkRun(run, 'L1', 'empty'), await checkRun(run, 'L1', 'start')]
+    const verdicts = [await checkRun(run, 'empty'), await checkRun(run, 'start')]
     expect(verdicts.map(outcomeOf)).toEqual([property, 'Inconclusive'])
   })
 
   it('needs no install event if each server continues from a state that it has been seen in', async () => {
     const run = ['!1:1 1:1 !1:2 1:2 start 1:1 start !2:1 2:1', '1:1 start 1:2 2:1']
-    expect(outcomeOf(await checkRun(run, 'L1', 'start'))).toBe('Consistent')
-    expect(outcomeOf(await checkRun([...run, '1:1 start 2:1'], 'L1', 'start'))).toBe('Inconclusive')
+    expect(outcomeOf(await checkRun(run, 'start'))).toBe('Consistent')
+    expect(outcomeOf(await checkRun([...run, '1:1 start 2:1'], 'start'))).toBe('Inconclusive')
   })
 
   it('is inconclusive if a discarded zxid in a snapshot may be a no-op', async () => {
@@ -179,13 +172,10 @@ describe('a trace at level L1', () => {
     expect(complete).not.toHaveProperty('coverage.notChecked')
   })
 
-  it('reports a violation that precedes a torn line', async () => {
+  it.each([1, 2])('reports a violation that precedes a torn line of server %i', async (server) => {
     const torn = (run: Run): Promise<Verdict> => {
-      const files = filesOf(
-        'L1',
-        run.map((line) => wordsOf(`start @0:0 ${line}`).map(eventOf)),
-      )
-      return check(new Map([...files, [2, [...(files.get(2) ?? []), '{"server":2,']]]))
+      const files = filesOf(run.map((line) => wordsOf(`start @0:0 ${line}`).map(eventOf)))
+      return check(new Map([...files, [server, [...(files.get(server) ?? []), '{"server":']]]))
     }
     expect(outcomeOf(await torn(['1:1=a', '1:1=b']))).toBe('INTEGRITY')
     await expect(torn(['1:1', '1:1'])).rejects.toThrow(Error)

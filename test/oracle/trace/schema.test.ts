@@ -4,7 +4,7 @@ import { Ajv2020 } from 'ajv/dist/2020.js'
 import fc from 'fast-check'
 import * as E from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
-import { readLine } from '../../../oracle/trace/codec.js'
+import { readLine } from '../../../oracle/trace/line.js'
 import { replaceAtPath, CORRUPT_VALUES, keyPathsIn } from '../../support/corrupt-json.js'
 
 const read = (file: string): string => readFileSync(new URL(`../../../docs/${file}`, import.meta.url), 'utf8')
@@ -14,35 +14,27 @@ const stamp = { server: 1, seq: 1 }
 const entry = { zxid: '1:2', content: 'x' }
 const lines: readonly unknown[] = [
   ...Array.from(read('instrument.md').matchAll(/^\{"(?:event|server)".*$/gm), ([line]): unknown => JSON.parse(line)),
-  { event: 'trace', version: 1, level: 'L2', voters: [1], observers: [2], groups: [[{ id: 1, weight: 1 }]] },
+  { event: 'trace', version: 1, level: 'L1', voters: [1], observers: [2] },
+  { ...stamp, event: 'start', lastZxid: '0:0', acceptedEpoch: 0, currentEpoch: 0 },
   { ...stamp, event: 'stop' },
   { ...stamp, event: 'gap', time: 1.5 },
   { ...stamp, event: 'apply', ...entry },
   { ...stamp, event: 'broadcast', ...entry },
   { ...stamp, event: 'install', zxid: '0:0' },
-  { ...stamp, event: 'receive', from: 2, connection: 4, message: { type: 'ACKEPOCH', zxid: '1:2', currentEpoch: -1 } },
-  { ...stamp, event: 'receive', from: 2, message: { type: 'UPTODATE' } },
-  { ...stamp, event: 'send', to: 2, message: { type: 'PROPOSAL', ...entry, reconfiguration: true } },
-  {
-    ...stamp,
-    event: 'notify',
-    to: 2,
-    state: 'LOOKING',
-    leader: 1,
-    zxid: '1:2',
-    peerEpoch: 1,
-    round: '9223372036854775807',
-  },
-  { ...stamp, event: 'currentEpoch', epoch: 1 },
-  { ...stamp, event: 'append', ...entry },
-  { ...stamp, event: 'truncate', zxid: '1:2' },
-  { ...stamp, event: 'snapshot', zxid: '1:2', entries: [entry] },
 ]
 
 const isValid = new Ajv2020().compile(schema)
 
 it('the schema and the codec accept every sample line', () => {
   expect(lines.filter((line) => E.isLeft(readLine(JSON.stringify(line))) || !isValid(line))).toEqual([])
+})
+
+it.each([
+  ['level', { event: 'trace', version: 1, level: 'L3', voters: [1] }],
+  ['event', { ...stamp, event: 'send', to: 2, message: { type: 'UPTODATE' } }],
+])('the schema and the codec reject an unsupported %s', (field, line) => {
+  expect(isValid(line)).toBe(false)
+  expect(readLine(JSON.stringify(line))).toEqual(E.left(expect.stringContaining(`${field}:`)))
 })
 
 it('the schema and the codec agree on mutated lines', () => {

@@ -1,4 +1,4 @@
-/** `zab check trace` checks the protocol events that the servers of an ensemble recorded. */
+/** `zab check trace` checks the transactions that the servers of an ensemble applied. */
 import { checkTraces } from '../../../oracle/trace/checker.js'
 import type { AddCommand } from '../command.js'
 import { withExample } from '../command.js'
@@ -14,7 +14,7 @@ export const addCheckTrace: AddCommand = (check, finish) => {
   const command = check
     .command('trace')
     .argument('<files...>', 'one NDJSON trace file per server')
-    .description('Check server traces of messages, disk writes and deliveries')
+    .description('Check the transactions that each server applied')
     .action(async (files: readonly string[], flags: ReportFlags) => {
       const problem = checkReadable(files)
       if (problem !== undefined) return finish(reportUsageError(problem))

@@ -13,7 +13,6 @@ import { reportUsageError } from '../output.js'
 
 interface Flags {
   readonly fromEnv?: true
-  readonly trace?: string
 }
 
 const MEANINGS: Readonly<Record<(typeof exitCode)[keyof typeof exitCode], string>> = {
@@ -37,10 +36,10 @@ const withExitCodes = (command: Command): Command => {
  * Node 20 optimizes the write path only after about ten thousand sequential writes, so this lowers V8's threshold.
  * Later versions lack the flag. It is set after loading, so that the startup code is not optimized.
  */
-const loadAndServe = async (file: string, trace?: string): Promise<number> => {
+const loadAndServe = async (file: string): Promise<number> => {
   const { serve } = await import('../serve.js')
   if (process.version.startsWith('v20.')) setFlagsFromString('--interrupt-budget=8192')
-  return serve(file, trace)
+  return serve(file)
 }
 
 /** Registers `zab server`. */
@@ -50,27 +49,26 @@ export const addServer: AddCommand = (program, finish) => {
     .description('Run one server from a zoo.cfg file')
     .argument('[zoo.cfg]', 'ZooKeeper configuration file')
     .option('--from-env', 'create missing zoo.cfg and myid from ZOO_* environment variables')
-    .option('--trace <file>', 'record protocol events for zab check trace')
     .action(async (file: string | undefined, flags: Flags) => finish(await runServer(file, flags)))
   withExample(withExitCodes(command), 'zab server data/server.1/zoo.cfg')
 }
 
 /** Runs the server with the configuration that the arguments select. Returns the exit code. */
-const runServer = async (file: string | undefined, { fromEnv, trace }: Flags): Promise<number> => {
+const runServer = async (file: string | undefined, { fromEnv }: Flags): Promise<number> => {
   if (fromEnv === undefined)
     return file === undefined
       ? reportUsageError('no configuration given. Pass a zoo.cfg, or --from-env')
-      : loadAndServe(file, trace)
+      : loadAndServe(file)
   return file === undefined
-    ? serveFromEnvironment(trace)
+    ? serveFromEnvironment()
     : reportUsageError(`--from-env cannot be combined with ${file}. Pass only one of them`)
 }
 
 /** Writes the configuration files from the environment, then runs the server. Returns the exit code. */
-const serveFromEnvironment = async (trace: string | undefined): Promise<number> => {
+const serveFromEnvironment = async (): Promise<number> => {
   const { writeImageFiles } = await import('../../../src/shell/configuration/image-files.js')
   const zooCfg = await writeImageFiles(process.env)
-  if (zooCfg._tag === 'Right') return loadAndServe(zooCfg.right, trace)
+  if (zooCfg._tag === 'Right') return loadAndServe(zooCfg.right)
   for (const error of zooCfg.left) process.stderr.write(plainLines(`error: ${showError(error)}\n`))
   // An inaccessible file may be a temporary problem, but an invalid setting is permanent.
   return zooCfg.left.every(({ kind }) => kind === 'Unreadable') ? exitCode.unavailable : exitCode.misconfigured

@@ -13,7 +13,7 @@ const DATA = ['data', '--voters', '1,2,3']
 
 it.each([
   ['traces/held-1', TRACE, 0, { kind: 'Consistent' }],
-  ['traces/ZK-2845', TRACE, 1, { kind: 'Violation', clauses: ['ELEC-1', 'DISC-4', 'RECV-13'] }],
+  ['traces/ZK-2845', TRACE, 1, { kind: 'Violation', property: 'TOTAL-ORDER' }],
   ['directories/held', DATA, 0, { kind: 'Consistent' }],
   ['directories/ZK-1154', DATA, 1, { kind: 'Violation', clauses: ['SYNC-4', 'SYNC-7', 'SYNC-9'] }],
 ])('checks %s with %j and exits with %i', async (fixture, args, code, verdict) => {
