@@ -1,6 +1,6 @@
 /**
- * Searches for a linearization with the algorithm of Wing and Gong. The search is generic: ZooKeeper histories and
- * Jepsen's register histories each supply their threads and their sequential model.
+ * Searches for a linearization with the algorithm of Wing and Gong. The search is generic: the caller supplies the
+ * threads and the sequential model.
  *
  * An operation may come next if it is the next of its thread and was invoked before any remaining operation returned.
  * The problem is NP-hard, so the search is bounded and may be inconclusive. Two reductions keep it small:

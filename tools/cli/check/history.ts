@@ -1,8 +1,7 @@
 /** `zab check history` checks the requests and responses that clients recorded. */
-import { Option } from 'commander'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, right } from 'fp-ts/lib/Either.js'
-import { MAXIMUM_MOVES } from '../../../oracle/history/checker.js'
+import { checkParsedHistory, MAXIMUM_MOVES } from '../../../oracle/history/checker.js'
 import type { CheckResult } from '../../../oracle/report/results.js'
 import type { Verdict } from '../../../oracle/verdict.js'
 import { inconclusive } from '../../../oracle/verdict.js'
@@ -12,14 +11,17 @@ import { EXIT } from '../exit-code.js'
 import { runTask } from '../task.js'
 import type { ReportFlags } from './publish.js'
 import { publish, withReportOptions } from './publish.js'
-import type { RegisterOptions } from '../../../oracle/history/registers/checker.js'
 import { readHistoryFile } from '../../../oracle/runners/files.js'
+
+interface Flags extends ReportFlags {
+  readonly maxMoves: number
+}
 
 /** Registers `zab check history`. */
 export const addCheckHistory: AddCommand = (check, finish) => {
   const command = check
     .command('history')
-    .argument('<files...>', 'NDJSON or Jepsen register histories (- reads standard input)')
+    .argument('<files...>', 'NDJSON histories (- reads standard input)')
     .description('Check a client history against the consistency guarantees')
     .option(
       '--max-moves <number>',
@@ -27,18 +29,11 @@ export const addCheckHistory: AddCommand = (check, finish) => {
       integerBetween(1, 1e9),
       MAXIMUM_MOVES,
     )
-    .option('--initial <value>', 'set the initial value of Jepsen registers (default: nil)')
-    .addOption(
-      new Option('--registers <layout>', 'say whether Jepsen values are [key value]').choices([
-        'single',
-        'independent',
-      ]),
-    )
   withExample(withReportOptions(command), 'zab check history run.ndjson').action(
-    async (files: readonly string[], flags: RegisterOptions & ReportFlags) => {
+    async (files: readonly string[], flags: Flags) => {
       const results: CheckResult[] = []
       for (const file of files) {
-        const task = await checkFile(file, flags)
+        const task = await checkFile(file, flags.maxMoves)
         if (isLeft(task)) {
           results.push({ subject: file, verdict: inconclusive(task.left) })
           break
@@ -55,9 +50,10 @@ export const addCheckHistory: AddCommand = (check, finish) => {
 }
 
 /** Reads and then checks one file. The outer Left is an interruption, and the inner Left is an error in the file. */
-const checkFile = async (file: string, options: RegisterOptions): Promise<Either<string, Either<string, Verdict>>> => {
-  const read = await runTask(`reading ${file}`, (setStatus) => readHistoryFile(file, options, setStatus))
+const checkFile = async (file: string, maxMoves: number): Promise<Either<string, Either<string, Verdict>>> => {
+  const read = await runTask(`reading ${file}`, (setStatus) => readHistoryFile(file, setStatus))
   if (isLeft(read)) return read
-  const check = read.right
-  return isLeft(check) ? right(check) : runTask(`read all of ${file}, checking it`, check.right)
+  const history = read.right
+  if (isLeft(history)) return right(history)
+  return runTask(`read all of ${file}, checking it`, () => right(checkParsedHistory(file, history.right, maxMoves)))
 }
