@@ -4,7 +4,7 @@
 # set the Actions variables ZAB_REPOSITORY (owner/name) and ZAB_REF (a tag or commit).
 # To fuzz an application that uses ZooKeeper, see docs/testing.md instead.
 #
-# A failure appears as an annotation and in the run summary. Reproduce it with its replay token:
+# A failure appears in the run summary and in the JUnit report, fuzz.xml. Reproduce it with its replay token:
 # npm run -s zab -- fuzz --replay TOKEN --html run.html
 name: zab-fuzz
 

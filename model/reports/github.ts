@@ -1,23 +1,4 @@
-/** Output formats for GitHub Actions: workflow commands and Markdown for the job summary. */
-
-export interface Annotation {
-  readonly level: 'error' | 'warning'
-  readonly title: string
-  readonly text: string
-  /** The annotated file, relative to the repository root. */
-  readonly file?: string
-  readonly line?: number
-}
-
-/** Returns the workflow command that creates the annotation. */
-export const renderAnnotation = ({ level, title, text, file, line }: Annotation): string => {
-  const location = file === undefined ? '' : `file=${escapeProperty(file)},${line === undefined ? '' : `line=${line},`}`
-  return `::${level} ${location}title=${escapeProperty(title)}::${escapeMessage(text)}`
-}
-
-const escapeMessage = (text: string): string =>
-  text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A')
-const escapeProperty = (text: string): string => escapeMessage(text).replaceAll(':', '%3A').replaceAll(',', '%2C')
+/** Confines untrusted text in the log and the job summary of GitHub Actions. */
 
 /** Wraps untrusted output so that GitHub ignores workflow commands in it. `token` must be one unguessable word. */
 export const withoutCommands = (lines: string, token: string): string =>

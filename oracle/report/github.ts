@@ -1,5 +1,5 @@
-/** Renders verdicts as GitHub Actions annotations and step summaries. */
-import { codeBlock, renderAnnotation } from '../../model/reports/github.js'
+/** Renders verdicts as a job summary for GitHub Actions. */
+import { codeBlock } from '../../model/reports/github.js'
 import { diagramOf, renderDiagram } from './diagram.js'
 import type { Finding, CheckResult } from './results.js'
 import { findingsOf, headline } from './results.js'
@@ -7,35 +7,6 @@ import { sanitizeResult } from './sanitize.js'
 import { renderFinding } from './text.js'
 import type { ClauseDescriptions } from './descriptions.js'
 import { NO_DESCRIPTIONS } from './descriptions.js'
-
-/** Returns one annotation for each violation or inconclusive verdict. */
-export const renderAnnotations = (results: readonly CheckResult[]): readonly string[] =>
-  results.map(sanitizeResult).flatMap(({ subject, verdict }) => {
-    switch (verdict.kind) {
-      case 'Consistent':
-        return []
-      case 'Inconclusive':
-        return [
-          renderAnnotation({
-            level: 'warning',
-            title: 'zab check: inconclusive',
-            text: `${subject}: ${verdict.reasons.join('\n')}`,
-          }),
-        ]
-      case 'Violation': {
-        // The last piece of evidence is the violating event. GitHub can point to it only if it is a line of a file.
-        const place = verdict.evidence.at(-1)?.place
-        return [
-          renderAnnotation({
-            level: 'error',
-            title: `zab check: ${verdict.clauses[0] ?? verdict.property}`,
-            text: `${subject}: ${verdict.what}`,
-            ...(place?.unit === 'line' ? { file: place.source, line: place.position } : {}),
-          }),
-        ]
-      }
-    }
-  })
 
 /** The limit in characters. GitHub rejects summaries larger than 1 MiB. */
 const MAX_SUMMARY = 300_000

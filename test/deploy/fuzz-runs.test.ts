@@ -99,14 +99,13 @@ describe('the GitHub Actions workflow', () => {
     const summary = path.join(work, 'held.md')
     const { status, stderr } = step(fuzz ?? '', { ...environment, GITHUB_STEP_SUMMARY: summary })
     expect(campaignIn(stderr)).toEqual([7, 2, 4])
-    expect(stderr).not.toContain('::error')
     expect(status).toBe(0)
     expect(readFileSync(path.join(checkout, 'fuzz.xml'), 'utf8')).toContain('failures="0" errors="0"')
     expect(JSON.parse(readFileSync(path.join(checkout, 'fuzz.json'), 'utf8'))).toMatchObject({ outcome: 'held' })
     expect(readFileSync(summary, 'utf8')).toMatch(/^### zab fuzz: held\n/)
   })
 
-  it('reports a violation with an annotation, an HTML page and a replay token', () => {
+  it('reports a violation with a JUnit report, an HTML page and a replay token', () => {
     const summary = path.join(work, 'violated.md')
     const { status, stderr } = step(injectBug(fuzz ?? ''), {
       ...environment,
@@ -118,7 +117,8 @@ describe('the GitHub Actions workflow', () => {
     expect(readFileSync(summary, 'utf8')).toContain('\n```mermaid\nsequenceDiagram\n')
     const { failure } = jsonOf(report, readFileSync(path.join(checkout, 'fuzz.json'), 'utf8'))
     expect(readFileSync(path.join(checkout, 'fuzz.html'), 'utf8')).toContain(`run=${failure.token}`)
-    expect(stderr).toContain(`\n::error title=zab fuzz%3A ${failure.clauses[0] ?? ''}::`)
+    expect(readFileSync(path.join(checkout, 'fuzz.xml'), 'utf8')).toContain(`type="${failure.clauses[0] ?? ''}"`)
+    expect(stderr).toContain(`--replay ${failure.token}`)
     const again = step(`npm run -s zab -- fuzz --replay ${failure.token} --json`)
     expect([again.status, JSON.parse(again.stdout).fingerprint]).toEqual([1, failure.account.fingerprint])
   })

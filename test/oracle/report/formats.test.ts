@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url'
 import { right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { withoutCommands } from '../../../model/reports/github.js'
-import { renderAnnotations, renderStepSummary } from '../../../oracle/report/github.js'
+import { renderStepSummary } from '../../../oracle/report/github.js'
 import type { CheckResult } from '../../../oracle/report/results.js'
 import { parseReport, renderJson } from '../../../oracle/report/json.js'
 import { renderJunit } from '../../../oracle/report/junit.js'
@@ -20,8 +20,6 @@ import { GRAIN, HOSTILE, bare, inconclusive, held, hostile, violated, descriptio
 const folder = fileURLToPath(new URL('./golden/', import.meta.url))
 const several = [held('one.ndjson'), inconclusive, violated, held('two.ndjson')]
 
-const annotations = (results: readonly CheckResult[]): string => renderAnnotations(results).join('\n')
-
 describe('a report', () => {
   it.each([
     ['verdicts.txt', renderText(several, { descriptions })],
@@ -29,7 +27,6 @@ describe('a report', () => {
     ['verdicts.json', `${renderJson(several)}\n`],
     ['verdicts.xml', renderJunit(several, descriptions)],
     ['summary.md', renderStepSummary(several, descriptions)],
-    ['annotations.txt', `${annotations(several)}\n`],
     ['page.html', renderPage(several, descriptions).replace(/<style>[^]*<\/style>/, '<style></style>')],
   ])('matches %s', (file, rendered) => {
     if (process.env['ZAB_GOLDEN'] === 'write') writeFileSync(folder + file, rendered)
@@ -69,7 +66,7 @@ describe('a report', () => {
 const INVISIBLE = /(?![\n])[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u
 
 describe('untrusted text in a report', () => {
-  const forms = [renderText, renderJson, renderJunit, renderPage, renderStepSummary, annotations]
+  const forms = [renderText, renderJson, renderJunit, renderPage, renderStepSummary]
 
   it('is printed without control characters or invisible characters', () => {
     for (const results of [hostile, several, bare])
@@ -92,11 +89,6 @@ describe('untrusted text in a report', () => {
   })
 
   it('cannot inject GitHub workflow commands', () => {
-    const lines = annotations(hostile).split('\n')
-    expect(lines).toHaveLength(2 * HOSTILE.length)
-    expect(lines.filter((line) => !/^::(?:error|warning) (?:file=[^:,]*,line=1,)?title=[^:,]*::/.test(line))).toEqual(
-      [],
-    )
     expect(renderJson(hostile)).not.toContain('##[')
   })
 

@@ -5,7 +5,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { withoutCommands } from '../../../model/reports/github.js'
 import type { ClauseDescriptions } from '../../../oracle/report/descriptions.js'
-import { renderAnnotations, renderStepSummary } from '../../../oracle/report/github.js'
+import { renderStepSummary } from '../../../oracle/report/github.js'
 import type { CheckResult } from '../../../oracle/report/results.js'
 import type { RunInJson } from '../../../oracle/report/json.js'
 import { renderJson } from '../../../oracle/report/json.js'
@@ -72,7 +72,7 @@ interface PublishOptions {
 }
 
 /**
- * Prints the verdicts and writes the requested reports. On GitHub Actions, it adds annotations and a job summary.
+ * Prints the verdicts and writes the requested reports. On GitHub Actions, it adds a job summary.
  * Resolves to the exit code of the worst verdict. Failing to write a report counts as a usage error.
  */
 export const publish = async (
@@ -89,9 +89,6 @@ export const publish = async (
     // The text quotes untrusted input, which GitHub must not interpret as workflow commands.
     await printReport(isOnGithub ? withoutCommands(text, randomUUID()) : text)
   }
-  // With `--json`, standard output must contain only the JSON object.
-  const annotationStream = json === true ? process.stderr : process.stdout
-  if (isOnGithub) for (const line of renderAnnotations(results)) await printText(`${line}\n`, annotationStream)
   const { GITHUB_STEP_SUMMARY: summary = '' } = process.env
   const problems = [
     junit === undefined ? undefined : await writeOut('--junit', junit, renderJunit(results, clauseTexts)),

@@ -1,22 +1,14 @@
 /**
- * Formats fuzzing results as a GitHub Actions annotation and job summary.
+ * Formats fuzzing results as a GitHub Actions job summary.
  *
  * A *probe* is a named situation that the fuzzer should reach.
  */
-import { codeBlock, renderAnnotation } from '../../../model/reports/github.js'
+import { codeBlock } from '../../../model/reports/github.js'
 import type { CampaignSummary } from '../../../oracle/fuzzing/fuzz.js'
 import type { Failure } from './failure.js'
-import { violatedIdOf, renderFailure, replayCommandOf, describeViolation } from './failure.js'
+import { violatedIdOf, renderFailure, replayCommandOf } from './failure.js'
 import { headline } from './summary.js'
 import { unreachedProbes } from '../../../oracle/fuzzing/coverage-gaps.js'
-
-/** Returns a workflow command that reports the failure as an error. */
-export const annotation = (failure: Failure): string =>
-  renderAnnotation({
-    level: 'error',
-    title: `zab fuzz: ${violatedIdOf(failure)}`,
-    text: [describeViolation(failure), replayCommandOf(failure)].join('\n'),
-  })
 
 /** Returns the job summary as Markdown. GitHub renders its Mermaid diagram. */
 export const stepSummary = (summary: CampaignSummary, failure: Failure | undefined): string => {

@@ -5,7 +5,7 @@ import type { CampaignSummary } from '../../../oracle/fuzzing/fuzz.js'
 import type { Failure } from './failure.js'
 import { notesOf, renderFailure, replayCommandOf } from './failure.js'
 import type { FuzzFlags } from './flags.js'
-import { annotation, stepSummary } from './github.js'
+import { stepSummary } from './github.js'
 import { renderJunit } from './junit.js'
 import { STANDARD_OUTPUT, appendOutput, printReport, printText, checkWritable, writeOut } from '../output.js'
 import { renderSummary, summaryToJson } from './summary.js'
@@ -29,12 +29,11 @@ export const publish = async (
   const { junit, json, html, coverage } = flags
   const isStdoutTaken = junit === STANDARD_OUTPUT || json === true
   const textStream = isStdoutTaken ? process.stderr : process.stdout
-  const { GITHUB_ACTIONS, GITHUB_STEP_SUMMARY } = process.env
+  const { GITHUB_STEP_SUMMARY } = process.env
   if (failure !== undefined) await printReport(`${renderFailure(failure)}\n\n`, textStream)
   await printReport(`${renderSummary(summary, coverage === true)}\n`, textStream)
   // Print the replay command last, where it is easy to find in a CI log.
   if (failure !== undefined) await printText(`to reproduce: ${replayCommandOf(failure)}\n`, textStream)
-  if (failure !== undefined && GITHUB_ACTIONS === 'true') await printText(`${annotation(failure)}\n`, textStream)
   if (json === true) await printText(`${summaryToJson(summary, failure)}\n`)
   const problems = [
     GITHUB_STEP_SUMMARY === undefined || GITHUB_STEP_SUMMARY === ''

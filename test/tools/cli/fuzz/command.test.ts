@@ -79,19 +79,18 @@ describe('zab fuzz', () => {
 
   it('reports an injected bug with a token that reproduces it', async () => {
     const args = ['fuzz', '--bug', 'ZOOKEEPER-4643', '--cases', '50', '--shrink', '2m', '--json']
-    const { status, stdout, stderr } = await run(args, { GITHUB_ACTIONS: 'true' })
+    const { status, stdout, stderr } = await run(args)
     expect(status).toBe(1)
     expect(stderr).toMatch(/^\S+ SYNC-2$/m)
     for (const part of ['ZK-4643', readClauseTitles().get('SYNC-2')]) expect(unwrap(stderr)).toContain(part)
     expect(stderr).not.toMatch(SITUATION)
     expect(stderr).not.toContain('DISC-6')
     expect(stderr).not.toContain('sequenceDiagram')
-    expect(stderr).toMatch(/\n::error title=zab fuzz%3A /)
     const summary = stderr.match(/^ +\d+\. /gm) ?? []
     expect(summary.length).toBeGreaterThan(3)
     expect(summary.length).toBeLessThanOrEqual(20)
     const { failure } = JSON.parse(stdout)
-    expect(stderr.replace(/^::error.*/m, '')).toContain(`npm run -s zab -- fuzz --replay ${failure.token}\n`)
+    expect(stderr).toContain(`npm run -s zab -- fuzz --replay ${failure.token}\n`)
     const again = await run(['fuzz', '--replay', failure.token, '--json', '--html', inside('run.html')])
     expect(again.status).toBe(1)
     const replayed = JSON.parse(again.stdout)
