@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { ServerId } from '../../src/core/configuration.js'
+import { signalGroup } from './launcher/launched-server.js'
 import type { Nodes } from '../node/protocol.js'
 import { quote, STOPPED } from '../node/protocol.js'
 
@@ -67,7 +68,7 @@ class NodeProcess {
     })
     this.child.on('error', ({ message }) => this.fail(`could not start: ${message}`))
     // A descendant could keep the pipes open, and so delay the `close` event.
-    this.child.on('exit', () => this.killGroup())
+    this.child.on('exit', () => signalGroup(this.child, 'SIGKILL'))
     this.child.on('close', (code, signal) => this.fail(`terminated with ${signal ?? `exit code ${code ?? 0}`}`))
   }
 
@@ -91,7 +92,7 @@ class NodeProcess {
   fail(why: string): void {
     if (this.failure !== undefined) return
     this.failure = why
-    if (this.child.exitCode === null && this.child.signalCode === null) this.killGroup()
+    if (this.child.exitCode === null && this.child.signalCode === null) signalGroup(this.child, 'SIGKILL')
     this.child.stdout.destroy()
     this.respond?.(left(why))
   }
@@ -110,13 +111,5 @@ class NodeProcess {
     this.partialLine = ''
     this.respond = undefined
     respond(right(output.trimEnd()))
-  }
-
-  private killGroup(): void {
-    try {
-      if (this.child.pid !== undefined) process.kill(-this.child.pid, 'SIGKILL')
-    } catch {
-      // Every process of the group has already exited.
-    }
   }
 }

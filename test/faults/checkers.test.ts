@@ -42,7 +42,7 @@ describe('the server process helpers', () => {
   it('report the exit code of a server that fails to start', async () => {
     const ensemble = await makeEnsemble({ kinds: ['zab'] })
     writeFileSync(join(ensemble.server(1).directory, 'zoo.cfg'), 'nonsense\n')
-    await expect(ensemble.start()).rejects.toThrow('server 1 exited: 2')
+    await expect(ensemble.start()).rejects.toThrow('server 1 exited (exit code 2)')
   })
 
   it('search the transaction log and detect a killed server', async () => {

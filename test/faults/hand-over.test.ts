@@ -4,6 +4,7 @@
  * the machine.
  */
 import { expect, it } from 'vitest'
+import type { Exit } from '../../oracle/runners/launcher/launched-server.js'
 import { writeUntil } from '../../tools/bench/probe.js'
 import { connect } from '../support/client.js'
 import { makeEnsemble } from '../support/ensemble.js'
@@ -21,7 +22,7 @@ it('hands over leadership on SIGTERM without losing acknowledged writes', async 
 
   const survivors = ensemble.servers.filter((server) => server !== leader)
   let last: { readonly epoch: number; readonly atMs: number } | undefined
-  let stopped: Promise<number | string> | undefined
+  let stopped: Promise<Exit> | undefined
   const first = await writeUntil(
     survivors.map(({ clientPort }) => ({ host: '127.0.0.1', port: clientPort })),
     ({ atMs, zxid }) => {

@@ -12,6 +12,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 /** The source code of the server and of `zab start`. */
 const SOURCE_PATHS = [
   'src/shell',
+  'oracle/runners/launcher',
   'tools/backup',
   'tools/local',
   'tools/cli/start',
@@ -69,8 +70,11 @@ const TABLE: Readonly<Record<string, Entry>> = {
     ],
   },
   'src/shell/storage/compression.ts': { makers: 1, listens: [/pipeline\(.*, \(\) => undefined\)/] },
-  'tools/local/child.ts': { makers: 1, listens: [/child\.on\('error'/, /child\.stdin\?\.on\('error'/] },
-  'tools/local/ports.ts': { makers: 3, listens: [/server\.once\('error'/, /socket\.on\('error'/] },
+  'oracle/runners/launcher/launched-server.ts': {
+    makers: 3,
+    listens: [/child\.on\('error'/, /child\.stdin\?\.on\('error'/, /log\.on\('error'/],
+  },
+  'oracle/runners/launcher/ports.ts': { makers: 2, listens: [/server\.once\('error'/, /socket\.on\('error'/] },
   'tools/backup/restore.ts': { makers: 1, listens: [/\.on\('error'/] },
   // The HTTP request receives the errors of its socket.
   'tools/backup/sources.ts': { makers: 1, listens: [/outgoing\.on\('response', resolve\)\.on\('error'/] },

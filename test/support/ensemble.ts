@@ -1,8 +1,13 @@
 /** Runs real server processes on loopback in a temporary directory, and cleans up when the test ends. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { zip } from 'fp-ts/lib/ReadonlyArray.js'
 import { afterAll, expect, onTestFinished } from 'vitest'
+import { markAsNew, prepareDirectory } from '../../oracle/runners/launcher/directory.js'
+import type { Exit } from '../../oracle/runners/launcher/launched-server.js'
+import { ensembleOf, loopbackSpecs, planServer, PORTS_PER_SERVER } from '../../oracle/runners/launcher/plan.js'
+import { queryStatus } from '../../oracle/runners/launcher/readiness.js'
 import { freePorts } from './ports.js'
 import type { Kind } from './server-process.js'
 import { ServerProcess } from './server-process.js'
@@ -30,14 +35,7 @@ export interface Options {
 }
 
 /** These timeouts keep tests fast but tolerate a busy machine. */
-const SETTINGS = {
-  tickTime: 500,
-  initLimit: 20,
-  syncLimit: 10,
-  maxClientCnxns: 0,
-  preAllocSize: 64,
-  'admin.enableServer': false,
-}
+const SETTINGS = { tickTime: 500, initLimit: 20, syncLimit: 10, preAllocSize: 64 }
 
 /** Creates a directory that is removed when the current test ends. Call it in a test or in `beforeEach`. */
 export const temporaryDirectory = (): string => makeDirectory(onTestFinished)
@@ -119,8 +117,8 @@ export class Ensemble {
   /** Waits until all running servers report the same zxid. There must be no concurrent writes. */
   async waitForSync(): Promise<void> {
     await untilTrue('all servers report the same zxid', async () => {
-      const zxids = await Promise.all(this.running().map((server) => server.lastZxid()))
-      return zxids[0] !== undefined && zxids.every((zxid) => zxid === zxids[0])
+      const [first, ...others] = await Promise.all(this.running().map(queryStatus))
+      return first !== undefined && others.every((other) => other?.zxid === first.zxid)
     })
   }
 
@@ -128,7 +126,7 @@ export class Ensemble {
     await Promise.all(this.running().map((server) => server.kill()))
   }
 
-  async stopAll(): Promise<readonly (number | string)[]> {
+  async stopAll(): Promise<readonly Exit[]> {
     return Promise.all(this.running().map((server) => server.stop()))
   }
 }
@@ -144,30 +142,17 @@ export const memberLine = ({ id, directory, address }: ServerProcess): string =>
 export const makeEnsemble = async (options: Options = {}): Promise<Ensemble> => {
   const { kinds = ['zab', 'zab', 'zab'], observers = 0, joiners = [], settings = {}, host = '127.0.0.1' } = options
   const directory = temporaryDirectory()
-  const ports = await freePorts(3 * kinds.length)
-  const portsOf = (index: number): readonly number[] => ports.slice(3 * index, 3 * index + 3)
-  const members = kinds.map((_, index) => {
-    const [, quorum, election] = portsOf(index)
-    const role = index < kinds.length - observers ? 'participant' : 'observer'
-    return `server.${index + 1}=${options.hasDistinctAddresses === true ? `127.0.0.${index + 1}` : host}:${quorum}:${election}:${role}`
-  })
-  const servers = kinds.map((kind, index) => {
-    const id = index + 1
-    const [client = 0] = portsOf(index)
+  const ports = await freePorts(PORTS_PER_SERVER * kinds.length)
+  const specs = loopbackSpecs(kinds.length, ports, (id) => id <= kinds.length - observers).map((spec) => ({
+    ...spec,
+    host: options.hasDistinctAddresses === true ? `127.0.0.${spec.id}` : host,
+  }))
+  const servers = zip(kinds, specs).map(([kind, { id, role, client }]) => {
     const server = new ServerProcess(id, kind, join(directory, `server.${id}`), client, options.wrapper)
-    const lines = [
-      ...Object.entries({ ...SETTINGS, ...settings }).map(([key, value]) => `${key}=${value}`),
-      `dataDir=${server.dataDirectory}`,
-      `clientPort=${client}`,
-      'clientPortAddress=127.0.0.1',
-      '4lw.commands.whitelist=*',
-      ...(index < kinds.length - observers ? [] : ['peerType=observer']),
-      ...(kinds.length > 1 ? members.filter((_line, other) => !joiners.includes(other + 1) || other === index) : []),
-    ]
-    mkdirSync(server.dataDirectory, { recursive: true })
-    writeFileSync(join(server.dataDirectory, 'myid'), `${id}\n`)
-    if (options.isInitialized ?? true) writeFileSync(join(server.dataDirectory, 'initialize'), '')
-    writeFileSync(join(server.directory, 'zoo.cfg'), `${lines.join('\n')}\n`)
+    const members = specs.length > 1 ? specs.filter((other) => other.id === id || !joiners.includes(other.id)) : []
+    const peerType = role === 'observer' ? role : undefined
+    prepareDirectory(planServer(server.location, ensembleOf(members), { ...SETTINGS, peerType, ...settings }))
+    if (options.isInitialized ?? true) markAsNew(server.location)
     return server
   })
   const created = new Set<ServerProcess>()

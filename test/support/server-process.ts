@@ -1,14 +1,16 @@
-/** Starts, stops and inspects one server process of this implementation or of Apache ZooKeeper. */
-import type { ChildProcess } from 'node:child_process'
-import { spawn, spawnSync } from 'node:child_process'
-import { once } from 'node:events'
-import { closeSync, existsSync, openSync, readdirSync, readFileSync } from 'node:fs'
+/** A launched server of this implementation or of Apache ZooKeeper, with the probes that tests need. */
+import { spawnSync } from 'node:child_process'
+import { readdirSync, readFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { fourLetter } from '../../src/shell/client/four-letter.js'
+import type { Exit } from '../../oracle/runners/launcher/launched-server.js'
+import { LaunchedServer } from '../../oracle/runners/launcher/launched-server.js'
+import { HOST } from '../../oracle/runners/launcher/ports.js'
+import { awaitStatuses, queryStatus } from '../../oracle/runners/launcher/readiness.js'
 import { apacheCommand } from './apache.js'
-import { WAIT_TIMEOUT_MS, until, untilTrue, within } from './wait.js'
+import { POLL_MS, WAIT_TIMEOUT_MS, until, untilTrue, within } from './wait.js'
 
 export const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -33,18 +35,12 @@ export const build = (): void => {
   if (buildError !== '') throw new Error(`the build failed: ${buildError}`)
 }
 
-export type Signal = 'SIGTERM' | 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'
-
 /** Tests assert on the response to a four-letter command, so a busy server gets ample time. */
 const FOUR_LETTER_TIMEOUT_MS = 20_000
 
-/** Tests poll the mode and the zxid, and a paused server must not hold up the loop. */
-const POLL_TIMEOUT_MS = 2000
 const TAIL_LINES = 25
 
-export class ServerProcess {
-  private child: ChildProcess | undefined
-  private exited: Promise<number | string> = Promise.resolve('never started')
+export class ServerProcess extends LaunchedServer {
   /** Length of the log when the process was last started. */
   private logStart = 0
 
@@ -58,59 +54,35 @@ export class ServerProcess {
     readonly kind: Kind,
     readonly directory: string,
     readonly clientPort: number,
-    private readonly wrapper: readonly string[] = [],
-    private readonly checkout = ROOT,
-  ) {}
+    wrapper: readonly string[] = [],
+    checkout = ROOT,
+  ) {
+    const command = (zooCfg: string): readonly string[] =>
+      kind === 'zab'
+        ? [...wrapper, process.execPath, executableOf(checkout), 'server', zooCfg]
+        : [...wrapper, 'setpriv', '--pdeathsig', 'KILL', ...apacheCommand(), zooCfg]
+    const client = { host: HOST, port: clientPort }
+    super({ id, directory, dataDirectory: join(directory, 'data'), client }, { command })
+  }
 
   get address(): string {
-    return `127.0.0.1:${this.clientPort}`
+    return `${HOST}:${this.clientPort}`
   }
 
   get dataDirectory(): string {
-    return join(this.directory, 'data')
-  }
-
-  get pid(): number {
-    if (this.child?.pid === undefined) throw new Error(`server ${this.id} is not running`)
-    return this.child.pid
-  }
-
-  isRunning(): boolean {
-    return this.child !== undefined
+    return this.location.dataDirectory
   }
 
   /** Starts the server without waiting for it. The server exits when the test process exits, even after a crash. */
-  start(): void {
-    if (this.child !== undefined) throw new Error(`server ${this.id} is already running`)
+  override start(): void {
     build()
     this.logStart = this.log().length
-    const output = openSync(this.logFile, 'a')
-    const configuration = join(this.directory, 'zoo.cfg')
-    const command: readonly string[] =
-      this.kind === 'zab'
-        ? [...this.wrapper, process.execPath, executableOf(this.checkout), 'server', configuration]
-        : [...this.wrapper, 'setpriv', '--pdeathsig', 'KILL', ...apacheCommand(), configuration]
-    const [program = '', ...rest] = command
-    const child = spawn(program, rest, {
-      stdio: [this.kind === 'zab' ? 'pipe' : 'ignore', output, output],
-      env: { ...process.env, ...(this.kind === 'zab' ? { ZAB_EXIT_ON_STDIN_END: '1' } : {}) },
-    })
-    closeSync(output)
-    child.stdin?.on('error', () => undefined)
-    this.child = child
-    this.exited = once(child, 'exit').then(([code, signal]: unknown[]) => {
-      this.child = undefined
-      return typeof code === 'number' ? code : String(signal)
-    })
+    super.start()
   }
 
   /** Waits for the process to exit and returns its exit code or signal name. */
-  waitForExit(): Promise<number | string> {
-    return within(`server ${this.id} to exit`, this.exited)
-  }
-
-  signal(signal: Signal): void {
-    this.child?.kill(signal)
+  waitForExit(): Promise<Exit> {
+    return within(`server ${this.id} to exit`, this.ended)
   }
 
   /** Sends SIGSTOP and waits until every thread has stopped. */
@@ -128,24 +100,10 @@ export class ServerProcess {
     )
   }
 
-  /** Sends SIGKILL and waits for the process to exit. */
-  async kill(): Promise<void> {
-    this.signal('SIGKILL')
-    await this.waitForExit()
-  }
-
-  async stop(): Promise<number | string> {
+  /** Sends SIGTERM. Rejects if the server does not exit, whereas `terminate` would kill it. */
+  async stop(): Promise<Exit> {
     this.signal('SIGTERM')
     return this.waitForExit()
-  }
-
-  private get logFile(): string {
-    return join(this.directory, 'server.log')
-  }
-
-  /** Returns the server's log output across all restarts. */
-  log(): string {
-    return existsSync(this.logFile) ? readFileSync(this.logFile, 'utf8') : ''
   }
 
   /** Returns the log output since the latest start. */
@@ -154,8 +112,7 @@ export class ServerProcess {
   }
 
   logTail(): string {
-    const lines = this.log().trimEnd().split('\n').slice(-TAIL_LINES)
-    return [`--- server ${this.id} (${this.kind})`, ...lines].join('\n')
+    return [`--- server ${this.id} (${this.kind})`, ...this.lastLogLines(TAIL_LINES)].join('\n')
   }
 
   async waitForLog(text: string | RegExp, limitMs = WAIT_TIMEOUT_MS): Promise<string> {
@@ -165,19 +122,14 @@ export class ServerProcess {
 
   /** Sends a four-letter command. Returns the response, or undefined if the server does not respond. */
   async fourLetter(word: string, timeoutMs = FOUR_LETTER_TIMEOUT_MS): Promise<string | undefined> {
-    if (this.child === undefined) return undefined
-    const response = await fourLetter({ host: '127.0.0.1', port: this.clientPort }, word, timeoutMs)
+    if (!this.isRunning()) return undefined
+    const response = await fourLetter(this.location.client, word, timeoutMs)
     return response._tag === 'Right' ? response.right : undefined
   }
 
   /** Returns `leader`, `follower`, `observer` or `standalone`, or undefined if the server is not serving. */
   async mode(): Promise<string | undefined> {
-    return /^Mode: (\w+)$/m.exec((await this.fourLetter('srvr', POLL_TIMEOUT_MS)) ?? '')?.[1]
-  }
-
-  /** Returns the last applied zxid, in hexadecimal. */
-  async lastZxid(): Promise<string | undefined> {
-    return /^Zxid: (0x[0-9a-f]+)$/m.exec((await this.fourLetter('srvr', POLL_TIMEOUT_MS)) ?? '')?.[1]
+    return (await queryStatus(this))?.mode
   }
 
   /** Returns one `mntr` metric, such as `zk_znode_count`. */
@@ -186,10 +138,7 @@ export class ServerProcess {
   }
 
   async waitUntilServing(): Promise<string> {
-    return until(`server ${this.id} is serving`, async () => {
-      if (this.child === undefined) throw new Error(`server ${this.id} exited: ${String(await this.exited)}`)
-      return this.mode()
-    })
+    return awaitStatuses([this], { limitMs: WAIT_TIMEOUT_MS, intervalMs: POLL_MS }, ([status]) => status?.mode)
   }
 
   async waitForMode(mode: string): Promise<void> {

@@ -1,7 +1,7 @@
 /** Waits for conditions with a timeout. Tests use these helpers instead of sleeping. */
 import { setTimeout as pause } from 'node:timers/promises'
 
-const POLL_MS = 20
+export const POLL_MS = 20
 
 /** A generous timeout for operations that take a few seconds on an idle machine. */
 export const WAIT_TIMEOUT_MS = 60_000

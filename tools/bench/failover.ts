@@ -1,6 +1,7 @@
 /** Measures how long writes are unavailable after the leader fails. */
-import type { BenchServer, Ensemble } from './ensemble.js'
-import { awaitLeader, restart } from './ensemble.js'
+import type { LaunchedServer } from '../../oracle/runners/launcher/launched-server.js'
+import type { Ensemble } from './ensemble.js'
+import { awaitLeader } from './ensemble.js'
 import type { BenchOptions } from './options.js'
 import { writeUntil } from './probe.js'
 
@@ -28,11 +29,11 @@ export const measureFailover = async (
       gapsMs.push(await measureOutage(ensemble, leader, loss, stop))
     } finally {
       // A paused process cannot handle SIGTERM, so always resume it.
-      leader.process.signal('SIGCONT')
+      leader.signal('SIGCONT')
     }
     if (loss === 'SIGKILL') {
-      await leader.process.ended
-      await restart(ensemble, leader)
+      await leader.ended
+      leader.start()
     }
   }
   await awaitLeader(ensemble, stop)
@@ -45,16 +46,16 @@ export const measureFailover = async (
  */
 const measureOutage = async (
   ensemble: Ensemble,
-  leader: BenchServer,
+  leader: LaunchedServer,
   loss: LeaderLoss,
   stop: AbortSignal,
 ): Promise<number> => {
-  const survivors = ensemble.servers.filter((server) => server !== leader).map(({ plan }) => plan)
+  const survivors = ensemble.servers.filter((server) => server !== leader)
   /** The epoch before the failure, with the times of its first and its latest acknowledged write. */
   let oldEpoch: { readonly epoch: number; readonly firstWriteMs: number; lastWriteMs: number } | undefined
   let hasFailed = false
   const firstNewWrite = await writeUntil(
-    survivors.map(({ client }) => client),
+    survivors.map(({ location }) => location.client),
     ({ atMs, zxid }) => {
       // Let the old epoch run for a while, inject the failure once, and stop at the first write of a later epoch.
       oldEpoch ??= { epoch: zxid.epoch, firstWriteMs: atMs, lastWriteMs: atMs }
@@ -62,7 +63,7 @@ const measureOutage = async (
       oldEpoch.lastWriteMs = atMs
       if (!hasFailed && atMs - oldEpoch.firstWriteMs > SETTLE_BEFORE_LOSS_MS) {
         hasFailed = true
-        leader.process.signal(loss)
+        leader.signal(loss)
       }
       return false
     },

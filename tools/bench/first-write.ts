@@ -1,6 +1,7 @@
 /** Measures how long an ensemble takes to accept writes. */
+import { exitError } from '../../oracle/runners/launcher/readiness.js'
 import type { Ensemble } from './ensemble.js'
-import { addressesOf, describeExit } from './ensemble.js'
+import { addressesOf } from './ensemble.js'
 import { writeUntil } from './probe.js'
 
 /**
@@ -8,8 +9,7 @@ import { writeUntil } from './probe.js'
  */
 export const awaitFirstWrite = async (ensemble: Ensemble, limitMs: number, stop: AbortSignal): Promise<number> => {
   const failure = new AbortController()
-  for (const server of ensemble.servers)
-    void server.process.ended.then(() => failure.abort(new Error(describeExit(ensemble, server))))
+  for (const server of ensemble.servers) void exitError(server).then((error) => failure.abort(error))
   try {
     const either = AbortSignal.any([stop, failure.signal])
     const { atMs } = await writeUntil(addressesOf(ensemble), () => true, limitMs, either)

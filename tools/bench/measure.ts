@@ -41,7 +41,7 @@ export const measureRound = async (
     ? await measureService(contender, options, directory)
     : { samples: {}, written: undefined }
   if (recoveries.length === 0) return round
-  const ensemble = await start(contender, options, path.join(directory, 'recovery'), recoverySettings(options))
+  const ensemble = await startEnsemble(contender, options, path.join(directory, 'recovery'), recoverySettings(options))
   try {
     return { ...round, samples: joinSamples(round.samples, await measureRecovery(ensemble, options)) }
   } finally {
@@ -90,14 +90,6 @@ const measureRunning = async (ensemble: Ensemble, options: BenchOptions): Promis
   return { written, samples: samples.reduce(joinSamples) }
 }
 
-/** Starts an ensemble of the configured size. `settings` are extra lines for every zoo.cfg. */
-const start = (
-  contender: Contender,
-  { firstPort, observers, servers }: BenchOptions,
-  directory: string,
-  settings: readonly string[] = [],
-): Promise<Ensemble> => startEnsemble(contender, servers, firstPort, directory, settings, observers)
-
 /** Starts an ensemble and appends the time until its first acknowledged write to `startMs`. */
 const coldStart = async (
   contender: Contender,
@@ -107,7 +99,7 @@ const coldStart = async (
 ): Promise<Ensemble> => {
   options.progress.step(`${contender.name}: start`)
   const before = performance.now()
-  const ensemble = await start(contender, options, directory)
+  const ensemble = await startEnsemble(contender, options, directory)
   try {
     startMs.push((await awaitFirstWrite(ensemble, WRITABLE_LIMIT_MS, options.stop)) - before)
     return ensemble

@@ -1,6 +1,6 @@
 /** Measures recovery time, both for a full restart and for a follower that missed writes. */
-import type { BenchServer, Ensemble } from './ensemble.js'
-import { queryStatus, awaitLeader, awaitZxid, pidsOf, restart } from './ensemble.js'
+import type { Ensemble } from './ensemble.js'
+import { awaitLeader, awaitZxid, pidsOf } from './ensemble.js'
 import { awaitFirstWrite } from './first-write.js'
 import { jobOf } from './under-load.js'
 import { runLoad } from './load-process.js'
@@ -9,6 +9,9 @@ import type { BenchOptions } from './options.js'
 import { cpuUsOf, largestMiB } from './usage.js'
 import { showCount } from '../../src/service/format.js'
 import { GENERATED_TIMING } from '../../src/shell/configuration/generated-timing.js'
+import type { LaunchedServer } from '../../oracle/runners/launcher/launched-server.js'
+import type { ZooCfgValues } from '../../oracle/runners/launcher/plan.js'
+import { queryStatus } from '../../oracle/runners/launcher/readiness.js'
 
 /** Timeout for building or recovering the tree: ten minutes, plus one millisecond per node. */
 const timeoutMs = ({ nodes }: BenchOptions): number => 600_000 + nodes
@@ -17,10 +20,10 @@ const timeoutMs = ({ nodes }: BenchOptions): number => 600_000 + nodes
  * A follower must synchronize within `initLimit` ticks, so it gets 2 s per 10,000 nodes, and at least 20 s. `syncLimit`
  * is 10 s, because a garbage collection in a large tree must not end the measurement with an election.
  */
-export const recoverySettings = ({ nodes }: BenchOptions): readonly string[] => [
-  `initLimit=${Math.ceil((2000 * Math.max(10, nodes / 10_000)) / GENERATED_TIMING.tickTime)}`,
-  `syncLimit=${10_000 / GENERATED_TIMING.tickTime}`,
-]
+export const recoverySettings = ({ nodes }: BenchOptions): ZooCfgValues => ({
+  initLimit: Math.ceil((2000 * Math.max(10, nodes / 10_000)) / GENERATED_TIMING.tickTime),
+  syncLimit: 10_000 / GENERATED_TIMING.tickTime,
+})
 
 /** Builds one tree, and runs the selected phases on it: first the catch-up, then the restart. */
 export const measureRecovery = async (ensemble: Ensemble, options: BenchOptions): Promise<Samples> => {
@@ -28,7 +31,7 @@ export const measureRecovery = async (ensemble: Ensemble, options: BenchOptions)
   const leader = await awaitLeader(ensemble, stop)
   const absent = phases.has('catch-up') ? ensemble.servers.find((server) => server !== leader) : undefined
   const others = ensemble.servers.filter((server) => server !== absent)
-  if (absent !== undefined) await kill([absent])
+  await absent?.kill()
   await createNodes(ensemble, others, options)
   const catchUp = absent && (await measureCatchUp(ensemble, options, leader, absent))
   return { ...catchUp, ...(phases.has('restart') ? await measureRestart(ensemble, options) : {}) }
@@ -42,9 +45,9 @@ const measureRestart = async (ensemble: Ensemble, options: BenchOptions): Promis
   const { progress, stop } = options
   const { contender, servers } = ensemble
   progress.step(`${contender.name}: restart after a full crash`)
-  await kill(servers)
+  await Promise.all(servers.map((server) => server.kill()))
   const beforeMs = performance.now()
-  for (const server of servers) await restart(ensemble, server)
+  for (const server of servers) server.start()
   const writtenMs = await awaitFirstWrite(ensemble, timeoutMs(options), stop)
   await awaitLeader(ensemble, stop, timeoutMs(options))
   const pids = pidsOf(ensemble)
@@ -59,17 +62,17 @@ const measureRestart = async (ensemble: Ensemble, options: BenchOptions): Promis
 const measureCatchUp = async (
   ensemble: Ensemble,
   options: BenchOptions,
-  leader: BenchServer,
-  follower: BenchServer,
+  leader: LaunchedServer,
+  follower: LaunchedServer,
 ): Promise<Samples> => {
   const { progress, stop } = options
   const others = ensemble.servers.filter((server) => server !== follower)
   const zxid = (await queryStatus(leader))?.zxid
   if (zxid === undefined) throw new Error('the leader does not respond')
   progress.step(`${ensemble.contender.name}: follower catch-up`)
-  const cpuBeforeUs = cpuUsOf(others.map(({ process }) => process.pid))
+  const cpuBeforeUs = cpuUsOf(others.map(({ pid }) => pid))
   const beforeMs = performance.now()
-  await restart(ensemble, follower)
+  follower.start()
   await awaitZxid(ensemble, zxid, stop, timeoutMs(options))
   return {
     catchUpMs: [performance.now() - beforeMs],
@@ -77,15 +80,10 @@ const measureCatchUp = async (
   }
 }
 
-const kill = async (servers: readonly BenchServer[]): Promise<void> => {
-  for (const { process } of servers) process.signal('SIGKILL')
-  await Promise.all(servers.map(({ process }) => process.ended))
-}
-
 /** Creates the nodes through the given servers. Rejects unless every create succeeds. */
 const createNodes = async (
   ensemble: Ensemble,
-  servers: readonly BenchServer[],
+  servers: readonly LaunchedServer[],
   options: BenchOptions,
 ): Promise<void> => {
   const { load, nodes, progress, stop } = options
@@ -96,7 +94,7 @@ const createNodes = async (
       ...jobOf(ensemble, options),
       kind: 'pipeline',
       operation: 'create',
-      addresses: servers.map(({ plan }) => plan.client),
+      addresses: servers.map(({ location }) => location.client),
       operations: nodes,
       seconds: Math.ceil(timeoutMs(options) / 1000),
       warmupSeconds: 0,

@@ -1,6 +1,6 @@
 /** Measures throughput, latency and CPU time per request. */
 import type { Ensemble } from './ensemble.js'
-import { addressesOf, queryStatus, awaitLeader, pidsOf } from './ensemble.js'
+import { addressesOf, awaitLeader, pidsOf } from './ensemble.js'
 import type { Job, LoadOutcome } from './load/job.js'
 import { runLoad } from './load-process.js'
 import type { MetricName, Samples } from './metric.js'
@@ -9,6 +9,7 @@ import type { BenchOptions } from './options.js'
 import { percentile } from './statistics.js'
 import { cpuUsOf } from './usage.js'
 import { showCount } from '../../src/service/format.js'
+import { queryStatus } from '../../oracle/runners/launcher/readiness.js'
 
 /** Reads are much faster than writes, so a measurable run needs more of them. */
 const READS_PER_WRITE = 20
@@ -57,7 +58,7 @@ const measureJob = async (
   /** Reads the CPU time used so far by all servers and by the leader, and the leader's last zxid. */
   const sample = async (): Promise<{ readonly cpuUs: number; readonly leaderUs: number; readonly zxid: bigint }> => ({
     cpuUs: cpuUsOf(pidsOf(ensemble)),
-    leaderUs: cpuUsOf([leader.process.pid]),
+    leaderUs: cpuUsOf([leader.pid]),
     zxid: (await queryStatus(leader))?.zxid ?? 0n,
   })
   let before = await sample()

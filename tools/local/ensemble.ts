@@ -1,4 +1,5 @@
 /** Runs an ensemble on this machine: locks its directory, chooses ports, writes the files and supervises the servers. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { fromNullable, isLeft, left, right } from 'fp-ts/lib/Either.js'
@@ -6,11 +7,13 @@ import { showStorageError, toStorageError } from '../../src/shell/storage/error.
 import { DIRECTORY_MODE } from '../../src/shell/storage/file-system.js'
 import { acquireLock } from '../../src/shell/storage/lock.js'
 import { makeDirectorySync } from '../../src/shell/storage/make-directory.js'
-import { prepareDirectory, replaceFile, votersOnDisk } from './directories.js'
-import type { Ports } from './layout.js'
+import { parse } from '../../src/shell/configuration/zoo-cfg.js'
+import { prepareDirectory, replaceFile } from '../../oracle/runners/launcher/directory.js'
+import type { ServerSpec } from '../../oracle/runners/launcher/plan.js'
+import { loopbackSpecs, PORTS_PER_SERVER } from '../../oracle/runners/launcher/plan.js'
+import type { PortRange } from '../../oracle/runners/launcher/ports.js'
+import { choosePorts, isPortFree, reserveRange } from '../../oracle/runners/launcher/ports.js'
 import { DEFAULT_CLIENT_PORT, planEnsemble } from './layout.js'
-import type { PortRange } from './ports.js'
-import { choosePorts, isPortFree, reserveRange } from './ports.js'
 import { makeSuperuser } from './superuser.js'
 import type { SuperviseOptions } from './supervise.js'
 import { supervise } from './supervise.js'
@@ -23,9 +26,6 @@ export interface EnsembleOptions extends SuperviseOptions {
   readonly firstPort: number | undefined
   readonly dataDir: string
 }
-
-/** Each server has a client, quorum, election and admin port. */
-const PORTS_PER_SERVER = 4
 
 /** Resolves after all servers have stopped. Returns Left if no server was started. */
 export const runLocalEnsemble = async (options: EnsembleOptions): Promise<Either<string, 'stopped' | 'failed'>> => {
@@ -48,6 +48,22 @@ export const runLocalEnsemble = async (options: EnsembleOptions): Promise<Either
   }
 }
 
+/** Returns the names of the server folders that contain data. */
+const withData = (dataDir: string): readonly string[] =>
+  (existsSync(dataDir) ? readdirSync(dataDir) : []).filter(
+    (name) => /^server\.\d+$/.test(name) && existsSync(path.join(dataDir, name, 'version-2')),
+  )
+
+/** Returns the number of voters in the ensemble stored in `dataDir`, or undefined if there is none. */
+const votersOnDisk = (dataDir: string): number | undefined => {
+  const [used] = withData(dataDir)
+  const file = path.join(dataDir, used ?? '', 'zoo.cfg')
+  if (used === undefined || !existsSync(file)) return undefined
+  const parsed = parse(readFileSync(file, 'utf8'), file)
+  if (parsed._tag === 'Left') return undefined
+  return parsed.right.settings.ensemble.members.filter(({ role }) => role === 'participant').length
+}
+
 /** Reserves ports, writes the servers' files and supervises the servers. Returns Left if too few ports are free. */
 const runOnFreePorts = async (
   options: EnsembleOptions,
@@ -59,10 +75,11 @@ const runOnFreePorts = async (
   const range = await claimClientPorts(firstPort, count)
   if (isLeft(range)) return range
   try {
-    const ports = await findPorts(range.right.ports)
-    if (ports === undefined) return left(TOO_FEW_PORTS)
-    const { plans, passwordFile } = writeFiles(dataDir, voters, ports)
-    options.onEvent({ kind: 'Starting', plans, hasData, passwordFile })
+    const specs = await assignPorts(range.right.ports, voters)
+    if (specs === undefined) return left(TOO_FEW_PORTS)
+    const { plans, passwordFile } = writeFiles(dataDir, specs)
+    const statusPages = specs.flatMap(({ host, admin }) => (admin === undefined ? [] : [`http://${host}:${admin}/`]))
+    options.onEvent({ kind: 'Starting', plans, statusPages, hasData, passwordFile })
     return right(await supervise(plans, voters, options))
   } finally {
     range.right.release()
@@ -73,8 +90,9 @@ const TOO_FEW_PORTS = 'not enough free ports. Choose a lower port with --port'
 
 /** Returns consecutive client ports. Only the default range moves if one of its ports is in use. */
 const claimClientPorts = async (first: number | undefined, count: number): Promise<Either<string, PortRange>> => {
-  if (first === undefined)
-    return fromNullable(TOO_FEW_PORTS)(await reserveRange(DEFAULT_CLIENT_PORT, count, PORTS_PER_SERVER * count))
+  // Each server also has an admin port.
+  const width = (PORTS_PER_SERVER + 1) * count
+  if (first === undefined) return fromNullable(TOO_FEW_PORTS)(await reserveRange(DEFAULT_CLIENT_PORT, count, width))
   const ports = await choosePorts(first, count, new Set(), isPortFree)
   if (ports === undefined) return left(TOO_FEW_PORTS)
   const skipped = ports.findIndex((port, index) => port !== first + index)
@@ -84,9 +102,9 @@ const claimClientPorts = async (first: number | undefined, count: number): Promi
 }
 
 /** Writes each server's files and the superuser's password. The password is new, in case the old one leaked. */
-const writeFiles = (dataDir: string, voters: number, ports: Ports) => {
+const writeFiles = (dataDir: string, specs: readonly ServerSpec[]) => {
   const { password, superDigest } = makeSuperuser()
-  const plans = planEnsemble(voters, ports, dataDir, (directory, name) => path.join(directory, name), superDigest)
+  const plans = planEnsemble(specs, dataDir, { 'DigestAuthenticationProvider.superDigest': superDigest.reveal() })
   for (const plan of plans) prepareDirectory(plan)
   const passwordFile = path.join(dataDir, 'admin.password')
   replaceFile(passwordFile, `${password}\n`)
@@ -112,7 +130,7 @@ const lockDirectory = async (directory: string): Promise<Either<string, () => Pr
  * Chooses the quorum, election and admin ports. With the default client port, they start at ZooKeeper's usual numbers.
  * Otherwise they follow the client ports, so that concurrent ensembles do not collide.
  */
-const findPorts = async (client: readonly number[]): Promise<Ports | undefined> => {
+const assignPorts = async (client: readonly number[], voters: number): Promise<readonly ServerSpec[] | undefined> => {
   const taken = new Set(client)
   const first = client[0] ?? DEFAULT_CLIENT_PORT
   /** Takes one free port per server. Returns undefined if too few are free. */
@@ -126,5 +144,6 @@ const findPorts = async (client: readonly number[]): Promise<Ports | undefined> 
   const election = await choose(3888)
   const admin = await choose(8080)
   if (quorum === undefined || election === undefined) return undefined
-  return { client, quorum, election, ...(admin === undefined ? {} : { admin }) }
+  const specs = loopbackSpecs(client.length, [...client, ...quorum, ...election], (id) => id <= voters)
+  return specs.map((spec, index) => ({ ...spec, admin: admin?.[index] }))
 }

@@ -2,9 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { showAddress } from '../../src/service/configuration/host.js'
 import { fourLetter } from '../../src/shell/client/four-letter.js'
-import type { Child } from './child.js'
-import { startChild } from './child.js'
-import type { ServerPlan } from './layout.js'
+import { LaunchedServer, showExit } from '../../oracle/runners/launcher/launched-server.js'
+import type { ServerPlan } from '../../oracle/runners/launcher/plan.js'
 import type { Sample, Status } from './status.js'
 import { firstSample, nextSample } from './status.js'
 
@@ -17,13 +16,15 @@ export type EnsembleEvent =
   | {
       readonly kind: 'Starting'
       readonly plans: readonly ServerPlan[]
+      /** The URLs of the servers' status pages. */
+      readonly statusPages: readonly string[]
       readonly hasData: boolean
       readonly passwordFile: string
     }
   | { readonly kind: 'Polled'; readonly statuses: readonly Status[] }
   /** The ensemble serves for the first time. `first` is the leader or the standalone server. */
   | { readonly kind: 'Serving'; readonly plans: readonly ServerPlan[]; readonly first: Status }
-  | { readonly kind: 'Exited'; readonly plan: ServerPlan; readonly how: string; readonly isRestarted: boolean }
+  | { readonly kind: 'Exited'; readonly server: LaunchedServer; readonly how: string; readonly isRestarted: boolean }
   /** Too few voters are running. This is fatal if none is left, or if the ensemble has never served. */
   | { readonly kind: 'NoQuorum'; readonly running: number; readonly voters: number; readonly isFatal: boolean }
   | { readonly kind: 'Stopping' | 'Stopped' }
@@ -39,8 +40,7 @@ export interface SuperviseOptions {
 }
 
 interface Server {
-  readonly plan: ServerPlan
-  child: Child
+  readonly child: LaunchedServer
   sample: Sample
   restarts: number
 }
@@ -59,7 +59,7 @@ class Supervisor {
   private readonly servers: readonly Server[]
   private hasServed = false
 
-  /** Starts one process per plan. The servers with ids up to `voters` are the voters. */
+  /** The servers with ids up to `voters` are the voters. */
   constructor(
     private readonly plans: readonly ServerPlan[],
     private readonly voters: number,
@@ -67,20 +67,19 @@ class Supervisor {
   ) {
     this.shutdown = AbortSignal.any([options.stop, this.failure.signal])
     this.servers = plans.map((plan) => ({
-      plan,
-      child: startChild(plan, options.server),
+      child: new LaunchedServer(plan, { command: (zooCfg) => [process.execPath, ...options.server, zooCfg] }),
       sample: firstSample(plan.id, showAddress(plan.client)),
       restarts: 0,
     }))
   }
 
-  /** Monitors the servers until shutdown, and then stops them. */
+  /** Starts the servers, monitors them until shutdown, and then stops them. */
   async run(): Promise<'stopped' | 'failed'> {
-    for (const server of this.servers) void this.handleExit(server)
+    for (const server of this.servers) this.start(server)
     await this.pollUntilShutdown()
     this.options.onEvent({ kind: 'Stopping' })
     // The last server is usually the leader. Stop it first, so that it does not warn about lost followers.
-    await Promise.all(this.servers.toReversed().map(({ child }) => child.stop(STOP_LIMIT_MS)))
+    await Promise.all(this.servers.toReversed().map(({ child }) => child.terminate(STOP_LIMIT_MS)))
     this.options.onEvent({ kind: 'Stopped' })
     return this.failure.signal.aborted ? 'failed' : 'stopped'
   }
@@ -101,12 +100,17 @@ class Supervisor {
     }
   }
 
+  private start(server: Server): void {
+    server.child.start()
+    void this.handleExit(server)
+  }
+
   /** Waits for a server to exit. Then restarts it, or checks whether the remaining servers are a quorum. */
   private async handleExit(server: Server): Promise<void> {
-    const how = await server.child.ended
+    const how = showExit(await server.child.ended)
     if (this.shutdown.aborted) return
     const isRestarted = this.options.restart && this.hasServed
-    this.options.onEvent({ kind: 'Exited', plan: server.plan, how, isRestarted })
+    this.options.onEvent({ kind: 'Exited', server: server.child, how, isRestarted })
     if (isRestarted) await this.restart(server)
     else this.checkQuorum()
   }
@@ -117,14 +121,13 @@ class Supervisor {
     server.restarts += 1
     await pause(delayMs, this.shutdown)
     if (this.shutdown.aborted) return
-    server.child = startChild(server.plan, this.options.server)
-    void this.handleExit(server)
+    this.start(server)
   }
 
   /** Reports the loss of a majority. The ensemble fails if no voter is left, or if it has never served. */
   private checkQuorum(): void {
     const { voters } = this
-    const running = this.servers.filter(({ child, plan }) => plan.id <= voters && child.isRunning()).length
+    const running = this.servers.filter(({ child }) => child.location.id <= voters && child.isRunning()).length
     if (2 * running > voters) return
     const isFatal = running === 0 || !this.hasServed
     this.options.onEvent({ kind: 'NoQuorum', running, voters, isFatal })
@@ -134,7 +137,7 @@ class Supervisor {
 
 /** Sends `mntr` to a server, stores the new sample and returns its status. */
 const poll = async (server: Server): Promise<Status> => {
-  const response = await fourLetter(server.plan.client, 'mntr', POLL_TIMEOUT_MS)
+  const response = await fourLetter(server.child.location.client, 'mntr', POLL_TIMEOUT_MS)
   server.sample = nextSample(server.sample, response, server.child.isRunning(), performance.now())
   return server.sample.status
 }

@@ -7,7 +7,7 @@ import { showError } from '../../src/service/configuration/error.js'
 import type { Secret } from '../../src/service/secret.js'
 import { parse } from '../../src/shell/configuration/zoo-cfg.js'
 import { problemOf } from '../../src/shell/runtime/problem.js'
-import type { ServerSpec } from '../local/layout.js'
+import type { ServerSpec } from '../../oracle/runners/launcher/plan.js'
 
 export interface ExistingEnsemble {
   readonly specs: readonly ServerSpec[]

@@ -3,9 +3,9 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import { ensembleProperties } from '../../src/service/configuration/ensemble.js'
 import { renderProperties } from '../../src/service/configuration/properties.js'
-import { prepareDirectory, replaceFile } from '../local/directories.js'
-import type { ServerSpec, ServerPlan } from '../local/layout.js'
-import { ensembleOf } from '../local/layout.js'
+import { prepareDirectory, replaceFile } from '../../oracle/runners/launcher/directory.js'
+import type { ServerPlan, ServerSpec } from '../../oracle/runners/launcher/plan.js'
+import { ensembleOf } from '../../oracle/runners/launcher/plan.js'
 import { makeSuperuser } from '../local/superuser.js'
 import type { Identity } from './certificates.js'
 import { issue, makeAuthority, reissue } from './certificates.js'
@@ -65,8 +65,8 @@ const planIn =
     return {
       id: spec.id,
       directory: path.join(out, name),
+      dataDirectory: path.join(out, name),
       client: { host: spec.host, port: spec.client },
-      statusPage: undefined,
       zooCfg: secureZooCfg(spec, ensembleOf(specs), superDigest, (file) => path.join(home, name, file)),
     }
   }

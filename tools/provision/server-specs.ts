@@ -9,7 +9,7 @@ import {
   withBrackets,
 } from '../../src/service/configuration/host.js'
 import { parseIpAddress } from '../../src/service/access/address.js'
-import type { ServerSpec } from '../local/layout.js'
+import type { ServerSpec } from '../../oracle/runners/launcher/plan.js'
 
 /** The ports of the first server on a host. Additional servers on that host use consecutive ports. */
 const FIRST_PORTS = { quorum: 2888, election: 3888, admin: 8080, metrics: 7000 } as const

@@ -6,7 +6,7 @@ import { renderProperties } from '../../src/service/configuration/properties.js'
 import type { Secret } from '../../src/service/secret.js'
 import { GENERATED_TIMING } from '../../src/shell/configuration/generated-timing.js'
 import { PROMETHEUS } from '../../src/shell/configuration/keys.js'
-import type { ServerSpec } from '../local/layout.js'
+import type { ServerSpec } from '../../oracle/runners/launcher/plan.js'
 import { SERVER_FILES } from './files.js'
 
 /** The subject of the admin's certificate. */

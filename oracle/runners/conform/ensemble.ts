@@ -1,16 +1,18 @@
 /** A loopback ensemble that includes the server under test. Relays record and check all traffic between servers. */
 import { join } from 'node:path'
 import type { ServerId } from '../../../src/core/configuration.js'
-import type { Address } from '../../../src/shell/network/address.js'
+import type { ServerSpec } from '../launcher/plan.js'
+import { ensembleOf, loopbackSpecs, PORTS_PER_SERVER } from '../launcher/plan.js'
+import { HOST } from '../launcher/ports.js'
 import type { EventDetail } from '../../protocol/event.js'
 import type { Verdict } from '../../verdict.js'
-import { assignRelayPorts, openRelays } from './routing.js'
+import { assignRelayPorts, openRelays, relayedConfiguration } from './routing.js'
 import { Recorder } from './recorder.js'
 import type { Relay } from './relay.js'
-import { clientPortOf, HOST, loopbackConfiguration, Member, PORTS_PER_MEMBER } from './member.js'
+import { inShell, Member } from './member.js'
 
 /** Short timeouts allow many elections per minute. A small snapCount forces snapshots and log rollovers. */
-const SETTINGS = ['tickTime=200', 'initLimit=15', 'syncLimit=5', 'snapCount=400']
+const SETTINGS = { tickTime: 200, initLimit: 15, syncLimit: 5, snapCount: 400 }
 
 export interface EnsembleOptions {
   readonly directory: string
@@ -29,7 +31,6 @@ export interface RelayedEnsemble {
   readonly members: ReadonlyMap<ServerId, Member>
   /** Returns the relays that forward connections to `server`. */
   readonly relaysOf: (server: ServerId) => readonly Relay[]
-  readonly clientsOf: (server: ServerId) => Address
   readonly recorder: Recorder
   readonly close: () => Promise<void>
 }
@@ -37,32 +38,30 @@ export interface RelayedEnsemble {
 export const IDS: readonly [ServerId, ...ServerId[]] = [1, 2, 3]
 
 /** Each member needs two more ports for its relays. */
-export const PORTS = (PORTS_PER_MEMBER + 2) * IDS.length
+export const PORTS = (PORTS_PER_SERVER + 2) * IDS.length
 
 /** Writes the configurations and opens the relays, without starting any server. Rejects if a port is unavailable. */
 export const makeRelayedEnsemble = async (options: EnsembleOptions): Promise<RelayedEnsemble> => {
   const { directory, ports, subject } = options
-  const configuration = loopbackConfiguration(ports, IDS)
+  const specs = loopbackSpecs(IDS.length, ports, () => true)
+  const configuration = ensembleOf(specs)
   // The relays use the ports that follow those of the members.
-  const relayPorts = assignRelayPorts(configuration, ports[PORTS_PER_MEMBER * IDS.length] ?? 0)
-  const memberOf = (id: ServerId): Member =>
+  const relayPorts = assignRelayPorts(configuration, ports[PORTS_PER_SERVER * IDS.length] ?? 0)
+  const memberOf = (spec: ServerSpec): Member =>
     new Member({
-      id,
-      directory: join(directory, `server.${id}`),
-      ports,
-      configuration,
-      relayPorts,
+      spec,
+      directory: join(directory, `server.${spec.id}`),
+      configuration: relayedConfiguration(configuration, spec.id, HOST, relayPorts),
       settings: SETTINGS,
-      command: id === subject ? options.subjectCommand : options.ownCommand,
-      onExit: (how) => options.onExit(id, how),
+      command: spec.id === subject ? (zooCfg) => inShell(options.subjectCommand(zooCfg)) : options.ownCommand,
+      onExit: (how) => options.onExit(spec.id, how),
     })
-  const members = new Map(IDS.map((id) => [id, memberOf(id)]))
+  const members = new Map(specs.map((spec) => [spec.id, memberOf(spec)]))
   const recorder = new Recorder({ ...options, configuration })
   const relays = await openRelays(configuration, HOST, relayPorts, recorder.open)
   return {
     members,
     relaysOf: (id) => relays.get(id) ?? [],
-    clientsOf: (id) => ({ host: HOST, port: clientPortOf(ports, id) }),
     recorder,
     close: async () => {
       await Promise.all([...members.values()].map((member) => member.kill()))

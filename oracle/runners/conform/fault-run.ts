@@ -12,6 +12,8 @@ import { isRight } from 'fp-ts/lib/Either.js'
 import type { Commit } from '../../../model/consistency/history/history.js'
 import { makeRandom } from '../../../model/simulator/random.js'
 import type { ServerId } from '../../../src/core/configuration.js'
+import { logFile } from '../launcher/directory.js'
+import type { ServerLocation } from '../launcher/plan.js'
 import type { HistoryEvent } from '../../history/event.js'
 import { checkParsedHistory, MAXIMUM_MOVES } from '../../history/checker.js'
 import { createParsedHistory, read } from '../../history/reader.js'
@@ -121,8 +123,9 @@ const exercise = async (run: FaultRun): Promise<Pick<Conformance, 'results' | 's
 const startupFailure = ({ ensemble, subject, exits }: FaultRun): CheckResult => {
   const how = exits.at(-1) ?? ''
   const hint = how === 'exit code 0' ? ' (the command must keep the server in the foreground)' : ''
-  const logFile = ensemble.members.get(subject)?.logFile ?? ''
-  const why = `server ${subject} exited before serving any client: ${how}${hint}. See its output in ${logFile}`
+  const member = ensemble.members.get(subject)
+  const file = member === undefined ? '' : logFile(member.location)
+  const why = `server ${subject} exited before serving any client: ${how}${hint}. See its output in ${file}`
   return { subject: 'server startup', verdict: inconclusive(why) }
 }
 
@@ -133,7 +136,7 @@ const stopAndCheck = async (ensemble: RelayedEnsemble, clients: Clients): Promis
   // A leader may respond to its client before the COMMIT reaches the followers.
   await pause(DRAIN_MS)
   await Promise.all(members.map((member) => member.kill()))
-  const directories = members.map(({ data }) => data)
+  const directories = members.map(({ location }) => location.dataDirectory)
   const countsQuorums = true
   return [
     { subject: 'traffic between servers', verdict: ensemble.recorder.end() },
@@ -191,8 +194,9 @@ const applyMove = async (
     case 'start':
       return member?.start()
     case 'pause':
+      return member?.signal('SIGSTOP')
     case 'resume':
-      return member?.pause(move.kind === 'pause')
+      return member?.signal('SIGCONT')
     case 'cut':
       for (const relay of relaysOf(server)) relay.cut()
       return
@@ -215,7 +219,7 @@ const heal = async (
 ): Promise<boolean> => {
   // Resume paused servers, start killed servers and end network faults.
   for (const id of IDS) {
-    members.get(id)?.pause(false)
+    members.get(id)?.signal('SIGCONT')
     members.get(id)?.start()
     for (const relay of relaysOf(id)) relay.setFault(undefined)
   }
@@ -276,7 +280,8 @@ class Clients {
       note: `zab conform, seed ${seed}`,
     })
     // Each server gets one client, and the first servers get the remaining clients.
-    this.clients = [...IDS, ...IDS].slice(0, CLIENTS).map((server) => this.connectTo(ensemble, server))
+    const members = [...ensemble.members.values()]
+    this.clients = [...members, ...members].slice(0, CLIENTS).map(({ location }) => this.connectTo(location))
     this.workloads = this.clients.map((client, index) => this.run(client, String(index + 1), seed * CLIENTS + index))
   }
 
@@ -305,9 +310,9 @@ class Clients {
       : inconclusive(parseError)
   }
 
-  private connectTo(ensemble: RelayedEnsemble, server: ServerId): RecordedClient {
+  private connectTo({ id: server, client: address }: ServerLocation): RecordedClient {
     return new RecordedClient({
-      servers: [ensemble.clientsOf(server)],
+      servers: [address],
       config: CLIENT_CONFIG,
       canResume: true,
       responseTimeoutMs: RECOVERY_TIMEOUT_MS,

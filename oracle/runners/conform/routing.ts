@@ -1,7 +1,6 @@
 /** Routes an ensemble through relays. Each member keeps its own address and uses relay addresses for its peers. */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import type { Configuration, Member, ServerId } from '../../../src/core/configuration.js'
-import { ensembleProperties } from '../../../src/service/configuration/ensemble.js'
 import { decodeHandshake, encodeHandshake } from '../../../src/wire/election.js'
 import type { Destination, Feed } from '../../traffic/connection.js'
 import type { HandshakeRewriter, Relay } from './relay.js'
@@ -22,18 +21,18 @@ export const assignRelayPorts = ({ members }: Configuration, firstPort: number):
     ]),
   )
 
-/** Returns the membership lines for the zoo.cfg of server `self`, with relay addresses for its peers. */
-export const relayedMemberLines = (
+/** Returns the configuration for the zoo.cfg of server `self`, with relay addresses for its peers. */
+export const relayedConfiguration = (
   configuration: Configuration,
   self: ServerId,
   host: string,
   relayPorts: ReadonlyMap<ServerId, RelayPorts>,
-): readonly string[] => {
+): Configuration => {
   const members = configuration.members.map((member): Member => {
     const ports = relayPorts.get(member.id)
     return member.id === self || ports === undefined ? member : { ...member, host, ...ports }
   })
-  return ensembleProperties({ ...configuration, members }).map(([key, value]) => `${key}=${value}`)
+  return { ...configuration, members }
 }
 
 /**

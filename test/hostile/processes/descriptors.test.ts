@@ -7,6 +7,7 @@ import { expect, it } from 'vitest'
 import { connect } from '../../support/client.js'
 import { makeEnsemble } from '../../support/ensemble.js'
 import { untilTrue } from '../../support/wait.js'
+import { portsOf } from './support/ports.js'
 
 /** An idle server has about 30 open file descriptors. */
 const DESCRIPTORS = 48
@@ -20,7 +21,8 @@ it('recovers after connections to all ports exhaust its file descriptors', async
   for (const { pid } of ensemble.servers) execFileSync('prlimit', ['--pid', `${pid}`, `--nofile=${DESCRIPTORS}`])
   const sockets: Socket[] = []
   for (const server of ensemble.servers) {
-    for (const port of [server.clientPort, server.clientPort + 1, server.clientPort + 2])
+    const { quorum, election } = portsOf(server)
+    for (const port of [server.clientPort, quorum.port, election.port])
       for (let index = 0; index < CONNECTIONS; index += 1) {
         const socket = dial({ host: '127.0.0.1', port }).on('error', () => undefined)
         sockets.push(socket)

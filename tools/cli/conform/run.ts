@@ -26,8 +26,8 @@ import { publish } from '../check/publish.js'
 import { reportUsageError, printText } from '../output.js'
 import { SERVER_ARGUMENTS } from '../executable.js'
 import { makeProgressLine, type ProgressLine } from '../progress-line.js'
-import { reservePorts } from '../../local/ports.js'
 import { problemOf } from '../../../src/shell/runtime/problem.js'
+import { reservePorts } from '../../../oracle/runners/launcher/ports.js'
 
 export interface ConformFlags extends ReportFlags {
   readonly server: string

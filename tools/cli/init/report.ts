@@ -2,9 +2,9 @@
 import { showAddress } from '../../../src/service/configuration/host.js'
 import { renderServerLine } from '../../../src/service/configuration/server-line.js'
 import { pluralize } from '../../../src/service/format.js'
+import type { ServerPlan, ServerSpec } from '../../../oracle/runners/launcher/plan.js'
+import { connectString, ensembleOf } from '../../../oracle/runners/launcher/plan.js'
 import { ZAB } from '../command.js'
-import type { ServerSpec, ServerPlan } from '../../local/layout.js'
-import { connectString, ensembleOf } from '../../local/layout.js'
 import { FILES } from '../../provision/files.js'
 import type { ExistingEnsemble } from '../../provision/existing-ensemble.js'
 

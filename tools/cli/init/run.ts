@@ -4,9 +4,9 @@ import path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { isLoopbackHost } from '../../../src/service/configuration/host.js'
-import { prepareDirectory } from '../../local/directories.js'
-import type { ServerSpec } from '../../local/layout.js'
-import { planOnLoopback } from '../../local/layout.js'
+import { prepareDirectory } from '../../../oracle/runners/launcher/directory.js'
+import type { ServerSpec } from '../../../oracle/runners/launcher/plan.js'
+import { planEnsemble } from '../../local/layout.js'
 import { FILES, SERVER_FILES } from '../../provision/files.js'
 import { parseServerSpecs } from '../../provision/server-specs.js'
 import type { InitReport } from './report.js'
@@ -61,7 +61,7 @@ const writePlaintext = (specs: readonly ServerSpec[], out: string): Either<strin
   const remote = specs.find(({ host }) => !isLoopbackHost(host))
   if (remote !== undefined)
     return left(`${remote.host} is not a loopback address. Use 127.0.0.1, or remove --insecure-loopback`)
-  const plans = planOnLoopback(specs, (id) => path.join(out, `server.${id}`))
+  const plans = planEnsemble(specs, out)
   for (const plan of plans) prepareDirectory(plan)
   return right(reportOf(plans, out, out))
 }

@@ -1,10 +1,11 @@
 /** Runs a local ensemble for `zab start` and describes its events. */
 import { isRight } from 'fp-ts/lib/Either.js'
 import { pluralize } from '../../../src/service/format.js'
-import { lastLogLines, logFile, zooCfgFile } from '../../local/child.js'
+import { logFile, zooCfgFile } from '../../../oracle/runners/launcher/directory.js'
+import { connectString } from '../../../oracle/runners/launcher/plan.js'
 import type { EnsembleOptions } from '../../local/ensemble.js'
 import { runLocalEnsemble } from '../../local/ensemble.js'
-import { connectString, DEFAULT_CLIENT_PORT } from '../../local/layout.js'
+import { DEFAULT_CLIENT_PORT } from '../../local/layout.js'
 import type { EnsembleEvent } from '../../local/supervise.js'
 import { ZAB } from '../command.js'
 import { EXIT } from '../exit-code.js'
@@ -56,14 +57,13 @@ const showStart = (
   { dataDir, firstPort = DEFAULT_CLIENT_PORT, screen }: StartOptions,
   event: EventOf<'Starting'>,
 ): void => {
-  const { hasData, passwordFile, plans } = event
+  const { hasData, passwordFile, plans, statusPages } = event
   // The first client port that was actually free.
   const given = plans[0]?.client.port
   if (given !== firstPort) {
     const text = `some ports starting at ${firstPort} are in use, so the servers use ports starting at ${given}`
     screen.report('ports', text, { wanted: firstPort, given })
   }
-  const statusPages = plans.flatMap(({ statusPage }) => statusPage ?? [])
   const lines = [
     `${pluralize(plans.length, 'server')}; ${hasData ? 'recovering the data in' : 'data in'} ${dataDir}`,
     `connect string: ${connectString(plans)}`,
@@ -89,18 +89,19 @@ const showServing = (screen: Screen, { first, plans }: EventOf<'Serving'>): void
 }
 
 /** Reports that a server exited, with its last log lines and how to restart it. */
-const showExit = (screen: Screen, { how, isRestarted, plan }: EventOf<'Exited'>): void => {
-  const log = lastLogLines(plan)
-  const again = `${ZAB} server ${zooCfgFile(plan)}`
+const showExit = (screen: Screen, { how, isRestarted, server }: EventOf<'Exited'>): void => {
+  const { location } = server
+  const log = server.lastLogLines()
+  const again = `${ZAB} server ${zooCfgFile(location)}`
   screen.report(
     'ended',
     [
-      `server ${plan.id} exited (${how}). Last lines of ${logFile(plan)}:`,
+      `server ${location.id} exited (${how}). Last lines of ${logFile(location)}:`,
       ...log.map((line) => `  | ${line}`),
       isRestarted
         ? 'The server will be restarted.'
         : `Use --restart for automatic restarts. To restart this server now, run: ${again}`,
     ].join('\n'),
-    { server: plan.id, how, log, again, isRestarted },
+    { server: location.id, how, log, again, isRestarted },
   )
 }

@@ -18,10 +18,13 @@ import type { Destination, Side } from '../../../traffic/connection.js'
 import type { Verdict, Violation } from '../../../verdict.js'
 import { all, inconclusive } from '../../../verdict.js'
 import { Recorder } from '../recorder.js'
-import { checkDisks, HOST, loopbackConfiguration, Member } from '../member.js'
+import { checkDisks, inShell, Member } from '../member.js'
 import { ScriptedPeer } from './scripted-peer.js'
 import { fillDisk } from './full-disk.js'
 import type { Packet } from '../../../../src/server/packet.js'
+import { logFile } from '../../launcher/directory.js'
+import { ensembleOf, loopbackSpecs } from '../../launcher/plan.js'
+import { HOST } from '../../launcher/ports.js'
 import { bytesOf, PeerConnection, STEP_TIMEOUT_MS, ScenarioAborted } from './peer-connection.js'
 import { ScriptedElection, voteOf } from './election.js'
 
@@ -50,7 +53,7 @@ export interface Membership {
 /** The id of the server under test. The peers have higher ids, so they open the election connections and win ties. */
 export const SUBJECT: ServerId = 1
 /** The timeouts are long, so that the server does not time out during a scenario. */
-const SETTINGS = ['tickTime=2000', 'initLimit=10', 'syncLimit=5', 'snapCount=1000']
+const SETTINGS = { tickTime: 2000, initLimit: 10, syncLimit: 5, snapCount: 1000 }
 const POLL_INTERVAL_MS = 15
 const SETTLE_MS = 250
 /** A single failed start may have a transient cause, such as a port that is still in use. */
@@ -84,18 +87,20 @@ export class ScenarioHarness {
   ) {
     const { directory, ports, except, subjectCommand } = options
     // Servers are numbered from 1. The observers have the highest ids, unless the subject is the observer.
-    const ids = Array.from({ length: voters + observers }, (_, index) => index + 1)
-    const configuration = loopbackConfiguration(ports, ids, isSubjectObserver === true ? [SUBJECT] : ids.slice(voters))
+    const isVoter = (id: ServerId): boolean => (isSubjectObserver === true ? id !== SUBJECT : id <= voters)
+    const specs = loopbackSpecs(voters + observers, ports, isVoter)
+    const [spec, ...others] = specs
+    if (spec === undefined) throw new Error('a scenario needs at least one server')
+    const configuration = ensembleOf(specs)
     this.configuration = configuration
     this.configurationText = renderConfigurationText(configuration)
-    this.peers = ids.flatMap((id) => (id === SUBJECT ? [] : [new ScriptedPeer(id)]))
+    this.peers = others.map(({ id }) => new ScriptedPeer(id))
     this.subject = new Member({
-      id: SUBJECT,
+      spec,
       directory,
-      ports,
       configuration,
       settings: SETTINGS,
-      command: subjectCommand,
+      command: (zooCfg) => inShell(subjectCommand(zooCfg)),
       onExit: (how) => (this.exitReason ??= how),
     })
     this.recorder = new Recorder({
@@ -137,7 +142,11 @@ export class ScenarioHarness {
     const before = election.receivedCount
     this.exitReason = undefined
     subject.start()
-    for (let leftMs = STEP_TIMEOUT_MS; leftMs > 0 && subject.isUp() && !this.isStopped; leftMs -= POLL_INTERVAL_MS) {
+    for (
+      let leftMs = STEP_TIMEOUT_MS;
+      leftMs > 0 && subject.isRunning() && !this.isStopped;
+      leftMs -= POLL_INTERVAL_MS
+    ) {
       if (election.receivedCount > before) return true
       await pause(POLL_INTERVAL_MS)
     }
@@ -149,10 +158,10 @@ export class ScenarioHarness {
     for (let attempt = 0; attempt < RESTART_ATTEMPTS && this.violation === undefined; attempt += 1) {
       if (await this.tryStart()) return
       // A server that is still up has timed out rather than exited, so another attempt would not help.
-      if (this.subject.isUp()) break
+      if (this.subject.isRunning()) break
     }
     if (this.exitReason !== undefined) {
-      const violation = failedRestart(this.exitReason, this.subject.logFile)
+      const violation = failedRestart(this.exitReason, logFile(this.subject.location))
       if (!this.isExcepted(violation)) this.violation ??= violation
     }
     throw new ScenarioAborted('the server did not restart')
@@ -164,7 +173,7 @@ export class ScenarioHarness {
    * so a server that uses another name for that file is killed after the write instead.
    */
   async restartBeforeEpoch(synchronize: () => Promise<void>): Promise<void> {
-    const blockingDirectory = join(this.subject.data, VERSION_DIRECTORY, `${CURRENT_EPOCH}.tmp`)
+    const blockingDirectory = join(this.subject.location.dataDirectory, VERSION_DIRECTORY, `${CURRENT_EPOCH}.tmp`)
     makeDirectorySync(blockingDirectory)
     await synchronize()
     await this.subject.kill()
@@ -181,8 +190,7 @@ export class ScenarioHarness {
 
   /** Limits the files that the server writes to `bytes` bytes. */
   fillDisk(bytes: number): void {
-    const { group } = this.subject
-    if (group === undefined || !fillDisk(group, bytes))
+    if (!this.subject.isRunning() || !fillDisk(this.subject.pid, bytes))
       throw new ScenarioAborted('cannot simulate a full disk (requires prlimit and a running server)')
     this.isDiskFull = true
   }
@@ -299,7 +307,7 @@ export class ScenarioHarness {
 
   /** Whether the server is up and has not violated the protocol yet, and the run has not been interrupted. */
   get isRunning(): boolean {
-    return this.subject.isUp() && this.violation === undefined && !this.isStopped
+    return this.subject.isRunning() && this.violation === undefined && !this.isStopped
   }
 
   /** Kills the server, closes all sockets and returns the verdict. The files stay on disk. */
@@ -328,15 +336,15 @@ export class ScenarioHarness {
     })
     // Scenarios script only part of the traffic between peers, so a committed entry may seem to lack a quorum.
     const countsQuorums = false
-    return checkDisks([this.subject.data, ...others], countsQuorums)
+    return checkDisks([this.subject.location.dataDirectory, ...others], countsQuorums)
   }
 }
 
-const failedRestart = (how: string, logFile: string): Violation => ({
+const failedRestart = (how: string, file: string): Violation => ({
   kind: 'Violation',
   property: 'RESTART',
   clauses: ['RECV-10', 'SYNC-14', 'LIVE-1'],
-  what: `Server ${SUBJECT} does not start after a crash. It exited ${RESTART_ATTEMPTS} times without voting (${how}). See its output in ${logFile}.`,
+  what: `Server ${SUBJECT} does not start after a crash. It exited ${RESTART_ATTEMPTS} times without voting (${how}). See its output in ${file}.`,
   instead: ['recovering the history and the epochs from disk, and joining the election'],
   evidence: [],
 })

@@ -1,77 +1,21 @@
-/** Tests the parts of `zab start` that spawn no process: port selection, configuration and status display. */
-import { once } from 'node:events'
+/** Tests the parts of `zab start` that spawn no process: configuration and status display. */
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
-import { replaceFile } from '../../../../tools/local/directories.js'
-import { connectString, planEnsemble } from '../../../../tools/local/layout.js'
-import { choosePorts, reserveRange, reservePorts } from '../../../../tools/local/ports.js'
+import { planEnsemble } from '../../../../tools/local/layout.js'
 import { isChange, makeScreen, renderChange, renderTable } from '../../../../tools/cli/start/screen.js'
 import type { Status } from '../../../../tools/local/status.js'
 import { firstSample, nextSample } from '../../../../tools/local/status.js'
 import { parse } from '../../../../src/shell/configuration/zoo-cfg.js'
-
-const isFreeBut =
-  (...used: readonly number[]) =>
-  (port: number): Promise<boolean> =>
-    Promise.resolve(!used.includes(port))
-
-/** Reserves ports that no other test uses. */
-const reserved = async (): Promise<readonly number[]> => (await reservePorts()) ?? []
-
-describe('port selection', () => {
-  it('skips ports that are in use or already assigned', async () => {
-    expect(await choosePorts(2181, 3, new Set(), isFreeBut())).toEqual([2181, 2182, 2183])
-    expect(await choosePorts(2181, 3, new Set([2181]), isFreeBut(2183))).toEqual([2182, 2184, 2185])
-  })
-
-  it('stops at port 65535', async () => {
-    expect(await choosePorts(65_534, 2, new Set(), isFreeBut())).toEqual([65_534, 65_535])
-    expect(await choosePorts(65_534, 3, new Set(), isFreeBut())).toBeUndefined()
-  })
-
-  it('never reserves a port twice, even before it is bound', async () => {
-    const ranges = await Promise.all(Array.from({ length: 8 }, reservePorts))
-    const ports = ranges.flatMap((range) => range ?? [])
-    expect(ports).toHaveLength(8 * 49)
-    expect(new Set(ports).size).toBe(ports.length)
-  })
-})
-
-describe('port range reservation', () => {
-  it('gives concurrent callers separate ranges and reuses a released range', async () => {
-    const [first = 0] = await reserved()
-    const reserve = () => reserveRange(first, 3, 12)
-    const ranges = await Promise.all([reserve(), reserve(), reserve()])
-    expect(ranges.map((range) => range?.ports[0]).toSorted()).toEqual([first, first + 13, first + 26])
-    for (const range of ranges) range?.release()
-    const again = await reserve()
-    expect(again?.ports).toEqual([first, first + 1, first + 2])
-    again?.release()
-  })
-
-  it('skips a range with a busy client port, and fails beyond port 65535', async () => {
-    const [first = 0] = await reserved()
-    const blocker = createServer().listen(first + 1, '127.0.0.1')
-    await once(blocker, 'listening')
-    const range = await reserveRange(first, 3, 12)
-    expect(range?.ports[0]).toBe(first + 13)
-    range?.release()
-    blocker.close()
-    expect(await reserveRange(65_530, 3, 12)).toBeUndefined()
-  })
-})
+import { replaceFile } from '../../../../oracle/runners/launcher/directory.js'
+import { connectString, loopbackSpecs } from '../../../../oracle/runners/launcher/plan.js'
 
 describe('planEnsemble', () => {
-  const plans = planEnsemble(
-    2,
-    { client: [11, 12, 13], quorum: [21, 22, 23], election: [31, 32, 33] },
-    '/data',
-    (directory, name) => `${directory}/${name}`,
-  )
+  const ports = [11, 12, 13, 21, 22, 23, 31, 32, 33]
+  const specs = loopbackSpecs(3, ports, (id) => id <= 2)
+  const plans = planEnsemble(specs, '/data')
 
   it('generates one zoo.cfg per server that parses without warnings', () => {
     const parsed = plans.map(({ zooCfg }) => parse(zooCfg, 'zoo.cfg'))
@@ -107,12 +51,9 @@ describe('planEnsemble', () => {
 
   it('uses standalone mode only for a single server without observers', () => {
     const standalone = [1, 2].map((count) => {
-      const ports = Array.from({ length: count }, (_, index) => index + 1)
       const [plan] = planEnsemble(
-        1,
-        { client: ports, quorum: ports.map((port) => port + 10), election: ports.map((port) => port + 20) },
+        loopbackSpecs(count, ports, (id) => id === 1),
         '/data',
-        (directory, name) => `${directory}/${name}`,
       )
       const parsed = parse(plan?.zooCfg ?? '', 'zoo.cfg')
       return parsed._tag === 'Right' && parsed.right.settings.standalone

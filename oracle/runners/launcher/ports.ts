@@ -2,6 +2,9 @@
 import type { Server } from 'node:net'
 import { connect, createServer } from 'node:net'
 
+/** The address on which launched servers listen. */
+export const HOST = '127.0.0.1'
+
 const LAST_PORT = 65_535
 
 /**
@@ -28,19 +31,18 @@ export const isPortFree = async (port: number): Promise<boolean> => (await canLi
 
 const canConnect = (port: number): Promise<boolean> =>
   new Promise((resolve) => {
-    const socket = connect({ host: '127.0.0.1', port }, () => {
+    const socket = connect({ host: HOST, port }, () => {
       socket.destroy()
       resolve(true)
     })
     socket.on('error', () => resolve(false))
   })
 
-const canListen = (port: number): Promise<boolean> =>
-  new Promise((resolve) => {
-    const server = createServer()
-    server.once('error', () => resolve(false))
-    server.listen({ host: '127.0.0.1', port }, () => server.close(() => resolve(true)))
-  })
+const canListen = async (port: number): Promise<boolean> => {
+  const server = await listenOn(port)
+  server?.close()
+  return server !== undefined
+}
 
 export interface PortRange {
   readonly ports: readonly number[]
@@ -68,8 +70,9 @@ export const reserveRange = async (first: number, count: number, width: number):
 /** Listens on a port without keeping the process alive. Returns undefined if the port is unavailable. */
 const listenOn = (port: number): Promise<Server | undefined> =>
   new Promise((resolve) => {
-    const server = createServer().unref()
-    server.once('error', () => resolve(undefined)).listen({ host: '127.0.0.1', port }, () => resolve(server))
+    // A client of the port's previous server may still try to connect.
+    const server = createServer((socket) => socket.destroy()).unref()
+    server.once('error', () => resolve(undefined)).listen({ host: HOST, port }, () => resolve(server))
   })
 
 /** `reservePorts` starts well below the ephemeral ports that operating systems assign to outgoing connections. */
@@ -78,8 +81,9 @@ const RANGE_COUNT = 220
 const RANGE_SIZE = 50
 
 /**
- * Reserves 49 consecutive ports until this process exits, or returns undefined if no range is free. No other caller
- * gets these ports, even while a server that uses them is down.
+ * Reserves 49 consecutive ports until this process exits, or returns undefined if no range is free. No other caller in
+ * any process gets these ports, even while a server that uses them is down. All ranges start at multiples of their
+ * size, so overlapping ranges have the same lock.
  */
 export const reservePorts = async (): Promise<readonly number[] | undefined> =>
   (await reserveRange(FIRST_RANGE_PORT + (process.pid % RANGE_COUNT) * RANGE_SIZE, RANGE_SIZE - 1, RANGE_SIZE - 1))

@@ -1,0 +1,90 @@
+/** Computes the ids, addresses and zoo.cfg files of an ensemble's servers. */
+import type { Configuration, Member, ServerId } from '../../../src/core/configuration.js'
+import { ZERO } from '../../../src/core/zxid.js'
+import { ensembleProperties } from '../../../src/service/configuration/ensemble.js'
+import type { Address } from '../../../src/service/configuration/host.js'
+import type { Entry } from '../../../src/service/configuration/properties.js'
+import { renderProperties } from '../../../src/service/configuration/properties.js'
+import { HOST } from './ports.js'
+
+/** The id, role, host and ports of one server. */
+export interface ServerSpec {
+  readonly id: ServerId
+  readonly role: Member['role']
+  readonly host: string
+  readonly client: number
+  readonly quorum: number
+  readonly election: number
+  /** The admin server's port. Omitting it disables the admin server. */
+  readonly admin?: number | undefined
+  /** The metrics port. Omitting it disables the metrics endpoint. */
+  readonly metrics?: number | undefined
+}
+
+/** The directories and the client address of one server. */
+export interface ServerLocation {
+  readonly id: ServerId
+  /** Holds zoo.cfg and the server's output. */
+  readonly directory: string
+  readonly dataDirectory: string
+  readonly client: Address
+}
+
+/** A server's location and the text of its zoo.cfg. */
+export interface ServerPlan extends ServerLocation {
+  readonly zooCfg: string
+}
+
+/** Values by zoo.cfg key. Keys with an undefined value are omitted. */
+export type ZooCfgValues = Readonly<Record<string, Entry[1]>>
+
+/** Each server needs a client, a quorum and an election port. */
+export const PORTS_PER_SERVER = 3
+
+/**
+ * Returns `count` servers on loopback, numbered from 1.
+ *
+ * @param ports all client ports, then all quorum ports, then all election ports. Further ports are ignored.
+ * @throws if there are too few ports
+ */
+export const loopbackSpecs = (
+  count: number,
+  ports: readonly number[],
+  isVoter: (id: ServerId) => boolean,
+): readonly ServerSpec[] =>
+  Array.from({ length: count }, (_, index) => {
+    const id = index + 1
+    const [client, quorum, election] = [ports[index], ports[count + index], ports[2 * count + index]]
+    if (client === undefined || quorum === undefined || election === undefined)
+      throw new Error(`${count} servers need ${PORTS_PER_SERVER * count} ports, but got ${ports.length}`)
+    return { id, role: isVoter(id) ? 'participant' : 'observer', host: HOST, client, quorum, election }
+  })
+
+/** Returns the initial configuration for these servers, with majority quorums. */
+export const ensembleOf = (specs: readonly ServerSpec[]): Configuration => {
+  const members = specs.map(({ id, role, host, quorum, election }): Member => {
+    return { id, role, host, quorumPort: quorum, electionPort: election }
+  })
+  const voters = members.flatMap(({ role, id }) => (role === 'participant' ? [id] : []))
+  return { version: ZERO, members, quorums: { kind: 'Majority', voters } }
+}
+
+/** Plans a server without TLS whose zoo.cfg lists the members of `ensemble`. `settings` override the defaults. */
+export const planServer = (location: ServerLocation, ensemble: Configuration, settings: ZooCfgValues): ServerPlan => {
+  const values = {
+    dataDir: location.dataDirectory,
+    clientPort: location.client.port,
+    clientPortAddress: location.client.host,
+    // Disable the per-address connection limit, because all local clients share one address.
+    maxClientCnxns: 0,
+    '4lw.commands.whitelist': '*',
+    // The admin servers would all use the same default port.
+    'admin.enableServer': false,
+    ...settings,
+  }
+  return { ...location, zooCfg: renderProperties([...Object.entries(values), ...ensembleProperties(ensemble)]) }
+}
+
+/** Returns the client connect string, `host:port,host:port,…`. */
+export const connectString = (servers: readonly ServerLocation[]): string =>
+  servers.map(({ client }) => `${client.host}:${client.port}`).join(',')
