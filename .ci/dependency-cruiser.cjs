@@ -86,15 +86,15 @@ module.exports = {
     only('spec-below-all', '^spec/', ['^src/'], 'spec may import only types from src.'),
     only(
       'model-on-pure-code',
-      '^model/(?!simulator/|testing/)',
+      '^model/(?!simulator/|checks/|testing/)',
       ['^model/', '^src/(core|service|server)/', '^spec/'],
-      'model may import src/core, src/service, src/server and spec. Only model/simulator and model/testing may also import src/wire and src/client.',
+      'model may import src/core, src/service, src/server and spec. Only model/simulator, model/checks and model/testing may also import src/wire and src/client.',
     ),
     only(
       'simulator-on-pure-code',
-      '^model/(simulator|testing)/',
+      '^model/(simulator|checks|testing)/',
       ['^model/', '^src/(core|service|server|wire|client)/', '^spec/'],
-      'model/simulator and model/testing may import model, spec and the pure modules of src.',
+      'model/simulator, model/checks and model/testing may import model, spec and the pure modules of src.',
     ),
     {
       name: 'world-without-checkers',
@@ -102,7 +102,7 @@ module.exports = {
       comment: 'The world may not import a checker, even indirectly. Attach it as an observer in checked-world.ts.',
       from: { path: '^model/simulator/world\\.ts$' },
       to: {
-        path: ['^model/simulator/(checks|service-checks|budgets)/', '^model/consistency/', '^spec/'],
+        path: ['^model/checks/', '^model/consistency/', '^spec/'],
         // The format in which clients record their calls, and functions on lists.
         pathNot: '^model/consistency/(history/history|lists)\\.ts$',
         reachable: true,

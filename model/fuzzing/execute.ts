@@ -6,8 +6,8 @@ import type { Observe } from '../simulator/observer.js'
 import type { Command } from '../simulator/command.js'
 import type { Program } from '../simulator/machines/node.js'
 import type { WorldOptions } from '../simulator/options.js'
-import type { Run } from '../simulator/schedule.js'
-import { runSchedule } from '../simulator/schedule.js'
+import type { Run } from '../checks/schedule.js'
+import { runSchedule } from '../checks/schedule.js'
 
 /** The server implementation under test and its checkers. */
 export interface FuzzTarget {

@@ -8,7 +8,7 @@ import { reset, restart, slowDisk, using, wait } from './episodes.js'
 import type { Command } from '../simulator/command.js'
 import type { FaultName } from '../simulator/faults.js'
 import { faultOf, isAllowed } from '../simulator/faults.js'
-import type { Schedule } from '../simulator/schedule.js'
+import type { Schedule } from '../checks/schedule.js'
 import type { ServerId } from '../../src/core/configuration.js'
 
 /** The faults that ZAB itself must survive. The others concern ZooKeeper's ports, files, clocks and clients. */

@@ -8,7 +8,7 @@ import { apply } from '../../src/service/apply.js'
 import type { Database } from '../../src/service/database.js'
 import * as Databases from '../../src/service/database.js'
 import { requestKey } from '../consistency/history/history.js'
-import type { CheckedWorld } from '../simulator/checked-world.js'
+import type { CheckedWorld } from '../checks/checked-world.js'
 import type { EnsembleAge } from '../simulator/ensemble-age.js'
 import type { World } from '../simulator/world.js'
 

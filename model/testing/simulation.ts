@@ -1,7 +1,7 @@
 /** Assembles the parts behind `createEnsemble` and `zab sandbox`. */
 import type { EnsembleAge } from '../simulator/ensemble-age.js'
-import type { CheckedWorld } from '../simulator/checked-world.js'
-import { makeCheckedWorld } from '../simulator/checked-world.js'
+import type { CheckedWorld } from '../checks/checked-world.js'
+import { makeCheckedWorld } from '../checks/checked-world.js'
 import type { Program } from '../simulator/machines/node.js'
 import { Injector } from './injector.js'
 import { Scheduler } from './scheduler.js'

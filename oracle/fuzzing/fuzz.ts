@@ -4,7 +4,7 @@ import { makeCampaign } from '../../model/fuzzing/campaign.js'
 import type { ScheduleConstraints } from '../../model/schedules/schedules.js'
 import { shrinkRun } from '../../model/schedules/simplify.js'
 import type { FaultName } from '../../model/simulator/faults.js'
-import type { CheckedSchedule, Run, Schedule } from '../../model/simulator/schedule.js'
+import type { CheckedSchedule, Run, Schedule } from '../../model/checks/schedule.js'
 import type { CheckedRuns, FuzzSetup } from './subject.js'
 import { makeCountingChecker } from './subject.js'
 

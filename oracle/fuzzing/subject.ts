@@ -8,7 +8,7 @@ import type { PlainOptions } from '../../model/simulator/options.js'
 import type { Transaction } from '../../src/service/transaction.js'
 import type { Bug } from '../../proofs/museum/bug.js'
 import { catalogue, catalogueIds, findId } from '../../proofs/museum/catalogue.js'
-import { checkElections, checkVotes } from '../../model/simulator/checks/elections.js'
+import { checkElections, checkVotes } from '../../model/checks/elections.js'
 import { actionEvent, FULL_CHECK_INTERVAL, refinement, runEvents, situations } from '../../proofs/refinement.js'
 import { protocol } from '../../spec/protocol/system.js'
 

@@ -1,7 +1,7 @@
 /** Describes a run of nodes in terms of their own messages and records. */
 import type { Command } from '../../model/simulator/command.js'
 import { showCommand } from '../../model/simulator/command.js'
-import type { RunReport } from '../../model/simulator/report.js'
+import type { RunReport } from '../../model/checks/report.js'
 import { diagram } from '../../model/simulator/reports/diagram.js'
 import { hashOf } from '../../model/simulator/reports/fingerprint.js'
 import type { JournalItem } from '../../model/simulator/reports/journal.js'

@@ -1,6 +1,6 @@
 /** Historical replication bugs of Apache ZooKeeper, as mutants. The ids refer to its issue tracker. */
 import type { Bug } from './bug.js'
-import { checkVotes } from '../../model/simulator/checks/elections.js'
+import { checkVotes } from '../../model/checks/elections.js'
 import { faults } from '../faults/catalogue.js'
 
 /** A committed window small enough that most synchronizations need a snapshot. */

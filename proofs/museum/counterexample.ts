@@ -7,12 +7,12 @@
 import type { Observe } from '../../model/simulator/observer.js'
 import type { Command } from '../../model/simulator/command.js'
 import { combineCheckers } from '../../model/simulator/observer.js'
-import type { Run } from '../../model/simulator/schedule.js'
-import { runSchedule } from '../../model/simulator/schedule.js'
+import type { Run } from '../../model/checks/schedule.js'
+import { runSchedule } from '../../model/checks/schedule.js'
 import type { Transaction } from '../../src/service/transaction.js'
 import { refinement } from '../refinement.js'
 import type { Variation } from './bug.js'
-import { checkElections } from '../../model/simulator/checks/elections.js'
+import { checkElections } from '../../model/checks/elections.js'
 import { worldOf } from './variation-world.js'
 
 export interface BugCounterexample {

@@ -2,7 +2,7 @@
 import { seedOfCase } from '../../model/fuzzing/campaign.js'
 import { drawCommands } from '../../model/schedules/workloads/workloads.js'
 import type { Observe } from '../../model/simulator/observer.js'
-import type { Run } from '../../model/simulator/schedule.js'
+import type { Run } from '../../model/checks/schedule.js'
 import type { Transaction } from '../../src/service/transaction.js'
 import type { Variation } from './bug.js'
 import { runChecked } from './counterexample.js'

@@ -1,7 +1,7 @@
 /** Finds and shrinks the counterexamples that are stored in counterexamples.ts. */
 import { shrinkRun } from '../../model/schedules/simplify.js'
 import type { Command } from '../../model/simulator/command.js'
-import type { Schedule } from '../../model/simulator/schedule.js'
+import type { Schedule } from '../../model/checks/schedule.js'
 import type { Bug, Variation } from './bug.js'
 import type { BugCounterexample } from './counterexample.js'
 import { checkSteps, replay, runChecked } from './counterexample.js'

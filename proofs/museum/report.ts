@@ -1,6 +1,6 @@
 /** Formats a bug's description and the counterexample that fuzzing found for it. */
 import { wrapIndented, wrapNumbered, wrap } from '../../model/reports/columns.js'
-import { runReportOf } from '../../model/simulator/report.js'
+import { runReportOf } from '../../model/checks/report.js'
 import { linesWithoutClauses } from '../refinement/violation.js'
 import type { Bug } from './bug.js'
 import { describeCheck } from './checks.js'

@@ -105,8 +105,8 @@ describe('import rules', () => {
       ['no-unresolvable', 'src/core/p20.ts', "import './nowhere.js'"],
     ]
     for (const [, file, text] of injected) write(file, `${text}\n`)
-    write('model/simulator/p27.ts', "import './checks/p27.js'\n")
-    write('model/simulator/checks/p27.ts', 'export {}\n')
+    write('model/simulator/p27.ts', "import '../checks/p27.js'\n")
+    write('model/checks/p27.ts', 'export {}\n')
     write('src/core/p18b.ts', "import { x } from './p18.js'\nexport const y = (): unknown => x\n")
     write('src/core/p19b.ts', "import type { X } from './p19.js'\nexport type Y = X | number\n")
     const { status, text } = check(tree)

@@ -1,7 +1,7 @@
 /** Tests safety under random schedules, and checks that injected historical bugs are detected. */
 import { describe, expect, it } from 'vitest'
 import { workloads } from '../../model/schedules/workloads/workloads.js'
-import type { Schedule } from '../../model/simulator/schedule.js'
+import type { Schedule } from '../../model/checks/schedule.js'
 import { noFault, patchServer, rewriteEffects, withPremises } from '../../proofs/faults/fault.js'
 import { actionEvent, refinement, runEvents, situations } from '../../proofs/refinement.js'
 import { protocol } from '../../spec/protocol/system.js'

@@ -7,8 +7,8 @@
  */
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import type { CheckedWorld } from '../../model/simulator/checked-world.js'
-import { makeCheckedWorld } from '../../model/simulator/checked-world.js'
+import type { CheckedWorld } from '../../model/checks/checked-world.js'
+import { makeCheckedWorld } from '../../model/checks/checked-world.js'
 import type { WorldOptions } from '../../model/simulator/options.js'
 import type { Bug } from '../../proofs/museum/bug.js'
 import type { CatalogueId } from '../../proofs/museum/catalogue.js'

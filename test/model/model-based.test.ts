@@ -18,10 +18,10 @@ import { command, PATHS } from '../../model/schedules/commands.js'
 import { request } from '../../model/schedules/episodes.js'
 import { Shrinkable, withoutChunks } from '../../model/schedules/shrink.js'
 import { workloads } from '../../model/schedules/workloads/workloads.js'
-import { type CheckedWorld, makeCheckedWorld } from '../../model/simulator/checked-world.js'
+import { type CheckedWorld, makeCheckedWorld } from '../../model/checks/checked-world.js'
 import { type Command, showCommand } from '../../model/simulator/command.js'
 import type { WorldOptions } from '../../model/simulator/options.js'
-import { LIVENESS_MS, settle } from '../../model/simulator/progress.js'
+import { LIVENESS_MS, settle } from '../../model/checks/progress.js'
 
 /** Three voters and one non-voting server, with one client each. The small limits make the servers use snapshots. */
 const ENSEMBLE: WorldOptions = { seed: 0, voters: 3, observers: 1, clients: 4, committedWindow: 5, snapCount: 15 }

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { MAX_ROWS, renderPage } from '../../../model/fuzzing/page.js'
 import type { JournalItem } from '../../../model/simulator/reports/journal.js'
-import type { RunReport } from '../../../model/simulator/report.js'
+import type { RunReport } from '../../../model/checks/report.js'
 import { isWellFormedHtml } from '../../support/markup.js'
 import { mentioning } from '../../support/messages.js'
 

@@ -2,7 +2,7 @@
 // do not exercise this back-pressure.
 import { expect, it } from 'vitest'
 import { drawCommands } from '../../../model/schedules/workloads/workloads.js'
-import { runSchedule } from '../../../model/simulator/schedule.js'
+import { runSchedule } from '../../../model/checks/schedule.js'
 import { rewriteEvents } from '../../../proofs/faults/fault.js'
 
 it('exercises response back-pressure deterministically and without a violation', () => {

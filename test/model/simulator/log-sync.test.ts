@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest'
 import { drawCommands } from '../../../model/schedules/workloads/workloads.js'
 import type { WorldOptions } from '../../../model/simulator/options.js'
-import { runSchedule } from '../../../model/simulator/schedule.js'
+import { runSchedule } from '../../../model/checks/schedule.js'
 import { rewriteEffects } from '../../../proofs/faults/fault.js'
 import { refinement } from '../../../proofs/refinement.js'
 

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import fc from 'fast-check'
 import { drawCommands } from '../../../model/schedules/workloads/workloads.js'
-import { runSchedule } from '../../../model/simulator/schedule.js'
+import { runSchedule } from '../../../model/checks/schedule.js'
 import type { Groups } from '../../../model/simulator/quorums.js'
 import { quorumPredicateOf, quorumsOf } from '../../../model/simulator/quorums.js'
 import { withPremises } from '../../../proofs/faults/fault.js'

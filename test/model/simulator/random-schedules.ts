@@ -5,7 +5,7 @@ import { randomCommands } from '../../../model/schedules/episodes.js'
 import { Shrinkable } from '../../../model/schedules/shrink.js'
 import { simplerSchedules } from '../../../model/schedules/simplify.js'
 import type { WorldOptions } from '../../../model/simulator/options.js'
-import type { Schedule } from '../../../model/simulator/schedule.js'
+import type { Schedule } from '../../../model/checks/schedule.js'
 
 const MAX_COMMANDS = 60
 

@@ -1,7 +1,7 @@
 /** Regression tests: schedules in which the simulator once reported a violation. */
 import { describe, expect, it } from 'vitest'
 import type { Command } from '../../../model/simulator/command.js'
-import { runSchedule } from '../../../model/simulator/schedule.js'
+import { runSchedule } from '../../../model/checks/schedule.js'
 import { refinement } from '../../../proofs/refinement.js'
 import { rules } from '../../../src/core/rules.js'
 

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { drawCommands } from '../../../model/schedules/workloads/workloads.js'
 import type { Observe } from '../../../model/simulator/observer.js'
 import type { WorldOptions } from '../../../model/simulator/options.js'
-import { runSchedule } from '../../../model/simulator/schedule.js'
+import { runSchedule } from '../../../model/checks/schedule.js'
 import { refinement } from '../../../proofs/refinement.js'
 import * as Zxids from '../../../src/core/zxid.js'
 

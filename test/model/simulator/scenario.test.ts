@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { drawCommands } from '../../../model/schedules/workloads/workloads.js'
 import type { Scenario } from '../../../model/simulator/scenario/scenario.js'
 import { parseScenario, renderScenario } from '../../../model/simulator/scenario/scenario.js'
-import { tokenOf } from '../../../model/simulator/report.js'
+import { tokenOf } from '../../../model/checks/report.js'
 import { mentioning } from '../../support/messages.js'
 
 const options = { seed: 5, voters: 3, observers: 1, clients: 2, committedWindow: 4, snapCount: 9, codecs: true }

@@ -5,8 +5,8 @@
 import { describe, expect, it } from 'vitest'
 import fc from 'fast-check'
 import type { WorldOptions } from '../../../model/simulator/options.js'
-import { explain } from '../../../model/simulator/report.js'
-import { runSchedule } from '../../../model/simulator/schedule.js'
+import { explain } from '../../../model/checks/report.js'
+import { runSchedule } from '../../../model/checks/schedule.js'
 import { refinement } from '../../../proofs/refinement.js'
 import { randomSchedules } from './random-schedules.js'
 

@@ -3,7 +3,7 @@ import { drawCommands } from '../../../model/schedules/workloads/workloads.js'
 import type { Command } from '../../../model/simulator/command.js'
 import type { Variation } from '../../../proofs/museum/bug.js'
 import { worldOf } from '../../../proofs/museum/variation-world.js'
-import { runSchedule } from '../../../model/simulator/schedule.js'
+import { runSchedule } from '../../../model/checks/schedule.js'
 import { showEvent } from '../../../oracle/history/codec.js'
 import { eventsOf } from './writer.js'
 

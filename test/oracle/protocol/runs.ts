@@ -6,7 +6,7 @@ import type { Variation } from '../../../proofs/museum/bug.js'
 import { worldOf } from '../../../proofs/museum/variation-world.js'
 import type { Command } from '../../../model/simulator/command.js'
 import { faultOf } from '../../../model/simulator/faults.js'
-import { runSchedule } from '../../../model/simulator/schedule.js'
+import { runSchedule } from '../../../model/checks/schedule.js'
 import type { Recording } from './simulated.js'
 import { onTheWire, makeRecorder } from './simulated.js'
 

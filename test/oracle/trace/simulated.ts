@@ -2,7 +2,7 @@
 import { drawCommands } from '../../../model/schedules/workloads/workloads.js'
 import type { Program } from '../../../model/simulator/machines/node.js'
 import { serversOf } from '../../../model/simulator/options.js'
-import { runSchedule } from '../../../model/simulator/schedule.js'
+import { runSchedule } from '../../../model/checks/schedule.js'
 import type { TraceEventBody } from '../../../oracle/trace/line.js'
 import { fingerprintOf } from '../../../oracle/traffic/fingerprint.js'
 import type { Variation } from '../../../proofs/museum/bug.js'

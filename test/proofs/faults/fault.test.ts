@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { drawCommands } from '../../../model/schedules/workloads/workloads.js'
-import { runSchedule } from '../../../model/simulator/schedule.js'
+import { runSchedule } from '../../../model/checks/schedule.js'
 import type { Program } from '../../../model/simulator/machines/node.js'
 import { faults } from '../../../proofs/faults/catalogue.js'
 import {

@@ -6,7 +6,7 @@
 import type { Remark } from '../../../model/reports/columns.js'
 import { inColumns, wrapIndented, wrapNumbered } from '../../../model/reports/columns.js'
 import type { PlainOptions } from '../../../model/simulator/options.js'
-import type { RunReport } from '../../../model/simulator/report.js'
+import type { RunReport } from '../../../model/checks/report.js'
 import { firstLine } from '../../../model/simulator/reports/narrative.js'
 import { describeSettings } from '../../../model/simulator/settings.js'
 import type { Shrinking } from '../../../oracle/fuzzing/fuzz.js'
