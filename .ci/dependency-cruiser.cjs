@@ -99,8 +99,8 @@ module.exports = {
     {
       name: 'world-without-checkers',
       severity: 'error',
-      comment: 'The world may not import a checker, even indirectly. Attach it as an observer in checked-world.ts.',
-      from: { path: '^model/simulator/world\\.ts$' },
+      comment: 'model/simulator may not import a checker, even indirectly. Attach it in model/checks/checked-world.ts.',
+      from: { path: '^model/simulator/' },
       to: {
         path: ['^model/checks/', '^model/consistency/', '^spec/'],
         // The format in which clients record their calls, and functions on lists.

@@ -28,7 +28,7 @@
  * The checker ignores elections, addresses, and the configurations in NEWLEADER and notifications. It also does not
  * check that a quorum of the new configuration is connected before a reconfiguration is proposed (RECFG-2).
  */
-import type { Observe, Observer } from '../model/simulator/observer.js'
+import type { Checker } from '../model/simulator/options.js'
 import type { CompiledSystem } from '../spec/logic/perform.js'
 import { compileSystem } from '../spec/logic/perform.js'
 import type { Change, Structure } from '../spec/logic/structure.js'
@@ -45,6 +45,8 @@ import * as Zxids from '../src/core/zxid.js'
 import type { AbstractSystem } from './refinement/abstract-system.js'
 import { makeAbstractSystem } from './refinement/abstract-system.js'
 import { makeConfigurationTracker } from './refinement/configuration-tracker.js'
+import type { CoreChecker, CoreHost, CoreObserver } from './refinement/core-observer.js'
+import { onCore } from './refinement/core-observer.js'
 import type { Storage, StorageStep } from './refinement/disk.js'
 import { completeWrite, emptyDisk, issueWrite, lastZxidOn, logOf, observeRecovery } from './refinement/disk.js'
 import type { Observation } from './refinement/mapping.js'
@@ -105,13 +107,12 @@ const abstractContinuation = compileSystem({ ...jointVocabulary, name: zab.name,
 
 const isOnProtocol = ({ specification }: AbstractSystem): boolean => specification === compiledProtocol
 
-type Host = Parameters<Observe<unknown>>[0]
+/** Returns a checker of a simulated world. It reports the first step that the specification forbids. */
+export const refinement = (options: RefinementOptions = {}): Checker => onCore(coreRefinement(options))
 
-/**
- * Returns a checker for the simulator's `observe` option. It reports the first step that the specification forbids.
- */
-export const refinement =
-  (options: RefinementOptions = {}): Observe<unknown> =>
+/** Like `refinement`, but takes the events of the core directly. */
+export const coreRefinement =
+  (options: RefinementOptions = {}): CoreChecker<unknown> =>
   (host) =>
     observerOf(startRun(host, options), options)
 
@@ -131,7 +132,7 @@ interface AbstractRun {
  * Starts the specification for one simulated run. After each action, a monitor checks the invariant and the
  * properties. The first violation goes to the host and ends checking.
  */
-const startRun = (host: Host, options: RefinementOptions): AbstractRun => {
+const startRun = (host: CoreHost, options: RefinementOptions): AbstractRun => {
   const { configuration, report, isSame } = host
   const { count, performed, system: specification = compiledProtocol } = options
   const universe = universeOf(host, specification.system)
@@ -196,7 +197,7 @@ const countAction = (
 }
 
 /** Creates the model's servers and initial quorums. `origin` is the zxid of the initial snapshot. */
-const universeOf = ({ voters, observers, configuration, quorums, origin }: Host, system: System): Universe => {
+const universeOf = ({ voters, observers, configuration, quorums, origin }: CoreHost, system: System): Universe => {
   const quorumSystem = configuration?.quorums ?? quorums ?? { kind: 'Majority', voters }
   const useDefaultMaximumEpoch = undefined
   return makeUniverse([...voters, ...observers], quorumSystem, useDefaultMaximumEpoch, origin, system)
@@ -230,7 +231,7 @@ interface TrackedServer {
 }
 
 /** Returns the simulator callbacks that turn each server's steps, messages, writes and crashes into observations. */
-const observerOf = (run: AbstractRun, { count }: RefinementOptions): Observer<unknown> => {
+const observerOf = (run: AbstractRun, { count }: RefinementOptions): CoreObserver<unknown> => {
   const { system, quorums, begin } = run
   const servers = new Map<ServerId, TrackedServer>()
   /** Returns the server's record, which it creates on first use. `what` begins a new step and describes it. */

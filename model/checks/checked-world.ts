@@ -1,9 +1,7 @@
 /** Attaches the standard checkers to a simulated world. */
 import * as Sequences from '../../src/core/sequence.js'
-import type { ServerEffect } from '../../src/server/effect.js'
 import * as server from '../../src/server/server.js'
 import * as Databases from '../../src/service/database.js'
-import type { Transaction } from '../../src/service/transaction.js'
 import type { Commit, History } from '../consistency/history/history.js'
 import { makeBudgetMonitor } from './budgets/monitor.js'
 import type { Checks } from './invariants/checks.js'
@@ -13,16 +11,12 @@ import { checkRestoration } from './restoration.js'
 import { historyOf } from '../simulator/clients/client-log.js'
 import { commitsOf } from './commits.js'
 import { makeDisk } from '../simulator/disks/disk.js'
-import { initialWrites, originOf } from '../simulator/ensemble-age.js'
-import { isSameTransaction } from '../simulator/equality.js'
+import { initialWrites } from '../simulator/ensemble-age.js'
 import type { Program } from '../simulator/machines/node.js'
-import { isCorePacket } from '../simulator/machines/node.js'
-import type { Observe, Observer } from '../simulator/observer.js'
 import type { WorldOptions } from '../simulator/options.js'
-import { ensembleOf, isReconfigurable, serversOf, votersOf } from '../simulator/options.js'
-import { quorumPredicateOf, quorumsOf } from '../simulator/quorums.js'
-import { showEvent } from '../simulator/reports/show.js'
-import { withServiceChecks } from './service/service-checks.js'
+import { ensembleOf, isReconfigurable, votersOf } from '../simulator/options.js'
+import { quorumPredicateOf } from '../simulator/quorums.js'
+import { checkService } from './service/service-checks.js'
 import type { WorldObserver } from '../simulator/world-observer.js'
 import type { World, WorldView } from '../simulator/world.js'
 import { makeWorld } from '../simulator/world.js'
@@ -45,20 +39,22 @@ export interface CheckedWorld extends World {
  * Starts a world whose every step is checked. The first violation halts the run. `program` is the server
  * implementation under test.
  *
- * The invariants are always checked. `options.observe` adds the caller's checker, `options.hasBudgets` the progress
- * budgets, and `options.profile` the service checks. `finish` in schedule.ts runs the checks that need a complete run.
+ * The invariants are always checked. `options.checkers` adds the caller's checkers, `options.hasBudgets` the
+ * progress budgets, and `options.profile` the service checks. `finish` in schedule.ts checks the complete run.
  */
 export const makeCheckedWorld = (options: WorldOptions, program: Program = server): CheckedWorld => {
   const unstarted = makeWorld(options, program)
   const { view } = unstarted
   const checks = makeInvariantChecks(options, view)
-  const own = options.observe && makeOwnChecker(options.observe, options, view)
   const budgets = options.hasBudgets === true ? makeBudgetMonitor({ ...view, options, checks }) : undefined
-  const observers = [observeInvariants(checks), checkRestoration(view.report), own && observeCore(own), budgets]
-  const world = unstarted.start(
-    observers.filter((observer) => observer !== undefined),
-    options.profile && ((unchecked) => withServiceChecks(unchecked, view.report)),
-  )
+  const observers = [
+    options.profile && checkService(view.report),
+    observeInvariants(checks),
+    checkRestoration(view.report),
+    ...(options.checkers ?? []).map((checker) => checker(options, view.report)),
+    budgets,
+  ]
+  const world = unstarted.start(observers.filter((observer) => observer !== undefined))
   const commits = (): readonly Commit[] => {
     const reconfigurationRequests = world.clients.flatMap(({ log }) => log.reconfigurations())
     return commitsOf(checks.committed(), reconfigurationRequests)
@@ -71,8 +67,6 @@ export const makeCheckedWorld = (options: WorldOptions, program: Program = serve
     isRecovering: () => budgets?.isRecovering() === true,
   }
 }
-
-// --- invariants
 
 /** Creates the invariant checkers, and shows them the writes that the disks hold at time 0. */
 const makeInvariantChecks = (options: WorldOptions, { servers, nodeOf, report }: WorldView): Checks => {
@@ -98,7 +92,7 @@ const observeInvariants = (checks: Checks): WorldObserver => ({
     const loggedZxids = Sequences.toArray(durable.entries).map(({ zxid }) => zxid)
     checks.started(id, [durable.base, ...loggedZxids], database)
   },
-  beforeEffects: (id, event, _before, { effects }) => {
+  beforeEffects: ({ id, event, effects }) => {
     if (event.kind === 'Received') checks.received(id, event.packet)
     if (event.kind === 'Started') checks.recovered(id, effects)
   },
@@ -107,47 +101,9 @@ const observeInvariants = (checks: Checks): WorldObserver => ({
     if (effect.kind === 'Send') checks.sending(id, effect.packet)
     if (effect.kind === 'ServiceChanged') checks.serving(id, effect.service)
   },
-  stepped: (id, _event, _before, { server: { database, peer } }) => {
+  stepped: ({ id, after: { database, peer } }) => {
     checks.applied(id, database)
     checks.configured(id, peer.configuration)
   },
   synced: checks.synced,
 })
-
-// --- the caller's checker
-
-/** Creates the caller's own checker, and describes the ensemble to it. */
-const makeOwnChecker = (
-  observe: Observe<Transaction>,
-  options: WorldOptions,
-  { report }: WorldView,
-): Observer<Transaction> => {
-  const voters = votersOf(options)
-  return observe({
-    voters,
-    observers: serversOf(options).filter((id) => !voters.includes(id)),
-    report,
-    origin: originOf(options),
-    isSame: isSameTransaction,
-    quorums: quorumsOf(voters, options.groups),
-    ...(isReconfigurable(options) && { configuration: ensembleOf(options) }),
-  })
-}
-
-/** Connects a checker of the core protocol to the hooks of a world. It sees no packets of the client service. */
-const observeCore = (checker: Observer<Transaction>): WorldObserver => ({
-  started: (id, { durable }) => checker.started(id, durable),
-  beforeEffects: (id, event, before, { server: { peer, database }, effects }) => {
-    const sends = () => effects.flatMap(coreMessagesOf)
-    checker.stepped(id, before.peer, peer, () => showEvent(event), database.lastProcessed, sends)
-  },
-  beforeEffect: (id, effect) => {
-    if (effect.kind === 'Persist') checker.written(id, effect.durable)
-    if (effect.kind === 'Send' && isCorePacket(effect.packet)) checker.sent(id, effect.to, effect.packet)
-  },
-  stored: checker.synced,
-  stopped: checker.crashed,
-})
-
-const coreMessagesOf = (effect: ServerEffect) =>
-  effect.kind === 'Send' && isCorePacket(effect.packet) ? [{ to: effect.to, message: effect.packet }] : []

@@ -14,10 +14,10 @@ import { fires, watchSetBy } from '../consistency/checkers/watches.js'
 import type { Call } from '../consistency/history/history.js'
 import { isCompleted } from '../consistency/history/history.js'
 import { showRequest, watchListsOf } from '../simulator/reports/show-request.js'
-import type { WorldObserver } from '../simulator/world-observer.js'
+import type { Report, WorldObserver } from '../simulator/world-observer.js'
 
 /** Returns an observer that checks the current session of each client. */
-export const checkRestoration = (report: (clause: string, what: string) => void): WorldObserver => {
+export const checkRestoration = (report: Report): WorldObserver => {
   const sessions = new Map<string, SessionCheck>()
   const sessionOf = (client: string): SessionCheck => {
     const session = sessions.get(client) ?? new SessionCheck((what) => report('CLIENT', `${client} ${what}`))

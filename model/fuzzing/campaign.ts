@@ -1,12 +1,10 @@
 /** A fuzzing campaign runs random schedules and measures their coverage. Coverage does not steer the search. */
-import type { Transaction } from '../../src/service/transaction.js'
 import { sample } from '../schedules/combinators.js'
 import type { ScheduleConstraints } from '../schedules/schedules.js'
 import { schedules } from '../schedules/schedules.js'
+import type { Checker } from '../simulator/options.js'
 import type { Verdicts } from '../simulator/recording.js'
 import { recording } from '../simulator/recording.js'
-import type { Observe } from '../simulator/observer.js'
-import { combineCheckers } from '../simulator/observer.js'
 import type { Scenario } from '../simulator/scenario/scenario.js'
 import type { Run } from '../checks/schedule.js'
 import { makeCoverageMonitor } from './coverage/monitor.js'
@@ -32,7 +30,7 @@ export interface CampaignOptions {
 /** A checker that adds its own coverage probes to the standard probes. */
 export interface CountingChecker {
   readonly names: readonly string[]
-  readonly observe: (count: (name: string) => void) => Observe<Transaction>
+  readonly checkers: (count: (name: string) => void) => readonly Checker[]
 }
 
 export interface Progress {
@@ -100,14 +98,10 @@ const instrument = ({ subject, countingChecker }: CampaignOptions) => {
   const clauses = new Map<string, number>()
   // Wrap the protocol's rules, to count how often each premise is true and false.
   const { rules, verdicts } = recording(subject.rules)
-  const monitor = makeCoverageMonitor((probe) => increment(counts, probes[probe]))
-  /** Adds the coverage monitor to a checker, if there is one. */
-  const monitored = (checker?: Observe<Transaction>): Observe<Transaction> =>
-    checker === undefined ? monitor.observe : combineCheckers([checker, monitor.observe])
-  // A counting checker replaces the target's own checker, and contributes probes of its own.
-  const observe = monitored(countingChecker?.observe((name) => increment(counts, name)) ?? subject.observe)
-  const target = { ...subject, rules, observe, observeWithProfile: monitored(subject.observeWithProfile) }
-  const execute = makeExecutor(target, monitor.watch)
+  const monitor: Checker = () => makeCoverageMonitor((probe) => increment(counts, probes[probe]))
+  // A counting checker replaces the target's own checkers, and contributes probes of its own.
+  const checkers = countingChecker?.checkers((name) => increment(counts, name)) ?? subject.checkers ?? []
+  const execute = makeExecutor({ ...subject, rules, checkers }, [monitor])
   return {
     execute: ({ options, commands }: Scenario): Run => {
       const run = execute(options, commands)

@@ -1,11 +1,8 @@
 /** Runs one scenario against a fuzz target. */
 import type { Rules } from '../../src/core/rules.js'
-import * as server from '../../src/server/server.js'
-import type { Transaction } from '../../src/service/transaction.js'
-import type { Observe } from '../simulator/observer.js'
 import type { Command } from '../simulator/command.js'
 import type { Program } from '../simulator/machines/node.js'
-import type { WorldOptions } from '../simulator/options.js'
+import type { Checker, WorldOptions } from '../simulator/options.js'
 import type { Run } from '../checks/schedule.js'
 import { runSchedule } from '../checks/schedule.js'
 
@@ -16,35 +13,22 @@ export interface FuzzTarget {
   readonly rules?: Rules
   /** See `WorldOptions`. */
   readonly hasBudgets?: boolean
-  readonly observe?: Observe<Transaction>
-  /** Replaces `observe` in simulations of service features, where the long log makes refinement too slow. */
-  readonly observeWithProfile?: Observe<Transaction>
+  readonly checkers?: readonly Checker[]
+  /** Replaces `checkers` in simulations of service features, where the long log makes refinement too slow. */
+  readonly checkersWithProfile?: readonly Checker[]
 }
 
-/** A callback that runs after each server step. */
-export type StepListener = (...step: [...Parameters<Program['step']>, made: ReturnType<Program['step']>]) => void
-
-/** Returns a function that runs a schedule against the target and calls `listener` after every server step. */
+/** Returns a function that runs a schedule against the target. `monitors` watch every run, after its checkers. */
 export const makeExecutor =
-  ({ program = server, rules, observe, observeWithProfile, hasBudgets }: FuzzTarget, listener?: StepListener) =>
+  ({ program, rules, checkers, checkersWithProfile, hasBudgets }: FuzzTarget, monitors: readonly Checker[] = []) =>
   (options: WorldOptions, commands: readonly Command[]): Run => {
-    // A run with a service profile has a long log, so it needs the cheaper checker.
-    const checker = options.profile === undefined ? observe : observeWithProfile
+    // A run with a service profile has a long log, so it needs the cheaper checkers.
+    const targetCheckers = options.profile === undefined ? checkers : checkersWithProfile
     const targetOptions: WorldOptions = {
       ...options,
       ...(hasBudgets === undefined ? {} : { hasBudgets }),
       ...(rules === undefined ? {} : { rules }),
-      ...(checker === undefined ? {} : { observe: checker }),
+      checkers: [...(targetCheckers ?? options.checkers ?? []), ...monitors],
     }
-    const run = runSchedule(targetOptions, commands, listener === undefined ? program : withListener(listener, program))
-    return { ...run, violation: run.world.violation() }
+    return runSchedule(targetOptions, commands, program)
   }
-
-const withListener = (listener: StepListener, program: Program): Program => ({
-  initial: program.initial,
-  step: (config, before, event, now) => {
-    const result = program.step(config, before, event, now)
-    listener(config, before, event, now, result)
-    return result
-  },
-})

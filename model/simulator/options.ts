@@ -6,8 +6,6 @@ import type { Rules } from '../../src/core/rules.js'
 import { rules } from '../../src/core/rules.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { renderConfigurationText } from '../../src/service/configuration/text.js'
-import type { Transaction } from '../../src/service/transaction.js'
-import type { Observe } from './observer.js'
 import type { ServerConfig } from '../../src/server/config.js'
 import { serverLimits, type ServerLimits } from '../../src/server/limits.js'
 import { CLOSING_OVERHEAD_BYTES, encodeNothing } from '../../src/server/config.js'
@@ -21,10 +19,14 @@ import { withoutSecrets } from '../../src/service/settings.js'
 import { defaultServing } from '../../src/server/config.js'
 import type { ServiceProfile } from './service-profile.js'
 import { withProfile } from './service-profile.js'
+import type { Report, WorldObserver } from './world-observer.js'
 
 /** Faults that can persistently affect a minority. */
 export const persistentFaults = ['crash', 'isolation', 'inboundLoss', 'outboundLoss', 'slowDisk'] as const
 export type PersistentFault = (typeof persistentFaults)[number]
+
+/** Creates the observer of one run. */
+export type Checker = (options: WorldOptions, report: Report) => WorldObserver
 
 export interface WorldOptions extends EnsembleAge {
   readonly seed: number
@@ -71,8 +73,8 @@ export interface WorldOptions extends EnsembleAge {
   readonly hasBudgets?: boolean
   /** Ends the run by slowing down the leader's disk and then timing a failover. Requires `hasBudgets`. */
   readonly failover?: boolean
-  /** An additional checker that runs alongside the built-in ones. */
-  readonly observe?: Observe<Transaction>
+  /** The checkers that model/checks/checked-world.ts attaches in addition to the standard ones. */
+  readonly checkers?: readonly Checker[]
   /** Records a journal of events for failure reports. */
   readonly isRecorded?: boolean
 }
@@ -80,7 +82,7 @@ export interface WorldOptions extends EnsembleAge {
 /** The options that are stored in a replay token. */
 export type PlainOptions = Omit<
   WorldOptions,
-  'configure' | 'rules' | 'isReckless' | 'isUnchecked' | 'hasBudgets' | 'observe' | 'isRecorded'
+  'configure' | 'rules' | 'isReckless' | 'isUnchecked' | 'hasBudgets' | 'checkers' | 'isRecorded'
 >
 
 /** Returns the options that a replay token stores. */
@@ -90,7 +92,7 @@ export const plainOptions = ({
   isReckless: _isReckless,
   isUnchecked: _isUnchecked,
   hasBudgets: _hasBudgets,
-  observe: _observe,
+  checkers: _checkers,
   isRecorded: _isRecorded,
   ...plain
 }: WorldOptions): PlainOptions => plain

@@ -5,7 +5,7 @@ import type { ConnectionId, ServerEvent } from '../../src/server/event.js'
 import type { Client } from './clients/client.js'
 import type { ClientEndpoint } from './clients/client-link.js'
 import type { Clock } from './clock.js'
-import type { MachineNode, Program } from './machines/node.js'
+import type { MachineNode } from './machines/node.js'
 import * as Nodes from './machines/node.js'
 import type { Membership } from './membership.js'
 import type { Network } from './network/network.js'
@@ -34,8 +34,6 @@ export interface WorldState {
   /** The client endpoint and the server of each client connection. */
   readonly clientConnections: Map<ConnectionId, { readonly endpoint: ClientEndpoint; readonly server: ServerId }>
   connectionCount: number
-  /** The state machine that every server runs. */
-  program: Program
   membership: Membership
   // Observers and recorders.
   observers: readonly WorldObserver[]

@@ -1,7 +1,7 @@
 /**
  * The deterministic simulator. A world runs servers, disks, networks, clocks and clients in one thread from one seed.
  * The same options and commands always produce the same run. The world itself checks no property of the protocol.
- * Checkers watch it as observers (world-observer.ts), and checked-world.ts attaches the standard ones.
+ * The checkers in model/checks watch it as observers (world-observer.ts).
  *
  * A host is the set of callbacks through which a component reaches the rest of the world. The journal is the event log
  * for failure reports. Each note in it has a weight, which ranks it for summaries.
@@ -11,7 +11,6 @@ import type { Durable } from '../../src/core/effect.js'
 import * as Zxids from '../../src/core/zxid.js'
 import type { ServerEffect } from '../../src/server/effect.js'
 import type { ConnectionId, ServerEvent } from '../../src/server/event.js'
-import type { ServerStep } from '../../src/server/server.js'
 import type { Server } from '../../src/server/state.js'
 import * as Databases from '../../src/service/database.js'
 import type { Transaction } from '../../src/service/transaction.js'
@@ -27,7 +26,7 @@ import { canLoseDisk } from './disks/disk-loss.js'
 import * as DiskQueues from './disks/disk-queue.js'
 import type { Disk } from './disks/disk.js'
 import { makeDisk } from './disks/disk.js'
-import { makeTear, reread } from './disks/codec.js'
+import { makeTear, reload, reread } from './disks/codec.js'
 import { agedProgram } from './machines/aged-program.js'
 import { makeMachineClock } from './machines/machine-clock.js'
 import type { NodeHost, Program } from './machines/node.js'
@@ -51,7 +50,7 @@ import { isUp, note, noteTraffic, open, receive, receiveAwake, report, whenAwake
 import type { PendingEvent } from './pending-events.js'
 import { pendingEventsOf } from './pending-events.js'
 import { RAW_CLIENTS, RawClient } from './clients/raw-client.js'
-import type { WorldObserver } from './world-observer.js'
+import type { Report, Step, WorldObserver } from './world-observer.js'
 
 export interface World {
   readonly run: (command: Command) => void
@@ -59,7 +58,7 @@ export interface World {
   readonly violation: () => Violation | undefined
   /** Returns the first violation that did not halt the simulation because of `isUnchecked`. */
   readonly ignoredViolation: () => Violation | undefined
-  readonly report: (clause: string, what: string) => void
+  readonly report: Report
   readonly nowMs: () => number
   /** Returns the number of events that the servers have handled. */
   readonly steps: () => number
@@ -111,11 +110,8 @@ export interface WorldView extends Pick<World, 'servers' | 'nowMs' | 'report'> {
 /** A world at time 0, before the first step of any server. */
 export interface UnstartedWorld {
   readonly view: WorldView
-  /**
-   * Starts all servers. The world calls the observers in order. `instrument` wraps the program, for a checker that runs
-   * inside each process.
-   */
-  readonly start: (observers: readonly WorldObserver[], instrument?: (program: Program) => Program) => World
+  /** Starts all servers. The world calls the observers in order. */
+  readonly start: (observers: readonly WorldObserver[]) => World
 }
 
 /** Creates a world without checkers, whose servers run `program`. Most callers need `makeCheckedWorld` instead. */
@@ -130,9 +126,8 @@ export const makeWorld = (options: WorldOptions, program: Program): UnstartedWor
       nodeOf: (id) => nodes.get(id),
       report: (clause, what) => report(world, clause, what),
     },
-    start: (observers, instrument) => {
+    start: (observers) => {
       world.observers = observers
-      if (instrument !== undefined) world.program = instrument(world.program)
       for (const node of nodes.values()) Nodes.start(node)
       return interfaceOf(world)
     },
@@ -221,7 +216,7 @@ const initialState = (options: WorldOptions, program: Program): WorldState => {
   const servers = serversOf(options)
   const environment = environmentOf(clock, makeRandom(options.seed), getWorld)
   const network = networkOf(options, environment)
-  const nodeHost = nodeHostOf(options, environment, getWorld)
+  const nodeHost = nodeHostOf(options, program, environment, getWorld)
   const clientHost = clientHostOf(options, environment, getWorld)
   const world: WorldState = {
     servers,
@@ -231,7 +226,6 @@ const initialState = (options: WorldOptions, program: Program): WorldState => {
     nodes: makeMachines(options, nodeHost),
     clients: makeClients(options, clientHost),
     rawClients: makeRawClients(options, clientHost),
-    program,
     membership: { everVoters: votersOf(options), version: Zxids.ZERO },
     observers: [],
     isUnchecked: options.isUnchecked === true,
@@ -307,18 +301,27 @@ const makeRawClients = ({ profile }: WorldOptions, host: ClientHost): readonly R
 /**
  * Builds the callbacks through which a simulated server reaches the world: its effects, its observers and its disk
  * faults. With `options.codecs`, stored data passes through the real file formats, and a crash can tear the log.
+ * With `options.profile`, a server loads its database through the snapshot code, as in production.
  */
-const nodeHostOf = (options: WorldOptions, environment: Environment, world: () => WorldState): NodeHost => ({
+const nodeHostOf = (
+  options: WorldOptions,
+  program: Program,
+  environment: Environment,
+  world: () => WorldState,
+): NodeHost => ({
   ...environment,
-  program: () => world().program,
+  program,
   observers: () => world().observers,
   configAt: (id, wallMs) => configOf(options, id, wallMs - WALL_START_MS),
   canLoseDisk: (id) => canLoseDisk(options, world().membership.everVoters, (voter) => isSound(world(), voter), id),
   isReckless: options.isReckless === true,
   tear: options.codecs === true ? makeTear(environment.random, environment.report) : undefined,
-  reread: (stored) => (options.codecs === true ? reread(environment.report, stored) : stored),
+  reread: (id, stored) => {
+    const read = options.codecs === true ? reread(environment.report, stored) : stored
+    return options.profile === undefined ? read : { ...read, database: reload(environment.report, id, read.database) }
+  },
   act: (id, effect) => act(world(), id, effect),
-  stepped: (id, event, before, step) => recordStep(world(), id, event, before, step),
+  stepped: (step) => recordStep(world(), step),
   stopped: (id, reason) => handleStop(world(), id, reason),
   failed: (id, error) => {
     const what = error instanceof Error ? (error.stack ?? error.message) : String(error)
@@ -407,14 +410,14 @@ const act = (world: WorldState, id: ServerId, effect: ServerEffect): void => {
 }
 
 /** Records a completed server step for the clause coverage, the replay hash and the journal. */
-const recordStep = (world: WorldState, id: ServerId, event: ServerEvent, before: Server, step: ServerStep): void => {
+const recordStep = (world: WorldState, { id, event, before, after, effects, clauses }: Step): void => {
   world.steps += 1
-  for (const clause of step.clauses) world.clausesReached.add(clause)
-  world.fingerprint.add(world.clock.nowMs(), id, event, step.effects)
+  for (const clause of clauses) world.clausesReached.add(clause)
+  world.fingerprint.add(world.clock.nowMs(), id, event, effects)
   if (!world.journal.isEnabled) return
-  const role = showRole(step.server)
+  const role = showRole(after)
   if (role !== showRole(before)) note(world, 'phase', id, role)
-  const { lastProcessed } = step.server.database
+  const { lastProcessed } = after.database
   if (!Zxids.equals(lastProcessed, before.database.lastProcessed))
     note(world, 'detail', id, `has applied up to ${Zxids.show(lastProcessed)}`)
 }

@@ -3,9 +3,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import type { CountingChecker } from '../../model/fuzzing/campaign.js'
 import type { FuzzTarget } from '../../model/fuzzing/execute.js'
-import { combineCheckers } from '../../model/simulator/observer.js'
 import type { PlainOptions } from '../../model/simulator/options.js'
-import type { Transaction } from '../../src/service/transaction.js'
 import type { Bug } from '../../proofs/museum/bug.js'
 import { catalogue, catalogueIds, findId } from '../../proofs/museum/catalogue.js'
 import { checkElections, checkVotes } from '../../model/checks/elections.js'
@@ -30,12 +28,8 @@ export const subjectOf = (id: string | undefined): Either<string, FuzzSetup> => 
       ...(program === undefined ? {} : { program }),
       // With a museum bug, a timing failure could end the run before the bug causes its expected violation.
       hasBudgets: bug === undefined,
-      observe: combineCheckers<Transaction>([
-        checkElections,
-        checkVotes,
-        refinement({ fullCheckInterval: FULL_CHECK_INTERVAL }),
-      ]),
-      observeWithProfile: combineCheckers<Transaction>([checkElections, checkVotes]),
+      checkers: [checkElections, checkVotes, refinement({ fullCheckInterval: FULL_CHECK_INTERVAL })],
+      checkersWithProfile: [checkElections, checkVotes],
     },
     fixed: options ?? {},
     bug,
@@ -67,22 +61,18 @@ export interface CheckedRuns {
 /** Returns the checkers that `subjectOf` attaches, except that they also count refinement events for the report. */
 export const makeCountingChecker = (): CountingChecker & { readonly checkedRuns: () => CheckedRuns } => {
   let [started, left, unexplained] = [0, 0, 0]
-  const observe: CountingChecker['observe'] = (countProbe) => {
+  const checkers: CountingChecker['checkers'] = (countProbe) => {
     const count = (event: string): void => {
       if (probeNames.has(event)) countProbe(event)
       if (event === runEvents.started) started += 1
       if (event === runEvents.leftProtocol) left += 1
       if (event === runEvents.unexplainedLoss) unexplained += 1
     }
-    return combineCheckers<Transaction>([
-      checkElections,
-      checkVotes,
-      refinement({ fullCheckInterval: FULL_CHECK_INTERVAL, count }),
-    ])
+    return [checkElections, checkVotes, refinement({ fullCheckInterval: FULL_CHECK_INTERVAL, count })]
   }
   return {
     names: [...probeNames],
-    observe,
+    checkers,
     checkedRuns: () => ({ protocol: started - left, partlyAbstract: left - unexplained, unexplained }),
   }
 }

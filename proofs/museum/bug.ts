@@ -1,19 +1,17 @@
 /** The description of a museum bug. */
 import type { WorkloadName } from '../../model/schedules/workloads/workloads.js'
-import type { Observe } from '../../model/simulator/observer.js'
-import type { WorldOptions } from '../../model/simulator/options.js'
+import type { Checker, WorldOptions } from '../../model/simulator/options.js'
 import type { ClauseId } from '../../src/core/clause.js'
-import type { Transaction } from '../../src/service/transaction.js'
 import type { Fault } from '../faults/fault.js'
 
 /** An injected fault, and the conditions under which the simulator exposes it. */
 export interface Variation extends Partial<Fault> {
   /** The simulator options needed to expose the bug, such as observers or a short committed window. */
-  readonly options?: Partial<Omit<WorldOptions, 'seed' | 'rules' | 'observe' | 'isRecorded'>>
+  readonly options?: Partial<Omit<WorldOptions, 'seed' | 'rules' | 'checkers' | 'isRecorded'>>
   /** The workload that generates the commands. The default is the simulator's random mix of faults. */
   readonly schedule?: WorkloadName
   /** An extra checker, for a violation that the standard checks do not cover. */
-  readonly checker?: Observe<Transaction>
+  readonly checker?: Checker
 }
 
 export interface Bug {

@@ -4,12 +4,10 @@
  * A `Variation` is an injected bug with its simulator options. The *refinement checker* verifies that the specification
  * allows each step of each server.
  */
-import type { Observe } from '../../model/simulator/observer.js'
 import type { Command } from '../../model/simulator/command.js'
-import { combineCheckers } from '../../model/simulator/observer.js'
+import type { Checker } from '../../model/simulator/options.js'
 import type { Run } from '../../model/checks/schedule.js'
 import { runSchedule } from '../../model/checks/schedule.js'
-import type { Transaction } from '../../src/service/transaction.js'
 import { refinement } from '../refinement.js'
 import type { Variation } from './bug.js'
 import { checkElections } from '../../model/checks/elections.js'
@@ -35,13 +33,8 @@ export interface Replay {
 export const REFINEMENT = 'refinement: '
 
 /** Creates a refinement checker that prefixes its violation ids with `REFINEMENT`. */
-export const checkSteps: Observe<Transaction> = (host) =>
-  refinement()({
-    ...host,
-    report: (id, what) => {
-      host.report(`${REFINEMENT}${id}`, what)
-    },
-  })
+export const checkSteps: Checker = (options, report) =>
+  refinement()(options, (id, what) => report(`${REFINEMENT}${id}`, what))
 
 /** Replays a counterexample, always with the refinement checker. `isRecorded` keeps the journal that reports need. */
 export const replay = (
@@ -51,13 +44,10 @@ export const replay = (
 ): Replay => {
   let violation: string | undefined
   /** Records the first refinement violation. It ends the run only if the counterexample relies on this checker. */
-  const recordingChecker: Observe<Transaction> = (host) =>
-    checkSteps({
-      ...host,
-      report: (id, what) => {
-        violation ??= what
-        if (checkedBy === 'all') host.report(id, what)
-      },
+  const recordingChecker: Checker = (options, report) =>
+    checkSteps(options, (id, what) => {
+      violation ??= what
+      if (checkedBy === 'all') report(id, what)
     })
   const run = runChecked(variation, seed, commands, [recordingChecker], isRecorded)
   return { run, violation }
@@ -68,11 +58,10 @@ export const runChecked = (
   variation: Variation,
   seed: number,
   commands: readonly Command[],
-  checkers: readonly Observe<Transaction>[] = [],
+  checkers: readonly Checker[] = [],
   isRecorded = false,
 ): Run => {
   const own = variation.checker === undefined ? [] : [variation.checker]
-  const observe = combineCheckers<Transaction>([checkElections, ...own, ...checkers])
-  const run = runSchedule({ ...worldOf(variation, seed), observe, isRecorded }, commands, variation.program)
-  return { ...run, violation: run.world.violation() }
+  const options = { ...worldOf(variation, seed), checkers: [checkElections, ...own, ...checkers], isRecorded }
+  return runSchedule(options, commands, variation.program)
 }

@@ -1,9 +1,8 @@
 /** Fuzzes a mutant with random schedules until a check fails. */
 import { seedOfCase } from '../../model/fuzzing/campaign.js'
 import { drawCommands } from '../../model/schedules/workloads/workloads.js'
-import type { Observe } from '../../model/simulator/observer.js'
+import type { Checker } from '../../model/simulator/options.js'
 import type { Run } from '../../model/checks/schedule.js'
-import type { Transaction } from '../../src/service/transaction.js'
 import type { Variation } from './bug.js'
 import { runChecked } from './counterexample.js'
 import { worldOf } from './variation-world.js'
@@ -15,7 +14,7 @@ export interface FuzzMutantOptions {
   /** The maximum number of schedules to run. */
   readonly schedules: number
   /** Checkers to run in addition to the simulator and election checks. */
-  readonly checkers?: readonly Observe<Transaction>[]
+  readonly checkers?: readonly Checker[]
   /** Called before each schedule. Returning true stops the search. */
   readonly isOver?: () => boolean
 }

@@ -86,7 +86,7 @@ describe('import rules', () => {
       ['spec-below-all', 'spec/p8.ts', "import '../model/service.js'"],
       ['model-on-pure-code', 'model/p9.ts', "import '../src/wire/jute.js'"],
       ['simulator-on-pure-code', 'model/simulator/p10.ts', "import '../../proofs/museum.js'"],
-      ['world-without-checkers', 'model/simulator/world.ts', "import './p27.js'"],
+      ['world-without-checkers', 'model/simulator/disks/p27.ts', "import '../p27.js'"],
       ['proofs-on-pure-code', 'proofs/p11.ts', "import '../tools/cli/main.js'"],
       ['engine-is-generic', 'proofs/exploration/engine/p24.ts', "import '../../../src/core/zxid.js'"],
       ['engine-is-generic', 'proofs/exploration/engine/p25.ts', "import '../model.js'"],

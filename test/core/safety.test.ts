@@ -20,7 +20,7 @@ describe('random schedules', () => {
   /** Checks the runs of these seeds, and returns the events that the refinement checker has reported. */
   const checkRuns = (seeds: readonly number[]): ReadonlySet<string> => {
     const events = new Set<string>()
-    const observe = refinement({ count: (event) => events.add(event), fullCheckInterval: 50 })
+    const checker = refinement({ count: (event) => events.add(event), fullCheckInterval: 50 })
     const sent = new Set<string>()
     let epochs = 0
     const watched = rewriteEffects((effect) => {
@@ -28,7 +28,7 @@ describe('random schedules', () => {
       if (effect.kind === 'ServiceChanged' && effect.service.kind === 'Leader') epochs += 1
       return [effect]
     })
-    const worlds = seeds.map((seed) => simulate(staticSchedule(seed), patchServer(watched), observe))
+    const worlds = seeds.map((seed) => simulate(staticSchedule(seed), patchServer(watched), checker))
     expect(worlds.map(violationsOf)).toEqual(seeds.map(() => []))
     // Check that the runs include commits, leader changes and every sync mode.
     expect(worlds.flatMap((world) => world.commits()).length).toBeGreaterThan(20 * seeds.length)

@@ -4,8 +4,9 @@
  */
 import { describe, expect, it } from 'vitest'
 import { drawCommands, workloads } from '../../model/schedules/workloads/workloads.js'
-import type { Observe, Observer } from '../../model/simulator/observer.js'
-import type { WorldOptions } from '../../model/simulator/options.js'
+import type { CoreObserver } from '../../proofs/refinement/core-observer.js'
+import { onCore } from '../../proofs/refinement/core-observer.js'
+import type { Checker, WorldOptions } from '../../model/simulator/options.js'
 import { runSchedule } from '../../model/checks/schedule.js'
 import { faults } from '../../proofs/faults/catalogue.js'
 import type { Fault } from '../../proofs/faults/fault.js'
@@ -13,7 +14,7 @@ import { noFault } from '../../proofs/faults/fault.js'
 import type { CatalogueId } from '../../proofs/museum/catalogue.js'
 import { catalogue } from '../../proofs/museum/catalogue.js'
 import { fuzzMutant } from '../../proofs/museum/fuzz-mutant.js'
-import { actionEvent, refinement, runEvents } from '../../proofs/refinement.js'
+import { actionEvent, coreRefinement, refinement, runEvents } from '../../proofs/refinement.js'
 import type { System } from '../../spec/logic/system.js'
 import { protocol } from '../../spec/protocol/system.js'
 import { zab } from '../../spec/zab.js'
@@ -32,32 +33,24 @@ const BUG_SCHEDULES = 40
 const BUG_SEEDS = [1, 2, 3, 12]
 
 /** Simulates one run and returns its first refinement violation as `id: text`. */
-const checkWorld = (
-  seed: number,
-  { rules, program }: Fault,
-  observe: Observe<unknown>,
-  voters = 3,
-): string | undefined => {
+const checkWorld = (seed: number, { rules, program }: Fault, checker: Checker, voters = 3): string | undefined => {
   let violation: string | undefined
-  const watching: Observe<unknown> = (host) =>
-    observe({
-      ...host,
-      report: (id, what) => {
-        violation ??= `${id}: ${what}`
-        host.report(id, what)
-      },
+  const watching: Checker = (world, report) =>
+    checker(world, (id, what) => {
+      violation ??= `${id}: ${what}`
+      report(id, what)
     })
-  const options: WorldOptions = { seed, voters, observers: 1, clients: 3, rules, observe: watching }
+  const options: WorldOptions = { seed, voters, observers: 1, clients: 3, rules, checkers: [watching] }
   runSchedule(options, drawCommands(options), program)
   return violation
 }
 
-const countingChecker = (): { readonly counts: Map<string, number>; readonly observe: Observe<unknown> } => {
+const countingChecker = (): { readonly counts: Map<string, number>; readonly checker: Checker } => {
   const counts = new Map<string, number>()
   const count = (what: string): void => {
     counts.set(what, (counts.get(what) ?? 0) + 1)
   }
-  return { counts, observe: refinement({ count, fullCheckInterval: 50 }) }
+  return { counts, checker: refinement({ count, fullCheckInterval: 50 }) }
 }
 
 /** Returns the actions of a system that no run has taken. */
@@ -69,9 +62,9 @@ const missingActions = (
 
 describe('the unmodified core', () => {
   it(`passes the refinement check in ${WORLDS} simulations with all faults from seed ${FIRST_SEED}`, () => {
-    const { counts, observe } = countingChecker()
+    const { counts, checker } = countingChecker()
     const violations = seedsFrom(FIRST_SEED, WORLDS).flatMap(
-      (seed) => checkWorld(seed, noFault, observe, seed % 5 === 0 ? 5 : 3) ?? [],
+      (seed) => checkWorld(seed, noFault, checker, seed % 5 === 0 ? 5 : 3) ?? [],
     )
     expect(violations).toEqual([])
     expect(counts.get(runEvents.started)).toBe(WORLDS)
@@ -100,13 +93,10 @@ describe('the refinement checker with an injected bug', () => {
   /** Returns the first refinement violation, ignoring violations of the simulator checks. */
   const violationOf = (id: CatalogueId): string | undefined => {
     let violation: string | undefined
-    const watching: Observe<unknown> = (host) =>
-      refinement()({
-        ...host,
-        report: (what) => {
-          violation ??= what
-          host.report(what, what)
-        },
+    const watching: Checker = (world, report) =>
+      refinement()(world, (what) => {
+        violation ??= what
+        report(what, what)
       })
     for (const seed of BUG_SEEDS)
       if (violation === undefined)
@@ -141,14 +131,13 @@ describe('the refinement checker with an injected bug', () => {
 
 describe('the refinement checker with falsified events', () => {
   /** Returns a refinement checker whose input events are altered. */
-  const withFalsifiedEvents =
-    (falsify: (checker: Observer<unknown>) => Partial<Observer<unknown>>): Observe<unknown> =>
-    (host) => {
-      const checker = refinement()(host)
+  const withFalsifiedEvents = (falsify: (checker: CoreObserver<unknown>) => Partial<CoreObserver<unknown>>): Checker =>
+    onCore((host) => {
+      const checker = coreRefinement()(host)
       return { ...checker, ...falsify(checker) }
-    }
+    })
 
-  it.each<[string, string, (checker: Observer<unknown>) => Partial<Observer<unknown>>]>([
+  it.each<[string, string, (checker: CoreObserver<unknown>) => Partial<CoreObserver<unknown>>]>([
     [
       'a disk that never syncs an append',
       'acknowledge',

@@ -2,9 +2,9 @@
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
 import type { Server } from '../../../src/server/state.js'
 import type { Checks } from '../invariants/checks.js'
-import type { Report } from '../invariants/configurations.js'
 import type { WorldOptions } from '../../simulator/options.js'
 import { quorumPredicateOf } from '../../simulator/quorums.js'
+import type { Report } from '../../simulator/world-observer.js'
 import type { Activity } from './activity.js'
 import type { Health, HealthHost } from './health.js'
 

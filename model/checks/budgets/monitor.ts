@@ -43,9 +43,7 @@ export const makeBudgetMonitor = (host: BudgetHost): BudgetMonitor => {
       if (effect.kind === 'Fatal' || effect.kind === 'HistoriesDiffer')
         host.report('LIVENESS', `server ${id} stops itself: ${effect.reason}`)
     },
-    stepped: (id, event, before, { server: after, effects }) => {
-      const config = host.nodeOf(id)?.process?.config
-      if (config === undefined) return
+    stepped: ({ id, config, event, before, after, effects }) => {
       const own = state.activities.get(id) ?? makeActivity(id, before)
       state.activities.set(id, own)
       checkStep(state, { own, nowMs: host.nowMs(), event, before, after, effects }, config)

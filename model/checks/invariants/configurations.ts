@@ -14,12 +14,10 @@ import * as Zxids from '../../../src/core/zxid.js'
 import { configurationOf } from '../../../src/service/configuration/data.js'
 import { renderConfigurationText } from '../../../src/service/configuration/text.js'
 import type { Transaction } from '../../../src/service/transaction.js'
+import type { Report } from '../../simulator/world-observer.js'
 
 /** The voters of one configuration. Runs with reconfiguration use only majority quorums. */
 export type Voters = readonly ServerId[]
-
-/** Reports a violation, given the clause id and a description. */
-export type Report = (clause: string, what: string) => void
 
 export interface ConfigurationsCheck {
   /** Called when a server logs an entry. */

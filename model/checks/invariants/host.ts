@@ -5,7 +5,8 @@ import type { Disk } from '../../simulator/disks/disk.js'
 import type { EnsembleAge } from '../../simulator/ensemble-age.js'
 import type { QuorumPredicate } from '../../simulator/quorums.js'
 import { quorumPredicateOf } from '../../simulator/quorums.js'
-import type { ConfigurationsCheck, Report, Voters } from './configurations.js'
+import type { Report } from '../../simulator/world-observer.js'
+import type { ConfigurationsCheck, Voters } from './configurations.js'
 import { makeConfigurations } from './configurations.js'
 
 export interface ChecksHost {

@@ -13,7 +13,7 @@ import type { Transaction } from '../../../src/service/transaction.js'
 import { isSameTransaction } from '../../simulator/equality.js'
 import type { EnsembleAge } from '../../simulator/ensemble-age.js'
 import { originOf } from '../../simulator/ensemble-age.js'
-import type { Report } from './configurations.js'
+import type { Report } from '../../simulator/world-observer.js'
 import type { Electorate } from './host.js'
 import type { Primaries } from './primaries.js'
 

@@ -1,24 +1,16 @@
 /** Compares a server's whole database with the model, and recomputes the totals that the server keeps up to date. */
-import { isLeft } from 'fp-ts/lib/Either.js'
 import { metricsOf } from '../../../src/server/metrics.js'
 import type { Database } from '../../../src/service/database.js'
 import { digestOf, ephemeralBytesOf, ephemeralsOf, reapableOf } from '../../../src/service/database.js'
 import { CONFIGURATION_PATH } from '../../../src/service/path.js'
 import type { SessionId } from '../../../src/service/session.js'
-import { databaseFold, itemsOf } from '../../../src/service/snapshot.js'
 import * as SortedMaps from '../../../src/service/sorted-map.js'
 import type { Node } from '../../../src/service/tree.js'
 import { statOf, subtree } from '../../../src/service/tree.js'
+import { reloaded } from '../../simulator/disks/codec.js'
 import type { ModelReplica } from './replica.js'
 import type { ObservedStep } from './step.js'
 import { expectEqual, sumOf, utf8Bytes } from './step.js'
-
-/** Writes the database to a snapshot and loads it again. Returns undefined if loading fails. */
-export const reloaded = (database: Database): Database | undefined => {
-  const builder = [...itemsOf(database)].reduce((all, item) => databaseFold.add(all, item), databaseFold.start())
-  const loaded = databaseFold.finish(builder, database.lastProcessed)
-  return isLeft(loaded) ? undefined : loaded.right
-}
 
 /** Reports differences between the database and the model in nodes, sessions and totals. */
 export const checkDatabase = (step: ObservedStep, replica: ModelReplica, database: Database): void => {

@@ -9,11 +9,10 @@
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Epoch, Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
-import type { Database } from '../../../src/service/database.js'
 import * as SortedMaps from '../../../src/service/sorted-map.js'
-import type { Program } from '../../simulator/machines/node.js'
+import type { Report, WorldObserver } from '../../simulator/world-observer.js'
 import { ClientsCheck } from './clients.js'
-import { checkDatabase, reloaded } from './database.js'
+import { checkDatabase } from './database.js'
 import { LeaderCheck } from './leader.js'
 import { Leases, TimerModel } from './lifetimes.js'
 import type { OrderedWrite, ReceivedRequest } from './replica.js'
@@ -30,35 +29,17 @@ interface Ledger {
   readonly requests: Map<string, ReceivedRequest>
 }
 
-/**
- * Adds the service checks to the server program of one world. At startup, each server loads its database through the
- * snapshot code, as in production.
- */
-export const withServiceChecks = (program: Program, report: ObservedStep['report']): Program => {
+/** Returns an observer that runs the service checks on every step of every server. */
+export const checkService = (report: Report): WorldObserver => {
   const ledger: Ledger = { histories: new Map(), requests: new Map() }
   const processes = new Map<ServerId, ProcessCheck>()
   return {
-    initial: (config) => {
-      processes.set(config.core.self, new ProcessCheck(ledger))
-      return program.initial(config)
-    },
-    step: (config, before, given, now) => {
-      const { self } = config.core
-      const reportHere: ObservedStep['report'] = (clause, what) => report(clause, `server ${self}: ${what}`)
-      const event = given.kind === 'Started' ? { ...given, database: reload(given.database, reportHere) } : given
-      const result = program.step(config, before, event, now)
-      const { server: after, effects } = result
-      processes.get(self)?.observe({ config, before, event, now, after, effects, report: reportHere })
-      return result
+    started: (id) => processes.set(id, new ProcessCheck(ledger)),
+    beforeEffects: (step) => {
+      const reportHere: Report = (clause, what) => report(clause, `server ${step.id}: ${what}`)
+      processes.get(step.id)?.observe({ report: reportHere, ...step })
     },
   }
-}
-
-/** Returns the database after saving and loading a snapshot. Reports a failure, and then returns the original. */
-const reload = (database: Database, report: ObservedStep['report']): Database => {
-  const copy = reloaded(database)
-  if (copy === undefined) report('SM-5', 'the recovered database cannot be loaded from its own snapshot')
-  return copy ?? database
 }
 
 class ProcessCheck {

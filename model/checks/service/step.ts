@@ -1,22 +1,11 @@
 /** The input type and assertions of the service checks. */
-import type { ServerConfig } from '../../../src/server/config.js'
-import type { ServerEffect } from '../../../src/server/effect.js'
-import type { Now, ServerEvent, ServerTimer } from '../../../src/server/event.js'
-import type { Server } from '../../../src/server/state.js'
+import type { ServerTimer } from '../../../src/server/event.js'
 import { isSameValue } from '../../simulator/equality.js'
+import type { Report, Step } from '../../simulator/world-observer.js'
 
-/**
- * One step of one server. `now` comes from that server's own clock, so the checks need not allow for clock drift or
- * jumps.
- */
-export interface ObservedStep {
-  readonly config: ServerConfig
-  readonly before: Server
-  readonly event: ServerEvent
-  readonly now: Now
-  readonly after: Server
-  readonly effects: readonly ServerEffect[]
-  readonly report: (clause: string, what: string) => void
+/** A step, and a function that reports violations of its server. */
+export interface ObservedStep extends Step {
+  readonly report: Report
 }
 
 /** Returns whether `timer` triggered the step. */

@@ -13,23 +13,22 @@ import { errorCode } from '../../../src/service/error.js'
 import type { SessionId } from '../../../src/service/session.js'
 import type { Transaction, TransactionRecord } from '../../../src/service/transaction.js'
 import type { Peer } from '../../../src/core/peer.js'
-import type { StepListener } from '../execute.js'
+import type { Step } from '../../simulator/world-observer.js'
 import type { Hit } from './probes.js'
 
 /** Returns a listener that records the client probes of one run. */
-export const monitorClients = (hit: Hit): StepListener => {
+export const monitorClients = (hit: Hit): ((step: Step) => void) => {
   const sessionServers = new Map<SessionId, ServerId>()
-  return (config, before, event, _now, { server, effects }) => {
+  return ({ id, config, event, before, after, effects }) => {
     if (event.kind === 'ClientConnect' && Zxids.isAfter(event.request.lastZxidSeen, before.lastProcessed)) {
       if (before.isReadOnly) hit('laggingRefusesReadOnly')
       else if (before.service.kind !== 'NotServing' && config.localSessions !== 'Disabled') hit('laggingRefusesLocal')
     }
-    for (const effect of effects)
-      if (effect.kind === 'ClientSend') onMessage(hit, sessionServers, config.core.self, effect.message)
+    for (const effect of effects) if (effect.kind === 'ClientSend') onMessage(hit, sessionServers, id, effect.message)
     onRestored(hit, effects)
     // Count commits only on the leader, so that each transaction counts once.
-    if (before.peer.history === server.peer.history || server.peer.role.kind !== 'Leading') return
-    for (const transaction of committedNow(before.peer, server.peer)) onCommitted(hit, transaction)
+    if (before.peer.history === after.peer.history || after.peer.role.kind !== 'Leading') return
+    for (const transaction of committedNow(before.peer, after.peer)) onCommitted(hit, transaction)
   }
 }
 

@@ -15,10 +15,8 @@ import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Packet } from '../../../src/server/packet.js'
 import type { ServerEvent } from '../../../src/server/event.js'
-import type { ServerStep } from '../../../src/server/server.js'
 import type { Transaction } from '../../../src/service/transaction.js'
-import type { Observe, Observer } from '../../simulator/observer.js'
-import type { StepListener } from '../execute.js'
+import type { Step, WorldObserver } from '../../simulator/world-observer.js'
 import { monitorClients } from './client-monitor.js'
 import type { ReconfigurationMonitor } from './reconfiguration-monitor.js'
 import { monitorReconfigurations } from './reconfiguration-monitor.js'
@@ -27,36 +25,28 @@ import { monitorRareStates } from './rare-state-monitor.js'
 
 type State = Peer<Transaction>
 
-export interface CoverageMonitor {
-  readonly watch: StepListener
-  readonly observe: Observe<Transaction>
-}
-
-/** Creates a monitor that calls `hit` for each probe hit. Its state resets at the start of each run. */
-export const makeCoverageMonitor = (hit: Hit): CoverageMonitor => {
-  let run = freshRun(hit)
+/** Returns an observer of one run that calls `hit` for each probe hit. */
+export const makeCoverageMonitor = (hit: Hit): WorldObserver => {
+  const run = freshRun(hit)
+  const monitors = [monitorClients(hit), run.reconfigurations.watch, monitorRareStates(hit)]
   return {
-    watch: (config, before, event, now, result) => {
-      onStep(hit, run, config.core.self, before.peer, event, result)
-      run.clients(config, before, event, now, result)
-      run.reconfigurations.watch(config, before, event, now, result)
-      run.rareStates(config, before, event, now, result)
-    },
-    // The simulator calls `observe` once at the start of each run.
-    observe: () => {
-      run = freshRun(hit)
-      return monitorDisks(hit, run)
+    ...monitorDisks(hit, run),
+    beforeEffects: (step) => {
+      onStep(hit, run, step)
+      for (const watch of monitors) watch(step)
     },
   }
 }
 
 /** Records the protocol probes for one step of a server. */
-const onStep = (hit: Hit, run: RunState, self: ServerId, before: State, event: ServerEvent, step: ServerStep): void => {
-  const after = step.server.peer
+const onStep = (hit: Hit, run: RunState, step: Step): void => {
+  const { id, event } = step
+  const [before, after] = [step.before.peer, step.after.peer]
   if (event.kind === 'Received') onPacket(hit, before, event.packet, after)
   if (before.role !== after.role) onRole(hit, run, before, event, after)
   if (before.history !== after.history) onHistory(hit, run, before, after)
-  onService(hit, run, self, before, after)
+  if (before.incomplete !== undefined) onIncomplete(hit, before, after)
+  onService(hit, run, id, before, after)
   for (const effect of step.effects) {
     if (effect.kind === 'Send') onSend(hit, after, effect.packet)
     if (effect.kind === 'SaveSnapshot') hit('snapshotStored')
@@ -70,9 +60,7 @@ interface RunState {
   readonly roles: Map<ServerId, Role<Transaction>>
   /** The number of election rounds that each server has entered since it last served clients. */
   readonly rounds: Map<ServerId, number>
-  readonly clients: StepListener
   readonly reconfigurations: ReconfigurationMonitor
-  readonly rareStates: StepListener
 }
 
 const freshRun = (hit: Hit): RunState => ({
@@ -80,9 +68,7 @@ const freshRun = (hit: Hit): RunState => ({
   leaders: new Set(),
   roles: new Map(),
   rounds: new Map(),
-  clients: monitorClients(hit),
   reconfigurations: monitorReconfigurations(hit),
-  rareStates: monitorRareStates(hit),
 })
 
 // --- messages
@@ -156,6 +142,12 @@ const onRole = (hit: Hit, run: RunState, before: State, event: ServerEvent, afte
   if (after.role.kind === 'Leading' && after.role.learners.length < before.role.learners.length) hit('dropsSilent')
 }
 
+/** Records the probes for a step of a server that has lost data (ELEC-10). */
+const onIncomplete = (hit: Hit, { role }: State, after: State): void => {
+  if (after.incomplete === undefined) hit('completeAgain')
+  if (role.kind === 'Looking' && role.finalizing && after.role.kind === 'Following') hit('incompleteVotes')
+}
+
 const MANY_ROUNDS = 3
 
 /** Counts a server's election rounds since it last served clients, and records when they reach `MANY_ROUNDS`. */
@@ -220,30 +212,26 @@ const isOwnRecordPending = ({ pending }: State, zxid: Zxid): boolean =>
   Sequences.toArray(pending).some((completion) => completion.kind === 'Entry' && !Zxids.isAfter(completion.zxid, zxid))
 
 /** Tracks each server's unsynced writes and last durable write, to classify the data loss in a crash. */
-const monitorDisks = (hit: Hit, run: RunState): Observer<Transaction> => {
+const monitorDisks = (hit: Hit, run: RunState): WorldObserver => {
   const pending = new Map<ServerId, readonly Durable<Transaction>[]>()
   const last = new Map<ServerId, Durable<Transaction>['kind']>()
   const pendingOf = (server: ServerId): readonly Durable<Transaction>[] => pending.get(server) ?? []
   return {
-    started: (server, { base, loss }) => {
+    started: (server, { durable: { base, loss } }) => {
       run.roles.delete(server)
       run.rounds.delete(server)
       if (!Zxids.equals(base, Zxids.ZERO)) hit('snapshotRestart')
       if (loss !== undefined) hit(loss.kind === 'Empty' ? 'emptyDisk' : 'damagedDisk')
     },
-    stepped: (_, { incomplete, role }, after) => {
-      if (incomplete === undefined) return
-      if (after.incomplete === undefined) hit('completeAgain')
-      if (role.kind === 'Looking' && role.finalizing && after.role.kind === 'Following') hit('incompleteVotes')
+    beforeEffect: (server, effect) => {
+      if (effect.kind === 'Persist') pending.set(server, [...pendingOf(server), effect.durable])
     },
-    sent: () => undefined,
-    written: (server, durable) => pending.set(server, [...pendingOf(server), durable]),
-    synced: (server, durable) => {
+    stored: (server, durable) => {
       last.set(server, durable.kind)
       // Writes become durable in the order in which they were issued.
       pending.set(server, pendingOf(server).slice(1))
     },
-    crashed: (server) => {
+    stopped: (server) => {
       const lost = pendingOf(server)
       if (lost.some(({ kind }) => kind === 'Append')) hit('suffixLost')
       if (lost.some(({ kind }) => kind === 'AcceptedEpoch')) hit('promiseLost')

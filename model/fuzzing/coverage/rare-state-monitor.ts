@@ -9,16 +9,16 @@ import type { Epoch } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { ServerEvent } from '../../../src/server/event.js'
 import type { Transaction } from '../../../src/service/transaction.js'
-import type { StepListener } from '../execute.js'
+import type { Step } from '../../simulator/world-observer.js'
 import type { Hit } from './probes.js'
 
 /** Returns a listener that records the rare states of one run. */
-export const monitorRareStates = (hit: Hit): StepListener => {
+export const monitorRareStates = (hit: Hit): ((step: Step) => void) => {
   /** The highest zxid that any leader has committed. */
   let committed = Zxids.ZERO
   let highestStartedEpoch: Epoch = 0
-  return (_config, before, event, _now, result) => {
-    const [old, next] = [before.peer, result.server.peer]
+  return ({ event, before, after }) => {
+    const [old, next] = [before.peer, after.peer]
     // A lagging server receives a client's sync request.
     if (isSync(event) && Zxids.isBefore(Histories.committedZxid(old.history), committed)) hit('syncBehind')
     if (next.history !== old.history && next.role.kind === 'Leading') {

@@ -10,13 +10,13 @@ import type { Peer } from '../../../src/core/peer.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { ServerEvent } from '../../../src/server/event.js'
 import type { Transaction } from '../../../src/service/transaction.js'
-import type { StepListener } from '../execute.js'
+import type { Step } from '../../simulator/world-observer.js'
 import type { Hit } from './probes.js'
 
 type State = Peer<Transaction>
 
 export interface ReconfigurationMonitor {
-  readonly watch: StepListener
+  readonly watch: (step: Step) => void
   readonly crashed: (server: ServerId) => void
 }
 
@@ -30,8 +30,8 @@ export const monitorReconfigurations = (hit: Hit): ReconfigurationMonitor => {
     /**
      * Records the probes for one server step that changes the server's configuration or the role in which it serves.
      */
-    watch: (_config, before, event, _now, result) => {
-      const [old, next] = [before.peer, result.server.peer]
+    watch: ({ event, before, after }) => {
+      const [old, next] = [before.peer, after.peer]
       peers.set(next.self, next)
       if (old.configuration === next.configuration && old.service === next.service) return
       if (old.configuration.committed !== next.configuration.committed) onActivation(hit, removed, old, event, next)

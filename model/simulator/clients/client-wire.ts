@@ -16,6 +16,7 @@ import { showWireError } from '../../../src/wire/error.js'
 import { FrameSplitter } from '../../../src/wire/frame.js'
 import { Writer } from '../../../src/wire/jute.js'
 import { isSameValue } from '../equality.js'
+import type { Report } from '../world-observer.js'
 
 export type ClientInput = Extract<ServerEvent, { readonly kind: 'ClientConnect' | 'ClientRequested' }>
 
@@ -40,8 +41,6 @@ export const requestOf = (connection: ConnectionId, xid: number, request: Reques
 })
 
 const MAXIMUM_FRAME_BYTES = 1 << 22
-
-type Report = (clause: string, what: string) => void
 
 /** Creates the codecs for one connection. They report decoding errors as WIRE violations. */
 export const makeClientWire = (connection: ConnectionId, report: Report): ClientWire => {

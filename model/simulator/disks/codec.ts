@@ -1,5 +1,6 @@
 /** Passes the contents of a disk through the file formats of src/wire. The server gets the decoded values. RECV-11. */
 import { isLeft, isRight } from 'fp-ts/lib/Either.js'
+import type { ServerId } from '../../../src/core/configuration.js'
 import type { Entry } from '../../../src/core/message.js'
 import * as Sequences from '../../../src/core/sequence.js'
 import type { Epoch } from '../../../src/core/zxid.js'
@@ -21,11 +22,11 @@ import { decodeTransaction } from '../../../src/wire/transaction.js'
 import { Writer } from '../../../src/wire/jute.js'
 import { isSameDatabase, isSameEntry, isSameValue } from '../equality.js'
 import type { Random } from '../random.js'
+import type { Report } from '../world-observer.js'
 import type { Recovered } from './contents.js'
 import type { Tear } from './disk.js'
 
 type Log = readonly Entry<Transaction>[]
-type Report = (clause: string, what: string) => void
 
 /**
  * Returns a function that simulates a crash during an append: the `kept` entries reach the file whole, and the `torn`
@@ -52,6 +53,21 @@ export const reread = (report: Report, { durable, database }: Recovered): Recove
   },
   database: rereadSnapshot(report, database),
 })
+
+/** Writes the database to a snapshot and loads it again. Returns undefined if loading fails. */
+export const reloaded = (database: Database): Database | undefined => {
+  const builder = [...itemsOf(database)].reduce((all, item) => databaseFold.add(all, item), databaseFold.start())
+  const loaded = databaseFold.finish(builder, database.lastProcessed)
+  return isLeft(loaded) ? undefined : loaded.right
+}
+
+/** Returns the database after saving and loading a snapshot. Reports a failure, and then returns the original. */
+export const reload = (report: Report, server: ServerId, database: Database): Database => {
+  const copy = reloaded(database)
+  if (copy === undefined)
+    report('SM-5', `server ${server}: the recovered database cannot be loaded from its own snapshot`)
+  return copy ?? database
+}
 
 /** Tells `scanRecord` that the bytes extend to the end of the file. */
 const IS_WHOLE_FILE = true

@@ -12,7 +12,7 @@ import type { DiskQueue } from '../disks/disk-queue.js'
 import * as DiskQueues from '../disks/disk-queue.js'
 import type { Damage, Disk, Tear } from '../disks/disk.js'
 import type { Random } from '../random.js'
-import type { WorldObserver } from '../world-observer.js'
+import type { Step, WorldObserver } from '../world-observer.js'
 import type { MachineClock } from './machine-clock.js'
 import { NORMAL_RATE } from './machine-clock.js'
 import type { Pausing } from './pausing.js'
@@ -28,7 +28,7 @@ export interface Program {
 
 /** The environment that all simulated machines share. */
 export interface NodeHost {
-  readonly program: () => Program
+  readonly program: Program
   readonly nowMs: () => number
   readonly schedule: (afterMs: number, run: () => void) => void
   readonly random: Random
@@ -41,12 +41,12 @@ export interface NodeHost {
   readonly isReckless: boolean
   /** Simulates a torn log write at the byte level, if codecs are enabled. */
   readonly tear: Tear | undefined
-  /** If codecs are enabled, encodes the contents of a disk in the real file formats and decodes them again. */
-  readonly reread: (stored: Recovered) => Recovered
+  /** Returns the contents of a disk as a starting process reads them. */
+  readonly reread: (server: ServerId, stored: Recovered) => Recovered
   /** Performs the effects that do not involve the disk or timers. */
   readonly act: (server: ServerId, effect: ServerEffect) => void
   /** Called after a step and all its effects have completed. */
-  readonly stepped: (server: ServerId, event: ServerEvent, before: Server, step: ServerStep) => void
+  readonly stepped: (step: Step) => void
   /** Called when the process stops. `reason` describes a fatal error or a disk failure. */
   readonly stopped: (server: ServerId, reason: string | undefined) => void
   readonly failed: (server: ServerId, error: unknown) => void
@@ -108,19 +108,21 @@ export const receive = (node: MachineNode, event: ServerEvent): void => {
   const { id, host, process } = node
   if (process === undefined) return
   const { config, server: before } = process
-  let step: ServerStep
+  const now = node.clock.now()
+  let step: Step
   try {
-    step = host.program().step(config, before, event, node.clock.now())
+    const { server: after, effects, clauses } = host.program.step(config, before, event, now)
+    step = { id, config, event, now, before, after, effects, clauses }
   } catch (error) {
     host.failed(id, error)
     return
   }
-  node.process = { config, server: step.server }
-  for (const observer of host.observers()) observer.beforeEffects?.(id, event, before, step)
+  node.process = { config, server: step.after }
+  for (const observer of host.observers()) observer.beforeEffects?.(step)
   const isStillUp = performAll(node, step.effects)
   if (!isStillUp) return
-  for (const observer of host.observers()) observer.stepped?.(id, event, before, step)
-  host.stepped(id, event, before, step)
+  for (const observer of host.observers()) observer.stepped?.(step)
+  host.stepped(step)
 }
 
 /** Performs the effects in order. Returns false if the process stops during them. */
@@ -218,11 +220,11 @@ export const start = (node: MachineNode): void => {
   if (host.isReckless) disk.concealLoss()
   else disk.rewriteTail()
   const config = host.configAt(id, node.clock.startMs())
-  node.process = { config, server: host.program().initial(config) }
+  node.process = { config, server: host.program.initial(config) }
   const { durable, database } = disk.recover()
   for (const observer of host.observers()) observer.started?.(id, { durable, database })
   // `applied` counts toward the next snapshot (snapCount). The simulator ignores transactions replayed in recovery.
-  receive(node, { kind: 'Started', ...host.reread({ durable, database }), applied: 0 })
+  receive(node, { kind: 'Started', ...host.reread(id, { durable, database }), applied: 0 })
 }
 
 /** Crashes the machine immediately. By default, a random prefix of the unsynced writes survives. */

@@ -15,6 +15,7 @@ import { encodePacket, encodeSnapshotStream, QuorumDecoder } from '../../../src/
 import { Writer } from '../../../src/wire/jute.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { isSameDatabase, isSameEntry, isSameValue } from '../equality.js'
+import type { Report } from '../world-observer.js'
 
 /** The decoder for one end of a connection. */
 export interface PacketDecoder {
@@ -33,8 +34,6 @@ export interface Codec {
 }
 
 const MAXIMUM_FIELD_BYTES = 1 << 22
-
-type Report = (clause: string, what: string) => void
 
 /** Creates a codec that reports failed round trips as WIRE violations. */
 export const makeCodec = (report: Report): Codec => {

@@ -22,7 +22,7 @@ import { step } from '../../../src/core/peer.js'
 import { votersOf } from '../../../src/core/quorum.js'
 import type { Peer } from '../../../src/core/peer.js'
 import type { Role } from '../../../src/core/state.js'
-import { checkElections, checkVotes } from '../../../model/checks/elections.js'
+import { checkVoteOrder, checkWinningRound } from '../../../model/checks/elections.js'
 import type { Violation } from '../../refinement/violation.js'
 import type { Semantics } from './semantics.js'
 import { configurationOf } from './oracle.js'
@@ -53,17 +53,11 @@ const withVotes = (normalized: Role<Transaction>, role: Role<Transaction>): Role
 /** Checks ELEC-3 and ELEC-7 with the simulator's election checkers. */
 const violationOf: Semantics['violationOf'] = (before, event, after) => {
   let violation: Violation | undefined
-  const host = {
-    voters: votersOf(before.configuration.committed.quorums),
-    observers: [],
-    report: (id: string, what: string): void => {
-      violation ??= { id, what, clauses: [id] }
-    },
+  const report = (id: string, what: string): void => {
+    violation ??= { id, what, clauses: [id] }
   }
-  // The checkers take a description of the step. The counterexample trace already shows it.
-  const emptyLabel = (): string => ''
-  checkElections<Transaction>(host).stepped(before.self, before, after, emptyLabel)
-  checkVotes<Transaction>(host).stepped(before.self, before, beforeDecision(before, event, after), emptyLabel)
+  checkWinningRound(before, after, votersOf(before.configuration.committed.quorums).length, report)
+  checkVoteOrder(before, beforeDecision(before, event, after), report)
   return violation
 }
 

@@ -7,8 +7,8 @@
  * deliveries, and erases the successor of an outgoing leader. The scripts assert all of these.
  */
 import { emptyDisk, ensembleOf } from './server.js'
-import type { Observer } from '../../../model/simulator/observer.js'
-import { refinement } from '../../../proofs/refinement.js'
+import type { CoreObserver } from '../../../proofs/refinement/core-observer.js'
+import { coreRefinement } from '../../../proofs/refinement.js'
 import { applyWrite } from '../../../proofs/refinement/disk.js'
 import type { CoreConfig } from '../../../src/core/config.js'
 import { defaultConfig, defaultLimits } from '../../../src/core/config.js'
@@ -65,7 +65,7 @@ export class Network {
   /** The entries delivered by any server, in order and without duplicates. */
   private readonly ledger: Entry<Transaction>[] = []
   /** The refinement checker, which verifies that each step of the core is a step of the protocol. */
-  observer: Observer<Transaction> | undefined
+  observer: CoreObserver<Transaction> | undefined
   /** The step function. Tests replace it to inject bugs. */
   step: typeof step<Transaction> = step
   /** Called before each effect is executed. */
@@ -100,7 +100,7 @@ export class Network {
       })
     }
     if (options.rules === undefined && options.reconfiguration !== 'Enabled')
-      this.observer = refinement()({
+      this.observer = coreRefinement()({
         voters: ensemble.members.filter(({ role }) => role === 'participant').map(({ id }) => id),
         observers: ensemble.members.filter(({ role }) => role === 'observer').map(({ id }) => id),
         report: (_, what) => {

@@ -7,7 +7,7 @@ import { COMMANDS_PER_SCHEDULE, workloads } from '../../../model/schedules/workl
 import type { Command } from '../../../model/simulator/command.js'
 import type { FaultName } from '../../../model/simulator/faults.js'
 import { faultNames, isAllowed } from '../../../model/simulator/faults.js'
-import type { WorldOptions } from '../../../model/simulator/options.js'
+import type { Checker, WorldOptions } from '../../../model/simulator/options.js'
 import { LIVENESS_MS, settle } from '../../../model/checks/progress.js'
 import type { Schedule } from '../../../model/checks/schedule.js'
 import type { CheckedWorld } from '../../../model/checks/checked-world.js'
@@ -67,13 +67,13 @@ export const reconfiguringSchedule = (seed: number): Schedule => {
   return scheduleOf(options, mix)
 }
 
-/** Runs the schedule until it ends or violates a safety check. `observe` adds a checker. */
+/** Runs the schedule until it ends or violates a safety check. `checkers` join the standard ones. */
 export const simulate = (
   { options, commands }: Schedule,
   { rules, program }: Fault,
-  observe?: WorldOptions['observe'],
+  ...checkers: readonly Checker[]
 ): CheckedWorld => {
-  const world = makeCheckedWorld({ ...options, rules, ...(observe && { observe }) }, program)
+  const world = makeCheckedWorld({ ...options, rules, checkers }, program)
   for (const command of commands) world.run(command)
   return world
 }

@@ -41,7 +41,7 @@ const firstViolation = (subject: CampaignOptions['subject']): string | undefined
 describe('schedules for rare states', () => {
   it('reach those states without a violation', () => {
     const wanted: readonly Probe[] = ['syncBehind', 'snapshotAbandoned', 'lateStart']
-    const campaign = campaignOf({ observe: refinement() })
+    const campaign = campaignOf({ checkers: [refinement()] })
     const unreached = (): readonly Probe[] =>
       wanted.filter((probe) => campaign.reached().probes.get(probes[probe]) === 0)
     for (let cases = 0; cases < MAX_CASES && unreached().length > 0; cases += 1)
@@ -94,6 +94,6 @@ describe('schedules for rare states', () => {
           : action,
       ),
     })
-    expect(firstViolation({ observe: refinement({ system: orderedEpochs }) })).toBe('startEpoch')
+    expect(firstViolation({ checkers: [refinement({ system: orderedEpochs })] })).toBe('startEpoch')
   })
 })

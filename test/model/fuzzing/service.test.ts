@@ -6,7 +6,6 @@ import { makeExecutor } from '../../../model/fuzzing/execute.js'
 import { schedules } from '../../../model/schedules/schedules.js'
 import { failureOf } from '../../../model/sequential/result.js'
 import { faultNames } from '../../../model/simulator/faults.js'
-import { checkVotes } from '../../../model/checks/elections.js'
 import type { Program } from '../../../model/simulator/machines/node.js'
 import { parseScenario, renderScenario } from '../../../model/simulator/scenario/scenario.js'
 import { runSchedule } from '../../../model/checks/schedule.js'
@@ -200,7 +199,7 @@ describe('simulations of service features', () => {
 
   it('run the checkers that the fuzz target provides for them', () => {
     const execute = makeExecutor({
-      observeWithProfile: (host) => ({ ...checkVotes(host), stepped: () => host.report('ELEC-3', 'injected') }),
+      checkersWithProfile: [(_, report) => ({ stepped: () => report('ELEC-3', 'injected') })],
     })
     expect(cases.slice(0, 1).map(({ options, commands }) => execute(options, commands).violation?.clause)).toEqual([
       'ELEC-3',

@@ -147,7 +147,7 @@ describe('an ensemble with codecs enabled', () => {
         observers,
         clients: 3,
         codecs: true,
-        observe: refinement(),
+        checkers: [refinement()],
       }
       const run = runSchedule(options, drawCommands(options))
       if (run.violation !== undefined) expect.fail(explain(run))

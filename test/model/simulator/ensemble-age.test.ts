@@ -20,7 +20,7 @@ import { MAX_COUNTER } from '../../../src/core/zxid.js'
 
 const HALF = 2 ** 31
 const old: EnsembleAge = { epochsUsed: 2 ** 30 + 1, countersUsed: HALF - 2 }
-const world = { voters: 3, observers: 1, clients: 2, committedWindow: 3, observe: refinement() } as const
+const world = { voters: 3, observers: 1, clients: 2, committedWindow: 3, checkers: [refinement()] } as const
 
 const append = (): readonly Command[] => [
   { kind: 'request', client: 0, action: { op: 'createSequential', path: '/a', value: 1 } },
@@ -47,10 +47,7 @@ describe('a long-lived ensemble', () => {
   it('reaches zxid ranges that a new ensemble does not', () => {
     const reached = (age: EnsembleAge): ReadonlySet<Probe> => {
       const seen = new Set<Probe>()
-      const execute = makeExecutor(
-        {},
-        monitorRareStates((probe) => seen.add(probe)),
-      )
+      const execute = makeExecutor({}, [() => ({ beforeEffects: monitorRareStates((probe) => seen.add(probe)) })])
       expect(execute({ ...world, ...age, seed: 1 }, writes).violation).toBeUndefined()
       return seen
     }

@@ -16,7 +16,7 @@ const SCHEDULES_PER_FAULT = 4
 const COMMANDS = 50
 
 const expectNoViolation = (options: WorldOptions, commands: readonly Command[]): void => {
-  const run = runSchedule({ ...options, observe: refinement() }, commands)
+  const run = runSchedule({ ...options, checkers: [refinement()] }, commands)
   if (run.violation !== undefined) expect.fail(explain(run))
 }
 
@@ -122,7 +122,7 @@ describe('plainOptions', () => {
       codecs: true,
       faults: ['crash'],
       isRecorded: true,
-      observe: refinement(),
+      checkers: [refinement()],
     }
     expect(JSON.parse(JSON.stringify(plainOptions(options)))).toEqual({
       seed: 1,

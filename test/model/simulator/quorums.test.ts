@@ -24,7 +24,7 @@ const heavy: Groups = [
 ]
 
 const violationOf = (seed: number, groups: Groups | undefined, using: Rules): string | undefined => {
-  const world = { seed, voters: 3, observers: 1, clients: 2, rules: using, observe: refinement() }
+  const world = { seed, voters: 3, observers: 1, clients: 2, rules: using, checkers: [refinement()] }
   const options = groups === undefined ? world : { ...world, groups }
   return runSchedule(options, drawCommands(options, 'random', 40)).violation?.clause
 }

@@ -37,7 +37,7 @@ const find = (
       seed: random.below(0x7fffffff),
       ...{ voters: 3, observers: 0, joiners: 1 + (count % 2), clients: 3, reconfiguration: true },
       ...(mutant.rules === undefined ? {} : { rules: mutant.rules }),
-      ...(checksRefinement ? { observe: refinement() } : {}),
+      ...(checksRefinement ? { checkers: [refinement()] } : {}),
     }
     const commands = drawCommands(options, count % 3 === 0 ? 'random' : 'reconfigurations')
     const { violation } = runSchedule(options, commands, mutant.program)
@@ -73,7 +73,7 @@ describe('the simulator with an injected reconfiguration bug', () => {
 const interrupted = (mutant: Rules, crashed: number, checksRefinement: boolean): string | undefined => {
   const options: WorldOptions = {
     ...{ seed: 1, voters: 3, observers: 0, joiners: 1, clients: 1, reconfiguration: true, rules: mutant },
-    ...(checksRefinement ? { observe: refinement() } : {}),
+    ...(checksRefinement ? { checkers: [refinement()] } : {}),
   }
   const world = makeCheckedWorld(options)
   const commands: readonly Command[] = [

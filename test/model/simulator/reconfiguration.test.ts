@@ -34,7 +34,7 @@ const setMembers = (voters: readonly number[], observers: readonly number[]): Co
 })
 
 const after = (of: WorldOptions, ...commands: readonly Command[]): CheckedWorld => {
-  const world = makeCheckedWorld({ ...of, isRecorded: true, observe: refinement() })
+  const world = makeCheckedWorld({ ...of, isRecorded: true, checkers: [refinement()] })
   for (const command of commands) world.run(command)
   expect(world.violation()).toBeUndefined()
   return world
@@ -182,7 +182,7 @@ describe('random reconfigurations combined with other faults', () => {
       const own: WorldOptions = {
         seed: random.below(0x7fffffff),
         ...{ voters, observers, clients: 3, joiners: 1 + (count % 2), reconfiguration: true, codecs: count % 4 === 0 },
-        observe: refinement(),
+        checkers: [refinement()],
       }
       const run = runSchedule(own, drawCommands(own))
       if (run.violation !== undefined) expect.fail(explain(run))

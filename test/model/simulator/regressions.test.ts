@@ -90,7 +90,10 @@ const regressions: readonly Regression[] = [
 
 describe('runs that once failed', () => {
   it.each(regressions)('$what', ({ seed, observers, codecs = false, commands }) => {
-    const run = runSchedule({ seed, voters: 3, observers, clients: 3, codecs, rules, observe: refinement() }, commands)
+    const run = runSchedule(
+      { seed, voters: 3, observers, clients: 3, codecs, rules, checkers: [refinement()] },
+      commands,
+    )
     expect(run.violation).toBeUndefined()
   })
 })

@@ -18,7 +18,7 @@ const wait = (ms: number): Command => ({ kind: 'advance', ms })
 const write: Command = { kind: 'request', client: 0, action: { op: 'createSequential', path: '/a', value: 1 } }
 
 const after = (...commands: readonly Command[]): CheckedWorld => {
-  const world = makeCheckedWorld({ ...options, observe: refinement() })
+  const world = makeCheckedWorld({ ...options, checkers: [refinement()] })
   for (const command of [wait(3000), write, wait(500), ...commands]) world.run(command)
   return world
 }
@@ -81,7 +81,7 @@ describe('tolerated disk loss', () => {
         committedWindow: 5,
         snapCount: 10,
         faults: ['olderDisk', 'emptyDisk', 'isolation', 'crash', 'crashAtSync', 'flip'],
-        observe: refinement({ fullCheckInterval: 50 }),
+        checkers: [refinement({ fullCheckInterval: 50 })],
       }
       const run = runSchedule(world, drawCommands(world))
       if (run.violation !== undefined) expect.fail(explain(run))

@@ -4,8 +4,7 @@
  */
 import { describe, expect, it } from 'vitest'
 import { drawCommands } from '../../../model/schedules/workloads/workloads.js'
-import type { Observe } from '../../../model/simulator/observer.js'
-import type { WorldOptions } from '../../../model/simulator/options.js'
+import type { Checker, WorldOptions } from '../../../model/simulator/options.js'
 import { runSchedule } from '../../../model/checks/schedule.js'
 import { refinement } from '../../../proofs/refinement.js'
 import * as Zxids from '../../../src/core/zxid.js'
@@ -22,24 +21,19 @@ const runAndCheck = (
 ): { readonly violations: readonly string[]; readonly applied: number } => {
   const objections: string[] = []
   let applied = 0
-  const observe: Observe<unknown> = (host) => {
-    const checker = refinement({ fullCheckInterval: 20 })({
-      ...host,
-      report: (id, what) => {
-        objections.push(`${seed}: ${id}: ${what}`)
-        host.report(id, what)
-      },
+  const checkRefinement: Checker = (world, report) =>
+    refinement({ fullCheckInterval: 20 })(world, (id, what) => {
+      objections.push(`${seed}: ${id}: ${what}`)
+      report(id, what)
     })
-    return {
-      ...checker,
-      started: (server, durable) => {
-        if (!Zxids.equals(durable.base, Zxids.ZERO)) applied += 1
-        checker.started(server, durable)
-      },
-    }
-  }
+  const countApplied: Checker = () => ({
+    started: (_, { durable }) => {
+      if (!Zxids.equals(durable.base, Zxids.ZERO)) applied += 1
+    },
+  })
   const options: WorldOptions = {
-    ...{ seed, voters: 3, observers: 1, clients: 3, replayWindow: 1, snapCount: 1_000_000, observe },
+    ...{ seed, voters: 3, observers: 1, clients: 3, replayWindow: 1, snapCount: 1_000_000 },
+    checkers: [checkRefinement, countApplied],
     ...extra,
   }
   const { violation } = runSchedule(options, drawCommands(options, 'random', 150))

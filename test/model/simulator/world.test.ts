@@ -16,7 +16,7 @@ const CLIENTS = 3
 
 /** Runs random schedules and fails with a shrunk counterexample on the first violation. */
 const check = (shape: Pick<WorldOptions, 'voters' | 'observers'>, numRuns: number): void => {
-  const schedules = randomSchedules({ ...shape, clients: CLIENTS, observe: refinement() })
+  const schedules = randomSchedules({ ...shape, clients: CLIENTS, checkers: [refinement()] })
   const holds = fc.property(schedules, ({ options, commands }) => {
     const run = runSchedule(options, commands)
     if (run.violation !== undefined) expect.fail(explain(run))

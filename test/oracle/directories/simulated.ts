@@ -2,8 +2,8 @@
 import { drawCommands } from '../../../model/schedules/workloads/workloads.js'
 import type { DiskWrite } from '../../../model/simulator/disks/contents.js'
 import { contentsOf } from '../../../model/simulator/disks/contents.js'
-import type { Program } from '../../../model/simulator/machines/node.js'
-import type { Observe } from '../../../model/simulator/observer.js'
+import type { WorldObserver } from '../../../model/simulator/world-observer.js'
+import { votersOf } from '../../../model/simulator/options.js'
 import { runSchedule } from '../../../model/checks/schedule.js'
 import { checkDirectories } from '../../../oracle/runners/directories/check.js'
 import type { Location } from '../../../oracle/runners/directories/location.js'
@@ -15,7 +15,6 @@ import type { ServerId } from '../../../src/core/configuration.js'
 import type { Durable } from '../../../src/core/effect.js'
 import * as Histories from '../../../src/core/history.js'
 import type { Zxid } from '../../../src/core/zxid.js'
-import * as server from '../../../src/server/server.js'
 import type { Database } from '../../../src/service/database.js'
 import * as Databases from '../../../src/service/database.js'
 import type { Transaction } from '../../../src/service/transaction.js'
@@ -31,44 +30,20 @@ type DiskEvent =
   /** A server applied the transaction, so a client may have received a response. */
   | { readonly kind: 'Applied'; readonly zxid: Zxid }
 
-interface Recording {
-  readonly events: DiskEvent[]
-  voters: readonly ServerId[]
-}
-
-const makeRecorder = (
-  program: Program = server,
-): { readonly kept: Recording; readonly observe: Observe<Transaction>; readonly program: Program } => {
-  const recording: Recording = { events: [], voters: [] }
+/** Returns an observer that appends the events of a run to `events`. */
+const recordInto = (events: DiskEvent[]): WorldObserver => {
   const snapshots = new WeakMap<Durable<Transaction>, Database>()
   return {
-    kept: recording,
-    program: {
-      initial: program.initial,
-      step: (config, before, event, now) => {
-        const step = program.step(config, before, event, now)
-        for (const effect of step.effects)
-          if (effect.kind === 'Persist' && effect.snapshot !== undefined) snapshots.set(effect.durable, effect.snapshot)
-        return step
-      },
+    beforeEffects: ({ before: { peer: before }, after: { peer: after } }) => {
+      const [former, upTo] = [Histories.committedZxid(before.history), Histories.committedZxid(after.history)]
+      for (const { zxid } of Histories.between(after.history, former, upTo)) events.push({ kind: 'Applied', zxid })
     },
-    observe: ({ voters }) => {
-      recording.voters = voters
-      return {
-        started: () => undefined,
-        stepped: (_, before, after) => {
-          const [former, upTo] = [Histories.committedZxid(before.history), Histories.committedZxid(after.history)]
-          for (const { zxid } of Histories.between(after.history, former, upTo))
-            recording.events.push({ kind: 'Applied', zxid })
-        },
-        sent: () => undefined,
-        written: () => undefined,
-        synced: (id, durable) => {
-          const write: DiskWrite = { kind: 'persist', token: 0, durable, snapshot: snapshots.get(durable) }
-          recording.events.push({ kind: 'Stored', server: id, write })
-        },
-        crashed: () => undefined,
-      }
+    beforeEffect: (_, effect) => {
+      if (effect.kind === 'Persist' && effect.snapshot !== undefined) snapshots.set(effect.durable, effect.snapshot)
+    },
+    stored: (id, durable) => {
+      const write: DiskWrite = { kind: 'persist', token: 0, durable, snapshot: snapshots.get(durable) }
+      events.push({ kind: 'Stored', server: id, write })
     },
   }
 }
@@ -85,15 +60,16 @@ const SAMPLES = 6
 /** Samples all disks during a run, as if every server had crashed. The run continues after a violation. */
 export const disksOf = (variation: Variation, seed: number): readonly Disks[] => {
   const options = { ...worldOf(variation, seed), codecs: true }
-  const { kept: recording, observe, program } = makeRecorder(variation.program)
+  const events: DiskEvent[] = []
+  const checkers = [() => recordInto(events)]
   const commands = drawCommands(options, variation.schedule)
-  runSchedule({ ...options, observe, isUnchecked: true }, commands.filter(isTraceable), program)
+  runSchedule({ ...options, checkers, isUnchecked: true }, commands.filter(isTraceable), variation.program)
   return Array.from({ length: SAMPLES }, (_, index) =>
-    disksAfter(recording, recording.events.slice(0, Math.ceil((recording.events.length * (index + 1)) / SAMPLES))),
+    disksAfter(votersOf(options), events.slice(0, Math.ceil((events.length * (index + 1)) / SAMPLES))),
   )
 }
 
-const disksAfter = ({ voters }: Recording, events: readonly DiskEvent[]): Disks => {
+const disksAfter = (voters: readonly ServerId[], events: readonly DiskEvent[]): Disks => {
   const writes = new Map<ServerId, DiskWrite[]>()
   const acknowledged: Zxid[] = []
   for (const each of events)

@@ -4,6 +4,7 @@ import type { Verdict } from '../../../oracle/verdict.js'
 import { checkProtocol } from '../../../oracle/protocol/checker.js'
 import type { Variation } from '../../../proofs/museum/bug.js'
 import { worldOf } from '../../../proofs/museum/variation-world.js'
+import { onCore } from '../../../proofs/refinement/core-observer.js'
 import type { Command } from '../../../model/simulator/command.js'
 import { faultOf } from '../../../model/simulator/faults.js'
 import { runSchedule } from '../../../model/checks/schedule.js'
@@ -19,7 +20,7 @@ export const run = (variation: Variation, seed: number): Recording => {
   const options = worldOf(variation, seed)
   const { recording, observe, program } = makeRecorder(variation.program)
   const commands = drawCommands(options, variation.schedule)
-  runSchedule({ ...options, observe, isUnchecked: true }, commands.filter(isTraceable), program)
+  runSchedule({ ...options, checkers: [onCore(observe)], isUnchecked: true }, commands.filter(isTraceable), program)
   return recording
 }
 

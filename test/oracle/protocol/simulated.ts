@@ -1,6 +1,6 @@
 /** Records the messages and restarts of simulated runs as protocol events. */
 import type { Program } from '../../../model/simulator/machines/node.js'
-import type { Observe } from '../../../model/simulator/observer.js'
+import type { CoreChecker } from '../../../proofs/refinement/core-observer.js'
 import type { ProtocolEvent, EventDetail } from '../../../oracle/protocol/event.js'
 import type { ProtocolOptions } from '../../../oracle/protocol/checker.js'
 import type { Entry, QuorumMessage } from '../../../src/core/message.js'
@@ -15,7 +15,7 @@ export interface Recording {
 /** Creates a recording. Pass the returned observer and program to the same run. */
 export const makeRecorder = (
   program: Program = server,
-): { readonly recording: Recording; readonly observe: Observe<unknown>; readonly program: Program } => {
+): { readonly recording: Recording; readonly observe: CoreChecker<unknown>; readonly program: Program } => {
   const recording: Recording = {
     events: [],
     setting: { voters: [], observers: [] },
@@ -44,7 +44,7 @@ export const makeRecorder = (
       return step
     },
   }
-  const observe: Observe<unknown> = ({ voters, observers, quorums, origin }) => {
+  const observe: CoreChecker<unknown> = ({ voters, observers, quorums, origin }) => {
     recording.setting = {
       voters,
       observers,

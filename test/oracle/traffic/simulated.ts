@@ -1,9 +1,8 @@
 /** Records the traffic of simulated runs, using the real wire format. */
 import { drawCommands } from '../../../model/schedules/workloads/workloads.js'
 import { originOf } from '../../../model/simulator/ensemble-age.js'
-import type { Program } from '../../../model/simulator/machines/node.js'
-import type { Observe } from '../../../model/simulator/observer.js'
-import type { WorldOptions } from '../../../model/simulator/options.js'
+import { isCorePacket } from '../../../model/simulator/machines/node.js'
+import type { Checker, WorldOptions } from '../../../model/simulator/options.js'
 import { ensembleOf, memberOf } from '../../../model/simulator/options.js'
 import { runSchedule } from '../../../model/checks/schedule.js'
 import { membersIn } from '../../../oracle/protocol/members.js'
@@ -13,7 +12,6 @@ import type { Variation } from '../../../proofs/museum/bug.js'
 import { worldOf } from '../../../proofs/museum/variation-world.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Notification, QuorumMessage } from '../../../src/core/message.js'
-import * as server from '../../../src/server/server.js'
 import type { Packet } from '../../../src/server/packet.js'
 import { renderConfigurationText } from '../../../src/service/configuration/text.js'
 import * as Databases from '../../../src/service/database.js'
@@ -37,13 +35,12 @@ export interface Traffic {
 }
 
 interface Recording {
-  readonly program: Program
-  readonly observe: Observe<unknown>
+  readonly recorder: Checker
   readonly chunks: readonly Chunk[]
 }
 
-/** Wraps `program` to record its traffic. `text` is the configuration. */
-const record = (program: Program, text: string): Recording => {
+/** Records the traffic of one run. `text` is the configuration. */
+const record = (text: string): Recording => {
   const chunks: Chunk[] = []
   const streams = new Map<string, Destination>()
   const transmit = (connection: Destination | undefined, from: Side, bytes: Uint8Array): void => {
@@ -61,7 +58,7 @@ const record = (program: Program, text: string): Recording => {
     }
     transmit(link, from === second ? 'dialler' : 'listener', encodeNotification(notification, text))
   }
-  const send = (from: ServerId, to: ServerId, message: QuorumMessage<unknown>): void => {
+  const send = (from: ServerId, to: ServerId, message: QuorumMessage<Transaction>): void => {
     const isFromLearner = ['FOLLOWERINFO', 'ACKEPOCH', 'ACK'].includes(message.type)
     const [learner, leader] = isFromLearner ? [from, to] : [to, from]
     const key = `quorum ${learner} ${leader}`
@@ -70,30 +67,17 @@ const record = (program: Program, text: string): Recording => {
     const latest = streams.get(key)
     if (message.type === 'LEADERINFO' && latest !== undefined) streams.set(`answered ${key}`, latest)
     const connection = isFromLearner ? latest : streams.get(`answered ${key}`)
-    transmit(
-      connection,
-      isFromLearner ? 'dialler' : 'listener',
-      bytesOf(message as QuorumMessage<Transaction>, from, text),
-    )
+    transmit(connection, isFromLearner ? 'dialler' : 'listener', bytesOf(message, from, text))
   }
   return {
     chunks,
-    program: {
-      initial: program.initial,
-      step: (config, before, event, now) => {
-        const step = program.step(config, before, event, now)
-        for (const effect of step.effects)
-          if (effect.kind === 'Notify') notify(before.peer.self, effect.to, effect.notification)
-        return step
+    recorder: () => ({
+      beforeEffects: ({ id, effects }) => {
+        for (const effect of effects) if (effect.kind === 'Notify') notify(id, effect.to, effect.notification)
       },
-    },
-    observe: () => ({
-      started: () => undefined,
-      stepped: () => undefined,
-      sent: send,
-      written: () => undefined,
-      synced: () => undefined,
-      crashed: () => undefined,
+      beforeEffect: (id, effect) => {
+        if (effect.kind === 'Send' && isCorePacket(effect.packet)) send(id, effect.to, effect.packet)
+      },
     }),
   }
 }
@@ -115,8 +99,8 @@ const bytesOf = (message: QuorumMessage<Transaction>, self: ServerId, configurat
 export const trafficOf = (variation: Variation, seed: number): Traffic => {
   const options: WorldOptions = { ...worldOf(variation, seed), codecs: true }
   const ensemble = ensembleOf(options)
-  const { observe, program, chunks } = record(variation.program ?? server, renderConfigurationText(ensemble))
+  const { recorder, chunks } = record(renderConfigurationText(ensemble))
   const commands = drawCommands(options, variation.schedule)
-  runSchedule({ ...options, observe, isUnchecked: true }, commands.filter(isTraceable), program)
+  runSchedule({ ...options, checkers: [recorder], isUnchecked: true }, commands.filter(isTraceable), variation.program)
   return { setting: { ...membersIn(ensemble), origin: originOf(options) }, chunks }
 }

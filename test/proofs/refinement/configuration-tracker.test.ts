@@ -3,9 +3,9 @@
  * and server 3 leads. Servers 4 and 5 join later.
  */
 import { describe, expect, it } from 'vitest'
-import type { Observe } from '../../../model/simulator/observer.js'
+import type { CoreChecker } from '../../../proofs/refinement/core-observer.js'
 import { withPremises } from '../../../proofs/faults/fault.js'
-import { refinement } from '../../../proofs/refinement.js'
+import { coreRefinement, refinement } from '../../../proofs/refinement.js'
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
 import type { Peer } from '../../../src/core/peer.js'
 import type { QuorumSystem } from '../../../src/core/quorum.js'
@@ -194,9 +194,9 @@ describe('the refinement checker with a faulty leader', () => {
 describe('the refinement checker with a wrongly activated configuration', () => {
   /** Returns a checker with falsified input: `choose` supplies the committed configuration of each peer. */
   const withActiveConfiguration =
-    (choose: (peer: Peer<unknown>) => Configuration): Observe<unknown> =>
+    (choose: (peer: Peer<unknown>) => Configuration): CoreChecker<unknown> =>
     (host) => {
-      const checker = refinement()(host)
+      const checker = coreRefinement()(host)
       const falsify = (peer: Peer<unknown>): Peer<unknown> => {
         const { configuration } = peer
         const committed = choose(peer)
@@ -211,7 +211,7 @@ describe('the refinement checker with a wrongly activated configuration', () => 
         },
       }
     }
-  const runReconfiguration = (observe: Observe<unknown>): string | undefined => {
+  const runReconfiguration = (observe: CoreChecker<unknown>): string | undefined => {
     const { network, violation } = runningEnsemble(rules, observe)
     reconfigure(network, LEADER, NEW_VOTERS, 'r')
     network.settle()

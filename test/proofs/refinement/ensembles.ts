@@ -1,6 +1,6 @@
 /** Core-only ensembles for reconfiguration tests, with the refinement checker attached. */
-import type { Observe } from '../../../model/simulator/observer.js'
-import { refinement } from '../../../proofs/refinement.js'
+import type { CoreChecker } from '../../../proofs/refinement/core-observer.js'
+import { coreRefinement } from '../../../proofs/refinement.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Rules } from '../../../src/core/rules.js'
 import { rules as rulesOfZab } from '../../../src/core/rules.js'
@@ -17,7 +17,7 @@ export interface CheckedEnsemble {
 const JOINERS: readonly ServerId[] = [4, 5]
 
 /** Creates an ensemble of stopped servers. Joining servers use the initial configuration, which does not list them. */
-const makeCheckedEnsemble = (rules: Rules, observe: Observe<unknown>): CheckedEnsemble => {
+const makeCheckedEnsemble = (rules: Rules, observe: CoreChecker<unknown>): CheckedEnsemble => {
   const ensemble = ensembleOf(INITIAL_VOTERS)
   const network = new Network(ensemble, { rules, committedWindow: 100, reconfiguration: 'Enabled', joiners: JOINERS })
   let violation: string | undefined
@@ -50,7 +50,7 @@ export const NEW_VOTERS: readonly ServerId[] = [3, 4, 5]
 /** Returns an ensemble with five running servers and one committed transaction. */
 export const runningEnsemble = (
   using: Rules = rulesOfZab,
-  observe: Observe<unknown> = refinement({ fullCheckInterval: 10 }),
+  observe: CoreChecker<unknown> = coreRefinement({ fullCheckInterval: 10 }),
 ): CheckedEnsemble => {
   const ensemble = makeCheckedEnsemble(using, observe)
   const { network } = ensemble

@@ -3,9 +3,9 @@
  * voters, and server 3 leads. Servers 4 and 5 join later.
  */
 import { describe, expect, it } from 'vitest'
-import type { Observe } from '../../../model/simulator/observer.js'
+import type { CoreChecker } from '../../../proofs/refinement/core-observer.js'
 import { noFault } from '../../../proofs/faults/fault.js'
-import { reconfigurationSituations, refinement } from '../../../proofs/refinement.js'
+import { coreRefinement, reconfigurationSituations, refinement } from '../../../proofs/refinement.js'
 import { observeStep } from '../../../proofs/refinement/observe.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import { rules } from '../../../src/core/rules.js'
@@ -67,8 +67,8 @@ describe('the unmodified core', () => {
 
   it('splits a commit that spans a reconfiguration into three abstract commit actions', () => {
     const parts: string[] = []
-    const recording: Observe<unknown> = (host) => {
-      const checker = refinement()(host)
+    const recording: CoreChecker<unknown> = (host) => {
+      const checker = coreRefinement()(host)
       return {
         ...checker,
         stepped: (server, before, after, what) => {
@@ -99,8 +99,8 @@ describe('the unmodified core', () => {
   it(`takes only allowed steps and reaches every reconfiguration case in situations.ts in ${SEEDS.length} random runs`, () => {
     const counts = new Map<string, number>()
     const count = (what: string): unknown => counts.set(what, (counts.get(what) ?? 0) + 1)
-    const observe = refinement({ count, fullCheckInterval: 50 })
-    expect(SEEDS.flatMap((seed) => violationsOf(simulate(reconfiguringSchedule(seed), noFault, observe)))).toEqual([])
+    const checker = refinement({ count, fullCheckInterval: 50 })
+    expect(SEEDS.flatMap((seed) => violationsOf(simulate(reconfiguringSchedule(seed), noFault, checker)))).toEqual([])
     expect(Object.values(reconfigurationSituations).filter((mark) => (counts.get(mark) ?? 0) < 5)).toEqual([])
   })
 })

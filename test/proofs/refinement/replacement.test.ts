@@ -14,8 +14,8 @@ const write: Command = { kind: 'request', client: 0, action: { op: 'createSequen
 
 /** Returns an ensemble that has committed one write. The flag makes recovery conceal a loss. */
 const ensemble = (isReckless: boolean, counted: string[] = [], chosen = rules): CheckedWorld => {
-  const observe = refinement({ count: (what) => counted.push(what) })
-  const options: WorldOptions = { seed: 5, voters: 3, observers: 1, clients: 1, isReckless, observe, rules: chosen }
+  const checkers = [refinement({ count: (what) => counted.push(what) })]
+  const options: WorldOptions = { seed: 5, voters: 3, observers: 1, clients: 1, isReckless, checkers, rules: chosen }
   const world = makeCheckedWorld(options)
   for (const command of [wait(3000), write, wait(500)]) world.run(command)
   return world

@@ -8,7 +8,7 @@ import type { FuzzTarget } from '../../../model/fuzzing/execute.js'
 import type { Scenario } from '../../../model/simulator/scenario/scenario.js'
 import { makeExecutor } from '../../../model/fuzzing/execute.js'
 import type { Command } from '../../../model/simulator/command.js'
-import type { PlainOptions } from '../../../model/simulator/options.js'
+import type { Checker, PlainOptions } from '../../../model/simulator/options.js'
 import type { RunReport } from '../../../model/checks/report.js'
 import { runReportOf } from '../../../model/checks/report.js'
 import type { Shrinking } from '../../../oracle/fuzzing/fuzz.js'
@@ -29,9 +29,8 @@ const recordRun = (
   commands: readonly Command[],
 ): { readonly account: RunReport; readonly lastStep: readonly ClauseId[] } => {
   let lastStep: readonly ClauseId[] = []
-  const execute = makeExecutor(subject, (_config, _before, _event, _now, { clauses }) => {
-    lastStep = clauses
-  })
+  const recordClauses: Checker = () => ({ beforeEffects: ({ clauses }) => (lastStep = clauses) })
+  const execute = makeExecutor(subject, [recordClauses])
   return { account: runReportOf(execute({ ...options, isRecorded: true }, commands)), lastStep }
 }
 

@@ -137,7 +137,7 @@ const setUp = ({ options }: Scenario, bug: Bug | undefined, beforeStep: () => vo
   const rules = bug?.variation.rules
   const worldOptions: WorldOptions = {
     ...options,
-    observe: recorder.observe,
+    checkers: recorder.checkers,
     isUnchecked: bug !== undefined,
     ...(rules === undefined ? {} : { rules }),
   }

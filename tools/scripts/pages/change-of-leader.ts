@@ -4,8 +4,7 @@ import { renderMermaid } from '../../../model/reports/sequence.js'
 import type { ClientAction, Command } from '../../../model/simulator/command.js'
 import type { Contents } from '../../../model/simulator/disks/contents.js'
 import { contentsOf, store } from '../../../model/simulator/disks/contents.js'
-import type { Observer } from '../../../model/simulator/observer.js'
-import type { PlainOptions } from '../../../model/simulator/options.js'
+import type { Checker, PlainOptions } from '../../../model/simulator/options.js'
 import { serversOf } from '../../../model/simulator/options.js'
 import type { JournalItem } from '../../../model/simulator/reports/journal.js'
 import type { Scenario } from '../../../model/simulator/scenario/scenario.js'
@@ -148,22 +147,18 @@ class Run {
   constructor() {
     // The observer can run before `this.world` is assigned, when the journal counts as empty.
     let journalLength = (): number => 0
-    this.world = makeCheckedWorld({
-      ...options,
-      isRecorded: true,
-      observe: () => ({
-        ...noopObserver,
-        synced: (server, durable) => {
-          const disk = this.disks.get(server)
-          // Mirror each durable write. The mirror acknowledges nothing, so the write's token is a placeholder.
-          if (disk !== undefined) store(disk, { kind: 'persist', token: 0, durable, snapshot: undefined })
-          this.writes.push({
-            after: journalLength(),
-            item: { kind: 'note', server, text: `disk: ${showDurable(durable)}` },
-          })
-        },
-      }),
+    const mirrorDisks: Checker = () => ({
+      stored: (server, durable) => {
+        const disk = this.disks.get(server)
+        // Mirror each durable write. The mirror acknowledges nothing, so the write's token is a placeholder.
+        if (disk !== undefined) store(disk, { kind: 'persist', token: 0, durable, snapshot: undefined })
+        this.writes.push({
+          after: journalLength(),
+          item: { kind: 'note', server, text: `disk: ${showDurable(durable)}` },
+        })
+      },
     })
+    this.world = makeCheckedWorld({ ...options, isRecorded: true, checkers: [mirrorDisks] })
     journalLength = () => this.world.journal().length
   }
 
@@ -239,16 +234,6 @@ class Run {
       note: `currentEpoch ${disk.currentEpoch}`,
     }
   }
-}
-
-const noop = (): undefined => undefined
-const noopObserver: Observer<Transaction> = {
-  started: noop,
-  stepped: noop,
-  sent: noop,
-  written: noop,
-  synced: noop,
-  crashed: noop,
 }
 
 /** Returns the caption for a server's role, such as `follows 2`. */

@@ -1,15 +1,8 @@
-/** Schedules in which the service checks found a fault in the server, and their check of the snapshot at startup. */
+/** Schedules in which the service checks found a fault in the server. */
 import { expect, it } from 'vitest'
 import type { Command } from '../../../../model/simulator/command.js'
-import { makeDisk } from '../../../../model/simulator/disks/disk.js'
-import { configOf } from '../../../../model/simulator/options.js'
 import type { RawRequest } from '../../../../model/simulator/raw-request.js'
 import { runSchedule } from '../../../../model/checks/schedule.js'
-import { withServiceChecks } from '../../../../model/checks/service/service-checks.js'
-import * as server from '../../../../src/server/server.js'
-import type { Database } from '../../../../src/service/database.js'
-import { empty } from '../../../../src/service/database.js'
-import * as SortedMaps from '../../../../src/service/sorted-map.js'
 
 const send = (request: RawRequest): Command => ({ kind: 'rawSend', slot: 0, request })
 const wait = (ms: number): Command => ({ kind: 'advance', ms })
@@ -53,23 +46,4 @@ it('accepts a session that moves to an observer while its write is in flight', (
     wait(5000),
   ])
   expect(violation).toBeUndefined()
-})
-
-/** Starts one of three voters from the database, and returns the violated clauses. The server does not serve yet. */
-const violationsAtStartup = (database: Database): readonly string[] => {
-  const clauses: string[] = []
-  const { initial, step } = withServiceChecks(server, (clause) => clauses.push(clause))
-  const config = configOf({ seed: 1, voters: 3, observers: 0, clients: 0 }, 1, 0)
-  const { durable } = makeDisk(empty).recover()
-  step(config, initial(config), { kind: 'Started', durable, database, applied: 0 }, { wallMs: 0, monotonicMs: 0 })
-  return clauses
-}
-
-it('reports a recovered database that cannot be loaded from its own snapshot', () => {
-  const { root } = empty.tree
-  const leaf: typeof root = { ...root, children: SortedMaps.empty() }
-  // The slash in this name gives the node a path whose parent does not exist.
-  const children = SortedMaps.set(root.children, 'missing/orphan', leaf)
-  expect(violationsAtStartup({ ...empty, tree: { ...empty.tree, root: { ...root, children } } })).toEqual(['SM-5'])
-  expect(violationsAtStartup(empty)).toEqual([])
 })
