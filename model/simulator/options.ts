@@ -69,7 +69,7 @@ export interface WorldOptions extends EnsembleAge {
   readonly isReckless?: boolean
   /** Ignores all violations except livelock. Used to record complete traces of buggy servers. */
   readonly isUnchecked?: boolean
-  /** Enforces the progress budgets of this project's server (model/README.md). */
+  /** Enforces the progress budgets of this project's server (model/checks/budgets). */
   readonly hasBudgets?: boolean
   /** Ends the run by slowing down the leader's disk and then timing a failover. Requires `hasBudgets`. */
   readonly failover?: boolean

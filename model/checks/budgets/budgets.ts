@@ -1,6 +1,6 @@
 /**
  * Progress budgets are limits on how long servers may take to make progress. They are derived from the configuration
- * and the simulated delays, and listed in model/README.md.
+ * and the simulated delays.
  */
 import { MAX_SYNC_MS } from '../../simulator/disks/disk-queue.js'
 import { MAX_DELAY_MS } from '../../simulator/network/links.js'
