@@ -29,7 +29,7 @@ export type {
   WatchEvent,
 } from './consistency/history/history.js'
 export { showCall } from './consistency/history/history.js'
-export type { Verdict, Violated } from './consistency/verdict.js'
+export type { Verdict, Violation } from './consistency/verdict.js'
 
 // --- values in operations and results
 

@@ -28,11 +28,11 @@ const checkStaleRead = (session: SessionId): Verdict => {
 
 const allowed = checkStaleRead(reader)
 console.log(`stale read by another session: ${allowed.kind}`)
-assert.equal(allowed.kind, 'Held')
+assert.equal(allowed.kind, 'Consistent')
 
 const forbidden = checkStaleRead(writer)
 console.log(`stale read by the writer: ${forbidden.kind}`)
-assert.equal(forbidden.kind, 'Violated')
+assert.equal(forbidden.kind, 'Violation')
 
 // A violation names the clause (spec/clauses) and the calls that break it.
 console.log(`  ${forbidden.clause}: ${forbidden.what}`)

@@ -1,5 +1,5 @@
 /** Runs a schedule: the options of a world and a list of commands. */
-import { checkHistory } from '../consistency/check.js'
+import { checkGuarantees } from '../consistency/check.js'
 import { showCall } from '../consistency/history/history.js'
 import type { Command } from '../simulator/command.js'
 import { checkFailover } from './failover.js'
@@ -44,8 +44,8 @@ export const finish = (world: CheckedWorld, options: WorldOptions): void => {
 
 /** Checks the clients' history for consistency. An inconclusive check also fails the run. */
 const checkClients = (world: CheckedWorld): void => {
-  const verdict = checkHistory(world.history())
-  if (verdict.kind === 'Violated')
+  const verdict = checkGuarantees(world.history())
+  if (verdict.kind === 'Violation')
     world.report(verdict.clause, [verdict.what, ...verdict.calls.map(showCall)].join('; '))
-  if (verdict.kind === 'Unknown') world.report('UNKNOWN', verdict.why)
+  if (verdict.kind === 'Inconclusive') world.report('UNKNOWN', verdict.why)
 }

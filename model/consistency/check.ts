@@ -1,6 +1,7 @@
 /** Entry points of the consistency checker for client histories. */
 import { equals, ZERO } from '../../src/core/zxid.js'
 import { checkCommits } from './checkers/commits.js'
+import { checkEvidence } from './checkers/evidence.js'
 import { checkPipelines } from './checkers/fifo.js'
 import { checkNothingLost, checkStats } from './checkers/lost.js'
 import { checkNotOverwritten } from './checkers/overwritten.js'
@@ -13,7 +14,7 @@ import { checkPositions } from './checkers/reads.js'
 import { checkResults, DEFAULT_MAXIMUM_MOVES } from './placing/replay.js'
 import { checkEphemerals } from './checkers/sessions.js'
 import type { Verdict } from './verdict.js'
-import { all, unknown } from './verdict.js'
+import { all, inconclusive } from './verdict.js'
 import { checkSyncs } from './checkers/syncs.js'
 import { checkWatches } from './checkers/watches.js'
 import { checkWriteOrder } from './checkers/writes.js'
@@ -22,10 +23,14 @@ import { checkWriteOrder } from './checkers/writes.js'
  * Checks a client history for linearizable writes, ordered sequential consistency (OSC) of reads, and the guarantees of
  * syncs, sessions, ephemeral nodes and watches.
  *
- * Returns `Held` if it finds no violation. Returns `Unknown` if the history is malformed or the search reaches
- * `maximumMoves`. Takes O(n log n) time, plus a search if the history has indeterminate writes and no `commits`.
+ * Returns `Inconclusive` if the history is malformed, if no response says anything about the tree, or if the search
+ * reaches `maximumMoves`. Takes O(n log n) time, plus a search if the history has no `commits`.
  */
-export const checkHistory = (history: History, maximumMoves: number = DEFAULT_MAXIMUM_MOVES): Verdict => {
+export const checkHistory = (history: History, maximumMoves: number = DEFAULT_MAXIMUM_MOVES): Verdict =>
+  all([checkGuarantees(history, maximumMoves), checkEvidence(history)])
+
+/** Like `checkHistory`, but requires no response. This suits a caller that observes the servers directly. */
+export const checkGuarantees = (history: History, maximumMoves: number = DEFAULT_MAXIMUM_MOVES): Verdict => {
   const flaw = validateHistory(history)
   if (flaw !== undefined) return malformed(flaw)
   const direct = all([
@@ -40,14 +45,14 @@ export const checkHistory = (history: History, maximumMoves: number = DEFAULT_MA
     checkEphemerals(history),
     checkWatches(history),
   ])
-  return direct.kind === 'Violated' ? direct : all([direct, checkResults(history, maximumMoves)])
+  return direct.kind === 'Violation' ? direct : all([direct, checkResults(history, maximumMoves)])
 }
 
-const malformed = (flaw: string): Verdict => unknown(`the history is malformed: ${flaw}`)
+const malformed = (flaw: string): Verdict => inconclusive(`the history is malformed: ${flaw}`)
 
 /**
  * Checks a client history in which some responses or syncs have no zxid. A missing zxid is recorded as 0. The check
- * uses the known zxids, including those in stats, and ignores the commit log. Returns `Unknown` if the search reaches
+ * uses the known zxids, including those in stats, and ignores the commit log. Returns `Inconclusive` if the search reaches
  * `maximumMoves` or the verdict depends on a missing zxid.
  */
 export const checkWithSomeZxids = (history: History, maximumMoves: number = DEFAULT_MAXIMUM_MOVES): Verdict => {
@@ -65,12 +70,12 @@ export const checkWithSomeZxids = (history: History, maximumMoves: number = DEFA
     checkSyncs({ calls: history.calls.filter(hasZxid), syncs: syncs.filter(({ zxid }) => !equals(zxid, ZERO)) }),
     checkEphemerals(known),
   ])
-  if (verdict.kind === 'Violated') return verdict
+  if (verdict.kind === 'Violation') return verdict
   // Data and stats can show a lost write without a search. A short search still runs, because it describes it better.
   const shown = all([checkNotOverwritten(history), checkStats(history)])
-  const moves = shown.kind === 'Violated' ? Math.min(maximumMoves, DEFAULT_MAXIMUM_MOVES) : maximumMoves
+  const moves = shown.kind === 'Violation' ? Math.min(maximumMoves, DEFAULT_MAXIMUM_MOVES) : maximumMoves
   const ordered = checkOrder({ ...history, calls }, moves)
-  return ordered.kind === 'Unknown' ? all([ordered, shown]) : ordered
+  return all([ordered, ordered.kind === 'Inconclusive' ? shown : checkEvidence(history)])
 }
 
 /** Returns the history without its commits, and without the zxids from reply headers. The zxids in stats remain. */
@@ -83,8 +88,8 @@ export const withoutHeaderZxids = ({ commits: _, ...history }: History): History
 })
 
 /**
- * Searches for an order that explains the responses, syncs and watch events. Ignores all zxids and commits. `Held` and
- * `Violated` are conclusive. Returns `Unknown` if the search reaches `maximumMoves` or the verdict depends on zxids.
+ * Searches for an order that explains the responses, syncs and watch events. Ignores all zxids and commits. `Consistent` and
+ * `Violation` are conclusive. Returns `Inconclusive` if the search reaches `maximumMoves` or the verdict depends on zxids.
  */
 export const checkWithoutZxids = (history: History, maximumMoves: number = DEFAULT_MAXIMUM_MOVES): Verdict => {
   const flaw = validateHistory(history)

@@ -3,11 +3,11 @@ import type { FieldDifference, Result } from '../sequential/result.js'
 import { differencesOf } from '../sequential/result.js'
 import type { CompletedCall } from './history/history.js'
 import { isWrite } from './history/history.js'
-import type { Violated } from './verdict.js'
+import type { Violation } from './verdict.js'
 import { violated } from './verdict.js'
 
 /** Returns the violation for a wrong response. Its anomaly names the most significant field that differs. */
-export const mismatch = (call: CompletedCall, expected: Result): Violated => {
+export const mismatch = (call: CompletedCall, expected: Result): Violation => {
   const { operation, outcome } = call
   const differences = differencesOf(expected, outcome.result)
   const request = 'path' in operation ? `${operation.op} ${operation.path}` : operation.op

@@ -1,10 +1,13 @@
-/** Three-valued verdicts of the checkers: held, violated, unknown. */
+/**
+ * The verdict on a client history. `zab/model`, `zab/testing` and `zab/oracle` use the same three kinds: `Consistent`,
+ * `Violation` and `Inconclusive`. Only `Consistent` is a pass.
+ */
 import type { Call, WatchEvent } from './history/history.js'
 import { showCall } from './history/history.js'
 
 /** A violated clause or property, with a description and the calls that demonstrate the violation. */
-export interface Violated {
-  readonly kind: 'Violated'
+export interface Violation {
+  readonly kind: 'Violation'
   readonly clause: string
   readonly what: string
   readonly calls: readonly Call[]
@@ -26,29 +29,29 @@ export interface Progress {
 }
 
 export type Verdict =
-  | { readonly kind: 'Held' }
-  | Violated
-  | { readonly kind: 'Unknown'; readonly why: string; readonly progress?: Progress }
+  | { readonly kind: 'Consistent' }
+  | Violation
+  | { readonly kind: 'Inconclusive'; readonly why: string; readonly progress?: Progress }
 
-export const held: Verdict = { kind: 'Held' }
+export const consistent: Verdict = { kind: 'Consistent' }
 
-/** Returns a `Violated` verdict with the calls that demonstrate the violation. */
-export const violated = (clause: string, what: string, ...calls: readonly Call[]): Violated => ({
-  kind: 'Violated',
+/** Returns a `Violation` verdict with the calls that demonstrate the violation. */
+export const violated = (clause: string, what: string, ...calls: readonly Call[]): Violation => ({
+  kind: 'Violation',
   clause,
   what,
   calls,
 })
 
-/** Returns an `Unknown` verdict with its reason. */
-export const unknown = (why: string): Verdict => ({ kind: 'Unknown', why })
+/** Returns an `Inconclusive` verdict with its reason. */
+export const inconclusive = (why: string): Verdict => ({ kind: 'Inconclusive', why })
 
 /** The maximum length of a quoted response, in characters. A response can list thousands of children. */
 const MAX_SHOWN = 120
 
 /** Returns the verdict of a search that reached its limit. */
 export const undecided = ({ explained, responses, optional, stuckAt }: Progress): Verdict => ({
-  kind: 'Unknown',
+  kind: 'Inconclusive',
   why:
     `the search for a valid order reached its move limit after explaining ${explained} of ${responses} responses, ` +
     `with ${optional} writes or session expiries of unknown outcome` +
@@ -56,8 +59,8 @@ export const undecided = ({ explained, responses, optional, stuckAt }: Progress)
   progress: { explained, responses, optional, stuckAt },
 })
 
-/** Combines verdicts. Returns the first `Violated`, or else the first `Unknown`, or else `Held`. */
+/** Combines verdicts. Returns the first `Violation`, or else the first `Inconclusive`, or else `Consistent`. */
 export const all = (verdicts: readonly Verdict[]): Verdict =>
-  verdicts.find((verdict) => verdict.kind === 'Violated') ??
-  verdicts.find((verdict) => verdict.kind === 'Unknown') ??
-  held
+  verdicts.find((verdict) => verdict.kind === 'Violation') ??
+  verdicts.find((verdict) => verdict.kind === 'Inconclusive') ??
+  consistent

@@ -12,7 +12,7 @@ import { callback, checkArguments, flag, integer, oneOf, optionsOf, rule } from 
 import type { ServerId } from '../../src/core/configuration.js'
 import type { History } from '../consistency/history/history.js'
 import type { Verdict } from '../consistency/verdict.js'
-import { unknown, violated } from '../consistency/verdict.js'
+import { inconclusive, violated } from '../consistency/verdict.js'
 import type { Program } from '../simulator/machines/node.js'
 import { makeRandom } from '../simulator/random.js'
 import { openPorts, runInRealTime, warmUp } from './bridge.js'
@@ -261,6 +261,6 @@ const checkRun = ({ world, injector, clients }: State): Verdict => {
   const violation = world.violation()
   if (violation !== undefined) return violated(violation.clause, violation.what)
   if (injector.gateway.clients.length > clients.length)
-    return unknown('the history lacks the calls of clients on sockets')
+    return inconclusive('the history lacks the calls of clients on sockets')
   return verdictOf(recordedHistory(clients, world.commits()))
 }

@@ -10,7 +10,7 @@ import { checkHistory } from '../consistency/check.js'
 import type { Commit, History } from '../consistency/history/history.js'
 import { requestKey } from '../consistency/history/history.js'
 import type { Verdict } from '../consistency/verdict.js'
-import { unknown } from '../consistency/verdict.js'
+import { inconclusive } from '../consistency/verdict.js'
 import type { Operation } from '../sequential/service.js'
 import { historyOf } from '../simulator/clients/client-log.js'
 import type { SimulatedTransport } from './simulated-transport.js'
@@ -35,12 +35,12 @@ const unmodelledIn = (operation: Operation | MultiOperation): readonly string[] 
   return 'acl' in operation && operation.acl?.map(showAcl).join() !== OPEN.map(showAcl).join() ? ['ACLs'] : []
 }
 
-/** Checks the history. A violation becomes `Unknown` if the program used a feature that the checker does not model. */
+/** Checks the history. A violation becomes `Inconclusive` if the program used a feature that the checker does not model. */
 export const verdictOf = (history: History): Verdict => {
   const verdict = checkHistory(history)
-  if (verdict.kind !== 'Violated') return verdict
+  if (verdict.kind !== 'Violation') return verdict
   const [feature] = history.calls.flatMap(({ operation }) => unmodelledIn(operation))
   return feature === undefined
     ? verdict
-    : unknown(`the checker does not model ${feature}, which may explain this: ${verdict.what}`)
+    : inconclusive(`the checker does not model ${feature}, which may explain this: ${verdict.what}`)
 }

@@ -7,7 +7,7 @@ import type { Call, Commit, History } from '../../model/consistency/history/hist
 import { hasZxid, isCompleted, isWrite, showCall, showEvent } from '../../model/consistency/history/history.js'
 import { hasEffect } from '../../model/consistency/history/positions.js'
 import { DEFAULT_MAXIMUM_MOVES } from '../../model/consistency/placing/replay.js'
-import type { Verdict as ModelVerdict, Progress, Violated } from '../../model/consistency/verdict.js'
+import type { Verdict as ModelVerdict, Progress, Violation } from '../../model/consistency/verdict.js'
 import { showData } from '../../model/sequential/result.js'
 import type { Operation } from '../../model/sequential/service.js'
 import type { MultiOperation } from '../../src/service/request.js'
@@ -49,16 +49,16 @@ export const checkParsedHistory = (
   const checked = checkAgainstModel(history, reading, maximumMoves)
   const { verdict } = checked
   const coverage = coverageOf(source, history, reading, checked)
-  const unchecked = uncheckedPartsOf(source, history, reading)
+  const unchecked = uncheckedPartsOf(source, reading)
   const undecided = (...why: string[]): Verdict => ({ kind: 'Inconclusive', reasons: [...why, ...unchecked], coverage })
   switch (verdict.kind) {
-    case 'Held':
+    case 'Consistent':
       return unchecked.length === 0 ? { kind: 'Consistent', coverage } : undecided()
-    case 'Unknown': {
+    case 'Inconclusive': {
       const advice = verdict.progress === undefined ? [] : adviceOn(source, verdict.progress, maximumMoves)
       return undecided(withSessionNames(reading, verdict.why), ...advice)
     }
-    case 'Violated': {
+    case 'Violation': {
       const unrecorded = findUnrecordedState(source, history.calls, reading)
       if (unrecorded === undefined || !DEPENDS_ON_TREE.includes(verdict.clause))
         return violationOf(source, reading, verdict, linesOf(history, verdict))
@@ -69,10 +69,8 @@ export const checkParsedHistory = (
 }
 
 /** Returns the reasons why the model cannot check the whole history. */
-const uncheckedPartsOf = (source: string, { calls }: History, { unchecked }: ParsedHistory): readonly string[] => [
-  ...(calls.some(isCompleted) ? [] : ['the history has no response that the model can check']),
-  ...[...unchecked].map(([reason, lines]) => `${showLines(source, lines)}: not checked: ${reason}`),
-]
+const uncheckedPartsOf = (source: string, { unchecked }: ParsedHistory): readonly string[] =>
+  [...unchecked].map(([reason, lines]) => `${showLines(source, lines)}: not checked: ${reason}`)
 
 const OBSERVED_CLAUSES: Readonly<Record<ViolationKind, string>> = {
   'reordered-reply': 'FWD-2',
@@ -90,7 +88,7 @@ const OBSERVED_CLAUSES: Readonly<Record<ViolationKind, string>> = {
 const violationOf = (
   source: string,
   reading: ParsedHistory,
-  { clause, anomaly = clause, what }: Pick<Violated, 'clause' | 'anomaly' | 'what'>,
+  { clause, anomaly = clause, what }: Pick<Violation, 'clause' | 'anomaly' | 'what'>,
   lines: readonly CitedLine[],
 ): Verdict => ({
   kind: 'Violation',
@@ -120,16 +118,16 @@ interface ModelResult {
 
 /**
  * Runs the consistency model on the history. The zxids in reply headers suggest an order, which is fast to check. But
- * correct servers may differ in these zxids, so any other result than `Held` comes from a search without them.
+ * correct servers may differ in these zxids, so any other result than `Consistent` comes from a search without them.
  */
 const checkAgainstModel = (history: History, reading: ParsedHistory, maximumMoves: number): ModelResult => {
   const hasHeaderZxids = history.calls.some(hasZxid)
   const hinted = checkWithHeaderZxids(history, reading, maximumMoves)
   // A server whose commits were observed speaks ZooKeeper's quorum protocol, and shares its zxids with other servers.
   const isExact = reading.hasExactZxids || history.commits !== undefined
-  if (hinted.verdict.kind === 'Held' || isExact || !hasHeaderZxids) return hinted
+  if (hinted.verdict.kind === 'Consistent' || isExact || !hasHeaderZxids) return hinted
   const verdict = checkWithSomeZxids(withoutHeaderZxids(history), maximumMoves)
-  if (hinted.verdict.kind === 'Unknown') return verdict.kind === 'Unknown' ? hinted : { verdict }
+  if (hinted.verdict.kind === 'Inconclusive') return verdict.kind === 'Inconclusive' ? hinted : { verdict }
   const suspicion = withSessionNames(reading, hinted.verdict.what)
   return { verdict, notChecked: `the zxids in reply headers. If they had ZooKeeper's meaning, ${suspicion}.` }
 }
@@ -142,11 +140,11 @@ const checkWithHeaderZxids = (history: History, { hasZxids }: ParsedHistory, max
   const { calls, events, commits } = history
   const needsSearch = !hasZxids || (events !== undefined && calls.some(hidesSequentialName))
   const verdict = (needsSearch ? checkWithSomeZxids : checkHistory)(history, maximumMoves)
-  if (needsSearch || verdict.kind !== 'Held' || events === undefined || commits !== undefined) return { verdict }
+  if (needsSearch || verdict.kind !== 'Consistent' || events === undefined || commits !== undefined) return { verdict }
   // If a write or session expiry with an unknown outcome may have changed a znode, `checkHistory` accepts any watch
   // event on that znode. The search below checks these events exactly.
   const watches = checkWithSomeZxids({ ...history, syncs: [] }, Math.min(maximumMoves, DEFAULT_MAXIMUM_MOVES))
-  return watches.kind === 'Unknown'
+  return watches.kind === 'Inconclusive'
     ? { verdict, notChecked: 'whether writes of unknown outcome explain some of the watch events.' }
     : { verdict: watches }
 }
@@ -189,7 +187,7 @@ const sentence = (text: string): string => `${text.charAt(0).toUpperCase()}${tex
 // --- evidence
 
 /** Returns the lines of a violation: its requests, responses and watch events, and the sync that a read must obey. */
-const linesOf = ({ syncs = [] }: History, { clause, calls, events = [] }: Violated): readonly CitedLine[] => {
+const linesOf = ({ syncs = [] }: History, { clause, calls, events = [] }: Violation): readonly CitedLine[] => {
   const read = clause === 'READ-2' ? calls.at(-1) : undefined
   const sync = syncs.findLast(({ session, xid }) => session === read?.session && xid < read.xid)
   return [
@@ -237,7 +235,7 @@ const coverageOf = (source: string, history: History, { rejected }: ParsedHistor
     ['new connections', history.reconnections?.length ?? 0],
     ...[...rejected].map(([error, lines]) => [`requests rejected with ${error}`, lines.length] as const),
   ])
-  const progress = checked.verdict.kind === 'Unknown' ? checked.verdict.progress : undefined
+  const progress = checked.verdict.kind === 'Inconclusive' ? checked.verdict.progress : undefined
   if (progress !== undefined) counts.set('undecided responses', progress.responses - progress.explained)
   const notChecked = [
     ...[...rejected].map(

@@ -190,6 +190,6 @@ describe('a project that depends on zab', () => {
       console.log(await ensemble.run(() => ensemble.client().create('/a')), ensemble.verdict().kind)
     `
     const { status, stdout, stderr } = run(['node', '--input-type=module', '-e', script], {}, project)
-    expect([status, stdout, stderr]).toEqual([0, '/a Held\n', ''])
+    expect([status, stdout, stderr]).toEqual([0, '/a Consistent\n', ''])
   })
 })

@@ -77,8 +77,8 @@ const assertLinearizable = (world: CheckedWorld): void => {
   const history = world.history()
   if (!history.calls.some(isCompleted)) throw new Error('LIVENESS: no request has completed')
   const verdict = checkHistory(history)
-  if (verdict.kind === 'Unknown') throw new Error(`UNKNOWN: ${verdict.why}`)
-  if (verdict.kind === 'Violated')
+  if (verdict.kind === 'Inconclusive') throw new Error(`UNKNOWN: ${verdict.why}`)
+  if (verdict.kind === 'Violation')
     throw new Error([`${verdict.clause}: ${verdict.what}`, ...verdict.calls.map(showCall)].join('\n  '))
 }
 

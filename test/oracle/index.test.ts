@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { checkHistory, renderText } from '../../oracle/index.js'
 import { mentioning } from '../support/messages.js'
+import { call, outcomeOf } from './history/lines.js'
 
 const lines = readFileSync(new URL('../../docs/examples/history.ndjson', import.meta.url), 'utf8').split('\n')
 
@@ -19,4 +20,14 @@ it('returns an inconclusive verdict with the line number for a malformed line', 
     kind: 'Inconclusive',
     reasons: [expect.stringMatching(mentioning('history:11', 'JSON'))],
   })
+})
+
+const lost = call('a', 1, { op: 'exists', path: '/a' }, { error: 'CONNECTIONLOSS' })
+
+it.each([
+  ['no events', []],
+  ['only a connection loss', lost],
+  ['only a connection loss and a close', [...lost, ...call('a', 2, { op: 'closeSession' }, {})]],
+])('does not pass a history with %s', (_, events) => {
+  expect(outcomeOf(events)).toBe('Inconclusive')
 })

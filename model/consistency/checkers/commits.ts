@@ -8,15 +8,17 @@ import type { SessionId } from '../../../src/service/session.js'
 import type { Call, Commit, History } from '../history/history.js'
 import { isCompleted, isWrite, requestKey, showCall } from '../history/history.js'
 import { isMoved } from '../history/indeterminate.js'
-import type { Verdict, Violated } from '../verdict.js'
-import { all, held, violated } from '../verdict.js'
+import type { Verdict, Violation } from '../verdict.js'
+import { all, consistent, violated } from '../verdict.js'
 
 /**
- * Checks that each request commits at most once, in session order, and before its response. Returns `Held` if the
+ * Checks that each request commits at most once, in session order, and before its response. Returns `Consistent` if the
  * history has no `commits`. Takes linear time.
  */
 export const checkCommits = (history: History): Verdict =>
-  history.commits === undefined ? held : all([checkSequence(history.commits), checkRequests(history, history.commits)])
+  history.commits === undefined
+    ? consistent
+    : all([checkSequence(history.commits), checkRequests(history, history.commits)])
 
 /** Checks that the zxids in the commit log strictly increase. */
 const checkSequence = (commits: readonly Commit[]): Verdict => {
@@ -26,7 +28,7 @@ const checkSequence = (commits: readonly Commit[]): Verdict => {
       return violated('H1', `${Zxids.show(zxid)} was committed after ${Zxids.show(before)}`)
     before = zxid
   }
-  return held
+  return consistent
 }
 
 /** Checks that each commit matches a client's write, and that each acknowledged write has a commit. */
@@ -52,7 +54,7 @@ const checkRequests = (history: History, commits: readonly Commit[]): Verdict =>
   // Session creation is committed as an internal operation.
   const lost = writes.find((call) => isCompleted(call) && !seen.has(call) && call.operation.op !== 'createSession')
   return lost === undefined
-    ? held
+    ? consistent
     : violated('COMMITTED-DURABLE', 'an acknowledged write is missing from the commit log', lost)
 }
 
@@ -64,7 +66,7 @@ const checkRequest = (
   { zxid, isRefused }: Commit,
   call: Call,
   earlier: Zxids.Zxid | undefined,
-): Violated | undefined => {
+): Violation | undefined => {
   if (earlier !== undefined)
     return violated('FWD-4', `a write was committed twice, at ${Zxids.show(earlier)} and ${Zxids.show(zxid)}`, call)
   if (call.outcome.kind === 'fail')
@@ -82,7 +84,7 @@ const checkRequest = (
 }
 
 /** Checks that `call` was sent after `before`, the write of the same session that committed last. */
-const checkSessionOrder = ({ xid, isRefused }: Commit, call: Call, before: Call | undefined): Violated | undefined =>
+const checkSessionOrder = ({ xid, isRefused }: Commit, call: Call, before: Call | undefined): Violation | undefined =>
   before !== undefined && before.xid > xid && isRefused !== true && !isLateClose(before, call)
     ? violated('SESS-5', 'two writes of one session were committed out of request order', before, call)
     : undefined

@@ -4,7 +4,7 @@ import type { CompletedCall, Call, History } from '../history/history.js'
 import { isAbandoned, isCompleted } from '../history/history.js'
 import { firstIndex, groupBy } from '../lists.js'
 import type { Verdict } from '../verdict.js'
-import { held, violated } from '../verdict.js'
+import { consistent, violated } from '../verdict.js'
 
 /**
  * Checks that the responses of a session are in FIFO order. If reconnections were recorded, also checks that no
@@ -33,7 +33,7 @@ export const checkPipelines = (history: History): Verdict => {
         call,
       )
   }
-  return held
+  return consistent
 }
 
 /**

@@ -9,7 +9,7 @@ import { byZxid, isCompleted, isWrite } from '../history/history.js'
 import { nodesIn } from '../history/stats.js'
 import { append } from '../lists.js'
 import type { Verdict } from '../verdict.js'
-import { held, violated } from '../verdict.js'
+import { consistent, violated } from '../verdict.js'
 
 /** The stat fields that record the last change to a node's data and to its children. */
 const ZXID_FIELDS = ['mzxid', 'pzxid'] as const
@@ -23,10 +23,10 @@ interface StatObservation {
 
 /**
  * Checks that a change is never lost after a client has observed it. If the client history includes a commit log,
- * returns `Held` and leaves this to a more precise check. Takes O(n log n) time.
+ * returns `Consistent` and leaves this to a more precise check. Takes O(n log n) time.
  */
 export const checkNothingLost = (history: History): Verdict => {
-  if (history.commits !== undefined) return held
+  if (history.commits !== undefined) return consistent
   const answered = history.calls.filter(isCompleted)
   for (const field of ZXID_FIELDS) {
     const observed = observationsByNode(answered, field)
@@ -42,7 +42,7 @@ export const checkNothingLost = (history: History): Verdict => {
       return { ...violated('COMMITTED-DURABLE', what, earlier.call, later.call), anomaly: 'missed-write' }
     }
   }
-  return held
+  return consistent
 }
 
 /**
@@ -65,7 +65,7 @@ export const checkStats = ({ calls }: History): Verdict => {
     return copy
   })
   const verdict = checkNothingLost({ calls: positioned })
-  if (verdict.kind !== 'Violated') return checkVersions(answered)
+  if (verdict.kind !== 'Violation') return checkVersions(answered)
   return {
     ...verdict,
     calls: [...verdict.calls.slice(-1).flatMap((read) => witnesses.get(read) ?? []), ...verdict.calls],
@@ -88,7 +88,7 @@ const checkVersions = (answered: readonly CompletedCall[]): Verdict => {
       return { ...violated('COMMITTED-DURABLE', what, earlier.call, later.call), anomaly: 'wrong-version' }
     }
   }
-  return held
+  return consistent
 }
 
 /** Groups the observations by path and czxid, so that a recreated node counts as a different node. */

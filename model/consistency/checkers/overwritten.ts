@@ -1,6 +1,6 @@
 /**
  * Detects responses that show an overwritten state of a node. The check needs no zxids and no search, so it also
- * decides long histories. It finds most lost writes and stale reads, but `Held` proves nothing.
+ * decides long histories. It finds most lost writes and stale reads, but `Consistent` proves nothing.
  *
  * A response shows a *fact* about its node: the node is absent, is present, or has certain data. The response is wrong
  * if it must follow a change that refutes the fact, and every write that can establish the fact precedes that change.
@@ -13,7 +13,7 @@ import { hasEffect } from '../history/positions.js'
 import { dataKey, partsOf } from '../history/touches.js'
 import { append, firstIndex, groupBy } from '../lists.js'
 import type { Verdict } from '../verdict.js'
-import { all, held, violated } from '../verdict.js'
+import { all, consistent, violated } from '../verdict.js'
 
 /** The keys of the writes that can establish a fact, and of those that refute it unless they also establish it. */
 interface Fact {
@@ -77,7 +77,7 @@ const checkSession = ({ possible, lastToEnd, lastToStart }: Writes, calls: reado
     if (write.invoked > horizon.time) horizon = { time: write.invoked, proof: [write, call] }
     for (const key of hasEffect(write) ? keysOf(write) : []) observed.set(key, { write, proof: [call] })
   }
-  return held
+  return consistent
 }
 
 /** Returns the write whose data a read returned, if only one write has that data. */

@@ -12,7 +12,7 @@ import type { PersistentWatch, WatchEvent } from '../history/history.js'
 import { showEvent } from '../history/history.js'
 import type { Observation } from '../history/observations.js'
 import type { Verdict } from '../verdict.js'
-import { held, violated } from '../verdict.js'
+import { consistent, violated } from '../verdict.js'
 import type { Changes, NodeChange } from './changes.js'
 
 export interface PersistentWatchResult {
@@ -64,7 +64,7 @@ interface Session {
  * Replays one session's observations against all changes, in zxid order. Returns the verdict, and the events that a
  * persistent watch accounts for (`explained`), which need no one-shot watch.
  *
- * @param isComplete whether `changes` includes every change. If false, the verdict is always `Held`.
+ * @param isComplete whether `changes` includes every change. If false, the verdict is always `Consistent`.
  */
 export const checkPersistentWatches = (
   observations: readonly Observation[],
@@ -72,13 +72,13 @@ export const checkPersistentWatches = (
   isComplete: boolean,
 ): PersistentWatchResult => {
   // The session never added or removed a persistent watch.
-  if (!observations.some(({ kind }) => kind === 'watching')) return { verdict: held, explained: new Set() }
+  if (!observations.some(({ kind }) => kind === 'watching')) return { verdict: consistent, explained: new Set() }
   const session: Session = {
-    ...{ changes, explained: new Set(), verdict: held, watches: [] },
+    ...{ changes, explained: new Set(), verdict: consistent, watches: [] },
     ...{ isRestoring: false, from: 0, reported: new Set() },
   }
   for (const observation of observations) observe(session, observation)
-  return { verdict: isComplete ? session.verdict : held, explained: session.explained }
+  return { verdict: isComplete ? session.verdict : consistent, explained: session.explained }
 }
 
 /** Updates the session's state with its next response, watch event, watch request or reconnection. */
@@ -167,7 +167,7 @@ const nextExpectedChanges = (session: Session): readonly PathChange[] => {
 
 /** Records a violation, unless the session already has one. */
 const fail = (session: Session, what: string, change: PathChange | undefined): void => {
-  if (session.verdict.kind !== 'Held') return
+  if (session.verdict.kind !== 'Consistent') return
   session.verdict = violated('SESS-6', what, ...(change?.call === undefined ? [] : [change.call]))
 }
 

@@ -5,7 +5,7 @@ import type { CompletedCall, Call, History } from '../history/history.js'
 import { byZxid, isCompleted, isWrite } from '../history/history.js'
 import { withCommitZxids, hasEffect, writesInOrder } from '../history/positions.js'
 import type { Verdict } from '../verdict.js'
-import { all, held, violated } from '../verdict.js'
+import { all, consistent, violated } from '../verdict.js'
 
 /**
  * Checks that zxids never decrease within a session, and that no read observes a write that has not been invoked yet.
@@ -23,7 +23,7 @@ const checkMonotonic = (history: History): Verdict => {
       return violated('SESS-3', 'the session observed an older state after a newer one', before, call)
     last.set(call.session, call)
   }
-  return held
+  return consistent
 }
 
 /**
@@ -45,7 +45,7 @@ const checkOwnOrder = (placed: History): Verdict => {
     if (isCompleted(call) && (before === undefined || Zxids.isAfter(zxid, before.zxid)))
       last.set(call.session, { zxid, call })
   }
-  return held
+  return consistent
 }
 
 const inSessionOrder = (calls: readonly Call[]): readonly Call[] =>
@@ -87,5 +87,5 @@ const checkNotFromTheFuture = (history: History): Verdict => {
         latest,
       )
   }
-  return held
+  return consistent
 }

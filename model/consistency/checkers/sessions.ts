@@ -5,7 +5,7 @@ import type { CompletedCall, History } from '../history/history.js'
 import { byZxid, isCompleted, isWrite } from '../history/history.js'
 import { withCommitZxids } from '../history/positions.js'
 import type { Verdict } from '../verdict.js'
-import { held, violated } from '../verdict.js'
+import { consistent, violated } from '../verdict.js'
 
 /** Checks that no response contains an ephemeral node of a closed session. Takes O(n log n) time. */
 export const checkEphemerals = (history: History): Verdict => {
@@ -34,7 +34,7 @@ export const checkEphemerals = (history: History): Verdict => {
         )
     }
   }
-  return held
+  return consistent
 }
 
 /**

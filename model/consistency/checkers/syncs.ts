@@ -8,12 +8,12 @@ import { firstIndex, groupBy } from '../lists.js'
 import type { PlacedWrite } from '../history/positions.js'
 import { writesInOrder } from '../history/positions.js'
 import type { Verdict } from '../verdict.js'
-import { all, held, violated } from '../verdict.js'
+import { all, consistent, violated } from '../verdict.js'
 
 /** Checks each sync and the request that follows it. Takes O(n log n) time. */
 export const checkSyncs = (history: History): Verdict => {
   const { syncs = [] } = history
-  return syncs.length === 0 ? held : all([checkSyncZxids(history, syncs), checkReadsAfterSync(history, syncs)])
+  return syncs.length === 0 ? consistent : all([checkSyncZxids(history, syncs), checkReadsAfterSync(history, syncs)])
 }
 
 type CompletedWrite = PlacedWrite & { readonly call: CompletedCall }
@@ -47,7 +47,7 @@ const checkSyncZxids = (history: History, syncs: readonly Sync[]): Verdict => {
         last.call,
       )
   }
-  return held
+  return consistent
 }
 
 /** Checks that the first response after a sync, in the same session, has a zxid at least as high as the sync's. */
@@ -62,7 +62,7 @@ const checkReadsAfterSync = ({ calls }: History, syncs: readonly Sync[]): Verdic
     if (following !== undefined && Zxids.isBefore(following.outcome.zxid, sync.zxid))
       return violated('READ-2', `a request after ${show(sync)} observed an older state than the sync did`, following)
   }
-  return held
+  return consistent
 }
 
 const show = ({ session, xid, zxid }: Sync): string =>

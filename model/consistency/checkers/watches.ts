@@ -24,7 +24,7 @@ import { appliedWrites } from '../placing/replay.js'
 import type { Position, Observation } from '../history/observations.js'
 import { firstPositionReaching, positionsOf, observationsOf } from '../history/observations.js'
 import type { Verdict } from '../verdict.js'
-import { all, held, violated } from '../verdict.js'
+import { all, consistent, violated } from '../verdict.js'
 
 /** An `exist` watch is set by calling `exists` on a missing node. */
 type WatchKind = 'data' | 'exist' | 'child'
@@ -46,9 +46,9 @@ interface Watch {
   readonly isOptional?: true
 }
 
-/** Checks one-shot and persistent watches. Returns `Held` if events were not recorded. Takes O(n log n) time. */
+/** Checks one-shot and persistent watches. Returns `Consistent` if events were not recorded. Takes O(n log n) time. */
 export const checkWatches = (history: History): Verdict => {
-  if (history.events === undefined) return held
+  if (history.events === undefined) return consistent
   const changes = changesOf(appliedWrites(history))
   const hidden = hiddenCauseOf(history)
   const orderedChanges = history.persistentWatches === undefined ? [] : timeline(changes)
@@ -132,8 +132,8 @@ const checkSession = (
   const unknowns: Verdict[] = []
   for (const observation of observations) {
     const verdict = observe(session, observation)
-    if (verdict.kind === 'Violated') return verdict
-    if (verdict.kind === 'Unknown') unknowns.push(verdict)
+    if (verdict.kind === 'Violation') return verdict
+    if (verdict.kind === 'Inconclusive') unknowns.push(verdict)
   }
   // At the end of the history, every deadline has passed.
   return all([checkOverdue(session, Infinity), ...unknowns])
@@ -146,7 +146,7 @@ const observe = (session: Session, observation: Observation): Verdict => {
       const { call, at } = observation
       const watch = watchSetBy(call)
       if (watch !== undefined) armWatch(session, { ...watch, read: call, at }, call.outcome.zxid)
-      return held
+      return consistent
     }
     case 'event':
       return onEvent(session, observation.event)
@@ -156,7 +156,7 @@ const observe = (session: Session, observation: Observation): Verdict => {
       return onReconnect(session, observation.watches, observation.at)
     case 'restored':
       onRestore(session, observation.zxid, observation.at)
-      return held
+      return consistent
   }
 }
 
@@ -166,7 +166,7 @@ const observe = (session: Session, observation: Observation): Verdict => {
  */
 const removeOneShot = (session: Session, { oneShot, path, at }: PersistentWatch): Verdict => {
   // The request concerns a persistent watch, which persistent-watches.ts tracks.
-  if (oneShot === undefined) return held
+  if (oneShot === undefined) return consistent
   const verdict = checkOverdue(session, at)
   session.active.delete(`${oneShot} ${path}`)
   // Servers store a watch on a missing node as a data watch, so the removal covers both.
@@ -201,7 +201,7 @@ const onEvent = (session: Session, event: WatchEvent): Verdict => {
   const nonChildKinds = kinds.filter((kind) => kind !== 'child')
   const fired = isRestoring && nonChildKinds.length > 0 ? nonChildKinds : kinds
   // A persistent watch or an unanswered read may account for the event.
-  if (fired.length === 0 && session.explained.has(event)) return held
+  if (fired.length === 0 && session.explained.has(event)) return consistent
   if (fired.length === 0) return violated('SESS-6', `${showEvent(event)} matches no watch of the session`)
   // A child watch that did not fire here stays active for its own NodeDeleted, but that event is no longer required.
   for (const kind of kinds) if (!fired.includes(kind)) markConsumed(session, `${kind} ${event.path}`)
@@ -212,7 +212,7 @@ const onEvent = (session: Session, event: WatchEvent): Verdict => {
 const fireWatch = (session: Session, key: string, event: WatchEvent): Verdict => {
   const { active, hidden } = session
   const watch = active.get(key)
-  if (watch === undefined) return held
+  if (watch === undefined) return consistent
   active.delete(key)
   const verdict = isOvertaken(watch, session.latest)
     ? outOfOrder(event, watch, session.latest)
@@ -239,7 +239,7 @@ const markConsumed = ({ active }: Session, key: string): void => {
  */
 const onReconnect = (session: Session, watches: RestoreStatus, at: number): Verdict => {
   const { active } = session
-  const overdueVerdict = watches === 'Restored' ? held : checkOverdue(session, at)
+  const overdueVerdict = watches === 'Restored' ? consistent : checkOverdue(session, at)
   session.isRestoring = watches !== 'Gone'
   session.latest = NO_EVENT
   if (watches === 'Gone') active.clear()
@@ -279,7 +279,7 @@ const KINDS: readonly WatchKind[] = ['data', 'exist', 'child']
  */
 const checkEvent = (event: WatchEvent, watch: Watch, hidden: HiddenCause): Verdict => {
   // The triggering change is uncertain in these cases, so the event cannot be compared with it.
-  if (watch.isOptional === true || hidden?.(event) === true) return held
+  if (watch.isOptional === true || hidden?.(event) === true) return consistent
   const { kind, trigger, deadline, read, isLive } = watch
   if (deadline !== undefined && deadline.at < event.receivedAt)
     return violated(
@@ -299,7 +299,7 @@ const checkEvent = (event: WatchEvent, watch: Watch, hidden: HiddenCause): Verdi
   // A restored watch may summarize several changes, so its event need not have the type of the first one.
   if (!isLive && !canFireOnRestore(event.type, kind))
     return wrong('SESS-6', ` is not a valid event for a restored ${kind} watch`)
-  return held
+  return consistent
 }
 
 /** Returns whether setWatches can fire this event type for a watch of this kind. */
@@ -350,7 +350,7 @@ const checkOverdue = ({ active, hidden, latest }: Session, before: number): Verd
         ...(deadline === undefined ? [] : callOf(deadline)),
       )
   }
-  return held
+  return consistent
 }
 
 const callOf = <C>({ call }: { readonly call: C | undefined }): readonly C[] => (call === undefined ? [] : [call])

@@ -6,7 +6,7 @@ import { isCompleted } from '../history/history.js'
 import type { PlacedWrite } from '../history/positions.js'
 import { writesInOrder } from '../history/positions.js'
 import type { Verdict } from '../verdict.js'
-import { all, held, violated } from '../verdict.js'
+import { all, consistent, violated } from '../verdict.js'
 
 /** Checks that write zxids are unique and respect both real-time order and session order. Takes O(n log n) time. */
 export const checkWriteOrder = (history: History): Verdict => {
@@ -22,7 +22,7 @@ const checkUnique = (writes: readonly PlacedWrite[]): Verdict => {
       return violated('H2', 'two writes share one zxid', before.call, write.call)
     before = write
   }
-  return held
+  return consistent
 }
 
 /** Checks that no write has a higher zxid than a write invoked after it returned. The writes must be sorted by zxid. */
@@ -40,7 +40,7 @@ const checkRealTime = (writes: readonly PlacedWrite[]): Verdict => {
     if (!isCompleted(call)) continue
     if (earliest === undefined || call.outcome.returned < earliest.outcome.returned) earliest = call
   }
-  return held
+  return consistent
 }
 
 /**
@@ -56,5 +56,5 @@ const checkSessionOrder = (writes: readonly PlacedWrite[]): Verdict => {
       return violated('SESS-5', 'two writes of one session were applied out of request order', before, call)
     last.set(call.session, call)
   }
-  return held
+  return consistent
 }

@@ -15,7 +15,7 @@ import { mismatch } from '../mismatch.js'
 import type { Constraint, Step } from '../search/constraint.js'
 import type { HistoryOrder, Mismatch, Trail } from '../search/history-order.js'
 import { initialServiceOf, orderHistory } from '../search/history-order.js'
-import type { Violated } from '../verdict.js'
+import type { Violation } from '../verdict.js'
 import { violated } from '../verdict.js'
 import { syncConstraint } from './syncs.js'
 import type { WatchSpan, WatchSpans } from './watch-spans.js'
@@ -47,7 +47,7 @@ const culpritAmong = <Suspect>(
   return best.suspect
 }
 
-const noOrder = ({ stuckAt }: HistoryOrder): Violated =>
+const noOrder = ({ stuckAt }: HistoryOrder): Violation =>
   violated('OSC', 'no order of the operations explains the responses', ...stuckAt.slice(0, MAX_SUSPECTS))
 
 // --- responses
@@ -57,7 +57,7 @@ export const blameResponse = (
   history: History,
   failed: HistoryOrder,
   constraintsOf: (history: History) => readonly Constraint[] = () => [],
-): Violated => {
+): Violation => {
   const { stuckAt, mismatches, unclaimed } = failed
   const wrong = stuckAt.filter(isCompleted).filter((call) => mismatches.has(call))
   const suspects = new Set([...wrong.slice(0, MAX_SUSPECTS - 1), ...(unclaimed ? [unclaimed.shownBy] : [])])
@@ -73,7 +73,7 @@ export const blameResponse = (
 }
 
 /** Describes the read that stopped the search, in a history that would be valid without its syncs. */
-export const blameSync = (history: History, failed: HistoryOrder): Violated => {
+export const blameSync = (history: History, failed: HistoryOrder): Violation => {
   const { what, calls } = blameResponse(history, failed, (excused) => [
     syncConstraint(excused, 'same epoch'),
     watchConstraint(watchSpansOf(excused)),
@@ -90,13 +90,13 @@ const closestOf = (call: CompletedCall, mismatches: readonly Mismatch[]): Mismat
   return mismatches.toSorted((one, other) => distanceOf(one) - distanceOf(other))[0]
 }
 
-const describeUnclaimed = ({ field, path, zxid, shownBy }: StatZxid): Violated => ({
+const describeUnclaimed = ({ field, path, zxid, shownBy }: StatZxid): Violation => ({
   ...violated('OSC', `no write can have set the ${field} of ${path} to ${Zxids.show(zxid)}`, shownBy),
   anomaly: `wrong-${field}`,
 })
 
 /** Describes a wrong response, with the writes that determine the right one. */
-const describeMismatch = (history: History, call: CompletedCall, { expected, trail }: Mismatch): Violated => {
+const describeMismatch = (history: History, call: CompletedCall, { expected, trail }: Mismatch): Violation => {
   // Without its zxid, a read may also be wrong because it is too old.
   const violation = { ...mismatch(call, expected), ...(!isWrite(call) && { clause: 'OSC' }) }
   const steps = stepsOf(trail)
@@ -195,7 +195,7 @@ export const blameWatch = (
   watches: WatchSpans,
   objections: ReadonlyMap<WatchSpan, Objection>,
   failed: HistoryOrder,
-): Violated => {
+): Violation => {
   const suspects = [...objections.values()].sort((one, other) => other.depth - one.depth)
   const culprit = culpritAmong(suspects, failed, ({ span }, moves) => {
     const spans = watches.spans.filter((other) => other !== span)
@@ -205,7 +205,7 @@ export const blameWatch = (
 }
 
 /** Describes a watch whose event contradicts the writes. Cites the read that set it, and the call that it rejected. */
-const describeObjection = ({ span, reason, call }: Objection, { stuckAt }: HistoryOrder): Violated => {
+const describeObjection = ({ span, reason, call }: Objection, { stuckAt }: HistoryOrder): Violation => {
   const { key, read, event, previous } = span
   const subject = event === undefined ? `the event for the watch on ${key}` : showEvent(event)
   const waiting = stuckAt.filter(({ session }) => session === read.session).slice(0, 1)

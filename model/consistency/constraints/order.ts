@@ -6,7 +6,7 @@ import { partitionHistory } from '../history/partitions.js'
 import type { HistoryOrder } from '../search/history-order.js'
 import { orderHistory } from '../search/history-order.js'
 import type { Verdict } from '../verdict.js'
-import { undecided, unknown } from '../verdict.js'
+import { undecided, inconclusive } from '../verdict.js'
 import { blameResponse, blameSync, blameWatch } from './blame.js'
 import type { SyncScope } from './syncs.js'
 import { syncConstraint } from './syncs.js'
@@ -26,7 +26,7 @@ const QUICK_MOVES = 5
  */
 export const checkOrder = (history: History, maximumMoves: number): Verdict => {
   const watches = watchSpansOf(history)
-  if (watches.verdict.kind === 'Violated') return watches.verdict
+  if (watches.verdict.kind === 'Violation') return watches.verdict
   const search = (scope: SyncScope, moves = maximumMoves): HistoryOrder =>
     orderHistory(history, moves, [syncConstraint(history, scope), watchConstraint(watches)])
   const quickMoves = Math.min(maximumMoves, QUICK_MOVES * history.calls.length)
@@ -54,7 +54,7 @@ export const checkOrder = (history: History, maximumMoves: number): Verdict => {
 
 /** Returns the verdict for a history that is valid only if a deposed leader answered a sync. */
 const ambiguousSync = (stuckAt: HistoryOrder['stuckAt']): Verdict =>
-  unknown(
+  inconclusive(
     `READ-2: a read after a sync misses a write that completed before the sync` +
       ` (${stuckAt.slice(0, 3).map(showCall).join('; ')}). ` +
       'This is a violation unless a deposed leader answered the sync. ' +

@@ -17,7 +17,7 @@ import { firstIndex } from '../lists.js'
 import type { AppliedWrite } from '../placing/replay.js'
 import type { Step } from '../search/constraint.js'
 import type { Verdict } from '../verdict.js'
-import { all, held, unknown, violated } from '../verdict.js'
+import { all, consistent, inconclusive, violated } from '../verdict.js'
 
 /** The lifetime of a watch. */
 export interface WatchSpan {
@@ -61,8 +61,8 @@ export const firstChangesBy = (
 }
 
 /**
- * Returns the spans of all watches. `verdict` is `Violated` if the order within a session shows a violation, and
- * `Unknown` if some watches could not be checked.
+ * Returns the spans of all watches. `verdict` is `Violation` if the order within a session shows a violation, and
+ * `Inconclusive` if some watches could not be checked.
  */
 export const watchSpansOf = (history: History): WatchSpans & { readonly verdict: Verdict } => {
   const found: Found = { history, spans: [], notified: new Map(), excused: eventsOfAbandonedReads(history) }
@@ -70,7 +70,9 @@ export const watchSpansOf = (history: History): WatchSpans & { readonly verdict:
   for (const observations of history.events === undefined ? [] : observationsOf(history).values()) {
     // Without zxids, the events of persistent and one-shot watches cannot be told apart, so skip the session.
     if (observations.some(({ kind }) => kind === 'watching')) {
-      verdicts.push(unknown('persistent watches were not checked. Record the zxid of every response to check them.'))
+      verdicts.push(
+        inconclusive('persistent watches were not checked. Record the zxid of every response to check them.'),
+      )
       continue
     }
     const session: Session = {
@@ -79,8 +81,8 @@ export const watchSpansOf = (history: History): WatchSpans & { readonly verdict:
     }
     for (const observation of observations) {
       const verdict = observe(session, observation)
-      if (verdict.kind === 'Violated') return { ...found, verdict }
-      if (verdict.kind === 'Unknown') verdicts.push(verdict)
+      if (verdict.kind === 'Violation') return { ...found, verdict }
+      if (verdict.kind === 'Inconclusive') verdicts.push(verdict)
     }
     dropWatches(session)
   }
@@ -125,12 +127,12 @@ const observe = (session: Session, observation: Observation): Verdict => {
       return onEvent(session, observation.event)
     case 'reconnected':
       onReconnect(session)
-      return held
+      return consistent
     case 'restored':
       session.isRestoring = false
-      return held
+      return consistent
     case 'watching':
-      return held
+      return consistent
   }
 }
 
@@ -138,7 +140,7 @@ const observe = (session: Session, observation: Observation): Verdict => {
 const onResponse = (session: Session, call: CompletedCall): Verdict => {
   const { active, delivered, notified } = session
   // Client libraries stop delivering events when the program closes the session.
-  if (call.operation.op === 'closeSession' || isMoved(call.outcome.result)) return held
+  if (call.operation.op === 'closeSession' || isMoved(call.outcome.result)) return consistent
   if (session.isRestoring) dropWatches(session)
   session.spare.clear()
   session.lastResponse = call
@@ -153,13 +155,13 @@ const onResponse = (session: Session, call: CompletedCall): Verdict => {
   // The client had received this event, so the read must reflect its change.
   if (lastFired !== undefined && !isWrite(call)) notified.set(call, lastFired)
   const watch = watchSetBy(call)
-  if (watch === undefined) return held
+  if (watch === undefined) return consistent
   const key = watchKey(watch.kind === 'child' ? 'child' : 'data', watch.path)
   // The new read constrains the change more than a restored watch on a missing node does.
   if (active.get(key)?.lastResponse !== undefined) endSpan(session, key, undefined)
   if (!active.has(key)) active.set(key, { read: call, isRestored: false })
   session.dropped.delete(key)
-  return held
+  return consistent
 }
 
 /**
@@ -172,11 +174,11 @@ const onEvent = (session: Session, event: WatchEvent): Verdict => {
   const fired = keys.filter((key) => active.has(key))
   for (const key of fired) endSpan(session, key, event)
   if (fired.length > 1) spare.add(event.path)
-  if (fired.length > 0 || (event.type === 'NodeDeleted' && spare.delete(event.path))) return held
+  if (fired.length > 0 || (event.type === 'NodeDeleted' && spare.delete(event.path))) return consistent
   if (keys.some((key) => dropped.has(key)))
-    return unknown(`${showEvent(event)} was not checked: the history does not show that its watch was restored`)
+    return inconclusive(`${showEvent(event)} was not checked: the history does not show that its watch was restored`)
   return excused.has(event)
-    ? unknown(`${showEvent(event)} was not checked: the read that may have set the watch has no response`)
+    ? inconclusive(`${showEvent(event)} was not checked: the read that may have set the watch has no response`)
     : unwatchedEvent(session, event, keys)
 }
 

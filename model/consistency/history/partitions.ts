@@ -6,8 +6,8 @@
  * compositional.
  */
 import type { SessionId } from '../../../src/service/session.js'
-import type { Operation } from '../../sequential/service.js'
 import type { Call, History } from './history.js'
+import { isSessionOperation } from './history.js'
 import { append, groupBy } from '../lists.js'
 import { makesEphemeral } from './touches.js'
 
@@ -57,8 +57,6 @@ const involvesSessionEnd = ({ operation, outcome }: Call): boolean =>
   operation.op === 'closeSession' ||
   makesEphemeral(operation) ||
   (outcome.kind === 'ok' && outcome.result.error === 'SESSIONEXPIRED')
-
-const isSessionOperation = ({ op }: Operation): boolean => op === 'createSession' || op === 'closeSession'
 
 /** Returns the top-level paths that a call accesses, or `/` if the call depends on the root's children. */
 const keysOf = ({ operation }: Call): readonly string[] => {

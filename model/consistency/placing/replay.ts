@@ -14,7 +14,7 @@ import { mismatch } from '../mismatch.js'
 import type { PlacementResult } from './placing.js'
 import { placeAll } from './placing.js'
 import type { Verdict } from '../verdict.js'
-import { all, held, undecided, violated } from '../verdict.js'
+import { all, consistent, undecided, violated } from '../verdict.js'
 
 interface CommittedWrite {
   readonly zxid: Zxids.Zxid
@@ -30,7 +30,7 @@ export interface AppliedWrite extends CommittedWrite {
 
 /**
  * Checks that every response matches the sequential model at its zxid. The commit log, if present, shows which
- * indeterminate writes took effect. Otherwise a search decides. Returns `Unknown` if the search reaches its limit.
+ * indeterminate writes took effect. Otherwise a search decides. Returns `Inconclusive` if the search reaches its limit.
  * @param maximumMoves the number of search moves allowed beyond one per call
  */
 export const checkResults = (history: History, maximumMoves: number = DEFAULT_MAXIMUM_MOVES): Verdict =>
@@ -63,7 +63,7 @@ const checkCommitted = (history: History): Verdict => {
     if (call !== undefined && isCompleted(call) && !matchesResult(expected, call.outcome.result))
       return mismatch(call, expected)
   }
-  return held
+  return consistent
 }
 
 /**
@@ -114,7 +114,7 @@ const checkBySearch = (history: History, maximumMoves: number): Verdict => {
 const verdictOf = ({ outcome, stuck }: PlacementResult, atLimit: Verdict): Verdict => {
   switch (outcome) {
     case 'solved':
-      return held
+      return consistent
     case 'bound':
       return atLimit
     case 'impossible': {

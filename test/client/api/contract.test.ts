@@ -29,7 +29,7 @@ const real: Backend = (program) => {
 const simulated: Backend = async (program) => {
   const ensemble = createEnsemble({ servers: 1 })
   await ensemble.run(() => program(async (options, chroot = '/app') => ensemble.client({ ...options, chroot })))
-  expect(ensemble.verdict()).not.toMatchObject({ kind: 'Violated' })
+  expect(ensemble.verdict()).not.toMatchObject({ kind: 'Violation' })
 }
 
 const INVALID = 'BADARGUMENTS unsent'

@@ -67,5 +67,5 @@ export const dataResult = (value: number, counter: number, version: number): Res
 })
 
 /** Returns the violated clause, or the kind of verdict if there is no violation. */
-export const clauseOrKind = (verdict: Verdict): string => (verdict.kind === 'Violated' ? verdict.clause : verdict.kind)
+export const clauseOrKind = (verdict: Verdict): string => (verdict.kind === 'Violation' ? verdict.clause : verdict.kind)
 export const verdictOf = (...calls: readonly Call[]): string => clauseOrKind(checkHistory({ calls }))

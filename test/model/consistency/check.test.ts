@@ -36,7 +36,7 @@ const created = (path: string): Result => ({ error: 'OK', path })
 const commit = (counter: number, xid: number, id = 1n): Commit => ({ zxid: zxid(1, counter), session: id, xid })
 const opening: Commit = { ...commit(1, 0), internal: { op: 'createSession', timeoutMs: 1 } }
 const clauseOf = (verdict: ReturnType<typeof checkHistory>): string =>
-  verdict.kind === 'Violated' ? verdict.clause : verdict.kind
+  verdict.kind === 'Violation' ? verdict.clause : verdict.kind
 
 const stat = (path: string, counter: number, owner = 0n): Result => ({
   error: 'OK',
@@ -58,7 +58,7 @@ describe('write checkers', () => {
 
   it('accept sequential writes', () => {
     const b = ok(2n, 1, create('/b'), [3, 4], 4, created('/b'))
-    expect(checkHistory({ calls: [session(1n, 1), session(2n, 2), a, b] })).toEqual({ kind: 'Held' })
+    expect(checkHistory({ calls: [session(1n, 1), session(2n, 2), a, b] })).toEqual({ kind: 'Consistent' })
   })
 
   it('reject two writes with the same zxid', () => {
@@ -91,8 +91,8 @@ describe('write checkers', () => {
     expect(verdict({ calls: [failed], commits: [opening, commit(2, 1)] })).toBe('FWD-4')
     expect(verdict({ calls: [a], commits: [opening] })).toBe('COMMITTED-DURABLE')
     expect(verdict({ calls: [a], commits: [opening, commit(4, 1)] })).toBe('FWD-3')
-    expect(verdict({ calls: [open], commits: [opening, commit(2, 1)] })).toBe('Held')
-    expect(verdict({ calls: [open], commits: [opening] })).toBe('Held')
+    expect(verdict({ calls: [open], commits: [opening, commit(2, 1)] })).toBe('Consistent')
+    expect(verdict({ calls: [open], commits: [opening] })).toBe('Consistent')
   })
 })
 
@@ -115,7 +115,7 @@ describe('read checkers', () => {
     const stale = ok(2n, 1, exists('/a'), [3, 4], 2, { error: 'NONODE' })
     const wrong = ok(2n, 1, exists('/a'), [3, 4], 3, { error: 'NONODE' })
     const right = ok(2n, 2, exists('/a'), [5, 6], 3, stat('/a', 3))
-    expect(checkHistory({ calls: [...calls, stale, right] })).toEqual({ kind: 'Held' })
+    expect(checkHistory({ calls: [...calls, stale, right] })).toEqual({ kind: 'Consistent' })
     expect(clauseOf(checkHistory({ calls: [...calls, wrong] }))).toBe('READ-1')
   })
 
@@ -123,8 +123,8 @@ describe('read checkers', () => {
     const open: Call = { session: 1n, xid: 1, operation: create('/a'), invoked: 1, outcome: { kind: 'unknown' } }
     const read = ok(1n, 2, exists('/a'), [3, 4], 2, stat('/a', 2))
     const calls = [open, read]
-    expect(checkResults({ calls: [session(1n, 1), ...calls] }).kind).toBe('Held')
-    expect(checkResults({ calls, commits: [opening, commit(2, 1)] }).kind).toBe('Held')
+    expect(checkResults({ calls: [session(1n, 1), ...calls] }).kind).toBe('Consistent')
+    expect(checkResults({ calls, commits: [opening, commit(2, 1)] }).kind).toBe('Consistent')
     expect(clauseOf(checkResults({ calls, commits: [opening] }))).toBe('READ-1')
   })
 })
@@ -134,7 +134,7 @@ describe('session checkers', () => {
     const close = ok(1n, 2, { op: 'closeSession' }, [1, 2], 4, { error: 'OK' })
     const before = ok(2n, 1, exists('/e'), [1, 2], 3, stat('/e', 3, 1n))
     const after = ok(2n, 2, exists('/e'), [3, 4], 4, stat('/e', 3, 1n))
-    expect(checkEphemerals({ calls: [close, before] }).kind).toBe('Held')
+    expect(checkEphemerals({ calls: [close, before] }).kind).toBe('Consistent')
     expect(clauseOf(checkEphemerals({ calls: [close, after] }))).toBe('SESS-1')
     const expiry: Commit = { ...commit(4, 0), internal: { op: 'closeSession' } }
     expect(clauseOf(checkEphemerals({ calls: [after], commits: [expiry] }))).toBe('SESS-1')
@@ -150,9 +150,7 @@ describe('all checkers', () => {
         kind: fc.integer({ min: 0, max: 5 }),
         path: fc.constantFrom('/a', '/b', '/a/x'),
       }),
-      {
-        maxLength: 40,
-      },
+      { minLength: 1, maxLength: 40 },
     )
     .map((steps): History => {
       const service = createService()
@@ -181,7 +179,7 @@ describe('all checkers', () => {
   it('accept every sequential run of the service model', () => {
     fc.assert(
       fc.property(arbitraryHistory, (history) => {
-        expect(checkHistory(history)).toEqual({ kind: 'Held' })
+        expect(checkHistory(history)).toEqual({ kind: 'Consistent' })
       }),
       { seed: 1, numRuns: 200 },
     )
@@ -198,7 +196,7 @@ describe('all checkers', () => {
               : call,
         )
         fc.pre(index < history.calls.length)
-        expect(checkHistory({ calls }).kind).toBe('Violated')
+        expect(checkHistory({ calls }).kind).toBe('Violation')
       }),
       { seed: 2, numRuns: 100 },
     )

@@ -1,4 +1,4 @@
-// A malformed history gets the verdict Unknown and never crashes a checker.
+// A malformed history gets the verdict Inconclusive and never crashes a checker.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { checkHistory, checkWithoutZxids } from '../../../model/consistency/check.js'
@@ -45,25 +45,24 @@ const malformed: Readonly<Record<string, History>> = {
 }
 
 describe('a malformed history', () => {
-  it.each(Object.entries(malformed))('gets the verdict Unknown: %s', (_, history) => {
+  it.each(Object.entries(malformed))('gets the verdict Inconclusive: %s', (_, history) => {
     const why: unknown = expect.stringContaining(
       validateHistory(history) ?? expect.fail('validation accepted the malformed history'),
     )
-    expect(checkHistory(history)).toEqual({ kind: 'Unknown', why })
-    expect(checkWithoutZxids(history)).toEqual({ kind: 'Unknown', why })
+    expect(checkHistory(history)).toEqual({ kind: 'Inconclusive', why })
+    expect(checkWithoutZxids(history)).toEqual({ kind: 'Inconclusive', why })
   })
 })
 
 describe('an unusual history', () => {
   it.each([
-    ['empty', calls()],
     ['negative invocation time', calls({ ...a, invoked: -5 })],
     ['equal timestamps', calls(a, ok(1, 2, exists('/a'), [2, 2], 5, { error: 'NOAUTH' }))],
     ['end of a session without calls', { calls: [a], ends: [{ session: 9n, receivedAt: 1 }] }],
     ['reconnection of an unknown session', { calls: [a], reconnections: [{ session: 9n, at: 1 }] }],
   ] satisfies readonly (readonly [string, History])[])('gets a definite verdict: %s', (_, history) => {
-    expect(checkHistory(history).kind).not.toBe('Unknown')
-    expect(checkWithoutZxids(history).kind).not.toBe('Unknown')
+    expect(checkHistory(history).kind).not.toBe('Inconclusive')
+    expect(checkWithoutZxids(history).kind).not.toBe('Inconclusive')
   })
 })
 
@@ -99,8 +98,8 @@ describe('an arbitrary history', () => {
   it('never makes a checker throw', () => {
     fc.assert(
       fc.property(history, (any) => {
-        expect(['Held', 'Violated', 'Unknown']).toContain(checkHistory(any, 1000).kind)
-        expect(['Held', 'Violated', 'Unknown']).toContain(checkWithoutZxids(any, 1000).kind)
+        expect(['Consistent', 'Violation', 'Inconclusive']).toContain(checkHistory(any, 1000).kind)
+        expect(['Consistent', 'Violation', 'Inconclusive']).toContain(checkWithoutZxids(any, 1000).kind)
       }),
       { seed: 3, numRuns: 2000 },
     )

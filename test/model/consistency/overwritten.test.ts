@@ -75,7 +75,7 @@ const draw = (seed: number): readonly Call[] => {
 
 it('finds an overwritten state only in histories that the brute-force checker rejects', () => {
   const histories = Array.from({ length: SEEDS }, (_, seed) => ({ calls: draw(seed) }))
-  const rejected = histories.filter((history) => checkNotOverwritten(history).kind === 'Violated')
+  const rejected = histories.filter((history) => checkNotOverwritten(history).kind === 'Violation')
   const valid = rejected.filter((history) => hasOrder(history, 'nothing'))
   expect(valid.map(({ calls }) => calls.map(showCall))).toEqual([])
   expect(rejected.length).toBeGreaterThan(250)
@@ -143,5 +143,5 @@ it.each<readonly [name: string, steps: readonly Step[]]>([
 ])('accepts %s', (_, steps) => {
   const calls = steps.map(([session, operation, result], xid) => ok(session, xid, operation, [xid, xid], 0, result))
   expect(hasOrder({ calls }, 'nothing')).toBe(true)
-  expect(checkNotOverwritten({ calls }).kind).toBe('Held')
+  expect(checkNotOverwritten({ calls }).kind).toBe('Consistent')
 })

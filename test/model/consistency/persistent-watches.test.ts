@@ -30,12 +30,14 @@ const [first, second] = [event(35, 'NodeDataChanged'), event(55, 'NodeDataChange
 
 describe('persistent watches', () => {
   it('fire once per change, even if several watches match', () => {
-    expect(verdict([created, first, second], watch('/a', false))).toBe('Held')
-    expect(verdict([created, first, second], watch('/a', false), watch('/', true), watch('/a', true))).toBe('Held')
+    expect(verdict([created, first, second], watch('/a', false))).toBe('Consistent')
+    expect(verdict([created, first, second], watch('/a', false), watch('/', true), watch('/a', true))).toBe(
+      'Consistent',
+    )
     expect(
       verdict([created, event(16, 'NodeChildrenChanged', '/'), first, second], watch('/', false), watch('/', true)),
-    ).toBe('Held')
-    expect(verdict([first, second], watch('/a', false, 5))).toBe('Held')
+    ).toBe('Consistent')
+    expect(verdict([first, second], watch('/a', false, 5))).toBe('Consistent')
   })
 
   it('violate SESS-6 if an event is missing, late, duplicated, reordered or spurious', () => {
@@ -49,13 +51,13 @@ describe('persistent watches', () => {
 
   it('survive the removal of a one-shot watch', () => {
     const removed: PersistentWatch = { ...watch('/a', false, 6), at: 45, isRemoved: true, oneShot: 'data' }
-    expect(verdict([created, first, second], watch('/a', false), removed)).toBe('Held')
+    expect(verdict([created, first, second], watch('/a', false), removed)).toBe('Consistent')
     expect(verdict([created, first], watch('/a', false), removed)).toBe('SESS-6')
   })
 
   it('must not fire after removal', () => {
     const removed: PersistentWatch = { ...watch('/a', false, 6), at: 45, isRemoved: true }
-    expect(verdict([created, first], watch('/a', false), removed)).toBe('Held')
+    expect(verdict([created, first], watch('/a', false), removed)).toBe('Consistent')
     expect(verdict([created, first, second], watch('/a', false), removed)).toBe('SESS-6')
   })
 })

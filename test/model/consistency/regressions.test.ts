@@ -28,27 +28,27 @@ describe('checkHistory with a commit log', () => {
   it('enforces real-time order for a write whose outcome is unknown', () => {
     const commits = [sessionCommit(1), sessionCommit(2), commit(2, 1, 3), commit(1, 1, 4)]
     expect(check({ calls: [a, pending(2, 1, create('/b'), 5)], commits })).toBe('WRITE-LINEARIZABLE')
-    expect(check({ calls: [a, pending(2, 1, create('/b'), 1.5)], commits })).toBe('Held')
+    expect(check({ calls: [a, pending(2, 1, create('/b'), 1.5)], commits })).toBe('Consistent')
   })
 
   it('accepts a response whose zxid is higher than that of the commit, as can happen while a sync is pending', () => {
     const commits = [sessionCommit(1), sessionCommit(2), commit(1, 1, 3), commit(1, 2, 5)]
     const late = ok(1, 1, create('/a'), [1, 4], 5, createResult('/a'))
     const own = ok(1, 2, create('/b'), [2, 5], 5, createResult('/b'))
-    expect(check({ calls: [late, own], commits })).toBe('Held')
+    expect(check({ calls: [late, own], commits })).toBe('Consistent')
   })
 
   it('rejects a read that observes a later write of its own session, even if the write has an unknown outcome', () => {
     const commits = [sessionCommit(1), sessionCommit(2), commit(1, 2, 4)]
     const read = (counter: number): Call => ok(1, 1, exists('/a'), [1, 5], counter, NONODE)
     expect(check({ calls: [read(4), pending(1, 2, create('/b'), 2)], commits })).toBe('SESS-5')
-    expect(check({ calls: [read(3), pending(1, 2, create('/b'), 2)], commits })).toBe('Held')
+    expect(check({ calls: [read(3), pending(1, 2, create('/b'), 2)], commits })).toBe('Consistent')
   })
 
   it('does not confuse a createSession commit with a request that has the same xid', () => {
     const creation: Commit = { ...sessionCommit(3), xid: 1 }
     const calls = [ok(1, 1, exists('/a'), [1, 2], 3, NONODE), pending(3, 1, create('/b'), 3)]
-    expect(check({ calls, commits: [sessionCommit(1), creation] })).toBe('Held')
+    expect(check({ calls, commits: [sessionCommit(1), creation] })).toBe('Consistent')
   })
 
   it('detects a lost write in a history that includes createSession', () => {
@@ -72,8 +72,8 @@ describe('checkHistory with a commit log', () => {
 describe('checkHistory without a commit log', () => {
   it('accepts a read followed by a failed write if both responses carry the same zxid', () => {
     const read = ok(1, 1, exists('/a'), [1, 2], 5, NONODE)
-    expect(verdictOf(read, ok(1, 2, set(1), [3, 4], 5, NONODE))).toBe('Held')
-    expect(verdictOf(read, ok(2, 1, set(1), [3, 4], 5, NONODE))).toBe('Held')
+    expect(verdictOf(read, ok(1, 2, set(1), [3, 4], 5, NONODE))).toBe('Consistent')
+    expect(verdictOf(read, ok(2, 1, set(1), [3, 4], 5, NONODE))).toBe('Consistent')
     expect(verdictOf(read, ok(2, 1, set(1), [3, 4], 4, NONODE))).toBe('OSC')
   })
 
@@ -87,7 +87,7 @@ describe('checkHistory without a commit log', () => {
     const history = { calls: [...calls, children(6, ['e'])], ends }
     expect(hasOrder(history, 'zxids')).toBe(false)
     expect(check(history)).toBe('SESS-1')
-    expect(check({ calls: [...calls, children(5, ['e'])], ends })).toBe('Held')
+    expect(check({ calls: [...calls, children(5, ['e'])], ends })).toBe('Consistent')
     // The two writes have consecutive zxids, so the session cannot have expired between them.
     expect(check({ calls: [...calls, children(7, [])], ends })).toBe('SESS-1')
   })
@@ -99,7 +99,7 @@ describe('checkHistory with watch events', () => {
   const owned = ok(1, 1, create('/a', 1), [1, 2], 5, createResult('/a'))
 
   it('accepts a NodeDeleted event caused by an unrecorded session expiry', () => {
-    expect(check({ calls: [owned, watchedRead], events: [gone] })).toBe('Held')
+    expect(check({ calls: [owned, watchedRead], events: [gone] })).toBe('Consistent')
     expect(check({ calls: [owned, watchedRead], events: [{ ...gone, path: '/b' }] })).toBe('SESS-6')
   })
 
@@ -114,8 +114,8 @@ describe('checkHistory with watch events', () => {
     ]
     const set6: WatchEvent = { session: 2n, type: 'NodeDataChanged', path: '/a', receivedAt: 5 }
     const created7: WatchEvent = { session: 2n, type: 'NodeCreated', path: '/b', receivedAt: 6 }
-    expect(check({ calls, events: [set6, created7] })).toBe('Held')
-    expect(check({ calls, events: [set6] })).toBe('Held')
+    expect(check({ calls, events: [set6, created7] })).toBe('Consistent')
+    expect(check({ calls, events: [set6] })).toBe('Consistent')
     expect(check({ calls, events: [created7, { ...set6, receivedAt: 7 }] })).toBe('SESS-6')
     expect(check({ calls, events: [created7] })).toBe('SESS-6')
   })
@@ -124,6 +124,6 @@ describe('checkHistory with watch events', () => {
 describe('checkWithoutZxids', () => {
   it('accepts a sequential history even if it has more requests than the search has steps', () => {
     const calls = Array.from({ length: 300 }, (_, index) => ok(1, index, exists('/a'), [index, index], 0, NONODE))
-    expect(checkWithoutZxids({ calls }, 10).kind).toBe('Held')
+    expect(checkWithoutZxids({ calls }, 10).kind).toBe('Consistent')
   })
 })

@@ -38,8 +38,8 @@ describe('checkHistory on thousands of operations', () => {
 
   it('accepts a valid history with and without a commit log', () => {
     expect(countResponses(history)).toBeGreaterThan(4_000)
-    expect(checkHistory(history)).toEqual({ kind: 'Held' })
-    expect(checkHistory(withoutCommits(history))).toEqual({ kind: 'Held' })
+    expect(checkHistory(history)).toEqual({ kind: 'Consistent' })
+    expect(checkHistory(withoutCommits(history))).toEqual({ kind: 'Consistent' })
   })
 
   it('takes about one search step per operation', () => {
@@ -52,8 +52,8 @@ describe('checkHistory on thousands of operations', () => {
     const wrong = (call: Call): Call =>
       call === victim ? { ...victim, outcome: { ...victim.outcome, result: { error: 'NOAUTH' } } } : call
     const calls = history.calls.map(wrong)
-    expect(checkHistory({ ...history, calls })).toMatchObject({ kind: 'Violated', clause: 'READ-1' })
-    expect(checkHistory({ calls })).toMatchObject({ kind: 'Violated', clause: 'READ-1' })
+    expect(checkHistory({ ...history, calls })).toMatchObject({ kind: 'Violation', clause: 'READ-1' })
+    expect(checkHistory({ calls })).toMatchObject({ kind: 'Violation', clause: 'READ-1' })
   })
 })
 

@@ -1,6 +1,7 @@
 // Runs the checkers on simulated histories, and compares their verdicts on mutated histories.
 import { describe, expect, it } from 'vitest'
 import { checkHistory, checkWithoutZxids, checkWithSomeZxids } from '../../../model/consistency/check.js'
+import { checkEvidence } from '../../../model/consistency/checkers/evidence.js'
 import type { History } from '../../../model/consistency/history/history.js'
 import { hasZxid, isCompleted, isWrite, showCall } from '../../../model/consistency/history/history.js'
 import { withCommitZxids } from '../../../model/consistency/history/positions.js'
@@ -31,11 +32,11 @@ const damaged = (seed: number): History => damage(makeRandom(-seed), small(seed)
 /** Formats a verdict, including the calls that a violation involves. */
 const showVerdict = (verdict: Verdict): string => {
   switch (verdict.kind) {
-    case 'Held':
-      return 'Held'
-    case 'Unknown':
-      return `Unknown: ${verdict.why}`
-    case 'Violated':
+    case 'Consistent':
+      return 'Consistent'
+    case 'Inconclusive':
+      return `Inconclusive: ${verdict.why}`
+    case 'Violation':
       return [`${verdict.clause}: ${verdict.what}`, ...verdict.calls.map(showCall)].join('\n')
   }
 }
@@ -50,16 +51,16 @@ describe('a valid history', () => {
   it('is accepted with and without a commit log', () => {
     for (const seed of seeds(100)) {
       const history = simulate(makeRandom(seed), { ...SIZES, sessions: 2 + (seed % 4) })
-      expect(showVerdict(checkHistory(history)), `seed ${seed}`).toBe('Held')
-      expect(showVerdict(checkHistory(callsOf(history))), `seed ${seed}, without commits`).toBe('Held')
+      expect(showVerdict(checkHistory(history)), `seed ${seed}`).toBe('Consistent')
+      expect(showVerdict(checkHistory(callsOf(history))), `seed ${seed}, without commits`).toBe('Consistent')
       const { commits: _, ...withWatches } = history
-      expect(checkHistory(withWatches).kind, `seed ${seed}, watches without commits`).not.toBe('Violated')
+      expect(checkHistory(withWatches).kind, `seed ${seed}, watches without commits`).not.toBe('Violation')
     }
   })
 
   it('is accepted without zxids if it is small', () => {
     for (const seed of seeds(200))
-      expect(showVerdict(checkWithoutZxids(callsOf(small(seed)))), `seed ${seed}`).toBe('Held')
+      expect(checkWithoutZxids(callsOf(small(seed))), `seed ${seed}`).toEqual(checkEvidence(small(seed)))
   })
 })
 
@@ -72,10 +73,10 @@ describe('a mutated history', () => {
       const placed = checkHistory(callsOf(history))
       const ordered = checkWithoutZxids(callsOf(history))
       const message = `seed ${seed}\n${showVerdict(committed)}\n${showVerdict(placed)}\n${showVerdict(ordered)}`
-      if (committed.kind === 'Held') expect(placed.kind, message).not.toBe('Violated')
-      if (placed.kind === 'Held') expect(ordered.kind, message).not.toBe('Violated')
+      if (committed.kind === 'Consistent') expect(placed.kind, message).not.toBe('Violation')
+      if (placed.kind === 'Consistent') expect(ordered.kind, message).not.toBe('Violation')
       for (const [name, { kind }] of Object.entries({ committed, placed, ordered }))
-        if (kind === 'Violated' && (name === 'committed' || name === 'placed' || name === 'ordered')) counts[name] += 1
+        if (kind === 'Violation' && (name === 'committed' || name === 'placed' || name === 'ordered')) counts[name] += 1
     }
     // With less information, the checkers detect fewer violations.
     expect(counts).toMatchInlineSnapshot(`
@@ -97,17 +98,17 @@ describe('checkWithSomeZxids, given every zxid', () => {
       })
       // The search treats zxid 0 as a missing zxid.
       .filter(({ calls }) => calls.filter(isCompleted).filter(isWrite).every(hasZxid))
-      .filter((history) => checkHistory(history).kind === 'Violated')
+      .filter((history) => checkHistory(history).kind === 'Violation')
     expect(refuted.length).toBeGreaterThan(20)
     for (const history of refuted)
-      expect(checkWithSomeZxids(history).kind, showVerdict(checkHistory(history))).toBe('Violated')
+      expect(checkWithSomeZxids(history).kind, showVerdict(checkHistory(history))).toBe('Violation')
   })
 })
 
 describe('the search without zxids', () => {
-  it('returns Unknown when it exhausts its budget', () => {
+  it('returns Inconclusive when it exhausts its budget', () => {
     const history = callsOf(large({ ...SHAPE, operations: 2000, parents: 1, children: 1, losses: 100 }))
-    expect(checkWithoutZxids(history, 0)).toMatchObject({ kind: 'Unknown' })
-    expect(checkHistory(history, 0)).toMatchObject({ kind: 'Unknown' })
+    expect(checkWithoutZxids(history, 0)).toMatchObject({ kind: 'Inconclusive' })
+    expect(checkHistory(history, 0)).toMatchObject({ kind: 'Inconclusive' })
   })
 })

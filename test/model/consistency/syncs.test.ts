@@ -17,28 +17,28 @@ const verdict = (...syncs: readonly Sync[]): string => clauseOrKind(checkHistory
 
 describe('a sync', () => {
   it('must observe every previously acknowledged write', () => {
-    expect(verdict(sync(5, 1, 6))).toBe('Held')
+    expect(verdict(sync(5, 1, 6))).toBe('Consistent')
     expect(verdict(sync(5, 1, 5))).toBe('READ-2')
   })
 
   it('may miss a concurrent write', () => {
-    expect(verdict(sync(3.5, 1, 5))).toBe('Held')
+    expect(verdict(sync(3.5, 1, 5))).toBe('Consistent')
     expect(verdict(sync(2.5, 1, 4))).toBe('READ-2')
   })
 
   it('may miss writes of later epochs, because a deposed leader can serve it', () => {
-    expect(verdict(sync(5, 0, 9))).toBe('Held')
+    expect(verdict(sync(5, 0, 9))).toBe('Consistent')
   })
 
   it('prevents later reads from observing an older state', () => {
     const read = (counter: number) => ok(2, 2, exists('/a'), [6, 7], counter, statResult(counter, counter - 5))
     const verdictAfterSync = (counter: number) =>
       clauseOrKind(checkHistory({ calls: [write, later, read(counter)], syncs: [sync(2.5, 1, 6)] }))
-    expect(verdictAfterSync(6)).toBe('Held')
+    expect(verdictAfterSync(6)).toBe('Consistent')
     expect(verdictAfterSync(5)).toBe('READ-2')
   })
 
-  it('gets the verdict Unknown if its invocation time is NaN', () => {
-    expect(verdict(sync(NaN, 1, 6))).toBe('Unknown')
+  it('gets the verdict Inconclusive if its invocation time is NaN', () => {
+    expect(verdict(sync(NaN, 1, 6))).toBe('Inconclusive')
   })
 })

@@ -29,7 +29,7 @@ describe('write checkers', () => {
   const commits = [sessionCommit(1), sessionCommit(2), commit(1, 1, 5), commit(1, 2, 6)]
 
   it('detect the loss of an acknowledged write', () => {
-    expect(clauseOrKind(checkHistory({ calls: [a, one], commits }))).toBe('Held')
+    expect(clauseOrKind(checkHistory({ calls: [a, one], commits }))).toBe('Consistent')
     expect(clauseOrKind(checkHistory({ calls: [a, one], commits: commits.slice(0, 3) }))).toBe('COMMITTED-DURABLE')
     // Without a commit log, a later read reveals the loss, even if some writes have an unknown outcome.
     const later = ok(2, 1, exists('/a'), [5, 6], 7, statResult(5, 0))
@@ -37,13 +37,13 @@ describe('write checkers', () => {
     expect(
       verdictOf(a, one, pending(3, 1, set(2), 2), pending(3, 2, { op: 'delete', path: '/a', version: -1 }, 2), later),
     ).toBe('COMMITTED-DURABLE')
-    expect(verdictOf(a, one, ok(2, 1, exists('/a'), [3.5, 6], 5, statResult(5, 0)))).toBe('Held')
+    expect(verdictOf(a, one, ok(2, 1, exists('/a'), [3.5, 6], 5, statResult(5, 0)))).toBe('Consistent')
   })
 
   it('detect a write that executes twice', () => {
     expect(verdictOf(a, ok(1, 2, set(1), [3, 4], 7, statResult(7, 2)))).toBe('WRITE-LINEARIZABLE')
     const lost = pending(1, 2, set(1), 3)
-    expect(verdictOf(a, lost, ok(2, 1, get, [5, 6], 6, dataResult(1, 6, 1)))).toBe('Held')
+    expect(verdictOf(a, lost, ok(2, 1, get, [5, 6], 6, dataResult(1, 6, 1)))).toBe('Consistent')
     expect(verdictOf(a, lost, ok(2, 1, get, [5, 6], 7, dataResult(1, 7, 2)))).toBe('INTEGRITY')
     expect(clauseOrKind(checkHistory({ calls: [a, lost], commits: [...commits, commit(1, 2, 7)] }))).toBe('FWD-4')
   })
@@ -77,7 +77,7 @@ describe('write checkers', () => {
   it('detect a response that skips an earlier request on the same connection', () => {
     const calls = [a, pending(1, 2, set(1), 3), ok(1, 3, exists('/b'), [5, 6], 5, NONODE)]
     expect(clauseOrKind(checkHistory({ calls, reconnections: [] }))).toBe('SESS-5')
-    expect(clauseOrKind(checkHistory({ calls, reconnections: [{ session: 1n, at: 4 }] }))).toBe('Held')
+    expect(clauseOrKind(checkHistory({ calls, reconnections: [{ session: 1n, at: 4 }] }))).toBe('Consistent')
   })
 
   it('detect a failed write that took effect', () => {
@@ -97,16 +97,16 @@ describe('writes of unknown outcome', () => {
         ok(1, 2, exists('/a'), [9, 10], 5, statResult(5, 0)),
         ok(1, 3, get, [11, 12], 9, dataResult(1, 9, 1)),
       ),
-    ).toBe('Held')
-    expect(verdictOf(a, lost, ok(1, 2, exists('/a'), [9, 10], 9, statResult(5, 0)))).toBe('Held')
+    ).toBe('Consistent')
+    expect(verdictOf(a, lost, ok(1, 2, exists('/a'), [9, 10], 9, statResult(5, 0)))).toBe('Consistent')
   })
 
   it('cannot take effect twice, before they are invoked, or after a later write of the same session', () => {
-    expect(verdictOf(a, ok(1, 2, get, [3, 4], 6, dataResult(1, 6, 1)), { ...lost, invoked: 5 })).not.toBe('Held')
+    expect(verdictOf(a, ok(1, 2, get, [3, 4], 6, dataResult(1, 6, 1)), { ...lost, invoked: 5 })).not.toBe('Consistent')
     const next = ok(2, 2, exists('/b'), [5, 6], 5, NONODE)
     const write = ok(2, 3, create('/b'), [7, 8], 7, createResult('/b'))
-    expect(verdictOf(a, lost, next, write, ok(1, 2, get, [9, 10], 6, dataResult(1, 6, 1)))).toBe('Held')
-    expect(verdictOf(a, lost, next, write, ok(1, 2, get, [9, 10], 9, dataResult(1, 8, 1)))).not.toBe('Held')
+    expect(verdictOf(a, lost, next, write, ok(1, 2, get, [9, 10], 6, dataResult(1, 6, 1)))).toBe('Consistent')
+    expect(verdictOf(a, lost, next, write, ok(1, 2, get, [9, 10], 9, dataResult(1, 8, 1)))).not.toBe('Consistent')
     expect(
       verdictOf(
         a,
@@ -114,14 +114,14 @@ describe('writes of unknown outcome', () => {
         ok(1, 2, get, [9, 10], 6, dataResult(1, 6, 1)),
         ok(1, 3, get, [11, 12], 8, dataResult(1, 8, 1)),
       ),
-    ).not.toBe('Held')
+    ).not.toBe('Consistent')
   })
 })
 
 describe('read checkers', () => {
   it('let a read miss a write of another session, but not a write of its own session', () => {
     expect(verdictOf(a, one, ok(1, 3, exists('/a'), [5, 6], 5, statResult(5, 0)))).toBe('SESS-3')
-    expect(verdictOf(a, one, ok(2, 1, exists('/a'), [5, 6], 5, statResult(5, 0)))).toBe('Held')
+    expect(verdictOf(a, one, ok(2, 1, exists('/a'), [5, 6], 5, statResult(5, 0)))).toBe('Consistent')
   })
 
   it('detect a value that was never written', () => {
@@ -156,7 +156,7 @@ describe('read checkers', () => {
         ok(2, 1, get, [5, 6], 0, dataResult(1, 0, 1)),
         ok(2, 2, exists('/a'), [7, 8], 0, statResult(0, 1)),
       ),
-    ).toBe('Held')
+    ).toBe('Consistent')
     expect(verdict(a, one, ok(1, 3, exists('/a'), [5, 6], 0, statResult(0, 0)))).toBe('OSC')
     expect(verdict(a, one, ok(2, 1, get, [5, 6], 0, dataResult(9, 0, 1)))).toBe('OSC')
     expect(
@@ -191,12 +191,12 @@ describe('ephemeral nodes', () => {
       clauseOrKind(
         checkHistory({ calls: [own, ok(2, 1, create('/b'), [3, 4], 6, createResult('/b')), seen(6, 12)], ends }),
       ),
-    ).toBe('Held')
+    ).toBe('Consistent')
   })
 
   it('may disappear because of an unrecorded session expiry, but not if the session writes again afterwards', () => {
     const gone = ok(2, 1, exists('/a'), [5, 6], 7, NONODE)
-    expect(verdictOf(own, gone)).toBe('Held')
+    expect(verdictOf(own, gone)).toBe('Consistent')
     expect(verdictOf(own, gone, ok(1, 2, create('/b'), [7, 8], 8, createResult('/b')))).toBe('READ-1')
   })
 })
@@ -217,9 +217,9 @@ describe('watch checker', () => {
     more: Partial<History> = {},
   ): string => clauseOrKind(checkHistory({ calls, events, ...more }))
 
-  it('accepts a timely event', () => expect(verdict([event(5)])).toBe('Held'))
+  it('accepts a timely event', () => expect(verdict([event(5)])).toBe('Consistent'))
   it('allows an event to be missing as long as the session has not observed the change', () =>
-    expect(verdict([], [watch, create5])).toBe('Held'))
+    expect(verdict([], [watch, create5])).toBe('Consistent'))
   it('rejects a late event', () => expect(verdict([event(8)])).toBe('SESS-6'))
   it('detects a missing event', () => expect(verdict([])).toBe('SESS-6'))
   it('rejects a duplicate event', () => expect(verdict([event(5), event(5.5)])).toBe('SESS-6'))
@@ -229,19 +229,19 @@ describe('watch checker', () => {
   it('rejects an event that precedes the triggering write', () => expect(verdict([event(2.5)])).toBe('OSC'))
   it('discards watches that are not restored after a reconnection', () => {
     const gone = { reconnections: [{ session: 2n, at: 2.5 }] }
-    expect(verdict([], [watch, create5, later], gone)).toBe('Held')
+    expect(verdict([], [watch, create5, later], gone)).toBe('Consistent')
     expect(verdict([event(5)], [watch, create5, later], gone)).toBe('SESS-6')
   })
   it('requires restored watches to report missed changes', () => {
     const reconnected = (counter: number): Partial<History> => ({
       reconnections: [{ session: 2n, at: 4.5, restored: { at: 5.5, zxid: zxid(1, counter) } }],
     })
-    expect(verdict([event(5)], [watch, create5, later], reconnected(5))).toBe('Held')
+    expect(verdict([event(5)], [watch, create5, later], reconnected(5))).toBe('Consistent')
     expect(verdict([event(5, 'NodeDataChanged')], [watch, create5, later], reconnected(5))).toBe('SESS-6')
     const change = ok(1, 2, set(1), [4.1, 4.2], 6, statResult(6, 1))
     const data = ok(2, 1, exists('/a', true), [4.05, 4.06], 5, statResult(5, 0))
     expect(verdict([], [create5, data, change], reconnected(6))).toBe('SESS-6')
-    expect(verdict([event(5, 'NodeDataChanged')], [create5, data, change], reconnected(6))).toBe('Held')
+    expect(verdict([event(5, 'NodeDataChanged')], [create5, data, change], reconnected(6))).toBe('Consistent')
     expect(verdict([event(5)], [create5, data, change], reconnected(6))).toBe('SESS-6')
   })
   it('accepts watches that are restored only on the second reconnection', () => {
@@ -251,7 +251,7 @@ describe('watch checker', () => {
         { session: 2n, at: 4.5, restored: { at: 5.5, zxid: zxid(1, 5) } },
       ],
     }
-    expect(verdict([event(5)], [watch, create5, later], reconnected)).toBe('Held')
+    expect(verdict([event(5)], [watch, create5, later], reconnected)).toBe('Consistent')
   })
   it('rejects a watch event if no watch was set, even when a later connection restores watches', () => {
     const reconnected = {
@@ -268,10 +268,10 @@ describe('watch checker', () => {
     const lost = pending(1, 2, { op: 'delete', path: '/a', version: -1 }, 3)
     const awaited = ok(1, 3, exists('/a', true), [4, 5], 7, NONODE)
     const close = ok(1, 4, { op: 'closeSession' }, [6, 7], 8, { error: 'OK' })
-    expect(verdict([], [owned, lost, awaited, close])).toBe('Held')
+    expect(verdict([], [owned, lost, awaited, close])).toBe('Consistent')
   })
   it('accepts an event that a write of unknown outcome could have triggered', () => {
-    expect(verdict([event(5)], [watch, pending(1, 1, create('/a'), 3)])).toBe('Held')
+    expect(verdict([event(5)], [watch, pending(1, 1, create('/a'), 3)])).toBe('Consistent')
     expect(verdict([event(5)], [watch, pending(1, 1, create('/a'), 6)])).toBe('SESS-6')
     expect(verdict([event(5)], [watch, pending(1, 1, create('/b'), 3)])).toBe('SESS-6')
   })

@@ -38,16 +38,16 @@ const showHistory = ({ calls, events = [] }: History): string =>
 
 describe('checkWatches', () => {
   it('agrees with the naive checker', () => {
-    const counts = { Held: 0, Violated: 0 }
+    const counts = { Consistent: 0, Violation: 0 }
     for (let seed = 0; seed < SEEDS; seed += 1) {
       const history = draw(seed)
-      const expected = hasValidEvents(history) ? 'Held' : 'Violated'
+      const expected = hasValidEvents(history) ? 'Consistent' : 'Violation'
       const verdict = checkWatches(history)
-      const reason = verdict.kind === 'Violated' ? verdict.what : ''
+      const reason = verdict.kind === 'Violation' ? verdict.what : ''
       expect(verdict.kind, `seed ${seed}: ${reason}\n${showHistory(history)}`).toBe(expected)
       counts[expected] += 1
     }
-    expect(counts.Held).toBeGreaterThan(200)
-    expect(counts.Violated).toBeGreaterThan(200)
+    expect(counts.Consistent).toBeGreaterThan(200)
+    expect(counts.Violation).toBeGreaterThan(200)
   })
 })

@@ -101,7 +101,7 @@ describe('watch fuzzing', () => {
     const found = find(program, 40)
     expect(found?.run.violation?.clause).toBe('SESS-6')
     const verdict = found === undefined ? undefined : checkWatches(found.run.world.history())
-    expect(verdict).toMatchObject({ kind: 'Violated', clause: 'SESS-6' })
+    expect(verdict).toMatchObject({ kind: 'Violation', clause: 'SESS-6' })
   })
 })
 
@@ -111,7 +111,7 @@ describe('the real servers', () => {
     for (let index = 0; index < 80; index += 1) {
       const { run } = campaign.next()
       expect(run.violation).toBeUndefined()
-      expect(checkWatches(run.world.history())).toEqual({ kind: 'Held' })
+      expect(checkWatches(run.world.history())).toEqual({ kind: 'Consistent' })
     }
     expect(campaign.reached().probes.get(probes.watchFired)).toBeGreaterThan(100)
     expect(campaign.reached().probes.get(probes.watchesRestored)).toBeGreaterThan(10)

@@ -33,7 +33,7 @@ const leavesNoOrphan = (lookup: Lookup) =>
       await ensemble.inject(faults)
       return Promise.all([1, 2].map(() => join(ensemble.client(), lookup)))
     })
-    return owned.every(({ length }) => length <= 1) && ensemble.verdict().kind === 'Held'
+    return owned.every(({ length }) => length <= 1) && ensemble.verdict().kind === 'Consistent'
   })
 
 it.each(['none', 'withoutSync'] as const)(

@@ -35,7 +35,7 @@ it('serves watches, SHA-1 digests and the real time, beside a simulated client',
   await expect(client.get('/secret')).rejects.toMatchObject({ code: 'NOAUTH' })
   await client.addAuth('digest', 'user:secret')
   expect((await client.get('/secret')).stat.ctimeMs).toBeGreaterThanOrEqual(startMs)
-  expect(ensemble.verdict().kind).toBe('Unknown')
+  expect(ensemble.verdict().kind).toBe('Inconclusive')
 })
 
 it('injects faults into a client on a socket, and reports them when the program fails', async () => {

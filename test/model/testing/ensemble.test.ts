@@ -25,7 +25,7 @@ const withClient = async <A>(
 ): Promise<A> => {
   const ensemble = createEnsemble(options)
   const result = await ensemble.run(() => program(ensemble.client(), ensemble))
-  expect(ensemble.verdict()).toEqual({ kind: 'Held' })
+  expect(ensemble.verdict()).toEqual({ kind: 'Consistent' })
   return result
 }
 
@@ -190,7 +190,7 @@ describe('fault injection', () => {
         }
         expect(ensemble.leader()).not.toBe(leader)
       })
-      expect(ensemble.verdict()).toEqual({ kind: 'Held' })
+      expect(ensemble.verdict()).toEqual({ kind: 'Consistent' })
     }
   })
 
@@ -304,7 +304,7 @@ describe('the ensemble', () => {
       await ensemble.sleep(5000)
       expect(await settled(ensemble.client().create('/after'))).toBe('done')
     })
-    expect(ensemble.verdict(), ensemble.summary()).toEqual({ kind: 'Held' })
+    expect(ensemble.verdict(), ensemble.summary()).toEqual({ kind: 'Consistent' })
   })
 })
 
@@ -372,7 +372,7 @@ describe('a run', () => {
     const holds = fc.asyncProperty(fc.nat(), fc.boolean(), faults, async (seed, codecs, steps) => {
       const { ensemble, seen } = await runWorkload(seed, codecs, steps)
       expect(seen.length).toBeGreaterThan(0)
-      expect(ensemble.verdict(), ensemble.summary()).toEqual({ kind: 'Held' })
+      expect(ensemble.verdict(), ensemble.summary()).toEqual({ kind: 'Consistent' })
     })
     await fc.assert(holds, { seed: 1, numRuns: 15 })
   })
@@ -473,7 +473,7 @@ describe("the ensemble's checks", () => {
       await client.create('/a', '', { acl: READ_ONLY })
       expect(await settled(client.set('/a', ''))).toBe('NOAUTH /a')
     })
-    expect(ensemble.verdict().kind).not.toBe('Violated')
+    expect(ensemble.verdict().kind).not.toBe('Violation')
   })
 
   it('do not report an expired TTL node as a violation', async () => {
@@ -483,7 +483,7 @@ describe("the ensemble's checks", () => {
       await client.create('/a', '', { ttlMs: 100 })
       while ((await client.exists('/a')) !== undefined) await ensemble.sleep(10_000)
     })
-    expect(ensemble.verdict().kind).not.toBe('Violated')
+    expect(ensemble.verdict().kind).not.toBe('Violation')
   })
 
   it('detect a wrong response', async () => {
@@ -493,7 +493,7 @@ describe("the ensemble's checks", () => {
       await client.create('/a', 'x')
       await client.get('/a')
     })
-    expect(ensemble.verdict().kind).toBe('Violated')
+    expect(ensemble.verdict().kind).toBe('Violation')
   })
 
   it.each([false, true])('detect a missing watch event (after a reconnection: %s)', async (isLost) => {
@@ -506,7 +506,7 @@ describe("the ensemble's checks", () => {
       await client.sync()
       await client.exists('/a')
     })
-    expect(ensemble.verdict()).toMatchObject({ kind: 'Violated', clause: 'SESS-6' })
+    expect(ensemble.verdict()).toMatchObject({ kind: 'Violation', clause: 'SESS-6' })
   })
 
   it('stop the run when a server violates an invariant', async () => {
@@ -524,6 +524,6 @@ describe("the ensemble's checks", () => {
     const [headline, ...narrative] = message.split('\n')
     expect(headline).toContain('LEADERSHIP')
     expect(narrative).toContainEqual(expect.stringContaining('FAULT'))
-    expect(ensemble.verdict().kind).toBe('Violated')
+    expect(ensemble.verdict().kind).toBe('Violation')
   })
 })

@@ -15,7 +15,7 @@ const check = async (program: Program, sizes: readonly number[] = [1, 3, 3, 3]):
       await client.sync()
       await program(ensemble, client, other)
     })
-    expect(ensemble.verdict()).toEqual({ kind: 'Held' })
+    expect(ensemble.verdict()).toEqual({ kind: 'Consistent' })
   }
 }
 

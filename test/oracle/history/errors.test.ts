@@ -67,7 +67,7 @@ it('rejects an error that the server had no reason to return, if the history was
     const reading = createParsedHistory('wire')
     for (const [index, line] of [...created, ...call('a', 2, set, { error }, '1:2')].entries())
       readText(reading, index, line)
-    return checkHistory(historyOf(reading)).kind !== 'Violated'
+    return checkHistory(historyOf(reading)).kind !== 'Violation'
   })
   expect(accepted).toEqual(['SESSIONMOVED'])
 })

@@ -27,7 +27,8 @@ describe.each(['1:2', undefined])('with zxid %s', (zxid) => {
 
   it('accepts a repeated close', () => {
     const close = { op: 'closeSession' }
-    expect(outcomeOf(call('a', 1, close, {}, zxid), call('a', 2, close, {}))).toBe('Consistent')
+    const created = call('a', 1, create, {}, '1:1')
+    expect(outcomeOf(created, call('a', 2, close, {}, zxid), call('a', 3, close, {}))).toBe('Consistent')
   })
 })
 
