@@ -8,16 +8,20 @@ import { checkNotOverwritten } from './checkers/overwritten.js'
 import type { Call, History } from './history/history.js'
 import { hasZxid, isCompleted } from './history/history.js'
 import { validateHistory } from './history/malformed.js'
+import { checkExactOrder } from './constraints/exact-order.js'
 import { checkOrder } from './constraints/order.js'
 import { withoutZxids, withZxidFromStat } from './history/stats.js'
 import { checkPositions } from './checkers/reads.js'
-import { checkResults, DEFAULT_MAXIMUM_MOVES } from './placing/replay.js'
+import { checkReplay } from './checkers/replay.js'
 import { checkEphemerals } from './checkers/sessions.js'
 import type { Verdict } from './verdict.js'
 import { all, inconclusive } from './verdict.js'
 import { checkSyncs } from './checkers/syncs.js'
 import { checkWatches } from './checkers/watches.js'
 import { checkWriteOrder } from './checkers/writes.js'
+
+/** The default move limit, which allows a few seconds of search. */
+export const DEFAULT_MAXIMUM_MOVES = 20_000
 
 /**
  * Checks a client history for linearizable writes, ordered sequential consistency (OSC) of reads, and the guarantees of
@@ -45,7 +49,8 @@ export const checkGuarantees = (history: History, maximumMoves: number = DEFAULT
     checkEphemerals(history),
     checkWatches(history),
   ])
-  return direct.kind === 'Violation' ? direct : all([direct, checkResults(history, maximumMoves)])
+  if (direct.kind === 'Violation') return direct
+  return all([direct, history.commits === undefined ? checkExactOrder(history, maximumMoves) : checkReplay(history)])
 }
 
 const malformed = (flaw: string): Verdict => inconclusive(`the history is malformed: ${flaw}`)

@@ -35,7 +35,7 @@ const unmodelledIn = (operation: Operation | MultiOperation): readonly string[] 
   return 'acl' in operation && operation.acl?.map(showAcl).join() !== OPEN.map(showAcl).join() ? ['ACLs'] : []
 }
 
-/** Checks the history. A violation becomes `Inconclusive` if the program used a feature that the checker does not model. */
+/** Checks the history. A violation becomes `Inconclusive` if the program used a feature that is not modelled. */
 export const verdictOf = (history: History): Verdict => {
   const verdict = checkHistory(history)
   if (verdict.kind !== 'Violation') return verdict

@@ -2,11 +2,15 @@
  * Checks a client history against the consistency model.
  * The history parser (reader.ts) supplies `reading`. A move is one step of the search for a valid order of writes.
  */
-import { checkHistory, checkWithSomeZxids, withoutHeaderZxids } from '../../model/consistency/check.js'
+import {
+  checkHistory,
+  checkWithSomeZxids,
+  DEFAULT_MAXIMUM_MOVES,
+  withoutHeaderZxids,
+} from '../../model/consistency/check.js'
 import type { Call, Commit, History } from '../../model/consistency/history/history.js'
 import { hasZxid, isCompleted, isWrite, showCall, showEvent } from '../../model/consistency/history/history.js'
 import { hasEffect } from '../../model/consistency/history/positions.js'
-import { DEFAULT_MAXIMUM_MOVES } from '../../model/consistency/placing/replay.js'
 import type { Verdict as ModelVerdict, Progress, Violation } from '../../model/consistency/verdict.js'
 import { showData } from '../../model/sequential/result.js'
 import type { Operation } from '../../model/sequential/service.js'

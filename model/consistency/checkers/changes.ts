@@ -7,7 +7,7 @@ import type { SessionId } from '../../../src/service/session.js'
 import type { PartialResult } from '../../sequential/result.js'
 import type { Call } from '../history/history.js'
 import { append } from '../lists.js'
-import type { AppliedWrite } from '../placing/replay.js'
+import type { AppliedWrite } from './replay.js'
 import { parentOf } from '../history/touches.js'
 
 export interface NodeChange {

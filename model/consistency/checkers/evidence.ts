@@ -1,4 +1,4 @@
-/** Prevents a vacuous pass. A recorder that captured nothing, or a server that served nothing, violates no guarantee. */
+/** Prevents a vacuous pass. If a server served nothing, its history violates no guarantee. */
 import type { CompletedCall, History } from '../history/history.js'
 import { isSessionOperation } from '../history/history.js'
 import { checkable } from '../history/indeterminate.js'

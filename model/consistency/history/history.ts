@@ -7,6 +7,12 @@
  *
  * The response to a write normally carries the write's own zxid. It may carry a later zxid if the write was pipelined
  * behind a sync. A history with such writes must include `commits`.
+ *
+ * Zxid 0 is the initial tree: a read with this zxid precedes every write. Only the checkers for histories with missing
+ * zxids take it to mean "not recorded".
+ *
+ * A read follows the successful write with the same zxid. It may precede a rejected write with that zxid, even one that
+ * was invoked later, because such a write changes nothing.
  */
 import type { ReadRequest } from '../../../src/service/request.js'
 import type { Zxid } from '../../../src/core/zxid.js'

@@ -60,8 +60,10 @@ const involvesSessionEnd = ({ operation, outcome }: Call): boolean =>
 
 /** Returns the top-level paths that a call accesses, or `/` if the call depends on the root's children. */
 const keysOf = ({ operation }: Call): readonly string[] => {
-  if (operation.op === 'multi') return operation.operations.map(keyOf)
-  return 'path' in operation ? [keyOf(operation)] : []
+  if (isSessionOperation(operation)) return []
+  if ('operations' in operation && operation.operations.length > 0) return operation.operations.map(keyOf)
+  // A request without a path, such as getEphemerals, may depend on any node.
+  return ['path' in operation ? keyOf(operation) : '/']
 }
 
 /** Returns the top-level path of an operation. A sequential create (flag 2) below the root depends on `/` itself. */

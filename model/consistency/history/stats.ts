@@ -11,7 +11,7 @@ import type { Operation } from '../../sequential/service.js'
 import type { CompletedCall, Call } from './history.js'
 import { hasZxid, isCompleted } from './history.js'
 import type { NodeContents, ZxidField } from './touches.js'
-import { dependencyKeys, dataKey, canSetField, alwaysSetsField, contradictsChildren } from './touches.js'
+import { canSetField, alwaysSetsField, contradictsChildren } from './touches.js'
 
 /** A zxid that appears in a stat but belongs to no completed write. */
 export interface StatZxid {
@@ -33,7 +33,7 @@ export const nodesIn = ({ operation, outcome }: CompletedCall): readonly Observe
   const nodeOf = (path: string | undefined, { stat, data, children }: PartialResult): readonly ObservedNode[] =>
     stat === undefined || path === undefined ? [] : [{ path, stat, contents: { data, children } }]
   const { result } = outcome
-  if (operation.op === 'multi')
+  if (operation.op === 'multi' || operation.op === 'multiRead')
     return (result.results ?? []).flatMap((part, index) => nodeOf(part.path ?? operation.operations[index]?.path, part))
   return nodeOf(result.path ?? ('path' in operation ? operation.path : undefined), result)
 }
@@ -70,10 +70,6 @@ export const statOnlyZxids = (
 
 const hasContents = ({ field, contents }: StatZxid): boolean =>
   (field === 'mzxid' && contents.data !== undefined) || (field === 'pzxid' && contents.children !== undefined)
-
-/** Returns index keys that locate the writes that could have produced this zxid. */
-export const keysForZxid = ({ field, path, contents, shownBy }: StatZxid): readonly string[] =>
-  field === 'mzxid' && contents.data !== undefined ? [dataKey(path, contents.data)] : dependencyKeys(shownBy)
 
 /** Returns whether the operation could have produced this zxid. */
 export const canProduceZxid = ({ field, path, contents }: StatZxid, operation: Operation): boolean =>

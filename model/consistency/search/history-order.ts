@@ -1,5 +1,5 @@
 /**
- * Orders a ZooKeeper history with missing zxids, under ordered sequential consistency (OSC). The order must respect the
+ * Orders a ZooKeeper history under ordered sequential consistency (OSC). The order must respect the
  * program order of each session. A call that returned before a write was invoked must precede that write. The
  * sequential model must reproduce every response, and all known zxids and constraints must hold.
  *
@@ -15,13 +15,14 @@ import type { Service } from '../../sequential/service.js'
 import { matchesResult } from '../../sequential/result.js'
 import { createService } from '../../sequential/service.js'
 import type { Call, History } from '../history/history.js'
-import { hasZxid, isWrite } from '../history/history.js'
+import { hasZxid, isCompleted, isWrite } from '../history/history.js'
 import { checkable, preexistingSessions } from '../history/indeterminate.js'
 import type { StatZxid } from '../history/stats.js'
-import { canProduceZxid } from '../history/stats.js'
 import { append } from '../lists.js'
 import type { Constraint, Step, UndoLog } from './constraint.js'
 import type { SearchResult } from './depth-first.js'
+import type { ExactZxids } from './exact-zxids.js'
+import { canClaim, followZxids, windowOf } from './exact-zxids.js'
 import type { Applied, SequentialModel } from './linearization.js'
 import { linearize } from './linearization.js'
 import type { OrderedOperation } from './program-order.js'
@@ -67,19 +68,25 @@ export const initialServiceOf = (history: History): Service => {
 /**
  * Searches for an order that satisfies the sequential model and the constraints.
  * @param maximumMoves the number of search moves allowed beyond one per call
+ * @param exact present if every response has a zxid. Zxid 0 is then the initial tree, instead of a missing zxid.
  */
 export const orderHistory = (
   history: History,
   maximumMoves: number,
   constraints: readonly Constraint[],
+  exact?: ExactZxids,
 ): HistoryOrder => {
-  const zxids = ZxidOrders.startOf(checkable(history.calls))
+  const responses = checkable(history.calls)
+  const pinned = responses.filter((call) => isPinned(exact, call))
+  const zxids = ZxidOrders.startOf(responses, pinned, exact?.taken)
   const state: State = {
-    ...{ service: initialServiceOf(history), constraints, calls: new Set(), zxids, trail: undefined },
+    ...{ service: initialServiceOf(history), constraints, exact },
+    ...{ calls: new Set(), zxids, trail: undefined, failed: undefined },
     ...{ moves: 0, explained: 0, movesToStop: 0, unclaimed: ZxidOrders.unclaimed(zxids), mismatches: new Map() },
   }
   const threads = threadsOf(history)
-  const { outcome, tried, stuckAt } = linearize(threads, modelOf(state), maximumMoves + history.calls.length)
+  const model = exact === undefined ? modelOf(state) : followZxids(modelOf(state), threads, exact, state)
+  const { outcome, tried, stuckAt } = linearize(threads, model, maximumMoves + history.calls.length)
   return {
     outcome,
     tried,
@@ -95,6 +102,7 @@ export const orderHistory = (
 interface State {
   readonly service: Service
   readonly constraints: readonly Constraint[]
+  readonly exact: ExactZxids | undefined
   /** The completed calls that have been ordered. */
   readonly calls: Set<Call>
   /** The largest size that `calls` has had. */
@@ -105,6 +113,8 @@ interface State {
   readonly mismatches: Map<Call, Mismatch[]>
   zxids: ZxidOrder
   trail: Trail
+  /** The most recent response that the model could not reproduce. */
+  failed: Call | undefined
 }
 
 interface Attempt extends OrderedOperation {
@@ -114,31 +124,36 @@ interface Attempt extends OrderedOperation {
 
 /** Adapts the service, the known zxids and the constraints to the interface of the generic linearization search. */
 const modelOf = (state: State): SequentialModel<Attempt> => {
-  const { service, constraints } = state
+  const { service, constraints, exact } = state
   return {
     // A session expiry has no call, and neither zxids nor constraints restrict it.
     allows: ({ call }) =>
       call === undefined ||
-      (ZxidOrders.allows(state.zxids, call) && constraints.every(({ allows }) => allows(call, state))),
+      ((!isPinned(exact, call) || call === ZxidOrders.nextCall(state.zxids)) &&
+        constraints.every(({ allows }) => allows(call, state))),
     isSafe: (operation) => isSafe(state, operation),
     // If the next known zxid appears only in a stat, offer each write that could have produced it as a claim.
     variants: () => {
       const required = ZxidOrders.unclaimed(state.zxids)
       if (required === undefined) return undefined
+      state.failed = required.shownBy
       return (next) =>
-        !isPinned(next) && canProduceZxid(required, next.operation) ? { ...next, isClaim: true } : undefined
+        !isPinned(exact, next.call) && canClaim(state.zxids, next, windowOf(exact, next))
+          ? { ...next, isClaim: true }
+          : undefined
     },
     apply: (attempt) => apply(state, attempt),
     // The search uses this key to recognize a state that it has already tried.
     key: () =>
-      [state.zxids.next, state.zxids.current.counter, ...constraints.map(({ key }) => key?.()), service.key()].join(
+      [state.zxids.next, Zxids.show(state.zxids.current), ...constraints.map(({ key }) => key?.()), service.key()].join(
         '|',
       ),
     isComplete: () => constraints.every(({ isComplete }) => isComplete?.() ?? true),
   }
 }
 
-const isPinned = ({ call }: OrderedOperation): boolean => call !== undefined && hasZxid(call)
+const isPinned = (exact: ExactZxids | undefined, call: Call | undefined): boolean =>
+  call !== undefined && (exact === undefined ? hasZxid(call) : isCompleted(call))
 
 /** Runs the operation on the service. Returns undefined if the result differs from the recorded response. */
 const execute = (state: State, next: OrderedOperation, zxid: Zxids.Zxid): Step | undefined => {
@@ -150,6 +165,7 @@ const execute = (state: State, next: OrderedOperation, zxid: Zxids.Zxid): Step |
   const result = service.execute(session, operation, zxid)
   if (call !== undefined && response !== undefined) {
     if (!matchesResult(result, response)) {
+      state.failed = call
       const known = mismatches.get(call) ?? []
       if (known.length < MAX_MISMATCHES && (known.length === 0 || known.at(-1)?.trail !== trail))
         append(mismatches, call, { expected: result, trail })
@@ -169,7 +185,7 @@ const isSafe = (state: State, operation: OrderedOperation): boolean => {
   const { call } = operation
   if (call !== undefined && constraints.some(({ isSensitiveTo }) => isSensitiveTo?.(call))) return false
   // Advancing to a later zxid would exclude writes that may have to come first.
-  if (isPinned(operation) && !Zxids.equals(ZxidOrders.afterEntry(zxids).current, zxids.current)) return false
+  if (isPinned(state.exact, call) && !Zxids.equals(ZxidOrders.afterEntry(zxids).current, zxids.current)) return false
   const mark = service.mark()
   // The mark is the length of the model's undo log, so an equal mark means that nothing changed.
   const isMatch = execute(state, operation, zxids.current) !== undefined && service.mark() === mark
@@ -182,7 +198,7 @@ const isSafe = (state: State, operation: OrderedOperation): boolean => {
  * does not fit. An optional operation must also have an effect.
  */
 const apply = (state: State, attempt: Attempt): Applied | undefined => {
-  const { service, zxids, trail, constraints } = state
+  const { service, zxids, trail, constraints, exact } = state
   const { call, isOptional, isClaim } = attempt
   state.moves += 1
   const mark = service.mark()
@@ -195,16 +211,17 @@ const apply = (state: State, attempt: Attempt): Applied | undefined => {
     for (const revert of undoLog.toReversed()) revert()
   }
   const claim = isClaim === true ? ZxidOrders.unclaimed(zxids) : undefined
-  const takesKnownZxid = claim !== undefined || isPinned(attempt)
+  const takesKnownZxid = claim !== undefined || isPinned(exact, call)
   const afterKnownZxid = takesKnownZxid ? ZxidOrders.afterEntry(zxids) : undefined
   // `step` is undefined if the model's result differs from the response.
   const step = execute(state, attempt, afterKnownZxid?.current ?? ZxidOrders.PLACEHOLDER)
   const hasChanged = service.mark() !== mark
-  // A server need not spend a zxid on a close that deletes no node.
-  const needsZxid = hasChanged && (attempt.operation.op !== 'closeSession' || step?.released.length !== 0)
+  // ZooKeeper spends a zxid on a close that deletes no node, but other servers need not.
+  const isEmptyClose = attempt.operation.op === 'closeSession' && step?.released.length === 0
+  const needsZxid = hasChanged && (exact !== undefined || !isEmptyClose)
   // Any other change needs an unused zxid before the next known one. `next` is undefined if none is free.
-  const next = afterKnownZxid ?? (needsZxid ? ZxidOrders.afterUnseen(zxids) : zxids)
-  const isPointless = isOptional && !hasChanged
+  const next = afterKnownZxid ?? (needsZxid ? ZxidOrders.afterUnseen(zxids, windowOf(exact, attempt)) : zxids)
+  const isPointless = isOptional && (!hasChanged || (isEmptyClose && attempt.isUnnoticed === true))
   const fits = step !== undefined && next !== undefined && !isPointless && isClaimMet(service, claim, call)
   if (!fits || !constraints.every((constraint) => constraint.apply?.(step, state, undoLog) ?? true)) {
     undo()

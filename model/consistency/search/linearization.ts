@@ -45,6 +45,10 @@ export interface SequentialModel<Op> {
   readonly allows?: (operation: Op) => boolean
   /** Returns whether the operation matches its response now, and no valid order needs it at a later position. */
   readonly isSafe: (operation: Op) => boolean
+  /** If the model fixes the order of the responses, returns the next operation. It replaces the safe moves. */
+  readonly next?: () => Move<Op> | undefined
+  /** Returns false if only the operation from `next` can run now. */
+  readonly hasAlternatives?: () => boolean
   /** If operations can now run in a second way, returns a function that gives each one's variant. Variants go first. */
   readonly variants?: () => ((operation: Op) => Op | undefined) | undefined
   /** Runs the operation. Returns undefined and leaves the state unchanged if the response does not match. */
@@ -81,9 +85,9 @@ export const linearize = <Op extends TimedOperation>(
   const explored = explore<Move<Op>>(
     {
       isSolved: () => position.done === required && (model.isComplete?.() ?? true),
-      best: () => findSafeMove(position),
+      best: () => findBestMove(position),
       // A safe move rules out no order, so it needs no alternatives.
-      others: (best) => (best === undefined ? choices(position) : []),
+      others: (best) => (best === undefined || model.hasAlternatives?.() === true ? choices(position, best) : []),
       apply: (move) => applyMove(position, move),
       undo: () => position.undoStack.pop()?.(),
       progress: () => position.done,
@@ -115,7 +119,7 @@ interface Position<Op> {
   stuckAt: readonly Op[]
 }
 
-interface Move<Op> extends OperationRef {
+export interface Move<Op> extends OperationRef {
   readonly operation: Op
 }
 
@@ -201,6 +205,13 @@ const applyMove = <Op extends TimedOperation>(position: Position<Op>, move: Move
   return true
 }
 
+/** Returns the move to try first, if any. */
+const findBestMove = <Op extends TimedOperation>(position: Position<Op>): Move<Op> | undefined => {
+  if (position.model.next === undefined) return findSafeMove(position)
+  const move = position.model.next()
+  return move !== undefined && canRun(position, move.operation) ? move : undefined
+}
+
 /**
  * Returns a move that never needs backtracking, if an awake thread has one. Only a thread's next operation qualifies,
  * and only if it is required, because running or skipping an optional operation is a choice.
@@ -222,14 +233,17 @@ const findSafeMove = <Op extends TimedOperation>(position: Position<Op>): Move<O
  * Yields the possible moves: variants, then required operations by return time, then optional operations. It lists
  * them again for each group, to save memory in deep searches.
  */
-const choices = function* <Op extends TimedOperation>(position: Position<Op>): Iterable<Move<Op>> {
+const choices = function* <Op extends TimedOperation>(
+  position: Position<Op>,
+  tried: Move<Op> | undefined,
+): Iterable<Move<Op>> {
   const [REQUIRED, OPTIONAL] = [false, true]
   const upcoming = (isOptional: boolean): readonly Move<Op>[] =>
     upcomingMoves(position)
       .filter(({ operation }) => operation.isOptional === isOptional)
       .sort((one, other) => (isOptional ? 0 : one.operation.returned - other.operation.returned))
   const possible = (isOptional: boolean): readonly Move<Op>[] =>
-    upcoming(isOptional).filter(({ operation }) => canRun(position, operation))
+    upcoming(isOptional).filter(({ operation }) => operation !== tried?.operation && canRun(position, operation))
   const variantOf = position.model.variants?.()
   // For the report, remember the required operations that were next at the furthest point.
   if (position.done === position.farthest && position.stuckAt.length === 0)

@@ -19,6 +19,8 @@ export interface OrderedOperation extends TimedOperation {
   /** The recorded result, or undefined if the outcome is unknown. */
   readonly response: PartialResult | undefined
   readonly call: Call | undefined
+  /** True for an expiry after which no write of the session has a response. Only its deletions can be observed. */
+  readonly isUnnoticed?: boolean
 }
 
 /** Each session has three consecutive threads: writes, reads and expiry. */
@@ -28,7 +30,9 @@ const THREADS_PER_SESSION = 3
 export const threadsOf = (history: History): readonly (readonly OrderedOperation[])[] => {
   const calls = [...checkable(history.calls), ...unknownWrites(history)].sort((first, second) => first.xid - second.xid)
   const ends = new Map(expiries(history).map((expiry) => [expiry.session, expiry]))
-  return [...groupBy(calls, ({ session }) => session)].flatMap(([session, own], index) => {
+  const bySession = groupBy(calls, ({ session }) => session)
+  return [...new Set([...bySession.keys(), ...ends.keys()])].flatMap((session, index) => {
+    const own = bySession.get(session) ?? []
     const writes = own.filter((call) => isWrite(call) && !isRedundantClose(call, own))
     const reads = own.filter((call) => !isWrite(call))
     const writeThread = THREADS_PER_SESSION * index
@@ -98,6 +102,7 @@ const expiryOperation = (
   returned: doneBy ?? Infinity,
   response: undefined,
   isOptional: doneBy === undefined,
+  isUnnoticed: !calls.some((call) => isWrite(call) && isCompleted(call) && call.xid > afterXid),
   call: undefined,
   after: { thread: writes, index: calls.filter((call) => isWrite(call) && call.xid <= afterXid).length },
   touched: keysTouchedByClose(session, calls),

@@ -5,7 +5,7 @@ import { checkHistory } from '../../../model/consistency/check.js'
 import { checkCommits } from '../../../model/consistency/checkers/commits.js'
 import type { Call, Commit, History } from '../../../model/consistency/history/history.js'
 import { checkPositions } from '../../../model/consistency/checkers/reads.js'
-import { checkResults } from '../../../model/consistency/placing/replay.js'
+import { checkReplay } from '../../../model/consistency/checkers/replay.js'
 import { checkEphemerals } from '../../../model/consistency/checkers/sessions.js'
 import { checkWriteOrder } from '../../../model/consistency/checkers/writes.js'
 import type { Result } from '../../../model/sequential/result.js'
@@ -79,7 +79,7 @@ describe('write checkers', () => {
   it('reject a result that contradicts the write order', () => {
     const again = ok(2n, 1, create('/a'), [3, 4], 4, created('/a'))
     const calls = [session(1n, 1), session(2n, 2), a, again]
-    expect(clauseOf(checkResults({ calls }))).toBe('WRITE-LINEARIZABLE')
+    expect(clauseOf(checkHistory({ calls }))).toBe('WRITE-LINEARIZABLE')
   })
 
   it('reject a commit log with a duplicate, unrequested, failed or missing write', () => {
@@ -123,9 +123,9 @@ describe('read checkers', () => {
     const open: Call = { session: 1n, xid: 1, operation: create('/a'), invoked: 1, outcome: { kind: 'unknown' } }
     const read = ok(1n, 2, exists('/a'), [3, 4], 2, stat('/a', 2))
     const calls = [open, read]
-    expect(checkResults({ calls: [session(1n, 1), ...calls] }).kind).toBe('Consistent')
-    expect(checkResults({ calls, commits: [opening, commit(2, 1)] }).kind).toBe('Consistent')
-    expect(clauseOf(checkResults({ calls, commits: [opening] }))).toBe('READ-1')
+    expect(checkHistory({ calls: [session(1n, 1), ...calls] }).kind).toBe('Consistent')
+    expect(checkReplay({ calls, commits: [opening, commit(2, 1)] }).kind).toBe('Consistent')
+    expect(clauseOf(checkReplay({ calls, commits: [opening] }))).toBe('READ-1')
   })
 })
 

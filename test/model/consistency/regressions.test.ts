@@ -70,13 +70,6 @@ describe('checkHistory with a commit log', () => {
 })
 
 describe('checkHistory without a commit log', () => {
-  it('accepts a read followed by a failed write if both responses carry the same zxid', () => {
-    const read = ok(1, 1, exists('/a'), [1, 2], 5, NONODE)
-    expect(verdictOf(read, ok(1, 2, set(1), [3, 4], 5, NONODE))).toBe('Consistent')
-    expect(verdictOf(read, ok(2, 1, set(1), [3, 4], 5, NONODE))).toBe('Consistent')
-    expect(verdictOf(read, ok(2, 1, set(1), [3, 4], 4, NONODE))).toBe('OSC')
-  })
-
   it('requires an observed session expiry to take effect before later writes, even writes to another subtree', () => {
     const own = ok(1, 1, create('/a/e', 1), [3, 4], 5, createResult('/a/e'))
     const elsewhere = ok(2, 1, create('/b'), [7, 8], 6, createResult('/b'))
@@ -87,9 +80,27 @@ describe('checkHistory without a commit log', () => {
     const history = { calls: [...calls, children(6, ['e'])], ends }
     expect(hasOrder(history, 'zxids')).toBe(false)
     expect(check(history)).toBe('SESS-1')
-    expect(check({ calls: [...calls, children(5, ['e'])], ends })).toBe('Consistent')
     // The two writes have consecutive zxids, so the session cannot have expired between them.
     expect(check({ calls: [...calls, children(7, [])], ends })).toBe('SESS-1')
+    const stale = { calls: [...calls, children(5, ['e'])], ends }
+    expect([hasOrder(stale, 'zxids'), check(stale)]).toEqual([false, 'SESS-1'])
+    const afterGap = ok(2, 1, create('/b'), [7, 8], 7, createResult('/b'))
+    expect(check({ calls: stale.calls.with(2, afterGap), ends })).toBe('Consistent')
+  })
+
+  it('accepts the expiry of a session whose only request is a lost read', () => {
+    const calls = [pending(1, 1, exists('/a'), 1), ok(2, 1, create('/a'), [3, 4], 5, createResult('/a'))]
+    expect(check({ calls, ends: [{ session: 1n, receivedAt: 2 }] })).toBe('Consistent')
+  })
+
+  it('checks a read that has no path of its own', () => {
+    const lost = pending(1, 1, create('/a'), 1)
+    const operations = [{ op: 'getData', path: '/a', watch: false }] as const
+    const read = ok(2, 1, { op: 'multiRead', operations }, [3, 4], 6, { error: 'OK', results: [statResult(5, 0)] })
+    expect(verdictOf(lost, read)).toBe('Consistent')
+    expect(verdictOf(read)).toBe('INTEGRITY')
+    const owned = ok(2, 1, { op: 'getEphemerals', prefix: '/' }, [3, 4], 6, { error: 'OK', children: ['/a'] })
+    expect(verdictOf(lost, owned)).toBe('READ-1')
   })
 })
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { checkHistory } from '../../../model/consistency/check.js'
 import type { Call, History } from '../../../model/consistency/history/history.js'
 import { isCompleted } from '../../../model/consistency/history/history.js'
-import { placeAll } from '../../../model/consistency/placing/placing.js'
+import { orderPartitions } from '../../../model/consistency/constraints/exact-order.js'
 import { makeRandom } from '../../../model/simulator/random.js'
 import { SHAPE, SHAPES, large } from './large.js'
 import type { Sizes } from './simulation.js'
@@ -31,7 +31,7 @@ const countResponses = ({ calls }: History): number => calls.filter(isCompleted)
 const withoutCommits = ({ calls }: History): History => ({ calls })
 
 /** Counts the search steps over all partitions of the history. */
-const moves = (history: History): number => placeAll(history, 0).reduce((sum, { tried }) => sum + tried, 0)
+const moves = (history: History): number => orderPartitions(history, 0).reduce((sum, { tried }) => sum + tried, 0)
 
 describe('checkHistory on thousands of operations', () => {
   const history = simulate(makeRandom(1), { ...SIZES, steps: 30_000 })
@@ -62,9 +62,9 @@ describe('a history with lost connections', () => {
     const history = simulate(makeRandom(2), { ...SIZES, losses: 0.1, steps: 20_000 })
     const lost = history.calls.filter(({ outcome }) => outcome.kind === 'unknown').length
     expect(lost).toBeGreaterThan(100)
-    const placed = placeAll(withoutCommits(history), 20_000)
-    expect(placed.map(({ outcome }) => outcome)).toEqual(['solved'])
-    expect(placed.reduce((sum, { tried }) => sum + tried, 0)).toBeLessThan(countResponses(history) * 5)
+    const orders = orderPartitions(withoutCommits(history), 20_000)
+    expect(orders.map(({ outcome }) => outcome)).toEqual(['solved'])
+    expect(orders.reduce((sum, { tried }) => sum + tried, 0)).toBeLessThan(countResponses(history) * 5)
   })
 })
 
@@ -72,10 +72,15 @@ describe('the number of search steps', () => {
   const BASE = 750
   it.each(Object.entries(SHAPES))('grows linearly for %s', (_, shape) => {
     const work = (operations: number): number => {
-      const placings = placeAll(withoutCommits(large({ ...SHAPE, ...shape, operations })), 20_000)
-      expect(placings.map(({ outcome }) => outcome)).not.toContain('bound')
-      return placings.reduce((sum, { tried }) => sum + tried, 0)
+      const orders = orderPartitions(withoutCommits(large({ ...SHAPE, ...shape, operations })), 20_000)
+      expect(orders.map(({ outcome }) => outcome)).not.toContain('bound')
+      return orders.reduce((sum, { tried }) => sum + tried, 0)
     }
     expect(work(4 * BASE) / work(BASE)).toBeLessThan(5.5)
   })
+})
+
+it('orders 10,000 operations with hundreds of lost responses within the default move limit', () => {
+  const history = large({ ...SHAPE, losses: 15 }, 2)
+  expect(checkHistory(withoutCommits(history))).toEqual({ kind: 'Consistent' })
 })

@@ -1,13 +1,11 @@
 // Compares the data structures and algorithms of the checkers with naive implementations.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { Candidate } from '../../../model/consistency/placing/candidates.js'
 import { explore } from '../../../model/consistency/search/depth-first.js'
 import { isCompleted } from '../../../model/consistency/history/history.js'
 import { firstIndex } from '../../../model/consistency/lists.js'
 import { makeMinimum } from '../../../model/consistency/search/minimum.js'
-import { makeCandidateIndex } from '../../../model/consistency/placing/candidate-index.js'
-import { usedZxidsOf } from '../../../model/consistency/placing/used-zxids.js'
+import { freeAfter, takenBy } from '../../../model/consistency/search/zxid-order.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { createResult, ok, set } from './calls.js'
 
@@ -47,58 +45,17 @@ describe('makeMinimum', () => {
   })
 })
 
-describe('usedZxidsOf', () => {
+describe('takenBy', () => {
   it('finds the first unused zxid after a given zxid', () => {
     fc.assert(
       fc.property(fc.uniqueArray(counter), counter, (counters, after) => {
-        const taken = usedZxidsOf(
+        const taken = takenBy(
           counters.map((each, xid) => ok(1, xid, set(1), [0, 0], each, createResult('/a'))).filter(isCompleted),
         )
         let expected = after + 1
         while (counters.includes(expected)) expected += 1
-        expect(taken.freeAfter(Zxids.zxid(1, after))).toEqual(Zxids.zxid(1, expected))
-        expect(taken.has(Zxids.zxid(1, after))).toBe(counters.includes(after))
-      }),
-      { seed: 1 },
-    )
-  })
-})
-
-describe('the candidate index', () => {
-  const names = ['/a', '/b', '/c']
-  const candidate = fc.record({ after: counter, before: fc.option(counter), touched: fc.subarray(names) }).map(
-    ({ after, before, touched }): Candidate => ({
-      session: 1n,
-      xid: 1,
-      operation: set(1),
-      after: Zxids.zxid(1, after),
-      before: before === null ? undefined : Zxids.zxid(1, before),
-      isCertain: false,
-      isNeeded: false,
-      touched,
-    }),
-  )
-
-  it('returns the remaining candidates whose zxid ranges overlap the query', () => {
-    const list = fc
-      .array(candidate)
-      .map((all) => all.toSorted((first, second) => Zxids.compare(first.after, second.after)))
-    fc.assert(
-      fc.property(list, fc.subarray(names), counter, counter, fc.array(fc.nat(9)), (all, near, from, to, removed) => {
-        const open = makeCandidateIndex(all)
-        const [position, upTo] = [Zxids.zxid(1, from), Zxids.zxid(1, to)]
-        for (const index of removed) open.remove(index)
-        const isOpen = (index: number): boolean => {
-          const { after, before } = all[index] ?? {}
-          if (after === undefined || removed.includes(index)) return false
-          return !Zxids.isAfter(after, upTo) && (before === undefined || !Zxids.isBefore(before, position))
-        }
-        const expected = [...all.keys()].filter(isOpen)
-        expect([...open.all(position, upTo)]).toEqual(expected)
-        const isNear = (index: number): boolean => all[index]?.touched.some((name) => near.includes(name)) === true
-        expect([...open.touching(near, position, upTo)].sort()).toEqual(expected.filter(isNear).sort())
-        for (const index of new Set(removed)) open.restore(index)
-        expect([...open.all(Zxids.ZERO, Zxids.zxid(2, 0))]).toEqual([...all.keys()])
+        expect(freeAfter(taken, Zxids.zxid(1, after))).toEqual(Zxids.zxid(1, expected))
+        expect(taken.has(Zxids.show(Zxids.zxid(1, after)))).toBe(counters.includes(after))
       }),
       { seed: 1 },
     )

@@ -1,14 +1,15 @@
 /**
- * Computes the zxid window in which each indeterminate write may have taken effect (FWD-4, SESS-5).
+ * Computes the zxid window in which each indeterminate write may have taken effect (FWD-4, SESS-5). Windows carry
+ * real-time order and session order into the search of a partition, which does not see the other calls.
  *
  * A write is *indeterminate* if its client received no response. The xid is a request's number within its session.
  */
 import * as Zxids from '../../../src/core/zxid.js'
 import type { SessionId } from '../../../src/service/session.js'
-import type { CompletedCall, Call, History } from '../history/history.js'
-import { isWrite, requestKey } from '../history/history.js'
-import type { Expiry } from '../history/indeterminate.js'
-import { expiries, checkable, unknownWrites } from '../history/indeterminate.js'
+import type { CompletedCall, Call, History } from './history.js'
+import { isWrite } from './history.js'
+import type { Expiry } from './indeterminate.js'
+import { expiries, checkable, unknownWrites } from './indeterminate.js'
 import { firstIndex, groupBy } from '../lists.js'
 
 /** A range of zxids that excludes both bounds. */
@@ -18,18 +19,12 @@ export interface Window {
   readonly before: Zxids.Zxid | undefined
 }
 
-export interface EndWindow extends Window {
-  /** True if the session definitely expired within the window. */
-  readonly isCertain: boolean
-  /** True if a client observed that the session had ended. */
-  readonly isNeeded: boolean
-}
+/** Returns whether the zxid lies in the window. */
+export const isWithin = ({ after, before }: Window, zxid: Zxids.Zxid): boolean =>
+  Zxids.isAfter(zxid, after) && (before === undefined || Zxids.isBefore(zxid, before))
 
-export interface Windows {
-  /** Keyed by `requestKey`. */
-  readonly ofWrites: ReadonlyMap<string, Window>
-  readonly ofEnds: ReadonlyMap<SessionId, EndWindow>
-}
+/** The window of each indeterminate write, and of each session's expiry. */
+export type Windows = ReadonlyMap<Call | SessionId, Window>
 
 /** Returns the zxid windows of all indeterminate writes and session expiries, in O(n log n) time. */
 export const windowsOf = (history: History): Windows => {
@@ -40,11 +35,10 @@ export const windowsOf = (history: History): Windows => {
     returnedBefore: latestReturned(responses),
     invokedAfter: firstInvoked(responses),
   }
-  const writes = unknownWrites(history)
-  return {
-    ofWrites: new Map(writes.map((call) => [requestKey(call.session, call.xid), writeWindow(known, call)])),
-    ofEnds: new Map(expiries(history).map((expiry) => [expiry.session, expiryWindow(known, expiry)])),
-  }
+  return new Map<Call | SessionId, Window>([
+    ...unknownWrites(history).map((call) => [call, writeWindow(known, call)] as const),
+    ...expiries(history).map((expiry) => [expiry.session, expiryWindow(known, expiry)] as const),
+  ])
 }
 
 /** The zxids of the responses, indexed by session and by time. */
@@ -70,7 +64,7 @@ const writeWindow = ({ ofSession, returnedBefore }: KnownZxids, { session, xid, 
  * Returns the zxid window of a session expiry. The expiry follows the session's last accepted write (`afterXid`). It
  * precedes the session's next write, and every write invoked after a client saw the session end (`doneBy`).
  */
-const expiryWindow = ({ ofSession, invokedAfter }: KnownZxids, { session, afterXid, doneBy }: Expiry): EndWindow => {
+const expiryWindow = ({ ofSession, invokedAfter }: KnownZxids, { session, afterXid, doneBy }: Expiry): Window => {
   const deadline = doneBy === undefined ? undefined : invokedAfter(doneBy)
   const own = ofSession.get(session)
   // Any write after the last accepted one returned SESSIONEXPIRED.
@@ -78,9 +72,6 @@ const expiryWindow = ({ ofSession, invokedAfter }: KnownZxids, { session, afterX
   return {
     after: own?.lastWriteUpTo(afterXid) ?? Zxids.ZERO,
     before: earlier(deadline, refused),
-    // The search must place a certain expiry. It may place a needed one even if that deletes no ephemeral node.
-    isCertain: deadline !== undefined,
-    isNeeded: deadline !== undefined || refused !== undefined,
   }
 }
 

@@ -11,10 +11,8 @@ import type { Call, History } from '../history/history.js'
 import { byZxid, isCompleted, isWrite, requestKey } from '../history/history.js'
 import { checkable } from '../history/indeterminate.js'
 import { mismatch } from '../mismatch.js'
-import type { PlacementResult } from './placing.js'
-import { placeAll } from './placing.js'
 import type { Verdict } from '../verdict.js'
-import { all, consistent, undecided, violated } from '../verdict.js'
+import { consistent } from '../verdict.js'
 
 interface CommittedWrite {
   readonly zxid: Zxids.Zxid
@@ -29,21 +27,10 @@ export interface AppliedWrite extends CommittedWrite {
 }
 
 /**
- * Checks that every response matches the sequential model at its zxid. The commit log, if present, shows which
- * indeterminate writes took effect. Otherwise a search decides. Returns `Inconclusive` if the search reaches its limit.
- * @param maximumMoves the number of search moves allowed beyond one per call
- */
-export const checkResults = (history: History, maximumMoves: number = DEFAULT_MAXIMUM_MOVES): Verdict =>
-  history.commits === undefined ? checkBySearch(history, maximumMoves) : checkCommitted(history)
-
-/** The default move limit, which allows a few seconds of search. */
-export const DEFAULT_MAXIMUM_MOVES = 20_000
-
-/**
  * Replays the commit log and compares each response with the model. Before each write, it runs the reads with lower
  * zxids. A final pass without a write runs the remaining reads.
  */
-const checkCommitted = (history: History): Verdict => {
+export const checkReplay = (history: History): Verdict => {
   const service = createService()
   const reads = checkable(history.calls)
     .filter((call) => !isWrite(call))
@@ -94,46 +81,4 @@ const committedWrites = (history: History): readonly CommittedWrite[] => {
       ? []
       : [{ zxid: commit.zxid, session: commit.session, operation, call }]
   })
-}
-
-/** Checks a history without a commit log, by searching for the positions of the writes whose outcome is unknown. */
-const checkBySearch = (history: History, maximumMoves: number): Verdict => {
-  const placings = placeAll(history, maximumMoves)
-  const unfinished = placings.filter(({ outcome }) => outcome === 'bound')
-  const responses = checkable(history.calls).length
-  const atLimit = undecided({
-    responses,
-    explained: responses - new Set(unfinished.flatMap(({ unexplained }) => unexplained)).size,
-    optional: unfinished.reduce((sum, { optional }) => sum + optional, 0),
-    stuckAt: unfinished.flatMap(({ unexplained }) => unexplained.slice(0, 1)).sort(byZxid),
-  })
-  return all(placings.map((placing) => verdictOf(placing, atLimit)))
-}
-
-/** Converts the search result of one partition to a verdict. Returns `atLimit` if the search reached its move limit. */
-const verdictOf = ({ outcome, stuck }: PlacementResult, atLimit: Verdict): Verdict => {
-  switch (outcome) {
-    case 'solved':
-      return consistent
-    case 'bound':
-      return atLimit
-    case 'impossible': {
-      if (stuck === undefined) return violated('OSC', 'no order of the operations explains the responses')
-      const { call, expected } = stuck
-      // `expected` is undefined for an expiry that fits nowhere, a result for a wrong response, or else a zxid.
-      if (expected === undefined)
-        return violated(
-          'SESS-1',
-          'a session expired before this call, ' +
-            'but no position of the expiry among the operations explains the responses',
-          call,
-        )
-      if ('error' in expected) return mismatch(call, expected)
-      return violated(
-        'INTEGRITY',
-        `the response contains zxid ${Zxids.show(expected)}, which no write can have produced`,
-        call,
-      )
-    }
-  }
 }

@@ -1,0 +1,78 @@
+/**
+ * Narrows the search if every response has an exact zxid. The zxids then fix the order of the responses. The search
+ * follows that order, and inserts indeterminate writes and session expiries only when it backtracks.
+ */
+import type { Call } from '../history/history.js'
+import { canProduceZxid, contradicts, isUnlikelyPredecessor } from '../history/stats.js'
+import { dependencyKeys } from '../history/touches.js'
+import type { Window, Windows } from '../history/windows.js'
+import { isWithin } from '../history/windows.js'
+import type { SequentialModel } from './linearization.js'
+import type { OrderedOperation } from './program-order.js'
+import type { TakenZxids, ZxidOrder } from './zxid-order.js'
+import { afterUnseen, nextCall, unclaimed } from './zxid-order.js'
+
+/** The settings of such a search. `taken` and `windows` describe the whole history, even if it orders one partition. */
+export interface ExactZxids {
+  readonly taken: TakenZxids
+  readonly windows: Windows
+  /** The writes to insert. Those that are `related` to the last failure explain most histories, but refute none. */
+  readonly insertions: 'related' | 'all'
+}
+
+/** A view of the search's mutable state. */
+interface Position {
+  readonly zxids: ZxidOrder
+  /** The most recent response that the model could not reproduce. */
+  readonly failed: Call | undefined
+}
+
+/** Returns the window of an indeterminate write or a session expiry. Undefined if the zxids are not exact. */
+export const windowOf = (exact: ExactZxids | undefined, { call, session }: OrderedOperation): Window | undefined =>
+  exact?.windows.get(call ?? session)
+
+/** Returns whether the operation can take the next zxid, which must appear only in a stat. */
+export const canClaim = (zxids: ZxidOrder, { operation }: OrderedOperation, window: Window | undefined): boolean => {
+  const required = unclaimed(zxids)
+  return (
+    required !== undefined &&
+    (window === undefined || isWithin(window, required.zxid)) &&
+    canProduceZxid(required, operation)
+  )
+}
+
+/** Returns a model that proposes the responses in zxid order, and rules out hopeless insertions. */
+export const followZxids = (
+  model: SequentialModel<OrderedOperation>,
+  threads: readonly (readonly OrderedOperation[])[],
+  exact: ExactZxids,
+  position: Position,
+): SequentialModel<OrderedOperation> => {
+  const moves = new Map(
+    threads.flatMap((own, thread) => own.map((operation, index) => [operation.call, { thread, index, operation }])),
+  )
+  return {
+    ...model,
+    next: () => {
+      const call = nextCall(position.zxids)
+      return call === undefined ? undefined : moves.get(call)
+    },
+    hasAlternatives: () => exact.windows.size > 0 && afterUnseen(position.zxids) !== undefined,
+    allows: (operation) =>
+      (model.allows?.(operation) ?? true) &&
+      (operation.response !== undefined || canInsert(exact, position, operation)),
+  }
+}
+
+/** Returns whether the search should try an operation without a response at this position. */
+const canInsert = (exact: ExactZxids, { zxids, failed }: Position, candidate: OrderedOperation): boolean => {
+  const { operation, touched, isOptional } = candidate
+  const window = windowOf(exact, candidate)
+  if (canClaim(zxids, candidate, window)) return true
+  const zxid = afterUnseen(zxids, window)?.current
+  const response = nextCall(zxids)
+  if (zxid === undefined || (response !== undefined && contradicts(response, operation, zxid))) return false
+  if (exact.insertions === 'all' || !isOptional) return true
+  if (response !== undefined && isUnlikelyPredecessor(response, operation)) return false
+  return failed !== undefined && dependencyKeys(failed).some((key) => touched.includes(key))
+}
