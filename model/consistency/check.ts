@@ -17,7 +17,7 @@ import { checkEphemerals } from './checkers/sessions.js'
 import type { Verdict } from './verdict.js'
 import { all, inconclusive } from './verdict.js'
 import { checkSyncs } from './checkers/syncs.js'
-import { checkWatches } from './checkers/watches.js'
+import { checkWatches } from './checkers/watch-triggers.js'
 import { checkWriteOrder } from './checkers/writes.js'
 
 /** The default move limit, which allows a few seconds of search. */
@@ -57,8 +57,8 @@ const malformed = (flaw: string): Verdict => inconclusive(`the history is malfor
 
 /**
  * Checks a client history in which some responses or syncs have no zxid. A missing zxid is recorded as 0. The check
- * uses the known zxids, including those in stats, and ignores the commit log. Returns `Inconclusive` if the search reaches
- * `maximumMoves` or the verdict depends on a missing zxid.
+ * uses the known zxids, including those in stats, and ignores the commit log. Returns `Inconclusive` if the search
+ * reaches `maximumMoves` or the verdict depends on a missing zxid.
  */
 export const checkWithSomeZxids = (history: History, maximumMoves: number = DEFAULT_MAXIMUM_MOVES): Verdict => {
   const flaw = validateHistory(history)
@@ -93,8 +93,8 @@ export const withoutHeaderZxids = ({ commits: _, ...history }: History): History
 })
 
 /**
- * Searches for an order that explains the responses, syncs and watch events. Ignores all zxids and commits. `Consistent` and
- * `Violation` are conclusive. Returns `Inconclusive` if the search reaches `maximumMoves` or the verdict depends on zxids.
+ * Searches for an order that explains the responses, syncs and watch events. Ignores all zxids and commits. Returns
+ * `Inconclusive` if the search reaches `maximumMoves` or the verdict depends on zxids.
  */
 export const checkWithoutZxids = (history: History, maximumMoves: number = DEFAULT_MAXIMUM_MOVES): Verdict => {
   const flaw = validateHistory(history)

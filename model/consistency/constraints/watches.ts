@@ -16,8 +16,8 @@ import { groupBy } from '../lists.js'
 import type { Constraint, Prefix, Step, UndoLog } from '../search/constraint.js'
 import type { Minimum } from '../search/minimum.js'
 import { makeMinimum } from '../search/minimum.js'
-import type { WatchSpan, WatchSpans } from './watch-spans.js'
-import { firstChangesBy } from './watch-spans.js'
+import type { WatchSpan, WatchSpans } from '../checkers/watches.js'
+import { firstChangesBy } from '../checkers/watches.js'
 
 /** The reason why a watch made the search reject a call. */
 export interface Objection {

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import type { History } from '../../../model/consistency/history/history.js'
 import { showCall, showEvent } from '../../../model/consistency/history/history.js'
-import { checkWatches } from '../../../model/consistency/checkers/watches.js'
+import { checkWatches } from '../../../model/consistency/checkers/watch-triggers.js'
 import { makeRandom } from '../../../model/simulator/random.js'
 import { damageEvents } from './damage.js'
 import { simulate } from './simulation.js'
