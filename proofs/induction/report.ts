@@ -22,7 +22,7 @@ export interface Result {
   readonly isByRecord: boolean
   /** The reason if the verdict is `unknown`. The size of the counterexample, if known, if it is `refuted`. */
   readonly remark: string
-  /** The solver's model if the obligation was refuted and the engine reports models. */
+  /** The solver's model if the obligation was refuted. */
   readonly model: string
   /** The hypotheses in the recorded unsat core that no longer exist. */
   readonly lost: readonly string[]

@@ -122,7 +122,7 @@ const run = async (
     return { ...result, verdict: 'refuted', model, remark: sizes === undefined ? '' : showSizes(system, sizes) }
   if (sizes !== undefined) return result
   if (verdict === 'unsat') return { ...result, verdict: 'discharged', isByRecord, remark: '' }
-  // The native Z3 gives no reason when it reaches the time limit.
+  // Z3's reason for a timeout depends on the phase that the limit interrupts.
   return { ...result, remark: ms >= timeoutMs ? TIMEOUT : reason }
 }
 

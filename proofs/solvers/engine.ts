@@ -18,7 +18,7 @@ export interface SolverResponse {
   readonly reason: string
   /** The unsat core, if the verdict is `unsat`. */
   readonly core: readonly string[]
-  /** The model, if the verdict is `sat` and the engine reports models. */
+  /** The model, if the verdict is `sat`. */
   readonly model: string
   readonly ms: number
 }
@@ -31,6 +31,3 @@ export interface Engine {
   /** Kills all solver processes. Pending checks may never resolve. */
   readonly close: () => void
 }
-
-/** How long a solver may overrun its own timeout before it is killed. */
-export const GRACE_MS = 10_000

@@ -94,7 +94,7 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
     await run(0, 'museum', 'ZK-2845')
   },
   prove: async ({ run }) => {
-    const args = ['prove', '--engine', 'npm', '--only', 'startEpoch']
+    const args = ['prove', '--only', 'startEpoch']
     // Z3 is an optional peer dependency, because it is larger than the package.
     expect(await run(2, ...args)).toContain('z3-solver')
     const peer = join(packed.folder, 'installed/lib/node_modules/z3-solver')

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { localityOf, stabilityOf } from '../../../proofs/protocol/locality.js'
 import { dischargeAll } from '../../../proofs/solvers/discharge.js'
 import type { Engine } from '../../../proofs/solvers/engine.js'
-import { startNpmEngine } from '../../../proofs/solvers/npm-engine.js'
+import { startZ3Pool } from '../../../proofs/solvers/z3-pool.js'
 import type { Term } from '../../../spec/logic/formula.js'
 import { equal, not } from '../../../spec/logic/formula.js'
 import { substitute, substituteIn } from '../../../spec/logic/substitute.js'
@@ -30,7 +30,7 @@ import { zab } from '../../../spec/zab.js'
 
 let engine: Engine
 beforeAll(async () => {
-  engine = await startNpmEngine(1)
+  engine = await startZ3Pool(1)
 })
 afterAll(() => engine.close())
 

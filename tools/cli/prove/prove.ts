@@ -31,7 +31,8 @@ import { smtFile, smtFileName } from '../../../proofs/induction/smt.js'
 import { EXIT } from '../exit-code.js'
 import type { Flags, SystemName } from './flags.js'
 import type { Engine } from '../../../proofs/solvers/engine.js'
-import { select, startZ3 } from '../../../proofs/solvers/choose.js'
+import { select } from '../../../proofs/solvers/select.js'
+import { startZ3Pool } from '../../../proofs/solvers/z3-pool.js'
 import { dischargeAll } from '../../../proofs/solvers/discharge.js'
 import { printReport, printResult, printText, reportUsageError } from '../output.js'
 import type { SetStatus } from '../task.js'
@@ -61,8 +62,9 @@ export const prove = async (flags: Flags, subjects = subjectsOf(flags)): Promise
   }
   const obligations = selected.right
   if (flags.smtlib !== undefined) return exportSmtLib(flags.smtlib, subject, obligations, flags)
-  const engine = await startZ3(flags.engine, flags.jobs).catch(toError)
-  if (engine instanceof Error) return reportUsageError(engine.message)
+  const engine = await startZ3Pool(flags.jobs).catch(toError)
+  if (engine instanceof Error)
+    return reportUsageError(`cannot start Z3 (${engine.message}). Install the npm package z3-solver next to zab.`)
   try {
     return flags.record === true
       ? await record(engine, subject, obligations.filter(isInductive), flags)

@@ -16,7 +16,6 @@ describe('zab prove', () => {
     [['--system', 'abstract', '--only', 'sendDiff'], /sendDiff.*initially, promise, startEpoch, synchronize/],
     [['--system', 'nonsense'], /--system.*protocol, abstract/],
     [['--only', 'flush', '--conjunct', 'nonsense'], /nonsense/],
-    [['--engine', 'nonsense'], /--engine.*npm, native/],
     [['--lean', '--only', 'flush'], /--lean.*--only/],
     [['--smtlib', 'out', '--record'], /--smtlib.*--record/],
     [['--seeds', '0'], /--seeds.*\b1\b/],
@@ -31,7 +30,7 @@ describe('zab prove', () => {
   })
 
   it('proves the selected obligations and reports the solver and seed', () => {
-    const { status, stdout } = prove('--only', 'flush', '--engine', 'npm', '--jobs', '1', '--seed', '1')
+    const { status, stdout } = prove('--only', 'flush', '--jobs', '1', '--seed', '1')
     expect(lastLine(stdout)).toMatch(/Z3.*z3-solver/)
     const [discharged, asked, ...rest] = numbersIn(lastLine(stdout))
     const { length } = subjects.protocol.obligations.filter(({ step }) => step === 'flush')

@@ -9,7 +9,6 @@ import { captureOutput } from '../../../support/run-command.js'
 
 /** The time limit only detects hangs. */
 const FLAGS: Flags = {
-  engine: 'npm',
   jobs: 1,
   seed: 0,
   seeds: 1,

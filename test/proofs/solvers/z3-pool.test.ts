@@ -1,7 +1,7 @@
 /** Checks that a failure of Z3 from npm never looks like a verdict. */
 import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
-import { startNpmEngine } from '../../../proofs/solvers/npm-engine.js'
+import { startZ3Pool } from '../../../proofs/solvers/z3-pool.js'
 
 const fake = (name: string): string => fileURLToPath(new URL(name, import.meta.url))
 
@@ -9,12 +9,12 @@ it.each([
   ['the SMT-LIB input is malformed', undefined],
   ['the solver process crashes', fake('fake-solver.mjs')],
 ])('returns unknown with a reason when %s', async (_, script) => {
-  const engine = await startNpmEngine(1, script)
+  const engine = await startZ3Pool(1, script)
   onTestFinished(engine.close)
   const response = await engine.check({ text: '(assert (', assumptions: [], seed: 0, timeoutMs: 20_000 })
   expect(response).toMatchObject({ verdict: 'unknown', reason: expect.stringMatching(/\S/) })
 })
 
 it('rejects when the solver process fails to start', async () => {
-  await expect(startNpmEngine(1, fake('dead-solver.mjs'))).rejects.toThrow()
+  await expect(startZ3Pool(1, fake('dead-solver.mjs'))).rejects.toThrow()
 })

@@ -6,13 +6,15 @@ import type { ChildProcess } from 'node:child_process'
 import { fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import type { SolverResponse, Check, Engine } from './engine.js'
-import { GRACE_MS } from './engine.js'
 import type { FromWorker } from './z3-worker.js'
 import { pluralize } from '../../src/service/format.js'
 
 /** `z3-worker.ts` under tsx, `z3-worker.js` when built. */
 const WORKER = fileURLToPath(new URL(`./z3-worker${import.meta.url.endsWith('.ts') ? '.ts' : '.js'}`, import.meta.url))
 const LOADER = WORKER.endsWith('.ts') ? ['--import', 'tsx'] : []
+
+/** How long a solver may overrun its own timeout before it is killed. */
+const GRACE_MS = 10_000
 
 interface Job {
   readonly check: Check
@@ -33,7 +35,7 @@ interface Pool {
 }
 
 /** Starts the process pool. Rejects if z3-solver is not installed or a process fails to start. */
-export const startNpmEngine = async (processes: number, script: string = WORKER): Promise<Engine> => {
+export const startZ3Pool = async (processes: number, script: string = WORKER): Promise<Engine> => {
   const pool: Pool = { script, queue: [], workers: new Set(), isClosed: false }
   const version = await startWorker(pool)
   await Promise.all(Array.from({ length: processes - 1 }, () => startWorker(pool)))
