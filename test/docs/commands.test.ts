@@ -170,7 +170,6 @@ const checks: Readonly<Record<string, Check>> = {
   [`${CONFORM} --scenario 3:write,snap,tail,sync,crash`]: conformance('3:write,snap,tail,sync,crash'),
   'zab sandbox --chaos -- python3 jobs.py': sandbox("runDocumented('jobs.py'"),
   'zab sandbox -- python3 -m pytest test_expiry.py': sandbox("runDocumented('test_expiry.py'"),
-  'zab museum --search': { kind: 'elsewhere', by: GROUPS, evidence: '${ZAB} museum --search' },
   'zab museum ZK-4643': { kind: 'elsewhere', by: 'test/docs/exercises.test.ts', evidence: 'docs/exercises.md' },
   'zab prove --only promise --conjunct "one leader per promise"': {
     kind: 'elsewhere',

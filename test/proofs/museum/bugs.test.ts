@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { describe, expect, it } from 'vitest'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 import { catalogue, needsRefinement } from '../../../proofs/museum/catalogue.js'
+import { checkSteps, REFINEMENT } from '../../../proofs/museum/counterexample.js'
 import { fuzzMutant, withoutBug } from '../../../proofs/museum/fuzz-mutant.js'
 
 const ids = Object.keys(catalogue) as CatalogueId[] // Object.keys loses the key type.
@@ -54,6 +55,11 @@ describe('fuzzing', () => {
     const { variation } = catalogue[id as CatalogueId] // Object.entries loses the key type.
     const found = fuzzMutant(variation, { seed, schedules: within })
     expect(by).toContain(found?.clause)
+  })
+
+  it.each(needsRefinement)('detects %s with the refinement checker', (id) => {
+    const found = fuzzMutant(catalogue[id].variation, { seed: 1, schedules: 60, checkers: [checkSteps] })
+    expect(found?.clause).toContain(REFINEMENT)
   })
 
   it.each(needsRefinement)('misses %s without the refinement checker', (id) => {

@@ -28,6 +28,10 @@ const isSmall = ({ bounds: { servers, timeouts, restarts } }: Detectable): boole
   servers < 3 || timeouts + restarts === 0
 
 describe('exploration', () => {
+  it.each(detectable)('detects %s with all reductions', (id, target) => {
+    expect(exploreBug(catalogue[id], target, 'soonest').verdict).toBe('Violated')
+  })
+
   it.each(detectable)('finds the recorded counterexample for %s', (id, target) => {
     const exploration = exploreBug(catalogue[id], target, 'shortest')
     const { verdict, counterexample } = exploration
@@ -42,8 +46,8 @@ describe('exploration', () => {
     else expect(report).toBe(readFileSync(file, 'utf8'))
   })
 
-  it('covers most bugs and has one report for each of them', () => {
-    expect(2 * detectable.length).toBeGreaterThan(ids.length)
+  it('covers 27 of the 30 bugs and has one report for each of them', () => {
+    expect([detectable.length, ids.length]).toEqual([27, 30])
     expect(readdirSync(golden).sort()).toEqual(detectable.map(([id]) => `${id}.txt`).sort())
   })
 })

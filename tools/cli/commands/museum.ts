@@ -1,9 +1,8 @@
 /**
- * `zab museum` lists and explains known ZooKeeper replication bugs. `--search` injects them into the core, and
- * exploration or fuzzing must detect each bug. If a bug is listed as detectable by exploration, detection by fuzzing
- * alone is not enough.
+ * `zab museum` lists and explains known ZooKeeper replication bugs. `zab fuzz --bug` and `zab explore --bug` search
+ * for them.
  *
- * Exit codes: 0 success, 1 a bug was missed, 2 unknown bug, 3 the time limit ended a search first, 4 interrupted.
+ * Exit codes: 0 success, 1 a bug was not reproduced, 2 unknown bug, 3 the time limit ended `--record`, 4 interrupted.
  */
 import { Option } from 'commander'
 import type { AddCommand } from '../command.js'
@@ -14,16 +13,9 @@ import type { Flags } from '../museum/museum.js'
 export const addMuseum: AddCommand = (program, finish) => {
   const command = program
     .command('museum')
-    .description('List, explain and search for known bugs')
+    .description('List and explain known bugs')
     .argument('[id]', 'bug to explain, such as ZK-2845')
-    .addOption(
-      new Option('--search', 'inject the bugs and show which checker detects each').conflicts([
-        'by',
-        'mermaid',
-        'record',
-      ]),
-    )
-    .option('--seed <number>', 'random seed for the schedules', integerBetween(0, 0x7fffffff), 1)
+    .option('--seed <number>', 'random seed for the schedules of --record', integerBetween(0, 0x7fffffff), 1)
     .addOption(
       new Option(
         '--by <search>',

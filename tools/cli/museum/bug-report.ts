@@ -9,7 +9,6 @@ import type { Bug } from '../../../proofs/museum/bug.js'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 import { catalogue } from '../../../proofs/museum/catalogue.js'
 import { counterexamples } from '../../../proofs/museum/counterexamples.js'
-import type { SearchMethod } from '../../../proofs/museum/detection.js'
 import { exploreBug } from '../../../proofs/museum/exploration.js'
 import { explorationTargets } from '../../../proofs/museum/exploration-targets.js'
 import type { Detectable } from '../../../proofs/museum/exploration-targets.js'
@@ -19,6 +18,9 @@ import { renderFuzzingReport } from '../../../proofs/museum/report.js'
 import { ZAB } from '../command.js'
 import type { SetStatus } from '../task.js'
 import { readClauseTitles } from '../clauses/clause-files.js'
+
+/** The search that supplies a counterexample. */
+export type SearchMethod = 'exploration' | 'fuzzing'
 
 export interface BugReport {
   readonly text: string

@@ -1,8 +1,7 @@
 /**
  * Implements `zab museum`. This module is loaded on demand, because servers do not need it.
  *
- * The *museum* is a catalogue of known bugs. A *detector* injects one bug and searches for it, by fuzzing or by
- * exhaustive exploration.
+ * The *museum* is a catalogue of known bugs that can be injected.
  */
 import { existsSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
@@ -16,15 +15,8 @@ import { EXIT } from '../exit-code.js'
 import { printResult, reportUsageError } from '../output.js'
 import { makeProgressLine } from '../progress-line.js'
 import { reportInterruption, runTask } from '../task.js'
-import type { BugResult, SearchMethod } from '../../../proofs/museum/detection.js'
-import {
-  SEARCH_TIMEOUT_MS,
-  detect,
-  isCaught,
-  isMissed,
-  isDetectedAsExpected,
-} from '../../../proofs/museum/detection.js'
-import { bugToJson, renderList, renderText, resultsToJson } from './table.js'
+import { bugToJson, renderList } from './list.js'
+import type { SearchMethod } from './bug-report.js'
 import { bugReportOf } from './bug-report.js'
 
 export interface Flags {
@@ -32,7 +24,6 @@ export interface Flags {
   readonly json?: true
   readonly by?: SearchMethod
   readonly mermaid?: true
-  readonly search?: true
   readonly record?: true
   readonly root: string
 }
@@ -50,37 +41,10 @@ export const museum = async (id: string | undefined, flags: Flags): Promise<numb
   const only = id === undefined ? undefined : findId(id)
   if (id !== undefined && only === undefined)
     return reportUsageError(`unknown bug ${id}. Choose one of ${ids.join(', ')}`)
-  const chosen = only === undefined ? ids : [only]
-  if (flags.record === true) return record(chosen, flags)
-  if (flags.search === true) return search(chosen, flags)
+  if (flags.record === true) return record(only === undefined ? ids : [only], flags)
   if (only !== undefined) return explain(only, flags)
   await printResult(flags, { bugs: ids.map(bugToJson) }, renderList(ids))
   return EXIT.held
-}
-
-/** Runs both detectors on the chosen bugs, prints the results and returns the exit code. */
-const search = async (chosen: readonly CatalogueId[], flags: Flags): Promise<number> => {
-  const task = await runTask('no bug searched', (setStatus) => {
-    const results: BugResult[] = []
-    for (const id of chosen) {
-      const done = `${results.length} of ${chosen.length} searched, ${results.filter(isCaught).length} caught`
-      const tick = (text: string): void => setStatus(`${done}; ${id}: ${text}`)
-      results.push(detect(id, flags.seed, { budgetMs: SEARCH_TIMEOUT_MS, clockMs, tick }))
-    }
-    return results
-  })
-  if (isLeft(task)) return reportInterruption(flags, task.left)
-  const results = task.right
-  await printResult(flags, resultsToJson(flags.seed, results), renderText(results))
-  return exitCodeOf(results)
-}
-
-/** Returns 0 if every bug was detected as expected, 1 if a complete exploration missed a bug, and otherwise 3. */
-export const exitCodeOf = (results: readonly BugResult[]): number => {
-  if (results.every(isDetectedAsExpected)) return EXIT.held
-  return results.some((result) => isMissed(result) && !result.timedOut.includes('exploration'))
-    ? EXIT.violated
-    : EXIT.budget
 }
 
 /** Prints the report on one bug. Returns exit code 0 if its counterexample still reproduces the bug. */

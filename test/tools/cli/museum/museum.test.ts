@@ -30,17 +30,12 @@ const fuzzingReport = (id: keyof typeof catalogue): string =>
   renderFuzzingReport(catalogue[id], counterexamples[id], (clause) => titles.get(clause), false)
 
 describe('zab museum', () => {
-  it('lists every bug without a search', async () => {
+  it('lists every bug', async () => {
     const out = await outputOf(undefined)
     for (const id of catalogueIds) expect(out).toContain(id)
     expect(JSON.parse(await outputOf(undefined, { json: true })).bugs).toEqual(
       catalogueIds.map((id): unknown => expect.objectContaining({ id, title: catalogue[id].title })),
     )
-  })
-
-  it('searches with --search', async () => {
-    const out = await outputOf('ZK-1291', { search: true, json: true })
-    expect(JSON.parse(out)).toMatchObject({ byBoth: 1, bugs: [{ id: 'ZK-1291', timedOut: [] }] })
   })
 
   it('prints the report on one bug as JSON', async () => {
