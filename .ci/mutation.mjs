@@ -1,8 +1,10 @@
 /**
- * Runs mutation tests on src/core and compares the survivors with the list of equivalent mutants.
+ * Runs mutation tests on src/core and compares the survivors with the list in equivalent-mutants.ndjson.
  * Arguments such as `--mutate src/core/zxid.ts` are passed to Stryker. `--check` only evaluates the last report.
  * Exits with 1 if an unlisted mutant survives or the score is below `thresholds.break`. Each row of the list explains
  * one mutant. A row whose mutant was killed is reported as out of date but does not fail the run.
+ *
+ * For an unlisted survivor, add a test that kills it, or add the printed row to the list and give the reason in `why`.
  */
 import { spawnSync } from 'node:child_process'
 import { readFileSync, rmSync } from 'node:fs'
@@ -49,33 +51,30 @@ const mutantsOf = ({ files }, ...states) =>
       })),
   )
 
-/** Parses the survivor list. Its columns are file, definition, code, replacement and reason. */
-const parseList = (markdown) =>
-  markdown
+/** Parses the survivor list, which has one JSON object per line. */
+const parseList = (text) =>
+  text
+    .trimEnd()
     .split('\n')
-    .map((row) => row.split(/(?<!\\)\|/).map((cell) => cell.trim().replaceAll('\\|', '|')))
-    .filter((cells) => cells.length === 7 && /^`[\w/-]+\.ts`$/.test(cells[1]))
-    .map(([, ...cells]) => cells.map((cell) => cell.replace(/^`|`$/g, '')))
-    .map(([file, definition, code, becomes, why]) => ({ file, definition, code, becomes, why }))
+    .map((row) => JSON.parse(row))
 
 const matchesExcerpt = (written, code) =>
   written.endsWith('…') ? code.startsWith(written.slice(0, -1)) : code === written
 
 const explains = (row, mutant) =>
-  row.why !== '' &&
+  Boolean(row.why) &&
   row.file === mutant.file &&
   row.definition === mutant.definition &&
   matchesExcerpt(row.code, mutant.code) &&
   matchesExcerpt(row.becomes, mutant.becomes)
 
-const quote = (text) => `\`${text.replaceAll('|', '\\|')}\``
 const shorten = (code) => (code.length > MAX_EXCERPT_LENGTH ? `${code.slice(0, MAX_EXCERPT_LENGTH)}…` : code)
-const rowOf = ({ file, definition, code, becomes }) =>
-  `| ${[file, definition, shorten(code), shorten(becomes)].map(quote).join(' | ')} |`
+const rowOf = ({ file, definition, code, becomes, why = '' }) =>
+  JSON.stringify({ file, definition, code: shorten(code), becomes: shorten(becomes), why })
 
 /** Returns the unlisted survivors and the rows whose mutant was killed. */
-const compareWithList = (report, markdown) => {
-  const rows = parseList(markdown)
+const compareWithList = (report, list) => {
+  const rows = parseList(list)
   const unexplained = []
   for (const mutant of mutantsOf(report, 'Survived', 'NoCoverage')) {
     const found = rows.findIndex((row) => explains(row, mutant))
@@ -101,7 +100,7 @@ const checkSurvivors = (reportFile, listFile) => {
 }
 
 const reportFile = path.join(root, 'dist/mutation/report.json')
-const listFile = path.join(root, 'proofs/museum/survivors.md')
+const listFile = path.join(root, '.ci/equivalent-mutants.ndjson')
 if (process.argv[2] === '--check') process.exitCode = checkSurvivors(reportFile, listFile) ? 0 : 1
 else {
   rmSync(reportFile, { force: true })

@@ -1,5 +1,5 @@
 // Configuration for `npm run mutation`, which takes about an hour. mutation.mjs compares the surviving mutants
-// with proofs/museum/survivors.md. To mutate selected files:
+// with equivalent-mutants.ndjson. To mutate selected files:
 // `npm run mutation -- --mutate src/core/zxid.ts,src/core/vote.ts`.
 export default {
   packageManager: 'npm',

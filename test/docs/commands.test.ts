@@ -160,7 +160,6 @@ const checks: Readonly<Record<string, Check>> = {
   'python3 docs/findings/reproduce.py lost-writes': finding('lost_writes=50'),
   'python3 docs/findings/reproduce.py lost-writes --set snapshotSizeFactor=-1': finding('lost_writes=0'),
   'python3 docs/findings/reproduce.py failed-restart': finding('failed_starts=3'),
-  'zab check history docs/findings/lost-write.ndjson': finding('check history'),
   [ADDRESS]: address("'conform'"),
   [`${ADDRESS} --write-expect known-differences.txt`]: address("'--write-expect'"),
   [`${ADDRESS} --expect known-differences.txt`]: address("'--expect'"),

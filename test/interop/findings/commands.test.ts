@@ -6,10 +6,8 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { temporaryDirectory } from '../../support/ensemble.js'
 import { PYTHON } from '../../support/kazoo.js'
-import { mentioning } from '../../support/messages.js'
 import { ROOT } from '../../support/server-process.js'
 import { until } from '../../support/wait.js'
-import { runZab } from '../../support/zab-process.js'
 
 const SCRIPT = 'docs/findings/reproduce.py'
 const JVMFLAGS = '-XX:+UseSerialGC -XX:TieredStopAtLevel=1'
@@ -44,15 +42,6 @@ it.each([
   },
   TIMEOUT_MS,
 )
-
-it('zab check history reports the lost write', () => {
-  const args = 'check history docs/findings/lost-write.ndjson'
-  expect(page).toContain(`zab ${args}`)
-  expect(runZab(...args.split(' '))).toMatchObject({
-    status: 1,
-    stdout: expect.stringMatching(mentioning('COMMITTED-DURABLE')),
-  })
-})
 
 it.each([
   ['the directory has no release', 2, 'lost-writes --zookeeper docs', {}],

@@ -1,9 +1,13 @@
-/** Checks the client history of Apache ZooKeeper 3.8.0 in docs/findings. */
-import { readFileSync } from 'node:fs'
+/** Checks a client history in which Apache ZooKeeper 3.8.0 loses a write (ZOOKEEPER-4643). */
+import { fileURLToPath } from 'node:url'
 import { expect, it } from 'vitest'
-import { checkHistory } from '../../../oracle/index.js'
+import { runZab } from '../../support/zab-process.js'
 
 it('detects the loss of an acknowledged write', () => {
-  const lines = readFileSync('docs/findings/lost-write.ndjson', 'utf8').trimEnd().split('\n')
-  expect(checkHistory(lines)).toMatchObject({ kind: 'Violation', clauses: ['COMMITTED-DURABLE'] })
+  const file = fileURLToPath(new URL('lost-write.ndjson', import.meta.url))
+  const { status, stdout } = runZab('check', 'history', file, '--json')
+  expect(JSON.parse(stdout)).toMatchObject({
+    results: [{ verdict: { kind: 'Violation', clauses: ['COMMITTED-DURABLE'] } }],
+  })
+  expect(status).toBe(1)
 })
