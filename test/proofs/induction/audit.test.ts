@@ -69,7 +69,7 @@ describe.each([
       'a goal about the state before the action',
       (each) => [{ ...each, goal: invariant.find(({ name }) => name === each.goal.name) ?? each.goal }],
     ],
-  ])('rejects %s', (_, fault) => {
+  ])('rejects %s', { tags: 'gate' }, (_, fault) => {
     expect(kindsAfter(fault)).toContain('UnjustifiedHypothesis')
   })
 
@@ -158,7 +158,7 @@ const anyExecution = fc.array(
   ),
 )
 
-describe('recorded violations', () => {
+describe('recorded violations', { tags: 'gate' }, () => {
   it.each(properties)('detect a weakened $name property whenever a random execution does', ({ name, formula }) => {
     const recorded = (violations[name] ?? []).map(finalStateOf)
     const holds = evaluator(formula)

@@ -22,7 +22,7 @@ describe('stratification', () => {
   it.each([
     ['abstract', ['configuration → epoch', 'configuration → transaction', ...EDGES]],
     ['protocol', ['connection → epoch', 'connection → node', ...EDGES]],
-  ] as const)('holds for every obligation of the system %s', (name, expected) => {
+  ] as const)('holds for every obligation of the system %s', { tags: 'gate' }, (name, expected) => {
     const { system, obligations } = subjects[name]
     const graphs = obligations.map((obligation) => edgesOf(system, obligation))
     expect(graphs.flatMap((graph) => cycleIn(graph) ?? [])).toEqual([])

@@ -1,4 +1,7 @@
-/** Tests that Lean rejects the proof after a fault is injected. */
+/**
+ * Tests that Lean rejects the proof after a fault is injected. Each test compiles the specification again, so the gate
+ * injects only one fault for the build and one for the replay in the kernel.
+ */
 import { beforeAll, describe, expect, it } from 'vitest'
 import { filesOf } from '../../../tools/cli/prove/lean.js'
 import { buildWithLake } from '../../../proofs/solvers/lake.js'
@@ -51,7 +54,7 @@ const verdictOnSafe = async (source: string): Promise<Verdict> => {
 }
 
 describe('Lean', () => {
-  it('accepts an unmodified module', async () => {
+  it('accepts an unmodified module', { tags: 'full' }, async () => {
     expect(await rejectedIn('Proof.ReceiveAck', {})).toEqual([])
   })
 
@@ -60,7 +63,7 @@ describe('Lean', () => {
     expect(await rejectedIn('Proof.ReceiveAck', countsStaleAcks)).toContain('receiveAck.a_counted_ACK_is_valid')
   })
 
-  it('rejects a property that is too strong', async () => {
+  it('rejects a property that is too strong', { tags: 'full' }, async () => {
     const everywhere = all(n, m, t)(when(everDelivered(n, t)).then(delivered(m, t)))
     expect(await rejectedIn('Proof.Properties', withProperty('agreement', everywhere))).toEqual([
       'properties.agreement',
@@ -71,21 +74,21 @@ describe('Lean', () => {
     ['initially / origin is durable', 'Initially', 'initially.all'],
     ['flush / origin is durable', 'Flush', 'flush.all'],
     ['properties / agreement', 'Properties', 'properties.all'],
-  ])('rejects the proof without the obligation %s', async (missing, module, declaration) => {
+  ])('rejects the proof without the obligation %s', { tags: 'full' }, async (missing, module, declaration) => {
     const remaining = obligations.filter(({ name }) => name !== missing)
     expect(await rejectedIn(`Proof.${module}`, { obligations: remaining })).toEqual([declaration])
   })
 
-  it('rejects the witness if an action is never enabled', async () => {
+  it('rejects the witness if an action is never enabled', { tags: 'full' }, async () => {
     expect(await rejectedIn('Witness', withGuard('TRUNC has arrived', falsehood))).toEqual(['truncates_and_delivers'])
   })
 
-  it('rejects the witness if the axioms are contradictory', async () => {
+  it('rejects the witness if the axioms are contradictory', { tags: 'full' }, async () => {
     const axioms = [...system.axioms, { name: 'contradiction', why: '', formula: falsehood }]
     expect(await rejectedIn('Witness', { system: { ...system, axioms } })).toEqual(['axioms_hold'])
   })
 
-  it('reveals an unfinished proof by its axioms', async () => {
+  it('reveals an unfinished proof by its axioms', { tags: 'full' }, async () => {
     expect((await verdictOnSafe('theorem Zab.safe : False := sorry')).problems).toEqual([
       { kind: 'NonstandardAxiom', theorem: 'Zab.safe', axiom: 'sorryAx' },
       { kind: 'WrongStatement', theorem: 'Zab.safe', statement: 'Zab.safe : False' },

@@ -17,12 +17,18 @@ const FLAGS: Flags = {
   json: true,
 }
 
-/** Returns the exit code and the report. */
-export const proveAsJson = async (subject: Subject, flags: Partial<Flags> = {}) => {
-  const { status, stdout } = await captureOutput(() => prove({ ...FLAGS, ...flags }, [subject]))
+const captureJson = async (run: () => Promise<number>) => {
+  const { status, stdout } = await captureOutput(run)
   const json: unknown = JSON.parse(stdout)
   return { status, json }
 }
+
+/** Returns the exit code and the report. */
+export const proveAsJson = (subject: Subject, flags: Partial<Flags> = {}) =>
+  captureJson(() => prove({ ...FLAGS, ...flags }, [subject]))
+
+/** Runs the whole proof, which is the command's default. Returns the exit code and one report per system. */
+export const proveBothAsJson = () => captureJson(() => prove({ ...FLAGS, jobs: 2 }))
 
 type Change = (guards: readonly Guard[]) => readonly Guard[]
 

@@ -38,14 +38,15 @@ const interruptUntilExit = (child: ChildProcess): void => {
   if (child.kill('SIGINT')) setImmediate(interruptUntilExit, child)
 }
 
-it.each<readonly [string, (child: ChildProcess) => unknown]>([
-  ['it is interrupted', (child) => child.kill('SIGINT')],
-  ['its standard error is closed', (child) => child.stderr?.destroy()],
-])('removes its files and exits with 4 if %s', async (_, disturb) => {
-  expect(await disturbed(disturb)).toEqual({ status: 4, files: [] })
+it('removes its files and exits with 4 if it is interrupted', async () => {
+  expect(await disturbed((child) => child.kill('SIGINT'))).toEqual({ status: 4, files: [] })
 })
 
-it('removes its files if it is interrupted repeatedly', async () => {
+it('removes its files and exits with 4 if its standard error is closed', { tags: 'full' }, async () => {
+  expect(await disturbed((child) => child.stderr?.destroy())).toEqual({ status: 4, files: [] })
+})
+
+it('removes its files if it is interrupted repeatedly', { tags: 'full' }, async () => {
   expect((await disturbed(interruptUntilExit)).files).toEqual([])
 })
 

@@ -42,7 +42,7 @@ it('proves that receiveAck is safe and local', async () => {
     expect(json).toHaveProperty('obligations', expect.arrayContaining([expect.objectContaining({ kind })]))
 })
 
-it('exits with 1 and names the obligation that a stale ACK breaks', async () => {
+it('exits with 1 and names the obligation that a stale ACK breaks', { tags: 'gate' }, async () => {
   const subject = subjectOf(changeGuards('receiveAck', without('the connection is in the forwarding set')))
   expect(await proveAsJson(subject, { only: 'receiveAck', conjunct: 'a counted ACK is valid' })).toMatchObject({
     status: 1,

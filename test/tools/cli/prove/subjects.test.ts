@@ -8,23 +8,15 @@ import { leaderOf, log } from '../../../../spec/protocol/symbols.js'
 import type { Subject } from '../../../../tools/cli/prove/subjects.js'
 import { subjectOf, subjects } from '../../../../tools/cli/prove/subjects.js'
 import { reconfigurationFaults } from '../../../proofs/induction/reconfiguration-faults.js'
-import { changeGuards, proveAsJson, without } from './harness.js'
+import { changeGuards, proveAsJson, proveBothAsJson, without } from './harness.js'
 
-it.each(['protocol', 'abstract'] as const)(
-  'proves the system %s from its recorded unsat cores',
-  async (system) => {
-    const obligations = subjects[system].obligations.map((each) => ({
-      name: each.name,
-      verdict: 'discharged',
-      isByRecord: isInductive(each),
-    }))
-    expect(await proveAsJson(subjects[system], { system, jobs: 2 })).toMatchObject({
-      status: 0,
-      json: { system, obligations },
-    })
-  },
-  900_000,
-)
+it('proves both systems from their recorded unsat cores', { timeout: 900_000 }, async () => {
+  const reports = Object.values(subjects).map(({ name: system, obligations }) => ({
+    system,
+    obligations: obligations.map((each) => ({ name: each.name, verdict: 'discharged', isByRecord: isInductive(each) })),
+  }))
+  expect(await proveBothAsJson()).toMatchObject({ status: 0, json: reports })
+})
 
 /** Asserts that Z3 finds a model of the negated goal and all hypotheses. */
 const expectRefuted = async (subject: Subject, only: string, conjunct: string): Promise<void> => {
@@ -73,11 +65,21 @@ describe('the proof of the abstract system', () => {
     return expectRefuted(variant({ system: { ...abstractProof.system, actions } }), action, conjunct)
   })
 
-  it.each(reconfigurationFaults)(
-    'fails for the fault $name, at $breaks',
-    ({ system, action, breaks }) => expectRefuted(variant({ system }), action, breaks),
-    1_800_000,
-  )
+  /** Z3 needs up to minutes for these models. test/proofs/induction/executions.test.ts detects the faults without Z3. */
+  const SLOW_FAULTS = [
+    'discovery uses only the old configuration',
+    'discovery uses only the new configuration',
+    'discovery ignores the pending configuration',
+    'establishment uses only the old configuration',
+    'establishment ignores the pending configuration',
+  ]
+
+  for (const { name, system, action, breaks } of reconfigurationFaults) {
+    const options = SLOW_FAULTS.includes(name) ? { tags: 'full', timeout: 1_800_000 } : {}
+    it(`fails for the fault "${name}", at "${breaks}"`, options, () =>
+      expectRefuted(variant({ system }), action, breaks),
+    )
+  }
 
   it('fails for a property if the invariant lacks a conjunct that it needs', () => {
     const invariant = abstractProof.invariant.filter(({ name }) => name !== 'past deliveries are committed')
