@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Script } from 'node:vm'
 import { describe, expect, it } from 'vitest'
+import { sized } from '../support/campaign.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const read = (file: string): string => readFileSync(join(root, file), 'utf8')
@@ -53,6 +54,8 @@ const pages = [
 type Check =
   /** This test runs the command, which is fast and has no side effects. */
   | { readonly kind: 'run' }
+  /** The full run executes the command as it is. The gate appends `more`, which reduces its size. */
+  | { readonly kind: 'sample'; readonly more: string }
   /**
    * This test runs a shortened form of the command, which exits with 3. `more` holds the extra arguments that shorten
    * it. `by` names the test file that runs the full command.
@@ -64,7 +67,6 @@ type Check =
    */
   | { readonly kind: 'elsewhere'; readonly by: string; readonly evidence: string }
 
-const GROUPS = 'test/groups/groups.ts'
 const TEST_GROUP: Check = { kind: 'elsewhere', by: '.ci/run', evidence: 'npm run -s test:all' }
 const TLS_CLIENTS: Check = { kind: 'elsewhere', by: 'test/interop/init.test.ts', evidence: 'docs/install.md' }
 const finding = (evidence: string): Check => ({
@@ -139,9 +141,9 @@ const checks: Readonly<Record<string, Check>> = {
   sync: { kind: 'elsewhere', by: 'test/docs/troubleshooting.test.ts', evidence: "shell('write'" },
   'npm run explain': { kind: 'elsewhere', by: 'test/browser/explainer.test.ts', evidence: 'servePage(explainerPage(' },
   'npm run build:explainer': { kind: 'elsewhere', by: 'test/browser/explainer.test.ts', evidence: 'build:explainer' },
-  'zab prove': { kind: 'elsewhere', by: GROUPS, evidence: '${ZAB} prove' },
-  'zab fuzz --cases 100': { kind: 'run' },
-  'zab fuzz --budget 60s': { kind: 'elsewhere', by: GROUPS, evidence: '${ZAB} fuzz --budget' },
+  'zab prove': { kind: 'elsewhere', by: 'test/tools/cli/prove/subjects.test.ts', evidence: 'proveBothAsJson()' },
+  'zab fuzz --cases 100': { kind: 'sample', more: '--cases 10 --seed 1' },
+  'zab fuzz --budget 60s': { kind: 'elsewhere', by: 'test/docs/exercises.test.ts', evidence: 'docs/exercises.md' },
   'zab explore --servers 2 --transactions 1 --timeouts 1': { kind: 'run' },
   'zab explore --progress --transactions 0': { kind: 'run' },
   "zab explore --progress --bug 'leader waits for every voter'": {
@@ -268,8 +270,8 @@ const checks: Readonly<Record<string, Check>> = {
   'npx vitest run test/spec/clauses.test.ts': { kind: 'run' },
 }
 
-/** Returns the check for a command. `npm run zab --` and the installed `zab` share their checks. */
-const checkOf = (command: string): Check | undefined => checks[command.replace(/^npm run (?:-s )?zab -- /, 'zab ')]
+/** Returns the key of a command in `checks`. `npm run zab --` and the installed `zab` share their checks. */
+const normalize = (command: string): string => command.replace(/^npm run (?:-s )?zab -- /, 'zab ')
 
 /** Returns the lines of all `sh` code blocks, except comments and blank lines, and the commands in tables of evidence. */
 const commandsIn = (markdown: string): readonly string[] => [
@@ -294,18 +296,23 @@ const run = (command: string): { readonly status: number | null; readonly output
 }
 
 describe('documented commands', () => {
-  const commands = [...new Set(pages.flatMap((page) => commandsIn(read(page))))]
+  const commands = [...new Set(pages.flatMap((page) => commandsIn(read(page))).map(normalize))]
 
   it('every documented command has an entry that says how to check it', () => {
     expect(commands).toContain('npm start')
-    expect(commands.filter((command) => checkOf(command) === undefined)).toEqual([])
+    expect(commands.filter((command) => checks[command] === undefined)).toEqual([])
   })
 
   it.each(commands)('%s', (command) => {
-    const check = checkOf(command)
+    const check = checks[command]
     switch (check?.kind) {
       case 'run': {
         const { status, output } = run(command)
+        expect(status, output).toBe(0)
+        return
+      }
+      case 'sample': {
+        const { status, output } = run(sized(`${command} ${check.more}`, command))
         expect(status, output).toBe(0)
         return
       }

@@ -86,7 +86,7 @@ describe('exercises', () => {
     expect(exercise.expected.filter((word) => !output.includes(word))).toEqual([])
   })
 
-  it('the proof in the guard-removal exercise passes on the unmodified specification', () => {
+  it('the proof in the guard-removal exercise passes on the unmodified specification', { tags: 'full' }, () => {
     const [changed] = exercises.filter(({ change }) => change?.file.startsWith('spec/'))
     if (changed === undefined) expect.fail('no exercise changes the specification')
     const output = run({ ...changed, change: undefined, command: [...changed.command, '--json'] })
