@@ -14,6 +14,7 @@ import { PORTS } from '../../oracle/runners/conform/ensemble.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { freePorts } from '../support/ports.js'
 import { build, ROOT } from '../support/server-process.js'
+import { sampleBugs } from '../support/museum.js'
 import { mutantCommand } from './mutants/server.js'
 
 const SEED = 1
@@ -77,7 +78,7 @@ it('lists the scenarios that do not fit the budget as skipped', async () => {
 })
 
 describe('a server with a bug', () => {
-  it.each(refutedInScenario)('is detected (bug %s, scenario %s)', async (id, name) => {
+  it.each(sampleBugs(refutedInScenario))('is detected (bug %s, scenario %s)', async (id, name) => {
     const { verdict } = await play(name, `exec ${mutantCommand(id)}`)
     const { breaks }: Bug = catalogue[id]
     const clauses = verdict.kind === 'Violation' ? verdict.clauses : []

@@ -13,6 +13,7 @@ import type { WorldOptions } from '../../model/simulator/options.js'
 import type { Bug } from '../../proofs/museum/bug.js'
 import type { CatalogueId } from '../../proofs/museum/catalogue.js'
 import { catalogue, catalogueIds } from '../../proofs/museum/catalogue.js'
+import { sampleBugs } from '../support/museum.js'
 import { behavesLikeTheModel, BUDGET } from './model-based.test.js'
 
 /** The bugs that the clients' responses alone reveal. */
@@ -74,11 +75,11 @@ const expectFinding = (makeWorld: (options: WorldOptions) => CheckedWorld): void
   expect(check).not.toBe('UNKNOWN')
 }
 
-it.each(FOUND_BY_CLIENTS)('finds %s from wrong or missing responses alone', (id) => {
+it.each(sampleBugs(FOUND_BY_CLIENTS))('finds %s from wrong or missing responses alone', (id) => {
   expectFinding(asClientsSeeIt(catalogue[id]))
 })
 
-it.each(FOUND_WITH_OBSERVERS)('finds %s with the observers', (id) => {
+it.each(sampleBugs(FOUND_WITH_OBSERVERS))('finds %s with the observers', (id) => {
   expectFinding(withBug(catalogue[id]))
 })
 

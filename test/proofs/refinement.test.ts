@@ -21,6 +21,7 @@ import { zab } from '../../spec/zab.js'
 import { ZERO } from '../../src/core/zxid.js'
 import { seedsFrom, simulate, staticSchedule } from '../core/support/simulation.js'
 import { mentioning } from '../support/messages.js'
+import { sampleBugs } from '../support/museum.js'
 
 const FIRST_SEED = Number(process.env['ZAB_SEED'] ?? 1)
 const WORLDS = Number(process.env['ZAB_WORLDS'] ?? 120)
@@ -82,11 +83,11 @@ const outOfScope: readonly CatalogueId[] = ['ZK-1367', 'ZK-1419', 'ZK-1514', 'ZK
 describe('the refinement checker with an injected bug', () => {
   const ids = Object.keys(catalogue) as CatalogueId[] // Object.keys loses the key type.
 
-  it.each(ids.filter((id) => !outOfScope.includes(id)))('detects %s', (id) => {
+  it.each(sampleBugs(ids.filter((id) => !outOfScope.includes(id))))('detects %s', (id) => {
     expect(violationOf(id)).toBeDefined()
   })
 
-  it.each(outOfScope)('does not detect %s, which is outside its scope', (id) => {
+  it.each(outOfScope)('does not detect %s, which is outside its scope', { tags: 'full' }, (id) => {
     expect(violationOf(id)).toBeUndefined()
   })
 

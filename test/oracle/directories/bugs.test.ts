@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest'
 import type { Bug, Variation } from '../../../proofs/museum/bug.js'
 import { catalogue } from '../../../proofs/museum/catalogue.js'
 import { refutedBy } from '../protocol/refuted.js'
+import { sampleBugs } from '../../support/museum.js'
 import { disksOf, checkDisks, checkFiles } from './simulated.js'
 
 const SEEDS = Array.from({ length: 5 }, (_, index) => index + 1)
@@ -50,7 +51,7 @@ it('does not find a violation in partial copies taken at different times', async
 })
 
 describe('the data directory checker', () => {
-  it.each(refutedBy('disks'))('detects %s and names a violated clause', async (id) => {
+  it.each(sampleBugs(refutedBy('disks')))('detects %s and names a violated clause', async (id) => {
     const { variation, breaks }: Bug = catalogue[id]
     const named = new Set<string>()
     for (let seed = 1; seed <= MAX_SEEDS && !breaks.some((clause) => named.has(clause)); seed += 1) {

@@ -1,8 +1,8 @@
 // The history checker accepts client histories of correct ensembles and rejects buggy or altered ones.
 import { describe, expect, it } from 'vitest'
 import { catalogue } from '../../../proofs/museum/catalogue.js'
-import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 import { mentioning } from '../../support/messages.js'
+import { sampleBugs } from '../../support/museum.js'
 import { EXACT, invokeLine, get, returnLine, checkLines, kindOf, written } from './lines.js'
 import { linesOfRun } from './simulated.js'
 
@@ -15,7 +15,7 @@ describe('the client history of a simulated ensemble', () => {
   })
 
   // These bugs lose writes or make servers diverge. The other known bugs are rarely visible to clients.
-  it.each<CatalogueId>(['ZK-1319', 'ZK-3104', 'follower-ahead-ignored'])('reveals the injected bug %s', (id) => {
+  it.each(sampleBugs(['ZK-1319', 'ZK-3104', 'follower-ahead-ignored']))('reveals the injected bug %s', (id) => {
     const { variation } = catalogue[id]
     const isRefuted = (seed: number): boolean => kindOf(checkLines(linesOfRun(variation, seed))) === 'Violation'
     expect(Array.from({ length: 400 }, (_, seed) => seed).some(isRefuted)).toBe(true)

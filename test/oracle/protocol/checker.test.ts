@@ -11,6 +11,7 @@ import { catalogue } from '../../../proofs/museum/catalogue.js'
 import type { Rules } from '../../../src/core/rules.js'
 import { rules } from '../../../src/core/rules.js'
 import { mentioning } from '../../support/messages.js'
+import { sampleBugs } from '../../support/museum.js'
 import type { EvidenceKind } from './runs.js'
 import { checkRecording, run } from './runs.js'
 import { refuted, refutedBy, scriptedBugs } from './refuted.js'
@@ -57,7 +58,7 @@ const firstViolation = (variation: Variation, grain: EvidenceKind, firstSeed = 1
 
 describe('the protocol checker on known bugs', () => {
   const random = refutedBy('wire').filter(([id]) => !scriptedBugs.includes(id))
-  it.each(random)('detects %s and names a violated clause (evidence: %s)', (id, grain) => {
+  it.each(sampleBugs(random))('detects %s and names a violated clause (evidence: %s)', (id, grain) => {
     const { variation, breaks }: Bug = catalogue[id]
     const violation = firstViolation(variation, grain, firstSeeds[id])
     expect(violation?.clauses.filter((clause) => breaks.some((each) => each === clause))).not.toEqual([])

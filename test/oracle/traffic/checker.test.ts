@@ -11,6 +11,7 @@ import { ZERO } from '../../../src/core/zxid.js'
 import { encodeHandshake, encodeNotification } from '../../../src/wire/election.js'
 import { messageWith } from '../../support/messages.js'
 import { refutedBy, scriptedBugs } from '../protocol/refuted.js'
+import { sampleBugs } from '../../support/museum.js'
 import type { Chunk, Traffic } from './simulated.js'
 import { trafficOf } from './simulated.js'
 
@@ -51,7 +52,7 @@ const refutation = ({ variation, breaks }: Bug): Violation | undefined => {
 
 const visibleBugs = refutedBy('wire').flatMap(([id]) => (scriptedBugs.includes(id) ? [] : [id]))
 
-it.each(visibleBugs)('detects %s and names a violated clause', (id) => {
+it.each(sampleBugs(visibleBugs))('detects %s and names a violated clause', (id) => {
   expect(refutation(catalogue[id])?.evidence.length).toBeGreaterThan(0)
 })
 

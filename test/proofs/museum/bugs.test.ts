@@ -62,7 +62,7 @@ describe('fuzzing', () => {
     expect(found?.clause).toContain(REFINEMENT)
   })
 
-  it.each(needsRefinement)('misses %s without the refinement checker', (id) => {
+  it.each(needsRefinement)('misses %s without the refinement checker', { tags: 'full' }, (id) => {
     expect(fuzzMutant(catalogue[id].variation, { seed: 1, schedules: 20 })).toBeUndefined()
   })
 })
@@ -74,7 +74,7 @@ describe('the unmodified core', () => {
     ([id, control]) => controls.find(([, other]) => isDeepStrictEqual(other, control))?.[0] === id,
   )
 
-  it.each(distinct)('passes the schedules used for %s', (_, control) => {
+  it.each(distinct)('passes the schedules used for %s', { tags: 'full' }, (_, control) => {
     expect(fuzzMutant(control, { seed: 1, schedules: CONTROL_SCHEDULES })).toBeUndefined()
   })
 })

@@ -26,7 +26,7 @@ const reportOf = (id: CatalogueId): string =>
   renderFuzzingReport(catalogue[id], counterexamples[id], (clause) => titles.get(clause))
 
 describe('a counterexample', () => {
-  it.each(ids)('reproduces %s and matches the golden report', (id) => {
+  it.each(ids)('reproduces %s and matches the golden report', { tags: 'gate' }, (id) => {
     expect(isReproducible(catalogue[id], counterexamples[id])).toBe(true)
     expect(counterexamples[id].commands.length).toBeLessThanOrEqual(MAX_COMMANDS)
     const file = `${golden}${id}.txt`
@@ -34,7 +34,7 @@ describe('a counterexample', () => {
     else expect(reportOf(id)).toBe(readFileSync(file, 'utf8'))
   })
 
-  it.each(ids)('for %s passes all checks on the unmodified core', (id) => {
+  it.each(ids)('for %s passes all checks on the unmodified core', { tags: 'gate' }, (id) => {
     const { run, violation } = replay(withoutBug(catalogue[id]), { ...counterexamples[id], checkedBy: 'all' })
     expect(run.violation).toBeUndefined()
     expect(violation).toBeUndefined()

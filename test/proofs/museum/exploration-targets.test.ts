@@ -1,7 +1,7 @@
 /**
  * Tests that exploration detects each bug within the recorded bounds, with the recorded violation and trace. The
  * reports must match the files in proofs/museum/shortest, which the explainer shows. Also tests that the bounds are
- * minimal and that the unmodified core passes. Set `ZAB_GOLDEN=write` to regenerate the reports.
+ * minimal and that the unmodified core passes. Set `ZAB_FULL=1 ZAB_GOLDEN=write` to regenerate the reports.
  */
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
@@ -13,6 +13,7 @@ import type { Detectable } from '../../../proofs/museum/exploration-targets.js'
 import { explorationTargets } from '../../../proofs/museum/exploration-targets.js'
 import { renderExplorationReport } from '../../../proofs/museum/exploration-report.js'
 import { readClauseTitles } from '../../../tools/cli/clauses/clause-files.js'
+import { sampleBugs } from '../../support/museum.js'
 
 const golden = fileURLToPath(new URL('../../../proofs/museum/shortest/', import.meta.url))
 const titles = readClauseTitles()
@@ -28,11 +29,14 @@ const isSmall = ({ bounds: { servers, timeouts, restarts } }: Detectable): boole
   servers < 3 || timeouts + restarts === 0
 
 describe('exploration', () => {
-  it.each(detectable)('detects %s with all reductions', (id, target) => {
-    expect(exploreBug(catalogue[id], target, 'soonest').verdict).toBe('Violated')
-  })
+  for (const [id, target] of detectable) {
+    // The search for ZK-1154 takes longer than all others together.
+    it(`detects ${id} with all reductions`, { tags: id === 'ZK-1154' ? ['full'] : [] }, () => {
+      expect(exploreBug(catalogue[id], target, 'soonest').verdict).toBe('Violated')
+    })
+  }
 
-  it.each(detectable)('finds the recorded counterexample for %s', (id, target) => {
+  it.each(sampleBugs(detectable))('finds the recorded counterexample for %s', (id, target) => {
     const exploration = exploreBug(catalogue[id], target, 'shortest')
     const { verdict, counterexample } = exploration
     expect([verdict, counterexample?.violation.id, counterexample?.path.length]).toEqual([
@@ -52,7 +56,7 @@ describe('exploration', () => {
   })
 })
 
-describe('the unmodified core', () => {
+describe('the unmodified core', { tags: 'full' }, () => {
   // test/proofs/exploration/counts covers the bounds (3,2,1,0). With real elections, three servers and one timeout
   // produce millions of states.
   const isTooLarge = ({ bounds: { servers, transactions, timeouts, elections } }: Detectable): boolean =>
@@ -65,7 +69,7 @@ describe('the unmodified core', () => {
   })
 })
 
-describe('the recorded bounds', () => {
+describe('the recorded bounds', { tags: 'full' }, () => {
   const smaller = detectable
     .filter(([, target]) => isSmall(target))
     .flatMap(([id, target]) =>

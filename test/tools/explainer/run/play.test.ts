@@ -12,6 +12,7 @@ import type { CatalogueId } from '../../../../proofs/museum/catalogue.js'
 import { catalogue, catalogueIds } from '../../../../proofs/museum/catalogue.js'
 import { counterexamples } from '../../../../proofs/museum/counterexamples.js'
 import { worldOf } from '../../../../proofs/museum/variation-world.js'
+import { sampleBugs } from '../../../support/museum.js'
 import { playHealthy, unwrap } from './runs.js'
 
 const playPreset = (id: string): InteractiveRun => {
@@ -88,7 +89,7 @@ it('the explainer keeps showing the violated invariants in all frames that follo
 })
 
 describe('a run with an injected bug', () => {
-  it.each(catalogueIds)('the injected bug %s is detected by the expected check', (id) => {
+  it.each(sampleBugs(catalogueIds))('the injected bug %s is detected by the expected check', (id) => {
     const { check } = counterexamples[id]
     const expected = check.startsWith('refinement: ') ? check.replace('refinement: ', 'step ') : `property ${check}`
     expect(

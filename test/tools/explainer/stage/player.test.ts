@@ -14,6 +14,7 @@ import * as Players from '../../../../tools/explainer/stage/player.js'
 import type { Command } from '../../../../model/simulator/command.js'
 import { makeRandom } from '../../../../model/simulator/random.js'
 import { unwrap } from '../run/runs.js'
+import { samplePresets } from '../../../support/museum.js'
 
 const momentOf = (player: Player): Moment => {
   const moment = Players.momentsOf(player)[player.position]
@@ -192,11 +193,14 @@ describe('the recorded change of leader', () => {
   })
 })
 
-describe('every preset with a defect', () => {
-  it.each([...apachePresets, ...bugPresets, ...attackPresets])('$id plays to its outcome without a stop', (preset) => {
-    const ended = watch(unwrap(Players.openPreset(preset)), 180)
-    expect([Players.hasEnded(ended), Players.captionAt(ended).chapter]).toEqual([true, 'outcome'])
-  })
+describe('a preset with a defect', () => {
+  it.each([...apachePresets, ...samplePresets(bugPresets), ...attackPresets])(
+    '$id plays to its outcome without a stop',
+    (preset) => {
+      const ended = watch(unwrap(Players.openPreset(preset)), 180)
+      expect([Players.hasEnded(ended), Players.captionAt(ended).chapter]).toEqual([true, 'outcome'])
+    },
+  )
 })
 
 it('draws the gap in the log of the server that loses 50 writes', () => {
