@@ -163,6 +163,11 @@ const observe = (session: Session, observation: Observation): Verdict => {
   }
 }
 
+/** Returns whether an event for the path arrived at the same time as the response, and so may have preceded it. */
+const hasEventNow = ({ history, now }: Session, call: Call, path: string): boolean =>
+  history.events?.some((event) => event.session === call.session && event.path === path && event.receivedAt === now) ===
+  true
+
 /** Opens a span if the call set a watch. For a read, also records the last watch that fired before the read began. */
 const onResponse = (session: Session, call: CompletedCall): Verdict => {
   const { active, delivered, notified, exact } = session
@@ -173,7 +178,7 @@ const onResponse = (session: Session, call: CompletedCall): Verdict => {
   session.lastResponse = call
   for (const { path } of nodesIn(call)) {
     const waiting = active.get(watchKey('data', path))
-    if (waiting?.lastResponse === undefined) continue
+    if (waiting?.lastResponse === undefined || hasEventNow(session, call, path)) continue
     const what = `a response shows ${path}, but the restored watch for its creation has not fired`
     return { ...violated('SESS-6', what, waiting.read, call), anomaly: 'missed-watch-event' }
   }
@@ -200,6 +205,11 @@ const onEvent = (session: Session, event: WatchEvent): Verdict => {
   const keys = KINDS.filter((kind) => fires(event.type, kind)).map((kind) => watchKey(kind, event.path))
   const fired = keys.filter((key) => active.has(key))
   for (const key of fired) endSpan(session, key, event)
+  // Outside a restoration, one event also consumes all the watches that may have been restored.
+  if (exact !== undefined && !session.isRestoring && keys.some((key) => dropped.has(key))) {
+    for (const key of keys) dropped.delete(key)
+    return consistent
+  }
   // ZooKeeper sends one event per watch only while it restores them.
   if (fired.length > 1 && (exact === undefined || session.isRestoring)) spare.add(event.path)
   if (fired.length > 0 || (event.type === 'NodeDeleted' && spare.delete(event.path))) return consistent
@@ -251,6 +261,7 @@ const onReconnect = (session: Session, { watches }: Extract<Observation, { reado
   if (exact !== undefined && watches !== 'Restored') {
     dropWatches(session)
     if (watches === 'Gone') dropped.clear()
+    else session.isRestoring = true
     return
   }
   for (const [key, { lastResponse = session.lastResponse, ...watch }] of active)

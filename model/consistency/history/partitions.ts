@@ -59,10 +59,13 @@ const involvesSessionEnd = ({ operation, outcome }: Call): boolean =>
   (outcome.kind === 'ok' && outcome.result.error === 'SESSIONEXPIRED')
 
 /** Returns the top-level paths that a call accesses, or `/` if the call depends on the root's children. */
-const keysOf = ({ operation }: Call): readonly string[] => {
+const keysOf = ({ operation, session }: Call): readonly string[] => {
   if (isSessionOperation(operation)) return []
-  if ('operations' in operation && operation.operations.length > 0) return operation.operations.map(keyOf)
-  // A request without a path, such as getEphemerals, may depend on any node.
+  // These depend only on their session, whose key is linked to the paths of its ephemeral nodes.
+  if (operation.op === 'getEphemerals' || ('operations' in operation && operation.operations.length === 0))
+    return [`session ${session}`]
+  if ('operations' in operation) return operation.operations.map(keyOf)
+  // Any other request without a path may depend on any node.
   return ['path' in operation ? keyOf(operation) : '/']
 }
 

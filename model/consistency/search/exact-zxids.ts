@@ -2,6 +2,7 @@
  * Narrows the search if every response has an exact zxid. The zxids then fix the order of the responses. The search
  * follows that order, and inserts indeterminate writes and session expiries only when it backtracks.
  */
+import * as Zxids from '../../../src/core/zxid.js'
 import type { Call } from '../history/history.js'
 import { canProduceZxid, contradicts, isUnlikelyPredecessor } from '../history/stats.js'
 import { dependencyKeys } from '../history/touches.js'
@@ -51,28 +52,54 @@ export const followZxids = (
   const moves = new Map(
     threads.flatMap((own, thread) => own.map((operation, index) => [operation.call, { thread, index, operation }])),
   )
+  // The latest time and zxid among the responses that the search has reached.
+  let [time, zxid] = [-Infinity, Zxids.ZERO]
+  /** Returns whether the operation is an observed expiry whose deadline the search has reached. */
+  const isDue = (operation: OrderedOperation): boolean => {
+    const before = windowOf(exact, operation)?.before
+    return (
+      !operation.isOptional && (operation.returned <= time || (before !== undefined && !Zxids.isAfter(before, zxid)))
+    )
+  }
   return {
     ...model,
     next: () => {
       const call = nextCall(position.zxids)
+      const reached = call ?? unclaimed(position.zxids)?.shownBy
+      time = Math.max(time, reached?.outcome.returned ?? Infinity)
+      zxid = Zxids.max(zxid, call?.outcome.zxid ?? zxid)
       return call === undefined ? undefined : moves.get(call)
+    },
+    // Writes to the failed response's own node come before those that only share an ancestor with it.
+    rank: (alternatives) => {
+      const keys = position.failed === undefined ? [] : dependencyKeys(position.failed)
+      const distance = (operation: OrderedOperation): number => {
+        const index = keys.findIndex((key) => operation.touched.includes(key))
+        return isDue(operation) ? -1 : index < 0 ? keys.length : index
+      }
+      return alternatives.toSorted((one, other) => distance(one.operation) - distance(other.operation))
     },
     hasAlternatives: () => exact.windows.size > 0 && afterUnseen(position.zxids) !== undefined,
     allows: (operation) =>
       (model.allows?.(operation) ?? true) &&
-      (operation.response !== undefined || canInsert(exact, position, operation)),
+      (operation.response !== undefined || canInsert(exact, position, operation, isDue(operation))),
   }
 }
 
 /** Returns whether the search should try an operation without a response at this position. */
-const canInsert = (exact: ExactZxids, { zxids, failed }: Position, candidate: OrderedOperation): boolean => {
-  const { operation, touched, isOptional } = candidate
+const canInsert = (
+  exact: ExactZxids,
+  { zxids, failed }: Position,
+  candidate: OrderedOperation,
+  isDue: boolean,
+): boolean => {
+  const { operation, touched } = candidate
   const window = windowOf(exact, candidate)
   if (canClaim(zxids, candidate, window)) return true
   const zxid = afterUnseen(zxids, window)?.current
   const response = nextCall(zxids)
   if (zxid === undefined || (response !== undefined && contradicts(response, operation, zxid))) return false
-  if (exact.insertions === 'all' || !isOptional) return true
+  if (exact.insertions === 'all' || isDue) return true
   if (response !== undefined && isUnlikelyPredecessor(response, operation)) return false
   return failed !== undefined && dependencyKeys(failed).some((key) => touched.includes(key))
 }

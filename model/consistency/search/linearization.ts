@@ -47,6 +47,8 @@ export interface SequentialModel<Op> {
   readonly isSafe: (operation: Op) => boolean
   /** If the model fixes the order of the responses, returns the next operation. It replaces the safe moves. */
   readonly next?: () => Move<Op> | undefined
+  /** Sorts the alternatives, the most promising first. */
+  readonly rank?: (moves: readonly Move<Op>[]) => readonly Move<Op>[]
   /** Returns false if only the operation from `next` can run now. */
   readonly hasAlternatives?: () => boolean
   /** If operations can now run in a second way, returns a function that gives each one's variant. Variants go first. */
@@ -253,6 +255,10 @@ const choices = function* <Op extends TimedOperation>(
       const operation = variantOf(move.operation)
       return operation === undefined ? [] : [{ ...move, operation }]
     })
+  if (position.model.rank !== undefined) {
+    yield* position.model.rank([...possible(REQUIRED), ...possible(OPTIONAL)])
+    return
+  }
   yield* possible(REQUIRED)
   yield* possible(OPTIONAL)
 }

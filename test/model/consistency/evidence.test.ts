@@ -15,6 +15,8 @@ const vacuous: Readonly<Record<string, readonly Call[]>> = {
   'only requests that were never sent': [{ ...lost, outcome: { kind: 'fail', returned: 4 } }],
   'only SESSIONMOVED': [ok(1, 1, create('/a'), [3, 4], 3, { error: 'SESSIONMOVED' })],
   'only SESSIONEXPIRED': [ok(1, 1, create('/a'), [3, 4], 3, { error: 'SESSIONEXPIRED' })],
+  'only an invalid path': [ok(1, 1, create('a'), [3, 4], 3, { error: 'BADARGUMENTS' })],
+  'only an empty multi': [ok(1, 1, { op: 'multi', operations: [] }, [3, 4], 3, { error: 'OK', results: [] })],
   'a session that only opens and closes successfully': [open, lost, close],
 }
 

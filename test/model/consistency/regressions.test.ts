@@ -138,3 +138,67 @@ describe('checkWithoutZxids', () => {
     expect(checkWithoutZxids({ calls }, 10).kind).toBe('Consistent')
   })
 })
+
+describe('checkHistory within its default move limit', () => {
+  const sessions = Array.from({ length: 16 }, (_, index) => index + 1)
+
+  it('explains NODEEXISTS by a lost create, although many owners of sibling nodes expire later', () => {
+    const children = [...sessions.map((id) => `e${id}`), 'x'].sort()
+    const calls = [
+      ok(99, 1, create('/a'), [0, 1], 100, createResult('/a')),
+      ...sessions.map((id) => ok(id, 1, create(`/a/e${id}`, 1), [2, 3], 100 + id, createResult(`/a/e${id}`))),
+      pending(98, 1, create('/a/x'), 4),
+      ok(97, 1, create('/a/x'), [5, 6], 200, { error: 'NODEEXISTS' }),
+      ok(99, 2, { op: 'getChildren', path: '/a', watch: false }, [7, 8], 200, { error: 'OK', children }),
+    ]
+    expect(check({ calls, ends: sessions.map((id) => ({ session: BigInt(id), receivedAt: 9 })) })).toBe('Consistent')
+  })
+
+  it.each([
+    ['Consistent', ['/own']],
+    ['Violation', []],
+  ])('finds getEphemerals %s with %j, beside many unrelated lost creates', (kind, children) => {
+    const calls = [
+      ...sessions.map((id) => pending(id, 1, create(`/p${id}`), 1)),
+      ok(99, 1, create('/own', 1), [2, 3], 100, createResult('/own')),
+      ok(99, 2, { op: 'getEphemerals', prefix: '/' }, [4, 5], 100, { error: 'OK', children }),
+    ]
+    expect(checkHistory({ calls }).kind).toBe(kind)
+  })
+})
+
+describe('checkHistory with restored watches', () => {
+  const event = (type: WatchEvent['type'], receivedAt: number): WatchEvent => ({
+    session: 2n,
+    type,
+    path: '/a',
+    receivedAt,
+  })
+
+  it('accepts an event with the same timestamp as the response that shows its change', () => {
+    const calls = [
+      ok(2, 1, exists('/a', true), [1, 2], 4, NONODE),
+      ok(1, 1, create('/a'), [5, 6], 5, createResult('/a')),
+      ok(2, 2, exists('/a'), [7, 8], 5, statResult(5, 0)),
+    ]
+    const reconnections = [{ session: 2n, at: 3, restored: { at: 4, zxid: zxid(1, 4) } }]
+    expect(check({ calls, reconnections, events: [event('NodeCreated', 8)] })).toBe('Consistent')
+    expect(check({ calls, reconnections, events: [event('NodeCreated', 9)] })).toBe('SESS-6')
+  })
+
+  it('rejects a second NodeDeleted for two watches that survived an interrupted reconnect', () => {
+    const calls = [
+      ok(1, 1, create('/a'), [1, 2], 5, createResult('/a')),
+      ok(2, 1, exists('/a', true), [3, 4], 5, { error: 'OK' }),
+      ok(2, 2, { op: 'getChildren', path: '/a', watch: true }, [5, 6], 5, { error: 'OK' }),
+      ok(1, 2, { op: 'delete', path: '/a', version: -1 }, [10, 11], 6, { error: 'OK' }),
+    ]
+    const reconnections = [
+      { session: 2n, at: 7 },
+      { session: 2n, at: 8, restored: { at: 9, zxid: zxid(1, 5) } },
+    ]
+    const events = [event('NodeDeleted', 12), event('NodeDeleted', 13)]
+    expect(check({ calls, reconnections, events: events.slice(0, 1) })).toBe('Consistent')
+    expect(check({ calls, reconnections, events })).toBe('SESS-6')
+  })
+})
