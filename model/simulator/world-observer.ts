@@ -16,6 +16,10 @@ import type { Recovered } from './disks/contents.js'
 /** Reports a violation, with the id of the violated clause, action or property. */
 export type Report = (clause: string, what: string) => void
 
+/** Reports a violation of TOTAL, the property that a server's code never throws. */
+export const reportException = (report: Report, id: ServerId, error: unknown): void =>
+  report('TOTAL', `server ${id} threw: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`)
+
 /** One step of one server. */
 export interface Step extends Pick<ServerStep, 'effects' | 'clauses'> {
   readonly id: ServerId

@@ -51,6 +51,7 @@ import type { PendingEvent } from './pending-events.js'
 import { pendingEventsOf } from './pending-events.js'
 import { RAW_CLIENTS, RawClient } from './clients/raw-client.js'
 import type { Report, Step, WorldObserver } from './world-observer.js'
+import { reportException } from './world-observer.js'
 
 export interface World {
   readonly run: (command: Command) => void
@@ -323,11 +324,7 @@ const nodeHostOf = (
   act: (id, effect) => act(world(), id, effect),
   stepped: (step) => recordStep(world(), step),
   stopped: (id, reason) => handleStop(world(), id, reason),
-  failed: (id, error) => {
-    const what = error instanceof Error ? (error.stack ?? error.message) : String(error)
-    // TOTAL is the property that a server's step function never throws.
-    environment.report('TOTAL', `server ${id} threw: ${what}`)
-  },
+  failed: (id, error) => reportException(environment.report, id, error),
 })
 
 /** Builds the callbacks through which a simulated client reaches the servers and the journal. */

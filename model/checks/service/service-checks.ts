@@ -11,6 +11,7 @@ import type { Epoch, Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import * as SortedMaps from '../../../src/service/sorted-map.js'
 import type { Report, WorldObserver } from '../../simulator/world-observer.js'
+import { reportException } from '../../simulator/world-observer.js'
 import { ClientsCheck } from './clients.js'
 import { checkDatabase } from './database.js'
 import { LeaderCheck } from './leader.js'
@@ -37,7 +38,12 @@ export const checkService = (report: Report): WorldObserver => {
     started: (id) => processes.set(id, new ProcessCheck(ledger)),
     beforeEffects: (step) => {
       const reportHere: Report = (clause, what) => report(clause, `server ${step.id}: ${what}`)
-      processes.get(step.id)?.observe({ report: reportHere, ...step })
+      try {
+        processes.get(step.id)?.observe({ report: reportHere, ...step })
+      } catch (error) {
+        // These checks call the server's own code for metrics and snapshots. A finding has a replay token.
+        reportException(report, step.id, error)
+      }
     },
   }
 }

@@ -223,8 +223,14 @@ export const start = (node: MachineNode): void => {
   node.process = { config, server: host.program.initial(config) }
   const { durable, database } = disk.recover()
   for (const observer of host.observers()) observer.started?.(id, { durable, database })
+  let recovered: Recovered
+  try {
+    recovered = host.reread(id, { durable, database })
+  } catch (error) {
+    return host.failed(id, error)
+  }
   // `applied` counts toward the next snapshot (snapCount). The simulator ignores transactions replayed in recovery.
-  receive(node, { kind: 'Started', ...host.reread(id, { durable, database }), applied: 0 })
+  receive(node, { kind: 'Started', ...recovered, applied: 0 })
 }
 
 /** Crashes the machine immediately. By default, a random prefix of the unsynced writes survives. */

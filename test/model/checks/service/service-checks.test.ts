@@ -3,6 +3,8 @@ import { expect, it } from 'vitest'
 import type { Command } from '../../../../model/simulator/command.js'
 import type { RawRequest } from '../../../../model/simulator/raw-request.js'
 import { runSchedule } from '../../../../model/checks/schedule.js'
+import { rewriteSteps } from '../../../../proofs/faults/fault.js'
+import { untyped } from '../../../support/untyped.js'
 
 const send = (request: RawRequest): Command => ({ kind: 'rawSend', slot: 0, request })
 const wait = (ms: number): Command => ({ kind: 'advance', ms })
@@ -46,4 +48,10 @@ it('accepts a session that moves to an observer while its write is in flight', (
     wait(5000),
   ])
   expect(violation).toBeUndefined()
+})
+
+it('reports TOTAL if the state of a server makes a service check throw', () => {
+  const corrupt = rewriteSteps((_, __, step) => ({ ...step, server: { ...step.server, localSessions: untyped(null) } }))
+  const options = { seed: 1, voters: 1, observers: 0, clients: 0, profile: { limits: [], features: [] } }
+  expect(runSchedule(options, [wait(600)], corrupt).violation?.clause).toBe('TOTAL')
 })
