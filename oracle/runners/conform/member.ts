@@ -25,13 +25,13 @@ export const DRAIN_MS = 50
 const COMMON_SETTINGS = { commitLogCount: COMMITTED_WINDOW, preAllocSize: 64 }
 
 /**
- * Returns the program and the arguments that run a user's shell command. That command may redirect standard input, so
- * the end of that input must not stop the server.
+ * Returns the program and the arguments that run a user's shell command. Its standard input is empty, and the end of
+ * that input must not stop the server.
  */
 export const inShell = (command: string): readonly string[] => [
   '/bin/sh',
   '-c',
-  `unset ZAB_EXIT_ON_STDIN_END; ${command}`,
+  `exec </dev/null; unset ZAB_EXIT_ON_STDIN_END; ${command}`,
 ]
 
 /** Compares the data directories of stopped servers. */
@@ -63,7 +63,7 @@ export class Member extends LaunchedServer {
     super({ id: spec.id, directory, dataDirectory: join(directory, 'data'), client }, { command, logWriter: 'Parent' })
     this.onExit = onExit
     prepareDirectory(planServer(this.location, configuration, { ...settings, ...COMMON_SETTINGS }))
-    // Sometimes only a majority takes part.
+    // Some runs start only a majority, so an empty server must not wait for all voters.
     markAsNew(this.location)
   }
 

@@ -26,12 +26,13 @@ export interface LaunchOptions {
   readonly logWriter?: 'Server' | 'Parent'
 }
 
-const ENVIRONMENT = {
+const environmentFor = (program: string): NodeJS.ProcessEnv => ({
+  ...process.env,
   // The stdin pipe closes when this process dies, so a server of this implementation does not outlive it.
   ZAB_EXIT_ON_STDIN_END: '1',
   // Node would otherwise spend 50 ms loading root certificates. Servers trust only the CAs in zoo.cfg.
-  NODE_EXTRA_CA_CERTS: undefined,
-}
+  ...(program === process.execPath && { NODE_EXTRA_CA_CERTS: undefined }),
+})
 
 const SHOWN_LINES = 5
 
@@ -114,7 +115,7 @@ const spawnServer = (location: ServerLocation, options: LaunchOptions): ChildPro
   const child = spawn(program, args, {
     cwd: options.workingDirectory,
     stdio: ['pipe', output, output],
-    env: { ...process.env, ...ENVIRONMENT },
+    env: environmentFor(program),
     // A separate process group lets signals reach a server behind a wrapper command. It also shields the server from
     // Ctrl-C, so that this process can stop the servers in order.
     detached: true,
