@@ -25,7 +25,7 @@ import type { Report, WorldObserver } from './world-observer.js'
 export const persistentFaults = ['crash', 'isolation', 'inboundLoss', 'outboundLoss', 'slowDisk'] as const
 export type PersistentFault = (typeof persistentFaults)[number]
 
-/** Creates the observer of one run. */
+/** Creates an observer of one run: a checker, a monitor or a recorder. */
 export type Checker = (options: WorldOptions, report: Report) => WorldObserver
 
 export interface WorldOptions extends EnsembleAge {

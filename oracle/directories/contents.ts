@@ -43,7 +43,7 @@ const HEADER_SIZE = 32
  * Returns the bytes of a transaction that must be equal on all servers.
  * The digest is excluded, because a server may have digests disabled. A failed multi has no effect, so only its header
  * is included. Its body can differ between servers, because ZooKeeper 3.8.0 modifies the body in memory and later
- * sends it to learners (see docs/findings).
+ * sends it to learners.
  */
 export const contentOf = ({ bytes, digest, record }: Transaction): Uint8Array =>
   record.type === 'multi' && record.records.some(({ type }) => type === 'error')

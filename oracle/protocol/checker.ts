@@ -109,7 +109,7 @@ const checkEvent = (context: CheckContext, event: ProtocolEvent): void => {
       return checkStart(context, serverOf(detail.server), detail)
     case 'Sent':
       return checkSend(context, detail, event)
-    case 'Received':
+    case 'ReceivedLate':
       return recordLateReceipt(context, detail)
     case 'Notified':
       return checkNotification(context, serverOf(detail.from), detail)
@@ -132,7 +132,7 @@ const checkSend = (
 /** Records a message from a replaced connection. An acknowledgement still counts toward the leader's quorum. */
 const recordLateReceipt = (
   { abstract, serverOf }: CheckContext,
-  { from, to, message }: Extract<EventDetail, { readonly kind: 'Received' }>,
+  { from, to, message }: Extract<EventDetail, { readonly kind: 'ReceivedLate' }>,
 ): void => {
   const isProposalAck = message.type === 'ACK' && message.zxid.counter > 0
   // A late ACK had no `Sent` event, so apply it now.

@@ -9,7 +9,7 @@ export const evidenceOf = ({ place, detail }: ProtocolEvent): Evidence => {
   const text = describe(detail)
   switch (detail.kind) {
     case 'Sent':
-    case 'Received':
+    case 'ReceivedLate':
     case 'Notified':
       return { place, text, from: detail.from, to: detail.to }
     case 'Started':
@@ -25,7 +25,7 @@ const describe = (detail: EventDetail): string => {
       return `server ${detail.server} starts${describeRecovery(detail)}`
     case 'Sent':
       return `server ${detail.from} sends ${showMessage(detail.message)} to server ${detail.to}`
-    case 'Received':
+    case 'ReceivedLate':
       return `server ${detail.to} receives ${showMessage(detail.message)} from server ${detail.from}`
     case 'Notified': {
       const { state, vote, round } = detail.notification

@@ -19,7 +19,7 @@ export type EventDetail =
   | { readonly kind: 'Sent'; readonly from: ServerId; readonly to: ServerId; readonly message: QuorumMessage<Content> }
   /** A leader receives a message on a connection that the learner has since replaced. It has no `Sent` event. */
   | {
-      readonly kind: 'Received'
+      readonly kind: 'ReceivedLate'
       readonly from: ServerId
       readonly to: ServerId
       readonly message: QuorumMessage<Content>

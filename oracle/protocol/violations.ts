@@ -23,7 +23,7 @@ export interface IgnoredViolations {
 }
 
 /** Returns whether to ignore a violation because the message arrived on a connection that its sender has replaced. */
-const isExempt = (detail: EventDetail): boolean => detail.kind === 'Received'
+const isExempt = (detail: EventDetail): boolean => detail.kind === 'ReceivedLate'
 
 export class Violations {
   /** The first violation, which ends the check. */

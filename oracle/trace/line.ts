@@ -19,6 +19,7 @@ export interface TraceHeader {
   readonly level?: 'L1' | undefined
   /** The servers whose traces are required. */
   readonly voters: readonly ServerId[]
+  /** The checker ignores this field. */
   readonly observers?: readonly ServerId[] | undefined
 }
 

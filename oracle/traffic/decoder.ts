@@ -97,7 +97,7 @@ export class TrafficDecoder {
     const ends = from === 'dialler' ? { from: learner, to: leader } : { from: leader, to: learner }
     if (latest === connection) this.listener.onEvent({ kind: 'Sent', ...ends, message })
     // This message was in flight when the learner reconnected. If the message is an acknowledgement, it still counts.
-    else if (from === 'dialler') this.listener.onEvent({ kind: 'Received', ...ends, message })
+    else if (from === 'dialler') this.listener.onEvent({ kind: 'ReceivedLate', ...ends, message })
     else if (latest?.leader !== leader) this.listener.onEvent({ kind: 'Sent', ...ends, message })
   }
 

@@ -42,8 +42,6 @@ interface Details {
   /** The server sends the ACK of a proposal, or the leader counts its own durable log. */
   readonly Acknowledged: { readonly zxid: Zxid }
   readonly Committed: { readonly zxid: Zxid; readonly among: readonly ServerId[] }
-  /** The state machine applies one transaction. */
-  readonly Applied: { readonly zxid: Zxid }
   /**
    * The state machine is now at `zxid`. `entries` lists the newly applied zxids that are still in memory. Only with a
    * snapshot may the state be older than before.
@@ -150,9 +148,6 @@ export const abstractMapping: Mapping = {
 
   Committed: (actor, observation) => commit(actor, observation.zxid, observation),
 
-  Applied: ({ perform, node, reader }, { zxid }) =>
-    perform('deliver', `delivers ${Zxids.show(zxid)}`, { server: node, zxid: reader.transactionOf(zxid) }),
-
   // The state machine has reached `zxid`, by applying `entries` or by installing a snapshot. Moving forward maps to one
   // `deliver` action per transaction. Only a snapshot may move it back, which has the same effect as a crash.
   Delivered: (actor, { zxid, entries, hasSnapshot }) => {
@@ -173,7 +168,8 @@ export const abstractMapping: Mapping = {
     const fresh = [...new Set(reader.transactionsOf([firstInMemory, ...entries]))]
       .map(system.universe.zxidOf)
       .filter((each) => Zxids.isAfter(each, former) && !Zxids.isAfter(each, zxid))
-    for (const each of fresh.sort(Zxids.compare)) abstractMapping.Applied(actor, { kind: 'Applied', zxid: each })
+    for (const each of fresh.sort(Zxids.compare))
+      actor.perform('deliver', `delivers ${Zxids.show(each)}`, { server: node, zxid: reader.transactionOf(each) })
   },
 
   Crashed: ({ perform, node, reader }, { zxid, applied }) =>

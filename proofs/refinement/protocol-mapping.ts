@@ -74,8 +74,6 @@ export const protocolMapping: Mapping = {
     for (const each of [...earlier, zxid]) commit(actor, each, observation)
   },
 
-  Applied: (actor, { zxid }) => deliver(actor, zxid, zxid),
-
   Delivered: (actor, observation) => {
     const { node, reader } = actor
     const { zxid, entries, hasSnapshot } = observation

@@ -7,7 +7,7 @@ import type { SessionId } from '../../../src/service/session.js'
 import * as SortedMaps from '../../../src/service/sorted-map.js'
 import type { Node } from '../../../src/service/tree.js'
 import { statOf, subtree } from '../../../src/service/tree.js'
-import { reloaded } from '../../simulator/disks/codec.js'
+import { tryReload } from '../../simulator/disks/codec.js'
 import type { ModelReplica } from './replica.js'
 import type { ObservedStep } from './step.js'
 import { expectEqual, sumOf, utf8Bytes } from './step.js'
@@ -50,7 +50,7 @@ const checkTreeTotals = (step: ObservedStep, { tree }: Database, nodes: NodeList
 /** Checks that saving and loading a snapshot preserves the digest and the size of the tree. */
 const checkReload = (step: ObservedStep, database: Database): void => {
   const summaryOf = (each: Database): unknown => [digestOf(each), each.tree.approximateDataSize]
-  const copy = reloaded(database)
+  const copy = tryReload(database)
   expectEqual(step, 'SM-5', 'digest and size of the tree after a reload', copy && summaryOf(copy), summaryOf(database))
 }
 

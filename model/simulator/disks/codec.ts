@@ -55,7 +55,7 @@ export const reread = (report: Report, { durable, database }: Recovered): Recove
 })
 
 /** Writes the database to a snapshot and loads it again. Returns undefined if loading fails. */
-export const reloaded = (database: Database): Database | undefined => {
+export const tryReload = (database: Database): Database | undefined => {
   const builder = [...itemsOf(database)].reduce((all, item) => databaseFold.add(all, item), databaseFold.start())
   const loaded = databaseFold.finish(builder, database.lastProcessed)
   return isLeft(loaded) ? undefined : loaded.right
@@ -63,7 +63,7 @@ export const reloaded = (database: Database): Database | undefined => {
 
 /** Returns the database after saving and loading a snapshot. Reports a failure, and then returns the original. */
 export const reload = (report: Report, server: ServerId, database: Database): Database => {
-  const copy = reloaded(database)
+  const copy = tryReload(database)
   if (copy === undefined)
     report('SM-5', `server ${server}: the recovered database cannot be loaded from its own snapshot`)
   return copy ?? database

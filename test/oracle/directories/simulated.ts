@@ -19,7 +19,7 @@ import type { Database } from '../../../src/service/database.js'
 import * as Databases from '../../../src/service/database.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import { makeDisk } from '../../shell/storage/support/simulated-disk.js'
-import { isTraceable } from '../protocol/runs.js'
+import { isWithoutDiskDamage } from '../protocol/runs.js'
 import type { Timing } from '../../../oracle/directories/ensemble-files.js'
 import type { Files } from '../../../oracle/directories/files.js'
 import { filesOf } from '../../../oracle/directories/files.js'
@@ -63,7 +63,7 @@ export const disksOf = (variation: Variation, seed: number): readonly Disks[] =>
   const events: DiskEvent[] = []
   const checkers = [() => recordInto(events)]
   const commands = drawCommands(options, variation.schedule)
-  runSchedule({ ...options, checkers, isUnchecked: true }, commands.filter(isTraceable), variation.program)
+  runSchedule({ ...options, checkers, isUnchecked: true }, commands.filter(isWithoutDiskDamage), variation.program)
   return Array.from({ length: SAMPLES }, (_, index) =>
     disksAfter(votersOf(options), events.slice(0, Math.ceil((events.length * (index + 1)) / SAMPLES))),
   )

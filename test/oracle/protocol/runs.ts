@@ -12,7 +12,7 @@ import type { Recording } from './simulated.js'
 import { onTheWire, makeRecorder } from './simulated.js'
 
 /** Returns false for disk damage, which the recorded events cannot represent. */
-export const isTraceable = (command: Command): boolean =>
+export const isWithoutDiskDamage = (command: Command): boolean =>
   !['olderDisk', 'emptyDisk', 'flip', 'scatteredWrites'].includes(faultOf(command) ?? '')
 
 /** Records one run. The simulator's checks are disabled, so the run continues after a violation. */
@@ -20,7 +20,11 @@ export const run = (variation: Variation, seed: number): Recording => {
   const options = worldOf(variation, seed)
   const { recording, observe, program } = makeRecorder(variation.program)
   const commands = drawCommands(options, variation.schedule)
-  runSchedule({ ...options, checkers: [onCore(observe)], isUnchecked: true }, commands.filter(isTraceable), program)
+  runSchedule(
+    { ...options, checkers: [onCore(observe)], isUnchecked: true },
+    commands.filter(isWithoutDiskDamage),
+    program,
+  )
   return recording
 }
 

@@ -21,7 +21,7 @@ it('merges transactions that different quorums have committed', () => {
     observe([1], { kind: 'Proposed', epoch: 1, entry: { zxid, transaction: counter } })
     observe(voters, { kind: 'Logged', epoch: 1, zxid }, { kind: 'Flushed', zxid }, { kind: 'Acknowledged', zxid })
     observe([1], { kind: 'Committed', zxid, among: [1, 2 + (counter % 2)] })
-    observe(voters, { kind: 'Applied', zxid })
+    observe(voters, { kind: 'Delivered', zxid, entries: [zxid], hasSnapshot: false })
   }
   expect([abstract.counts.get('commit'), sizeOf(abstract.window.structure, 'transaction')]).toEqual([100, 40])
 })

@@ -12,7 +12,7 @@ import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Server } from '../../../src/server/server.js'
 import * as realServer from '../../../src/server/server.js'
-import { isTraceable } from '../protocol/runs.js'
+import { isWithoutDiskDamage } from '../protocol/runs.js'
 import type { Files } from './files.js'
 import { filesOf } from './files.js'
 
@@ -33,7 +33,7 @@ export const simulateFiles = (variation: Variation, seed: number): Files => {
       return result
     },
   }
-  runSchedule(options, drawCommands(options, variation.schedule, COMMANDS_PER_RUN).filter(isTraceable), program)
+  runSchedule(options, drawCommands(options, variation.schedule, COMMANDS_PER_RUN).filter(isWithoutDiskDamage), program)
   return filesOf([...traces.values()])
 }
 

@@ -20,7 +20,7 @@ import type { Transaction } from '../../../src/service/transaction.js'
 import { encodeHandshake, encodeNotification } from '../../../src/wire/election.js'
 import { encodePacket, encodeSnapshotStream } from '../../../src/wire/quorum.js'
 import { Writer } from '../../../src/wire/jute.js'
-import { isTraceable } from '../protocol/runs.js'
+import { isWithoutDiskDamage } from '../protocol/runs.js'
 
 /** Bytes that one side of a connection sends. Chunks of the same connection share their `connection` object. */
 export interface Chunk {
@@ -101,6 +101,10 @@ export const trafficOf = (variation: Variation, seed: number): Traffic => {
   const ensemble = ensembleOf(options)
   const { recorder, chunks } = record(renderConfigurationText(ensemble))
   const commands = drawCommands(options, variation.schedule)
-  runSchedule({ ...options, checkers: [recorder], isUnchecked: true }, commands.filter(isTraceable), variation.program)
+  runSchedule(
+    { ...options, checkers: [recorder], isUnchecked: true },
+    commands.filter(isWithoutDiskDamage),
+    variation.program,
+  )
   return { setting: { ...membersIn(ensemble), origin: originOf(options) }, chunks }
 }
