@@ -1,5 +1,5 @@
 /** Simulates separate hosts with network namespaces that share one bridge. They are removed when the test ends. */
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { onTestFinished } from 'vitest'
 
 export interface Host {
@@ -27,7 +27,9 @@ const ip = (args: string): void => void execFileSync('ip', args.split(' '))
 /** Creates `count` hosts. Call it inside a test, and do not run such tests concurrently. */
 export const makeHosts = (count: number): readonly Host[] => {
   const name = (prefix: string): string => `zab${prefix}${process.pid % 1_000_000}`
-  const hub = name('s')
+  const hub = 'zabswitch'
+  // An interrupted test leaves its bridge behind, which would take the route to the subnet.
+  spawnSync('ip', ['link', 'del', hub])
   ip(`link add ${hub} type bridge`)
   onTestFinished(() => ip(`link del ${hub}`))
   ip(`addr add ${SWITCH}/24 dev ${hub}`)
