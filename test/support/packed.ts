@@ -1,9 +1,11 @@
 /** Packs this checkout into the tarball that would be published, and installs it. */
 import { spawnSync } from 'node:child_process'
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs'
+import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { build, ROOT } from './server-process.js'
+import { basename, join } from 'node:path'
+import { inject } from 'vitest'
+import { withLock } from '../../tools/cli/bootstrap.mjs'
+import { ROOT } from './server-process.js'
 
 /** Runs npm in the repository root and returns its output. Throws with the error output if npm fails. */
 export const npm = (args: readonly string[]): string => {
@@ -18,12 +20,23 @@ export interface Packed {
   readonly tarball: string
 }
 
+/** Returns the path of the tarball. The first caller in a test run creates it. */
+const sharedTarball = (): string => {
+  const directory = inject('runDirectory')
+  const find = (): string | undefined => readdirSync(directory).find((name) => name.endsWith('.tgz'))
+  const create = (): string => npm(['pack', '--ignore-scripts', '--silent', '--pack-destination', directory]).trim()
+  const name = withLock(join(directory, 'pack.lock'), () => find() ?? create())
+  return join(directory, name)
+}
+
+/** Copies the tarball into a new directory. */
 export const pack = (): Packed => {
-  build()
+  const shared = sharedTarball()
   const folder = mkdtempSync(join(tmpdir(), 'zab-packed-'))
   chmodSync(folder, 0o755)
-  npm(['pack', '--ignore-scripts', '--silent', '--pack-destination', folder])
-  return { folder, tarball: join(folder, readdirSync(folder)[0] ?? '') }
+  const tarball = join(folder, basename(shared))
+  copyFileSync(shared, tarball)
+  return { folder, tarball }
 }
 
 /** Installs the tarball offline with an empty npm cache. Returns the path of the `zab` executable. */

@@ -1,2 +1,21 @@
-/** Vitest's global setup. Many tests run the built programs, so dist/ must be current before the first one starts. */
-export { build as setup } from './server-process.js'
+/** Vitest's global setup. */
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { execFileSync } from 'node:child_process'
+import type { TestProject } from 'vitest/node'
+
+declare module 'vitest' {
+  interface ProvidedContext {
+    /** A temporary directory that all test files of one run share. */
+    readonly runDirectory: string
+  }
+}
+
+/** Updates dist/, which most tests import or run. This file imports no sources, because dist/ may not exist yet. */
+export const setup = (project: TestProject): (() => void) => {
+  execFileSync(process.execPath, [join(project.config.root, 'tools/cli/bootstrap.mjs'), 'build'])
+  const directory = mkdtempSync(join(tmpdir(), 'zab-run-'))
+  project.provide('runDirectory', directory)
+  return () => rmSync(directory, { recursive: true })
+}
