@@ -1,7 +1,8 @@
 /** Waits for conditions with a timeout. Tests use these helpers instead of sleeping. */
 import { setTimeout as pause } from 'node:timers/promises'
 
-export const POLL_MS = 20
+/** A probe of a server takes about 5 ms of CPU time, so faster polling slows the servers down. */
+export const POLL_MS = 100
 
 /** A generous timeout for operations that take a few seconds on an idle machine. */
 export const WAIT_TIMEOUT_MS = 60_000
