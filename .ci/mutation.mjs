@@ -86,17 +86,17 @@ const compareWithList = (report, list) => {
 }
 
 const checkSurvivors = (reportFile, listFile) => {
-  const { unexplained, outdated } = compareWithList(
-    JSON.parse(readFileSync(reportFile, 'utf8')),
-    readFileSync(listFile, 'utf8'),
-  )
+  const report = JSON.parse(readFileSync(reportFile, 'utf8'))
+  const { unexplained, outdated } = compareWithList(report, readFileSync(listFile, 'utf8'))
   for (const mutant of unexplained)
     console.log(
       `a mutant survived but is not listed as equivalent: src/core/${mutant.file}:${mutant.line}\n  ${rowOf(mutant)}`,
     )
   for (const row of outdated) console.log(`a mutant listed as equivalent was killed:\n  ${rowOf(row)}`)
   console.log(`${unexplained.length} unexplained survivors, ${outdated.length} rows out of date`)
-  return unexplained.length === 0
+  const isEmpty = mutantsOf(report, 'Killed').length === 0
+  if (isEmpty) console.log('error: no mutant was killed, so the run has checked nothing')
+  return unexplained.length === 0 && !isEmpty
 }
 
 const reportFile = path.join(root, 'dist/mutation/report.json')

@@ -24,5 +24,6 @@ export default {
   tempDirName: 'dist/mutation/sandbox',
   cleanTempDir: 'always',
   ignorePatterns: ['dist', 'docs', 'deploy'],
-  thresholds: { high: 95, low: 90, break: 90 },
+  // Equivalent mutants alone can lower the score of a few files. mutation.mjs rejects every other survivor.
+  thresholds: { high: 95, low: 90, break: process.argv.includes('--mutate') ? null : 90 },
 }

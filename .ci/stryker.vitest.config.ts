@@ -26,6 +26,8 @@ export default defineConfig({
       'test/core/{premises,reconfiguring,safety}.test.ts',
     ],
     retry: 0,
+    // The tags of vitest.config.ts select nothing here.
+    strictTags: false,
     // Each mutant gets a new worker. Its test files share that worker, so the sources are loaded only once.
     isolate: false,
     maxWorkers: 1,
