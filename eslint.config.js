@@ -77,8 +77,23 @@ const SENTENCES = [`Literal[raw=${WORDS}]`, `TemplateLiteral > TemplateElement[v
 const SKIPPED = {
   selector: 'MemberExpression[object.name=/^(it|test|describe)$/][property.name=/^(skip|skipIf|runIf|todo|only)$/]',
   message:
-    'Tests are never skipped. If this test needs another program, assign it to a group in test/groups/groups.ts.',
+    'Tests are never disabled. If this test needs another program, assign it to a group in test/groups/groups.ts.',
 }
+
+/**
+ * Type-aware rules take over five minutes in all. CI's gate sets ZAB_FULL=0, which omits three slow ones, and lints the
+ * tests without types. The full run and a plain `npm run lint` apply every rule.
+ */
+const GATE_OMISSIONS = [
+  {
+    rules: {
+      '@typescript-eslint/no-deprecated': 'off',
+      '@typescript-eslint/no-unsafe-class-instance-assignment': 'off',
+      '@typescript-eslint/no-unsafe-enum-assignment': 'off',
+    },
+  },
+  { files: ['test/**/*.ts'], extends: [tseslint.configs.disableTypeChecked] },
+]
 
 export default tseslint.config(
   { ignores: ['**/node_modules/**', 'dist/**', 'data/**'] },
@@ -86,7 +101,12 @@ export default tseslint.config(
   {
     files: ['**/*.ts', '**/*.tsx'],
     extends: [tseslint.configs.strictTypeChecked],
-    languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname } },
+    languageOptions: {
+      parserOptions: {
+        project: ['tsconfig.json', 'tools/explainer/page/tsconfig.json'],
+        tsconfigRootDir: import.meta.dirname,
+      },
+    },
     rules: {
       eqeqeq: 'error',
       'no-restricted-imports': ['error', { patterns: [FP_TS] }],
@@ -213,10 +233,10 @@ export default tseslint.config(
     // These files are outside tsconfig.json and have no type information.
     files: ['.ci/**/*.ts', '*.config.ts', 'tools/scripts/site/**/*.ts'],
     extends: [tseslint.configs.disableTypeChecked],
-    languageOptions: { parserOptions: { projectService: false } },
   },
   {
     files: ['**/*.js', '**/*.mjs', '**/*.cjs'],
     rules: { eqeqeq: 'error', 'prefer-const': 'error', 'no-var': 'error', 'no-unused-vars': 'error' },
   },
+  process.env.ZAB_FULL === '0' ? GATE_OMISSIONS : [],
 )

@@ -1,70 +1,85 @@
 /**
- * `npx vitest` runs the files of `npm test`. `--mode GROUP` selects a group from test/groups/groups.ts instead.
- * `--mode any PATH` runs the files under a path, regardless of their group.
+ * `npx vitest` runs the files of `npm test` from their sources, including their slow tests. `--mode quick` is `npm test`,
+ * and `--mode GROUP` selects a group from test/groups/groups.ts. `--mode any PATH` runs the files under a path from
+ * their sources, regardless of their group. `ZAB_FULL=1` selects the tests and sizes of the full run.
  */
 import { availableParallelism } from 'node:os'
 import { join, relative } from 'node:path'
 import type { Plugin } from 'vitest/config'
 import { defineConfig } from 'vitest/config'
-import { EXPLORE_TIMEOUT_MS, groupOf, groups, testFiles } from './test/groups/groups.js'
+import { LONG_TIMEOUT_MS, filesOf, testFiles } from './test/groups/groups.js'
+import { SHORT_LIVED, sized } from './test/support/campaign.js'
 
-/** This file runs a few seeds in `npm test` and all of its seeds in the explore group. */
-const SAMPLED = 'test/model/simulator/world.test.ts'
-const SAMPLE = { ZAB_RUNS: process.env['ZAB_RUNS'] ?? '25' }
-
-/** These files load or disturb real servers for a fixed time, so each needs the whole machine. */
+/** These files load or disturb real servers for a fixed time, so no other file of their group runs beside them. */
 const EXCLUSIVE = /^test\/(tools\/bench\/|hostile\/processes\/impostor|interop\/conform)/
 
-const tags = [
-  { name: 'gate', description: 'Too slow for npm test, which runs the other tests of the file.' },
-  { name: 'full', description: 'Too slow for the gate. Only the full run includes it.' },
-]
-
-/** Timeouts only detect hangs. They are long enough for a machine that is busy with other work. */
-const common = { tags, testTimeout: 300_000, hookTimeout: 300_000, setupFiles: 'test/support/seed.ts' }
-
-/** Workers are reused, because loading the sources takes longer than running most files. */
-const computing = { ...common, isolate: false, maxWorkers: Math.min(8, availableParallelism()) }
-
-const BUILT = /\/dist\/(src|spec|model|proofs|oracle)\/.*\.js$/
+const BUILT = /\/dist\/(src|spec|model|proofs|oracle|tools)\/.*\.js$/
+/** Keep in step with `exclude` in .ci/tsconfig.build.json. */
+const NOT_BUILT = /\/dist\/tools\/(explainer\/page|scripts)\//
 
 /**
  * Redirects imports of the sources to dist/, which Node loads directly. Vitest turns each use of an import into a
- * getter call, which slows long computations by about 40%. `--mode any` runs the sources, for exact stack traces.
+ * getter call, which slows long computations by about 40%. `vi.mock` and `vi.resetModules` do not affect these modules.
  */
 const useBuild: Plugin = {
   name: 'use-build',
   enforce: 'pre',
   resolveId: (source, importer = '') => {
     const built = join(import.meta.dirname, 'dist', relative(import.meta.dirname, join(importer, '..', source)))
-    return source.startsWith('.') && BUILT.test(built) ? built : undefined
+    return source.startsWith('.') && BUILT.test(built) && !NOT_BUILT.test(built) ? built : undefined
   },
 }
 
+const common = {
+  tags: [
+    { name: 'gate', description: 'Too slow for npm test. The group "slow" runs it.' },
+    { name: 'full', description: 'Too slow for the gate. Only the full run includes it.' },
+  ],
+  tagsFilter: sized(['!full'], undefined),
+  // Timeouts only detect hangs. They are long enough for a machine that is busy with other work.
+  testTimeout: 300_000,
+  hookTimeout: 300_000,
+  execArgv: SHORT_LIVED,
+  setupFiles: 'test/support/seed.ts',
+  server: { deps: { external: [BUILT] } },
+}
+
+const computing = {
+  ...common,
+  // Workers are reused, because loading the sources takes longer than running most files.
+  isolate: false,
+  maxWorkers: Math.min(8, availableParallelism()),
+}
+
+/** Tests of real servers mostly wait, so three files run at once. */
+const serverStages = (files: readonly string[]) =>
+  [
+    { name: 'parallel', include: files.filter((file) => !EXCLUSIVE.test(file)), maxWorkers: 3 },
+    { name: 'exclusive', include: files.filter((file) => EXCLUSIVE.test(file)), maxWorkers: 1 },
+  ].map((stage, groupOrder) => ({ plugins: [useBuild], test: { ...common, ...stage, sequence: { groupOrder } } }))
+
 const optionsFor = (mode: string) => {
-  const files = testFiles()
-  if (mode === 'any') return { ...computing, include: [...files] }
-  if (!groups.some(({ name }) => name === mode)) {
-    const exclude = files.filter((file) => groupOf(file) !== 'quick')
-    return { ...computing, include: ['test/**/*.test.ts'], exclude, env: SAMPLE }
-  }
-  const own = files.filter((file) => groupOf(file) === mode)
-  if (mode === 'commands') return { ...computing, include: own }
-  if (mode === 'explore') {
-    const timeouts = { testTimeout: EXPLORE_TIMEOUT_MS, hookTimeout: EXPLORE_TIMEOUT_MS }
-    return { ...computing, ...timeouts, include: [...own, SAMPLED], server: { deps: { external: [BUILT] } } }
-  }
-  const stages = [
-    // Tests of real servers mostly wait, so four run at once.
-    { name: 'parallel', include: own.filter((file) => !EXCLUSIVE.test(file)), maxWorkers: 4 },
-    { name: 'exclusive', include: own.filter((file) => EXCLUSIVE.test(file)), maxWorkers: 1 },
-  ]
-  return {
-    projects: stages.map((stage, groupOrder) => ({ test: { ...common, ...stage, sequence: { groupOrder } } })),
+  const include = [...filesOf(mode)]
+  switch (mode) {
+    case 'test':
+      return { ...computing, include: [...filesOf('quick')] }
+    case 'any':
+      return { ...computing, include: [...testFiles()] }
+    case 'quick':
+      return { ...computing, include, tagsFilter: ['!gate && !full'], reporters: './test/groups/summary-reporter.ts' }
+    case 'slow':
+      return { ...computing, include, tagsFilter: [sized('gate && !full', 'gate || full')] }
+    case 'commands':
+      return { ...computing, include }
+    case 'explore':
+    case 'lean':
+      return { ...computing, include, execArgv: [], testTimeout: LONG_TIMEOUT_MS, hookTimeout: LONG_TIMEOUT_MS }
+    default:
+      return { projects: serverStages(include) }
   }
 }
 
 export default defineConfig(({ mode }) => ({
-  plugins: mode === 'explore' ? [useBuild] : [],
+  plugins: mode === 'test' || mode === 'any' ? [] : [useBuild],
   test: { globalSetup: 'test/support/setup.ts', ...optionsFor(mode) },
 }))

@@ -1,4 +1,9 @@
-/** Builds the documentation site under a base path and uses it in Chromium. `ZAB_SCREENSHOTS=directory` saves images. */
+/**
+ * Builds the documentation site under a base path and uses it in Chromium. `ZAB_SCREENSHOTS=directory` saves images.
+ * The build takes a minute, so the gate checks only the links of the pages, in test/docs/pages.test.ts.
+ *
+ * @module-tag full
+ */
 import { execFile } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

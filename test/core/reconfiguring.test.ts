@@ -5,13 +5,13 @@ import { faults } from '../../proofs/faults/catalogue.js'
 import { patchServer, rewriteSteps } from '../../proofs/faults/fault.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { reconfiguringSchedule, recovers, seedsFrom, simulate, violationsOf } from './support/simulation.js'
+import { SEED, sized } from '../support/campaign.js'
 
-const FIRST_SEED = Number(process.env['ZAB_SEED'] ?? 1)
-const RUNS = Number(process.env['ZAB_RUNS'] ?? 200)
+const RUNS = sized(30, 200)
 const MUTANT_SEEDS = seedsFrom(1, 500)
 
 describe('random reconfigurations', () => {
-  it(`preserves safety and recovers for ${RUNS} seeds from ${FIRST_SEED}`, () => {
+  it(`preserves safety and recovers for ${RUNS} seeds from ${SEED}`, () => {
     let reconfigurations = 0
     const counting = rewriteSteps(({ peer }, _, step) => {
       const { version } = step.server.peer.configuration.committed
@@ -20,9 +20,7 @@ describe('random reconfigurations', () => {
       if (peer.service.kind === 'Leader' && isNew) reconfigurations += 1
       return step
     })
-    const worlds = seedsFrom(FIRST_SEED, RUNS).map((seed) =>
-      simulate(reconfiguringSchedule(seed), patchServer(counting)),
-    )
+    const worlds = seedsFrom(SEED, RUNS).map((seed) => simulate(reconfiguringSchedule(seed), patchServer(counting)))
     expect(worlds.map(violationsOf)).toEqual(worlds.map(() => []))
     // Check that the schedules make progress.
     expect(worlds.flatMap((world) => world.commits()).length).toBeGreaterThan(15 * RUNS)

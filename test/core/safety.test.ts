@@ -7,16 +7,16 @@ import { actionEvent, refinement, runEvents, situations } from '../../proofs/ref
 import { protocol } from '../../spec/protocol/system.js'
 import { mutants } from './support/mutants.js'
 import { recovers, seedsFrom, simulate, staticSchedule, violationsOf } from './support/simulation.js'
+import { SEED, sized } from '../support/campaign.js'
 
-const FIRST_SEED = Number(process.env['ZAB_SEED'] ?? 1)
-const RUNS = Number(process.env['ZAB_RUNS'] ?? 200)
+const RUNS = sized(40, 200)
 /** The number of seeds per test. Running all seeds in one test takes a minute on a slow machine. */
 const BATCH = 55
 /** The size of the first batch, which must reach every action of the protocol and every case in situations.ts. */
 const COVERING_BATCH = 90
 const MUTANT_SEEDS = seedsFrom(1, 1000)
 
-describe('random schedules', () => {
+describe('random schedules', { tags: 'full' }, () => {
   /** Checks the runs of these seeds, and returns the events that the refinement checker has reported. */
   const checkRuns = (seeds: readonly number[]): ReadonlySet<string> => {
     const events = new Set<string>()
@@ -38,16 +38,16 @@ describe('random schedules', () => {
     return events
   }
 
-  it(`refines the protocol, with every action and every situation, for ${COVERING_BATCH} seeds from ${FIRST_SEED}`, () => {
-    const events = checkRuns(seedsFrom(FIRST_SEED, COVERING_BATCH))
+  it(`refines the protocol, with every action and every situation, for ${COVERING_BATCH} seeds from ${SEED}`, () => {
+    const events = checkRuns(seedsFrom(SEED, COVERING_BATCH))
     const actions = protocol.actions.map(({ name }) => actionEvent('protocol', name))
     expect([...actions, ...Object.values(situations)].filter((event) => !events.has(event))).toEqual([])
   })
 
   const length = Math.ceil((RUNS - COVERING_BATCH) / BATCH)
   const batches = Array.from({ length }, (_, index) => COVERING_BATCH + index * BATCH)
-  it.each(batches)(`preserves safety for seeds from ${FIRST_SEED} + %i`, (begin) => {
-    checkRuns(seedsFrom(FIRST_SEED + begin, Math.min(BATCH, RUNS - begin)))
+  it.each(batches)(`preserves safety for seeds from ${SEED} + %i`, (begin) => {
+    checkRuns(seedsFrom(SEED + begin, Math.min(BATCH, RUNS - begin)))
   })
 })
 
@@ -59,13 +59,13 @@ describe('recovery after faults', () => {
   }
 
   it('resumes serving and delivers a new transaction on every server', () => {
-    const seeds = seedsFrom(FIRST_SEED, Math.ceil(1.5 * RUNS))
+    const seeds = seedsFrom(SEED, Math.ceil(1.5 * RUNS))
     expect(seeds.filter((seed) => !recovers(simulate(interrupted(seed), noFault)))).toEqual([])
   })
 
   it('fails to recover if servers never adopt a better vote', () => {
     const rules = withPremises({ 'ELEC-3.better': () => false })
-    expect(recovers(simulate(interrupted(FIRST_SEED), { rules }))).toBe(false)
+    expect(recovers(simulate(interrupted(SEED), { rules }))).toBe(false)
   })
 })
 
@@ -76,7 +76,7 @@ describe('ELEC-12: arbitrary election results', () => {
       'ELEC-5.quorum': (_, isIn) => [1, 2, 3].some(isIn),
       'ELEC-7.leads': () => true,
     })
-    const seeds = seedsFrom(FIRST_SEED, Math.ceil(0.3 * RUNS))
+    const seeds = seedsFrom(SEED, Math.ceil(0.3 * RUNS))
     const worlds = seeds.map((seed) => simulate(staticSchedule(seed), { rules }))
     expect(worlds.map(violationsOf)).toEqual(seeds.map(() => []))
     expect(worlds.flatMap((world) => world.commits()).length).toBeGreaterThan(seeds.length)

@@ -37,7 +37,7 @@ describe('andThen', () => {
     expect(leavesAtTwo(peer).effects).toEqual([effect('leader.ping')])
   })
 
-  it('collects the effects of as many handlers as a long synchronization has proposals', () => {
+  it('collects the effects of as many handlers as a long synchronization has proposals', { tags: 'gate' }, () => {
     // Copying the effects for each element would not finish within the test's time limit.
     expect(forEach(Array.from({ length: 500_000 }), () => first)(peer).effects).toHaveLength(500_000)
   })

@@ -82,7 +82,9 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
     await run(1, 'fuzz', '--node', "while read -r line; do echo '[]'; done")
   },
   sandbox: async ({ run }) => {
-    expect(await run(0, 'sandbox', '--', 'sh', '-c', '"$0" cli "$ZAB_CONNECT" create /made', zab)).toContain('/made')
+    expect(
+      await run(0, 'sandbox', '--seed', '1', '--', 'sh', '-c', '"$0" cli "$ZAB_CONNECT" create /made', zab),
+    ).toContain('/made')
   },
   conform: async ({ run }) => {
     await run(0, 'conform', '--server', `${zab} server {cfg}`, '--scenario', '3:sync', '--out-dir', 'run')

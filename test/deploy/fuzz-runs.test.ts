@@ -1,6 +1,8 @@
 /**
  * Runs the commands of the fuzzing workflow and the Kubernetes Job in a temporary checkout. Each command runs in the
- * shell that GitHub Actions or Kubernetes would use.
+ * shell that GitHub Actions or Kubernetes would use. They need a second build, so the gate runs only fuzz.test.ts.
+ *
+ * @module-tag full
  */
 import { spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'

@@ -94,8 +94,9 @@ const checks: Readonly<Record<string, Check>> = {
   'npm run typecheck': { kind: 'elsewhere', by: '.ci/run', evidence: 'npm run -s typecheck' },
   'npm run test:all browser': TEST_GROUP,
   'npm run test:all -- --install interop apps': { kind: 'elsewhere', by: '.ci/run', evidence: 'test:all -- --install' },
-  'npm run test:all interop apps': TEST_GROUP,
+  'npm run test:all -- --full interop apps': TEST_GROUP,
   'npm run test:all explore': TEST_GROUP,
+  'npm run test:all -- --full explore': TEST_GROUP,
   'npm run test:all faults': TEST_GROUP,
   'npm run test:all interop': TEST_GROUP,
   'zab prove --lean': { kind: 'elsewhere', by: 'test/tools/cli/prove/lean.test.ts', evidence: "'--lean'" },
@@ -142,7 +143,7 @@ const checks: Readonly<Record<string, Check>> = {
   'npm run explain': { kind: 'elsewhere', by: 'test/browser/explainer.test.ts', evidence: 'servePage(explainerPage(' },
   'npm run build:explainer': { kind: 'elsewhere', by: 'test/browser/explainer.test.ts', evidence: 'build:explainer' },
   'zab prove': { kind: 'elsewhere', by: 'test/tools/cli/prove/subjects.test.ts', evidence: 'proveBothAsJson()' },
-  'zab fuzz --cases 100': { kind: 'sample', more: '--cases 10 --seed 1' },
+  'zab fuzz --cases 100': { kind: 'sample', more: '--cases 3 --seed 1' },
   'zab fuzz --budget 60s': { kind: 'elsewhere', by: 'test/docs/exercises.test.ts', evidence: 'docs/exercises.md' },
   'zab explore --servers 2 --transactions 1 --timeouts 1': { kind: 'run' },
   'zab explore --progress --transactions 0': { kind: 'run' },
@@ -247,7 +248,7 @@ const checks: Readonly<Record<string, Check>> = {
   'zab server /etc/zookeeper/zoo.cfg': {
     kind: 'elsewhere',
     by: 'test/support/server-process.ts',
-    evidence: 'executableOf(this.checkout)',
+    evidence: 'executableOf(checkout)',
   },
   'zab status --tls-ca authority.pem --tls-key program.pem one.example.org:2281,two.example.org:2281,three.example.org:2281':
     TLS_CLIENTS,

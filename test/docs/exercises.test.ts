@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { FOLDERS } from '../../tools/cli/bootstrap.mjs'
 import { sharedDirectory } from '../support/ensemble.js'
+import { sized } from '../support/campaign.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -80,7 +81,7 @@ describe('exercises', () => {
       expect([command.length > 0, expected.length > 0]).toEqual([true, true])
   })
 
-  it.each(exercises)('$title', (exercise) => {
+  it.each(sized(exercises.slice(0, 3), exercises))('$title', (exercise) => {
     // Ignore line wrapping.
     const output = run(exercise).replace(/\s+/g, ' ')
     expect(exercise.expected.filter((word) => !output.includes(word))).toEqual([])

@@ -11,6 +11,7 @@ import { logsOf, newestLog, recordsOf, writeLog } from '../support/log-files.js'
 import { eventLine } from '../support/messages.js'
 import type { ServerProcess } from '../support/server-process.js'
 import { untilTrue } from '../support/wait.js'
+import { sampled } from '../support/campaign.js'
 
 const saved = sharedDirectory()
 const VALUE = 'v'.repeat(300)
@@ -181,29 +182,32 @@ const REPAIRED_ALONE = [
 ]
 
 describe('one damaged server', () => {
-  it.each(Object.entries(DAMAGES))('loses no write and returns without an operator after %s', async (name, damage) => {
-    const ensemble = await stoppedEnsemble()
-    const [damaged, lagging] = [ensemble.server(1), ensemble.server(2)]
+  it.each(sampled(2, Object.entries(DAMAGES)))(
+    'loses no write and returns without an operator after %s',
+    async (name, damage) => {
+      const ensemble = await stoppedEnsemble()
+      const [damaged, lagging] = [ensemble.server(1), ensemble.server(2)]
 
-    // It holds the only live copy, until server 3 returns.
-    damage(damaged)
-    for (const server of [damaged, lagging]) server.start()
-    if (REPAIRED_ALONE.includes(name)) await expectEveryWrite([damaged, lagging])
-    else {
-      await damaged.waitForLog(eventLine('quorum.awaited', 3, join(damaged.dataDirectory, 'initialize')))
-      expect([await damaged.mode(), await lagging.mode()]).toEqual([undefined, undefined])
-    }
-    await ensemble.start()
-    await expectEveryWrite(ensemble.servers)
+      // It holds the only live copy, until server 3 returns.
+      damage(damaged)
+      for (const server of [damaged, lagging]) server.start()
+      if (REPAIRED_ALONE.includes(name)) await expectEveryWrite([damaged, lagging])
+      else {
+        await damaged.waitForLog(eventLine('quorum.awaited', 3, join(damaged.dataDirectory, 'initialize')))
+        expect([await damaged.mode(), await lagging.mode()]).toEqual([undefined, undefined])
+      }
+      await ensemble.start()
+      await expectEveryWrite(ensemble.servers)
 
-    // Its peers are healthy.
-    await damaged.kill()
-    resetFiles(damaged)
-    damage(damaged)
-    damaged.start()
-    await expectEveryWrite([damaged])
-    expect(fs.existsSync(fileOf(damaged, 'incomplete'))).toBe(false)
-  })
+      // Its peers are healthy.
+      await damaged.kill()
+      resetFiles(damaged)
+      damage(damaged)
+      damaged.start()
+      await expectEveryWrite([damaged])
+      expect(fs.existsSync(fileOf(damaged, 'incomplete'))).toBe(false)
+    },
+  )
 
   it('keeps the damaged file aside, and restarts without a finding after the repair', async () => {
     const ensemble = await stoppedEnsemble()

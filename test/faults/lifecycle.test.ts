@@ -149,7 +149,9 @@ describe('an observer', () => {
     await expectEqualTrees(ensemble)
   })
 
-  it('joins a running ensemble through the rolling restart described in docs/install.md', async () => {
+  it('joins a running ensemble through the rolling restart described in docs/install.md', {
+    tags: 'full',
+  }, async () => {
     const ensemble = await makeEnsemble({ kinds: ['zab', 'zab', 'zab', 'zab'], observers: 1, joiners: [4] })
     const voters = [1, 2, 3].map((id) => ensemble.server(id))
     for (const server of voters) server.start()

@@ -11,10 +11,11 @@ import { expectEqualTrees } from '../support/trees.js'
 import { untilTrue } from '../support/wait.js'
 import { startWriting } from '../support/writer.js'
 import { eventLine, lineWith } from '../support/messages.js'
+import { inFullRun } from '../support/campaign.js'
 
 describe('an ensemble that is killed under load', () => {
   // A small snapCount makes it likely that a server is killed while it writes a snapshot.
-  it.each([{ snapCount: 100_000 }, { snapCount: 200 }])(
+  it.each([...inFullRun({ snapCount: 100_000 }), { snapCount: 200 }])(
     'recovers every acknowledged write and resumes serving, with snapCount $snapCount',
     async (settings) => {
       const ensemble = await makeEnsemble({ settings })

@@ -5,11 +5,12 @@ import { expect, it } from 'vitest'
 import { connect } from '../support/client.js'
 import { makeEnsemble } from '../support/ensemble.js'
 import { eventLine } from '../support/messages.js'
+import { inFullRun } from '../support/campaign.js'
 
 it.each([
   { from: 1, to: 5, standaloneEnabled: 'true', reconfigEnabled: 'true', event: 'quorum.awaited' },
   { from: 1, to: 3, standaloneEnabled: 'false', reconfigEnabled: 'true', event: 'election.follows' },
-  { from: 3, to: 7, standaloneEnabled: 'false', reconfigEnabled: 'false', event: 'quorum.awaited' },
+  ...inFullRun({ from: 3, to: 7, standaloneEnabled: 'false', reconfigEnabled: 'false', event: 'quorum.awaited' }),
 ] as const)('keeps the data when scaling from $from to $to servers', async ({ event, from, to, ...settings }) => {
   const ensemble = await makeEnsemble({
     kinds: Array.from({ length: to }, () => 'zab'),

@@ -71,7 +71,7 @@ describe('a follower that rejoins', () => {
     expect(tree.has(`/far-${4 * WINDOW - 1}`)).toBe(true)
   })
 
-  it('does not time out while a slow snapshot transfer makes progress (LIVE-2)', async () => {
+  it('does not time out while a slow snapshot transfer makes progress (LIVE-2)', { tags: 'full' }, async () => {
     const ensemble = await makeEnsemble({ settings: { initLimit: 2, commitLogCount: 1 } })
     const [newcomer, ...others] = ensemble.servers
     if (newcomer === undefined) throw new Error('no server')

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
 import { ROOT } from '../support/server-process.js'
-import { claims, groupOf, groups, SHORT_INTEROP, testFiles } from './groups.js'
+import { CAMPAIGNS, claims, filesOf, groupOf, groups, SHORT_INTEROP, testFiles, withFullRun } from './groups.js'
 import type { Prerequisite } from './prerequisites.js'
 import { capability, debian } from './prerequisites.js'
 import { exitCodeOf, runGroup } from './run.js'
@@ -22,6 +22,23 @@ describe('the table of test groups', () => {
 
   it('runs only existing files of the interop group against ZooKeeper 3.8', () => {
     expect(testFiles().filter((file) => groupOf(file) === 'interop')).toEqual(expect.arrayContaining(SHORT_INTEROP))
+  })
+
+  it('repeats only existing files with a fresh seed', () => {
+    expect(testFiles()).toEqual(expect.arrayContaining(CAMPAIGNS))
+  })
+
+  it('gives the slow group those files of npm test that have a tagged test', () => {
+    expect(filesOf('slow')).toContain('test/groups/groups.test.ts')
+    expect(filesOf('slow')).not.toContain('test/faults/hand-over.test.ts')
+  })
+
+  it('keeps every command and prerequisite of the gate in the full run', () => {
+    for (const group of groups)
+      expect(withFullRun(group)).toMatchObject({
+        commands: expect.arrayContaining([...group.commands]),
+        prerequisites: expect.arrayContaining([...group.prerequisites]),
+      })
   })
 
   it('assigns a file to the group with the longest matching prefix, or else to npm test', () => {
@@ -66,14 +83,14 @@ describe('npm run test:all', () => {
       env: { PATH: '/nonexistent' },
     })
 
-  it('prints the install command and exits with 4 when a program is missing', () => {
+  it('prints the install command and exits with 4 when a program is missing', { tags: 'gate' }, () => {
     expect(testAll('browser')).toMatchObject({
       status: 4,
       stdout: expect.stringMatching(/install-packages .*chromium/),
     })
   })
 
-  it('rejects an unknown group', () => {
+  it('rejects an unknown group', { tags: 'gate' }, () => {
     expect(testAll('browsr')).toMatchObject({ status: 2, stderr: expect.stringContaining('browser') })
   })
 })

@@ -3,7 +3,7 @@ import { execSync } from 'node:child_process'
 import { Argument, Command } from 'commander'
 import { EXIT } from '../../tools/cli/exit-code.js'
 import { inColumns } from '../../model/reports/columns.js'
-import { groups } from './groups.js'
+import { groups, withFullRun } from './groups.js'
 import { installCommands } from './prerequisites.js'
 import type { Outcome } from './run.js'
 import { exitCodeOf, missingFor, runGroup } from './run.js'
@@ -34,13 +34,19 @@ const program = new Command('npm run test:all --')
   .description('Run the tests that npm test leaves out.')
   .addArgument(new Argument('[groups...]', 'groups to run; all by default').choices(groups.map(({ name }) => name)))
   .option('--except', 'select all groups but the named ones')
+  .option('--full', 'add the large sizes and the long campaigns')
   .option('--install', 'install missing packages instead of running tests')
   .addHelpText('after', HELP)
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? EXIT.held : EXIT.usage))
   .parse()
 
 const isExcept = program.opts()['except'] === true
-const selected = groups.filter(({ name }) => program.args.length === 0 || program.args.includes(name) !== isExcept)
+const isFull = program.opts()['full'] === true
+const selected = groups
+  .filter(({ name }) => program.args.length === 0 || program.args.includes(name) !== isExcept)
+  .map((group) => (isFull ? withFullRun(group) : group))
+// The commands inherit this variable. Tests read it through test/support/campaign.ts.
+process.env['ZAB_FULL'] = isFull ? '1' : '0'
 
 const install = (): number => {
   for (const command of installCommands(selected.flatMap(missingFor))) {

@@ -9,6 +9,7 @@ import { type ServerLimits, serverLimits } from '../../src/server/limits.js'
 import { limits } from '../../src/shell/runtime/limits.js'
 import { type ClientServer, CountingClient, startClientServer } from './support/client-server.js'
 import { eventLine } from '../support/messages.js'
+import { inFullRun } from '../support/campaign.js'
 
 const MIB = 1 << 20
 const MEGABYTE = 1_000_000
@@ -47,22 +48,21 @@ const MAX_STEP_BYTES = serverLimits.answerBytesPerStep + MEGABYTE + MIB
 const MAX_OUTPUT_BYTES = limits.transitBytes + 4 * MIB
 
 describe('reads that are pipelined after a write', () => {
-  it.each([
-    [70, MEGABYTE],
-    [900, MEGABYTE],
-    [9000, 100_000],
-  ])('complete in bounded batches: %i reads of %i bytes', async (reads, length) => {
-    const server = await start()
-    const client = await open(server)
-    client.send([{ ...big, data: new Uint8Array(length) }, ...times(reads, readBig)])
-    await client.waitForFrames(reads + 1)
-    expect(client.codes.length).toBe(reads + 1)
-    expect(client.bytes).toBeGreaterThan(reads * length)
-    expect(server.counters.maxBytes).toBeLessThan(MAX_STEP_BYTES)
-    expect(server.counters.maxResponses).toBeLessThanOrEqual(serverLimits.answersPerStep)
-    expect(server.counters.maxOutput).toBeLessThan(MAX_OUTPUT_BYTES)
-    expect(server.warnings.waiting).toEqual([])
-  })
+  it.each([[70, MEGABYTE], [900, MEGABYTE], ...inFullRun([9000, 100_000])] as const)(
+    'complete in bounded batches: %i reads of %i bytes',
+    async (reads, length) => {
+      const server = await start()
+      const client = await open(server)
+      client.send([{ ...big, data: new Uint8Array(length) }, ...times(reads, readBig)])
+      await client.waitForFrames(reads + 1)
+      expect(client.codes.length).toBe(reads + 1)
+      expect(client.bytes).toBeGreaterThan(reads * length)
+      expect(server.counters.maxBytes).toBeLessThan(MAX_STEP_BYTES)
+      expect(server.counters.maxResponses).toBeLessThanOrEqual(serverLimits.answersPerStep)
+      expect(server.counters.maxOutput).toBeLessThan(MAX_OUTPUT_BYTES)
+      expect(server.warnings.waiting).toEqual([])
+    },
+  )
 
   it('all complete before the session closes', async () => {
     const server = await start()

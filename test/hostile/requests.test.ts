@@ -89,7 +89,7 @@ describe('a request of up to 1 MB', () => {
     execute(empty, multi(times(300, (index) => create(`/own-${index}`, { acl: short.map((entry) => ({ ...entry })) }))))
   })
 
-  it('can create nodes at a depth of 3,000', () => {
+  it('can create nodes at a depth of 3,000', { tags: 'full' }, () => {
     const path = '/a'.repeat(3000)
     let database = empty
     for (let from = 1; from <= 3000; from += 100)

@@ -60,7 +60,7 @@ describe('behind a relay', () => {
     })
   })
 
-  it("names each of ClickHouse Keeper's reported differences once", async () => {
+  it("names each of ClickHouse Keeper's reported differences once", { tags: 'full' }, async () => {
     const port = await relayed(
       dialects.cversionCountsSetData(),
       dialects.pzxidIgnoresDelete(),
@@ -79,7 +79,7 @@ describe('behind a relay', () => {
     expect(report).toMatchObject({ code: 1, ids: ['clients/reordered-reply'] })
   })
 
-  it('fails only on differences that the file of --expect does not list', async () => {
+  it('fails only on differences that the file of --expect does not list', { tags: 'full' }, async () => {
     const file = join(temporaryDirectory(), 'known.txt')
     const run = async (port: number, option: string) => conform(port, '--scenario', 'recursive', option, file)
     const faulty = await relayed(dialects.addWatchWithoutBody)
@@ -121,7 +121,7 @@ it('reports a crash, and continues when the server returns', async () => {
   await restart
 })
 
-it('runs the concurrent clients before the invalid requests', async () => {
+it('runs the concurrent clients before the invalid requests', { tags: 'full' }, async () => {
   const server = await startStandalone('zab', temporaryDirectory())
   onTestFinished(() => server.kill())
   const kinds: string[] = []
@@ -142,7 +142,9 @@ it('passes Apache ZooKeeper', async () => {
   expect(await conform(ensemble.connectString, ...ROUNDS)).toMatchObject({ code: 0, differences: [] })
 })
 
-it('passes an ensemble, finds no violation across a leader crash, and never passes after an interrupt', async () => {
+it('passes an ensemble, finds no violation across a leader crash, and never passes after an interrupt', {
+  tags: 'full',
+}, async () => {
   const ensemble = await makeEnsemble({ settings: SETTINGS })
   await ensemble.start()
   expect(await conform(ensemble.connectString, ...ROUNDS)).toMatchObject({ code: 0, differences: [] })

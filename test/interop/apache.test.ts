@@ -18,6 +18,7 @@ import { ServerProcess } from '../support/server-process.js'
 import { expectEqualTrees, treeOf } from '../support/trees.js'
 import { untilTrue } from '../support/wait.js'
 import { startWriting } from '../support/writer.js'
+import { inFullRun } from '../support/campaign.js'
 
 describe('a mixed ensemble of zab and Apache ZooKeeper servers', () => {
   it('fails over from an Apache ZooKeeper leader to a zab leader', async () => {
@@ -64,7 +65,7 @@ describe('a mixed ensemble of zab and Apache ZooKeeper servers', () => {
   })
 
   it.each([
-    { leader: 'zab', tail: 'Apache ZooKeeper', kinds: ['zab', 'zab', 'apache'], by: 2 },
+    ...inFullRun({ leader: 'zab', tail: 'Apache ZooKeeper', kinds: ['zab', 'zab', 'apache'], by: 2 }),
     { leader: 'Apache ZooKeeper', tail: 'zab', kinds: ['zab', 'apache', 'zab'], by: 2 },
   ] as const)('truncates an uncommitted tail (leader: $leader, follower: $tail)', async ({ leader, kinds, by }) => {
     const ensemble = await makeEnsemble({ kinds, settings: SLOW })
@@ -89,7 +90,7 @@ describe('a mixed ensemble of zab and Apache ZooKeeper servers', () => {
   })
 
   it.each([
-    { observer: 'Apache ZooKeeper', kinds: ['zab', 'zab', 'apache'] },
+    ...inFullRun({ observer: 'Apache ZooKeeper', kinds: ['zab', 'zab', 'apache'] }),
     { observer: 'zab', kinds: ['apache', 'apache', 'zab'] },
   ] as const)('replicates to an observer ($observer)', async ({ kinds }) => {
     const ensemble = await makeEnsemble({ kinds, observers: 1 })
@@ -104,7 +105,7 @@ describe('a mixed ensemble of zab and Apache ZooKeeper servers', () => {
     await expectNoMismatch(ensemble)
   })
 
-  it('keeps working when servers switch implementation and keep their data', async () => {
+  it('keeps working when servers switch implementation and keep their data', { tags: 'full' }, async () => {
     const ensemble = await makeEnsemble({ kinds: ['apache', 'zab', 'zab'] })
     await ensemble.startLedByThird()
     await exercise(ensemble, 'before')
@@ -119,7 +120,7 @@ describe('a mixed ensemble of zab and Apache ZooKeeper servers', () => {
 })
 
 describe('digests', () => {
-  it('reveal a corrupted tree in both implementations', async () => {
+  it('reveal a corrupted tree in both implementations', { tags: 'full' }, async () => {
     const ensemble = await makeEnsemble({ kinds: ['apache', 'zab', 'zab'] })
     await ensemble.startLedByThird()
     const client = await connect(ensemble.connectString)
@@ -141,7 +142,7 @@ describe('digests', () => {
     )
   })
 
-  it.each(['apache', 'zab'] as const)(
+  it.each([...inFullRun('apache'), 'zab'] as const)(
     '%s recovers the correct tree from an Apache ZooKeeper log with duplicate records',
     async (kind) => {
       const ensemble = await makeEnsemble({ kinds: ['apache'] })
@@ -164,9 +165,9 @@ describe('digests', () => {
 
 describe('the directory of a standalone server', () => {
   it.each([
-    { first: 'apache', second: 'zab', compression: '' },
+    ...inFullRun({ first: 'apache', second: 'zab', compression: '' }),
     { first: 'zab', second: 'apache', compression: '' },
-    { first: 'apache', second: 'zab', compression: 'gz' },
+    ...inFullRun({ first: 'apache', second: 'zab', compression: 'gz' }),
     { first: 'apache', second: 'zab', compression: 'snappy' },
   ] as const)('can be moved from $first to $second and back $compression', async ({ first, second, compression }) => {
     const settings = { snapCount: 40, 'snapshot.compression.method': compression }

@@ -18,13 +18,14 @@ import type { Kind, ServerProcess } from '../support/server-process.js'
 import { expectEqualTrees } from '../support/trees.js'
 import { startWriting } from '../support/writer.js'
 import { runZab } from '../support/zab-process.js'
+import { inFullRun } from '../support/campaign.js'
 
 const settings = {
   'DigestAuthenticationProvider.superDigest': `super:${createHash('sha1').update('super:secret').digest('base64')}`,
 }
 
 const mixtures: readonly (readonly [string, readonly Kind[]])[] = [
-  ['zab', ['zab', 'zab', 'zab']],
+  ...inFullRun(['zab', ['zab', 'zab', 'zab']]),
   ['mixed', ['zab', 'apache', 'zab']],
 ]
 

@@ -4,12 +4,12 @@ import { expect, it } from 'vitest'
 import { connect } from '../support/client.js'
 import { makeEnsemble, temporaryDirectory } from '../support/ensemble.js'
 import { runZab } from '../support/zab-process.js'
+import { inFullRun } from '../support/campaign.js'
 
 it.each([
   ['-Dfile.encoding=US-ASCII', 0],
-  ['-Dfile.encoding=ISO-8859-1', 4],
-  ['-Dzookeeper.digest.enabled=false', 0],
-])('follows, checks and backs up an Apache ZooKeeper leader with %s', async (option, checkExitCode) => {
+  ...inFullRun(['-Dfile.encoding=ISO-8859-1', 4], ['-Dzookeeper.digest.enabled=false', 0]),
+] as const)('follows, checks and backs up an Apache ZooKeeper leader with %s', async (option, checkExitCode) => {
   // Unlike JAVA_TOOL_OPTIONS, this variable overrides the command line.
   const ensemble = await makeEnsemble({ kinds: ['zab', 'zab', 'apache'], wrapper: ['env', `_JAVA_OPTIONS=${option}`] })
   const [follower, leader] = [ensemble.server(1), ensemble.server(3)]

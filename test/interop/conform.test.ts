@@ -20,7 +20,9 @@ const SERVER = `${process.execPath} ${join(ROOT, 'dist/bundle/main.js')} server 
 const conform = (directory: string, server: string, ...more: readonly string[]) =>
   startZab(['conform', '--server', server, '--out-dir', directory, ...more]).waitForExit()
 
-it('exits with 3 if the budget is too short for the scenarios, and can replay the faults of that run', async () => {
+it('exits with 3 if the budget is too short for the scenarios, and can replay the faults of that run', {
+  tags: 'full',
+}, async () => {
   const directory = temporaryDirectory()
   const { code, output } = await conform(directory, SERVER, '--budget', '4s', '--seed', '2')
   expect(code, output).toBe(3)
@@ -38,7 +40,7 @@ const replaying = (script: Script): readonly string[] => {
   return ['--replay', file]
 }
 
-it('does not report a violation for the real server under every kind of random fault', async () => {
+it('does not report a violation for the real server under every kind of random fault', { tags: 'full' }, async () => {
   const script = drawSchedule(1, 20_000)
   const kinds = script.moves.map(({ move }) => move.kind)
   expect(kinds).toEqual(expect.arrayContaining(['kill', 'pause', 'cut', 'hold', 'drop', 'delay']))
@@ -131,9 +133,13 @@ it('stops the server and is inconclusive if it is interrupted repeatedly', async
   expect(() => process.kill(Number(readFileSync(file, 'utf8')), 0)).toThrow()
 })
 
-it.each<CatalogueId>(['commit-without-quorum'])('detects the bug %s in a running server', async (id) => {
-  const [, ...args] = conformArguments(id)
-  const { code, output } = await startZab([...args, '--scenario', 'incomplete-quorum']).waitForExit()
-  const { breaks }: Bug = catalogue[id]
-  expect({ code, clauses: breaks.filter((clause) => output.includes(clause)) }).toEqual({ code: 1, clauses: breaks })
-})
+it.each<CatalogueId>(['commit-without-quorum'])(
+  'detects the bug %s in a running server',
+  { tags: 'full' },
+  async (id) => {
+    const [, ...args] = conformArguments(id)
+    const { code, output } = await startZab([...args, '--scenario', 'incomplete-quorum']).waitForExit()
+    const { breaks }: Bug = catalogue[id]
+    expect({ code, clauses: breaks.filter((clause) => output.includes(clause)) }).toEqual({ code: 1, clauses: breaks })
+  },
+)

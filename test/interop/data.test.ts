@@ -32,7 +32,7 @@ describe('data directories after all servers are killed', () => {
     ['Apache ZooKeeper', ['apache', 'apache', 'apache']],
     ['mixed', ['zab', 'apache', 'zab']],
   ]
-  it.each(mixtures)('are consistent: %s', async (_, kinds) => {
+  it.each(mixtures)('are consistent: %s', { tags: 'full' }, async (_, kinds) => {
     const ensemble = await makeEnsemble({ kinds })
     await ensemble.start()
     await write(ensemble, 'before')

@@ -142,7 +142,7 @@ describe('four-letter words', () => {
     ])
   })
 
-  it('match Apache ZooKeeper in every ensemble role, including the tree digests', async () => {
+  it('match Apache ZooKeeper in every ensemble role, including the tree digests', { tags: 'full' }, async () => {
     const ensemble = await makeEnsemble({ kinds: ['zab', 'apache', 'zab', 'zab', 'apache'], observers: 2 })
     await ensemble.startLedByThird()
     const leader = await ensemble.leader()

@@ -55,7 +55,7 @@ it('serves over TLS while the leader is isolated, and resynchronizes it afterwar
   expect(Buffer.from((await back.get('/written')).data ?? []).toString()).toBe('without')
 })
 
-it('reconnects to each server after it restarts with a new IP address', async () => {
+it('reconnects to each server after it restarts with a new IP address', { tags: 'full' }, async () => {
   const [out, names] = [join(temporaryDirectory(), 'ensemble'), join(temporaryDirectory(), 'hosts')]
   const servers = makeHosts(3).map((host, index) => ({ ...host, id: index + 1, name: `zoo-${index + 1}.zoo` }))
   const addresses = new Map(servers.map(({ address, name }) => [name, address]))
@@ -101,7 +101,7 @@ it('reconnects to each server after it restarts with a new IP address', async ()
 it.each([
   { name: 'nothing is committed', stored: undefined },
   { name: 'a wildcard is already committed', stored: 3 },
-])('survives restarts with a wildcard in each server’s own line if $name', async ({ stored }) => {
+])('survives restarts with a wildcard in each server’s own line if $name', { tags: 'full' }, async ({ stored }) => {
   const hosts = makeHosts(3)
   const linesOf = (wildcard: number): string =>
     hosts

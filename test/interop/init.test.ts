@@ -120,7 +120,7 @@ describe('the documented procedures for an ensemble from zab init', () => {
     return { cli, fileOf, original, out, start }
   }
 
-  it('replace two lost hosts, once the operator accepts the loss', async () => {
+  it('replace two lost hosts, once the operator accepts the loss', { tags: 'full' }, async () => {
     const { cli, original, out, start } = await makeUsedServers()
     for (const name of ['server.2', 'server.3']) {
       rmSync(join(out, name), { recursive: true })
@@ -135,7 +135,7 @@ describe('the documented procedures for an ensemble from zab init', () => {
     expect(cli(3, 'get', '/kept').stdout).toBe('yes\n')
   })
 
-  it('recover from a single surviving server and then add a server', async () => {
+  it('recover from a single surviving server and then add a server', { tags: 'full' }, async () => {
     const { cli, fileOf, out, start } = await makeUsedServers()
     const alone = readFileSync(fileOf(1), 'utf8').replace(/^server\.[23]=.*\n/gm, '')
     writeFileSync(fileOf(1), `${alone}startAloneThoughOthersMayHaveNewerWrites=yes\n`)
@@ -171,7 +171,7 @@ describe('the documented procedures for an ensemble from zab init', () => {
   })
 })
 
-it('serves the TLS client examples of the installation guide', { timeout: 180_000 }, async () => {
+it('serves the TLS client examples of the installation guide', { tags: 'full', timeout: 180_000 }, async () => {
   const { hosts, out } = await makeServers()
   const servers = [1, 2, 3].map((id) => {
     const file = join(out, `server.${id}/zoo.cfg`)

@@ -78,7 +78,7 @@ describe('a store from openssl', () => {
     expect([missing?.code, wrong?.code]).toEqual(['NoPassword', 'WrongPassword'])
   })
 
-  it('reports a wrong password even if the decrypted padding is valid by chance', async () => {
+  it('reports a wrong password even if the decrypted padding is valid by chance', { tags: 'full' }, async () => {
     const store = pkcs12('fast.p12', '-nomac', '-noiter', '-certpbe', 'AES-256-CBC')
     for (let attempt = 0; attempt < 1000; attempt += 1)
       expect((await errorOf({ keyStore: { ...store, password: secret(`wrong${attempt}`) } }))?.code).toBe(
@@ -99,7 +99,7 @@ describe('a store from openssl', () => {
     expect(await credentialsOf({ keyStore })).toEqual(await credentialsOf({}))
   })
 
-  it('can be read if it has 1,500 certificates', async () => {
+  it('can be read if it has 1,500 certificates', { tags: 'full' }, async () => {
     writeFileSync(at('many.pem'), readFileSync(authority.file, 'utf8').repeat(1499))
     const trustStore = { ...pkcs12('many.p12', '-certfile', at('many.pem')), password }
     expect((await credentialsOf({ trustStore })).ca).toHaveLength(1500)

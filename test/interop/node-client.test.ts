@@ -11,7 +11,7 @@ const NODES = 10_000
 const CONCURRENCY = 200
 
 describe('node-zookeeper-client', () => {
-  it('creates and reads 10,000 nodes over three servers', async () => {
+  it('creates and reads 10,000 nodes over three servers', { tags: 'full' }, async () => {
     const ensemble = await makeEnsemble()
     await ensemble.start()
     const clients = await Promise.all(ensemble.servers.map(({ address }) => connect(address)))
@@ -95,7 +95,7 @@ describe('node-zookeeper-client', () => {
 })
 
 describe('kill -9 of the leader under load', () => {
-  it('does not lose any acknowledged write, and leaves all trees equal after recovery', async () => {
+  it('does not lose any acknowledged write, and leaves all trees equal after recovery', { tags: 'full' }, async () => {
     // The session that is pinned to the killed server must outlast a slow restart.
     const sessionTimeoutMs = 120_000
     const ensemble = await makeEnsemble({ settings: { maxSessionTimeout: sessionTimeoutMs } })

@@ -33,6 +33,7 @@ const TOPOLOGIES: readonly Topology[] = [
 describe('a reconfigurable ensemble', () => {
   it.for(TOPOLOGIES)(
     'adds a server, removes the leader and keeps both changes across restarts: $name',
+    { tags: 'full' },
     async ({ kinds, contactId }) => {
       const ensemble = await makeEnsemble({ kinds, joiners: [4], settings: RECONFIGURABLE })
       await ensemble.startLedByThird([ensemble.server(2)])
@@ -107,7 +108,9 @@ describe('a reconfigurable ensemble', () => {
     }
   })
 
-  it('adds a server that has the lowest id, so the members must open the election connections', async () => {
+  it('adds a server that has the lowest id, so the members must open the election connections', {
+    tags: 'full',
+  }, async () => {
     const ensemble = await makeEnsemble({
       kinds: ['zab', 'zab', 'zab', 'zab'],
       joiners: [1],

@@ -3,7 +3,7 @@
  * scenario.
  */
 import { join } from 'node:path'
-import { beforeAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import type { ScenarioResult, Selection } from '../../oracle/runners/conform/scenarios/run.js'
 import { runGenerated, runScenario, runScenarios } from '../../oracle/runners/conform/scenarios/run.js'
 import { scenarioNames } from '../../oracle/runners/conform/scenarios/scenarios.js'
@@ -13,7 +13,7 @@ import { refutedInScenario } from '../oracle/protocol/refuted.js'
 import { PORTS } from '../../oracle/runners/conform/ensemble.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { freePorts } from '../support/ports.js'
-import { build, ROOT } from '../support/server-process.js'
+import { ROOT } from '../support/server-process.js'
 import { sampleBugs } from '../support/museum.js'
 import { mutantCommand } from './mutants/server.js'
 
@@ -25,8 +25,6 @@ const play = async (name: Selection, command: string): Promise<ScenarioResult> =
     ...{ seed: SEED, directory: temporaryDirectory(), ports: await freePorts(PORTS), except: [] },
     subjectCommand: (zooCfg) => command.replaceAll('{cfg}', zooCfg),
   })
-
-beforeAll(build)
 
 describe('the unmodified server', () => {
   it.each(scenarioNames)('passes scenario %s', async (name) => {

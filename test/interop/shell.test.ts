@@ -13,6 +13,7 @@ import { temporaryDirectory } from '../support/ensemble.js'
 import { mentioning } from '../support/messages.js'
 import { untilTrue } from '../support/wait.js'
 import { zabProgram } from '../support/zab-process.js'
+import { sized } from '../support/campaign.js'
 
 interface CommandResult {
   readonly status: number | null
@@ -255,7 +256,7 @@ it('dumps and loads a subtree, and skips or overwrites existing nodes on request
   const directory = temporaryDirectory()
   const server = await startStandalone('zab', directory)
   const file = join(directory, 'nodes.ndjson')
-  const numbers = Array.from({ length: 3000 }, (_, index) => index)
+  const numbers = Array.from({ length: sized(300, 3000) }, (_, index) => index)
   const lines = [
     '{"path":"/app","data":null}',
     '{"path":"/app/bytes","base64":"AP8="}',

@@ -13,6 +13,7 @@ import type { Kind, ServerProcess } from '../support/server-process.js'
 import { expectToServe } from '../support/trees.js'
 import { untilTrue } from '../support/wait.js'
 import { runZab } from '../support/zab-process.js'
+import { inFullRun } from '../support/campaign.js'
 
 type Lines = Readonly<Record<string, string | number | boolean>>
 
@@ -71,7 +72,9 @@ describe('an ensemble with quorum TLS', () => {
     await expectToServe(ensemble, 'named')
   })
 
-  it('reloads the revocation list and rejects a revoked server until it has a new certificate', async () => {
+  it('reloads the revocation list and rejects a revoked server until it has a new certificate', {
+    tags: 'full',
+  }, async () => {
     const authority = new Authority(temporaryDirectory())
     const trusted = join(temporaryDirectory(), 'trusted-and-revoked.pem')
     const revoke = (...stores: readonly string[]): void => {
@@ -97,7 +100,7 @@ describe('an ensemble with quorum TLS', () => {
     await expectToServe(ensemble, 'with a new one')
   })
 
-  it('also accepts plaintext during a rolling migration to TLS', async () => {
+  it('also accepts plaintext during a rolling migration to TLS', { tags: 'full' }, async () => {
     const ensemble = await makeSecureEnsemble(new Authority(temporaryDirectory()), {}, { portUnification: true })
     configure(ensemble.server(2), { sslQuorum: false })
     await ensemble.start()
@@ -145,7 +148,7 @@ const codeOf = (request: Promise<unknown>): Promise<string> =>
     (error: unknown) => (isError(error) ? error.code : String(error)),
   )
 
-describe.each<Kind>(['zab', 'apache'])('the TLS client port of %s', (kind) => {
+describe.each<Kind>(['zab', ...inFullRun('apache')])('the TLS client port of %s', (kind) => {
   it('uses the certificate subject as the identity for ACLs', async () => {
     const { as } = await startTlsServer(kind)
     const bob = await as('/O=Example, Inc./CN=bob')

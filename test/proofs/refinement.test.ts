@@ -22,9 +22,9 @@ import { ZERO } from '../../src/core/zxid.js'
 import { seedsFrom, simulate, staticSchedule } from '../core/support/simulation.js'
 import { mentioning } from '../support/messages.js'
 import { sampleBugs } from '../support/museum.js'
+import { SEED } from '../support/campaign.js'
 
-const FIRST_SEED = Number(process.env['ZAB_SEED'] ?? 1)
-const WORLDS = Number(process.env['ZAB_WORLDS'] ?? 120)
+const WORLDS = 120
 
 /**
  * The number of schedules per seed. Several are needed, because a simulator check may end a run before the refinement
@@ -62,9 +62,9 @@ const missingActions = (
 ): readonly string[] => actions.map((action) => actionEvent(name, action.name)).filter((event) => !counts.has(event))
 
 describe('the unmodified core', () => {
-  it(`passes the refinement check in ${WORLDS} simulations with all faults from seed ${FIRST_SEED}`, () => {
+  it(`passes the refinement check in ${WORLDS} simulations with all faults from seed ${SEED}`, { tags: 'full' }, () => {
     const { counts, checker } = countingChecker()
-    const violations = seedsFrom(FIRST_SEED, WORLDS).flatMap(
+    const violations = seedsFrom(SEED, WORLDS).flatMap(
       (seed) => checkWorld(seed, noFault, checker, seed % 5 === 0 ? 5 : 3) ?? [],
     )
     expect(violations).toEqual([])

@@ -128,7 +128,7 @@ describe('simultaneous expiry of many sessions', () => {
     expect(reads).toBeLessThanOrEqual(100 * (8000 / 2000 + 3))
   })
 
-  it('expires no more sessions while many closes are uncommitted', () => {
+  it('expires no more sessions while many closes are uncommitted', { tags: 'gate' }, () => {
     const ensemble = started({ expiredPerStep: 1 })
     for (let index = 0; index < MAX_CLOSES_IN_FLIGHT + 9; index += 1)
       ensemble.connect(ensemble.leader, { timeoutMs: 4000 })

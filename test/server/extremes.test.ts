@@ -30,6 +30,7 @@ import {
   vote,
   z,
 } from '../core/support/server.js'
+import { inFullRun } from '../support/campaign.js'
 
 type Messages = { readonly [Type in QuorumMessage<string>['type']]: Extract<QuorumMessage<string>, { type: Type }> }
 
@@ -202,7 +203,7 @@ describe('extreme values in messages', () => {
     expect(run(checkedStep)).toEqual([])
   })
 
-  it('a server can still win an election after receiving extreme values', () => {
+  it('a server can still win an election after receiving extreme values', { tags: 'full' }, () => {
     const stuck = Object.entries(situations).flatMap(([name, situation]) =>
       events(1)
         .filter((event) => event.kind === 'Notified' || (event.kind === 'Received' && event.side === 'learner'))
@@ -222,7 +223,7 @@ describe('extreme values in messages', () => {
   it.each([
     ['Received', /acceptedEpoch moved too far/],
     ['Notified', /the vote has an invalid epoch/],
-    ['Notified', /the configuration version reached the maximum/],
+    ...inFullRun(['Notified', /the configuration version reached the maximum/]),
   ] as const)('detects out-of-bounds state if %s events reach the core unchecked: %s', (kind, pattern) => {
     const step: StepFunction = (config, peer, event) =>
       (event.kind === kind ? uncheckedStep : checkedStep)(config, peer, event)

@@ -58,7 +58,7 @@ const queueReadsBehindWrite = (ensemble: Ensemble, reads: number, length: number
 }
 
 describe('responses queued behind a write', () => {
-  it('all arrive in order and in bounded batches, whatever their number and size', () => {
+  it('all arrive in order and in bounded batches, whatever their number and size', { tags: 'gate' }, () => {
     fc.assert(
       fc.property(
         fc.record({
@@ -235,7 +235,7 @@ describe('request queue', () => {
     expect(innocents.map((client) => client.isPaused)).toEqual([false, false, false])
   })
 
-  it('does not scan the paused connections for every request on a busy server', () => {
+  it('does not scan the paused connections for every request on a busy server', { tags: 'gate' }, () => {
     const ensemble = started({}, 4)
     const clients = Array.from({ length: 40 }, () => ensemble.connect(1))
     clients[0]?.request(create('/a'))

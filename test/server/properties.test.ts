@@ -95,7 +95,7 @@ const expectGuarantees = ({ ensemble, players }: ReturnType<typeof play>): void 
 }
 
 describe('random pipelines', () => {
-  it('keep replies in order, never decrease zxids, and show each client its own writes', () => {
+  it('keep replies in order, never decrease zxids, and show each client its own writes', { tags: 'gate' }, () => {
     fc.assert(
       fc.property(fc.array(action, { maxLength: 60 }), (actions) => {
         const { ensemble, players } = play(actions)
@@ -107,7 +107,7 @@ describe('random pipelines', () => {
     )
   })
 
-  it('keep their guarantees with tiny response batches and clients that stop reading', () => {
+  it('keep their guarantees with tiny response batches and clients that stop reading', { tags: 'gate' }, () => {
     const slow = fc.record({
       client: fc.nat(1),
       what: fc.constantFrom('write', 'write', 'read', 'read', 'read', 'sync', 'stop', 'resume'),

@@ -188,7 +188,9 @@ describe('with three servers', () => {
     expect(again.request(sync)?.error).toBe(OK)
   })
 
-  it('synchronizes an empty server with SNAP when the leader has too little history for a DIFF', () => {
+  it('synchronizes an empty server with SNAP when the leader has too little history for a DIFF', {
+    tags: 'gate',
+  }, () => {
     const ensemble = start()
     const [late = 0] = ensemble.followers
     ensemble.crash(late)

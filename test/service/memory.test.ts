@@ -16,6 +16,7 @@ import * as SortedMaps from '../../src/service/sorted-map.js'
 import * as Watches from '../../src/service/watch.js'
 import { decodeTransaction, encodeTransaction } from '../../src/wire/transaction.js'
 import { usedBytes } from '../support/used-bytes.js'
+import { sampled } from '../support/campaign.js'
 
 /** Applies a record after encoding and decoding it, as a learner would receive it. */
 const applyEncoded = (database: Database, counter: number, record: TransactionRecord): Database => {
@@ -148,21 +149,23 @@ const ephemeral = (path: string): SimpleRecord => ({
   ...{ ephemeral: true, parentCversion: -1 },
 })
 
-it.each<[string, count: number, (index: number) => SimpleRecord]>([
-  ['empty znodes', 30_000, (index) => create(`/${index}`)],
-  ['small values', 30_000, (index) => create(`/${index}`, new Uint8Array(64))],
-  ['large values', 500, (index) => create(`/${index}`, new Uint8Array(LONG))],
-  ['only children', 30_000, (index) => create(chainPath(index), new Uint8Array(64))],
-  ['long names', 10_000, (index) => create(`/${index}`.padEnd(900, 'n'))],
-  ['non-ASCII names', 10_000, (index) => create(`/${index}`.padEnd(900, '€'))],
-  ['ephemeral znodes', 30_000, (index) => ephemeral(`/${index}`)],
-  ['ephemeral znodes with non-ASCII names', 10_000, (index) => ephemeral(`/${index}`.padEnd(900, '€'))],
-  ['a shared ACL', 10_000, (index) => create(`/${index}`, undefined, digestAcl(0, 20))],
-  ['distinct ACLs', 10_000, (index) => create(`/${index}`, undefined, digestAcl(index, 1))],
-  ['distinct non-ASCII ACLs', 3_000, (index) => create(`/${index}`, undefined, digestAcl(index, 1, '€'.repeat(900)))],
-  ['distinct long ACLs', 2_000, (index) => create(`/${index}`, undefined, digestAcl(index, 20))],
-  ['distinct network ACLs', 2_000, (index) => create(`/${index}`, undefined, networkAcl(index))],
-])('estimates the memory of %s', async (_, count, recordOf) => {
+it.each<[string, count: number, (index: number) => SimpleRecord]>(
+  sampled(3, [
+    ['empty znodes', 30_000, (index) => create(`/${index}`)],
+    ['small values', 30_000, (index) => create(`/${index}`, new Uint8Array(64))],
+    ['large values', 500, (index) => create(`/${index}`, new Uint8Array(LONG))],
+    ['only children', 30_000, (index) => create(chainPath(index), new Uint8Array(64))],
+    ['long names', 10_000, (index) => create(`/${index}`.padEnd(900, 'n'))],
+    ['non-ASCII names', 10_000, (index) => create(`/${index}`.padEnd(900, '€'))],
+    ['ephemeral znodes', 30_000, (index) => ephemeral(`/${index}`)],
+    ['ephemeral znodes with non-ASCII names', 10_000, (index) => ephemeral(`/${index}`.padEnd(900, '€'))],
+    ['a shared ACL', 10_000, (index) => create(`/${index}`, undefined, digestAcl(0, 20))],
+    ['distinct ACLs', 10_000, (index) => create(`/${index}`, undefined, digestAcl(index, 1))],
+    ['distinct non-ASCII ACLs', 3_000, (index) => create(`/${index}`, undefined, digestAcl(index, 1, '€'.repeat(900)))],
+    ['distinct long ACLs', 2_000, (index) => create(`/${index}`, undefined, digestAcl(index, 20))],
+    ['distinct network ACLs', 2_000, (index) => create(`/${index}`, undefined, networkAcl(index))],
+  ]),
+)('estimates the memory of %s', async (_, count, recordOf) => {
   // Let the interning table release the ACLs of earlier tests.
   for (let times = 0; times < 3; times++) await new Promise((resolve) => setImmediate(resolve, usedBytes()))
   const before = usedBytes()

@@ -74,7 +74,7 @@ describe('a draft', () => {
     expect(() => expectIsolatedDrafts(greedy)).toThrow('Property failed')
   })
 
-  it('of a parent with many children behaves like a Map, whichever version it starts from', () => {
+  it('of a parent with many children behaves like a Map, whichever version it starts from', { tags: 'gate' }, () => {
     const change = fc.tuple(fc.constantFrom('insert', 'insert', 'update', 'remove'), fc.nat(600), fc.nat(9))
     const drafts = fc.array(fc.tuple(fc.nat(), fc.array(change, { maxLength: 200, size: 'max' })), { maxLength: 8 })
     fc.assert(

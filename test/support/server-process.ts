@@ -10,6 +10,7 @@ import { LaunchedServer } from '../../oracle/runners/launcher/launched-server.js
 import { HOST } from '../../oracle/runners/launcher/ports.js'
 import { awaitStatuses, queryStatus } from '../../oracle/runners/launcher/readiness.js'
 import { apacheCommand } from './apache.js'
+import { SHORT_LIVED } from './campaign.js'
 import { POLL_MS, WAIT_TIMEOUT_MS, until, untilTrue, within } from './wait.js'
 
 export const ROOT = fileURLToPath(new URL('../..', import.meta.url))
@@ -28,6 +29,8 @@ let buildError: string | undefined
 
 /** Builds dist/ once per process, in case the tests were not started through `npm test`. */
 export const build = (): void => {
+  // Vitest's global setup has built before any worker starts.
+  if (process.env['VITEST_WORKER_ID'] !== undefined) return
   if (buildError === undefined) {
     const { status, stderr } = spawnSync(process.execPath, [join(ROOT, 'tools/cli/bootstrap.mjs'), 'build'])
     buildError = status === 0 ? '' : stderr.toString()
@@ -59,7 +62,7 @@ export class ServerProcess extends LaunchedServer {
   ) {
     const command = (zooCfg: string): readonly string[] =>
       kind === 'zab'
-        ? [...wrapper, process.execPath, executableOf(checkout), 'server', zooCfg]
+        ? [...wrapper, process.execPath, ...SHORT_LIVED, executableOf(checkout), 'server', zooCfg]
         : [...wrapper, 'setpriv', '--pdeathsig', 'KILL', ...apacheCommand(), zooCfg]
     const client = { host: HOST, port: clientPort }
     super({ id, directory, dataDirectory: join(directory, 'data'), client }, { command })

@@ -4,6 +4,7 @@ import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
+import { SHORT_LIVED } from './campaign.js'
 import { build, ROOT } from './server-process.js'
 import { untilTrue, within } from './wait.js'
 
@@ -35,7 +36,7 @@ export const runZab = (...args: readonly string[]) => runZabWithEnv({}, ...args)
 
 /** Runs a command synchronously with additional environment variables. */
 export const runZabWithEnv = (extraEnv: Readonly<Record<string, string>>, ...args: readonly string[]) =>
-  spawnSync(process.execPath, [zabProgram(), ...args], {
+  spawnSync(process.execPath, [...SHORT_LIVED, zabProgram(), ...args], {
     cwd: ROOT,
     encoding: 'utf8',
     env: { ...process.env, ...extraEnv },
@@ -43,7 +44,7 @@ export const runZabWithEnv = (extraEnv: Readonly<Record<string, string>>, ...arg
 
 /** Starts a command in the background. `wrapper` is a command prefix, such as `unshare`. */
 export const startZab = (args: readonly string[], wrapper: readonly string[] = []): ZabProcess =>
-  startInstallation([...wrapper, process.execPath, zabProgram()], args)
+  startInstallation([...wrapper, process.execPath, ...SHORT_LIVED, zabProgram()], args)
 
 /** Starts a command of any installation of `zab` in the background. `launcher` is the command line before `args`. */
 export const startInstallation = (launcher: readonly string[], args: readonly string[], cwd?: string): ZabProcess => {

@@ -90,7 +90,7 @@ describe('encodeLargeReply', () => {
       expect(chunk.length).toBeLessThan(REPLY_CHUNK_BYTES + (1 << 13) + 100)
   })
 
-  it('produces the same bytes as the one-shot encoder', () => {
+  it('produces the same bytes as the one-shot encoder', { tags: 'gate' }, () => {
     let seen = 0
     fc.assert(
       fc.property(bodies, (body) => {

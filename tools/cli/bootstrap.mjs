@@ -281,7 +281,7 @@ const TASKS = {
   bench: { needsBuild: true, run: inProcess('dist/tools/bench/main.js') },
   build: { needsBuild: true, run: () => undefined },
   'build:site': { needsBuild: true, run: buildSite },
-  test: { needsBuild: true, run: child('vitest/vitest.mjs', 'run') },
+  test: { needsBuild: true, run: child('vitest/vitest.mjs', 'run', '--mode', 'quick') },
   'test:all': { needsBuild: true, run: child('tsx/dist/cli.mjs', 'test/groups/main.ts') },
   typecheck: {
     needsBuild: false,

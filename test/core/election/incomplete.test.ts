@@ -336,7 +336,7 @@ describe('ELEC-10 in an ensemble', () => {
     )
   })
 
-  it('waits while a quorum is empty beside a complete server, however late its votes arrive', () => {
+  it('waits while a quorum is empty beside a complete server, however late its votes arrive', { tags: 'gate' }, () => {
     fc.assert(
       fc.property(fc.constantFrom(3, 5, 7), fc.nat(), orders, (count, index, order) => {
         const disks = idsUpTo(count).map((id) => (id === 1 + (index % count) ? diskOf(1, 1, '1:1') : empty))

@@ -57,7 +57,7 @@ describe('five servers that start one at a time', () => {
     expect(leaders).toEqual([undefined, undefined, undefined, undefined, 5])
   })
 
-  it('elect the best of the first three by epoch, then zxid, then id, and keep that leader', () => {
+  it('elect the best of the first three by epoch, then zxid, then id, and keep that leader', { tags: 'gate' }, () => {
     holds(bestOfFirstQuorumLeads(rules), RUNS)
   })
 

@@ -188,7 +188,7 @@ const outcomeOf = (
 describe('SYNC-4: randomly diverged histories', () => {
   const seeds = Array.from({ length: 6000 }, (_, seed) => seed)
 
-  it("the chosen DIFF, TRUNC or SNAP leaves the learner with the leader's committed prefix", () => {
+  it("the chosen DIFF, TRUNC or SNAP leaves the learner with the leader's committed prefix", { tags: 'gate' }, () => {
     const outcomes = seeds.map((seed) => ({ seed, ...outcomeOf(seed, rules) }))
     expect(outcomes.filter(({ got, wanted }) => got !== wanted)).toEqual([])
     expect(new Set(outcomes.map(({ modes }) => modes))).toEqual(new Set(['DIFF', 'TRUNC', 'SNAP']))

@@ -22,6 +22,7 @@ import { until, untilTrue } from '../../support/wait.js'
 import { CountingClient } from '../support/client-server.js'
 import { learnerInfo } from './support/forged-packets.js'
 import { portsOf } from './support/ports.js'
+import { sized } from '../../support/campaign.js'
 
 type Attack = (leader: ServerProcess, follower: ServerProcess) => Promise<void>
 
@@ -298,11 +299,28 @@ const WRITING_ATTACKS: Readonly<Record<string, Attack>> = {
   },
 }
 
-it.each(Object.entries(ATTACKS))('survives %s', async (_, attack) => {
+/** Only the full run includes these attacks. */
+const LONG_ATTACKS = [
+  'wide listings that are never read',
+  'garbage on every port',
+  'more ephemerals than one record can list (ZOOKEEPER-4306)',
+  'deep paths',
+  'many clients that disconnect with watches',
+  'a storm of abandoned sessions',
+  'a storm of four-letter commands',
+  'paths that collide in FNV-1a',
+  'names that collide in String.hashCode',
+  'pipelined sequential creates',
+]
+
+const selected = (attacks: Readonly<Record<string, Attack>>) =>
+  Object.entries(attacks).filter(([name]) => sized(!LONG_ATTACKS.includes(name), true))
+
+it.each(selected(ATTACKS))('survives %s', async (_, attack) => {
   await survive(attack)
 })
 
-it.each(Object.entries(WRITING_ATTACKS))('survives %s, and recovers after a crash', async (_, attack) => {
+it.each(selected(WRITING_ATTACKS))('survives %s, and recovers after a crash', async (_, attack) => {
   const ensemble = await survive(attack)
   const nodes = await until('the server reports its size', () => ensemble.server(1).metric('zk_znode_count'))
   await ensemble.killAll()

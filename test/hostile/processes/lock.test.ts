@@ -50,7 +50,7 @@ describe('a directory lock without a live owner', () => {
     expect(await race(await contenders(4), 100)).toEqual({ rounds: 100, wrong: [] })
   })
 
-  it('stays available if a process is killed at any point while acquiring the lock', async () => {
+  it('stays available if a process is killed at any point while acquiring the lock', { tags: 'full' }, async () => {
     // Acquiring the lock takes seven steps: list, probe, announce, link, remove, list and remove. The loop ends when
     // the process survives all of them.
     for (let steps = 0; ; steps += 1) {

@@ -102,7 +102,9 @@ describe('two of three servers that have lost their data', () => {
     await client.close()
   })
 
-  it('trigger a warning on the intact server if they are reinitialized and have a longer history', async () => {
+  it('trigger a warning on the intact server if they are reinitialized and have a longer history', {
+    tags: 'full',
+  }, async () => {
     const { first, third } = await reinitializeMajority()
     const client = await connect(first.address)
     for (let index = 0; index < 20; index += 1) await client.create(`/other-${index}`)

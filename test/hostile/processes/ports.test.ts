@@ -24,7 +24,7 @@ const MAX_EXPECTED_EPOCH = 2_000
 const acceptedEpochOf = ({ dataDirectory }: ServerProcess): number =>
   Number(readFileSync(join(dataDirectory, 'version-2/acceptedEpoch'), 'utf8'))
 
-it('keeps serving and bounds epoch growth while an impostor sends forged packets', async () => {
+it('keeps serving and bounds epoch growth while an impostor sends forged packets', { tags: 'full' }, async () => {
   const ensemble = await makeEnsemble({ settings: { reconfigEnabled: 'true' } })
   await ensemble.start()
   const absent = await ensemble.leader()

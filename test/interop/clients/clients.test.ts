@@ -1,6 +1,6 @@
 /**
  * Checks that third-party clients produce the same transcripts with zab as with Apache ZooKeeper 3.9.6. Set
- * `ZAB_GOLDEN=write` to record the transcripts again from Apache ZooKeeper.
+ * `ZAB_FULL=1 ZAB_GOLDEN=write` to record the transcripts again from Apache ZooKeeper.
  * With `ZOOKEEPER_RELEASE=3.8`, the Java client and the shell of 3.8.0 run against zab.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -15,6 +15,7 @@ import { BUILD_TIMEOUT_MS, buildNativeClient } from './native-client.js'
 import type { Program } from './program.js'
 import { run } from './program.js'
 import { normalizeTranscript } from './transcript.js'
+import { inFullRun } from '../../support/campaign.js'
 
 interface Case {
   readonly name: string
@@ -33,22 +34,23 @@ const JAVA_CASES: readonly Case[] = [
       failover: java('Failover'),
     },
   },
-  {
+  ...inFullRun({
     name: 'the Java client without a quorum',
     programs: { 'read-only': java('ReadOnly') },
     // Without local sessions, a read-only Apache ZooKeeper server fails to create a session.
     settings: { localSessionsEnabled: 'true', localSessionsUpgradingEnabled: 'true' },
-  },
+  }),
   { name: 'zkCli.sh', programs: { zkcli: zkCli } },
 ]
 
 const NATIVE_CASES: readonly Case[] = [
   { name: 'the Java tutorial and the C client', programs: { tutorial: java('Tutorial'), c } },
-  { name: 'the native npm client', programs: { native: nativeNode } },
+  // Compiling this client takes a minute.
+  ...inFullRun({ name: 'the native npm client', programs: { native: nativeNode } }),
 ]
 
 const isReference = RELEASE === '3.9'
-const KINDS: readonly Kind[] = isReference ? ['apache', 'zab'] : ['zab']
+const KINDS: readonly Kind[] = isReference ? [...inFullRun('apache'), 'zab'] : ['zab']
 const CASES = isReference ? [...JAVA_CASES, ...NATIVE_CASES] : JAVA_CASES
 
 /** Adapts a recorded transcript to the client under test. The shell of 3.8.0 does not print the zxid of an event. */
@@ -67,7 +69,7 @@ const compareAll = async (kind: Kind, { programs, settings }: Case): Promise<voi
   }
 }
 
-if (isReference) beforeAll(buildNativeClient, BUILD_TIMEOUT_MS)
+if (CASES.some(({ programs }) => 'native' in programs)) beforeAll(buildNativeClient, BUILD_TIMEOUT_MS)
 
 describe.each(KINDS)('third-party clients with three %s servers', (kind) => {
   it.each(CASES)('produce the expected transcript: $name', (each) => compareAll(kind, each))

@@ -31,9 +31,10 @@ import { ROOT } from './step.js'
 import { TreeReader } from './tree.js'
 import { Witness } from './witness.js'
 import { sharedDirectory } from '../../support/ensemble.js'
+import { inFullRun, sized } from '../../support/campaign.js'
 
 const SEED = Number(process.env['DIFFERENTIAL_SEED'] ?? 20)
-const PROGRAMS = 12
+const PROGRAMS = sized(2, 12)
 const STEPS = 100
 
 const directory = sharedDirectory()
@@ -213,7 +214,7 @@ const everyCreation: readonly Step[] = [-1, 0, 1, 2, 3, 4, 5, 6, 7]
   .map((request) => ({ kind: 'requests', on: 0, requests: [request] }))
 
 describe('zab compared with a live Apache ZooKeeper server', () => {
-  it.each(['extended', 'plain'] as const)(
+  it.each(['extended', ...inFullRun('plain')] as const)(
     'behaves the same for every create opcode and flag (%s configuration)',
     async (name) => {
       const servers = await startBoth(join(directory, `flags-${name}`), name)

@@ -34,13 +34,13 @@ it.each([
   ['failed-restart', 1, ['failed_starts=3', 'nodes_after_repair=400']],
 ])(
   'reproduce.py %s exits with %i and observes %j',
+  { tags: 'full', timeout: TIMEOUT_MS },
   async (args, code, values) => {
     expect(page).toContain(`python3 ${SCRIPT} ${args}`)
     const result = await reproduce(args).result
     expect(result, result.output).toMatchObject({ code, files: [] })
     expect(result.output.match(/\b\w+=\d+/g)).toEqual(values)
   },
-  TIMEOUT_MS,
 )
 
 it.each([

@@ -59,20 +59,20 @@ it('finds no log gap with snapshotSizeFactor=-1', async () => {
 
 // 3.8.0 acknowledges NEWLEADER too early, which ends most scenarios before they reach other bugs.
 if (RELEASE === '3.9') {
-  it('finds no violation in the other scenarios', async () => {
+  it('finds no violation in the other scenarios', { tags: 'full' }, async () => {
     const others = scenarioNames.filter((name) => REFUTED[RELEASE].every(([refuted]) => refuted !== name))
     expect(await conform(['--scenario', ...others])).toMatchObject({ code: 0 })
   })
 
   // The first sequence of this seed loses writes. A change to the generator requires a new seed.
-  it('finds the lost writes in a generated scenario', async () => {
+  it('finds the lost writes in a generated scenario', { tags: 'full' }, async () => {
     expect(await conform(['--cases', '1', '--seed', '38', '--shrink', '1s'])).toMatchObject({
       code: 1,
       results: [violation('SYNC-4', 'PROPOSAL')],
     })
   })
 
-  it('shrinks a failing sequence', async () => {
+  it('shrinks a failing sequence', { tags: 'full' }, async () => {
     expect(await conform(['--scenario', '5:elect,write,snap-kill,sync', '--shrink', '10m'])).toMatchObject({
       code: 1,
       results: [{ subject: 'scenario 3:write,snap-kill', ...violation('RECV-10', 'RESTART') }],

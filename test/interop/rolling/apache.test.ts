@@ -11,7 +11,7 @@ const replaceWith =
   ({ clientPort, directory, id }) =>
     new ServerProcess(id, kind, directory, clientPort)
 
-it('migrates from Apache ZooKeeper and back without losing an acknowledged write', async () => {
+it('migrates from Apache ZooKeeper and back without losing an acknowledged write', { tags: 'full' }, async () => {
   const ensemble = await makeEnsemble({ kinds: ['apache', 'apache', 'apache'] })
   const { acknowledged, unknown } = await roll(ensemble, [replaceWith('zab'), replaceWith('apache')])
   process.stdout.write(`${acknowledged} writes, ${unknown} with connection loss\n`)

@@ -12,11 +12,11 @@ const replaceWith =
   ({ clientPort, directory, id }) =>
     new ServerProcess(id, 'zab', directory, clientPort, [], checkout)
 
-it('upgrades and rolls back without losing an acknowledged write', async () => {
+it('upgrades and rolls back without losing an acknowledged write', { tags: 'full', timeout: 600_000 }, async () => {
   const older = getOrElseW(expect.unreachable)(buildOlder(process.env['ZAB_OLDER'] ?? OLDER))
   const ensemble = await makeEnsemble()
   const initial = ensemble.servers.reduce((all, server) => all.with(replaceWith(older)(server)), ensemble)
   const { acknowledged, unknown } = await roll(initial, [replaceWith(ROOT), replaceWith(older)])
   process.stdout.write(`${acknowledged} writes, ${unknown} with connection loss\n`)
   expect(acknowledged).toBeGreaterThan(100)
-}, 600_000)
+})

@@ -95,7 +95,7 @@ describe('an arbitrary history', () => {
     { requiredKeys: ['calls'] },
   )
 
-  it('never makes a checker throw', () => {
+  it('never makes a checker throw', { tags: 'gate' }, () => {
     fc.assert(
       fc.property(history, (any) => {
         expect(['Consistent', 'Violation', 'Inconclusive']).toContain(checkHistory(any, 1000).kind)

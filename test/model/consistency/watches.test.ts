@@ -37,7 +37,7 @@ const showHistory = ({ calls, events = [] }: History): string =>
     .join('\n')
 
 describe('checkWatches', () => {
-  it('agrees with the naive checker', () => {
+  it('agrees with the naive checker', { tags: 'gate' }, () => {
     const counts = { Consistent: 0, Violation: 0 }
     for (let seed = 0; seed < SEEDS; seed += 1) {
       const history = draw(seed)

@@ -23,6 +23,7 @@ import { initial, step } from '../../../src/server/server.js'
 import type { Server } from '../../../src/server/state.js'
 import { errorCode } from '../../../src/service/error.js'
 import * as SortedMaps from '../../../src/service/sorted-map.js'
+import { sampled } from '../../support/campaign.js'
 
 const staticFaults = faultNames.filter((fault) => fault !== 'reconfigure')
 const cases = fc.sample(schedules({ voters: 3, observers: 1, clients: 1, faults: staticFaults, servicePercent: 100 }), {
@@ -181,7 +182,7 @@ describe('simulations of service features', () => {
     expect(failing && runSchedule(failing.options, failing.commands).violation?.clause).toBe('CLIENT')
   })
 
-  it.each(faults)('detect a server that %s', (_name, clause, program) => {
+  it.each(sampled(2, faults))('detect a server that %s', (_name, clause, program) => {
     expect(firstViolation(program)).toBe(clause)
   })
 
@@ -192,7 +193,7 @@ describe('simulations of service features', () => {
     expect(firstViolation(program, cases.slice(0, 10))).toBe('SESS-3')
   })
 
-  it.each(limitNames)('detect a server that ignores %s', (name) => {
+  it.each(sampled(4, limitNames))('detect a server that ignores %s', (name) => {
     const limited = cases.filter(({ options }) => options.profile?.limits.some((limit) => limit.name === name))
     expect(firstViolation(ignoringLimit(name), limited)).toBeDefined()
   })

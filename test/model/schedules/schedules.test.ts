@@ -43,7 +43,9 @@ describe('schedules', () => {
     expect(faultsIn(drawn(150))).toEqual(new Set(faultNames))
   })
 
-  it('are reconfigurable in a quarter of the cases by default, and respect the selected fault group', () => {
+  it('are reconfigurable in a quarter of the cases by default, and respect the selected fault group', {
+    tags: 'gate',
+  }, () => {
     const count = (faults: readonly FaultName[]): number =>
       drawn(200, { faults }).filter(({ options }) => options.reconfiguration === true && 'joiners' in options).length
     expect(count(faultNames)).toBeGreaterThan(30)

@@ -17,6 +17,7 @@ import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 import { failureOf } from '../../../tools/cli/fuzz/diagnose.js'
 import { subjectOf } from '../../../oracle/fuzzing/subject.js'
 import { unpackToken } from '../../../tools/cli/fuzz/token.js'
+import { inFullRun } from '../../support/campaign.js'
 
 const options: WorldOptions = {
   seed: 1,
@@ -155,7 +156,7 @@ describe('simplerCommands', () => {
 })
 
 /** Bugs that the fuzzer finds quickly. */
-const BUGS: readonly CatalogueId[] = ['ZK-962', 'ZK-2845', 'ZK-4643', 'window-ignored']
+const BUGS: readonly CatalogueId[] = ['ZK-962', 'ZK-2845', 'ZK-4643', ...inFullRun('window-ignored')]
 const MAX_TRIALS = 250
 const MAX_COMMANDS = 10
 const MAX_LINES = 20

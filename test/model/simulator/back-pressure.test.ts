@@ -5,7 +5,7 @@ import { drawCommands } from '../../../model/schedules/workloads/workloads.js'
 import { runSchedule } from '../../../model/checks/schedule.js'
 import { rewriteEvents } from '../../../proofs/faults/fault.js'
 
-it('exercises response back-pressure deterministically and without a violation', () => {
+it('exercises response back-pressure deterministically and without a violation', { tags: 'gate' }, () => {
   let readied = 0
   const counting = rewriteEvents((event) => {
     if (event.kind === 'ClientReady') readied += 1

@@ -49,11 +49,11 @@ describe('weighted quorums', () => {
     )
   })
 
-  it('pass all checks in simulated ensembles', () => {
+  it('pass all checks in simulated ensembles', { tags: 'gate' }, () => {
     for (const seed of SEEDS) expect(violationOf(seed, heavy, rules)).toBeUndefined()
   })
 
-  it('expose a server that uses a simple majority', () => {
+  it('expose a server that uses a simple majority', { tags: 'gate' }, () => {
     const hasMajority = (systems: readonly QuorumSystem[], isIn: (server: number) => boolean): boolean =>
       systems.every((system) => 2 * votersOf(system).filter(isIn).length > votersOf(system).length)
     const counting = withPremises({

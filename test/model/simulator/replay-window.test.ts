@@ -47,7 +47,7 @@ describe('recovery with a small replay window', () => {
     expect(all.reduce((sum, { applied }) => sum + applied, 0)).toBeGreaterThan(0)
   })
 
-  it('applies only committed transactions during reconfigurations', () => {
+  it('applies only committed transactions during reconfigurations', { tags: 'full' }, () => {
     const all = SEEDS.map((seed) => runAndCheck(seed, { reconfiguration: true, joiners: 2 }))
     expect(all.flatMap(({ violations }) => violations)).toEqual([])
   })

@@ -1,7 +1,6 @@
 // Runs the real servers in the simulator with random requests and faults. Every step must satisfy the invariants and
 // refine the specification. Client histories must have linearizable writes and satisfy OSC(writes). A write must
 // commit after the last fault.
-// Set ZAB_SEED and ZAB_RUNS to change the seed and the number of runs.
 import { describe, expect, it } from 'vitest'
 import fc from 'fast-check'
 import type { WorldOptions } from '../../../model/simulator/options.js'
@@ -9,9 +8,9 @@ import { explain } from '../../../model/checks/report.js'
 import { runSchedule } from '../../../model/checks/schedule.js'
 import { refinement } from '../../../proofs/refinement.js'
 import { randomSchedules } from './random-schedules.js'
+import { SEED, sized } from '../../support/campaign.js'
 
-const seed = Number(process.env['ZAB_SEED'] ?? 1)
-const runs = Number(process.env['ZAB_RUNS'] ?? 300)
+const RUNS = sized(25, 300)
 const CLIENTS = 3
 
 /** Runs random schedules and fails with a shrunk counterexample on the first violation. */
@@ -21,19 +20,19 @@ const check = (shape: Pick<WorldOptions, 'voters' | 'observers'>, numRuns: numbe
     const run = runSchedule(options, commands)
     if (run.violation !== undefined) expect.fail(explain(run))
   })
-  fc.assert(holds, { seed, numRuns })
+  fc.assert(holds, { numRuns })
 }
 
-describe(`a simulated ensemble, ZAB_SEED=${seed} ZAB_RUNS=${runs}`, () => {
+describe(`a simulated ensemble, ZAB_SEED=${SEED}`, { tags: 'gate' }, () => {
   it('passes all checks with three voters', () => {
-    check({ voters: 3, observers: 0 }, runs)
+    check({ voters: 3, observers: 0 }, RUNS)
   })
 
   it('passes all checks with three voters and an observer', () => {
-    check({ voters: 3, observers: 1 }, Math.ceil(runs / 3))
+    check({ voters: 3, observers: 1 }, Math.ceil(RUNS / 3))
   })
 
   it('passes all checks with five voters', () => {
-    check({ voters: 5, observers: 0 }, Math.ceil(runs / 6))
+    check({ voters: 5, observers: 0 }, Math.ceil(RUNS / 6))
   })
 })

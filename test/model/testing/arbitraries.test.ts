@@ -38,6 +38,7 @@ const leavesNoOrphan = (lookup: Lookup) =>
 
 it.each(['none', 'withoutSync'] as const)(
   'finds the orphan within 100 runs of each seed (lookup: %s)',
+  { tags: 'gate' },
   async (name) => {
     for (let seed = 1; seed <= 10; seed += 1) {
       const { failed, counterexample } = await fc.check(leavesNoOrphan(lookups[name]), { seed, endOnFailure: true })
@@ -47,9 +48,9 @@ it.each(['none', 'withoutSync'] as const)(
   },
 )
 
-it('shrinks a failure to the one fault that causes it', async () => {
+it('shrinks a failure to the one fault that causes it', { tags: 'gate' }, async () => {
   const { counterexample } = await fc.check(leavesNoOrphan(lookups.withoutSync), { seed: 1 })
   expect(counterexample?.[0].faults).toEqual([{ kind: 'delayRequest', after: 0 }])
 })
 
-it('accepts the correct lookup', () => fc.assert(leavesNoOrphan(lookups.correct), { seed: 1 }))
+it('accepts the correct lookup', { tags: 'gate' }, () => fc.assert(leavesNoOrphan(lookups.correct), { seed: 1 }))

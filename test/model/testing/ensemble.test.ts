@@ -368,7 +368,7 @@ describe('a run', () => {
     expect(other.ensemble.fingerprint()).not.toBe(first.ensemble.fingerprint())
   })
 
-  it('satisfies the invariants and the consistency checks under random faults', async () => {
+  it('satisfies the invariants and the consistency checks under random faults', { tags: 'gate' }, async () => {
     const holds = fc.asyncProperty(fc.nat(), fc.boolean(), faults, async (seed, codecs, steps) => {
       const { ensemble, seen } = await runWorkload(seed, codecs, steps)
       expect(seen.length).toBeGreaterThan(0)

@@ -36,7 +36,7 @@ it('explains a deadlock by the lost create, the watch on its node and the tree',
   expect(report).not.toContain('ensemble.listen')
 })
 
-it('keeps the lost write of a program that then polls for a long time', async () => {
+it('keeps the lost write of a program that then polls for a long time', { tags: 'gate' }, async () => {
   const report = await failureOf(async (ensemble, client) => {
     const poll = (count: number) => Promise.all(Array.from({ length: count }, () => client.exists('/')))
     await poll(2000)

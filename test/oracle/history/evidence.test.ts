@@ -43,7 +43,7 @@ describe.each([
     return Object.values(DIALECTS).map((rewrite) => lines.map((line) => rewrite(line, random)))
   }
 
-  it('is consistent, and a value that was never written is found and cited', () => {
+  it('is consistent, and a value that was never written is found and cited', { tags: 'gate' }, () => {
     let injected = 0
     fc.assert(
       fc.property(fc.nat(), (seed) => {
@@ -81,7 +81,7 @@ describe('a correct history', () => {
   it.each([
     ['an abstract ensemble', abstractRun, 150],
     ['simulated servers', (seed: number) => linesOfRun({}, seed), 12],
-  ])('of %s yields no violation when zxids or responses are missing', (_, linesOf, numRuns) => {
+  ])('of %s yields no violation when zxids or responses are missing', { tags: 'gate' }, (_, linesOf, numRuns) => {
     const kinds: string[] = []
     fc.assert(
       fc.property(degradation, ({ seed, headers, stats, errors, error }) => {
@@ -195,7 +195,7 @@ describe('the history checker, given any subset of the zxids', () => {
       [event('NodeDeleted', '/a/0000000000')],
       [event('NodeCreated', '/a/0000000000')],
     ],
-  ])('rejects %s and accepts the correct variant', (_, start, wrong, right) => {
+  ])('rejects %s and accepts the correct variant', { tags: 'gate' }, (_, start, wrong, right) => {
     expect(outcomesOf([...start, ...wrong])).toEqual(new Set(['Violation']))
     expect(outcomesOf([...start, ...right])).toEqual(new Set(['Consistent']))
   })

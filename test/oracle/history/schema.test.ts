@@ -29,7 +29,7 @@ it('the schema and the codec accept every event type', () => {
   expect(kinds.size).toBe(10)
 })
 
-it('the schema and the codec agree on mutated events', () => {
+it('the schema and the codec agree on mutated events', { tags: 'gate' }, () => {
   const outcomes = new Set<boolean>()
   fc.assert(
     fc.property(

@@ -37,7 +37,7 @@ it.each([
   expect(readLine(JSON.stringify(line))).toEqual(E.left(expect.stringContaining(`${field}:`)))
 })
 
-it('the schema and the codec agree on mutated lines', () => {
+it('the schema and the codec agree on mutated lines', { tags: 'gate' }, () => {
   fc.assert(
     fc.property(
       fc.constantFrom(...lines),

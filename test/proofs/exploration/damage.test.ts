@@ -16,6 +16,7 @@ import type { Rules } from '../../../src/core/rules.js'
 import { rules } from '../../../src/core/rules.js'
 import { z } from '../../core/support/server.js'
 import { mentioning } from '../../support/messages.js'
+import { inFullRun } from '../../support/campaign.js'
 
 type Filter = (transition: Transition) => boolean
 
@@ -60,8 +61,8 @@ describe('exhaustive search with one bad disk', () => {
   it.each([
     ['a follower is damaged or wiped', follower, 43_470],
     ['the leader is damaged or wiped', leader, 9389],
-    ['the leader is wiped and all servers vote again', wipedLeader, 316_576],
-  ])('loses no delivered transaction if %s', (_, setting, states) => {
+    ...inFullRun(['the leader is wiped and all servers vote again', wipedLeader, 316_576]),
+  ] as const)('loses no delivered transaction if %s', (_, setting, states) => {
     expect(run(setting)).toMatchObject({ verdict: 'Held', states })
   })
 

@@ -15,6 +15,7 @@ import { sentUpToDate } from '../../../spec/protocol/symbols.js'
 import { protocol } from '../../../spec/protocol/system.js'
 import { promised } from '../../../spec/symbols.js'
 import { rules } from '../../../src/core/rules.js'
+import { inFullRun } from '../../support/campaign.js'
 
 const { failing } = compileSystem(protocol)
 
@@ -66,9 +67,9 @@ const pair = { servers: 2, transactions: 1, timeouts: 0, restarts: 0 }
 const withSnapshots = { ...boundsOf({ ...pair, servers: 1, transactions: 2, restarts: 1 }), observers: 1, window: 0 }
 
 describe('the projection of the protocol', () => {
-  it.each<[string, Bounds]>([
+  it.each<readonly [string, Bounds]>([
     ['a timeout', boundsOf({ ...pair, timeouts: 1 })],
-    ['three servers', boundsOf({ ...pair, servers: 3 })],
+    ...inFullRun(['three servers', boundsOf({ ...pair, servers: 3 })]),
     ['a restart and snapshots', { ...withSnapshots, leaderships: 1 }],
   ])('enables no action with %s', (_, bounds) => {
     expect(enabledByProjection(bounds)).toEqual([])

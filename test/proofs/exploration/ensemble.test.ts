@@ -15,6 +15,7 @@ import { serializeNode } from '../../../proofs/exploration/system/node-state.js'
 import { permutationsOf } from '../../../proofs/exploration/reductions/symmetry.js'
 import { rules } from '../../../src/core/rules.js'
 import { visitAll } from './visit.js'
+import { inFullRun } from '../../support/campaign.js'
 
 const bounds = boundsOf({ servers: 3, transactions: 2, timeouts: 1, restarts: 1 })
 const servers = serversOf(bounds)
@@ -158,8 +159,10 @@ describe('the reduced search', () => {
   const cases = [
     { servers: 2, transactions: 1, timeouts: 1, restarts: 0 },
     { servers: 2, transactions: 1, timeouts: 0, restarts: 1 },
-    { servers: 2, transactions: 2, timeouts: 1, restarts: 0 },
-    { servers: 2, transactions: 1, timeouts: 2, restarts: 0 },
+    ...inFullRun(
+      { servers: 2, transactions: 2, timeouts: 1, restarts: 0 },
+      { servers: 2, transactions: 1, timeouts: 2, restarts: 0 },
+    ),
   ]
   for (const small of cases)
     it(`reaches the same disk contents as a search of all schedules with bounds (${Object.values(small).join()})`, () => {

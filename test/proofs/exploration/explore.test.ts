@@ -14,6 +14,7 @@ import { mentioning } from '../../support/messages.js'
 import { checkCounts, smallCounts } from './counts/counts.js'
 import type { BugCase } from './pinned.js'
 import { faultOf, itCounts, itFinds } from './pinned.js'
+import { sized } from '../../support/campaign.js'
 
 /** Servers, transactions, timeouts, restarts. */
 type BoundsTuple = readonly [number, number, number, number]
@@ -59,7 +60,7 @@ describe('exhaustive search', () => {
   ]
   itCounts<BoundsTuple>(run, counts, smallCounts)
 
-  it('visits 26122 reduced states with bounds (3,1,1,0) if the leader must send snapshots', () => {
+  it('visits 26122 reduced states with bounds (3,1,1,0) if the leader must send snapshots', { tags: 'full' }, () => {
     const bounds = { ...boundsOf({ servers: 3, transactions: 1, timeouts: 1, restarts: 0 }), window: 0 }
     const { verdict, states, reductions } = explore({ bounds, rules, reductions: allReductions, maxStates: 100_000 })
     expect([verdict, states, reductions]).toEqual(['Held', 26_122, allReductions])
@@ -101,9 +102,9 @@ describe('individual reductions', () => {
   for (const name of names)
     it(`${name} reduces the state count and preserves the verdicts`, () => {
       const alone = { ...noReductions, [name]: true }
-      const held = run([2, 2, 1, 0], alone)
+      const held = run([2, sized(1, 2), 1, 0], alone)
       expect(held.verdict).toBe('Held')
-      expect(held.states).toBeLessThan(97_721)
+      expect(held.states).toBeLessThan(sized(10_097, 97_721))
       for (const [id, bounds] of bugsFound)
         if (bounds[0] === 2) expect([id, run(bounds, alone, faultOf(id)).verdict]).toEqual([id, 'Violated'])
     })

@@ -22,6 +22,7 @@ import { rules } from '../../../src/core/rules.js'
 import { mentioning } from '../../support/messages.js'
 import type { BugCase } from './pinned.js'
 import { faultOf, itCounts, itFinds } from './pinned.js'
+import { inFullRun, sized } from '../../support/campaign.js'
 
 /** The bounds on servers, transactions, timeouts, restarts and, optionally, elections. */
 type BoundsTuple = readonly [number, number, number, number, number?]
@@ -68,7 +69,7 @@ describe('exhaustive search with fast leader election', () => {
   ]
   itCounts(run, counts, large)
 
-  it('visits 11763 reduced states with bounds (2,1,0,0) and an observer', () => {
+  it('visits 11763 reduced states with bounds (2,1,0,0) and an observer', { tags: 'full' }, () => {
     const bounds = fastBoundsOf({ ...toBounds([2, 1, 0, 0]), observers: 1 })
     const { verdict, states } = explore({ bounds, rules, reductions: allReductions, maxStates: 100_000 })
     expect([verdict, states]).toEqual(['Held', 11_763])
@@ -112,11 +113,11 @@ describe('reductions', () => {
     'subsumption',
   ] as const
   for (const name of names)
-    it(`${name} reduces the state count and preserves the verdicts`, () => {
+    it(`${name} reduces the state count and preserves the verdicts`, { tags: 'full' }, () => {
       const alone = { ...noReductions, [name]: true }
-      const held = run([2, 2, 1, 0], alone)
+      const held = run([2, sized(1, 2), 1, 0], alone)
       expect(held.verdict).toBe('Held')
-      expect(held.states).toBeLessThan(11_137)
+      expect(held.states).toBeLessThan(sized(2087, 11_137))
       for (const [id, bounds] of bugsFound)
         expect([id, run(bounds, alone, faultOf(id)).verdict]).toEqual([id, 'Violated'])
     })
@@ -128,7 +129,9 @@ describe('reductions', () => {
   })
 
   // This reduction has little effect with two servers. With three, the other reductions stay on to keep the test fast.
-  it('dropping notifications that can have no effect saves states, and keeps all server states, abstract states and verdicts', () => {
+  it('dropping notifications that can have no effect saves states, and keeps all server states, abstract states and verdicts', {
+    tags: 'full',
+  }, () => {
     const without = { ...allReductions, deadNotifications: false }
     const [all, unreduced] = [run([3, 0, 0, 0], allReductions), run([3, 0, 0, 0], without)]
     expect([unreduced.verdict, unreduced.states]).toEqual(['Held', 207_353])
@@ -235,10 +238,7 @@ describe('the election oracle', () => {
   }
 
   // The oracle gets the same leadership bound as the real election, so that both can reach the same epochs (ELEC-12).
-  for (const tuple of [
-    [2, 1, 1, 0],
-    [2, 1, 0, 1],
-  ] as const)
+  for (const tuple of [[2, 1, 1, 0], ...inFullRun([2, 1, 0, 1])] as const)
     it(`reaches every server state and abstract state that fast leader election reaches with bounds (${tuple.join()})`, () => {
       const bounds = fastBoundsOf(toBounds(tuple))
       const elected = reachableStates(bounds)

@@ -8,6 +8,11 @@ import { isInCore, noFault } from '../../../proofs/faults/fault.js'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 import { catalogue } from '../../../proofs/museum/catalogue.js'
 
+/** Only the full run includes searches with more states. */
+const MAX_GATE_STATES = 10_000
+
+const optionsFor = (states: number) => ({ tags: states > MAX_GATE_STATES ? ['full'] : [] })
+
 /**
  * Defines a test for each expected state count. A different count means that behaviour changed, so find the cause
  * before updating it.
@@ -20,15 +25,19 @@ export const itCounts = <Small extends readonly (number | undefined)[]>(
   large: readonly (readonly [small: Small, reduced: number])[],
 ): void => {
   for (const [bounds, unreduced, reduced] of counts)
-    it(`with bounds (${bounds.join()}) visits ${unreduced} states, or ${reduced} with reductions`, () => {
-      const explorations = [run(bounds, noReductions), run(bounds, allReductions)]
-      expect(explorations.map(({ verdict, states }) => [verdict, states])).toEqual([
-        ['Held', unreduced],
-        ['Held', reduced],
-      ])
-    })
+    it(
+      `with bounds (${bounds.join()}) visits ${unreduced} states, or ${reduced} with reductions`,
+      optionsFor(unreduced),
+      () => {
+        const explorations = [run(bounds, noReductions), run(bounds, allReductions)]
+        expect(explorations.map(({ verdict, states }) => [verdict, states])).toEqual([
+          ['Held', unreduced],
+          ['Held', reduced],
+        ])
+      },
+    )
   for (const [bounds, expected] of large)
-    it(`with bounds (${bounds.join()}) visits ${expected} reduced states`, () => {
+    it(`with bounds (${bounds.join()}) visits ${expected} reduced states`, optionsFor(expected), () => {
       const { verdict, states, reductions } = run(bounds, allReductions)
       expect([verdict, states, reductions]).toEqual(['Held', expected, allReductions])
     })

@@ -13,6 +13,7 @@ import { faults } from '../../../proofs/faults/catalogue.js'
 import type { Fault } from '../../../proofs/faults/fault.js'
 import { noFault, patchCore, withPremises } from '../../../proofs/faults/fault.js'
 import { step } from '../../../src/core/peer.js'
+import { inFullRun } from '../../support/campaign.js'
 
 const boundsWith = (bounds: Partial<Bounds>): Bounds => ({
   servers: 2,
@@ -56,11 +57,13 @@ const replay = (fault: Fault, bounds: Partial<Bounds>, { path, stableFrom, cycle
 describe('the correct core', () => {
   it.each([
     [{ servers: 2, transactions: 1, restarts: 1 }, 133_285],
-    [{ servers: 2, transactions: 1, timeouts: 1 }, 443_057],
-    [{ servers: 2, restarts: 1, reconfigurations: 1 }, 577_858],
-    [{ servers: 1, joiners: 1, restarts: 1, reconfigurations: 1 }, 492_214],
-    [{ servers: 3, transactions: 1, stops: 1 }, 1_424_506],
-  ])('makes progress within %o', (bounds, states) => {
+    ...inFullRun(
+      [{ servers: 2, transactions: 1, timeouts: 1 }, 443_057],
+      [{ servers: 2, restarts: 1, reconfigurations: 1 }, 577_858],
+      [{ servers: 1, joiners: 1, restarts: 1, reconfigurations: 1 }, 492_214],
+      [{ servers: 3, transactions: 1, stops: 1 }, 1_424_506],
+    ),
+  ] as const)('makes progress within %o', (bounds, states) => {
     expect(run(noFault, bounds)).toMatchObject({ verdict: 'Held', states, queue: 0 })
   })
 

@@ -100,7 +100,7 @@ describe('reductions', () => {
     'symmetry',
   ] as const
   for (const name of names)
-    it(`${name} alone preserves the verdicts`, () => {
+    it(`${name} alone preserves the verdicts`, { tags: 'full' }, () => {
       const alone = { ...noReductions, [name]: true }
       const { verdict, states, reductions } = run([2, 0, 1, 0, 0, 0], alone)
       expect([verdict, reductions]).toEqual(['Held', alone])

@@ -34,7 +34,7 @@ describe.each(Object.entries(subjects))(
       }
     })
 
-    it('contain only hypotheses of their own obligation', () => {
+    it('contain only hypotheses of their own obligation', { tags: 'gate' }, () => {
       for (const obligation of obligations) {
         const hypotheses = hypothesesOf(obligation)
         for (const chosen of recordedCoreOf(cores, obligation) ?? []) expect(hypotheses).toContain(chosen)

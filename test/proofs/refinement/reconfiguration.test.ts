@@ -96,7 +96,9 @@ describe('the unmodified core', () => {
     expect(violation()).toBeUndefined()
   })
 
-  it(`takes only allowed steps and reaches every reconfiguration case in situations.ts in ${SEEDS.length} random runs`, () => {
+  it(`takes only allowed steps and reaches every reconfiguration case in situations.ts in ${SEEDS.length} random runs`, {
+    tags: 'full',
+  }, () => {
     const counts = new Map<string, number>()
     const count = (what: string): unknown => counts.set(what, (counts.get(what) ?? 0) + 1)
     const checker = refinement({ count, fullCheckInterval: 50 })

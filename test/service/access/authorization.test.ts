@@ -206,7 +206,7 @@ const client = fc.oneof(
 )
 
 describe('an ACL of any length', () => {
-  it('allows an operation if and only if one of its entries does', () => {
+  it('allows an operation if and only if one of its entries does', { tags: 'gate' }, () => {
     const list = fc.array(fc.oneof(rangeCase, exactCase, invalidCase), { maxLength: 40, size: 'max' })
     fc.assert(
       fc.property(list, fc.array(client, { maxLength: 3 }), fc.nat(31), (cases, clients, needed) => {

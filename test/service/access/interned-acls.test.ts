@@ -21,8 +21,10 @@ const aclOf = (salt: number): readonly Acl[] =>
   }))
 
 it('interns equal ACLs as one object, starting from an empty cache', async () => {
-  vi.resetModules()
-  const freshModule = await import('../../../src/service/access/interned-acls.js')
+  // The query string selects a separate instance of the module.
+  const freshModule = await vi.importActual<{ intern: typeof intern }>(
+    '../../../src/service/access/interned-acls.ts?fresh',
+  )
   const acls = [[], aclOf(1), aclOf(2)]
   const first = acls.map(freshModule.intern)
   expect(acls.map((list) => freshModule.intern([...list])).every((list, index) => list === first[index])).toBe(true)

@@ -10,7 +10,7 @@ describe('a server line', () => {
     expect(parseServerLine(1, 'a:1:2|b:3:4|a:1:2')).toEqual(parseServerLine(1, 'a:1:2|b:3:4'))
   })
 
-  it('round-trips with and without its server.N key', () => {
+  it('round-trips with and without its server.N key', { tags: 'gate' }, () => {
     fc.assert(
       fc.property(ensemble, ({ members }) => {
         for (const member of members) {

@@ -110,7 +110,7 @@ describe('untrusted configuration text', () => {
     ['a group of empty server ids', `server.1=a:1:2\ngroup.1=${':'.repeat(MAX_TEXT_LENGTH - 40)}`],
     ['colons', ':'.repeat(MAX_TEXT_LENGTH)],
     ['blanks', `server.1=${' '.repeat(MAX_TEXT_LENGTH - 20)}x`],
-  ])('is parsed in linear time: %s', (_name, text) => {
+  ])('is parsed in linear time: %s', { tags: 'gate' }, (_name, text) => {
     expect(errorOf(text)).toBeDefined()
   })
 })

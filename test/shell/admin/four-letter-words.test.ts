@@ -189,7 +189,7 @@ describe('long listings', () => {
     expect(leftOut + shown).toBe(2 * 200 + 5)
   })
 
-  it('are followed by the stat summary even when truncated', () => {
+  it('are followed by the stat summary even when truncated', { tags: 'gate' }, () => {
     const connections = () => Array.from({ length: 200_000 }, () => client)
     const text = run('stat', { ...view, connections })
     expect(text).toMatch(/\n\(.*\d.*\)\n\nLatency min\/avg\/max: /)

@@ -228,8 +228,11 @@ const property = (fault: Fault = () => ({})) =>
     }
   })
 
-it('preserves ordering, expires sessions on time and leaks nothing despite disconnects, stalls and cancellations', () =>
-  fc.assert(property(), { numRuns: 200 }))
+it(
+  'preserves ordering, expires sessions on time and leaks nothing despite disconnects, stalls and cancellations',
+  { tags: 'gate' },
+  () => fc.assert(property(), { numRuns: 200 }),
+)
 
 const keepsWatches: Fault = ({ open }) => ({
   open: (notify) => {

@@ -55,7 +55,7 @@ const lines = fc.record<Record<string, Entry[1]>>({
 })
 
 describe('the zoo.cfg parser', () => {
-  it('parses the effective configuration to the same settings', () => {
+  it('parses the effective configuration to the same settings', { tags: 'gate' }, () => {
     fc.assert(
       fc.property(lines, ensemble, (some, members) => {
         const text = renderProperties([...Object.entries({ ...BASE, ...some }), ...ensembleProperties(members)])
@@ -67,7 +67,7 @@ describe('the zoo.cfg parser', () => {
     )
   })
 
-  it('never throws on arbitrary input', () => {
+  it('never throws on arbitrary input', { tags: 'gate' }, () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 200 }), (text) => {
         parse(text, 'x')

@@ -46,7 +46,7 @@ describe('the HTTP port', () => {
     expect(answer.headers.get('connection')).toBe('close')
   })
 
-  it('streams chunks in order with back-pressure', async () => {
+  it('streams chunks in order with back-pressure', { tags: 'gate' }, async () => {
     const piece = 'x'.repeat(100_000)
     const made: number[] = []
     const pieces = function* (): Generator<string> {
@@ -154,7 +154,9 @@ describe('the HTTP port', () => {
     for (const socket of silent) socket.destroy()
   })
 
-  it('keeps serving health probes and other clients while many clients have stopped reading', async () => {
+  it('keeps serving health probes and other clients while many clients have stopped reading', {
+    tags: 'gate',
+  }, async () => {
     const pieces = (count: number) =>
       function* (): Generator<string> {
         for (let index = 0; index < count; index += 1) yield 'x'.repeat(100_000)
@@ -179,7 +181,7 @@ describe('the HTTP port', () => {
     for (const socket of slow) socket.destroy()
   })
 
-  it('does not apply the idle timeout while the handler runs', async () => {
+  it('does not apply the idle timeout while the handler runs', { tags: 'gate' }, async () => {
     const IDLE_MS = 1000
     const waiting: (() => void)[] = []
     const { port } = await start(

@@ -156,7 +156,7 @@ it('pauses a client until it reads its responses', async () => {
   socket.destroy()
 })
 
-it('disconnects a client with too many unread watch events and logs one warning', async () => {
+it('disconnects a client with too many unread watch events and logs one warning', { tags: 'gate' }, async () => {
   const event: ClientMessage = {
     kind: 'WatchNotification',
     type: 'NodeCreated',
@@ -321,7 +321,7 @@ it('generates a long four-letter response as the client reads it, and counts its
   expect((await closed(socket)) === pieces.join('')).toBe(true)
 })
 
-it('encodes replies to a slow reader only as it reads them, in order', async () => {
+it('encodes replies to a slow reader only as it reads them, in order', { tags: 'gate' }, async () => {
   const { number, events, port } = await start()
   const socket = await open(number)
   socket.write(hello)

@@ -173,7 +173,9 @@ describe('a stream', () => {
   })
 })
 
-it('writes all output in order before it ends, for any sequence of messages, streams and stalls', async () => {
+it('writes all output in order before it ends, for any sequence of messages, streams and stalls', {
+  tags: 'gate',
+}, async () => {
   const text = fc.oneof(fc.stringMatching(/^[a-z]{0,8}$/), fc.constant('L'.repeat(2 * limits.sliceBytes)))
   const action = fc.oneof(
     fc.record({ do: fc.constantFrom('send', 'stream', 'asyncStream'), texts: fc.array(text, { maxLength: 3 }) }),

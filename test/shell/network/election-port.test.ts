@@ -174,7 +174,7 @@ describe('election links', () => {
   it.each([
     [1, 2],
     [2, 1],
-  ])('are retried after server %d refuses server %d because of stale DNS', async (id, other) => {
+  ])('are retried after server %d refuses server %d because of stale DNS', { tags: 'gate' }, async (id, other) => {
     let checks = 0
     const check: AdmissionControl['check'] = () =>
       checks++ === 0 ? { kind: 'Refused', reason: REFUSAL } : { kind: 'Member' }

@@ -42,7 +42,7 @@ const noisy = (maxLines: { readonly perLevel: number; readonly perEvent: number 
 }
 
 describe('the log rate limiter', () => {
-  it('does not retain message text', () => {
+  it('does not retain message text', { tags: 'gate' }, () => {
     const log = rateLimitLog(silentLog, () => 5_000)
     const length = 1_000_000
     const before = usedBytes()

@@ -106,7 +106,7 @@ describe('the admin server over TLS', () => {
     await expect(get(admin, '/livez')).rejects.toThrow()
   })
 
-  it('accepts TLS and plaintext on one port, before and after a certificate reload', async () => {
+  it('accepts TLS and plaintext on one port, before and after a certificate reload', { tags: 'gate' }, async () => {
     const server = await start(0, 0, { maySpeakPlaintext: true, tls })
     const { admin = 0 } = server.ports
     const serial = (): Promise<string> =>

@@ -46,7 +46,7 @@ const expectServing = async (): Promise<void> => {
 }
 
 describe('a server', () => {
-  it('responds to pipelined requests in order', async () => {
+  it('responds to pipelined requests in order', { tags: 'gate' }, async () => {
     const client = await connectClient(portOf('client'))
     const count = 3000
     client.send([{ op: 'create', path: '/a', data: null, acl: OPEN, flags: 0 }])
@@ -212,7 +212,7 @@ describe('limits', () => {
     client.socket.destroy()
   })
 
-  it('disconnects a learner that never identifies itself', async () => {
+  it('disconnects a learner that never identifies itself', { tags: 'gate' }, async () => {
     await server.dispose()
     server = await startTestServer({ tickTimeMs: 400, initLimit: 5, maxSessionTimeoutMs: 5000 })
     await closed(await open(portOf('quorum')))

@@ -16,6 +16,7 @@ import type { Opened } from './support/harness.js'
 import { configurationOf, databaseAt, entries, errorOf, nameOf, open, receive } from './support/harness.js'
 import type { SimulatedDisk, Survival } from './support/simulated-disk.js'
 import { keepAll, keepSome, loseUnsynced, makeDisk } from './support/simulated-disk.js'
+import { inFullRun, sized } from '../../support/campaign.js'
 
 interface Step {
   readonly durable: Durable<Transaction>
@@ -230,11 +231,8 @@ const explore = async ({ survivals, prepare, scenario = fullScenario }: Plan): P
   return findings
 }
 
-/**
- * The number of trials per crash point, five by default. In each trial, a random subset of the unsynced writes
- * survives.
- */
-const SEEDS = Math.ceil(Number(process.env['ZAB_RUNS'] ?? 200) / 40)
+/** The number of trials per crash point. In each trial, a random subset of the unsynced writes survives. */
+const SEEDS = sized(1, 5)
 
 describe('crash recovery', () => {
   test('recovers the final state of an uninterrupted run', async () => {
@@ -246,7 +244,7 @@ describe('crash recovery', () => {
   })
 
   const scenarios: readonly (readonly [string, Scenario])[] = [
-    ['one directory', fullScenario],
+    ...inFullRun(['one directory', fullScenario]),
     ['two directories', twoDirectories],
     ['racing snapshots', racing],
   ]
@@ -284,7 +282,7 @@ describe('crash recovery', () => {
     const whole = makeDisk()
     await run(whole, twoDirectories)
     const findings: string[] = []
-    for (let operation = 5; operation <= whole.operations(); operation += 3) {
+    for (let operation = 5; operation <= whole.operations(); operation += sized(12, 3)) {
       for (let second = 1; second < 25; second += 2) {
         const disk = makeDisk()
         disk.crashAfter(operation)

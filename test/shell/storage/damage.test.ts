@@ -113,7 +113,7 @@ describe('RECV-11: a torn last record', () => {
 })
 
 describe('RECV-11: a flipped bit', () => {
-  test('in the middle of the log is reported with the file and offset', async () => {
+  test('in the middle of the log is reported with the file and offset', { tags: 'gate' }, async () => {
     const disk = await makeDiskWithLog()
     const content = disk.read(LOG)
     // Every third bit of the second record.
@@ -123,7 +123,9 @@ describe('RECV-11: a flipped bit', () => {
     }
   })
 
-  test('anywhere in the last record counts as damage, because the record may be acknowledged', async () => {
+  test('anywhere in the last record counts as damage, because the record may be acknowledged', {
+    tags: 'gate',
+  }, async () => {
     const disk = await makeDiskWithLog()
     const content = disk.read(LOG)
     for (let bit = 8 * startOf(RECORDS - 1); bit < 8 * startOf(RECORDS); bit += 1) {

@@ -24,7 +24,7 @@ describe('the directory lock under every interleaving', () => {
     expect(result.states).toBeGreaterThan(100)
   })
 
-  test('has at most one owner with three contenders and one crash', async () => {
+  test('has at most one owner with three contenders and one crash', { tags: 'full' }, async () => {
     const result = await explore(['lock.1'], [realAlgorithm, realAlgorithm, realAlgorithm], 1, LIMIT)
     expectNoViolation(result)
     expect(result.states).toBeGreaterThan(1000)

@@ -51,7 +51,7 @@ describe('an empty directory', () => {
     expect(await stateOf({ autocreate: false })).toEqual(['History', 'Empty'])
   })
 
-  test('has lost data with db.autocreate=false, until it adopts the epoch of a leader', async () => {
+  test('has lost data with db.autocreate=false, until it adopts the epoch of a leader', { tags: 'gate' }, async () => {
     for (let start = 0; start < 3; start += 1)
       expect(await stateOf({ autocreate: false })).toEqual(['Empty', 'Unknown'])
     const { on, bind } = watch()
@@ -104,7 +104,7 @@ describe('the lastEnsemble file', () => {
     return run({}, ({ recovered }) => recovered.damage)
   }
 
-  test('counts as damage if it is truncated, malformed or altered', async () => {
+  test('counts as damage if it is truncated, malformed or altered', { tags: 'gate' }, async () => {
     await run({}, (storage) => storage.markEnsemble(ensemble))
     const whole = fs.readFileSync(version2('lastEnsemble'), 'utf8')
     const cuts = Array.from({ length: whole.length }, (_, length) => whole.slice(0, length))
@@ -113,7 +113,7 @@ describe('the lastEnsemble file', () => {
       expect(await damageWith(text)).toEqual([messageWith(version2('lastEnsemble'))])
   })
 
-  test('counts as damage if it contains random bytes', async () => {
+  test('counts as damage if it contains random bytes', { tags: 'gate' }, async () => {
     await run({}, (storage) => storage.markEnsemble(ensemble))
     await fc.assert(
       fc.asyncProperty(fc.uint8Array({ maxLength: 200 }), async (bytes) => {
@@ -155,7 +155,7 @@ describe('logging of discarded history', () => {
     return historyLines()
   }
 
-  test('warns about a truncation', async () => {
+  test('warns about a truncation', { tags: 'gate' }, async () => {
     expect(await linesAfter({ kind: 'Truncate', zxid: Zxids.zxid(1, 2) })).toEqual([
       ['warn', messageWith('1:2', '1:5'), 'history.dropped'],
     ])

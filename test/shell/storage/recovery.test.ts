@@ -204,6 +204,7 @@ describe('a repair', () => {
     ],
   ])(
     'by %s keeps the damaged log, and ends the loss only with a whole history, wherever it crashes',
+    { tags: 'gate' },
     async (_, synchronize) => {
       const damaged = await damagedBy(fill(NEWER, 99, 1500, 1501))
       const log = damaged.read(at(NEWER)).join()

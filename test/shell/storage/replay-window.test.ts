@@ -122,7 +122,7 @@ describe('the replay window', () => {
     },
   )
 
-  test('handles millions of records without a stack overflow', () => {
+  test('handles millions of records without a stack overflow', { tags: 'gate' }, () => {
     const all = Sequences.fromArray(Array.from({ length: 4_200_000 }, (_, index) => index))
     expect(Sequences.toArray(all)).toHaveLength(4_200_000)
     expect(Sequences.slice(all, 1_000_000, 4_000_000)[2_999_999]).toBe(3_999_999)

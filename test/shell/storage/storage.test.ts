@@ -439,7 +439,7 @@ describe('the committed configuration', () => {
     expect(listing()).toEqual(['acceptedEpoch', 'currentEpoch', 'epochs', 'snapshot.0'])
   })
 
-  test('counts as damage if its file is truncated, malformed or altered', async () => {
+  test('counts as damage if its file is truncated, malformed or altered', { tags: 'gate' }, async () => {
     const first = await open()
     await first.persist({ kind: 'Configuration', configuration: committed })
     await close(first)

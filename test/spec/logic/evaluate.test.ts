@@ -17,7 +17,7 @@ import { fillAtRandom, makeUniverse, randomOf } from './universe.js'
 
 const small = { nodes: 2, epochs: 2, transactionsOfEpoch: 1 }
 
-test('agrees with the naive evaluator on random formulas', () => {
+test('agrees with the naive evaluator on random formulas', { tags: 'gate' }, () => {
   fc.assert(
     fc.property(fc.nat(), fc.constantFrom(2, 4), (seed, sparsity) => {
       const random = randomOf(seed)
@@ -38,7 +38,7 @@ test('agrees with the naive evaluator on random formulas', () => {
   )
 })
 
-test('returns a valid counterexample exactly when the statement is false', () => {
+test('returns a valid counterexample exactly when the statement is false', { tags: 'gate' }, () => {
   fc.assert(
     fc.property(fc.nat(), fc.constantFrom(2, 4), (seed, sparsity) => {
       const random = randomOf(seed)

@@ -20,7 +20,9 @@ beforeEach(() => {
 const run = (change: Partial<BenchOptions>) => runBench(shortBench({ ours: contender('zab'), dataDir, ...change }))
 
 describe('runBench', () => {
-  it('measures every metric, and the number of acknowledged writes matches the growth of the zxid', async () => {
+  it('measures every metric, and the number of acknowledged writes matches the growth of the zxid', {
+    tags: 'full',
+  }, async () => {
     // A longer syncLimit tolerates a busy machine.
     const zab = zabContender('zab', (zooCfg) => appendFileSync(zooCfg, 'syncLimit=4\n'))
     const { ours, theirs, written } = await run({ ours: zab })

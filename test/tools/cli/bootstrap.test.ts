@@ -96,7 +96,7 @@ describe('the build', () => {
     expect(readdirSync(path.join(root, 'dist/src'))).toEqual(['a.js'])
   })
 
-  it('holds an exclusive lock and removes stale locks', () => {
+  it('holds an exclusive lock and removes stale locks', { tags: 'gate' }, () => {
     const file = path.join(root, 'dist/.lock')
     const dead = spawnSync(process.execPath, ['-e', '']).pid
     for (const stale of [String(dead), 'nonsense', '']) {

@@ -20,7 +20,7 @@ const announcement = t.type({ connectString: t.string, control: t.string, seed: 
 /** Starts a sandbox in an empty directory, and waits until it prints its addresses. */
 const start = async (...flags: readonly string[]) => {
   const cwd = temporaryDirectory()
-  const args = [zabProgram(), 'sandbox', '--json', ...flags]
+  const args = [zabProgram(), 'sandbox', '--json', '--seed', '1', ...flags]
   const child = spawn(process.execPath, args, { cwd, stdio: ['ignore', 'pipe', 'inherit'] })
   onTestFinished(() => void child.kill('SIGKILL'))
   const [line]: unknown[] = await within('the addresses', once(createInterface(child.stdout), 'line'))
@@ -53,7 +53,9 @@ const start = async (...flags: readonly string[]) => {
 }
 
 describe('zab sandbox', () => {
-  it('prints its addresses and seed as JSON, and serves its own tree beside another sandbox', async () => {
+  it('prints its addresses and seed as JSON, and serves its own tree beside another sandbox', {
+    tags: 'gate',
+  }, async () => {
     const [first, second] = await Promise.all([start('--seed', '7'), start('--servers', '1', '--observers', '1')])
     expect(first.seed).toBe(7)
     expect(first.control).toMatch(/^http:\/\/127\.0\.0\.1:\d+$/)
@@ -65,19 +67,25 @@ describe('zab sandbox', () => {
     expect(await second.ask('GET /tree')).toEqual({ '/second': { data: 'b', version: 0, children: [] } })
   })
 
-  it.each(['SIGINT', 'SIGTERM'] as const)('exits with 0 on %s, and leaves its directory empty', async (signal) => {
-    const { child, cwd, client } = await start()
-    const writer = await client()
-    await writer.create('/a')
-    await writer.close()
-    child.kill(signal)
-    expect(await within('the exit', once(child, 'exit'))).toEqual([0, null])
-    expect(readdirSync(cwd)).toEqual([])
-  })
+  it.each(['SIGINT', 'SIGTERM'] as const)(
+    'exits with 0 on %s, and leaves its directory empty',
+    { tags: 'gate' },
+    async (signal) => {
+      const { child, cwd, client } = await start()
+      const writer = await client()
+      await writer.create('/a')
+      await writer.close()
+      child.kill(signal)
+      expect(await within('the exit', once(child, 'exit'))).toEqual([0, null])
+      expect(readdirSync(cwd)).toEqual([])
+    },
+  )
 })
 
 describe('the HTTP interface', () => {
-  it('injects a fault, reports when it has taken effect, and shows it in the status and the summary', async () => {
+  it('injects a fault, reports when it has taken effect, and shows it in the status and the summary', {
+    tags: 'gate',
+  }, async () => {
     const { ask, client, connectString } = await start()
     const writer = await client()
     const fault = { kind: 'loseResponse', path: '/job' }
@@ -96,7 +104,7 @@ describe('the HTTP interface', () => {
     })
   })
 
-  it('rejects invalid requests without injecting a fault', async () => {
+  it('rejects invalid requests without injecting a fault', { tags: 'gate' }, async () => {
     const { send, ask } = await start()
     const valid = { kind: 'crash', server: 1 }
     const cases: readonly (readonly [status: number, ...Parameters<typeof send>])[] = [
@@ -118,8 +126,8 @@ describe('the HTTP interface', () => {
     expect(await ask('POST /inject', valid)).toEqual({ id: 0, fault: valid, state: 'done' })
   })
 
-  it('heals a crashed server, cancels a waiting fault and stops the random faults', async () => {
-    const { ask, client } = await start('--seed', '1')
+  it('heals a crashed server, cancels a waiting fault and stops the random faults', { tags: 'gate' }, async () => {
+    const { ask, client } = await start()
     expect(await ask('POST /chaos')).toMatchObject({ chaos: true })
     await ask('POST /inject', { kind: 'crash', server: 1 })
     await ask('POST /inject', { kind: 'loseRequest' })
@@ -138,9 +146,11 @@ describe('the HTTP interface', () => {
     ).toEqual([expect.not.stringContaining('FAULT')])
   })
 
-  it('resets to an empty tree on the same ports, and expires an old session instead of reusing its id', async () => {
+  it('resets to an empty tree on the same ports, and expires an old session instead of reusing its id', {
+    tags: 'gate',
+  }, async () => {
     // A session id contains its server's id, so both clients must use the same server.
-    const { ask, client, connectString } = await start('--seed', '1', '--servers', '1')
+    const { ask, client, connectString } = await start('--servers', '1')
     const old = await client()
     const { sessionId } = old
     await old.create('/old')
@@ -157,10 +167,12 @@ describe('the HTTP interface', () => {
 describe('zab sandbox -- COMMAND', () => {
   const WARNING = /^warning: .*ZAB_CONNECT/m
 
-  it('passes on the addresses and standard output, and exits with the code of the command after a report', () => {
+  it('passes on the addresses and standard output, and exits with the code of the command after a report', {
+    tags: 'gate',
+  }, () => {
     const script = 'echo "$ZAB_CONNECT $ZAB_CONTROL"; "$@" cli "$ZAB_CONNECT" create /a >&2; exit 7'
     const command = ['sh', '-c', script, 'sh', process.execPath, zabProgram()]
-    const { status, stdout, stderr } = runZab('sandbox', '--json', '--', ...command)
+    const { status, stdout, stderr } = runZab('sandbox', '--seed', '1', '--json', '--', ...command)
     const { connectString, control } = jsonOf(announcement, stderr.split('\n')[0] ?? '')
     expect({ status, stdout }).toEqual({ status: 7, stdout: `${connectString} ${control}\n` })
     expect(stderr).toMatch(/client 0 +create \/a/)
@@ -171,7 +183,10 @@ describe('zab sandbox -- COMMAND', () => {
     [0, 'succeeds without connecting', ['sh', '-c', ':'], WARNING],
     [137, 'is killed', ['sh', '-c', 'kill -9 $$'], WARNING],
     [2, 'does not exist', ['no-such-program'], /no-such-program/],
-  ])('exits with %i and a message if the command %s', (code, _title, command, message) => {
-    expect(runZab('sandbox', '--', ...command)).toMatchObject({ status: code, stderr: expect.stringMatching(message) })
+  ])('exits with %i and a message if the command %s', { tags: 'gate' }, (code, _title, command, message) => {
+    expect(runZab('sandbox', '--seed', '1', '--', ...command)).toMatchObject({
+      status: code,
+      stderr: expect.stringMatching(message),
+    })
   })
 })

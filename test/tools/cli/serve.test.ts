@@ -1,7 +1,7 @@
 /** systemd retries every failed start, unless zoo.cfg is missing or invalid. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterEach, expect, it, vi } from 'vitest'
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { serve } from '../../../tools/cli/serve.js'
 import { exitCode } from '../../../src/shell/runtime/limits.js'
 import { Authority } from '../../support/certificates.js'
@@ -9,7 +9,10 @@ import { temporaryDirectory } from '../../support/ensemble.js'
 import { ROOT } from '../../support/server-process.js'
 import { runZab } from '../../support/zab-process.js'
 
-vi.mock('../../../src/shell/runtime/standard-streams.js')
+// The server ignores errors of the standard streams. Its listeners must not accumulate in the test process.
+beforeEach(() => {
+  for (const stream of [process.stdout, process.stderr]) vi.spyOn(stream, 'on').mockReturnThis()
+})
 
 afterEach(() => {
   vi.useRealTimers()

@@ -30,19 +30,20 @@ const interrupt = async (...args: readonly string[]): Promise<readonly unknown[]
 describe('Ctrl-C', () => {
   it.each([[['explore', '--timeouts', '3']], [['museum', 'ZK-1154']]])(
     'ends the busy loop of %j with a summary and exit code 4',
+    { tags: 'gate' },
     async (args) => {
       expect(await interrupt(...args)).toEqual([4, { outcome: 'interrupted', summary: expect.stringMatching(/\d/) }])
     },
   )
 
-  it('makes a check that waits for input inconclusive', async () => {
+  it('makes a check that waits for input inconclusive', { tags: 'gate' }, async () => {
     expect(await interrupt('check', 'history', '-')).toMatchObject([
       4,
       { results: [{ verdict: { kind: 'Inconclusive' } }] },
     ])
   })
 
-  it('removes the unfinished file of a backup', async () => {
+  it('removes the unfinished file of a backup', { tags: 'gate' }, async () => {
     const [port, directory] = [await freePort(), temporaryDirectory()]
     const silent = createServer().listen(port, '127.0.0.1')
     onTestFinished(() => void silent.close())

@@ -20,6 +20,7 @@ import { makeEnsemble, sharedDirectory, temporaryDirectory } from '../../../supp
 import type { ServerProcess } from '../../../support/server-process.js'
 import { startStandalone } from '../../../support/standalone.js'
 import { WAIT_TIMEOUT_MS } from '../../../support/wait.js'
+import { inFullRun } from '../../../support/campaign.js'
 
 /** The numbers of the first round that pipelines requests, of the first that cuts connections, and of the last kind. */
 const ROUND = { pipeline: 2, cuts: 8, last: 10 }
@@ -104,7 +105,7 @@ describe('a faulty server', () => {
     ['clients/unexpected-reply', onFirstWrite((reply) => [reply, reply]), 1],
     ['clients/malformed-message', onFirstWrite((reply) => [{ ...reply, body: undefined }]), 1],
     ['clients/unexpected-error/SYSTEMERROR', onFirstWrite((reply) => [{ ...reply, error: errorCode.SYSTEMERROR }]), 1],
-    ['clients/replaced-session', replacedSession, ROUND.cuts],
+    ...inFullRun(['clients/replaced-session', replacedSession, ROUND.cuts]),
     ['clients/surplus-watch-event', duplicatedEvents, 1],
     ['clients/results/one-client', losingNodes, ROUND.pipeline],
     ['clients/watches/one-client', () => ({ event: () => [] }), 1],
@@ -193,7 +194,7 @@ describe('a correct server', () => {
     expect(await topLevelNodes(server.address)).toEqual(['zookeeper'])
   })
 
-  it('passes although the leader of its ensemble is killed during a round', async () => {
+  it('passes although the leader of its ensemble is killed during a round', { tags: 'full' }, async () => {
     const ensemble = await makeEnsemble({ settings: { tickTime: 2000, forceSync: 'no' } })
     await ensemble.start()
     const leader = await ensemble.leader()

@@ -111,7 +111,7 @@ it.each<[string, (file: string) => void]>([
   expect((await backUp(later.both)).status).toBe(0)
 })
 
-it('zab backup, zab check data and the server each detect that dataDir lacks its logs', async () => {
+it('zab backup, zab check data and the server each detect that dataDir lacks its logs', { tags: 'gate' }, async () => {
   const { data, logs, snapshot } = makeFiles()
   snapshot(1)
   expect((await backUp(logs)).status).toBe(1)

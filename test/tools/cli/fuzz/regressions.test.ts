@@ -17,7 +17,7 @@ const tokens = [
 ] as const
 
 describe('fuzzing regressions', () => {
-  it.each(tokens)('does not find a violation when %s', (_what, token) => {
+  it.each(tokens)('does not find a violation when %s', { tags: 'gate' }, (_what, token) => {
     const scenario = unpackToken(token)
     const target = subjectOf(undefined)
     if (isLeft(scenario)) expect.fail(scenario.left)

@@ -7,7 +7,7 @@ import { addInit } from '../../../../tools/cli/commands/init.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
 import { runCommand } from '../../../support/run-command.js'
 
-it('renews all certificates after the certificate authority is replaced', async () => {
+it('renews all certificates after the certificate authority is replaced', { tags: 'gate' }, async () => {
   const [ensemble, next] = [temporaryDirectory(), temporaryDirectory()]
   for (const out of [ensemble, next]) await runCommand(addInit, ['init', '--hosts', 'localhost', '--out-dir', out])
   cpSync(join(next, 'authority'), join(ensemble, 'authority'), { recursive: true })

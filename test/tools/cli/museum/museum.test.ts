@@ -42,7 +42,7 @@ describe('zab museum', () => {
     expect(JSON.parse(await outputOf('ZK-1291', { json: true }))).toMatchObject({ id: 'ZK-1291', isReproduced: true })
   })
 
-  it('prints the exploration counterexample by default', async () => {
+  it('prints the exploration counterexample by default', { tags: 'gate' }, async () => {
     const out = await outputOf('zk-4643')
     expect(firstLine(out)).toContain('ZK-4643')
     const target = explorationTargets['ZK-4643']

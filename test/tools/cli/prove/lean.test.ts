@@ -14,10 +14,7 @@ const PROVE = [join(ROOT, 'dist/bundle/main.js'), 'prove', '--lean']
 
 beforeAll(addLeanToPath)
 
-/** A whole proof takes minutes, and it shares the machine with other tests. */
-const PROOF_TIMEOUT_MS = 1_800_000
-
-it('prints the theorems of both systems as proofs/README.md shows them', { timeout: PROOF_TIMEOUT_MS }, () => {
+it('prints the theorems of both systems as proofs/README.md shows them', () => {
   const documented = readFileSync(join(ROOT, 'proofs/README.md'), 'utf8').match(/(?<=```text\n)Zab\.[^`]+/g) ?? []
   expect(documented.slice(0, 2).map((text) => text.split(' ')[0])).toEqual(['Zab.safe', 'Zab.Abstract.safe'])
   const { status, stdout, stderr } = spawnSync(process.execPath, PROVE, { encoding: 'utf8' })

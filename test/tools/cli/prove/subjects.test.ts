@@ -65,17 +65,11 @@ describe('the proof of the abstract system', () => {
     return expectRefuted(variant({ system: { ...abstractProof.system, actions } }), action, conjunct)
   })
 
-  /** Z3 needs up to minutes for these models. test/proofs/induction/executions.test.ts detects the faults without Z3. */
-  const SLOW_FAULTS = [
-    'discovery uses only the old configuration',
-    'discovery uses only the new configuration',
-    'discovery ignores the pending configuration',
-    'establishment uses only the old configuration',
-    'establishment ignores the pending configuration',
-  ]
+  /** Z3 needs up to minutes per fault. test/proofs/induction/executions.test.ts detects all of them without Z3. */
+  const GATE_FAULTS = ['commit uses only the old configuration', 'leader allows concurrent reconfigurations']
 
   for (const { name, system, action, breaks } of reconfigurationFaults) {
-    const options = SLOW_FAULTS.includes(name) ? { tags: 'full', timeout: 1_800_000 } : {}
+    const options = GATE_FAULTS.includes(name) ? {} : { tags: 'full', timeout: 1_800_000 }
     it(`fails for the fault "${name}", at "${breaks}"`, options, () =>
       expectRefuted(variant({ system }), action, breaks),
     )

@@ -12,7 +12,7 @@ import { temporaryDirectory } from '../../../support/ensemble.js'
 const outputLine = t.intersection([t.type({ event: t.string }), t.partial({ connectString: t.string })])
 
 describe('a server process', () => {
-  it('does not outlive a parent that is killed', async () => {
+  it('does not outlive a parent that is killed', { tags: 'gate' }, async () => {
     const script = fileURLToPath(new URL('parent.ts', import.meta.url))
     const parent = spawn(process.execPath, ['--import', 'tsx', script, temporaryDirectory()], {
       stdio: ['ignore', 'pipe', 'inherit'],

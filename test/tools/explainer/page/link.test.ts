@@ -18,7 +18,7 @@ const summaryOf = (player: Player) => ({
 const reopen = async (player: Player): Promise<Player> => (await openLink(await linkTo(player))).player
 
 describe('a link', () => {
-  it('restores a live run with a frozen server, which then continues', async () => {
+  it('restores a live run with a frozen server, which then continues', { tags: 'gate' }, async () => {
     const started = Players.tick(unwrap(Players.openPreset(opening)), 4000)
     const player = Players.stepBack(
       Players.tick(Players.act(started, [{ kind: 'pause', server: 1, ms: 3_600_000 }]), 15_000),

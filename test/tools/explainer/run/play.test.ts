@@ -150,7 +150,7 @@ describe('an interactive run', () => {
     expect([full.next(), full.next(), full.frames.length]).toEqual([true, false, MAX_FRAMES])
   })
 
-  it('stops comparing a long history with the abstract system, and says so', () => {
+  it('stops comparing a long history with the abstract system, and says so', { tags: 'full' }, () => {
     const long = playHealthy()
     for (let value = 0; value < MAX_ABSTRACT_PROPOSALS + 5; value += 1)
       long.perform({ kind: 'request', client: 0, action: { op: 'create', path: `/${value}`, value } })

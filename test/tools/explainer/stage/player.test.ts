@@ -117,7 +117,7 @@ describe('a live run', () => {
     expect(steadyCaption(momentOf(restarted).view)).toEqual(steadyCaption(momentOf(start()).view))
   })
 
-  it('says so when it reaches the maximum number of frames', () => {
+  it('says so when it reaches the maximum number of frames', { tags: 'full' }, () => {
     const full = Players.act(
       start(),
       Array.from({ length: MAX_FRAMES }, (): Command => ({ kind: 'repair', server: 1 })),
