@@ -84,7 +84,7 @@ const stamp = { server, seq: wholeNumber(1, Number.MAX_SAFE_INTEGER), time: opti
 const traceLine = taggedUnion<TraceLine, 'event'>('a trace line', 'event', {
   trace: {
     version: t.literal(1, '1, the only supported format version'),
-    level: optional(t.literal('L1', 'L1. To check messages and disk writes, use zab conform --server')),
+    level: optional(t.literal('L1', 'L1 or no level (zab conform --server checks messages)')),
     voters: servers,
     observers: optional(servers),
   },
