@@ -7,7 +7,6 @@ import { toBigInt } from '../../core/zxid.js'
 import { dataWatchCounts } from '../../service/watch-listings.js'
 import { plainLines } from '../../wire/plain-text.js'
 import { divergenceOf, leaderJson, observersJson, votersJson, zabStateJson } from './ensemble.js'
-import { environmentProperties } from './environment.js'
 import type { Json, JsonObject } from './json.js'
 import { Decimal } from './json.js'
 import {
@@ -165,8 +164,8 @@ export const COMMANDS: readonly AdminCommand[] = [
   {
     names: ['environment', 'env', 'envi'],
     description: 'Describe the process and the host. Java-specific values are `<NA>`.',
-    json: () => Object.fromEntries(environmentProperties()),
-    word: ['envi', () => plainLines(`Environment:\n${propertyLines(environmentProperties())}`)],
+    json: (view) => Object.fromEntries(view.environment()),
+    word: ['envi', (server) => plainLines(`Environment:\n${propertyLines(server.view().environment())}`)],
   },
   {
     names: ['get_trace_mask', 'gtmk'],
@@ -278,7 +277,7 @@ export const COMMANDS: readonly AdminCommand[] = [
     names: ['system_properties', 'sysp'],
     description: 'Show the output of `environment`, sorted by name.',
     isAlwaysAvailable: true,
-    json: () => Object.fromEntries(environmentProperties().toSorted(([one], [other]) => (one < other ? -1 : 1))),
+    json: (view) => Object.fromEntries(view.environment().toSorted(([one], [other]) => (one < other ? -1 : 1))),
   },
   { names: ['voting_view'], description: 'List the voters and their addresses.', json: votersJson },
   {

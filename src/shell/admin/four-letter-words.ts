@@ -20,7 +20,9 @@ export const TELNET_CLOSE = 0xfff4fffd
 /** Apache ZooKeeper's default trace mask. */
 export const DEFAULT_TRACE_MASK = 306n
 
-const BY_CODE = new Map([...FOUR_LETTER_WORDS.keys()].map((word) => [Buffer.from(word).readUInt32BE(), word]))
+const codeOf = (word: FourLetterWord): number => new DataView(new TextEncoder().encode(word).buffer).getUint32(0)
+
+const BY_CODE = new Map([...FOUR_LETTER_WORDS.keys()].map((word) => [codeOf(word), word]))
 
 /** Decodes a four-letter word from an unsigned big-endian integer. Returns undefined for an unknown command. */
 export const wordOf = (code: number): FourLetterWord | undefined => BY_CODE.get(code)

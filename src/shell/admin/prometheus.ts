@@ -4,8 +4,7 @@
  *
  * No client library is used, because the format is simple and a registry would duplicate the existing counters.
  */
-import type { Distribution, Measurements } from '../runtime/meter.js'
-import type { Pauses } from '../runtime/pauses.js'
+import type { Distribution, Measurements, Pauses } from '../runtime/meter.js'
 import { membersOf, readinessOf } from './ensemble.js'
 import type { Metric } from './metrics.js'
 import { METRICS, modeOf } from './metrics.js'

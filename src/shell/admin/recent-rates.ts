@@ -1,4 +1,4 @@
-/** Samples recent throughput and latency for the charts on the status page. */
+/** Recent throughput and latency for the charts on the status page. */
 
 /** The charts of the status page show ten minutes. */
 export const SAMPLE_COUNT = 120
@@ -21,25 +21,6 @@ export interface Rates {
   readonly requests: number | undefined
   readonly transactions: number | undefined
   readonly latencyMs: number | undefined
-}
-
-export interface RecentRates {
-  /** Returns the recent rates, oldest first. */
-  readonly rates: () => readonly Rates[]
-  readonly stop: () => void
-}
-
-/** Calls `count` periodically and keeps the most recent rates, until `stop` is called. */
-export const trackRates = (count: () => CounterSample): RecentRates => {
-  let last = count()
-  let rates: readonly Rates[] = []
-  const timer = setInterval(() => {
-    const next = count()
-    rates = [...rates, ratesBetween(last, next)].slice(-SAMPLE_COUNT)
-    last = next
-  }, SAMPLE_INTERVAL_MS)
-  timer.unref()
-  return { rates: () => rates, stop: () => clearInterval(timer) }
 }
 
 /** Returns the rates between two samples. A rate is undefined if its counter decreased, as it does after `srst`. */

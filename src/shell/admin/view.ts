@@ -150,6 +150,8 @@ export interface AdminView {
   > & {
     readonly peer: Pick<Server['peer'], 'role'>
   }
+  /** Returns the properties of the process and the host, with Java's names. */
+  readonly environment: () => readonly (readonly [name: string, value: string])[]
   readonly openFileDescriptors: () => number
   readonly maxFileDescriptors: () => number
   /** The number of voters in the committed configuration. */

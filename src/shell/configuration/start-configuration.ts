@@ -9,8 +9,7 @@ import { ANY_HOST, isLoopbackHost, isSameHost, isWildcardHost, showAddress } fro
 import { hasWildcardHost } from '../../service/configuration/server-line.js'
 import type { Users } from '../../service/sasl/server.js'
 import { decodeMyId } from '../../wire/number-file.js'
-import type { KeyFiles } from '../network/tls/key-files.js'
-import type { TlsSettings } from '../network/tls/settings.js'
+import type { KeyFiles, TlsSettings } from '../network/tls/settings.js'
 import { quote } from './codecs.js'
 import type { AdminServerSettings, Settings } from './settings.js'
 

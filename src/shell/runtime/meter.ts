@@ -103,3 +103,9 @@ export class Meter implements Measurements {
     return sorted[Math.max(0, Math.ceil((percent / 100) * sorted.length) - 1)] ?? 0
   }
 }
+
+/** Event loop delays and garbage collection pauses, in milliseconds. */
+export interface Pauses {
+  readonly loopDelays: Distribution
+  readonly collections: Distribution
+}

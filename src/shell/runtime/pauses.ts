@@ -1,15 +1,10 @@
 /** Measures event loop delays and garbage collection pauses. */
 import { PerformanceObserver } from 'node:perf_hooks'
-import { type Distribution, Histogram, MILLISECONDS } from './meter.js'
+import { Histogram, MILLISECONDS, type Pauses } from './meter.js'
 import { limits } from './limits.js'
 
 /** The interval for sampling the event loop delay. */
 const SAMPLE_INTERVAL_MS = 5 * limits.sliceMs
-
-export interface Pauses {
-  readonly loopDelays: Distribution
-  readonly collections: Distribution
-}
 
 /** Records pauses in milliseconds until `stop` is called. */
 export const measurePauses = (): Pauses & { readonly stop: () => void } => {

@@ -5,6 +5,7 @@ import { votersOf } from '../../core/quorum.js'
 import { metricsOf } from '../../server/metrics.js'
 import type { Server } from '../../server/server.js'
 import { renderConfigurationText } from '../../service/configuration/text.js'
+import { environmentProperties } from '../admin/environment.js'
 import type { AdminView, DiskMetrics, LearnerView, ProtocolMetrics, SnapshotView } from '../admin/view.js'
 import type { Settings } from '../configuration/settings.js'
 import type { StartConfiguration } from '../configuration/start-configuration.js'
@@ -49,6 +50,7 @@ export const adminViewOf = (sources: AdminSources): AdminView => {
     connections: () => clients.views(),
     clientQueues: clients.buffered(),
     state: server,
+    environment: environmentProperties,
     openFileDescriptors,
     maxFileDescriptors,
     ...countMembers(committed, sources.learners),

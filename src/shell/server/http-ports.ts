@@ -7,9 +7,15 @@ import { isLeft } from 'fp-ts/lib/Either.js'
 import type { Server, ServerConfig } from '../../server/server.js'
 import { authenticate, withSuper } from '../../service/authentication.js'
 import type { AdminTarget } from '../admin/commands.js'
-import { type CounterSample, trackRates } from '../admin/recent-rates.js'
 import { metricsText, type ScrapeData } from '../admin/prometheus.js'
 import type { Address } from '../../service/configuration/host.js'
+import {
+  type CounterSample,
+  type Rates,
+  ratesBetween,
+  SAMPLE_COUNT,
+  SAMPLE_INTERVAL_MS,
+} from '../admin/recent-rates.js'
 import type { AdminServerSettings } from '../configuration/settings.js'
 import type { StartConfiguration } from '../configuration/start-configuration.js'
 import { makeAdminHandler } from '../http/admin-server.js'
@@ -81,6 +87,25 @@ const openAdmin = (host: HttpPortsHost, settings: AdminServerSettings): Promise<
     { address, transport: host.transports.admin, idleTimeoutMs, handle },
     recent.stop,
   )
+}
+
+interface RecentRates {
+  /** Returns the recent rates, oldest first. */
+  readonly rates: () => readonly Rates[]
+  readonly stop: () => void
+}
+
+/** Calls `count` periodically and keeps the most recent rates, until `stop` is called. */
+const trackRates = (count: () => CounterSample): RecentRates => {
+  let last = count()
+  let rates: readonly Rates[] = []
+  const timer = setInterval(() => {
+    const next = count()
+    rates = [...rates, ratesBetween(last, next)].slice(-SAMPLE_COUNT)
+    last = next
+  }, SAMPLE_INTERVAL_MS)
+  timer.unref()
+  return { rates: () => rates, stop: () => clearInterval(timer) }
 }
 
 const METRICS_IDLE_MS = 30_000

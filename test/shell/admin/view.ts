@@ -9,6 +9,7 @@ import { UNTOUCHED } from '../../../src/server/state.js'
 import { empty as emptyDatabase, withEphemeral } from '../../../src/service/database.js'
 import * as SortedMaps from '../../../src/service/sorted-map.js'
 import * as Watches from '../../../src/service/watch.js'
+import { environmentProperties } from '../../../src/shell/admin/environment.js'
 import type { AdminView, ConnectionView } from '../../../src/shell/admin/view.js'
 import { Meter } from '../../../src/shell/runtime/meter.js'
 import { StatisticsRecorder } from '../../../src/shell/runtime/statistics.js'
@@ -213,6 +214,7 @@ const withoutWatches: AdminView = {
     watches: Watches.register(Watches.empty, 'child', '/children', 1),
   },
   clientQueues: { inputBytes: 7, outputBytes: 900 },
+  environment: environmentProperties,
   openFileDescriptors: () => 30,
   maxFileDescriptors: () => 1024,
   quorumSize: 3,

@@ -1,7 +1,6 @@
 /** Reads and validates a key store and a trust store. */
 import { constants, type KeyObject, type X509Certificate } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
-import type { SecureContextOptions } from 'node:tls'
 import { createSecureContext } from 'node:tls'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { chain, isLeft, left, right, tryCatch } from 'fp-ts/lib/Either.js'
@@ -11,13 +10,13 @@ import { opensslNames } from './cipher-suites.js'
 import { loadSubjectParser, showSubject } from './names.js'
 import { BEGIN, readPem } from './pem.js'
 import { readPkcs12 } from './pkcs12.js'
-import type { StoreFile, TlsSettings } from './settings.js'
+import type { StoreFile, TlsCredentials, TlsSettings } from './settings.js'
 import type { Store, StoreProblem } from './store.js'
 
 /** Returns Node's TLS options, or Left if a store is unusable. Rejects only if asn1js is not installed. */
 export const readCredentials = async (
   settings: TlsSettings,
-): Promise<Either<ConfigurationError & StoreProblem, SecureContextOptions>> => {
+): Promise<Either<ConfigurationError & StoreProblem, TlsCredentials>> => {
   await loadSubjectParser()
   const own = await read(settings, 'keyStore', identityIn)
   if (isLeft(own)) return own
@@ -27,12 +26,12 @@ export const readCredentials = async (
 }
 
 /** Without an explicit `ca`, Node would load and trust all public certificate authorities. */
-const EMPTY_TRUST_STORE: SecureContextOptions = { ca: [] }
+const EMPTY_TRUST_STORE: TlsCredentials = { ca: [] }
 
 /**
  * Returns the options for TLS versions and ciphers. Resumption is disabled, so every connection authenticates again.
  */
-const protocolOf = ({ cipherSuites, protocols }: TlsSettings): SecureContextOptions => ({
+const protocolOf = ({ cipherSuites, protocols }: TlsSettings): TlsCredentials => ({
   minVersion: protocols.includes('TLSv1.2') ? 'TLSv1.2' : 'TLSv1.3',
   maxVersion: protocols.includes('TLSv1.3') ? 'TLSv1.3' : 'TLSv1.2',
   ciphers: opensslNames(cipherSuites),
@@ -41,7 +40,7 @@ const protocolOf = ({ cipherSuites, protocols }: TlsSettings): SecureContextOpti
 })
 
 /** The TLS options that one store contributes, or the reason why the store is unusable. */
-type Part = Either<StoreProblem, SecureContextOptions>
+type Part = Either<StoreProblem, TlsCredentials>
 
 /** Extracts a private key and its certificate chain. */
 const identityIn = ({ certificates, keys }: Store): Part => {
@@ -61,7 +60,7 @@ const identityIn = ({ certificates, keys }: Store): Part => {
   return right({ key: exportKey(key), cert: pemOf(chainOf(certificate, certificates)) })
 }
 
-const exportKey = (key: KeyObject): string | Buffer => key.export({ type: 'pkcs8', format: 'pem' })
+const exportKey = (key: KeyObject): string => key.export({ type: 'pkcs8', format: 'pem' }).toString()
 
 const pemOf = (certificates: readonly X509Certificate[]): string => certificates.map(String).join('')
 
@@ -105,7 +104,7 @@ const authoritiesIn = ({ certificates, revocationLists }: Store, usesRevocationL
  * Runs OpenSSL's own checks of key lengths and revocation lists now. If they failed on first use instead, the server
  * would crash.
  */
-const checkWithOpenSsl = (part: SecureContextOptions): Part =>
+const checkWithOpenSsl = (part: TlsCredentials): Part =>
   tryCatch(
     () => {
       createSecureContext({ ...EMPTY_TRUST_STORE, ...part })
@@ -123,7 +122,7 @@ const read = async (
   settings: TlsSettings,
   name: 'keyStore' | 'trustStore',
   partIn: (store: Store) => Part,
-): Promise<Either<ConfigurationError & StoreProblem, SecureContextOptions>> => {
+): Promise<Either<ConfigurationError & StoreProblem, TlsCredentials>> => {
   const file = settings[name]
   if (file === undefined) return right({})
   const part = chain(checkWithOpenSsl)(chain(partIn)(await readStore(file)))

@@ -1,6 +1,5 @@
 /** Polls key and certificate files, so that they can be renewed without a restart. */
 import { stat } from 'node:fs/promises'
-import type { SecureContextOptions } from 'node:tls'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, map } from 'fp-ts/lib/Either.js'
 import type { ConfigurationError } from '../../../service/configuration/error.js'
@@ -8,20 +7,14 @@ import { showError } from '../../../service/configuration/error.js'
 import { limits } from '../../runtime/limits.js'
 import type { Log } from '../../runtime/log.js'
 import { readCredentials } from './credentials.js'
-import type { TlsSettings } from './settings.js'
+import type { KeyFiles, TlsCredentials, TlsSettings } from './settings.js'
 import type { StoreProblem } from './store.js'
-
-export interface KeyFiles {
-  readonly credentials: SecureContextOptions
-  /** A summary of the files' metadata, which changes when any file changes. */
-  readonly fingerprint: string
-}
 
 /** Reads the credentials and their fingerprint. Returns Left if a store is unusable. */
 export const readKeyFiles = async (settings: TlsSettings): Promise<Either<ConfigurationError, KeyFiles>> => {
   // Take the fingerprint first, so that a change during the read triggers a reload.
   const fingerprint = await fingerprintOf(settings)
-  return map((credentials: SecureContextOptions) => ({ credentials, fingerprint }))(await readCredentials(settings))
+  return map((credentials: TlsCredentials) => ({ credentials, fingerprint }))(await readCredentials(settings))
 }
 
 /**
@@ -33,7 +26,7 @@ export const readKeyFiles = async (settings: TlsSettings): Promise<Either<Config
 export const watchKeyFiles = (
   settings: TlsSettings,
   seen: KeyFiles['fingerprint'],
-  renew: (credentials: SecureContextOptions) => void,
+  renew: (credentials: TlsCredentials) => void,
   log: Pick<Log, 'info' | 'error'>,
   everyMs: number = limits.intervalMs,
 ): (() => void) => {

@@ -34,3 +34,23 @@ export interface StoreFile {
   /** A file that contains the password. Overrides `password`. */
   readonly passwordPath: string | undefined
 }
+
+/** Keys and certificates in PEM, and the protocol options. The field names are those of Node's `createSecureContext`. */
+export interface TlsCredentials {
+  readonly key?: string
+  readonly cert?: string
+  readonly ca?: string[]
+  readonly crl?: string[]
+  readonly minVersion?: TlsVersion
+  readonly maxVersion?: TlsVersion
+  readonly ciphers?: string
+  readonly honorCipherOrder?: boolean
+  readonly secureOptions?: number
+}
+
+/** The loaded content of a key store and a trust store. */
+export interface KeyFiles {
+  readonly credentials: TlsCredentials
+  /** A summary of the files' metadata, which changes when any file changes. */
+  readonly fingerprint: string
+}
