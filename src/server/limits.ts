@@ -1,6 +1,6 @@
 /**
  * The base limits, and the limits of the server layer that derive from them. The shell derives its limits in
- * src/shell/runtime/limits.ts. The limits from zoo.cfg are in ServerConfig.
+ * src/configuration/limits.ts. The limits from zoo.cfg are in ServerConfig.
  */
 
 const KIB = 1024

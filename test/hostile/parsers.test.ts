@@ -18,7 +18,7 @@ import { empty } from '../../src/service/database.js'
 import { proposedConfiguration } from '../../src/service/reconfigure.js'
 import type { ReconfigRequest } from '../../src/service/request.js'
 import { parseDecimal } from '../../src/service/whole-number.js'
-import { parse } from '../../src/shell/configuration/zoo-cfg.js'
+import { parse } from '../../src/configuration/zoo-cfg.js'
 import { isValidForHost } from '../../src/shell/network/tls/names.js'
 import { draftOf, find, remove } from '../../src/service/tree.js'
 import { decodeHandshake, decodeNotification } from '../../src/wire/election.js'
@@ -95,7 +95,7 @@ const exportedFunctions = (
 /** Operator tools. They receive no input from the network, and their string functions read and write files. */
 const TOOLS = /^(?:backup|local|provision)\//
 
-const functions = ['core', 'service', 'server', 'wire', 'shell'].flatMap((folder) =>
+const functions = ['core', 'service', 'server', 'wire', 'configuration', 'admin', 'shell'].flatMap((folder) =>
   readdirSync(path.join(root, 'src', folder), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.ts') && !TOOLS.test(name))
     .flatMap((name) => exportedFunctions(path.join('src', folder, name))),

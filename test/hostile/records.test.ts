@@ -13,7 +13,7 @@ import {
   LARGEST_MAX_BUFFER_BYTES,
   limits,
   maximumTransactionBytes,
-} from '../../src/shell/runtime/limits.js'
+} from '../../src/configuration/limits.js'
 import { MAX_TOUCHES_PER_PING } from '../../src/server/limits.js'
 import { CLOSING_OVERHEAD_BYTES } from '../../src/server/config.js'
 import { encodeLogRecord, scanRecord } from '../../src/wire/log.js'

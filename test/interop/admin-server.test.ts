@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, it } from 'vitest'
-import { COMMANDS } from '../../src/shell/admin/commands.js'
+import { COMMANDS } from '../../src/admin/commands.js'
 import type { Client } from '../support/client.js'
 import { connect } from '../support/client.js'
 import { makeEnsemble } from '../support/ensemble.js'

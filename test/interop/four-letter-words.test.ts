@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from 'vitest'
 import { OMITTED_METRICS } from '../../tools/scripts/pages/omitted-metrics.js'
-import { FOUR_LETTER_WORDS } from '../../src/shell/admin/four-letter-words.js'
+import { FOUR_LETTER_WORDS } from '../../src/admin/four-letter-words.js'
 import { startStandalone } from '../support/standalone.js'
 import type { Client } from '../support/client.js'
 import { connect } from '../support/client.js'

@@ -3,8 +3,8 @@ import { inspect } from 'node:util'
 import { describe, expect, it } from 'vitest'
 import { secretOf } from '../../src/service/sasl/digest-md5.js'
 import { secret } from '../../src/service/secret.js'
-import { parse } from '../../src/shell/configuration/zoo-cfg.js'
-import { usersOfLines } from '../../src/shell/configuration/sasl-users.js'
+import { parse } from '../../src/configuration/zoo-cfg.js'
+import { usersOfLines } from '../../src/configuration/sasl-users.js'
 
 const TEXT = 'correct-horse'
 

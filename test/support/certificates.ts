@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { isIPv4 } from 'node:net'
 import { join } from 'node:path'
 import * as asn1 from 'asn1js'
-import type { StoreFile } from '../../src/shell/network/tls/settings.js'
+import type { StoreFile } from '../../src/configuration/tls-settings.js'
 
 export interface CertificateOptions {
   /** The subject name, such as `/O=example/CN=bob`. */

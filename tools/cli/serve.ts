@@ -2,7 +2,7 @@
 import { stat } from 'node:fs/promises'
 import { showError, showWarning } from '../../src/service/configuration/error.js'
 import { readStartConfiguration } from '../../src/shell/configuration/read.js'
-import { exitCode } from '../../src/shell/runtime/limits.js'
+import { exitCode } from '../../src/configuration/limits.js'
 import { codeOf } from '../../src/shell/runtime/problem.js'
 import { surviveBrokenStreams } from '../../src/shell/runtime/standard-streams.js'
 import { runServer } from '../../src/shell/server/run.js'

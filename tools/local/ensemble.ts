@@ -7,7 +7,7 @@ import { showStorageError, toStorageError } from '../../src/shell/storage/error.
 import { DIRECTORY_MODE } from '../../src/shell/storage/file-system.js'
 import { acquireLock } from '../../src/shell/storage/lock.js'
 import { makeDirectorySync } from '../../src/shell/storage/make-directory.js'
-import { parse } from '../../src/shell/configuration/zoo-cfg.js'
+import { parse } from '../../src/configuration/zoo-cfg.js'
 import { prepareDirectory, replaceFile } from '../../oracle/runners/launcher/directory.js'
 import type { ServerSpec } from '../../oracle/runners/launcher/plan.js'
 import { loopbackSpecs, PORTS_PER_SERVER } from '../../oracle/runners/launcher/plan.js'

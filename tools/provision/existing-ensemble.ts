@@ -5,7 +5,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right, tryCatch } from 'fp-ts/lib/Either.js'
 import { showError } from '../../src/service/configuration/error.js'
 import type { Secret } from '../../src/service/secret.js'
-import { parse } from '../../src/shell/configuration/zoo-cfg.js'
+import { parse } from '../../src/configuration/zoo-cfg.js'
 import { problemOf } from '../../src/shell/runtime/problem.js'
 import type { ServerSpec } from '../../oracle/runners/launcher/plan.js'
 

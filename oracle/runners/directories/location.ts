@@ -5,7 +5,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
 import { showError } from '../../../src/service/configuration/error.js'
-import { parseForInspection } from '../../../src/shell/configuration/zoo-cfg.js'
+import { parseForInspection } from '../../../src/configuration/zoo-cfg.js'
 import { VERSION_DIRECTORY } from '../../../src/shell/storage/names.js'
 import { decodeMyId } from '../../../src/wire/number-file.js'
 

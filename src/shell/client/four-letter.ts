@@ -4,7 +4,7 @@ import { left, right } from 'fp-ts/lib/Either.js'
 import type { Address } from '../../service/configuration/host.js'
 import { problemOf } from '../runtime/problem.js'
 import { plaintext, type Transport } from '../network/transport.js'
-import { limits } from '../runtime/limits.js'
+import { limits } from '../../configuration/limits.js'
 
 /** The maximum response size. It is large enough for a server's longest listing, even with multi-byte characters. */
 const MAX_RESPONSE_BYTES = 4 * limits.listingCharacters

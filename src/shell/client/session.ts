@@ -13,7 +13,7 @@ import type { Address } from '../network/address.js'
 import { problemOf } from '../runtime/problem.js'
 import { plaintext, type Transport } from '../network/transport.js'
 import { AddressRotation } from './address-rotation.js'
-import { limits } from '../runtime/limits.js'
+import { limits } from '../../configuration/limits.js'
 
 /** The size limit of one response. A list of a hundred thousand children takes several megabytes. */
 const MAX_RESPONSE_BYTES = limits.fieldBytes / 2

@@ -1,7 +1,7 @@
 /** Traverses a subtree without holding all its nodes in memory, and deletes subtrees. */
 import type { Client, RequestOptions } from './index.js'
 import { isError, operation } from './index.js'
-import { limits } from '../runtime/limits.js'
+import { limits } from '../../configuration/limits.js'
 
 /** Reads one node. Resolves to undefined if the node has been deleted. */
 export type ReadNode<A> = (path: string) => Promise<A | undefined>

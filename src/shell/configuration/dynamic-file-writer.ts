@@ -12,7 +12,7 @@ import { hasWildcardHost } from '../../service/configuration/server-line.js'
 import type { Log } from '../runtime/log.js'
 import type { FileSystem } from '../storage/file-system.js'
 import { replaceFile } from '../storage/file-system.js'
-import { dynamicFileName, renderDynamicFile, repoint, type StartLines } from './dynamic-file.js'
+import { dynamicFileName, renderDynamicFile, repoint, type StartLines } from '../../configuration/dynamic-file.js'
 import { problemOf } from '../runtime/problem.js'
 
 export interface DynamicFileWriter {

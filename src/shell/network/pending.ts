@@ -2,7 +2,7 @@
  * Connections that have not identified themselves yet, limited per address and in total. The oldest is evicted at the
  * limit, so idle connections cannot lock out a member.
  */
-import { limits } from '../runtime/limits.js'
+import { limits } from '../../configuration/limits.js'
 
 export interface PendingConnections<A> {
   readonly add: (connection: A, address: string | undefined) => void

@@ -23,9 +23,9 @@ import {
   QuorumDecoder,
 } from '../../wire/quorum.js'
 import { Writer } from '../../wire/jute.js'
-import type { LearnerView } from '../admin/view.js'
+import type { LearnerView } from '../../admin/view.js'
 import type { Backlog } from '../runtime/backlog.js'
-import { limits } from '../runtime/limits.js'
+import { limits } from '../../configuration/limits.js'
 import type { Log } from '../runtime/log.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
 import { machineBytes } from '../runtime/memory.js'

@@ -1,7 +1,7 @@
 /** Hides the difference between plaintext and TLS. A port receives a socket once it is ready for its data. */
 import { lookup as systemLookup } from 'node:dns'
 import { connect, type LookupFunction, type Socket } from 'node:net'
-import { limits } from '../runtime/limits.js'
+import { limits } from '../../configuration/limits.js'
 import type { Address } from './address.js'
 
 export interface Transport {

@@ -1,6 +1,6 @@
 /** Rate-limits the log per level and per event. */
 import type { LogEvent, LogLevel } from '../../server/log-event.js'
-import { limits } from './limits.js'
+import { limits } from '../../configuration/limits.js'
 import type { Log, LogAtLevel } from './log.js'
 
 /** Maximum log lines per second. */

@@ -9,7 +9,7 @@
  * starve small requests.
  */
 import type { Now } from '../../server/event.js'
-import { limits } from './limits.js'
+import { limits } from '../../configuration/limits.js'
 
 export interface Flushable {
   readonly flush: () => void

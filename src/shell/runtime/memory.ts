@@ -4,7 +4,7 @@ import { getHeapStatistics } from 'node:v8'
 import { defaultLimits } from '../../core/config.js'
 import { type ServerLimits, serverLimits } from '../../server/limits.js'
 import { SESSION_BYTES } from '../../service/footprint.js'
-import { limits } from './limits.js'
+import { limits } from '../../configuration/limits.js'
 
 const MIB = 1024 * 1024
 

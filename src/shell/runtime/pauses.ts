@@ -1,7 +1,7 @@
 /** Measures event loop delays and garbage collection pauses. */
 import { PerformanceObserver } from 'node:perf_hooks'
-import { Histogram, MILLISECONDS, type Pauses } from './meter.js'
-import { limits } from './limits.js'
+import { Histogram, MILLISECONDS, type Pauses } from '../../admin/meter.js'
+import { limits } from '../../configuration/limits.js'
 
 /** The interval for sampling the event loop delay. */
 const SAMPLE_INTERVAL_MS = 5 * limits.sliceMs

@@ -5,7 +5,7 @@
  * unsupported, because it would need a new process every few seconds.
  */
 import { execFile } from 'node:child_process'
-import { limits } from './limits.js'
+import { limits } from '../../configuration/limits.js'
 import type { Log } from './log.js'
 
 export interface ServiceManager {

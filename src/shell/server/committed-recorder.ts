@@ -5,7 +5,7 @@
 import * as Zxids from '../../core/zxid.js'
 import type { Zxid } from '../../core/zxid.js'
 import type { Server } from '../../server/server.js'
-import { limits } from '../runtime/limits.js'
+import { limits } from '../../configuration/limits.js'
 
 export interface CommittedRecorder {
   /** Called in the step that ends the service. All transactions that the server has applied by then are committed. */

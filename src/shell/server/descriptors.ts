@@ -1,5 +1,5 @@
 /** Reserves file descriptors for logs, snapshots and peers. When descriptors run low, only new clients are rejected. */
-import { limits } from '../runtime/limits.js'
+import { limits } from '../../configuration/limits.js'
 
 export interface DescriptorShares {
   /** Maximum number of client connections. Infinity means no limit. */

@@ -12,7 +12,7 @@ import { nextUndelivered } from '../../core/history.js'
 import { allVoters } from '../../core/membership.js'
 import type { Notification } from '../../core/message.js'
 import type { Server } from '../../server/server.js'
-import { limits } from '../runtime/limits.js'
+import { limits } from '../../configuration/limits.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
 import type { ServerEngine } from './engine.js'
 

@@ -6,8 +6,8 @@ import { getHeapStatistics } from 'node:v8'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import type { Server, ServerConfig } from '../../server/server.js'
 import { authenticate, withSuper } from '../../service/authentication.js'
-import type { AdminTarget } from '../admin/commands.js'
-import { metricsText, type ScrapeData } from '../admin/prometheus.js'
+import type { AdminTarget } from '../../admin/commands.js'
+import { metricsText, type ScrapeData } from '../../admin/prometheus.js'
 import type { Address } from '../../service/configuration/host.js'
 import {
   type CounterSample,
@@ -15,9 +15,9 @@ import {
   ratesBetween,
   SAMPLE_COUNT,
   SAMPLE_INTERVAL_MS,
-} from '../admin/recent-rates.js'
-import type { AdminServerSettings } from '../configuration/settings.js'
-import type { StartConfiguration } from '../configuration/start-configuration.js'
+} from '../../admin/recent-rates.js'
+import type { AdminServerSettings } from '../../configuration/settings.js'
+import type { StartConfiguration } from '../../configuration/start-configuration.js'
 import { makeAdminHandler } from '../http/admin-server.js'
 import { type HttpPort, type HttpPortOptions, openHttpPort, text } from '../http/http-port.js'
 import { makeSnapshotCommand } from '../http/snapshot-command.js'
@@ -25,7 +25,7 @@ import { plaintext } from '../network/transport.js'
 import type { Log } from '../runtime/log.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
 import { measurePauses } from '../runtime/pauses.js'
-import type { StatisticsRecorder } from '../runtime/statistics.js'
+import type { StatisticsRecorder } from '../../admin/client-statistics.js'
 import type { Transports } from './transports.js'
 
 export interface HttpPortsHost {

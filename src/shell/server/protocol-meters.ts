@@ -6,8 +6,8 @@ import type { ServerEvent } from '../../server/event.js'
 import type { Packet } from '../../server/packet.js'
 import type { Server } from '../../server/server.js'
 import type { Transaction } from '../../service/transaction.js'
-import type { ProtocolMetrics, ServicePeriod } from '../admin/view.js'
-import { Meter, MILLISECONDS } from '../runtime/meter.js'
+import type { ProtocolMetrics, ServicePeriod } from '../../admin/view.js'
+import { Meter, MILLISECONDS } from '../../admin/meter.js'
 
 /** The number of recent elections that the status page shows. */
 const RECENT_PERIODS = 8

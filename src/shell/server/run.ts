@@ -1,8 +1,8 @@
-/** The lifecycle of a server process. The exit codes are defined in ../runtime/limits.ts. */
+/** The lifecycle of a server process. The exit codes are defined in src/configuration/limits.ts. */
 import { isatty } from 'node:tty'
 import * as E from 'fp-ts/lib/Either.js'
-import type { StartConfiguration } from '../configuration/start-configuration.js'
-import { exitCode, limits } from '../runtime/limits.js'
+import type { StartConfiguration } from '../../configuration/start-configuration.js'
+import { exitCode, limits } from '../../configuration/limits.js'
 import type { Log } from '../runtime/log.js'
 import { makeLog } from '../runtime/process-log.js'
 import { makeServiceManager } from '../runtime/service-manager.js'

@@ -11,7 +11,7 @@ import { last } from '../../core/sequence.js'
 import type { ServerId } from '../../core/configuration.js'
 import type { Learner } from '../../core/state.js'
 import * as Zxids from '../../core/zxid.js'
-import type { StartConfiguration } from '../configuration/start-configuration.js'
+import type { StartConfiguration } from '../../configuration/start-configuration.js'
 import type { LastEnsemble } from '../storage/state-files.js'
 import type { Recovered } from '../storage/recovery.js'
 

@@ -1,7 +1,7 @@
 /** Selects plaintext, TLS or both for each port, as configured in zoo.cfg. */
 import type { SecureContextOptions } from 'node:tls'
-import type { StartConfiguration, TlsWithKeys } from '../configuration/start-configuration.js'
-import type { Expiry } from '../admin/view.js'
+import type { StartConfiguration, TlsWithKeys } from '../../configuration/start-configuration.js'
+import type { Expiry } from '../../admin/view.js'
 import { expiriesOf, watchExpiry } from '../network/tls/expiry.js'
 import { watchKeyFiles } from '../network/tls/key-files.js'
 import type { SecureTransport } from '../network/tls/secure-transport.js'

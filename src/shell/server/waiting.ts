@@ -1,7 +1,7 @@
 /** Periodically logs why a server is not serving. */
 import { waitingFor, type WaitingPeer } from '../../server/waiting.js'
 import type { ServiceState } from '../../core/effect.js'
-import { limits } from '../runtime/limits.js'
+import { limits } from '../../configuration/limits.js'
 import type { Log } from '../runtime/log.js'
 
 interface WaitingServer {

@@ -1,7 +1,7 @@
 /** Streaming snapshot compression, with ZooKeeper's formats and file names: `snapshot.5.gz` and `snapshot.5.snappy`. */
 import { pipeline, Readable } from 'node:stream'
 import { createGunzip, createGzip, type Gunzip, type Gzip } from 'node:zlib'
-import { limits } from '../runtime/limits.js'
+import { limits } from '../../configuration/limits.js'
 import type { File } from './file-system.js'
 import { compressedStream, uncompressedStream } from './snappy.js'
 

@@ -2,7 +2,7 @@
  * Detects a disk that does not respond (RECV-14). Each file operation is timed by itself, so a task of many operations,
  * such as a snapshot, may take any time while it makes progress.
  */
-import { limits } from '../runtime/limits.js'
+import { limits } from '../../configuration/limits.js'
 import type { LogAtLevel } from '../runtime/log.js'
 import { type File, type FileSystem, ioFailure } from './file-system.js'
 

@@ -8,7 +8,7 @@ import type { Zxid } from '../../core/zxid.js'
 import { type Database, digestOf } from '../../service/database.js'
 import type { SnapshotCopy } from '../../wire/quorum.js'
 import { SnapshotSealer } from '../../wire/snapshot-file.js'
-import { limits } from '../runtime/limits.js'
+import { limits } from '../../configuration/limits.js'
 import { fileName } from './names.js'
 import { type SnapshotDirectory, writeSnapshotBytes } from './snapshots.js'
 

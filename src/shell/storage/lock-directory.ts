@@ -13,7 +13,7 @@ import * as path from 'node:path'
 import { StorageFailure } from './error.js'
 import { FILE_MODE, inheritOwner, ioFailure } from './file-system.js'
 import { announcedPrefix, type LockDirectory, type Presence } from './lock-generations.js'
-import { limits } from '../runtime/limits.js'
+import { limits } from '../../configuration/limits.js'
 import { codeOf, problemOf } from '../runtime/problem.js'
 import { descriptorPath } from '../runtime/procfs.js'
 

@@ -18,7 +18,7 @@ import {
   scanRecord,
 } from '../../wire/log.js'
 import { intAt } from '../../wire/jute.js'
-import { limits } from '../runtime/limits.js'
+import { limits } from '../../configuration/limits.js'
 import { StorageFailure } from './error.js'
 import type { File } from './file-system.js'
 import { classifyTail } from './tail.js'

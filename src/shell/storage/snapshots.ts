@@ -13,7 +13,7 @@ import {
   isCompleteSnapshotFile,
   SnapshotFileDecoder,
 } from '../../wire/snapshot-file.js'
-import { limits } from '../runtime/limits.js'
+import { limits } from '../../configuration/limits.js'
 import { snapshotFold } from '../runtime/snapshot-fold.js'
 import {
   compress,

@@ -1,6 +1,6 @@
 /** Storage statistics. The `srst` command resets the measurements but not the counters. */
 import * as path from 'node:path'
-import { Meter, MILLISECONDS } from '../runtime/meter.js'
+import { Meter, MILLISECONDS } from '../../admin/meter.js'
 import { withFile } from './file-system.js'
 import type { LogDirectory } from './logs.js'
 import { filesOf, type NamedFile } from './names.js'

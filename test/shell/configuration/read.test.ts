@@ -8,7 +8,7 @@ import { secretOf } from '../../../src/service/sasl/digest-md5.js'
 import { readStartConfiguration } from '../../../src/shell/configuration/read.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 import '../../support/secrets.js'
-import { errorsIn, problem, summarize } from './problems.js'
+import { errorsIn, problem, summarize } from '../../configuration/problems.js'
 
 const CLIENTS = ['clientPort=2181', 'clientPortAddress=127.0.0.1']
 const THREE = ['initLimit=1', 'syncLimit=1', 'server.1=a:1:2', 'server.2=b:1:2', 'server.3=c:1:2']

@@ -1,10 +1,10 @@
 // Tests the admin server's routes and error responses.
 import { describe, expect, it } from 'vitest'
-import { COMMANDS } from '../../../src/shell/admin/commands.js'
-import type { AdminView } from '../../../src/shell/admin/view.js'
+import { COMMANDS } from '../../../src/admin/commands.js'
+import type { AdminView } from '../../../src/admin/view.js'
 import { makeAdminHandler } from '../../../src/shell/http/admin-server.js'
 import { text } from '../../../src/shell/http/http-port.js'
-import { view } from '../admin/view.js'
+import { view } from '../../admin/view.js'
 
 const resets: string[] = []
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { isSameMachine, makeAdmissionControl, type AdmissionControl } from '../../../src/shell/network/admission.js'
-import { limits } from '../../../src/shell/runtime/limits.js'
+import { limits } from '../../../src/configuration/limits.js'
 import { Authority } from '../../support/certificates.js'
 import { recordingLog } from './support.js'
 

@@ -3,7 +3,7 @@ import { Socket } from 'node:net'
 import fc from 'fast-check'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { Connection, makeBudgets } from '../../../src/shell/network/connection.js'
-import { limits } from '../../../src/shell/runtime/limits.js'
+import { limits } from '../../../src/configuration/limits.js'
 import { makeLoopTurn } from '../../../src/shell/runtime/loop-turn.js'
 
 /** A socket without a network. While `isStuck` is set, a write keeps its reference to the bytes until `drain`. */

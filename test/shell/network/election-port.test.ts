@@ -5,7 +5,7 @@ import type { ServerId } from '../../../src/core/configuration.js'
 import type { AdmissionControl } from '../../../src/shell/network/admission.js'
 import { ElectionPort } from '../../../src/shell/network/election-port.js'
 import { plaintext, type Transport } from '../../../src/shell/network/transport.js'
-import { limits } from '../../../src/shell/runtime/limits.js'
+import { limits } from '../../../src/configuration/limits.js'
 import { encodeHandshake } from '../../../src/wire/election.js'
 import {
   closed,

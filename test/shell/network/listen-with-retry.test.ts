@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import type { Listener, ListenProblem } from '../../../src/shell/network/listener.js'
 import { listenWithRetry } from '../../../src/shell/network/listener.js'
-import { limits } from '../../../src/shell/runtime/limits.js'
+import { limits } from '../../../src/configuration/limits.js'
 import type { LogEvent } from '../../../src/server/log-event.js'
 import { eventLine, tagged, lineWith } from '../../support/messages.js'
 

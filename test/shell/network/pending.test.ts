@@ -1,7 +1,7 @@
 // Tests the eviction of connections that have not completed a handshake.
 import { describe, expect, it } from 'vitest'
 import { makePendingConnections } from '../../../src/shell/network/pending.js'
-import { limits } from '../../../src/shell/runtime/limits.js'
+import { limits } from '../../../src/configuration/limits.js'
 
 const open = () => {
   const evicted: number[] = []

@@ -1,6 +1,6 @@
 // Tests flushing, clock caching and time slicing within an event loop turn.
 import { expect, it } from 'vitest'
-import { limits } from '../../../src/shell/runtime/limits.js'
+import { limits } from '../../../src/configuration/limits.js'
 import { makeLoopTurn } from '../../../src/shell/runtime/loop-turn.js'
 
 const setup = () => {

@@ -1,7 +1,7 @@
 // Tests that a blocked event loop and garbage collections are recorded.
 import { expect, it } from 'vitest'
-import type { Distribution } from '../../../src/shell/runtime/meter.js'
-import { limits } from '../../../src/shell/runtime/limits.js'
+import type { Distribution } from '../../../src/admin/meter.js'
+import { limits } from '../../../src/configuration/limits.js'
 import { measurePauses } from '../../../src/shell/runtime/pauses.js'
 import { untilTrue } from '../../support/wait.js'
 

@@ -2,7 +2,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { LogLevel, LogLine } from '../../../src/server/log-event.js'
-import { limits } from '../../../src/shell/runtime/limits.js'
+import { limits } from '../../../src/configuration/limits.js'
 import { logAtLevel } from '../../../src/shell/runtime/log.js'
 import { logSettingsFrom, makeLog } from '../../../src/shell/runtime/process-log.js'
 import type { WriteLine } from '../../../src/shell/runtime/standard-streams.js'

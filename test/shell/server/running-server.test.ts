@@ -1,6 +1,6 @@
 // Tests an in-process server with client requests, four-letter words and invalid input on all three ports.
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { exitCode } from '../../../src/shell/runtime/limits.js'
+import { exitCode } from '../../../src/configuration/limits.js'
 import { nodeFileSystem } from '../../../src/shell/storage/file-system.js'
 import { encodeHandshake } from '../../../src/wire/election.js'
 import { closed, frame, hex, open } from '../network/support.js'

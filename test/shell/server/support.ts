@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { ZERO } from '../../../src/core/zxid.js'
-import type { StartConfiguration } from '../../../src/shell/configuration/start-configuration.js'
+import type { StartConfiguration } from '../../../src/configuration/start-configuration.js'
 import { type RunningServer, startServer } from '../../../src/shell/server/running-server.js'
 import { Mailbox } from '../network/support.js'
-import { defaultSettings } from '../../../src/shell/configuration/settings.js'
+import { defaultSettings } from '../../../src/configuration/settings.js'
 import { tagged } from '../../support/messages.js'
 
 export interface TestServer extends RunningServer {

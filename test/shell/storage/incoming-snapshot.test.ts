@@ -1,7 +1,7 @@
 /** The leader's snapshot is stored while it arrives, and changes the history only when it is installed (SYNC-8). */
 import { describe, expect, it, vi } from 'vitest'
 import { zxid } from '../../../src/core/zxid.js'
-import { limits } from '../../../src/shell/runtime/limits.js'
+import { limits } from '../../../src/configuration/limits.js'
 import { snapshotChunks } from '../../../src/shell/storage/snapshots.js'
 import { databaseAt, entries, errorOf, open, receive } from './support/harness.js'
 import { makeDisk, type SimulatedDisk } from './support/simulated-disk.js'

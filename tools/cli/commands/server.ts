@@ -5,7 +5,7 @@
 import { setFlagsFromString } from 'node:v8'
 import type { Command } from 'commander'
 import { showError } from '../../../src/service/configuration/error.js'
-import { exitCode } from '../../../src/shell/runtime/limits.js'
+import { exitCode } from '../../../src/configuration/limits.js'
 import { plainLines } from '../../../src/wire/plain-text.js'
 import type { AddCommand } from '../command.js'
 import { withExample } from '../command.js'

@@ -6,11 +6,11 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { chain, isLeft, left, right, tryCatch } from 'fp-ts/lib/Either.js'
 import type { ConfigurationError } from '../../../service/configuration/error.js'
 import { problemOf } from '../../runtime/problem.js'
-import { opensslNames } from './cipher-suites.js'
+import { opensslNames } from '../../../configuration/cipher-suites.js'
 import { loadSubjectParser, showSubject } from './names.js'
 import { BEGIN, readPem } from './pem.js'
 import { readPkcs12 } from './pkcs12.js'
-import type { StoreFile, TlsCredentials, TlsSettings } from './settings.js'
+import type { StoreFile, TlsCredentials, TlsSettings } from '../../../configuration/tls-settings.js'
 import type { Store, StoreProblem } from './store.js'
 
 /** Returns Node's TLS options, or Left if a store is unusable. Rejects only if asn1js is not installed. */

@@ -1,11 +1,11 @@
 /** Tracks the expiry of certificates and revocation lists, for metrics and a daily warning. */
 import type { SecureContextOptions } from 'node:tls'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import type { Expiry } from '../../admin/view.js'
+import type { Expiry } from '../../../admin/view.js'
 import type { Log } from '../../runtime/log.js'
 import { nextUpdateOf, showSubject } from './names.js'
 import { readPem } from './pem.js'
-import type { TlsSettings } from './settings.js'
+import type { TlsSettings } from '../../../configuration/tls-settings.js'
 
 const DAY_MS = 86_400_000
 /** The alert ZabCertificateExpiring has the same threshold. */

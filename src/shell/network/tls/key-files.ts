@@ -4,10 +4,10 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, map } from 'fp-ts/lib/Either.js'
 import type { ConfigurationError } from '../../../service/configuration/error.js'
 import { showError } from '../../../service/configuration/error.js'
-import { limits } from '../../runtime/limits.js'
+import { limits } from '../../../configuration/limits.js'
 import type { Log } from '../../runtime/log.js'
 import { readCredentials } from './credentials.js'
-import type { KeyFiles, TlsCredentials, TlsSettings } from './settings.js'
+import type { KeyFiles, TlsCredentials, TlsSettings } from '../../../configuration/tls-settings.js'
 import type { StoreProblem } from './store.js'
 
 /** Reads the credentials and their fingerprint. Returns Left if a store is unusable. */

@@ -5,7 +5,7 @@
  */
 import type { Socket } from 'node:net'
 import { createSecureContext, createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls'
-import { limits } from '../../runtime/limits.js'
+import { limits } from '../../../configuration/limits.js'
 import { type Log, throttleMessages } from '../../runtime/log.js'
 import { plainIp, remoteOf } from '../listener.js'
 import { makePendingConnections } from '../pending.js'
@@ -13,7 +13,7 @@ import { problemOf } from '../../runtime/problem.js'
 import type { Transport } from '../transport.js'
 import { isValidForHost } from './names.js'
 import { secureDial } from './secure-dial.js'
-import type { TlsSettings } from './settings.js'
+import type { TlsSettings } from '../../../configuration/tls-settings.js'
 
 export interface SecureTransportOptions {
   readonly settings: Pick<TlsSettings, 'clientAuth' | 'handshakeTimeoutMs' | 'verifiesClientHost' | 'verifiesHost'>

@@ -1,10 +1,10 @@
 // Default TLS settings that tests can override.
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { showError } from '../../../../src/service/configuration/error.js'
-import type { TlsWithKeys } from '../../../../src/shell/configuration/start-configuration.js'
-import { cipherSuites } from '../../../../src/shell/network/tls/cipher-suites.js'
+import type { TlsWithKeys } from '../../../../src/configuration/start-configuration.js'
+import { cipherSuites } from '../../../../src/configuration/cipher-suites.js'
 import { readKeyFiles } from '../../../../src/shell/network/tls/key-files.js'
-import type { TlsSettings } from '../../../../src/shell/network/tls/settings.js'
+import type { TlsSettings } from '../../../../src/configuration/tls-settings.js'
 
 export const settingsFor = (choices: Partial<TlsSettings>): TlsSettings => ({
   prefix: 'ssl.quorum.',

@@ -8,7 +8,7 @@ import { planEnsemble } from '../../../../tools/local/layout.js'
 import { isChange, makeScreen, renderChange, renderTable } from '../../../../tools/cli/start/screen.js'
 import type { Status } from '../../../../tools/local/status.js'
 import { firstSample, nextSample } from '../../../../tools/local/status.js'
-import { parse } from '../../../../src/shell/configuration/zoo-cfg.js'
+import { parse } from '../../../../src/configuration/zoo-cfg.js'
 import { replaceFile } from '../../../../oracle/runners/launcher/directory.js'
 import { connectString, loopbackSpecs } from '../../../../oracle/runners/launcher/plan.js'
 

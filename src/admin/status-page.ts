@@ -1,0 +1,149 @@
+/** The status page, which shows this server's state and its view of the ensemble. The HTML is self-contained. */
+import { show } from '../core/zxid.js'
+import { showAddress } from '../service/configuration/host.js'
+import { showBytes, showCount, showDuration, showRounded } from '../service/format.js'
+import { plainLine } from '../wire/plain-text.js'
+import { SAMPLE_COUNT, SAMPLE_INTERVAL_MS } from './recent-rates.js'
+import type { Rates } from './recent-rates.js'
+import type { MemberView } from './ensemble.js'
+import { membersOf, readinessOf } from './ensemble.js'
+import { modeOf, nodeCountOf } from './metrics.js'
+import { maximumOf, sparklineOf } from './sparkline.js'
+import { STYLE } from './status-style.js'
+import type { AdminView, ServicePeriod } from './view.js'
+
+/** Returns the HTML of the status page. `commandUrl` is the base path of the admin commands. */
+export const statusPage = (view: AdminView, rates: readonly Rates[], commandUrl: string): string => {
+  const name = `Server ${view.own.id}`
+  return `<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width">
+<meta http-equiv="refresh" content="${SAMPLE_INTERVAL_MS / 1000}">
+<title>${name}: ${modeOf(view)}</title>
+<style>${STYLE}</style>
+<header><h1>${name}</h1><p class="role">${modeOf(view)}</p>${showReadiness(view)}</header>
+${showFacts(view)}
+${showRates(rates)}
+${view.standalone ? '' : showMembers(view)}
+${showPeriods(view)}
+<footer><a href="${commandUrl}">Commands</a> <a href="${commandUrl}/monitor">All metrics</a> <a href="/readyz">Readiness</a></footer>
+</html>
+`
+}
+
+/** Escapes HTML markup and control characters in untrusted text, such as host names. */
+const escape = (text: string): string =>
+  plainLine(text, MAX_TEXT_LENGTH).replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`)
+
+/** The maximum number of characters shown for a host name or a reason. */
+const MAX_TEXT_LENGTH = 300
+
+const showReadiness = (view: AdminView): string => {
+  const failed = readinessOf(view).filter(({ holds }) => !holds)
+  return failed.length === 0
+    ? '<p class="good">ready</p>'
+    : `<p class="bad">not ready</p><ul>${failed.map(({ name, why }) => `<li>${name}: ${escape(why)}</li>`).join('')}</ul>`
+}
+
+/** Renders the server's key figures as an HTML description list. */
+const showFacts = (view: AdminView): string => {
+  const { connectionCount, metrics, now, state, statistics } = view
+  const facts: readonly (readonly [string, string])[] = [
+    ['Epoch', metrics.epoch === undefined ? '–' : String(metrics.epoch)],
+    ['Last zxid', show(metrics.lastZxid)],
+    ['Sessions', showCount(metrics.globalSessions + metrics.localSessions)],
+    ['Connections', showCount(connectionCount)],
+    ['Nodes', showCount(nodeCountOf(view))],
+    ['Watches', showCount(metrics.watchCount)],
+    ['Data', showBytes(state.database.tree.approximateDataSize)],
+    ['Uptime', showDuration(now.monotonicMs - statistics.startedAtMs)],
+  ]
+  return `<dl>${facts.map(([name, value]) => `<div><dt>${name}</dt><dd>${value}</dd></div>`).join('')}</dl>`
+}
+
+const CHARTS: readonly (readonly [title: string, of: (rates: Rates) => number | undefined, unit: string])[] = [
+  ['Requests', ({ requests }) => requests, 'per second'],
+  ['Transactions', ({ transactions }) => transactions, 'per second'],
+  ['Latency', ({ latencyMs }) => latencyMs, 'ms'],
+]
+
+/** Renders one chart per entry of `CHARTS`, with its latest value and its peak. */
+const showRates = (rates: readonly Rates[]): string => {
+  const minutes = (SAMPLE_COUNT * SAMPLE_INTERVAL_MS) / 60_000
+  const figures = CHARTS.map(([title, of, unit]) => {
+    const values = rates.map(of)
+    const [last] = values.slice(-1)
+    const caption = `${title}<b>${last === undefined ? '–' : showRounded(last)} <small>${unit}</small></b>`
+    const chart = sparklineOf(values, SAMPLE_COUNT, title)
+    const peak = `peak in the last ${minutes} minutes: ${showRounded(maximumOf(values))}`
+    return `<figure><figcaption>${caption}</figcaption>${chart}<small>${peak}</small></figure>`
+  })
+  return `<section class="rates">${figures.join('')}</section>`
+}
+
+/** Renders the table of members. A learner knows little about the others, so it refers to the leader's page. */
+const showMembers = (view: AdminView): string => {
+  const rows = membersOf(view).map((each) => showMember(each, view))
+  const isLearner = 'leader' in view.state.service
+  return table(
+    'Members',
+    ['Server', 'Address', 'Role', 'Status', 'Lag'],
+    rows,
+    isLearner ? 'See the status page of the leader for the status and lag of other members.' : '',
+  )
+}
+
+/** Returns the HTML cells of a member's row: id, address, role, status and lag. This server's id is bold. */
+const showMember = ({ status, lag, member }: MemberView, { own }: AdminView): readonly string[] => [
+  member.id === own.id ? `<b>${member.id}</b>` : String(member.id),
+  escape(showAddress({ host: member.host, port: member.quorumPort })),
+  member.role === 'participant' ? 'voter' : 'observer',
+  `<span class="${CLASSES[status]}">${status}</span>`,
+  lag === undefined ? '–' : showCount(lag),
+]
+
+const CLASSES: Readonly<Record<MemberView['status'], string>> = {
+  leading: 'good',
+  following: 'good',
+  observing: 'good',
+  synchronizing: 'pending',
+  looking: 'bad',
+  disconnected: 'bad',
+  unknown: 'quiet',
+}
+
+/** Renders the table of recent elections. Each row is one period during which this server served clients. */
+const showPeriods = ({ now, own, protocol }: AdminView): string =>
+  table(
+    'Recent elections',
+    ['When', 'Epoch', 'Leader', 'Downtime'],
+    protocol.recentPeriods.map(({ service, sinceMs, downtimeMs }) => [
+      `${showDuration(now.monotonicMs - sinceMs)} ago`,
+      'epoch' in service ? String(service.epoch) : '–',
+      leaderOf(service, own.id),
+      showDuration(downtimeMs),
+    ]),
+    protocol.recentPeriods.length === 0 ? 'No election has completed since this server started.' : '',
+  )
+
+const leaderOf = (service: ServicePeriod['service'], self: number): string => {
+  if (service.kind === 'NotServing') return '–'
+  return service.kind === 'Leader' ? `${self} (this server)` : String(service.leader)
+}
+
+/** Renders a section with a table, omitted if it has no rows, and an optional note. The caller escapes the text. */
+const table = (
+  title: string,
+  headers: readonly string[],
+  rows: readonly (readonly string[])[],
+  note: string,
+): string => {
+  const row = (cells: readonly string[], tag: 'th' | 'td'): string =>
+    `<tr>${cells.map((cell) => `<${tag}>${cell}</${tag}>`).join('')}</tr>`
+  const body =
+    rows.length === 0
+      ? ''
+      : `<div><table>${row(headers, 'th')}${rows.map((cells) => row(cells, 'td')).join('')}</table></div>`
+  return `<section><h2>${title}</h2>${body}${note === '' ? '' : `<p class="quiet">${note}</p>`}</section>`
+}

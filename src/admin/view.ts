@@ -1,0 +1,183 @@
+/** The read-only view of a server that admin commands use. */
+import type { Configuration, ServerId } from '../core/configuration.js'
+import type { Zxid } from '../core/zxid.js'
+import type { ConnectionId, Now } from '../server/event.js'
+import type { ServerMetrics } from '../server/metrics.js'
+import type { Server } from '../server/server.js'
+import type { Address } from '../service/configuration/host.js'
+import type { Measurements } from './meter.js'
+import type { Statistics } from './client-statistics.js'
+
+/** The reported version. Clients parse the number before the hyphen, which is the compatible ZooKeeper release. */
+export const version = '3.9.6-zab0.1.0, built on 2026-12-25 00:00 UTC'
+
+/** The connection's most recent request whose latency was measured. */
+export interface LastResponse {
+  readonly operation: string
+  readonly xid: number
+  /** The zxid in the response, or −1 if it has none. */
+  readonly zxid: Zxid
+  /** The response time on the monotonic clock. */
+  readonly atMs: number
+}
+
+export interface ConnectionView {
+  readonly id: ConnectionId
+  /** The client's address as `ip:port`. */
+  readonly remote: string
+  /** Whether the connection uses TLS. */
+  readonly isSecure: boolean
+  readonly paused: boolean
+  readonly outstanding: number
+  readonly received: number
+  readonly sent: number
+  /** The wall-clock time at which the client connected. */
+  readonly establishedAtMs: number
+  /** The arrival time of the last frame on the monotonic clock. Undefined before the first frame. */
+  readonly lastReceivedAtMs: number | undefined
+  readonly last: LastResponse | undefined
+  readonly latency: Measurements
+}
+
+export interface DiskMetrics {
+  readonly syncTimes: Measurements
+  readonly batchSizes: Measurements
+  readonly snapshotTimes: Measurements
+  /** The time taken to load the data at startup. */
+  readonly loadingTime: Measurements
+  /** The number of failed snapshot writes. */
+  readonly failedSnapshots: number
+  /** The age of the oldest disk operation in progress, or 0. */
+  readonly operationAgeMs: number
+  /** True while a disk operation is overdue. */
+  readonly isStalled: boolean
+  /** The estimated memory of the transactions that wait for the disk. */
+  readonly backlogBytes: number
+  /** The total file sizes in the snapshot directory and the log directory, which may be the same directory. */
+  readonly dataDirBytes: number
+  readonly dataLogDirBytes: number
+}
+
+/** A period during which this server served clients, starting after an election. */
+export interface ServicePeriod {
+  /** This server's role, leader and epoch during the period. */
+  readonly service: Server['service']
+  /** The start of the period on the monotonic clock. */
+  readonly sinceMs: number
+  /** The downtime before this period, measured from startup or from the loss of the previous leader. */
+  readonly downtimeMs: number
+}
+
+/** Statistics about this server's protocol activity. */
+export interface ProtocolMetrics {
+  readonly elections: number
+  readonly electionTimes: Measurements
+  /**
+   * The durations of service outages, measured from startup or from the loss of the leader. `leaderUnavailableTimes`
+   * covers only outages that ended with this server as leader.
+   */
+  readonly unavailableTimes: Measurements
+  readonly leaderUnavailableTimes: Measurements
+  /** The times from proposal to commit, measured on the leader. */
+  readonly commitTimes: Measurements
+  readonly proposalSizes: Measurements
+  readonly committedAsLeader: number
+  /** The number of learner synchronizations that did not need a snapshot. `snapshots` counts those that did. */
+  readonly diffs: number
+  readonly snapshots: number
+  readonly received: Readonly<Record<'PROPOSAL' | 'COMMIT' | 'REVALIDATE', number>>
+  /** The monotonic time at which this server became the leader. Undefined while it is not the leader. */
+  readonly leadingSinceMs: number | undefined
+  /** The most recent service periods, newest first. */
+  readonly recentPeriods: readonly ServicePeriod[]
+}
+
+/** A follower or observer that is connected to this server. */
+export interface LearnerView {
+  readonly server: ServerId
+  readonly role: 'participant' | 'observer'
+  /** Whether the leader has sent UPTODATE. */
+  readonly synced: boolean
+  /** The learner's address as `ip:port`. */
+  readonly remote: string
+  /** The wall-clock time at which the learner connected. */
+  readonly establishedAtMs: number
+  readonly packetsReceived: number
+  readonly packetsSent: number
+  /** The number of bytes waiting in the send buffer. */
+  readonly queuedBytes: number
+}
+
+/** The newest snapshot in the data directory. */
+export interface SnapshotView {
+  readonly zxid: Zxid
+  /** The wall-clock time at which the snapshot was written. */
+  readonly writtenAtMs: number
+}
+
+/** This server's identity and configuration. */
+export interface LocalServerView {
+  readonly id: ServerId
+  readonly configuration: Configuration
+  /** The address of the client port, if there is one. */
+  readonly clientAddress: Address | undefined
+  /** Returns the startup settings in zoo.cfg format, including defaults and with secrets redacted. */
+  readonly initialConfiguration: () => string
+}
+
+/** A server's state and statistics at one point in time. Large collections are iterated lazily. */
+export interface AdminView {
+  readonly standalone: boolean
+  readonly metrics: ServerMetrics
+  readonly statistics: Statistics
+  readonly disk: DiskMetrics
+  readonly protocol: ProtocolMetrics
+  readonly now: Now
+  /**
+   * The offset from the process's monotonic clock to the host's monotonic clock. Apache ZooKeeper reports times on the
+   * host's clock.
+   */
+  readonly machineClockMs: number
+  readonly tickTimeMs: number
+  /** The number of client connections, including the connection that sent the command. */
+  readonly connectionCount: number
+  readonly connections: () => Iterable<ConnectionView>
+  /** The bytes of unprocessed requests and unread output, summed over all clients. */
+  readonly clientQueues: { readonly inputBytes: number; readonly outputBytes: number }
+  readonly state: Pick<
+    Server,
+    'connections' | 'database' | 'digests' | 'divergedAt' | 'leaderRefusal' | 'leadership' | 'service' | 'watches'
+  > & {
+    readonly peer: Pick<Server['peer'], 'role'>
+  }
+  /** Returns the properties of the process and the host, with Java's names. */
+  readonly environment: () => readonly (readonly [name: string, value: string])[]
+  readonly openFileDescriptors: () => number
+  readonly maxFileDescriptors: () => number
+  /** The number of voters in the committed configuration. */
+  readonly quorumSize: number
+  /** The number of connected followers and observers, if this server is the leader. */
+  readonly learners: number
+  readonly syncedFollowers: number
+  /** The number of synchronized followers that are not voters. */
+  readonly syncedNonVotingFollowers: number
+  readonly syncedObservers: number
+  readonly learnerConnections: readonly LearnerView[]
+  readonly newestSnapshot: () => SnapshotView | undefined
+  /** Returns the expiry times of the certificates and revocation lists in use. */
+  readonly expiries: () => readonly Expiry[]
+  readonly own: LocalServerView
+  /** `key=value` lines of `conf`. */
+  readonly configuration: readonly (readonly [key: string, value: string | number])[]
+  /** The committed configuration as text; empty for a standalone server. */
+  readonly membership: string
+}
+
+/** The expiry of one certificate or revocation list. */
+export interface Expiry {
+  readonly store: `${'ssl.' | 'ssl.quorum.'}${'keyStore' | 'trustStore'}`
+  readonly subject: string
+  /** The serial number of a certificate, or the position of a revocation list in its store. */
+  readonly serial: string
+  readonly atMs: number
+}

@@ -1,0 +1,135 @@
+/**
+ * Converts the environment variables of ZooKeeper's official container image to zoo.cfg and myid. Performs no I/O.
+ *
+ * The zoo.cfg parser validates the result. Each error names the variable that produced the invalid line.
+ */
+import type { Either } from 'fp-ts/lib/Either.js'
+import { left, right } from 'fp-ts/lib/Either.js'
+import type { ConfigurationError } from '../service/configuration/error.js'
+import { renderProperties } from '../service/configuration/properties.js'
+import { GENERATED_TIMING } from './generated-timing.js'
+import { isSecretKey, ROWS } from './keys.js'
+import { resolveSettings } from './start-configuration.js'
+import { isUnknownKey } from './unsupported-keys.js'
+import { parse } from './zoo-cfg.js'
+
+export type Variables = Readonly<Record<string, string | undefined>>
+
+/** The variables that each set one zoo.cfg key. */
+const KEY_VARIABLES = ROWS.flatMap(({ name: key, image }) => (image === undefined ? [] : [{ key, image }]))
+
+/** The defaults of the official image. */
+const DEFAULTS = new Map([
+  ...KEY_VARIABLES.map(({ image }) => image),
+  ['ZOO_CONF_DIR', '/conf'],
+  ['ZOO_SERVERS', 'server.1=localhost:2888:3888;2181'],
+])
+
+/** Variables that contain whitespace-separated zoo.cfg lines. */
+const LISTS = ['ZOO_SERVERS', 'ZOO_CFG_EXTRA']
+
+/** Returns a variable's value or its default. As in the official image, an empty variable counts as unset. */
+const valueOf = (variables: Variables, name: string): string =>
+  (variables[name] ?? '').trim() || (DEFAULTS.get(name) ?? '')
+
+/** Returns the directories for zoo.cfg and myid. */
+export const imageDirectoriesOf = (
+  variables: Variables,
+): { readonly configuration: string; readonly data: string } => ({
+  configuration: valueOf(variables, 'ZOO_CONF_DIR'),
+  data: valueOf(variables, 'ZOO_DATA_DIR'),
+})
+
+/**
+ * Returns the server id from `ZOO_MY_ID`. The default is the pod ordinal plus one in a StatefulSet, and 1 elsewhere.
+ */
+export const myIdOf = (variables: Variables): string => {
+  const explicitId = valueOf(variables, 'ZOO_MY_ID')
+  if (explicitId !== '') return explicitId
+  // Match at most three digits, so that the five-character random suffix of a Deployment's pod is not mistaken for an
+  // ordinal.
+  const ordinal = /-(\d{1,3})$/.exec(variables['HOSTNAME'] ?? '')?.[1]
+  return variables['KUBERNETES_SERVICE_HOST'] === undefined || ordinal === undefined ? '1' : String(Number(ordinal) + 1)
+}
+
+/** Returns the text of zoo.cfg, or the errors. Each error's `file` field holds the name of the variable. */
+export const zooCfgOf = (variables: Variables): Either<readonly ConfigurationError[], string> => {
+  // Each variable in `LISTS` holds whitespace-separated zoo.cfg lines, so a value must not contain whitespace.
+  const splitErrors = LISTS.flatMap((name) => splitValueErrors(name, valueOf(variables, name)))
+  if (splitErrors.length > 0) return left(splitErrors)
+  // The zoo.cfg lines, each with the name of its variable. An error's line number then identifies the variable.
+  const listed = LISTS.flatMap((name) => entriesOf(name, valueOf(variables, name)))
+  const timing = defaultTimingOf(variables, listed)
+  const lines = [
+    ...KEY_VARIABLES.map(({ key, image: [name] }) => ({ name, key, value: valueOf(variables, name) })).filter(
+      ({ key, value }) => value !== '' && !timing.some((line) => line.key === key),
+    ),
+    ...timing,
+    ...listed,
+  ]
+  const text = renderProperties(lines.map(({ key, value }) => [key, value]))
+  const parsed = parse(text, '')
+  if (parsed._tag === 'Left')
+    return left(
+      parsed.left.map((error) => ({ ...error, file: lines[error.line - 1]?.name ?? 'ZOO_CFG_EXTRA', line: 0 })),
+    )
+  const { settings } = parsed.right
+  const hasServers = (variables['ZOO_SERVERS'] ?? '').trim() !== ''
+  // If ZOO_SERVERS is set, it must list this server. Otherwise each pod added by `kubectl scale` would run standalone.
+  const completed = resolveSettings({ ...settings, standalone: settings.standalone && !hasServers }, 'ZOO_SERVERS', {
+    path: 'ZOO_MY_ID',
+    text: myIdOf(variables),
+  })
+  return completed._tag === 'Left' ? left(completed.left.map((error) => ({ ...error, line: 0 }))) : right(text)
+}
+
+/** A zoo.cfg line, and the name of the variable that sets it. */
+interface Line {
+  readonly name: string
+  readonly key: string
+  readonly value: string
+}
+
+/**
+ * Returns the lines of `GENERATED_TIMING` that `listed` lacks. Returns none if the user sets the tick or a limit in
+ * ticks, because such a value assumes the defaults of the official image.
+ */
+const defaultTimingOf = (variables: Variables, listed: readonly Line[]): readonly Line[] => {
+  const isListed = (key: string): boolean => listed.some((line) => line.key === key)
+  const setsTicks = KEY_VARIABLES.some(
+    ({ key, image: [name] }) => key in GENERATED_TIMING && (isListed(key) || (variables[name] ?? '').trim() !== ''),
+  )
+  return Object.entries(GENERATED_TIMING).flatMap(([key, value]) =>
+    setsTicks || isListed(key) ? [] : [{ name: 'ZOO_CFG_EXTRA', key, value: String(value) }],
+  )
+}
+
+/** Splits a variable into whitespace-separated `key=value` entries. */
+const entriesOf = (name: string, text: string): readonly Line[] =>
+  wordsOf(text).map((word) => {
+    const key = keyOf(word)
+    return { name, key, value: word.slice(key.length + 1) }
+  })
+
+const wordsOf = (text: string): readonly string[] => text.split(/\s+/).filter((word) => word !== '')
+const keyOf = (word: string): string => word.split('=', 1)[0] ?? ''
+
+/**
+ * Detects a value that contains whitespace. The text after the whitespace would be parsed as another entry. The error
+ * omits that text, because it may be part of a password.
+ */
+const splitValueErrors = (name: string, text: string): readonly ConfigurationError[] => {
+  const words = wordsOf(text)
+  const before = (index: number): string => keyOf(words[index - 1] ?? name)
+  const rest = words.findIndex(
+    (word, index) => !word.includes('=') || (isSecretKey(before(index)) && isUnknownKey(keyOf(word))),
+  )
+  return rest < 0 ? [] : [{ ...SPLIT_VALUE_ERROR, file: name, key: before(rest) }]
+}
+
+const SPLIT_VALUE_ERROR = {
+  kind: 'Malformed',
+  line: 0,
+  reason: 'the next entry is not a valid key=value pair, possibly because a value contains a space',
+  remedy: 'mount a zoo.cfg to use such a value, or read a password from a file with ssl.keyStore.passwordPath',
+} as const

@@ -1,0 +1,245 @@
+/** Combines the zoo.cfg settings and the content of `myid` into one server's configuration. Performs no I/O. */
+import type { Either } from 'fp-ts/lib/Either.js'
+import { isRight, left, right } from 'fp-ts/lib/Either.js'
+import type { Member, ServerId } from '../core/configuration.js'
+import { isQuorum } from '../core/quorum.js'
+import type { ConfigurationError, ConfigurationWarning } from '../service/configuration/error.js'
+import type { Address } from '../service/configuration/host.js'
+import { ANY_HOST, isLoopbackHost, isSameHost, isWildcardHost, showAddress } from '../service/configuration/host.js'
+import { hasWildcardHost } from '../service/configuration/server-line.js'
+import type { Users } from '../service/sasl/server.js'
+import { decodeMyId } from '../wire/number-file.js'
+import type { KeyFiles, TlsSettings } from './tls-settings.js'
+import { quote } from './codecs.js'
+import type { AdminServerSettings, Settings } from './settings.js'
+
+/** The zoo.cfg settings, resolved for one server. */
+export interface ResolvedSettings extends Settings {
+  /** This server's id, which is always in `ensemble`. */
+  readonly self: ServerId
+}
+
+/** TLS settings with their keys and certificates loaded. */
+export interface TlsWithKeys extends TlsSettings {
+  readonly keys: KeyFiles
+}
+
+export interface StartConfiguration extends ResolvedSettings {
+  readonly clientTls: TlsWithKeys | undefined
+  readonly quorumTls: TlsWithKeys | undefined
+  readonly adminServer: (AdminServerSettings & { readonly tls: TlsWithKeys | undefined }) | undefined
+  /** The path of zoo.cfg, if it sets `dynamicConfigFile`. Committed configurations are written next to it. */
+  readonly zooCfgToRewrite?: string
+  /** The SASL users. Absent if SASL is disabled. */
+  readonly saslUsers?: Users
+}
+
+/** The `myid` file. `text` is undefined if the file does not exist. */
+export interface MyId {
+  readonly path: string
+  readonly text: string | undefined
+}
+
+/** The id of a standalone server that has no `myid` file and no server line. */
+const STANDALONE_ID: ServerId = 1
+
+/**
+ * Returns the settings with this server's id and client address. Returns an error if `myid` is missing or invalid, the
+ * client addresses conflict, a wildcard host would be committed, or a port violates `plaintextBeyondLoopback`.
+ */
+export const resolveSettings = (
+  settings: Settings,
+  file: string,
+  myId: MyId,
+): Either<readonly ConfigurationError[], ResolvedSettings> => {
+  const self = readSelf(settings, myId)
+  if (self._tag === 'Left') return left([self.left])
+  const id = self.right
+  const ensemble = isAmongServers(settings, id) ? settings.ensemble : ensembleOfOne(settings, id)
+  const member = ensemble.members.find((one) => one.id === id)
+  if (member === undefined) return left([unlistedIdError(id, ensemble.members, file, myId)])
+  const conflict = clientConflict(settings, member, file) ?? wildcardConflict(settings, id, file)
+  if (conflict !== undefined) return left([conflict])
+  const clientAddress = member.clientAddress ?? settings.clientAddress
+  const configuration = { ...settings, ensemble, self: id, clientAddress }
+  const open = forbiddenPorts(configuration)
+  return open.length === 0 ? right(configuration) : left([plaintextError(open, file)])
+}
+
+/** Returns the error for an id in `myid` that has no server line. */
+const unlistedIdError = (id: ServerId, members: readonly Member[], file: string, myId: MyId): ConfigurationError => ({
+  kind: 'Conflict',
+  file: myId.path,
+  line: 1,
+  key: 'myid',
+  reason: `${file} has no server.${id} line`,
+  remedy: `set myid to one of ${members.map((member) => member.id).join(', ')}, or add the missing line`,
+})
+
+/** Returns warnings about an ignored server line, a missing client port, plaintext ports and unverified peers. */
+export const warningsOf = (
+  settings: Settings,
+  file: string,
+  myId: MyId,
+  resolved: ResolvedSettings,
+): readonly ConfigurationWarning[] => {
+  const { clientAddress, secureClientAddress, self } = resolved
+  const warnings: ConfigurationWarning[] = []
+  const warn = (key: string, reason: string): void => void warnings.push({ file, line: 0, key, reason })
+  // In the first two cases, Apache ZooKeeper also starts.
+  const [only] = settings.ensemble.members
+  if (settings.standalone && only !== undefined && only.id !== self)
+    warn(`server.${only.id}`, `no effect: ${myId.path} sets the server id to ${self}`)
+  if (clientAddress === undefined && secureClientAddress === undefined)
+    warn(
+      'clientPort',
+      `clients cannot connect, because neither this key nor server.${self} sets a client port; ` +
+        'add a line such as clientPort=2181',
+    )
+  const open = plaintextPorts(resolved).join(', ')
+  if (open !== '')
+    warn(
+      PLAINTEXT_KEY,
+      `plaintext traffic for ${open} can be read and modified in transit; see docs/configuration.md to enable TLS`,
+    )
+  const weakKey = whyPeersAreUnverified(resolved)
+  if (weakKey !== undefined)
+    warn(
+      weakKey,
+      'a host that reaches the quorum and election ports can impersonate a member and destroy acknowledged writes; ' +
+        'require mutual TLS (sslQuorum=true, portUnification=false, ssl.quorum.clientAuth=need), see SECURITY.md',
+    )
+  return warnings
+}
+
+/** Returns the key that lets another host connect to the quorum and election ports without a certificate, if any. */
+const whyPeersAreUnverified = (settings: ResolvedSettings): string | undefined => {
+  if (peerListenAddresses(settings).every(({ host }) => isLoopbackHost(host))) return undefined
+  if (!settings.serversSpeakTls) return 'sslQuorum'
+  if (settings.serversMaySpeakEither) return 'portUnification'
+  return settings.quorumTls?.clientAuth === 'need' ? undefined : 'ssl.quorum.clientAuth'
+}
+
+/**
+ * Returns whether the server lines in zoo.cfg apply to this server. A standalone server may have any id, and ignores a
+ * server line with a different id.
+ */
+const isAmongServers = ({ ensemble: { members }, standalone }: Settings, id: ServerId): boolean =>
+  standalone ? members.some((member) => member.id === id) : members.length > 0
+
+/** Returns this server's id from `myid`. Without that file, a standalone server uses its server line's id, or 1. */
+const readSelf = (settings: Settings, { path, text }: MyId): Either<ConfigurationError, ServerId> => {
+  const standaloneId = settings.standalone ? (settings.ensemble.members[0]?.id ?? STANDALONE_ID) : undefined
+  const remedy = `write this server's id to the file, for example: echo 1 > ${path}`
+  if (text === undefined)
+    return standaloneId === undefined
+      ? left({
+          kind: 'Missing',
+          file: path,
+          line: 0,
+          key: 'myid',
+          reason: 'every ensemble member needs this file',
+          remedy,
+        })
+      : right(standaloneId)
+  const id = decodeMyId(text)
+  if (isRight(id)) return id
+  const reason = `${quote((text.split('\n', 1)[0] ?? '').trim())} is not a valid server id`
+  return left({ kind: 'Invalid', file: path, line: 1, key: 'myid', reason, remedy })
+}
+
+/** Returns the membership of a standalone server. Its quorum and election ports are never used. */
+const ensembleOfOne = (settings: Settings, id: ServerId): Settings['ensemble'] => ({
+  version: settings.ensemble.version,
+  members: [{ id, role: 'participant', host: '127.0.0.1', quorumPort: 0, electionPort: 0 }],
+  quorums: { kind: 'Majority', voters: [id] },
+})
+
+/** Returns an error if `clientPort` contradicts the server line. A wildcard `clientPortAddress` matches any host. */
+const clientConflict = (
+  { clientAddress: fromKey }: Settings,
+  { clientAddress: fromLine, id }: Member,
+  file: string,
+): ConfigurationError | undefined =>
+  fromKey === undefined ||
+  fromLine === undefined ||
+  (fromKey.port === fromLine.port && (isSameHost(fromKey.host, fromLine.host) || isWildcardHost(fromKey.host)))
+    ? undefined
+    : {
+        kind: 'Conflict',
+        file,
+        line: 0,
+        key: 'clientPort',
+        reason: `${showAddress(fromKey)} conflicts with ${showAddress(fromLine)} in server.${id}`,
+        remedy: 'remove clientPort, or use the same address in both lines',
+      }
+
+/**
+ * Returns an error if this server, as the first leader, would commit a wildcard host to its peers (RECFG-9). Its own
+ * line may have one if it needs a vote, because that vote carries its real address.
+ */
+const wildcardConflict = (settings: Settings, self: ServerId, file: string): ConfigurationError | undefined => {
+  const { members, quorums } = settings.ensemble
+  if (!settings.reconfigEnabled || settings.standalone || members.length === 1) return undefined
+  const needsVote = !isQuorum(quorums, (id) => id === self)
+  const member = members.find((each) => hasWildcardHost(each) && !(each.id === self && needsVote))
+  return (
+    member && {
+      kind: 'Conflict',
+      file,
+      line: 0,
+      key: `server.${member.id}`,
+      reason: 'reconfigEnabled=true would commit this wildcard host, which peers cannot dial',
+      remedy: "write that server's host name instead. To listen on all addresses, set quorumListenOnAllIPs=true",
+    }
+  )
+}
+
+const PLAINTEXT_KEY = 'plaintextBeyondLoopback'
+
+/** Returns the exposed plaintext ports grouped by purpose, such as `clients (0.0.0.0:2181)`. */
+export const plaintextPorts = (configuration: ResolvedSettings): readonly string[] =>
+  Object.entries({
+    clients: [configuration.clientAddress],
+    'other servers':
+      configuration.serversSpeakTls && !configuration.serversMaySpeakEither ? [] : peerListenAddresses(configuration),
+    'the admin server':
+      configuration.adminServer?.maySpeakPlaintext === true ? [configuration.adminServer.address] : [],
+    metrics: [configuration.metricsAddress],
+  }).flatMap(([purpose, addresses]) => {
+    const open = addresses.flatMap((address) =>
+      address === undefined || isLoopbackHost(address.host) ? [] : showAddress(address),
+    )
+    return open.length === 0 ? [] : `${purpose} (${open.join(', ')})`
+  })
+
+/** Returns the plaintext ports that `plaintextBeyondLoopback` does not allow. */
+const forbiddenPorts = (configuration: ResolvedSettings): readonly string[] => {
+  const allowed = configuration.plaintextBeyondLoopback
+  if (allowed === 'yes') return []
+  return plaintextPorts(allowed === 'metrics' ? { ...configuration, metricsAddress: undefined } : configuration)
+}
+
+/** Returns the listen addresses of the quorum port and the election port. A standalone server has neither. */
+export const peerListenAddresses = ({
+  ensemble,
+  quorumListenOnAllIPs,
+  self,
+  standalone,
+}: ResolvedSettings): readonly Address[] => {
+  const own = ensemble.members.find(({ id }) => id === self)
+  if (standalone || own === undefined) return []
+  // A server with several addresses uses the same port for all of them, so it listens on every interface.
+  const host = quorumListenOnAllIPs || own.otherAddresses !== undefined ? ANY_HOST : own.host
+  return [own.quorumPort, own.electionPort].map((port) => ({ host, port }))
+}
+
+/** Returns the error for ports that violate `plaintextBeyondLoopback`. */
+const plaintextError = (open: readonly string[], file: string): ConfigurationError => ({
+  kind: 'Conflict',
+  file,
+  line: 0,
+  key: PLAINTEXT_KEY,
+  reason: `plaintext is not allowed for ${open.join(', ')}`,
+  remedy: 'enable TLS, listen on 127.0.0.1, or set plaintextBeyondLoopback=yes (all ports) or =metrics (metrics only)',
+})

@@ -1,0 +1,56 @@
+/** TLS settings from zoo.cfg, for either client connections (`ssl.*`) or peer connections (`ssl.quorum.*`). */
+import type { Secret } from '../service/secret.js'
+
+export interface TlsSettings {
+  /** The prefix of these settings in zoo.cfg. */
+  readonly prefix: 'ssl.' | 'ssl.quorum.'
+  /** The local private key and its certificate. */
+  readonly keyStore: StoreFile | undefined
+  /** The certificates of trusted authorities or of individual peers. */
+  readonly trustStore: StoreFile | undefined
+  /** The enabled TLS versions. Never empty. */
+  readonly protocols: readonly TlsVersion[]
+  /** IANA names, in order of preference. */
+  readonly cipherSuites: readonly string[]
+  /** Whether incoming connections must present a certificate. */
+  readonly clientAuth: 'none' | 'want' | 'need'
+  /** Whether the remote server's certificate must match the dialled host. */
+  readonly verifiesHost: boolean
+  /** Whether a client's certificate must match its source address. */
+  readonly verifiesClientHost: boolean
+  /** Whether to check certificates against the revocation lists in the trust store. */
+  readonly usesRevocationLists: boolean
+  /** Whether to reload the stores when their files change. */
+  readonly isReloaded: boolean
+  /** The time within which an incoming connection must complete its handshake. */
+  readonly handshakeTimeoutMs: number
+}
+
+export type TlsVersion = 'TLSv1.2' | 'TLSv1.3'
+
+export interface StoreFile {
+  readonly path: string
+  readonly password: Secret | undefined
+  /** A file that contains the password. Overrides `password`. */
+  readonly passwordPath: string | undefined
+}
+
+/** Keys and certificates in PEM, and the protocol options. The field names are those of Node's `createSecureContext`. */
+export interface TlsCredentials {
+  readonly key?: string
+  readonly cert?: string
+  readonly ca?: string[]
+  readonly crl?: string[]
+  readonly minVersion?: TlsVersion
+  readonly maxVersion?: TlsVersion
+  readonly ciphers?: string
+  readonly honorCipherOrder?: boolean
+  readonly secureOptions?: number
+}
+
+/** The loaded content of a key store and a trust store. */
+export interface KeyFiles {
+  readonly credentials: TlsCredentials
+  /** A summary of the files' metadata, which changes when any file changes. */
+  readonly fingerprint: string
+}

@@ -1,0 +1,88 @@
+// Tests the Prometheus text output. test/interop/metrics.test.ts checks that promtool and Prometheus accept it.
+import { describe, expect, it } from 'vitest'
+import { FAMILIES, metricsText } from '../../src/admin/prometheus.js'
+import type { ScrapeData } from '../../src/admin/prometheus.js'
+import { Histogram } from '../../src/admin/meter.js'
+import { meterOf, view } from './view.js'
+
+const delays = new Histogram([10, 100])
+for (const ms of [1, 20, 300]) delays.add(ms)
+
+const scraped: ScrapeData = {
+  view: { ...view, statistics: { ...view.statistics, operations: new Map([['GETD', delays]]) } },
+  pauses: { loopDelays: delays, collections: new Histogram([10, 100]) },
+  process: {
+    residentBytes: 4,
+    heapUsedBytes: 1,
+    heapLimitBytes: 2,
+    treeLimitBytes: 1,
+    cpuSeconds: 1.5,
+    startedAtMs: 2500,
+  },
+}
+
+const linesOf = (name: string, of = scraped): readonly string[] =>
+  metricsText(of)
+    .split('\n')
+    .filter((line) => new RegExp(`^(?:# TYPE )?${name}(?:_bucket|_sum|_count)?[ {]`).test(line))
+
+describe('metrics', () => {
+  it('have the same names and types as in Apache ZooKeeper', () => {
+    expect(linesOf('znode_count')).toEqual(['# TYPE znode_count gauge', 'znode_count 16'])
+    expect(linesOf('commit_count')).toEqual(['# TYPE commit_count counter', 'commit_count 2'])
+    expect(linesOf('readlatency')).toEqual([
+      ...['# TYPE readlatency summary', 'readlatency{quantile="0.5"} 50', 'readlatency{quantile="0.9"} 90'],
+      ...['readlatency{quantile="0.99"} 99', 'readlatency_sum 5050', 'readlatency_count 100'],
+    ])
+    expect(linesOf('fsynctime').slice(1)).toEqual(['fsynctime_sum 3.6', 'fsynctime_count 3'])
+  })
+
+  it('report the process start and certificate expiry as Unix time', () => {
+    expect(linesOf('process_start_time_seconds')[1]).toBe('process_start_time_seconds 2.5')
+    expect(linesOf('zab_certificate_expiry_timestamp_seconds')[1]).toContain(
+      '{store="ssl.keyStore",subject="CN=one",serial="02"} 9',
+    )
+  })
+
+  it('use cumulative histogram buckets in seconds', () => {
+    expect(linesOf('zab_request_seconds').slice(1)).toEqual([
+      ...[
+        'zab_request_seconds_bucket{operation="GETD",le="0.01"} 1',
+        'zab_request_seconds_bucket{operation="GETD",le="0.1"} 2',
+      ],
+      ...[
+        'zab_request_seconds_bucket{operation="GETD",le="+Inf"} 3',
+        'zab_request_seconds_sum{operation="GETD"} 0.321',
+      ],
+      'zab_request_seconds_count{operation="GETD"} 3',
+    ])
+  })
+
+  it('report server identity, readiness, follower lag and queue sizes', () => {
+    expect(linesOf('zab_server_info')[1]).toMatch(/^zab_server_info\{server="1",state="leader",version="3[^"]*"\} 1$/)
+    expect(linesOf('zab_ready').slice(1)).toEqual(
+      ['serving', 'synced', 'quorum', 'data', 'disk'].map((check) => `zab_ready{check="${check}"} 1`),
+    )
+    expect(linesOf('zab_lag_transactions').slice(1)).toEqual(['zab_lag_transactions{server="2"} 2'])
+    expect(
+      linesOf('zab_queue_bytes')
+        .slice(1)
+        .map((line) => line.split(' ')[1]),
+    ).toEqual(['7', '900', '128', '0'])
+  })
+
+  it('are omitted if they do not apply, and are NaN for quantiles without samples', () => {
+    const alone = { ...scraped, view: { ...view, standalone: true } }
+    expect([linesOf('quorum_size', alone), linesOf('learners', alone)]).toEqual([[], []])
+    const silent = { ...scraped, view: { ...view, statistics: { ...view.statistics, readLatency: meterOf() } } }
+    expect(linesOf('readlatency', silent)[1]).toBe('readlatency{quantile="0.5"} NaN')
+  })
+
+  it('have numeric values and unique names', () => {
+    const values = metricsText(scraped)
+      .split('\n')
+      .filter((line) => line !== '' && !line.startsWith('#'))
+    for (const line of values) expect(line).toMatch(/^[a-z_0-9]+(?:\{[^}]*\})? (?:-?\d+(?:\.\d+)?(?:e-?\d+)?|NaN)$/)
+    expect(new Set(FAMILIES.map(({ name }) => name)).size).toBe(FAMILIES.length)
+  })
+})

@@ -1,0 +1,79 @@
+// Tests the HTML of the status page. test/browser/status-page.test.ts checks its appearance.
+import { describe, expect, it } from 'vitest'
+import { readinessOf } from '../../src/admin/ensemble.js'
+import { ratesBetween } from '../../src/admin/recent-rates.js'
+import { sparklineOf } from '../../src/admin/sparkline.js'
+import { statusPage } from '../../src/admin/status-page.js'
+import type { AdminView } from '../../src/admin/view.js'
+import { view } from './view.js'
+
+const show = (seen: AdminView): string =>
+  statusPage(seen, [{ requests: 12.34, transactions: 0, latencyMs: undefined }], '/commands')
+
+describe('the status page', () => {
+  it('shows the server state, rates, members and recent elections', () => {
+    const page = show(view)
+    for (const part of ['>leader<', '<p class="good">', '5:29', '<b>12.3 ', 'zoo2:2888', '30 s', '300 ms'])
+      expect(page).toContain(part)
+    expect(page).toMatch(/<h1>[^<]*\b1\b/)
+    expect(page).toMatch(
+      /<td>2<\/td><td>zoo2:2888<\/td><td>[^<]+<\/td><td><span class="good">following<\/span><\/td><td>2<\/td>/,
+    )
+    expect(page).toMatch(/<td>zoo3:2888<\/td><td>[^<]+<\/td><td><span class="bad">/)
+    const roleOf = (id: number) => new RegExp(`<td>zoo${id}:2888</td><td>([^<]+)`).exec(page)?.[1]
+    expect([1, 2, 3, 4].filter((id) => roleOf(id) === roleOf(1))).toEqual([1, 2, 3])
+  })
+
+  it('shows why a server is not ready', () => {
+    const unready: AdminView = { ...view, metrics: { ...view.metrics, mode: 'not serving', epoch: undefined } }
+    const { why } = readinessOf(unready)[0] ?? expect.unreachable()
+    expect(show(unready)).toContain('<p class="bad">')
+    expect(show(unready)).toContain(`<ul><li>serving: ${why}</li></ul>`)
+  })
+
+  it('escapes markup in untrusted text', () => {
+    const [first, ...rest] = view.own.configuration.members
+    if (first === undefined) throw new Error('no members')
+    const members = [{ ...first, host: '<img src=x>"&\u202e' }, ...rest]
+    const page = show({ ...view, own: { ...view.own, configuration: { ...view.own.configuration, members } } })
+    expect(page).toContain('&#60;img src=x&#62;&#34;&#38;\\u202e:2888')
+    expect(page).not.toContain('<img')
+  })
+
+  it('omits the member table on a standalone server', () => {
+    expect(show({ ...view, standalone: true })).not.toContain(':2888')
+  })
+})
+
+describe('rates', () => {
+  const before = { atMs: 1000, requests: 100, transactions: 10, latencyMs: 50, timed: 10 }
+
+  it('are computed from the difference between two samples', () => {
+    const after = { atMs: 6000, requests: 150, transactions: 20, latencyMs: 70, timed: 20 }
+    expect(ratesBetween(before, after)).toEqual({ requests: 10, transactions: 2, latencyMs: 2 })
+  })
+
+  it('are undefined after a counter reset, and latency is undefined if no request was measured', () => {
+    const afterReset = { atMs: 6000, requests: 3, transactions: 20, latencyMs: 1, timed: 1 }
+    expect(ratesBetween(before, afterReset)).toEqual({ requests: undefined, transactions: 2, latencyMs: undefined })
+    expect(ratesBetween(before, { ...before, atMs: 6000 })).toEqual({
+      requests: 0,
+      transactions: 0,
+      latencyMs: undefined,
+    })
+  })
+})
+
+describe('a sparkline', () => {
+  it('is right-aligned, scales to the maximum, and leaves gaps for missing values', () => {
+    const sparkline = sparklineOf([1, 2, undefined, 4], 5, 'Requests')
+    expect(sparkline).toContain('<polyline points="60,41 120,28"/>')
+    expect(sparkline).toContain('<polyline points="240,2"/>')
+    expect(sparkline).toContain('<title>Requests</title>')
+  })
+
+  it('is empty without values and flat if all values are zero', () => {
+    expect(sparklineOf([], 5, 'x')).not.toContain('polyline')
+    expect(sparklineOf([0, 0], 2, 'x')).toContain('points="0,54 240,54"')
+  })
+})

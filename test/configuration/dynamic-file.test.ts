@@ -1,0 +1,157 @@
+/** Tests that `dynamicConfigFile` is read and written as in Apache ZooKeeper, and is picked up after a restart. */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import path from 'node:path'
+import { beforeEach, describe, expect, it } from 'vitest'
+import { zxid } from '../../src/core/zxid.js'
+import type { Configuration } from '../../src/core/configuration.js'
+import { configurationFrom } from '../../src/service/configuration/text.js'
+import { versionOfName } from '../../src/configuration/dynamic-file.js'
+import { makeDynamicFileWriter } from '../../src/shell/configuration/dynamic-file-writer.js'
+import { readStartConfiguration } from '../../src/shell/configuration/read.js'
+import { parse } from '../../src/configuration/zoo-cfg.js'
+import { nodeFileSystem } from '../../src/shell/storage/file-system.js'
+import { temporaryDirectory } from '../support/ensemble.js'
+import { errorsIn, problem } from './problems.js'
+
+const DYNAMIC = '/c/zoo.cfg.dynamic.100000003'
+const STATIC = ['dataDir=/d', 'initLimit=3', 'syncLimit=3', `dynamicConfigFile=${DYNAMIC}`].join('\n')
+const SERVERS = 'server.1=a:1:2;2181\nserver.2=b:1:2:observer\nserver.3=c:1:2\n'
+
+const read = (zooCfg: string, text: string) => parse(zooCfg, 'zoo.cfg', { path: DYNAMIC, text })
+
+const errors = (zooCfg: string, text: string) => errorsIn(read(zooCfg, text))
+
+describe('the dynamic file', () => {
+  it('provides the members, and its name provides the configuration version', () => {
+    expect(read(STATIC, SERVERS)).toMatchObject({
+      right: { settings: { ensemble: { version: zxid(1, 3), members: [{ id: 1 }, { id: 2 }, { id: 3 }] } } },
+    })
+  })
+
+  it.each([
+    ['zoo.cfg.dynamic.100000003', zxid(1, 3)],
+    ['zoo.cfg.dynamic', zxid(0, 0)],
+    ['zoo.cfg.dynamic.next', zxid(0, 0)],
+    ['dyn', zxid(0, 0)],
+    ['a.b/dyn', zxid(0, 0)],
+    ['x.', zxid(0, 0)],
+    ['x.11111111111111111', zxid(0, 0)],
+  ])('%s has the version %j', (name, version) => {
+    expect(versionOfName(name)).toEqual(version)
+  })
+
+  it.each(['', '# nothing yet\n'])('is rejected if it lists no servers: %j', (text) => {
+    expect(errors(STATIC, text)).toEqual([problem(`Missing ${DYNAMIC}:0 server.1`)])
+  })
+
+  it('must contain all server lines and nothing else, as in Apache ZooKeeper', () => {
+    expect(errors(`${STATIC}\nserver.1=a:1:2`, SERVERS)).toEqual([problem('Conflict zoo.cfg:5 server.1', DYNAMIC)])
+    expect(errors(STATIC, `${SERVERS}version=5`)).toEqual([problem(`Conflict ${DYNAMIC}:4 version`, 'version')])
+    expect(errors(STATIC, `${SERVERS}clientPort=5`)).toEqual([problem(`Conflict ${DYNAMIC}:4 clientPort`, 'zoo.cfg')])
+    expect(errors(STATIC, 'server.1=a')).toEqual([problem(`Invalid ${DYNAMIC}:1 server.1`, '"a"')])
+    expect(errors(`${STATIC}\ntls=true`, SERVERS)).toEqual([problem('Unsupported zoo.cfg:5 tls')])
+  })
+})
+
+describe('dynamic configuration on disk', () => {
+  let directory = ''
+  beforeEach(() => {
+    directory = temporaryDirectory()
+    writeFileSync(path.join(directory, 'myid'), '1')
+  })
+
+  const zooCfg = (...lines: readonly string[]): string => {
+    const file = path.join(directory, 'zoo.cfg')
+    const text = ['# a comment', `dataDir=${directory}`, 'initLimit=3', 'syncLimit=3', 'a\\=b=c:d', ...lines].join('\n')
+    writeFileSync(file, text)
+    return file
+  }
+
+  const parseConfiguration = (text: string): Configuration => {
+    const configuration = configurationFrom(text)
+    if (configuration === undefined) throw new Error(text)
+    return configuration
+  }
+
+  const startOf = (self: number, servers = SERVERS) => ({ self, ensemble: parseConfiguration(servers) })
+
+  it('rejects a dynamicConfigFile that is missing or has an empty path', async () => {
+    const missing = path.join(directory, 'none')
+    expect(await readStartConfiguration(zooCfg(`dynamicConfigFile=${missing}`))).toMatchObject({
+      left: [{ kind: 'Unreadable', file: missing }],
+    })
+    expect(await readStartConfiguration(zooCfg('dynamicConfigFile='))).toMatchObject({
+      left: [{ key: 'a=b' }, { key: 'dynamicConfigFile' }],
+    })
+  })
+
+  it('the dynamic file is rewritten after a commit and loaded on the next start', async () => {
+    const first = path.join(directory, 'servers')
+    writeFileSync(first, SERVERS.replace(';2181', ''))
+    const file = zooCfg(`dynamicConfigFile=${first}`, 'clientPort=2181')
+    const before = await readStartConfiguration(file)
+    expect(before).toMatchObject({ right: { configuration: { self: 1, zooCfgToRewrite: file } } })
+
+    const agreed = parseConfiguration(`${SERVERS}server.4=d:1:2;2181\nversion=200000007`)
+    const writer = makeDynamicFileWriter(file, startOf(1), nodeFileSystem, { warn: (text) => expect.unreachable(text) })
+    writer.enqueue(parseConfiguration(`${SERVERS}version=200000005`))
+    writer.enqueue(agreed)
+    await writer.flush()
+
+    const name = 'zoo.cfg.dynamic.200000007'
+    expect(readFileSync(path.join(directory, name), 'utf8')).toBe(
+      [
+        'server.1=a:1:2:participant;0.0.0.0:2181',
+        'server.2=b:1:2:observer',
+        'server.3=c:1:2:participant',
+        'server.4=d:1:2:participant;0.0.0.0:2181',
+        '',
+      ].join('\n'),
+    )
+    expect(readFileSync(file, 'utf8')).toBe(
+      [
+        `dataDir=${directory}`,
+        'initLimit=3',
+        'syncLimit=3',
+        'a\\=b=c:d',
+        `dynamicConfigFile=${path.join(directory, name)}`,
+        '',
+      ].join('\n'),
+    )
+    expect(await readStartConfiguration(file)).toMatchObject({
+      right: { configuration: { ensemble: agreed, clientAddress: { port: 2181 } } },
+    })
+    expect(readdirSync(directory).filter((entry) => entry.endsWith('.tmp'))).toEqual([])
+  })
+
+  it('the dynamic file is left unchanged when this server is removed from the ensemble', async () => {
+    const file = zooCfg('dynamicConfigFile=x')
+    const writer = makeDynamicFileWriter(file, startOf(9), nodeFileSystem, { warn: (text) => expect.unreachable(text) })
+    writer.enqueue(parseConfiguration(`${SERVERS}version=1`))
+    await writer.flush()
+    expect(readdirSync(directory)).toEqual(['myid', 'zoo.cfg'])
+  })
+
+  it('keeps a server with a wildcard host listening on all addresses, and never writes that host', async () => {
+    const file = zooCfg('dynamicConfigFile=x', 'quorumListenOnAllIPs=false')
+    const start = startOf(1, SERVERS.replace('=a:', '=0.0.0.0:'))
+    const writer = makeDynamicFileWriter(file, start, nodeFileSystem, { warn: (text) => expect.unreachable(text) })
+    const agreed = parseConfiguration(`${SERVERS}version=1`)
+    writer.enqueue(agreed)
+    writer.enqueue(parseConfiguration(`${SERVERS.replace('=c:', '=0.0.0.0:')}version=2`))
+    await writer.flush()
+    expect(await readStartConfiguration(file)).toMatchObject({
+      right: { configuration: { ensemble: agreed, quorumListenOnAllIPs: true } },
+    })
+  })
+
+  it('warns only once when writes to the dynamic file fail', async () => {
+    const events: string[] = []
+    const writer = makeDynamicFileWriter(path.join(directory, 'none', 'zoo.cfg'), startOf(1), nodeFileSystem, {
+      warn: (_, event) => void events.push(event),
+    })
+    for (const version of [1, 2]) writer.enqueue(parseConfiguration(`${SERVERS}version=${version}`))
+    await writer.flush()
+    expect(events).toEqual(['configuration.unwritten'])
+  })
+})

@@ -1,0 +1,107 @@
+/**
+ * Tests that the environment variables of the official ZooKeeper Docker image produce the same zoo.cfg here. Errors
+ * must name the variable.
+ */
+import { describe, expect, it } from 'vitest'
+import { showError } from '../../src/service/configuration/error.js'
+import type { Variables } from '../../src/configuration/image-variables.js'
+import { parse } from '../../src/configuration/zoo-cfg.js'
+import { myIdOf, imageDirectoriesOf, zooCfgOf } from '../../src/configuration/image-variables.js'
+import { errorsIn, problem } from './problems.js'
+
+const THREE = 'server.1=a:2888:3888;2181 server.2=b:2888:3888;2181\n server.3=c:2888:3888;2181'
+
+const linesOf = (variables: Variables): readonly string[] => {
+  const text = zooCfgOf(variables)
+  return text._tag === 'Left' ? text.left.map(showError) : text.right.trimEnd().split('\n')
+}
+
+describe('zoo.cfg', () => {
+  it('defaults to one server with the settings of the official image, but a shorter failover', () => {
+    expect(linesOf({})).toEqual([
+      'dataDir=/data',
+      'dataLogDir=/datalog',
+      'autopurge.snapRetainCount=3',
+      'autopurge.purgeInterval=0',
+      'maxClientCnxns=60',
+      'standaloneEnabled=true',
+      'admin.enableServer=true',
+      'tickTime=500',
+      'initLimit=40',
+      'syncLimit=3',
+      'leaderSyncLimit=10',
+      'minSessionTimeout=4000',
+      'maxSessionTimeout=40000',
+      'server.1=localhost:2888:3888;2181',
+    ])
+  })
+
+  it('applies the variables and appends ZOO_CFG_EXTRA after the server lines', () => {
+    const lines = linesOf({
+      ZOO_SERVERS: THREE,
+      ZOO_TICK_TIME: '500',
+      ZOO_DATA_LOG_DIR: '/data',
+      ZOO_4LW_COMMANDS_WHITELIST: 'srvr, mntr',
+      ZOO_CFG_EXTRA: 'quorumListenOnAllIPs=true  snapCount=5000',
+      ZOO_INIT_LIMIT: '',
+    })
+    for (const line of ['tickTime=500', 'initLimit=5', '4lw.commands.whitelist=srvr, mntr', 'dataLogDir=/data'])
+      expect(lines).toContain(line)
+    expect(lines.slice(-5)).toEqual([...THREE.split(/\s+/), 'quorumListenOnAllIPs=true', 'snapCount=5000'])
+  })
+
+  it.each<[Variables, object]>([
+    [{ ZOO_TICK_TIME: '3000' }, { tickTimeMs: 3000, initLimit: 5, syncLimit: 2, maxSessionTimeoutMs: 60_000 }],
+    [{ ZOO_INIT_LIMIT: '10' }, { tickTimeMs: 2000, initLimit: 10, syncLimit: 2 }],
+    [{ ZOO_CFG_EXTRA: 'syncLimit=5' }, { tickTimeMs: 2000, initLimit: 5, syncLimit: 5 }],
+    [{ ZOO_CFG_EXTRA: 'maxSessionTimeout=90000' }, { tickTimeMs: 500, syncLimit: 3, maxSessionTimeoutMs: 90_000 }],
+  ])('uses the ticks of the official image only if a variable sets ticks: %j', (variables, settings) => {
+    expect(parse(linesOf(variables).join('\n'), 'zoo.cfg')).toMatchObject({ right: { settings } })
+  })
+
+  it('does not let a value inject another line', () => {
+    const value = '500\nskipACL=yes'
+    expect(errorsIn(zooCfgOf({ ZOO_TICK_TIME: value }))[0]).toEqual(problem('Invalid ZOO_TICK_TIME:0 tickTime', value))
+  })
+
+  it.each<[Variables, unknown]>([
+    [{ ZOO_TICK_TIME: 'fast' }, problem('Invalid ZOO_TICK_TIME:0 tickTime', 'fast')],
+    [{ ZOO_SERVERS: 'server.1=a:1:2 server.2=b' }, problem('Invalid ZOO_SERVERS:0 server.2', 'b')],
+    [{ ZOO_CFG_EXTRA: 'syncLimit=many' }, problem('Invalid ZOO_CFG_EXTRA:0 syncLimit', 'many')],
+    [{ ZOO_CFG_EXTRA: 'snapCount' }, problem('Malformed ZOO_CFG_EXTRA:0 ZOO_CFG_EXTRA')],
+    [{ ZOO_SERVERS: THREE, ZOO_MY_ID: '4' }, problem('Conflict ZOO_MY_ID:0 myid', 'ZOO_SERVERS', 'server.4', 1, 2, 3)],
+    [{ ZOO_SERVERS: 'server.1=a:1:2', ZOO_MY_ID: '2' }, problem('Conflict ZOO_MY_ID:0 myid', 'server.2')],
+    [{ ZOO_SERVERS: THREE, ZOO_MY_ID: 'one' }, problem('Invalid ZOO_MY_ID:0 myid', 'one')],
+  ])('rejects %j', (variables, expected) => {
+    expect(errorsIn(zooCfgOf(variables))).toEqual([expected])
+  })
+})
+
+it('does not leak any part of a password that contains a space', () => {
+  for (const password of ['sesame1 sesame2', 'sesame1 sesame2=sesame3 sesame4', 'sesame1 sesame2= tickTime=many']) {
+    const result = zooCfgOf({ ZOO_CFG_EXTRA: `snapCount=5000 ssl.keyStore.password=${password}` })
+    expect(errorsIn(result)).toEqual([problem('Malformed ZOO_CFG_EXTRA:0 ssl.keyStore.password')])
+    expect(JSON.stringify(result)).not.toContain('sesame')
+  }
+})
+
+describe('myid', () => {
+  const POD = { KUBERNETES_SERVICE_HOST: '10.0.0.1' }
+
+  it.each<[Variables, string]>([
+    [{}, '1'],
+    [{ ZOO_MY_ID: '3', HOSTNAME: 'zab-0', ...POD }, '3'],
+    [{ HOSTNAME: 'zab-0', ...POD }, '1'],
+    [{ HOSTNAME: 'my-zab-12', ...POD }, '13'],
+    // Numeric host name suffixes are ignored in a Deployment and outside Kubernetes.
+    [{ HOSTNAME: 'zab-6d4cf56db6-24789', ...POD }, '1'],
+    [{ HOSTNAME: 'zab-2' }, '1'],
+  ])('for %j is %s', (variables, id) => {
+    expect(myIdOf(variables)).toBe(id)
+  })
+})
+
+it('uses the directories of the official image unless they are overridden', () => {
+  expect(imageDirectoriesOf({})).toEqual({ configuration: '/conf', data: '/data' })
+  expect(imageDirectoriesOf({ ZOO_CONF_DIR: '/c', ZOO_DATA_DIR: '/d' })).toEqual({ configuration: '/c', data: '/d' })
+})
