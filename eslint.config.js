@@ -6,7 +6,9 @@ import regexp from 'eslint-plugin-regexp'
 import tseslint from 'typescript-eslint'
 
 /** Pure code uses no I/O, clock, randomness or Node.js API. */
-const PURE = ['core', 'service', 'server', 'wire', 'client'].map((name) => `src/${name}/**/*.ts`)
+const PURE = ['core', 'service', 'server', 'wire', 'client', 'configuration', 'admin'].map(
+  (name) => `src/${name}/**/*.ts`,
+)
 const PURE_ALL = [...PURE, 'spec/**/*.ts', 'model/**/*.ts']
 
 /**

@@ -23,7 +23,7 @@ const RUNNERS = '^oracle/runners/'
 /** The parts of `zab/testing` that use sockets and replace Node's timers. */
 const TESTING_EDGE = '^model/testing/(bridge|simulated-time)\\.ts$'
 
-const PURE = '^(src/(core|service|server|wire|client)|spec|model|oracle)/'
+const PURE = '^(src/(core|service|server|wire|client|configuration|admin)|spec|model|oracle)/'
 
 /** Packages that pure code may import. They do no I/O, and they also run in a browser. */
 const PURE_PACKAGES = [
@@ -36,6 +36,7 @@ const PURE_PACKAGES = [
   'fp-ts',
   'io-ts',
   'ipaddr.js',
+  'leven',
   'sorted-btree',
   'tinyqueue',
 ].map((name) => `node_modules/${name}/`)
@@ -47,7 +48,6 @@ const SHELL_PACKAGES = [
   'commander',
   'fast-check',
   'hysnappy',
-  'leven',
   'pino',
   'pkijs',
   'reflect-metadata',
@@ -74,6 +74,18 @@ module.exports = {
       '^src/client/',
       ['^src/(core|service|wire)/'],
       'src/client may import src/core, src/service and src/wire only.',
+    ),
+    only(
+      'configuration-on-wire',
+      '^src/configuration/',
+      ['^src/(core|service|server|wire)/'],
+      'src/configuration may import src/core, src/service, src/server and src/wire only.',
+    ),
+    only(
+      'admin-on-configuration',
+      '^src/admin/',
+      ['^src/(core|service|server|wire|configuration)/'],
+      'src/admin may import src/core, src/service, src/server, src/wire and src/configuration only.',
     ),
     only('src-imports-src', '^src/', ['^src/'], 'src is the deployed code and may not import other top-level folders.'),
     {
