@@ -50,6 +50,17 @@ const CLOCKS = [
 ]
 const RANDOM = 'Pure code must derive randomness from a seed argument.'
 
+const HOST = 'Only src/shell/node may reach the operating system. Use the Host.'
+
+/** A lazy import completes in real time, and several servers may share the modules of one process. */
+const UNSIMULATED = [
+  { selector: 'ImportExpression', message: HOST },
+  {
+    selector: ":matches(Program, ExportNamedDeclaration) > VariableDeclaration[kind='let']",
+    message: 'Several servers may run in one process. Keep mutable state in an object.',
+  },
+]
+
 /** The regexp rules can analyse only literal patterns. */
 const DYNAMIC_PATTERN = {
   selector: ":matches(NewExpression, CallExpression)[callee.name='RegExp']:not([arguments.0.type='Literal'])",
@@ -151,8 +162,8 @@ export default tseslint.config(
   { files: ['oracle/**/*.ts'], rules: { 'no-restricted-syntax': ['error', RECURSIVE] } },
   {
     files: PURE_ALL,
-    // These parts of `zab/testing` use sockets and replace Node's timers.
-    ignores: ['model/testing/bridge.ts', 'model/testing/simulated-time.ts'],
+    // These parts of `zab/testing` use sockets and replace Node's timers. The simulated host uses timers and streams.
+    ignores: ['model/testing/bridge.ts', 'model/testing/simulated-time.ts', 'model/host/**'],
     rules: {
       'no-restricted-imports': ['error', { patterns: [FP_TS, NODE] }],
       'no-restricted-globals': ['error', ...GLOBALS],
@@ -167,6 +178,7 @@ export default tseslint.config(
   {
     // spec/ is exempt because it applies its dynamic patterns only to this project's sources.
     files: [...PURE, 'model/**/*.ts'],
+    ignores: ['model/host/**'],
     rules: { 'no-restricted-syntax': ['error', ...CLOCKS, DYNAMIC_PATTERN] },
   },
   {
@@ -221,6 +233,19 @@ export default tseslint.config(
   {
     files: ['src/shell/**/*.ts'],
     rules: { 'no-restricted-syntax': ['error', DYNAMIC_PATTERN, SPREAD, RECURSIVE] },
+  },
+  {
+    // This code also runs on the simulated host, where a seed must determine the whole run.
+    files: ['src/shell/**/*.ts'],
+    ignores: ['src/shell/node/**'],
+    rules: {
+      'no-restricted-globals': [
+        'error',
+        ...['process', 'console', 'crypto', 'fetch', 'global', 'globalThis'].map((name) => ({ name, message: HOST })),
+      ],
+      'no-restricted-properties': ['error', { object: 'Math', property: 'random', message: HOST }],
+      'no-restricted-syntax': ['error', DYNAMIC_PATTERN, SPREAD, RECURSIVE, ...UNSIMULATED],
+    },
   },
   {
     // Tests inject faults and inspect untyped JSON.

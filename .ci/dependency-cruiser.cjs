@@ -23,6 +23,12 @@ const RUNNERS = '^oracle/runners/'
 /** The parts of `zab/testing` that use sockets and replace Node's timers. */
 const TESTING_EDGE = '^model/testing/(bridge|simulated-time)\\.ts$'
 
+/** The simulated host, which runs src/shell. */
+const SIMULATED_HOST = '^model/host/'
+
+/** The implementation of the host on Node. */
+const NODE_HOST = '^src/shell/node/'
+
 const PURE = '^(src/(core|service|server|wire|client|configuration|admin)|spec|model|oracle)/'
 
 /** Packages that pure code may import. They do no I/O, and they also run in a browser. */
@@ -98,14 +104,21 @@ module.exports = {
     only('spec-below-all', '^spec/', ['^src/'], 'spec may import only types from src.'),
     only(
       'model-on-pure-code',
-      '^model/(?!simulator/|checks/|testing/)',
+      '^model/(?!simulator/|checks/|testing/|schedules/|host/)',
       ['^model/', '^src/(core|service|server)/', '^spec/'],
-      'model may import src/core, src/service, src/server and spec. Only model/simulator, model/checks and model/testing may also import src/wire and src/client.',
+      'model may import src/core, src/service, src/server and spec. Only model/simulator, model/checks, model/testing and model/host may also import src/wire and src/client.',
     ),
+    only(
+      'schedules-on-pure-code',
+      '^model/schedules/',
+      ['^model/', '^src/(core|service|server|configuration)/', '^spec/'],
+      'model/schedules may import model, spec, src/core, src/service, src/server and src/configuration.',
+    ),
+    only('host-on-shell', SIMULATED_HOST, ['^model/', '^src/', '^spec/'], 'model/host may import model, spec and src.'),
     only(
       'simulator-on-pure-code',
       '^model/(simulator|checks|testing)/',
-      ['^model/', '^src/(core|service|server|wire|client)/', '^spec/'],
+      ['^model/', '^src/(core|service|server|wire|client|configuration)/', '^spec/'],
       'model/simulator, model/checks and model/testing may import model, spec and the pure modules of src.',
     ),
     {
@@ -143,9 +156,37 @@ module.exports = {
     {
       name: 'shell-is-the-edge',
       severity: 'error',
-      comment: 'src/shell has side effects. Only the top layer, oracle/runners and tests may import it.',
-      from: { pathNot: ['^src/shell/', TOP, RUNNERS] },
+      comment: 'src/shell has side effects. Only the top layer, oracle/runners, model/host and tests may import it.',
+      from: { pathNot: ['^src/shell/', TOP, RUNNERS, SIMULATED_HOST] },
       to: { path: '^src/shell/' },
+    },
+    {
+      name: 'node-host-is-injected',
+      severity: 'error',
+      comment: 'The shell must also run on the simulated host. Take a Host as an argument instead.',
+      from: { path: ['^src/shell/', SIMULATED_HOST], pathNot: NODE_HOST },
+      to: { path: NODE_HOST },
+    },
+    {
+      name: 'shell-without-the-system',
+      severity: 'error',
+      comment: 'Only src/shell/node may reach the operating system. Use the Host.',
+      from: { path: '^src/shell/', pathNot: NODE_HOST },
+      to: { dependencyTypes: ['core'], pathNot: '^(node:)?(events|path|stream)$' },
+    },
+    {
+      name: 'shell-with-pure-packages',
+      severity: 'error',
+      comment: 'Outside src/shell/node, the shell may import only the packages in PURE_PACKAGES.',
+      from: { path: '^src/shell/', pathNot: NODE_HOST },
+      to: { path: 'node_modules/', pathNot: PURE_PACKAGES },
+    },
+    {
+      name: 'simulated-host-without-the-system',
+      severity: 'error',
+      comment: 'model/host may import only node:path and node:stream. Its event loop is the exception.',
+      from: { path: SIMULATED_HOST, pathNot: '^model/host/event-loop\\.ts$' },
+      to: { dependencyTypes: ['core'], pathNot: '^(node:)?(path|stream)$' },
     },
     {
       name: 'cli-is-the-top',
@@ -164,8 +205,8 @@ module.exports = {
     {
       name: 'pure-code-without-node',
       severity: 'error',
-      comment: 'This folder is pure. Move code that needs a Node.js module to src/shell.',
-      from: { path: PURE, pathNot: [RUNNERS, TESTING_EDGE] },
+      comment: 'This folder is pure. Move code that needs a Node.js module to src/shell/node.',
+      from: { path: PURE, pathNot: [RUNNERS, TESTING_EDGE, SIMULATED_HOST] },
       to: { dependencyTypes: ['core'] },
     },
     {

@@ -71,7 +71,7 @@ const LOG_INCREMENTS = { min: 0, max: 1 << 20, why: 'the increment must be betwe
 /** The admin and metrics ports are unauthenticated, so they listen on loopback by default. */
 const LOOPBACK = '127.0.0.1'
 
-/** Maps Java's names of hash algorithms to the names in Node.js. */
+/** Maps Java's names of hash algorithms to one name per algorithm. */
 const DIGEST_ALGORITHMS = {
   sha1: 'sha1',
   'sha-1': 'sha1',
@@ -88,7 +88,7 @@ const DIGEST_ALGORITHMS = {
   'sha3-256': 'sha3-256',
   'sha3-384': 'sha3-384',
   'sha3-512': 'sha3-512',
-}
+} as const
 
 /** Defines the keys for the directories, the client port and the timeouts between servers. */
 const basicKeys = (key: Key) => ({
@@ -322,7 +322,7 @@ const accessKeys = (key: Key) => ({
   skipAcl: key('skipACL', changedOnlyBy('yes'), false, {
     description: 'Disable ACL checks.',
   }),
-  digestAlgorithm: key('DigestAuthenticationProvider.digestAlg', choice<string>(DIGEST_ALGORITHMS), 'sha1', {
+  digestAlgorithm: key('DigestAuthenticationProvider.digestAlg', choice(DIGEST_ALGORITHMS), 'sha1', {
     description: 'Hash algorithm for the `digest` authentication scheme.',
   }),
   superDigest: key('DigestAuthenticationProvider.superDigest', digestCredential, undefined, {

@@ -9,7 +9,7 @@ import { versionOfName } from '../../src/configuration/dynamic-file.js'
 import { makeDynamicFileWriter } from '../../src/shell/configuration/dynamic-file-writer.js'
 import { readStartConfiguration } from '../../src/shell/configuration/read.js'
 import { parse } from '../../src/configuration/zoo-cfg.js'
-import { nodeFileSystem } from '../../src/shell/storage/file-system.js'
+import { nodeHost } from '../../src/shell/node/host.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { errorsIn, problem } from './problems.js'
 
@@ -77,10 +77,10 @@ describe('dynamic configuration on disk', () => {
 
   it('rejects a dynamicConfigFile that is missing or has an empty path', async () => {
     const missing = path.join(directory, 'none')
-    expect(await readStartConfiguration(zooCfg(`dynamicConfigFile=${missing}`))).toMatchObject({
+    expect(await readStartConfiguration(nodeHost, zooCfg(`dynamicConfigFile=${missing}`))).toMatchObject({
       left: [{ kind: 'Unreadable', file: missing }],
     })
-    expect(await readStartConfiguration(zooCfg('dynamicConfigFile='))).toMatchObject({
+    expect(await readStartConfiguration(nodeHost, zooCfg('dynamicConfigFile='))).toMatchObject({
       left: [{ key: 'a=b' }, { key: 'dynamicConfigFile' }],
     })
   })
@@ -89,11 +89,11 @@ describe('dynamic configuration on disk', () => {
     const first = path.join(directory, 'servers')
     writeFileSync(first, SERVERS.replace(';2181', ''))
     const file = zooCfg(`dynamicConfigFile=${first}`, 'clientPort=2181')
-    const before = await readStartConfiguration(file)
+    const before = await readStartConfiguration(nodeHost, file)
     expect(before).toMatchObject({ right: { configuration: { self: 1, zooCfgToRewrite: file } } })
 
     const agreed = parseConfiguration(`${SERVERS}server.4=d:1:2;2181\nversion=200000007`)
-    const writer = makeDynamicFileWriter(file, startOf(1), nodeFileSystem, { warn: (text) => expect.unreachable(text) })
+    const writer = makeDynamicFileWriter(file, startOf(1), nodeHost.files, { warn: (text) => expect.unreachable(text) })
     writer.enqueue(parseConfiguration(`${SERVERS}version=200000005`))
     writer.enqueue(agreed)
     await writer.flush()
@@ -118,7 +118,7 @@ describe('dynamic configuration on disk', () => {
         '',
       ].join('\n'),
     )
-    expect(await readStartConfiguration(file)).toMatchObject({
+    expect(await readStartConfiguration(nodeHost, file)).toMatchObject({
       right: { configuration: { ensemble: agreed, clientAddress: { port: 2181 } } },
     })
     expect(readdirSync(directory).filter((entry) => entry.endsWith('.tmp'))).toEqual([])
@@ -126,7 +126,7 @@ describe('dynamic configuration on disk', () => {
 
   it('the dynamic file is left unchanged when this server is removed from the ensemble', async () => {
     const file = zooCfg('dynamicConfigFile=x')
-    const writer = makeDynamicFileWriter(file, startOf(9), nodeFileSystem, { warn: (text) => expect.unreachable(text) })
+    const writer = makeDynamicFileWriter(file, startOf(9), nodeHost.files, { warn: (text) => expect.unreachable(text) })
     writer.enqueue(parseConfiguration(`${SERVERS}version=1`))
     await writer.flush()
     expect(readdirSync(directory)).toEqual(['myid', 'zoo.cfg'])
@@ -135,19 +135,19 @@ describe('dynamic configuration on disk', () => {
   it('keeps a server with a wildcard host listening on all addresses, and never writes that host', async () => {
     const file = zooCfg('dynamicConfigFile=x', 'quorumListenOnAllIPs=false')
     const start = startOf(1, SERVERS.replace('=a:', '=0.0.0.0:'))
-    const writer = makeDynamicFileWriter(file, start, nodeFileSystem, { warn: (text) => expect.unreachable(text) })
+    const writer = makeDynamicFileWriter(file, start, nodeHost.files, { warn: (text) => expect.unreachable(text) })
     const agreed = parseConfiguration(`${SERVERS}version=1`)
     writer.enqueue(agreed)
     writer.enqueue(parseConfiguration(`${SERVERS.replace('=c:', '=0.0.0.0:')}version=2`))
     await writer.flush()
-    expect(await readStartConfiguration(file)).toMatchObject({
+    expect(await readStartConfiguration(nodeHost, file)).toMatchObject({
       right: { configuration: { ensemble: agreed, quorumListenOnAllIPs: true } },
     })
   })
 
   it('warns only once when writes to the dynamic file fail', async () => {
     const events: string[] = []
-    const writer = makeDynamicFileWriter(path.join(directory, 'none', 'zoo.cfg'), startOf(1), nodeFileSystem, {
+    const writer = makeDynamicFileWriter(path.join(directory, 'none', 'zoo.cfg'), startOf(1), nodeHost.files, {
       warn: (_, event) => void events.push(event),
     })
     for (const version of [1, 2]) writer.enqueue(parseConfiguration(`${SERVERS}version=${version}`))

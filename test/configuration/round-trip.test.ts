@@ -9,6 +9,7 @@ import { PROMETHEUS } from '../../src/configuration/keys.js'
 import { readStartConfiguration } from '../../src/shell/configuration/read.js'
 import { parse } from '../../src/configuration/zoo-cfg.js'
 import { cipherSuites } from '../../src/configuration/cipher-suites.js'
+import { nodeHost } from '../../src/shell/node/host.js'
 import { ensemble } from '../service/configuration/arbitraries.js'
 
 const settingsOf = (text: string) => {
@@ -80,7 +81,7 @@ describe('the zoo.cfg parser', () => {
 
 describe('readStartConfiguration', () => {
   it('reports which file is missing', async () => {
-    expect(await readStartConfiguration('/nowhere/zoo.cfg')).toMatchObject({
+    expect(await readStartConfiguration(nodeHost, '/nowhere/zoo.cfg')).toMatchObject({
       left: [{ kind: 'Unreadable', file: '/nowhere/zoo.cfg' }],
     })
   })

@@ -5,11 +5,12 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import * as E from 'fp-ts/lib/Either.js'
 import { beforeEach, describe, expect, it } from 'vitest'
+import { nodeHost } from '../../src/shell/node/host.js'
+import { nodeFileSystem } from '../../src/shell/node/storage/file-system.js'
 import type { Log } from '../../src/shell/runtime/log.js'
 import { exitCode } from '../../src/configuration/limits.js'
 import { startServer, type RunningServer } from '../../src/shell/server/running-server.js'
 import { writeEpochs } from '../../src/shell/storage/epoch-files.js'
-import { nodeFileSystem } from '../../src/shell/storage/file-system.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import { zxid } from '../../src/core/zxid.js'
 import { entry, open } from '../shell/storage/support/harness.js'
@@ -81,7 +82,11 @@ const start = async (): Promise<{
   const configuration = configurationIn(directory)
   const [quorumPort = 0, electionPort = 0] = ports
   const members = configuration.ensemble.members.map((member) => ({ ...member, quorumPort, electionPort }))
-  const started = await startServer({ ...configuration, ensemble: { ...configuration.ensemble, members } }, log)
+  const started = await startServer(
+    nodeHost,
+    { ...configuration, ensemble: { ...configuration.ensemble, members } },
+    log,
+  )
   if (E.isLeft(started)) throw new Error(`exit code ${started.left}: ${lines.waiting.join('; ')}`)
   return { server: started.right, lines }
 }

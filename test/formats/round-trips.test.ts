@@ -24,6 +24,7 @@ import { fromBytes, parseDirectives, quote, renderDirectives } from '../../src/s
 import { parseQuota, showQuota } from '../../src/shell/client/quota.js'
 import { dynamicFileName, versionOfName } from '../../src/configuration/dynamic-file.js'
 import { parseAddress } from '../../src/shell/network/address.js'
+import { nodeHost } from '../../src/shell/node/host.js'
 import { recoverEpochs, writeEpochs } from '../../src/shell/storage/epoch-files.js'
 import { fileName, filesOf } from '../../src/shell/storage/names.js'
 import * as StateFiles from '../../src/shell/storage/state-files.js'
@@ -185,7 +186,13 @@ describe('a file', () => {
     return roundTrips(
       fc.record({ epochs, members, committed: zxid, upTo: zxid }),
       async (value) => {
-        const directory = { fileSystem: makeDisk(), dataDirectory: '/data', directory: '/data', log: () => undefined }
+        const directory = {
+          host: nodeHost,
+          fileSystem: makeDisk(),
+          dataDirectory: '/data',
+          directory: '/data',
+          log: () => undefined,
+        }
         await directory.fileSystem.makeDirectory('/data')
         await writeEpochs(directory, value.epochs)
         await StateFiles.writeConfiguration(directory, value.members)

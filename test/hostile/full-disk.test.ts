@@ -1,7 +1,7 @@
 /** A server on a full file system purges old files and starts. */
 import { expect, it } from 'vitest'
 import { zxid } from '../../src/core/zxid.js'
-import { nodeFileSystem } from '../../src/shell/storage/file-system.js'
+import { nodeFileSystem } from '../../src/shell/node/storage/file-system.js'
 import { databaseAt, entries, open } from '../shell/storage/support/harness.js'
 import { startStandalone } from '../support/standalone.js'
 import { connect } from '../support/client.js'

@@ -2,7 +2,7 @@
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, it, onTestFinished } from 'vitest'
-import { connect } from '../../src/shell/client/index.js'
+import { connect } from '../../src/shell/node/client/index.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { makeHosts, withHosts } from '../support/hosts.js'
 import { build } from '../support/server-process.js'

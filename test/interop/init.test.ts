@@ -4,8 +4,9 @@ import { appendFileSync, cpSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { createConnection } from 'node:net'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { connect, isError, type Client } from '../../src/shell/client/index.js'
+import { connect, isError, type Client } from '../../src/shell/node/client/index.js'
 import { readStartConfiguration } from '../../src/shell/configuration/read.js'
+import { nodeHost } from '../../src/shell/node/host.js'
 import { splitEvents } from '../support/apache.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { PYTHON } from '../support/kazoo.js'
@@ -165,7 +166,7 @@ describe('the documented procedures for an ensemble from zab init', () => {
     const lines = page.match(/^(?:metricsProvider|admin)\.\w+=.*|admin\.forceHttps=true/gm) ?? []
     appendFileSync(file, lines.join('\n'))
     const exposed = { host: '0.0.0.0' }
-    expect(await readStartConfiguration(file)).toMatchObject({
+    expect(await readStartConfiguration(nodeHost, file)).toMatchObject({
       right: { configuration: { metricsAddress: exposed, adminServer: { address: exposed } } },
     })
   })

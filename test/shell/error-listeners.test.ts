@@ -18,12 +18,12 @@ const SOURCE_PATHS = [
   'tools/cli/start',
   'tools/cli/commands/start.ts',
   'tools/cli/serve.ts',
-  'src/shell/client/four-letter.ts',
+  'src/shell/node/client/four-letter.ts',
 ]
 
 /** Matches calls that create or pass on an emitter of `error` events. */
 const EMITTER_CALLS =
-  /(?:\bnet\.|(?<![.\w]))(?:createServer|createConnection|connect|dialSocket|dial|spawn|fork|exec|execFile|createWriteStream|createReadStream|watch|pipeline)\(|\.pipe\(|new (?:Socket|Server|Worker)\(|process\.std(?:in|out|err)\.(?:resume|write)|makeScreen\(process|accepted: \(socket|accept = \(socket|transport\.dial\(|plaintext\.dial\)?\(/g
+  /(?:\bnet\.|(?<![.\w]))(?:createServer|createConnection|connect|dialSocket|dial|spawn|fork|exec|execFile|createWriteStream|createReadStream|watch|pipeline)\(|\.pipe\(|new (?:Socket|Server|Worker)\(|process\.std(?:in|out|err)\.(?:resume|write)|makeScreen\(process|accepted: \(socket|accept = \(socket|transport\.dial\(|(?:plaintext|network)\.dial\(/g
 
 interface Entry {
   readonly makers: number
@@ -33,20 +33,21 @@ interface Entry {
 
 const TABLE: Readonly<Record<string, Entry>> = {
   'src/shell/network/listener.ts': {
-    makers: 3,
-    listens: [/accepted\(socket\.on\('error'/, /await once\(server\.listen/, /server\.on\('error'/],
+    makers: 2,
+    listens: [/accepted\(socket\.on\('error'/],
   },
   'src/shell/network/connection.ts': { makers: 2, listens: [/socket\.on\('error'/, /= new Connection\(socket/] },
   // `execFile` adds its own listener and passes the error to its callback.
-  'src/shell/runtime/service-manager.ts': { makers: 1, listens: [/execFile\([^)]*\}, \(error\) =>/] },
-  // The caller of `dial` adds the listener.
-  'src/shell/network/transport.ts': { makers: 1, listens: [/readonly dial: .*=> Socket/] },
-  'src/shell/network/tls/secure-dial.ts': { makers: 1, listens: [/Transport\['dial'\]/] },
-  'src/shell/network/tls/secure-transport.ts': {
+  'src/shell/node/service-manager.ts': { makers: 1, listens: [/execFile\([^)]*\}, \(error\) =>/] },
+  // The callers of `listen` and `dial` add the listeners of the sockets.
+  'src/shell/host.ts': { makers: 1, listens: [/readonly dial: Dial/] },
+  'src/shell/node/network.ts': { makers: 2, listens: [/await once\(server\.listen/, /server\.on\('error'/] },
+  'src/shell/node/tls/secure-dial.ts': { makers: 1, listens: [/Transport\['dial'\]/] },
+  'src/shell/node/tls/secure-transport.ts': {
     makers: 1,
     listens: [/server\.on\('tlsClientError'/, /accepted\.on\('error'/],
   },
-  'src/shell/http/http-port.ts': {
+  'src/shell/node/http/http-port.ts': {
     makers: 2,
     listens: [
       /accept = \(socket: Socket\): void => \{\s+socket\.on\('error'/,
@@ -58,10 +59,10 @@ const TABLE: Readonly<Record<string, Entry>> = {
   'src/shell/network/quorum-port.ts': { makers: 1, listens: [/Connection\.dial\(/] },
   'src/shell/client/session.ts': {
     makers: 2,
-    listens: [/plaintext\.dial\)\(address,[\s\S]{0,600}socket\.on\('error'/],
+    listens: [/network\.dial\(address,[\s\S]{0,600}socket\.on\('error'/],
   },
-  'src/shell/server/run.ts': { makers: 1, listens: [/process\.stdin\.once\('error'/, /surviveBrokenStreams\(\)/] },
-  'src/shell/storage/lock-directory.ts': {
+  'src/shell/node/run.ts': { makers: 1, listens: [/process\.stdin\.once\('error'/, /surviveBrokenStreams\(\)/] },
+  'src/shell/node/storage/lock-directory.ts': {
     makers: 2,
     listens: [
       /server\.on\('error'/,
@@ -69,7 +70,7 @@ const TABLE: Readonly<Record<string, Entry>> = {
       /pauseOnConnect[\s\S]{0,40}socket\.on\('error'/,
     ],
   },
-  'src/shell/storage/compression.ts': { makers: 1, listens: [/pipeline\(.*, \(\) => undefined\)/] },
+  'src/shell/node/storage/compressors.ts': { makers: 1, listens: [/pipeline\(.*, \(\) => undefined\)/] },
   'oracle/runners/launcher/launched-server.ts': {
     makers: 3,
     listens: [/child\.on\('error'/, /child\.stdin\?\.on\('error'/, /log\.on\('error'/],
@@ -80,7 +81,7 @@ const TABLE: Readonly<Record<string, Entry>> = {
   'tools/backup/sources.ts': { makers: 1, listens: [/outgoing\.on\('response', resolve\)\.on\('error'/] },
   'tools/cli/serve.ts': { makers: 1, listens: [/surviveBrokenStreams\(\)/] },
   'tools/cli/commands/start.ts': { makers: 1, listens: [/surviveBrokenStreams\(\)/] },
-  'src/shell/client/four-letter.ts': { makers: 1, listens: [/\.on\('error'/] },
+  'src/shell/node/client/four-letter.ts': { makers: 1, listens: [/\.on\('error'/] },
 }
 
 const NOTHING: Entry = { makers: 0, listens: [] }

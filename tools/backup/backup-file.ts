@@ -8,12 +8,13 @@ import { lstatSync } from 'node:fs'
 import * as path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
-import { readOnlyFiles } from '../../src/shell/storage/read-only.js'
+import { nodeHost } from '../../src/shell/node/host.js'
+import { privateFileSystem } from '../../src/shell/node/storage/file-system.js'
+import { readOnlyFiles } from '../../src/shell/node/storage/read-only.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import type { Database } from '../../src/service/database.js'
 import type { FileSystem } from '../../src/shell/storage/file-system.js'
-import { privateFileSystem } from '../../src/shell/storage/file-system.js'
 import { exactPointOf, readSnapshot } from '../../src/shell/storage/snapshots.js'
 
 export interface Backup {
@@ -27,7 +28,7 @@ export interface Backup {
  * storage error.
  */
 export const readBackup = async (file: string): Promise<Either<string, Backup>> => {
-  const directory = { fileSystem: readOnlyFiles(), dataDirectory: path.dirname(file) }
+  const directory = { host: nodeHost, fileSystem: readOnlyFiles(), dataDirectory: path.dirname(file) }
   const read = await readSnapshot(directory, path.basename(file), Zxids.ZERO)
   if (isLeft(read)) return left(`${file}: not a complete snapshot: ${read.left}. Use another backup`)
   const exact = exactPointOf(read.right)

@@ -2,8 +2,9 @@
 import * as path from 'node:path'
 import type { Location } from '../../oracle/runners/directories/location.js'
 import { NAME_BOTH_DIRECTORIES } from '../../oracle/runners/directories/location.js'
-import type { Change } from '../../src/shell/storage/read-only.js'
-import { readOnlyFiles } from '../../src/shell/storage/read-only.js'
+import { nodeHost } from '../../src/shell/node/host.js'
+import type { Change } from '../../src/shell/node/storage/read-only.js'
+import { readOnlyFiles } from '../../src/shell/node/storage/read-only.js'
 import { toArray } from '../../src/core/sequence.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import { isAfter, show } from '../../src/core/zxid.js'
@@ -40,7 +41,7 @@ export const readDirectory = async (source: DirectorySource): Promise<Database> 
   // List the files first, because a running server may create another log during recovery.
   const names = await fileSystem.list(directory)
   const recovered = await recover(
-    { fileSystem, dataDirectory, directory, log },
+    { host: nodeHost, fileSystem, dataDirectory, directory, log },
     { autocreate: true, decidesAlone: true, keepsSuspect: true },
   )
   if (recovered.found.state !== 'History')

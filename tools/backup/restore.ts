@@ -24,12 +24,13 @@ import { configurationIn } from '../../src/service/configuration/data.js'
 import type { Database } from '../../src/service/database.js'
 import { nodeCount, withConfigurationText, withLastProcessed } from '../../src/service/database.js'
 import type { StartConfiguration } from '../../src/configuration/start-configuration.js'
-import { plaintext } from '../../src/shell/network/transport.js'
+import { nodeHost } from '../../src/shell/node/host.js'
+import { plaintext } from '../../src/shell/node/network.js'
+import { nodeFileSystem } from '../../src/shell/node/storage/file-system.js'
 import { isReconfigurable } from '../../src/shell/server/membership.js'
 import { writeCommittedZxid } from '../../src/shell/storage/state-files.js'
 import { StorageFailure } from '../../src/shell/storage/error.js'
-import { nodeFileSystem } from '../../src/shell/storage/file-system.js'
-import { acquireLocks } from '../../src/shell/storage/lock.js'
+import { acquireLocks } from '../../src/shell/node/storage/lock.js'
 import { fileName, VERSION_DIRECTORY } from '../../src/shell/storage/names.js'
 import { renameToSnapshot, writeSnapshot } from '../../src/shell/storage/snapshots.js'
 import { readBackup } from './backup-file.js'
@@ -155,7 +156,7 @@ const findExistingData = async ({ dataDir, dataLogDir }: DataDirectories): Promi
  */
 const restoreInto = async ({ dataDir, dataLogDir }: DataDirectories, database: Database, zxid: Zxid): Promise<void> => {
   const lock = await acquireLocks([dataDir, dataLogDir])
-  const directory = { fileSystem: nodeFileSystem, dataDirectory: path.join(dataDir, VERSION_DIRECTORY) }
+  const directory = { host: nodeHost, fileSystem: nodeFileSystem, dataDirectory: path.join(dataDir, VERSION_DIRECTORY) }
   const temporary = path.join(directory.dataDirectory, fileName('saving-snapshot', zxid))
   try {
     await writeSnapshot(directory, temporary, zxid, withLastProcessed(database, zxid))

@@ -5,8 +5,9 @@ import { text } from 'node:stream/consumers'
 import { isRight } from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { showAddress } from '../../src/service/configuration/host.js'
-import type { ClientCredential } from '../../src/shell/client/index.js'
+import type { ClientCredential } from '../../src/shell/node/client/index.js'
 import type { Address } from '../../src/shell/network/address.js'
+import { nodeHost } from '../../src/shell/node/host.js'
 import { problemOf } from '../../src/shell/runtime/problem.js'
 import type { Transport } from '../../src/shell/network/transport.js'
 import type { FileSystem } from '../../src/shell/storage/file-system.js'
@@ -33,7 +34,7 @@ export const writeSource =
   async (file: string, fileSystem: FileSystem): Promise<void> => {
     if ('address' in source) return save(fileSystem, file, await requestSnapshot(source))
     const database = await readDirectory(source)
-    const directory = { fileSystem, dataDirectory: source.location.dataDirectory }
+    const directory = { host: nodeHost, fileSystem, dataDirectory: source.location.dataDirectory }
     await writeSnapshot(directory, file, database.lastProcessed, database)
   }
 

@@ -20,7 +20,7 @@ import { describeMachine } from './machine.js'
 import { render } from './render.js'
 import { runBench } from './run.js'
 import { problemOf } from '../../src/shell/runtime/problem.js'
-import { checkout } from '../../src/shell/runtime/project.js'
+import { checkout } from '../../src/shell/node/project.js'
 
 interface Flags {
   readonly only?: readonly Phase[]

@@ -3,15 +3,16 @@ import { stat } from 'node:fs/promises'
 import { showError, showWarning } from '../../src/service/configuration/error.js'
 import { readStartConfiguration } from '../../src/shell/configuration/read.js'
 import { exitCode } from '../../src/configuration/limits.js'
+import { nodeHost } from '../../src/shell/node/host.js'
 import { codeOf } from '../../src/shell/runtime/problem.js'
-import { surviveBrokenStreams } from '../../src/shell/runtime/standard-streams.js'
-import { runServer } from '../../src/shell/server/run.js'
+import { surviveBrokenStreams } from '../../src/shell/node/standard-streams.js'
+import { runServer } from '../../src/shell/node/run.js'
 import { plainLines } from '../../src/wire/plain-text.js'
 
 /** Runs a server from a zoo.cfg until SIGINT, SIGTERM or a fatal error. Resolves to the exit code. */
 export const serve = async (file: string): Promise<number> => {
   surviveBrokenStreams()
-  const read = await readStartConfiguration(file)
+  const read = await readStartConfiguration(nodeHost, file)
   if (read._tag === 'Left') {
     for (const error of read.left) report('error', showError(error))
     if (await isWrongPath(file)) return exitCode.misconfigured

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs'
 import path from 'node:path'
 import { escapeText } from '../../model/reports/markup.js'
-import { checkout } from '../../src/shell/runtime/project.js'
+import { checkout } from '../../src/shell/node/project.js'
 
 const PAGES = ['why-zab-is-safe.md', 'zab-in-one-page.md', 'glossary.md']
 

@@ -2,8 +2,8 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { escapeText } from '../../model/reports/markup.js'
-import { makeDirectorySync } from '../../src/shell/storage/make-directory.js'
-import { checkout } from '../../src/shell/runtime/project.js'
+import { makeDirectorySync } from '../../src/shell/node/storage/make-directory.js'
+import { checkout } from '../../src/shell/node/project.js'
 import { renderDocumentation } from './documentation.js'
 
 const BUILT = path.join('dist', 'bundle', 'explainer.html')

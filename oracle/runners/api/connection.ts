@@ -1,9 +1,9 @@
 /** A client connection that sends exactly what a scenario says. It never retries or reconnects. */
-import type { Socket } from 'node:net'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { ZERO } from '../../../src/core/zxid.js'
 import type { ConnectRequest, Request } from '../../../src/service/request.js'
 import type { ConnectResponse } from '../../../src/service/response.js'
+import type { Socket } from '../../../src/shell/network/socket.js'
 import { problemOf } from '../../../src/shell/runtime/problem.js'
 import { decodeConnectResponse, encodeClientRequest, encodeConnectRequest } from '../../../src/wire/client.js'
 import { FrameSplitter } from '../../../src/wire/frame.js'

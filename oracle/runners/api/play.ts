@@ -1,10 +1,10 @@
 /** Plays one scenario against one server, and writes down what the server does. It compares nothing. */
 import { randomBytes } from 'node:crypto'
-import type { Socket } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fromBigInt, MAX_EPOCH, zxid } from '../../../src/core/zxid.js'
 import { OPEN } from '../../../src/service/acl.js'
 import type { ConnectRequest, Request } from '../../../src/service/request.js'
+import type { Socket } from '../../../src/shell/network/socket.js'
 import type { Claim, Fields, Scenario, Step, Value } from '../../api/scenario.js'
 import { fieldsIn, isList, pairsOf, relocate, replaceIn, resultsIn, ROOT_NAME, textIn } from '../../api/scenario.js'
 import type { DecodedReply, Entry, Outage, Transcript } from '../../api/transcript.js'

@@ -15,11 +15,15 @@ import { showSessionId } from '../../../src/service/session.js'
 import type { SessionOptions } from '../../../src/shell/client/session.js'
 import { ClientSession } from '../../../src/shell/client/session.js'
 import type { Address } from '../../../src/shell/network/address.js'
+import type { Dial } from '../../../src/shell/network/socket.js'
+import { clientNetwork } from '../../../src/shell/node/network.js'
 import { historyOperationOf, resultOf as historyResultOf } from '../../history/encode.js'
 import { meaningOf } from '../../history/errors.js'
 import type { HistoryEvent, HistoryOperation, ViolationKind } from '../../history/event.js'
 
-export interface RecordedClientOptions extends Pick<SessionOptions<unknown>, 'servers' | 'dial' | 'config'> {
+export interface RecordedClientOptions extends Pick<SessionOptions<unknown>, 'servers' | 'config'> {
+  /** Opens a socket. Defaults to plaintext TCP. */
+  readonly dial?: Dial
   /** Whether the client resumes its session after a connection loss. Otherwise it opens a new session. */
   readonly canResume: boolean
   /** The time within which a server must answer a request while the connection stays open. */
@@ -121,6 +125,7 @@ export class RecordedClient {
     const openedAtMs = performance.now()
     const transport = new ClientSession<ReplyCallback>({
       ...this.options,
+      network: clientNetwork(this.options.dial),
       onSend: (xid, request) => this.recordRequest(session, xid, request),
       onNotice: (notice) => this.recordNotice(session, notice),
     })

@@ -2,7 +2,7 @@
 import { isRight } from 'fp-ts/lib/Either.js'
 import { makeRandom } from '../../../model/simulator/random.js'
 import { errorCode, errorNameOf } from '../../../src/service/error.js'
-import { fourLetter } from '../../../src/shell/client/four-letter.js'
+import { fourLetter } from '../../../src/shell/node/client/four-letter.js'
 import type { Address } from '../../../src/shell/network/address.js'
 import type { Transport } from '../../../src/shell/network/transport.js'
 import type { RoundPlan } from '../../api/round-plans.js'

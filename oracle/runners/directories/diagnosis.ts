@@ -3,12 +3,13 @@
  */
 import type { Epoch, Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
 import { StorageFailure, showStorageError } from '../../../src/shell/storage/error.js'
 import { missingLogWarning, recover } from '../../../src/shell/storage/recovery.js'
 import { endOf } from '../../directories/lineage.js'
 import type { Location } from './location.js'
-import type { Change } from '../../../src/shell/storage/read-only.js'
-import { readOnlyFiles } from '../../../src/shell/storage/read-only.js'
+import type { Change } from '../../../src/shell/node/storage/read-only.js'
+import { readOnlyFiles } from '../../../src/shell/node/storage/read-only.js'
 import type { LogFile, DirectoryScan } from './scan.js'
 import { scanDirectory } from './scan.js'
 
@@ -65,7 +66,7 @@ const tryStart = async ({ dataDirectory, directory }: Location): Promise<Start> 
   }
   try {
     const recovered = await recover(
-      { fileSystem, dataDirectory, directory, log },
+      { host: nodeHost, fileSystem, dataDirectory, directory, log },
       { autocreate: true, decidesAlone: false },
     )
     const incomplete = missingLogWarning(directory, recovered)

@@ -6,6 +6,7 @@ import type { Entry } from '../../../src/core/message.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Transaction } from '../../../src/service/transaction.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
 import {
   recoverCommittedZxid,
   recoverConfiguration,
@@ -66,7 +67,7 @@ export const scanDirectory = async (
 ): Promise<DirectoryScan> => {
   const { dataDirectory, directory, name, server } = location
   // SYNC-14: a crash may have interrupted a snapshot installation. Scan the state that a restart would recover.
-  const directories = { fileSystem, dataDirectory, directory, log: () => undefined }
+  const directories = { host: nodeHost, fileSystem, dataDirectory, directory, log: () => undefined }
   await discardUnfinished(directories)
   await finishInstall(directories)
   const names = await fileSystem.list(dataDirectory)

@@ -12,6 +12,7 @@ import type { Database } from '../../../src/service/database.js'
 import { CONFIGURATION_PATH } from '../../../src/service/path.js'
 import { configurationFrom } from '../../../src/service/configuration/text.js'
 import * as Trees from '../../../src/service/tree.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
 import type { FileSystem } from '../../../src/shell/storage/file-system.js'
 import { contentEnd, readSnapshot } from '../../../src/shell/storage/snapshots.js'
 import type { ReplayedState } from '../../directories/differences.js'
@@ -83,7 +84,7 @@ const load = async (
   name: string,
   zxid: Zxid,
 ): Promise<Either<string, ReplayStart>> => {
-  const read = await readSnapshot({ fileSystem, dataDirectory: location.dataDirectory }, name, zxid)
+  const read = await readSnapshot({ host: nodeHost, fileSystem, dataDirectory: location.dataDirectory }, name, zxid)
   if (isLeft(read)) return read
   const { database, digest } = read.right
   // A snapshot is exact (not fuzzy) if its stored digest belongs to its own zxid and matches its data tree.

@@ -1,8 +1,8 @@
 /** Reads and changes subtree quotas, which are stored under /zookeeper/quota in the format of zkCli.sh. */
 import { QUOTA_PATH } from '../../service/path.js'
 import { parseQuotaFields, LIMITS, STATS } from '../../service/quota.js'
-import type { Client, NodeContent, RequestOptions } from './index.js'
-import { isError, operation } from './index.js'
+import type { Client, NodeContent, RequestOptions } from '../../client/api/index.js'
+import { isError, operation } from '../../client/api/index.js'
 
 /** The limits of a subtree, where −1 means unlimited. Exceeding a soft limit only logs a warning. */
 export interface Quota {

@@ -1,6 +1,4 @@
 /** Runs the client state machine of src/client over TCP. */
-import type { Socket } from 'node:net'
-import { TLSSocket } from 'node:tls'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import type { ClientConfig, ClientEffect, ClientOperation, Notice, SocketAction } from '../../client/protocol.js'
 import { ProtocolClient } from '../../client/client.js'
@@ -9,9 +7,10 @@ import { encodeClientRequest, encodeConnectRequest } from '../../wire/client.js'
 import { showWireError } from '../../wire/error.js'
 import { FrameSplitter } from '../../wire/frame.js'
 import { Writer } from '../../wire/jute.js'
+import type { Network } from '../host.js'
 import type { Address } from '../network/address.js'
+import type { Socket } from '../network/socket.js'
 import { problemOf } from '../runtime/problem.js'
-import { plaintext, type Transport } from '../network/transport.js'
 import { AddressRotation } from './address-rotation.js'
 import { limits } from '../../configuration/limits.js'
 
@@ -27,8 +26,8 @@ export const CONNECTION_CLOSED = 'the connection was closed'
 export interface SessionOptions<Token> {
   /** Must not be empty. */
   readonly servers: readonly Address[]
-  /** Opens a socket. Defaults to plaintext TCP. */
-  readonly dial?: Transport['dial']
+  /** A TLS client passes a network whose `dial` performs the handshake. */
+  readonly network: Pick<Network, 'dial' | 'lookup' | 'reset'>
   readonly config: Omit<ClientConfig, 'servers'>
   /** Called just before an operation is sent. */
   readonly onSend?: (xid: number, request: Request) => void
@@ -46,7 +45,7 @@ export class ClientSession<Token> {
   private isFlushScheduled = false
 
   constructor(private readonly options: SessionOptions<Token>) {
-    this.rotations = options.servers.map(() => new AddressRotation())
+    this.rotations = options.servers.map(() => new AddressRotation(options.network.lookup))
     this.client = new ProtocolClient(
       { ...options.config, servers: options.servers.length },
       () => performance.now(),
@@ -87,7 +86,7 @@ export class ClientSession<Token> {
         return this.scheduleFlush()
       case 'Disconnect':
         this.flush()
-        if (this.socket !== undefined) discard(this.socket)
+        if (this.socket !== undefined) this.discard(this.socket)
         this.socket = undefined
         return
       case 'SetTimer':
@@ -109,14 +108,14 @@ export class ClientSession<Token> {
     const address = this.options.servers[server]
     if (address === undefined) return
     const rotation = this.rotations[server]
-    const socket = (this.options.dial ?? plaintext.dial)(address, undefined, rotation?.lookup)
+    const socket = this.options.network.dial(address, undefined, rotation?.lookup)
     socket.once('connect', () => rotation?.markTried(socket.remoteAddress))
     this.socket = socket
     const splitter = new FrameSplitter(MAX_RESPONSE_BYTES)
     let reason: string = CONNECTION_CLOSED
     socket.on('error', (error) => (reason = problemOf(error)))
     socket.on('close', () => this.client.dispatch({ kind: 'Disconnected', connection, reason }))
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Uint8Array) => {
       const frames = splitter.split(chunk)
       if (isLeft(frames)) this.client.dispatch({ kind: 'Unreadable', connection, problem: showWireError(frames.left) })
       else this.client.dispatch({ kind: 'FramesReceived', connection, frames: frames.right })
@@ -124,6 +123,16 @@ export class ClientSession<Token> {
     this.writer.reset()
     encodeConnectRequest(this.writer, request)
     this.scheduleFlush()
+  }
+
+  /**
+   * Closes a socket without waiting for a DNS lookup, a handshake or a stalled peer.
+   * If this socket's ConnectRequest arrived late, it would take the session away from the client's next connection. A
+   * TCP reset stops the kernel from retransmitting the request.
+   */
+  private discard(socket: Socket): void {
+    if (socket.bytesRead === 0) this.options.network.reset(socket)
+    else socket.destroy()
   }
 
   /** Batches the requests of one event loop iteration into one socket write. */
@@ -141,15 +150,4 @@ export class ClientSession<Token> {
     if (this.writer.length > MAX_RETAINED_BYTES) this.writer = new Writer()
     this.writer.reset()
   }
-}
-
-/**
- * Closes a socket without waiting for a DNS lookup, a handshake or a stalled peer.
- * If this socket's ConnectRequest arrived late, it would take the session away from the client's next connection. A TCP
- * reset stops the kernel from retransmitting the request.
- */
-const discard = (socket: Socket): void => {
-  const canReset = socket.readyState === 'open' && !socket.pending && !(socket instanceof TLSSocket)
-  if (canReset && socket.bytesRead === 0) socket.resetAndDestroy()
-  else socket.destroy()
 }

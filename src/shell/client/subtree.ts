@@ -1,6 +1,6 @@
 /** Traverses a subtree without holding all its nodes in memory, and deletes subtrees. */
-import type { Client, RequestOptions } from './index.js'
-import { isError, operation } from './index.js'
+import type { Client, RequestOptions } from '../../client/api/index.js'
+import { isError, operation } from '../../client/api/index.js'
 import { limits } from '../../configuration/limits.js'
 
 /** Reads one node. Resolves to undefined if the node has been deleted. */

@@ -5,12 +5,11 @@
  * `committedConfiguration` in the data directory, so a failed write only causes a warning. The dynamic file and zoo.cfg
  * are each replaced atomically.
  */
-import { readFile } from 'node:fs/promises'
 import * as path from 'node:path'
 import type { Configuration } from '../../core/configuration.js'
 import { hasWildcardHost } from '../../service/configuration/server-line.js'
+import type { Files } from '../host.js'
 import type { Log } from '../runtime/log.js'
-import type { FileSystem } from '../storage/file-system.js'
 import { replaceFile } from '../storage/file-system.js'
 import { dynamicFileName, renderDynamicFile, repoint, type StartLines } from '../../configuration/dynamic-file.js'
 import { problemOf } from '../runtime/problem.js'
@@ -26,7 +25,7 @@ export interface DynamicFileWriter {
 export const makeDynamicFileWriter = (
   zooCfg: string,
   start: StartLines,
-  fileSystem: FileSystem,
+  files: Files,
   log: Pick<Log, 'warn'>,
 ): DynamicFileWriter => {
   let last: Promise<void> = Promise.resolve()
@@ -40,10 +39,11 @@ export const makeDynamicFileWriter = (
     if (configuration.members.some(hasWildcardHost)) return
     const directory = path.dirname(zooCfg)
     const name = dynamicFileName(path.basename(zooCfg), configuration)
-    const text = repoint(await readFile(zooCfg, 'utf8'), path.join(directory, name), configuration, start)
+    const before = Buffer.from(await files.readFile(zooCfg)).toString()
+    const text = repoint(before, path.join(directory, name), configuration, start)
     if (text === undefined) throw new Error(`${zooCfg} can no longer be read`)
-    await replaceFile(fileSystem, directory, name, new TextEncoder().encode(renderDynamicFile(configuration)))
-    await replaceFile(fileSystem, directory, path.basename(zooCfg), new TextEncoder().encode(text))
+    await replaceFile(files, directory, name, new TextEncoder().encode(renderDynamicFile(configuration)))
+    await replaceFile(files, directory, path.basename(zooCfg), new TextEncoder().encode(text))
   }
 
   /** Like `write`, but never rejects, so that later writes still run. */

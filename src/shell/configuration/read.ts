@@ -1,13 +1,12 @@
 /** Reads zoo.cfg, myid and the files that zoo.cfg refers to. This is the I/O layer around the pure parser. */
-import { readFile, stat } from 'node:fs/promises'
 import path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, isRight, left, map, right } from 'fp-ts/lib/Either.js'
 import { lefts } from 'fp-ts/lib/ReadonlyArray.js'
 import type { ConfigurationError, ConfigurationWarning } from '../../service/configuration/error.js'
 import type { Users } from '../../service/sasl/server.js'
-import { readKeyFiles } from '../network/tls/key-files.js'
 import type { KeyFiles, TlsSettings } from '../../configuration/tls-settings.js'
+import type { Host } from '../host.js'
 import { codeOf } from '../runtime/problem.js'
 import { dynamicFileIn } from '../../configuration/dynamic-file.js'
 import { usersOfJaas, usersOfLines } from '../../configuration/sasl-users.js'
@@ -26,16 +25,19 @@ export interface LoadedConfiguration {
 
 /** Reads a server's configuration from `file` and from `myid` in its dataDir. Returns errors instead of rejecting. */
 export const readStartConfiguration = async (
+  host: Host,
   file: string,
 ): Promise<Either<readonly ConfigurationError[], LoadedConfiguration>> => {
-  const text = await readText(file)
+  const text = await readText(host, file)
   if (isLeft(text)) return left([unreadable(file, text.left)])
   // As in Apache ZooKeeper, a relative path is resolved against the working directory. `parse` reports an empty path.
-  const dynamic = await readFileWith(dynamicFileIn(text.right) || undefined, (text, path) => right({ path, text }))
+  const dynamic = await readFileWith(host, dynamicFileIn(text.right) || undefined, (text, path) =>
+    right({ path, text }),
+  )
   if (isLeft(dynamic)) return left([dynamic.left])
   const parsed = parse(text.right, file, dynamic.right)
   if (isLeft(parsed)) return parsed
-  const loaded = await loadReferencedFiles(parsed.right, file)
+  const loaded = await loadReferencedFiles(host, parsed.right, file)
   if (isLeft(loaded) || dynamic.right === undefined) return loaded
   const configuration = { ...loaded.right.configuration, zooCfgToRewrite: path.resolve(file) }
   return right({ ...loaded.right, configuration })
@@ -43,17 +45,18 @@ export const readStartConfiguration = async (
 
 /** Completes a parsed zoo.cfg with its certificates, its SASL users and the server id from `myid`. */
 const loadReferencedFiles = async (
+  host: Host,
   parsed: Parsed,
   file: string,
 ): Promise<Either<readonly ConfigurationError[], LoadedConfiguration>> => {
   const { notes, settings } = parsed
-  const tls = await loadTls(settings)
-  const directoryErrors = await unusableDirectories(parsed, file)
+  const tls = await loadTls(host, settings)
+  const directoryErrors = await unusableDirectories(host, parsed, file)
   if (isLeft(tls)) return left([...directoryErrors, ...tls.left])
   if (directoryErrors.length > 0) return left(directoryErrors)
-  const saslUsers = await readSaslUsers(parsed)
+  const saslUsers = await readSaslUsers(host, parsed)
   if (isLeft(saslUsers)) return left([saslUsers.left])
-  const myId = await readMyId(path.join(settings.dataDir, 'myid'))
+  const myId = await readMyId(host, path.join(settings.dataDir, 'myid'))
   if (isLeft(myId)) return left([myId.left])
   const resolved = resolveSettings(settings, file, myId.right)
   if (isLeft(resolved)) return left(withCauses(resolved.left, parsed.warnings))
@@ -70,25 +73,32 @@ const loadReferencedFiles = async (
 type LoadedTls = Pick<StartConfiguration, 'adminServer' | 'clientTls' | 'quorumTls'>
 
 /** Loads all keys and certificates, so that errors appear at startup instead of on the first connection. */
-const loadTls = async (settings: Settings): Promise<Either<readonly ConfigurationError[], LoadedTls>> => {
-  const client = await withKeys(settings.clientTls)
-  const quorum = await withKeys(settings.quorumTls)
-  const admin = await withKeys(settings.adminServer?.tls)
+const loadTls = async (host: Host, settings: Settings): Promise<Either<readonly ConfigurationError[], LoadedTls>> => {
+  const client = await withKeys(host, settings.clientTls)
+  const quorum = await withKeys(host, settings.quorumTls)
+  const admin = await withKeys(host, settings.adminServer?.tls)
   if (isLeft(client) || isLeft(quorum) || isLeft(admin)) return left(lefts([client, quorum, admin]))
   const adminServer = settings.adminServer && { ...settings.adminServer, tls: admin.right }
   return right({ clientTls: client.right, quorumTls: quorum.right, adminServer })
 }
 
 /** Reads `myid`. A missing file is not an error here, because a standalone server needs none. */
-const readMyId = async (file: string): Promise<Either<ConfigurationError, MyId>> => {
-  const text = await readText(file)
+const readMyId = async (host: Host, file: string): Promise<Either<ConfigurationError, MyId>> => {
+  const text = await readText(host, file)
   if (isRight(text)) return right({ path: file, text: text.right })
   return text.left === 'ENOENT' ? right({ path: file, text: undefined }) : left(unreadable(file, text.left))
 }
 
 /** Loads the key files for the TLS settings. Returns undefined if TLS is disabled. */
-const withKeys = async (tls: TlsSettings | undefined): Promise<Either<ConfigurationError, TlsWithKeys | undefined>> =>
-  tls === undefined ? right(undefined) : map((keys: KeyFiles) => ({ ...tls, keys }))(await readKeyFiles(tls))
+const withKeys = async (
+  host: Host,
+  tls: TlsSettings | undefined,
+): Promise<Either<ConfigurationError, TlsWithKeys | undefined>> => {
+  if (tls === undefined) return right(undefined)
+  if (host.extras !== undefined) return map((keys: KeyFiles) => ({ ...tls, keys }))(await host.extras.readKeyFiles(tls))
+  const location = { file: tls.keyStore?.path ?? '', line: 0, key: `${tls.prefix}keyStore.location` }
+  return left({ kind: 'Invalid', ...location, reason: 'this host does not support TLS', remedy: 'disable TLS' })
+}
 
 /** Returns the distinct data directories, each with the zoo.cfg line that names it. */
 const directoriesOf = ({ lineNumbers, settings: { dataDir, dataLogDir } }: Parsed, file: string) =>
@@ -98,11 +108,15 @@ const directoriesOf = ({ lineNumbers, settings: { dataDir, dataLogDir } }: Parse
   }))
 
 /** Returns errors for unusable data directories. Without this check, a wrong path would look like a missing myid. */
-const unusableDirectories = async (parsed: Parsed, file: string): Promise<readonly ConfigurationError[]> => {
+const unusableDirectories = async (
+  host: Host,
+  parsed: Parsed,
+  file: string,
+): Promise<readonly ConfigurationError[]> => {
   const errors: ConfigurationError[] = []
   for (const { directory, location } of directoriesOf(parsed, file)) {
     // An ensemble member's dataDir must exist, because it contains myid. A standalone server creates its directory.
-    const problem = await directoryProblem(directory, location.key === 'dataDir' && !parsed.settings.standalone)
+    const problem = await directoryProblem(host, directory, location.key === 'dataDir' && !parsed.settings.standalone)
     if (problem !== undefined) errors.push({ kind: 'Unreadable', ...location, ...problem })
   }
   return errors
@@ -123,10 +137,13 @@ const relativePathWarnings = (parsed: Parsed, file: string): readonly Configurat
  * Returns why a path cannot be a data directory, or undefined if it can. A missing one is usable unless `isRequired`.
  */
 const directoryProblem = async (
+  host: Host,
   directory: string,
   isRequired: boolean,
 ): Promise<{ readonly reason: string; readonly remedy: string } | undefined> => {
-  const found = await stat(directory).then((entry) => (entry.isDirectory() ? 'directory' : 'file'), codeOf)
+  const found = await host.files
+    .isDirectory(directory)
+    .then((isDirectory) => (isDirectory ? 'directory' : 'file'), codeOf)
   switch (found) {
     case 'directory':
       return undefined
@@ -152,12 +169,12 @@ const directoryProblem = async (
 }
 
 /** Returns the SASL users, or undefined if SASL is disabled. `saslUsersFile` takes precedence over the JAAS file. */
-const readSaslUsers = async (parsed: Parsed): Promise<Either<ConfigurationError, Users | undefined>> => {
+const readSaslUsers = async (host: Host, parsed: Parsed): Promise<Either<ConfigurationError, Users | undefined>> => {
   const { jaas, lines, section = CLIENTS_SECTION } = parsed.settings.saslFiles
   if (jaas === undefined && lines === undefined && parsed.saslProvider === undefined) return right(undefined)
-  const ofJaas = await readFileWith(jaas, (text, file) => usersOfJaas(text, file, section))
+  const ofJaas = await readFileWith(host, jaas, (text, file) => usersOfJaas(text, file, section))
   if (isLeft(ofJaas)) return ofJaas
-  const ofLines = await readFileWith(lines, usersOfLines)
+  const ofLines = await readFileWith(host, lines, usersOfLines)
   return isLeft(ofLines) ? ofLines : right(new Map([...(ofJaas.right ?? []), ...(ofLines.right ?? [])]))
 }
 
@@ -176,18 +193,19 @@ const noSaslUsersWarning = (parsed: Parsed, file: string): ConfigurationWarning 
 
 /** Reads and parses an optional file. Returns undefined if no file is configured. */
 const readFileWith = async <A>(
+  host: Host,
   file: string | undefined,
   read: (text: string, file: string) => Either<ConfigurationError, A>,
 ): Promise<Either<ConfigurationError, A | undefined>> => {
   if (file === undefined) return right(undefined)
-  const text = await readText(file)
+  const text = await readText(host, file)
   return text._tag === 'Left' ? left(unreadable(file, text.left)) : read(text.right, file)
 }
 
 /** Returns a file's text or an error code. Accepts UTF-16 with a byte order mark, which Windows tools often write. */
-const readText = async (file: string): Promise<Either<string, string>> => {
+const readText = async (host: Host, file: string): Promise<Either<string, string>> => {
   try {
-    const bytes = await readFile(file)
+    const bytes = await host.files.readFile(file)
     const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8'
     return right(new TextDecoder(encoding).decode(bytes))
   } catch (error) {

@@ -5,8 +5,7 @@
  * name its host. Non-members are admitted only if reconfiguration is enabled. They have separate connection limits, so
  * they cannot displace members.
  */
-import type { X509Certificate } from 'node:crypto'
-import { isIP } from 'node:net'
+import ipaddr from 'ipaddr.js'
 import type { ServerId } from '../../core/configuration.js'
 import { isLoopbackHost } from '../../service/configuration/host.js'
 import { type Admission, admissionOf } from '../../server/admission.js'
@@ -14,9 +13,10 @@ import { limits } from '../../configuration/limits.js'
 import type { Log } from '../runtime/log.js'
 import { type AddressesOf, isWildcard } from './address.js'
 import type { Connection } from './connection.js'
-import { lookupAll, plainIp } from './listener.js'
+import { plainIp } from './listener.js'
 import { makePendingConnections } from './pending.js'
-import { isValidForHost, provenCertificate } from './tls/names.js'
+import type { Lookup } from './socket.js'
+import type { TlsPeer, Transport } from './transport.js'
 
 export type { Admission }
 
@@ -31,21 +31,22 @@ export interface AdmissionOptions {
   readonly requiresHostCertificate?: boolean
   readonly log: Log
   readonly nowMs: () => number
-  /** Resolves a host name. Returns an empty list on failure. */
-  readonly resolve?: (host: string) => Promise<readonly string[]>
+  readonly lookup: Lookup
 }
+
+type Certificate = Pick<TlsPeer, 'isValidForHost'>
 
 export interface AdmissionControl {
   /**
    * Decides whether to admit a peer.
    *
    * @param server the id that the peer claims, or undefined for a legacy learner that sends no id
-   * @param certificate the peer's verified certificate
+   * @param certificate the peer's certificate, if the connection uses TLS
    */
   readonly check: (
     server: ServerId | undefined,
     remoteAddress: string | undefined,
-    certificate?: X509Certificate,
+    certificate?: Certificate,
   ) => Admission
   /** Resolves the host names of these servers before they connect. */
   readonly prefetch: (servers: readonly ServerId[]) => void
@@ -53,8 +54,8 @@ export interface AdmissionControl {
 
 /** Creates the admission check. It uses cached DNS results and never waits for a lookup. */
 export const makeAdmissionControl = (options: AdmissionOptions): AdmissionControl => {
-  const { addressesOf, log, nowMs, resolve = (host: string) => lookupAll(host).catch(() => []) } = options
-  const names = makeDnsCache(resolve, nowMs, log)
+  const { addressesOf, log, lookup, nowMs } = options
+  const names = makeDnsCache(lookup, nowMs, log)
   return {
     prefetch: (servers) => {
       // The result is unused. Reading the cache starts the lookup.
@@ -68,7 +69,7 @@ interface IncomingPeer {
   /** The id that the peer claims. */
   readonly server: ServerId | undefined
   readonly remoteAddress: string | undefined
-  readonly certificate: X509Certificate | undefined
+  readonly certificate: Certificate | undefined
 }
 
 /** Checks a peer's certificate and source address against the hosts of the member that it claims to be. */
@@ -90,8 +91,8 @@ const checkPeer = (
   return allowsNonMembers ? { kind: 'NonMember' } : wrongAddress(server, hosts, ipsPerHost)
 }
 
-const namesAnyHost = (certificate: X509Certificate | undefined, hosts: readonly string[]): boolean =>
-  certificate !== undefined && hosts.some((host) => isValidForHost(certificate, host))
+const namesAnyHost = (certificate: Certificate | undefined, hosts: readonly string[]): boolean =>
+  certificate !== undefined && hosts.some((host) => certificate.isValidForHost(host))
 
 const wrongCertificate = (server: ServerId | undefined, hosts: readonly string[]): Admission => ({
   kind: 'Refused',
@@ -113,6 +114,7 @@ const wrongAddress = (
 
 export interface PeerAdmissionOptions {
   readonly self: ServerId
+  readonly transport: Transport
   readonly admissionControl: Pick<AdmissionControl, 'check'>
   /** The time within which an accepted connection must identify itself. */
   readonly handshakeTimeoutMs: number
@@ -148,13 +150,13 @@ export class PeerAdmission {
 
   /** Checks the id that a connection claims. Closes the connection if it is refused. */
   admit(connection: Connection, server: ServerId | undefined): Admission['kind'] {
-    const { admissionControl, self } = this.options
+    const { admissionControl, self, transport } = this.options
     this.pending.delete(connection)
     connection.clearDeadline()
     const admission: Admission =
       server === self
         ? { kind: 'Refused', reason: `the peer claims this server's id, ${self}` }
-        : admissionControl.check(server, connection.host, provenCertificate(connection.socket))
+        : admissionControl.check(server, connection.host, transport.tlsPeerOf?.(connection.socket))
     if (admission.kind === 'Refused') connection.close(admission.reason)
     return admission.kind
   }
@@ -181,6 +183,9 @@ type Ips = readonly string[] | 'Resolving' | 'Unresolvable'
 const mayInclude = (ips: Ips, remoteAddress: string): boolean =>
   ips === 'Unresolvable' || (ips !== 'Resolving' && ips.some((ip) => isSameMachine(ip, remoteAddress)))
 
+/** Other spellings of an IPv4 address, such as `10.0.0.01`, are left to the resolver. */
+const isIpAddress = (host: string): boolean => ipaddr.IPv4.isValidFourPartDecimal(host) || ipaddr.IPv6.isValid(host)
+
 interface Resolved {
   readonly ips: Ips
   readonly atMs: number
@@ -190,29 +195,26 @@ interface Resolved {
  * Creates a DNS cache that refreshes stale entries on access, because containers change their addresses. A peer with a
  * new address is refused until the refresh completes.
  */
-const makeDnsCache = (
-  resolve: (host: string) => Promise<readonly string[]>,
-  nowMs: () => number,
-  log: Log,
-): { readonly of: (host: string) => Ips } => {
+const makeDnsCache = (lookup: Lookup, nowMs: () => number, log: Log): { readonly of: (host: string) => Ips } => {
   const resolved = new Map<string, Resolved>()
   const resolving = new Set<string>()
   /** Starts a lookup unless one is in flight, and caches its result. */
   const refresh = (host: string): void => {
     if (resolving.has(host)) return
     resolving.add(host)
-    void resolve(host).then((ips) => {
+    const remember = (ips: readonly string[]): void => {
       resolving.delete(host)
       const former = resolved.get(host)
       if (ips.length === 0 && former === undefined)
         log.warn(`cannot resolve ${host}; accepting this member from any address`, 'host.unresolved')
       // Keep the previous addresses if the lookup fails.
       resolved.set(host, { ips: ips.length === 0 ? (former?.ips ?? 'Unresolvable') : ips, atMs: nowMs() })
-    })
+    }
+    lookup(host).then(remember, () => remember([]))
   }
   return {
     of: (host) => {
-      if (isIP(host) !== 0) return [host]
+      if (isIpAddress(host)) return [host]
       const known = resolved.get(host)
       if (known === undefined || nowMs() - known.atMs >= limits.intervalMs) refresh(host)
       return known?.ips ?? 'Resolving'

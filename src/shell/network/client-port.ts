@@ -4,8 +4,6 @@
  *
  * A turn is one iteration of the event loop. A time slice is a short callback that `turn.later` defers.
  */
-import type { Socket } from 'node:net'
-import { TLSSocket } from 'node:tls'
 import * as E from 'fp-ts/lib/Either.js'
 import { sizeOf } from '../../server/replies.js'
 import type { ConnectionId, Now, ServerEvent } from '../../server/event.js'
@@ -26,8 +24,8 @@ import { problemOf } from '../runtime/problem.js'
 import { ConnectionStatistics, type StatisticsRecorder } from '../../admin/client-statistics.js'
 import { Connection, makeBudgets } from './connection.js'
 import { plainIp, remoteOf } from './listener.js'
-import { provenSubject } from './tls/names.js'
-import type { Transport } from './transport.js'
+import type { Socket } from './socket.js'
+import type { TlsPeer, Transport } from './transport.js'
 
 export interface ClientPortOptions {
   /** Maximum frame length (`jute.maxbuffer`). */
@@ -61,7 +59,7 @@ export class ClientPort {
   constructor(private readonly options: ClientPortOptions) {}
 
   /** Serves a new socket, or closes it at a connection limit. */
-  accept(socket: Socket, transport: Pick<Transport, 'accept'>): void {
+  accept(socket: Socket, transport: Omit<Transport, 'dial'>): void {
     const host = plainIp(socket.remoteAddress ?? '')
     const reachedLimit = this.describeReachedLimit(host)
     if (reachedLimit !== undefined) {
@@ -74,7 +72,7 @@ export class ClientPort {
     transport.accept(socket, (ready) => {
       const id = this.nextId++
       const connection = new Connection(ready, { turn: this.options.turn, budgets: this.budgets })
-      this.connections.set(id, new ClientConnection(id, connection, this.options))
+      this.connections.set(id, new ClientConnection(id, connection, transport.tlsPeerOf?.(ready), this.options))
       ready.once('close', () => this.connections.delete(id))
     })
   }
@@ -146,6 +144,7 @@ class ClientConnection {
   constructor(
     private readonly id: ConnectionId,
     private readonly connection: Connection,
+    private readonly tlsPeer: TlsPeer | undefined,
     private readonly options: ClientPortOptions,
   ) {
     const { dispatch, log, maxFrameBytes, statistics, turn } = options
@@ -341,7 +340,7 @@ class ClientConnection {
     this.isKnownToServer = true
     // Session id 0 requests a new session.
     this.statistics.recordSessionRequest(request.sessionId === 0n)
-    const subject = provenSubject(connection.socket)
+    const subject = this.tlsPeer?.subject()
     options.dispatch({ kind: 'ClientOpened', connection: id, address: connection.host, subject })
     options.dispatch({ kind: 'ClientConnect', connection: id, request })
   }
@@ -373,7 +372,7 @@ class ClientConnection {
     return {
       id,
       remote: connection.remote,
-      isSecure: connection.socket instanceof TLSSocket,
+      isSecure: this.tlsPeer !== undefined,
       paused: this.isPausedByServer || !connection.isOpen || connection.isCongested,
       outstanding: this.frames.length - this.next,
       received,

@@ -7,7 +7,6 @@
  * A stream is an iterator of output chunks. The batch holds the encoded messages that follow all queued streams. A
  * budget is a memory limit that the connections of one port share.
  */
-import type { Socket } from 'node:net'
 import { type Either, isLeft } from 'fp-ts/lib/Either.js'
 import { showWireError, type WireError } from '../../wire/error.js'
 import { Writer } from '../../wire/jute.js'
@@ -17,6 +16,7 @@ import { problemOf } from '../runtime/problem.js'
 import { type Address, showAddress } from './address.js'
 import { type Budget, makeBudget } from './budget.js'
 import { plainIp, remoteOf } from './listener.js'
+import type { Socket } from './socket.js'
 import type { Transport } from './transport.js'
 
 export interface ConnectionOptions {
@@ -79,7 +79,7 @@ export class Connection {
     readonly remote = remoteOf(socket),
   ) {
     this.host = plainIp(socket.remoteAddress ?? '')
-    socket.on('data', (chunk) => this.onData(chunk))
+    socket.on('data', (chunk: Uint8Array) => this.onData(chunk))
     socket.on('drain', () => this.flush())
     socket.on('error', (error) => (this.error = problemOf(error)))
     // ZooKeeper does not support half-open connections.

@@ -10,7 +10,6 @@
  * An impostor can claim the id of a member. Several incoming links may therefore share one id, up to a limit. The
  * server sends and receives on all of them, so it still reaches the real member.
  */
-import type { Socket } from 'node:net'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import type { ServerId } from '../../core/configuration.js'
 import { decodeHandshake, encodeHandshake, MAXIMUM_NOTIFICATION_LENGTH } from '../../wire/election.js'
@@ -22,7 +21,7 @@ import type { LoopTurn } from '../runtime/loop-turn.js'
 import { type Address, type AddressesOf, isWildcard, parseAddress, roundRobin, showAddress } from './address.js'
 import { type AdmissionControl, PeerAdmission, type PeerAdmissionOptions } from './admission.js'
 import { Connection } from './connection.js'
-import type { Transport } from './transport.js'
+import type { Socket } from './socket.js'
 
 export interface ElectionPortOptions extends PeerAdmissionOptions {
   /** The address to advertise in handshakes. */
@@ -31,7 +30,6 @@ export interface ElectionPortOptions extends PeerAdmissionOptions {
   readonly addressesOf: AddressesOf
   /** Called for each received frame. The payload buffer may be reused after the call. */
   readonly received: (from: ServerId, payload: Uint8Array) => void
-  readonly transport: Transport
   readonly admissionControl: Pick<AdmissionControl, 'check' | 'prefetch'>
   readonly turn: LoopTurn
   readonly log: Log

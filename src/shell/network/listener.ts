@@ -1,13 +1,12 @@
 /** Listens on all addresses of a host. Every port of a server is opened here. */
-import { lookup as systemLookup } from 'node:dns/promises'
 import { once } from 'node:events'
-import { createServer, type Server, type Socket } from 'node:net'
-import { setTimeout as delay } from 'node:timers/promises'
 import { type Either, isLeft, isRight, left, right } from 'fp-ts/lib/Either.js'
 import { limits } from '../../configuration/limits.js'
+import type { Bound, Network } from '../host.js'
 import type { Log } from '../runtime/log.js'
 import { codeOf, problemOf } from '../runtime/problem.js'
 import { type Address, isWildcard, showAddress } from './address.js'
+import type { Socket } from './socket.js'
 
 /** An open port. */
 export interface Listener {
@@ -26,17 +25,6 @@ export interface ListenProblem {
   readonly reason: string
 }
 
-export interface ListenOptions {
-  /** Called if some addresses cannot be bound or a connection cannot be accepted. */
-  readonly warn: Log['warn']
-  readonly lookup?: typeof lookupAll
-}
-
-/** Returns the distinct addresses of a name or IP address, in resolver order. Rejects like `dns.lookup`. */
-export const lookupAll = async (host: string): Promise<readonly string[]> => [
-  ...new Set((await systemLookup(host, { all: true, order: 'verbatim' })).map(({ address }) => address)),
-]
-
 /** Error codes for an address or address family that this machine does not currently have. */
 const ABSENT: readonly string[] = ['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EINVAL']
 
@@ -49,21 +37,22 @@ const REMEDIES: Readonly<Record<string, string>> = {
 const FREE_PORT_ATTEMPTS = 10
 
 /**
- * Listens on all available addresses of a host, or returns Left. Accepted sockets have Nagle's algorithm disabled and
- * ignore errors, because a close event always follows.
+ * Listens on all available addresses of a host, or returns Left. Accepted sockets ignore errors, because a close event
+ * always follows. Warns if some addresses cannot be bound or a connection cannot be accepted.
  */
 export const listen = async (
+  network: Pick<Network, 'listen' | 'lookup'>,
   address: Address,
   accepted: (socket: Socket) => void,
-  { warn, lookup = lookupAll }: ListenOptions,
+  { warn }: Pick<Log, 'warn'>,
 ): Promise<Either<ListenProblem, Listener>> => {
   const describe = (reason: string): string => `cannot listen on ${showAddress(address)}: ${reason}`
-  // As in Java, a wildcard means one dual-stack socket. Without a host, Node uses IPv4 if IPv6 is unavailable.
-  const hosts = isWildcard(address) ? [undefined] : await lookup(address.host).catch(problemOf)
+  // As in Java, a wildcard means one dual-stack socket.
+  const hosts = isWildcard(address) ? [undefined] : await network.lookup(address.host).catch(problemOf)
   if (typeof hosts === 'string')
     return left({ kind: 'NotYet', reason: describe(`${address.host} does not resolve: ${hosts}`) })
   for (let attempt = 1; ; attempt++) {
-    const { listener, errors } = await bindEach(hosts, address.port, accepted, warn)
+    const { listener, errors } = await bindEach(network, hosts, address.port, accepted, warn)
     const reasons = errors.map((error) => `${problemOf(error)}${REMEDIES[codeOf(error)] ?? ''}`)
     // True if nothing failed, or only addresses that this machine lacks. Those are tolerated if another one is bound.
     const isAbsent = errors.every((error) => ABSENT.includes(codeOf(error)))
@@ -80,30 +69,28 @@ export const listen = async (
 
 /** Binds the addresses sequentially, so that port 0 resolves to the same port on all of them. */
 const bindEach = async (
+  network: Pick<Network, 'listen'>,
   wanted: readonly (string | undefined)[],
   requestedPort: number,
   accepted: (socket: Socket) => void,
   warn: Log['warn'],
 ): Promise<{ readonly listener: Listener; readonly errors: readonly unknown[] }> => {
-  const servers: Server[] = []
-  const hosts: string[] = []
+  const bound: Bound[] = []
   const errors: unknown[] = []
   let port = requestedPort
-  for (const host of wanted) {
-    const server = createServer({ noDelay: true }, (socket) => accepted(socket.on('error', () => undefined)))
-    await once(server.listen({ host, port }), 'listening').catch((error: unknown) => errors.push(error))
-    const bound = server.address()
-    // Binding failed, and the error is recorded above.
-    if (bound === null || typeof bound === 'string') continue
-    // A failed accept, for example for lack of file descriptors, affects only that connection.
-    server.on('error', ({ message }) =>
-      warn(`a connection to port ${port} could not be accepted: ${message}`, 'port.partial'),
-    )
-    servers.push(server)
-    hosts.push(bound.address)
-    port = bound.port
-  }
-  return { listener: { port, hosts, close: () => servers.forEach((server) => server.close()) }, errors }
+  // A failed accept, for example for lack of file descriptors, affects only that connection.
+  const failed = ({ message }: Error): void =>
+    warn(`a connection to port ${port} could not be accepted: ${message}`, 'port.partial')
+  for (const ip of wanted)
+    try {
+      const one = await network.listen({ ip, port }, (socket) => accepted(socket.on('error', () => undefined)), failed)
+      bound.push(one)
+      port = one.port
+    } catch (error) {
+      errors.push(error)
+    }
+  const close = (): void => bound.forEach((one) => one.close())
+  return { listener: { port, hosts: bound.map(({ ip }) => ip), close }, errors }
 }
 
 /**
@@ -114,7 +101,7 @@ export const listenWithRetry = async (
   open: () => Promise<Either<ListenProblem, Listener>>,
   stopping: AbortSignal,
   log: Log,
-  sleep = (ms: number): Promise<unknown> => delay(ms, undefined, { signal: stopping }).catch(() => undefined),
+  sleep = (ms: number): Promise<unknown> => sleepUnlessAborted(ms, stopping),
 ): Promise<Either<string, Listener> | undefined> => {
   const period = `${limits.addressWaitMs / 1000} s`
   const stopped = once(stopping, 'abort').then(() => undefined)
@@ -138,6 +125,18 @@ export const listenWithRetry = async (
   }
   return undefined
 }
+
+const sleepUnlessAborted = (ms: number, signal: AbortSignal): Promise<void> =>
+  new Promise((resolve) => {
+    if (signal.aborted) return resolve()
+    const wake = (): void => {
+      clearTimeout(timer)
+      signal.removeEventListener('abort', wake)
+      resolve()
+    }
+    const timer = setTimeout(wake, ms)
+    signal.addEventListener('abort', wake)
+  })
 
 /** Formats the socket's remote address for the log. */
 export const remoteOf = (socket: Socket): string =>

@@ -4,15 +4,13 @@
  * The port listens in every role, and the server closes unwanted connections. Packets from replaced or closed
  * connections are dropped.
  */
-import type { Socket } from 'node:net'
-import { getHeapStatistics } from 'node:v8'
 import type { ServerId } from '../../core/configuration.js'
 import type { ConnectionSide } from '../../core/message.js'
 import * as Zxids from '../../core/zxid.js'
 import { isRecentlyActive } from '../../server/admission.js'
 import type { ServerEvent } from '../../server/event.js'
 import type { Packet } from '../../server/packet.js'
-import { itemsOf } from '../../service/snapshot.js'
+import { databaseFold, itemsOf } from '../../service/snapshot.js'
 import {
   type Amount,
   type DecodedPacket,
@@ -24,28 +22,27 @@ import {
 } from '../../wire/quorum.js'
 import { Writer } from '../../wire/jute.js'
 import type { LearnerView } from '../../admin/view.js'
+import type { Host, MachineLimits } from '../host.js'
 import type { Backlog } from '../runtime/backlog.js'
 import { limits } from '../../configuration/limits.js'
 import type { Log } from '../runtime/log.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
-import { machineBytes } from '../runtime/memory.js'
-import { snapshotFold } from '../runtime/snapshot-fold.js'
 import type { LoggedTransaction } from '../storage/log-range.js'
 import type { Storage } from '../storage/storage.js'
 import type { Address } from './address.js'
 import { PeerAdmission, type PeerAdmissionOptions } from './admission.js'
 import { Connection, type ConnectionOptions, makeBudgets } from './connection.js'
-import type { Transport } from './transport.js'
+import type { Socket } from './socket.js'
 
 export interface QuorumPortOptions extends PeerAdmissionOptions, PacketContext {
   /** Returns the next address to try for a member, or undefined for a non-member. */
   readonly addressOf: (server: ServerId) => Address | undefined
-  readonly transport: Transport
   /** A learner that has been sent NEWLEADER keeps its id against new connections if it sent data within this time. */
   readonly aliveMs: number
   /** The interval of the PINGs that a learner sends while it does not read from its leader. */
   readonly heartbeatMs: number
   readonly dispatch: (event: ServerEvent) => void
+  readonly host: Pick<Host, 'extras' | 'machine'>
   readonly backlog: Backlog
   readonly snapshots: SnapshotStore
   readonly turn: LoopTurn
@@ -84,12 +81,16 @@ export class QuorumPort {
 
   /** Connects to a leader. A Connected or Disconnected event with side `leader` follows. */
   connect(to: ServerId): void {
-    const { addressOf, dispatch, snapshots, transport } = this.options
+    const { addressOf, dispatch, transport } = this.options
     for (const former of this.links.leader.keys()) this.disconnect(former, 'leader')
     const address = addressOf(to)
     if (address === undefined) return dispatch({ kind: 'Disconnected', from: to, side: 'leader' })
     const connected = (): void => dispatch({ kind: 'Connected', from: to, side: 'leader' })
-    const link = new Link(Connection.dial(transport, address, this.connectionOptions, connected), 'leader', snapshots)
+    const link = new Link(
+      Connection.dial(transport, address, this.connectionOptions, connected),
+      'leader',
+      this.options,
+    )
     this.register(link, to)
     this.pingWhilePaused(link.connection, to)
   }
@@ -127,7 +128,7 @@ export class QuorumPort {
 
   /** Waits for the FOLLOWERINFO packet of an incoming connection. */
   accept(socket: Socket): void {
-    const link = new Link(new Connection(socket, this.connectionOptions), 'learner', this.options.snapshots)
+    const link = new Link(new Connection(socket, this.connectionOptions), 'learner', this.options)
     this.admission.expect(link.connection)
     // The first packet identifies the learner. `addLearner` then replaces this handler.
     link.onPackets = (packets) => packets[0] && this.addLearner(link, packets[0], packets)
@@ -277,15 +278,15 @@ class Link {
   constructor(
     readonly connection: Connection,
     readonly side: ConnectionSide,
-    snapshots: SnapshotStore,
+    { host, snapshots }: QuorumPortOptions,
   ) {
     this.decoder = new QuorumDecoder({
       sender: side,
       maximumLength: limits.fieldBytes,
       // A correct learner sends large packets only after it starts serving clients.
       ...(side === 'learner' ? { maximumFirstLength: limits.sliceBytes } : {}),
-      held: memoryForPeer(),
-      fold: snapshotFold,
+      held: memoryForPeer(host.machine),
+      fold: host.extras?.snapshotFold ?? databaseFold,
       copySnapshot: (zxid) => snapshots.receiveSnapshot(zxid, connection.socket),
     })
     connection.onStreamed = (bytes) => this.countProgress(bytes)
@@ -367,10 +368,10 @@ const RECORD_BYTES = 1_000
  * Returns the memory that a peer's packets may occupy: until UPTODATE mainly the snapshot, and later the uncommitted
  * proposals. Records count against the heap, and their data against the memory of the machine or container.
  */
-const memoryForPeer = (): Amount => {
+const memoryForPeer = ({ heapBytes, memoryBytes }: MachineLimits): Amount => {
   const share = limits.memoryPercent / 100
   return {
-    records: (share * getHeapStatistics().heap_size_limit) / RECORD_BYTES,
-    bytes: share * machineBytes(),
+    records: (share * heapBytes) / RECORD_BYTES,
+    bytes: share * memoryBytes,
   }
 }

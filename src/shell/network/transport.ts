@@ -1,8 +1,6 @@
 /** Hides the difference between plaintext and TLS. A port receives a socket once it is ready for its data. */
-import { lookup as systemLookup } from 'node:dns'
-import { connect, type LookupFunction, type Socket } from 'node:net'
-import { limits } from '../../configuration/limits.js'
-import type { Address } from './address.js'
+import type { Expiry } from '../../admin/view.js'
+import type { Dial, Socket } from './socket.js'
 
 export interface Transport {
   /**
@@ -10,27 +8,40 @@ export interface Transport {
    * connection without calling `ready`.
    */
   readonly accept: (accepted: Socket, ready: (socket: Socket) => void) => void
-  /**
-   * Opens a connection with Nagle's algorithm disabled. Writes are buffered until `ready` is called. The caller handles
-   * errors and enforces the overall timeout.
-   */
-  readonly dial: (address: Address, ready?: () => void, lookup?: LookupFunction) => Socket
+  readonly dial: Dial
+  /** Returns the peer of an accepted TLS socket, or undefined for a plaintext socket. */
+  readonly tlsPeerOf?: (socket: Socket) => TlsPeer | undefined
 }
 
-export const plaintext: Transport = {
-  accept: (accepted, ready) => ready(accepted),
-  dial: (address, ready = () => undefined, lookup) =>
-    connect({ ...dialOptions(address, lookup), noDelay: true }, ready),
+/** The remote end of a TLS connection. It may have no verified certificate. */
+export interface TlsPeer {
+  /** Returns the subject of the verified certificate in the format that ACLs use, or undefined if there is none. */
+  readonly subject: () => string | undefined
+  /** Returns whether a verified certificate names the host. */
+  readonly isValidForHost: (host: string) => boolean
 }
 
-/**
- * Returns options for `net.connect` or `tls.connect` that try all addresses of a host, alternating between IPv6 and
- * IPv4. Node's default of 250 ms per address is too short for distant hosts.
- */
-export const dialOptions = ({ host, port }: Address, lookup: LookupFunction = systemLookup) => ({
-  host,
-  port,
-  lookup,
-  autoSelectFamily: true,
-  autoSelectFamilyAttemptTimeout: limits.intervalMs,
-})
+/** Returns the transport without a handshake. */
+export const plaintextOver = (dial: Dial): Transport => ({ accept: (accepted, ready) => ready(accepted), dial })
+
+/** The transports of a server's ports. */
+export interface Transports {
+  /** The transport for quorum and election connections. */
+  readonly servers: Transport
+  /** The transport for `clientPort`. */
+  readonly clients: Transport
+  /** The transport for `secureClientPort`, if configured. */
+  readonly secureClients: Transport
+  /** The transport for the admin server. */
+  readonly admin: Pick<Transport, 'accept'>
+  /** Returns the expiry times of all certificates in use, without duplicates. */
+  readonly expiries: () => readonly Expiry[]
+  readonly stop: () => void
+}
+
+/** Returns the transports of a server without TLS. */
+export const plaintextTransports = (dial: Dial): Transports => {
+  const plain = plaintextOver(dial)
+  const ports = { servers: plain, clients: plain, secureClients: plain, admin: plain }
+  return { ...ports, expiries: () => [], stop: () => undefined }
+}

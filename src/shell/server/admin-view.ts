@@ -5,21 +5,18 @@ import { votersOf } from '../../core/quorum.js'
 import { metricsOf } from '../../server/metrics.js'
 import type { Server } from '../../server/server.js'
 import { renderConfigurationText } from '../../service/configuration/text.js'
-import { environmentProperties } from '../runtime/environment.js'
-import type { AdminView, DiskMetrics, LearnerView, ProtocolMetrics, SnapshotView } from '../../admin/view.js'
-import type { Settings } from '../../configuration/settings.js'
+import type { AdminView, DiskMetrics, LearnerView, ProtocolMetrics } from '../../admin/view.js'
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
+import type { Host } from '../host.js'
 import type { ClientPort } from '../network/client-port.js'
 import type { Measurements } from '../../admin/meter.js'
 import type { Statistics } from '../../admin/client-statistics.js'
 import { VERSION_DIRECTORY } from '../storage/names.js'
 import type { StorageStatistics } from '../storage/statistics.js'
 import type { Storage } from '../storage/storage.js'
-import { maxFileDescriptors, openFileDescriptors } from '../runtime/procfs.js'
-import { readdirSync, statSync } from 'node:fs'
-import { listSnapshots } from '../storage/snapshots.js'
 
 export interface AdminSources {
+  readonly host: Host
   readonly configuration: StartConfiguration
   readonly server: Server
   /** False for a leader that rejects clients. As in ZooKeeper, four-letter words then report "not serving". */
@@ -36,6 +33,7 @@ export interface AdminSources {
 /** Returns the server's current state and statistics for admin commands. */
 export const adminViewOf = (sources: AdminSources): AdminView => {
   const { clients, configuration, server } = sources
+  const { extras, machine } = sources.host
   const { committed } = server.peer.configuration
   const disk = diskMetricsOf(sources)
   return {
@@ -44,20 +42,20 @@ export const adminViewOf = (sources: AdminSources): AdminView => {
     statistics: sources.statistics,
     disk,
     protocol: sources.protocol,
-    ...readClocks(),
+    ...readClocks(sources.host),
     tickTimeMs: configuration.tickTimeMs,
     connectionCount: clients.connections.size,
     connections: () => clients.views(),
     clientQueues: clients.buffered(),
     state: server,
-    environment: environmentProperties,
-    openFileDescriptors,
-    maxFileDescriptors,
+    environment: () => extras?.environment() ?? [],
+    openFileDescriptors: () => extras?.openFileDescriptors() ?? -1,
+    maxFileDescriptors: () => machine.descriptors,
     ...countMembers(committed, sources.learners),
     learnerConnections: sources.learners,
     expiries: sources.expiries,
     // The lookup is synchronous, so a stalled disk would block the server.
-    newestSnapshot: () => (disk.isStalled ? undefined : newestSnapshotOf(configuration)),
+    newestSnapshot: () => (disk.isStalled ? undefined : extras?.newestSnapshotOf(configuration)),
     own: {
       id: configuration.self,
       configuration: committed,
@@ -70,9 +68,9 @@ export const adminViewOf = (sources: AdminSources): AdminView => {
 }
 
 /** Returns the current time, and the offset of the host's monotonic clock from this process's monotonic clock. */
-const readClocks = (): Pick<AdminView, 'now' | 'machineClockMs'> => {
+const readClocks = ({ extras }: Host): Pick<AdminView, 'now' | 'machineClockMs'> => {
   const now = { wallMs: Date.now(), monotonicMs: performance.now() }
-  return { now, machineClockMs: Number(process.hrtime.bigint() / NANOSECONDS_PER_MS) - now.monotonicMs }
+  return { now, machineClockMs: extras === undefined ? 0 : extras.machineNowMs() - now.monotonicMs }
 }
 
 /** Counts the voters, and the connected learners by role. */
@@ -105,8 +103,6 @@ const diskMetricsOf = ({
   backlogBytes: backlog.bytes,
   ...sizesOf(configuration, statistics),
 })
-
-const NANOSECONDS_PER_MS = 1_000_000n
 
 /** Returns the bytes used in each directory. A shared directory counts both snapshots and logs. */
 const sizesOf = (
@@ -156,17 +152,4 @@ const ensembleLines = (configuration: StartConfiguration, committed: Configurati
     ['quorumPort', member?.quorumPort ?? -1],
     ['peerType', role === 'observer' ? 1 : 0],
   ]
-}
-
-/** Returns the newest snapshot's zxid and modification time. Returns undefined if it is absent or cannot be read. */
-export const newestSnapshotOf = ({ dataDir }: Pick<Settings, 'dataDir'>): SnapshotView | undefined => {
-  const directory = path.join(dataDir, VERSION_DIRECTORY)
-  try {
-    const newest = listSnapshots(readdirSync(directory)).at(-1)
-    return newest === undefined
-      ? undefined
-      : { zxid: newest.zxid, writtenAtMs: statSync(path.join(directory, newest.name)).mtimeMs }
-  } catch {
-    return undefined
-  }
 }

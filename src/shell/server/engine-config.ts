@@ -1,29 +1,34 @@
 /** Translates the settings in zoo.cfg into the configuration of the server state machine. */
-import { createHash, createHmac, randomBytes } from 'node:crypto'
+import { hmac } from '@noble/hashes/hmac.js'
+import { sha1 } from '@noble/hashes/legacy.js'
+import { sha224, sha256, sha384, sha512 } from '@noble/hashes/sha2.js'
+import { sha3_224, sha3_256, sha3_384, sha3_512 } from '@noble/hashes/sha3.js'
 import { defaultTiming } from '../../core/config.js'
 import { rules } from '../../core/rules.js'
 import type { ServerConfig } from '../../server/server.js'
 import { serverLimits } from '../../server/limits.js'
+import { toBase64 } from '../../service/base64.js'
 import { encodeTransaction } from '../../wire/transaction.js'
 import { ephemeralLimitBytes, maximumTransactionBytes } from '../../configuration/limits.js'
-import { memoryLimits } from '../runtime/memory.js'
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
 import { renderConfigurationText } from '../../service/configuration/text.js'
+import type { Host } from '../host.js'
+import { memoryLimitsOf } from '../runtime/memory.js'
 import { isReconfigurable } from './membership.js'
 
 /**
  * Returns the configuration of the server state machine.
  * @param startedAtMs the wall-clock start time, which seeds the session ids of this process
  */
-export const engineConfigOf = (configuration: StartConfiguration, startedAtMs: number): ServerConfig => ({
-  core: coreConfigOf(configuration),
+export const engineConfigOf = (host: Host, configuration: StartConfiguration, startedAtMs: number): ServerConfig => ({
+  core: coreConfigOf(host, configuration),
   tickTimeMs: configuration.tickTimeMs,
   minSessionTimeoutMs: configuration.minSessionTimeoutMs,
   maxSessionTimeoutMs: configuration.maxSessionTimeoutMs,
   globalOutstandingLimit: configuration.globalOutstandingLimit,
   snapCount: configuration.snapCount,
   sessionIdStartMs: BigInt(startedAtMs),
-  service: serviceSettingsOf(configuration),
+  service: serviceSettingsOf(host, configuration),
   reaping: configuration.reaping,
   localSessions: configuration.localSessions,
   readOnlyMode: configuration.readOnlyMode,
@@ -31,43 +36,49 @@ export const engineConfigOf = (configuration: StartConfiguration, startedAtMs: n
   isAudited: configuration.auditFile !== undefined,
   configurationText: configurationTextOf(configuration),
   encodeTransaction,
-  limits: { ...serverLimits, ...memoryLimits },
+  limits: { ...serverLimits, ...memoryLimitsOf(host.machine.usableBytes) },
   maximumTransactionBytes: maximumTransactionBytes(configuration.maxBufferBytes),
   ephemeralLimitBytes: ephemeralLimitBytes(configuration.maxBufferBytes, configuration.ephemeralLimitBytes),
 })
 
 /** Returns the configuration of the replication protocol. */
-const coreConfigOf = (configuration: StartConfiguration): ServerConfig['core'] => {
+const coreConfigOf = (host: Host, configuration: StartConfiguration): ServerConfig['core'] => {
   const { self, ensemble, tickTimeMs, initLimit, syncLimit, leaderSyncLimit, commitLogCount } = configuration
+  const { learnerInbox } = memoryLimitsOf(host.machine.usableBytes)
   const snapshotSizeFactor = shareOf(configuration)
   return {
     self,
     ensemble,
     timing: { ...defaultTiming, tickTimeMs, initLimit, syncLimit, leaderSyncLimit },
     reconfiguration: isReconfigurable(configuration) ? 'Enabled' : 'Disabled',
-    limits: { committedWindow: commitLogCount, learnerInbox: memoryLimits.learnerInbox, snapshotSizeFactor },
+    limits: { committedWindow: commitLogCount, learnerInbox, snapshotSizeFactor },
     rules,
   }
 }
 
+const HASHES = {
+  ...{ sha1, sha224, sha256, sha384, sha512 },
+  ...{ 'sha3-224': sha3_224, 'sha3-256': sha3_256, 'sha3-384': sha3_384, 'sha3-512': sha3_512 },
+}
+
 /** Returns the settings for node types, quotas and authentication. A disabled authentication scheme is undefined. */
-const serviceSettingsOf = (configuration: StartConfiguration): ServerConfig['service'] => {
+const serviceSettingsOf = (host: Host, configuration: StartConfiguration): ServerConfig['service'] => {
   const { clientTls, digestAlgorithm, saslUsers, superSubject, superUser } = configuration
   return {
     hasExtendedTypes: configuration.extendedTypes,
     enforcesQuotas: configuration.enforceQuota,
-    digest: (bytes) => createHash(digestAlgorithm).update(bytes).digest(),
+    digest: HASHES[digestAlgorithm],
     superDigest: configuration.superDigest,
     requiredSchemes: configuration.requiredSchemes,
     x509: clientTls && { superUser: superSubject },
-    sasl: saslUsers && { users: saslUsers, superUser, nonceOf: makeNonces() },
+    sasl: saslUsers && { users: saslUsers, superUser, nonceOf: makeNonces(host) },
   }
 }
 
 /** Derives a stable nonce per connection. Connection numbers are never reused, and each process has its own key. */
-const makeNonces = (): ((connection: number) => string) => {
-  const key = randomBytes(32)
-  return (connection) => createHmac('sha256', key).update(String(connection)).digest('base64')
+const makeNonces = (host: Host): ((connection: number) => string) => {
+  const key = host.randomBytes(32)
+  return (connection) => toBase64(hmac(sha256, key, Buffer.from(String(connection))))
 }
 
 /** The configuration text of an ensemble; a standalone server has none. */

@@ -1,24 +1,24 @@
 /** Sets up a server's quorum, election and client ports. */
-import type { Socket } from 'node:net'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import type { Configuration, ServerId } from '../../core/configuration.js'
 import type { ServerConfig } from '../../server/server.js'
 import { peerListenAddresses, type StartConfiguration } from '../../configuration/start-configuration.js'
+import type { Host } from '../host.js'
 import { type Address, type AddressesOf, memberAddresses, roundRobin } from '../network/address.js'
 import { type AdmissionControl, makeAdmissionControl } from '../network/admission.js'
 import { ClientPort, type ClientPortOptions } from '../network/client-port.js'
 import { ElectionPort } from '../network/election-port.js'
 import { listen, type Listener, listenWithRetry } from '../network/listener.js'
 import { QuorumPort, type SnapshotStore } from '../network/quorum-port.js'
+import type { Socket } from '../network/socket.js'
+import type { Transports } from '../network/transport.js'
 import type { Backlog } from '../runtime/backlog.js'
 import { exitCode, LARGEST_MAX_BUFFER_BYTES } from '../../configuration/limits.js'
 import type { Log } from '../runtime/log.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
 import type { StatisticsRecorder } from '../../admin/client-statistics.js'
-import { maxFileDescriptors } from '../runtime/procfs.js'
 import { descriptorShares } from './descriptors.js'
 import type { ServerEngine } from './engine.js'
-import type { Transports } from './transports.js'
 
 export interface ServerPorts {
   readonly quorum: QuorumPort
@@ -29,7 +29,8 @@ export interface ServerPorts {
 export type PortName = 'quorum' | 'election' | 'client' | 'secureClient'
 
 /** The dependencies of the ports. */
-export interface PortsHost {
+export interface PortsContext {
+  readonly host: Host
   readonly configuration: StartConfiguration
   readonly config: ServerConfig
   readonly engine: ServerEngine
@@ -48,13 +49,13 @@ export interface PortsHost {
 const MIN_HANDSHAKE_TIMEOUT_MS = 6000
 
 /** Creates the quorum, election and client ports. They are not yet listening. */
-export const makePorts = (host: PortsHost): ServerPorts => {
-  const { backlog, configuration, config, engine, turn, log, statistics, transports } = host
+export const makePorts = (context: PortsContext): ServerPorts => {
+  const { backlog, configuration, config, engine, host, turn, log, statistics, transports } = context
   const { self, ensemble } = configuration
   const shared = { self, dispatch: engine.dispatch, backlog, turn, log, statistics }
   const member = ensemble.members.find(({ id }) => id === self)
-  const addresses = memberAddresses(() => knownConfigurations(host))
-  const admissionControl = startAdmissionControl(host, addresses('quorumPort'))
+  const addresses = memberAddresses(() => knownConfigurations(context))
+  const admissionControl = startAdmissionControl(context, addresses('quorumPort'))
   // An incoming peer must identify itself within three ticks. A short tick must not exclude a busy or distant peer.
   const handshakeTimeoutMs = Math.max(3 * configuration.tickTimeMs, MIN_HANDSHAKE_TIMEOUT_MS)
   const peers = { ...shared, transport: transports.servers, admissionControl, handshakeTimeoutMs }
@@ -65,21 +66,22 @@ export const makePorts = (host: PortsHost): ServerPorts => {
       aliveMs: configuration.tickTimeMs,
       heartbeatMs: configuration.tickTimeMs / 2,
       configurationText: config.configurationText,
-      snapshots: host.snapshots,
+      snapshots: context.snapshots,
+      host,
     }),
     election: new ElectionPort({
       ...peers,
       address: { host: member?.host ?? LOOPBACK, port: member?.electionPort ?? 0 },
       addressesOf: addresses('electionPort'),
-      received: host.notified,
+      received: context.notified,
     }),
     clients: new ClientPort({
       ...shared,
       maxFrameBytes: Math.min(configuration.maxBufferBytes, LARGEST_MAX_BUFFER_BYTES),
       maxConnectionsPerHost: configuration.maxClientCnxns,
-      maxConnections: descriptorShares(maxFileDescriptors(), configuration.maxCnxns).clients,
-      respondToWord: host.respondToWord,
-      isServing: host.isServing,
+      maxConnections: descriptorShares(host.machine.descriptors, configuration.maxCnxns).clients,
+      respondToWord: context.respondToWord,
+      isServing: context.isServing,
     }),
   }
 }
@@ -88,14 +90,14 @@ export const makePorts = (host: PortsHost): ServerPorts => {
  * Returns the configurations in which to look up a peer's address, in order. The one in zoo.cfg applies if the peer has
  * left the ensemble, or if this server has not joined yet.
  */
-const knownConfigurations = ({ configuration, engine }: PortsHost): readonly Configuration[] => {
+const knownConfigurations = ({ configuration, engine }: PortsContext): readonly Configuration[] => {
   const { committed, lastSeen } = engine.server().peer.configuration
   return [committed, lastSeen, configuration.ensemble]
 }
 
 /** Creates the admission control for peers, and starts to resolve the members' host names. */
 const startAdmissionControl = (
-  { config, configuration, log }: PortsHost,
+  { config, configuration, host, log }: PortsContext,
   addressesOf: AddressesOf,
 ): AdmissionControl => {
   const admissionControl = makeAdmissionControl({
@@ -103,6 +105,7 @@ const startAdmissionControl = (
     allowsNonMembers: config.core.reconfiguration === 'Enabled',
     fromAnywhere: configuration.membersFromAnywhere,
     requiresHostCertificate: configuration.membersProveTheirHost,
+    lookup: host.lookup,
     log,
     nowMs: () => performance.now(),
   })
@@ -112,7 +115,7 @@ const startAdmissionControl = (
 
 const LOOPBACK = '127.0.0.1'
 
-type ListenContext = ServerPorts & Pick<PortsHost, 'configuration' | 'log' | 'transports'>
+type ListenContext = ServerPorts & Pick<PortsContext, 'configuration' | 'host' | 'log' | 'transports'>
 
 /**
  * Listens on the configured ports and adds each one to `listeners`. On failure, logs the reason and returns the exit
@@ -123,10 +126,10 @@ export const listenOnPorts = async (
   listeners: Map<PortName, Listener>,
   stopping: AbortSignal,
 ): Promise<number | undefined> => {
-  const { log } = context
+  const { host, log } = context
   for (const { name, address, accept } of endpointsOf(context)) {
     if (address === undefined) continue
-    const opened = await listenWithRetry(() => listen(address, accept, log), stopping, log)
+    const opened = await listenWithRetry(() => listen(host, address, accept, log), stopping, log)
     if (opened === undefined) return exitCode.stopped
     if (isLeft(opened)) {
       log.error(opened.left, 'port.refused')

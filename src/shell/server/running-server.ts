@@ -2,7 +2,6 @@
  * Connects storage, ports and timers to the pure server state machine. These components raise the events, and `perform`
  * routes each effect to one of them.
  */
-import { setTimeout as delay } from 'node:timers/promises'
 import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { ServerId } from '../../core/configuration.js'
 import type { ServiceState } from '../../core/effect.js'
@@ -18,21 +17,23 @@ import type { CounterSample } from '../../admin/recent-rates.js'
 import type { AdminView } from '../../admin/view.js'
 import { type DynamicFileWriter, makeDynamicFileWriter } from '../configuration/dynamic-file-writer.js'
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
+import type { AuditFile, HttpPorts } from '../extras.js'
+import { needsExtras } from '../extras.js'
+import type { Host } from '../host.js'
 import type { Listener } from '../network/listener.js'
 import { exitCode, limits } from '../../configuration/limits.js'
+import type { Transports } from '../network/transport.js'
+import { plaintextTransports } from '../network/transport.js'
 import { type Log, logAtLevel } from '../runtime/log.js'
 import { makeLoopTurn } from '../runtime/loop-turn.js'
 import { Meter } from '../../admin/meter.js'
 import { StatisticsRecorder } from '../../admin/client-statistics.js'
 import { showStorageError } from '../storage/error.js'
-import { nodeFileSystem } from '../storage/file-system.js'
 import { adminViewOf } from './admin-view.js'
-import { type AuditFile, openAuditFile } from './audit-file.js'
 import { type CommittedRecorder, startCommittedRecorder } from './committed-recorder.js'
 import { makeEngine, type ServerEngine } from './engine.js'
 import { engineConfigOf } from './engine-config.js'
 import { type HandOver, makeHandOver } from './hand-over.js'
-import { type HttpPorts, openHttpPorts } from './http-ports.js'
 import { describeIncomplete, makeOverrideCheck } from './incomplete-history.js'
 import { showConfiguration, warnAboutWildcards, warnIfOutdated } from './membership.js'
 import { listenOnPorts, makePorts, type PortName, type ServerPorts } from './ports.js'
@@ -40,7 +41,6 @@ import { ProtocolMeters } from './protocol-meters.js'
 import { openServerData, type ServerData } from './server-data.js'
 import { makeStandaloneGuard, type StandaloneGuard } from './standalone-guard.js'
 import { Timers } from './timers.js'
-import { openTransports, type Transports } from './transports.js'
 import { describeWait, makeWaitReporter, type WaitReporter } from './waiting.js'
 
 export interface RunningServer {
@@ -60,15 +60,20 @@ export interface RunningServer {
  * @param showStatus receives a status message whenever the service state changes
  */
 export const startServer = async (
+  host: Host,
   configuration: StartConfiguration,
   log: Log,
   stopping: AbortSignal = new AbortController().signal,
   showStatus: (text: string) => void = () => undefined,
 ): Promise<Either<number, RunningServer>> => {
+  if (host.extras === undefined && needsExtras(configuration)) {
+    log.error('refusing to start: this host lacks TLS, HTTP and the audit log; disable them in zoo.cfg', 'server.fails')
+    return left(exitCode.misconfigured)
+  }
   const startedAtMs = performance.now()
-  const data = await openServerData(configuration, log)
+  const data = await openServerData(host, configuration, log)
   if (isLeft(data)) return data
-  return new Shell(configuration, log, data.right, showStatus, startedAtMs).start(stopping)
+  return new Shell(host, configuration, log, data.right, showStatus, startedAtMs).start(stopping)
 }
 
 /** The components of one server. */
@@ -108,6 +113,7 @@ class Shell {
   private onEnd: (code: number) => void = () => undefined
 
   constructor(
+    private readonly host: Host,
     private readonly configuration: StartConfiguration,
     private readonly log: Log,
     private readonly data: ServerData,
@@ -119,8 +125,9 @@ class Shell {
     const { turn } = this
     this.loadingTime.add(performance.now() - startedAtMs)
     const statistics = (this.statistics = new StatisticsRecorder(startedAtMs))
-    const config = (this.config = engineConfigOf(configuration, Date.now()))
-    const transports = (this.transports = openTransports(configuration, log))
+    const config = (this.config = engineConfigOf(host, configuration, Date.now()))
+    const transports = host.extras?.openTransports(configuration, log) ?? plaintextTransports(host.dial)
+    this.transports = transports
     const engine = (this.engine = makeEngine(
       config,
       turn.now,
@@ -135,7 +142,7 @@ class Shell {
     // Read-only mode always allows `isro`, because clients use it to find a read-write server.
     const words = fourLetterWords === 'all' || !readOnlyMode ? fourLetterWords : [...fourLetterWords, 'isro']
     this.ports = makePorts({
-      ...{ configuration, config, engine, log, statistics, transports, turn },
+      ...{ configuration, config, engine, host, log, statistics, transports, turn },
       backlog: data.disk.backlog,
       snapshots: data.disk,
       notified: (from, payload) => this.receiveNotification(from, payload),
@@ -151,15 +158,16 @@ class Shell {
       showStatus,
     )
     this.committed = startCommittedRecorder(engine.server, (zxid) => data.disk.noteCommitted(zxid))
-    if (auditFile !== undefined) this.audit = openAuditFile(auditFile, log)
+    if (auditFile !== undefined) this.audit = host.extras?.openAuditFile(auditFile, log)
     if (zooCfgToRewrite !== undefined)
-      this.dynamicFile = makeDynamicFileWriter(zooCfgToRewrite, configuration, nodeFileSystem, log)
+      this.dynamicFile = makeDynamicFileWriter(zooCfgToRewrite, configuration, host.files, log)
     if (data.hasStandaloneData) this.standaloneGuard = makeStandaloneGuard(configuration)
   }
 
   /** Opens the ports and starts the state machine. */
   async start(stopping: AbortSignal): Promise<Either<number, RunningServer>> {
     const { administered, config, configuration, data, engine, listeners, log, statistics, transports, turn } = this
+    const { host } = this
     const ended = new Promise<number>((resolve) => (this.onEnd = resolve))
     data.listen({
       persisted: (token) => engine.dispatch({ kind: 'Persisted', token }),
@@ -169,17 +177,21 @@ class Shell {
       },
     })
     const failure = await (this.ending ??
-      listenOnPorts({ ...this.ports, configuration, log, transports }, listeners, stopping))
+      listenOnPorts({ ...this.ports, configuration, host, log, transports }, listeners, stopping))
     if (failure !== undefined) return left(await this.shutDown(failure))
     const { database, applied } = data.disk.recovered
     this.waiting.changed({ kind: 'NotServing' })
     engine.dispatch({ kind: 'Started', durable: data.durable, database, applied })
     // Open the HTTP ports last, so that they never expose a server that has not started.
-    const host = { administered, config, configuration, log, statistics, transports, turn }
-    const http = await openHttpPorts({ ...host, server: engine.server, count: () => this.sampleCounters() })
+    const parts = { administered, config, configuration, log, statistics, transports, turn }
+    const http = await host.extras?.openHttpPorts({
+      ...parts,
+      server: engine.server,
+      count: () => this.sampleCounters(),
+    })
     if (this.ending === undefined) this.http = http
-    else http.stop()
-    const ports = { ...Object.fromEntries([...listeners].map(([name, { port }]) => [name, port])), ...http.ports }
+    else http?.stop()
+    const ports = { ...Object.fromEntries([...listeners].map(([name, { port }]) => [name, port])), ...http?.ports }
     return right({ ended, ports, stop: () => this.shutDown(exitCode.stopped), view: () => this.view() })
   }
 
@@ -315,9 +327,9 @@ class Shell {
   }
 
   private view(): AdminView {
-    const { configuration, loadingTime, protocol, statistics } = this
+    const { configuration, host, loadingTime, protocol, statistics } = this
     return adminViewOf({
-      ...{ configuration, loadingTime, protocol, statistics },
+      ...{ configuration, host, loadingTime, protocol, statistics },
       isServing: this.isServing(),
       server: this.engine.server(),
       storage: this.data.disk,
@@ -367,7 +379,7 @@ class Shell {
     this.ports.election.stop()
     this.transports.stop()
     const waitMs = this.data.disk.watch.isStalled ? limits.intervalMs : limits.stopTimeoutMs
-    await Promise.race([saved, delay(waitMs, undefined, { ref: false })])
+    await Promise.race([saved, new Promise((resolve) => setTimeout(resolve, waitMs).unref())])
     this.audit?.close()
     this.onEnd(code)
     return code

@@ -5,6 +5,7 @@ import { isQuorum } from '../../core/quorum.js'
 import type { Transaction } from '../../service/transaction.js'
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
 import { exitCode } from '../../configuration/limits.js'
+import type { Host } from '../host.js'
 import { type Log, logAtLevel } from '../runtime/log.js'
 import { showStorageError, type StorageError } from '../storage/error.js'
 import type { LastEnsemble } from '../storage/state-files.js'
@@ -37,11 +38,12 @@ export interface ServerData {
  * Left.
  */
 export const openServerData = async (
+  host: Host,
   configuration: StartConfiguration,
   log: Log,
 ): Promise<Either<number, ServerData>> => {
   const { events, listen } = makeLateListener()
-  const storage = await openStorage(storageOptionsOf(configuration, log), events)
+  const storage = await openStorage(host, storageOptionsOf(configuration, log), events)
   if (isLeft(storage)) {
     log.error(`cannot open storage: ${showStorageError(storage.left)}`, 'storage.refused')
     return left(exitCode.storage)

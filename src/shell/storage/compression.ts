@@ -1,43 +1,7 @@
-/** Streaming snapshot compression, with ZooKeeper's formats and file names: `snapshot.5.gz` and `snapshot.5.snappy`. */
-import { pipeline, Readable } from 'node:stream'
-import { createGunzip, createGzip, type Gunzip, type Gzip } from 'node:zlib'
-import { limits } from '../../configuration/limits.js'
+/** The names and magic numbers of ZooKeeper's compressed snapshots: `snapshot.5.gz` and `snapshot.5.snappy`. */
 import type { File } from './file-system.js'
-import { compressedStream, uncompressedStream } from './snappy.js'
 
 export type Compression = 'none' | 'gz' | 'snappy'
-
-type Chunks = AsyncIterable<Uint8Array>
-
-/** Returns the compressed form of a stream. */
-export const compress = (compression: Compression, chunks: Chunks): Chunks => {
-  switch (compression) {
-    case 'none':
-      return chunks
-    case 'gz':
-      return through(chunks, createGzip({ chunkSize: limits.sliceBytes }))
-    case 'snappy':
-      return compressedStream(chunks)
-  }
-}
-
-/** Returns the decompressed stream. Iteration throws if the input is not in the given format. */
-export const decompress = (compression: Compression, chunks: Chunks): Chunks => {
-  switch (compression) {
-    case 'none':
-      return chunks
-    case 'gz':
-      return through(chunks, createGunzip({ chunkSize: limits.sliceBytes }))
-    case 'snappy':
-      return uncompressedStream(chunks)
-  }
-}
-
-/** Pipes the chunks through zlib. An error or early close destroys both streams, and the reader receives the error. */
-const through = (chunks: Chunks, transform: Gzip | Gunzip): AsyncIterable<Buffer> => {
-  pipeline(Readable.from(chunks), transform, () => undefined)
-  return transform
-}
 
 const SUFFIX = /\.(gz|snappy)$/
 

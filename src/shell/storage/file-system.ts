@@ -4,11 +4,7 @@
  *
  * Operations reject only with a StorageFailure of kind Io.
  */
-import * as fs from 'node:fs'
-import * as fsp from 'node:fs/promises'
 import * as path from 'node:path'
-import { promisify } from 'node:util'
-import { codeOf, problemOf } from '../runtime/problem.js'
 import { StorageFailure } from './error.js'
 
 export interface FileSystem {
@@ -88,135 +84,6 @@ export const removeDurably = async (fileSystem: FileSystem, directory: string, n
   await fileSystem.remove(path.join(directory, name))
   await fileSystem.syncDirectory(directory)
 }
-
-/**
- * New files are private to the server's user. Snapshots and logs contain ACL-protected data and session ids, from which
- * session passwords can be derived. Existing files keep their mode.
- */
-export const FILE_MODE = 0o600
-export const DIRECTORY_MODE = 0o700
-
-const FLAGS: Readonly<Record<OpenMode, string>> = { create: 'wx+', replace: 'w+', update: 'r+' }
-
-/**
- * The real file system for backups and other files outside a server's directories. A new file belongs to the user who
- * creates it.
- */
-export const privateFileSystem: FileSystem = {
-  list: (directory) => attempt('list', directory, () => fsp.readdir(directory)),
-  makeDirectory: (directory) => makeDirectory(path.resolve(directory)),
-  open: async (path, mode) => nodeFile(path, await attempt('open', path, () => open(path, FLAGS[mode], FILE_MODE))),
-  rename: (from, to) => attempt('rename', from, () => fsp.rename(from, to)),
-  remove: (path) => attempt('remove', path, () => fsp.rm(path, { force: true })),
-  syncDirectory: async (directory) => {
-    const handle = await attempt('open', directory, () => fsp.open(directory, 'r'))
-    await attempt('fsync', directory, () => handle.sync().finally(() => handle.close()))
-  },
-}
-
-/** The real file system for data directories. A new file belongs to the owner of its directory. */
-export const nodeFileSystem: FileSystem = {
-  ...privateFileSystem,
-  open: async (path, mode) => {
-    const file = await privateFileSystem.open(path, mode)
-    if (mode !== 'update') await inheritOwner(path)
-    return file
-  },
-}
-
-// Files use descriptors instead of FileHandles, because a log that has failed is deliberately never closed.
-const open = promisify(fs.open)
-const read = promisify(fs.read)
-const write = promisify(fs.write)
-const fdatasync = promisify(fs.fdatasync)
-
-/**
- * Wraps an open file descriptor as a `File`. `path` is used in errors. `transfer` repeats a partial read or write from
- * offset `at`. Every call uses Node's thread pool, because a server with a blocked event loop cannot report a hung disk.
- */
-const nodeFile = (path: string, descriptor: number): File => ({
-  path,
-  size: async () => (await attempt('stat', path, () => promisify(fs.fstat)(descriptor))).size,
-  read: (target, length, position) =>
-    transfer(
-      'read',
-      path,
-      length,
-      async (at) => (await read(descriptor, target, at, length - at, position + at)).bytesRead,
-    ),
-  write: async (source, length, position) => {
-    const written = await transfer(
-      'write',
-      path,
-      length,
-      async (at) => (await write(descriptor, source, at, length - at, position + at)).bytesWritten,
-    )
-    if (written < length)
-      throw ioFailure('write', path, { code: 'EIO', message: `wrote only ${written} of ${length} bytes` })
-  },
-  truncate: (size) => attempt('truncate', path, () => promisify(fs.ftruncate)(descriptor, size)),
-  sync: () => attempt('fdatasync', path, () => fdatasync(descriptor)),
-  close: () => attempt('close', path, () => promisify(fs.close)(descriptor)),
-})
-
-/** Repeats a partial read or write until all bytes are transferred or a call transfers none. Returns their number. */
-export const transfer = async (
-  operation: string,
-  path: string,
-  length: number,
-  transferFrom: (offset: number) => Promise<number>,
-): Promise<number> => {
-  let offset = 0
-  while (offset < length) {
-    const count = await attempt(operation, path, () => transferFrom(offset))
-    if (count === 0) break
-    offset += count
-  }
-  return offset
-}
-
-/**
- * Durably creates a directory and its missing parents, from the top down. The path must be absolute. Node's `recursive`
- * option is not durable, and it loops forever on file systems such as /proc.
- */
-const makeDirectory = async (directory: string): Promise<void> => {
-  const parent = path.dirname(directory)
-  const found = await fsp.stat(directory).catch(codeOf)
-  if (typeof found !== 'string' && found.isDirectory()) return
-  if (found === 'ENOENT' && parent !== directory) await makeDirectory(parent)
-  await attempt('create directory', directory, () =>
-    fsp.mkdir(directory, DIRECTORY_MODE).catch(async (error: unknown) => {
-      // Another process may have created the directory concurrently.
-      if (!(await fsp.stat(directory).catch(() => undefined))?.isDirectory()) throw error
-    }),
-  )
-  await inheritOwner(directory)
-  await privateFileSystem.syncDirectory(parent)
-}
-
-const ROOT = 0
-/** Marks a directory that many users share, such as /tmp. */
-const STICKY_BIT = 0o1000
-
-/**
- * If this process runs as root, copies the parent directory's owner and group to a new file or directory. Data files
- * are private to their owner, so a non-root server could not open them otherwise.
- *
- * Never rejects. User namespaces and network file systems may forbid the change, but this process can still use the
- * file.
- */
-export const inheritOwner = async (location: string): Promise<void> => {
-  if (process.geteuid?.() !== ROOT) return
-  const parent = await fsp.stat(path.dirname(location)).catch(() => undefined)
-  if (parent === undefined || parent.uid === ROOT || (parent.mode & STICKY_BIT) !== 0) return
-  await fsp.lchown(location, parent.uid, parent.gid).catch(() => undefined)
-}
-
-/** Runs a system call and converts its error to a StorageFailure. */
-export const attempt = <A>(operation: string, path: string, call: () => Promise<A>): Promise<A> =>
-  call().catch((error: unknown) => {
-    throw ioFailure(operation, path, { code: codeOf(error), message: problemOf(error) })
-  })
 
 /** Wraps a system error in a StorageFailure of kind Io. */
 export const ioFailure = (

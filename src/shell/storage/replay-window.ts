@@ -21,7 +21,8 @@ import * as Zxids from '../../core/zxid.js'
 import { applyToDraft } from '../../service/apply.js'
 import { type Database, draftOf, finish } from '../../service/database.js'
 import type { Transaction } from '../../service/transaction.js'
-import { memoryLimits } from '../runtime/memory.js'
+import type { MachineLimits } from '../host.js'
+import { memoryLimitsOf } from '../runtime/memory.js'
 import type { ScannedRecord } from './log-reader.js'
 
 /**
@@ -33,7 +34,11 @@ export interface WindowLimits {
   readonly bytes: number
 }
 
-export const REPLAY_WINDOW: WindowLimits = { records: 500, bytes: memoryLimits.windowBytes / 2 }
+/** Returns the default limits for a machine. */
+export const windowLimitsOf = ({ usableBytes }: MachineLimits): WindowLimits => ({
+  records: 500,
+  bytes: memoryLimitsOf(usableBytes).windowBytes / 2,
+})
 
 export interface ReplayWindow {
   readonly add: (record: ScannedRecord) => void
@@ -63,7 +68,7 @@ export const makeReplayWindow = (
   snapshot: Database,
   snapshotZxid: Zxid,
   decode: DecodeRecord,
-  window: WindowLimits = REPLAY_WINDOW,
+  window: WindowLimits,
   committed: Zxid = Zxids.ZERO,
 ): ReplayWindow => {
   const draft = draftOf(snapshot)

@@ -4,7 +4,7 @@ import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
 import { compareDigest, type Database, digestOf } from '../../service/database.js'
-import { itemsOf } from '../../service/snapshot.js'
+import { databaseFold, itemsOf } from '../../service/snapshot.js'
 import { showWireError } from '../../wire/error.js'
 import { Writer } from '../../wire/jute.js'
 import {
@@ -14,22 +14,15 @@ import {
   SnapshotFileDecoder,
 } from '../../wire/snapshot-file.js'
 import { limits } from '../../configuration/limits.js'
-import { snapshotFold } from '../runtime/snapshot-fold.js'
-import {
-  compress,
-  type Compression,
-  compressionOf,
-  decompress,
-  detectCompression,
-  withoutSuffix,
-  withSuffix,
-} from './compression.js'
+import type { Host } from '../host.js'
+import { type Compression, compressionOf, detectCompression, withoutSuffix, withSuffix } from './compression.js'
 import { StorageFailure } from './error.js'
 import { type File, withFile } from './file-system.js'
 import { fileName, filesOf, type NamedFile } from './names.js'
 import type { DataDirectory } from './state-files.js'
 
 export interface SnapshotDirectory extends DataDirectory {
+  readonly host: Pick<Host, 'compressors' | 'extras' | 'machine'>
   /** The compression for new snapshots. All formats can be read. */
   readonly compression?: Compression
 }
@@ -60,12 +53,15 @@ export const writeSnapshot = (
 
 /** Compresses, writes and fsyncs the chunks of an encoded snapshot file. The caller must sync the directory. */
 export const writeSnapshotBytes = (
-  { compression = 'none', fileSystem }: SnapshotDirectory,
+  { compression = 'none', fileSystem, host }: SnapshotDirectory,
   location: string,
   chunks: AsyncIterable<Uint8Array>,
   isCancelled = (): boolean => false,
-): Promise<void> =>
-  withFile(fileSystem, location, (file) => writeInBatches(file, compress(compression, chunks), isCancelled), 'replace')
+): Promise<void> => {
+  const write = (file: File): Promise<void> =>
+    writeInBatches(file, compression === 'none' ? chunks : host.compressors[compression].compress(chunks), isCancelled)
+  return withFile(fileSystem, location, write, 'replace')
+}
 
 /**
  * Writes and fsyncs the chunks in batches, and fills the next batch while the disk stores the previous one. Each batch
@@ -150,10 +146,13 @@ export const readSnapshot = (
     const size = await file.size()
     const compression = compressionOf(name)
     if (!(await isComplete(file, size, compression))) return left(INCOMPLETE[compression])
+    const { compressors, extras } = directory.host
+    const fold = extras?.snapshotFold ?? databaseFold
+    const content = contentOf(file, size, compression)
     // The size of a compressed file gives no bound on the length of a field.
-    const decoder = new SnapshotFileDecoder(snapshotFold, compression === 'none' ? size : limits.fieldBytes)
+    const decoder = new SnapshotFileDecoder(fold, compression === 'none' ? size : limits.fieldBytes)
     try {
-      for await (const chunk of decompress(compression, contentOf(file, size, compression))) {
+      for await (const chunk of compression === 'none' ? content : compressors[compression].decompress(content)) {
         const fed = decoder.feed(chunk)
         if (isLeft(fed)) return left(showWireError(fed.left))
       }

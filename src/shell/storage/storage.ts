@@ -20,18 +20,19 @@ import * as Zxids from '../../core/zxid.js'
 import type { Database } from '../../service/database.js'
 import type { Transaction } from '../../service/transaction.js'
 import type { SnapshotCopy } from '../../wire/quorum.js'
+import type { Host } from '../host.js'
 import { Backlog } from '../runtime/backlog.js'
 import { limits } from '../../configuration/limits.js'
 import type { LogAtLevel } from '../runtime/log.js'
-import { ENTRY_BYTES, memoryLimits } from '../runtime/memory.js'
+import { ENTRY_BYTES, memoryLimitsOf } from '../runtime/memory.js'
 import { type Directories, installSnapshot, logReplacement, logTruncation, purge, truncateHistory } from './cleaning.js'
 import type { Compression } from './compression.js'
 import { DiskWatch, watchedFileSystem } from './disk-watch.js'
 import { type Epochs, writeEpoch } from './epoch-files.js'
 import { showStorageError, type StorageError, StorageFailure, toStorageError } from './error.js'
-import { type FileSystem, nodeFileSystem, removeDurably } from './file-system.js'
+import { type FileSystem, removeDurably } from './file-system.js'
 import { IncomingSnapshot, type SnapshotSource } from './incoming-snapshot.js'
-import { acquireLocks, checkStillHeld, type Lock } from './lock.js'
+import { checkStillHeld, type Lock } from './lock.js'
 import { type LoggedTransaction, readLogRange, seekLogRange } from './log-range.js'
 import { type LogWriter, makeLogWriter, makeRecordBatch } from './log-writer.js'
 import { ACCEPTED_EPOCH, COMMITTED_ZXID, CURRENT_EPOCH, DATA_DIFFERS, INCOMPLETE, VERSION_DIRECTORY } from './names.js'
@@ -57,7 +58,7 @@ export interface StorageOptions {
   readonly snapRetainCount: number
   /** Old files are purged at startup and at this interval. 0 disables purging. */
   readonly purgeIntervalMs: number
-  /** Overrides `REPLAY_WINDOW` in tests. */
+  /** Overrides `windowLimitsOf` in tests. */
   readonly replayWindow?: WindowLimits
   /** If false, a machine crash may lose records that were reported as durable. */
   readonly forceSync: boolean
@@ -91,7 +92,7 @@ type Barrier = () => Promise<void>
 const weightOf = ({ transaction }: Entry<Transaction>): number => ENTRY_BYTES + transaction.bytes.length
 
 export class Storage {
-  readonly backlog = new Backlog(memoryLimits.backlogBytes)
+  readonly backlog: Backlog
   readonly watch: DiskWatch
   private readonly directories: Directories
   private readonly lock: Lock
@@ -124,7 +125,9 @@ export class Storage {
     options: StorageOptions,
     private readonly on: StorageEvents,
     lock: Lock,
+    backlogBytes: number,
   ) {
+    this.backlog = new Backlog(backlogBytes)
     const { directory, log } = unwatched
     const watch = (this.watch = new DiskWatch(log))
     const fileSystem = watchedFileSystem(unwatched.fileSystem, watch)
@@ -450,24 +453,34 @@ const every = (intervalMs: number, task: () => Promise<void>): NodeJS.Timeout =>
 
 // --- Opening
 
+/** The part of a host that storage uses. */
+export type StorageHost = Pick<Host, 'compressors' | 'extras' | 'lock' | 'machine'> & { readonly files: FileSystem }
+
 /** Locks the directories and recovers their contents. On failure, releases the lock and returns the error as a Left. */
 export const openStorage = async (
+  host: StorageHost,
   options: StorageOptions,
   on: StorageEvents,
 ): Promise<Either<StorageError, Storage>> => {
   let lock: Lock | undefined
   try {
-    const directories = [options.dataDir, options.dataLogDir]
-    for (const directory of directories) await nodeFileSystem.makeDirectory(directory)
-    lock = await acquireLocks(directories).catch(async (thrown: unknown) => {
-      const retain = retainCountOf(options)
+    const roots = [options.dataDir, options.dataLogDir]
+    const directories = directoriesOf(host, options)
+    const retain = retainCountOf(options)
+    for (const directory of roots) await host.files.makeDirectory(directory)
+    lock = await host.lock(roots).catch(async (thrown: unknown) => {
       if (retain === undefined || !isDiskFull(toStorageError(thrown))) throw thrown
       // The disk is too full to create the lock. Purging without the lock is safe. If another process held the lock,
       // the error would have been Locked instead.
-      await purgeWithoutRecovery(directoriesOf(nodeFileSystem, options), retain).catch(() => undefined)
-      return acquireLocks(directories)
+      await purgeWithoutRecovery(directories, retain).catch(() => undefined)
+      return host.lock(roots)
     })
-    return right(await openStorageOn(nodeFileSystem, options, on, lock))
+    const recovered = await recover(directories, { ...options, retain })
+    const statistics = new StorageStatistics()
+    // A damaged file may not even have a size, which only leaves the metrics at zero.
+    await statistics.measureDirectories(directories).catch(damageOf)
+    const { backlogBytes } = memoryLimitsOf(host.machine.usableBytes)
+    return right(new Storage(recovered, statistics, directories, options, on, lock, backlogBytes))
   } catch (thrown) {
     await lock?.release()
     return left(toStorageError(thrown))
@@ -481,28 +494,12 @@ const retainCountOf = ({ purgeIntervalMs, snapRetainCount }: StorageOptions): nu
   purgeIntervalMs > 0 ? snapRetainCount : undefined
 
 /** Returns the absolute version-2 directories for logs (`directory`) and snapshots, with the options for using them. */
-const directoriesOf = (fileSystem: FileSystem, options: StorageOptions): Directories => ({
-  fileSystem,
+const directoriesOf = (host: StorageHost, options: StorageOptions): Directories => ({
+  host,
+  fileSystem: host.files,
   directory: path.join(path.resolve(options.dataLogDir), VERSION_DIRECTORY),
   dataDirectory: path.join(path.resolve(options.dataDir), VERSION_DIRECTORY),
   log: options.log,
   compression: options.compression ?? 'none',
   ...(options.replayWindow === undefined ? {} : { replayWindow: options.replayWindow }),
 })
-
-const NO_LOCK: Lock = { check: () => Promise.resolve(), release: () => Promise.resolve() }
-
-/** Opens storage on the given file system, without acquiring a lock. Rejects with a StorageFailure. */
-export const openStorageOn = async (
-  fileSystem: FileSystem,
-  options: StorageOptions,
-  on: StorageEvents,
-  lock: Lock = NO_LOCK,
-): Promise<Storage> => {
-  const directories = directoriesOf(fileSystem, options)
-  const recovered = await recover(directories, { ...options, retain: retainCountOf(options) })
-  const statistics = new StorageStatistics()
-  // A damaged file may not even have a size, which only leaves the metrics at zero.
-  await statistics.measureDirectories(directories).catch(damageOf)
-  return new Storage(recovered, statistics, directories, options, on, lock)
-}

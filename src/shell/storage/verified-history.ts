@@ -22,7 +22,7 @@ import { isDamage, showDamage, StorageFailure } from './error.js'
 import type { ScannedRecord } from './log-reader.js'
 import { lastLoggedZxid, type ReplayedLogs, replayLogs } from './logs.js'
 import type { NamedFile } from './names.js'
-import { makeReplayWindow, type Replayed } from './replay-window.js'
+import { makeReplayWindow, type Replayed, windowLimitsOf } from './replay-window.js'
 import { contentEnd, hasWrongDigest, listSnapshots, readSnapshot, syncSnapshot } from './snapshots.js'
 
 export interface Snapshot {
@@ -102,7 +102,8 @@ export const replayHistory = async (
   hasPeers: boolean,
 ): Promise<VerifiedHistory> => {
   const { database, base } = snapshot
-  const window = makeReplayWindow(database, base, decoderOf(snapshot), directories.replayWindow, committed)
+  const windowLimits = directories.replayWindow ?? windowLimitsOf(directories.host.machine)
+  const window = makeReplayWindow(database, base, decoderOf(snapshot), windowLimits, committed)
   try {
     const { failure, ...logs } = await replayLogs(directories, base, window.add)
     const history = { ...logs, ...window.end(), damage: [], reached: logs.last }

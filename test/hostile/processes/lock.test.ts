@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { createInterface } from 'node:readline'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { acquireLock } from '../../../src/shell/storage/lock.js'
+import { acquireLock } from '../../../src/shell/node/storage/lock.js'
 import type { Contender } from './support/lock-contender.js'
 import { race, startContenders } from './support/lock-contender.js'
 

@@ -8,7 +8,7 @@ import { closeSync, constants, mkdirSync, openSync, writeFileSync, writeSync } f
 import { connect as dial } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { fourLetter } from '../../../src/shell/client/four-letter.js'
+import { fourLetter } from '../../../src/shell/node/client/four-letter.js'
 import { connect } from '../../support/client.js'
 import { makeEnsemble, temporaryDirectory } from '../../support/ensemble.js'
 import { freePorts } from '../../support/ports.js'

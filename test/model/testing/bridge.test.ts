@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers'
 import { expect, it, onTestFinished } from 'vitest'
 import { createEnsemble, permission } from '../../../model/testing/index.js'
 import { forgetsEpochs } from '../../../proofs/faults/server-patches.js'
-import { connect } from '../../../src/shell/client/index.js'
+import { connect } from '../../../src/shell/node/client/index.js'
 
 const listen = async () => {
   const ensemble = createEnsemble()

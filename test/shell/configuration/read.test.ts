@@ -6,6 +6,7 @@ import { join, resolve } from 'node:path'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { secretOf } from '../../../src/service/sasl/digest-md5.js'
 import { readStartConfiguration } from '../../../src/shell/configuration/read.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 import '../../support/secrets.js'
 import { errorsIn, problem, summarize } from '../../configuration/problems.js'
@@ -22,7 +23,7 @@ beforeEach(() => {
 const problemsOf = async (...lines: readonly string[]) => {
   const file = join(folder, 'zoo.cfg')
   writeFileSync(file, lines.join('\n'))
-  const read = await readStartConfiguration(file)
+  const read = await readStartConfiguration(nodeHost, file)
   const found = read._tag === 'Left' ? errorsIn(read) : read.right.warnings.map(summarize)
   return found.map(({ id, text }) => ({ id: id.replace(folder, 'F'), text: text.replaceAll(folder, 'F') }))
 }
@@ -79,7 +80,7 @@ describe('files written on Windows', () => {
       writeFileSync(join(folder, name), Buffer.from(`\ufeff${text}`, encoding))
     write('myid', '2\r\n')
     write('zoo.cfg', ['# made by hand', `dataDir=${folder}`, ...CLIENTS, ...THREE].join('\r\n'))
-    const read = await readStartConfiguration(join(folder, 'zoo.cfg'))
+    const read = await readStartConfiguration(nodeHost, join(folder, 'zoo.cfg'))
     expect(read).toMatchObject({
       right: { configuration: { self: 2 }, warnings: [{ key: 'plaintextBeyondLoopback' }, { key: 'sslQuorum' }] },
     })
@@ -95,7 +96,7 @@ describe('SASL user files', () => {
       expect(await problemsOf(`dataDir=${folder}`, PROVIDER, line, ...CLIENTS)).toEqual([
         problem('Warning F/zoo.cfg:2 authProvider.1', 'saslUsersFile'),
       ])
-      expect(await readStartConfiguration(join(folder, 'zoo.cfg'))).toHaveProperty(
+      expect(await readStartConfiguration(nodeHost, join(folder, 'zoo.cfg'))).toHaveProperty(
         'right.configuration.saslUsers.size',
         0,
       )
@@ -112,7 +113,7 @@ describe('SASL user files', () => {
       `saslUsersFile=${folder}/lines`,
     ]
     writeFileSync(file, [`dataDir=${folder}`, ...CLIENTS, PROVIDER, ...keys].join('\n'))
-    expect(await readStartConfiguration(file)).toMatchObject({
+    expect(await readStartConfiguration(nodeHost, file)).toMatchObject({
       right: {
         configuration: {
           saslUsers: new Map([

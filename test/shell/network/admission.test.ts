@@ -6,6 +6,8 @@ import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { isSameMachine, makeAdmissionControl, type AdmissionControl } from '../../../src/shell/network/admission.js'
 import { limits } from '../../../src/configuration/limits.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
+import { isValidForHost } from '../../../src/shell/node/tls/names.js'
 import { Authority } from '../../support/certificates.js'
 import { recordingLog } from './support.js'
 
@@ -32,9 +34,10 @@ const open = ({ allowsNonMembers = false, names = new Map([['one', ['10.0.0.1']]
     allowsNonMembers,
     log,
     nowMs: () => clock.nowMs,
-    resolve: (host) => {
+    lookup: (host) => {
       lookups.push(host)
-      return Promise.resolve(names.get(host) ?? [])
+      const ips = names.get(host)
+      return ips === undefined ? Promise.reject(new Error('ENOTFOUND')) : Promise.resolve(ips)
     },
   })
   return { control, clock, log, lookups, names }
@@ -92,13 +95,16 @@ describe('memberCertificatesMustNameTheirHost', () => {
 
   it('admits a member only with a certificate for its host', () => {
     const authority = new Authority(directory)
-    const certificateFor = (names: string) =>
-      new X509Certificate(readFileSync(authority.issue({ subject: '/CN=one', names })))
+    const certificateFor = (names: string) => {
+      const certificate = new X509Certificate(readFileSync(authority.issue({ subject: '/CN=one', names })))
+      return { isValidForHost: (host: string) => isValidForHost(certificate, host) }
+    }
     const options = {
       allowsNonMembers: true,
       fromAnywhere: true,
       log: recordingLog(),
       nowMs: () => 0,
+      lookup: nodeHost.lookup,
       requiresHostCertificate: true,
     }
     const control = makeAdmissionControl({
@@ -140,7 +146,7 @@ describe('the source address check', () => {
       allowsNonMembers: false,
       log: recordingLog(),
       nowMs: () => 0,
-      resolve: () => Promise.reject(new Error('unexpected DNS lookup')),
+      lookup: () => Promise.reject(new Error('unexpected DNS lookup')),
     })
     expect(control.check(2, '6.6.6.6').kind).toBe('Refused')
     expect(control.check(2, '10.0.0.2').kind).toBe('Member')
@@ -157,7 +163,12 @@ describe('the source address check', () => {
   })
 
   it('can be disabled, and treats a peer with the wrong address as a non-member if non-members are allowed', async () => {
-    const options = { addressesOf: () => [{ host: '10.0.0.2', port: 1 }], log: recordingLog(), nowMs: () => 0 }
+    const options = {
+      addressesOf: () => [{ host: '10.0.0.2', port: 1 }],
+      lookup: nodeHost.lookup,
+      log: recordingLog(),
+      nowMs: () => 0,
+    }
     const anywhere = makeAdmissionControl({ ...options, allowsNonMembers: false, fromAnywhere: true })
     expect(anywhere.check(2, '6.6.6.6').kind).toBe('Member')
     expect(makeAdmissionControl({ ...options, allowsNonMembers: true }).check(2, '6.6.6.6').kind).toBe('NonMember')

@@ -1,11 +1,12 @@
 // Tests election links over loopback, with both correct and misbehaving peers.
-import type { Socket } from 'node:net'
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { AdmissionControl } from '../../../src/shell/network/admission.js'
 import { ElectionPort } from '../../../src/shell/network/election-port.js'
-import { plaintext, type Transport } from '../../../src/shell/network/transport.js'
+import type { Socket } from '../../../src/shell/network/socket.js'
+import type { Transport } from '../../../src/shell/network/transport.js'
 import { limits } from '../../../src/configuration/limits.js'
+import { plaintext } from '../../../src/shell/node/network.js'
 import { encodeHandshake } from '../../../src/wire/election.js'
 import {
   closed,

@@ -1,10 +1,12 @@
 // Tests listening on hosts with several addresses, some of which may be unavailable.
 import { once } from 'node:events'
-import { connect, createServer, type Server, type Socket } from 'node:net'
+import { connect, createServer, type Server } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import * as E from 'fp-ts/lib/Either.js'
 import { afterEach, expect, it } from 'vitest'
 import { listen, type Listener, type ListenProblem, plainIp } from '../../../src/shell/network/listener.js'
+import type { Socket } from '../../../src/shell/network/socket.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
 import { eventLine, tagged, lineWith } from '../../support/messages.js'
 
 const ends: (() => void)[] = []
@@ -32,9 +34,8 @@ const open = async (
     callers.push(plainIp(socket.remoteAddress ?? ''))
     socket.on('error', () => undefined).end('x')
   }
-  const opened = await listen({ host, port }, accepted, {
+  const opened = await listen({ ...nodeHost, lookup: () => Promise.resolve(addresses) }, { host, port }, accepted, {
     warn: (text, event) => warnings.push(tagged(text, event)),
-    lookup: () => Promise.resolve(addresses),
   })
   if (E.isRight(opened)) ends.push(opened.right.close)
   return opened
@@ -82,9 +83,9 @@ it('warns if one address is unavailable, and returns NotYet if no address is ava
 
 it('returns NotYet if the name does not resolve', async () => {
   expect(await open([])).toMatchObject({ left: { kind: 'NotYet' } })
-  const fails = await listen({ host: 'zoo.example', port: 0 }, () => undefined, {
+  const lookup = () => Promise.reject(new Error('getaddrinfo ENOTFOUND zoo.example'))
+  const fails = await listen({ ...nodeHost, lookup }, { host: 'zoo.example', port: 0 }, () => undefined, {
     warn: () => undefined,
-    lookup: () => Promise.reject(new Error('getaddrinfo ENOTFOUND zoo.example')),
   })
   expect(fails).toMatchObject({ left: { kind: 'NotYet', reason: expect.stringContaining('ENOTFOUND') } })
 })

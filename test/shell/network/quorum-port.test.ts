@@ -6,7 +6,8 @@ import type { ServerEvent } from '../../../src/server/event.js'
 import type { Packet } from '../../../src/server/packet.js'
 import { empty } from '../../../src/service/database.js'
 import { isRedundantAck, QuorumPort, type QuorumPortOptions } from '../../../src/shell/network/quorum-port.js'
-import { plaintext } from '../../../src/shell/network/transport.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
+import { plaintext } from '../../../src/shell/node/network.js'
 import { Backlog } from '../../../src/shell/runtime/backlog.js'
 import { limits } from '../../../src/configuration/limits.js'
 import { makeLoopTurn } from '../../../src/shell/runtime/loop-turn.js'
@@ -35,6 +36,7 @@ const start = async (
   const events = new Mailbox<ServerEvent>()
   const log = recordingLog()
   const port: QuorumPort = new QuorumPort({
+    host: nodeHost,
     backlog: new Backlog(Infinity),
     snapshots: (await open(makeDisk())).storage,
     self,

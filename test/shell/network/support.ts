@@ -1,9 +1,11 @@
 // Network test utilities: an asynchronous queue and raw TCP peers.
 import { connect, type Socket } from 'node:net'
+import type { Duplex } from 'node:stream'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { zxid } from '../../../src/core/zxid.js'
 import type { Reply } from '../../../src/service/response.js'
 import { listen, type Listener } from '../../../src/shell/network/listener.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
 import type { Log } from '../../../src/shell/runtime/log.js'
 import { Writer } from '../../../src/wire/jute.js'
 import type { LogEvent } from '../../../src/server/log-event.js'
@@ -46,8 +48,8 @@ export const recordingLog = (): RecordingLog => {
 export const NEVER_MS = 3_600_000
 
 /** Listens on a free loopback port. */
-export const listenOnLoopback = async (accept: (socket: Socket) => void): Promise<Listener> => {
-  const listener = await listen({ host: '127.0.0.1', port: 0 }, accept, { warn: () => undefined })
+export const listenOnLoopback = async (accept: Parameters<typeof listen>[2]): Promise<Listener> => {
+  const listener = await listen(nodeHost, { host: '127.0.0.1', port: 0 }, accept, { warn: () => undefined })
   if (isLeft(listener)) throw new Error(listener.left.reason)
   return listener.right
 }
@@ -60,11 +62,11 @@ export const open = (port: number): Promise<Socket> =>
   })
 
 /** Resolves with the received data when the socket closes. */
-export const closed = (socket: Socket): Promise<string> =>
+export const closed = (socket: Duplex): Promise<string> =>
   new Promise((resolve) => {
     const chunks: Buffer[] = []
     socket.on('error', () => undefined)
-    socket.on('data', (chunk) => chunks.push(chunk))
+    socket.on('data', (chunk: Buffer) => chunks.push(chunk))
     socket.once('close', () => resolve(Buffer.concat(chunks).toString('latin1')))
     if (socket.destroyed) resolve('')
   })

@@ -1,7 +1,7 @@
 // Tests an in-process server with client requests, four-letter words and invalid input on all three ports.
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { exitCode } from '../../../src/configuration/limits.js'
-import { nodeFileSystem } from '../../../src/shell/storage/file-system.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
 import { encodeHandshake } from '../../../src/wire/election.js'
 import { closed, frame, hex, open } from '../network/support.js'
 import { OPEN } from '../../../src/service/acl.js'
@@ -255,9 +255,9 @@ it('warns if it cannot record its membership when it starts serving', async () =
   const client = await connectClient(standalone.ports.client ?? 0)
   client.socket.destroy()
   await standalone.dispose()
-  const { rename } = nodeFileSystem
+  const { rename } = nodeHost.files
   const spy = vi
-    .spyOn(nodeFileSystem, 'rename')
+    .spyOn(nodeHost.files, 'rename')
     .mockImplementation((from, to) => rename(to.endsWith('lastEnsemble') ? `${from}.missing` : from, to))
   onTestFinished(() => spy.mockRestore())
   const member = await startTestServer({ dataDir, dataLogDir: dataDir })

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { ZERO } from '../../../src/core/zxid.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
 import { openServerData } from '../../../src/shell/server/server-data.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 import { configurationOf } from '../storage/support/harness.js'
@@ -13,7 +14,7 @@ const SILENT = { info: () => undefined, warn: () => undefined, error: () => unde
 
 it('reports an earlier storage failure when the listener is registered', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'zab-own-data-'))
-  const opened = await openServerData(configurationIn(directory), SILENT)
+  const opened = await openServerData(nodeHost, configurationIn(directory), SILENT)
   if (opened._tag === 'Left') throw new Error(`exit code ${opened.left}`)
   const { disk, listen } = opened.right
   rmSync(directory, { recursive: true })
@@ -27,5 +28,5 @@ it('reports an earlier storage failure when the listener is registered', async (
 it('exits with code 2 if zoo.cfg forces a server to run alone but lists other voters', async () => {
   const ensemble = configurationOf(ZERO, [1, 2, 3])
   const configuration = { ...configurationIn(temporaryDirectory()), ensemble, startAlone: true }
-  expect(await openServerData(configuration, SILENT)).toMatchObject({ left: 2 })
+  expect(await openServerData(nodeHost, configuration, SILENT)).toMatchObject({ left: 2 })
 })

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { ZERO } from '../../../src/core/zxid.js'
 import type { StartConfiguration } from '../../../src/configuration/start-configuration.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
 import { type RunningServer, startServer } from '../../../src/shell/server/running-server.js'
 import { Mailbox } from '../network/support.js'
 import { defaultSettings } from '../../../src/configuration/settings.js'
@@ -54,6 +55,7 @@ export const startTestServer = async (changes: Partial<StartConfiguration> = {})
   const warnings = new Mailbox<string>()
   const serving = new Mailbox<string>()
   const started = await startServer(
+    nodeHost,
     { ...configurationIn(directory), ...changes },
     {
       info: (text, event) => {

@@ -8,9 +8,10 @@ import { isLeft, isRight } from 'fp-ts/lib/Either.js'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { zxid } from '../../../src/core/zxid.js'
 import { digestOf, empty } from '../../../src/service/database.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
+import { nodeFileSystem } from '../../../src/shell/node/storage/file-system.js'
 import type { Compression } from '../../../src/shell/storage/compression.js'
-import { nodeFileSystem } from '../../../src/shell/storage/file-system.js'
-import { compressedStream, SnappyError, uncompressedStream } from '../../../src/shell/storage/snappy.js'
+import { compressedStream, SnappyError, uncompressedStream } from '../../../src/shell/node/storage/snappy.js'
 import { renameToSnapshot, looksComplete, readSnapshot, writeSnapshot } from '../../../src/shell/storage/snapshots.js'
 import { messageWith } from '../../support/messages.js'
 
@@ -79,7 +80,7 @@ describe('a snapshot', () => {
   afterEach(() => fs.rmSync(dataDirectory, { recursive: true }))
 
   const write = async (compression: Compression): Promise<string> => {
-    const directory = { fileSystem: nodeFileSystem, dataDirectory, compression }
+    const directory = { host: nodeHost, fileSystem: nodeFileSystem, dataDirectory, compression }
     const writing = path.join(dataDirectory, 'saving-snapshot.100000005')
     await writeSnapshot(directory, writing, zxid(1, 5), empty)
     // The compression setting may change between the write and the rename.
@@ -87,7 +88,8 @@ describe('a snapshot', () => {
     const [name = ''] = fs.readdirSync(dataDirectory)
     return name
   }
-  const read = (name: string) => readSnapshot({ fileSystem: nodeFileSystem, dataDirectory }, name, zxid(1, 5))
+  const read = (name: string) =>
+    readSnapshot({ host: nodeHost, fileSystem: nodeFileSystem, dataDirectory }, name, zxid(1, 5))
 
   it.each([
     ['none', 'snapshot.100000005'],
@@ -95,7 +97,7 @@ describe('a snapshot', () => {
     ['snappy', 'snapshot.100000005.snappy'],
   ] as const)('with compression %s gets the matching file name and can be read back', async (compression, name) => {
     expect(await write(compression)).toBe(name)
-    expect(await looksComplete({ fileSystem: nodeFileSystem, dataDirectory }, name)).toBe(true)
+    expect(await looksComplete({ host: nodeHost, fileSystem: nodeFileSystem, dataDirectory }, name)).toBe(true)
     const found = await read(name)
     expect(isRight(found) && digestOf(found.right.database)).toBe(digestOf(empty))
   })
@@ -119,7 +121,7 @@ describe('a snapshot', () => {
       }
       expect(await reasonFor(whole.subarray(0, -30))).toBeDefined()
       expect(await reasonFor(Buffer.from('ZKSN'))).toEqual(messageWith(compression === 'gz' ? 'gzip' : 'snappy'))
-      expect(await looksComplete({ fileSystem: nodeFileSystem, dataDirectory }, name)).toBe(false)
+      expect(await looksComplete({ host: nodeHost, fileSystem: nodeFileSystem, dataDirectory }, name)).toBe(false)
       const flipped = Buffer.from(whole)
       flipped[whole.length >> 1] = (flipped[whole.length >> 1] ?? 0) ^ 0x40
       expect(await reasonFor(flipped)).toBeDefined()

@@ -4,7 +4,8 @@ import type { Durable } from '../../../src/core/effect.js'
 import { zxid } from '../../../src/core/zxid.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import { limits } from '../../../src/configuration/limits.js'
-import { memoryLimits } from '../../../src/shell/runtime/memory.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
+import { memoryLimitsOf } from '../../../src/shell/runtime/memory.js'
 import type { FileSystem } from '../../../src/shell/storage/file-system.js'
 import { databaseAt, entries, errorOf, open } from './support/harness.js'
 import { makeDisk } from './support/simulated-disk.js'
@@ -86,7 +87,7 @@ it('continues after a stall that ends before the timeout', async () => {
 it('fails sooner if the backlog is full', async () => {
   const { failure, persist, storage } = await openSlow(['sync'], HOUR_MS)
   void errorOf(persist(APPEND))
-  storage.backlog.add(memoryLimits.backlogBytes)
+  storage.backlog.add(memoryLimitsOf(nodeHost.machine.usableBytes).backlogBytes)
   await vi.advanceTimersByTimeAsync(limits.fullBacklogTimeoutMs + 2 * limits.intervalMs)
   expect(failure()).toMatchObject({ kind: 'Io', code: 'ETIMEDOUT' })
 })

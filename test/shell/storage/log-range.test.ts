@@ -6,6 +6,7 @@ import type { Entry } from '../../../src/core/message.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Transaction } from '../../../src/service/transaction.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
 import { makeRecordBatch } from '../../../src/shell/storage/log-writer.js'
 import type { LoggedTransaction } from '../../../src/shell/storage/log-range.js'
 import { readLogRange, seekLogRange } from '../../../src/shell/storage/log-range.js'
@@ -31,7 +32,13 @@ const leaveLog = async (disk: SimulatedDisk, list: readonly Entry<Transaction>[]
 }
 
 const read = async (disk: SimulatedDisk, after: Zxid, upTo: Zxid, wholeSince: Zxid): Promise<readonly string[]> => {
-  const directories = { fileSystem: disk, directory: DIRECTORY, dataDirectory: DIRECTORY, log: defaultOptions.log }
+  const directories = {
+    host: nodeHost,
+    fileSystem: disk,
+    directory: DIRECTORY,
+    dataDirectory: DIRECTORY,
+    log: defaultOptions.log,
+  }
   const all: LoggedTransaction[] = []
   for await (const slice of readLogRange(directories, { after, upTo }, wholeSince)) all.push(...slice)
   return all.map(({ zxid }) => Zxids.show(zxid))
@@ -96,7 +103,13 @@ describe('reading a log range', () => {
     const disk = makeDisk()
     const { storage, append } = await open(disk)
     await append(entries(1, 1, 5))
-    const directories = { fileSystem: disk, directory: DIRECTORY, dataDirectory: DIRECTORY, log: defaultOptions.log }
+    const directories = {
+      host: nodeHost,
+      fileSystem: disk,
+      directory: DIRECTORY,
+      dataDirectory: DIRECTORY,
+      log: defaultOptions.log,
+    }
     const range = { after: z(1, 1), upTo: z(1, 5) }
     expect(await seekLogRange(directories, range, ANY, Zxids.ZERO, Infinity)).toMatchObject({ isWhole: true })
     expect(await seekLogRange(directories, range, ANY, Zxids.ZERO, 0)).toEqual(NOT_FOUND)

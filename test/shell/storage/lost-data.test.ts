@@ -6,6 +6,7 @@ import * as fc from 'fast-check'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import * as Zxids from '../../../src/core/zxid.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
 import { showStorageError } from '../../../src/shell/storage/error.js'
 import type { LastEnsemble } from '../../../src/shell/storage/state-files.js'
 import type { Storage, StorageOptions } from '../../../src/shell/storage/storage.js'
@@ -32,7 +33,11 @@ const version2 = (...names: readonly string[]): string => path.join(dataDir(), '
 const run = async <A>(options: Partial<StorageOptions>, use: (storage: Storage) => A | Promise<A>): Promise<A> => {
   const { on, bind } = watch()
   const log = (...line: LoggedLine): void => void lines.push(line)
-  const opened = await openStorage({ ...defaultOptions, dataDir: dataDir(), dataLogDir: logDir(), log, ...options }, on)
+  const opened = await openStorage(
+    nodeHost,
+    { ...defaultOptions, dataDir: dataDir(), dataLogDir: logDir(), log, ...options },
+    on,
+  )
   if (isLeft(opened)) throw new Error(showStorageError(opened.left))
   bind(opened.right)
   try {
@@ -56,6 +61,7 @@ describe('an empty directory', () => {
       expect(await stateOf({ autocreate: false })).toEqual(['Empty', 'Unknown'])
     const { on, bind } = watch()
     const opened = await openStorage(
+      nodeHost,
       { ...defaultOptions, dataDir: dataDir(), dataLogDir: logDir(), autocreate: false },
       on,
     )
@@ -146,7 +152,7 @@ describe('logging of discarded history', () => {
   const linesAfter = async (change: Parameters<Storage['persist']>[1]): Promise<readonly LoggedLine[]> => {
     const { on, bind } = watch()
     const log = (...line: LoggedLine): void => void lines.push(line)
-    const opened = await openStorage({ ...defaultOptions, dataDir: dataDir(), dataLogDir: logDir(), log }, on)
+    const opened = await openStorage(nodeHost, { ...defaultOptions, dataDir: dataDir(), dataLogDir: logDir(), log }, on)
     if (isLeft(opened)) throw new Error(showStorageError(opened.left))
     const bound = bind(opened.right)
     await bound.append(entries(1, 1, 5))
@@ -177,7 +183,7 @@ describe('logging of discarded history', () => {
 
   test('logs nothing when an empty server installs its first snapshot', async () => {
     const { on, bind } = watch()
-    const opened = await openStorage({ ...defaultOptions, dataDir: dataDir(), dataLogDir: logDir() }, on)
+    const opened = await openStorage(nodeHost, { ...defaultOptions, dataDir: dataDir(), dataLogDir: logDir() }, on)
     if (isLeft(opened)) throw new Error(showStorageError(opened.left))
     await bind(opened.right).persist(
       { kind: 'Snapshot', zxid: Zxids.zxid(3, 1), entries: [] },
@@ -195,7 +201,7 @@ describe('dataDir and dataLogDir', () => {
         { dataDir: path.join(root, 'other'), dataLogDir: logDir() },
         { dataDir: dataDir(), dataLogDir: path.join(root, 'another') },
       ]) {
-        const opened = await openStorage({ ...defaultOptions, ...options }, watch().on)
+        const opened = await openStorage(nodeHost, { ...defaultOptions, ...options }, watch().on)
         expect(isLeft(opened) && opened.left.kind).toBe('Locked')
       }
     })

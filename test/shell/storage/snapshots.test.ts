@@ -6,8 +6,9 @@ import { OPEN } from '../../../src/service/acl.js'
 import { type Database, empty } from '../../../src/service/database.js'
 import { prepare } from '../../../src/service/prepare.js'
 import { limits } from '../../../src/configuration/limits.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
+import { nodeFileSystem } from '../../../src/shell/node/storage/file-system.js'
 import type { File, FileSystem } from '../../../src/shell/storage/file-system.js'
-import { nodeFileSystem } from '../../../src/shell/storage/file-system.js'
 import { snapshotChunks, writeSnapshot } from '../../../src/shell/storage/snapshots.js'
 import { contextAt } from '../../service/histories.js'
 
@@ -39,7 +40,13 @@ const writeTo = (overrides: Partial<File>, database = largeDatabase(), isCancell
     ...overrides,
   }
   const fileSystem: FileSystem = { ...nodeFileSystem, open: () => Promise.resolve(file) }
-  return writeSnapshot({ fileSystem, dataDirectory: '/nowhere' }, 'snapshot', ZXID, database, isCancelled)
+  return writeSnapshot(
+    { host: nodeHost, fileSystem, dataDirectory: '/nowhere' },
+    'snapshot',
+    ZXID,
+    database,
+    isCancelled,
+  )
 }
 
 /** Takes more event loop turns than encoding the whole snapshot. */

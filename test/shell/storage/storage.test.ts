@@ -7,6 +7,7 @@ import { isLeft } from 'fp-ts/lib/Either.js'
 import { toArray } from '../../../src/core/sequence.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import * as Databases from '../../../src/service/database.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
 import { filesOf } from '../../../src/shell/storage/names.js'
 import type { StorageError } from '../../../src/shell/storage/error.js'
 import { showStorageError } from '../../../src/shell/storage/error.js'
@@ -40,7 +41,11 @@ const listing = (): readonly string[] => fs.readdirSync(version2()).sort()
 const open = async (options: Partial<StorageOptions> = {}): Promise<Opened> => {
   const { on, bind } = watch()
   const log = (...line: LoggedLine): void => void lines.push(line)
-  const result = await openStorage({ ...defaultOptions, dataDir: root, dataLogDir: root, log, ...options }, on)
+  const result = await openStorage(
+    nodeHost,
+    { ...defaultOptions, dataDir: root, dataLogDir: root, log, ...options },
+    on,
+  )
   if (isLeft(result)) throw new Error(showStorageError(result.left))
   const bound = bind(result.right)
   opened.push(bound)
@@ -48,7 +53,11 @@ const open = async (options: Partial<StorageOptions> = {}): Promise<Opened> => {
 }
 
 const refusal = async (options: Partial<StorageOptions> = {}): Promise<StorageError> => {
-  const result = await openStorage({ ...defaultOptions, dataDir: root, dataLogDir: root, ...options }, watch().on)
+  const result = await openStorage(
+    nodeHost,
+    { ...defaultOptions, dataDir: root, dataLogDir: root, ...options },
+    watch().on,
+  )
   if (!isLeft(result)) {
     await result.right.close()
     throw new Error('opened')

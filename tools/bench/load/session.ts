@@ -3,6 +3,7 @@ import type { ClientOperation, Notice } from '../../../src/client/protocol.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import type { Address } from '../../../src/service/configuration/host.js'
 import { ClientSession } from '../../../src/shell/client/session.js'
+import { clientNetwork } from '../../../src/shell/node/network.js'
 
 /** The session needs no limit on pending requests, because the job already enforces one. */
 const CONFIG = { sessionTimeoutMs: 40_000, reconnectDelayMs: 0, maxPending: Infinity }
@@ -24,6 +25,7 @@ export class Session {
     private readonly onConnected: () => void,
   ) {
     this.session = new ClientSession({
+      network: clientNetwork(),
       servers: [address],
       config: { ...CONFIG, connectTimeoutMs: limitMs },
       onNotice: (notice) => this.onNotice(notice),

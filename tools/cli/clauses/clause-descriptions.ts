@@ -8,7 +8,7 @@ import type { ClauseDescriptions } from '../../../oracle/report/descriptions.js'
 import { NO_DESCRIPTIONS, descriptionsOf } from '../../../oracle/report/descriptions.js'
 import { parseClauses } from '../../../spec/clauses/parse.js'
 import { readClauseTexts, readInvariants } from './clause-files.js'
-import { checkout } from '../../../src/shell/runtime/project.js'
+import { checkout } from '../../../src/shell/node/project.js'
 
 /**
  * Returns the descriptions, or none if the clause files cannot be read. A verdict is still useful if it shows only the

@@ -1,8 +1,8 @@
 /** Shell commands for ACLs, authentication and ensemble membership. */
 import { readFileSync } from 'node:fs'
 import { fromBigInt } from '../../../src/core/zxid.js'
-import type { EnsembleConfiguration } from '../../../src/shell/client/index.js'
-import { isError } from '../../../src/shell/client/index.js'
+import type { EnsembleConfiguration } from '../../../src/shell/node/client/index.js'
+import { isError } from '../../../src/shell/node/client/index.js'
 import { plainLines } from '../../../src/wire/plain-text.js'
 import type { CommandArguments } from './flags.js'
 import { readAcls, versionOf } from './nodes.js'

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs'
 import type { Command } from 'commander'
 import { InvalidArgumentError, Option } from 'commander'
-import type { ClientCredential, ClientTls, ConnectOptions } from '../../../src/shell/client/index.js'
-import { dialByTls } from '../../../src/shell/client/tls.js'
+import type { ClientCredential, ClientTls, ConnectOptions } from '../../../src/shell/node/client/index.js'
+import { dialByTls } from '../../../src/shell/node/client/tls.js'
 import type { Transport } from '../../../src/shell/network/transport.js'
 import { problemOf } from '../../../src/shell/runtime/problem.js'
 

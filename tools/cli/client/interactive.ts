@@ -2,7 +2,7 @@
 import type { Interface } from 'node:readline'
 import { clearLine, createInterface, cursorTo } from 'node:readline'
 import { STANDARD_INPUT } from '../../../oracle/runners/lines.js'
-import type { ConnectOptions } from '../../../src/shell/client/index.js'
+import type { ConnectOptions } from '../../../src/shell/node/client/index.js'
 import { EXIT } from '../exit-code.js'
 import { printText } from '../output.js'
 import { complete } from './complete.js'

@@ -1,8 +1,8 @@
 /** Shell commands that read, write and watch znodes. */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { findMaskedDigest, parseAcls } from '../../../src/client/acl-text.js'
-import type { Acl } from '../../../src/shell/client/index.js'
-import { isError } from '../../../src/shell/client/index.js'
+import type { Acl } from '../../../src/shell/node/client/index.js'
+import { isError } from '../../../src/shell/node/client/index.js'
 import { failureOf } from './errors.js'
 import type { CommandArguments } from './flags.js'
 import type { CommandResult, CommandContext, ShellCommand } from './shell-command.js'

@@ -8,6 +8,7 @@ import * as Zxids from '../../../src/core/zxid.js'
 import { showError } from '../../../src/service/configuration/error.js'
 import { readStartConfiguration } from '../../../src/shell/configuration/read.js'
 import type { StartConfiguration } from '../../../src/configuration/start-configuration.js'
+import { nodeHost } from '../../../src/shell/node/host.js'
 import type { AddCommand } from '../command.js'
 import { integerBetween, withExample } from '../command.js'
 import { EXIT } from '../exit-code.js'
@@ -48,7 +49,7 @@ const restoreBackup = async (file: string, flags: Flags): Promise<number> => {
   if (problem !== undefined) return reportUsageError(problem)
   const configurations: StartConfiguration[] = []
   for (const zooCfg of zooCfgs) {
-    const read = await readStartConfiguration(zooCfg)
+    const read = await readStartConfiguration(nodeHost, zooCfg)
     if (isLeft(read)) return reportUsageError(read.left.map(showError).join('\n'))
     configurations.push(read.right.configuration)
   }

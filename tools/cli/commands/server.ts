@@ -66,7 +66,7 @@ const runServer = async (file: string | undefined, { fromEnv }: Flags): Promise<
 
 /** Writes the configuration files from the environment, then runs the server. Returns the exit code. */
 const serveFromEnvironment = async (): Promise<number> => {
-  const { writeImageFiles } = await import('../../../src/shell/configuration/image-files.js')
+  const { writeImageFiles } = await import('../../../src/shell/node/image-files.js')
   const zooCfg = await writeImageFiles(process.env)
   if (zooCfg._tag === 'Right') return loadAndServe(zooCfg.right)
   for (const error of zooCfg.left) process.stderr.write(plainLines(`error: ${showError(error)}\n`))

@@ -1,7 +1,7 @@
 /** `zab start` (`npm start`) runs a local ensemble and shows its live status. */
 import path from 'node:path'
 import { DEFAULT_CLIENT_PORT } from '../../local/layout.js'
-import { surviveBrokenStreams } from '../../../src/shell/runtime/standard-streams.js'
+import { surviveBrokenStreams } from '../../../src/shell/node/standard-streams.js'
 import { SERVER_ARGUMENTS } from '../executable.js'
 import type { AddCommand } from '../command.js'
 import { integerBetween, stopOnSignal, withExample } from '../command.js'

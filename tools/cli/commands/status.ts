@@ -16,7 +16,7 @@ import { addressIn, LOCAL_SERVER, withExample } from '../command.js'
 import { EXIT } from '../exit-code.js'
 import type { JsonFlag } from '../output.js'
 import { printResult, printText, reportError } from '../output.js'
-import { fourLetter, isNotOnWhitelist, CLOSED_WITHOUT_RESPONSE } from '../../../src/shell/client/four-letter.js'
+import { fourLetter, isNotOnWhitelist, CLOSED_WITHOUT_RESPONSE } from '../../../src/shell/node/client/four-letter.js'
 
 interface Flags extends TlsFlags, JsonFlag {
   readonly send?: string

@@ -9,7 +9,7 @@ import { abstractProject, protocolProject } from '../../../proofs/lean/projects.
 import type { Problem, Verdict } from '../../../proofs/lean/verdict.js'
 import { showProblem, verdictOf } from '../../../proofs/lean/verdict.js'
 import { properties } from '../../../spec/properties.js'
-import { checkout } from '../../../src/shell/runtime/project.js'
+import { checkout } from '../../../src/shell/node/project.js'
 import { stopOnSignal } from '../command.js'
 import { EXIT } from '../exit-code.js'
 import { printResult } from '../output.js'

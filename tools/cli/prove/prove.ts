@@ -7,7 +7,7 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { isLeft, toError } from 'fp-ts/lib/Either.js'
-import { makeDirectorySync } from '../../../src/shell/storage/make-directory.js'
+import { makeDirectorySync } from '../../../src/shell/node/storage/make-directory.js'
 import { properties } from '../../../spec/properties.js'
 import type { Gap } from '../../../proofs/induction/audit.js'
 import { showGap } from '../../../proofs/induction/audit.js'

@@ -8,7 +8,7 @@ import { areAllServing, leaderOf, roleOf } from '../../../model/testing/servers.
 import { waitFor } from '../../../model/testing/simulation.js'
 import { isError } from '../../../src/client/error.js'
 import { showSessionId } from '../../../src/service/session.js'
-import { isAllowedHost, isCrossSite } from '../../../src/shell/http/guard.js'
+import { isAllowedHost, isCrossSite } from '../../../src/shell/node/http/guard.js'
 import { problemOf } from '../../../src/shell/runtime/problem.js'
 import type { Round, Sandbox } from './sandbox.js'
 

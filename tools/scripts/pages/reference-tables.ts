@@ -3,7 +3,7 @@
  * keyed by the marker at which each is inserted.
  */
 import { baseLimits, serverLimits } from '../../../src/server/limits.js'
-import { AUDIT_FILES } from '../../../src/shell/server/audit-file.js'
+import { AUDIT_FILES } from '../../../src/shell/node/audit-file.js'
 import type { LogLevel } from '../../../src/server/log-event.js'
 import { LOG_EVENTS } from '../../../src/server/log-event.js'
 import { markdownTable, showBytes, showCount } from '../../../src/service/format.js'

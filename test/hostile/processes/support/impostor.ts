@@ -9,7 +9,8 @@ import type { Packet } from '../../../../src/server/packet.js'
 import type { Address } from '../../../../src/shell/network/address.js'
 import { ElectionPort } from '../../../../src/shell/network/election-port.js'
 import { listen } from '../../../../src/shell/network/listener.js'
-import { plaintext } from '../../../../src/shell/network/transport.js'
+import { nodeHost } from '../../../../src/shell/node/host.js'
+import { plaintext } from '../../../../src/shell/node/network.js'
 import { decodeNotification, encodeNotification } from '../../../../src/wire/election.js'
 import { encodePacket, QuorumDecoder } from '../../../../src/wire/quorum.js'
 import { Writer } from '../../../../src/wire/jute.js'
@@ -81,7 +82,7 @@ export const impersonate = async (
     admissionControl: { check: () => ({ kind: 'Member' }), prefetch: () => undefined },
     log: silentLog,
   })
-  const listening = await listen(own.election, (socket) => links.accept(socket), silentLog)
+  const listening = await listen(nodeHost, own.election, (socket) => links.accept(socket), silentLog)
   if (E.isLeft(listening)) throw new Error(listening.left.reason)
   for (const other of others.keys()) sendVote(other, 1n, 'LOOKING')
   onTestFinished(() => {

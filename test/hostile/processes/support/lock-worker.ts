@@ -5,9 +5,9 @@
  */
 import { createInterface } from 'node:readline'
 import { toStorageError } from '../../../../src/shell/storage/error.js'
+import { acquireLock } from '../../../../src/shell/node/storage/lock.js'
+import type { LockDirectory } from '../../../../src/shell/node/storage/lock-generations.js'
 import type { Lock } from '../../../../src/shell/storage/lock.js'
-import { acquireLock } from '../../../../src/shell/storage/lock.js'
-import type { LockDirectory } from '../../../../src/shell/storage/lock-generations.js'
 
 const [directory = ''] = process.argv.slice(2)
 

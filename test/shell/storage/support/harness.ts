@@ -1,4 +1,5 @@
 /** Helpers for storage tests: sample transactions, awaitable writes and comparable recovery results. */
+import { isLeft } from 'fp-ts/lib/Either.js'
 import type { Configuration, ServerId } from '../../../../src/core/configuration.js'
 import type { Durable } from '../../../../src/core/effect.js'
 import type { Entry } from '../../../../src/core/message.js'
@@ -9,12 +10,14 @@ import type { Database } from '../../../../src/service/database.js'
 import * as Databases from '../../../../src/service/database.js'
 import { itemsOf } from '../../../../src/service/snapshot.js'
 import type { Transaction } from '../../../../src/service/transaction.js'
+import { nodeHost } from '../../../../src/shell/node/host.js'
 import type { StorageError } from '../../../../src/shell/storage/error.js'
 import { StorageFailure, toStorageError } from '../../../../src/shell/storage/error.js'
 import type { FileSystem } from '../../../../src/shell/storage/file-system.js'
 import type { SnapshotSource } from '../../../../src/shell/storage/incoming-snapshot.js'
+import type { Lock } from '../../../../src/shell/storage/lock.js'
 import type { Storage, StorageOptions } from '../../../../src/shell/storage/storage.js'
-import { openStorageOn } from '../../../../src/shell/storage/storage.js'
+import { openStorage } from '../../../../src/shell/storage/storage.js'
 import type { SnapshotCopy } from '../../../../src/wire/quorum.js'
 import { encodeSnapshot } from '../../../../src/wire/snapshot.js'
 import { encodeTransaction } from '../../../../src/wire/transaction.js'
@@ -127,9 +130,15 @@ export const watch = (): {
   }
 }
 
+const NO_LOCK: Lock = { check: () => Promise.resolve(), release: () => Promise.resolve() }
+
+/** Opens storage without a lock. Rejects with a StorageFailure. */
 export const open = async (fileSystem: FileSystem, options: Partial<StorageOptions> = {}): Promise<Opened> => {
   const { on, bind } = watch()
-  return bind(await openStorageOn(fileSystem, { ...defaultOptions, ...options }, on))
+  const host = { ...nodeHost, files: fileSystem, lock: () => Promise.resolve(NO_LOCK) }
+  const opened = await openStorage(host, { ...defaultOptions, ...options }, on)
+  if (isLeft(opened)) throw new StorageFailure(opened.left)
+  return bind(opened.right)
 }
 
 /** Starts the transfer of a snapshot from the leader and delivers its whole body, but does not end it. */

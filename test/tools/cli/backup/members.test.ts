@@ -3,12 +3,13 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { map, right } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
+import { nodeHost } from '../../../../src/shell/node/host.js'
+import { nodeFileSystem } from '../../../../src/shell/node/storage/file-system.js'
 import { type Backup, readBackup } from '../../../../tools/backup/backup-file.js'
 import { addRestore } from '../../../../tools/cli/commands/restore.js'
 import { zxid } from '../../../../src/core/zxid.js'
 import { configurationIn } from '../../../../src/service/configuration/data.js'
 import { empty, withConfigurationText, withLastProcessed } from '../../../../src/service/database.js'
-import { nodeFileSystem } from '../../../../src/shell/storage/file-system.js'
 import { writeSnapshot } from '../../../../src/shell/storage/snapshots.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
 import { integersIn } from '../../../support/messages.js'
@@ -34,7 +35,7 @@ it.each([
       `${linesOf([0, 1, 2])}version=100000001`,
       last,
     )
-    await writeSnapshot({ fileSystem: nodeFileSystem, dataDirectory }, backup, last, database)
+    await writeSnapshot({ host: nodeHost, fileSystem: nodeFileSystem, dataDirectory }, backup, last, database)
     const settings = 'initLimit=5\nsyncLimit=2\nreconfigEnabled=true\nstandaloneEnabled=false'
     writeFileSync(file, `dataDir=${dataDirectory}\n${settings}\n${linesOf(addresses)}`)
     writeFileSync(join(dataDirectory, 'myid'), '1')

@@ -4,6 +4,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { isRight, left, mapLeft } from 'fp-ts/lib/Either.js'
 import { beforeAll, describe, expect, it } from 'vitest'
+import { nodeHost } from '../../../../src/shell/node/host.js'
 import { init, type InitOptions } from '../../../../tools/cli/init/run.js'
 import { readStartConfiguration } from '../../../../src/shell/configuration/read.js'
 import { sharedDirectory } from '../../../support/ensemble.js'
@@ -33,7 +34,7 @@ describe('zab init', () => {
 
   it('generates TLS configurations that load without warnings', async () => {
     for (const id of [1, 2])
-      expect(await readStartConfiguration(join(out, `server.${id}/zoo.cfg`))).toMatchObject({
+      expect(await readStartConfiguration(nodeHost, join(out, `server.${id}/zoo.cfg`))).toMatchObject({
         right: {
           warnings: [],
           notes: [],
@@ -86,7 +87,7 @@ describe('zab init', () => {
     expect(readFileSync(join(out, 'server.1/zoo.cfg'), 'utf8')).toContain(kept)
     expect(certificate('server.3/server.pem').checkHost('four.example.org')).toBe('four.example.org')
     expect(readdirSync(join(out, 'server.4')).toSorted()).toEqual(['authority.pem', 'myid', 'server.pem', 'zoo.cfg'])
-    const read = await readStartConfiguration(join(out, 'server.4/zoo.cfg'))
+    const read = await readStartConfiguration(nodeHost, join(out, 'server.4/zoo.cfg'))
     expect(read).toMatchObject({ right: { warnings: [], configuration: { self: 4 } } })
     const members = isRight(read) ? read.right.configuration.ensemble.members : []
     expect(members.map(({ id, role }) => [id, role])).toEqual([
@@ -97,7 +98,7 @@ describe('zab init', () => {
     ])
     // The operator may use any generated folder to replace a lost host, so each folder must list all members.
     for (const id of [1, 2, 3])
-      expect(await readStartConfiguration(join(out, `server.${id}/zoo.cfg`))).toMatchObject({
+      expect(await readStartConfiguration(nodeHost, join(out, `server.${id}/zoo.cfg`))).toMatchObject({
         right: { warnings: [], configuration: { ensemble: { members } } },
       })
   })
@@ -106,7 +107,7 @@ describe('zab init', () => {
     const plain = { out: join(directory, 'plain'), isPlaintext: true }
     expect(await run(plain)).toEqual(left(expect.stringMatching(/one\.example\.org.*--insecure-loopback/)))
     expect(isRight(await run({ ...plain, servers: '127.0.0.1,127.0.0.1,127.0.0.1' }))).toBe(true)
-    expect(await readStartConfiguration(join(plain.out, 'server.3/zoo.cfg'))).toMatchObject({
+    expect(await readStartConfiguration(nodeHost, join(plain.out, 'server.3/zoo.cfg'))).toMatchObject({
       right: {
         warnings: [],
         configuration: { self: 3, clientAddress: { port: 2183 }, metricsAddress: { port: 7002 } },

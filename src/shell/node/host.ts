@@ -1,0 +1,46 @@
+/** The host of a production server. This folder is the only part of src that reaches the operating system. */
+import { randomBytes } from 'node:crypto'
+import { readFile, stat } from 'node:fs/promises'
+import { getHeapStatistics } from 'node:v8'
+import type { Host } from '../host.js'
+import { openAuditFile } from './audit-file.js'
+import { environmentProperties } from './environment.js'
+import { openHttpPorts } from './http/http-ports.js'
+import { machineBytes, usableBytes } from './memory.js'
+import { nodeNetwork } from './network.js'
+import { maxFileDescriptors, openFileDescriptors } from './procfs.js'
+import { snapshotFold } from './snapshot-fold.js'
+import { compressors } from './storage/compressors.js'
+import { nodeFileSystem } from './storage/file-system.js'
+import { acquireLocks } from './storage/lock.js'
+import { newestSnapshotOf } from './storage/newest-snapshot.js'
+import { readKeyFiles } from './tls/key-files.js'
+import { openTransports } from './tls/transports.js'
+
+const NANOSECONDS_PER_MS = 1_000_000n
+
+/** This process and its machine. */
+export const nodeHost: Host = {
+  ...nodeNetwork,
+  files: { ...nodeFileSystem, readFile, isDirectory: async (path) => (await stat(path)).isDirectory() },
+  lock: acquireLocks,
+  randomBytes,
+  compressors,
+  machine: {
+    heapBytes: getHeapStatistics().heap_size_limit,
+    usableBytes: usableBytes(),
+    // An operator can change these two limits while the process runs.
+    get memoryBytes() {
+      return machineBytes()
+    },
+    get descriptors() {
+      return maxFileDescriptors()
+    },
+  },
+  extras: {
+    ...{ readKeyFiles, openTransports, openHttpPorts, openAuditFile, snapshotFold, newestSnapshotOf },
+    environment: environmentProperties,
+    openFileDescriptors,
+    machineNowMs: () => Number(process.hrtime.bigint() / NANOSECONDS_PER_MS),
+  },
+}

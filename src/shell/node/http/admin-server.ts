@@ -1,0 +1,93 @@
+/** Routes of the admin server: JSON commands, health probes and the status page. src/admin implements them. */
+import type { AdminTarget } from '../../../admin/commands.js'
+import { ALL_COMMANDS, commandOf, NOT_SERVING, SNAPSHOT } from '../../../admin/commands.js'
+import { readinessOf, showReadiness } from '../../../admin/ensemble.js'
+import type { JsonObject } from '../../../admin/json.js'
+import { jsonChunks } from '../../../admin/json.js'
+import type { Rates } from '../../../admin/recent-rates.js'
+import { statusPage } from '../../../admin/status-page.js'
+import { isCrossSite } from './guard.js'
+import type { HttpResponse, HttpRequest } from './http-port.js'
+import { text } from './http-port.js'
+
+export interface AdminServerHost {
+  readonly server: AdminTarget
+  readonly commandUrl: string
+  readonly rates: () => readonly Rates[]
+  /** Handles the `snapshot` command, which sends the whole database to an authorized client. */
+  readonly snapshot: (request: HttpRequest) => HttpResponse | Promise<HttpResponse>
+}
+
+/** Returns the request handler of the admin server. Unknown paths get status 404. */
+export const makeAdminHandler =
+  (host: AdminServerHost) =>
+  (request: HttpRequest): HttpResponse | Promise<HttpResponse> => {
+    const { commandUrl, rates, server } = host
+    const { path } = request
+    if (path === '/') return page(statusPage(server.view(), rates(), commandUrl))
+    if (path === '/livez') return text(200, 'ok\n')
+    if (path === '/readyz') {
+      const checks = readinessOf(server.view())
+      return text(checks.every(({ holds }) => holds) ? 200 : 503, showReadiness(checks))
+    }
+    if (path === commandUrl || path === `${commandUrl}/`) return commandList(commandUrl)
+    if (path.startsWith(`${commandUrl}/`)) return handleCommand(host, request, path.slice(commandUrl.length + 1))
+    return text(
+      404,
+      `Not found. Commands are at ${commandUrl}. Metrics use a separate port (see docs/monitoring.md).\n`,
+    )
+  }
+
+/** These headers forbid loading external resources and embedding the page in a frame. */
+const PAGE_HEADERS = {
+  'Content-Security-Policy': "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'; base-uri 'none'",
+  'Referrer-Policy': 'no-referrer',
+}
+
+/** Returns an HTML response. */
+const page = (body: string): HttpResponse => ({
+  status: 200,
+  type: 'text/html; charset=utf-8',
+  headers: PAGE_HEADERS,
+  body,
+})
+
+const commandList = (commandUrl: string): HttpResponse =>
+  page(ALL_COMMANDS.map(({ names: [name] }) => `<a href="${commandUrl}/${name}">${name}</a>\n<br/>\n`).join(''))
+
+const RESTORE_UNSUPPORTED =
+  'Restoring into a running ensemble is not supported. Stop all servers and run zab restore, ' +
+  'or copy a subtree with zab cli dump and zab cli load. See docs/operate.md.'
+
+/** Runs the admin command with this name or alias. An unknown, forbidden or unavailable command gets a JSON error. */
+const handleCommand = (
+  host: AdminServerHost,
+  request: HttpRequest,
+  name: string,
+): HttpResponse | Promise<HttpResponse> => {
+  if (SNAPSHOT.names.includes(name)) return host.snapshot(request)
+  if (name === 'restore' || name === 'rest') return failure('restore', RESTORE_UNSUPPORTED, 501)
+  const command = commandOf(name)
+  if (command?.isMutating === true && isCrossSite(request.headers))
+    return failure(name, 'cross-site requests may not run commands that change state', 403)
+  if (command === undefined) return failure(name, `Unknown command: ${name}`)
+  const [primary] = command.names
+  const view = host.server.view()
+  if (view.metrics.mode === 'not serving' && command.isAlwaysAvailable !== true) return failure(primary, NOT_SERVING)
+  const result = command.json(view, host.server, request.query)
+  return typeof result === 'string' ? failure(primary, result) : json(result, primary, null)
+}
+
+/** Returns an error response. As in ZooKeeper, the default status is 200 and the `error` field reports the failure. */
+export const failure = (command: string, reason: string, status = 200): HttpResponse =>
+  json({}, command, reason, status)
+
+/** Returns a command's JSON response. If the size limit truncates it, the `error` field reports that instead. */
+const json = (fields: JsonObject, command: string, error: string | null, status = 200): HttpResponse => ({
+  status,
+  type: 'application/json',
+  body: jsonChunks(fields, (omitted) => ({
+    command,
+    error: omitted === 0 ? error : `${omitted} entries omitted because the response reached its size limit`,
+  })),
+})

@@ -1,0 +1,149 @@
+/**
+ * The HTTP ports for the admin server and for metrics. Both are optional: if a port cannot be opened, the server logs a
+ * warning and continues.
+ */
+import { getHeapStatistics } from 'node:v8'
+import { isLeft } from 'fp-ts/lib/Either.js'
+import type { ServerConfig } from '../../../server/server.js'
+import { authenticate, withSuper } from '../../../service/authentication.js'
+import { metricsText, type ScrapeData } from '../../../admin/prometheus.js'
+import type { Address } from '../../../service/configuration/host.js'
+import {
+  type CounterSample,
+  type Rates,
+  ratesBetween,
+  SAMPLE_COUNT,
+  SAMPLE_INTERVAL_MS,
+} from '../../../admin/recent-rates.js'
+import type { AdminServerSettings } from '../../../configuration/settings.js'
+import type { HttpPorts, HttpPortsContext } from '../../extras.js'
+import { plaintext } from '../network.js'
+import { makeAdminHandler } from './admin-server.js'
+import { type HttpPort, type HttpPortOptions, openHttpPort, text } from './http-port.js'
+import { makeSnapshotCommand } from './snapshot-command.js'
+import { measurePauses } from '../pauses.js'
+
+/** Opens the configured HTTP ports. The result omits any port that could not be opened. */
+export const openHttpPorts = async (context: HttpPortsContext): Promise<HttpPorts> => {
+  const { adminServer, metricsAddress } = context.configuration
+  const admin = adminServer === undefined ? undefined : await openAdmin(context, adminServer)
+  const metrics = metricsAddress === undefined ? undefined : await openMetrics(context, metricsAddress)
+  return {
+    ports: {
+      ...(admin === undefined ? {} : { admin: admin.port }),
+      ...(metrics === undefined ? {} : { metrics: metrics.port }),
+    },
+    stop: () => {
+      admin?.close()
+      metrics?.close()
+    },
+  }
+}
+
+/** Opens the admin server with its commands, status page and snapshot download. Returns undefined on failure. */
+const openAdmin = (context: HttpPortsContext, settings: AdminServerSettings): Promise<HttpPort | undefined> => {
+  const { administered, config, configuration, count, server, turn } = context
+  const recent = trackRates(count)
+  const { address, commandUrl, idleTimeoutMs } = settings
+  const snapshot = makeSnapshotCommand({
+    settings,
+    database: () => (server().service.kind === 'NotServing' ? undefined : server().database),
+    authenticate: ({ remoteAddress, subject }, scheme, proof) =>
+      scheme === 'x509' && subject !== undefined
+        ? withSuper(config.service, { scheme, id: subject })
+        : authenticate(config.service, remoteAddress, scheme, proof),
+    skipsAcl: configuration.skipAcl,
+    turn,
+    nowMs: () => performance.now(),
+    onRateLimited: () => void (context.statistics.throttledSnapshots += 1),
+  })
+  const handle = makeAdminHandler({ server: administered, commandUrl, rates: recent.rates, snapshot })
+  return open(
+    context,
+    'the admin server',
+    'admin.serverPort',
+    { address, transport: context.transports.admin, idleTimeoutMs, handle },
+    recent.stop,
+  )
+}
+
+interface RecentRates {
+  /** Returns the recent rates, oldest first. */
+  readonly rates: () => readonly Rates[]
+  readonly stop: () => void
+}
+
+/** Calls `count` periodically and keeps the most recent rates, until `stop` is called. */
+const trackRates = (count: () => CounterSample): RecentRates => {
+  let last = count()
+  let rates: readonly Rates[] = []
+  const timer = setInterval(() => {
+    const next = count()
+    rates = [...rates, ratesBetween(last, next)].slice(-SAMPLE_COUNT)
+    last = next
+  }, SAMPLE_INTERVAL_MS)
+  timer.unref()
+  return { rates: () => rates, stop: () => clearInterval(timer) }
+}
+
+const METRICS_IDLE_MS = 30_000
+
+/** Opens the Prometheus endpoint `/metrics`, and measures pauses while it is open. Returns undefined on failure. */
+const openMetrics = (context: HttpPortsContext, address: Address): Promise<HttpPort | undefined> => {
+  const pauses = measurePauses()
+  const handle: HttpPortOptions['handle'] = ({ path }) =>
+    path === '/metrics'
+      ? {
+          status: 200,
+          type: 'text/plain; version=0.0.4; charset=utf-8',
+          body: metricsText({ view: context.administered.view(), pauses, process: processFigures(context.config) }),
+        }
+      : text(404, 'metrics are at /metrics\n')
+  return open(
+    context,
+    'metrics',
+    'metricsProvider.httpPort',
+    { address, transport: plaintext, idleTimeoutMs: METRICS_IDLE_MS, handle },
+    pauses.stop,
+  )
+}
+
+/** Opens a port, or logs a warning and returns undefined. `closed` releases the resources that only this port uses. */
+const open = async (
+  { log, turn }: HttpPortsContext,
+  what: string,
+  key: string,
+  options: Pick<HttpPortOptions, 'address' | 'handle' | 'idleTimeoutMs' | 'transport'>,
+  closed: () => void,
+): Promise<HttpPort | undefined> => {
+  const opened = await openHttpPort({ ...options, turn, log })
+  if (isLeft(opened)) {
+    log.warn(`${opened.left.reason}. Continuing without ${what}; set ${key} to use another port`, 'http.unavailable')
+    closed()
+    return undefined
+  }
+  const { close, port } = opened.right
+  return {
+    port,
+    close: () => {
+      close()
+      closed()
+    },
+  }
+}
+
+const MICROSECONDS = 1_000_000
+
+/** Returns this process's memory use, CPU time and start time. */
+const processFigures = ({ limits }: ServerConfig): ScrapeData['process'] => {
+  const { system, user } = process.cpuUsage()
+  const heap = getHeapStatistics()
+  return {
+    residentBytes: process.memoryUsage.rss(),
+    heapUsedBytes: heap.used_heap_size,
+    heapLimitBytes: heap.heap_size_limit,
+    treeLimitBytes: limits.treeBytes,
+    cpuSeconds: (system + user) / MICROSECONDS,
+    startedAtMs: Math.round(performance.timeOrigin),
+  }
+}

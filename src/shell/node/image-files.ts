@@ -1,0 +1,46 @@
+/** Writes zoo.cfg and myid from the environment variables of the container image. */
+import { existsSync } from 'node:fs'
+import path from 'node:path'
+import type { Either } from 'fp-ts/lib/Either.js'
+import { left, right } from 'fp-ts/lib/Either.js'
+import type { ConfigurationError } from '../../service/configuration/error.js'
+import type { Variables } from '../../configuration/image-variables.js'
+import { myIdOf, imageDirectoriesOf, zooCfgOf } from '../../configuration/image-variables.js'
+import { showStorageError, toStorageError } from '../storage/error.js'
+import { replaceFile } from '../storage/file-system.js'
+import { nodeFileSystem } from './storage/file-system.js'
+
+/** Creates the files that do not exist yet. Returns the path of zoo.cfg, or the errors. */
+export const writeImageFiles = async (variables: Variables): Promise<Either<readonly ConfigurationError[], string>> => {
+  const { configuration, data } = imageDirectoriesOf(variables)
+  const zooCfg = path.join(configuration, 'zoo.cfg')
+  const errors = [
+    ...(await writeIfMissing('ZOO_CONF_DIR', zooCfg, () => zooCfgOf(variables))),
+    ...(await writeIfMissing('ZOO_DATA_DIR', path.join(data, 'myid'), () => right(`${myIdOf(variables)}\n`))),
+  ]
+  return errors.length === 0 ? right(zooCfg) : left(errors)
+}
+
+/**
+ * Creates a file unless it exists. The write must be atomic, because a partial file would be kept on every later start.
+ */
+const writeIfMissing = async (
+  variable: string,
+  file: string,
+  contentOf: () => Either<readonly ConfigurationError[], string>,
+): Promise<readonly ConfigurationError[]> => {
+  if (existsSync(file)) return []
+  const content = contentOf()
+  if (content._tag === 'Left') return content.left
+  const directory = path.dirname(file)
+  try {
+    await nodeFileSystem.makeDirectory(directory)
+    await replaceFile(nodeFileSystem, directory, path.basename(file), new TextEncoder().encode(content.right))
+    return []
+  } catch (error) {
+    const problem = toStorageError(error)
+    const reason = problem.kind === 'Io' ? `${problem.path}: ${problem.reason}` : showStorageError(problem)
+    const remedy = `mount a directory that user ${process.getuid?.() ?? ''} can write to, or choose another path`
+    return [{ kind: 'Unreadable', file: variable, line: 0, key: path.basename(file), reason, remedy }]
+  }
+}

@@ -1,0 +1,85 @@
+/** The lifecycle of a server process. The exit codes are defined in src/configuration/limits.ts. */
+import { isatty } from 'node:tty'
+import * as E from 'fp-ts/lib/Either.js'
+import type { StartConfiguration } from '../../configuration/start-configuration.js'
+import { exitCode, limits } from '../../configuration/limits.js'
+import type { Log } from '../runtime/log.js'
+import { nodeHost } from './host.js'
+import { makeLog } from './process-log.js'
+import { makeServiceManager } from './service-manager.js'
+import { startServer } from '../server/running-server.js'
+import { surviveBrokenStreams } from './standard-streams.js'
+
+/**
+ * Runs one server until SIGINT, SIGTERM or a fatal error, and returns the exit code.
+ * With ZAB_EXIT_ON_STDIN_END=1, the server also stops when stdin closes, so that it never outlives a test.
+ */
+export const runServer = async (configuration: StartConfiguration): Promise<number> => {
+  surviveBrokenStreams()
+  const log = makeLog()
+  exitOnUncaughtError(log)
+  log.info(`starting server ${configuration.self} with data directory ${configuration.dataDir}`, 'server.starts')
+  const stopping = makeShutdownSignal(log)
+  const manager = makeServiceManager(log)
+  stopping.addEventListener('abort', manager.stopping, { once: true })
+  const started = await startServer(nodeHost, configuration, log, stopping, manager.status)
+  if (E.isLeft(started)) return started.left
+  const server = started.right
+  manager.ready()
+  if (stopping.aborted) void server.stop()
+  else stopping.addEventListener('abort', () => void server.stop(), { once: true })
+  const code = await server.ended
+  if (server.view().disk.operationAgeMs >= limits.diskStallMs) killProcess(log)
+  return code
+}
+
+/** Ends the process while a disk operation hangs. A normal exit would wait for the thread that runs the operation. */
+const killProcess = (log: Log): void => {
+  log.error('a disk operation prevents a normal exit, so the process kills itself', 'server.killed')
+  process.kill(process.pid, 'SIGKILL')
+  // The first process of a container is immune to its own SIGKILL.
+  process.abort()
+}
+
+/** Exits on an uncaught error, because the server state is then unknown. */
+const exitOnUncaughtError = (log: Log): void => {
+  /** Logs the error with its stack, and exits. */
+  const logAndExit = (cause: unknown): void => {
+    log.error(
+      `internal error: ${cause instanceof Error ? (cause.stack ?? cause.message) : String(cause)}`,
+      'server.defect',
+    )
+    process.exit(exitCode.fatal)
+  }
+  process.on('uncaughtException', logAndExit)
+  process.on('unhandledRejection', logAndExit)
+}
+
+/**
+ * Signals that are logged and ignored. By default, SIGUSR1 would open Node's debugger to all local users, and the other
+ * signals would end the process silently. ZooKeeper also survives SIGQUIT.
+ */
+const IGNORED_SIGNALS = ['SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'] as const
+
+/** Returns a signal that is aborted when a shutdown is requested. */
+const makeShutdownSignal = (log: Log): AbortSignal => {
+  const controller = new AbortController()
+  const stop = (reason: string): void => {
+    if (!controller.signal.aborted) log.info(`stopping: ${reason}`, 'server.stops')
+    controller.abort()
+  }
+  process.once('SIGINT', () => stop('SIGINT'))
+  process.once('SIGTERM', () => stop('SIGTERM'))
+  // With a terminal, SIGHUP means that the terminal closed. Otherwise it is a reload request or a logout under nohup.
+  const hasTerminal = [0, 1, 2].some(isatty)
+  if (hasTerminal) process.once('SIGHUP', () => stop('SIGHUP'))
+  for (const signal of IGNORED_SIGNALS)
+    if (signal !== 'SIGHUP' || !hasTerminal) process.on(signal, () => log.info(`ignoring ${signal}`, 'signal.ignored'))
+  if (process.env['ZAB_EXIT_ON_STDIN_END'] === '1') {
+    process.stdin.once('end', () => stop('end of stdin'))
+    // Treat an error on stdin as the end of input.
+    process.stdin.once('error', () => stop('end of stdin'))
+    process.stdin.resume()
+  }
+  return controller.signal
+}

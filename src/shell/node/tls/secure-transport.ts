@@ -1,0 +1,166 @@
+/**
+ * The TLS transport. A connection is passed to the port after its handshake and certificate checks succeed.
+ *
+ * During a rolling migration to TLS, a port can also accept plaintext. The first byte identifies the protocol.
+ */
+import { createSecureContext, createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls'
+import { limits } from '../../../configuration/limits.js'
+import type { Socket } from '../../network/socket.js'
+import { type Log, throttleMessages } from '../../runtime/log.js'
+import { plainIp, remoteOf } from '../../network/listener.js'
+import { makePendingConnections } from '../../network/pending.js'
+import { problemOf } from '../../runtime/problem.js'
+import type { Transport } from '../../network/transport.js'
+import { isValidForHost, tlsPeerOf } from './names.js'
+import { secureDial } from './secure-dial.js'
+import type { TlsSettings } from '../../../configuration/tls-settings.js'
+
+export interface SecureTransportOptions {
+  readonly settings: Pick<TlsSettings, 'clientAuth' | 'handshakeTimeoutMs' | 'verifiesClientHost' | 'verifiesHost'>
+  readonly credentials: SecureContextOptions
+  readonly log: Pick<Log, 'warn'>
+  /** Whether to limit pending handshakes by evicting the oldest. If false, the port must limit connections itself. */
+  readonly evictsOldest: boolean
+}
+
+export interface SecureTransport extends Transport {
+  /** Like `accept`, but also accepts plaintext connections. */
+  readonly acceptEither: Transport['accept']
+  /** Replaces the credentials for new connections. */
+  readonly renew: (credentials: SecureContextOptions) => void
+  /** Closes connections whose handshake is not done. */
+  readonly stop: () => void
+}
+
+/** Creates a TLS transport. Throws if OpenSSL rejects the credentials. */
+export const makeSecureTransport = (options: SecureTransportOptions): SecureTransport => {
+  const handshakes = new Handshakes(options)
+  let context = createSecureContext(options.credentials)
+  return {
+    accept: (accepted, ready) => handshakes.expect(accepted, ready, false),
+    acceptEither: (accepted, ready) => handshakes.expect(accepted, ready, true),
+    dial: secureDial(() => context, options.settings.verifiesHost),
+    tlsPeerOf,
+    renew: (credentials) => {
+      context = createSecureContext(credentials)
+      handshakes.server.setSecureContext(credentials)
+    },
+    stop: () => handshakes.stop(),
+  }
+}
+
+/** The first byte of a TLS handshake. No ZooKeeper protocol starts with this byte. */
+const HANDSHAKE = 0x16
+
+/** An accepted connection that has not completed its handshake. */
+interface PendingHandshake {
+  readonly accepted: Socket
+  readonly ready: (socket: Socket) => void
+  readonly mayBePlain: boolean
+  readonly timeout: NodeJS.Timeout
+}
+
+class Handshakes {
+  readonly server: Server
+  /** Keyed by both endpoints, because Node does not expose the TCP socket underneath a TLS socket. */
+  private readonly handshakes = new Map<string, PendingHandshake>()
+  private readonly pending = makePendingConnections<string>((endpoints, reason) => this.refuse(endpoints, reason))
+  /** Sockets that have sent their first bytes and are queued for a handshake. */
+  private readonly waiting: Socket[] = []
+  private readonly warn: (text: string) => void
+
+  constructor(private readonly options: SecureTransportOptions) {
+    this.warn = throttleMessages((text) => options.log.warn(text, 'tls.refused'))
+    const requestCert = options.settings.clientAuth !== 'none'
+    // Node would reject invalid certificates silently. `problemWith` checks them instead, so that the reason is logged.
+    this.server = createServer({ ...options.credentials, requestCert, rejectUnauthorized: false })
+    this.server.on('secureConnection', (socket) => this.handleSecureConnection(socket))
+    this.server.on('tlsClientError', (error, socket) => this.refuse(endpointsOf(socket), problemOf(error).trim()))
+  }
+
+  /**
+   * Tracks an accepted socket until its handshake succeeds and `ready` is called, or until it fails or times out. With
+   * `mayBePlain`, a plaintext connection is passed to `ready` too.
+   */
+  expect(accepted: Socket, ready: PendingHandshake['ready'], mayBePlain: boolean): void {
+    const endpoints = endpointsOf(accepted)
+    const { handshakeTimeoutMs } = this.options.settings
+    const timeout = setTimeout(() => this.refuse(endpoints, 'the TLS handshake timed out'), handshakeTimeoutMs)
+    this.handshakes.set(endpoints, { accepted, ready, mayBePlain, timeout })
+    if (this.options.evictsOldest) this.pending.add(endpoints, accepted.remoteAddress)
+    accepted.on('error', () => undefined)
+    accepted.once('close', () => this.settle(endpoints))
+    accepted.once('readable', () => this.detectProtocol(accepted, endpoints))
+  }
+
+  stop(): void {
+    for (const { accepted } of this.handshakes.values()) accepted.destroy()
+  }
+
+  /** Removes and returns a pending handshake, and cancels its timeout. */
+  private settle(endpoints: string): PendingHandshake | undefined {
+    const handshake = this.handshakes.get(endpoints)
+    this.handshakes.delete(endpoints)
+    this.pending.delete(endpoints)
+    clearTimeout(handshake?.timeout)
+    return handshake
+  }
+
+  /** Closes a connection whose handshake is pending, and logs the reason. */
+  private refuse(endpoints: string, reason: string): void {
+    const handshake = this.settle(endpoints)
+    if (handshake === undefined) return
+    this.warn(`connection from ${remoteOf(handshake.accepted)} closed: ${reason}`)
+    handshake.accepted.destroy()
+  }
+
+  /** Detects TLS or plaintext from the first byte. Closes a connection that ended without data. */
+  private detectProtocol(accepted: Socket, endpoints: string): void {
+    const head: unknown = accepted.read()
+    if (!(head instanceof Uint8Array)) return void accepted.destroy()
+    // Put the bytes back for the protocol that reads them.
+    accepted.unshift(head)
+    if (head[0] === HANDSHAKE) this.enqueue(accepted)
+    else if (this.handshakes.get(endpoints)?.mayBePlain === true) this.settle(endpoints)?.ready(accepted)
+    else this.refuse(endpoints, 'the peer sent plaintext to a TLS port')
+  }
+
+  /** Queues a handshake. Many clients reconnect after a server fails, and they must not starve existing connections. */
+  private enqueue(accepted: Socket): void {
+    // Only the first socket schedules `begin`, which reschedules itself until the queue is empty.
+    if (this.waiting.push(accepted) === 1) setImmediate(() => this.begin())
+  }
+
+  /** Starts one time slice of handshakes. Each takes about one millisecond. */
+  private begin(): void {
+    for (const accepted of this.waiting.splice(0, limits.sliceMs))
+      if (!accepted.destroyed) this.server.emit('connection', accepted)
+    if (this.waiting.length > 0) setImmediate(() => this.begin())
+  }
+
+  /** Checks the peer's certificate after the TLS handshake, and passes the socket to the port if it is acceptable. */
+  private handleSecureConnection(socket: TLSSocket): void {
+    const endpoints = endpointsOf(socket)
+    const problem = this.problemWith(socket)
+    if (problem !== undefined) return this.refuse(endpoints, problem)
+    const handshake = this.settle(endpoints)
+    if (handshake === undefined) socket.destroy()
+    else handshake.ready(socket)
+  }
+
+  /** Returns why the peer's certificate, or its absence, is unacceptable. Returns undefined if the peer may connect. */
+  private problemWith(socket: TLSSocket): string | undefined {
+    const { clientAuth, verifiesClientHost } = this.options.settings
+    const certificate = socket.getPeerX509Certificate()
+    if (certificate === undefined) return clientAuth === 'need' ? 'the peer presented no certificate' : undefined
+    if (!socket.authorized) return `the peer's certificate was rejected: ${String(socket.authorizationError)}`
+    return !verifiesClientHost || isValidForHost(certificate, plainIp(socket.remoteAddress ?? ''))
+      ? undefined
+      : "the peer's certificate is not valid for its source address (subjectAltName); reissue it with that IP " +
+          'address, or set clientHostnameVerification=false'
+  }
+}
+
+/** Returns a key that is unique among open connections. */
+const endpointsOf = ({ localAddress, localPort, remoteAddress, remotePort }: Socket): string =>
+  [remoteAddress, remotePort, localAddress, localPort].join(' ')

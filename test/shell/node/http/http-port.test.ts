@@ -1,0 +1,223 @@
+// Tests the HTTP port's limits and error handling.
+import { isLeft } from 'fp-ts/lib/Either.js'
+import { afterEach, describe, expect, it, vi } from 'vitest'
+import type { HttpPort, HttpPortOptions } from '../../../../src/shell/node/http/http-port.js'
+import { openHttpPort, text } from '../../../../src/shell/node/http/http-port.js'
+import { limits } from '../../../../src/configuration/limits.js'
+import { plaintext } from '../../../../src/shell/node/network.js'
+import { makeLoopTurn } from '../../../../src/shell/runtime/loop-turn.js'
+import { get } from '../../../support/http.js'
+import { untilTrue } from '../../../support/wait.js'
+import { closed, open, recordingLog } from '../../network/support.js'
+import { messageWith } from '../../../support/messages.js'
+
+/** Enough chunks to fill the socket buffers. */
+const PIECES = 400
+
+const opened: HttpPort[] = []
+
+afterEach(() => {
+  vi.useRealTimers()
+  for (const port of opened.splice(0)) port.close()
+})
+
+const start = async (handle: HttpPortOptions['handle'], port = 0, idleTimeoutMs = 10_000) => {
+  const log = recordingLog()
+  const http = await openHttpPort({
+    address: { host: '127.0.0.1', port },
+    transport: plaintext,
+    idleTimeoutMs,
+    handle,
+    turn: makeLoopTurn(),
+    log,
+  })
+  if (isLeft(http)) throw new Error(http.left.reason)
+  opened.push(http.right)
+  return { ...http.right, log }
+}
+
+describe('the HTTP port', () => {
+  it('passes the request to the handler and closes the connection after the response', async () => {
+    const { port } = await start(({ path, query, remoteAddress }) =>
+      text(200, JSON.stringify([path, query.get('b'), remoteAddress])),
+    )
+    const answer = await get(port, '/a%20b?b=1')
+    expect(JSON.parse(answer.text)).toEqual(['/a%20b', '1', '127.0.0.1'])
+    expect(answer.headers.get('connection')).toBe('close')
+  })
+
+  it('streams chunks in order with back-pressure', { tags: 'gate' }, async () => {
+    const piece = 'x'.repeat(100_000)
+    const made: number[] = []
+    const pieces = function* (): Generator<string> {
+      const request = made.push(0) - 1
+      for (let index = 0; index < PIECES; index += 1) {
+        made[request] = index
+        // Every second chunk is empty.
+        yield index % 2 === 0 ? `${index}${piece}` : ''
+      }
+    }
+    const { port } = await start(() => ({ status: 200, type: 'text/plain', body: pieces() }))
+    const slow = await open(port)
+    slow.pause()
+    slow.write('GET / HTTP/1.1\r\nHost: localhost\r\n\r\n')
+    await untilTrue('the response has started', () => made.length === 1)
+    const { text: whole } = await get(port, '/')
+    expect(whole.match(/\d+/g)).toEqual(Array.from({ length: PIECES / 2 }, (_, index) => String(2 * index)))
+    // The slow client's response stalls once the socket buffers are full.
+    expect(made[0]).toBeLessThan(PIECES - 1)
+    slow.destroy()
+  })
+
+  it('logs an exception in a handler and keeps running', async () => {
+    const { log, port } = await start(({ path }) => {
+      if (path === '/throws') throw new Error('injected')
+      const body = function* (): Generator<string> {
+        yield 'a'
+        throw new Error('injected')
+      }
+      return { status: 200, type: 'text/plain', body: body() }
+    })
+    await expect(get(port, '/throws')).rejects.toThrow()
+    const socket = await open(port)
+    socket.write('GET / HTTP/1.1\r\nHost: localhost\r\n\r\n')
+    // A complete response would end with an empty chunk.
+    expect(await closed(socket)).toMatch(/\r\n1\r\na\r\n$/)
+    expect(log.lines.waiting).toEqual([expect.stringContaining('injected'), expect.stringContaining('injected')])
+  })
+
+  it('rejects a Host header that names another machine', async () => {
+    const { port } = await start(() => text(200, 'secret'))
+    const socket = await open(port)
+    socket.write('GET / HTTP/1.1\r\nHost: evil.example\r\n\r\n')
+    const answer = await closed(socket)
+    expect(answer).toMatch(/^HTTP\/1\.1 403 /)
+    expect(answer).not.toContain('secret')
+  })
+
+  it('discards a request body without parsing it as further requests', async () => {
+    const requested: string[] = []
+    const { port } = await start(({ path }) => {
+      requested.push(path)
+      return text(200, 'fine')
+    })
+    const hidden = 'GET /hidden HTTP/1.1\r\nHost: localhost\r\n\r\n'
+    const body = hidden.repeat(10_000)
+    const socket = await open(port)
+    const end = closed(socket)
+    socket.write(`POST /first HTTP/1.1\r\nHost: localhost\r\nContent-Length: ${body.length}\r\n\r\n${body}${hidden}`)
+    expect(await end).toMatch(/\r\n\r\nfine$/)
+    expect(requested).toEqual(['/first'])
+  })
+
+  it('responds to Expect: 100-continue without requesting the body', async () => {
+    const { port } = await start(() => text(200, 'fine'))
+    const socket = await open(port)
+    const end = closed(socket)
+    socket.write('POST / HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n')
+    expect(await end).toMatch(/^HTTP\/1\.1 200 /)
+  })
+
+  it('closes the connection on an oversized, malformed or stalled request', async () => {
+    const { port } = await start(() => text(200, 'fine'))
+    const send = async (request: string): Promise<string> => {
+      const socket = await open(port)
+      const answer = closed(socket)
+      socket.write(request)
+      return answer
+    }
+    expect(await send(`GET / HTTP/1.1\r\nA: ${'x'.repeat(2 * limits.httpHeaderBytes)}\r\n\r\n`)).not.toContain('fine')
+    expect(await send('\0\0\0\x05nonsense\r\n\r\n')).not.toContain('fine')
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+    const silent = await open(port)
+    const end = closed(silent)
+    silent.write('GET / HTTP/1.1\r\n')
+    await get(port, '/')
+    vi.advanceTimersByTime(limits.timeoutMs)
+    expect(await end).toBe('')
+  })
+
+  it('rejects new connections at the limit of concurrent requests', async () => {
+    const waiting: (() => void)[] = []
+    const { port } = await start(() => new Promise((resolve) => void waiting.push(() => resolve(text(200, 'fine')))))
+    const others = Array.from({ length: limits.httpConnections }, () => get(port, '/'))
+    await untilTrue('all requests have reached the handler', () => waiting.length === others.length)
+    await expect(get(port, '/')).rejects.toThrow()
+    for (const answer of waiting) answer()
+    expect((await Promise.all(others)).map((answer) => answer.text)).toEqual(others.map(() => 'fine'))
+  })
+
+  it('responds to a probe despite many idle connections', async () => {
+    const { port } = await start(() => text(200, 'fine'))
+    const silent = await Promise.all(Array.from({ length: 2 * limits.pendingPerAddress }, () => open(port)))
+    expect((await get(port, '/')).text).toBe('fine')
+    for (const socket of silent) socket.destroy()
+  })
+
+  it('keeps serving health probes and other clients while many clients have stopped reading', {
+    tags: 'gate',
+  }, async () => {
+    const pieces = (count: number) =>
+      function* (): Generator<string> {
+        for (let index = 0; index < count; index += 1) yield 'x'.repeat(100_000)
+      }
+    const started: string[] = []
+    const { port } = await start(({ path }) => {
+      started.push(path)
+      return path === '/probe' ? text(200, 'fine') : { status: 200, type: 'text/plain', body: pieces(PIECES)() }
+    })
+    const slow = await Promise.all(
+      Array.from({ length: limits.httpConnections }, async () => {
+        const socket = await open(port)
+        socket.pause()
+        socket.write('GET /slow HTTP/1.1\r\nHost: localhost\r\n\r\n')
+        return socket
+      }),
+    )
+    await untilTrue('all requests have reached the handler', () => started.length === slow.length)
+    const whole = get(port, '/whole')
+    expect((await get(port, '/probe')).text).toBe('fine')
+    expect((await whole).text).toHaveLength(PIECES * 100_000)
+    for (const socket of slow) socket.destroy()
+  })
+
+  it('does not apply the idle timeout while the handler runs', { tags: 'gate' }, async () => {
+    const IDLE_MS = 1000
+    const waiting: (() => void)[] = []
+    const { port } = await start(
+      () => new Promise((resolve) => void waiting.push(() => resolve(text(200, 'fine')))),
+      0,
+      IDLE_MS,
+    )
+    const answer = get(port, '/')
+    await untilTrue('the request has reached the handler', () => waiting.length === 1)
+    await new Promise((resolve) => setTimeout(resolve, 2 * IDLE_MS))
+    waiting[0]?.()
+    expect((await answer).text).toBe('fine')
+  })
+
+  it.each([
+    ['together', ''],
+    ['after an empty line', '\r\n\r\n'],
+    ['after an unsupported Expect header', 'GET /0 HTTP/1.1\r\nHost: localhost\r\nExpect: more\r\n\r\n'],
+  ])('handles only one request per connection when thousands arrive %s', async (_how, first) => {
+    const requested: string[] = []
+    const { port } = await start(({ path }) => {
+      requested.push(path)
+      return text(200, 'fine')
+    })
+    const socket = await open(port)
+    const end = closed(socket)
+    if (first !== '') await new Promise((sent) => socket.write(first, sent))
+    socket.write('GET /0 HTTP/1.1\r\nHost: localhost\r\n\r\n'.repeat(2_000))
+    await end
+    expect(requested).toEqual(['/0'])
+  })
+
+  it('returns an error if the port is in use', async () => {
+    const { port } = await start(() => text(200, 'fine'))
+    await expect(start(() => text(200, 'other'), port)).rejects.toMatchObject({
+      message: messageWith('EADDRINUSE', `:${port}`),
+    })
+  })
+})
