@@ -1,9 +1,11 @@
 /** Attaches the standard checkers to a simulated world. */
 import * as Sequences from '../../src/core/sequence.js'
 import * as server from '../../src/server/server.js'
+import { apply } from '../../src/service/apply.js'
 import * as Databases from '../../src/service/database.js'
 import type { Commit, History } from '../consistency/history/history.js'
 import { makeBudgetMonitor } from './budgets/monitor.js'
+import { checkFuzzyReplay } from './fuzzy-replay.js'
 import type { Checks } from './invariants/checks.js'
 import { makeChecks } from './invariants/checks.js'
 import { makeConfigurations } from './invariants/configurations.js'
@@ -16,6 +18,7 @@ import type { Program } from '../simulator/machines/node.js'
 import type { WorldOptions } from '../simulator/options.js'
 import { ensembleOf, isReconfigurable, votersOf } from '../simulator/options.js'
 import { quorumPredicateOf } from '../simulator/quorums.js'
+import { makeRandom } from '../simulator/random.js'
 import { checkService } from './service/service-checks.js'
 import type { WorldObserver } from '../simulator/world-observer.js'
 import type { World, WorldView } from '../simulator/world.js'
@@ -33,6 +36,8 @@ export interface CheckedWorld extends World {
    * disabled.
    */
   readonly isRecovering: () => boolean
+  /** Checks log replay over fuzzy snapshots of the committed sequence so far. `replay` defaults to `apply`. */
+  readonly checkReplay: (replay?: typeof apply) => void
 }
 
 /**
@@ -65,6 +70,8 @@ export const makeCheckedWorld = (options: WorldOptions, program: Program = serve
     commits,
     history: () => historyOf(world.clients, commits()),
     isRecovering: () => budgets?.isRecovering() === true,
+    checkReplay: (replay = apply) =>
+      checkFuzzyReplay({ replay, random: makeRandom(options.seed), report: view.report }, checks.committed()),
   }
 }
 

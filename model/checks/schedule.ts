@@ -32,7 +32,7 @@ export const runSchedule = (options: WorldOptions, commands: readonly Command[],
   return { options, commands, world, violation: world.violation() }
 }
 
-/** Runs the final checks on liveness, failover time and the client history. Stops at the first violation. */
+/** Runs the final checks on liveness, failover time, the client history and log replay, until one fails. */
 export const finish = (world: CheckedWorld, options: WorldOptions): void => {
   if (world.violation() === undefined) checkMinorityFault(world, options)
   if (world.violation() === undefined) settle(world)
@@ -40,6 +40,7 @@ export const finish = (world: CheckedWorld, options: WorldOptions): void => {
   if (world.violation() === undefined) checkFailover(world, options)
   // A run with a service profile uses features that the sequential model lacks. It has its own per-step checks.
   if (world.violation() === undefined && options.profile === undefined) checkClients(world)
+  if (world.violation() === undefined) world.checkReplay()
 }
 
 /** Checks the clients' history for consistency. An inconclusive check also fails the run. */

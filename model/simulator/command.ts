@@ -3,7 +3,7 @@ import type { ClientOperation } from '../../src/client/protocol.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import { ZERO } from '../../src/core/zxid.js'
 import type { ServerTimer } from '../../src/server/event.js'
-import { OPEN } from '../../src/service/acl.js'
+import { OPEN, READ_ONLY } from '../../src/service/acl.js'
 import type { CreateOperation } from '../../src/service/request.js'
 import { addWatchMode, watcherType } from '../../src/service/watcher-type.js'
 import type { RawRequest } from './raw-request.js'
@@ -163,6 +163,9 @@ export type Reconfiguration = Extract<Command, { readonly kind: 'reconfigure' }>
 
 export type Port = 'election' | 'quorum'
 
+/** Grants all permissions. Unlike the open ACL, it needs an entry in a snapshot's table of ACLs. */
+const ALSO_OPEN = [...OPEN, ...READ_ONLY]
+
 const bytesOf = (value: number): Uint8Array => Uint8Array.of((value >>> 8) & 0xff, value & 0xff)
 
 /** Returns the `user:password` that an `auth` action sends. */
@@ -199,7 +202,7 @@ export const requestOf = (action: ClientAction): ClientOperation => {
       }
     }
     case 'createContainer':
-      return { op: 'createContainer', path: action.path, data: bytesOf(action.value), acl: OPEN, flags: 4 }
+      return { op: 'createContainer', path: action.path, data: bytesOf(action.value), acl: ALSO_OPEN, flags: 4 }
     // `value` also sets the TTL, which must be at least 1 ms.
     case 'createMortal': {
       const { path, value } = action

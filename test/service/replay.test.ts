@@ -5,15 +5,14 @@
 import * as E from 'fp-ts/lib/Either.js'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { takeFuzzySnapshot } from '../../model/checks/fuzzy-replay.js'
 import { OPEN } from '../../src/service/acl.js'
 import { apply, applyToDraft } from '../../src/service/apply.js'
 import { digestOf, draftOf, empty, finish, withLastProcessed } from '../../src/service/database.js'
-import * as SortedMaps from '../../src/service/sorted-map.js'
 import { find } from '../../src/service/tree.js'
-import { commands, rebuildDatabase, run, view } from './histories.js'
+import { commands, run, view } from './histories.js'
 import type { Entry } from '../../src/core/message.js'
 import type { Database } from '../../src/service/database.js'
-import type { SnapshotItem } from '../../src/service/snapshot.js'
 import type { Transaction } from '../../src/service/transaction.js'
 import type { HistoryStep } from './histories.js'
 
@@ -29,10 +28,7 @@ const stateAfter = (steps: readonly HistoryStep[], count: number): Database => s
 
 /**
  * Takes a fuzzy snapshot. `label` is the number of transactions applied before the snapshot starts. `pace` gives the
- * number of transactions applied before each read. A child that is deleted before it is visited is omitted.
- *
- * Unlike Apache ZooKeeper, this function reads a znode's content and its child names separately. The snapshot may
- * therefore contain a child that the parent's stat does not yet count.
+ * number of transactions applied before each read.
  */
 const fuzzySnapshot = (steps: readonly HistoryStep[], label: number, pace: readonly number[]): Database => {
   let done = label
@@ -42,20 +38,7 @@ const fuzzySnapshot = (steps: readonly HistoryStep[], label: number, pace: reado
     done = Math.min(steps.length, done + more)
     return stateAfter(steps, done)
   }
-  const items: SnapshotItem[] = [...SortedMaps.entries(now().sessions)].map(([id, timeoutMs]) => ({
-    kind: 'session',
-    id,
-    timeoutMs,
-  }))
-  const visit = (path: string): void => {
-    const node = find(now().tree, path)
-    if (node === undefined) return
-    items.push({ kind: 'node', path, data: node.data, acl: node.acl, stat: node.stat })
-    const later = find(now().tree, path)
-    for (const name of later === undefined ? [] : SortedMaps.keys(later.children)) visit(`${path}/${name}`)
-  }
-  visit('')
-  const built = rebuildDatabase(items, stateAfter(steps, label).lastProcessed)
+  const built = takeFuzzySnapshot(stateAfter(steps, label).lastProcessed, now)
   if (E.isLeft(built)) throw new Error(built.left)
   return built.right
 }
