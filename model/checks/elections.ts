@@ -1,9 +1,11 @@
-/** Checks leader election, which the abstract system omits. Elections affect liveness but not safety (ELEC-12). */
+/** Checks leader election, which the abstract system omits. Safety depends on it only after data loss (ELEC-12). */
 import type { Peer } from '../../src/core/peer.js'
 import type { Vote } from '../../src/core/vote.js'
 import * as Votes from '../../src/core/vote.js'
 import * as Zxids from '../../src/core/zxid.js'
-import type { Checker } from '../simulator/options.js'
+import type { Checker, WorldOptions } from '../simulator/options.js'
+import { votersOf } from '../simulator/options.js'
+import { quorumPredicateOf } from '../simulator/quorums.js'
 import type { Report } from '../simulator/world-observer.js'
 
 /**
@@ -40,9 +42,29 @@ export const checkVoteOrder = <T>(before: Peer<T>, after: Peer<T>, report: Repor
 const compareVotes = (first: Vote, second: Vote): number =>
   first.peerEpoch - second.peerEpoch || Zxids.compare(first.zxid, second.zxid) || first.leader - second.leader
 
-/** Applies `checkWinningRound` to every step of a run. */
-export const checkElections: Checker = ({ voters }, report) => ({
-  beforeEffects: ({ before, after }) => checkWinningRound(before.peer, after.peer, voters, report),
+/**
+ * Checks a server that sends a promise which counts. If it is incomplete, all other voters must have reported, and the
+ * complete ones must not form a quorum (ELEC-10.2, ELEC-10.3). A violation loses data only if a report is outdated.
+ */
+const checkSupport = <T>(options: WorldOptions, { self, incomplete }: Peer<T>, report: Report): void => {
+  if (incomplete === undefined || options.reconfiguration === true) return
+  const voters = votersOf(options)
+  const silent = voters.filter((id) => id !== self && !incomplete.reports.has(id))
+  const complete = voters.filter((id) => (incomplete.reports.get(id)?.peerEpoch ?? Zxids.NO_EPOCH) > Zxids.NO_EPOCH)
+  const what = `server ${self} is incomplete, but supports a leader`
+  if (silent.length > 0) report('ELEC-10', `${what} without the reports of [${silent.join(', ')}]`)
+  else if (quorumPredicateOf(voters, options.groups)(complete))
+    report('ELEC-10', `${what} although the complete voters [${complete.join(', ')}] are a quorum`)
+}
+
+/** Applies `checkWinningRound` and `checkSupport` to every step of a run. */
+export const checkElections: Checker = (options, report) => ({
+  beforeEffects: ({ before, after, effects }) => {
+    checkWinningRound(before.peer, after.peer, options.voters, report)
+    for (const effect of effects)
+      if (effect.kind === 'Send' && effect.packet.type === 'ACKEPOCH')
+        if (!Zxids.equals(effect.packet.lastZxid, Zxids.UNTRUSTED)) checkSupport(options, after.peer, report)
+  },
 })
 
 /** Applies `checkVoteOrder` to every step of a run. */

@@ -147,8 +147,11 @@ export type Command =
    * until the machine is repaired.
    */
   | { readonly kind: 'failDisk'; readonly server: ServerId; readonly error: 'EIO' | 'ENOSPC' }
-  /** Flips a bit in the log or the newest snapshot. The server detects it at the next start. */
-  | { readonly kind: 'flip'; readonly server: ServerId; readonly where: 'log' | 'snapshot' }
+  /**
+   * Flips a bit in the log or the newest snapshot. The server detects it at the next start. A `restorable` flip crashes
+   * the machine, and may leave a majority incomplete. If it does, `repair` undoes it (disk-loss.ts).
+   */
+  | { readonly kind: 'flip'; readonly server: ServerId; readonly where: 'log' | 'snapshot'; readonly restorable?: true }
   // --- clocks
   /** Sets the rate of the timers and the monotonic clock. 1000 is normal speed. */
   | { readonly kind: 'drift'; readonly server: ServerId; readonly permille: number }
@@ -347,6 +350,7 @@ export const showCommand = (command: Command): string => {
     case 'failDisk':
       return `disk of server ${command.server} fails with ${command.error}`
     case 'flip':
+      if (command.restorable === true) return `server ${command.server} crashes, and its ${command.where} is corrupted`
       return `a bit flips in the ${command.where} of server ${command.server}`
     case 'drift':
       return `clock of server ${command.server} runs at ${command.permille} ms per second`

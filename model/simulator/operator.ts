@@ -147,7 +147,8 @@ const performOnMachine = (node: MachineNode, command: MachineCommand): void => {
       node.queue.failure = command.error
       return
     case 'flip':
-      Nodes.flip(node, command.where)
+      if (command.restorable === true) Nodes.flipRestorably(node, command.where)
+      else Nodes.flip(node, command.where)
       return
     case 'drift':
       node.clock.drift(command.permille)

@@ -22,7 +22,7 @@ import type { Clock } from './clock.js'
 import { makeClock } from './clock.js'
 import type { Command, Port } from './command.js'
 import { showCommand } from './command.js'
-import { canLoseDisk } from './disks/disk-loss.js'
+import { canLoseDisk, canLoseRestorably } from './disks/disk-loss.js'
 import * as DiskQueues from './disks/disk-queue.js'
 import type { Disk } from './disks/disk.js'
 import { makeDisk } from './disks/disk.js'
@@ -315,6 +315,10 @@ const nodeHostOf = (
   observers: () => world().observers,
   configAt: (id, wallMs) => configOf(options, id, wallMs - WALL_START_MS),
   canLoseDisk: (id) => canLoseDisk(options, world().membership.everVoters, (voter) => isSound(world(), voter), id),
+  canLoseRestorably: (id) => {
+    const others = votersOf(options).flatMap((voter) => (voter === id ? [] : (world().nodes.get(voter)?.disk ?? [])))
+    return canLoseRestorably(options, others)
+  },
   isReckless: options.isReckless === true,
   tear: options.codecs === true ? makeTear(environment.random, environment.report) : undefined,
   reread: (id, stored) => {

@@ -56,7 +56,13 @@ export interface Disk {
   readonly scatter: () => boolean
   /** Drops the newest snapshot, as recovery does if it is corrupt. Returns false if no older snapshot exists. */
   readonly dropSnapshot: () => boolean
-  readonly damage: (damage: Damage) => void
+  readonly damage: (damage: Damage, isRestorable?: boolean) => void
+  /** Returns whether the disk is incomplete, and its latest damage was restorable. */
+  readonly canRestore: () => boolean
+  /** Restores the contents before the loss, but keeps any later promise. */
+  readonly restore: () => void
+  /** Returns whether the disk once held records beyond the loss that recovery reports. */
+  readonly isLossUnderstated: () => boolean
   /** Returns whether the disk holds everything that the server has acknowledged. */
   readonly isComplete: () => boolean
   /** Returns the contents that count in quorums. For an incomplete disk, these are its contents before the loss. */
@@ -95,6 +101,7 @@ export const makeDisk = (
   let contents = contentsOf(emptyDatabase, writes)
   /** The contents before the latest loss. */
   let former = contents
+  let hasBackup = false
   /** After a failed fsync, the number of log records that have really reached the disk. */
   let writtenRecords: number | undefined
   const pending: DiskWrite[] = []
@@ -104,7 +111,8 @@ export const makeDisk = (
     if (write.kind === 'persist') completed(write.durable)
   }
 
-  const replaceWith = (damaged: Contents): void => {
+  const replaceWith = (damaged: Contents, isRestorable = false): void => {
+    hasBackup = isRestorable
     if (contents.loss === undefined) former = contents
     contents = damaged
   }
@@ -133,7 +141,10 @@ export const makeDisk = (
       contents.snapshots = contents.snapshots.slice(0, -1)
       return true
     },
-    damage: (damage) => replaceWith(afterDamage(contents, damage)),
+    damage: (damage, isRestorable) => replaceWith(afterDamage(contents, damage), isRestorable),
+    canRestore: () => hasBackup && contents.loss !== undefined,
+    restore: () => void (contents = { ...former, acceptedEpoch: contents.acceptedEpoch }),
+    isLossUnderstated: () => contents.loss?.kind === 'Bounded' && Zxids.isBefore(contents.loss.upTo, lastZxid(former)),
     isComplete: () => contents.loss === undefined,
     vouched: () => {
       const vouched = contents.loss === undefined ? contents : former

@@ -37,6 +37,8 @@ export interface NodeHost {
   readonly observers: () => readonly WorldObserver[]
   /** Returns whether the fault model lets this server lose acknowledged data (disk-loss.ts). */
   readonly canLoseDisk: (server: ServerId) => boolean
+  /** Returns whether this server may lose data that `repair` can restore (rule 4 of disk-loss.ts). */
+  readonly canLoseRestorably: (server: ServerId) => boolean
   /** See `WorldOptions`. */
   readonly isReckless: boolean
   /** Simulates a torn log write at the byte level, if codecs are enabled. */
@@ -297,11 +299,26 @@ export const flip = (node: MachineNode, where: 'log' | 'snapshot'): void => {
   else if (!disk.dropSnapshot()) node.corruption = { kind: 'CorruptSnapshots' }
 }
 
+/** Crashes the machine, and corrupts its log or all its snapshots, if rule 4 of disk-loss.ts allows it. */
+export const flipRestorably = (node: MachineNode, where: 'log' | 'snapshot'): void => {
+  const { id, host, disk } = node
+  crash(node)
+  if (!isSound(node) || !host.canLoseRestorably(id)) return
+  const records = host.random.between(1, FLIPPED_RECORDS)
+  disk.damage(where === 'log' ? { kind: 'CorruptLog', records } : { kind: 'CorruptSnapshots' }, true)
+}
+
 /** Returns whether the disk is complete and holds no corruption that the next start would find. */
 export const isSound = ({ disk, corruption }: MachineNode): boolean => disk.isComplete() && corruption === undefined
 
-/** Ends any clock drift, timer stall, disk slowdown, disk error or pause. */
-export const repair = ({ clock, timers, queue, pausing }: MachineNode): void => {
+/** Ends any clock drift, timer stall, disk slowdown, disk error or pause. Restores a disk that a quorum needs. */
+export const repair = (node: MachineNode): void => {
+  const { id, host, disk, clock, timers, queue, pausing } = node
+  if (disk.canRestore() && !host.canLoseDisk(id)) {
+    crash(node, 'all')
+    disk.restore()
+    start(node)
+  }
   clock.drift(NORMAL_RATE)
   timers.stallFor(0)
   DiskQueues.repair(queue)

@@ -134,7 +134,7 @@ export const serverFaultFields = {
   halfOpen: { first: server, second: server },
   slowDisk: { server, factor: number },
   failDisk: { server, error: oneOf('EIO', 'ENOSPC') },
-  flip: { server, where: oneOf('log', 'snapshot') },
+  flip: { server, where: oneOf('log', 'snapshot'), restorable: flag },
   drift: { server, permille: number },
   jump: { server, ms: wholeNumber(-MAX_NUMBER, MAX_NUMBER) },
   stallTimers: { server, ms: number },
