@@ -41,8 +41,14 @@ const STATIC_MIX: readonly WorkloadName[] = [
     'crashesDuringSync',
     'quickRestarts',
   ] as const),
+  ...(['damagedRounds', 'damagedRounds', 'damagedRounds', 'churn'] as const),
 ]
-const RECONFIGURING_MIX: readonly WorkloadName[] = ['random', 'reconfigurations', 'staleConfiguration']
+const RECONFIGURING_MIX: readonly WorkloadName[] = [
+  'random',
+  'reconfigurations',
+  'staleConfiguration',
+  'pipelinedReconfigurations',
+]
 
 /** Generates schedules that contain only the enabled faults. */
 export const schedules = (constraints: ScheduleConstraints): fc.Arbitrary<Schedule> => {

@@ -47,10 +47,12 @@ export const probes = {
   damagedDisk: 'a restart with a damaged history',
   emptyDisk: 'a restart with an empty disk',
   incompleteVotes: 'an incomplete server helps to elect a leader',
+  incompleteCounts: 'the promise of an incomplete server counts toward a quorum',
   completeAgain: 'an incomplete server becomes complete',
   snapshotStored: 'a snapshot is stored in the background',
   // reconfiguration
   reconfigured: 'a reconfiguration commits',
+  commitsAcross: 'one step commits a reconfiguration and a later proposal',
   joinerVotes: 'a joining server becomes a voter',
   observerVotes: 'an observer becomes a voter',
   leaderLeaves: 'a reconfiguration removes the leader from the voters',

@@ -4,6 +4,7 @@
  * A *probe* is a named situation that the fuzzer should reach (probes.ts). `hit` records one occurrence.
  */
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
+import { committedZxid } from '../../../src/core/history.js'
 import { isVoter } from '../../../src/core/quorum.js'
 import { isReconfiguring } from '../../../src/core/membership.js'
 import type { Peer } from '../../../src/core/peer.js'
@@ -74,6 +75,7 @@ const onCommit = (hit: Hit, before: State, after: State): void => {
   hit('reconfigured')
   // A leader that is not yet broadcasting can only be committing its predecessor's reconfiguration.
   if (before.role.kind === 'Leading' && before.role.phase.kind !== 'Broadcasting') hit('reconfigurationFinished')
+  else if (Zxids.isAfter(committedZxid(after.history), next.version)) hit('commitsAcross')
   if (!isVoter(next.quorums, after.self)) hit('leaderLeaves')
   // Each new voter is either a promoted observer or a server that has just joined.
   for (const { id, role } of next.members) {

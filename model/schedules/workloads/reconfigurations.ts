@@ -1,9 +1,14 @@
 /** A workload in which reconfigurations are interrupted, truncated, completed by a new leader or sent back to back. */
+import fc from 'fast-check'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Command, Reconfiguration } from '../../simulator/command.js'
-import type { Episode, Workload } from '../episodes.js'
+import { serversOf } from '../../simulator/options.js'
+import { between } from '../combinators.js'
+import { fault } from '../commands.js'
+import type { Episode, Steps, Workload } from '../episodes.js'
 import { append, crash, cut, either, episodes, everyEpisode, heal, isolate, maybe, moveClient } from '../episodes.js'
-import { reset, restart, sequence, slowDisk, slowLink, wait, waitOneOf, withKnownLeader } from '../episodes.js'
+import { flush, repeat, reset, restart, sequence, slowDisk, slowLink } from '../episodes.js'
+import { using, wait, waitOneOf, withKnownLeader } from '../episodes.js'
 
 const change = (client: number, members: Partial<Reconfiguration>): Command => ({
   ...{ kind: 'reconfigure', client, voters: [], observers: [], leaving: [] },
@@ -82,3 +87,20 @@ export const staleConfiguration: Workload = (options, length) =>
     everyEpisode(withKnownLeader(learnerWithNewerConfiguration))(options, 0),
     reconfigurations(options, length / 2),
   ])
+
+/**
+ * Sends a random reconfiguration in the middle of a pipeline of writes, while all disks stall. The disks then resume in
+ * a random order. The old and the new quorum thus form at different times, and cover several proposals at once.
+ */
+export const pipelinedReconfigurations: Workload = (options, length) => {
+  const servers = serversOf(options)
+  const anyChange = fault({ servers: servers.length, clients: 1 }, [['reconfigure', 1]])
+  const writes = repeat(between(0, 3), append(0))
+  // The first fsync covers one proposal, and the second covers all others.
+  const resume = (server: ServerId): Steps => [repeat(2, flush(server)), slowDisk(server, 1), waitOneOf(20, 150)]
+  return episodes(() => [
+    [wait(1000), servers.map((server) => slowDisk(server, 1000))],
+    [writes, anyChange, writes, maybe(anyChange), wait(20)],
+    using(fc.shuffledSubarray([...servers], { minLength: servers.length }), (order) => order.map(resume)),
+  ])(options, 2 * length)
+}

@@ -7,10 +7,11 @@
  */
 import fc from 'fast-check'
 import type { ServerId } from '../../../src/core/configuration.js'
+import { votersOf } from '../../simulator/options.js'
 import { between, objects } from '../combinators.js'
-import type { Episode, Participants, Steps } from '../episodes.js'
-import { append, crash, cut, either, episodes, flush, heal, isolate, moveClient } from '../episodes.js'
-import { repeat, reset, restart, slowDisk, wait, waitOneOf } from '../episodes.js'
+import type { Episode, Participants, Steps, Workload } from '../episodes.js'
+import { append, crash, cut, either, episodes, flush, heal, isolate, maybe, moveClient } from '../episodes.js'
+import { repeat, request, reset, restart, slowDisk, using, wait, waitOneOf } from '../episodes.js'
 
 const burst = ({ ownRequest }: Participants): Steps => repeat(between(3, 12), ownRequest)
 
@@ -124,3 +125,31 @@ export const lostDisks = episodes(
     [objects({ kind: 'replaceDisk', server }, { lost: fc.constantFrom(1, 1, 2, 4) }), wait(1, 1000)],
   ],
 )
+
+/**
+ * Runs rounds in which a majority writes, all voters crash, and up to two lose data. The voters then restart in a
+ * random order, so incomplete servers must decide with few, late or outdated reports (ELEC-10).
+ */
+export const damagedRounds: Workload = (options, length) => {
+  const voters = votersOf(options)
+  const shuffled = fc.shuffledSubarray([...voters], { minLength: voters.length })
+  const flip = (server: ServerId): Steps =>
+    objects({ kind: 'flip', server, restorable: true }, { where: fc.constantFrom('log', 'log', 'snapshot') })
+  const repair = (server: ServerId): Steps => ({ kind: 'repair', server })
+  return episodes(({ server, other, third, client }) => [
+    // `third` usually misses the writes, and sometimes an epoch too.
+    [wait(700), either([], crash(third), crash(third), crash(third)), maybe(crash(other), restart(other)), wait(700)],
+    [{ kind: 'move', client, server }, wait(300), repeat(between(1, 3), append(client)), waitOneOf(5, 50, 50)],
+    [crash(other), crash(third), either(damage(server), flip(server)), crash(server), maybe(flip(other))],
+    using(shuffled, (order) => order.map((each) => [restart(each), waitOneOf(1, 30, 600)])),
+    [wait(1, 700), voters.map(repair)],
+  ])(options, 2 * length)
+}
+
+/** Creates and deletes the same few nodes in quick succession, so that a fuzzy snapshot mixes their versions. */
+export const churn = episodes(({ client }) => {
+  const op = fc.constantFrom('create', 'create', 'createContainer', 'createEphemeral', 'delete', 'delete', 'setData')
+  const action = objects({ value: 1 }, { op, path: fc.constantFrom('/a', '/a/c', '/a/c', '/a/c/d') })
+  const write = objects({ kind: 'request', client }, { action })
+  return [wait(500), repeat(between(10, 30), write), maybe(request(client, { op: 'closeSession' }))]
+})

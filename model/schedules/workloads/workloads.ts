@@ -5,7 +5,7 @@ import { sample } from '../combinators.js'
 import type { Workload } from '../episodes.js'
 import { episodes, everyEpisode, randomCommands, withKnownLeader } from '../episodes.js'
 import * as Elections from './elections.js'
-import { reconfigurations, staleConfiguration } from './reconfigurations.js'
+import { pipelinedReconfigurations, reconfigurations, staleConfiguration } from './reconfigurations.js'
 import * as Recovery from './recovery.js'
 import { service } from './service.js'
 import * as Sessions from './sessions.js'
@@ -20,8 +20,11 @@ export const workloads = {
   crashesDuringSync: Recovery.crashesDuringSync,
   crashesInNewEpoch: Recovery.crashesInNewEpoch,
   lostDisks: Recovery.lostDisks,
+  damagedRounds: Recovery.damagedRounds,
+  churn: Recovery.churn,
   watchers: Sessions.watchers,
   reconfigurations,
+  pipelinedReconfigurations,
   staleConfiguration,
   service,
   cornerCases: episodes(
