@@ -137,6 +137,7 @@ export const faults = {
     'ELEC-10.recent': () => true,
   }),
   'incomplete server does not wait for enough reports': premises({ 'ELEC-10.allReported': () => true }),
+  'incomplete server ignores the extent of its loss': premises({ 'ELEC-10.reaches': () => true }),
   'incomplete server never becomes complete': patchCore(Core.staysIncomplete),
 
   // --- progress
@@ -148,6 +149,7 @@ export const faults = {
   // --- reconfiguration
   'commit uses only the old configuration': premises({ 'BCAST-5.quorum': oldQuorum }),
   'commit uses only the new configuration': premises({ 'BCAST-5.quorum': newQuorum }),
+  'old quorum commits across a reconfiguration': patchCore(Core.commitsAcrossReconfiguration),
   'discovery uses only the old configuration': discoveryWith(oldQuorum),
   'discovery uses only the new configuration': discoveryWith(newQuorum),
   'establishment uses only the old configuration': premises({ 'SYNC-3.quorum': oldQuorum }),

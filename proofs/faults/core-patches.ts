@@ -323,3 +323,14 @@ export const activatesOnAppend = rewriteState((state, before) => {
   const isNew = lastSeen !== before.configuration.lastSeen && state.history !== before.history
   return isNew ? { ...state, configuration: { committed: lastSeen, lastSeen } } : state
 })
+
+/** Violates RECFG-3. A commit that starts before a pending reconfiguration needs only the old quorum. */
+export const commitsAcrossReconfiguration: CoreProgram = (config, before, event) => {
+  const { committed, lastSeen } = before.configuration
+  const oldest = Histories.nextUndelivered(before.history)
+  const isBeforeChange = oldest !== undefined && Zxids.isBefore(oldest.zxid, lastSeen.version)
+  if (before.service.kind !== 'Leader' || event.kind !== 'Persisted' || !isBeforeChange)
+    return step(config, before, event)
+  const after = step(config, { ...before, configuration: { committed, lastSeen: committed } }, event)
+  return { ...after, state: { ...after.state, configuration: { ...after.state.configuration, lastSeen } } }
+}

@@ -78,6 +78,7 @@ describe('the catalogue', () => {
     'proofs/museum/synthetic-bugs.ts',
     'proofs/museum/exploration-targets.ts',
     'test/core/reconfiguring.test.ts',
+    'test/model/fuzzing/injected-bugs.test.ts',
     'test/model/simulator/replacement.test.ts',
     'test/proofs/exploration/core-faults.test.ts',
     'test/proofs/exploration/progress.test.ts',
