@@ -1,6 +1,6 @@
 /** Plans the servers of `zab start`. The benchmark and `zab init --insecure-loopback` use the same configuration. */
 import path from 'node:path'
-import { GENERATED_TIMING } from '../../src/configuration/generated-timing.js'
+import { GENERATED_TIMING } from '../../src/configuration/generated.js'
 import { PROMETHEUS } from '../../src/configuration/keys.js'
 import type { ServerPlan, ServerSpec, ZooCfgValues } from '../../oracle/runners/launcher/plan.js'
 import { ensembleOf, planServer } from '../../oracle/runners/launcher/plan.js'

@@ -4,7 +4,7 @@ import { ensembleProperties } from '../../src/service/configuration/ensemble.js'
 import { ANY_HOST, isLoopbackHost } from '../../src/service/configuration/host.js'
 import { renderProperties } from '../../src/service/configuration/properties.js'
 import type { Secret } from '../../src/service/secret.js'
-import { GENERATED_TIMING } from '../../src/configuration/generated-timing.js'
+import { ensembleSettings } from '../../src/configuration/generated.js'
 import { PROMETHEUS } from '../../src/configuration/keys.js'
 import type { ServerSpec } from '../../oracle/runners/launcher/plan.js'
 import { SERVER_FILES } from './files.js'
@@ -15,7 +15,6 @@ export const ADMIN = 'CN=admin'
 /**
  * Returns the text of one server's zoo.cfg.
  *
- * @param superDigest the digest of the admin's password, which the admin needs when connected to a learner
  * @param join resolves a file name against the server's folder
  */
 export const secureZooCfg = (
@@ -25,9 +24,7 @@ export const secureZooCfg = (
   join: (name: string) => string,
 ): string => {
   const lines = {
-    dataDir: join(''),
-    ...GENERATED_TIMING,
-    standaloneEnabled: false,
+    ...ensembleSettings(join(''), superDigest),
     // The metrics port has no TLS. It stays on loopback until the operator sets metricsProvider.httpHost.
     plaintextBeyondLoopback: 'metrics',
     secureClientPort: client,
@@ -40,11 +37,7 @@ export const secureZooCfg = (
     'ssl.quorum.trustStore.location': join(SERVER_FILES.authority),
     sslQuorumReloadCertFiles: true,
     memberCertificatesMustNameTheirHost: 'yes',
-    reconfigEnabled: true,
-    // Purge old snapshots and logs every hour, so that the disk does not fill up.
-    'autopurge.purgeInterval': 1,
     'X509AuthenticationProvider.superUser': ADMIN,
-    'DigestAuthenticationProvider.superDigest': superDigest.reveal(),
     'admin.serverPort': admin ?? 0,
     // Like the admin server, the metrics endpoint accepts only local connections.
     'metricsProvider.className': PROMETHEUS,

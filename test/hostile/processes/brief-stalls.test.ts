@@ -1,7 +1,7 @@
 /** With the generated timeouts, a stall that is longer than syncLimit causes no election (BCAST-8). */
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, it } from 'vitest'
-import { GENERATED_TIMING } from '../../../src/configuration/generated-timing.js'
+import { GENERATED_TIMING } from '../../../src/configuration/generated.js'
 import { memoryLimitsOf } from '../../../src/shell/runtime/memory.js'
 import { connect } from '../../support/client.js'
 import { makeEnsemble } from '../../support/ensemble.js'

@@ -1,0 +1,39 @@
+/** The settings that our tools write to zoo.cfg, and those that our pages recommend. The fuzzer runs all of them. */
+import type { Secret } from '../service/secret.js'
+
+/**
+ * The timeouts that `zab start`, `zab init` and the container image write to zoo.cfg. A follower abandons a silent
+ * leader after 1.5 s, and a leader waits 5 s for a follower. The other values equal ZooKeeper's sample configuration,
+ * with its tick of 2 s.
+ */
+export const GENERATED_TIMING = {
+  tickTime: 500,
+  initLimit: 40,
+  syncLimit: 3,
+  leaderSyncLimit: 10,
+  minSessionTimeout: 4000,
+  maxSessionTimeout: 40_000,
+} as const
+
+/** The rows of docs/operate.md, from local SSDs to network disks. */
+export const RECOMMENDED_TIMINGS = [
+  { tickTime: 500, syncLimit: 3, leaderSyncLimit: 10, initLimit: 40 },
+  { tickTime: 1000, syncLimit: 5, leaderSyncLimit: 10, initLimit: 60 },
+  { tickTime: 2000, syncLimit: 5, leaderSyncLimit: 10, initLimit: 30 },
+] as const
+
+/**
+ * Returns the settings of `zab init` that concern neither TLS nor HTTP.
+ *
+ * @param superDigest the digest of the admin's password, which the admin needs when connected to a learner
+ */
+export const ensembleSettings = (dataDir: string, superDigest: Secret) =>
+  ({
+    dataDir,
+    ...GENERATED_TIMING,
+    standaloneEnabled: false,
+    reconfigEnabled: true,
+    // Purge old snapshots and logs every hour, so that the disk does not fill up.
+    'autopurge.purgeInterval': 1,
+    'DigestAuthenticationProvider.superDigest': superDigest.reveal(),
+  }) as const
