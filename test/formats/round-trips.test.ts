@@ -33,7 +33,7 @@ import { packInBrowser, unpackInBrowser } from '../../tools/explainer/token.js'
 import { readNodeLine, showNodeLine } from '../../tools/transfer/node-line.js'
 import { drawSchedule } from '../oracle/runners/schedule.js'
 import { address, configuration } from '../service/configuration/arbitraries.js'
-import { makeDisk } from '../shell/storage/support/simulated-disk.js'
+import { makeDisk } from '../../model/host/disk.js'
 import * as Wire from '../wire/arbitraries.js'
 
 const FEW = { numRuns: 20 }

@@ -6,7 +6,7 @@ import { snapshotChunks } from '../../../src/shell/storage/snapshots.js'
 import { writeChecked } from '../../../src/shell/storage/state-files.js'
 import type { StorageOptions } from '../../../src/shell/storage/storage.js'
 import { databaseAt, entries, entry, errorOf, nameOf, open, type Opened, withDigest } from './support/harness.js'
-import { keepAll, keepSome, makeDisk, type SimulatedDisk } from './support/simulated-disk.js'
+import { keepAll, keepSome, makeDisk, type SimulatedDisk } from '../../../model/host/disk.js'
 
 const at = (name: string): string => `/data/version-2/${name}`
 const [OLDER, NEWER] = ['log.100000001', 'log.200000001']

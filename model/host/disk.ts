@@ -4,8 +4,8 @@
  * Only fsync guarantees durability. A crash may keep any subset of the unsynced operations and may tear writes.
  */
 import * as path from 'node:path'
-import type { File, FileSystem } from '../../../../src/shell/storage/file-system.js'
-import { ioFailure } from '../../../../src/shell/storage/file-system.js'
+import type { File, FileSystem } from '../../src/shell/storage/file-system.js'
+import { ioFailure } from '../../src/shell/storage/file-system.js'
 
 type Content = Uint8Array
 
@@ -44,17 +44,20 @@ export const keepSome = (seed: number): Survival => {
 export interface SimulatedDisk extends FileSystem {
   /** Returns the path and size of each file. */
   readonly listing: () => readonly string[]
+  readonly paths: () => readonly string[]
   readonly operations: () => number
   /** Fails every operation after the given one. Operations are numbered from 1. */
   readonly crashAfter: (operation: number) => void
-  /** Makes an operation fail with the given error code on every path that contains the substring `part`. */
-  readonly refuse: (operation: string, part: string, code: string) => void
+  /** Makes an operation fail on every path that contains `part`. Returns a function that ends this fault. */
+  readonly refuse: (operation: string, part: string, code: string) => () => void
   /** Injects a fault that makes fsync succeed without persisting anything. */
   readonly ignoreSync: (what: 'files' | 'directories') => void
   /** Returns the disk after a process restart. Unsynced writes are still visible. */
   readonly nextProcess: () => SimulatedDisk
   /** Returns the disk after a power failure. */
   readonly restart: (survival: Survival) => SimulatedDisk
+  /** Makes all pending changes durable, as the kernel does from time to time. */
+  readonly writeBack: () => void
   readonly read: (location: string) => Uint8Array
   readonly put: (location: string, content: Uint8Array) => void
 }
@@ -65,6 +68,17 @@ const resize = (content: Content, size: number): Content => {
   return result
 }
 
+const syncContent = (inode: Inode): void => {
+  inode.durable = inode.pending.reduce((content, apply) => apply(content, 1), inode.durable)
+  inode.pending = []
+}
+
+const syncEntries = (directory: Directory): void => {
+  directory.durable = new Map(directory.current)
+  directory.pending = []
+}
+
+/** Creates a disk. It is empty unless it continues an earlier one. */
 export const makeDisk = (directories = new Map<string, Directory>()): SimulatedDisk => {
   let operations = 0
   let limit = Infinity
@@ -95,6 +109,14 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
   const inodeAt = (location: string): Inode | undefined =>
     directories.get(path.dirname(location))?.current.get(path.basename(location))
 
+  const paths = (): readonly string[] =>
+    [...directories].flatMap(([name, { current }]) => [...current.keys()].map((file) => path.join(name, file)))
+
+  const subdirectoriesOf = (parent: string): readonly string[] =>
+    [...directories.keys()]
+      .filter((each) => each !== parent && path.dirname(each) === parent)
+      .map((each) => path.basename(each))
+
   const fileOf = (location: string, inode: Inode): File => {
     const alter = (apply: (content: Content, fraction: number) => Content): void => {
       inode.current = apply(inode.current, 1)
@@ -109,7 +131,8 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
         return Promise.resolve(part.length)
       },
       write: (source, length, position) => {
-        const bytes = source.slice(0, length)
+        // `slice` would not copy a Buffer.
+        const bytes = new Uint8Array(source.subarray(0, length))
         return perform('write', location, () =>
           alter((content, fraction) => {
             const torn = bytes.subarray(0, Math.floor(bytes.length * fraction))
@@ -122,9 +145,7 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
       truncate: (size) => perform('truncate', location, () => alter((content) => resize(content, size))),
       sync: () =>
         perform('sync', location, () => {
-          if (ignoredSyncs.has('files')) return
-          inode.durable = inode.pending.reduce((content, apply) => apply(content, 1), inode.durable)
-          inode.pending = []
+          if (!ignoredSyncs.has('files')) syncContent(inode)
         }).catch((thrown: unknown) => {
           // As on Linux, the writes stay readable after an I/O error, and no later fsync stores them.
           if (operations < limit) inode.pending = []
@@ -135,13 +156,21 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
   }
 
   return {
-    listing: () =>
-      [...directories].flatMap(([name, { current }]) =>
-        [...current].map(([file, { current: content }]) => `${path.join(name, file)} ${content.length}`),
-      ),
+    listing: () => paths().map((location) => `${location} ${inodeAt(location)?.current.length ?? 0}`),
+    paths,
     operations: () => operations,
     crashAfter: (operation) => (limit = operation),
-    refuse: (operation, part, code) => void refused.push({ operation, part, code }),
+    refuse: (operation, part, code) => {
+      const refusal = { operation, part, code }
+      refused.push(refusal)
+      return () => void refused.splice(refused.indexOf(refusal), 1)
+    },
+    writeBack: () => {
+      for (const directory of directories.values()) {
+        syncEntries(directory)
+        directory.current.forEach(syncContent)
+      }
+    },
     ignoreSync: (what) => void ignoredSyncs.add(what),
     read: (location) => inodeAt(location)?.current ?? new Uint8Array(0),
     put: (location, content) => {
@@ -172,15 +201,22 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
       })
       return makeDisk(new Map(survivors))
     },
-    list: (directory) => perform('list', directory, () => [...directoryOf(directory).current.keys()]),
+    list: (directory) =>
+      perform('list', directory, () => [...directoryOf(directory).current.keys(), ...subdirectoriesOf(directory)]),
     makeDirectory: (directory) =>
       perform('makeDirectory', directory, () => {
+        const file = paths().find((each) => `${directory}/`.startsWith(`${each}/`))
+        if (file !== undefined) {
+          const code = file === directory ? 'EEXIST' : 'ENOTDIR'
+          throw ioFailure('create directory', directory, { code, message: `${file} is a file` })
+        }
         for (let each = directory; !directories.has(each); each = path.dirname(each)) {
           directories.set(each, { current: new Map(), durable: new Map(), pending: [] })
         }
       }),
     open: (location, mode) =>
       perform('open', location, () => {
+        if (directories.has(location)) throw ioFailure('open', location, { code: 'EISDIR', message: 'is a directory' })
         const existing = inodeAt(location)
         if (mode === 'update' && existing === undefined) {
           throw ioFailure('open', location, { code: 'ENOENT', message: 'no such file' })
@@ -204,8 +240,11 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
       perform('rename', from, () => {
         const inode = inodeAt(from)
         if (inode === undefined) throw ioFailure('rename', from, { code: 'ENOENT', message: 'no such file' })
-        change(directoryOf(path.dirname(from)), (entries) => {
-          entries.delete(path.basename(from))
+        const [source, target] = [directoryOf(path.dirname(from)), directoryOf(path.dirname(to))]
+        // Only a rename within one directory is atomic in a crash.
+        if (source !== target) change(source, (entries) => entries.delete(path.basename(from)))
+        change(target, (entries) => {
+          if (source === target) entries.delete(path.basename(from))
           entries.set(path.basename(to), inode)
         })
       }),
@@ -217,10 +256,7 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
       }),
     syncDirectory: (directory) =>
       perform('syncDirectory', directory, () => {
-        if (ignoredSyncs.has('directories')) return
-        const each = directoryOf(directory)
-        each.durable = new Map(each.current)
-        each.pending = []
+        if (!ignoredSyncs.has('directories')) syncEntries(directoryOf(directory))
       }),
   }
 }
