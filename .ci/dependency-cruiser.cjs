@@ -184,9 +184,9 @@ module.exports = {
     {
       name: 'simulated-host-without-the-system',
       severity: 'error',
-      comment: 'model/host may import only node:path and node:stream. Its event loop is the exception.',
-      from: { path: SIMULATED_HOST, pathNot: '^model/host/event-loop\\.ts$' },
-      to: { dependencyTypes: ['core'], pathNot: '^(node:)?(path|stream)$' },
+      comment: 'model/host may import only node:path, node:stream and node:zlib, which reach no operating system.',
+      from: { path: SIMULATED_HOST },
+      to: { dependencyTypes: ['core'], pathNot: '^(node:)?(path|stream|zlib)$' },
     },
     {
       name: 'cli-is-the-top',

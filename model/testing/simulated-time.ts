@@ -15,6 +15,8 @@ export interface Time {
   readonly nowMs: () => number
   readonly setTimer: (afterMs: number, task: () => void) => () => void
   readonly random: Random
+  /** The delay of `setImmediate`. Defaults to 1 ms. */
+  readonly immediateMs?: number
 }
 
 const context = new AsyncLocalStorage<Time>()
@@ -48,14 +50,15 @@ class Timer {
     private readonly time: Time,
     private readonly delay: unknown,
     private readonly task: () => void,
+    private readonly minimumMs = 1,
   ) {
     this.refresh()
   }
 
-  /** Restarts the timer. As in Node, it takes at least 1 ms, so time advances even in a loop of timers. */
+  /** Restarts the timer. It takes at least `minimumMs`, so time advances even in a loop of timers. */
   refresh(): this {
     this.cancel()
-    this.cancel = this.time.setTimer(Math.max(1, Number(this.delay) || 0), this.task)
+    this.cancel = this.time.setTimer(Math.max(this.minimumMs, Number(this.delay) || 0), this.task)
     return this
   }
 
@@ -106,7 +109,7 @@ const timeoutSignal: Replacement = (time, delay) => {
   return controller.signal
 }
 
-const wallMs = ({ nowMs }: Time): number => WALL_START_MS + nowMs()
+const wallMs = ({ nowMs }: Time): number => WALL_START_MS + Math.floor(nowMs())
 
 /** Replaces Node's functions, and returns the functions that undo that. */
 const replaceAll = (): readonly (() => void)[] => [
@@ -116,7 +119,7 @@ const replaceAll = (): readonly (() => void)[] => [
     replace(
       owner,
       'setImmediate',
-      inRun((time, callback, ...args) => setTimeout(time, callback, 0, ...args)),
+      inRun((time, callback, ...args) => new Timer(time, 0, () => call(callback, args), time.immediateMs)),
     ),
     ...['clearTimeout', 'clearInterval', 'clearImmediate'].map((name) => replace(owner, name, clearing)),
   ]),

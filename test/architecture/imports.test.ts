@@ -19,7 +19,6 @@ const CLEAN: Readonly<Record<string, string>> = {
   'src/client/client.ts': "import { d } from '../wire/jute.js'\nexport const e = d\n",
   'src/shell/node/host.ts': "import 'node:fs'\nimport '../run.js'\n",
   'model/host/disk.ts': "import 'node:path'\nimport '../../src/shell/run.js'\n",
-  'model/host/event-loop.ts': "import 'node:timers'\n",
   'src/shell/run.ts': "import 'node:stream'\nimport { d } from '../wire/jute.js'\nexport const f = d\n",
   'oracle/verdict.ts': "import { l } from '../proofs/museum.js'\nexport const n = l\n",
   'oracle/runners/probe.ts': "import { f } from '../../src/shell/run.js'\nexport const o = f\n",
