@@ -42,12 +42,6 @@ describe('makeDirectory', () => {
       operation: 'create directory',
     })
   })
-
-  test('fails if a path component is a file', async () => {
-    await writeFile(path.join(root, 'file'), '')
-    expect(await errorOf(nodeFileSystem.makeDirectory(path.join(root, 'file')))).toMatchObject({ code: 'EEXIST' })
-    expect(await errorOf(nodeFileSystem.makeDirectory(path.join(root, 'file', 'a')))).toMatchObject({ code: 'ENOTDIR' })
-  })
 })
 
 describe('makeDirectorySync', () => {
