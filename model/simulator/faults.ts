@@ -10,9 +10,39 @@ export const faultGroups = {
   operators: ['reconfigure'],
 } as const
 
+/** The faults that only whole servers can meet (model/host). model/host/schedule.ts describes their commands. */
+export const hostFaultGroups = {
+  network: ['slowDns', 'failingDns'],
+  process: ['shutdown', 'kill'],
+  clients: ['shortSession'],
+  damage: [
+    ...(['zeroedBlock', 'shortenedFile', 'emptiedFile', 'deletedFile', 'foreignDisk'] as const),
+    ...(['liveDamage', 'multipleDamage', 'oldFileDamage', 'configurationDamage'] as const),
+  ],
+} as const
+
+/** A fault of either level of simulation. */
+export type AnyFault = FaultName | (typeof hostFaultGroups)[keyof typeof hostFaultGroups][number]
+
 export type FaultName = (typeof faultGroups)[keyof typeof faultGroups][number]
 
 export const faultNames: readonly FaultName[] = Object.values(faultGroups).flat()
+
+/** The faults that whole servers can meet: their own, and those that they share with the world. */
+export const hostFaultNames: readonly AnyFault[] = [
+  ...(['cut', 'portCut', 'isolation', 'asymmetry', 'partition', 'reset', 'slowLink'] as const),
+  ...(['crash', 'crashAtEffect', 'pause', 'emptyDisk', 'slowDisk', 'ioError', 'full', 'reconfigure'] as const),
+  ...Object.values(hostFaultGroups).flat(),
+]
+
+/** On whole servers, these faults only vary a stop or a damaged file. Alone, they inject nothing. */
+export const hostFaultModifiers: readonly AnyFault[] = [
+  'crashAtEffect',
+  'liveDamage',
+  'multipleDamage',
+  'oldFileDamage',
+  'configurationDamage',
+]
 
 /** Returns the fault type that a command injects, or undefined for requests, repairs and scheduling commands. */
 export const faultOf = (command: Command): FaultName | undefined => {

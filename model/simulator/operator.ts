@@ -10,6 +10,7 @@ import { requestOf } from './command.js'
 import { crashAt, flushNow } from './disks/disk-queue.js'
 import type { MachineNode } from './machines/node.js'
 import * as Nodes from './machines/node.js'
+import { impair } from './network/links.js'
 import * as Networks from './network/network.js'
 import { reconfigurableMemberOf } from './options.js'
 import type { WorldState } from './state.js'
@@ -52,17 +53,10 @@ export const perform = (world: WorldState, command: Command): void => {
       storm(world.clients, command.path, command.count)
       return
     case 'cut':
-      network.links.cut(command.from, command.to, command.port)
-      return
     case 'isolate':
-      isolate(world, command.server, command.direction)
-      return
     case 'partition':
-      partition(world, command.group)
-      return
     case 'slowLink':
-      network.links.slow(command.from, command.to, command.factor)
-      return
+      return impair(network.links, world.servers, command)
     case 'heal':
       Networks.healAll(network)
       return
@@ -169,21 +163,6 @@ const crash = (node: MachineNode, { effect, at, loss }: Extract<Command, { reado
   if (at !== undefined) crashAt(node.queue, at, loss)
   else if (effect !== undefined) node.crashing = { effect, loss }
   else Nodes.crash(node, loss)
-}
-
-/** Cuts the server's inbound or outbound links, or both if `direction` is undefined. */
-const isolate = ({ servers, network }: WorldState, id: ServerId, direction: 'in' | 'out' | undefined): void => {
-  for (const other of servers) {
-    if (other === id) continue
-    if (direction !== 'in') network.links.cut(id, other)
-    if (direction !== 'out') network.links.cut(other, id)
-  }
-}
-
-/** Cuts the links between `group` and all other servers, in both directions. */
-const partition = ({ servers, network }: WorldState, group: readonly ServerId[]): void => {
-  for (const from of servers)
-    for (const to of servers) if (group.includes(from) !== group.includes(to)) network.links.cut(from, to)
 }
 
 /** Floods the servers with watches: every client sends `count` rounds of the three reads that watch `path`. */

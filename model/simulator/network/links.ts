@@ -1,6 +1,6 @@
 /** The connectivity and latency of the directed links between servers. */
 import type { ServerId } from '../../../src/core/configuration.js'
-import type { Port } from '../command.js'
+import type { Command, Port } from '../command.js'
 import type { Random } from '../random.js'
 
 export interface Links {
@@ -47,5 +47,26 @@ export const makeLinks = (random: Random): Links => {
       factors.clear()
     },
     hasFaults: () => cuts.election.size + cuts.quorum.size + factors.size > 0,
+  }
+}
+
+type LinkFault = Extract<Command, { readonly kind: 'cut' | 'isolate' | 'partition' | 'slowLink' }>
+
+/** Cuts or slows the links that the command names. */
+export const impair = (links: Links, servers: readonly ServerId[], command: LinkFault): void => {
+  switch (command.kind) {
+    case 'cut':
+      return links.cut(command.from, command.to, command.port)
+    case 'slowLink':
+      return links.slow(command.from, command.to, command.factor)
+    case 'isolate':
+      for (const other of servers.filter((each) => each !== command.server)) {
+        if (command.direction !== 'in') links.cut(command.server, other)
+        if (command.direction !== 'out') links.cut(other, command.server)
+      }
+      return
+    case 'partition':
+      for (const from of servers)
+        for (const to of servers) if (command.group.includes(from) !== command.group.includes(to)) links.cut(from, to)
   }
 }

@@ -1,0 +1,127 @@
+/**
+ * Damages the files of a server. The damage knows no file format. It stays within the promise of
+ * docs/data-directory.md: it affects a minority of the voters, and avoids the exceptions that the page lists.
+ */
+import { basename, dirname } from 'node:path'
+import { isRight } from 'fp-ts/lib/Either.js'
+import type { Zxid } from '../../src/core/zxid.js'
+import * as Zxids from '../../src/core/zxid.js'
+import { removeDurably, withFile } from '../../src/shell/storage/file-system.js'
+import { COMMITTED_ZXID, filesOf } from '../../src/shell/storage/names.js'
+import { LOG_HEADER_SIZE, scanRecord } from '../../src/wire/log.js'
+import { decodeTransaction } from '../../src/wire/transaction.js'
+import { makeRandom } from '../simulator/random.js'
+import { hashOf } from '../simulator/reports/fingerprint.js'
+import type { SimulatedDisk } from './disk.js'
+import type { Ensemble } from './ensemble.js'
+import type { Membership } from './installation.js'
+import { isDataFile } from './installation.js'
+import type { Machine } from './machine.js'
+import type { Damage } from './schedule.js'
+import type { Server } from './server.js'
+
+const BLOCK_BYTES = 512
+const NEWLINE = 10
+
+/** Returns whether the damaged servers, and `next`, are a minority of the voters. */
+export const isMinority = ({ servers }: Ensemble, { voters }: Membership, next?: Server): boolean =>
+  2 * servers.filter((each) => (each.isDamaged || each === next) && voters.includes(each.id)).length < voters.length
+
+/**
+ * Returns whether the promise covers damage to this server now. It does not during a reconfiguration, because a server
+ * that has lost its data knows only the voters in its zoo.cfg, which the operator updates afterwards.
+ */
+export const canDamage = (ensemble: Ensemble, server: Server): boolean =>
+  ensemble.requested === undefined && isMinority(ensemble, ensemble.membership, server)
+
+/** Damages the files, and returns a description of each one that has changed. */
+export const damageFiles = async (server: Server, all: readonly Damage[]): Promise<readonly string[]> => {
+  const { machine } = server
+  const { disk } = machine
+  // Otherwise a later power cut could take back what `committedZxid` has recorded.
+  disk.writeBack()
+  const recorded = recordedZxid(disk)
+  const descriptions: string[] = []
+  for (const [path, damage] of new Map(all.map((each) => [select(machine, each), each]))) {
+    if (path === undefined) continue
+    const { how, permille = 0 } = damage
+    const content = disk.read(path)
+    const position = Math.floor(((content.findLastIndex((byte) => byte !== 0) + 1) * permille) / 1000)
+    // A text file is shortened to whole lines, because a parser rejects most other cuts.
+    const cut = isDataFile(path) ? position : content.lastIndexOf(NEWLINE, position) + 1
+    const start = { zero: position - (position % BLOCK_BYTES), shorten: cut, empty: 0, delete: 0 }[how]
+    if (losesOnlyUnrecordedEnd(disk, path, start, recorded)) continue
+    const zeros = new Uint8Array(Math.min(BLOCK_BYTES, content.length - start))
+    if (how === 'delete') await removeDurably(disk, dirname(path), basename(path))
+    else
+      await withFile(disk, path, (file) =>
+        how === 'zero' ? file.write(zeros, zeros.length, start) : file.truncate(start),
+      )
+    server.isDamaged = true
+    if (!isDataFile(path) && !server.lostConfiguration.has(path)) server.lostConfiguration.set(path, content)
+    descriptions.push(describe(how, basename(path), start, content.length))
+  }
+  disk.writeBack()
+  return descriptions
+}
+
+const describe = (how: Damage['how'], name: string, start: number, length: number): string => {
+  if (how === 'zero') return `zero the block at byte ${start} of ${name}`
+  return how === 'shorten' ? `shorten ${name} from ${length} to ${start} bytes` : `${how} ${name}`
+}
+
+const familyOf = (path: string): string => basename(path).split('.', 1).join()
+
+/** Returns the file to damage, if there is any. The server never reads the files that a repair has set aside. */
+const select = ({ disk, written }: Machine, { family, age = 0, isConfiguration }: Damage): string | undefined => {
+  const recency = [...written]
+  const files = disk
+    .paths()
+    .filter((path) => isDataFile(path) !== (isConfiguration === true) && !familyOf(path).startsWith('damaged'))
+    .toReversed()
+    .toSorted((one, other) => recency.indexOf(other) - recency.indexOf(one))
+  // Rendezvous hashing keeps the choice stable while a schedule shrinks and other families come and go.
+  const rank = (name: string): number => makeRandom(hashOf(name) ^ Number(family)).below(2 ** 32)
+  const chosen =
+    typeof family === 'number' ? files.map(familyOf).sort((one, other) => rank(one) - rank(other))[0] : family
+  const candidates = files.filter((path) => chosen === undefined || familyOf(path) === chosen)
+  return candidates[age % candidates.length]
+}
+
+/** Returns the zxid in the file `committedZxid`, or ZERO. */
+const recordedZxid = (disk: SimulatedDisk): Zxid => {
+  const path = disk.paths().find((each) => basename(each) === COMMITTED_ZXID) ?? ''
+  const digits = /^([0-9a-f]{16})\n\1\n$/.exec(new TextDecoder().decode(disk.read(path)))?.[1] ?? '0'
+  return Zxids.fromBigInt(BigInt(`0x${digits}`))
+}
+
+/**
+ * The documented exception: "a log that lost its end before committedZxid recorded that end". Returns true if the file
+ * is the last log with records, and the first record that damage from `start` on destroys follows the recorded zxid.
+ */
+const losesOnlyUnrecordedEnd = (disk: SimulatedDisk, path: string, start: number, recorded: Zxid): boolean => {
+  const logs = filesOf(
+    'log',
+    disk.paths().map((each) => basename(each)),
+  ).map(({ name }) => `${dirname(path)}/${name}`)
+  if (logs.findLast((log) => firstZxidFrom(disk.read(log), 0) !== undefined) !== path) return false
+  return Zxids.isAfter(firstZxidFrom(disk.read(path), start) ?? Zxids.ZERO, recorded)
+}
+
+/** Returns the zxid of the first record that ends after `position`. */
+const firstZxidFrom = (log: Uint8Array, position: number): Zxid | undefined => {
+  let scan = scanRecord(log, LOG_HEADER_SIZE, true)
+  while (scan.kind === 'Record' && scan.next <= position) scan = scanRecord(log, scan.next, true)
+  const entry = scan.kind === 'Record' ? decodeTransaction(scan.payload) : undefined
+  return entry !== undefined && isRight(entry) ? entry.right.zxid : undefined
+}
+
+/** Replaces the data files of a stopped server with those of another machine, or by default with none. */
+export const replaceData = async ({ machine: { disk } }: Server, source?: Machine): Promise<void> => {
+  for (const path of disk.paths().filter(isDataFile)) await disk.remove(path)
+  disk.writeBack()
+  for (const path of source?.disk.paths().filter(isDataFile) ?? []) {
+    await disk.makeDirectory(dirname(path))
+    disk.put(path, source?.disk.read(path) ?? new Uint8Array(0))
+  }
+}

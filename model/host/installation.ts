@@ -1,0 +1,90 @@
+/** The files that an operator puts on a simulated machine: those of `zab init`, without TLS and HTTP. */
+import { dirname } from 'node:path'
+import { ensembleSettings } from '../../src/configuration/generated.js'
+import type { Configuration, Member, ServerId } from '../../src/core/configuration.js'
+import { renderProperties } from '../../src/service/configuration/properties.js'
+import { renderServerLine } from '../../src/service/configuration/server-line.js'
+import { secret } from '../../src/service/secret.js'
+import { VERSION_DIRECTORY } from '../../src/shell/storage/names.js'
+import type { Machine } from './machine.js'
+import type { HostSchedule } from './schedule.js'
+
+/** The server's folder, which is also its dataDir. */
+export const HOME = '/zab'
+export const ZOO_CFG = `${HOME}/zoo.cfg`
+export const PORTS = { client: 2181, quorum: 2888, election: 3888 } as const
+
+/** The superuser's credential, and its digest. */
+export const ADMIN = 'admin:admin'
+const ADMIN_DIGEST = secret('admin:x1nq8J5GOJVPY6zgzhtTtA9izLc=')
+
+export interface Membership {
+  readonly voters: readonly ServerId[]
+  readonly observers: readonly ServerId[]
+}
+
+export const membersOf = ({ voters, observers }: Membership): readonly ServerId[] => [...voters, ...observers]
+
+/** Returns whether a configuration has exactly these voters and observers. */
+export const isListed = (membership: Membership, configuration: Configuration | undefined): boolean =>
+  configuration?.members.length === membersOf(membership).length &&
+  configuration.members.every(({ id, role }) => membership[role === 'observer' ? 'observers' : 'voters'].includes(id))
+
+/** Returns the host name of a server. `domain` distinguishes ensembles. */
+export const hostNameOf = (id: ServerId, domain: string): string => `zab${id}.${domain}`
+
+/** Returns the `server.N=…` lines of a membership, in the order of the ids. */
+export const serverLinesOf = (membership: Membership, domain: string): readonly string[] =>
+  membersOf(membership)
+    .toSorted((one, other) => one - other)
+    .map((id) => {
+      const member: Member = {
+        id,
+        role: membership.voters.includes(id) ? 'participant' : 'observer',
+        host: hostNameOf(id, domain),
+        quorumPort: PORTS.quorum,
+        electionPort: PORTS.election,
+        clientAddress: { host: '0.0.0.0', port: PORTS.client },
+      }
+      return `server.${id}=${renderServerLine(member)}`
+    })
+
+/** Returns the values of zoo.cfg by key, without the server lines. */
+export const zooCfgOf = ({
+  settings,
+  lockSession,
+}: Pick<HostSchedule, 'settings' | 'lockSession'>): Readonly<Record<string, string>> => {
+  const base = {
+    ...ensembleSettings(HOME, ADMIN_DIGEST),
+    // Four-letter words replace the admin server.
+    'admin.enableServer': false,
+    '4lw.commands.whitelist': 'srvr,conf',
+    // The simulated disk copies a file on every write.
+    preAllocSize: 8,
+    ...(lockSession === 'safe' && { maxSessionTimeout: 600_000 }),
+  }
+  const overrides = settings.flatMap((pairs) => pairs.split(' ')).map((pair) => pair.split('=', 2))
+  return Object.fromEntries([...Object.entries(base), ...overrides].map(([key, value]) => [key, String(value)]))
+}
+
+/** Writes myid and the configuration of a server. A joining server lists the members and itself. */
+export const install = async (
+  { disk }: Machine,
+  schedule: HostSchedule,
+  { id, domain, membership }: { readonly id: ServerId; readonly domain: string; readonly membership: Membership },
+): Promise<void> => {
+  const listed = membersOf(membership).includes(id) ? membership : { ...membership, voters: [...membership.voters, id] }
+  const lines = `${serverLinesOf(listed, domain).join('\n')}\n`
+  const values = renderProperties(Object.entries(zooCfgOf(schedule)))
+  const dynamicFile = `${ZOO_CFG}.dynamic`
+  const files = {
+    [`${HOME}/myid`]: `${id}\n`,
+    ...(schedule.hasDynamicFile && { [dynamicFile]: lines }),
+    [ZOO_CFG]: values + (schedule.hasDynamicFile ? `dynamicConfigFile=${dynamicFile}\n` : lines),
+  }
+  await disk.makeDirectory(HOME)
+  for (const [path, text] of Object.entries(files)) disk.put(path, new TextEncoder().encode(text))
+}
+
+/** Returns whether the file is one of the server's data files, as opposed to its configuration. */
+export const isDataFile = (path: string): boolean => dirname(path).endsWith(`/${VERSION_DIRECTORY}`)

@@ -1,0 +1,106 @@
+/** The procedures of an operator that take several steps. */
+import { configurationFrom } from '../../src/service/configuration/text.js'
+import { CONFIGURATION_PATH } from '../../src/service/path.js'
+import type { Network } from '../../src/shell/host.js'
+import { Client } from './clients.js'
+import { isMinority, replaceData } from './damage.js'
+import type { Ensemble } from './ensemble.js'
+import type { Membership } from './installation.js'
+import { ADMIN, isListed, membersOf, serverLinesOf } from './installation.js'
+import type { HostCommand } from './schedule.js'
+import type { Server } from './server.js'
+
+/** The longest wait for a number of disk operations. */
+const OPERATIONS_LIMIT_MS = 2000
+/** A server exits within 10 s of SIGTERM, but it may be paused. */
+const EXIT_LIMIT_MS = 120_000
+
+/** Stops servers, and waits until their processes have ended. */
+export const stop = async (
+  ensemble: Ensemble,
+  { group, how, operations }: Omit<Extract<HostCommand, { readonly kind: 'stop' }>, 'kind'>,
+): Promise<void> => {
+  const { loop, log } = ensemble
+  const servers = ensemble.select(group)
+  let remaining = operations ?? 0
+  const stopNow = (): void => {
+    remaining = 0
+    for (const server of servers) {
+      server.machine.onOperation = () => undefined
+      server.stop(how)
+    }
+  }
+  const countDown = (): void => {
+    remaining -= 1
+    if (remaining === 0) stopNow()
+  }
+  for (const { machine } of servers) machine.onOperation = countDown
+  if (remaining === 0 || !(await loop.waitFor(() => remaining === 0, OPERATIONS_LIMIT_MS))) stopNow()
+  for (const server of servers) {
+    if (await loop.waitFor(() => !server.isRunning, EXIT_LIMIT_MS)) continue
+    // A server that is still opening its storage waits for a slow disk, until the service manager kills it.
+    if (server.machine.diskSlowdown > 1) server.stop('kill')
+    else log.report('NO-EXIT', `server ${server.id} still runs ${EXIT_LIMIT_MS / 1000} s after SIGTERM`)
+  }
+}
+
+/**
+ * Returns whether the operator may request this membership. Each server must know a voter from its first zoo.cfg, and
+ * the new voters must have a majority without the current observers (docs/reconfiguration.md).
+ */
+export const canReconfigure = (ensemble: Ensemble, wanted: Membership): boolean => {
+  const members = membersOf(wanted)
+  const initial = wanted.voters.filter((id) => id <= ensemble.schedule.voters)
+  const promoted = wanted.voters.filter((id) => ensemble.membership.observers.includes(id))
+  return (
+    ensemble.requested === undefined &&
+    ensemble.select(members).length === members.length &&
+    ensemble.servers.every(({ needsOperator }) => !needsOperator) &&
+    wanted.voters.length >= 3 &&
+    initial.length >= 2 &&
+    2 * promoted.length < wanted.voters.length &&
+    isMinority(ensemble, wanted)
+  )
+}
+
+/** Follows docs/reconfiguration.md: starts the new servers, repeats the request, and finally updates every zoo.cfg. */
+export const reconfigure = async (ensemble: Ensemble, network: Network, wanted: Membership): Promise<void> => {
+  const { loop, log, schedule } = ensemble
+  ensemble.requested = wanted
+  for (const server of ensemble.select(membersOf(wanted))) if (!ensemble.members().includes(server)) server.start()
+  while (!(await tryToReconfigure(ensemble, network, wanted))) await loop.sleep(500)
+  log.note('helpful', `the voters are now ${wanted.voters.join(', ')}`)
+  ensemble.membership = wanted
+  ensemble.requested = undefined
+  // A member updates its own dynamic file.
+  for (const server of ensemble.servers)
+    if (schedule.hasDynamicFile !== true || !ensemble.members().includes(server)) await ensemble.install(server)
+}
+
+/** Returns true if the ensemble has the membership. The request is conditional, so a delayed one has no effect. */
+const tryToReconfigure = async (ensemble: Ensemble, network: Network, wanted: Membership): Promise<boolean> => {
+  const lines = serverLinesOf(wanted, ensemble.domain)
+  const client = new Client(network, { servers: ensemble.members(), sessionTimeoutMs: 10_000 })
+  void client.request({ op: 'auth', scheme: 'digest', auth: new TextEncoder().encode(ADMIN) })
+  const body = (await client.request({ op: 'getData', path: CONFIGURATION_PATH, watch: false }))?.body
+  const current = configurationFrom(new TextDecoder().decode((body?.op === 'getData' && body.data) || undefined))
+  const request = { op: 'reconfig', joining: null, leaving: null, newMembers: lines.join() } as const
+  const isDone =
+    isListed(wanted, current) ||
+    (current !== undefined && (await client.request({ ...request, fromConfig: current.version }))?.body !== undefined)
+  client.close()
+  return isDone
+}
+
+/** Repairs what no server can: it restores a damaged configuration, and wipes foreign data. */
+export const intervene = async ({ log }: Ensemble, server: Server): Promise<void> => {
+  if (!server.needsOperator) return
+  const action = server.hasForeignData ? 'wipes' : 'restores the configuration of'
+  log.note('essential', `the operator ${action} server ${server.id}`)
+  server.stop('kill')
+  if (server.hasForeignData) await replaceData(server)
+  for (const [path, content] of server.lostConfiguration) server.machine.disk.put(path, content)
+  server.hasForeignData = false
+  server.lostConfiguration.clear()
+  server.start()
+}

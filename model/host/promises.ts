@@ -1,0 +1,81 @@
+/** What the documentation promises about availability and disk use, in terms that an operator can observe. */
+import { basename } from 'node:path'
+import * as Zxids from '../../src/core/zxid.js'
+import { filesOf } from '../../src/shell/storage/names.js'
+import type { Ensemble } from './ensemble.js'
+import { isDataFile, membersOf, zooCfgOf } from './installation.js'
+import type { Server } from './server.js'
+
+/**
+ * Returns the servers that must serve without an operator. They are the members that can reach a majority of running,
+ * intact voters. Nothing is promised while DNS fails, a disk is slow, or a partition is only partial.
+ */
+export const serversThatMustServe = (ensemble: Ensemble): readonly Server[] => {
+  const { links, network } = ensemble
+  const running = ensemble.servers.filter(({ isEnabled }) => isEnabled)
+  const isImpaired = ({ machine, needsOperator }: Server) => machine.diskSlowdown > 1 || needsOperator
+  if (network.dns.isFailing || running.some(isImpaired)) return []
+  /** Counts the cut ports between two servers in both directions, from 0 to 4. */
+  const cutsBetween = ({ id: one }: Server, { id: other }: Server): number =>
+    (['election', 'quorum'] as const)
+      .flatMap((port) => [links.isCut(one, other, port), links.isCut(other, one, port)])
+      .filter(Boolean).length
+  const sides = running.map((server) => running.filter((other) => cutsBetween(server, other) === 0))
+  const isCleanSide = (side: readonly Server[]): boolean =>
+    side.every((server) => running.every((other) => cutsBetween(server, other) === (side.includes(other) ? 0 : 4)))
+  // An observer does not count before its promotion has committed.
+  const counts = (server: Server): boolean => isIntact(server) && !ensemble.membership.observers.includes(server.id)
+  const hasMajority = (side: readonly Server[]): boolean =>
+    ensemble
+      .memberships()
+      .every(({ voters }) => 2 * side.filter((each) => counts(each) && voters.includes(each.id)).length > voters.length)
+  return (sides.find((side) => isCleanSide(side) && hasMajority(side)) ?? []).filter(
+    ({ id, machine }) =>
+      machine.diskError === undefined && ensemble.memberships().every((each) => membersOf(each).includes(id)),
+  )
+}
+
+const isIntact = ({ isDamaged, isIncomplete, machine }: Server): boolean =>
+  !isDamaged && !isIncomplete && machine.diskError === undefined
+
+/** Returns the time that recovery may take: a pause of the election's backoff, and several attempts to synchronize. */
+export const recoveryLimitMs = ({ schedule }: Ensemble): number => {
+  const zooCfg = zooCfgOf(schedule)
+  return 120_000 + 3 * Number(zooCfg['tickTime']) * Number(zooCfg['initLimit'])
+}
+
+/** The most data files that are neither logs nor snapshots. docs/data-directory.md lists them. */
+const MAX_STATE_FILES = 8
+
+/**
+ * Describes the files that an idle server should have purged or replaced, or returns undefined.
+ * @param acknowledged the zxids of the acknowledged writes
+ */
+export const describeExcessFiles = (
+  { schedule }: Ensemble,
+  { machine, isDamaged }: Server,
+  acknowledged: readonly Zxids.Zxid[],
+): string | undefined => {
+  const zooCfg = zooCfgOf(schedule)
+  const [retained, snapCount] = [
+    Number(zooCfg['autopurge.snapRetainCount'] ?? 3),
+    Number(zooCfg['snapCount'] ?? Infinity),
+  ]
+  const names = machine.disk
+    .paths()
+    .filter(isDataFile)
+    .map((path) => basename(path).replace(/\.gz$/, ''))
+  const [snapshots, logs] = [filesOf('snapshot', names), filesOf('log', names)]
+  const [oldest, newest] = [snapshots[0]?.zxid ?? Zxids.ZERO, snapshots.at(-1)?.zxid ?? Zxids.ZERO]
+  const others = names.filter((name) => !/^(?:log\.|snapshot\.|damaged-)/.test(name))
+  const unsaved = acknowledged.filter((zxid) => Zxids.isAfter(zxid, newest)).length
+  if (others.length > MAX_STATE_FILES || others.some((name) => name.includes('-'))) return `keeps ${others.join(', ')}`
+  // A purge keeps damaged snapshots, and the logs that they need.
+  if (isDamaged) return undefined
+  if (snapshots.length > retained) return `keeps ${snapshots.length} snapshots, although it should retain ${retained}`
+  if (logs.filter(({ zxid }) => !Zxids.isAfter(zxid, oldest)).length > 1)
+    return `keeps logs that end before its oldest snapshot, ${Zxids.show(oldest)}`
+  return unsaved > 3 * snapCount
+    ? `has no snapshot of its last ${unsaved} writes, with snapCount=${snapCount}`
+    : undefined
+}

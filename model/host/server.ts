@@ -1,0 +1,100 @@
+/** The production server on a simulated machine, under a service manager that restarts it after a failure. */
+import { isLeft } from 'fp-ts/lib/Either.js'
+import { exitCode } from '../../src/configuration/limits.js'
+import type { ServerId } from '../../src/core/configuration.js'
+import type { LogEvent } from '../../src/server/log-event.js'
+import { showError } from '../../src/service/configuration/error.js'
+import { readStartConfiguration } from '../../src/shell/configuration/read.js'
+import type { Host } from '../../src/shell/host.js'
+import { startServer } from '../../src/shell/server/running-server.js'
+import type { EventLoop } from './event-loop.js'
+import { ZOO_CFG } from './installation.js'
+import type { Machine } from './machine.js'
+import type { RunLog } from './run-log.js'
+
+/** As in the systemd unit. */
+const RESTART_MS = 2000
+
+/** Changes the operating system of a server. Tests inject bugs with it. */
+export type HostPatch = (host: Host) => Host
+
+export class Server {
+  /** True from `start` until the operator stops the server, even while it waits for a restart. */
+  isEnabled = false
+  /** True once any of its files were damaged. The server then counts toward the faulty minority for the whole run. */
+  isDamaged = false
+  /** The former content of the damaged configuration files, by path. */
+  readonly lostConfiguration = new Map<string, Uint8Array>()
+  hasForeignData = false
+  /** True from a report of damage until the server serves again. A power cut can also cause such a report. */
+  isIncomplete = false
+  private shutdown = new AbortController()
+
+  constructor(
+    readonly id: ServerId,
+    readonly machine: Machine,
+    private readonly loop: EventLoop,
+    private readonly log: Pick<RunLog, 'note' | 'noteLine' | 'report'>,
+    private readonly patch: HostPatch,
+  ) {}
+
+  get isRunning(): boolean {
+    return this.machine.process !== undefined
+  }
+
+  /** True if the server has damage that only an operator can repair. */
+  get needsOperator(): boolean {
+    return this.hasForeignData || this.lostConfiguration.size > 0
+  }
+
+  start(): void {
+    this.isEnabled = true
+    if (this.isRunning) return
+    this.shutdown = new AbortController()
+    this.machine.spawn(
+      async (host) => this.exit(await this.main(this.patch(host), this.shutdown.signal)),
+      (error) => {
+        const [first, ...stack] = (error instanceof Error ? (error.stack ?? '') : String(error)).split('\n')
+        this.log.report('DEFECT', [`server ${this.id} has an uncaught exception: ${first}`, ...stack].join('\n'))
+      },
+    )
+  }
+
+  /** Stops the server. After SIGTERM, which is the default, the process takes time to exit. */
+  stop(how?: 'kill' | 'powerCut'): void {
+    const { machine, shutdown } = this
+    this.isEnabled = false
+    if (how === 'powerCut') machine.cutPower()
+    else if (how === 'kill') machine.kill()
+    else if (machine.process !== undefined) this.loop.schedule(machine.process, 0, () => shutdown.abort())
+  }
+
+  /** Runs the server as `zab server` does, and resolves to its exit code. */
+  private async main(host: Host, shutdown: AbortSignal): Promise<number> {
+    const loaded = await readStartConfiguration(host, ZOO_CFG)
+    if (isLeft(loaded)) {
+      this.log.note('essential', loaded.left.map(showError).join('\n'), this.id)
+      return exitCode.misconfigured
+    }
+    const write = (text: string, event: LogEvent): void => {
+      if (event === 'storage.damaged' || event === 'disk.empty') this.isIncomplete = true
+      if (['election.leads', 'election.follows', 'election.observes'].includes(event)) this.isIncomplete = false
+      this.log.noteLine(this.id, text, event)
+    }
+    const log = { info: write, warn: write, error: write }
+    const started = await startServer(host, loaded.right.configuration, log, shutdown)
+    if (isLeft(started)) return started.left
+    const stop = (): void => void started.right.stop()
+    if (shutdown.aborted) stop()
+    else shutdown.addEventListener('abort', stop)
+    return started.right.ended
+  }
+
+  private exit(code: number): void {
+    this.machine.kill()
+    if (code === exitCode.stopped) return
+    this.log.note('helpful', `exits with code ${code}`, this.id)
+    if (code !== exitCode.misconfigured)
+      this.loop.schedule(this.loop.main, RESTART_MS, () => this.isEnabled && this.start())
+  }
+}
