@@ -11,7 +11,12 @@ import { isReconfigurable, serversOf } from '../simulator/options.js'
 import { between, objects, weighted } from './combinators.js'
 import { action, command, swarm } from './commands.js'
 
-type Commands = fc.Arbitrary<readonly Command[]>
+/** A command of either level of simulation. */
+interface Tagged {
+  readonly kind: string
+}
+
+type Commands<C = Command> = fc.Arbitrary<readonly C[]>
 
 /** Generates commands for a world. A workload of variable length generates at least `length`. */
 export type Workload = (options: WorldOptions, length: number) => Commands
@@ -47,7 +52,7 @@ export interface Participants {
 }
 
 /** A command, an arbitrary for commands, or a list of both. */
-export type Steps = Command | fc.Arbitrary<Command | readonly Command[]> | readonly Steps[]
+export type Steps<C extends Tagged = Command> = C | fc.Arbitrary<C | readonly C[]> | readonly Steps<C>[]
 
 export type Episode = (participants: Participants) => Steps
 
@@ -118,11 +123,11 @@ const participantsOf = (options: WorldOptions): fc.Arbitrary<Participants> => {
 // --- combining steps
 
 /** Generates the commands of the steps, in order. */
-export const sequence = (steps: Steps): Commands => {
+export const sequence = <C extends Tagged = Command>(steps: NoInfer<Steps<C>>): Commands<C> => {
   // Only a command has `kind`, and only an arbitrary has `generate`. Anything else is a list.
   if ('kind' in steps) return fc.constant([steps])
-  if ('generate' in steps) return steps.map((drawn) => [drawn].flat())
-  return fc.tuple(...steps.map(sequence)).map((parts) => parts.flat())
+  if ('generate' in steps) return steps.map((drawn) => ('kind' in drawn ? [drawn] : drawn))
+  return fc.tuple(...steps.map(sequence<C>)).map((parts) => parts.flat())
 }
 
 /** Draws a value that several steps share. */

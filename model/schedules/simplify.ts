@@ -96,11 +96,13 @@ const simplerThan = (command: Command): readonly Command[] => {
   return variants
 }
 
+const AMOUNTS = ['ms', 'ttlMs', 'factor', 'count', 'bytes', 'operations', 'foreignEpoch']
+
 /** Returns variants of a JSON value that each omit or simplify one part. They need not be valid commands. */
-const variantsOf = (value: unknown, name = ''): readonly unknown[] => {
+export const variantsOf = (value: unknown, name = ''): readonly unknown[] => {
   // `name` is the key of the value in its parent. `/a` is the simplest path. Only amounts shrink, not ids.
   if (name === 'path') return value === '/a' ? [] : ['/a']
-  if (typeof value === 'number') return ['ms', 'ttlMs', 'factor', 'count'].includes(name) ? rounderThan(value) : []
+  if (typeof value === 'number') return AMOUNTS.includes(name) ? rounderThan(value) : []
   if (name === 'data' && typeof value === 'string')
     return rounderThan(value.length).map((length) => value.slice(0, length))
   if (Array.isArray(value)) return variantsOfList(value)

@@ -1,0 +1,185 @@
+/** Shows each checker of whole servers a fault that it must report, and a harmless variation that it must accept. */
+import { describe, expect, it } from 'vitest'
+import { runHostSchedule } from '../../../model/host/run.js'
+import type { Damage, HostCommand, HostSchedule } from '../../../model/host/schedule.js'
+import { faultsOf } from '../../../model/host/schedule.js'
+import type { HostPatch } from '../../../model/host/server.js'
+import { sample } from '../../../model/schedules/combinators.js'
+import { hostSchedules } from '../../../model/schedules/host.js'
+import { hostFaultNames } from '../../../model/simulator/faults.js'
+import type { Files } from '../../../src/shell/host.js'
+
+const scheduleOf = (commands: readonly HostCommand[], setup: Partial<HostSchedule> = {}): HostSchedule => ({
+  ...{ level: 'host', seed: 1, voters: 3, observers: 0, settings: [], commands },
+  ...setup,
+})
+
+const verdictOf = async (schedule: HostSchedule, patch?: HostPatch): Promise<string> =>
+  (await runHostSchedule(schedule, patch)).violation?.clause ?? 'held'
+
+const write = { kind: 'write', count: 8, bytes: 600 } as const
+const check: HostCommand = { kind: 'check' }
+const wait = (ms: number): HostCommand => ({ kind: 'advance', ms })
+const start = (...group: readonly number[]): HostCommand => ({ kind: 'start', group })
+const stop = (...group: readonly number[]): HostCommand => ({ kind: 'stop', group })
+
+const withFiles =
+  (change: (files: Files) => Partial<Files>): HostPatch =>
+  (host) => ({ ...host, files: { ...host.files, ...change(host.files) } })
+
+/** Changes a byte of each large value in a reply to a client. */
+const corruptReplies: HostPatch = (host) => ({
+  ...host,
+  listen: (address, accepted, failed) =>
+    host.listen(
+      address,
+      (socket) => {
+        const send = socket._write.bind(socket)
+        socket._write = (chunk: Buffer, ...rest) => {
+          const at = address.port === 2181 ? chunk.indexOf(Buffer.alloc(600, 9)) : -1
+          send(at < 0 ? chunk : Buffer.from(chunk).fill(1, at, at + 1), ...rest)
+        }
+        accepted(socket)
+      },
+      failed,
+    ),
+})
+
+describe('the checkers of whole servers', { tags: 'gate' }, () => {
+  it.each<[string, string, HostSchedule, HostPatch]>([
+    [
+      'LOST-WRITE',
+      'recovery overlooks the logs',
+      scheduleOf([write, stop(1, 2, 3)]),
+      withFiles(({ list }) => ({
+        list: async (path) =>
+          (await list(path)).filter((name) => performance.now() < 300 || !/^(log|committedZ)/.test(name)),
+      })),
+    ],
+    ['READ-1', 'a reply is corrupt', scheduleOf([write]), corruptReplies],
+    [
+      'WRONG-MEMBERS',
+      'servers skip the last line of zoo.cfg',
+      scheduleOf([], { observers: 1 }),
+      withFiles(({ readFile }) => ({
+        readFile: async (path) => Buffer.from(String(Buffer.from(await readFile(path))).replace(/server\.4.*/, '')),
+      })),
+    ],
+    [
+      'NO-RECOVERY',
+      'servers cannot dial after the first second',
+      scheduleOf([wait(1000), stop(3), check]),
+      (host) => ({
+        ...host,
+        dial: (to, ready, lookup) => host.dial(performance.now() < 1000 ? to : { ...to, port: 1 }, ready, lookup),
+      }),
+    ],
+    [
+      'DISK-USE',
+      'a purge deletes nothing',
+      scheduleOf([write, write, write], { settings: ['snapCount=5', 'autopurge.purgeInterval=2s'] }),
+      withFiles(() => ({ remove: async () => {} })),
+    ],
+    [
+      'NO-EXIT',
+      'a server hangs before it starts',
+      scheduleOf([start(4), wait(10), stop(4)], { joiners: 1 }),
+      withFiles(({ readFile }) => ({
+        readFile: (path) => (performance.now() < 100 ? readFile(path) : new Promise(() => {})),
+      })),
+    ],
+    ['DEFECT', 'a timer throws', scheduleOf([]), (host) => (setTimeout(() => expect.fail('injected'), 100), host)],
+  ])('report %s only if %s', async (clause, _, schedule, patch) => {
+    expect([await verdictOf(schedule, patch), await verdictOf(schedule)]).toEqual([clause, 'held'])
+  })
+
+  it('report TWO-HOLDERS only if a session is shorter than the isolation of a leader', async () => {
+    const commands = [wait(500), { kind: 'isolate', server: 3 }, wait(10_000)] as const
+    const settings = ['minSessionTimeout=1000', 'syncLimit=10']
+    expect(await verdictOf(scheduleOf(commands, { settings, lockSession: 'shortest' }))).toBe('TWO-HOLDERS')
+    expect(await verdictOf(scheduleOf(commands, { settings, lockSession: 'safe' }))).toBe('held')
+  })
+
+  it('accept that a minority does not serve', async () => {
+    expect(await verdictOf(scheduleOf([write, stop(1, 2), check]))).toBe('held')
+  })
+
+  it('skip the damage that docs/data-directory.md excepts: a majority, and the unrecorded end of a log', async () => {
+    const shorten = (server: number): HostCommand => ({
+      ...{ kind: 'damage', server, isLive: true },
+      files: [{ how: 'shorten', family: 'log', permille: 900 }],
+    })
+    const { report } = await runHostSchedule(scheduleOf([write, shorten(1), wait(1200), shorten(1), shorten(2)]))
+    expect(report.commands.map((text) => text.endsWith('(no effect)'))).toEqual([false, true, false, false, true])
+  })
+})
+
+/** The gate's campaign omits the faults behind these bugs (model/README.md). After a fix, expect `held` instead. */
+describe('known bugs of the server', { tags: 'gate' }, () => {
+  const damage = (server: number, ...files: readonly Damage[]) => ({ kind: 'damage', server, files }) as const
+  const small = { ...write, bytes: 1 }
+  it.each<[string, string, readonly HostCommand[], Partial<HostSchedule>]>([
+    ['a slow name server prevents a failover', 'NO-RECOVERY', [{ kind: 'slowDns', ms: 5000 }, stop(3), check], {}],
+    [
+      'an isolated leader keeps answering the holder of a lock',
+      'TWO-HOLDERS',
+      [wait(500), { kind: 'isolate', server: 3 }, wait(8000)],
+      { lockSession: 'shortest' },
+    ],
+    [
+      'a leader sends a log that has lost its end',
+      'LOST-WRITE',
+      [
+        ...[{ ...write, count: 80 }, stop(1), small, stop(2, 3), start(2, 3), small, stop(2)],
+        ...[
+          { ...damage(3, { how: 'shorten', family: 'log', age: 1, permille: 950 }), isLive: true } as const,
+          start(1),
+          check,
+        ],
+      ],
+      { settings: ['snapCount=100 commitLogCount=1 snapshotSizeFactor=1'] },
+    ],
+    [
+      'an empty log beside an empty committedZxid counts as complete',
+      'LOST-WRITE',
+      [stop(3), write, stop(1, 2), damage(1, { how: 'empty' }, { how: 'empty', age: 1 }), start(1, 3), check],
+      {},
+    ],
+    [
+      'a shortened dynamic file changes the voters',
+      'WRONG-MEMBERS',
+      [stop(3), damage(2, { how: 'shorten', isConfiguration: true, age: 1, permille: 700 }), start(2), check],
+      { hasDynamicFile: true },
+    ],
+    [
+      'the data of another ensemble replaces the history',
+      'LOST-WRITE',
+      [write, stop(1, 2, 3), { kind: 'replaceData', server: 1, foreignEpoch: 3 }],
+      {},
+    ],
+  ])('%s', async (_, clause, commands, setup) => {
+    expect(await verdictOf(scheduleOf(commands, setup))).toBe(clause)
+  })
+})
+
+describe('generated schedules of whole servers', () => {
+  it('repeat exactly, and differ with the seed', async () => {
+    const schedule = sample(
+      hostSchedules({ voters: 3, observers: 0, faults: ['crash', 'partition', 'zeroedBlock'] }),
+      1,
+    )
+    const fingerprintOf = async (seed: number) => (await runHostSchedule({ ...schedule, seed })).report.fingerprint
+    const first = await fingerprintOf(1)
+    expect([await fingerprintOf(2), await fingerprintOf(1)].map((each) => each === first)).toEqual([false, true])
+  })
+
+  it('inject every enabled fault, and no other', () => {
+    const faults = hostFaultNames.filter((name) => name !== 'liveDamage')
+    const schedules = Array.from({ length: 150 }, (_, seed) => sample(hostSchedules({ observers: 1, faults }), seed))
+    const injected = schedules.flatMap(({ commands, lockSession }) => [
+      ...commands.flatMap(faultsOf),
+      ...(lockSession === 'shortest' ? ['shortSession'] : []),
+    ])
+    expect(new Set(injected)).toEqual(new Set(faults))
+  })
+})
