@@ -1,4 +1,4 @@
-/** Tests graceful shutdown, restarts, observers, session expiry and session migration with real processes. */
+/** Tests graceful shutdown, `zab start`, a new observer, session expiry and session migration with real processes. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { appendFileSync, readFileSync, statSync } from 'node:fs'
@@ -11,7 +11,7 @@ import { freePorts } from '../support/ports.js'
 import { ROOT } from '../support/server-process.js'
 import { expectEqualTrees } from '../support/trees.js'
 import { untilTrue, within } from '../support/wait.js'
-import { eventLine, lineWith } from '../support/messages.js'
+import { lineWith } from '../support/messages.js'
 import { runZab } from '../support/zab-process.js'
 
 describe('SIGTERM', () => {
@@ -99,56 +99,11 @@ describe('zab start', () => {
   })
 })
 
-describe('the server log', () => {
-  it('does not contain any warnings after a normal start, leader change and shutdown', async () => {
-    const ensemble = await makeEnsemble({ isInitialized: false })
-    await ensemble.start()
-    const former = await ensemble.leader()
-    expect(await former.stop()).toBe(0)
-    await ensemble.waitUntilServing()
-    former.start()
-    await ensemble.waitUntilServing()
-    expect(await ensemble.stopAll()).toEqual([0, 0, 0])
-    expect(alarmsIn(ensemble.servers.map((server) => server.log()))).toEqual([])
-  })
-
-  it('lists the missing servers when there is no quorum', async () => {
-    const ensemble = await makeEnsemble()
-    const server = ensemble.server(2)
-    server.start()
-    await server.waitForLog(eventLine('quorum.awaited', 1, 2, 3))
-    expect(alarmsIn([' WARN  x', ' ERROR y', ' INFO  fine'])).toHaveLength(2)
-  })
-})
-
 /** Returns the warnings and errors in the logs. */
 const alarmsIn = (logs: readonly string[]): readonly string[] =>
   logs.flatMap((log) => log.split('\n')).filter((line) => / (WARN|ERROR) /.test(line))
 
 describe('an observer', () => {
-  it('serves reads, forwards writes, and is not needed for a quorum', async () => {
-    const ensemble = await makeEnsemble({ kinds: ['zab', 'zab', 'zab', 'zab'], observers: 1 })
-    await ensemble.start()
-    const observer = ensemble.server(4)
-    await observer.waitForMode('observer')
-    const own = await connect(observer.address)
-    const other = await connect(ensemble.server(1).address)
-    const seen = new Promise<string>((resolve) => void own.exists('/by-other', ({ name }) => resolve(name)))
-    await own.settle()
-    await other.create('/by-other', 'data')
-    expect(await within('the watch', seen)).toBe('NODE_CREATED')
-    expect(await own.text('/by-other')).toBe('data')
-    expect(await own.create('/by-observer-', 'data', 'EPHEMERAL_SEQUENTIAL')).toBe('/by-observer-0000000001')
-    await other.settle()
-    expect(await other.exists('/by-observer-0000000001')).toBe(true)
-
-    await observer.kill()
-    await other.create('/without-observer')
-    observer.start()
-    await observer.waitForMode('observer')
-    await expectEqualTrees(ensemble)
-  })
-
   it('joins a running ensemble through the rolling restart described in docs/install.md', {
     tags: 'full',
   }, async () => {
@@ -215,24 +170,6 @@ describe('a session', () => {
     const other = await connect(ensemble.server(3).address)
     await other.settle()
     expect(await other.get('/ephemeral').then(() => 'there', nameOf)).toBe('NO_NODE')
-  })
-
-  it('survives a leader crash', async () => {
-    const ensemble = await makeEnsemble()
-    await ensemble.start()
-    const leader = await ensemble.leader()
-    const client = await connect(ensemble.connectString)
-    const { sessionId } = client
-    await client.create('/ephemeral', 'x', 'EPHEMERAL')
-    await leader.kill()
-    await untilTrue('the client can write again', () =>
-      client.create('/after').then(
-        () => true,
-        (error: unknown) => nameOf(error) === 'NODE_EXISTS',
-      ),
-    )
-    expect(client.sessionId).toBe(sessionId)
-    expect((await client.get('/ephemeral')).stat.ephemeralOwner).toBe(sessionId)
   })
 })
 

@@ -6,7 +6,7 @@ import { Writer } from '../../src/wire/jute.js'
 import type { ServerProcess } from './server-process.js'
 
 /** Returns the server's log files, oldest first. */
-export const logsOf = (server: ServerProcess): readonly string[] => {
+const logsOf = (server: ServerProcess): readonly string[] => {
   const directory = join(server.dataDirectory, 'version-2')
   return readdirSync(directory)
     .filter((name) => name.startsWith('log.'))
@@ -35,8 +35,10 @@ export interface LocatedRecord {
 }
 
 /** Returns the records of a log file with their byte offsets. */
-export const recordsOf = (file: string): readonly LocatedRecord[] => {
-  const bytes = readFileSync(file)
+export const recordsOf = (file: string): readonly LocatedRecord[] => recordsIn(readFileSync(file))
+
+/** Returns the records in the content of a log file. */
+export const recordsIn = (bytes: Uint8Array): readonly LocatedRecord[] => {
   const records: LocatedRecord[] = []
   for (let offset = LOG_HEADER_SIZE; ; ) {
     const scan = scanRecord(bytes, offset, true)
@@ -57,10 +59,13 @@ export const hasZxidRegression = (server: ServerProcess): boolean => {
 /** The zxid follows the session id and the cxid. */
 const ZXID_OFFSET = 12
 
-/** Overwrites a log file with the given records. */
-export const writeLog = (file: string, payloads: readonly Uint8Array[]): void => {
+/** Returns the content of a log file with the given records. */
+export const logOf = (payloads: readonly Uint8Array[]): Buffer => {
   const writer = new Writer()
   encodeLogHeader(writer)
   for (const payload of payloads) encodeLogRecord(writer, payload)
-  writeFileSync(file, writer.written())
+  return Buffer.from(writer.written())
 }
+
+/** Overwrites a log file with the given records. */
+export const writeLog = (file: string, payloads: readonly Uint8Array[]): void => writeFileSync(file, logOf(payloads))
