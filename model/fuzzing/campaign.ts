@@ -40,6 +40,15 @@ export interface Progress {
   readonly simulatedMs: number
 }
 
+export const NO_PROGRESS: Progress = { cases: 0, steps: 0, commits: 0, simulatedMs: 0 }
+
+export const addProgress = (one: Progress, other: Progress): Progress => ({
+  cases: one.cases + other.cases,
+  steps: one.steps + other.steps,
+  commits: one.commits + other.commits,
+  simulatedMs: one.simulatedMs + other.simulatedMs,
+})
+
 /** The cumulative coverage of a campaign. */
 export interface CampaignCoverage {
   /** The hit count of every probe by name, including probes with no hits. */
@@ -68,24 +77,24 @@ export const makeCampaign = (options: CampaignOptions): Campaign => {
   const { seed, shard = { index: 1, count: 1 }, constraints } = options
   const { execute, reached } = instrument(options)
   const arbitrary = schedules(constraints)
-  let progress: Progress = { cases: 0, steps: 0, commits: 0, simulatedMs: 0 }
+  let progress = NO_PROGRESS
 
   const next = (): CampaignCase => {
     // Shards interleave their case numbers, so that no two shards draw the same seed.
     const caseNumber = progress.cases * shard.count + shard.index - 1
     const scenario = sample(arbitrary, seedOfCase(seed, caseNumber))
     const run = execute(scenario)
-    progress = withRun(progress, run)
+    progress = addProgress(progress, progressOf(run))
     return { run, scenario }
   }
   return { next, progress: () => progress, reached }
 }
 
-const withRun = (progress: Progress, { world }: Run): Progress => ({
-  cases: progress.cases + 1,
-  steps: progress.steps + world.steps(),
-  commits: progress.commits + world.commits().length,
-  simulatedMs: progress.simulatedMs + world.nowMs(),
+const progressOf = ({ world }: Run): Progress => ({
+  cases: 1,
+  steps: world.steps(),
+  commits: world.commits().length,
+  simulatedMs: world.nowMs(),
 })
 
 /**

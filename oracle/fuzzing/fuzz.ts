@@ -1,10 +1,18 @@
 /** The search of `zab fuzz`: runs a campaign until a schedule fails or the budget ends, and shrinks the failure. */
 import type { CampaignCoverage, Progress, Shard } from '../../model/fuzzing/campaign.js'
-import { makeCampaign } from '../../model/fuzzing/campaign.js'
+import { addProgress, makeCampaign, NO_PROGRESS } from '../../model/fuzzing/campaign.js'
+import { makeHostCampaign } from '../../model/fuzzing/host-campaign.js'
+import type { HostRun } from '../../model/host/run.js'
+import { runHostSchedule } from '../../model/host/run.js'
+import type { HostSchedule } from '../../model/host/schedule.js'
+import { simplerHostSchedules } from '../../model/schedules/host.js'
 import type { ScheduleConstraints } from '../../model/schedules/schedules.js'
+import { shrink } from '../../model/schedules/shrink.js'
 import { shrinkRun } from '../../model/schedules/simplify.js'
-import type { FaultName } from '../../model/simulator/faults.js'
+import type { AnyFault } from '../../model/simulator/faults.js'
+import { faultNames, hostFaultNames } from '../../model/simulator/faults.js'
 import type { CheckedSchedule, Run, Schedule } from '../../model/checks/schedule.js'
+import type { Level } from './levels.js'
 import type { CheckedRuns, FuzzSetup } from './subject.js'
 import { makeCountingChecker } from './subject.js'
 
@@ -12,15 +20,18 @@ export interface FuzzOptions {
   /** The time limit in milliseconds. It is infinite if only `cases` limits the run. */
   readonly budget: number
   readonly cases?: number
-  /** The time limit for shrinking, in milliseconds. */
-  readonly shrink: number
   readonly seed: number
   readonly shard: Shard
-  readonly servers: number
+  /** The number of voters. By default, whole servers vary it, and other searches use `DEFAULT_SERVERS`. */
+  readonly servers?: number
+  /** Whole servers have at most this number. */
   readonly observers: number
   readonly clients: number
-  readonly faults: readonly FaultName[]
+  /** Each level injects those of the faults that it has. */
+  readonly faults: readonly AnyFault[]
 }
+
+export const DEFAULT_SERVERS = 3
 
 /** The side effects of a search. */
 export interface FuzzHost {
@@ -39,34 +50,60 @@ export interface CampaignSummary {
   readonly shard: Shard
   readonly elapsedMs: number
   readonly progress: Progress
-  /** The other runs exercise service features, and have no refinement check. Absent for nodes, which never have one. */
+  /** The number of schedules per level of the search. Absent for nodes. */
+  readonly levels?: Readonly<Partial<Record<Level, number>>>
+  /** The world's other runs exercise service features, and have no refinement check. Absent without the world. */
   readonly checkedRuns?: CheckedRuns
   readonly reached: CampaignCoverage
 }
 
+/** A run of any kind, with its verdict. */
+export type Checked = Pick<CheckedSchedule, 'violation'>
+
 /** A source of checked runs: this project's servers, or nodes. */
-export interface Search<R extends CheckedSchedule> {
+export interface Search<R extends Checked> {
   /** Runs the next schedule. May abandon it once `isOver` returns true, and then resolves to undefined. */
   readonly next: (isOver: () => boolean) => Promise<R | undefined>
   readonly progress: () => Progress
-  readonly coverage: () => Pick<CampaignSummary, 'checkedRuns' | 'reached'>
+  readonly coverage: () => Pick<CampaignSummary, 'levels' | 'checkedRuns' | 'reached'>
 }
 
-/** Creates the campaign for this project's servers. */
-export const makeServerCampaign = (target: FuzzSetup, options: FuzzOptions): Search<Run> => {
-  const { seed, shard } = options
+/**
+ * Creates the campaign for this project's servers. The levels take turns. Each counts its own cases, so it draws the
+ * same schedules with and without the other.
+ */
+export const makeServerCampaign = (
+  target: FuzzSetup,
+  options: FuzzOptions,
+  levels: readonly Level[],
+): Search<Run | HostRun> => {
+  const { seed, shard, servers, observers } = options
   const constraints = constraintsOf(target, options)
   const countingChecker = makeCountingChecker()
-  const campaign = makeCampaign({ seed, shard, constraints, subject: target.subject, countingChecker })
+  const faults = hostFaultNames.filter((name) => options.faults.includes(name))
+  const campaigns = {
+    world: makeCampaign({ seed, shard, constraints, subject: target.subject, countingChecker }),
+    host: makeHostCampaign(seed, shard, { voters: servers, observers, faults }),
+  }
+  const { world, host } = campaigns
+  const progress = () => levels.map((level) => campaigns[level].progress()).reduce(addProgress, NO_PROGRESS)
   return {
-    next: () => Promise.resolve(campaign.next().run),
-    progress: campaign.progress,
-    coverage: () => ({ checkedRuns: countingChecker.checkedRuns(), reached: campaign.reached() }),
+    next: () => (levels[progress().cases % levels.length] === 'host' ? host.next() : Promise.resolve(world.next().run)),
+    progress,
+    coverage: () => {
+      const reached = world.reached()
+      const probes = { world: reached.probes, host: host.probes() }
+      return {
+        levels: Object.fromEntries(levels.map((level) => [level, campaigns[level].progress().cases])),
+        ...(levels.includes('world') && { checkedRuns: countingChecker.checkedRuns() }),
+        reached: { ...reached, probes: new Map(levels.flatMap((level) => [...probes[level]])) },
+      }
+    },
   }
 }
 
 /** Runs random schedules. Returns the statistics, and the first failing run if there is one. */
-export const search = async <R extends CheckedSchedule>(
+export const search = async <R extends Checked>(
   campaign: Search<R>,
   { seed, shard, budget, cases = Infinity }: FuzzOptions,
   host: FuzzHost,
@@ -113,7 +150,7 @@ export const shrinkFailure = async <R extends CheckedSchedule>(
   const endMs = host.nowMs() + limitMs
   const isOver = (): boolean => host.nowMs() >= endMs || host.isStopped()
   let simplest = failed
-  const attempt = async (schedule: Schedule): Promise<Pick<CheckedSchedule, 'violation'>> => {
+  const attempt = async (schedule: Schedule): Promise<Checked> => {
     await host.pause()
     const run = isOver() ? undefined : await execute(schedule, isOver)
     if (run !== undefined && run.violation?.clause === failed.violation?.clause) simplest = run
@@ -123,9 +160,29 @@ export const shrinkFailure = async <R extends CheckedSchedule>(
   return { simplest, shrinking: { commandsBefore: failed.commands.length, isShrinkingCutShort: isOver() } }
 }
 
+/** Returns the simplest run of whole servers that has the same violation. */
+export const shrinkHostFailure = async (
+  failed: HostRun,
+  limitMs: number,
+  host: FuzzHost,
+): Promise<{ readonly simplest: HostRun; readonly shrinking: Shrinking }> => {
+  const endMs = host.nowMs() + limitMs
+  const isOver = (): boolean => host.nowMs() >= endMs || host.isStopped()
+  let simplest = failed
+  const attempt = async (schedule: HostSchedule): Promise<HostSchedule | undefined> => {
+    await host.pause()
+    const run = await runHostSchedule(schedule)
+    if (run.violation?.clause !== failed.violation?.clause) return undefined
+    simplest = run
+    return run.schedule
+  }
+  await shrink(failed.schedule, simplerHostSchedules, attempt, isOver)
+  return { simplest, shrinking: { commandsBefore: failed.schedule.commands.length, isShrinkingCutShort: isOver() } }
+}
+
 /** Returns why a search ended. `wanted` is infinite if only the budget limits the search. */
 const endingOf = (
-  failed: CheckedSchedule | undefined,
+  failed: Checked | undefined,
   isStopped: boolean,
   cases: number,
   wanted: number,
@@ -144,7 +201,7 @@ const endingOf = (
  */
 const constraintsOf = (
   { fixed, subject, bug }: FuzzSetup,
-  { servers, observers, clients, faults }: FuzzOptions,
+  { servers = DEFAULT_SERVERS, observers, clients, faults }: FuzzOptions,
 ): ScheduleConstraints => {
   const failover = subject.hasBudgets === true && faults.includes('crash') && faults.includes('slowDisk')
   return {
@@ -152,7 +209,7 @@ const constraintsOf = (
     observers,
     clients,
     fixed: failover ? { ...fixed, failover } : fixed,
-    faults,
+    faults: faultNames.filter((name) => faults.includes(name)),
     // An injected bug may name the workload that exposes it.
     workloads: bug?.variation.schedule && [bug.variation.schedule],
     // About a third of the runs exercise the service (ACLs, quotas, limits) instead of replication. Injected bugs

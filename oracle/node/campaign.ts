@@ -1,7 +1,9 @@
 /** A fuzzing campaign for nodes. */
+import type { Shard } from '../../model/fuzzing/campaign.js'
 import { seedOfCase } from '../../model/fuzzing/campaign.js'
 import { sample } from '../../model/schedules/combinators.js'
-import type { FuzzOptions, Search } from '../fuzzing/fuzz.js'
+import type { FaultName } from '../../model/simulator/faults.js'
+import type { Search } from '../fuzzing/fuzz.js'
 import type { NodeRun } from './ensemble.js'
 import { runNodes } from './ensemble.js'
 import type { Nodes } from './protocol.js'
@@ -14,10 +16,17 @@ const REPEAT_INTERVAL = 32
 const MIN_ELECTION_MS = 300
 const MAX_ELECTION_MS = 30_000
 
+interface NodeCampaignOptions {
+  readonly seed: number
+  readonly shard: Shard
+  readonly servers: number
+  readonly faults: readonly FaultName[]
+}
+
 /** Creates a campaign whose schedules depend only on the options and on the responses of the nodes. */
 export const makeNodeCampaign = (
   nodes: Nodes,
-  { seed, shard, servers, faults }: Pick<FuzzOptions, 'seed' | 'shard' | 'servers' | 'faults'>,
+  { seed, shard, servers, faults }: NodeCampaignOptions,
 ): Search<NodeRun> => {
   const progress = { cases: 0, steps: 0, commits: 0, simulatedMs: 0 }
   const probes = new Map<string, number>()

@@ -143,8 +143,12 @@ const checks: Readonly<Record<string, Check>> = {
   'npm run explain': { kind: 'elsewhere', by: 'test/browser/explainer.test.ts', evidence: 'servePage(explainerPage(' },
   'npm run build:explainer': { kind: 'elsewhere', by: 'test/browser/explainer.test.ts', evidence: 'build:explainer' },
   'zab prove': { kind: 'elsewhere', by: 'test/tools/cli/prove/subjects.test.ts', evidence: 'proveBothAsJson()' },
-  'zab fuzz --cases 100': { kind: 'sample', more: '--cases 3 --seed 1' },
-  'zab fuzz --budget 60s': { kind: 'elsewhere', by: 'test/docs/exercises.test.ts', evidence: 'docs/exercises.md' },
+  'zab fuzz --level world --cases 100': { kind: 'sample', more: '--cases 3 --seed 1' },
+  'zab fuzz --level world --budget 60s': {
+    kind: 'elsewhere',
+    by: 'test/docs/exercises.test.ts',
+    evidence: 'docs/exercises.md',
+  },
   'zab explore --servers 2 --transactions 1 --timeouts 1': { kind: 'run' },
   'zab explore --progress --transactions 0': { kind: 'run' },
   "zab explore --progress --bug 'leader waits for every voter'": {

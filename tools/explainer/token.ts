@@ -3,7 +3,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { left } from 'fp-ts/lib/Either.js'
 import type { Scenario } from '../../model/simulator/scenario/scenario.js'
 import { parseScenario, renderScenario } from '../../model/simulator/scenario/scenario.js'
-import { MAX_JSON_BYTES, PREFIX } from '../../model/simulator/scenario/token-format.js'
+import { isHostJson, MAX_JSON_BYTES, PREFIX } from '../../model/simulator/scenario/token-format.js'
 
 /** Encodes a scenario as a token for `zab fuzz --replay`. */
 export const packInBrowser = async (scenario: Scenario): Promise<string> => {
@@ -22,7 +22,10 @@ export const unpackInBrowser = async (token: string): Promise<Either<string, Sce
     const binary = atob(token.slice(PREFIX.length).replaceAll('-', '+').replaceAll('_', '/'))
     const packed = new Blob([Uint8Array.from(binary, (character) => character.charCodeAt(0))]).stream()
     const bytes = await bytesOf(packed.pipeThrough(new DecompressionStream('deflate-raw')), MAX_JSON_BYTES)
-    return parseScenario(new TextDecoder().decode(bytes))
+    const json = new TextDecoder().decode(bytes)
+    return isHostJson(json)
+      ? left('The explainer cannot run whole servers. Use zab fuzz --replay TOKEN --html FILE.')
+      : parseScenario(json)
   } catch {
     return left('The replay token is corrupt or truncated. Copy the whole link again.')
   }

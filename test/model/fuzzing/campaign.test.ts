@@ -46,7 +46,7 @@ const gapsOf = ({ reached }: Campaign): readonly string[] => [
   ),
 ]
 
-/** About as many schedules as `zab fuzz` runs in its default minute on a slow machine. */
+/** About as many schedules as `zab fuzz --level world` runs in a minute on a slow machine. */
 const MAX_CASES = 200
 
 describe('a fuzzing campaign', () => {

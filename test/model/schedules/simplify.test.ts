@@ -192,7 +192,8 @@ describe('shrinking', () => {
     // Every line has a step number, except the line that marks omitted steps.
     expect(summary.split('\n').filter((line) => !/^ *\d+\. /.test(line))).toEqual([])
     const token = unpackToken(failure.token)
-    const again = isRight(token) ? failureOf({ subject, bug: undefined }, token.right) : undefined
+    const again =
+      isRight(token) && 'options' in token.right ? failureOf({ subject, bug: undefined }, token.right) : undefined
     expect([again?.account.violation, again?.account.fingerprint, again?.isAnotherRun]).toEqual([
       violation,
       fingerprint,

@@ -10,6 +10,7 @@
  * - 4: the search was interrupted, or a check was inconclusive.
  */
 import { Option } from 'commander'
+import { LEVELS } from '../../../oracle/fuzzing/levels.js'
 import type { AddCommand } from '../command.js'
 import { integerBetween, withExample } from '../command.js'
 import { budgetOption, durationOption } from '../duration.js'
@@ -23,10 +24,15 @@ interface Flags extends FuzzFlags, ReplayFlags {
 }
 
 /** The options that apply only to a search. A replayed schedule contains its own settings. */
-const SEARCH_OPTIONS = 'budget cases seed servers observers clients faults shard junit bug coverage shrink'.split(' ')
+const SEARCH_OPTIONS = 'budget cases seed level servers observers clients faults shard junit bug coverage shrink'.split(
+  ' ',
+)
 
 /** The options that apply only to this project's servers. */
 const SERVER_OPTIONS = ['observers', 'clients', 'bug', 'coverage']
+
+/** The options that whole servers do not have. Each implies `--level world`. */
+const WORLD_OPTIONS = ['clients', 'bug', 'node']
 
 /** Registers `zab fuzz`. */
 export const addFuzz: AddCommand = (program, finish) => {
@@ -40,7 +46,8 @@ export const addFuzz: AddCommand = (program, finish) => {
         .implies({ budget: Infinity }),
     )
     .option('--seed <number>', 'random seed for the schedules', integerBetween(0, 0xffff_ffff), 1)
-    .option('--servers <number>', 'number of voters', integerBetween(1, 9), 3)
+    .addOption(new Option('--level <level>', 'simulate only pure servers, or only whole servers').choices(LEVELS))
+    .option('--servers <number>', 'number of voters (default: 3, or varied for whole servers)', integerBetween(1, 9))
     .option('--observers <number>', 'number of observers', integerBetween(0, 9), 1)
     .option('--clients <number>', 'number of clients', integerBetween(1, 100), 3)
     .addOption(faultsOption())
@@ -54,7 +61,7 @@ export const addFuzz: AddCommand = (program, finish) => {
     .option('--html <file>', 'save a failure or a replay as a self-contained HTML page')
     .option('--bug <bug>', 'inject this bug from zab museum')
     .option('--coverage', 'print the situations, clauses and guards reached')
-    .addOption(durationOption('--shrink', 'time limit for shrinking a failing schedule', '20s'))
+    .addOption(durationOption('--shrink', 'time limit for shrinking a failure (default: 20s, or 2m for whole servers)'))
     .addOption(
       new Option('--node <command>', 'test any implementation of ZAB (see docs/node.md)').conflicts(SERVER_OPTIONS),
     )
@@ -63,14 +70,22 @@ export const addFuzz: AddCommand = (program, finish) => {
     )
     .option('--summary', 'with --replay, print only the numbered events')
     .option('--mermaid', 'with --replay, print only the sequence diagram as Mermaid source')
-    .action(async (flags: Flags) => finish(await fuzzOrReplay(flags)))
+    .action(async (flags: Flags) => {
+      const worldOption = WORLD_OPTIONS.find((name) => command.getOptionValueSource(name) === 'cli')
+      finish(await fuzzOrReplay(flags, worldOption))
+    })
   withExample(command, 'zab fuzz --budget 10m --shard 2/4 --junit fuzz.xml')
 }
 
-/** Loads and runs the search or the replay. Returns the exit code. */
-const fuzzOrReplay = async (flags: Flags): Promise<number> => {
+/**
+ * Loads and runs the search or the replay. Returns the exit code.
+ * @param worldOption one of the `WORLD_OPTIONS` on the command line, if any
+ */
+const fuzzOrReplay = async (flags: Flags, worldOption: string | undefined): Promise<number> => {
   if (flags.replay !== undefined) return (await import('../fuzz/replay.js')).replay(flags.replay, flags)
   if (flags.summary === true || flags.mermaid === true)
     return reportUsageError('--summary and --mermaid require --replay')
-  return (await import('../fuzz/fuzz.js')).fuzz(flags)
+  if (worldOption !== undefined && flags.level === 'host')
+    return reportUsageError(`--${worldOption} does not apply to --level host. Omit one of them`)
+  return (await import('../fuzz/fuzz.js')).fuzz(worldOption === undefined ? flags : { ...flags, level: 'world' })
 }

@@ -7,6 +7,7 @@
 import type { FuzzTarget } from '../../../model/fuzzing/execute.js'
 import type { Scenario } from '../../../model/simulator/scenario/scenario.js'
 import { makeExecutor } from '../../../model/fuzzing/execute.js'
+import type { HostRun } from '../../../model/host/run.js'
 import type { Command } from '../../../model/simulator/command.js'
 import type { Checker, PlainOptions } from '../../../model/simulator/options.js'
 import type { RunReport } from '../../../model/checks/report.js'
@@ -20,6 +21,7 @@ import { readClauseDescriptions } from '../clauses/clause-descriptions.js'
 import { clausesOf } from '../../../oracle/fuzzing/related-clauses.js'
 import type { Failure } from './failure.js'
 import type { FuzzSetup } from '../../../oracle/fuzzing/subject.js'
+import type { Replayable } from './token.js'
 import { packToken } from './token.js'
 
 /** Runs a schedule with event recording. Returns its report and the clauses that its last step cited. */
@@ -68,10 +70,16 @@ export const nodeFailureOf = (node: string, run: NodeRun, fingerprint?: number, 
   return { ...facts, node, planted: undefined, check: violation?.clause, clauses: [], broken: [] }
 }
 
-const factsOf = (account: RunReport, scenario: Scenario, shrinking: Shrinking | undefined) => ({
+/** Returns the report of a run of whole servers. Its checks see no steps, so it infers no clauses. */
+export const hostFailureOf = ({ schedule, violation, report }: HostRun, shrinking?: Shrinking): Failure => {
+  const check = violation && describeId(violation.clause, readClauseDescriptions())
+  return { ...factsOf(report, schedule, shrinking), planted: undefined, check, clauses: [], broken: [] }
+}
+
+const factsOf = (account: RunReport, scenario: Replayable, shrinking: Shrinking | undefined) => ({
   account,
   token: packToken({ ...scenario, fingerprint: account.fingerprint }),
-  options: scenario.options,
+  options: 'level' in scenario ? scenario : scenario.options,
   commandsBefore: shrinking?.commandsBefore ?? scenario.commands.length,
   isShrinkingCutShort: shrinking?.isShrinkingCutShort ?? false,
   // A fingerprint that differs from the recorded one means that the replay has diverged.

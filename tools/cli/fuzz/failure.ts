@@ -3,6 +3,8 @@
  *
  * A *clause* is a numbered rule of the specification. The `account` of a failure is the simulator's report of the run.
  */
+import type { HostSchedule } from '../../../model/host/schedule.js'
+import { describeHostSettings } from '../../../model/host/schedule.js'
 import type { Remark } from '../../../model/reports/columns.js'
 import { inColumns, wrapIndented, wrapNumbered } from '../../../model/reports/columns.js'
 import type { PlainOptions } from '../../../model/simulator/options.js'
@@ -29,7 +31,8 @@ export interface Failure extends Shrinking {
   readonly token: string
   /** The command of `--node`, if any. The replay token does not include it. */
   readonly node?: string
-  readonly options: PlainOptions
+  /** The settings of the run. For whole servers, they are part of the schedule. */
+  readonly options: PlainOptions | HostSchedule
   /** True if this run's fingerprint differs from the one in the replay token. */
   readonly isAnotherRun: boolean
 }
@@ -95,7 +98,7 @@ const scheduleOf = ({ account: { commands, summary }, commandsBefore }: Failure)
   ]
 }
 
-/** Returns the `[label, text]` pairs below the verdict: the injected bug, the clauses, the check and the world. */
+/** Returns the `[label, text]` pairs below the verdict: the injected bug, the clauses, the check and the setup. */
 const remarksOn = (failure: Failure): readonly Remark[] => {
   const { account, check, planted, broken, node, options, isShrinkingCutShort, isAnotherRun } = failure
   const { violation } = account
@@ -105,17 +108,20 @@ const remarksOn = (failure: Failure): readonly Remark[] => {
     ...(violation === undefined
       ? []
       : [['found by', `the check ${check ?? violation.clause}, at ${violation.atMs} ms`] as const]),
-    ...(node === undefined ? describeWorld(options) : [['ensemble', pluralize(options.voters, 'server')] as const]),
+    ...(node === undefined ? describeSetup(options) : [['ensemble', pluralize(options.voters, 'server')] as const]),
     ...(isShrinkingCutShort ? [['note', SHRINKING_NOTE] as const] : []),
     ...(isAnotherRun ? [['note', node === undefined ? DIVERGENCE_NOTE : NODE_DIVERGENCE_NOTE] as const] : []),
   ]
 }
 
-const describeWorld = (options: PlainOptions): readonly Remark[] => {
-  const { voters, observers, clients } = options
+const describeSetup = (options: Failure['options']): readonly Remark[] => {
+  const [kind, settings] =
+    'level' in options
+      ? ['as whole servers', describeHostSettings(options)]
+      : [pluralize(options.clients, 'client'), describeSettings(options)]
   return [
-    ['ensemble', `${pluralize(voters, 'voter')}, ${pluralize(observers, 'observer')}, ${pluralize(clients, 'client')}`],
-    ...describeSettings(options).map((setting) => ['setting', setting] as const),
+    ['ensemble', `${pluralize(options.voters, 'voter')}, ${pluralize(options.observers, 'observer')}, ${kind}`],
+    ...settings.map((setting) => ['setting', setting] as const),
   ]
 }
 

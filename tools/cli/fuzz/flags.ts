@@ -2,10 +2,15 @@
 import { InvalidArgumentError, Option } from 'commander'
 import type { Shard } from '../../../model/fuzzing/campaign.js'
 import type { FuzzOptions } from '../../../oracle/fuzzing/fuzz.js'
-import type { FaultName } from '../../../model/simulator/faults.js'
-import { faultGroups, faultNames } from '../../../model/simulator/faults.js'
+import type { Level } from '../../../oracle/fuzzing/levels.js'
+import type { AnyFault } from '../../../model/simulator/faults.js'
+import { faultGroups, hostFaultGroups } from '../../../model/simulator/faults.js'
 
 export interface FuzzFlags extends FuzzOptions {
+  /** By default, both levels take turns. */
+  readonly level?: Level
+  /** The time limit for shrinking, in milliseconds. The default depends on the level. */
+  readonly shrink?: number
   readonly junit?: string
   readonly json?: true
   readonly html?: string
@@ -26,32 +31,41 @@ export const shardOf = (text: string): Shard => {
   return { index, count }
 }
 
-const groups = Object.keys(faultGroups)
+const groupsOfBothLevels = [faultGroups, hostFaultGroups].flatMap((each) => Object.entries<readonly AnyFault[]>(each))
+const groups = [...new Set(groupsOfBothLevels.map(([group]) => group))]
+const allFaults = groupsOfBothLevels.flatMap(([, names]) => names)
 
-/** The faults that each word of `--faults` stands for. */
-const faultsByWord = new Map<string, readonly FaultName[]>([
-  ['all', faultNames],
-  ...Object.entries(faultGroups),
-  ...faultNames.map((name) => [name, [name]] as const),
+/** The faults that each word of `--faults` stands for. Groups of the same name are merged. */
+export const faultsByWord = new Map<string, readonly AnyFault[]>([
+  ['all', allFaults],
+  ...groups.map(
+    (group) => [group, groupsOfBothLevels.flatMap(([other, names]) => (other === group ? names : []))] as const,
+  ),
+  ...allFaults.map((name) => [name, [name]] as const),
 ])
 
 /**
- * Parses `none` or a comma-separated list of faults, fault groups and `all`. Throws an InvalidArgumentError for an
- * unknown name.
+ * Parses `none` or a comma-separated list of faults, fault groups and `all`. A word after `-` is omitted, and a list
+ * that only omits starts from `all`. Throws an InvalidArgumentError for an unknown name.
  */
-export const faultsOf = (text: string): readonly FaultName[] => {
+export const faultsOf = (text: string): readonly AnyFault[] => {
   if (text === 'none') return []
   const words = text.split(',')
-  const unknown = words.find((word) => !faultsByWord.has(word))
-  const selected = words.flatMap((word) => faultsByWord.get(word) ?? [])
-  if (unknown === undefined) return faultNames.filter((name) => selected.includes(name))
+  const added = words.filter((word) => !word.startsWith('-')).flatMap(faultsOfWord)
+  const omitted = words.filter((word) => word.startsWith('-')).flatMap((word) => faultsOfWord(word.slice(1)))
+  return allFaults.filter((name) => (added.length === 0 || added.includes(name)) && !omitted.includes(name))
+}
+
+const faultsOfWord = (word: string): readonly AnyFault[] => {
+  const faults = faultsByWord.get(word)
+  if (faults !== undefined) return faults
   throw new InvalidArgumentError(
-    `Unknown fault "${unknown}". Choose all, none, a group (${groups.join(', ')}) or a single fault (${faultNames.join(', ')}).`,
+    `Unknown fault "${word}". Choose all, none, a group (${groups.join(', ')}) or a single fault (${allFaults.join(', ')}).`,
   )
 }
 
 /** Returns the `--faults` option, which defaults to `all`. */
 export const faultsOption = (): Option =>
-  new Option('--faults <list>', `faults to inject: all, none, fault names or groups (${groups.join(',')})`)
+  new Option('--faults <list>', `faults to inject: all, none, names, -names to omit, or groups (${groups.join(',')})`)
     .argParser(faultsOf)
-    .default(faultNames, 'all')
+    .default(allFaults, 'all')

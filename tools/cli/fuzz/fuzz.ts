@@ -7,9 +7,16 @@ import { setImmediate } from 'node:timers/promises'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { makeExecutor } from '../../../model/fuzzing/execute.js'
 import { plainOptions } from '../../../model/simulator/options.js'
-import type { CheckedSchedule, Run, Schedule } from '../../../model/checks/schedule.js'
-import type { CampaignSummary, FuzzHost, Search } from '../../../oracle/fuzzing/fuzz.js'
-import { makeServerCampaign, search, shrinkFailure } from '../../../oracle/fuzzing/fuzz.js'
+import type { Run, Schedule } from '../../../model/checks/schedule.js'
+import type { CampaignSummary, Checked, FuzzHost, Search } from '../../../oracle/fuzzing/fuzz.js'
+import {
+  DEFAULT_SERVERS,
+  makeServerCampaign,
+  search,
+  shrinkFailure,
+  shrinkHostFailure,
+} from '../../../oracle/fuzzing/fuzz.js'
+import { levelsOf } from '../../../oracle/fuzzing/levels.js'
 import { makeNodeCampaign } from '../../../oracle/node/campaign.js'
 import { runNodes } from '../../../oracle/node/ensemble.js'
 import { nodeReportOf } from '../../../oracle/node/report.js'
@@ -20,7 +27,7 @@ import type { Failure } from './failure.js'
 import type { FuzzFlags } from './flags.js'
 import { reportUsageError } from '../output.js'
 import { publish, checkReportPaths } from './report.js'
-import { failureOf, nodeFailureOf } from './diagnose.js'
+import { failureOf, hostFailureOf, nodeFailureOf } from './diagnose.js'
 import { nodeFaultsOf, withNodes } from './nodes.js'
 import { subjectOf } from '../../../oracle/fuzzing/subject.js'
 import { showProgress } from './summary.js'
@@ -37,27 +44,37 @@ export const fuzz = async (flags: FuzzFlags): Promise<number> => {
   }
 }
 
+/** The default limits for shrinking. A run of whole servers takes much longer than one in the world. */
+const SHRINK_MS = 20_000
+const HOST_SHRINK_MS = 120_000
+
 const fuzzServers = async (flags: FuzzFlags, signal: AbortSignal): Promise<number> => {
   const target = subjectOf(flags.bug)
   if (isLeft(target)) return reportUsageError(target.left)
+  const levels = levelsOf(flags.level, flags.faults)
+  if (isLeft(levels)) return reportUsageError(levels.left)
   const { subject, bug } = target.right
   const execute = ({ options, commands }: Schedule): Run => makeExecutor(subject)(options, commands)
-  return searchAndReport(flags, signal, makeServerCampaign(target.right, flags), async (failed, host) => {
-    const { simplest, shrinking } = await shrinkFailure(execute, failed, { limitMs: flags.shrink }, host)
+  return searchAndReport(flags, signal, makeServerCampaign(target.right, flags, levels.right), async (failed, host) => {
+    if ('schedule' in failed) {
+      const { simplest, shrinking } = await shrinkHostFailure(failed, flags.shrink ?? HOST_SHRINK_MS, host)
+      return hostFailureOf(simplest, shrinking)
+    }
+    const { simplest, shrinking } = await shrinkFailure(execute, failed, { limitMs: flags.shrink ?? SHRINK_MS }, host)
     const { options, commands } = simplest
     return failureOf(target.right, { options: plainOptions(options), commands, ...(bug && { bug: bug.id }) }, shrinking)
   })
 }
 
 const fuzzNodes = async (node: string, flags: FuzzFlags, signal: AbortSignal): Promise<number> => {
-  const { servers } = flags
+  const { servers = DEFAULT_SERVERS, shrink = SHRINK_MS } = flags
   const faults = nodeFaultsOf(flags.faults)
   if (isLeft(faults)) return reportUsageError(faults.left)
   return withNodes({ node, servers }, signal, (nodes) => {
-    const campaign = makeNodeCampaign(nodes, { ...flags, faults: faults.right })
+    const campaign = makeNodeCampaign(nodes, { ...flags, servers, faults: faults.right })
     const execute = (schedule: Schedule, isOver: () => boolean) => runNodes(nodes, schedule, isOver)
     // In a smaller ensemble, the program could fail for another reason.
-    const limits = { limitMs: flags.shrink, fixed: { voters: servers } }
+    const limits = { limitMs: shrink, fixed: { voters: servers } }
     return searchAndReport(flags, signal, campaign, async (failed, host) => {
       if (failed.violation?.clause === 'UNKNOWN') return nodeFailureOf(node, failed)
       const { simplest, shrinking } = await shrinkFailure(execute, failed, limits, host)
@@ -75,7 +92,7 @@ const LOG_MS = 30_000
  * Fuzzes until a failure, a signal or the end of the budget. Shrinks any failure, writes the reports and returns the
  * exit code.
  */
-const searchAndReport = async <R extends CheckedSchedule>(
+const searchAndReport = async <R extends Checked>(
   flags: FuzzFlags,
   signal: AbortSignal,
   campaign: Search<R>,

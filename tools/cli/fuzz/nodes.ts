@@ -1,8 +1,8 @@
 /** Prepares the external implementation that `--node` selects. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
-import type { FaultName } from '../../../model/simulator/faults.js'
-import { faultGroups, faultNames } from '../../../model/simulator/faults.js'
+import type { AnyFault, FaultName } from '../../../model/simulator/faults.js'
+import { faultNames } from '../../../model/simulator/faults.js'
 import type { Scenario } from '../../../model/simulator/scenario/scenario.js'
 import { settingNames } from '../../../model/simulator/settings.js'
 import { checkStart } from '../../../oracle/node/ensemble.js'
@@ -11,6 +11,7 @@ import { isNodeCommand, nodeFaults } from '../../../model/schedules/nodes.js'
 import { openNodes } from '../../../oracle/runners/nodes.js'
 import { EXIT } from '../exit-code.js'
 import { reportUsageError } from '../output.js'
+import { faultsByWord } from './flags.js'
 
 const RESPONSE_TIMEOUT_MS = 10_000
 
@@ -36,14 +37,14 @@ export const withNodes = async (
 }
 
 /** Narrows `all` and each group to the faults that apply to nodes. Returns Left for any other fault. */
-export const nodeFaultsOf = (faults: readonly FaultName[]): Either<string, readonly FaultName[]> => {
-  const applies = (name: FaultName): boolean => nodeFaults.includes(name)
-  const narrowed = [faultNames, ...Object.values(faultGroups)]
+export const nodeFaultsOf = (faults: readonly AnyFault[]): Either<string, readonly FaultName[]> => {
+  const applies = (name: AnyFault): boolean => nodeFaults.some((other) => other === name)
+  const narrowed = [...faultsByWord.values()]
     .filter((group) => group.some(applies) && group.every((name) => faults.includes(name)))
     .flat()
   const rejected = faults.find((name) => !applies(name) && !narrowed.includes(name))
   return rejected === undefined
-    ? right(faults.filter(applies))
+    ? right(faultNames.filter((name) => applies(name) && faults.includes(name)))
     : left(`--faults: ${rejected} does not apply to --node. Choose from ${nodeFaults.join(', ')}`)
 }
 

@@ -2,7 +2,7 @@
 import { readFileSync, statSync } from 'node:fs'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, mapLeft } from 'fp-ts/lib/Either.js'
-import type { Scenario } from '../../../model/simulator/scenario/scenario.js'
+import { runHostSchedule } from '../../../model/host/run.js'
 import type { RunReport } from '../../../model/checks/report.js'
 import { wrapNumbered } from '../../../model/reports/columns.js'
 import { EXIT } from '../exit-code.js'
@@ -10,12 +10,13 @@ import type { FuzzFlags } from './flags.js'
 import type { Failure } from './failure.js'
 import { failureToJson, renderFailure, verdictOf } from './failure.js'
 import { STANDARD_OUTPUT, reportUsageError, printReport, printText, checkWritable, writeOut } from '../output.js'
-import { failureOf, nodeFailureOf } from './diagnose.js'
+import { failureOf, hostFailureOf, nodeFailureOf } from './diagnose.js'
 import { isNodeScenario, withNodes } from './nodes.js'
 import { runPage } from './report.js'
 import { runNodes } from '../../../oracle/node/ensemble.js'
 import { stopOnSignal } from '../command.js'
 import { subjectOf } from '../../../oracle/fuzzing/subject.js'
+import type { Replayable } from './token.js'
 import { TOKEN_HINT, unpackToken } from './token.js'
 import { problemOf } from '../../../src/shell/runtime/problem.js'
 
@@ -36,13 +37,14 @@ export const replay = async (source: string, flags: ReplayFlags): Promise<number
       : checkWritable('--html', flags.html)
   if (htmlProblem !== undefined) return reportUsageError(htmlProblem)
   if (flags.node !== undefined) return replayOnNodes(flags.node, scenario.right, flags)
+  if ('level' in scenario.right) return report(hostFailureOf(await runHostSchedule(scenario.right)), flags)
   const target = subjectOf(scenario.right.bug)
   return isLeft(target) ? reportUsageError(target.left) : report(failureOf(target.right, scenario.right), flags)
 }
 
 /** Replays the schedule on the program `node`, and passes its standard error through. */
-const replayOnNodes = async (node: string, scenario: Scenario, flags: ReplayFlags): Promise<number> => {
-  if (!isNodeScenario(scenario))
+const replayOnNodes = async (node: string, scenario: Replayable, flags: ReplayFlags): Promise<number> => {
+  if ('level' in scenario || !isNodeScenario(scenario))
     return reportUsageError(
       'this schedule has settings or commands that do not apply to --node. Replay it without --node',
     )
@@ -66,7 +68,7 @@ const MAX_FILE_BYTES = 16 << 20
 const isToken = (source: string): boolean => /^\s*(\{|zab\d+\.)/.test(source)
 
 /** Reads a scenario from a replay token or from a file that contains one. */
-const scenarioOf = (source: string): Either<string, Scenario> => {
+const scenarioOf = (source: string): Either<string, Replayable> => {
   if (isToken(source)) return unpackToken(source.trim())
   try {
     const found = statSync(source, { throwIfNoEntry: false })

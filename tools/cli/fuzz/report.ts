@@ -46,12 +46,12 @@ export const publish = async (
 }
 
 /**
- * Returns the explainer with the run embedded. An external implementation cannot run in a browser, so it gets a static
- * report instead.
+ * Returns the explainer with the run embedded. Whole servers and external implementations cannot run in a browser, so
+ * they get a static report instead.
  */
 export const runPage = (failure: Failure): string => {
-  const { account, token, node } = failure
-  return node === undefined
+  const { account, token, node, options } = failure
+  return node === undefined && !('level' in options)
     ? explainerPage({ token, title: titleOf(account) })
     : renderPage(account, replayCommandOf(failure), notesOf(failure))
 }

@@ -1,21 +1,30 @@
-/** A replay token encodes a scenario as one string that needs no shell quoting. */
+/** A replay token encodes a scenario of the world, or a schedule of whole servers, as one string that needs no shell quoting. */
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { chain, left, mapLeft, right } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
+import type { HostSchedule } from '../../../model/host/schedule.js'
+import { hostSchedule } from '../../../model/host/schedule.js'
 import type { Scenario } from '../../../model/simulator/scenario/scenario.js'
 import { parseScenario, renderScenario } from '../../../model/simulator/scenario/scenario.js'
-import { MAX_JSON_BYTES, PREFIX } from '../../../model/simulator/scenario/token-format.js'
+import { isHostJson, MAX_JSON_BYTES, PREFIX } from '../../../model/simulator/scenario/token-format.js'
+import { readJson } from '../../../src/wire/json.js'
+
+/** The content of a token. Only a schedule of whole servers has a `level`. */
+export type Replayable = Scenario | HostSchedule
 
 /** Encodes a scenario as compressed JSON in base64url, with a version prefix. */
-export const packToken = (scenario: Scenario): string =>
-  PREFIX + deflateRawSync(renderScenario(scenario), { level: 9 }).toString('base64url')
+export const packToken = (scenario: Replayable): string => {
+  const json = 'level' in scenario ? JSON.stringify(scenario) : renderScenario(scenario)
+  return PREFIX + deflateRawSync(json, { level: 9 }).toString('base64url')
+}
 
 /** Decodes a replay token or its plain JSON form. Returns Left with an error message for invalid input. */
-export const unpackToken = (text: string): Either<string, Scenario> =>
-  text.startsWith('{')
-    ? pipe(parseScenario(text), mapLeft(notAToken))
-    : pipe(inflate(text), chain(parseScenario), mapLeft(notAToken))
+export const unpackToken = (text: string): Either<string, Replayable> =>
+  pipe(text.startsWith('{') ? right(text) : inflate(text), chain(parse), mapLeft(notAToken))
+
+const parse = (json: string): Either<string, Replayable> =>
+  isHostJson(json) ? readJson(hostSchedule, json) : parseScenario(json)
 
 /** Advice for errors about an invalid token. */
 export const TOKEN_HINT = 'Pass the full token that zab fuzz printed, or a file that contains it'

@@ -28,6 +28,9 @@ const run = async (args: readonly string[], environment: Readonly<Record<string,
   }
 }
 
+/** These tests pin the world's schedules. levels.test.ts covers whole servers. */
+const WORLD = ['fuzz', '--level', 'world']
+
 /** Matches a probe name that appears in every coverage report. */
 const SITUATION = / a commit$/m
 
@@ -36,7 +39,7 @@ const campaignIn = (text: string): readonly number[] => numbersIn(firstLine(text
 
 describe('zab fuzz', () => {
   it('exits with 0 and prints only the summary when it finds no violation', async () => {
-    const args = ['fuzz', '--cases', '5', '--seed', '3', '--junit', inside('held.xml')]
+    const args = [...WORLD, '--cases', '5', '--seed', '3', '--junit', inside('held.xml')]
     const { status, stdout } = await run(args)
     expect(campaignIn(stdout)).toEqual([3, 1, 1, 5])
     expect(stdout.trimEnd().split('\n')).toHaveLength(2)
@@ -48,9 +51,9 @@ describe('zab fuzz', () => {
     let nowMs = 0
     const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 40_000))
     onTestFinished(() => clock.mockRestore())
-    const unlimited = await run(['fuzz', '--cases', '2', '--json'])
-    const limited = await run(['fuzz', '--budget', '60s', '--cases', '2', '--json'])
-    const timed = await run(['fuzz', '--budget', '60s', '--json'])
+    const unlimited = await run([...WORLD, '--cases', '2', '--json'])
+    const limited = await run([...WORLD, '--budget', '60s', '--cases', '2', '--json'])
+    const timed = await run([...WORLD, '--budget', '60s', '--json'])
     const endings = [unlimited, limited, timed].map(({ status, stdout }): readonly unknown[] => {
       const { outcome, endedBy, progress } = JSON.parse(stdout)
       return [status, outcome, endedBy, progress.cases]
@@ -64,14 +67,15 @@ describe('zab fuzz', () => {
 
   it('reports how many schedules it has checked against each specification', async () => {
     const checkedRuns = async (faults: string): Promise<unknown> =>
-      JSON.parse((await run(['fuzz', '--cases', '3', '--seed', '1', '--faults', faults, '--json'])).stdout).checkedRuns
+      JSON.parse((await run([...WORLD, '--cases', '3', '--seed', '1', '--faults', faults, '--json'])).stdout)
+        .checkedRuns
     expect(await checkedRuns('crash')).toEqual({ protocol: 3, partlyAbstract: 0, unexplained: 0 })
     expect(await checkedRuns('reconfigure')).toEqual({ protocol: 0, partlyAbstract: 3, unexplained: 0 })
   })
 
   it('injects only the selected faults, and counts the actions of the protocol', async () => {
     const crashes = async (faults: string): Promise<number> => {
-      const { stdout } = await run(['fuzz', '--cases', '3', '--faults', faults, '--json'])
+      const { stdout } = await run([...WORLD, '--cases', '3', '--faults', faults, '--json'])
       return Number(JSON.parse(stdout).reached.probes['protocol action: crash'])
     }
     expect(await crashes('process')).toBeGreaterThan(await crashes('none'))
@@ -114,6 +118,13 @@ describe('zab fuzz', () => {
     [['--node', 'true', '--bug', 'ZK-335'], /--node.*--bug/],
     [['--node', 'true', '--faults', 'crash,flip'], /flip.*--node/],
     [['--node', 'true', '--faults', 'clock'], /drift.*--node/],
+    [['--node', 'true', '--faults', 'crash,slowDns'], /slowDns.*--node/],
+    [['--level', 'host', '--bug', 'ZK-335'], /--bug.*--level/],
+    [['--level', 'host', '--clients', '3'], /--clients.*--level/],
+    [['--level', 'host', '--node', 'true'], /--node.*--level/],
+    [['--level', 'host', '--faults', 'clock'], /drift.*host/],
+    [['--bug', 'ZK-335', '--faults', 'slowDns'], /slowDns.*world/],
+    [['--faults', 'liveDamage'], /liveDamage.*zeroedBlock/],
   ])('rejects %j as a usage error', async (args, values) => {
     const { status, stderr } = await run(['fuzz', ...args])
     expect(stderr).toMatch(values)
@@ -135,7 +146,7 @@ describe('zab fuzz', () => {
   it('exits with 2 if a report cannot be written, but a violation takes precedence', async () => {
     const file = path.join(directory, 'gone', 'fuzz.xml')
     mkdirSync(path.dirname(file))
-    const args = (bug: readonly string[]) => ['fuzz', '--cases', '2', '--junit', file, ...bug]
+    const args = (bug: readonly string[]) => [...WORLD, '--cases', '2', '--junit', file, ...bug]
     const removing = { GITHUB_STEP_SUMMARY: path.join(directory, 'none', 'summary.md') }
     const { status, stdout, stderr } = await run(args([]), removing)
     expect(campaignIn(stdout)).toEqual([1, 1, 1, 2])
@@ -145,7 +156,7 @@ describe('zab fuzz', () => {
   })
 
   it('moves its text output to stderr with --json', async () => {
-    const { status, stdout, stderr } = await run(['fuzz', '--cases', '2', '--json'])
+    const { status, stdout, stderr } = await run([...WORLD, '--cases', '2', '--json'])
     expect(JSON.parse(stdout)).toMatchObject({ outcome: 'held', progress: { cases: 2 }, failure: null })
     expect(campaignIn(stderr)).toEqual([1, 1, 1, 2])
     expect(status).toBe(0)
@@ -160,7 +171,7 @@ describe('zab fuzz', () => {
   })
 
   it('exits normally when standard output is closed', async () => {
-    const child = spawn(process.execPath, [zabProgram(), 'fuzz', '--cases', '2', '--seed', '3'], {
+    const child = spawn(process.execPath, [zabProgram(), ...WORLD, '--cases', '2', '--seed', '3'], {
       cwd: root,
       stdio: ['ignore', 'pipe', 'pipe'],
     })
@@ -172,7 +183,7 @@ describe('zab fuzz', () => {
   })
 
   it('prints partial results and exits with 4 on Ctrl-C', () => {
-    const args = [zabProgram(), 'fuzz', '--budget', '1h', '--seed', '3']
+    const args = [zabProgram(), ...WORLD, '--budget', '1h', '--seed', '3']
     const { status, stdout } = spawnSync(process.execPath, [signalWhenHandled('SIGINT'), ...args], {
       cwd: root,
       encoding: 'utf8',

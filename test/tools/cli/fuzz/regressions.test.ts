@@ -1,6 +1,7 @@
 /** Replays schedules in which fuzzing found bugs that are now fixed. */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
+import { runHostSchedule } from '../../../../model/host/run.js'
 import { failureOf } from '../../../../tools/cli/fuzz/diagnose.js'
 import { subjectOf } from '../../../../oracle/fuzzing/subject.js'
 import { unpackToken } from '../../../../tools/cli/fuzz/token.js'
@@ -17,11 +18,15 @@ const tokens = [
 ] as const
 
 describe('fuzzing regressions', () => {
-  it.each(tokens)('does not find a violation when %s', { tags: 'gate' }, (_what, token) => {
+  it.each(tokens)('does not find a violation when %s', { tags: 'gate' }, async (_what, token) => {
     const scenario = unpackToken(token)
     const target = subjectOf(undefined)
     if (isLeft(scenario)) expect.fail(scenario.left)
     if (isLeft(target)) expect.fail(target.left)
-    expect(failureOf(target.right, scenario.right).account.violation).toBeUndefined()
+    const { violation } =
+      'level' in scenario.right
+        ? await runHostSchedule(scenario.right)
+        : failureOf(target.right, scenario.right).account
+    expect(violation).toBeUndefined()
   })
 })
