@@ -52,7 +52,7 @@ export const runHostSchedule = async (schedule: HostSchedule, patch?: HostPatch)
     .run(() => runner.play())
     .catch((error: unknown) => {
       log.report(
-        error instanceof TooLong ? 'UNKNOWN' : 'DEFECT',
+        error instanceof TooLong ? 'UNKNOWN' : 'TOTAL',
         error instanceof Error ? (error.stack ?? '') : String(error),
       )
     })

@@ -55,7 +55,7 @@ export class Server {
       async (host) => this.exit(await this.main(this.patch(host), this.shutdown.signal)),
       (error) => {
         const [first, ...stack] = (error instanceof Error ? (error.stack ?? '') : String(error)).split('\n')
-        this.log.report('DEFECT', [`server ${this.id} has an uncaught exception: ${first}`, ...stack].join('\n'))
+        this.log.report('TOTAL', [`server ${this.id} has an uncaught exception: ${first}`, ...stack].join('\n'))
       },
     )
   }

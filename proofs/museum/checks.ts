@@ -28,6 +28,12 @@ const invariantTitles: Readonly<Record<string, string>> = {
   LIMITS: 'A server enforces its configured limits.',
   CLIENT: 'A client keeps its credentials and watches across connections.',
   ACCOUNTING: 'Counters, indexes and audit entries match what they describe.',
+  'LOST-WRITE': 'A server that serves has every acknowledged write.',
+  'TWO-HOLDERS': 'Two connected clients never hold the same lock.',
+  'WRONG-MEMBERS': 'A server that serves uses the configured members.',
+  'NO-RECOVERY': 'Servers serve in time while a healthy majority runs.',
+  'NO-EXIT': 'A server exits after SIGTERM.',
+  'DISK-USE': 'An idle server has a recent snapshot and no files that it should have purged.',
 }
 
 /** Returns the requirement that a check enforces. `check` names an invariant, a clause or a refinement failure. */

@@ -88,7 +88,7 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
         readFile: (path) => (performance.now() < 100 ? readFile(path) : new Promise(() => {})),
       })),
     ],
-    ['DEFECT', 'a timer throws', scheduleOf([]), (host) => (setTimeout(() => expect.fail('injected'), 100), host)],
+    ['TOTAL', 'a timer throws', scheduleOf([]), (host) => (setTimeout(() => expect.fail('injected'), 100), host)],
   ])('report %s only if %s', async (clause, _, schedule, patch) => {
     expect([await verdictOf(schedule, patch), await verdictOf(schedule)]).toEqual([clause, 'held'])
   })
