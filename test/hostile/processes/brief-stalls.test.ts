@@ -1,0 +1,85 @@
+/** With the generated timeouts, a stall that is longer than syncLimit causes no election (BCAST-8). */
+import { setTimeout as delay } from 'node:timers/promises'
+import { expect, it } from 'vitest'
+import { GENERATED_TIMING } from '../../../src/configuration/generated.js'
+import { memoryLimitsOf } from '../../../src/shell/runtime/memory.js'
+import { connect } from '../../support/client.js'
+import { makeEnsemble } from '../../support/ensemble.js'
+import { get, withHttp } from '../../support/http.js'
+import type { ServerProcess } from '../../support/server-process.js'
+import { untilTrue } from '../../support/wait.js'
+import { hangDisk } from './support/hang-disk.js'
+
+/** Twice syncLimit. A leader detects a silent follower within 1.5 times syncLimit. */
+const STALL_MS = 2 * GENERATED_TIMING.syncLimit * GENERATED_TIMING.tickTime
+const SMALL_HEAP_MIB = 80
+
+/** Starts three servers, and connects a client to the leader. The followers have a small heap, and a small backlog. */
+const start = async () => {
+  const ensemble = await makeEnsemble({
+    // The generated leaderSyncLimit would outlast the stall by itself.
+    settings: { ...GENERATED_TIMING, leaderSyncLimit: 0 },
+    wrapper: [
+      'sh',
+      '-c',
+      `case "$*" in */server.[12]/*) export NODE_OPTIONS=--max-old-space-size=${SMALL_HEAP_MIB};; esac; exec "$@"`,
+      'sh',
+    ],
+  })
+  const http = await withHttp(ensemble.servers)
+  await ensemble.startLedByThird()
+  const leader = ensemble.server(3)
+  const client = await connect(leader.address, { sessionTimeoutMs: GENERATED_TIMING.maxSessionTimeout })
+  const { length } = ensemble.servers.flatMap((server) => elections(server))
+  /** Waits until the metric of each server exceeds `value`. */
+  const untilAbove = async (servers: readonly ServerProcess[], name: string, value: number): Promise<void> => {
+    for (const server of servers)
+      await untilTrue(`${name} of server ${server.id} exceeds ${value}`, async () => {
+        const lines = (await get(http.get(server)?.metrics ?? 0, '/metrics')).text.split('\n')
+        return Number(lines.find((line) => line.startsWith(`${name} `))?.slice(name.length)) > value
+      })
+  }
+  const expectNoElection = async (): Promise<void> => {
+    await client.create('/after')
+    await ensemble.waitForSync()
+    expect(ensemble.servers.flatMap((server) => elections(server))).toHaveLength(length)
+  }
+  return { client, expectNoElection, followers: ensemble.servers.slice(0, 2), leader, untilAbove }
+}
+
+const elections = (server: ServerProcess): readonly string[] => server.log().match(/\[election\.begins\]/g) ?? []
+
+it.each([
+  ['all servers', false],
+  ['both followers with a full backlog', true],
+])('keeps the leader during a disk stall of %s', async (_, fillsBacklog) => {
+  const { client, expectNoElection, followers, leader, untilAbove } = await start()
+  const stalled = fillsBacklog ? followers : [...followers, leader]
+  const releases = await Promise.all(stalled.map(hangDisk))
+  await client.create('/node')
+  await untilAbove(stalled, 'zab_disk_operation_age_seconds', 0.2)
+  const { backlogBytes } = memoryLimitsOf(SMALL_HEAP_MIB * 2 ** 20)
+  const value = 'x'.repeat(1_000_000)
+  const count = fillsBacklog ? Math.ceil((2 * backlogBytes) / value.length) : 1
+  const writes = Promise.allSettled(Array.from({ length: count }, () => client.setData('/node', value)))
+  const stall = delay(STALL_MS)
+  if (fillsBacklog) await untilAbove(stalled, 'zab_queue_bytes{queue="disk"}', backlogBytes)
+  await stall
+  for (const release of releases) release()
+  expect((await writes).at(-1)).toMatchObject({ value: { version: count } })
+  await expectNoElection()
+})
+
+it('keeps the leader if all servers are paused, and the followers resume first', async () => {
+  const { expectNoElection, followers, leader } = await start()
+  const servers = [...followers, leader]
+  // Let the ensemble become idle, so that the next liveness check of each follower is its last.
+  await delay(100)
+  for (const server of servers) server.signal('SIGSTOP')
+  await delay(STALL_MS)
+  for (const server of servers) {
+    server.signal('SIGCONT')
+    await delay(25)
+  }
+  await expectNoElection()
+})
