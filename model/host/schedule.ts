@@ -121,6 +121,11 @@ export const faultsOf = (command: HostCommand): readonly AnyFault[] => {
   }
 }
 
+/** Returns the faults of a schedule, each once. */
+export const faultsIn = ({ commands, lockSession }: HostSchedule): readonly AnyFault[] => [
+  ...new Set([...commands.flatMap(faultsOf), ...(lockSession === 'shortest' ? (['shortSession'] as const) : [])]),
+]
+
 /** Formats ids, as in `server 1` or `servers 1, 3`. */
 export const showServers = (ids: readonly ServerId[]): string =>
   `${ids.length === 1 ? 'server' : 'servers'} ${ids.join(', ')}`
@@ -198,10 +203,12 @@ const damage = record<Damage>('a damaged file', {
 
 export const hostCommand = taggedUnion<HostCommand, 'kind'>('a command', 'kind', {
   ...sharedFields,
+  // The time limits of the checks allow for a pause of this length.
+  pause: { server, ms: wholeNumber(0, 60_000) },
   advance: { ms: number },
   start: { group: listOf(server, 'servers') },
   stop: { group: listOf(server, 'servers'), how: optional(oneOf('kill', 'powerCut')), operations: positive },
-  write: { count: wholeNumber(1, 1000), bytes: wholeNumber(1, 100_000), isBackground: flag },
+  write: { count: wholeNumber(1, 200), bytes: wholeNumber(1, 20_000), isBackground: flag },
   check: { orStartAll: flag },
   slowDns: { ms: wholeNumber(1, 10_000) },
   failDns: {},
@@ -213,9 +220,9 @@ export const hostCommand = taggedUnion<HostCommand, 'kind'>('a command', 'kind',
 export const hostSchedule = record<HostSchedule>('a schedule', {
   level: oneOf('host'),
   seed: number,
-  voters: server,
-  observers: wholeNumber(0, MAX_SERVERS),
-  joiners: optional(server),
+  voters: wholeNumber(1, 9),
+  observers: wholeNumber(0, 9),
+  joiners: optional(wholeNumber(1, 9)),
   settings: t.readonlyArray(textUpTo(1000), 'a list of settings'),
   hasDynamicFile: flag,
   lockSession: optional(oneOf('shortest', 'safe')),

@@ -4,7 +4,7 @@
  * A *clause* is a numbered rule of the specification. The `account` of a failure is the simulator's report of the run.
  */
 import type { HostSchedule } from '../../../model/host/schedule.js'
-import { describeHostSettings } from '../../../model/host/schedule.js'
+import { describeHostSettings, faultsIn } from '../../../model/host/schedule.js'
 import type { Remark } from '../../../model/reports/columns.js'
 import { inColumns, wrapIndented, wrapNumbered } from '../../../model/reports/columns.js'
 import type { PlainOptions } from '../../../model/simulator/options.js'
@@ -121,6 +121,7 @@ const describeSetup = (options: Failure['options']): readonly Remark[] => {
       : [pluralize(options.clients, 'client'), describeSettings(options)]
   return [
     ['ensemble', `${pluralize(options.voters, 'voter')}, ${pluralize(options.observers, 'observer')}, ${kind}`],
+    ...('level' in options ? [['faults', faultsIn(options).join(', ') || 'none'] as const] : []),
     ...settings.map((setting) => ['setting', setting] as const),
   ]
 }
