@@ -3,7 +3,7 @@
  * docs/data-directory.md: it affects a minority of the voters, and avoids the exceptions that the page lists.
  */
 import { basename, dirname } from 'node:path'
-import { isRight } from 'fp-ts/lib/Either.js'
+import { isLeft } from 'fp-ts/lib/Either.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { removeDurably, withFile } from '../../src/shell/storage/file-system.js'
@@ -50,7 +50,7 @@ export const damageFiles = async (server: Server, all: readonly Damage[]): Promi
     // A text file is shortened to whole lines, because a parser rejects most other cuts.
     const cut = isDataFile(path) ? position : content.lastIndexOf(NEWLINE, position) + 1
     const start = { zero: position - (position % BLOCK_BYTES), shorten: cut, empty: 0, delete: 0 }[how]
-    if (losesOnlyUnrecordedEnd(disk, path, start, recorded)) continue
+    if (losesOnlyUnrecordedEnd(disk, path, [start, how === 'zero' ? start + BLOCK_BYTES : Infinity], recorded)) continue
     const zeros = new Uint8Array(Math.min(BLOCK_BYTES, content.length - start))
     if (how === 'delete') await removeDurably(disk, dirname(path), basename(path))
     else
@@ -97,23 +97,32 @@ const recordedZxid = (disk: SimulatedDisk): Zxid => {
 
 /**
  * The documented exception: "a log that lost its end before committedZxid recorded that end". Returns true if the file
- * is the last log with records, and the first record that damage from `start` on destroys follows the recorded zxid.
+ * is the last log with records, no intact record follows the damaged bytes, and all lost records are unrecorded.
  */
-const losesOnlyUnrecordedEnd = (disk: SimulatedDisk, path: string, start: number, recorded: Zxid): boolean => {
-  const logs = filesOf(
-    'log',
-    disk.paths().map((each) => basename(each)),
-  ).map(({ name }) => `${dirname(path)}/${name}`)
-  if (logs.findLast((log) => firstZxidFrom(disk.read(log), 0) !== undefined) !== path) return false
-  return Zxids.isAfter(firstZxidFrom(disk.read(path), start) ?? Zxids.ZERO, recorded)
+const losesOnlyUnrecordedEnd = (
+  disk: SimulatedDisk,
+  path: string,
+  [start, end]: readonly [number, number],
+  recorded: Zxid,
+): boolean => {
+  const names = disk.paths().map((each) => basename(each))
+  const logs = filesOf('log', names).map(({ name }) => `${dirname(path)}/${name}`)
+  if (logs.findLast((log) => recordsOf(disk.read(log)).length > 0) !== path) return false
+  const affected = recordsOf(disk.read(path)).filter(({ next }) => next > start)
+  return affected.length > 0 && affected.every(({ offset, zxid }) => offset < end && Zxids.isAfter(zxid, recorded))
 }
 
-/** Returns the zxid of the first record that ends after `position`. */
-const firstZxidFrom = (log: Uint8Array, position: number): Zxid | undefined => {
-  let scan = scanRecord(log, LOG_HEADER_SIZE, true)
-  while (scan.kind === 'Record' && scan.next <= position) scan = scanRecord(log, scan.next, true)
-  const entry = scan.kind === 'Record' ? decodeTransaction(scan.payload) : undefined
-  return entry !== undefined && isRight(entry) ? entry.right.zxid : undefined
+/** Returns the positions and zxids of the valid records at the start of a log. */
+const recordsOf = (log: Uint8Array) => {
+  const records: { readonly offset: number; readonly next: number; readonly zxid: Zxid }[] = []
+  for (;;) {
+    const offset = records.at(-1)?.next ?? LOG_HEADER_SIZE
+    const scan = scanRecord(log, offset, true)
+    if (scan.kind !== 'Record') return records
+    const entry = decodeTransaction(scan.payload)
+    if (isLeft(entry)) return records
+    records.push({ offset, next: scan.next, zxid: entry.right.zxid })
+  }
 }
 
 /** Replaces the data files of a stopped server with those of another machine, or by default with none. */

@@ -36,7 +36,7 @@ const BATCH = 200
 /** A run with more events would take minutes. */
 const MAX_STEPS = 5_000_000
 
-/** The error of a run that exceeds `MAX_STEPS`. */
+/** The error of a run that exceeds a limit of the simulator. */
 export class TooLong extends Error {}
 
 export class EventLoop {

@@ -6,6 +6,7 @@ import type { File } from '../../src/shell/storage/file-system.js'
 import { ioFailure } from '../../src/shell/storage/file-system.js'
 import { keepSome, makeDisk } from './disk.js'
 import type { EventLoop, Process } from './event-loop.js'
+import { TooLong } from './event-loop.js'
 import type { Node, SimulatedNetwork } from './network.js'
 import { systemError } from './network.js'
 
@@ -17,6 +18,8 @@ export interface Hardware {
 
 /** The typical duration of any other disk operation. */
 const OPERATION_MS = 0.1
+/** The simulated disk keeps several copies of each file in memory. */
+const MAX_FILE_BYTES = 16 << 20
 
 export class Machine {
   disk = makeDisk()
@@ -26,6 +29,10 @@ export class Machine {
   diskSlowdown = 1
   /** With EIO, the next fsync fails. With ENOSPC, every write fails. */
   diskError: 'EIO' | 'ENOSPC' | undefined
+  /** True if the disk has failed or stalled since the process started. */
+  hasDiskFault = false
+  /** True if a power cut or a disk error may ever have torn or dropped a write. */
+  mayHaveTornWrites = false
   /** Called after each disk operation, before the process learns its result. */
   onOperation: () => void = () => undefined
   /** The paths that processes have written, the most recent one last. */
@@ -46,6 +53,7 @@ export class Machine {
   spawn(main: (host: Host) => Promise<void>, onUncaught: (error: unknown) => void): void {
     const process = (this.process = { isDead: false, pausedUntilMs: 0, onUncaught })
     this.node.isOn = true
+    this.hasDiskFault = false
     this.loop.schedule(process, 0, () => void main(this.hostOf(process)).catch(onUncaught))
   }
 
@@ -59,6 +67,7 @@ export class Machine {
   /** Ends the process without notifying its peers. Each unsynced write is kept, lost or torn. */
   cutPower(): void {
     this.node.isOn = false
+    this.mayHaveTornWrites = true
     this.kill()
     this.disk = this.disk.restart(keepSome(this.loop.random.below(2 ** 32)))
   }
@@ -109,7 +118,8 @@ export class Machine {
         size: () => perform(ifOpen('stat', file.size)),
         read: (target, length, position) => perform(ifOpen('read', () => file.read(target, length, position))),
         write: (source, length, position) => perform(ifOpen('write', () => this.write(file, source, length, position))),
-        truncate: (size) => perform(ifOpen('truncate', () => file.truncate(size))),
+        truncate: (size) =>
+          perform(ifOpen('truncate', () => this.checkSize(file, size).then(() => file.truncate(size)))),
         sync: () => durably(ifOpen('fdatasync', () => this.sync(file))),
         close: () => perform(ifOpen('close', async () => void (isOpen = false))),
       }
@@ -130,6 +140,7 @@ export class Machine {
 
   /** Waits for a slow disk, or until it is repaired. */
   private stall(): Promise<boolean> {
+    this.hasDiskFault = true
     return this.loop.waitFor(() => this.diskSlowdown === 1, this.loop.latency(this.hardware.syncMs * this.diskSlowdown))
   }
 
@@ -142,7 +153,9 @@ export class Machine {
   /** On a full disk, writes a random prefix and fails. */
   private async write(file: File, source: Uint8Array, length: number, position: number): Promise<void> {
     this.touch(file.path)
+    await this.checkSize(file, position + length)
     if (this.diskError !== 'ENOSPC') return file.write(source, length, position)
+    this.hasDiskFault = this.mayHaveTornWrites = true
     await file.write(source, this.loop.random.below(length), position)
     throw ioFailure('write', file.path, { code: 'ENOSPC', message: 'no space left on device' })
   }
@@ -150,8 +163,16 @@ export class Machine {
   private async sync(file: File): Promise<void> {
     if (this.diskError !== 'EIO') return file.sync()
     this.diskError = undefined
+    this.hasDiskFault = this.mayHaveTornWrites = true
     const endRefusal = this.disk.refuse('sync', file.path, 'EIO')
     await file.sync().finally(endRefusal)
+  }
+
+  /** Ends the run, and never resolves, if a file would grow too large. */
+  private async checkSize({ path }: File, size: number): Promise<void> {
+    if (size <= MAX_FILE_BYTES) return
+    this.loop.end({ error: new TooLong(`${path} exceeds ${MAX_FILE_BYTES} bytes`) })
+    await new Promise(() => undefined)
   }
 
   private touch(path: string): void {

@@ -8,13 +8,12 @@ import type { Server } from './server.js'
 
 /**
  * Returns the servers that must serve without an operator. They are the members that can reach a majority of running,
- * intact voters. Nothing is promised while DNS fails, a disk is slow, or a partition is only partial.
+ * intact voters. Nothing is promised while DNS fails or a partition is only partial.
  */
 export const serversThatMustServe = (ensemble: Ensemble): readonly Server[] => {
   const { links, network } = ensemble
   const running = ensemble.servers.filter(({ isEnabled }) => isEnabled)
-  const isImpaired = ({ machine, needsOperator }: Server) => machine.diskSlowdown > 1 || needsOperator
-  if (network.dns.isFailing || running.some(isImpaired)) return []
+  if (network.dns.isFailing) return []
   /** Counts the cut ports between two servers in both directions, from 0 to 4. */
   const cutsBetween = ({ id: one }: Server, { id: other }: Server): number =>
     (['election', 'quorum'] as const)
@@ -30,19 +29,23 @@ export const serversThatMustServe = (ensemble: Ensemble): readonly Server[] => {
       .memberships()
       .every(({ voters }) => 2 * side.filter((each) => counts(each) && voters.includes(each.id)).length > voters.length)
   return (sides.find((side) => isCleanSide(side) && hasMajority(side)) ?? []).filter(
-    ({ id, machine }) =>
-      machine.diskError === undefined && ensemble.memberships().every((each) => membersOf(each).includes(id)),
+    (server) => isWorking(server) && ensemble.memberships().every((each) => membersOf(each).includes(server.id)),
   )
 }
 
-const isIntact = ({ isDamaged, isIncomplete, machine }: Server): boolean =>
-  !isDamaged && !isIncomplete && machine.diskError === undefined
+const isWorking = ({ machine, needsOperator }: Server): boolean =>
+  !needsOperator && machine.diskError === undefined && machine.diskSlowdown === 1
+
+const isIntact = (server: Server): boolean => isWorking(server) && !server.isDamaged && !server.isIncomplete
 
 /** Returns the time that recovery may take: a pause of the election's backoff, and several attempts to synchronize. */
 export const recoveryLimitMs = ({ schedule }: Ensemble): number => {
   const zooCfg = zooCfgOf(schedule)
   return 120_000 + 3 * Number(zooCfg['tickTime']) * Number(zooCfg['initLimit'])
 }
+
+/** With this `autopurge.purgeInterval`, a run can wait for a purge. */
+export const FREQUENT_PURGES = '2s'
 
 /** The most data files that are neither logs nor snapshots. docs/data-directory.md lists them. */
 const MAX_STATE_FILES = 8
@@ -72,10 +75,9 @@ export const describeExcessFiles = (
   if (others.length > MAX_STATE_FILES || others.some((name) => name.includes('-'))) return `keeps ${others.join(', ')}`
   // A purge keeps damaged snapshots, and the logs that they need.
   if (isDamaged) return undefined
+  if (unsaved > 3 * snapCount) return `has no snapshot of its last ${unsaved} writes, with snapCount=${snapCount}`
+  if (zooCfg['autopurge.purgeInterval'] !== FREQUENT_PURGES) return undefined
   if (snapshots.length > retained) return `keeps ${snapshots.length} snapshots, although it should retain ${retained}`
-  if (logs.filter(({ zxid }) => !Zxids.isAfter(zxid, oldest)).length > 1)
-    return `keeps logs that end before its oldest snapshot, ${Zxids.show(oldest)}`
-  return unsaved > 3 * snapCount
-    ? `has no snapshot of its last ${unsaved} writes, with snapCount=${snapCount}`
-    : undefined
+  const obsolete = logs.filter(({ zxid }) => !Zxids.isAfter(zxid, oldest)).length > 1
+  return obsolete ? `keeps logs that end before its oldest snapshot, ${Zxids.show(oldest)}` : undefined
 }

@@ -14,7 +14,6 @@ import { canDamage, damageFiles, replaceData } from './damage.js'
 import { Ensemble } from './ensemble.js'
 import { EventLoop, TooLong } from './event-loop.js'
 import { inject } from './inject.js'
-import { zooCfgOf } from './installation.js'
 import { competeForLocks } from './lock.js'
 import type { Machine } from './machine.js'
 import { SimulatedNetwork } from './network.js'
@@ -53,7 +52,7 @@ export const runHostSchedule = async (schedule: HostSchedule, patch?: HostPatch)
     .catch((error: unknown) => {
       log.report(
         error instanceof TooLong ? 'UNKNOWN' : 'TOTAL',
-        error instanceof Error ? (error.stack ?? '') : String(error),
+        error instanceof Error && !(error instanceof TooLong) ? (error.stack ?? '') : String(error),
       )
     })
   if (log.violation === undefined) {
@@ -82,11 +81,13 @@ export const runHostSchedule = async (schedule: HostSchedule, patch?: HostPatch)
 
 /** The time for which a check waits for a server that need not serve. It suffices for an election. */
 const ATTEMPT_MS = 3000
-/** A run ends with a check of the disks if the servers purge at least this often. */
-const PURGE_WAIT_S = 10
+/** Several periods of `FREQUENT_PURGES`, because a closing session may cause another snapshot. */
+const PURGE_LIMIT_MS = 10_000
+/** Exceeds every `snapCount` for which a run is long enough to miss three snapshots. */
+const SNAPSHOT_WRITES = 100
 
 /** Commands that the summary omits. Their results have lines of their own. */
-const UNTOLD: readonly HostCommand['kind'][] = ['advance', 'write', 'check', 'repair']
+const OMITTED_FROM_SUMMARY: readonly HostCommand['kind'][] = ['advance', 'write', 'check', 'repair']
 
 class Runner {
   readonly workload: Workload
@@ -119,19 +120,20 @@ class Runner {
   }
 
   /** Records a command. `effect` is its description, or undefined if it has no effect. */
-  private tell(command: HostCommand, effect: string | undefined): void {
+  private record(command: HostCommand, effect: string | undefined): void {
     this.descriptions.push(effect ?? `${showHostCommand(command)} (no effect)`)
-    if (effect !== undefined && !UNTOLD.includes(command.kind)) this.ensemble.log.note('essential', effect)
+    if (effect !== undefined && !OMITTED_FROM_SUMMARY.includes(command.kind))
+      this.ensemble.log.note('essential', effect)
   }
 
   private async perform(command: HostCommand): Promise<void> {
     const { ensemble } = this
     if (command.kind === 'damage' || command.kind === 'replaceData') {
-      this.tell(command, await this.damage(command))
+      this.record(command, await this.damage(command))
       return
     }
     const isRefused = command.kind === 'setMembers' && !canReconfigure(ensemble, command)
-    this.tell(command, isRefused ? undefined : showHostCommand(command))
+    this.record(command, isRefused ? undefined : showHostCommand(command))
     switch (command.kind) {
       case 'advance':
         return ensemble.loop.sleep(command.ms)
@@ -228,7 +230,8 @@ class Runner {
   private async finish(): Promise<void> {
     const { ensemble, workload } = this
     const { log, loop } = ensemble
-    log.note('essential', 'all faults end, and all servers start')
+    const isDnsSlow = ensemble.schedule.commands.some(({ kind }) => kind === 'slowDns')
+    log.note('essential', `all faults end${isDnsSlow ? ' except slow DNS' : ''}, and all servers start`)
     inject(ensemble, { kind: 'heal' })
     for (const server of ensemble.servers) {
       inject(ensemble, { kind: 'repair', server: server.id })
@@ -243,16 +246,17 @@ class Runner {
     await this.checkDisks()
   }
 
-  /** Waits until each member has purged. A closing session may cause another snapshot, so this takes several periods. */
+  /** Waits until each member has only the files that it needs. */
   private async checkDisks(): Promise<void> {
     const { ensemble } = this
-    const purgeSeconds = Number(/^(\d+)s$/.exec(zooCfgOf(ensemble.schedule)['autopurge.purgeInterval'] ?? '')?.[1])
-    if (!(purgeSeconds <= PURGE_WAIT_S)) return
     const acknowledged = [...this.workload.acknowledged.values()]
     for (const server of ensemble.members()) {
       const describe = () => describeExcessFiles(ensemble, server, acknowledged)
-      if (!(await ensemble.loop.waitFor(() => describe() === undefined, 5000 * purgeSeconds)))
-        ensemble.log.report('DISK-USE', `server ${server.id} ${describe()}`)
+      const isTidy = () => ensemble.loop.waitFor(() => describe() === undefined, PURGE_LIMIT_MS)
+      if (await isTidy()) continue
+      // A server skips a snapshot while it writes another, and then waits for more writes.
+      await this.workload.write(SNAPSHOT_WRITES, 1, 1)
+      if (!(await isTidy())) ensemble.log.report('DISK-USE', `server ${server.id} ${describe()}`)
     }
   }
 }

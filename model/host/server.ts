@@ -28,6 +28,7 @@ export class Server {
   hasForeignData = false
   /** True from a report of damage until the server serves again. A power cut can also cause such a report. */
   isIncomplete = false
+  private hasServed = false
   private shutdown = new AbortController()
 
   constructor(
@@ -76,11 +77,7 @@ export class Server {
       this.log.note('essential', loaded.left.map(showError).join('\n'), this.id)
       return exitCode.misconfigured
     }
-    const write = (text: string, event: LogEvent): void => {
-      if (event === 'storage.damaged' || event === 'disk.empty') this.isIncomplete = true
-      if (['election.leads', 'election.follows', 'election.observes'].includes(event)) this.isIncomplete = false
-      this.log.noteLine(this.id, text, event)
-    }
+    const write = (text: string, event: LogEvent): void => this.observe(text, event)
     const log = { info: write, warn: write, error: write }
     const started = await startServer(host, loaded.right.configuration, log, shutdown)
     if (isLeft(started)) return started.left
@@ -90,10 +87,27 @@ export class Server {
     return started.right.ended
   }
 
+  /** Records a line of the server's log. The server must not report damage that no fault explains. */
+  private observe(text: string, event: LogEvent): void {
+    const { id, log, machine } = this
+    log.noteLine(id, text, event)
+    if (text.includes('internal error')) log.report('TOTAL', `server ${id} logs: ${text}`)
+    if (['election.leads', 'election.follows', 'election.observes'].includes(event)) {
+      this.hasServed = true
+      this.isIncomplete = false
+    }
+    if (event !== 'storage.damaged' && event !== 'disk.empty') return
+    this.isIncomplete = true
+    if (this.hasServed && !this.isDamaged && !machine.mayHaveTornWrites)
+      log.report('RECV-15', `server ${id} finds its files damaged, although its disk has had no fault`)
+  }
+
   private exit(code: number): void {
     this.machine.kill()
     if (code === exitCode.stopped) return
     this.log.note('helpful', `exits with code ${code}`, this.id)
+    if (!this.isDamaged && !this.machine.hasDiskFault)
+      this.log.report('TOTAL', `server ${this.id} exits with code ${code}, although its disk has no fault`)
     if (code !== exitCode.misconfigured)
       this.loop.schedule(this.loop.main, RESTART_MS, () => this.isEnabled && this.start())
   }

@@ -9,6 +9,7 @@ import fc from 'fast-check'
 import { RECOMMENDED_TIMINGS } from '../../src/configuration/generated.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import { zooCfgOf } from '../host/installation.js'
+import { FREQUENT_PURGES } from '../host/promises.js'
 import type { Damage, HostCommand, HostSchedule } from '../host/schedule.js'
 import { DAMAGE_FAULTS, faultsOf, hostCommand, hostSchedule } from '../host/schedule.js'
 import type { AnyFault } from '../simulator/faults.js'
@@ -81,7 +82,7 @@ const SETTINGS: readonly (readonly string[])[] = [
   ['', 'snapCount=5', 'snapCount=20', 'snapCount=50', 'snapCount=70', 'snapCount=70'],
   ['', 'commitLogCount=1', 'commitLogCount=1', 'commitLogCount=2', 'commitLogCount=10'],
   ['', 'snapshotSizeFactor=1', 'snapshotSizeFactor=1', 'snapshotSizeFactor=1'],
-  ['', '', 'autopurge.purgeInterval=0', 'autopurge.purgeInterval=2s'],
+  ['', '', 'autopurge.purgeInterval=0', `autopurge.purgeInterval=${FREQUENT_PURGES}`],
   ['', '', '', 'preAllocSize=0'],
   ['', '', '', 'snapshot.compression.method=gz'],
   ['', '', '', 'dataLogDir=/log'],

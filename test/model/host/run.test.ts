@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { runHostSchedule } from '../../../model/host/run.js'
 import type { Damage, HostCommand, HostSchedule } from '../../../model/host/schedule.js'
-import { faultsOf } from '../../../model/host/schedule.js'
+import { faultsIn } from '../../../model/host/schedule.js'
 import type { HostPatch } from '../../../model/host/server.js'
 import { sample } from '../../../model/schedules/combinators.js'
 import { hostSchedules } from '../../../model/schedules/host.js'
@@ -59,10 +59,11 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
     ['READ-1', 'a reply is corrupt', scheduleOf([write]), corruptReplies],
     [
       'WRONG-MEMBERS',
-      'servers skip the last line of zoo.cfg',
+      'servers mistake an observer for a voter',
       scheduleOf([], { observers: 1 }),
       withFiles(({ readFile }) => ({
-        readFile: async (path) => Buffer.from(String(Buffer.from(await readFile(path))).replace(/server\.4.*/, '')),
+        readFile: async (path) =>
+          Buffer.from(String(Buffer.from(await readFile(path))).replace('observer', 'participant')),
       })),
     ],
     [
@@ -88,6 +89,20 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
         readFile: (path) => (performance.now() < 100 ? readFile(path) : new Promise(() => {})),
       })),
     ],
+    [
+      'TOTAL',
+      'storage stops a server without a fault',
+      scheduleOf([stop(1), start(1)]),
+      withFiles(({ list }) => ({ list: (path) => list(performance.now() < 300 ? path : '/missing') })),
+    ],
+    [
+      'RECV-15',
+      'a restart empties a log',
+      scheduleOf([stop(1), start(1)]),
+      withFiles(({ open }) => ({
+        open: (path, mode) => open(path, /log\./.test(path) && performance.now() > 300 ? 'replace' : mode),
+      })),
+    ],
     ['TOTAL', 'a timer throws', scheduleOf([]), (host) => (setTimeout(() => expect.fail('injected'), 100), host)],
   ])('report %s only if %s', async (clause, _, schedule, patch) => {
     expect([await verdictOf(schedule, patch), await verdictOf(schedule)]).toEqual([clause, 'held'])
@@ -98,6 +113,15 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
     const settings = ['minSessionTimeout=1000', 'syncLimit=10']
     expect(await verdictOf(scheduleOf(commands, { settings, lockSession: 'shortest' }))).toBe('TWO-HOLDERS')
     expect(await verdictOf(scheduleOf(commands, { settings, lockSession: 'safe' }))).toBe('held')
+  })
+
+  it('give no verdict if a file outgrows the simulated disk', async () => {
+    expect(await verdictOf(scheduleOf([], { settings: ['preAllocSize=65536'] }))).toBe('UNKNOWN')
+  })
+
+  it('accept that a server skips a snapshot during a burst of writes', async () => {
+    const setup = { settings: ['snapCount=5'], syncMicros: 50_000 }
+    expect(await verdictOf(scheduleOf([{ ...write, count: 40 }], setup))).toBe('held')
   })
 
   it('accept that a minority does not serve', async () => {
@@ -176,10 +200,6 @@ describe('generated schedules of whole servers', () => {
   it('inject every enabled fault, and no other', () => {
     const faults = hostFaultNames.filter((name) => name !== 'liveDamage')
     const schedules = Array.from({ length: 150 }, (_, seed) => sample(hostSchedules({ observers: 1, faults }), seed))
-    const injected = schedules.flatMap(({ commands, lockSession }) => [
-      ...commands.flatMap(faultsOf),
-      ...(lockSession === 'shortest' ? ['shortSession'] : []),
-    ])
-    expect(new Set(injected)).toEqual(new Set(faults))
+    expect(new Set(schedules.flatMap(faultsIn))).toEqual(new Set(faults))
   })
 })
