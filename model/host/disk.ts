@@ -58,6 +58,8 @@ export interface SimulatedDisk extends FileSystem {
   readonly restart: (survival: Survival) => SimulatedDisk
   /** Makes all pending changes durable, as the kernel does from time to time. */
   readonly writeBack: () => void
+  /** Returns whether a power failure that loses all unsynced changes would leave this text in a file. */
+  readonly hasDurably: (text: string) => boolean
   readonly read: (location: string) => Uint8Array
   readonly put: (location: string, content: Uint8Array) => void
 }
@@ -172,6 +174,10 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
       }
     },
     ignoreSync: (what) => void ignoredSyncs.add(what),
+    hasDurably: (text) =>
+      [...directories.values()]
+        .flatMap(({ durable }) => [...durable.values()])
+        .some(({ durable }) => Buffer.from(durable.buffer, durable.byteOffset, durable.length).includes(text)),
     read: (location) => inodeAt(location)?.current ?? new Uint8Array(0),
     put: (location, content) => {
       const inode: Inode = { current: content, durable: content, pending: [] }

@@ -35,8 +35,10 @@ export class Ensemble {
     this.loop = network.loop
     this.links = makeLinks(this.loop.random)
     this.membership = { voters: countTo(voters), observers: countTo(voters + observers).slice(voters) }
+    const isAnyDamaged = (): boolean => this.servers.some(({ isDamaged }) => isDamaged)
     this.servers = countTo(voters + observers + joiners).map(
-      (id) => new Server(id, new Machine(network, hostNameOf(id, domain), hardware), this.loop, log, patch),
+      (id) =>
+        new Server(id, new Machine(network, hostNameOf(id, domain), hardware), this.loop, log, patch, isAnyDamaged),
     )
   }
 

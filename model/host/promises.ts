@@ -51,7 +51,7 @@ export const FREQUENT_PURGES = '2s'
 const MAX_STATE_FILES = 8
 
 /**
- * Describes the files that an idle server should have purged or replaced, or returns undefined.
+ * Describes the files that an idle server should have purged, replaced or kept, or returns undefined.
  * @param acknowledged the zxids of the acknowledged writes
  */
 export const describeExcessFiles = (
@@ -75,6 +75,9 @@ export const describeExcessFiles = (
   if (others.length > MAX_STATE_FILES || others.some((name) => name.includes('-'))) return `keeps ${others.join(', ')}`
   // A purge keeps damaged snapshots, and the logs that they need.
   if (isDamaged) return undefined
+  const isLogged = (write: Zxids.Zxid): boolean => logs.some(({ zxid }) => !Zxids.isAfter(zxid, write))
+  if (acknowledged.some((zxid) => Zxids.isAfter(zxid, oldest) && !isLogged(zxid)))
+    return `lacks the log that follows its oldest snapshot, ${Zxids.show(oldest)}`
   if (unsaved > 3 * snapCount) return `has no snapshot of its last ${unsaved} writes, with snapCount=${snapCount}`
   if (zooCfg['autopurge.purgeInterval'] !== FREQUENT_PURGES) return undefined
   if (snapshots.length > retained) return `keeps ${snapshots.length} snapshots, although it should retain ${retained}`

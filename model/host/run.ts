@@ -1,6 +1,6 @@
 /**
  * Runs a schedule against whole production servers, and checks only what their users can see: the replies to clients,
- * exit codes and the names of files.
+ * exit codes, log events, the names of files and the data that a power cut would leave.
  */
 import type { Network } from '../../src/shell/host.js'
 import type { RunReport } from '../checks/report.js'

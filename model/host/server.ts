@@ -15,6 +15,9 @@ import type { RunLog } from './run-log.js'
 /** As in the systemd unit. */
 const RESTART_MS = 2000
 
+/** Only a bug, or damage to some server, causes these events. */
+const DIVERGENCES: readonly LogEvent[] = ['history.gap', 'history.differs', 'data.differs', 'snapshot.differs']
+
 /** Changes the operating system of a server. Tests inject bugs with it. */
 export type HostPatch = (host: Host) => Host
 
@@ -37,6 +40,7 @@ export class Server {
     private readonly loop: EventLoop,
     private readonly log: Pick<RunLog, 'note' | 'noteLine' | 'report'>,
     private readonly patch: HostPatch,
+    private readonly isAnyDamaged: () => boolean,
   ) {}
 
   get isRunning(): boolean {
@@ -87,19 +91,24 @@ export class Server {
     return started.right.ended
   }
 
-  /** Records a line of the server's log. The server must not report damage that no fault explains. */
+  /** Records a line of the server's log. A server often recovers from a bug, so that only its log shows it. */
   private observe(text: string, event: LogEvent): void {
-    const { id, log, machine } = this
+    const { id, log } = this
     log.noteLine(id, text, event)
     if (text.includes('internal error')) log.report('TOTAL', `server ${id} logs: ${text}`)
-    if (['election.leads', 'election.follows', 'election.observes'].includes(event)) {
-      this.hasServed = true
-      this.isIncomplete = false
-    }
-    if (event !== 'storage.damaged' && event !== 'disk.empty') return
-    this.isIncomplete = true
-    if (this.hasServed && !this.isDamaged && !machine.mayHaveTornWrites)
-      log.report('RECV-15', `server ${id} finds its files damaged, although its disk has had no fault`)
+    if (this.isUnexplained(text, event)) log.report('ALARM', `server ${id} logs ${event}, and no fault explains that`)
+    if (event === 'storage.damaged' || event === 'disk.empty') this.isIncomplete = true
+    if (!['election.leads', 'election.follows', 'election.observes'].includes(event)) return
+    this.hasServed = true
+    this.isIncomplete = false
+  }
+
+  private isUnexplained(text: string, event: LogEvent): boolean {
+    if (DIVERGENCES.includes(event)) return !this.isAnyDamaged()
+    if (this.isDamaged) return false
+    // A power cut or a disk error can corrupt only the last records of a log.
+    if (event === 'storage.damaged') return !(this.machine.mayHaveTornWrites && text.includes('corrupt record'))
+    return event === 'snapshot.unusable' || (event === 'disk.empty' && this.hasServed)
   }
 
   private exit(code: number): void {

@@ -17,7 +17,7 @@ import type { Server } from './server.js'
 
 /** Each write creates a child of this node, and no request deletes one. */
 const PARENT = '/data'
-/** Requests overwrite this node, and create and delete its child. */
+/** Some of those writes also overwrite this node, in one multi. */
 const SHARED = '/shared'
 
 const SESSION_TIMEOUT_MS = 10_000
@@ -81,13 +81,26 @@ export class Workload {
       pending += 1
       void client.request(this.creation(name, bytes)).then((reply) => {
         pending -= 1
-        if (reply?.error === errorCode.OK) this.acknowledged.set(name, reply.zxid)
+        if (reply?.error === errorCode.OK) this.acknowledge(name, reply.zxid)
       })
-      if (loop.random.below(4) === 0) void client.request(this.otherRequest())
+      if (loop.random.below(5) === 0) for (const each of this.otherRequests(name)) void client.request(each)
       if (loop.random.below(3) === 0) await loop.sleep(pick(loop.random, [1, 1, 3, 20]))
     }
     await loop.waitFor(() => pending === 0, WRITE_LIMIT_MS)
     client.close()
+  }
+
+  /**
+   * Records a write, and checks that it would survive a power cut of all servers. A real power cut rarely strikes
+   * between a reply and a late fsync. Logs and snapshots contain the path, but a damaged server may have lost it.
+   */
+  private acknowledge(name: string, zxid: Zxid): void {
+    const { ensemble } = this
+    this.acknowledged.set(name, zxid)
+    const path = `${PARENT}/${name}`
+    const copies = ensemble.servers.filter(({ isDamaged, machine }) => isDamaged || machine.disk.hasDurably(path))
+    if (ensemble.memberships().some(({ voters }) => 2 * copies.length > voters.length)) return
+    ensemble.log.report('Q2', `${showWrite([name, zxid])} is acknowledged before a majority has synced it`)
   }
 
   /**
@@ -175,20 +188,21 @@ export class Workload {
 
   private creation(name: string, bytes: number): ClientOperation {
     const node = create(`${PARENT}/${name}`, new Uint8Array(bytes).fill(1 + (this.names % 255)))
-    return this.ensemble.loop.random.below(8) > 0 ? node : { op: 'multi', operations: [node, this.overwrite()] }
+    return this.ensemble.loop.random.below(6) > 0 ? node : { op: 'multi', operations: [node, this.overwrite(SHARED)] }
   }
 
-  private overwrite() {
-    return { op: 'setData', path: SHARED, data: new TextEncoder().encode(String(this.clock)), version: -1 } as const
+  private overwrite(path: string) {
+    return { op: 'setData', path, data: new TextEncoder().encode(String(this.clock)), version: -1 } as const
   }
 
-  private otherRequest(): ClientOperation {
-    return pick<ClientOperation>(this.ensemble.loop.random, [
-      this.overwrite(),
-      { op: 'getData', path: SHARED, watch: false },
-      { op: 'sync', path: '/' },
-      create(`${SHARED}/child`),
-      { op: 'delete', path: `${SHARED}/child`, version: -1 },
+  /** Returns requests that follow a creation. Unanswered writes to a common node would make the search too long. */
+  private otherRequests(name: string): readonly ClientOperation[] {
+    const path = `${PARENT}/${name}`
+    return pick<readonly ClientOperation[]>(this.ensemble.loop.random, [
+      [this.overwrite(path)],
+      [create(`${path}/child`), { op: 'delete', path: `${path}/child`, version: -1 }],
+      [{ op: 'getData', path: SHARED, watch: false }],
+      [{ op: 'sync', path: '/' }],
     ])
   }
 }

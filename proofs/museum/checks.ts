@@ -32,8 +32,9 @@ const invariantTitles: Readonly<Record<string, string>> = {
   'TWO-HOLDERS': 'Two connected clients never hold the same lock.',
   'WRONG-MEMBERS': 'A server that serves uses the configured members.',
   'NO-RECOVERY': 'Servers serve in time while a healthy majority runs.',
+  ALARM: 'A server logs damage, a gap or a divergence only after a fault that explains it.',
   'NO-EXIT': 'A server exits after SIGTERM.',
-  'DISK-USE': 'An idle server has a recent snapshot and no files that it should have purged.',
+  'DISK-USE': 'An idle server has the snapshots and logs that it needs, and no others.',
 }
 
 /** Returns the requirement that a check enforces. `check` names an invariant, a clause or a refinement failure. */

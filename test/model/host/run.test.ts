@@ -56,6 +56,7 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
           (await list(path)).filter((name) => performance.now() < 300 || !/^(log|committedZ)/.test(name)),
       })),
     ],
+    ['Q2', 'no directory is synced', scheduleOf([write]), withFiles(() => ({ syncDirectory: async () => {} }))],
     ['READ-1', 'a reply is corrupt', scheduleOf([write]), corruptReplies],
     [
       'WRONG-MEMBERS',
@@ -96,7 +97,7 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
       withFiles(({ list }) => ({ list: (path) => list(performance.now() < 300 ? path : '/missing') })),
     ],
     [
-      'RECV-15',
+      'ALARM',
       'a restart empties a log',
       scheduleOf([stop(1), start(1)]),
       withFiles(({ open }) => ({

@@ -60,7 +60,7 @@ describe('a schedule of whole servers', () => {
   })
 
   it('shrinks to a token that reproduces its violation', async () => {
-    // Without fsync, a power cut loses acknowledged writes.
+    // Without fsync, a server acknowledges writes that are not durable.
     const failed = await runHostSchedule({
       ...idle,
       settings: ['forceSync=no', 'commitLogCount=10'],
@@ -73,15 +73,14 @@ describe('a schedule of whole servers', () => {
     const host = { nowMs: () => 0, pause: () => Promise.resolve(), isStopped: () => false }
     const { simplest, shrinking } = await shrinkHostFailure(failed, 1, host)
     expect(simplest.schedule.settings).toEqual(['forceSync=no'])
-    expect(simplest.schedule.commands.map(({ kind }) => kind)).toEqual(['write', 'stop'])
+    expect(simplest.schedule.commands.map(({ kind }) => kind)).toEqual(['write'])
     const { token } = hostFailureOf(simplest, shrinking)
     const { status, stdout } = await fuzz('--replay', token, '--html', html)
     expect(status).toBe(1)
     expect(JSON.parse(stdout)).toMatchObject({
-      check: 'LOST-WRITE',
       violation: simplest.violation,
       isAnotherRun: false,
     })
-    for (const part of [token, 'LOST-WRITE', 'forceSync=no']) expect(readFileSync(html, 'utf8')).toContain(part)
+    for (const part of [token, 'Q2', 'forceSync=no']) expect(readFileSync(html, 'utf8')).toContain(part)
   })
 })
