@@ -22,12 +22,13 @@ export const serversThatMustServe = (ensemble: Ensemble): readonly Server[] => {
   const sides = running.map((server) => running.filter((other) => cutsBetween(server, other) === 0))
   const isCleanSide = (side: readonly Server[]): boolean =>
     side.every((server) => running.every((other) => cutsBetween(server, other) === (side.includes(other) ? 0 : 4)))
-  // An observer does not count before its promotion has committed.
-  const counts = (server: Server): boolean => isIntact(server) && !ensemble.membership.observers.includes(server.id)
-  const hasMajority = (side: readonly Server[]): boolean =>
-    ensemble
-      .memberships()
-      .every(({ voters }) => 2 * side.filter((each) => counts(each) && voters.includes(each.id)).length > voters.length)
+  // A new voter counts only once all members know it (docs/reconfiguration.md).
+  const { voters: known } = ensemble.knownMembership
+  const hasMajority = (side: readonly Server[]): boolean => {
+    const ids = side.filter((each) => isIntact(each) && known.includes(each.id)).map(({ id }) => id)
+    const all = [ensemble.knownMembership, ...ensemble.memberships()]
+    return all.every(({ voters }) => 2 * ids.filter((id) => voters.includes(id)).length > voters.length)
+  }
   return (sides.find((side) => isCleanSide(side) && hasMajority(side)) ?? []).filter(
     (server) => isWorking(server) && ensemble.memberships().every((each) => membersOf(each).includes(server.id)),
   )

@@ -210,11 +210,14 @@ class Runner {
     const { ensemble, workload } = this
     const limitMs = recoveryLimitMs(ensemble)
     const running = ensemble.servers.filter(({ isEnabled }) => isEnabled)
+    const { membership } = ensemble
+    const members = ensemble.members()
     const results = await Promise.all(
       running.map((each) => workload.read(each, required.includes(each) ? limitMs : ATTEMPT_MS)),
     )
+    if (members.every((each) => results[running.indexOf(each)])) ensemble.knownMembership = membership
     // Recovery may have found that a power cut has made a voter incomplete.
-    const promised = required.length === ensemble.members().length ? required : serversThatMustServe(ensemble)
+    const promised = required.length === members.length ? required : serversThatMustServe(ensemble)
     const silent = running.filter(
       (each, index) => !results[index] && required.includes(each) && promised.includes(each),
     )
