@@ -18,7 +18,9 @@ const { extras: _extras, ...host } = nodeHost
 it('starts a server that needs no extras', async () => {
   const started = await startServer(host, configurationIn(temporaryDirectory()), silentLog)
   if (isLeft(started)) expect.unreachable()
-  onTestFinished(async () => void (await started.right.stop()))
+  onTestFinished(async () => {
+    await started.right.stop()
+  })
   expect(started.right.view().openFileDescriptors()).toBe(-1)
 })
 

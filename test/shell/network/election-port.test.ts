@@ -310,9 +310,9 @@ describe('a non-member', () => {
     const one = await connectAndDrop(two, 1)
     two.links.send(1, frame('again'))
     const link = await one.calls.next()
-    expect(await new Promise((resolve) => link.once('data', (bytes) => resolve(bytes.toString('latin1'))))).toContain(
-      `127.0.0.1:`,
-    )
+    expect(
+      await new Promise((resolve) => link.once('data', (bytes: Buffer) => resolve(bytes.toString('latin1')))),
+    ).toContain(`127.0.0.1:`)
     link.destroy()
     one.close()
   })
