@@ -55,7 +55,7 @@ const MAX_STATE_FILES = 8
  * Describes the files that an idle server should have purged, replaced or kept, or returns undefined.
  * @param acknowledged the zxids of the acknowledged writes
  */
-export const describeExcessFiles = (
+export const describeWrongFiles = (
   { schedule }: Ensemble,
   { machine, isDamaged }: Server,
   acknowledged: readonly Zxids.Zxid[],

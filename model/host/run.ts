@@ -18,7 +18,7 @@ import { competeForLocks } from './lock.js'
 import type { Machine } from './machine.js'
 import { SimulatedNetwork } from './network.js'
 import { canReconfigure, intervene, reconfigure, stop } from './operator.js'
-import { describeExcessFiles, recoveryLimitMs, serversThatMustServe } from './promises.js'
+import { describeWrongFiles, recoveryLimitMs, serversThatMustServe } from './promises.js'
 import { RunLog } from './run-log.js'
 import type { HostCommand, HostSchedule } from './schedule.js'
 import { showHostCommand, showServers } from './schedule.js'
@@ -254,7 +254,7 @@ class Runner {
     const { ensemble } = this
     const acknowledged = [...this.workload.acknowledged.values()]
     for (const server of ensemble.members()) {
-      const describe = () => describeExcessFiles(ensemble, server, acknowledged)
+      const describe = () => describeWrongFiles(ensemble, server, acknowledged)
       const isTidy = () => ensemble.loop.waitFor(() => describe() === undefined, PURGE_LIMIT_MS)
       if (await isTidy()) continue
       // A server skips a snapshot while it writes another, and then waits for more writes.

@@ -83,6 +83,28 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
       withFiles(() => ({ remove: async () => {} })),
     ],
     [
+      'DISK-USE',
+      'a purge deletes the logs of snapshots that it keeps',
+      scheduleOf([write, write, write, stop(1), start(1)], { settings: ['snapCount=5'] }),
+      withFiles(({ remove }) => ({ remove: async (path) => (path.includes('/snapshot.') ? undefined : remove(path)) })),
+    ],
+    [
+      'DISK-USE',
+      'new snapshots are discarded',
+      scheduleOf([write, write, write], { settings: ['snapCount=5'] }),
+      withFiles(({ remove, rename }) => ({
+        rename: (from, to) => (to.includes('snapshot.1') ? remove(from) : rename(from, to)),
+      })),
+    ],
+    [
+      'DISK-USE',
+      'a temporary file remains',
+      scheduleOf([write], { settings: ['snapCount=8'] }),
+      withFiles(({ rename }) => ({
+        rename: async (from, to) => (to.includes('snapshot.1') ? undefined : rename(from, to)),
+      })),
+    ],
+    [
       'NO-EXIT',
       'a server hangs before it starts',
       scheduleOf([start(4), wait(10), stop(4)], { joiners: 1 }),
