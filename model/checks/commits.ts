@@ -33,7 +33,7 @@ export const commitOf = ({ zxid, transaction }: Entry<Transaction>): readonly Co
   return record.type === 'closeSession' ? [{ ...commit, internal: { op: 'closeSession' } }] : []
 }
 
-/** Returns whether the request failed because its session moved (SESS-4). A multi stores the error in a sub-record. */
+/** Returns whether the request failed because its session moved (SESS-4). Apache ZooKeeper stores it in a multi's sub-record. */
 const isMoved = (record: TransactionRecord): boolean =>
   record.type === 'multi'
     ? record.records.some(isMoved)

@@ -1,6 +1,10 @@
 /** Runs a schedule: the options of a world and a list of commands. */
+import type { Zxid } from '../../src/core/zxid.js'
+import { isAfter } from '../../src/core/zxid.js'
+import type { SessionId } from '../../src/service/session.js'
 import { checkGuarantees } from '../consistency/check.js'
-import { showCall } from '../consistency/history/history.js'
+import type { Call, History } from '../consistency/history/history.js'
+import { requestKey, showCall } from '../consistency/history/history.js'
 import type { Command } from '../simulator/command.js'
 import { checkFailover } from './failover.js'
 import type { Program } from '../simulator/machines/node.js'
@@ -45,8 +49,36 @@ export const finish = (world: CheckedWorld, options: WorldOptions): void => {
 
 /** Checks the clients' history for consistency. An inconclusive check also fails the run. */
 const checkClients = (world: CheckedWorld): void => {
-  const verdict = checkGuarantees(world.history())
+  const history = world.history()
+  const verdict = checkGuarantees(history)
   if (verdict.kind === 'Violation')
     world.report(verdict.clause, [verdict.what, ...verdict.calls.map(showCall)].join('; '))
   if (verdict.kind === 'Inconclusive') world.report('UNKNOWN', verdict.why)
+  if (verdict.kind === 'Consistent') checkBarriers(world, history)
+}
+
+/**
+ * Checks that a response reflects every earlier write of its session, including those whose outcome was lost (SESS-8).
+ * This is not part of `checkGuarantees`, because Apache ZooKeeper does not promise it.
+ */
+const checkBarriers = (world: CheckedWorld, { calls }: History): void => {
+  const zxids = new Map<string, Zxid>()
+  const ended = new Set<SessionId>()
+  for (const { zxid, transaction } of world.committed()) {
+    const { sessionId, cxid, record } = transaction
+    const parts = record.type === 'multi' ? record.records : [record]
+    const hasEffect = parts.length > 0 && parts.every(({ type }) => type !== 'error') && !ended.has(sessionId)
+    if (hasEffect) zxids.set(requestKey(sessionId, cxid), zxid)
+    if (record.type === 'closeSession') ended.add(sessionId)
+  }
+  const lastWrites = new Map<SessionId, { readonly write: Call; readonly zxid: Zxid }>()
+  for (const call of calls) {
+    const { session, xid, outcome } = call
+    const last = lastWrites.get(session)
+    // A former leader cannot know the writes of a later epoch.
+    if (last && outcome.kind === 'ok' && outcome.zxid.epoch === last.zxid.epoch && isAfter(last.zxid, outcome.zxid))
+      return world.report('SESS-8', `a response misses an earlier write; ${showCall(last.write)}; ${showCall(call)}`)
+    const zxid = zxids.get(requestKey(session, xid))
+    if (zxid !== undefined) lastWrites.set(session, { write: call, zxid })
+  }
 }

@@ -17,6 +17,7 @@ export interface ClientOptions {
   /** The servers, in the order in which the client tries them. */
   readonly servers: readonly Server[]
   readonly sessionTimeoutMs: number
+  readonly reconnectDelayMs?: number
   /** Records the client's history. */
   readonly log?: ClientLog
 }
@@ -25,7 +26,7 @@ type Receive = (reply: Reply | undefined) => void
 
 const RECONNECT_DELAY_MS = 200
 
-/** One session. It reconnects until it expires or is closed. */
+/** One session. It reconnects until it expires or is closed, and restarts its xids on each connection. */
 export class Client {
   state: 'connecting' | 'connected' | 'ended' = 'connecting'
   sessionId: SessionId = 0n
@@ -33,12 +34,15 @@ export class Client {
   onChange: () => void = () => undefined
   private readonly session: ClientSession<Receive>
 
-  constructor(network: Network, { servers, sessionTimeoutMs, log }: ClientOptions) {
+  constructor(network: Network, options: ClientOptions) {
+    const { servers, sessionTimeoutMs, reconnectDelayMs = RECONNECT_DELAY_MS, log } = options
+    // A history needs xids that are unique within the session.
+    let requests = 0
     this.session = new ClientSession<Receive>({
       network,
       servers: servers.map(({ machine }) => ({ host: machine.node.ip, port: PORTS.client })),
-      config: { ...protocolConfig(servers.length, sessionTimeoutMs), reconnectDelayMs: RECONNECT_DELAY_MS },
-      onSend: (xid, request) => log?.sending(xid, request),
+      config: { ...protocolConfig(servers.length, sessionTimeoutMs), reconnectDelayMs, restartsXids: true },
+      onSend: (_, request) => log?.sending((requests += 1), request),
       onNotice: (notice) => {
         log?.onNotice(notice)
         this.handle(notice)
@@ -49,6 +53,10 @@ export class Client {
   /** Resolves to the reply, or to undefined if the connection or the session ends first. */
   request(operation: ClientOperation): Promise<Reply | undefined> {
     return new Promise((resolve) => this.session.submit(operation, resolve))
+  }
+
+  dropConnection(): void {
+    this.session.dropConnection()
   }
 
   /** Closes the session if the client is connected, and otherwise lets it expire. */

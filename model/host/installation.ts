@@ -50,10 +50,7 @@ export const serverLinesOf = (membership: Membership, domain: string): readonly 
     })
 
 /** Returns the values of zoo.cfg by key, without the server lines. */
-export const zooCfgOf = ({
-  settings,
-  lockSession,
-}: Pick<HostSchedule, 'settings' | 'lockSession'>): Readonly<Record<string, string>> => {
+export const zooCfgOf = ({ settings }: Pick<HostSchedule, 'settings'>): Readonly<Record<string, string>> => {
   const base = {
     ...ensembleSettings(HOME, ADMIN_DIGEST),
     // Four-letter words replace the admin server.
@@ -61,7 +58,6 @@ export const zooCfgOf = ({
     '4lw.commands.whitelist': 'srvr,conf',
     // The simulated disk copies a file on every write.
     preAllocSize: 8,
-    ...(lockSession === 'safe' && { maxSessionTimeout: 600_000 }),
   }
   const overrides = settings.flatMap((pairs) => pairs.split(' ')).map((pair) => pair.split('=', 2))
   return Object.fromEntries([...Object.entries(base), ...overrides].map(([key, value]) => [key, String(value)]))

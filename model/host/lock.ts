@@ -1,6 +1,6 @@
 /**
  * One client per server holds a lock of its own, which is an ephemeral node. It also waits for the locks of the others.
- * Two connected clients must never hold the same lock.
+ * Two connected clients must never hold the same lock (SESS-7).
  */
 import { errorCode } from '../../src/service/error.js'
 import type { Network } from '../../src/shell/host.js'
@@ -19,10 +19,7 @@ interface Contender {
 /** Starts the clients. They run until the simulation ends, with a new session and lock after each expiry. */
 export const competeForLocks = (ensemble: Ensemble, network: Network): void => {
   const { log, loop, schedule } = ensemble
-  const zooCfg = zooCfgOf(schedule)
-  // An isolated server stops answering within 2.5 times the larger limit.
-  const limitMs = Number(zooCfg['tickTime']) * Math.max(Number(zooCfg['syncLimit']), Number(zooCfg['leaderSyncLimit']))
-  const sessionTimeoutMs = schedule.lockSession === 'safe' ? 4 * limitMs : Number(zooCfg['minSessionTimeout'])
+  const sessionTimeoutMs = Number(zooCfgOf(schedule)['minSessionTimeout'])
   const holders = new Map<string, Contender>()
 
   const acquire = async (contender: Contender, name: string): Promise<void> => {

@@ -105,7 +105,7 @@ class Runner {
   async play(): Promise<void> {
     const { ensemble } = this
     await this.bootstrap()
-    if (ensemble.schedule.lockSession !== undefined) competeForLocks(ensemble, this.network)
+    if (ensemble.schedule.hasLocks === true) competeForLocks(ensemble, this.network)
     for (const command of ensemble.schedule.commands) await this.perform(command)
     await this.finish()
   }
@@ -146,6 +146,8 @@ class Runner {
         const written = this.workload.write(command.count, command.bytes, command.isBackground ? 3 : 1)
         return command.isBackground ? undefined : written
       }
+      case 'roam':
+        return void this.workload.roaming.roam(command.count)
       case 'check':
         if ((await this.read(serversThatMustServe(ensemble))) || command.orStartAll !== true) return
         ensemble.log.note('essential', 'no server serves, so the operator starts all')

@@ -20,8 +20,8 @@ export interface HostSchedule {
   readonly settings: readonly string[]
   /** Moves the server lines to a `dynamicConfigFile`. */
   readonly hasDynamicFile?: true
-  /** Adds one client per server, which compete for locks. They ask for the shortest session timeout, or a safe one. */
-  readonly lockSession?: 'shortest' | 'safe'
+  /** Adds one client per server, which compete for locks. They ask for the shortest session timeout. */
+  readonly hasLocks?: true
   /** The typical delay of a packet. */
   readonly networkMicros?: number
   /** The typical duration of an fsync. */
@@ -49,6 +49,8 @@ export type HostCommand =
     }
   /** A new client sends writes and reads. In the background, three clients share them, and the next command starts. */
   | { readonly kind: 'write'; readonly count: number; readonly bytes: number; readonly isBackground?: true }
+  /** A new client drops its connection during `count` writes, and reconnects at once. The next command starts. */
+  | { readonly kind: 'roam'; readonly count: number }
   /**
    * Reads from each running server. It must serve if a healthy majority runs, and must have every acknowledged write.
    * With `orStartAll`, the operator starts the other members if no server serves, and reads again.
@@ -98,6 +100,8 @@ export const faultsOf = (command: HostCommand): readonly AnyFault[] => {
         command.how === 'powerCut' ? 'crash' : (command.how ?? 'shutdown'),
         ...when(command.operations, 'crashAtEffect'),
       ]
+    case 'roam':
+      return ['drop']
     case 'slowDns':
       return ['slowDns']
     case 'failDns':
@@ -122,8 +126,8 @@ export const faultsOf = (command: HostCommand): readonly AnyFault[] => {
 }
 
 /** Returns the faults of a schedule, each once. */
-export const faultsIn = ({ commands, lockSession }: HostSchedule): readonly AnyFault[] => [
-  ...new Set([...commands.flatMap(faultsOf), ...(lockSession === 'shortest' ? (['shortSession'] as const) : [])]),
+export const faultsIn = ({ commands, hasLocks }: HostSchedule): readonly AnyFault[] => [
+  ...new Set([...commands.flatMap(faultsOf), ...(hasLocks ? (['shortSession'] as const) : [])]),
 ]
 
 /** Formats ids, as in `server 1` or `servers 1, 3`. */
@@ -146,6 +150,8 @@ export const showHostCommand = (command: HostCommand): string => {
       const { count, bytes, isBackground } = command
       return `write ${pluralize(count, 'node')} of ${pluralize(bytes, 'byte')}${isBackground ? ' in the background' : ''}`
     }
+    case 'roam':
+      return `a client reconnects during ${pluralize(command.count, 'write')}`
     case 'check':
       return `read from every running server${command.orStartAll ? ', and start all if none serves' : ''}`
     case 'slowDns':
@@ -167,12 +173,12 @@ export const showHostCommand = (command: HostCommand): string => {
 
 /** Returns one line per setting that differs from the default. */
 export const describeHostSettings = (schedule: HostSchedule): readonly string[] => {
-  const { settings, joiners, hasDynamicFile, lockSession, networkMicros, syncMicros, memoryKiB } = schedule
+  const { settings, joiners, hasDynamicFile, hasLocks, networkMicros, syncMicros, memoryKiB } = schedule
   return [
     ...settings.map((pairs) => `zoo.cfg has ${pairs}`),
     joiners && `${pluralize(joiners, 'server')} outside the initial configuration`,
     hasDynamicFile && 'the server lines are in a dynamicConfigFile',
-    lockSession && `one client per server holds a lock, with the ${lockSession} session timeout`,
+    hasLocks && 'one client per server holds a lock, with the shortest session timeout',
     networkMicros && `a packet takes about ${networkMicros / 1000} ms`,
     syncMicros && `an fsync takes about ${syncMicros / 1000} ms`,
     memoryKiB && `each server has ${memoryKiB} KiB of memory`,
@@ -209,6 +215,7 @@ export const hostCommand = taggedUnion<HostCommand, 'kind'>('a command', 'kind',
   start: { group: listOf(server, 'servers') },
   stop: { group: listOf(server, 'servers'), how: optional(oneOf('kill', 'powerCut')), operations: positive },
   write: { count: wholeNumber(1, 200), bytes: wholeNumber(1, 20_000), isBackground: flag },
+  roam: { count: wholeNumber(1, 200) },
   check: { orStartAll: flag },
   slowDns: { ms: wholeNumber(1, 10_000) },
   failDns: {},
@@ -225,7 +232,7 @@ export const hostSchedule = record<HostSchedule>('a schedule', {
   joiners: optional(wholeNumber(1, 9)),
   settings: t.readonlyArray(textUpTo(1000), 'a list of settings'),
   hasDynamicFile: flag,
-  lockSession: optional(oneOf('shortest', 'safe')),
+  hasLocks: flag,
   networkMicros: optional(wholeNumber(1, 50_000)),
   syncMicros: optional(wholeNumber(1, 50_000)),
   memoryKiB: optional(wholeNumber(1024, MAX_NUMBER)),

@@ -8,6 +8,7 @@
 import fc from 'fast-check'
 import { RECOMMENDED_TIMINGS } from '../../src/configuration/generated.js'
 import type { ServerId } from '../../src/core/configuration.js'
+import { safeSessionTimeoutMs } from '../../src/server/lease.js'
 import { zooCfgOf } from '../host/installation.js'
 import { FREQUENT_PURGES } from '../host/promises.js'
 import type { Damage, HostCommand, HostSchedule } from '../host/schedule.js'
@@ -50,7 +51,7 @@ const isEnabled = (command: HostCommand, enabled: Enabled): boolean =>
 /** Most runs need these faults to stop servers, or to make use of the other faults. */
 const COMMON: readonly AnyFault[] = [
   ...(['shutdown', 'kill', 'crash', 'crashAtEffect'] as const),
-  ...(['liveDamage', 'multipleDamage', 'oldFileDamage'] as const),
+  ...(['liveDamage', 'multipleDamage', 'oldFileDamage', 'drop'] as const),
 ]
 /** These faults last for the rest of a run, or erase all traces of other damage. */
 const RARE: readonly AnyFault[] = ['slowDns', 'foreignDisk', 'emptyDisk']
@@ -76,9 +77,28 @@ const showPairs = (values: object): string =>
     .map((pair) => pair.join('='))
     .join(' ')
 
+/** Generates a recommended row of timeouts, or any timeouts with the shortest session that is safe for them. */
+const timings: fc.Arbitrary<string> = weighted(
+  [3, fc.constant('')],
+  [1, fc.constantFrom(...RECOMMENDED_TIMINGS.slice(1).map(showPairs))],
+  [
+    3,
+    fc
+      .record({
+        tickTime: fc.constantFrom(200, 500, 500, 2000),
+        syncLimit: fc.constantFrom(2, 3, 5),
+        leaderSyncLimit: fc.constantFrom(0, 10, 30),
+        initLimit: fc.constantFrom(10, 40),
+      })
+      .map((timing) => {
+        const minSessionTimeout = safeSessionTimeoutMs({ ...timing, tickTimeMs: timing.tickTime })
+        return showPairs({ ...timing, minSessionTimeout })
+      }),
+  ],
+)
+
 /** The alternatives for each group of keys. An empty string keeps the generated values. */
 const SETTINGS: readonly (readonly string[])[] = [
-  ['', '', '', '', ...RECOMMENDED_TIMINGS.slice(1).map(showPairs), 'tickTime=200', 'leaderSyncLimit=0'],
   ['', 'snapCount=5', 'snapCount=20', 'snapCount=50', 'snapCount=70', 'snapCount=70'],
   ['', 'commitLogCount=1', 'commitLogCount=1', 'commitLogCount=2', 'commitLogCount=10'],
   ['', 'snapshotSizeFactor=1', 'snapshotSizeFactor=1', 'snapshotSizeFactor=1'],
@@ -93,12 +113,12 @@ const setups = (voters: number | undefined, observers: number, enabled: Enabled)
   // Without reconfiguration, a server must obey its server lines. It cannot tell damage from an operator's change.
   const reconfiguration =
     enabled.has('reconfigure') || enabled.has('configurationDamage') ? [] : [['', '', '', 'reconfigEnabled=false']]
-  const settings = fc.tuple(...[...SETTINGS, ...reconfiguration].map((values) => fc.constantFrom(...values)))
+  const settings = fc.tuple(timings, ...[...SETTINGS, ...reconfiguration].map((values) => fc.constantFrom(...values)))
   const dynamic = { hasDynamicFile: true } as const
   const options: readonly (readonly Partial<Setup>[])[] = [
     [enabled.has('reconfigure') ? { joiners: 1 } : {}],
     [{}, ...(enabled.has('configurationDamage') ? [dynamic, dynamic, dynamic, dynamic] : [dynamic])],
-    enabled.has('shortSession') ? [{ lockSession: 'shortest' }] : [{}, {}, {}, {}, {}, { lockSession: 'safe' }],
+    [enabled.has('shortSession') ? { hasLocks: true } : {}],
     [{}, { networkMicros: 100 }, { networkMicros: 5000 }],
     [{}, { syncMicros: 200 }, { syncMicros: 10_000 }],
     [{}, {}, {}, { memoryKiB: 16_384 }],
@@ -121,6 +141,7 @@ const setups = (voters: number | undefined, observers: number, enabled: Enabled)
 interface Cast {
   readonly enabled: Enabled
   readonly tickMs: number
+  readonly syncLimit: number
   readonly voters: number
   readonly servers: readonly ServerId[]
   /** The servers whose files get damaged. */
@@ -132,11 +153,12 @@ const minorityOf = (voters: number): number => (voters - 1) >> 1
 
 const casts = (setup: Setup, enabled: Enabled): fc.Arbitrary<Cast> => {
   const { voters, observers, joiners = 0 } = setup
-  const tickMs = Number(zooCfgOf(setup)['tickTime'])
+  const zooCfg = zooCfgOf(setup)
+  const [tickMs, syncLimit] = [Number(zooCfg['tickTime']), Number(zooCfg['syncLimit'])]
   const servers = Array.from({ length: voters + observers + joiners }, (_, index) => index + 1)
   const sizes = { minLength: 1, maxLength: Math.max(1, minorityOf(voters)) }
   return objects(
-    { enabled, tickMs, voters, servers },
+    { enabled, tickMs, syncLimit, voters, servers },
     { victims: fc.shuffledSubarray(servers.slice(0, voters), sizes) },
   )
 }
@@ -175,6 +197,7 @@ const sizes = {
 }
 const write = objects({ kind: 'write' }, sizes)
 const load = objects({ kind: 'write', isBackground: true }, sizes)
+const roam = objects({ kind: 'roam' }, { count: fc.constantFrom(2, 6) })
 
 /** Stops the absent servers and perhaps more, starts the others, checks them and writes. */
 const round = (cast: Cast, absent: readonly ServerId[]): HostSteps => {
@@ -198,6 +221,7 @@ const round = (cast: Cast, absent: readonly ServerId[]): HostSteps => {
     [start, { kind: 'check', orStartAll: true }, write],
     // The absent servers miss more than one epoch.
     sometimes(55, stopSome(false), start, write),
+    sometimes(30, roam, wait(100)),
     sometimes(50, disturbance(cast)),
     victims.map((server) => sometimes(80, { kind: 'repair', server })),
     // A server records its progress every second.
@@ -275,7 +299,8 @@ const SHARED = [
 
 /** Injects one fault into the running ensemble, which keeps writing. Most faults end with the round. */
 const disturbance = (cast: Cast): HostSteps => {
-  const { enabled, servers, tickMs } = cast
+  const { enabled, servers, syncLimit, tickMs } = cast
+  const longMs = (4 * syncLimit + 8) * tickMs
   const targets = targetsOf({ servers: servers.length, clients: 1 })
   const { server } = targets
   const choices: readonly (readonly [AnyFault, HostSteps])[] = [
@@ -290,6 +315,7 @@ const disturbance = (cast: Cast): HostSteps => {
       'failingDns',
       [{ kind: 'failDns' }, server.chain((id) => all([stop(cast, [id]), { kind: 'start', group: [id] }]))],
     ],
+    ...[1, 2, 3].map(() => ['shortSession', server.chain((id) => all(fadeOut(cast, id, longMs)))] as const),
     ...[1, 2, 3].map(() => ['reconfigure', reconfiguration(cast)] as const),
   ]
   const faults = choices.filter(([name]) => enabled.has(name)).map(([, steps]) => steps)
@@ -300,13 +326,25 @@ const disturbance = (cast: Cast): HostSteps => {
     all([
       // With all servers, the ensemble can continue without the one that the fault strikes.
       sometimes(65, { kind: 'start', group: servers }, { kind: 'check' }),
-      [sometimes(50, load, wait(1, 5)), injected, load],
+      [sometimes(50, load, wait(1, 5)), injected, load, sometimes(50, roam)],
       // The waits are shorter than a failover, longer than one, and longer than a short session.
-      [wait(10, tickMs, 5 * tickMs, 16 * tickMs, 16 * tickMs), sometimes(30, { kind: 'check' }, write)],
+      [wait(10, tickMs, 5 * tickMs, longMs, longMs), sometimes(30, { kind: 'check' }, write)],
       sometimes(85, { kind: 'heal' }, injected.flatMap(repairs)),
     ]),
   )
 }
+
+/** Cuts a server off, perhaps with a neighbor. It may then freeze before it has closed its client connections. */
+const fadeOut = ({ servers, syncLimit, tickMs }: Cast, server: ServerId, longMs: number): HostSteps => [
+  either(
+    { kind: 'isolate', server },
+    objects({ kind: 'isolate', server }, { direction: fc.constantFrom('in', 'out') }),
+    { kind: 'partition', group: [server, (server % servers.length) + 1] },
+  ),
+  objects({ kind: 'advance' }, { ms: between(1, (syncLimit + 2) * tickMs) }),
+  sometimes(60, objects({ kind: 'pause', server }, { ms: fc.constantFrom(2 * syncLimit * tickMs, longMs) })),
+  wait(longMs),
+]
 
 /** Gives every server a random role. Most stay voters. */
 const reconfiguration = ({ servers }: Cast): HostSteps =>

@@ -30,7 +30,7 @@ export const faultNames: readonly FaultName[] = Object.values(faultGroups).flat(
 
 /** The faults that whole servers can meet: their own, and those that they share with the world. */
 export const hostFaultNames: readonly AnyFault[] = [
-  ...(['cut', 'portCut', 'isolation', 'asymmetry', 'partition', 'reset', 'slowLink'] as const),
+  ...(['cut', 'portCut', 'isolation', 'asymmetry', 'partition', 'reset', 'slowLink', 'drop'] as const),
   ...(['crash', 'crashAtEffect', 'pause', 'emptyDisk', 'slowDisk', 'ioError', 'full', 'reconfigure'] as const),
   ...Object.values(hostFaultGroups).flat(),
 ]

@@ -1,15 +1,18 @@
 /** Configures the servers for an application's test, and reads their roles and their committed state. */
 import { sha1 } from '@noble/hashes/legacy.js'
 import type { ServerId } from '../../src/core/configuration.js'
+import * as Sequences from '../../src/core/sequence.js'
 import type { ServerConfig } from '../../src/server/config.js'
 import { serverLimits } from '../../src/server/limits.js'
 import type { RequestResult } from '../../src/service/apply.js'
 import { apply } from '../../src/service/apply.js'
 import type { Database } from '../../src/service/database.js'
 import * as Databases from '../../src/service/database.js'
+import type { SessionId } from '../../src/service/session.js'
 import { requestKey } from '../consistency/history/history.js'
 import type { CheckedWorld } from '../checks/checked-world.js'
 import type { EnsembleAge } from '../simulator/ensemble-age.js'
+import type { Program } from '../simulator/machines/node.js'
 import type { World } from '../simulator/world.js'
 
 /** The default `jute.maxbuffer`. A server closes the connection on a longer request. */
@@ -32,6 +35,31 @@ export const forApplications =
     // After a reset of the sandbox, an old client must not find its session id in use again.
     sessionIdStartMs: config.sessionIdStartMs + BigInt(epochsUsed) * SESSION_ID_STRIDE,
   })
+
+/**
+ * Removes the barrier of SESS-8 where Apache ZooKeeper has none, so that a test finds the races of that server. Apache
+ * ZooKeeper holds a read behind an earlier connection's write only at the leader, and at the learner that forwarded it.
+ */
+export const withoutBarrierAfterMove = (program: Program): Program => {
+  const forwardedBy = new Map<SessionId, ServerId>()
+  return {
+    initial: program.initial,
+    step: (config, before, event, now) => {
+      const step = program.step(config, before, event, now)
+      const effect = step.effects.findLast(({ kind }) => kind === 'Send')
+      if (effect?.kind !== 'Send' || effect.packet.type !== 'REQUEST') return step
+      const { sessionId, request } = effect.packet.request
+      if (request.op !== 'sync' && request.op !== 'createSession') forwardedBy.set(sessionId, config.core.self)
+      const isBarrier = event.kind === 'Received' && event.packet.type === 'REVALIDATED'
+      if (!isBarrier || forwardedBy.get(sessionId) === config.core.self) return step
+      // Drop the request to the leader, and complete the sync at once.
+      const waiting = { ...step.server, syncs: Sequences.drop(before.syncs.length)(step.server.syncs) }
+      const { server } = program.step(config, waiting, { ...event, packet: { type: 'SYNC' } }, now)
+      const effects = step.effects.filter((each) => each !== effect)
+      return { ...step, server: { ...server, syncs: before.syncs }, effects }
+    },
+  }
+}
 
 export type Role = 'leader' | 'follower' | 'observer' | 'looking' | 'down'
 

@@ -1,4 +1,5 @@
 /** Assembles the parts behind `createEnsemble` and `zab sandbox`. */
+import * as server from '../../src/server/server.js'
 import type { EnsembleAge } from '../simulator/ensemble-age.js'
 import type { CheckedWorld } from '../checks/checked-world.js'
 import { makeCheckedWorld } from '../checks/checked-world.js'
@@ -6,7 +7,7 @@ import type { Program } from '../simulator/machines/node.js'
 import { Injector } from './injector.js'
 import { Scheduler } from './scheduler.js'
 import type { Committed } from './servers.js'
-import { followCommits, forApplications } from './servers.js'
+import { followCommits, forApplications, withoutBarrierAfterMove } from './servers.js'
 import { Timeline } from './timeline.js'
 
 export interface SimulationOptions extends EnsembleAge {
@@ -25,9 +26,12 @@ export interface Simulation {
 }
 
 /** Starts the servers at simulated time 0. `program` replaces their implementation, for example with a mutant. */
-export const makeSimulation = (options: SimulationOptions, program?: Program): Simulation => {
+export const makeSimulation = (options: SimulationOptions, program: Program = server): Simulation => {
   // The world gets no built-in clients, because the application brings its own.
-  const world = makeCheckedWorld({ ...options, clients: 0, configure: forApplications(options) }, program)
+  const world = makeCheckedWorld(
+    { ...options, clients: 0, configure: forApplications(options) },
+    withoutBarrierAfterMove(program),
+  )
   const timeline = new Timeline(world.nowMs)
   const injector = new Injector(world, timeline)
   return { world, timeline, injector, scheduler: new Scheduler(world), committed: followCommits(world) }

@@ -22,11 +22,12 @@ export interface MemberView {
 export const membersOf = (view: AdminView): readonly MemberView[] =>
   view.own.configuration.members.map((member) => ({ member, ...memberStateOf(view, member.id) }))
 
-/** Returns whether this server leads a synchronized quorum or serves under an established leader. */
-const hasQuorum = ({ own, state: { peer, service } }: AdminView): boolean =>
-  peer.role.kind === 'Leading'
+/** Returns whether this server has its lease (SESS-7) and, if it leads, a synchronized quorum. */
+const hasQuorum = ({ own, state: { peer, leasedSinceMs, service } }: AdminView): boolean =>
+  leasedSinceMs !== undefined &&
+  (peer.role.kind === 'Leading'
     ? isQuorum(own.configuration.quorums, (id) => id === own.id || findSyncedLearner(peer.role, id) !== undefined)
-    : service.kind !== 'NotServing'
+    : service.kind !== 'NotServing')
 
 type MemberState = Omit<MemberView, 'member'>
 type Role = AdminView['state']['peer']['role']

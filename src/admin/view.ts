@@ -146,7 +146,15 @@ export interface AdminView {
   readonly clientQueues: { readonly inputBytes: number; readonly outputBytes: number }
   readonly state: Pick<
     Server,
-    'connections' | 'database' | 'digests' | 'divergedAt' | 'leaderRefusal' | 'leadership' | 'service' | 'watches'
+    | 'connections'
+    | 'database'
+    | 'digests'
+    | 'divergedAt'
+    | 'leaderRefusal'
+    | 'leadership'
+    | 'leasedSinceMs'
+    | 'service'
+    | 'watches'
   > & {
     readonly peer: Pick<Server['peer'], 'role'>
   }

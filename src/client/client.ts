@@ -428,6 +428,7 @@ export class ProtocolClient<Token> {
     const wasClosing = hadSession && this.isClosing()
     this.effects.push({ kind: 'ConnectionLost', server: this.server, hadSession, reason })
     this.failInFlight()
+    if (config.restartsXids === true) this.xid = 0
     // Do not reconnect just to confirm that the session is closed.
     if (wasClosing) return this.end('Abandoned')
     if (hadSession && config.expiresLocally === true)

@@ -27,6 +27,8 @@ export interface ClientConfig {
   readonly startLogin?: (() => SaslLogin) | undefined
   /** Keep sending operations after a closeSession. Tests use this to check that servers reject them. */
   readonly sendsBehindClose?: true
+  /** Count the xids of each connection from 1, as kazoo does. Tests use this to check that servers allow it. */
+  readonly restartsXids?: true
 }
 
 /** The values that a client must present to resume a session. */

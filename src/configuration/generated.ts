@@ -3,23 +3,22 @@ import type { Secret } from '../service/secret.js'
 
 /**
  * The timeouts that `zab start`, `zab init` and the container image write to zoo.cfg. A follower abandons a silent
- * leader after 1.5 s, and a leader waits 5 s for a follower. The other values equal ZooKeeper's sample configuration,
- * with its tick of 2 s.
+ * leader after 1.5 s, and a leader waits 5 s for a follower. The shortest session is the shortest safe one (SESS-7).
  */
 export const GENERATED_TIMING = {
   tickTime: 500,
   initLimit: 40,
   syncLimit: 3,
   leaderSyncLimit: 10,
-  minSessionTimeout: 4000,
+  minSessionTimeout: 6000,
   maxSessionTimeout: 40_000,
 } as const
 
 /** The rows of docs/operate.md, from local SSDs to network disks. */
 export const RECOMMENDED_TIMINGS = [
-  { tickTime: 500, syncLimit: 3, leaderSyncLimit: 10, initLimit: 40 },
-  { tickTime: 1000, syncLimit: 5, leaderSyncLimit: 10, initLimit: 60 },
-  { tickTime: 2000, syncLimit: 5, leaderSyncLimit: 10, initLimit: 30 },
+  { tickTime: 500, syncLimit: 3, leaderSyncLimit: 10, initLimit: 40, minSessionTimeout: 6000 },
+  { tickTime: 1000, syncLimit: 5, leaderSyncLimit: 10, initLimit: 60, minSessionTimeout: 18_000 },
+  { tickTime: 1000, syncLimit: 5, leaderSyncLimit: 20, initLimit: 60, minSessionTimeout: 18_000 },
 ] as const
 
 /**

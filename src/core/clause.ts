@@ -91,6 +91,8 @@ export const clauseIds = [
   'SESS-4',
   'SESS-5',
   'SESS-6',
+  'SESS-7',
+  'SESS-8',
   'RECFG-1',
   'RECFG-2',
   'RECFG-3',

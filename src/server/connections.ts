@@ -1,17 +1,14 @@
 /** The table of client connections: lookup, session activity, the end of the handshake, closing and back-pressure. */
-import { lastZxid } from '../core/history.js'
 import * as Sequences from '../core/sequence.js'
 import type { Zxid } from '../core/zxid.js'
 import type { ClientMessage } from '../service/response.js'
 import { passwordOf } from '../service/session.js'
 import type { SessionId } from '../service/session.js'
 import * as SortedMaps from '../service/sorted-map.js'
-import type { Transaction } from '../service/transaction.js'
 import * as Watches from '../service/watch.js'
 import { audit } from './audit.js'
 import type { ConnectionId } from './event.js'
 import { MAX_TOUCHES_PER_PING } from './limits.js'
-import { isUnfinished } from './ordered.js'
 import type { Connection, Draft, LastTouch, Turn } from './state.js'
 import * as Trackers from './tracker.js'
 
@@ -43,7 +40,6 @@ export const copyOf = (connection: Connection): Draft<Connection> => ({
   isLocal: connection.isLocal,
   timeoutMs: connection.timeoutMs,
   readOnly: connection.readOnly,
-  acceptedAfter: connection.acceptedAfter,
   pending: connection.pending,
   pendingBytes: connection.pendingBytes,
   localWeight: connection.localWeight,
@@ -102,22 +98,16 @@ const recordTouch = (turn: Turn, connection: Connection, lastTouch: LastTouch): 
 
 // --- The end of the handshake
 
-/**
- * Grants the session to the connection, and resumes reading its requests. If an earlier connection has left a write in
- * flight, reading resumes only after that write, so that the client can find out whether it took effect. FWD-2.
- */
+/** Grants the session to the connection, and resumes reading its requests. */
 export const accept = (turn: Turn, connection: Connection): void => {
   const { id, sessionId, timeoutMs } = connection
-  const isBehind = SortedMaps.has(turn.server.abandonedWrites, sessionId)
-  const acceptedAfter = lastZxid(turn.server.peer.history)
-  const open: Connection = { ...connection, phase: 'open', acceptedAfter, reading: isBehind ? 'behind' : 'on' }
+  const open: Connection = { ...connection, phase: 'open' }
   putConnection(turn, open)
   const password = passwordOf(sessionId)
   // Old clients omit the read-only flag, and the response then omits it too.
   const readOnly = connection.readOnly === undefined ? undefined : turn.server.isReadOnly
   const message: ClientMessage = { kind: 'ConnectResponse', timeoutMs, sessionId, password, readOnly }
-  turn.effects.push({ kind: 'ClientSend', connection: id, message })
-  if (!isBehind) turn.effects.push({ kind: 'ClientResume', connection: id })
+  turn.effects.push({ kind: 'ClientSend', connection: id, message }, { kind: 'ClientResume', connection: id })
   touch(turn, open)
 }
 
@@ -143,8 +133,6 @@ export const forget = (turn: Turn, connection: Connection): void => {
   // The session may already belong to a newer connection.
   if (SortedMaps.get(server.connectionOf, sessionId) === id)
     server.connectionOf = SortedMaps.remove(server.connectionOf, sessionId)
-  const abandoned = Sequences.toArray(pending).findLast((each) => isUnfinished(each) && each.request.op !== 'sync')
-  if (abandoned !== undefined) server.abandonedWrites = SortedMaps.set(server.abandonedWrites, sessionId, abandoned.xid)
   server.outstandingRequests -= pending.length
   server.outstandingBytes -= connection.pendingBytes
   // Pending requests may still be applied, so they belong in the audit log.
@@ -153,16 +141,6 @@ export const forget = (turn: Turn, connection: Connection): void => {
   const watches = Watches.removeConnection(server.watches, id)
   if (watches !== server.watches) sweepWatches(turn, watches)
   resumeWhenIdle(turn)
-}
-
-/** Resumes a session's connection once its abandoned write is applied. Called for every delivered transaction. FWD-2. */
-export const releaseAbandonedWrite = (turn: Turn, { sessionId, cxid, record }: Transaction): void => {
-  const { server } = turn
-  const xid = SortedMaps.get(server.abandonedWrites, sessionId)
-  if (xid === undefined || (xid !== cxid && record.type !== 'closeSession')) return
-  server.abandonedWrites = SortedMaps.remove(server.abandonedWrites, sessionId)
-  const connection = connectionOfSession(turn, sessionId)
-  if (connection?.reading === 'behind') resume(turn, connection)
 }
 
 /** Removes one batch of the watches of closed connections, because a connection may have a hundred thousand. */
@@ -197,7 +175,6 @@ export const closeAll = (turn: Turn): void => {
   for (const [id] of SortedMaps.entries(server.connections)) turn.effects.push({ kind: 'ClientClose', connection: id })
   server.connections = SortedMaps.empty()
   server.connectionOf = SortedMaps.empty()
-  server.abandonedWrites = SortedMaps.empty()
   server.watches = Watches.empty
   server.outstandingRequests = 0
   server.outstandingBytes = 0

@@ -100,26 +100,11 @@ export const reportSynchronization = (
   effects.push({ kind: 'Log', line: ['info', text, 'learner.synchronized'] })
 }
 
-/** After a timer or a disconnect, records disconnected voters, and logs the reason if the leader lost its quorum. */
-export const reportQuorumLoss = (turn: Turn, event: Event<Transaction>, before: Peer<Transaction>): void => {
-  if (before.role.kind !== 'Leading') return
-  const { role } = turn.server.peer
-  if (role.kind === 'Leading') return recordDisconnects(turn, before.role, role)
-  const reason = event.kind === 'TimerFired' ? stepDownReason(turn, event.timer, before, before.role) : undefined
+/** Logs the reason if a timer has made the leader step down. */
+export const reportQuorumLoss = (turn: Turn, timer: TimerName, before: Peer<Transaction>): void => {
+  if (before.role.kind !== 'Leading' || turn.server.peer.role.kind === 'Leading') return
+  const reason = stepDownReason(turn, timer, before, before.role)
   if (reason !== undefined) turn.effects.push({ kind: 'Log', line: ['warn', reason, 'quorum.lost'] })
-}
-
-/** Records when voters disconnect. Non-members are ignored, because they can claim arbitrary ids. */
-const recordDisconnects = ({ now, server }: Turn, before: Leading, after: Leading): void => {
-  const { leadership } = server
-  if (leadership === undefined || after.learners.length >= before.learners.length) return
-  const connected = new Set(after.learners.map(({ id }) => id))
-  const voters = new Set(allVoters(server.peer))
-  const gone = before.learners.map(({ id }) => id).filter((server) => voters.has(server) && !connected.has(server))
-  leadership.disconnectTimes = new Map([
-    ...leadership.disconnectTimes,
-    ...gone.map((id) => [id, now.monotonicMs] as const),
-  ])
 }
 
 /** Explains why a timer made the leader step down. Returns undefined if the cause was not a missing quorum. */
@@ -142,10 +127,10 @@ const stepDownReason = (
   const states = others.map((id) => {
     if (inSync.has(id)) return `server ${id} is in sync`
     if (learners.some((learner) => learner.id === id)) return `server ${id} is connected but not in sync`
-    const disconnectedMs = server.leadership?.disconnectTimes.get(id)
-    return disconnectedMs === undefined
+    const contact = server.contacts.get(id)
+    return contact === undefined
       ? `server ${id} has not connected in this epoch`
-      : `server ${id} disconnected ${Math.round(now.monotonicMs - disconnectedMs)} ms ago`
+      : `server ${id} has not responded for ${Math.round(now.monotonicMs - contact.heardAtMs)} ms`
   })
   return `lost the quorum in epoch ${phase.epoch}, with ${inSync.size} of ${others.length} other voters in sync: ${states.join(', ')}`
 }

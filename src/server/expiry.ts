@@ -14,8 +14,9 @@ import { find } from '../service/tree.js'
 import type { Node } from '../service/tree.js'
 import { CLOSING_OVERHEAD_BYTES } from './config.js'
 import { close, connectionOfSession, continueLater, NO_SESSION } from './connections.js'
+import { mayExpire } from './lease.js'
 import { MAX_CLOSES_IN_FLIGHT } from './limits.js'
-import type { Turn } from './state.js'
+import type { TrackedSession, Turn } from './state.js'
 import * as Trackers from './tracker.js'
 import { encode, hasTooManyEphemerals, prepareAndPropose, propose, speculative, submit } from './writes.js'
 
@@ -23,7 +24,7 @@ import { encode, hasTooManyEphemerals, prepareAndPropose, propose, speculative, 
 
 /** Submits closeSession for a batch of expired sessions, limited in sessions and in ephemeral nodes. SESS-2. */
 export const expireSessions = (turn: Turn): void => {
-  const { server, config, now, effects } = turn
+  const { server, config, effects } = turn
   const { leadership } = server
   if (leadership === undefined) return
   // Clients' writes wait behind the proposals in flight, so a mass expiry must not run ahead of the followers.
@@ -34,7 +35,8 @@ export const expireSessions = (turn: Turn): void => {
     // The fraction of one step that expiring a session takes. A batch has a budget of 1.
     const shareOf = (id: SessionId): number =>
       1 / expiredPerStep + ephemeralCountOf(server.database, id) / endedNodesPerStep
-    const batch = Trackers.expiryBatch(leadership.sessions, leadership.expiring, now.monotonicMs, 1, shareOf)
+    const isDue = (session: TrackedSession): boolean => mayExpire(turn, session)
+    const batch = Trackers.expiryBatch(leadership.sessions, leadership.expiring, isDue, 1, shareOf)
     leadership.expiring = batch.search
     for (const sessionId of batch.ids) {
       turn.clauses.push('SESS-2')
@@ -57,7 +59,7 @@ export const expireLocalSessions = (turn: Turn): void => {
     const batch = Trackers.expiryBatch(
       server.localSessions,
       server.expiringLocal,
-      now.monotonicMs,
+      ({ deadlineMs }) => deadlineMs <= now.monotonicMs,
       expiredPerStep,
       () => 1,
     )

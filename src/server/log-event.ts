@@ -69,6 +69,17 @@ export const LOG_EVENTS = {
     means: 'The leader stepped down because it has no quorum.',
     remedy: 'Check the followers listed in the message.',
   },
+  'lease.ended': {
+    level: 'warn',
+    means: 'The server had no contact with a quorum for syncLimit, so it closed its client connections.',
+    remedy: 'Check the servers for pauses, then the network and the disks.',
+  },
+  'lease.renewed': { level: 'info', means: 'The server has contact with a quorum again, and accepts clients.' },
+  'session.unsafe': {
+    level: 'warn',
+    means: 'The server granted a session timeout that is too short to keep locks safe.',
+    remedy: 'Raise minSessionTimeout, or lower syncLimit or tickTime. See docs/guarantees.md.',
+  },
   'leader.silent': {
     level: 'warn',
     means: 'The leader did not respond within syncLimit, or synchronization exceeded initLimit.',

@@ -5,7 +5,7 @@
 import type { ServerId } from '../core/configuration.js'
 import type { Effect, ServiceState } from '../core/effect.js'
 import type { Event } from '../core/event.js'
-import type { Entry, QuorumMessage } from '../core/message.js'
+import type { Entry } from '../core/message.js'
 import { trimWindow } from '../core/peer.js'
 import * as Sequences from '../core/sequence.js'
 import * as Zxids from '../core/zxid.js'
@@ -20,9 +20,10 @@ import type { Transaction, TransactionRecord } from '../service/transaction.js'
 import { auditClosing } from './audit.js'
 import { checkedStep } from './claims.js'
 import type { ServerConfig } from './config.js'
-import { accept, close, connectionOfSession, continueLater, reject, releaseAbandonedWrite } from './connections.js'
+import { accept, close, connectionOfSession, continueLater, reject } from './connections.js'
 import { reportLeaderLoss, reportQuorumLoss, reportSynchronization } from './diagnostics.js'
 import { checkDigest } from './divergence.js'
+import { probeFor } from './lease.js'
 import { STEPS_APPLIED_AT_ONCE } from './limits.js'
 import type { Packet } from './packet.js'
 import { completeSync, completeWrite, replyBeforeWrite } from './replies.js'
@@ -44,7 +45,7 @@ export const runCore = (turn: Turn, event: Event<Transaction>, prepared?: Outsta
   server.peer = step.state
   if (step.objection !== undefined)
     turn.effects.push({ kind: 'Log', line: ['warn', step.objection, 'peer.implausible'] })
-  if (event.kind === 'TimerFired' || event.kind === 'Disconnected') reportQuorumLoss(turn, event, before)
+  if (event.kind === 'TimerFired') reportQuorumLoss(turn, event.timer, before)
   if (server.peer.role.kind !== before.role.kind) {
     reportLeaderLoss(turn, event, before, step)
     updateReadOnlyMode(turn, before)
@@ -67,7 +68,7 @@ const perform = (turn: Turn, effect: Effect<Transaction>, prepared: Outstanding 
       break
     case 'Send': {
       const { to, side, message } = effect
-      effects.push({ kind: 'Send', to, side, packet: packetOf(turn, message, side === 'leader') })
+      effects.push({ kind: 'Send', to, side, packet: packetOf(turn, effect) })
       if (message.type === 'DIFF' || message.type === 'TRUNC' || message.type === 'SNAP')
         reportSynchronization(turn, to, message)
       break
@@ -105,11 +106,16 @@ const perform = (turn: Turn, effect: Effect<Transaction>, prepared: Outstanding 
 
 /**
  * Converts a core message to a packet. Adds the state to SNAP, and the active sessions to a learner's PING (SESS-2).
+ * The leader's PING may become a probe (SESS-7).
  */
-const packetOf = ({ server }: Turn, message: QuorumMessage<Transaction>, isLearner: boolean): Packet => {
+const packetOf = (
+  turn: Turn,
+  { to, side, message }: Extract<Effect<Transaction>, { readonly kind: 'Send' }>,
+): Packet => {
+  const { server } = turn
   if (message.type === 'SNAP') return { type: 'SNAP', zxid: message.zxid, snapshot: server.database }
   if (message.type !== 'PING') return message
-  if (!isLearner) return { type: 'PING', zxid: message.zxid, touched: undefined }
+  if (side === 'learner') return { type: 'PING', zxid: probeFor(turn, to) ?? message.zxid, touched: undefined }
   const touched = Sequences.toArray(server.touches)
   server.touches = Sequences.empty()
   // A new round lets each connection list its session again.
@@ -179,7 +185,6 @@ const deliver = (turn: Turn, entry: Entry<Transaction>): void => {
   trackSessions(turn, entry.transaction)
   if (config.isAudited && record.type === 'closeSession') auditClosing(turn, sessionId, changes)
   respondToWrite(turn, entry, result)
-  releaseAbandonedWrite(turn, entry.transaction)
   saveSnapshotWhenDue(turn)
   // READ-2: complete syncs after each commit, even within one step. Reads queued behind a sync must not see later
   // commits.
@@ -274,13 +279,11 @@ const releaseSyncs = (turn: Turn): void => {
   }
 }
 
-/** Completes a sync for a local client, or sends SYNC or REVALIDATED to the learner that waits for it. */
+/** Completes a sync for a local client, or sends SYNC to the learner that waits for it. */
 const respondToSync = (turn: Turn, from: PendingSync['from']): void => {
   if (from.kind === 'Client') return completeSync(turn, from.connection)
   turn.clauses.push('READ-2')
-  const packet: Packet =
-    from.kind === 'Learner' ? { type: 'SYNC' } : { type: 'REVALIDATED', sessionId: from.sessionId, valid: true }
-  turn.effects.push({ kind: 'Send', to: from.learner, side: 'learner', packet })
+  turn.effects.push({ kind: 'Send', to: from.learner, side: 'learner', packet: { type: 'SYNC' } })
 }
 
 /**

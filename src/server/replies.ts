@@ -7,7 +7,7 @@
  */
 import type { Entry } from '../core/message.js'
 import * as Sequences from '../core/sequence.js'
-import { isAfter, UNTRUSTED } from '../core/zxid.js'
+import { UNTRUSTED } from '../core/zxid.js'
 import type { Zxid } from '../core/zxid.js'
 import { withRequestedStats } from '../service/apply.js'
 import type { RequestResult } from '../service/apply.js'
@@ -71,18 +71,30 @@ export const completeWrite = (
   entry: Entry<Transaction>,
   outcome: RequestResult,
 ): void => {
-  // Some clients restart their xids, so a write from an earlier connection may have the xid of a pending one.
-  if (!isAfter(entry.zxid, connection.acceptedAfter)) return
+  // SESS-8.4: this write is from an earlier connection. A pending write may have the same xid.
+  if (connection.responses === 'barrier') return
   const write = findUnfinished(
     connection,
     ({ xid, request }) => xid === entry.transaction.cxid && request.op !== 'sync',
   )
-  if (write !== undefined) complete(turn, connection, write, withRequestedStats(write.request, entry, outcome))
+  if (write === undefined) return
+  if (isForeign(write.request, entry.transaction)) close(turn, connection)
+  else complete(turn, connection, write, withRequestedStats(write.request, entry, outcome))
 }
 
-/** Completes the connection's oldest unfinished sync. Does nothing if the connection is closed. READ-2. */
+/**
+ * Returns true if the request cannot have produced the transaction. An Apache ZooKeeper leader accepts an empty multi
+ * and a closeSession from the session's former server, and their xid may be in use again. SESS-8.
+ */
+const isForeign = (request: Request, { record }: Transaction): boolean =>
+  record.type === 'multi'
+    ? request.op !== 'multi' || request.operations.length !== record.records.length
+    : record.type === 'closeSession' && request.op !== 'closeSession'
+
+/** Completes the connection's barrier, or else its oldest unfinished sync. A closed connection is ignored. READ-2. */
 export const completeSync = (turn: Turn, id: ConnectionId): void => {
   const connection = findConnection(turn, id)
+  if (connection?.responses === 'barrier') return startFlowing(turn, connection)
   const sync = connection && findUnfinished(connection, ({ request }) => request.op === 'sync')
   if (connection === undefined || sync?.request.op !== 'sync') return
   turn.clauses.push('READ-2')
@@ -151,7 +163,11 @@ export const onClientReady = (turn: Turn, id: ConnectionId): void => {
   if (connection?.responses !== 'awaiting') return
   // SESS-2: reading responses keeps the client's session alive, because the server cannot receive pings on a paused
   // connection.
-  const flowing = copyOf(touch(turn, connection))
+  startFlowing(turn, touch(turn, connection))
+}
+
+const startFlowing = (turn: Turn, connection: Connection): void => {
+  const flowing = copyOf(connection)
   flowing.responses = 'flowing'
   flowing.credit = turn.config.limits.answerBytesPerStep
   putConnection(turn, flowing)
@@ -243,7 +259,7 @@ const replyTo = (
   return isFinal(request) ? 'close' : 'done'
 }
 
-/** Returns true if the leader refused a write because its session has moved. A multi fails at its first operation. */
+/** Returns true if the leader refused a write because its session has moved. Apache ZooKeeper fails a multi's first operation. */
 const hasMoved = ({ error, body }: RequestResult): boolean => {
   const first = body?.op === 'multi' ? body.results[0] : undefined
   return (first?.op === 'error' ? first.error : error) === errorCode.SESSIONMOVED

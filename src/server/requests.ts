@@ -15,11 +15,10 @@ import type { ConnectionId } from './event.js'
 import { MAX_PENDING_PER_CONNECTION } from './limits.js'
 import { isOrdered } from './ordered.js'
 import { OK } from './reads.js'
-import { queueSync } from './replica.js'
 import { enqueue, reply, replyNow } from './replies.js'
 import type { AuthenticationRequest, Connection, OrderedRequest, PendingRequest, Turn } from './state.js'
 import * as Trackers from './tracker.js'
-import { order, sendToLeader } from './writes.js'
+import { order, requestSync } from './writes.js'
 
 /** Handles one client request of `frameBytes` bytes: replies immediately, or queues the request. FWD-1, FWD-2. */
 export const onClientRequest = (
@@ -47,7 +46,7 @@ export const onClientRequest = (
   else queueRequest(turn, connection, xid, request, memoryOf(request, frameBytes))
 }
 
-/** Returns true if the queue is empty and the server is not waiting for the client to read. */
+/** Returns true if the queue is empty and responses wait neither for a barrier nor for the client. */
 const isIdle = ({ pending, responses }: Connection): boolean => Sequences.isEmpty(pending) && responses === 'flowing'
 
 /** Replies to an auth or SASL request, with the zxid 0. Stores the new identities, or closes the connection. */
@@ -77,19 +76,11 @@ const queueRequest = (
 
 /** Passes a queued write or sync to the leader, which may be this server. FWD-1, READ-2. */
 const passToLeader = (turn: Turn, connection: Connection, cxid: number, request: OrderedRequest): void => {
-  const { server } = turn
   const { id, sessionId, ids } = connection
-  if (request.op !== 'sync') {
-    // Only a global session can own an ephemeral node.
-    if (connection.isLocal && createsEphemeral(request)) upgrade(turn, id)
-    order(turn, sessionId, cxid, request, ids)
-  } else if (server.leadership !== undefined) {
-    queueSync(turn, { kind: 'Client', connection: id })
-  } else {
-    // The leader's SYNC names no request, so a learner matches responses to connections in order.
-    server.syncs = Sequences.append(id)(server.syncs)
-    sendToLeader(turn, { type: 'REQUEST', request: { sessionId, cxid, request, ids: NO_IDS } })
-  }
+  if (request.op === 'sync') return requestSync(turn, connection, cxid, request)
+  // Only a global session can own an ephemeral node.
+  if (connection.isLocal && createsEphemeral(request)) upgrade(turn, id)
+  order(turn, sessionId, cxid, request, ids)
 }
 
 // --- Hard limits

@@ -5,6 +5,7 @@ import * as Zxids from '../core/zxid.js'
 import * as SortedMaps from '../service/sorted-map.js'
 import { closeAll } from './connections.js'
 import { reportDivergence } from './divergence.js'
+import { startLease } from './lease.js'
 import { withConfigurationNode } from './reconfiguration.js'
 import type { Server, Turn } from './state.js'
 import * as Trackers from './tracker.js'
@@ -30,6 +31,8 @@ const stopServing = (turn: Turn): void => {
   if (server.leadership !== undefined)
     for (const timer of ['session.expiry', 'node.reaping'] as const) turn.effects.push({ kind: 'CancelTimer', timer })
   server.leadership = undefined
+  server.leasedSinceMs = undefined
+  server.contacts = new Map()
   server.touches = Sequences.empty()
   server.syncs = Sequences.empty()
   server.leaderDigest = undefined
@@ -43,6 +46,7 @@ const startServing = (turn: Turn, epoch: number): void => {
   // Synchronization has succeeded, so drop the received snapshot and the last reason for refusing a leader.
   server.snapshot = undefined
   server.leaderRefusal = undefined
+  startLease(turn)
   reportDivergence(turn)
 }
 
@@ -51,10 +55,10 @@ const startLeading = (turn: Turn): void => {
   const { server, config, now } = turn
   turn.clauses.push('SESS-2')
   server.leadership = {
-    sessions: Trackers.fromDatabase(server.database, now.monotonicMs, config.tickTimeMs),
+    // The extra tick allows for the learners of the former leader, whose leases end after its own (SESS-7.5).
+    sessions: Trackers.fromDatabase(server.database, now.monotonicMs + config.tickTimeMs, config.tickTimeMs),
     outstanding: Sequences.empty(),
     syncs: Sequences.empty(),
-    disconnectTimes: new Map(),
     closing: Sequences.empty(),
     reaping: undefined,
     expiring: undefined,

@@ -19,6 +19,7 @@ import { findConnection, forget, sweepWatches } from './connections.js'
 import type { ServerEffect } from './effect.js'
 import type { Now, ServerEvent, ServerTimer } from './event.js'
 import { closeNext, detectPause, expireLocalSessions, expireSessions, reap } from './expiry.js'
+import { checkLease, recordContact } from './lease.js'
 import type { Packet } from './packet.js'
 import {
   configurationErrorOf,
@@ -58,7 +59,6 @@ export const initial = (config: ServerConfig): Server => {
     unapplied: Sequences.empty(),
     connections: SortedMaps.empty(),
     connectionOf: SortedMaps.empty(),
-    abandonedWrites: SortedMaps.empty(),
     outstandingRequests: 0,
     outstandingBytes: 0,
     paused: Sequences.empty(),
@@ -68,6 +68,11 @@ export const initial = (config: ServerConfig): Server => {
     expiringLocal: undefined,
     timerFiredMs: 0,
     resumedAtMs: 0,
+    leasedSinceMs: undefined,
+    renewedAtMs: -Infinity,
+    isProbed: false,
+    contacts: new Map(),
+    unsafeTimeoutMs: Infinity,
     isReadOnly: false,
     leaderRefusal: undefined,
     pingRound: 0,
@@ -91,6 +96,7 @@ export const initial = (config: ServerConfig): Server => {
  */
 export const step = (config: ServerConfig, server: Server, event: ServerEvent, now: Now): ServerStep => {
   const turn: Turn = { config, now, server: draftOf(server), effects: [], clauses: [] }
+  checkLease(turn)
   handle(turn, event)
   return { server: turn.server, effects: turn.effects, clauses: turn.clauses }
 }
@@ -172,6 +178,7 @@ const onTimerFired = (turn: Turn, timer: ServerTimer): void => {
  * service packet that was sent in the wrong direction is dropped.
  */
 const onPacket = (turn: Turn, from: ServerId, side: ConnectionSide, packet: Packet): void => {
+  recordContact(turn, from, side, packet)
   switch (packet.type) {
     case 'REQUEST':
       if (side === 'learner') onForwardedRequest(turn, from, packet.request)
@@ -237,7 +244,6 @@ const draftOf = (server: Server): Turn['server'] => ({
   unapplied: server.unapplied,
   connections: server.connections,
   connectionOf: server.connectionOf,
-  abandonedWrites: server.abandonedWrites,
   outstandingRequests: server.outstandingRequests,
   outstandingBytes: server.outstandingBytes,
   paused: server.paused,
@@ -247,6 +253,11 @@ const draftOf = (server: Server): Turn['server'] => ({
   expiringLocal: server.expiringLocal,
   timerFiredMs: server.timerFiredMs,
   resumedAtMs: server.resumedAtMs,
+  leasedSinceMs: server.leasedSinceMs,
+  renewedAtMs: server.renewedAtMs,
+  isProbed: server.isProbed,
+  contacts: server.contacts,
+  unsafeTimeoutMs: server.unsafeTimeoutMs,
   isReadOnly: server.isReadOnly,
   leaderRefusal: server.leaderRefusal,
   pingRound: server.pingRound,
@@ -256,7 +267,6 @@ const draftOf = (server: Server): Turn['server'] => ({
     sessions: server.leadership.sessions,
     outstanding: server.leadership.outstanding,
     syncs: server.leadership.syncs,
-    disconnectTimes: server.leadership.disconnectTimes,
     closing: server.leadership.closing,
     reaping: server.leadership.reaping,
     expiring: server.leadership.expiring,

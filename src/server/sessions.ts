@@ -5,8 +5,6 @@
  * is used in read-only mode and with `localSessionsEnabled`, and cannot own ephemeral nodes.
  */
 import type { ServerId } from '../core/configuration.js'
-import { indexAfter } from '../core/history.js'
-import { isLeading, learnerOf } from '../core/leader/learners.js'
 import * as Sequences from '../core/sequence.js'
 import * as Zxids from '../core/zxid.js'
 import { addressId, NO_IDS, SUPER } from '../service/acl.js'
@@ -26,20 +24,20 @@ import {
   reject,
 } from './connections.js'
 import type { ClientOpened, ConnectionId } from './event.js'
-import type { SessionTouch } from './packet.js'
-import { queueSync } from './replica.js'
+import { hasRecentQuorum, probeFor, safeSessionTimeoutMs } from './lease.js'
+import type { Packet, SessionTouch } from './packet.js'
 import { UNTOUCHED } from './state.js'
 import type { Connection, Turn } from './state.js'
 import * as Trackers from './tracker.js'
-import { canActFor, isSynchronized, order, sendToLeader } from './writes.js'
+import { canActFor, isSynchronized, order, requestSync, sendToLeader } from './writes.js'
 
 // --- On the client's server
 
-/** Registers a new connection, or closes it immediately if the server is not serving. */
+/** Registers a new connection, or closes it immediately if the server has no lease. SESS-7. */
 export const onClientOpened = (turn: Turn, event: ClientOpened): void => {
   const { connection: id } = event
-  const { service, isReadOnly } = turn.server
-  if (service.kind === 'NotServing' && !isReadOnly) turn.effects.push({ kind: 'ClientClose', connection: id })
+  const { leasedSinceMs, isReadOnly } = turn.server
+  if (leasedSinceMs === undefined && !isReadOnly) turn.effects.push({ kind: 'ClientClose', connection: id })
   else if (findConnection(turn, id) === undefined) putConnection(turn, newConnection(turn, event))
 }
 
@@ -57,7 +55,6 @@ const newConnection = ({ config }: Turn, { address, connection: id, subject }: C
   isLocal: false,
   timeoutMs: 0,
   readOnly: undefined,
-  acceptedAfter: Zxids.ZERO,
   pending: Sequences.empty(),
   pendingBytes: 0,
   localWeight: 0,
@@ -89,10 +86,23 @@ export const onClientConnect = (turn: Turn, id: ConnectionId, request: ConnectRe
     return closeOverLimit(turn, connection, `the heap is too small for more than ${sessions} sessions`)
   const sessionId = isNew ? newSessionId(turn) : request.sessionId
   const arriving: Connection = { ...connection, sessionId, timeoutMs, readOnly: request.readOnly }
+  warnIfUnsafe(turn, timeoutMs)
   // Read no requests until the session is granted.
   turn.effects.push({ kind: 'ClientPause', connection: id })
   if (isNew) create(turn, arriving)
   else resume(turn, arriving, request.password)
+}
+
+/** Warns about a session timeout that is too short for SESS-7, unless the server has warned about a shorter one. */
+const warnIfUnsafe = ({ server, config, effects }: Turn, timeoutMs: number): void => {
+  const safeMs = safeSessionTimeoutMs(config.core.timing)
+  const isAlone = server.peer.configuration.committed.members.length === 1
+  if (timeoutMs >= Math.min(safeMs, server.unsafeTimeoutMs) || isAlone) return
+  server.unsafeTimeoutMs = timeoutMs
+  const text =
+    `granting a session timeout of ${timeoutMs} ms. Below ${safeMs} ms, a network fault can give one lock to two ` +
+    `clients. Remedy: set minSessionTimeout=${safeMs}, or lower syncLimit or tickTime. See docs/guarantees.md`
+  effects.push({ kind: 'Log', line: ['warn', text, 'session.unsafe'] })
 }
 
 /**
@@ -110,7 +120,8 @@ const newSessionId = ({ server }: Turn): SessionId => {
 /** Creates a session. For a global session, the response waits until this server applies the transaction. SESS-1. */
 const create = (turn: Turn, connection: Connection): void => {
   turn.clauses.push('SESS-1')
-  if (turn.server.isReadOnly || turn.config.localSessions !== 'Disabled') return openLocal(turn, connection)
+  if (turn.server.isReadOnly || turn.config.localSessions !== 'Disabled')
+    return accept(turn, openLocal(turn, connection))
   bind(turn, { ...connection, phase: 'creating' })
   order(turn, connection.sessionId, 0, { op: 'createSession', timeoutMs: connection.timeoutMs }, NO_IDS)
 }
@@ -124,23 +135,37 @@ const resume = (turn: Turn, connection: Connection, password: Uint8Array): void 
   const former = connectionOfSession(turn, sessionId)
   if (former !== undefined) close(turn, former)
   if (SortedMaps.has(server.localSessions, sessionId)) {
-    openLocal(turn, connection)
+    acceptResumed(turn, openLocal(turn, connection))
   } else if (server.isReadOnly) {
     // Without a leader the session cannot be validated. The client must try another server or create a new session.
     close(turn, connection)
   } else if (server.leadership === undefined) {
     bind(turn, { ...connection, phase: 'validating' })
     sendToLeader(turn, { type: 'REVALIDATE', sessionId, timeoutMs })
+  } else if (!hasRecentQuorum(turn)) {
+    // Another leader may have taken over the session. SESS-7.
+    close(turn, connection)
   } else if (reattach(turn, sessionId, timeoutMs, config.core.self)) {
     bind(turn, connection)
-    accept(turn, connection)
+    acceptResumed(turn, connection)
   } else {
     reject(turn, connection)
   }
 }
 
-/** Creates or resumes a local session. */
-const openLocal = (turn: Turn, connection: Connection): void => {
+/**
+ * Grants a resumed session, and holds its responses until a sync has completed. Each earlier write is then applied, or
+ * the leader will refuse it. In read-only mode, there are no writes. SESS-8.2, SESS-8.3.
+ */
+const acceptResumed = (turn: Turn, connection: Connection): void => {
+  if (turn.server.isReadOnly) return accept(turn, connection)
+  turn.clauses.push('SESS-8')
+  accept(turn, { ...connection, responses: 'barrier' })
+  requestSync(turn, connection, 0, { op: 'sync', path: '/' })
+}
+
+/** Tracks a new or resumed local session, and returns its connection. */
+const openLocal = (turn: Turn, connection: Connection): Connection => {
   const { server, config, now } = turn
   const { sessionId, timeoutMs } = connection
   const sessions = server.localSessions
@@ -149,7 +174,7 @@ const openLocal = (turn: Turn, connection: Connection): void => {
   server.localSessions = Trackers.track(sessions, sessionId, timeoutMs, undefined, now.monotonicMs, config.tickTimeMs)
   const local: Connection = { ...connection, isLocal: true }
   bind(turn, local)
-  accept(turn, local)
+  return local
 }
 
 /** Stores the connection and indexes it by its session id. */
@@ -163,8 +188,9 @@ export const onRevalidated = (turn: Turn, sessionId: SessionId, valid: boolean):
   const connection = connectionOfSession(turn, sessionId)
   if (connection?.phase !== 'validating') return
   turn.clauses.push('SESS-4')
-  if (valid) accept(turn, connection)
-  else if (isAliveElsewhere(turn, sessionId)) close(turn, connection)
+  // SESS-7: a leader that probes may have been replaced, so the client must try another server.
+  if (turn.server.isProbed || (!valid && isAliveElsewhere(turn, sessionId))) close(turn, connection)
+  else if (valid) acceptResumed(turn, connection)
   else reject(turn, connection)
 }
 
@@ -182,19 +208,12 @@ const isAliveElsewhere = ({ server, config }: Turn, sessionId: SessionId): boole
 export const revalidate = (turn: Turn, learner: ServerId, sessionId: SessionId, timeoutMs: number): void => {
   if (!isSynchronized(turn, learner)) return
   const valid = canActFor(turn, learner, sessionId) && reattach(turn, sessionId, timeoutMs, learner)
-  const { peer } = turn.server
-  const isObserver = isLeading(peer) && learnerOf(peer.role, learner)?.isObserver === true
-  // FWD-3: an observer receives no proposals, so the response waits until the session's old writes are committed.
-  if (valid && isObserver && hasProposalInFlight(turn, sessionId))
-    return queueSync(turn, { kind: 'Revalidation', learner, sessionId })
-  turn.effects.push({ kind: 'Send', to: learner, side: 'learner', packet: { type: 'REVALIDATED', sessionId, valid } })
+  const send = (packet: Packet): void => void turn.effects.push({ kind: 'Send', to: learner, side: 'learner', packet })
+  // SESS-7: the learner must know that the response may be outdated.
+  const probe = probeFor(turn, learner)
+  if (probe !== undefined) send({ type: 'PING', zxid: probe, touched: undefined })
+  send({ type: 'REVALIDATED', sessionId, valid })
 }
-
-/** Returns true if this server's history has a transaction of the session that is not applied yet. */
-const hasProposalInFlight = ({ server: { peer, lastProcessed } }: Turn, sessionId: SessionId): boolean =>
-  Sequences.slice(peer.history.entries, indexAfter(peer.history, lastProcessed)).some(
-    ({ transaction }) => transaction.sessionId === sessionId,
-  )
 
 /** Makes `owner` the session's owner on the leader. Returns false if the session is unknown or closing. SESS-4. */
 const reattach = (turn: Turn, sessionId: SessionId, timeoutMs: number, owner: ServerId): boolean => {

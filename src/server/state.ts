@@ -67,11 +67,8 @@ export interface Connection {
   readonly timeoutMs: number
   /** The client's optional readOnly byte. The ConnectResponse includes this field only if the request did. */
   readonly readOnly: boolean | undefined
-  /** The last proposal known at the end of the handshake. This connection's writes all get later zxids. FWD-3. */
-  readonly acceptedAfter: Zxid
   /**
-   * The requests in arrival order. The first is an unfinished write or sync, unless the server is waiting for the
-   * client to read.
+   * The requests in arrival order. While responses are `flowing`, the first is an unfinished write or sync.
    */
   readonly pending: Sequence<PendingRequest>
   /** The total memory of the pending requests. */
@@ -80,15 +77,15 @@ export interface Connection {
   readonly localWeight: number
   /** The number of watches restored so far, if the first request is a setWatches. */
   readonly restored: number
-  /** `awaiting` means that a batch was sent, and the next batch waits for ClientReady. */
-  readonly responses: 'flowing' | 'awaiting'
+  /**
+   * `barrier` means that a resumed session waits for its earlier writes (SESS-8). `awaiting` means that a batch was
+   * sent, and the next batch waits for ClientReady.
+   */
+  readonly responses: 'barrier' | 'flowing' | 'awaiting'
   /** The bytes that the server may still send before it waits for the client to read. */
   readonly credit: number
-  /**
-   * Reading is paused when this connection (`full`) or the whole server (`busy`) has too many pending requests, and
-   * while the session has an abandoned write (`behind`).
-   */
-  readonly reading: 'on' | 'full' | 'busy' | 'behind'
+  /** Reading is paused when this connection (`full`) or the whole server (`busy`) has too many pending requests. */
+  readonly reading: 'on' | 'full' | 'busy'
   readonly lastTouch: LastTouch
 }
 
@@ -116,11 +113,10 @@ export interface Outstanding {
   readonly applied: ApplyResult
 }
 
-/** The source of a sync: a learner, a client of the leader itself, or an observer's REVALIDATE (FWD-3). */
+/** The source of a sync: a learner, or a client of the leader itself. */
 type SyncSource =
   | { readonly kind: 'Learner'; readonly learner: ServerId }
   | { readonly kind: 'Client'; readonly connection: ConnectionId }
-  | { readonly kind: 'Revalidation'; readonly learner: ServerId; readonly sessionId: SessionId }
 
 /** A pending sync. `after` is the zxid that must be delivered before the sync completes. READ-2. */
 export interface PendingSync {
@@ -134,8 +130,6 @@ export interface Leadership {
   /** Uncommitted proposals in zxid order. The next write is prepared against the result of the last proposal. */
   readonly outstanding: Sequence<Outstanding>
   readonly syncs: Sequence<PendingSync>
-  /** The time of each voter's last disconnect in this epoch, on the monotonic clock. */
-  readonly disconnectTimes: ReadonlyMap<ServerId, number>
   /** Sessions whose ephemeral nodes are deleted in batches. The first session is in progress. SESS-1. */
   readonly closing: Sequence<Closing>
   /** The container and TTL nodes that the current scan has not checked yet. */
@@ -144,6 +138,14 @@ export interface Leadership {
   readonly expiring: ExpirySearch | undefined
   /** The time of the last warning about a full tree, on the monotonic clock. */
   readonly treeFullAtMs: number | undefined
+}
+
+/** A leader's contact with one learner, on the monotonic clock. SESS-7. */
+export interface Contact {
+  /** The time of the learner's last packet. */
+  readonly heardAtMs: number
+  /** The last packet before the latest reconnect or long silence, or −Infinity. */
+  readonly interruptedAtMs: number
 }
 
 /** A closeSession that the leader proposes after deleting most of the session's ephemeral nodes. */
@@ -178,8 +180,6 @@ export interface Server {
   readonly connections: SortedMap<ConnectionId, Connection>
   /** The connection of each session on this server. */
   readonly connectionOf: SortedMap<SessionId, ConnectionId>
-  /** The xid of each session's last write that is still in flight although its connection has closed. FWD-2. */
-  readonly abandonedWrites: SortedMap<SessionId, number>
   /** The number of pending requests across all connections. */
   readonly outstandingRequests: number
   /** The approximate memory of all pending requests. */
@@ -196,6 +196,16 @@ export interface Server {
   readonly timerFiredMs: number
   /** The time at which the last process pause ended, on the monotonic clock. SESS-2. */
   readonly resumedAtMs: number
+  /** The time since which the server has answered clients, or undefined while its lease has ended. SESS-7. */
+  readonly leasedSinceMs: number | undefined
+  /** The time of the last known renewal of the lease. Both times are on the monotonic clock. */
+  readonly renewedAtMs: number
+  /** True if the last PING from the leader was a probe. */
+  readonly isProbed: boolean
+  /** The learners that have synchronized with this leader, or are doing so. */
+  readonly contacts: ReadonlyMap<ServerId, Contact>
+  /** The shortest session timeout that this server has warned about, or Infinity. */
+  readonly unsafeTimeoutMs: number
   /** True while the server serves reads without a quorum. */
   readonly isReadOnly: boolean
   /** The reason why this learner last refused a leader, shown to the operator. Cleared when it serves again. */

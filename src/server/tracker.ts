@@ -100,10 +100,10 @@ export const forget = (sessions: SessionTracker, id: SessionId): SessionTracker 
 export const nextExpired = (
   sessions: SessionTracker,
   search: ExpirySearch | undefined,
-  nowMs: number,
+  isDue: (session: TrackedSession) => boolean,
 ): { readonly id: SessionId; readonly search: ExpirySearch | undefined } | undefined => {
   const isExpired = (session: TrackedSession | undefined): boolean =>
-    session !== undefined && !session.isClosing && session.deadlineMs <= nowMs
+    session !== undefined && !session.isClosing && isDue(session)
   // Holds at most one id, because the walk stops at the first match.
   const found: SessionId[] = []
   const visit = (id: SessionId, former: TrackedSession): void => {
@@ -130,7 +130,7 @@ export interface ExpiryBatch {
 export const expiryBatch = (
   sessions: SessionTracker,
   resumed: ExpirySearch | undefined,
-  nowMs: number,
+  isDue: (session: TrackedSession) => boolean,
   budget: number,
   costOf: (id: SessionId) => number,
 ): ExpiryBatch => {
@@ -138,7 +138,7 @@ export const expiryBatch = (
   let search = resumed ?? SortedMaps.restOf(sessions)
   let cost = 0
   for (;;) {
-    const next = nextExpired(sessions, search, nowMs)
+    const next = nextExpired(sessions, search, isDue)
     // The scan has ended. A resumed scan counts as incomplete, because sessions that it passed may have expired since.
     if (next === undefined) return { ids, search: undefined, isComplete: resumed === undefined }
     if (cost >= budget) return { ids, search, isComplete: false }

@@ -17,7 +17,7 @@ import type { Database } from '../service/database.js'
 import { errorCode } from '../service/error.js'
 import { expansionOf, prepare } from '../service/prepare.js'
 import type { PreparedTransaction } from '../service/prepare.js'
-import type { WriteRequest } from '../service/request.js'
+import type { Request, WriteRequest } from '../service/request.js'
 import type { SessionId } from '../service/session.js'
 import * as SortedMaps from '../service/sorted-map.js'
 import type { Transaction } from '../service/transaction.js'
@@ -27,7 +27,7 @@ import type { ForwardedRequest, Packet } from './packet.js'
 import { ensembleOf } from './reconfiguration.js'
 import { queueSync, runCore } from './replica.js'
 import { isOrdered } from './ordered.js'
-import type { Closing, Draft, Leadership, Outstanding, SessionTracker, Turn } from './state.js'
+import type { Closing, Connection, Draft, Leadership, Outstanding, SessionTracker, Turn } from './state.js'
 import * as Trackers from './tracker.js'
 
 /**
@@ -59,6 +59,15 @@ export const order = (
   turn.clauses.push('FWD-1')
   if (server.leadership !== undefined) submit(turn, { sessionId, cxid, request, ids, through: config.core.self })
   else sendToLeader(turn, { type: 'REQUEST', request: { sessionId, cxid, request, ids } })
+}
+
+/** Asks the leader, which may be this server, to complete a sync of the connection. READ-2. */
+export const requestSync = (turn: Turn, { id, sessionId }: Connection, cxid: number, request: Request): void => {
+  const { server } = turn
+  if (server.leadership !== undefined) return queueSync(turn, { kind: 'Client', connection: id })
+  // The leader's SYNC names no request, so a learner matches responses to connections in order.
+  server.syncs = Sequences.append(id)(server.syncs)
+  sendToLeader(turn, { type: 'REQUEST', request: { sessionId, cxid, request, ids: NO_IDS } })
 }
 
 /** Sends a service packet to the leader. Does nothing unless this server is serving as a learner. */
@@ -126,9 +135,8 @@ const trustedIds = ({ server, config }: Turn, learner: ServerId, ids: readonly I
  */
 export const submit = (turn: Turn, write: Write): void => {
   const { leadership } = turn.server
-  if (leadership !== undefined && write.request.op === 'closeSession' && hasTooManyEphemerals(turn, write.sessionId)) {
-    // Called for its effect, which marks the session as closing.
-    admit(turn, leadership, write)
+  const isLongClose = write.request.op === 'closeSession' && hasTooManyEphemerals(turn, write.sessionId)
+  if (leadership !== undefined && isLongClose && admit(turn, leadership, write) !== 'moved') {
     leadership.closing = Sequences.append<Closing>(write)(leadership.closing)
     continueLater(turn)
   } else prepareAndPropose(turn, write)
@@ -263,17 +271,14 @@ const canBeLocal = ({ server, config }: Turn, sessionId: SessionId): boolean => 
   return !isOwn || SortedMaps.has(server.localSessions, sessionId)
 }
 
-/**
- * Adjusts a session's status for the request. createSession is always valid. As in Apache ZooKeeper, closeSession is
- * valid even if the session has moved. The session is then marked as closing, and its later requests fail.
- */
+/** Adjusts a session's status for the request. createSession is always valid. */
 const statusFor = (request: Write['request'], status: Trackers.SessionStatus): Trackers.SessionStatus => {
   switch (request.op) {
     case 'createSession':
       return 'valid'
     case 'closeSession':
       // A local session closes on its own server, so the leader has nothing to close.
-      return status === 'moved' ? 'valid' : status === 'local' ? 'expired' : status
+      return status === 'local' ? 'expired' : status
     default:
       return status
   }

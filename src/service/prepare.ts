@@ -129,6 +129,8 @@ const withOutcome = (
 const reject = (error: ErrorCode): Validated => ({ record: { type: 'error', error } })
 
 const validate = (database: Database, context: WriteContext, request: Write): Validated<TransactionRecord> => {
+  // SESS-8.1: the session's new server could take any other result for that of a new request with the same xid.
+  if (context.session === 'moved') return reject(errorCode.SESSIONMOVED)
   switch (request.op) {
     case 'multi':
       return validateMulti(database, context, request.operations)

@@ -69,6 +69,10 @@ describe('readiness', () => {
     expect(failedOf({ ...diverged, metrics: { ...view.metrics, mode: 'not serving' } })).toEqual(['serving'])
   })
 
+  it('check fails while the server has no lease (SESS-7)', () => {
+    expect(failedOf({ ...view, state: { ...view.state, leasedSinceMs: undefined } })).toEqual(['quorum'])
+  })
+
   it('check fails while the server is read-only or not serving', () => {
     expect(failedOf(as(following, { kind: 'NotServing' }, 'read-only'))).toEqual(['serving', 'quorum'])
     expect(failedOf({ ...view, metrics: { ...view.metrics, mode: 'not serving' } })).toEqual(['serving'])

@@ -66,7 +66,6 @@ const connectionOf = (id: number, sessionId: bigint, timeoutMs: number): Connect
   authentication: undefined,
   timeoutMs,
   readOnly: false,
-  acceptedAfter: zxid(0, 0),
   pending: Sequences.empty(),
   pendingBytes: 0,
   localWeight: 0,
@@ -84,7 +83,6 @@ const leadership: Leadership = {
   ]),
   outstanding: Sequences.empty(),
   syncs: Sequences.empty(),
-  disconnectTimes: new Map(),
   treeFullAtMs: undefined,
   closing: Sequences.empty(),
   reaping: undefined,
@@ -190,6 +188,7 @@ const withoutWatches: AdminView = {
   connectionCount: 3,
   connections: () => [client, idle, adminConnection],
   state: {
+    leasedSinceMs: 0,
     connections: SortedMaps.fromEntries([
       [1, connectionOf(1, FIRST, 4000)],
       [2, connectionOf(2, SECOND, 6000)],

@@ -30,7 +30,7 @@ describe('zoo.cfg', () => {
       'initLimit=40',
       'syncLimit=3',
       'leaderSyncLimit=10',
-      'minSessionTimeout=4000',
+      'minSessionTimeout=6000',
       'maxSessionTimeout=40000',
       'server.1=localhost:2888:3888;2181',
     ])

@@ -26,7 +26,7 @@ const pages = [
   'docs/one-change-of-leader.md',
   'docs/zab-in-one-page.md',
   'docs/zab-and-raft.md',
-  'docs/reads.md',
+  'docs/guarantees.md',
   'docs/glossary.md',
   'docs/exercises.md',
   'docs/testing.md',
@@ -336,7 +336,7 @@ describe('documented commands', () => {
   })
 })
 
-it('replays a completed write, a stale read and a fresh read after sync, as in docs/reads.md', () => {
+it('replays a completed write, a stale read and a fresh read after sync, as in docs/guarantees.md', () => {
   const { output } = run('npm run zab -- fuzz --replay docs/examples/stale-read.json')
   expect(output.replace(/\s+/g, ' ')).toMatch(
     /create2 \/ready → OK .*@1:3 .*client 1: exists .*→ NONODE @1:2 .*client 1: sync .*exists \/ready → OK /,

@@ -4,8 +4,9 @@
  */
 import type { CheckedWorld } from '../../model/checks/checked-world.js'
 import { makeCheckedWorld } from '../../model/checks/checked-world.js'
+import type { Command } from '../../model/simulator/command.js'
 import type { Configuration, ServerId } from '../../src/core/configuration.js'
-import { defaultLimits, defaultTiming } from '../../src/core/config.js'
+import { defaultLimits, defaultTiming, type Timing } from '../../src/core/config.js'
 import { rules } from '../../src/core/rules.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { ZERO } from '../../src/core/zxid.js'
@@ -32,6 +33,7 @@ const MAX_STEPS = 200_000
 export interface EnsembleOptions {
   readonly participants: number
   readonly serving?: Partial<ServerConfig>
+  readonly timing?: Partial<Timing>
   readonly observers?: number
   readonly globalOutstandingLimit?: number
   readonly snapCount?: number
@@ -64,7 +66,7 @@ const configOf = (options: EnsembleOptions, self: ServerId): ServerConfig => {
       self,
       ensemble,
       reconfiguration: joiners > 0 ? 'Enabled' : 'Disabled',
-      timing: defaultTiming,
+      timing: { ...defaultTiming, ...options.timing },
       limits: defaultLimits,
       rules,
     },
@@ -277,6 +279,10 @@ export class Ensemble {
     this.holdsResponses = false
     for (const [id, { heldResponses }] of this.nodes) for (const event of heldResponses.splice(0)) this.post(id, event)
     this.run()
+  }
+
+  inject(fault: Command): void {
+    this.world.run(fault)
   }
 
   /** Crashes a server. Its peers see their connections close. */

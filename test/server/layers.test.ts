@@ -9,6 +9,7 @@ const LAYERS = [
   ['writes'],
   ['replica'],
   ['replies', 'watches', 'role'],
+  ['lease'],
   ['connections'],
 ]
 

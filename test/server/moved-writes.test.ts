@@ -1,8 +1,9 @@
-/** A client restarts its xids on each connection, and moves to another server while writes are in flight. FWD-3. */
+/** A client restarts its xids on each connection, and moves to another server while writes are in flight. SESS-8. */
 import { describe, expect, it } from 'vitest'
 import type { ServerId } from '../../src/core/configuration.js'
 import { errorCode } from '../../src/service/error.js'
 import type { Request } from '../../src/service/request.js'
+import { fromDatabase } from '../../src/server/tracker.js'
 import type { Client } from './client.js'
 import { Ensemble } from './ensemble.js'
 import { create, exists } from './requests.js'
@@ -19,7 +20,7 @@ const start = () => {
   return { ensemble, old, servers, moveTo: (server: ServerId): Client => ensemble.connect(server, { former }) }
 }
 
-describe.each(['follower', 'leader', 'observer'] as const)('after a move to the %s', (role) => {
+describe.each(['origin', 'follower', 'leader', 'observer'] as const)('after a move to the %s', (role) => {
   it('responds to each new write with its own result, although old writes have the same xids', () => {
     const { ensemble, old, servers, moveTo } = start()
     for (const path of ['/old1', '/old2']) old.send(create(path))
@@ -32,21 +33,50 @@ describe.each(['follower', 'leader', 'observer'] as const)('after a move to the 
     expect(xids.map((xid) => moved.replyTo(xid)?.body)).toMatchObject([{ path: '/new1' }, { path: '/new2' }])
   })
 
-  it('does not wait for the writes of other sessions', () => {
-    const { ensemble, servers, moveTo } = start()
-    ensemble.connect(servers.origin)
-    expect(moveTo(servers[role]).request(exists('/'))?.error).toBe(errorCode.OK)
+  it('holds a read until the old write is applied, and responds to pings meanwhile', () => {
+    const { ensemble, old, servers, moveTo } = start()
+    old.request(create('/old'))
+    old.disconnect()
+    const moved = moveTo(servers[role])
+    const [read, ping] = [moved.send(exists('/old')), moved.send({ op: 'ping' })]
+    ensemble.run()
+    expect(moved.transcript).toEqual(['connected', `reply ${ping}`])
+    ensemble.releasePersisted()
+    expect(moved.replyTo(read)?.error).toBe(errorCode.OK)
+  })
+})
+
+describe.each(['follower', 'leader', 'observer'] as const)('a late request after a move to the %s', (role) => {
+  const EMPTY_MULTI: Request = { op: 'multi', operations: [] }
+
+  it.each<Request>([
+    create('/old'),
+    { op: 'multi', operations: [create('/old')] },
+    EMPTY_MULTI,
+    { op: 'create', path: '/old', data: null, acl: [], flags: -1 },
+    { op: 'closeSession' },
+  ])('closes the connection without a response if a late $op has the xid of a new write (SESS-4)', (late) => {
+    const { ensemble, old, servers, moveTo } = start()
+    const moved = moveTo(servers[role])
+    old.request(late)
+    moved.request(create('/new'))
+    ensemble.releasePersisted()
+    expect([moved.transcript, moved.isClosed]).toEqual([['connected'], true])
+    const replies = ['/old', '/new'].map((path) => moveTo(servers[role]).request(exists(path))?.error)
+    expect(replies).toEqual([errorCode.NONODE, errorCode.OK])
   })
 
-  it.each<Request>([create('/old'), { op: 'multi', operations: [create('/old')] }])(
-    'closes the connection without a response if a late $op has the xid of a new write (SESS-4)',
-    (late) => {
-      const { ensemble, old, servers, moveTo } = start()
-      const moved = moveTo(servers[role])
-      old.request(late)
-      moved.request(create('/new'))
-      ensemble.releasePersisted()
-      expect([moved.transcript, moved.isClosed]).toEqual([['connected'], true])
-    },
-  )
+  it('does not pass for a new write if the leader accepts it, as Apache ZooKeeper does', () => {
+    const { ensemble, old, servers, moveTo } = start()
+    const moved = moveTo(servers[role])
+    // A leader that knows no owner accepts the request.
+    ensemble.alter(servers.leader, (server) => {
+      const leadership = server.leadership ?? expect.fail()
+      return { ...server, leadership: { ...leadership, sessions: fromDatabase(server.database, ensemble.nowMs, 2000) } }
+    })
+    old.request(EMPTY_MULTI)
+    moved.request(create('/new'))
+    ensemble.releasePersisted()
+    expect([moved.transcript, moved.isClosed]).toEqual([['connected'], true])
+  })
 })

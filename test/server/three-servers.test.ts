@@ -42,31 +42,6 @@ describe('with three servers', () => {
     expect(atLeader.isClosed).toBe(true)
   })
 
-  it.each(['leader', 'follower'])(
-    'holds a read behind the write of an earlier connection to the same %s (FWD-2)',
-    (role) => {
-      const ensemble = start()
-      ensemble.honoursPauses = true
-      const server = role === 'leader' ? ensemble.leader : (ensemble.followers[0] ?? 0)
-      const old = ensemble.connect(server)
-      const session = old.session ?? expect.fail()
-      ensemble.holdsPersisted = true
-      old.send(create('/first'))
-      old.send(create('/last'))
-      old.send(sync)
-      ensemble.run()
-      old.disconnect()
-      const resumed = ensemble.connect(server, { former: session })
-      // Some clients restart their xids, so the old write must not pass for the response to the new one.
-      const [write, read] = [resumed.send(create('/first')), resumed.send(exists('/last'))]
-      ensemble.run()
-      expect(resumed.transcript).toEqual(['connected'])
-      ensemble.releasePersisted()
-      expect([write, read].map((xid) => resumed.replyTo(xid)?.error)).toEqual([errorCode.NODEEXISTS, OK])
-      expect(ensemble.server(server).abandonedWrites.size).toBe(0)
-    },
-  )
-
   it('completes a sync only after all earlier proposals commit (READ-2)', () => {
     const ensemble = start()
     const { leader } = ensemble

@@ -3,17 +3,19 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import * as SortedMaps from '../../src/service/sorted-map.js'
 import type { SessionId } from '../../src/service/session.js'
-import type { SessionTracker } from '../../src/server/state.js'
+import type { SessionTracker, TrackedSession } from '../../src/server/state.js'
 import * as Trackers from '../../src/server/tracker.js'
 
 const TICK = 2000
 const one = Trackers.track(SortedMaps.empty(), 1n, 4000, undefined, 10_000, TICK)
 
+const isDueAt = (nowMs: number) => (session: TrackedSession) => session.deadlineMs <= nowMs
+
 /** Returns all sessions that one expiry scan finds. */
 const expired = (sessions: SessionTracker, nowMs: number): readonly SessionId[] => {
   const ids: SessionId[] = []
-  let next = Trackers.nextExpired(sessions, SortedMaps.restOf(sessions), nowMs)
-  for (; next !== undefined; next = Trackers.nextExpired(sessions, next.search, nowMs)) ids.push(next.id)
+  let next = Trackers.nextExpired(sessions, SortedMaps.restOf(sessions), isDueAt(nowMs))
+  for (; next !== undefined; next = Trackers.nextExpired(sessions, next.search, isDueAt(nowMs))) ids.push(next.id)
   return ids
 }
 
@@ -52,12 +54,12 @@ describe('nextExpired', () => {
   it('resumes a scan, and skips sessions that were extended or closed meanwhile', () => {
     let sessions: SessionTracker = SortedMaps.empty()
     for (let id = 1n; id <= 9n; id += 1n) sessions = Trackers.track(sessions, id, 4000, undefined, 0, TICK)
-    const first = Trackers.nextExpired(sessions, SortedMaps.restOf(sessions), 6000)
+    const first = Trackers.nextExpired(sessions, SortedMaps.restOf(sessions), isDueAt(6000))
     const [second = 0n, third = 0n, ...others] = expired(sessions, 6000).slice(1)
     const changed = Trackers.startClosing(Trackers.touch(sessions, second, 4000, TICK), third)
     const found: SessionId[] = []
-    let next = Trackers.nextExpired(changed, first?.search, 6000)
-    for (; next !== undefined; next = Trackers.nextExpired(changed, next.search, 6000)) found.push(next.id)
+    let next = Trackers.nextExpired(changed, first?.search, isDueAt(6000))
+    for (; next !== undefined; next = Trackers.nextExpired(changed, next.search, isDueAt(6000))) found.push(next.id)
     expect(others).toHaveLength(6)
     expect(found).toEqual(others)
   })

@@ -457,13 +457,13 @@ describe('multi', () => {
   })
 
   it('validates the session, path and permission of each check operation', () => {
-    const context = { ...contextAt(2, 7n), session: 'moved' } as const
+    const context = { ...contextAt(2, 7n), session: 'expired' } as const
     const database = after(create('/wo', { acl: [{ permissions: 4, id: { scheme: 'world', id: 'anyone' } }] }))
     const codes = (request: WriteRequest, given: WriteContext): unknown => {
       const { record } = prepare(database, given, request)
       return record.type === 'multi' ? record.records.map((each) => (each.type === 'error' ? each.error : 0)) : record
     }
-    expect(codes(multi(check('/')), context)).toEqual([errorCode.SESSIONMOVED])
+    expect(codes(multi(check('/')), context)).toEqual([errorCode.SESSIONEXPIRED])
     expect(codes(multi(), context)).toEqual([])
     expect(codes(multi(check('/x/')), contextAt(2, 7n))).toEqual([errorCode.BADARGUMENTS])
     expect(codes(multi(check('/x')), contextAt(2, 7n))).toEqual([errorCode.NONODE])

@@ -36,7 +36,7 @@ describe('clauses', () => {
       FWD: 5,
       QUO: 3,
       READ: 2,
-      SESS: 6,
+      SESS: 8,
       RECFG: 10,
       LIVE: 4,
       EDGE: 3,

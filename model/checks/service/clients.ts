@@ -47,6 +47,7 @@ export class ClientsCheck {
   /** Records the input event of a step, and checks the proposals that result from the event. */
   receive(step: ObservedStep): void {
     const { event, config } = step
+    if (step.after.leasedSinceMs === undefined && !step.after.isReadOnly) return this.receiveWithoutLease(step)
     const connection = 'connection' in event ? this.connections.get(event.connection) : undefined
     if (event.kind === 'ClientOpened') {
       // Every client is identified by its address. `skipAcl` is modelled by making every client the superuser.
@@ -61,6 +62,13 @@ export class ClientsCheck {
     this.leader?.observe(step)
   }
 
+  /** A server without a lease must close all connections, and must ignore their requests (SESS-7). */
+  private receiveWithoutLease(step: ObservedStep): void {
+    if (step.event.kind === 'ClientOpened') this.connections.set(step.event.connection, new ConnectionCheck([]))
+    for (const connection of this.connections.values()) connection.closing = 'required'
+    this.leader?.observe(step)
+  }
+
   /**
    * Applies the leader's answer to the connections that wait to resume the session. A non-member must not report an
    * existing session as expired, so it must close the connection instead (SESS-4, EDGE-3).
@@ -69,7 +77,8 @@ export class ClientsCheck {
     const isMember = before.peer.configuration.committed.members.some(({ id }) => id === config.core.self)
     for (const connection of this.ofSession(sessionId)) {
       if (connection.phase !== 'validating') continue
-      if (valid) connection.phase = 'accepted'
+      if (before.isProbed) connection.closing = 'required'
+      else if (valid) connection.phase = 'accepted'
       else if (isMember || SortedMaps.get(before.database.sessions, sessionId) === undefined)
         connection.phase = 'rejected'
       else connection.closing = 'required'
@@ -154,6 +163,9 @@ export class ClientsCheck {
     connection.isLocal = this.local.live.has(sessionId)
     if (connection.isLocal) connection.phase = 'accepted'
     else if (step.before.isReadOnly) connection.closing = 'required'
+    // SESS-7: a leader needs recent contact with a quorum to resume a session.
+    else if (this.leader && step.now.monotonicMs - step.after.renewedAtMs > step.config.core.timing.tickTimeMs)
+      connection.closing = 'required'
     else if (this.leader) {
       const isValid = this.leader.resume(step, sessionId, timeoutMs, step.config.core.self)
       connection.phase = isValid ? 'accepted' : 'rejected'

@@ -39,7 +39,7 @@ const INVARIANTS: readonly Invariant[] = [
     holds: (_, connections) =>
       connections.every(({ pending, responses }) => {
         const head = Sequences.first(pending)
-        return head === undefined || isUnfinished(head) || responses === 'awaiting'
+        return head === undefined || isUnfinished(head) || responses !== 'flowing'
       }),
   },
   {
@@ -61,9 +61,9 @@ const INVARIANTS: readonly Invariant[] = [
     holds: ({ service, leadership }) => (service.kind === 'Leader') === (leadership !== undefined),
   },
   {
-    claim: 'a server that is not serving has no client connections',
-    holds: ({ service, isReadOnly }, connections) =>
-      service.kind !== 'NotServing' || isReadOnly || connections.length === 0,
+    claim: 'a server that is not serving, or has no lease, has no client connections',
+    holds: ({ service, leasedSinceMs, isReadOnly }, connections) =>
+      (service.kind !== 'NotServing' && leasedSinceMs !== undefined) || isReadOnly || connections.length === 0,
   },
   {
     claim: 'no request is pending before the handshake completes',
@@ -76,12 +76,10 @@ const INVARIANTS: readonly Invariant[] = [
       connections.every(({ id, reading }) => reading !== 'busy' || Sequences.toArray(paused).includes(id)),
   },
   {
-    claim: 'every paused connection has a pending request or an abandoned write whose completion can resume it',
-    holds: ({ abandonedWrites }, connections) =>
-      connections.every(({ reading, phase, pending, sessionId }) =>
-        reading === 'behind'
-          ? SortedMaps.has(abandonedWrites, sessionId)
-          : reading === 'on' || phase !== 'open' || !Sequences.isEmpty(pending),
+    claim: 'every paused connection has a pending request whose completion can resume it',
+    holds: (_, connections) =>
+      connections.every(
+        ({ reading, phase, pending }) => reading === 'on' || phase !== 'open' || !Sequences.isEmpty(pending),
       ),
   },
 ]

@@ -18,7 +18,6 @@ import type { SessionId } from '../../../src/service/session.js'
 import { showSessionId } from '../../../src/service/session.js'
 import type { Transaction, TransactionRecord } from '../../../src/service/transaction.js'
 import { isOrdered } from '../../../src/server/ordered.js'
-import type { Packet } from '../../../src/server/packet.js'
 import { requestKey } from '../../consistency/history/history.js'
 import type { Result } from '../../sequential/result.js'
 import type { TimerModel } from './lifetimes.js'
@@ -31,22 +30,12 @@ import { expectAtMost, expectEqual, sumOf, utf8Bytes } from './step.js'
 /** The zxid, session and time of a proposal. */
 type ProposalContext = Omit<ModelWrite, 'ids' | 'operation'>
 
-/** A REVALIDATED that the leader must send as soon as it has committed `awaited`. */
-interface Revalidation {
-  readonly to: ServerId
-  readonly packet: Packet
-  readonly awaited: Zxid
-}
-
 export class LeaderCheck {
   /**
    * For each learner, the zxids that must commit before its pending syncs complete. A sync waits for the last proposal
    * that preceded it.
    */
   private readonly syncs = new Map<ServerId, Zxid[]>()
-  private revalidations: readonly Revalidation[] = []
-  /** The zxid of each session's last proposal. */
-  private readonly lastProposed = new Map<SessionId, Zxid>()
   readonly leases: Leases
   private readonly reaping: ReapingCheck
   /** Sessions that have ended, but for which the leader has not yet proposed a closeSession. */
@@ -62,6 +51,7 @@ export class LeaderCheck {
     this.leases = new Leases(timers, 'session.expiry')
     this.reaping = new ReapingCheck(timers, replica)
     for (const [session, timeoutMs] of replica.sessions) this.leases.grant(step, session, timeoutMs)
+    for (const lease of this.leases.live.values()) lease.unreportedMs = step.now.monotonicMs + step.config.tickTimeMs
   }
 
   /** Checks one step of the leader: its proposals, session lifetimes, node expiry and syncs. */
@@ -79,10 +69,10 @@ export class LeaderCheck {
     for (const session of this.draining)
       if (!closing.some(({ sessionId }) => sessionId === session))
         step.report('SESS-1', `session ${showSessionId(session)} has ended without a closeSession`)
+    this.allowDelays(step)
     this.leases.check(step)
     this.reaping.check(step)
     this.checkSyncs(step)
-    this.checkRevalidations(step)
   }
 
   /** Resumes a session on the given server (SESS-4). Returns whether the session is still alive. */
@@ -104,27 +94,26 @@ export class LeaderCheck {
       this.syncs.set(event.from, [...(this.syncs.get(event.from) ?? []), lastZxid(step.before.peer.history)])
     if (packet.type !== 'REVALIDATE') return
     const { sessionId, timeoutMs } = packet
-    const sent = effects.flatMap((effect) => (effect.kind === 'Send' ? [effect.packet] : []))
     const valid = this.resume(step, sessionId, timeoutMs, event.from)
-    const response: Packet = { type: 'REVALIDATED', sessionId, valid }
-    const hasWriteInFlight = Zxids.isAfter(this.lastProposed.get(sessionId) ?? Zxids.ZERO, step.before.lastProcessed)
-    const isDelayed = valid && learner.isObserver && hasWriteInFlight
-    const awaited = isDelayed ? lastZxid(step.before.peer.history) : Zxids.ZERO
-    this.revalidations = [...this.revalidations, { to: event.from, packet: response, awaited }]
-    expectEqual(step, 'SESS-4', 'revalidation', sent, isDelayed ? [] : [response])
+    // A probe may precede the response (SESS-7).
+    const sent = effects.flatMap((each) => (each.kind === 'Send' && each.packet.type !== 'PING' ? [each.packet] : []))
+    expectEqual(step, 'SESS-4', 'revalidation', sent, [{ type: 'REVALIDATED', sessionId, valid }])
   }
 
-  /** Checks that each learner that is still connected gets exactly the REVALIDATED packets that are due (FWD-3). */
-  private checkRevalidations(step: ObservedStep): void {
-    const isSynced = (to: ServerId): boolean => syncedLearnersOf(step.after).some(({ id }) => id === to)
-    const isPending = ({ awaited }: Revalidation): boolean => Zxids.isAfter(awaited, step.after.lastProcessed)
-    const owed = this.revalidations.filter(({ to }) => isSynced(to))
-    this.revalidations = owed.filter(isPending)
-    const due = owed.filter((each) => !isPending(each)).map(({ to, packet }) => [to, packet])
-    const sent = step.effects.flatMap((each) =>
-      each.kind === 'Send' && each.packet.type === 'REVALIDATED' && isSynced(each.to) ? [[each.to, each.packet]] : [],
-    )
-    expectEqual(step, 'FWD-3', 'responses to REVALIDATE', sent, due)
+  /** Allows the delays of an expiry that SESS-7 requires: after this leader's lease has ended, or a learner's contact. */
+  private allowDelays(step: ObservedStep): void {
+    const { before, after, config, now } = step
+    const leaseMs = config.core.timing.syncLimit * config.core.timing.tickTimeMs
+    for (const lease of this.leases.live.values()) {
+      const { lastMs, owner, timeoutMs } = lease
+      if (before.leasedSinceMs === undefined || after.leasedSinceMs === undefined)
+        lastMs.optional = Math.max(lastMs.optional, now.monotonicMs)
+      const contact = owner === undefined ? undefined : after.contacts.get(owner)
+      if (contact === undefined) continue
+      const lostAtMs = now.monotonicMs - contact.heardAtMs > leaseMs ? contact.heardAtMs : contact.interruptedAtMs
+      const latestMs = lastMs.optional + timeoutMs / 2 + config.tickTimeMs
+      lease.unreportedMs = Math.max(lease.unreportedMs, Math.min(lostAtMs, latestMs) + config.tickTimeMs)
+    }
   }
 
   /** Checks that the leader answers a forwarded sync only after every earlier proposal has committed (READ-2). */
@@ -150,7 +139,6 @@ export class LeaderCheck {
   private checkProposal(step: ObservedStep, { zxid, transaction }: Entry<Transaction>): void {
     const { sessionId: session, cxid, record, bytes } = transaction
     const received = this.requests.get(requestKey(session, cxid))
-    this.lastProposed.set(session, zxid)
     const context = { zxid, session, timeMs: step.now.wallMs }
     expectAtMost(step, `bytes of a ${record.type} transaction`, bytes.length, step.config.maximumTransactionBytes)
     // The leader composes every closeSession itself, even if a client asked for it.
@@ -238,8 +226,9 @@ export class LeaderCheck {
     if (error === 'MARSHALLINGERROR' && maximumBytesOf(received) > step.config.maximumTransactionBytes) return proposed
     const subject = `outcome of ${request.op}${'path' in request ? ` ${request.path}` : ''}`
     if (refusal !== undefined) {
-      // The server validates the request before the session, so a validation error may hide the refusal.
-      if (!CHECKED_BEFORE_SESSION.includes(error)) expectEqual(step, 'SESS-4', subject, error, refusal)
+      // The server validates the request before it notices an expiry, so a validation error may hide that refusal.
+      if (refusal === 'SESSIONMOVED' || !CHECKED_BEFORE_SESSION.includes(error))
+        expectEqual(step, 'SESS-4', subject, error, refusal)
       return proposed
     }
     const result = this.replica.append({ ...context, ids, operation: request }, changesOf(request))

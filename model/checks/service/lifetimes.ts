@@ -56,6 +56,8 @@ interface Lease {
   readonly timeoutMs: number
   readonly lastMs: Record<Activity, number>
   owner: ServerId | undefined
+  /** The leader may assume activity until this time, because another server may not have reported it (SESS-7). */
+  unreportedMs: number
 }
 
 /** An upper bound on the number of batches needed to expire all sessions of a run. */
@@ -73,7 +75,12 @@ export class Leases {
   ) {}
 
   grant({ now: { monotonicMs } }: ObservedStep, session: SessionId, timeoutMs: number, owner?: ServerId): void {
-    this.live.set(session, { timeoutMs, lastMs: { required: monotonicMs, optional: monotonicMs }, owner })
+    this.live.set(session, {
+      timeoutMs,
+      lastMs: { required: monotonicMs, optional: monotonicMs },
+      owner,
+      unreportedMs: -Infinity,
+    })
   }
 
   /** Records activity. `lastMs.required` bounds the earliest valid expiry, and `lastMs.optional` the latest. */
@@ -120,9 +127,9 @@ export class Leases {
     this.batches = delayMs <= 1 ? this.batches + 1 : 0
     // Overdue sessions may wait for a later batch, but not indefinitely.
     if (this.batches > 0 && this.batches < MAX_BATCHES) return
-    for (const [session, { lastMs, timeoutMs }] of this.live) {
+    for (const [session, { lastMs, timeoutMs, unreportedMs }] of this.live) {
       // Count from the last activity that may have extended the session, until the timer fires again.
-      const idleMs = step.now.monotonicMs - lastMs.optional + delayMs
+      const idleMs = step.now.monotonicMs - Math.max(lastMs.optional, unreportedMs) + delayMs
       if (idleMs > timeoutMs + tickTimeMs)
         step.report(
           'SESS-2',

@@ -245,7 +245,9 @@ const withBackPressure = (
     if (connection.isOpen) backlog.whenFree(release)
   }
   return (packet) => {
-    if (packet.type === 'REQUEST' && (backlog.isFull || held.length > 0)) held.push(packet)
+    // A REVALIDATE that overtook a write would make the leader accept it after the session has moved on (SESS-8).
+    const isOrdered = packet.type === 'REQUEST' || packet.type === 'REVALIDATE'
+    if (isOrdered && (held.length > 0 || (backlog.isFull && packet.type === 'REQUEST'))) held.push(packet)
     else deliver(packet)
     if (!backlog.isFull) return
     backlog.whenFree(release)

@@ -131,11 +131,11 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
     expect([await verdictOf(schedule, patch), await verdictOf(schedule)]).toEqual([clause, 'held'])
   })
 
-  it('report TWO-HOLDERS only if a session is shorter than the isolation of a leader', async () => {
-    const commands = [wait(500), { kind: 'isolate', server: 3 }, wait(10_000)] as const
-    const settings = ['minSessionTimeout=1000', 'syncLimit=10']
-    expect(await verdictOf(scheduleOf(commands, { settings, lockSession: 'shortest' }))).toBe('TWO-HOLDERS')
-    expect(await verdictOf(scheduleOf(commands, { settings, lockSession: 'safe' }))).toBe('held')
+  it('report TWO-HOLDERS only if a session is too short for the lease of a server', async () => {
+    const commands = [wait(500), { kind: 'isolate', server: 1 }, wait(25_000)] as const
+    const withSession = (ms: number) =>
+      verdictOf(scheduleOf(commands, { settings: [`syncLimit=10 minSessionTimeout=${ms}`], hasLocks: true }))
+    expect([await withSession(1000), await withSession(16_500)]).toEqual(['TWO-HOLDERS', 'held'])
   })
 
   it('give no verdict if a file outgrows the simulated disk', async () => {
@@ -167,12 +167,6 @@ describe('known bugs of the server', { tags: 'gate' }, () => {
   const small = { ...write, bytes: 1 }
   it.each<[string, string, readonly HostCommand[], Partial<HostSchedule>]>([
     ['a slow name server prevents a failover', 'NO-RECOVERY', [{ kind: 'slowDns', ms: 5000 }, stop(3), check], {}],
-    [
-      'an isolated leader keeps answering the holder of a lock',
-      'TWO-HOLDERS',
-      [wait(500), { kind: 'isolate', server: 3 }, wait(8000)],
-      { lockSession: 'shortest' },
-    ],
     [
       'a leader sends a log that has lost its end',
       'LOST-WRITE',

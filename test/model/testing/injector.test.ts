@@ -29,7 +29,6 @@ describe('a fault in a write', () => {
   it.each([
     ['loseResponse', { beforeSync: true, afterSync: true }],
     ['loseRequest', { beforeSync: false, afterSync: false }],
-    ['delayRequest', { beforeSync: false, afterSync: true }],
   ] as const)('%s fails the write, whose node is then visible as in %j', (kind, expected) =>
     check(
       async (ensemble, client) => {
@@ -43,6 +42,26 @@ describe('a fault in a write', () => {
       [3, 3, 5],
     ),
   )
+
+  it('delayRequest hides a write only from a client that moves to another learner, as in Apache ZooKeeper', async () => {
+    const isVisibleAt = new Map<string, boolean>()
+    for (const [seed, server] of [1, 2, 3, 1, 2, 3].entries()) {
+      const ensemble = createEnsemble({ seed, sessionTimeoutMs: 20_000 })
+      await ensemble.run(async () => {
+        const client = ensemble.client({ server })
+        await client.sync()
+        await ensemble.inject({ kind: 'delayRequest' })
+        expect(await codeOf(client.create('/new'))).toBe('CONNECTIONLOSS')
+        const isVisible = (await client.exists('/new')) !== undefined
+        const next = Number(/reconnects to server (\d)/.exec(ensemble.summary())?.[1])
+        isVisibleAt.set(next === ensemble.leader() ? 'leader' : 'follower', isVisible)
+        await client.sync()
+        expect(await client.exists('/new')).toBeDefined()
+      })
+      expect(ensemble.verdict()).toEqual({ kind: 'Consistent' })
+    }
+    expect(Object.fromEntries(isVisibleAt)).toEqual({ leader: true, follower: false })
+  })
 
   it('delayRequest hides no write from a client that returns to the same server, as in Apache ZooKeeper', () =>
     check(

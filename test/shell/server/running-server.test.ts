@@ -24,7 +24,7 @@ const ZOOKEEPER_SRVR =
 let server: TestServer
 
 beforeEach(async () => {
-  server = await startTestServer({ ensemble: withObserver })
+  server = await startTestServer({ ensemble: withObserver, minSessionTimeoutMs: 18_000 })
 })
 
 afterEach(() => server.dispose())

@@ -40,7 +40,7 @@ describe('planEnsemble', () => {
             initLimit: 40,
             syncLimit: 3,
             leaderSyncLimit: 10,
-            minSessionTimeoutMs: 4000,
+            minSessionTimeoutMs: 6000,
             maxSessionTimeoutMs: 40_000,
             fourLetterWords: 'all',
           },

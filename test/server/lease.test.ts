@@ -1,0 +1,116 @@
+/** A server answers clients only while it has contact with a quorum. SESS-7. */
+import { describe, expect, it } from 'vitest'
+import { GENERATED_TIMING, RECOMMENDED_TIMINGS } from '../../src/configuration/generated.js'
+import { defaultTiming } from '../../src/core/config.js'
+import type { ServerId } from '../../src/core/configuration.js'
+import { safeSessionTimeoutMs } from '../../src/server/lease.js'
+import { errorCode } from '../../src/service/error.js'
+import * as SortedMaps from '../../src/service/sorted-map.js'
+import type { Client } from './client.js'
+import { Ensemble } from './ensemble.js'
+import { exists } from './requests.js'
+
+const TICK_MS = defaultTiming.tickTimeMs
+const LEASE_MS = defaultTiming.syncLimit * TICK_MS
+const TIMEOUT_MS = safeSessionTimeoutMs(defaultTiming)
+const [LEADER, FOLLOWER, OBSERVER] = [5, 4, 6]
+
+/** Starts five voters and an observer. The leader keeps silent followers for the rest of the test. */
+const start = () => {
+  const ensemble = Ensemble.started({ participants: 5, observers: 1, timing: { leaderSyncLimit: 1000 } })
+  const connect = (id: ServerId, former?: Client): Client =>
+    ensemble.connect(id, { timeoutMs: TIMEOUT_MS, ...(former?.session && { former: former.session }) })
+  const hasSession = (id: ServerId, { session }: Client): boolean =>
+    SortedMaps.has(ensemble.server(id).database.sessions, session?.sessionId ?? 0n)
+  return { ensemble, connect, hasSession }
+}
+
+const isAnswered = (client: Client): boolean => client.request({ op: 'ping' })?.error === errorCode.OK
+
+describe('a server on the minority side of a partition', () => {
+  it.each([
+    ['leader', LEADER, 0],
+    ['follower', FOLLOWER, 1.5],
+    ['observer', OBSERVER, 1.5],
+  ])('stops answering as the %s, and keeps its role', (_, id, extraTicks) => {
+    const { ensemble, connect } = start()
+    const [client, { service }] = [connect(id), ensemble.server(id)]
+    ensemble.inject({ kind: 'partition', group: [LEADER, FOLLOWER, OBSERVER] })
+    ensemble.advance(LEASE_MS - TICK_MS)
+    expect(isAnswered(client)).toBe(true)
+    ensemble.advance((1 + extraTicks) * TICK_MS + 1)
+    expect([isAnswered(client), client.isClosed, connect(id, client).transcript]).toEqual([false, true, []])
+    expect(ensemble.server(id).service).toBe(service)
+  })
+
+  it.each([LEADER, FOLLOWER])('resumes no session at server %i after a tick, although its lease lasts', (id) => {
+    const { ensemble, connect } = start()
+    const client = connect(id)
+    ensemble.inject({ kind: 'partition', group: [LEADER, FOLLOWER] })
+    ensemble.advance(TICK_MS + 1)
+    expect(connect(id, client)).toMatchObject({ isClosed: true, received: [] })
+  })
+})
+
+describe('the leader', () => {
+  it('ends the lease of a follower whose packets do not arrive', () => {
+    const { ensemble, connect } = start()
+    const client = connect(FOLLOWER)
+    ensemble.inject({ kind: 'cut', from: FOLLOWER, to: LEADER })
+    ensemble.advance(LEASE_MS + 1.5 * TICK_MS + 1)
+    expect([isAnswered(client), isAnswered(connect(LEADER))]).toEqual([false, true])
+  })
+
+  it('takes no packet that waited during its pause for a quorum', () => {
+    const { ensemble, connect } = start()
+    const client = connect(LEADER)
+    ensemble.pause(LEADER)
+    for (const id of ensemble.followers) ensemble.connect(id)
+    ensemble.inject({ kind: 'isolate', server: LEADER })
+    ensemble.advance(2 * TIMEOUT_MS)
+    ensemble.resume(LEADER)
+    expect([ensemble.server(LEADER).service.kind, connect(LEADER, client).transcript]).toEqual(['Leader', []])
+  })
+
+  it('gives every session a full timeout after it has been without a quorum', () => {
+    const { ensemble, connect, hasSession } = start()
+    const client = connect(LEADER)
+    for (const id of [1, 2, 3]) ensemble.pause(id)
+    ensemble.advance(2 * TIMEOUT_MS)
+    for (const id of [1, 2, 3]) ensemble.resume(id)
+    ensemble.advance(TIMEOUT_MS)
+    expect([client.isClosed, hasSession(LEADER, client)]).toEqual([true, true])
+    expect(connect(LEADER, client).request(exists('/'))?.error).toBe(errorCode.OK)
+  })
+
+  it.each([
+    ['a third', 1 / 3, 4 / 3],
+    ['two thirds', 2 / 3, 3 / 2],
+  ])('allows for unreported activity if a follower fails %s of a timeout after its report', (_, idle, kept) => {
+    const { ensemble, connect, hasSession } = start()
+    const client = connect(FOLLOWER)
+    ensemble.advance(idle * TIMEOUT_MS)
+    ensemble.inject({ kind: 'isolate', server: FOLLOWER })
+    ensemble.advance((kept - idle) * TIMEOUT_MS)
+    expect(hasSession(LEADER, client)).toBe(true)
+    ensemble.advance(4 * TICK_MS)
+    expect(hasSession(LEADER, client)).toBe(false)
+  })
+})
+
+describe('the shortest safe session timeout', () => {
+  it.each([GENERATED_TIMING, ...RECOMMENDED_TIMINGS])('is the minimum in %o', (timing) => {
+    expect(timing.minSessionTimeout).toBe(safeSessionTimeoutMs({ ...timing, tickTimeMs: timing.tickTime }))
+  })
+
+  it.each([
+    [3, [TIMEOUT_MS], 0],
+    [3, [TIMEOUT_MS - 1, TIMEOUT_MS - 1, 4000], 2],
+    [1, [4000], 0],
+  ])('makes %i servers warn about the timeouts %j %i times', (participants, timeouts, count) => {
+    const ensemble = Ensemble.started({ participants })
+    for (const timeoutMs of timeouts) ensemble.connect(1, { timeoutMs })
+    const warnings = ensemble.effects(1).filter((each) => each.kind === 'Log' && each.line[2] === 'session.unsafe')
+    expect(warnings).toHaveLength(count)
+  })
+})
