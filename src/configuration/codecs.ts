@@ -234,6 +234,15 @@ const secretCodec = (isValid: (text: string) => boolean): t.Type<Secret, string,
 
 export const password: Syntax<Secret> = { codec: secretCodec(() => true) }
 
+/** Any client can test guesses of a secret offline against its own session password, so a secret must be long. */
+const SESSION_SECRET = /^(?:public|\S{32,})$/
+
+/** A comma-separated list of secrets, in which `public` stands for ZooKeeper's derivation of session passwords. */
+export const secretList: Syntax<Secret> = {
+  codec: secretCodec((text) => text.split(',').every((entry) => SESSION_SECRET.test(entry.trim()))),
+  remedy: () => 'use `public` or at least 32 random characters for each entry, such as from `openssl rand -hex 32`',
+}
+
 /** A user name and a password digest. A malformed value matches no login, so it only causes a warning. */
 export const digestCredential: Syntax<Secret> = {
   codec: secretCodec((text) => /^[^:]+:[A-Za-z0-9+/]+=*$/.test(text)),

@@ -30,6 +30,7 @@ import {
   list,
   MAX_INT,
   password,
+  secretList,
   subsetOf,
   trueOrFalse,
   urlPath,
@@ -39,7 +40,7 @@ import {
 interface Details {
   /** The text for docs/configuration.md. */
   readonly description: string
-  /** The variable that sets this key in ZooKeeper's official container image, and the image's default. */
+  /** The variable that sets this key in the container image, and the default of ZooKeeper's official image. */
   readonly image?: readonly [variable: string, byDefault: string]
 }
 
@@ -328,6 +329,12 @@ const accessKeys = (key: Key) => ({
   superDigest: key('DigestAuthenticationProvider.superDigest', digestCredential, undefined, {
     description:
       'Superuser credentials as `name:digest`, where the digest is the base64-encoded hash of `name:password`.',
+  }),
+  sessionSecrets: key('sessionSecrets', secretList, undefined, {
+    description:
+      'Comma-separated secrets that keep clients from taking over other sessions. The first issues session ' +
+      'passwords, and all are accepted. Not in Apache ZooKeeper.',
+    image: ['ZOO_SESSION_SECRETS', ''],
   }),
   superUser: key('superUser', anyText, undefined, {
     description: 'SASL user that has superuser rights when connected to the leader.',

@@ -2,7 +2,6 @@
 import * as Sequences from '../core/sequence.js'
 import type { Zxid } from '../core/zxid.js'
 import type { ClientMessage } from '../service/response.js'
-import { passwordOf } from '../service/session.js'
 import type { SessionId } from '../service/session.js'
 import * as SortedMaps from '../service/sorted-map.js'
 import * as Watches from '../service/watch.js'
@@ -103,7 +102,7 @@ export const accept = (turn: Turn, connection: Connection): void => {
   const { id, sessionId, timeoutMs } = connection
   const open: Connection = { ...connection, phase: 'open' }
   putConnection(turn, open)
-  const password = passwordOf(sessionId)
+  const password = turn.config.service.sessionKeys[0].passwordOf(sessionId)
   // Old clients omit the read-only flag, and the response then omits it too.
   const readOnly = connection.readOnly === undefined ? undefined : turn.server.isReadOnly
   const message: ClientMessage = { kind: 'ConnectResponse', timeoutMs, sessionId, password, readOnly }

@@ -126,6 +126,11 @@ export const LOG_EVENTS = {
     means: 'The server closed a client connection. The message gives the reason.',
     remedy: 'Fix the client, or raise the limit that it exceeded.',
   },
+  'session.unknown-key': {
+    level: 'warn',
+    means: 'A client tried to resume a session with a password from a key that this server lacks.',
+    remedy: 'Set the same `sessionSecrets` on all servers. See docs/troubleshooting.md.',
+  },
   'quota.exceeded': {
     level: 'warn',
     means: 'A write exceeded a soft quota.',

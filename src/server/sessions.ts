@@ -10,8 +10,9 @@ import * as Zxids from '../core/zxid.js'
 import { addressId, NO_IDS, SUPER } from '../service/acl.js'
 import { withSuper } from '../service/authentication.js'
 import type { ConnectRequest } from '../service/request.js'
-import { isPasswordOf, negotiateTimeout } from '../service/session.js'
+import { negotiateTimeout } from '../service/session.js'
 import type { SessionId } from '../service/session.js'
+import { isAcceptedPassword } from '../service/session-key.js'
 import * as SortedMaps from '../service/sorted-map.js'
 import {
   accept,
@@ -30,6 +31,7 @@ import { UNTOUCHED } from './state.js'
 import type { Connection, Turn } from './state.js'
 import * as Trackers from './tracker.js'
 import { canActFor, isSynchronized, order, requestSync, sendToLeader } from './writes.js'
+import { refusePassword } from './wrong-password.js'
 
 // --- On the client's server
 
@@ -131,7 +133,8 @@ const resume = (turn: Turn, connection: Connection, password: Uint8Array): void 
   const { server, config } = turn
   const { sessionId, timeoutMs } = connection
   turn.clauses.push('SESS-4')
-  if (!isPasswordOf(sessionId, password)) return reject(turn, connection)
+  if (!isAcceptedPassword(config.service.sessionKeys, sessionId, password))
+    return refusePassword(turn, connection, password)
   const former = connectionOfSession(turn, sessionId)
   if (former !== undefined) close(turn, former)
   if (SortedMaps.has(server.localSessions, sessionId)) {

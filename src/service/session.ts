@@ -14,9 +14,8 @@ const INCREMENT = 0xbn
 const MASK = (1n << 48n) - 1n
 
 /**
- * Returns the password that a client needs to resume its session. It is the first 16 bytes from `java.util.Random`,
- * seeded with the salted session id. All servers must compute the same bytes. The password is an integrity check and is
- * not secret.
+ * Returns ZooKeeper's password for a session: the first 16 bytes from `java.util.Random`, seeded with the salted
+ * session id. Any client can compute it. A server with `sessionSecrets` uses session-key.ts instead.
  */
 export const passwordOf = (sessionId: SessionId): Uint8Array => {
   const password = new Uint8Array(16)
@@ -29,7 +28,7 @@ export const passwordOf = (sessionId: SessionId): Uint8Array => {
   return password
 }
 
-/** Returns whether the password is correct for the session. Always false for session 0. */
+/** Returns whether this is ZooKeeper's password for the session. Always false for session 0. */
 export const isPasswordOf = (sessionId: SessionId, password: Uint8Array): boolean => {
   const expected = passwordOf(sessionId)
   return sessionId !== 0n && password.length === 16 && expected.every((byte, index) => byte === password[index])

@@ -1,6 +1,7 @@
 /** Settings for client authentication and optional features. */
 import type { Users } from './sasl/server.js'
 import type { Secret } from './secret.js'
+import { PUBLIC_KEY, type SessionKeys } from './session-key.js'
 
 /** These settings should match on all servers. Writes are validated with the leader's settings. */
 export interface ServiceSettings {
@@ -12,6 +13,8 @@ export interface ServiceSettings {
   readonly digest: (bytes: Uint8Array) => Uint8Array
   /** The superuser's `name:digest`, if configured (`DigestAuthenticationProvider.superDigest`). */
   readonly superDigest: Secret | undefined
+  /** The keys for session passwords (`sessionSecrets`). */
+  readonly sessionKeys: SessionKeys
   /** If not empty, a client must first authenticate with one of these schemes (`enforce.auth.schemes`). */
   readonly requiredSchemes: readonly string[]
   /** Settings for the `sasl` scheme. Absent if the scheme is disabled. */
@@ -34,5 +37,6 @@ export const withoutSecrets: ServiceSettings = {
   enforcesQuotas: true,
   digest: (bytes) => bytes,
   superDigest: undefined,
+  sessionKeys: [PUBLIC_KEY],
   requiredSchemes: [],
 }

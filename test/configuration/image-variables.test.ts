@@ -36,6 +36,12 @@ describe('zoo.cfg', () => {
     ])
   })
 
+  it('takes the session secrets from ZOO_SESSION_SECRETS, and names that variable if a secret is short', () => {
+    const secrets = `${'a'.repeat(32)},public`
+    expect(linesOf({ ZOO_SESSION_SECRETS: `${secrets}\n` })).toContain(`sessionSecrets=${secrets}`)
+    expect(zooCfgOf({ ZOO_SESSION_SECRETS: 'a'.repeat(31) })).toMatchObject({ left: [{ file: 'ZOO_SESSION_SECRETS' }] })
+  })
+
   it('applies the variables and appends ZOO_CFG_EXTRA after the server lines', () => {
     const lines = linesOf({
       ZOO_SERVERS: THREE,

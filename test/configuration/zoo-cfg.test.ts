@@ -60,6 +60,7 @@ const DEFAULTS: Settings = {
   extendedTypes: false,
   digestAlgorithm: 'sha1',
   superDigest: undefined,
+  sessionSecrets: undefined,
   superUser: undefined,
   superSubject: undefined,
   requiredSchemes: [],

@@ -2,6 +2,10 @@
 import { describe, expect, it } from 'vitest'
 import * as Zxids from '../../src/core/zxid.js'
 import { errorCode } from '../../src/service/error.js'
+import { secret } from '../../src/service/secret.js'
+import { passwordOf } from '../../src/service/session.js'
+import { sessionKeysOf } from '../../src/service/session-key.js'
+import { withoutSecrets } from '../../src/service/settings.js'
 import { metricsOf } from '../../src/server/metrics.js'
 import { Ensemble } from './ensemble.js'
 import {
@@ -232,6 +236,19 @@ describe.each([1, 3])('with %i servers', (participants) => {
     expect(impostor.isClosed).toBe(true)
     expect(again.isClosed).toBe(false)
     expect(again.request(exists('/'))?.error).toBe(OK)
+  })
+
+  it("keeps the owner's connection when a password is public or comes from another secret (SESS-4)", () => {
+    const service = { ...withoutSecrets, sessionKeys: sessionKeysOf(secret('ours')) }
+    const ensemble = Ensemble.started({ participants, serving: { service } })
+    const owner = ensemble.connect(1)
+    const session = owner.session ?? expect.fail('no session')
+    const resume = (password: Uint8Array) => ensemble.connect(1, { former: { ...session, password } })
+    const foreign = sessionKeysOf(secret('theirs'))[0].passwordOf(session.sessionId)
+    expect(resume(passwordOf(session.sessionId)).session).toMatchObject({ timeoutMs: 0 })
+    expect(resume(foreign)).toMatchObject({ isClosed: true, received: [] })
+    expect(owner.request(closeSession)?.error).toBe(OK)
+    expect(resume(foreign).session).toMatchObject({ timeoutMs: 0 })
   })
 
   it('refuses to resume a closed session', () => {

@@ -8,7 +8,7 @@ const LAYERS = [
   ['requests', 'sessions', 'expiry'],
   ['writes'],
   ['replica'],
-  ['replies', 'watches', 'role'],
+  ['replies', 'watches', 'role', 'wrong-password'],
   ['lease'],
   ['connections'],
 ]

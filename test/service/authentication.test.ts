@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { authenticate, clientInfo, isSuper, withIds } from '../../src/service/authentication.js'
 import type { ServiceSettings } from '../../src/service/settings.js'
 import { secret } from '../../src/service/secret.js'
+import { PUBLIC_KEY } from '../../src/service/session-key.js'
 
 const SECRET = 'bob:fyVmFCwVbTJYrznoSu1koqYEYF0='
 const settings: ServiceSettings = {
@@ -11,6 +12,7 @@ const settings: ServiceSettings = {
   enforcesQuotas: false,
   digest: (bytes) => createHash('sha1').update(bytes).digest(),
   superDigest: undefined,
+  sessionKeys: [PUBLIC_KEY],
   requiredSchemes: [],
 }
 const proof = (text: string): Uint8Array => new TextEncoder().encode(text)

@@ -40,6 +40,15 @@ describe('a secret', () => {
     expect(leaks(parsed)).toBe(false)
   })
 
+  it.each([TEXT, `${TEXT.repeat(3)},`, `public,${TEXT}`])(
+    'is omitted from the error for sessionSecrets=%s',
+    (value) => {
+      const parsed = parse(`dataDir=/data\nclientPort=2181\nsessionSecrets=${value}`, 'zoo.cfg')
+      expect(parsed).toMatchObject({ left: [{ kind: 'Invalid', key: 'sessionSecrets', line: 3 }] })
+      expect(leaks(parsed)).toBe(false)
+    },
+  )
+
   it('protects the passwords in a parsed server configuration', () => {
     const lines = [
       'dataDir=/data',
@@ -49,6 +58,7 @@ describe('a secret', () => {
       'ssl.trustStore.location=t',
       `ssl.trustStore.password=${TEXT}`,
       'DigestAuthenticationProvider.superDigest=super:correcthorse',
+      `sessionSecrets=${TEXT.repeat(3)}, public`,
     ]
     const parsed = parse(lines.join('\n'), 'zoo.cfg')
     expect(parsed._tag).toBe('Right')

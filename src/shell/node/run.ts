@@ -7,6 +7,7 @@ import type { Log } from '../runtime/log.js'
 import { nodeHost } from './host.js'
 import { makeLog } from './process-log.js'
 import { makeServiceManager } from './service-manager.js'
+import { sessionKeysOf, showKeyIds } from '../../service/session-key.js'
 import { startServer } from '../server/running-server.js'
 import { surviveBrokenStreams } from './standard-streams.js'
 
@@ -18,7 +19,9 @@ export const runServer = async (configuration: StartConfiguration): Promise<numb
   surviveBrokenStreams()
   const log = makeLog()
   exitOnUncaughtError(log)
-  log.info(`starting server ${configuration.self} with data directory ${configuration.dataDir}`, 'server.starts')
+  const { dataDir, self, sessionSecrets } = configuration
+  const keyIds = showKeyIds(sessionKeysOf(sessionSecrets))
+  log.info(`starting server ${self} with data directory ${dataDir} and session key ids ${keyIds}`, 'server.starts')
   const stopping = makeShutdownSignal(log)
   const manager = makeServiceManager(log)
   stopping.addEventListener('abort', manager.stopping, { once: true })

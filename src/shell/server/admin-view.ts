@@ -5,6 +5,7 @@ import { votersOf } from '../../core/quorum.js'
 import { metricsOf } from '../../server/metrics.js'
 import type { Server } from '../../server/server.js'
 import { renderConfigurationText } from '../../service/configuration/text.js'
+import { sessionKeysOf, showKeyIds } from '../../service/session-key.js'
 import type { AdminView, DiskMetrics, LearnerView, ProtocolMetrics } from '../../admin/view.js'
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
 import type { Host } from '../host.js'
@@ -133,7 +134,12 @@ const configurationLines = (
   ['clientPortListenBacklog', -1],
   ['serverId', configuration.self],
   ...(configuration.standalone ? [] : ensembleLines(configuration, committed)),
+  ...sessionKeyLines(configuration),
 ]
+
+/** Returns the `conf` line that identifies the session secrets, if any are set. Apache ZooKeeper has no such line. */
+const sessionKeyLines = ({ sessionSecrets }: StartConfiguration): AdminView['configuration'] =>
+  sessionSecrets === undefined ? [] : [['sessionKeyIds', showKeyIds(sessionKeysOf(sessionSecrets))]]
 
 /**
  * Returns the `conf` lines that only an ensemble member has. The ports come from zoo.cfg. The role comes from the

@@ -8,6 +8,7 @@ import { rules } from '../../core/rules.js'
 import type { ServerConfig } from '../../server/server.js'
 import { serverLimits } from '../../server/limits.js'
 import { toBase64 } from '../../service/base64.js'
+import { sessionKeysOf } from '../../service/session-key.js'
 import { encodeTransaction } from '../../wire/transaction.js'
 import { ephemeralLimitBytes, maximumTransactionBytes } from '../../configuration/limits.js'
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
@@ -69,6 +70,7 @@ const serviceSettingsOf = (host: Host, configuration: StartConfiguration): Serve
     enforcesQuotas: configuration.enforceQuota,
     digest: HASHES[digestAlgorithm],
     superDigest: configuration.superDigest,
+    sessionKeys: sessionKeysOf(configuration.sessionSecrets),
     requiredSchemes: configuration.requiredSchemes,
     x509: clientTls && { superUser: superSubject },
     sasl: saslUsers && { users: saslUsers, superUser, nonceOf: makeNonces(host) },

@@ -8,7 +8,7 @@ import { type File, type FileSystem, ioFailure, type OpenMode } from '../../stor
 
 /**
  * New files are private to the server's user. Snapshots and logs contain ACL-protected data and session ids, from which
- * session passwords can be derived. Existing files keep their mode.
+ * public session passwords can be derived. Existing files keep their mode.
  */
 export const FILE_MODE = 0o600
 export const DIRECTORY_MODE = 0o700

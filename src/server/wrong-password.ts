@@ -1,0 +1,27 @@
+/** Responds to a client that tries to resume a session with a wrong password. SESS-4. */
+import { showSessionId } from '../service/session.js'
+import { missingKeyIdOf, PUBLIC_KEY, showKeyIds } from '../service/session-key.js'
+import * as SortedMaps from '../service/sorted-map.js'
+import { close, reject } from './connections.js'
+import type { Connection, Turn } from './state.js'
+
+/**
+ * Reports the session as expired, unless the session is live and its password comes from a secret that this server
+ * lacks. The server then only closes the connection, so that the client tries another server. The session and its
+ * current connection are never affected.
+ */
+export const refusePassword = (turn: Turn, connection: Connection, password: Uint8Array): void => {
+  const { server, config } = turn
+  const { sessionId } = connection
+  const keys = config.service.sessionKeys
+  const missing = missingKeyIdOf(keys, sessionId, password)
+  // Once the session has ended, the client must learn that, even if no server has its key. Read-only data may be stale.
+  const mayBeLive = server.isReadOnly || SortedMaps.has(server.database.sessions, sessionId)
+  if (missing === undefined || !mayBeLive) return reject(turn, connection)
+  const text =
+    `cannot resume session ${showSessionId(sessionId)}: its password has the key id ${missing}, but this server has ` +
+    `${showKeyIds(keys)}. Check that sessionSecrets is the same on all servers`
+  turn.effects.push({ kind: 'Log', line: ['warn', text, 'session.unknown-key'] })
+  if (missing === PUBLIC_KEY.id) reject(turn, connection)
+  else close(turn, connection)
+}

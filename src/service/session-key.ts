@@ -1,0 +1,77 @@
+/**
+ * Issues and checks session passwords. SESS-4.
+ *
+ * A password that is derived from a secret has the 16 bytes that clients expect:
+ *
+ *     key id (2) │ HMAC-SHA-256 of the session id (12) │ checksum of the preceding bytes (2)
+ *
+ * Only the HMAC protects the session. The public key id and checksum let a server distinguish a password that another
+ * server issued with a different secret from arbitrary bytes.
+ */
+import { hmac } from '@noble/hashes/hmac.js'
+import { sha256 } from '@noble/hashes/sha2.js'
+import { bytesToHex, concatBytes, utf8ToBytes } from '@noble/hashes/utils.js'
+import CRC32 from 'crc-32'
+import type { Secret } from './secret.js'
+import { passwordOf, type SessionId, showSessionId } from './session.js'
+
+/** One way to derive passwords from session ids. */
+export interface SessionKey {
+  /** Four hexadecimal digits, or `public`. The id may be logged. */
+  readonly id: string
+  readonly passwordOf: (sessionId: SessionId) => Uint8Array
+}
+
+/** The first key issues passwords. A server accepts the passwords of every key. */
+export type SessionKeys = readonly [SessionKey, ...SessionKey[]]
+
+/** ZooKeeper's derivation, which any client can compute. Its id is also its entry in `sessionSecrets`. */
+export const PUBLIC_KEY: SessionKey = { id: 'public', passwordOf }
+
+const ID_BYTES = 2
+const MAC_BYTES = 12
+
+/** Returns the keys for a value of `sessionSecrets`. Without a value, the only key is the public one. */
+export const sessionKeysOf = (secrets: Secret | undefined): SessionKeys => {
+  const [first = PUBLIC_KEY, ...others] = secrets?.reveal().split(',').map(keyOf) ?? []
+  return [first, ...others]
+}
+
+const keyOf = (entry: string): SessionKey => {
+  const text = entry.trim()
+  if (text === PUBLIC_KEY.id) return PUBLIC_KEY
+  const sign = (message: string): Uint8Array => hmac(sha256, utf8ToBytes(text), utf8ToBytes(message))
+  const id = sign('key id').subarray(0, ID_BYTES)
+  return {
+    id: bytesToHex(id),
+    passwordOf: (sessionId) => withChecksum(concatBytes(id, sign(showSessionId(sessionId)).subarray(0, MAC_BYTES))),
+  }
+}
+
+/** Appends the low 16 bits of the CRC-32. */
+const withChecksum = (bytes: Uint8Array): Uint8Array => {
+  const checksum = CRC32.buf(bytes)
+  return concatBytes(bytes, Uint8Array.of(checksum >>> 8, checksum))
+}
+
+/** Formats the ids of the keys in order, such as `3fa9,public`. */
+export const showKeyIds = (keys: SessionKeys): string => keys.map(({ id }) => id).join(',')
+
+/** Returns whether one of the keys yields this password for the session. Compares in constant time. SESS-4. */
+export const isAcceptedPassword = (keys: SessionKeys, sessionId: SessionId, password: Uint8Array): boolean =>
+  keys.some((key) => isSame(key.passwordOf(sessionId), password))
+
+/**
+ * Returns the id of the key that a password claims, if `keys` lacks that key. Returns undefined for a malformed
+ * password. Any client can forge the claim, so it must grant nothing.
+ */
+export const missingKeyIdOf = (keys: SessionKeys, sessionId: SessionId, password: Uint8Array): string | undefined => {
+  const isWellFormed = isSame(withChecksum(password.subarray(0, ID_BYTES + MAC_BYTES)), password)
+  const claimed = isWellFormed ? bytesToHex(password.subarray(0, ID_BYTES)) : undefined
+  const id = isSame(passwordOf(sessionId), password) ? PUBLIC_KEY.id : claimed
+  return keys.some((key) => key.id === id) ? undefined : id
+}
+
+/** Compares in constant time, so that timing does not reveal where the bytes differ. */
+const isSame = (expected: Uint8Array, actual: Uint8Array): boolean =>
+  expected.length === actual.length && expected.reduce((bits, byte, at) => bits | (byte ^ (actual[at] ?? 0)), 0) === 0

@@ -1,0 +1,36 @@
+/** Tests session passwords that are derived from secrets. */
+import { bytesToHex } from '@noble/hashes/utils.js'
+import { expect, it } from 'vitest'
+import { secret } from '../../src/service/secret.js'
+import { passwordOf } from '../../src/service/session.js'
+import { isAcceptedPassword, missingKeyIdOf, sessionKeysOf } from '../../src/service/session-key.js'
+
+const ID = 0x010000106d0f0000n
+const keys = sessionKeysOf(secret('one'))
+const password = keys[0].passwordOf(ID)
+
+it('keeps the format that servers of different versions must share', () => {
+  // Computed with Python's hmac and zlib.
+  expect(bytesToHex(password)).toBe('74517f97c58a21b41b8defba28d662e8')
+})
+
+it.each([
+  ['one', true, false],
+  ['two, one', true, false],
+  ['public,one', true, true],
+  ['two', false, false],
+  [undefined, false, true],
+])('accepts only the passwords of the keys in %s', (list, acceptsOne, acceptsPublic) => {
+  const listed = sessionKeysOf(list === undefined ? undefined : secret(list))
+  expect(isAcceptedPassword(listed, ID, password)).toBe(acceptsOne)
+  expect(missingKeyIdOf(listed, ID, password)).toBe(acceptsOne ? undefined : keys[0].id)
+  expect(isAcceptedPassword(listed, ID, passwordOf(ID))).toBe(acceptsPublic)
+  expect(missingKeyIdOf(listed, ID, passwordOf(ID))).toBe(acceptsPublic ? undefined : 'public')
+})
+
+it("rejects altered passwords and another session's password, and blames no missing key", () => {
+  const flipped = [...password.keys()].map((at) => password.map((byte, index) => (index === at ? byte ^ 1 : byte)))
+  const resized = [new Uint8Array(0), password.subarray(0, 15), Uint8Array.of(...password, 0)]
+  for (const wrong of [...flipped, ...resized, new Uint8Array(16), keys[0].passwordOf(ID + 1n)])
+    expect([isAcceptedPassword(keys, ID, wrong), missingKeyIdOf(keys, ID, wrong)]).toEqual([false, undefined])
+})
