@@ -17,6 +17,7 @@ export const PORTS = { client: 2181, quorum: 2888, election: 3888 } as const
 /** The superuser's credential, and its digest. */
 export const ADMIN = 'admin:admin'
 const ADMIN_DIGEST = secret('admin:x1nq8J5GOJVPY6zgzhtTtA9izLc=')
+const SESSION_SECRET = secret('the-session-secret-of-simulated-servers')
 
 export interface Membership {
   readonly voters: readonly ServerId[]
@@ -52,7 +53,7 @@ export const serverLinesOf = (membership: Membership, domain: string): readonly 
 /** Returns the values of zoo.cfg by key, without the server lines. */
 export const zooCfgOf = ({ settings }: Pick<HostSchedule, 'settings'>): Readonly<Record<string, string>> => {
   const base = {
-    ...ensembleSettings(HOME, ADMIN_DIGEST),
+    ...ensembleSettings(HOME, ADMIN_DIGEST, SESSION_SECRET),
     // Four-letter words replace the admin server.
     'admin.enableServer': false,
     '4lw.commands.whitelist': 'srvr,conf',

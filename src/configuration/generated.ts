@@ -25,8 +25,9 @@ export const RECOMMENDED_TIMINGS = [
  * Returns the settings of `zab init` that concern neither TLS nor HTTP.
  *
  * @param superDigest the digest of the admin's password, which the admin needs when connected to a learner
+ * @param sessionSecrets undefined for a server that joins an ensemble without a session secret
  */
-export const ensembleSettings = (dataDir: string, superDigest: Secret) =>
+export const ensembleSettings = (dataDir: string, superDigest: Secret, sessionSecrets: Secret | undefined) =>
   ({
     dataDir,
     ...GENERATED_TIMING,
@@ -35,4 +36,5 @@ export const ensembleSettings = (dataDir: string, superDigest: Secret) =>
     // Purge old snapshots and logs every hour, so that the disk does not fill up.
     'autopurge.purgeInterval': 1,
     'DigestAuthenticationProvider.superDigest': superDigest.reveal(),
+    ...(sessionSecrets && { sessionSecrets: sessionSecrets.reveal() }),
   }) as const

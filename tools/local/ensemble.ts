@@ -7,6 +7,7 @@ import { DIRECTORY_MODE } from '../../src/shell/node/storage/file-system.js'
 import { showStorageError, toStorageError } from '../../src/shell/storage/error.js'
 import { acquireLock } from '../../src/shell/node/storage/lock.js'
 import { makeDirectorySync } from '../../src/shell/node/storage/make-directory.js'
+import type { Settings } from '../../src/configuration/settings.js'
 import { parse } from '../../src/configuration/zoo-cfg.js'
 import { prepareDirectory, replaceFile } from '../../oracle/runners/launcher/directory.js'
 import type { ServerSpec } from '../../oracle/runners/launcher/plan.js'
@@ -14,7 +15,7 @@ import { loopbackSpecs, PORTS_PER_SERVER } from '../../oracle/runners/launcher/p
 import type { PortRange } from '../../oracle/runners/launcher/ports.js'
 import { choosePorts, isPortFree, reserveRange } from '../../oracle/runners/launcher/ports.js'
 import { DEFAULT_CLIENT_PORT, planEnsemble } from './layout.js'
-import { makeSuperuser } from './superuser.js'
+import { makeSessionSecret, makeSuperuser } from './superuser.js'
 import type { SuperviseOptions } from './supervise.js'
 import { supervise } from './supervise.js'
 
@@ -33,7 +34,7 @@ export const runLocalEnsemble = async (options: EnsembleOptions): Promise<Either
   if (isLeft(lock)) return lock
   const unlock = lock.right
   try {
-    const onDisk = votersOnDisk(options.dataDir)
+    const onDisk = settingsOnDisk(options.dataDir)?.ensemble.members.filter(({ role }) => role === 'participant').length
     const voters = options.voters ?? onDisk ?? 3
     // Additional voters would start without data. They could form a quorum without the existing servers and lose
     // committed writes.
@@ -54,14 +55,13 @@ const withData = (dataDir: string): readonly string[] =>
     (name) => /^server\.\d+$/.test(name) && existsSync(path.join(dataDir, name, 'version-2')),
   )
 
-/** Returns the number of voters in the ensemble stored in `dataDir`, or undefined if there is none. */
-const votersOnDisk = (dataDir: string): number | undefined => {
+/** Returns the settings of the ensemble stored in `dataDir`, or undefined if there is none. */
+const settingsOnDisk = (dataDir: string): Settings | undefined => {
   const [used] = withData(dataDir)
   const file = path.join(dataDir, used ?? '', 'zoo.cfg')
   if (used === undefined || !existsSync(file)) return undefined
   const parsed = parse(readFileSync(file, 'utf8'), file)
-  if (parsed._tag === 'Left') return undefined
-  return parsed.right.settings.ensemble.members.filter(({ role }) => role === 'participant').length
+  return parsed._tag === 'Left' ? undefined : parsed.right.settings
 }
 
 /** Reserves ports, writes the servers' files and supervises the servers. Returns Left if too few ports are free. */
@@ -104,7 +104,11 @@ const claimClientPorts = async (first: number | undefined, count: number): Promi
 /** Writes each server's files and the superuser's password. The password is new, in case the old one leaked. */
 const writeFiles = (dataDir: string, specs: readonly ServerSpec[]) => {
   const { password, superDigest } = makeSuperuser()
-  const plans = planEnsemble(specs, dataDir, { 'DigestAuthenticationProvider.superDigest': superDigest.reveal() })
+  const plans = planEnsemble(specs, dataDir, {
+    'DigestAuthenticationProvider.superDigest': superDigest.reveal(),
+    // Sessions survive a restart, so their passwords must stay valid.
+    sessionSecrets: (settingsOnDisk(dataDir)?.sessionSecrets ?? makeSessionSecret()).reveal(),
+  })
   for (const plan of plans) prepareDirectory(plan)
   const passwordFile = path.join(dataDir, 'admin.password')
   replaceFile(passwordFile, `${password}\n`)

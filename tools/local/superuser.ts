@@ -1,4 +1,4 @@
-/** Generates the superuser credentials of a new ensemble. */
+/** Generates the superuser credentials and the session secret of a new ensemble. */
 import { createHash, randomBytes } from 'node:crypto'
 import type { Secret } from '../../src/service/secret.js'
 import { secret } from '../../src/service/secret.js'
@@ -19,3 +19,6 @@ export const makeSuperuser = (): Superuser => {
   const digest = createHash('sha1').update(`${NAME}:${password}`).digest('base64')
   return { password, superDigest: secret(`${NAME}:${digest}`) }
 }
+
+/** Returns a value for `sessionSecrets` with one secret of 256 random bits. */
+export const makeSessionSecret = (): Secret => secret(randomBytes(32).toString('hex'))

@@ -14,6 +14,8 @@ export interface ExistingEnsemble {
   /** The directory that contains the server's folder on each host. */
   readonly home: string
   readonly superDigest: Secret
+  /** Undefined if the ensemble uses ZooKeeper's public session passwords. */
+  readonly sessionSecrets: Secret | undefined
 }
 
 /** Returns the names of the server folders in `out`, such as `server.3`. */
@@ -42,7 +44,12 @@ export const readExistingEnsemble = (out: string): Either<string, ExistingEnsemb
     const { electionPort: election, host, id, quorumPort: quorum, role } = own
     const [admin, metrics] = [adminServer?.address.port, metricsAddress?.port]
     specs.push({ id, role, host, client: secureClientAddress.port, quorum, election, admin, metrics })
-    shared = { home: path.dirname(dataDir), superDigest }
+    const { sessionSecrets } = parsed.right.settings
+    if (shared !== undefined && shared.sessionSecrets?.reveal() !== sessionSecrets?.reveal())
+      return left(
+        `sessionSecrets in ${file} differs from another server's folder. Set the current value in all folders`,
+      )
+    shared = { home: path.dirname(dataDir), superDigest, sessionSecrets }
   }
   return shared === undefined ? left(`no server folders found in ${out}`) : right({ specs, ...shared })
 }

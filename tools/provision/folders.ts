@@ -6,7 +6,7 @@ import { renderProperties } from '../../src/service/configuration/properties.js'
 import { prepareDirectory, replaceFile } from '../../oracle/runners/launcher/directory.js'
 import type { ServerPlan, ServerSpec } from '../../oracle/runners/launcher/plan.js'
 import { ensembleOf } from '../../oracle/runners/launcher/plan.js'
-import { makeSuperuser } from '../local/superuser.js'
+import { makeSessionSecret, makeSuperuser } from '../local/superuser.js'
 import type { Identity } from './certificates.js'
 import { issue, makeAuthority, reissue } from './certificates.js'
 import { FILES, SERVER_FILES } from './files.js'
@@ -26,7 +26,7 @@ export const writeSecureEnsemble = async (
 ): Promise<readonly ServerPlan[]> => {
   const authority = await makeAuthority()
   const { password, superDigest } = makeSuperuser()
-  const plans = specs.map(planIn({ specs, home, superDigest }, out))
+  const plans = specs.map(planIn({ specs, home, superDigest, sessionSecrets: makeSessionSecret() }, out))
   for (const [rank, plan] of plans.entries()) await writeServer(plan, authority, rank)
   replaceFile(path.join(out, FILES.authorityKey), authority.key)
   replaceFile(path.join(out, FILES.authority), authority.certificate)
@@ -59,7 +59,7 @@ export const writeAddedServers = async (
 
 /** Returns a function that plans one server: its folder in `out`, and a zoo.cfg with the paths on its future host. */
 const planIn =
-  ({ home, specs, superDigest }: ExistingEnsemble, out: string) =>
+  ({ home, specs, ...secrets }: ExistingEnsemble, out: string) =>
   (spec: ServerSpec): ServerPlan => {
     const name = `server.${spec.id}`
     return {
@@ -67,7 +67,7 @@ const planIn =
       directory: path.join(out, name),
       dataDirectory: path.join(out, name),
       client: { host: spec.host, port: spec.client },
-      zooCfg: secureZooCfg(spec, ensembleOf(specs), superDigest, (file) => path.join(home, name, file)),
+      zooCfg: secureZooCfg(spec, ensembleOf(specs), secrets, (file) => path.join(home, name, file)),
     }
   }
 

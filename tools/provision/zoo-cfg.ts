@@ -3,10 +3,10 @@ import type { Configuration } from '../../src/core/configuration.js'
 import { ensembleProperties } from '../../src/service/configuration/ensemble.js'
 import { ANY_HOST, isLoopbackHost } from '../../src/service/configuration/host.js'
 import { renderProperties } from '../../src/service/configuration/properties.js'
-import type { Secret } from '../../src/service/secret.js'
 import { ensembleSettings } from '../../src/configuration/generated.js'
 import { PROMETHEUS } from '../../src/configuration/keys.js'
 import type { ServerSpec } from '../../oracle/runners/launcher/plan.js'
+import type { ExistingEnsemble } from './existing-ensemble.js'
 import { SERVER_FILES } from './files.js'
 
 /** The subject of the admin's certificate. */
@@ -20,11 +20,11 @@ export const ADMIN = 'CN=admin'
 export const secureZooCfg = (
   { admin, client, host, metrics }: ServerSpec,
   ensemble: Configuration,
-  superDigest: Secret,
+  { sessionSecrets, superDigest }: Pick<ExistingEnsemble, 'sessionSecrets' | 'superDigest'>,
   join: (name: string) => string,
 ): string => {
   const lines = {
-    ...ensembleSettings(join(''), superDigest),
+    ...ensembleSettings(join(''), superDigest, sessionSecrets),
     // The metrics port has no TLS. It stays on loopback until the operator sets metricsProvider.httpHost.
     plaintextBeyondLoopback: 'metrics',
     secureClientPort: client,

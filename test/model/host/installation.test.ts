@@ -13,8 +13,9 @@ const OMITTED = /^(?:server\.|ssl|secure|plaintext|X509|admin\.|4lw|metricsProvi
 it('installs the zoo.cfg of zab init, apart from TLS, administration and preallocation', () => {
   const installed = zooCfgOf({ settings: [] })
   const spec = { id: 1, role: 'participant', host: 'zab1.example', ...PORTS } as const
-  const digest = secret(installed['DigestAuthenticationProvider.superDigest'] ?? '')
-  const generated = secureZooCfg(spec, ensembleOf([spec]), digest, (name) => HOME + name).match(/^\w.*/gm) ?? []
+  const superDigest = secret(installed['DigestAuthenticationProvider.superDigest'] ?? '')
+  const secrets = { superDigest, sessionSecrets: secret(installed['sessionSecrets'] ?? '') }
+  const generated = secureZooCfg(spec, ensembleOf([spec]), secrets, (name) => HOME + name).match(/^\w.*/gm) ?? []
   const lines = Object.entries(installed).map((pair) => pair.join('='))
   expect(lines.filter((line) => !OMITTED.test(line))).toEqual(generated.filter((line) => !OMITTED.test(line)))
 })

@@ -7,6 +7,7 @@ import { isLoopbackHost } from '../../../src/service/configuration/host.js'
 import { prepareDirectory } from '../../../oracle/runners/launcher/directory.js'
 import type { ServerSpec } from '../../../oracle/runners/launcher/plan.js'
 import { planEnsemble } from '../../local/layout.js'
+import { makeSessionSecret } from '../../local/superuser.js'
 import { FILES, SERVER_FILES } from '../../provision/files.js'
 import { parseServerSpecs } from '../../provision/server-specs.js'
 import type { InitReport } from './report.js'
@@ -61,7 +62,7 @@ const writePlaintext = (specs: readonly ServerSpec[], out: string): Either<strin
   const remote = specs.find(({ host }) => !isLoopbackHost(host))
   if (remote !== undefined)
     return left(`${remote.host} is not a loopback address. Use 127.0.0.1, or remove --insecure-loopback`)
-  const plans = planEnsemble(specs, out)
+  const plans = planEnsemble(specs, out, { sessionSecrets: makeSessionSecret().reveal() })
   for (const plan of plans) prepareDirectory(plan)
   return right(reportOf(plans, out, out))
 }

@@ -1,6 +1,6 @@
 /** Tests the files that `zab init` generates. */
 import { X509Certificate } from 'node:crypto'
-import { readdirSync, readFileSync, statSync } from 'node:fs'
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isRight, left, mapLeft } from 'fp-ts/lib/Either.js'
 import { beforeAll, describe, expect, it } from 'vitest'
@@ -66,6 +66,21 @@ describe('zab init', () => {
     expect(files.length).toBeGreaterThan(10)
     for (const file of files)
       expect(statSync(join(file.parentPath, file.name)).mode & 0o777).toBe(file.isDirectory() ? 0o700 : 0o600)
+  })
+
+  it('gives all servers of an ensemble one session secret, and refuses --add if their secrets differ', async () => {
+    const [grown, plain] = [join(directory, 'grown'), join(directory, 'plain-secret')]
+    const secretIn = (folder: string, id: number) =>
+      /^sessionSecrets=(\w{64})$/m.exec(readFileSync(join(folder, `server.${id}/zoo.cfg`), 'utf8'))?.[1] ??
+      expect.fail()
+    await run({ out: grown })
+    await run({ out: grown, servers: 'three.example.org', isAddition: true })
+    await run({ out: plain, servers: '127.0.0.1', isPlaintext: true })
+    expect(new Set([1, 2, 3].map((id) => secretIn(grown, id))).size).toBe(1)
+    expect(new Set([out, grown, plain].map((folder) => secretIn(folder, 1))).size).toBe(3)
+    writeFileSync(join(grown, 'server.2/zoo.cfg'), 'sessionSecrets=public\n', { flag: 'a' })
+    const refused = await run({ out: grown, servers: 'four.example.org', isAddition: true })
+    expect(refused).toEqual(left(expect.stringContaining('sessionSecrets')))
   })
 
   it('refuses a non-empty directory, but replaces certificates with --renew', async () => {
