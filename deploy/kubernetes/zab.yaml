@@ -1,4 +1,7 @@
-# A three-server ensemble. Deploy it with: kubectl apply -f zab.yaml
+# A three-server ensemble. Deploy it with:
+#
+#   kubectl create secret generic zab-sessions --from-literal=sessionSecrets="$(openssl rand -hex 32)"
+#   kubectl apply -f zab.yaml
 #
 # Generated from the Helm chart in deploy/helm/zab. Edit the chart instead of this file.
 ---
@@ -162,6 +165,11 @@ spec:
               value: "1"
             - name: ZOO_STANDALONE_ENABLED
               value: "false"
+            - name: ZOO_SESSION_SECRETS
+              valueFrom:
+                secretKeyRef:
+                  name: "zab-sessions"
+                  key: sessionSecrets
             - name: ZOO_CFG_EXTRA
               value: "quorumListenOnAllIPs=true admin.serverAddress=0.0.0.0"
           ports:

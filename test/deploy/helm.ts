@@ -15,6 +15,7 @@ export const helm = (...args: readonly string[]) => {
 
 /** Maps each API version and kind to its module in kubernetes-types. */
 const TYPES: Readonly<Record<string, string>> = {
+  'v1 Secret': 'core/v1',
   'v1 Service': 'core/v1',
   'apps/v1 StatefulSet': 'apps/v1',
   'policy/v1 PodDisruptionBudget': 'policy/v1',

@@ -16,14 +16,17 @@ import { helm, typeErrors } from './helm.js'
 const CHART = 'deploy/helm/zab'
 const MANIFESTS = join(ROOT, 'deploy/kubernetes/zab.yaml')
 
-const HEAD = `# A three-server ensemble. Deploy it with: kubectl apply -f zab.yaml
+const HEAD = `# A three-server ensemble. Deploy it with:
+#
+#   kubectl create secret generic zab-sessions --from-literal=sessionSecrets="$(openssl rand -hex 32)"
+#   kubectl apply -f zab.yaml
 #
 # Generated from the Helm chart in deploy/helm/zab. Edit the chart instead of this file.
 `
 
 const named = t.readonlyArray(t.type({ name: t.string }))
 const container = t.type({
-  env: t.readonlyArray(t.type({ name: t.string, value: t.string })),
+  env: t.readonlyArray(t.type({ name: t.string, value: t.union([t.string, t.undefined]) })),
   ports: named,
   volumeMounts: named,
   startupProbe: t.type({ httpGet: t.type({ port: t.string }) }),
@@ -64,9 +67,18 @@ describe('the Helm chart', () => {
   })
 
   it('renders the checked-in manifests', () => {
-    const rendered = `${HEAD}${render()}`
+    // A published file must not contain a secret.
+    const rendered = `${HEAD}${render('--set', 'existingSessionSecret=zab-sessions')}`
     if (process.env['ZAB_GOLDEN'] === 'write') writeFileSync(MANIFESTS, rendered)
     expect(readFileSync(MANIFESTS, 'utf8')).toBe(rendered)
+  })
+
+  it('generates a random session secret, and keeps public passwords valid when an upgrade adds it', () => {
+    const secretOf = (...args: readonly string[]) =>
+      atob(/^ {2}sessionSecrets: "(.*)"/m.exec(render(...args))?.[1] ?? '')
+    expect(secretOf()).toMatch(/^\w{43}$/)
+    expect(secretOf()).not.toBe(secretOf())
+    expect(secretOf('--is-upgrade')).toMatch(/^public,\w{43}$/)
   })
 
   it('writes numbers to zoo.cfg in plain decimal notation', () => {

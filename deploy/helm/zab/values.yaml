@@ -21,6 +21,10 @@ resources:
 # To change the timeouts, set all six keys of docs/operate.md#timeouts.
 configuration: {}
 
+# The name of a Secret with the key `sessionSecrets`. If the name is empty, the chart generates <release>-sessions.
+# Set it if you render the chart without a cluster, as Argo CD does. Otherwise, each rendering has a new secret.
+existingSessionSecret: ''
+
 # Lists of NetworkPolicy peers that may connect. If `clients` is empty, any client may connect.
 # If `monitoring` is empty, only the kubelet can reach the admin server (8080) and the metrics (7000).
 networkPolicy:

@@ -3,6 +3,10 @@ app.kubernetes.io/name: zab
 app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 
+{{- define "zab.sessionSecret" -}}
+{{ .Values.existingSessionSecret | default (print .Release.Name "-sessions") }}
+{{- end }}
+
 {{- /* The server lines, separated by spaces. Pod ordinals start at 0, and server ids start at 1. */}}
 {{- define "zab.servers" -}}
 {{- range $ordinal := until (int .Values.replicas) }}

@@ -51,6 +51,11 @@ spec:
               value: "1"
             - name: ZOO_STANDALONE_ENABLED
               value: "false"
+            - name: ZOO_SESSION_SECRETS
+              valueFrom:
+                secretKeyRef:
+                  name: {{ include "zab.sessionSecret" . | quote }}
+                  key: sessionSecrets
             - name: ZOO_CFG_EXTRA
               value: {{ include "zab.configuration" . | quote }}
           ports:

@@ -1,0 +1,15 @@
+{{- if not .Values.existingSessionSecret }}
+{{- $name := include "zab.sessionSecret" . }}
+{{- $present := lookup "v1" "Secret" .Release.Namespace $name | dig "data" "sessionSecrets" "" }}
+{{- /* Servers that ran without a secret have issued public passwords, which must stay valid during the rollout. */}}
+{{- $generated := print (ternary "public," "" .Release.IsUpgrade) (randAlphaNum 43) }}
+# The secret for session passwords. An upgrade keeps the value that is in the cluster.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ $name }}
+  labels:
+    {{- include "zab.labels" . | nindent 4 }}
+data:
+  sessionSecrets: {{ $present | default (b64enc $generated) | quote }}
+{{- end }}
