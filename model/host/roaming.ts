@@ -39,11 +39,14 @@ export class Roaming {
     client.close()
   }
 
-  /** Lists the root, and reports a node that an earlier read has missed. */
-  async check(reader: Client): Promise<void> {
+  /** Reports a node that a read has missed. Call it when all members serve. */
+  async check(): Promise<void> {
     if (this.missed.size === 0) return
+    const reader = new Client(this.network, { servers: this.ensemble.members(), sessionTimeoutMs: SESSION_TIMEOUT_MS })
     const body = (await reader.request({ op: 'getChildren', path: '/', watch: false }))?.body
-    const late = body?.op === 'getChildren' ? [...body.children].find((name) => this.missed.has(name)) : undefined
+    reader.close()
+    if (body?.op !== 'getChildren') return this.ensemble.log.report('NO-RECOVERY', 'the last read gets no response')
+    const late = [...body.children].find((name) => this.missed.has(name))
     if (late !== undefined)
       this.ensemble.log.report('SESS-8', `/${late} exists, although its client did not find it after a reconnect`)
   }

@@ -19,6 +19,7 @@ import type { Machine } from './machine.js'
 import { SimulatedNetwork } from './network.js'
 import { canReconfigure, intervene, reconfigure, stop } from './operator.js'
 import { describeWrongFiles, recoveryLimitMs, serversThatMustServe } from './promises.js'
+import { Roaming } from './roaming.js'
 import { RunLog } from './run-log.js'
 import type { HostCommand, HostSchedule } from './schedule.js'
 import { showHostCommand, showServers } from './schedule.js'
@@ -91,6 +92,7 @@ const OMITTED_FROM_SUMMARY: readonly HostCommand['kind'][] = ['advance', 'write'
 
 class Runner {
   readonly workload: Workload
+  private readonly roaming: Roaming
   /** One description per command that has started. */
   readonly descriptions: string[] = []
 
@@ -100,6 +102,7 @@ class Runner {
     private readonly network: Network,
   ) {
     this.workload = new Workload(ensemble, network)
+    this.roaming = new Roaming(ensemble, network)
   }
 
   async play(): Promise<void> {
@@ -147,7 +150,7 @@ class Runner {
         return command.isBackground ? undefined : written
       }
       case 'roam':
-        return void this.workload.roaming.roam(command.count)
+        return void this.roaming.roam(command.count)
       case 'check':
         if ((await this.read(serversThatMustServe(ensemble))) || command.orStartAll !== true) return
         ensemble.log.note('essential', 'no server serves, so the operator starts all')
@@ -248,6 +251,7 @@ class Runner {
       log.report('NO-RECOVERY', 'all servers run, but the reconfiguration does not succeed')
     await loop.waitFor(() => workload.writers === 0, Infinity)
     await this.read(ensemble.members())
+    await this.roaming.check()
     await this.checkDisks()
   }
 

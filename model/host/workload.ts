@@ -13,7 +13,6 @@ import { pick } from '../simulator/random.js'
 import { askConfiguration, Client, create } from './clients.js'
 import type { Ensemble } from './ensemble.js'
 import { isListed } from './installation.js'
-import { Roaming } from './roaming.js'
 import type { Server } from './server.js'
 
 /** Each write creates a child of this node, and no request deletes one. */
@@ -30,7 +29,6 @@ const showWrite = ([name, zxid]: readonly [string, Zxid]): string => `${PARENT}/
 export class Workload {
   /** The children of `PARENT` whose creation was acknowledged, with the zxids of the replies. */
   readonly acknowledged = new Map<string, Zxid>()
-  readonly roaming: Roaming
   /** The number of calls of `write` in progress. */
   writers = 0
   /** The children of `PARENT` that a read has returned although their creation was not acknowledged. */
@@ -42,9 +40,7 @@ export class Workload {
   constructor(
     private readonly ensemble: Ensemble,
     private readonly network: Network,
-  ) {
-    this.roaming = new Roaming(ensemble, network)
-  }
+  ) {}
 
   /** Creates the parents of the other nodes. Returns false if the ensemble does not respond in time. */
   prepare(limitMs: number): Promise<boolean> {
@@ -116,7 +112,6 @@ export class Workload {
     return this.retry([server], limitMs, async (client, expected) => {
       void client.request({ op: 'getData', path: SHARED, watch: false })
       void client.request({ op: 'getData', path: `${PARENT}/${expected.at(-1) ?? 'none'}`, watch: false })
-      void this.roaming.check(client)
       const children = await client.request({ op: 'getChildren', path: PARENT, watch: false })
       if (children === undefined) return false
       const found = new Set(children.body?.op === 'getChildren' ? children.body.children : [])

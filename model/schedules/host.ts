@@ -55,6 +55,8 @@ const COMMON: readonly AnyFault[] = [
 ]
 /** These faults last for the rest of a run, or erase all traces of other damage. */
 const RARE: readonly AnyFault[] = ['slowDns', 'foreignDisk', 'emptyDisk']
+/** Locks are at risk only when these faults strike. */
+const CUTS: readonly AnyFault[] = ['isolation', 'asymmetry', 'partition', 'pause']
 const DAMAGE: readonly AnyFault[] = [...hostFaultGroups.damage, 'emptyDisk']
 
 /** Selects the faults of one schedule. Most schedules concentrate on damage, and the others on the rest. */
@@ -65,7 +67,8 @@ const swarm = (faults: readonly AnyFault[]): fc.Arbitrary<Enabled> =>
       COMMON.includes(name) ? 85 : (isFavored(name) ? 50 : 8) / (RARE.includes(name) ? 4 : 1)
     // A short list of faults is the user's own selection.
     const least = faults.length <= 10 ? 400 / faults.length : 0
-    return new Set(faults.filter((name, index) => (rolls[index] ?? 0) < Math.max(percentOf(name), least)))
+    const chosen = faults.filter((name, index) => (rolls[index] ?? 0) < Math.max(percentOf(name), least))
+    return new Set([...chosen, ...faults.filter((name) => chosen.includes('shortSession') && CUTS.includes(name))])
   })
 
 // --- Settings
@@ -222,7 +225,7 @@ const round = (cast: Cast, absent: readonly ServerId[]): HostSteps => {
     // The absent servers miss more than one epoch.
     sometimes(55, stopSome(false), start, write),
     sometimes(30, roam, wait(100)),
-    sometimes(50, disturbance(cast)),
+    sometimes(enabled.has('shortSession') ? 80 : 50, disturbance(cast)),
     victims.map((server) => sometimes(80, { kind: 'repair', server })),
     // A server records its progress every second.
     sometimes(60, wait(1200)),
@@ -334,16 +337,15 @@ const disturbance = (cast: Cast): HostSteps => {
   )
 }
 
-/** Cuts a server off, perhaps with a neighbor. It may then freeze before it has closed its client connections. */
-const fadeOut = ({ servers, syncLimit, tickMs }: Cast, server: ServerId, longMs: number): HostSteps => [
+/** Cuts a server off, perhaps with a neighbor. It may freeze too, and later read the packets that have waited. */
+const fadeOut = ({ servers }: Cast, server: ServerId, longMs: number): HostSteps => [
+  sometimes(30, { kind: 'pause', server, ms: longMs }, wait(1, 100, 500)),
   either(
     { kind: 'isolate', server },
     objects({ kind: 'isolate', server }, { direction: fc.constantFrom('in', 'out') }),
     { kind: 'partition', group: [server, (server % servers.length) + 1] },
   ),
-  objects({ kind: 'advance' }, { ms: between(1, (syncLimit + 2) * tickMs) }),
-  sometimes(60, objects({ kind: 'pause', server }, { ms: fc.constantFrom(2 * syncLimit * tickMs, longMs) })),
-  wait(longMs),
+  wait(longMs + 1000),
 ]
 
 /** Gives every server a random role. Most stay voters. */

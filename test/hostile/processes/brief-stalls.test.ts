@@ -40,7 +40,8 @@ const start = async () => {
       })
   }
   const expectNoElection = async (): Promise<void> => {
-    await client.create('/after')
+    // A pause has ended the lease of the leader, and with it the client's connection (SESS-7).
+    await untilTrue('a write succeeds', () => client.setData('/', '').then(Boolean, () => false))
     await ensemble.waitForSync()
     expect(ensemble.servers.flatMap((server) => elections(server))).toHaveLength(length)
   }

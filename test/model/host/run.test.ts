@@ -45,6 +45,26 @@ const corruptReplies: HostPatch = (host) => ({
     ),
 })
 
+/** Replaces a pattern in the requests of clients, which are given in hexadecimal. */
+const rewriteRequests =
+  (pattern: RegExp, replacement: string): HostPatch =>
+  (host) => ({
+    ...host,
+    listen: (address, accepted, failed) =>
+      host.listen(
+        address,
+        (socket) => {
+          const push = socket.push.bind(socket)
+          const rewrite = (chunk: Buffer) => Buffer.from(chunk.toString('hex').replace(pattern, replacement), 'hex')
+          if (address.port === 2181) socket.push = (chunk: Buffer | null) => push(chunk && rewrite(Buffer.from(chunk)))
+          accepted(socket)
+        },
+        failed,
+      ),
+  })
+
+const roaming = scheduleOf([{ kind: 'roam', count: 20 }, wait(2000)])
+
 describe('the checkers of whole servers', { tags: 'gate' }, () => {
   it.each<[string, string, HostSchedule, HostPatch]>([
     [
@@ -126,6 +146,9 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
         open: (path, mode) => open(path, /log\./.test(path) && performance.now() > 300 ? 'replace' : mode),
       })),
     ],
+    // The patterns match an opcode, the length of a path, and `/r`.
+    ['SESS-8', 'a read misses an earlier write', roaming, rewriteRequests(/(000000030000000.2f)72/g, '$178')],
+    ['SESS-8', 'a write gets the result of another', roaming, rewriteRequests(/(000000010000000.2f)72/g, '$178')],
     ['TOTAL', 'a timer throws', scheduleOf([]), (host) => (setTimeout(() => expect.fail('injected'), 100), host)],
   ])('report %s only if %s', async (clause, _, schedule, patch) => {
     expect([await verdictOf(schedule, patch), await verdictOf(schedule)]).toEqual([clause, 'held'])
@@ -136,6 +159,15 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
     const withSession = (ms: number) =>
       verdictOf(scheduleOf(commands, { settings: [`syncLimit=10 minSessionTimeout=${ms}`], hasLocks: true }))
     expect([await withSession(1000), await withSession(16_500)]).toEqual(['TWO-HOLDERS', 'held'])
+  })
+
+  it.each<HostCommand>([
+    { kind: 'isolate', server: 5 },
+    { kind: 'isolate', server: 1, direction: 'out' },
+    { kind: 'partition', group: [4, 5, 6] },
+  ])('accept the locks of servers that keep their roles after %j (SESS-7)', async (cut) => {
+    const setup = { voters: 5, observers: 1, settings: ['leaderSyncLimit=60'], hasLocks: true } as const
+    expect(await verdictOf(scheduleOf([wait(2000), cut, wait(12_000)], setup))).toBe('held')
   })
 
   it('give no verdict if a file outgrows the simulated disk', async () => {

@@ -4,6 +4,8 @@ import type { Command } from '../../../model/simulator/command.js'
 import { runSchedule } from '../../../model/checks/schedule.js'
 import { refinement } from '../../../proofs/refinement.js'
 import { rules } from '../../../src/core/rules.js'
+import { withoutBarrierAfterMove } from '../../../model/testing/servers.js'
+import * as server from '../../../src/server/server.js'
 
 interface Regression {
   readonly what: string
@@ -96,4 +98,20 @@ describe('runs that once failed', () => {
     )
     expect(run.violation).toBeUndefined()
   })
+})
+
+it('reports SESS-8 only for a server that lets a read overtake the write of an earlier connection', () => {
+  const commands: readonly Command[] = [
+    { kind: 'advance', ms: 1000 },
+    ...[1, 2, 3].map((id) => ({ kind: 'slowDisk', server: id, factor: 200 }) as const),
+    { kind: 'request', client: 0, action: { op: 'create', path: '/a', value: 0 } },
+    { kind: 'advance', ms: 20 },
+    { kind: 'move', client: 0, server: 2 },
+    { kind: 'request', client: 0, action: { op: 'exists', path: '/a', watch: false } },
+    { kind: 'advance', ms: 1000 },
+  ]
+  const verdicts = [withoutBarrierAfterMove(server), server].map(
+    (program) => runSchedule({ seed: 1, voters: 3, observers: 0, clients: 3 }, commands, program).violation?.clause,
+  )
+  expect(verdicts).toEqual(['SESS-8', undefined])
 })
