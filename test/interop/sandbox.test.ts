@@ -4,13 +4,12 @@ import { writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { errorCode } from '../../src/service/error.js'
-import { apacheClassPath, JAVA_OPTIONS } from '../support/apache.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { PYTHON } from '../support/kazoo.js'
 import { samplesIn } from '../support/samples.js'
 import { ROOT } from '../support/server-process.js'
 import { zabProgram } from '../support/zab-process.js'
-import { compileJava } from './clients/libraries.js'
+import { curatorProgram } from './clients/libraries.js'
 
 /** Runs `zab` with Debian's Python first on the PATH. After a hang, `timeout` also kills the sandbox's command. */
 const zab = (args: readonly string[], cwd = ROOT) =>
@@ -22,20 +21,12 @@ const zab = (args: readonly string[], cwd = ROOT) =>
 
 const program = (name: string): string => join(ROOT, 'test/interop/sandbox', name)
 
-const curator = (): readonly string[] => {
-  const directory = temporaryDirectory()
-  const jars = ['curator-client', 'curator-framework', 'curator-recipes', 'guava']
-  const classPath = [directory, apacheClassPath(), ...jars.map((name) => `/usr/share/java/${name}.jar`)].join(':')
-  compileJava([program('Scenario.java')], classPath, directory)
-  return ['java', ...JAVA_OPTIONS, '-Dorg.slf4j.simpleLogger.defaultLogLevel=error', '-cp', classPath, 'Scenario']
-}
-
 /** From `printf alice:secret | openssl sha1 -binary | base64`. */
 const DIGEST_ID = 'alice:aYXlLOpEooaV1cRAvUL1fp9Qt7E='
 
 it.each([
   ['kazoo', () => [PYTHON, program('scenario.py')]],
-  ['Curator', curator],
+  ['Curator', () => curatorProgram(program('Scenario.java'))],
   ['node-zookeeper-client', () => [process.execPath, program('scenario.mjs')]],
 ])('expires a lock holder, loses a response and enforces a digest ACL with %s', (_name, command) => {
   const { status, stdout, stderr } = zab(['sandbox', '--seed', '1', '--', ...command(), DIGEST_ID])
