@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Reproduces two bugs of Apache ZooKeeper 3.9.6. Needs Java and Python 3.8+ on a Unix system.
+"""Reproduces three bugs of Apache ZooKeeper 3.9.6. Needs Java and Python 3.8+ on a Unix system.
 
 The script starts unmodified servers on free loopback ports, with the timeouts of zoo_sample.cfg.
 It injects faults only with signals. JVMFLAGS adds options for Java.
@@ -7,6 +7,7 @@ It injects faults only with signals. JVMFLAGS adds options for Java.
 bugs:
   lost-writes     five servers lose 50 acknowledged writes, and two clients hold the same lock
   failed-restart  a server that is killed while it catches up cannot start again
+  lock-deadlock   the lock recipe misses its own node after a reconnect, and then waits for that node
 
 exit codes:
   0  the schedule completed and the bug did not occur
@@ -24,6 +25,7 @@ import struct
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 import traceback
 from contextlib import contextmanager
@@ -31,7 +33,9 @@ from pathlib import Path
 
 HOST = '127.0.0.1'
 SETTINGS = ['tickTime=2000', 'initLimit=10', 'syncLimit=5', 'admin.enableServer=false']
+EPHEMERAL, SEQUENTIAL = 1, 2
 WRITES = 50
+STALL_SECONDS = 3
 ATTEMPTS = 8
 TIMEOUT_SECONDS = 120
 STARTED = time.monotonic()
@@ -55,7 +59,7 @@ def lost_writes(ensemble):
     first = Client(ensemble, 1)
     first.create('/data')
     idle = Client(ensemble, 1, timeout_ms=6000)
-    idle.create('/idle', is_ephemeral=True)
+    idle.create('/idle', flags=EPHEMERAL)
     ensemble.write_to_all(first, '/step-1')
     ensemble.kill(4)
     ensemble.pause(5)
@@ -65,7 +69,7 @@ def lost_writes(ensemble):
     first.reconnect()
     for number in range(WRITES):
         first.create(f'/data/{number}')
-    first.create('/lock', is_ephemeral=True)
+    first.create('/lock', flags=EPHEMERAL)
     ensemble.wait('the idle session to expire', lambda: 'idle' not in first.children('/'))
 
     report('Step 3: server 5 resumes, logs the expiry of an idle session, and rejoins with a snapshot.')
@@ -95,7 +99,7 @@ def lost_writes(ensemble):
     second = Client(ensemble, 4)
     lost = WRITES - len(second.children('/data'))
     try:
-        second.create('/lock', is_ephemeral=True)
+        second.create('/lock', flags=EPHEMERAL)
     except FileExistsError:
         report('  The leader rejects the request, because the lock exists.')
     holders = 0
@@ -149,6 +153,44 @@ def failed_restart(ensemble):
     ensemble.start(1)
     ensemble.wait_for_leader()
     return True, f'failed_starts=3 nodes_after_repair={len(Client(ensemble, 1).children("/data"))}'
+
+
+def lock_deadlock(ensemble, should_sync=False):
+    """Returns whether the bug occurred, and the observations. The client follows the lock recipe."""
+    report('Step 1: five servers start. Three followers are paused, which delays every commit.')
+    ensemble.start(1, 2, 3, 4, 5)
+    ensemble.wait_for_leader()
+    follower, *paused = [n for n in sorted(ensemble.active) if ensemble.mode(n) == 'follower']
+    leader, = ensemble.active - {follower, *paused}
+    client = Client(ensemble, leader)
+    ensemble.write_to_all(client, '/lock')
+    for server in paused:
+        ensemble.pause(server)
+
+    report('Step 2: the client sends its create to the leader, loses the connection and moves to the fourth follower.')
+    client.send(Client.CREATE, create_request('/lock/client-', flags=EPHEMERAL | SEQUENTIAL))
+    ensemble.wait('the leader to log the create', lambda: ensemble.has_logged(leader, '/lock/client-'))
+    client.stream.close()
+    client.server = follower
+    client.reconnect()
+
+    report(f'Step 3: the client looks for its node. The followers resume after {STALL_SECONDS} s.')
+    timer = threading.Timer(STALL_SECONDS, lambda: [ensemble.resume(server) for server in paused])
+    timer.daemon = True
+    timer.start()
+    found = client.children('/lock', should_sync)
+    if not found:
+        report('  The client finds no node, and repeats the create.')
+        client.create('/lock/client-', flags=EPHEMERAL | SEQUENTIAL)
+    timer.join()
+
+    report('Step 4: the client lists the contenders. The lowest number holds the lock.')
+    nodes = sorted(client.children('/lock'))
+    if not nodes or any(client.owner(f'/lock/{node}') != client.session for node in nodes):
+        raise Inconclusive(f'expected only nodes of session {client.session:#x}, but found {nodes}')
+    outcome = f'waits for {nodes[0]}, which its own session owns' if len(nodes) > 1 else 'holds the lock'
+    report(f'  The client uses {nodes[-1]} and {outcome}.')
+    return len(nodes) > 1, f'nodes_found={len(found)} nodes_owned={len(nodes)}'
 
 
 class Ensemble:
@@ -287,17 +329,16 @@ class Client:
     def reconnect(self):
         """Opens the session, or resumes it after an election."""
         self.stream = self.ensemble.connect(self.server)
-        reply = self.exchange(struct.pack('>iqiq', 0, self.zxid, self.timeout_ms, self.session) + sized(self.password))
-        timeout_ms, self.session, self.password = struct.unpack_from('>4xiq4x16s', reply)
+        self.write(struct.pack('>iqiq', 0, self.zxid, self.timeout_ms, self.session) + sized(self.password))
+        timeout_ms, self.session, self.password = struct.unpack_from('>4xiq4x16s', self.receive())
         if timeout_ms == 0:
             raise MissedTiming(f'the session on server {self.server} expired')
 
-    def create(self, path, data=b'', is_ephemeral=False):
-        open_acl = struct.pack('>ii', 1, 31) + sized(b'world') + sized(b'anyone')
-        self.request(self.CREATE, sized(path.encode()) + sized(data) + open_acl + struct.pack('>i', is_ephemeral))
+    def create(self, path, data=b'', flags=0):
+        self.request(self.CREATE, create_request(path, data, flags))
 
-    def children(self, path):
-        names, rest = [], self.read(self.GET_CHILDREN, path)[4:]
+    def children(self, path, should_sync=True):
+        names, rest = [], self.read(self.GET_CHILDREN, path, should_sync)[4:]
         while rest:
             end = 4 + int.from_bytes(rest[:4], 'big')
             names.append(rest[4:end].decode())
@@ -312,14 +353,15 @@ class Client:
         self.request(self.CLOSE, b'')
         self.stream.close()
 
-    def read(self, opcode, path):
-        """Reads after a sync, so that replication lag cannot explain a missing write."""
-        self.request(self.SYNC, sized(path.encode()))
+    def read(self, opcode, path, should_sync=True):
+        """By default, reads after a sync, so that replication lag cannot explain a missing write."""
+        if should_sync:
+            self.request(self.SYNC, sized(path.encode()))
         return self.request(opcode, sized(path.encode()) + b'\0')
 
     def request(self, opcode, body):
-        self.xid += 1
-        reply = self.exchange(struct.pack('>ii', self.xid, opcode) + body)
+        self.send(opcode, body)
+        reply = self.receive()
         self.zxid, error = struct.unpack_from('>4xqi', reply)
         if error == self.NODE_EXISTS:
             raise FileExistsError('the node exists')
@@ -327,13 +369,24 @@ class Client:
             raise Inconclusive(f'server {self.server} returned error {error} for opcode {opcode}')
         return reply[16:]
 
-    def exchange(self, message):
+    def send(self, opcode, body):
+        self.xid += 1
+        self.write(struct.pack('>ii', self.xid, opcode) + body)
+
+    def write(self, message):
         self.stream.write(sized(message))
         self.stream.flush()
+
+    def receive(self):
         length = int.from_bytes(self.stream.read(4), 'big')
         if length == 0:
             raise ConnectionError(f'server {self.server} closed the connection')
         return self.stream.read(length)
+
+
+def create_request(path, data=b'', flags=0):
+    open_acl = struct.pack('>ii', 1, 31) + sized(b'world') + sized(b'anyone')
+    return sized(path.encode()) + sized(data) + open_acl + struct.pack('>i', flags)
 
 
 def sized(data):
@@ -367,7 +420,7 @@ def class_path_of(location):
     return location if any(map(os.path.exists, jars)) else None
 
 
-BUGS = {'lost-writes': (lost_writes, 5), 'failed-restart': (failed_restart, 3)}
+BUGS = {'lost-writes': (lost_writes, 5), 'failed-restart': (failed_restart, 3), 'lock-deadlock': (lock_deadlock, 5)}
 
 
 def parse_arguments():
@@ -378,6 +431,7 @@ def parse_arguments():
                         help='an unpacked binary release or a class path (default: $ZK_CLASSPATH, or dist/zookeeper)')
     parser.add_argument('--set', metavar='KEY=VALUE', action='append', default=[],
                         help='add a line to every zoo.cfg, such as snapshotSizeFactor=-1')
+    parser.add_argument('--sync', action='store_true', help='in lock-deadlock, send sync before the lookup')
     parser.add_argument('--keep', action='store_true', help="keep the servers' data and output")
     arguments = parser.parse_args()
     arguments.class_path = class_path_of(arguments.zookeeper)
@@ -386,6 +440,8 @@ def parse_arguments():
                      'https://zookeeper.apache.org and pass its directory with --zookeeper.')
     if not all('=' in setting for setting in arguments.set):
         parser.error('--set needs KEY=VALUE, such as snapshotSizeFactor=-1')
+    if arguments.sync and arguments.bug != 'lock-deadlock':
+        parser.error('--sync applies only to lock-deadlock')
     if shutil.which('java') is None:
         parser.error('java is not on the PATH. Install a Java runtime.')
     return arguments
@@ -396,7 +452,7 @@ def run_once(arguments):
     directory = Path(tempfile.mkdtemp(prefix='zookeeper-bug-'))
     ensemble = Ensemble(size, directory, arguments.class_path, arguments.set)
     try:
-        occurred, observations = schedule(ensemble)
+        occurred, observations = schedule(ensemble, should_sync=True) if arguments.sync else schedule(ensemble)
         release = ensemble.status(2, 'version')
         print(f'{"Reproduced" if occurred else "Not reproduced"} on ZooKeeper {release}: {observations}')
         return 1 if occurred else 0

@@ -32,6 +32,8 @@ it.each([
   ['lost-writes', 1, ['lost_writes=50', 'lock_holders=2']],
   ['lost-writes --set snapshotSizeFactor=-1', 0, ['lost_writes=0', 'lock_holders=1']],
   ['failed-restart', 1, ['failed_starts=3', 'nodes_after_repair=400']],
+  ['lock-deadlock', 1, ['nodes_found=0', 'nodes_owned=2']],
+  ['lock-deadlock --sync', 0, ['nodes_found=1', 'nodes_owned=1']],
 ])(
   'reproduce.py %s exits with %i and observes %j',
   { tags: 'full', timeout: TIMEOUT_MS },
