@@ -55,9 +55,10 @@ export class Roaming {
     const { loop, log } = this.ensemble
     const [old, next] = [`r${(this.names += 1)}`, `r${(this.names += 1)}`]
     // A new connection gives the old request the xid 1.
-    client.dropConnection()
-    await loop.waitFor(() => client.state === 'connecting', LIMIT_MS)
-    await loop.waitFor(() => client.state !== 'connecting', LIMIT_MS)
+    await new Promise<void>((resolve) => {
+      client.onChange = () => (client.state === 'connecting' ? undefined : resolve())
+      client.dropConnection()
+    })
     const lost = client.request(
       pick<ClientOperation>(loop.random, loop.random.below(3) === 0 ? TRIVIAL : [create(`/${old}`)]),
     )

@@ -103,11 +103,11 @@ describe('runs that once failed', () => {
 it('reports SESS-8 only for a server that lets a read overtake the write of an earlier connection', () => {
   const commands: readonly Command[] = [
     { kind: 'advance', ms: 1000 },
-    ...[1, 2, 3].map((id) => ({ kind: 'slowDisk', server: id, factor: 200 }) as const),
+    ...[1, 2, 3].map((id) => ({ kind: 'slowDisk', server: id, factor: 100 }) as const),
     { kind: 'request', client: 0, action: { op: 'create', path: '/a', value: 0 } },
     { kind: 'advance', ms: 20 },
-    { kind: 'move', client: 0, server: 2 },
-    { kind: 'request', client: 0, action: { op: 'exists', path: '/a', watch: false } },
+    { kind: 'move', client: 0, server: 1 },
+    { kind: 'request', client: 0, action: { op: 'exists', path: '/a' } },
     { kind: 'advance', ms: 1000 },
   ]
   const verdicts = [withoutBarrierAfterMove(server), server].map(
