@@ -318,7 +318,7 @@ const disturbance = (cast: Cast): HostSteps => {
       'failingDns',
       [{ kind: 'failDns' }, server.chain((id) => all([stop(cast, [id]), { kind: 'start', group: [id] }]))],
     ],
-    ...[1, 2, 3].map(() => ['shortSession', server.chain((id) => all(fadeOut(cast, id, longMs)))] as const),
+    ...[1, 2, 3].map(() => ['shortSession', server.chain((id) => all(isolation(cast, id, longMs)))] as const),
     ...[1, 2, 3].map(() => ['reconfigure', reconfiguration(cast)] as const),
   ]
   const faults = choices.filter(([name]) => enabled.has(name)).map(([, steps]) => steps)
@@ -337,8 +337,8 @@ const disturbance = (cast: Cast): HostSteps => {
   )
 }
 
-/** Cuts a server off, perhaps with a neighbor. It may freeze too, and later read the packets that have waited. */
-const fadeOut = ({ servers }: Cast, server: ServerId, longMs: number): HostSteps => [
+/** Isolates a server, perhaps with a neighbor. It may freeze too, and later read the packets that have waited. */
+const isolation = ({ servers }: Cast, server: ServerId, longMs: number): HostSteps => [
   sometimes(30, { kind: 'pause', server, ms: longMs }, wait(1, 100, 500)),
   either(
     { kind: 'isolate', server },

@@ -23,8 +23,8 @@ export const membersOf = (view: AdminView): readonly MemberView[] =>
   view.own.configuration.members.map((member) => ({ member, ...memberStateOf(view, member.id) }))
 
 /** Returns whether this server has its lease (SESS-7) and, if it leads, a synchronized quorum. */
-const hasQuorum = ({ own, state: { peer, leasedSinceMs, service } }: AdminView): boolean =>
-  leasedSinceMs !== undefined &&
+const hasQuorum = ({ own, state: { peer, leaseEndedAtMs, service } }: AdminView): boolean =>
+  leaseEndedAtMs === undefined &&
   (peer.role.kind === 'Leading'
     ? isQuorum(own.configuration.quorums, (id) => id === own.id || findSyncedLearner(peer.role, id) !== undefined)
     : service.kind !== 'NotServing')

@@ -152,7 +152,7 @@ export interface AdminView {
     | 'divergedAt'
     | 'leaderRefusal'
     | 'leadership'
-    | 'leasedSinceMs'
+    | 'leaseEndedAtMs'
     | 'service'
     | 'watches'
   > & {

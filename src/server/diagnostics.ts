@@ -130,7 +130,7 @@ const stepDownReason = (
     const contact = server.contacts.get(id)
     return contact === undefined
       ? `server ${id} has not connected in this epoch`
-      : `server ${id} has not responded for ${Math.round(now.monotonicMs - contact.heardAtMs)} ms`
+      : `server ${id} has not responded for ${Math.round(now.monotonicMs - contact.receivedAtMs)} ms`
   })
   return `lost the quorum in epoch ${phase.epoch}, with ${inSync.size} of ${others.length} other voters in sync: ${states.join(', ')}`
 }

@@ -50,7 +50,14 @@ export type ServerEvent =
     }
   /** The events that the core receives unchanged. */
   | Exclude<Event<Transaction>, { readonly kind: 'Started' | 'Received' | 'TimerFired' | 'Submitted' }>
-  | { readonly kind: 'Received'; readonly from: ServerId; readonly side: ConnectionSide; readonly packet: Packet }
+  | {
+      readonly kind: 'Received'
+      readonly from: ServerId
+      readonly side: ConnectionSide
+      readonly packet: Packet
+      /** Set if back-pressure has delayed the packet. It then does not show that its sender is still there (SESS-7). */
+      readonly wasHeld?: true
+    }
   | { readonly kind: 'TimerFired'; readonly timer: ServerTimer }
   | ClientOpened
   | { readonly kind: 'ClientConnect'; readonly connection: ConnectionId; readonly request: ConnectRequest }

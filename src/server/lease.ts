@@ -16,6 +16,7 @@ import type { Zxid } from '../core/zxid.js'
 import { closeAll } from './connections.js'
 import type { Packet } from './packet.js'
 import type { TrackedSession, Turn } from './state.js'
+import * as Trackers from './tracker.js'
 
 /**
  * Returns the shortest session timeout for which SESS-7 holds, in milliseconds. A client waits two thirds of its
@@ -33,22 +34,37 @@ export const startLease = (turn: Turn): void => {
   const { server, now } = turn
   server.renewedAtMs = server.leadership === undefined ? now.monotonicMs : -Infinity
   server.isProbed = false
-  server.leasedSinceMs = wasRenewedWithin(turn, leaseMsOf(turn)) ? now.monotonicMs : undefined
+  server.leaseEndedAtMs = wasRenewedWithin(turn, leaseMsOf(turn)) ? undefined : now.monotonicMs
 }
 
-/** Closes all client connections if the lease has ended, and admits clients again after a renewal. Starts every step. */
+/** Ends the lease or takes it up again, according to the last renewal. Every step starts with this check. */
 export const checkLease = (turn: Turn): void => {
-  const { server, now, effects } = turn
-  if (server.service.kind === 'NotServing') return
+  const { service, leaseEndedAtMs } = turn.server
+  if (service.kind === 'NotServing') return
   const isHeld = wasRenewedWithin(turn, leaseMsOf(turn))
-  if (isHeld === (server.leasedSinceMs !== undefined)) return
-  turn.clauses.push('SESS-7')
-  server.leasedSinceMs = isHeld ? now.monotonicMs : undefined
-  if (isHeld) return void effects.push({ kind: 'Log', line: ['info', 'answering clients again', 'lease.renewed'] })
+  if (leaseEndedAtMs === undefined && !isHeld) endLease(turn)
+  if (leaseEndedAtMs !== undefined && isHeld) resumeLease(turn, leaseEndedAtMs)
+}
+
+const endLease = (turn: Turn): void => {
+  const { server, now, effects, clauses } = turn
+  clauses.push('SESS-7')
+  server.leaseEndedAtMs = now.monotonicMs
   closeAll(turn)
   const source = server.leadership === undefined ? 'a leader that has a quorum' : 'a quorum'
   const text = `closing all client connections: no contact with ${source} for ${leaseMsOf(turn)} ms (syncLimit)`
   effects.push({ kind: 'Log', line: ['warn', text, 'lease.ended'] })
+}
+
+const resumeLease = (turn: Turn, endedAtMs: number): void => {
+  const { server, config, now, effects } = turn
+  const { leadership } = server
+  server.leaseEndedAtMs = undefined
+  effects.push({ kind: 'Log', line: ['info', 'answering clients again', 'lease.renewed'] })
+  if (leadership === undefined) return
+  // SESS-7.6: clients could not keep their sessions alive while this leader had no contact with a quorum.
+  const outageMs = now.monotonicMs - endedAtMs + leaseMsOf(turn)
+  leadership.sessions = Trackers.postpone(leadership.sessions, outageMs, now.monotonicMs, config.tickTimeMs)
 }
 
 /** Returns whether the last renewal is recent. A leader counts its quorum only when the known renewal is too old. */
@@ -63,23 +79,27 @@ const quorumAtMs = (turn: Turn): number => {
   const { peer, contacts } = turn.server
   if (!isLeading(peer)) return -Infinity
   const hasQuorum = (sinceMs: number): boolean => {
-    const isIn = isCountedWith(peer, ({ id, stage }) => stage.kind === 'Synced' && heardAtMs(turn, id) >= sinceMs)
+    const isIn = isCountedWith(peer, ({ id, stage }) => stage.kind === 'Synced' && receivedAtMs(turn, id) >= sinceMs)
     return quorumSystems(peer).every((system) => isQuorum(system, isIn))
   }
-  const times = [turn.now.monotonicMs, ...Array.from(contacts.values(), (contact) => contact.heardAtMs)]
+  const times = [turn.now.monotonicMs, ...Array.from(contacts.values(), (contact) => contact.receivedAtMs)]
   return Math.max(...times.filter(hasQuorum))
 }
 
-const heardAtMs = ({ server }: Turn, learner: ServerId): number => server.contacts.get(learner)?.heardAtMs ?? -Infinity
+const receivedAtMs = ({ server }: Turn, learner: ServerId): number =>
+  server.contacts.get(learner)?.receivedAtMs ?? -Infinity
 
 // --- Renewals
 
 /** Records a packet as evidence that its sender is still there. `side` is the role of the sender. */
 export const recordContact = (turn: Turn, from: ServerId, side: ConnectionSide, packet: Packet): void => {
   const { server, now } = turn
-  if (side === 'learner') return recordLearner(turn, from, packet)
+  if (side === 'learner') {
+    recordLearner(turn, from, packet)
+    return isProbe(packet) ? endProbes(turn) : undefined
+  }
   // SESS-7.3
-  if (packet.type === 'PING') server.isProbed = packet.zxid.epoch === 0
+  if (packet.type === 'PING') server.isProbed = isProbe(packet)
   if (!server.isProbed && server.leadership === undefined) server.renewedAtMs = now.monotonicMs
 }
 
@@ -91,9 +111,9 @@ const recordLearner = (turn: Turn, id: ServerId, packet: Packet): void => {
   const { server, config } = turn
   const nowMs = turn.now.monotonicMs
   const known = server.contacts.get(id)
-  const lastMs = heardAtMs(turn, id)
-  const record = (contacts: typeof server.contacts, heardAtMs: number, interruptedAtMs: number): void => {
-    server.contacts = new Map(contacts).set(id, { heardAtMs, interruptedAtMs })
+  const lastMs = receivedAtMs(turn, id)
+  const record = (contacts: typeof server.contacts, receivedAtMs: number, interruptedAtMs: number): void => {
+    server.contacts = new Map(contacts).set(id, { receivedAtMs, interruptedAtMs })
   }
   if (packet.type === 'ACKEPOCH') {
     // Forget the former non-members, because they can claim any number of ids.
@@ -103,10 +123,22 @@ const recordLearner = (turn: Turn, id: ServerId, packet: Packet): void => {
     record(new Map([...server.contacts].filter(([each]) => isKept(each))), nowMs, lastMs)
   } else if (known !== undefined && nowMs - lastMs <= leaseMsOf(turn)) {
     if (nowMs > lastMs) record(server.contacts, nowMs, known.interruptedAtMs)
-  } else if (known !== undefined && packet.type === 'PING' && packet.zxid.epoch === 0) {
+  } else if (known !== undefined && packet.type === 'PING' && isProbe(packet)) {
     const sentAtMs = Math.floor(nowMs) - ((clockOf(turn) - packet.zxid.counter) >>> 0)
     if (sentAtMs > lastMs) record(server.contacts, sentAtMs, lastMs)
   }
+}
+
+const isProbe = (packet: Packet): boolean => packet.type === 'PING' && packet.zxid.epoch === 0
+
+/** Renews the learners' leases as soon as the responses allow. A leader that pauses often may never send the next PING. */
+const endProbes = (turn: Turn): void => {
+  const { peer, leadership, lastProcessed } = turn.server
+  if (leadership === undefined || !isLeading(peer)) return
+  const packet: Packet = { type: 'PING', zxid: lastProcessed, touched: undefined }
+  for (const { id, stage } of peer.role.learners)
+    if (stage.kind === 'Synced' && probeFor(turn, id) === undefined)
+      turn.effects.push({ kind: 'Send', to: id, side: 'learner', packet })
 }
 
 /** Returns the monotonic clock in milliseconds, modulo 2³². */
@@ -115,10 +147,10 @@ const clockOf = ({ now }: Turn): number => now.monotonicMs >>> 0
 /** Returns whether a quorum has sent packets to this leader within the last tick. */
 export const hasRecentQuorum = (turn: Turn): boolean => wasRenewedWithin(turn, turn.config.core.timing.tickTimeMs)
 
-/** Returns the zxid of a probe, unless this leader has heard from the learner and from a quorum within the last tick. */
+/** Returns the zxid of a probe, unless the learner and a quorum have sent packets within the last tick. */
 export const probeFor = (turn: Turn, learner: ServerId): Zxid | undefined => {
   // SESS-7.2
-  const isRecent = turn.now.monotonicMs - heardAtMs(turn, learner) <= turn.config.core.timing.tickTimeMs
+  const isRecent = turn.now.monotonicMs - receivedAtMs(turn, learner) <= turn.config.core.timing.tickTimeMs
   return isRecent && hasRecentQuorum(turn) ? undefined : { epoch: 0, counter: clockOf(turn) }
 }
 
@@ -128,16 +160,16 @@ export const probeFor = (turn: Turn, learner: ServerId): Zxid | undefined => {
 export const mayExpire = (turn: Turn, { deadlineMs, timeoutMs, owner }: TrackedSession): boolean => {
   const { server, config, now } = turn
   // SESS-7.6
-  if (now.monotonicMs < deadlineMs || server.leasedSinceMs === undefined) return false
+  if (now.monotonicMs < deadlineMs || server.leaseEndedAtMs !== undefined) return false
   // SESS-7.5: a learner that has lost contact may have answered the client without a report. A client that was silent
   // for half of its timeout was gone, so a learner that keeps failing cannot keep the session alive.
   const unreportedAtMs = Math.min(interruptedAtMs(turn, owner), deadlineMs - timeoutMs / 2) + config.tickTimeMs
-  return now.monotonicMs >= Math.max(server.leasedSinceMs, unreportedAtMs) + timeoutMs
+  return now.monotonicMs >= unreportedAtMs + timeoutMs
 }
 
 /** Returns the time at which this leader's contact with a learner last ended, or −Infinity. */
 const interruptedAtMs = (turn: Turn, learner: ServerId | undefined): number => {
   const contact = learner === undefined ? undefined : turn.server.contacts.get(learner)
   if (contact === undefined) return -Infinity
-  return turn.now.monotonicMs - contact.heardAtMs > leaseMsOf(turn) ? contact.heardAtMs : contact.interruptedAtMs
+  return turn.now.monotonicMs - contact.receivedAtMs > leaseMsOf(turn) ? contact.receivedAtMs : contact.interruptedAtMs
 }

@@ -78,7 +78,8 @@ export const LOG_EVENTS = {
   'session.unsafe': {
     level: 'warn',
     means: 'The server granted a session timeout that is too short to keep locks safe.',
-    remedy: 'Raise minSessionTimeout, or lower syncLimit or tickTime. See docs/guarantees.md.',
+    remedy:
+      'Raise minSessionTimeout, so a crashed client keeps its locks longer, or lower the timeouts in docs/operate.md.',
   },
   'leader.silent': {
     level: 'warn',

@@ -121,7 +121,7 @@ const complete = (turn: Turn, connection: Connection, done: PendingRequest, outc
     const limit = connection.responses === 'awaiting' ? 1 : turn.config.limits.answersPerStep
     sendReplies(turn, connection, finished, limit)
   } else {
-    // The leader may commit a write before it completes an earlier sync. The reply to the write must still wait.
+    // Earlier responses still wait for the client to read, so this one must wait too.
     const pending = Sequences.toArray(connection.pending).map((each) => (each === done ? finished : each))
     putConnection(turn, { ...connection, pending: Sequences.fromArray(pending) })
   }

@@ -31,10 +31,11 @@ const stopServing = (turn: Turn): void => {
   if (server.leadership !== undefined)
     for (const timer of ['session.expiry', 'node.reaping'] as const) turn.effects.push({ kind: 'CancelTimer', timer })
   server.leadership = undefined
-  server.leasedSinceMs = undefined
+  server.leaseEndedAtMs = turn.now.monotonicMs
   server.contacts = new Map()
   server.touches = Sequences.empty()
   server.syncs = Sequences.empty()
+  server.validations = SortedMaps.empty()
   server.leaderDigest = undefined
 }
 
@@ -56,7 +57,12 @@ const startLeading = (turn: Turn): void => {
   turn.clauses.push('SESS-2')
   server.leadership = {
     // The extra tick allows for the learners of the former leader, whose leases end after its own (SESS-7.5).
-    sessions: Trackers.fromDatabase(server.database, now.monotonicMs + config.tickTimeMs, config.tickTimeMs),
+    sessions: Trackers.fromDatabase(
+      server.database,
+      config.minSessionTimeoutMs,
+      now.monotonicMs + config.tickTimeMs,
+      config.tickTimeMs,
+    ),
     outstanding: Sequences.empty(),
     syncs: Sequences.empty(),
     closing: Sequences.empty(),

@@ -68,7 +68,7 @@ export const initial = (config: ServerConfig): Server => {
     expiringLocal: undefined,
     timerFiredMs: 0,
     resumedAtMs: 0,
-    leasedSinceMs: undefined,
+    leaseEndedAtMs: 0,
     renewedAtMs: -Infinity,
     isProbed: false,
     contacts: new Map(),
@@ -78,6 +78,7 @@ export const initial = (config: ServerConfig): Server => {
     pingRound: 0,
     touches: Sequences.empty(),
     syncs: Sequences.empty(),
+    validations: SortedMaps.empty(),
     leadership: undefined,
     deliveredSinceSnapshot: 0,
     windowBytes: 0,
@@ -119,6 +120,7 @@ const handle = (turn: Turn, event: ServerEvent): void => {
     case 'LogSought':
       return runCore(turn, event)
     case 'Received':
+      if (event.wasHeld !== true) recordContact(turn, event.from, event.side, event.packet)
       return onPacket(turn, event.from, event.side, event.packet)
     case 'TimerFired':
       return onTimerFired(turn, event.timer)
@@ -178,7 +180,6 @@ const onTimerFired = (turn: Turn, timer: ServerTimer): void => {
  * service packet that was sent in the wrong direction is dropped.
  */
 const onPacket = (turn: Turn, from: ServerId, side: ConnectionSide, packet: Packet): void => {
-  recordContact(turn, from, side, packet)
   switch (packet.type) {
     case 'REQUEST':
       if (side === 'learner') onForwardedRequest(turn, from, packet.request)
@@ -253,7 +254,7 @@ const draftOf = (server: Server): Turn['server'] => ({
   expiringLocal: server.expiringLocal,
   timerFiredMs: server.timerFiredMs,
   resumedAtMs: server.resumedAtMs,
-  leasedSinceMs: server.leasedSinceMs,
+  leaseEndedAtMs: server.leaseEndedAtMs,
   renewedAtMs: server.renewedAtMs,
   isProbed: server.isProbed,
   contacts: server.contacts,
@@ -263,6 +264,7 @@ const draftOf = (server: Server): Turn['server'] => ({
   pingRound: server.pingRound,
   touches: server.touches,
   syncs: server.syncs,
+  validations: server.validations,
   leadership: server.leadership && {
     sessions: server.leadership.sessions,
     outstanding: server.leadership.outstanding,

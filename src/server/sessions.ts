@@ -23,6 +23,7 @@ import {
   NO_SESSION,
   putConnection,
   reject,
+  touch,
 } from './connections.js'
 import type { ClientOpened, ConnectionId } from './event.js'
 import { hasRecentQuorum, probeFor, safeSessionTimeoutMs } from './lease.js'
@@ -38,8 +39,8 @@ import { refusePassword } from './wrong-password.js'
 /** Registers a new connection, or closes it immediately if the server has no lease. SESS-7. */
 export const onClientOpened = (turn: Turn, event: ClientOpened): void => {
   const { connection: id } = event
-  const { leasedSinceMs, isReadOnly } = turn.server
-  if (leasedSinceMs === undefined && !isReadOnly) turn.effects.push({ kind: 'ClientClose', connection: id })
+  const { leaseEndedAtMs, isReadOnly } = turn.server
+  if (leaseEndedAtMs !== undefined && !isReadOnly) turn.effects.push({ kind: 'ClientClose', connection: id })
   else if (findConnection(turn, id) === undefined) putConnection(turn, newConnection(turn, event))
 }
 
@@ -88,7 +89,6 @@ export const onClientConnect = (turn: Turn, id: ConnectionId, request: ConnectRe
     return closeOverLimit(turn, connection, `the heap is too small for more than ${sessions} sessions`)
   const sessionId = isNew ? newSessionId(turn) : request.sessionId
   const arriving: Connection = { ...connection, sessionId, timeoutMs, readOnly: request.readOnly }
-  warnIfUnsafe(turn, timeoutMs)
   // Read no requests until the session is granted.
   turn.effects.push({ kind: 'ClientPause', connection: id })
   if (isNew) create(turn, arriving)
@@ -103,7 +103,7 @@ const warnIfUnsafe = ({ server, config, effects }: Turn, timeoutMs: number): voi
   server.unsafeTimeoutMs = timeoutMs
   const text =
     `granting a session timeout of ${timeoutMs} ms. Below ${safeMs} ms, a network fault can give one lock to two ` +
-    `clients. Remedy: set minSessionTimeout=${safeMs}, or lower syncLimit or tickTime. See docs/guarantees.md`
+    `clients. Remedy: set minSessionTimeout=${safeMs}, or lower syncLimit or tickTime. See docs/operate.md#timeouts`
   effects.push({ kind: 'Log', line: ['warn', text, 'session.unsafe'] })
 }
 
@@ -122,6 +122,7 @@ const newSessionId = ({ server }: Turn): SessionId => {
 /** Creates a session. For a global session, the response waits until this server applies the transaction. SESS-1. */
 const create = (turn: Turn, connection: Connection): void => {
   turn.clauses.push('SESS-1')
+  warnIfUnsafe(turn, connection.timeoutMs)
   if (turn.server.isReadOnly || turn.config.localSessions !== 'Disabled')
     return accept(turn, openLocal(turn, connection))
   bind(turn, { ...connection, phase: 'creating' })
@@ -143,8 +144,7 @@ const resume = (turn: Turn, connection: Connection, password: Uint8Array): void 
     // Without a leader the session cannot be validated. The client must try another server or create a new session.
     close(turn, connection)
   } else if (server.leadership === undefined) {
-    bind(turn, { ...connection, phase: 'validating' })
-    sendToLeader(turn, { type: 'REVALIDATE', sessionId, timeoutMs })
+    validate(turn, { ...connection, phase: 'validating' })
   } else if (!hasRecentQuorum(turn)) {
     // Another leader may have taken over the session. SESS-7.
     close(turn, connection)
@@ -156,6 +156,20 @@ const resume = (turn: Turn, connection: Connection, password: Uint8Array): void 
   }
 }
 
+/** Asks the leader to move the session to this learner. The next PING keeps it alive, in case the request must wait. */
+const validate = (turn: Turn, connection: Connection): void => {
+  const { server } = turn
+  const { sessionId, timeoutMs } = connection
+  bind(turn, connection)
+  touch(turn, connection)
+  server.validations = SortedMaps.set(
+    server.validations,
+    sessionId,
+    (SortedMaps.get(server.validations, sessionId) ?? 0) + 1,
+  )
+  sendToLeader(turn, { type: 'REVALIDATE', sessionId, timeoutMs })
+}
+
 /**
  * Grants a resumed session, and holds its responses until a sync has completed. Each earlier write is then applied, or
  * the leader will refuse it. In read-only mode, there are no writes. SESS-8.2, SESS-8.3.
@@ -163,6 +177,7 @@ const resume = (turn: Turn, connection: Connection, password: Uint8Array): void 
 const acceptResumed = (turn: Turn, connection: Connection): void => {
   if (turn.server.isReadOnly) return accept(turn, connection)
   turn.clauses.push('SESS-8')
+  warnIfUnsafe(turn, connection.timeoutMs)
   accept(turn, { ...connection, responses: 'barrier' })
   requestSync(turn, connection, 0, { op: 'sync', path: '/' })
 }
@@ -188,8 +203,14 @@ const bind = (turn: Turn, connection: Connection): void => {
 
 /** Accepts or rejects a resumed session according to the leader's response. SESS-4. */
 export const onRevalidated = (turn: Turn, sessionId: SessionId, valid: boolean): void => {
+  const { server } = turn
+  const later = (SortedMaps.get(server.validations, sessionId) ?? 1) - 1
+  server.validations =
+    later > 0 ? SortedMaps.set(server.validations, sessionId, later) : SortedMaps.remove(server.validations, sessionId)
   const connection = connectionOfSession(turn, sessionId)
-  if (connection?.phase !== 'validating') return
+  // SESS-8: a connection needs the response to its own request. Otherwise that request could precede the connection's
+  // writes at the leader, and take the session back from its next server.
+  if (connection?.phase !== 'validating' || later > 0) return
   turn.clauses.push('SESS-4')
   // SESS-7: a leader that probes may have been replaced, so the client must try another server.
   if (turn.server.isProbed || (!valid && isAliveElsewhere(turn, sessionId))) close(turn, connection)

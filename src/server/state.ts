@@ -143,7 +143,7 @@ export interface Leadership {
 /** A leader's contact with one learner, on the monotonic clock. SESS-7. */
 export interface Contact {
   /** The time of the learner's last packet. */
-  readonly heardAtMs: number
+  readonly receivedAtMs: number
   /** The last packet before the latest reconnect or long silence, or −Infinity. */
   readonly interruptedAtMs: number
 }
@@ -196,8 +196,8 @@ export interface Server {
   readonly timerFiredMs: number
   /** The time at which the last process pause ended, on the monotonic clock. SESS-2. */
   readonly resumedAtMs: number
-  /** The time since which the server has answered clients, or undefined while its lease has ended. SESS-7. */
-  readonly leasedSinceMs: number | undefined
+  /** The time at which the lease ended, or undefined while the server has a lease and answers clients. SESS-7. */
+  readonly leaseEndedAtMs: number | undefined
   /** The time of the last known renewal of the lease. Both times are on the monotonic clock. */
   readonly renewedAtMs: number
   /** True if the last PING from the leader was a probe. */
@@ -216,6 +216,8 @@ export interface Server {
   readonly touches: Sequence<SessionTouch>
   /** The client connections on this learner that are waiting for the leader to complete a sync, in request order. */
   readonly syncs: Sequence<ConnectionId>
+  /** The number of unanswered REVALIDATE packets of each session on this learner. */
+  readonly validations: SortedMap<SessionId, number>
   /** Defined only while this server serves as the leader. */
   readonly leadership: Leadership | undefined
   readonly deliveredSinceSnapshot: number

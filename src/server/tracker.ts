@@ -23,11 +23,19 @@ export const expiryTimer = ({ config, now }: Turn, timer: 'session.expiry' | 'se
   afterMs: deadlineOf(now.monotonicMs, 0, config.tickTimeMs) - now.monotonicMs,
 })
 
-/** Returns the tracker of a new leader. Every session gets its full timeout and has no owner. SESS-2. */
-export const fromDatabase = (database: Database, nowMs: number, tickTimeMs: number): SessionTracker => {
+/**
+ * Returns the tracker of a new leader. Every session gets its full timeout and has no owner. SESS-2.
+ * @param minTimeoutMs a session that has resumed since this limit was raised has a longer timeout than the stored one
+ */
+export const fromDatabase = (
+  database: Database,
+  minTimeoutMs: number,
+  nowMs: number,
+  tickTimeMs: number,
+): SessionTracker => {
   let sessions: SessionTracker = SortedMaps.empty()
   for (const [id, timeoutMs] of sessionsOf(database)) {
-    sessions = track(sessions, id, timeoutMs, undefined, nowMs, tickTimeMs)
+    sessions = track(sessions, id, Math.max(timeoutMs, minTimeoutMs), undefined, nowMs, tickTimeMs)
   }
   return sessions
 }
@@ -52,6 +60,16 @@ export const touch = (sessions: SessionTracker, id: SessionId, nowMs: number, ti
   const deadlineMs = deadlineOf(nowMs, session.timeoutMs, tickTimeMs)
   return deadlineMs === session.deadlineMs ? sessions : SortedMaps.set(sessions, id, { ...session, deadlineMs })
 }
+
+/** Delays every deadline by `byMs`, but not beyond a full timeout from now. */
+export const postpone = (sessions: SessionTracker, byMs: number, nowMs: number, tickTimeMs: number): SessionTracker =>
+  SortedMaps.fromEntries(
+    Array.from(SortedMaps.entries(sessions), ([id, session]) => {
+      const remainingMs = Math.min(session.deadlineMs + byMs - nowMs, session.timeoutMs)
+      const deadlineMs = Math.max(session.deadlineMs, deadlineOf(nowMs, remainingMs, tickTimeMs))
+      return [id, { ...session, deadlineMs }] as const
+    }),
+  )
 
 export type SessionStatus = 'valid' | 'local' | 'expired' | 'moved'
 

@@ -70,7 +70,7 @@ describe('readiness', () => {
   })
 
   it('check fails while the server has no lease (SESS-7)', () => {
-    expect(failedOf({ ...view, state: { ...view.state, leasedSinceMs: undefined } })).toEqual(['quorum'])
+    expect(failedOf({ ...view, state: { ...view.state, leaseEndedAtMs: 0 } })).toEqual(['quorum'])
   })
 
   it('check fails while the server is read-only or not serving', () => {

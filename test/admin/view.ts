@@ -188,7 +188,7 @@ const withoutWatches: AdminView = {
   connectionCount: 3,
   connections: () => [client, idle, adminConnection],
   state: {
-    leasedSinceMs: 0,
+    leaseEndedAtMs: undefined,
     connections: SortedMaps.fromEntries([
       [1, connectionOf(1, FIRST, 4000)],
       [2, connectionOf(2, SECOND, 6000)],

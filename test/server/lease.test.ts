@@ -8,7 +8,6 @@ import { errorCode } from '../../src/service/error.js'
 import * as SortedMaps from '../../src/service/sorted-map.js'
 import type { Client } from './client.js'
 import { Ensemble } from './ensemble.js'
-import { exists } from './requests.js'
 
 const TICK_MS = defaultTiming.tickTimeMs
 const LEASE_MS = defaultTiming.syncLimit * TICK_MS
@@ -61,7 +60,7 @@ describe('the leader', () => {
     expect([isAnswered(client), isAnswered(connect(LEADER))]).toEqual([false, true])
   })
 
-  it('takes no packet that waited during its pause for a quorum', () => {
+  it('does not count packets that were buffered during its pause', () => {
     const { ensemble, connect } = start()
     const client = connect(LEADER)
     ensemble.pause(LEADER)
@@ -72,15 +71,53 @@ describe('the leader', () => {
     expect([ensemble.server(LEADER).service.kind, connect(LEADER, client).transcript]).toEqual(['Leader', []])
   })
 
-  it('gives every session a full timeout after it has been without a quorum', () => {
+  it('does not count packets that back-pressure has held', () => {
+    const { ensemble, connect } = start()
+    const client = connect(LEADER)
+    ensemble.inject({ kind: 'isolate', server: LEADER })
+    const packet = { type: 'REVALIDATE', sessionId: 1n, timeoutMs: TIMEOUT_MS } as const
+    for (const _ of [1, 2, 3]) {
+      for (const from of [1, 2])
+        ensemble.post(LEADER, { kind: 'Received', from, side: 'learner', packet, wasHeld: true })
+      ensemble.advance(LEASE_MS / 2)
+    }
+    expect(client.isClosed).toBe(true)
+  })
+
+  it('renews the leases of its followers between frequent pauses', () => {
+    const { ensemble, connect } = start()
+    const client = connect(FOLLOWER)
+    for (let pauses = 0; pauses < 10; pauses += 1) {
+      ensemble.pause(LEADER)
+      ensemble.advance(1.2 * TICK_MS)
+      ensemble.resume(LEADER)
+    }
+    expect(isAnswered(client)).toBe(true)
+  })
+
+  it('does not count the time without a quorum against a session', () => {
     const { ensemble, connect, hasSession } = start()
     const client = connect(LEADER)
+    ensemble.advance(TIMEOUT_MS / 2)
     for (const id of [1, 2, 3]) ensemble.pause(id)
     ensemble.advance(2 * TIMEOUT_MS)
     for (const id of [1, 2, 3]) ensemble.resume(id)
-    ensemble.advance(TIMEOUT_MS)
+    ensemble.advance(TIMEOUT_MS / 2)
     expect([client.isClosed, hasSession(LEADER, client)]).toEqual([true, true])
-    expect(connect(LEADER, client).request(exists('/'))?.error).toBe(errorCode.OK)
+    ensemble.advance(4 * TICK_MS)
+    expect(hasSession(LEADER, client)).toBe(false)
+  })
+
+  it('gives a session of the previous epoch one more tick, and at least the current minimum timeout', () => {
+    const { ensemble, connect } = start()
+    const sessionId = connect(LEADER).session?.sessionId ?? 0n
+    const sessions = SortedMaps.fromEntries([[sessionId, 1000]])
+    ensemble.alter(FOLLOWER, (server) => ({ ...server, database: { ...server.database, sessions } }))
+    ensemble.crash(LEADER)
+    while (ensemble.server(FOLLOWER).leadership === undefined) ensemble.advance(100)
+    const tracked = SortedMaps.get(ensemble.server(FOLLOWER).leadership?.sessions ?? expect.fail(), sessionId)
+    const { minSessionTimeoutMs } = ensemble.configuration(FOLLOWER)
+    expect(tracked?.deadlineMs).toBeGreaterThan(ensemble.nowMs - 100 + minSessionTimeoutMs + TICK_MS)
   })
 
   it.each([

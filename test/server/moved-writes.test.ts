@@ -66,17 +66,35 @@ describe.each(['follower', 'leader', 'observer'] as const)('a late request after
     expect(replies).toEqual([errorCode.NONODE, errorCode.OK])
   })
 
-  it('does not pass for a new write if the leader accepts it, as Apache ZooKeeper does', () => {
+  it('closes the connection if the leader accepts it, as Apache ZooKeeper does', () => {
     const { ensemble, old, servers, moveTo } = start()
     const moved = moveTo(servers[role])
     // A leader that knows no owner accepts the request.
     ensemble.alter(servers.leader, (server) => {
       const leadership = server.leadership ?? expect.fail()
-      return { ...server, leadership: { ...leadership, sessions: fromDatabase(server.database, ensemble.nowMs, 2000) } }
+      return {
+        ...server,
+        leadership: { ...leadership, sessions: fromDatabase(server.database, 0, ensemble.nowMs, 2000) },
+      }
     })
     old.request(EMPTY_MULTI)
     moved.request(create('/new'))
     ensemble.releasePersisted()
     expect([moved.transcript, moved.isClosed]).toEqual([['connected'], true])
   })
+})
+
+it('accepts a connection only after the response to its own REVALIDATE', () => {
+  const { ensemble, old, servers, moveTo } = start()
+  const sessionId = old.session?.sessionId ?? 0n
+  ensemble.pause(servers.leader)
+  moveTo(servers.follower)
+  const second = moveTo(servers.follower)
+  const transcripts = [1, 2].map(() => {
+    const packet = { type: 'REVALIDATED', sessionId, valid: true } as const
+    ensemble.post(servers.follower, { kind: 'Received', from: servers.leader, side: 'leader', packet })
+    ensemble.run()
+    return second.transcript
+  })
+  expect(transcripts).toEqual([[], ['connected']])
 })

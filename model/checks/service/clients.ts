@@ -47,7 +47,7 @@ export class ClientsCheck {
   /** Records the input event of a step, and checks the proposals that result from the event. */
   receive(step: ObservedStep): void {
     const { event, config } = step
-    if (step.after.leasedSinceMs === undefined && !step.after.isReadOnly) return this.receiveWithoutLease(step)
+    if (step.after.leaseEndedAtMs !== undefined && !step.after.isReadOnly) return this.receiveWithoutLease(step)
     const connection = 'connection' in event ? this.connections.get(event.connection) : undefined
     if (event.kind === 'ClientOpened') {
       // Every client is identified by its address. `skipAcl` is modelled by making every client the superuser.
@@ -73,10 +73,11 @@ export class ClientsCheck {
    * Applies the leader's answer to the connections that wait to resume the session. A non-member must not report an
    * existing session as expired, so it must close the connection instead (SESS-4, EDGE-3).
    */
-  private revalidate({ before, config }: ObservedStep, sessionId: SessionId, valid: boolean): void {
+  private revalidate({ before, after, config }: ObservedStep, sessionId: SessionId, valid: boolean): void {
     const isMember = before.peer.configuration.committed.members.some(({ id }) => id === config.core.self)
     for (const connection of this.ofSession(sessionId)) {
-      if (connection.phase !== 'validating') continue
+      // A response to an earlier connection's request does not count (SESS-8).
+      if (connection.phase !== 'validating' || SortedMaps.has(after.validations, sessionId)) continue
       if (before.isProbed) connection.closing = 'required'
       else if (valid) connection.phase = 'accepted'
       else if (isMember || SortedMaps.get(before.database.sessions, sessionId) === undefined)
@@ -171,6 +172,7 @@ export class ClientsCheck {
       connection.phase = isValid ? 'accepted' : 'rejected'
     } else {
       connection.phase = 'validating'
+      this.touch(step, connection, 'required')
       const sent = step.effects.flatMap((effect) => (effect.kind === 'Send' ? [effect.packet] : []))
       expectEqual(step, 'SESS-4', 'revalidation', sent, [{ type: 'REVALIDATE', sessionId, timeoutMs }])
     }

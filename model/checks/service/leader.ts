@@ -106,11 +106,11 @@ export class LeaderCheck {
     const leaseMs = config.core.timing.syncLimit * config.core.timing.tickTimeMs
     for (const lease of this.leases.live.values()) {
       const { lastMs, owner, timeoutMs } = lease
-      if (before.leasedSinceMs === undefined || after.leasedSinceMs === undefined)
+      if (before.leaseEndedAtMs !== undefined || after.leaseEndedAtMs !== undefined)
         lastMs.optional = Math.max(lastMs.optional, now.monotonicMs)
       const contact = owner === undefined ? undefined : after.contacts.get(owner)
       if (contact === undefined) continue
-      const lostAtMs = now.monotonicMs - contact.heardAtMs > leaseMs ? contact.heardAtMs : contact.interruptedAtMs
+      const lostAtMs = now.monotonicMs - contact.receivedAtMs > leaseMs ? contact.receivedAtMs : contact.interruptedAtMs
       const latestMs = lastMs.optional + timeoutMs / 2 + config.tickTimeMs
       lease.unreportedMs = Math.max(lease.unreportedMs, Math.min(lostAtMs, latestMs) + config.tickTimeMs)
     }

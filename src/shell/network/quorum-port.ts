@@ -10,6 +10,7 @@ import * as Zxids from '../../core/zxid.js'
 import { isRecentlyActive } from '../../server/admission.js'
 import type { ServerEvent } from '../../server/event.js'
 import type { Packet } from '../../server/packet.js'
+import type { SessionId } from '../../service/session.js'
 import { databaseFold, itemsOf } from '../../service/snapshot.js'
 import {
   type Amount,
@@ -179,7 +180,7 @@ export class QuorumPort {
     const { backlog, dispatch, log, snapshots, turn } = this.options
     const { connection, side } = link
     this.links[side].set(from, link)
-    const receive = withBackPressure(link, backlog, (packet) => dispatch({ kind: 'Received', from, side, packet }))
+    const receive = withBackPressure(link, backlog, from, dispatch)
     link.onPackets = (packets) => {
       for (const [index, { packet }] of packets.entries())
         if (connection.isOpen && !isRedundantAck(packet, packets[index + 1]?.packet)) receive(packet)
@@ -203,7 +204,8 @@ export class QuorumPort {
 
   /**
    * Stands in for the leader's PINGs while a full backlog keeps this learner from reading them (LIVE-3). The learner then
-   * keeps its leader, and its replies keep its own connection and its clients' sessions alive.
+   * keeps its leader, and its replies keep its connection alive. The zxid 0 makes them probes, which renew no lease
+   * (SESS-7).
    */
   private pingWhilePaused(connection: Connection, from: ServerId): void {
     const { backlog, dispatch, heartbeatMs } = this.options
@@ -233,27 +235,34 @@ export class QuorumPort {
 const withBackPressure = (
   { connection, side }: Link,
   backlog: Backlog,
-  deliver: (packet: Packet) => void,
+  from: ServerId,
+  dispatch: QuorumPortOptions['dispatch'],
 ): ((packet: Packet) => void) => {
   const held: Packet[] = []
   const release = (): void => {
     while (connection.isOpen && !backlog.isFull) {
       const packet = held.shift()
       if (packet === undefined) return void connection.socket.resume()
-      deliver(packet)
+      dispatch({ kind: 'Received', from, side, packet, wasHeld: true })
     }
     if (connection.isOpen) backlog.whenFree(release)
   }
+  const mustWait = (packet: Packet): boolean =>
+    packet.type === 'REVALIDATE'
+      ? // If it overtook a write of its session, the leader could accept that write after the session has moved (SESS-8).
+        held.some((each) => sessionOf(each) === packet.sessionId)
+      : packet.type === 'REQUEST' && (backlog.isFull || held.length > 0)
   return (packet) => {
-    // A REVALIDATE that overtook a write would make the leader accept it after the session has moved on (SESS-8).
-    const isOrdered = packet.type === 'REQUEST' || packet.type === 'REVALIDATE'
-    if (isOrdered && (held.length > 0 || (backlog.isFull && packet.type === 'REQUEST'))) held.push(packet)
-    else deliver(packet)
+    if (mustWait(packet)) held.push(packet)
+    else dispatch({ kind: 'Received', from, side, packet })
     if (!backlog.isFull) return
     backlog.whenFree(release)
     if (side === 'leader' || held.length >= limits.queueItems) connection.socket.pause()
   }
 }
+
+const sessionOf = (packet: Packet): SessionId | undefined =>
+  packet.type === 'REQUEST' ? packet.request.sessionId : 'sessionId' in packet ? packet.sessionId : undefined
 
 /** A snapshot or log transfer times out unless it moves this many bytes per initLimit period. */
 const PROGRESS_BYTES = 4 * limits.sliceBytes

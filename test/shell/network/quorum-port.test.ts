@@ -31,7 +31,7 @@ const numbers = new Map<ServerId, number>()
 const start = async (
   self: ServerId,
   handle: (event: ServerEvent, port: QuorumPort) => void = () => undefined,
-  choices: Partial<Pick<QuorumPortOptions, 'admissionControl' | 'aliveMs'>> = {},
+  choices: Partial<Pick<QuorumPortOptions, 'admissionControl' | 'aliveMs' | 'backlog'>> = {},
 ): Promise<End> => {
   const events = new Mailbox<ServerEvent>()
   const log = recordingLog()
@@ -295,6 +295,20 @@ describe('quorum port', () => {
     }
     expect(leader.port.learners()).toHaveLength(limits.unverifiedPeers + 1)
   })
+})
+
+it('holds a REVALIDATE only behind the held requests of its session (SESS-8)', async () => {
+  const backlog = new Backlog(1)
+  const [leader, learner] = [await start(2, undefined, { backlog }), await start(1)]
+  await join(learner, leader)
+  const sync = { op: 'sync', path: '/' } as const
+  const request: Packet = { type: 'REQUEST', request: { sessionId: 1n, cxid: 1, request: sync, ids: [] } }
+  backlog.add(1)
+  for (const packet of [request, validate(1), validate(2)]) learner.port.send(2, 'leader', packet)
+  expect(await leader.events.next()).toEqual({ kind: 'Received', from: 1, side: 'learner', packet: validate(2) })
+  backlog.remove(1)
+  for (const packet of [request, validate(1)])
+    expect(await leader.events.next()).toMatchObject({ packet, wasHeld: true })
 })
 
 describe('ACK coalescing', () => {
