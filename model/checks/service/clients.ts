@@ -32,6 +32,12 @@ import type { ObservedStep } from './step.js'
 import { expectEqual, hasFired, sumOf } from './step.js'
 import { showWatchEvent } from './watches.js'
 
+/** Returns whether the server had a lease when it handled the event. A change of role ends the lease only afterwards. */
+const hasLeaseFor = ({ before, effects }: ObservedStep): boolean => {
+  const logs = (event: string): boolean => effects.some((each) => each.kind === 'Log' && each.line[2] === event)
+  return before.isReadOnly || (before.leaseEndedAtMs === undefined ? !logs('lease.ended') : logs('lease.renewed'))
+}
+
 export class ClientsCheck {
   private readonly connections = new Map<ConnectionId, ConnectionCheck>()
   /** On a learner: the sessions that were active since its last PING. */
@@ -47,7 +53,7 @@ export class ClientsCheck {
   /** Records the input event of a step, and checks the proposals that result from the event. */
   receive(step: ObservedStep): void {
     const { event, config } = step
-    if (step.after.leaseEndedAtMs !== undefined && !step.after.isReadOnly) return this.receiveWithoutLease(step)
+    if (!hasLeaseFor(step)) return this.receiveWithoutLease(step)
     const connection = 'connection' in event ? this.connections.get(event.connection) : undefined
     if (event.kind === 'ClientOpened') {
       // Every client is identified by its address. `skipAcl` is modelled by making every client the superuser.
