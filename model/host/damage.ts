@@ -7,7 +7,8 @@ import { isLeft } from 'fp-ts/lib/Either.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { removeDurably, withFile } from '../../src/shell/storage/file-system.js'
-import { COMMITTED_ZXID, filesOf } from '../../src/shell/storage/names.js'
+import { filesOf, SUPERBLOCK } from '../../src/shell/storage/names.js'
+import { decodeSuperblock } from '../../src/shell/storage/superblock.js'
 import { LOG_HEADER_SIZE, scanRecord } from '../../src/wire/log.js'
 import { decodeTransaction } from '../../src/wire/transaction.js'
 import { makeRandom } from '../simulator/random.js'
@@ -38,7 +39,7 @@ export const canDamage = (ensemble: Ensemble, server: Server): boolean =>
 export const damageFiles = async (server: Server, all: readonly Damage[]): Promise<readonly string[]> => {
   const { machine } = server
   const { disk } = machine
-  // Otherwise a later power cut could take back what `committedZxid` has recorded.
+  // Otherwise a later power cut could take back what the superblock has recorded.
   disk.writeBack()
   const recorded = recordedZxid(disk)
   const descriptions: string[] = []
@@ -77,7 +78,7 @@ const select = ({ disk, written }: Machine, { family, age = 0, isConfiguration }
   const recency = [...written]
   const files = disk
     .paths()
-    .filter((path) => isDataFile(path) !== (isConfiguration === true) && !familyOf(path).startsWith('damaged'))
+    .filter((path) => isDataFile(path) !== (isConfiguration === true) && !/^(?:damaged|replaced)-/.test(familyOf(path)))
     .toReversed()
     .toSorted((one, other) => recency.indexOf(other) - recency.indexOf(one))
   // Rendezvous hashing keeps the choice stable while a schedule shrinks and other families come and go.
@@ -88,15 +89,14 @@ const select = ({ disk, written }: Machine, { family, age = 0, isConfiguration }
   return candidates[age % candidates.length]
 }
 
-/** Returns the zxid in the file `committedZxid`, or ZERO. */
+/** Returns the committed zxid in the superblock, or ZERO. */
 const recordedZxid = (disk: SimulatedDisk): Zxid => {
-  const path = disk.paths().find((each) => basename(each) === COMMITTED_ZXID) ?? ''
-  const digits = /^([0-9a-f]{16})\n\1\n$/.exec(new TextDecoder().decode(disk.read(path)))?.[1] ?? '0'
-  return Zxids.fromBigInt(BigInt(`0x${digits}`))
+  const path = disk.paths().find((each) => basename(each) === SUPERBLOCK) ?? ''
+  return decodeSuperblock(disk.read(path))?.committed ?? Zxids.ZERO
 }
 
 /**
- * The documented exception: "a log that lost its end before committedZxid recorded that end". Returns true if the file
+ * The documented exception: "a log that lost its end before the superblock recorded that end". Returns true if the file
  * is the last log with records, no intact record follows the damaged bytes, and all lost records are unrecorded.
  */
 const losesOnlyUnrecordedEnd = (

@@ -49,7 +49,7 @@ export const recoveryLimitMs = ({ schedule }: Ensemble): number => {
 export const FREQUENT_PURGES = '2s'
 
 /** The most data files that are neither logs nor snapshots. docs/data-directory.md lists them. */
-const MAX_STATE_FILES = 8
+const MAX_STATE_FILES = 3
 
 /**
  * Describes the files that an idle server should have purged, replaced or kept, or returns undefined.
@@ -71,9 +71,11 @@ export const describeWrongFiles = (
     .map((path) => basename(path).replace(/\.gz$/, ''))
   const [snapshots, logs] = [filesOf('snapshot', names), filesOf('log', names)]
   const [oldest, newest] = [snapshots[0]?.zxid ?? Zxids.ZERO, snapshots.at(-1)?.zxid ?? Zxids.ZERO]
-  const others = names.filter((name) => !/^(?:log\.|snapshot\.|damaged-)/.test(name))
+  const others = names.filter((name) => !/^(?:log\.|snapshot\.|damaged-|replaced-)/.test(name))
   const unsaved = acknowledged.filter((zxid) => Zxids.isAfter(zxid, newest)).length
   if (others.length > MAX_STATE_FILES || others.some((name) => name.includes('-'))) return `keeps ${others.join(', ')}`
+  const replaced = new Set(names.filter((name) => name.startsWith('replaced-')).map((name) => name.split('.')[0]))
+  if (replaced.size > 1) return `keeps ${[...replaced].join(', ')}`
   // A purge keeps damaged snapshots, and the logs that they need.
   if (isDamaged) return undefined
   const isLogged = (write: Zxids.Zxid): boolean => logs.some(({ zxid }) => !Zxids.isAfter(zxid, write))

@@ -24,6 +24,8 @@ export interface DurableState<T> {
   readonly base: Zxid
   /** The log entries after `base`, in zxid order. */
   readonly entries: Sequence<Entry<T>>
+  /** The length of the prefix of `entries` that is known to be committed and has been applied. Defaults to 0. */
+  readonly delivered?: number
   /**
    * Set if the history may lack transactions that this server has acknowledged (ELEC-10). The caller must report it at
    * every start until a CurrentEpoch write is durable.

@@ -107,13 +107,13 @@ const onRoleEvent = <T>(config: CoreConfig, peer: Peer<T>, event: RoleEvent<T>):
 
 /** Loads the recovered state and enters LOOKING. Emits `Fatal` if the epochs are inconsistent (RECV-10, RECV-12). */
 const onStarted = <T>(config: CoreConfig, peer: Peer<T>, durable: DurableState<T>): Outcome<T> => {
-  const { acceptedEpoch, currentEpoch, loss } = durable
+  const { acceptedEpoch, currentEpoch, delivered = 0, loss } = durable
   // RECV-10.5
   if (!config.rules.premises['RECV-10.consistent'](acceptedEpoch, currentEpoch)) {
     const reason = `acceptedEpoch ${acceptedEpoch} is less than currentEpoch ${currentEpoch}`
     return outcome(peer, [{ kind: 'Fatal', reason }], ['RECV-10'])
   }
-  const history: Histories.History<T> = { base: durable.base, entries: durable.entries, delivered: 0 }
+  const history: Histories.History<T> = { base: durable.base, entries: durable.entries, delivered }
   const configuration = fromLog(config, newerCommitted(config, config.ensemble, durable.configuration), history)
   const incomplete = loss && { loss, reports: new Map() }
   const recovered: Peer<T> = { ...peer, acceptedEpoch, currentEpoch, history, configuration, incomplete }

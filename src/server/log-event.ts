@@ -155,12 +155,12 @@ export const LOG_EVENTS = {
   },
   'storage.damaged': {
     level: 'warn',
-    means: 'A file is corrupt or missing. The server is incomplete until a leader repairs it.',
+    means: 'A file is corrupt or missing. At startup, the server is then incomplete until a leader repairs it.',
     remedy: 'Check the disk. Keep the files. See docs/data-directory.md.',
   },
   'storage.set-aside': {
     level: 'warn',
-    means: 'The server kept damaged files, or a replaced incomplete history, under new names.',
+    means: 'The server kept damaged files, or a replaced history that may be the last copy, under new names.',
     remedy:
       'Keep them if you have accepted a loss. Otherwise, delete them once `zab check data` finds that all servers agree.',
   },
@@ -190,7 +190,7 @@ export const LOG_EVENTS = {
     means: 'The snapshots suggest that transaction logs are missing.',
     remedy: 'Stop the server and check dataLogDir.',
   },
-  'epoch.rewritten': { level: 'warn', means: 'The server restored an epoch file from its checked copy.' },
+  'epoch.rewritten': { level: 'warn', means: 'The server restored an epoch file from its superblock.' },
   'history.dropped': {
     level: 'warn',
     means: 'The server discarded records that the leader does not have.',
@@ -285,7 +285,7 @@ export const LOG_EVENTS = {
   },
   'membership.refused': {
     level: 'error',
-    means: 'The data belongs to another ensemble, so the server does not start.',
+    means: 'The data belongs to an ensemble with other voters, so the server does not start.',
     remedy: 'Choose one of the remedies in the message.',
   },
 

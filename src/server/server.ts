@@ -152,7 +152,7 @@ const onStarted = (turn: Turn, event: Extract<ServerEvent, { readonly kind: 'Sta
   const { server, config } = turn
   const durable = withRecoveredConfigurations(config, event.durable, event.database)
   server.database = withConfigurationNode(config, durable.configuration ?? config.core.ensemble, event.database)
-  server.lastProcessed = durable.base
+  server.lastProcessed = Sequences.at(durable.entries, (durable.delivered ?? 0) - 1)?.zxid ?? durable.base
   server.deliveredSinceSnapshot = event.applied
   server.snapshotDueAfter = snapshotDueAfter(config, server.database)
   for (const entry of Sequences.toArray(durable.entries)) if (failOnUnparsableConfiguration(turn, entry)) return

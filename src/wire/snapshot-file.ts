@@ -28,7 +28,14 @@ export interface SnapshotDigest {
 }
 
 /** The magic number is "ZKSN". */
-const header = fileHeader(0x5a4b534e, -1n)
+const MAGIC = 0x5a4b534e
+const header = fileHeader(MAGIC, -1n)
+
+/**
+ * ZooKeeper writes a database id of -1, and never reads it. This id, "zab", marks a snapshot that was written beside a
+ * superblock, so that recovery can detect the loss of that file (RECV-15).
+ */
+const MARKED_HEADER = fileHeader(MAGIC, 0x7a6162n).encode({})
 
 const SEAL_END = '/'
 
@@ -58,8 +65,13 @@ const digestTrailer = struct<{ readonly zxid: Zxid; readonly digest: bigint | un
 
 /** Computes the bytes that surround a snapshot body in a file, in the format that ZooKeeper 3.8 and 3.9 read. */
 export class SnapshotSealer {
-  readonly header = header.encode({})
-  private checksum = adler32(this.header)
+  readonly header: Uint8Array
+  private checksum: number
+
+  constructor(isMarked: boolean) {
+    this.header = isMarked ? MARKED_HEADER.slice() : header.encode({})
+    this.checksum = adler32(this.header)
+  }
 
   /** Adds the next chunk of the body to the checksum, and returns that chunk. */
   add(chunk: Uint8Array): Uint8Array {
@@ -89,13 +101,14 @@ export class SnapshotSealer {
   }
 }
 
-/** Yields a snapshot file in chunks of about 64 KiB. `SnapshotSealer.trailers` explains the last two parameters. */
+/** Yields a snapshot file in chunks of about 64 KiB. `SnapshotSealer.trailers` explains `digest` and `lastZxid`. */
 export function* encodeSnapshotFile(
   items: SnapshotItems,
   digest: SnapshotDigest | undefined,
   lastZxid: Zxid | undefined,
+  isMarked = false,
 ): Generator<Uint8Array, void> {
-  const sealer = new SnapshotSealer()
+  const sealer = new SnapshotSealer(isMarked)
   yield sealer.header
   for (const chunk of encodeSnapshot(items)) yield sealer.add(chunk)
   yield sealer.trailers(digest, lastZxid)
@@ -121,6 +134,8 @@ export interface DecodedSnapshotFile<D> {
   /** Undefined if the file has no digest trailer or uses an old digest version. */
   readonly digest: SnapshotDigest | undefined
   readonly lastZxid: Zxid | undefined
+  /** True if the snapshot was written beside a superblock. */
+  readonly isMarked: boolean
 }
 
 /** Decodes a snapshot file chunk by chunk. The decoder cannot be used after an error. */
@@ -133,6 +148,7 @@ export class SnapshotFileDecoder<D> {
   })
   private checksum = 1
   private hasHeader = false
+  private isMarked = false
 
   /** @param maximumLength the size limit for one string or buffer in the file, in bytes */
   constructor(
@@ -160,12 +176,15 @@ export class SnapshotFileDecoder<D> {
     if (isLeft(trailers)) return left(this.errorAt(trailers.left.kind, trailers.left.what, trailers.left.offset))
     const database = this.fold.finish(this.snapshot.gathered, zxid)
     if (isLeft(database)) return left(this.errorAt('BadValue', database.left, 0))
-    return right({ database: database.right, ...trailers.right })
+    return right({ database: database.right, isMarked: this.isMarked, ...trailers.right })
   }
 
   private readRecord(reader: Reader): undefined {
     if (this.hasHeader) this.snapshot.readRecord(reader)
-    else header.read(reader, 'header')
+    else {
+      this.isMarked = MARKED_HEADER.every((byte, index) => reader.bytes[reader.offset + index] === byte)
+      header.read(reader, 'header')
+    }
     this.hasHeader ||= !reader.hasFailed()
   }
 
@@ -175,7 +194,7 @@ export class SnapshotFileDecoder<D> {
   }
 }
 
-type Trailers = Omit<DecodedSnapshotFile<unknown>, 'database'>
+type Trailers = Omit<DecodedSnapshotFile<unknown>, 'database' | 'isMarked'>
 
 /**
  * Reads the first seal and the trailers. The number of remaining bytes determines which trailers are present.

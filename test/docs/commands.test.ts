@@ -125,11 +125,6 @@ const checks: Readonly<Record<string, Check>> = {
     by: 'test/docs/troubleshooting.test.ts',
     evidence: "shell('check')",
   },
-  'rm -f "$DATA/version-2/epochs"': {
-    kind: 'elsewhere',
-    by: 'test/docs/troubleshooting.test.ts',
-    evidence: "shell('write'",
-  },
   'printf %s "$EPOCH" > "$DATA/version-2/acceptedEpoch"': {
     kind: 'elsewhere',
     by: 'test/docs/troubleshooting.test.ts',

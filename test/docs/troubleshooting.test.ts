@@ -10,7 +10,8 @@ import { nodeFileSystem } from '../../src/shell/node/storage/file-system.js'
 import type { Log } from '../../src/shell/runtime/log.js'
 import { exitCode } from '../../src/configuration/limits.js'
 import { startServer, type RunningServer } from '../../src/shell/server/running-server.js'
-import { writeEpochs } from '../../src/shell/storage/epoch-files.js'
+import { writeEpoch } from '../../src/shell/storage/epoch-files.js'
+import { recoverSuperblock, SuperblockWriter } from '../../src/shell/storage/superblock.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import { zxid } from '../../src/core/zxid.js'
 import { entry, open } from '../shell/storage/support/harness.js'
@@ -46,11 +47,15 @@ const shell = (name: string, variables: Readonly<Record<string, string>> = {}): 
 }
 
 /** Stores epochs as a server does after a forged message. */
-const storeEpochs = (acceptedEpoch: number, currentEpoch: number): Promise<void> =>
-  writeEpochs(
-    { fileSystem: nodeFileSystem, dataDirectory: join(directory, 'version-2') },
-    { acceptedEpoch, currentEpoch },
-  )
+const storeEpochs = async (acceptedEpoch: number, currentEpoch: number): Promise<void> => {
+  const data = { fileSystem: nodeFileSystem, dataDirectory: join(directory, 'version-2') }
+  await new SuperblockWriter(data, (await recoverSuperblock(data)).content, true).update({
+    acceptedEpoch,
+    currentEpoch,
+  })
+  await writeEpoch(data, 'acceptedEpoch', acceptedEpoch)
+  await writeEpoch(data, 'currentEpoch', currentEpoch)
+}
 
 /** Returns the bytes of a log file with one createSession record. */
 const logOf = async (at: Zxid): Promise<Uint8Array> => {

@@ -24,16 +24,13 @@ import { fromBytes, parseDirectives, quote, renderDirectives } from '../../src/s
 import { parseQuota, showQuota } from '../../src/shell/client/quota.js'
 import { dynamicFileName, versionOfName } from '../../src/configuration/dynamic-file.js'
 import { parseAddress } from '../../src/shell/network/address.js'
-import { nodeHost } from '../../src/shell/node/host.js'
-import { recoverEpochs, writeEpochs } from '../../src/shell/storage/epoch-files.js'
 import { fileName, filesOf } from '../../src/shell/storage/names.js'
-import * as StateFiles from '../../src/shell/storage/state-files.js'
+import { BLANK, decodeSuperblock, encodeSuperblock, type Superblock } from '../../src/shell/storage/superblock.js'
 import { packToken, unpackToken } from '../../tools/cli/fuzz/token.js'
 import { packInBrowser, unpackInBrowser } from '../../tools/explainer/token.js'
 import { readNodeLine, showNodeLine } from '../../tools/transfer/node-line.js'
 import { drawSchedule } from '../oracle/runners/schedule.js'
 import { address, configuration } from '../service/configuration/arbitraries.js'
-import { makeDisk } from '../../model/host/disk.js'
 import * as Wire from '../wire/arbitraries.js'
 
 const FEW = { numRuns: 20 }
@@ -177,38 +174,14 @@ describe('a file', () => {
     )
   })
 
-  it('state files of a data directory', () => {
-    const epochs = fc.tuple(Wire.epoch, Wire.epoch).map(([one, other]) => ({
-      acceptedEpoch: Math.max(one, other),
-      currentEpoch: Math.min(one, other),
-    }))
-    const members = configuration.filter((each) => each.members.length > 0)
-    return roundTrips(
-      fc.record({ epochs, members, committed: zxid, upTo: zxid }),
-      async (value) => {
-        const directory = {
-          host: nodeHost,
-          fileSystem: makeDisk(),
-          dataDirectory: '/data',
-          directory: '/data',
-          log: () => undefined,
-        }
-        await directory.fileSystem.makeDirectory('/data')
-        await writeEpochs(directory, value.epochs)
-        await StateFiles.writeConfiguration(directory, value.members)
-        await StateFiles.writeLastEnsemble(directory, { kind: 'Ensemble', configuration: value.members }, undefined)
-        await StateFiles.writeCommittedZxid(directory, value.committed)
-        await StateFiles.writeLoss(directory, { kind: 'Bounded', upTo: value.upTo })
-        expect(await StateFiles.recoverLastEnsemble(directory)).toMatchObject({ configuration: value.members })
-        const loss = await StateFiles.recoverLoss(directory)
-        return {
-          epochs: (await recoverEpochs(directory, { logged: 0, committed: 0 })).epochs,
-          members: await StateFiles.recoverConfiguration(directory),
-          committed: await StateFiles.recoverCommittedZxid(directory),
-          upTo: loss?.kind === 'Bounded' ? loss.upTo : undefined,
-        }
-      },
-      FEW,
-    )
+  it('the superblock of a data directory', () => {
+    const fields = fc.record({
+      ...{ acceptedEpoch: Wire.epoch, currentEpoch: Wire.epoch, committed: zxid, differsAt: zxid },
+      identity: fc.string().map((id) => ({ kind: 'Named', id }) as const),
+      configuration: configuration.filter((each) => each.members.length > 0),
+      loss: zxid.map((upTo) => ({ kind: 'Bounded', upTo }) as const),
+    })
+    const superblock = fields.map((each): Superblock => ({ ...BLANK, ...each }))
+    return roundTrips(superblock, (value) => decodeSuperblock(encodeSuperblock(value)))
   })
 })

@@ -13,7 +13,7 @@ import { apply } from '../../src/service/apply.js'
 import type { Database } from '../../src/service/database.js'
 import { withFile } from '../../src/shell/storage/file-system.js'
 import { recover, type Recovered, showAbsentLog } from '../../src/shell/storage/recovery.js'
-import { filesOf, INCOMPLETE } from '../../src/shell/storage/names.js'
+import { filesOf, SUPERBLOCK } from '../../src/shell/storage/names.js'
 import { LOG_RECORD_OVERHEAD } from '../../src/wire/log.js'
 
 /** A server's directories as the source of a backup. */
@@ -81,13 +81,13 @@ const reportProblems = (
 
 /**
  * Describes the evidence that a transaction log is missing. Returns undefined if there is none, or if the log is absent
- * for a harmless reason: `committedZxid` matches the snapshot (`isNoted`), and the user named the log directory.
+ * for a harmless reason: the committed zxid matches the snapshot (`isNoted`), and the user named the log directory.
  */
 const findMissingLog = (
   { directory, isLogDirectoryAssumed }: Location,
   { absentLog }: Recovered,
 ): string | undefined => {
-  // The `committedZxid` file can be a few seconds old. Newer transactions may therefore exist in another log directory.
+  // The committed zxid can be a few seconds old. Newer transactions may therefore exist in another log directory.
   const isExpected = absentLog?.isNoted === true && isLogDirectoryAssumed !== true
   return absentLog === undefined || isExpected ? undefined : showAbsentLog(directory, absentLog)
 }
@@ -112,7 +112,7 @@ const findRecordedLoss = (
   { lastProcessed }: Database,
 ): string | undefined =>
   damage.length === 0 && (loss?.kind === 'Unknown' || (loss?.kind === 'Bounded' && isAfter(loss.upTo, lastProcessed)))
-    ? `${path.join(dataDirectory, INCOMPLETE)}: the server has recorded that its history is incomplete`
+    ? `${path.join(dataDirectory, SUPERBLOCK)}: the server has recorded that its history is incomplete`
     : undefined
 
 /** A record starts with an 8-byte checksum, followed by the length of its payload. */

@@ -4,7 +4,7 @@
  * A restore discards all writes made after the backup, but an old server that rejoins may still have them. To take
  * precedence, the restored state gets a zxid in an epoch that the old ensemble never reached:
  *
- * - A server without epoch files takes its epoch from that zxid (RECV-10), so elections prefer it to old servers
+ * - A restored server has the epoch of that zxid, so elections prefer it to old servers
  *   (ELEC-1).
  * - New proposals never reuse a zxid of the old ensemble (DISC-2).
  * - An old server's last zxid is not in the restored history. It receives a snapshot and logs the discarded writes
@@ -28,7 +28,7 @@ import { nodeHost } from '../../src/shell/node/host.js'
 import { plaintext } from '../../src/shell/node/network.js'
 import { nodeFileSystem } from '../../src/shell/node/storage/file-system.js'
 import { isReconfigurable } from '../../src/shell/server/membership.js'
-import { writeCommittedZxid } from '../../src/shell/storage/state-files.js'
+import { BLANK, SuperblockWriter } from '../../src/shell/storage/superblock.js'
 import { StorageFailure } from '../../src/shell/storage/error.js'
 import { acquireLocks } from '../../src/shell/node/storage/lock.js'
 import { fileName, VERSION_DIRECTORY } from '../../src/shell/storage/names.js'
@@ -160,10 +160,10 @@ const restoreInto = async ({ dataDir, dataLogDir }: DataDirectories, database: D
   const temporary = path.join(directory.dataDirectory, fileName('saving-snapshot', zxid))
   try {
     await writeSnapshot(directory, temporary, zxid, withLastProcessed(database, zxid))
+    const state = { acceptedEpoch: zxid.epoch, currentEpoch: zxid.epoch, committed: zxid }
+    await new SuperblockWriter(directory, BLANK, false).update(state)
     await renameToSnapshot(directory, temporary, zxid)
     await nodeFileSystem.syncDirectory(directory.dataDirectory)
-    // This optional file records that the snapshot needs no log.
-    await writeCommittedZxid(directory, zxid).catch(() => undefined)
   } finally {
     await nodeFileSystem.remove(temporary)
     await lock.release()

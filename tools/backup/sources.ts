@@ -34,7 +34,7 @@ export const writeSource =
   async (file: string, fileSystem: FileSystem): Promise<void> => {
     if ('address' in source) return save(fileSystem, file, await requestSnapshot(source))
     const database = await readDirectory(source)
-    const directory = { host: nodeHost, fileSystem, dataDirectory: source.location.dataDirectory }
+    const directory = { host: nodeHost, fileSystem, dataDirectory: source.location.dataDirectory, isBackup: true }
     await writeSnapshot(directory, file, database.lastProcessed, database)
   }
 

@@ -139,7 +139,7 @@ const rereadSnapshot = (report: Report, database: Database): Database => {
     }
   const file = decoder.finish(zxid)
   if (isRight(file)) {
-    const { database: decoded, ...trailers } = file.right
+    const { database: decoded, isMarked: _, ...trailers } = file.right
     if (isSameDatabase(database, decoded) && isSameValue(trailers, { digest, lastZxid: zxid })) return decoded
   }
   report('WIRE', `the snapshot of ${Zxids.show(zxid)} does not decode to the state that was written`)

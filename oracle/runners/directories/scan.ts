@@ -7,19 +7,15 @@ import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
-import {
-  recoverCommittedZxid,
-  recoverConfiguration,
-  recoverLastEnsemble,
-} from '../../../src/shell/storage/state-files.js'
+import { recoverSuperblock } from '../../../src/shell/storage/superblock.js'
 import { showStorageError, StorageFailure } from '../../../src/shell/storage/error.js'
 import { discardUnfinished, finishInstall } from '../../../src/shell/storage/cleaning.js'
-import type { FileSystem } from '../../../src/shell/storage/file-system.js'
+import type { DataDirectory, FileSystem } from '../../../src/shell/storage/file-system.js'
 import { withFile } from '../../../src/shell/storage/file-system.js'
 import type { LogEnd } from '../../../src/shell/storage/log-reader.js'
 import { scanLog } from '../../../src/shell/storage/log-reader.js'
 import type { FilePrefix, NamedFile } from '../../../src/shell/storage/names.js'
-import { ACCEPTED_EPOCH, COMMITTED_ZXID, CURRENT_EPOCH, filesOf } from '../../../src/shell/storage/names.js'
+import { ACCEPTED_EPOCH, CURRENT_EPOCH, filesOf, SUPERBLOCK } from '../../../src/shell/storage/names.js'
 import { listSnapshots } from '../../../src/shell/storage/snapshots.js'
 import { showWireError } from '../../../src/wire/error.js'
 import { decodeEpoch } from '../../../src/wire/number-file.js'
@@ -69,7 +65,7 @@ export const scanDirectory = async (
   // SYNC-14: a crash may have interrupted a snapshot installation. Scan the state that a restart would recover.
   const directories = { host: nodeHost, fileSystem, dataDirectory, directory, log: () => undefined }
   await discardUnfinished(directories)
-  await finishInstall(directories)
+  await finishInstall(directories, 'Delete')
   const names = await fileSystem.list(dataDirectory)
   const snapshots = listSnapshots(names)
   const snapshotZxids = snapshots.map(({ zxid }) => zxid)
@@ -95,33 +91,27 @@ export const scanDirectory = async (
   return { location, files, logs: logs.files, snapshots, records, repeated, problems: [...problems, ...logs.problems] }
 }
 
-/** The contents of the metadata files, which Apache ZooKeeper does not write. */
+/** The contents of the superblock, which Apache ZooKeeper does not write. */
 interface Metadata extends Pick<ServerFiles, 'configuration' | 'committed'> {
-  readonly hasLastEnsemble: boolean
+  readonly hasSuperblock: boolean
 }
 
 /**
- * Reads the last committed zxid and the newest of three configurations: the one that the caller `configured`, the last
- * committed one, and the membership that the server last stored. An unreadable configuration file adds a message to
- * `problems`.
+ * Reads the last committed zxid and the newer of two configurations: the one that the caller `configured`, and the one
+ * that the server last stored. A corrupt superblock adds a message to `problems`.
  */
 const readMetadata = async (
-  directories: Parameters<typeof recoverConfiguration>[0],
+  directory: DataDirectory,
   configured: Configuration | undefined,
   problems: string[],
 ): Promise<Metadata> => {
-  const recordProblem = (thrown: unknown): undefined => {
-    if (!(thrown instanceof StorageFailure)) throw thrown
-    problems.push(reasonOf(thrown))
-  }
-  const zxid = (await recoverCommittedZxid(directories).catch(recordProblem)) ?? Zxids.ZERO
-  const last = await recoverLastEnsemble(directories).catch(recordProblem)
-  const agreed = await recoverConfiguration(directories).catch(recordProblem)
-  const file = path.join(directories.dataDirectory, COMMITTED_ZXID)
+  const { state, content } = await recoverSuperblock(directory)
+  const file = path.join(directory.dataDirectory, SUPERBLOCK)
+  if (state === 'invalid') problems.push(`${file}: the file is corrupt (RECV-15)`)
   return {
-    committed: Zxids.equals(zxid, Zxids.ZERO) ? undefined : { zxid, file },
-    configuration: newer(newer(configured, agreed), last?.kind === 'Ensemble' ? last.configuration : undefined),
-    hasLastEnsemble: last !== undefined,
+    committed: Zxids.equals(content.committed, Zxids.ZERO) ? undefined : { zxid: content.committed, file },
+    configuration: newer(configured, content.configuration),
+    hasSuperblock: state === 'valid',
   }
 }
 
@@ -130,7 +120,7 @@ const findMissingFiles = (
   { dataDirectory, directory, isLogDirectoryAssumed }: Location,
   names: readonly string[],
   logs: LogScan,
-  { committed, hasLastEnsemble }: Metadata,
+  { committed, hasSuperblock }: Metadata,
 ): readonly string[] => {
   const messages: string[] = []
   const end = endOf(logs.lineage)
@@ -139,9 +129,8 @@ const findMissingFiles = (
       `${dataDirectory}: this server committed transactions up to ${Zxids.show(committed.zxid)}, ` +
         `but its history ends at ${Zxids.show(end)}, so files are missing (RECV-10)`,
     )
-  // Without metadata, the extent of any missing logs is unknown.
-  const hasMetadata = hasLastEnsemble || names.includes(COMMITTED_ZXID)
-  const hasOnlySnapshots = listSnapshots(names).length > 0 && logs.files.length === 0 && !hasMetadata
+  // Without a superblock, the extent of any missing logs is unknown.
+  const hasOnlySnapshots = listSnapshots(names).length > 0 && logs.files.length === 0 && !hasSuperblock
   if (isLogDirectoryAssumed === true && hasOnlySnapshots)
     messages.push(`${directory}: there are snapshots but no transaction logs. ${NAME_BOTH_DIRECTORIES}`)
   return messages

@@ -2,7 +2,7 @@
  * Writes each committed configuration next to zoo.cfg if `dynamicConfigFile` is set, as Apache ZooKeeper does.
  *
  * The files exist for operators and for migrating back to Apache ZooKeeper. The authoritative copy is
- * `committedConfiguration` in the data directory, so a failed write only causes a warning. The dynamic file and zoo.cfg
+ * the superblock in the data directory, so a failed write only causes a warning. The dynamic file and zoo.cfg
  * are each replaced atomically.
  */
 import * as path from 'node:path'
@@ -54,7 +54,7 @@ export const makeDynamicFileWriter = (
       if (!hasFailed)
         log.warn(
           `cannot write the dynamic configuration next to ${zooCfg}: ${problemOf(error)}; ` +
-            'the authoritative copy, committedConfiguration in dataDir, is not affected',
+            'the authoritative copy, the superblock in dataDir, is not affected',
           'configuration.unwritten',
         )
       hasFailed = true

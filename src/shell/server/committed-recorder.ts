@@ -1,11 +1,10 @@
 /**
- * Records the committed zxid on disk, periodically and whenever the server stops serving. Recovery uses it to apply
- * records early, which saves memory, and to detect a missing log tail.
+ * Records the committed zxid on disk, periodically and whenever the server stops serving. Recovery uses it to detect a
+ * missing log tail, and to protect the log from truncation. Also passes the state to storage if that needs a snapshot.
  */
-import * as Zxids from '../../core/zxid.js'
-import type { Zxid } from '../../core/zxid.js'
 import type { Server } from '../../server/server.js'
 import { limits } from '../../configuration/limits.js'
+import type { Storage } from '../storage/storage.js'
 
 export interface CommittedRecorder {
   /** Called in the step that ends the service. All transactions that the server has applied by then are committed. */
@@ -14,30 +13,30 @@ export interface CommittedRecorder {
   readonly stop: (isClean: boolean) => void
 }
 
-/** Starts a recorder that passes each newly committed zxid to `note`. */
+/** Starts a recorder. Storage ignores a zxid that it has already recorded, so an idle server writes nothing. */
 export const startCommittedRecorder = (
-  server: () => Pick<Server, 'service' | 'lastProcessed'>,
-  note: (zxid: Zxid) => void,
+  server: () => Pick<Server, 'database' | 'service'>,
+  disk: Pick<Storage, 'needsSnapshot' | 'noteCommitted' | 'saveSnapshot'>,
 ): CommittedRecorder => {
-  let noted = Zxids.ZERO
-  /** Passes on the last applied zxid if it is new. A zxid with counter 0 marks an epoch's start, not a transaction. */
+  /** Passes on the last applied zxid. A zxid with counter 0 marks an epoch's start, not a transaction. */
   const record = (): void => {
-    const { lastProcessed } = server()
-    if (lastProcessed.counter === 0 || !Zxids.isAfter(lastProcessed, noted)) return
-    noted = lastProcessed
-    note(noted)
+    const { lastProcessed } = server().database
+    if (lastProcessed.counter > 0) disk.noteCommitted(lastProcessed)
   }
   // While the server is not serving, applied transactions may still be truncated.
-  const recordIfServing = (): void => {
-    if (server().service.kind !== 'NotServing') record()
-  }
-  const timer = setInterval(recordIfServing, limits.intervalMs)
+  const isServing = (): boolean => server().service.kind !== 'NotServing'
+  const timer = setInterval(() => {
+    if (!isServing()) return
+    const { database } = server()
+    if (disk.needsSnapshot) disk.saveSnapshot(database.lastProcessed, database)
+    record()
+  }, limits.intervalMs)
   timer.unref()
   return {
     onServiceEnd: record,
     stop: (isClean) => {
       clearInterval(timer)
-      if (isClean) recordIfServing()
+      if (isClean && isServing()) record()
     },
   }
 }

@@ -12,20 +12,21 @@ import { isQuorum, type QuorumSystem, votersOf } from '../../core/quorum.js'
 import * as Zxids from '../../core/zxid.js'
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
 import { exitCode } from '../../configuration/limits.js'
-import type { LastEnsemble } from '../storage/state-files.js'
-import type { Recovered } from '../storage/recovery.js'
+import type { LastEnsemble, Recovered } from '../storage/recovery.js'
 import { show } from '../../core/zxid.js'
 import { ensembleProperties } from '../../service/configuration/ensemble.js'
 import { hasWildcardHost } from '../../service/configuration/server-line.js'
 import type { Log } from '../runtime/log.js'
 
 export interface Membership {
+  /** The members in zoo.cfg or its dynamic file. Their version is zero if it cannot be trusted. */
+  readonly listed: Configuration
   /** What the history may lack under this membership (ELEC-10). */
   readonly loss: Loss | undefined
-  /** The membership to store in the `lastEnsemble` file. */
+  /** The membership to store in the superblock. */
   readonly mark: LastEnsemble
   /**
-   * True if the change of voters could lose acknowledged writes. `lastEnsemble` is then updated only after the new
+   * True if the change of voters could lose acknowledged writes. The superblock is then updated only after the new
    * ensemble starts serving.
    */
   readonly isMarkedLater: boolean
@@ -46,14 +47,24 @@ export const checkMembership = (
   { damage, durable, found }: Pick<Recovered, 'damage' | 'durable' | 'found'>,
 ): Either<Refusal, Membership> => {
   // `now` is the membership that this start would use, and `before` is the one that last used this data.
-  const now = effective(configuration, durable.configuration)
-  const before = lastKnown(found.lastEnsemble, durable.configuration)
+  const before = found.lastEnsemble
+  const listed = checkVersion(configuration, before, durable.loss)
+  const now = effective({ ...configuration, ensemble: listed }, durable.configuration)
   const isAlone = configuration.standalone || isQuorum(now.quorums, (id) => id === configuration.self)
   if (!isAlone) {
     // `startAlone` is the operator's override for running alone. It must not stay set on a server that has peers.
     if (configuration.startAlone) return left({ reason: NOT_ALONE, code: exitCode.misconfigured })
+    // A server that has never adopted an epoch has acknowledged nothing.
+    if (
+      before?.kind === 'Ensemble' &&
+      durable.currentEpoch > 0 &&
+      !found.isInitialized &&
+      hasLostVoters(before.configuration, now)
+    )
+      return left({ reason: lostVotersError(configuration, before.configuration, now), code: exitCode.fatal })
     return right({
-      ...membershipWithPeers(before, now),
+      ...membershipWithPeers(before, now, found.isInitialized),
+      listed,
       loss: durable.loss ?? lossByGrowth(configuration, before, now, durable),
     })
   }
@@ -65,8 +76,32 @@ export const checkMembership = (
     return left({ reason: lostDataError(configuration, damage, endOf(durable)), code: exitCode.storage })
   const problem = configuration.startAlone ? undefined : checkFormerMember(configuration, before, found.acceptedEpoch)
   if (problem !== undefined) return left({ reason: problem, code: exitCode.fatal })
-  return right({ ...membershipAlone(configuration, now, durable.acceptedEpoch), loss })
+  return right({ ...membershipAlone(configuration, now, durable.acceptedEpoch), listed, loss })
 }
+
+/**
+ * Returns the listed members, without their version if it could let a damaged file override a committed configuration.
+ * A dynamic file has no checksum, and takes its version from its name.
+ */
+const checkVersion = (
+  configuration: StartConfiguration,
+  before: LastEnsemble | undefined,
+  loss: Loss | undefined,
+): Configuration => {
+  const { ensemble } = configuration
+  if (!isReconfigurable(configuration)) return ensemble
+  const unversioned = { ...ensemble, version: Zxids.ZERO }
+  // An incomplete server has nothing to check the file against, so it takes the configuration from its peers.
+  if (before?.kind !== 'Ensemble') return loss !== undefined && ensemble.members.length > 1 ? unversioned : ensemble
+  const order = Zxids.compare(ensemble.version, before.configuration.version)
+  const isSame = linesOf(ensemble) === linesOf(before.configuration)
+  // A higher version with the same members adds nothing but the risk of a damaged name.
+  return (order === 0 && !isSame) || (order > 0 && isSame) ? unversioned : ensemble
+}
+
+/** True if the remaining voters could commit without any server that has an acknowledged write. */
+const hasLostVoters = ({ quorums: before }: Configuration, { quorums: now }: Configuration): boolean =>
+  votersOf(now).length < votersOf(before).length && hasDisjointQuorums(before, now)
 
 const endOf = ({ base, entries }: Recovered['durable']): Zxids.Zxid => last(entries)?.zxid ?? base
 
@@ -99,25 +134,29 @@ const checkFormerMember = (
 }
 
 /** Returns the membership of a server that needs peers for a quorum. Warns if a change of voters can lose writes. */
-const membershipWithPeers = (before: LastEnsemble | undefined, now: Configuration): Omit<Membership, 'loss'> => {
+const membershipWithPeers = (
+  before: LastEnsemble | undefined,
+  now: Configuration,
+  isConfirmed: boolean,
+): Omit<Membership, 'listed' | 'loss'> => {
   const canLoseWrites = before?.kind === 'Ensemble' && hasDisjointQuorums(before.configuration.quorums, now.quorums)
   return {
     mark: { kind: 'Ensemble', configuration: now },
-    isMarkedLater: canLoseWrites,
+    isMarkedLater: canLoseWrites && !isConfirmed,
     warnings: canLoseWrites ? [votersChangedWarning(votersOf(before.configuration.quorums), now)] : [],
     forced: undefined,
   }
 }
 
 /**
- * Returns the membership of a server that is a quorum by itself. `mark` is the record for the `lastEnsemble` file.
+ * Returns the membership of a server that is a quorum by itself. `mark` is the value for the superblock.
  * `forced` replaces the stored configuration if the operator has forced a former ensemble member to start alone.
  */
 const membershipAlone = (
   configuration: StartConfiguration,
   now: Configuration,
   acceptedEpoch: Zxids.Epoch,
-): Omit<Membership, 'loss'> => {
+): Omit<Membership, 'listed' | 'loss'> => {
   const { reconfigEnabled, standalone, startAlone } = configuration
   const replacesStored = isForcedAlone(configuration) && reconfigEnabled && !standalone
   return {
@@ -150,17 +189,6 @@ const effective = (configuration: StartConfiguration, stored: Configuration | un
   Zxids.isAfter(stored.version, configuration.ensemble.version)
     ? stored
     : configuration.ensemble
-
-/** Returns the last known membership. A newer committed configuration takes precedence over `lastEnsemble`. */
-const lastKnown = (
-  marked: LastEnsemble | undefined,
-  committed: Configuration | undefined,
-): LastEnsemble | undefined => {
-  if (committed === undefined || marked?.kind === 'Alone') return marked
-  return marked === undefined || Zxids.isAfter(committed.version, marked.configuration.version)
-    ? { kind: 'Ensemble', configuration: committed }
-    : marked
-}
 
 /**
  * The maximum number of voters common to both configurations for which all quorums are enumerated. Above this number,
@@ -210,6 +238,11 @@ const lostDataError = ({ dataDir }: StartConfiguration, damage: readonly string[
   `${damage[0] ?? `${dataDir} is marked as incomplete`}. Acknowledged writes after ${show(end)} may be lost, and there is no ` +
   'other server to get them from. Remedy: check that dataLogDir is mounted, and put back any missing files. To continue ' +
   `without those writes, run "touch ${dataDir}/initialize" and restart. The server then keeps the damaged files aside`
+
+const lostVotersError = ({ dataDir }: StartConfiguration, before: Configuration, now: Configuration): string =>
+  `this server last ran with the voters ${votersOf(before.quorums).join(', ')}, but now only ` +
+  `${votersOf(now.quorums).join(', ')} are listed. Their quorum could lose acknowledged writes. Remedy: restore the ` +
+  `server lines, or remove one voter at a time. To accept the risk instead, run "touch ${dataDir}/initialize" and restart`
 
 const votersChangedWarning = (before: readonly ServerId[], now: Configuration): string =>
   `the voters changed from ${before.join(', ')} to ${votersOf(now.quorums).join(', ')}. Old and new quorums may not ` +

@@ -6,6 +6,7 @@ import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { ServerId } from '../../core/configuration.js'
 import type { ServiceState } from '../../core/effect.js'
 import type { Notification } from '../../core/message.js'
+import { isAfter } from '../../core/zxid.js'
 import type { ServerEffect } from '../../server/effect.js'
 import { COMPARE_FIRST } from '../../server/log-event.js'
 import type { ServerConfig } from '../../server/server.js'
@@ -35,7 +36,7 @@ import { makeEngine, type ServerEngine } from './engine.js'
 import { engineConfigOf } from './engine-config.js'
 import { type HandOver, makeHandOver } from './hand-over.js'
 import { describeIncomplete, makeOverrideCheck } from './incomplete-history.js'
-import { showConfiguration, warnAboutWildcards, warnIfOutdated } from './membership.js'
+import { isReconfigurable, showConfiguration, warnAboutWildcards, warnIfOutdated } from './membership.js'
 import { listenOnPorts, makePorts, type PortName, type ServerPorts } from './ports.js'
 import { ProtocolMeters } from './protocol-meters.js'
 import { openServerData, type ServerData } from './server-data.js'
@@ -125,7 +126,7 @@ class Shell {
     const { turn } = this
     this.loadingTime.add(performance.now() - startedAtMs)
     const statistics = (this.statistics = new StatisticsRecorder(startedAtMs))
-    const config = (this.config = engineConfigOf(host, configuration, Date.now()))
+    const config = (this.config = engineConfigOf(host, { ...configuration, ensemble: data.listed }, Date.now()))
     const transports = host.extras?.openTransports(configuration, log) ?? plaintextTransports(host.dial)
     this.transports = transports
     const engine = (this.engine = makeEngine(
@@ -157,7 +158,7 @@ class Shell {
       log,
       showStatus,
     )
-    this.committed = startCommittedRecorder(engine.server, (zxid) => data.disk.noteCommitted(zxid))
+    this.committed = startCommittedRecorder(engine.server, data.disk)
     if (auditFile !== undefined) this.audit = host.extras?.openAuditFile(auditFile, log)
     if (zooCfgToRewrite !== undefined)
       this.dynamicFile = makeDynamicFileWriter(zooCfgToRewrite, configuration, host.files, log)
@@ -179,7 +180,8 @@ class Shell {
     const failure = await (this.ending ??
       listenOnPorts({ ...this.ports, configuration, host, log, transports }, listeners, stopping))
     if (failure !== undefined) return left(await this.shutDown(failure))
-    const { database, applied } = data.disk.recovered
+    const { database, applied } = data
+    this.repairDynamicFile()
     this.waiting.changed({ kind: 'NotServing' })
     engine.dispatch({ kind: 'Started', durable: data.durable, database, applied })
     // Open the HTTP ports last, so that they never expose a server that has not started.
@@ -264,10 +266,19 @@ class Shell {
     if (durable.kind === 'Configuration') {
       this.log.info(`committed configuration ${showConfiguration(durable.configuration)}`, 'configuration.committed')
       warnIfOutdated(this.configuration, durable.configuration, this.log)
-      this.dynamicFile?.enqueue(durable.configuration)
     }
     this.protocol.persists(durable)
     this.data.disk.persist(token, durable, snapshot)
+    // The dynamic file must never be ahead of the superblock.
+    if (durable.kind === 'Configuration')
+      void this.data.disk.inOrder(() => this.dynamicFile?.enqueue(durable.configuration))
+  }
+
+  /** Rewrites a dynamic file that the stored configuration overrides. */
+  private repairDynamicFile(): void {
+    const { durable, listed } = this.data
+    const stored = isReconfigurable(this.configuration) ? durable.configuration : undefined
+    if (stored !== undefined && isAfter(stored.version, listed.version)) this.dynamicFile?.enqueue(stored)
   }
 
   /** Notifies the components, the log and the service manager that the server has started or stopped serving. */
@@ -285,11 +296,12 @@ class Shell {
     this.showStatus(status)
   }
 
-  /** Writes the current membership to the `lastEnsemble` file. A failure only causes a warning. */
+  /** Writes the current membership to the superblock. A failure only causes a warning. */
   private async markEnsemble(): Promise<void> {
-    const marked = await this.data.disk.markEnsemble(this.data.mark)
+    const configuration = this.engine.server().peer.configuration.committed
+    const marked = await this.data.disk.markEnsemble({ kind: 'Ensemble', configuration })
     if (isLeft(marked))
-      this.log.warn(`cannot write lastEnsemble: ${showStorageError(marked.left)}`, 'membership.unwritten')
+      this.log.warn(`cannot record the membership: ${showStorageError(marked.left)}`, 'membership.unwritten')
   }
 
   // --- Election notifications
@@ -373,7 +385,7 @@ class Shell {
     // The election port stays open for the final vote.
     for (const [name, listener] of this.listeners) if (name !== 'election') listener.close()
     for (const each of [this.waiting, this.http, this.ports.clients, this.ports.quorum]) each?.stop()
-    const saved = Promise.all([this.data.disk.close(), this.dynamicFile?.flush()])
+    const saved = this.data.disk.close().then(() => this.dynamicFile?.flush())
     if (hasLed) await this.handOver.sendFinalVote()
     this.listeners.get('election')?.close()
     this.ports.election.stop()

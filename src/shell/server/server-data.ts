@@ -1,25 +1,24 @@
 /** Opens this server's storage and verifies that the data belongs to the configured ensemble. */
 import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
-import type { DurableState } from '../../core/effect.js'
+import type { Configuration } from '../../core/configuration.js'
 import { isQuorum } from '../../core/quorum.js'
-import type { Transaction } from '../../service/transaction.js'
+import * as Zxids from '../../core/zxid.js'
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
 import { exitCode } from '../../configuration/limits.js'
 import type { Host } from '../host.js'
 import { type Log, logAtLevel } from '../runtime/log.js'
 import { showStorageError, type StorageError } from '../storage/error.js'
-import type { LastEnsemble } from '../storage/state-files.js'
 import { openStorage, type Storage, type StorageEvents, type StorageOptions } from '../storage/storage.js'
-import { missingLogWarning, type Recovered } from '../storage/recovery.js'
-import { checkMembership, type Membership, overrideWarning, warnIfOutdated } from './membership.js'
+import { deliverCommitted, missingLogWarning, type Recovered, type StartState } from '../storage/recovery.js'
+import { checkMembership, type Membership, overrideWarning, showConfiguration, warnIfOutdated } from './membership.js'
 import { isStandaloneDataInEnsemble } from './standalone-guard.js'
 
-export interface ServerData {
+/** The storage of a server, and the state that the server starts with. */
+export interface ServerData extends StartState {
   readonly disk: Storage
-  /** The state that the core starts with. */
-  readonly durable: DurableState<Transaction>
-  /** The membership for the `lastEnsemble` file. With `isMarkedLater`, it is written when the server starts serving. */
-  readonly mark: LastEnsemble
+  /** The listed members, as the core must use them. */
+  readonly listed: Configuration
+  /** True if the membership must be recorded when the server starts serving. */
   readonly isMarkedLater: boolean
   /**
    * True if this server's data was written in standalone mode. The server may bootstrap a new ensemble, but must not
@@ -68,7 +67,7 @@ const warnAboutRecoveredData = (configuration: StartConfiguration, recovered: Re
 }
 
 /**
- * Checks that the data may be used with the configured membership. Writes that membership to the `lastEnsemble` file,
+ * Checks that the data may be used with the configured membership. Writes that membership to the superblock,
  * unless this must wait until the server serves. On failure, logs the reason and returns the exit code as a Left.
  */
 const settleMembership = async (
@@ -83,7 +82,7 @@ const settleMembership = async (
     return left(code)
   }
   logMembership(configuration, disk.recovered, membership.right, log)
-  const { forced, loss, mark } = membership.right
+  const { forced, listed, loss, mark } = membership.right
   const hasStandaloneData = isStandaloneDataInEnsemble(disk.recovered, mark)
   const isMarkedLater = membership.right.isMarkedLater || hasStandaloneData
   const marked = isMarkedLater ? right(undefined) : await disk.markEnsemble(mark, forced)
@@ -91,17 +90,24 @@ const settleMembership = async (
     log.error(`storage failed: ${showStorageError(marked.left)}`, 'storage.failed')
     return left(exitCode.storage)
   }
-  return right({ durable: { ...disk.recovered.durable, loss }, mark, isMarkedLater, hasStandaloneData })
+  const start = deliverCommitted(disk.recovered)
+  return right({ ...start, durable: { ...start.durable, loss }, listed, isMarkedLater, hasStandaloneData })
 }
 
-/** Logs a change of voters, and an ensemble member's empty data directory. */
+/** Logs a change of voters, a dynamic file that contradicts the superblock, and an ensemble member's empty data directory. */
 const logMembership = (
-  { dataDir }: StartConfiguration,
-  { found }: Recovered,
-  { mark, warnings }: Membership,
+  { dataDir, ensemble }: StartConfiguration,
+  { durable, found }: Recovered,
+  { listed, mark, warnings }: Membership,
   log: Log,
 ): void => {
   for (const text of warnings) log.warn(text, 'membership.changed')
+  if (durable.configuration !== undefined && !Zxids.equals(listed.version, ensemble.version))
+    log.warn(
+      `the dynamic file has configuration ${showConfiguration(ensemble)}. Replacing it with the committed ` +
+        `configuration ${showConfiguration(durable.configuration)}`,
+      'configuration.ignored',
+    )
   if (found.state === 'Empty' && mark.kind === 'Ensemble')
     log.info(`${dataDir} is empty: this server is new or has lost its data`, 'disk.empty')
 }
@@ -127,6 +133,7 @@ const makeLateListener = (): { readonly events: StorageEvents } & Pick<ServerDat
 
 /** Selects the settings that storage needs. */
 const storageOptionsOf = (configuration: StartConfiguration, log: Log): StorageOptions => ({
+  self: configuration.self,
   dataDir: configuration.dataDir,
   dataLogDir: configuration.dataLogDir,
   preAllocSizeKiB: configuration.preAllocSizeKiB,

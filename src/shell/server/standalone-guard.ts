@@ -12,8 +12,7 @@ import type { ServerId } from '../../core/configuration.js'
 import type { Learner } from '../../core/state.js'
 import * as Zxids from '../../core/zxid.js'
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
-import type { LastEnsemble } from '../storage/state-files.js'
-import type { Recovered } from '../storage/recovery.js'
+import type { LastEnsemble, Recovered } from '../storage/recovery.js'
 
 type Directory = Pick<Recovered, 'durable' | 'found'>
 

@@ -6,20 +6,20 @@
  */
 import * as path from 'node:path'
 import { isRight } from 'fp-ts/lib/Either.js'
-import { isNext } from '../../core/history.js'
 import type { Entry } from '../../core/message.js'
 import type { Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
 import { COMPARE_FIRST } from '../../server/log-event.js'
 import type { Database } from '../../service/database.js'
 import type { Transaction } from '../../service/transaction.js'
+import { setPreviousZxid } from '../../wire/log.js'
 import { removeDurably, replaceFile } from './file-system.js'
 import { IncomingSnapshot } from './incoming-snapshot.js'
 import { makeRecordBatch } from './log-writer.js'
 import type { WindowLimits } from './replay-window.js'
 import { showStorageError, StorageFailure, toStorageError } from './error.js'
 import { type LogDirectory, planTruncation, truncateLogs } from './logs.js'
-import { fileName, filesOf, INCOMPLETE, type NamedFile } from './names.js'
+import { fileName, filesOf, type NamedFile } from './names.js'
 import {
   contentEnd,
   isSnapshotName,
@@ -37,17 +37,15 @@ export type Directories = LogDirectory & SnapshotDirectory & { readonly replayWi
 /**
  * Truncates the history after `point` (SYNC-9, RECV-7). Deletes later snapshots first and then later records, newest
  * first.
- * Rejects without any change if `point` matches no record or snapshot, or if no earlier snapshot is usable.
+ * Rejects without any change if `point` matches no record or snapshot, if no earlier snapshot is usable, or
+ * if the log between them has a gap.
  */
 export const truncateHistory = async (directories: Directories, point: Zxid): Promise<void> => {
   const { fileSystem, dataDirectory } = directories
   const snapshots = listSnapshots(await fileSystem.list(dataDirectory))
   const base = await newestUpTo(directories, snapshots, point)
   const plan = await planTruncation(directories, base, point)
-  // `plan.zxid` is the last record that the truncation keeps.
-  const isRecord = plan.zxid !== undefined && Zxids.equals(plan.zxid, point)
-  if (!isRecord && !Zxids.equals(base, point)) throw cannotTruncate(point, 'no log record or snapshot has that zxid')
-  await requireRecordsAfter(directories, base, point)
+  if (!Zxids.equals(plan.zxid, point)) throw cannotTruncate(point, 'no log record or snapshot has that zxid')
   for (const { name, zxid } of snapshots.toReversed())
     if (Zxids.isAfter(zxid, base)) await removeDurably(fileSystem, dataDirectory, name)
   await truncateLogs(directories, plan)
@@ -70,26 +68,35 @@ const newestUpTo = async (directories: Directories, snapshots: readonly NamedFil
   throw cannotTruncate(point, 'every valid snapshot contains later transactions')
 }
 
-/** Rejects if records between the `base` snapshot and `point` have been purged. */
-const requireRecordsAfter = async (directories: Directories, base: Zxid, point: Zxid): Promise<void> => {
-  if (Zxids.equals(base, point)) return
-  const [first] = filesOf('log', await directories.fileSystem.list(directories.directory))
-  // The oldest log starts at or before the snapshot, or directly after it.
-  if (first !== undefined && (!Zxids.isAfter(first.zxid, base) || isNext(base, first.zxid))) return
-  throw cannotTruncate(point, 'the log that follows the previous snapshot is missing')
+/** What happens to the files of a history that a snapshot replaces (RECV-15.3). */
+export type Disposal =
+  /** The new history contains every transaction that this server knew to be committed. */
+  | 'Delete'
+  /** The server cannot tell. The files stay as `replaced-ZXID.NAME` until the next such replacement, or a purge. */
+  | 'KeepLatest'
+  /** The files are incomplete or have committed transactions that the new history lacks. They may be the last copy. */
+  | 'Keep'
+
+/** Compares a zxid that is known to be committed with a new history, which is a snapshot at `zxid` and `entries`. */
+export const disposalOf = (committed: Zxid, zxid: Zxid, entries: readonly Entry<Transaction>[]): Disposal => {
+  if (Zxids.isAfter(committed, zxid))
+    return entries.some((entry) => Zxids.equals(entry.zxid, committed)) ? 'Delete' : 'Keep'
+  // Within one epoch, a shorter history is a prefix of a longer one.
+  return committed.epoch === zxid.epoch || Zxids.equals(committed, Zxids.ZERO) ? 'Delete' : 'KeepLatest'
 }
 
 /**
  * Atomically replaces the history with a snapshot and the entries after it (SYNC-8, SYNC-14).
  *
  * The new files are first written under temporary names. The durable rename to `installed-snapshot` is the commit
- * point. `finishInstall` then deletes the old history.
+ * point. `finishInstall` then disposes of the old history.
  */
 export const installSnapshot = async (
   directories: Directories,
   zxid: Zxid,
   snapshot: Database | IncomingSnapshot,
   entries: readonly Entry<Transaction>[],
+  disposal: Disposal,
 ): Promise<void> => {
   const { fileSystem, dataDirectory } = directories
   const writing = path.join(dataDirectory, fileName('installing-snapshot', zxid))
@@ -99,37 +106,40 @@ export const installSnapshot = async (
   // Make the snapshot's name durable first. If recovery found only the `installed-log`, it would treat the installation
   // as committed.
   await fileSystem.syncDirectory(dataDirectory)
-  await writeInstalledLog(directories, entries)
+  await writeInstalledLog(directories, zxid, entries)
   await fileSystem.rename(writing, path.join(dataDirectory, fileName('installed-snapshot', zxid)))
-  await finishInstall(directories)
+  await finishInstall(directories, disposal)
 }
 
 /** Writes the records that follow the snapshot to an `installed-log` file, which `finishInstall` later renames. */
 const writeInstalledLog = async (
   { fileSystem, directory }: Directories,
+  previous: Zxid,
   entries: readonly Entry<Transaction>[],
 ): Promise<void> => {
   const [first] = entries
   if (first === undefined) return
   const batch = makeRecordBatch()
   for (const { transaction } of entries) batch.add(transaction.bytes)
+  const bytes = batch.withHeader()
+  if (first.zxid.epoch > previous.epoch) setPreviousZxid(bytes, previous)
   const temporary = fileName('installing-log', first.zxid)
-  await replaceFile(fileSystem, directory, fileName('installed-log', first.zxid), batch.withHeader(), { temporary })
+  await replaceFile(fileSystem, directory, fileName('installed-log', first.zxid), bytes, { temporary })
 }
 
 /**
  * Completes a snapshot installation that has passed its commit point, if there is one.
  *
- * Older snapshots are deleted too. Their logs are gone, so falling back to one would silently lose transactions.
+ * Older snapshots are removed too. Their logs are gone, so falling back to one would silently lose transactions.
  */
-export const finishInstall = async (directories: Directories): Promise<void> => {
+export const finishInstall = async (directories: Directories, disposal: Disposal): Promise<void> => {
   const { fileSystem, dataDirectory, directory } = directories
   const names = await fileSystem.list(dataDirectory)
   const installed = filesOf('installed-snapshot', names).at(-1)
   if (installed !== undefined) {
     // After a restart, the rename may be visible but not durable. Sync it before deleting anything.
     await fileSystem.syncDirectory(dataDirectory)
-    await removeHistory(directories, names)
+    await removeHistory(directories, installed.zxid, disposal)
     // Old records must not reappear after the snapshot gets its final name.
     await fileSystem.syncDirectory(directory)
     await fileSystem.syncDirectory(dataDirectory)
@@ -144,42 +154,47 @@ export const finishInstall = async (directories: Directories): Promise<void> => 
   await fileSystem.syncDirectory(directory)
 }
 
-/**
- * Removes all logs and snapshots. Those of an incomplete history are kept aside, because they may hold the last copy of
- * a transaction (RECV-15.3). `names` lists the data directory.
- */
-const removeHistory = async (directories: Directories, names: readonly string[]): Promise<void> => {
-  const { fileSystem, dataDirectory, directory } = directories
-  const snapshots = names.filter(isSnapshotName)
-  const logs = filesOf('log', await fileSystem.list(directory)).map(({ name }) => name)
-  if (names.includes(INCOMPLETE)) await setAside(directories, snapshots, logs)
-  else {
-    for (const name of logs) await fileSystem.remove(path.join(directory, name))
-    for (const name of snapshots) await fileSystem.remove(path.join(dataDirectory, name))
-  }
+/** Returns the paths of the files in both directories whose names pass the test. */
+const findFiles = async (
+  { fileSystem, dataDirectory, directory }: Directories,
+  isWanted: (name: string) => boolean,
+): Promise<readonly string[]> => {
+  const found: string[] = []
+  for (const parent of new Set([dataDirectory, directory]))
+    for (const name of await fileSystem.list(parent)) if (isWanted(name)) found.push(path.join(parent, name))
+  return found
 }
 
-/** Renames files of the data and log directories to `damaged-N.NAME`, with an unused N. No server reads or purges them. */
-export const setAside = async (
-  { fileSystem, dataDirectory, directory, log }: Directories,
-  dataFiles: readonly string[],
-  logFiles: readonly string[],
-): Promise<void> => {
-  const files = [
-    ...dataFiles.map((name) => [dataDirectory, name] as const),
-    ...logFiles.map((name) => [directory, name] as const),
-  ]
+const isReplacedName = (name: string): boolean => /^replaced-[0-9a-f]+\./.test(name)
+
+/** Removes all logs and snapshots, because the snapshot at `zxid` replaces them. Can be repeated after a crash. */
+const removeHistory = async (directories: Directories, zxid: Zxid, disposal: Disposal): Promise<void> => {
+  const { fileSystem } = directories
+  const files = await findFiles(directories, (name) => isSnapshotName(name) || filesOf('log', [name]).length > 0)
+  if (disposal === 'Keep') return setAside(directories, files)
+  if (disposal === 'Delete') {
+    for (const file of files) await fileSystem.remove(file)
+    return
+  }
+  const prefix = `replaced-${Zxids.toBigInt(zxid).toString(16)}.`
+  const older = await findFiles(directories, (name) => isReplacedName(name) && !name.startsWith(prefix))
+  for (const file of older) await fileSystem.remove(file)
+  for (const file of files) await fileSystem.rename(file, withPrefix(prefix, file))
+}
+
+const withPrefix = (prefix: string, file: string): string => path.join(path.dirname(file), prefix + path.basename(file))
+
+/** Renames the files at these paths to `damaged-N.NAME`, with an unused N. No server reads or purges them. */
+export const setAside = async (directories: Directories, files: readonly string[]): Promise<void> => {
   if (files.length === 0) return
-  const names = [...(await fileSystem.list(dataDirectory)), ...(await fileSystem.list(directory))]
-  const used = names.reduce(
-    (highest, name) => Math.max(highest, Number(/^damaged-(\d{1,9})\./.exec(name)?.[1] ?? 0)),
+  const used = (await findFiles(directories, () => true)).reduce(
+    (highest, file) => Math.max(highest, Number(/^damaged-(\d{1,9})\./.exec(path.basename(file))?.[1] ?? 0)),
     0,
   )
-  const prefix = `damaged-${used + 1}`
-  for (const [parent, name] of files)
-    await fileSystem.rename(path.join(parent, name), path.join(parent, `${prefix}.${name}`))
-  const patterns = new Set(files.map(([parent]) => path.join(parent, `${prefix}.*`)))
-  log('warn', `kept the damaged or replaced files as ${[...patterns].join(' and ')}`, 'storage.set-aside')
+  const prefix = `damaged-${used + 1}.`
+  for (const file of files) await directories.fileSystem.rename(file, withPrefix(prefix, file))
+  const patterns = new Set(files.map((file) => path.join(path.dirname(file), `${prefix}*`)))
+  directories.log('warn', `kept the damaged or replaced files as ${[...patterns].join(' and ')}`, 'storage.set-aside')
 }
 
 /** Deletes partially written files and any snapshot installation that did not reach its commit point. */
@@ -206,7 +221,8 @@ export const discardUnfinished = async (directories: Directories): Promise<void>
 
 /**
  * Deletes old snapshots and logs (RECV-8). Keeps the `retain` newest valid snapshots and every log needed to recover
- * from them. Does nothing if fewer valid snapshots exist. Needs no free space. Logs failures and never rejects.
+ * from them. A replaced history is older than all of them, and is deleted too. Does nothing if fewer valid snapshots
+ * exist. Needs no free space. Logs failures and never rejects.
  *
  * @param unusable snapshots that recovery could not load. They may look complete, but do not count toward `retain`.
  */
@@ -242,7 +258,9 @@ const removeOldFiles = async (
   for (const { name } of oldSnapshots) await fileSystem.remove(path.join(dataDirectory, name))
   if (oldSnapshots.length > 0) await fileSystem.syncDirectory(dataDirectory)
   for (const { name } of oldLogs) await removeDurably(fileSystem, directory, name)
-  return [...oldSnapshots, ...oldLogs].map((file) => file.name)
+  const replaced = await findFiles(directories, isReplacedName)
+  for (const file of replaced) await fileSystem.remove(file)
+  return [...oldSnapshots, ...oldLogs].map((file) => file.name).concat(replaced.map((file) => path.basename(file)))
 }
 
 /** Returns the zxid of the oldest of the `retain` newest valid snapshots, or undefined if there are fewer. */

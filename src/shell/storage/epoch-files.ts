@@ -2,16 +2,16 @@
  * The two epochs on disk (RECV-1…5).
  *
  * ZooKeeper's files hold one decimal number each, so a flipped bit can leave another valid epoch. This implementation
- * therefore writes both numbers to a checked copy first, which ZooKeeper ignores.
+ * therefore writes both numbers to the superblock first.
  */
 import { isRight } from 'fp-ts/lib/Either.js'
 import type { Epoch } from '../../core/zxid.js'
-import { epochLimits } from '../../server/claims.js'
+import { epochLimits, RESERVED_EPOCH } from '../../server/claims.js'
 import { decodeEpoch, encodeEpoch } from '../../wire/number-file.js'
 import type { Directories } from './cleaning.js'
-import { replaceFile } from './file-system.js'
-import { ACCEPTED_EPOCH, CURRENT_EPOCH, EPOCHS_COPY } from './names.js'
-import { type DataDirectory, readChecked, recoverFile, UNREADABLE, writeChecked } from './state-files.js'
+import { type DataDirectory, replaceFile } from './file-system.js'
+import { ACCEPTED_EPOCH, CURRENT_EPOCH, SUPERBLOCK } from './names.js'
+import { type FoundSuperblock, recoverFile } from './superblock.js'
 
 /** Each key is also the name of ZooKeeper's file. */
 export interface Epochs {
@@ -21,24 +21,13 @@ export interface Epochs {
 
 const NAMES = [ACCEPTED_EPOCH, CURRENT_EPOCH] as const
 
-/** Durably stores one changed epoch. The copy changes only once nothing but a rename is left to do. */
-export const writeEpoch = (directory: DataDirectory, epochs: Epochs, name: keyof Epochs): Promise<void> =>
-  replaceFile(directory.fileSystem, directory.dataDirectory, name, encodeEpoch(epochs[name]), {
-    beforeRename: () => writeChecked(directory, EPOCHS_COPY, `${epochs.acceptedEpoch} ${epochs.currentEpoch}`),
-  })
-
-/** Durably replaces both of ZooKeeper's files and the copy. */
-export const writeEpochs = async (directory: DataDirectory, epochs: Epochs): Promise<void> => {
-  for (const name of NAMES) await writeEpoch(directory, epochs, name)
-}
-
-/** The epochs that the other files prove. */
-export interface EpochEvidence {
-  /** The epoch of the last zxid. The server promised it before it logged that zxid (DISC-4). */
-  readonly logged: Epoch
-  /** The epoch of `committedZxid`. The server adopted it before it learned of that commit (SYNC-2). */
-  readonly committed: Epoch
-}
+/** Durably replaces one of ZooKeeper's files. Calls `beforeRename` once nothing but a rename is left to do. */
+export const writeEpoch = (
+  { fileSystem, dataDirectory }: DataDirectory,
+  name: keyof Epochs,
+  epoch: Epoch,
+  beforeRename = (): Promise<void> => Promise.resolve(),
+): Promise<void> => replaceFile(fileSystem, dataDirectory, name, encodeEpoch(epoch), { beforeRename })
 
 export interface RecoveredEpochs {
   readonly epochs: Epochs
@@ -46,7 +35,7 @@ export interface RecoveredEpochs {
   readonly outdated: readonly (keyof Epochs)[]
   /** The files that hold no epoch at all. */
   readonly invalid: readonly string[]
-  /** True if the copy shows that this implementation was the last to use the directory. */
+  /** True if the superblock shows that this implementation was the last to use the directory. */
   readonly isOwn: boolean
   /** The content of the acceptedEpoch file, or 0 if it has none. */
   readonly foundAccepted: Epoch
@@ -58,30 +47,43 @@ export interface RecoveredEpochs {
 type Stored = Epoch | 'missing' | 'invalid'
 type Files = Readonly<Record<keyof Epochs, Stored>>
 
-/** Reads the epochs, and checks them against each other, their copy and the evidence (RECV-15). Changes no file. */
-export const recoverEpochs = async (directory: Directories, evidence: EpochEvidence): Promise<RecoveredEpochs> => {
+/**
+ * True if a later epoch than the superblock has promised is in the log. Apache ZooKeeper has then used the directory,
+ * because a server promises an epoch before it logs a transaction of it (DISC-4).
+ */
+export const isSuperseded = ({ state, content }: FoundSuperblock, logged: Epoch): boolean =>
+  state === 'valid' && content.acceptedEpoch < logged
+
+/**
+ * Reads the epochs, and checks them against each other, the superblock and the log (RECV-15). Changes no file.
+ * @param logged the epoch of the last zxid
+ */
+export const recoverEpochs = async (
+  directory: Directories,
+  superblock: FoundSuperblock,
+  logged: Epoch,
+): Promise<RecoveredEpochs> => {
   const files = {
     acceptedEpoch: await readEpoch(directory, ACCEPTED_EPOCH),
     currentEpoch: await readEpoch(directory, CURRENT_EPOCH),
   }
-  const stored = await readCopy(directory)
-  // The copy is outdated if Apache ZooKeeper has used the directory since.
-  const copy = typeof stored === 'object' && contradictionOf(stored, evidence) === undefined ? stored : undefined
-  const { epochs, problem } = copy === undefined ? withoutCopy(files, evidence) : withCopy(files, copy, evidence)
-  const isOwn = copy !== undefined && problem === undefined
+  const { acceptedEpoch, currentEpoch, server } = superblock.content
+  // The operator resets exhausted epochs in ZooKeeper's files (docs/troubleshooting.md).
+  const hasCopy = superblock.state === 'valid' && !isSuperseded(superblock, logged) && acceptedEpoch < RESERVED_EPOCH
+  const { epochs, problem } = hasCopy
+    ? withCopy(files, { acceptedEpoch, currentEpoch }, logged)
+    : withoutCopy(files, logged)
+  const isOwn = hasCopy && problem === undefined
   const found = NAMES.map((name) => `${name} is ${files[name]}`).join(' and ')
   const outdated = NAMES.filter((name) => files[name] !== epochs[name])
   const summary = `${directory.dataDirectory}: ${found}`
-  if (isOwn && outdated.length > 0)
-    directory.log(
-      'warn',
-      `${summary}. Restoring ${outdated.join(' and ')} from the file ${EPOCHS_COPY}`,
-      'epoch.rewritten',
-    )
+  // The first start creates the files after the superblock.
+  if (isOwn && outdated.length > 0 && server !== undefined && acceptedEpoch > 0)
+    directory.log('warn', `${summary}. Restoring ${outdated.join(' and ')} from the ${SUPERBLOCK}`, 'epoch.rewritten')
   return {
     epochs,
     outdated,
-    invalid: [...NAMES.filter((name) => files[name] === 'invalid'), ...(stored === 'invalid' ? [EPOCHS_COPY] : [])],
+    invalid: NAMES.filter((name) => files[name] === 'invalid'),
     isOwn,
     foundAccepted: numberOr(files.acceptedEpoch, 0),
     damage: problem && `${summary}, ${problem}`,
@@ -93,12 +95,12 @@ interface Checked {
   readonly problem: string | undefined
 }
 
-/** The copy replaces a file that is lower or unreadable. A higher file is damaged, or comes from Apache ZooKeeper. */
-const withCopy = (files: Files, copy: Epochs, evidence: EpochEvidence): Checked => {
-  const problem = `but the file ${EPOCHS_COPY} has ${copy.acceptedEpoch} and ${copy.currentEpoch}`
+/** The superblock replaces a file that is lower or unreadable. A higher file is damaged, or comes from Apache ZooKeeper. */
+const withCopy = (files: Files, copy: Epochs, logged: Epoch): Checked => {
+  const problem = `but the ${SUPERBLOCK} has ${copy.acceptedEpoch} and ${copy.currentEpoch}`
   // A crash leaves at most one file behind the copy. Two such files outvote it.
   if (NAMES.every((name) => numberOr(files[name], Infinity) < copy[name]))
-    return { ...withoutCopy(files, evidence), problem }
+    return { ...withoutCopy(files, logged), problem }
   if (NAMES.every((name) => numberOr(files[name], 0) <= copy[name])) return { epochs: copy, problem: undefined }
   // A higher promise is safe to keep, unless it is so high that every leader would refuse this server (EDGE-2).
   const promised = Math.max(copy.acceptedEpoch, numberOr(files.acceptedEpoch, 0))
@@ -108,9 +110,8 @@ const withCopy = (files: Files, copy: Epochs, evidence: EpochEvidence): Checked 
   }
 }
 
-/** Derives missing files from the last zxid, because a standalone ZooKeeper server and `zab restore` write none. */
-const withoutCopy = (files: Files, evidence: EpochEvidence): Checked => {
-  const { logged } = evidence
+/** Derives missing files from the last zxid, because a standalone ZooKeeper server writes none. */
+const withoutCopy = (files: Files, logged: Epoch): Checked => {
   const found = {
     acceptedEpoch: numberOr(files.acceptedEpoch, logged),
     currentEpoch: numberOr(files.currentEpoch, logged),
@@ -125,16 +126,14 @@ const withoutCopy = (files: Files, evidence: EpochEvidence): Checked => {
     isLost || NAMES.some((name) => files[name] === 'invalid')
       ? 'and no valid copy exists'
       : // A crash within SYNC-2 also leaves currentEpoch behind the log, but only the copy can confirm that.
-        contradictionOf(found, { logged, committed: Math.max(logged, evidence.committed) })
+        contradictionOf(found, logged)
   if (problem === undefined) return { epochs: found, problem }
   return { epochs: { acceptedEpoch: Math.max(found.acceptedEpoch, logged), currentEpoch: logged }, problem }
 }
 
-const contradictionOf = ({ acceptedEpoch, currentEpoch }: Epochs, evidence: EpochEvidence): string | undefined => {
+const contradictionOf = ({ acceptedEpoch, currentEpoch }: Epochs, logged: Epoch): string | undefined => {
   if (acceptedEpoch < currentEpoch) return 'but a server promises an epoch before it adopts it'
-  return acceptedEpoch < evidence.logged || currentEpoch < evidence.committed
-    ? `but the history reaches epoch ${Math.max(evidence.logged, evidence.committed)}`
-    : undefined
+  return currentEpoch < logged ? `but the history reaches epoch ${logged}` : undefined
 }
 
 const numberOr = (stored: Stored, otherwise: Epoch): Epoch => (typeof stored === 'number' ? stored : otherwise)
@@ -145,13 +144,6 @@ const EPOCH_BYTES = 64
 const readEpoch = async (directory: DataDirectory, name: keyof Epochs): Promise<Stored> => {
   const content = await recoverFile(directory, name)
   if (content === undefined) return 'missing'
-  const epoch = content === UNREADABLE ? undefined : decodeEpoch(content.subarray(0, EPOCH_BYTES))
-  return epoch !== undefined && isRight(epoch) ? epoch.right : 'invalid'
-}
-
-const readCopy = async (directory: DataDirectory): Promise<Epochs | 'missing' | 'invalid'> => {
-  const content = await recoverFile(directory, EPOCHS_COPY)
-  if (content === undefined) return 'missing'
-  const numbers = /^(\d{1,10}) (\d{1,10})$/.exec(readChecked(content) ?? '')
-  return numbers === null ? 'invalid' : { acceptedEpoch: Number(numbers[1]), currentEpoch: Number(numbers[2]) }
+  const epoch = decodeEpoch(content.subarray(0, EPOCH_BYTES))
+  return isRight(epoch) ? epoch.right : 'invalid'
 }

@@ -24,6 +24,12 @@ export interface FileSystem {
   readonly syncDirectory: (directory: string) => Promise<void>
 }
 
+/** The directory that holds the snapshots, the epochs and the superblock. */
+export interface DataDirectory {
+  readonly fileSystem: FileSystem
+  readonly dataDirectory: string
+}
+
 export type OpenMode = 'create' | 'replace' | 'update'
 
 export interface File {
@@ -59,7 +65,7 @@ export const withFile = async <A>(
 export const temporaryOf = (location: string): string => `${location}.tmp`
 
 /**
- * Replaces a file atomically and, by default, durably. A crash then leaves either the old content or the new content.
+ * Replaces a file atomically and durably. A crash then leaves either the old content or the new content.
  * Every file that is written in one piece is written here.
  */
 export const replaceFile = async (
@@ -67,16 +73,16 @@ export const replaceFile = async (
   directory: string,
   name: string,
   bytes: Uint8Array,
-  { isDurable = true, temporary = temporaryOf(name), beforeRename = (): Promise<void> => Promise.resolve() } = {},
+  { temporary = temporaryOf(name), beforeRename = (): Promise<void> => Promise.resolve() } = {},
 ): Promise<void> => {
   const write = async (file: File): Promise<void> => {
     await file.write(bytes, bytes.length, 0)
-    if (isDurable) await file.sync()
+    await file.sync()
   }
   await withFile(fileSystem, path.join(directory, temporary), write, 'replace')
   await beforeRename()
   await fileSystem.rename(path.join(directory, temporary), path.join(directory, name))
-  if (isDurable) await fileSystem.syncDirectory(directory)
+  await fileSystem.syncDirectory(directory)
 }
 
 /** Deletes a file and makes the deletion durable. */

@@ -23,7 +23,7 @@ export class IncomingSnapshot implements SnapshotCopy {
   /** The decoded content of the file. Undefined until the whole snapshot has arrived and is valid. */
   database: Database | undefined
   private readonly temporary: string
-  private readonly sealer = new SnapshotSealer()
+  private readonly sealer = new SnapshotSealer(true)
   /** The bytes that wait for the disk. */
   private readonly waiting = new Readable({ highWaterMark: limits.syncBytes, read: () => this.source.resume() })
   private written: Promise<void> = Promise.resolve()

@@ -1,10 +1,9 @@
 /**
  * Reads a range of the on-disk log for a learner that is behind the in-memory committed window (SYNC-4).
  *
- * A log written by Apache ZooKeeper 3.9.6 may have a gap, because it keeps the older log files after a SNAP. This
- * implementation deletes them. The zxid counters reveal a gap within an epoch, but not between epochs (SYNC-11). A
- * range may therefore cross an epoch boundary only if that boundary is later than the snapshot loaded at startup. That
- * part of the log can be trusted, because the server built its own state from it.
+ * The zxid counters reveal a gap within an epoch, but not between epochs (SYNC-11). A range may therefore cross an epoch
+ * boundary only inside a file, or into a file whose header names the preceding record. The boundary must also be later
+ * than the snapshot loaded at startup, because Apache ZooKeeper 3.9.6 keeps its older records after a SNAP.
  */
 import * as path from 'node:path'
 import { type FoundLog, type LogExtent, type LogRange, NOT_FOUND } from '../../core/log-range.js'
@@ -12,9 +11,11 @@ import type { Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
 import { limits } from '../../configuration/limits.js'
 import type { Directories } from './cleaning.js'
-import { type File, withFile } from './file-system.js'
-import { scanLog, type ScannedRecord } from './log-reader.js'
-import { logsAfter, makeHistory } from './logs.js'
+import { isDamage, showDamage } from './error.js'
+import { withFile } from './file-system.js'
+import type { ScannedRecord } from './log-reader.js'
+import { LogSequence, logsAfter } from './logs.js'
+import type { NamedFile } from './names.js'
 import { listSnapshots } from './snapshots.js'
 
 /** An encoded transaction, as stored in the log and sent in a PROPOSAL. */
@@ -30,31 +31,39 @@ export interface LoggedTransaction {
 /** The size limit of a slice. The last record of a slice may exceed it. */
 const SLICE_BYTES = limits.transitBytes / 2
 
+/** What the server knows about its log. */
+export interface KnownLog {
+  /** The log was written without a gap from this zxid on. */
+  readonly wholeSince: Zxid
+  /** The log was durable up to this zxid. Later records may be in flight. */
+  readonly committed: Zxid
+  /** Reports a failure that only damage explains. */
+  readonly onDamage: (reason: string) => void
+}
+
 /**
  * Yields the transactions of the range in order, one slice at a time. No file stays open between slices. Rejects if the
  * range may have a gap, or if the log lacks the record that precedes the range (`after`).
- *
- * @param wholeSince the zxid from which the log is known to have no gaps
  */
 export const readLogRange = async function* (
-  { fileSystem, directory }: Directories,
-  { after, upTo }: LogRange,
-  wholeSince: Zxid,
+  directories: Directories,
+  range: LogRange,
+  known: KnownLog,
 ): AsyncGenerator<readonly LoggedTransaction[], void> {
-  const scanner = new RangeScanner({ after, upTo }, wholeSince)
+  const { fileSystem, directory } = directories
+  const scanner = new RangeScanner(new LogSequence(directories, range.after), range, known)
   // Start one zxid early, so that the files include the record `after` itself.
-  const beforeRange = { epoch: after.epoch, counter: after.counter - 1 }
-  for (const { name } of logsAfter(beforeRange, await fileSystem.list(directory))) {
+  const beforeRange = { epoch: range.after.epoch, counter: range.after.counter - 1 }
+  for (const file of logsAfter(beforeRange, await fileSystem.list(directory))) {
     let offset: number | undefined = 0
     while (offset !== undefined) {
-      const from: number = offset
-      const slice = await withFile(fileSystem, path.join(directory, name), (file) => scanner.readSlice(file, from))
+      const slice: Slice = await scanner.readSlice(file, offset).catch((thrown: unknown) => scanner.fail(thrown))
       yield slice.transactions
       if (scanner.isComplete()) return
       offset = slice.resumeOffset
     }
   }
-  throw new Error(`the log ends at ${Zxids.show(scanner.history.last())}, before ${Zxids.show(upTo)}`)
+  throw new Error(`the log ends at ${Zxids.show(scanner.history.last)}, before ${Zxids.show(range.upTo)}`)
 }
 
 interface Slice {
@@ -65,23 +74,21 @@ interface Slice {
 
 /** Selects the records of one range from consecutive log files, and checks that they have no gap. */
 class RangeScanner {
-  readonly history: ReturnType<typeof makeHistory>
   /** True once the scan has seen the record that precedes the range. */
   private hasStarted = false
 
   constructor(
+    readonly history: LogSequence,
     private readonly range: LogRange,
-    private readonly wholeSince: Zxid,
-  ) {
-    this.history = makeHistory(range.after)
-  }
+    private readonly known: KnownLog,
+  ) {}
 
   isComplete(): boolean {
-    return Zxids.equals(this.history.last(), this.range.upTo)
+    return Zxids.equals(this.history.last, this.range.upTo)
   }
 
   /** Scans a file from an offset until the slice is full, the range is complete or the file ends. */
-  async readSlice(file: File, from: number): Promise<Slice> {
+  async readSlice(file: NamedFile, from: number): Promise<Slice> {
     const transactions: LoggedTransaction[] = []
     let scannedBytes = 0
     /** Collects a record if it is in the range. Returns false to stop the scan. */
@@ -90,17 +97,31 @@ class RangeScanner {
       scannedBytes += record.payload.length
       return scannedBytes < SLICE_BYTES && !this.isComplete()
     }
-    const { offset } = await scanLog(file, collect, from)
+    const { offset } = await this.history.scan(file, collect, from)
     return { transactions, resumeOffset: scannedBytes >= SLICE_BYTES ? offset : undefined }
+  }
+
+  /** Rethrows the failure of a scan. Reports it as damage, unless a purge, a SNAP or a concurrent write explains it. */
+  fail(thrown: unknown): never {
+    const { committed, onDamage, wholeSince } = this.known
+    const { last } = this.history
+    if (!isDamage(thrown) || !Zxids.isBefore(last, committed)) throw thrown
+    const { error } = thrown
+    const isPurged = error.kind === 'Io' && error.code === 'ENOENT'
+    const isOldGap = error.kind === 'BrokenHistory' && (!this.hasStarted || Zxids.isBefore(last, wholeSince))
+    if (!isPurged && !isOldGap) onDamage(showDamage(error))
+    throw thrown
   }
 
   /** Returns true for the next record of the range. Throws if there may be a gap before it. */
   private isNextInRange(record: ScannedRecord): boolean {
-    const previous = this.history.last()
+    const previous = this.history.last
     this.hasStarted ||= Zxids.equals(record.zxid, this.range.after)
     if (!this.history.add(record)) return false
-    // `add` has checked the counters, which proves continuity within an epoch. An epoch change needs a trusted log.
-    const isContinuous = record.zxid.epoch === previous.epoch || !Zxids.isBefore(previous, this.wholeSince)
+    // `add` has checked the counters, which proves continuity within an epoch.
+    const isContinuous =
+      record.zxid.epoch === previous.epoch ||
+      (this.history.isLinked(previous, record) && !Zxids.isBefore(previous, this.known.wholeSince))
     if (this.hasStarted && isContinuous) return true
     throw new Error(`the log may have a gap between ${Zxids.show(previous)} and ${Zxids.show(record.zxid)}`)
   }
@@ -114,14 +135,14 @@ export const seekLogRange = async (
   directories: Directories,
   range: LogRange,
   limit: LogExtent,
-  wholeSince: Zxid,
+  known: KnownLog,
   endMs: number,
 ): Promise<FoundLog> => {
   try {
     const snapshotBytes = await newestSnapshotBytes(directories)
     let transactions = 0
     let bytes = 0
-    for await (const slice of readLogRange(directories, range, wholeSince)) {
+    for await (const slice of readLogRange(directories, range, known)) {
       if (performance.now() > endMs) return NOT_FOUND
       transactions += slice.length
       for (const transaction of slice) bytes += transaction.bytes.length

@@ -1,4 +1,4 @@
-/** Replays and truncates the sequence of log files in a directory. */
+/** Verifies, replays and truncates the sequence of log files in a directory. */
 import type { LogAtLevel } from '../runtime/log.js'
 import * as path from 'node:path'
 import { isNext } from '../../core/history.js'
@@ -44,7 +44,7 @@ export const replayLogs = async (
 ): Promise<ReplayedLogs> => {
   let reachesBase = false
   let failure: ReplayedLogs['failure']
-  const history = makeHistory(base)
+  const history = new LogSequence(logs, base)
   const ends: FileEnd[] = []
   const files = logsAfter(base, await logs.fileSystem.list(logs.directory))
   for (const file of files) {
@@ -64,7 +64,7 @@ export const replayLogs = async (
     for (const end of ends) await repairTail(logs, end, end === newest)
     await logs.fileSystem.syncDirectory(logs.directory)
   }
-  return { last: history.last(), reachesBase, failure, repairTails }
+  return { last: history.last, reachesBase, failure, repairTails }
 }
 
 interface FileEnd {
@@ -75,24 +75,20 @@ interface FileEnd {
 }
 
 /** Adds the records of one file to the history. Rejects with a StorageFailure if they do not continue it. */
-const replayFile = (
-  { fileSystem, directory }: LogDirectory,
-  { name, zxid }: NamedFile,
-  history: ReadHistory,
+const replayFile = async (
+  { directory }: LogDirectory,
+  file: NamedFile,
+  history: LogSequence,
   onRecord: (record: ScannedRecord) => void,
-): Promise<FileEnd> =>
-  withFile(fileSystem, path.join(directory, name), async (file) => {
-    const previous = history.last()
-    if (Zxids.isAfter(await previousZxidOf(file), previous) && Zxids.isAfter(zxid, previous))
-      throw new StorageFailure({ kind: 'BrokenHistory', path: file.path, offset: 0, previous, zxid })
-    let last: ScannedRecord | undefined
-    const end = await scanLog(file, (record) => {
-      last = record
-      if (history.add(record)) onRecord(record)
-      return true
-    })
-    return { location: file.path, end, last: last && { zxid: last.zxid, offset: last.offset } }
+): Promise<FileEnd> => {
+  let last: ScannedRecord | undefined
+  const end = await history.scan(file, (record) => {
+    last = record
+    if (history.add(record)) onRecord(record)
+    return true
   })
+  return { location: path.join(directory, file.name), end, last: last && { zxid: last.zxid, offset: last.offset } }
+}
 
 /** Returns the last zxid that the logs held, despite any damage. Undefined if the newest log is unreadable. */
 export const lastLoggedZxid = async ({ fileSystem, directory }: LogDirectory): Promise<Zxid | undefined> => {
@@ -104,35 +100,63 @@ export const lastLoggedZxid = async ({ fileSystem, directory }: LogDirectory): P
   })
 }
 
-interface ReadHistory {
-  /** Returns true for the next record and false for a duplicate. Throws if there is a gap before the record. */
-  readonly add: (record: ScannedRecord) => boolean
-  readonly last: () => Zxid
-}
-
 /**
- * Checks that the records after `base` are consecutive (BCAST-1). ZooKeeper can leave a torn record at the end of
- * an older file. That is accepted if the next file continues without a gap.
- *
- * Before ZooKeeper 3.9.3, a follower may log records again after a failed synchronization (ZOOKEEPER-4394). Skipping
- * these duplicates is safe, because a zxid identifies exactly one transaction.
+ * Checks that log files continue a history without a gap (RECV-15.1). Recovery, synchronization, truncation and backup
+ * all read logs through this class. ZooKeeper can leave a torn record at the end of an older file. That is accepted if
+ * the next file continues without a gap.
  */
-export const makeHistory = (base: Zxid): ReadHistory => {
-  let last = base
+export class LogSequence {
+  /** The zxid of the last added record, or `base`. */
+  last: Zxid
+  /** The zxid that the header of the current file names as its predecessor, or ZERO. */
+  private named = Zxids.ZERO
   /** The last counter read in each epoch. */
-  const counters = new Map<number, number>()
-  return {
-    add: ({ zxid, offset, path: location }) => {
-      const read = counters.get(zxid.epoch)
-      if (!Zxids.isAfter(zxid, base) || (read !== undefined && zxid.counter <= read)) return false
-      if (!isNext(last, zxid)) {
-        throw new StorageFailure({ kind: 'BrokenHistory', path: location, offset, previous: last, zxid })
+  private readonly counters = new Map<number, number>()
+
+  constructor(
+    private readonly logs: LogDirectory,
+    private readonly base: Zxid,
+  ) {
+    this.last = base
+  }
+
+  /**
+   * Scans the next file like `scanLog`. The callback must pass each record that it uses to `add`. Rejects with a
+   * StorageFailure if the file does not match its name, or if its header shows that earlier records are missing.
+   */
+  scan({ name, zxid }: NamedFile, onRecord: (record: ScannedRecord) => boolean, from = 0): Promise<LogEnd> {
+    return withFile(this.logs.fileSystem, path.join(this.logs.directory, name), async (file) => {
+      if (from === 0) this.named = await previousZxidOf(file)
+      if (Zxids.isAfter(this.named, this.last) && Zxids.isAfter(zxid, this.last))
+        throw new StorageFailure({ kind: 'BrokenHistory', path: file.path, offset: 0, previous: this.last, zxid })
+      const onNamedRecord = (record: ScannedRecord): boolean => {
+        if (record.offset > LOG_HEADER_SIZE || Zxids.equals(record.zxid, zxid)) return onRecord(record)
+        const reason = `its first record is ${Zxids.show(record.zxid)}, which does not match its name`
+        throw new StorageFailure({ kind: 'CorruptFile', path: file.path, reason })
       }
-      last = zxid
-      counters.set(zxid.epoch, zxid.counter)
-      return true
-    },
-    last: () => last,
+      return scanLog(file, onNamedRecord, from)
+    })
+  }
+
+  /**
+   * Returns true for the next record and false for a duplicate. Throws if the counters show a gap (BCAST-1).
+   *
+   * Before ZooKeeper 3.9.3, a follower may log records again after a failed synchronization (ZOOKEEPER-4394). Skipping
+   * these duplicates is safe, because a zxid identifies exactly one transaction.
+   */
+  add({ zxid, offset, path: location }: ScannedRecord): boolean {
+    const read = this.counters.get(zxid.epoch)
+    if (!Zxids.isAfter(zxid, this.base) || (read !== undefined && zxid.counter <= read)) return false
+    if (!isNext(this.last, zxid))
+      throw new StorageFailure({ kind: 'BrokenHistory', path: location, offset, previous: this.last, zxid })
+    this.last = zxid
+    this.counters.set(zxid.epoch, zxid.counter)
+    return true
+  }
+
+  /** True if the record directly follows `previous` in the same file, or the file's header names `previous`. */
+  isLinked(previous: Zxid, { offset }: ScannedRecord): boolean {
+    return offset > LOG_HEADER_SIZE || Zxids.equals(this.named, previous)
   }
 }
 
@@ -169,39 +193,37 @@ const rewrite = async (file: File, from: number, to: number): Promise<void> => {
 interface TruncationPlan {
   /** The file to shorten and its new size. Undefined if no file needs to be shortened. */
   readonly file: { readonly name: string; readonly end: number } | undefined
-  /** The last zxid at or before the truncation point. */
-  readonly zxid: Zxid | undefined
+  /** The last zxid that the truncation keeps. */
+  readonly zxid: Zxid
   /** The files to delete, newest first. */
   readonly later: readonly string[]
 }
 
 /**
  * Plans a truncation at the first record after `point`. Scans the records instead of relying on file names, because a
- * log may repeat earlier records.
+ * log may repeat earlier records. Rejects with a StorageFailure if the records before `point` have a gap.
  *
  * @param base the zxid of a snapshot at or before `point`
  */
 export const planTruncation = async (logs: LogDirectory, base: Zxid, point: Zxid): Promise<TruncationPlan> => {
   const files = logsAfter(base, await logs.fileSystem.list(logs.directory))
-  let zxid: Zxid | undefined
-  for (const [index, { name }] of files.entries()) {
+  const history = new LogSequence(logs, base)
+  for (const [index, scanned] of files.entries()) {
     let end = 0
     let isBeyond = false
-    await withFile(logs.fileSystem, path.join(logs.directory, name), (file) =>
-      scanLog(file, (record) => {
-        isBeyond = Zxids.isAfter(record.zxid, point)
-        if (isBeyond) return false
-        zxid = zxid === undefined ? record.zxid : Zxids.max(zxid, record.zxid)
-        end = record.end
-        return true
-      }),
-    )
+    await history.scan(scanned, (record) => {
+      isBeyond = Zxids.isAfter(record.zxid, point)
+      if (isBeyond) return false
+      history.add(record)
+      end = record.end
+      return true
+    })
     if (!isBeyond) continue
     // `end` is 0 if this file keeps no record. It is then deleted instead of shortened.
     const later = files.slice(end === 0 ? index : index + 1).map((file) => file.name)
-    return { file: end === 0 ? undefined : { name, end }, zxid, later: later.toReversed() }
+    return { file: end === 0 ? undefined : { name: scanned.name, end }, zxid: history.last, later: later.toReversed() }
   }
-  return { file: undefined, zxid, later: [] }
+  return { file: undefined, zxid: history.last, later: [] }
 }
 
 /**

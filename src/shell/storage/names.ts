@@ -13,23 +13,8 @@ export const VERSION_DIRECTORY = 'version-2'
 export const ACCEPTED_EPOCH = 'acceptedEpoch'
 export const CURRENT_EPOCH = 'currentEpoch'
 
-/** Stores both epochs with a checksum. ZooKeeper ignores this file. */
-export const EPOCHS_COPY = 'epochs'
-
-/** Exists while the history is incomplete, and stores the extent of the loss. ZooKeeper ignores this file. */
-export const INCOMPLETE = 'incomplete'
-
-/** Exists while the tree is known to differ from the logged digests. ZooKeeper ignores this file. */
-export const DATA_DIFFERS = 'dataDiffers'
-
-/** Stores the latest committed configuration. ZooKeeper ignores this file. */
-export const COMMITTED_CONFIGURATION = 'committedConfiguration'
-
-/** Stores a zxid that is known to be committed. ZooKeeper ignores this file. */
-export const COMMITTED_ZXID = 'committedZxid'
-
-/** Stores the membership of the last run. ZooKeeper ignores this file. */
-export const LAST_ENSEMBLE = 'lastEnsemble'
+/** The authoritative record of this server's state (superblock.ts). ZooKeeper ignores this file. */
+export const SUPERBLOCK = 'superblock'
 
 /** The operator's declaration that the history is complete, as in ZooKeeper. It is located next to `version-2`. */
 export const INITIALIZE = 'initialize'

@@ -5,42 +5,31 @@
  * incomplete. The damaged logs and snapshots stay in place until the server receives or confirms a complete history.
  */
 import * as path from 'node:path'
-import type { Configuration } from '../../core/configuration.js'
+import type { Configuration, ServerId } from '../../core/configuration.js'
 import type { DurableState, Loss } from '../../core/effect.js'
-import { fromArray, toArray } from '../../core/sequence.js'
+import { indexAfter } from '../../core/history.js'
+import { fromArray, last as lastOf, slice, toArray } from '../../core/sequence.js'
 import type { Epoch, Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
+import { apply } from '../../service/apply.js'
 import type { Database } from '../../service/database.js'
 import type { Transaction } from '../../service/transaction.js'
 import { type Directories, discardUnfinished, finishInstall, installSnapshot, purge, setAside } from './cleaning.js'
-import { type Epochs, recoverEpochs, type RecoveredEpochs, writeEpochs } from './epoch-files.js'
+import { isSuperseded, recoverEpochs, type RecoveredEpochs, writeEpoch } from './epoch-files.js'
 import { StorageFailure } from './error.js'
 import { removeDurably } from './file-system.js'
 import { lastLoggedZxid } from './logs.js'
-import {
-  COMMITTED_CONFIGURATION,
-  COMMITTED_ZXID,
-  DATA_DIFFERS,
-  fileName,
-  filesOf,
-  INCOMPLETE,
-  INITIALIZE,
-  LAST_ENSEMBLE,
-  type NamedFile,
-} from './names.js'
+import { CURRENT_EPOCH, fileName, filesOf, INITIALIZE, type NamedFile, SUPERBLOCK } from './names.js'
 import { isSnapshotName, renameToSnapshot, writeSnapshot } from './snapshots.js'
 import {
-  type LastEnsemble,
+  type FoundSuperblock,
+  OLD_FILES,
   type RecordedLoss,
-  recoverCommittedZxid,
-  recoverConfiguration,
-  recoverLastEnsemble,
-  recoverLoss,
-  writeChecked,
-  writeLoss,
-} from './state-files.js'
+  recoverSuperblock,
+  type Superblock,
+  SuperblockWriter,
+} from './superblock.js'
 import {
-  damageOf,
   findDigestMismatch,
   type FoundSnapshot,
   historyAt,
@@ -55,10 +44,14 @@ export interface Recovered {
   /** The state at `durable.base`. The later records in `durable.entries` have not been applied. */
   readonly database: Database
   readonly found: FoundDirectory
+  /** The content of the superblock after recovery. */
+  readonly superblock: Superblock
   /** The number of log records applied on top of the snapshot to reach `durable.base`. */
   readonly applied: number
   /** The zxid of the loaded snapshot. The log has no gaps after it. */
   readonly snapshotZxid: Zxid
+  /** True if the loaded snapshot is not marked, so the loss of the superblock would go unnoticed. */
+  readonly needsSnapshot: boolean
   /** Newer snapshots that could not be loaded. */
   readonly unusable: readonly NamedFile[]
   /** One line per finding, with the file and the reason. */
@@ -70,12 +63,17 @@ export interface Recovered {
 
 /**
  * No log extends up to the snapshot's zxid. Either the logs are elsewhere, or the server has logged nothing since it
- * received the snapshot. `isNoted` is true if `committedZxid` matches the snapshot, which suggests the latter.
+ * received the snapshot. `isNoted` is true if the committed zxid matches the snapshot, which suggests the latter.
  */
 export interface AbsentLog {
   readonly snapshot: Zxid
   readonly isNoted: boolean
 }
+
+/** The last membership. It distinguishes a standalone server from a member whose zoo.cfg has lost its server lines. */
+export type LastEnsemble =
+  | { readonly kind: 'Alone' }
+  | { readonly kind: 'Ensemble'; readonly configuration: Configuration }
 
 /** The state of the directory before recovery. */
 export interface FoundDirectory {
@@ -89,6 +87,8 @@ export interface FoundDirectory {
 }
 
 export interface RecoveryOptions {
+  /** The server that will use the directory. Undefined for a tool that only reads it. */
+  readonly self?: ServerId
   /** If false, an empty directory without an `initialize` file has lost data, instead of possibly being new. */
   readonly autocreate: boolean
   /** Accepts a log without a snapshot as a complete history, as written by ZooKeeper before 3.5. */
@@ -106,14 +106,18 @@ export interface RecoveryOptions {
 /** Recovers the state and makes it durable before returning it (RECV-10). Rejects with a StorageFailure on I/O errors. */
 export const recover = async (directories: Directories, options: RecoveryOptions): Promise<Recovered> => {
   // RECV-10.1
-  await prepareDirectories(directories)
+  const found = await prepareDirectories(directories)
   const initialized = await findInitializeFiles(directories)
   const isInitialized = initialized.length > 0
   // RECV-10.2, RECV-10.3, RECV-10.4
-  const findings = await inspect(directories, { ...options, keepsSuspect: isInitialized || !!options.keepsSuspect })
-  const inspected = recoveredOf(findings, isInitialized, options)
-  await store(directories, findings, inspected, options)
-  const recovered = isInitialized ? await acceptLoss(directories, findings, inspected) : inspected
+  const findings = await inspect(directories, found, {
+    ...options,
+    keepsSuspect: isInitialized || !!options.keepsSuspect,
+  })
+  const inspected = recoveredOf(directories, findings, isInitialized, options)
+  const writer = new SuperblockWriter(directories, found.content, found.state === 'valid')
+  await store(directories, writer, findings, inspected, options)
+  const recovered = isInitialized ? await acceptLoss(directories, writer, findings, inspected) : inspected
   // The entries of the directories may exist only in the page cache (RECV-12).
   await directories.fileSystem.syncDirectory(directories.dataDirectory)
   await directories.fileSystem.syncDirectory(directories.directory)
@@ -122,14 +126,16 @@ export const recover = async (directories: Directories, options: RecoveryOptions
   return recovered
 }
 
-/** Creates and checks the directories. Completes or discards any operation that a crash interrupted. */
-const prepareDirectories = async (directories: Directories): Promise<void> => {
+/** Creates and checks the directories, and reads the superblock. Completes or discards any interrupted operation. */
+const prepareDirectories = async (directories: Directories): Promise<FoundSuperblock> => {
   const { fileSystem, dataDirectory, directory } = directories
   await fileSystem.makeDirectory(dataDirectory)
   await fileSystem.makeDirectory(directory)
   await refuseMisplaced(directories)
   await discardUnfinished(directories)
-  await finishInstall(directories)
+  const found = await recoverSuperblock(directories)
+  await finishInstall(directories, found.state === 'valid' && found.content.loss === undefined ? 'KeepLatest' : 'Keep')
+  return found
 }
 
 /** Rejects if the two directories differ and a log is among the snapshots, or a snapshot is among the logs. */
@@ -157,7 +163,7 @@ const findInitializeFiles = async ({ fileSystem, dataDirectory, directory }: Dir
 // --- Reading
 
 /** The content of all files that recovery reads. */
-interface Findings extends FoundSnapshot, StateFiles {
+interface Findings extends FoundSnapshot {
   readonly history: VerifiedHistory
   /** True if the directory has neither snapshots nor logs. */
   readonly isEmpty: boolean
@@ -166,37 +172,38 @@ interface Findings extends FoundSnapshot, StateFiles {
   /** True if the readable history may be wrong, and not only short. */
   readonly isSuspect: boolean
   readonly epochs: RecoveredEpochs
-  /** The loss that an earlier start has recorded. */
-  readonly recorded: RecordedLoss | undefined
+  readonly superblock: FoundSuperblock
 }
 
 /** Reads every file and checks it against the others (RECV-15.1). */
-const inspect = async (directories: Directories, options: RecoveryOptions): Promise<Findings> => {
+const inspect = async (
+  directories: Directories,
+  stored: FoundSuperblock,
+  options: RecoveryOptions,
+): Promise<Findings> => {
   const found = await newestSnapshot(directories)
   const isEmpty = found.snapshot === undefined && found.unusable.length === 0 && !(await hasLogs(directories))
-  const stateFiles = await readStateFiles(directories)
-  const { noted } = stateFiles
-  const readable = isEmpty ? historyAt(NO_SNAPSHOT) : await readHistory(directories, found, noted, options)
-  const epochs = await recoverEpochs(directories, { logged: readable.last.epoch, committed: noted.epoch })
+  const { committed } = stored.content
+  const readable = isEmpty ? historyAt(NO_SNAPSHOT) : await readHistory(directories, found, committed, options)
+  const epochs = await recoverEpochs(directories, stored, readable.last.epoch)
+  // Apache ZooKeeper may have changed the members.
+  const superblock = isSuperseded(stored, readable.last.epoch)
+    ? { ...stored, content: { ...stored.content, configuration: undefined, isAlone: false } }
+    : stored
   const mismatch = findDigestMismatch(readable)
-  const files = { ...found, isEmpty, noted, epochs }
+  const files = { ...found, isEmpty, superblock, epochs }
   const suspect = await findSuspectHistory(directories, readable, mismatch, files)
   // The findings do not show where a suspect history went wrong, so none of it is verified.
   const kept = suspect === undefined || options.keepsSuspect === true ? readable : historyAt(NO_SNAPSHOT)
-  const history = withEvidence(directories, { ...kept, ...suspect }, files, options)
-  const recorded = await recoverLoss(directories)
-  return {
-    ...files,
-    ...stateFiles,
-    history,
-    mismatch,
-    isSuspect: suspect !== undefined,
-    recorded,
-  }
+  // The files of a distrusted history are no evidence of what the ensemble has committed.
+  const history = stored.content.isSuspect
+    ? { ...kept, ...suspect }
+    : withEvidence(directories, { ...kept, ...suspect }, files, options)
+  return { ...files, history, mismatch, isSuspect: suspect !== undefined }
 }
 
 /** The files that the history is checked against. */
-type OtherFiles = Pick<Findings, keyof FoundSnapshot | 'isEmpty' | 'noted' | 'epochs'>
+type OtherFiles = Pick<Findings, keyof FoundSnapshot | 'isEmpty' | 'superblock' | 'epochs'>
 
 const hasLogs = async ({ fileSystem, directory }: Directories): Promise<boolean> =>
   filesOf('log', await fileSystem.list(directory)).length > 0
@@ -229,18 +236,20 @@ const findSuspectHistory = async (
   directories: Directories,
   { damage, reached, reachesBase, last }: VerifiedHistory,
   mismatch: Zxid | undefined,
-  { epochs, noted }: OtherFiles,
+  { epochs, superblock }: OtherFiles,
 ): Promise<Pick<VerifiedHistory, 'damage' | 'reached'> | undefined> => {
   const { fileSystem, dataDirectory, directory } = directories
-  const names = await fileSystem.list(dataDirectory)
+  const { committed, differsAt, isSuspect } = superblock.content
+  if (isSuspect) return { damage: [`${dataDirectory}: the history is marked as suspect`], reached: Zxids.ZERO }
   // After `data.differs`, the logged digests may come from a leader whose own data was wrong.
-  if (mismatch !== undefined && !names.includes(DATA_DIFFERS)) {
+  if (mismatch !== undefined && differsAt === undefined) {
     const reason = `the state does not match the digest of transaction ${Zxids.show(mismatch)}, so a log may be missing`
     return { damage: [...damage, `${directory}: ${reason}`], reached }
   }
   // This implementation logs every transaction of its own snapshots, and a leader's snapshot replaces all other files.
-  const isAhead = !reachesBase && damage.length === 0 && last.counter > 0 && Zxids.isBefore(noted, last)
+  const isAhead = !reachesBase && damage.length === 0 && last.counter > 0 && Zxids.isBefore(committed, last)
   if (!isAhead || !epochs.isOwn) return undefined
+  const names = await fileSystem.list(dataDirectory)
   const newestLog = filesOf('log', await fileSystem.list(directory)).at(-1)
   // A crash can leave an empty log after the snapshot. Replay then skips the logs before it.
   const isExplained =
@@ -253,16 +262,17 @@ const findSuspectHistory = async (
 const withEvidence = (
   { dataDirectory }: Directories,
   history: VerifiedHistory,
-  { snapshot, unusable, isEmpty, noted, epochs }: OtherFiles,
+  { snapshot, unusable, isEmpty, superblock, epochs }: OtherFiles,
   { forceSync = true }: RecoveryOptions,
 ): VerifiedHistory => {
   const { last } = history
+  const { committed } = superblock.content
   // Even an unreadable snapshot shows by its name how far the server had applied transactions.
   const applied = unusable.map(({ zxid }) => zxid).reduce(Zxids.max, snapshot?.end ?? Zxids.ZERO)
-  const known = Zxids.max(applied, noted)
+  const known = Zxids.max(applied, committed)
   if (Zxids.isAfter(known, last)) {
-    const witness = Zxids.equals(known, noted)
-      ? path.join(dataDirectory, COMMITTED_ZXID)
+    const witness = Zxids.equals(known, committed)
+      ? path.join(dataDirectory, SUPERBLOCK)
       : `${dataDirectory}: a snapshot`
     const reason = `${witness} shows that the server reached ${Zxids.show(known)}, but the history ends at ${Zxids.show(last)}`
     const reached = history.reached && Zxids.max(history.reached, forceSync ? known : last)
@@ -272,55 +282,93 @@ const withEvidence = (
   return { ...history, damage: [`${dataDirectory}: only the epoch files are left`], reached: undefined }
 }
 
-interface StateFiles {
-  /** The zxid in the `committedZxid` file. */
-  readonly noted: Zxid
-  readonly configuration: Configuration | undefined
-  readonly lastEnsemble: LastEnsemble | undefined
-  /** The names of the corrupt files, with the reasons. */
-  readonly corrupt: ReadonlyMap<string, string>
-}
-
-/** Reads the small files that do not depend on the history. A corrupt one counts as missing. */
-const readStateFiles = async (directories: Directories): Promise<StateFiles> => {
-  const corrupt = new Map<string, string>()
-  const recordAs = (name: string) => (thrown: unknown) => void corrupt.set(name, damageOf(thrown))
-  return {
-    noted: (await recoverCommittedZxid(directories).catch(recordAs(COMMITTED_ZXID))) ?? Zxids.ZERO,
-    configuration: await recoverConfiguration(directories).catch(recordAs(COMMITTED_CONFIGURATION)),
-    lastEnsemble: await recoverLastEnsemble(directories).catch(recordAs(LAST_ENSEMBLE)),
-    corrupt,
-  }
+/** Describes why the superblock cannot vouch for what this server has acknowledged, if it cannot. */
+const findSuperblockDamage = (
+  { superblock: { state, content }, snapshot }: Findings,
+  { self }: RecoveryOptions,
+): string | undefined => {
+  if (state === 'invalid') return 'the file is corrupt'
+  if (state === 'missing') return snapshot?.isMarked === true ? 'the file is missing' : undefined
+  // A standalone server may have any id.
+  const { server = self, isAlone } = content
+  return self === undefined || server === self || isAlone
+    ? undefined
+    : `the directory belongs to server ${server}, not to server ${self}`
 }
 
 // --- Deciding
 
 /** Combines the findings into the state that the server starts with. */
-const recoveredOf = (findings: Findings, isInitialized: boolean, options: RecoveryOptions): Recovered => {
-  const { configuration, corrupt, epochs, history, isEmpty, lastEnsemble, noted, snapshot, unusable } = findings
+const recoveredOf = (
+  { dataDirectory }: Directories,
+  findings: Findings,
+  isInitialized: boolean,
+  options: RecoveryOptions,
+): Recovered => {
+  const { epochs, history, isEmpty, snapshot, unusable } = findings
   const { applied, base, database, entries, reachesBase } = history
-  const damage = [...history.damage, ...corrupt.values(), ...(epochs.damage === undefined ? [] : [epochs.damage])]
-  const loss = damage.length > 0 ? lossOf(findings) : (findings.recorded ?? lossBeforeFirstEpoch(findings, options))
-  const durable = { ...epochs.epochs, base, entries: fromArray(entries), loss }
+  const problem = findSuperblockDamage(findings, options)
+  const others = [problem && `${path.join(dataDirectory, SUPERBLOCK)}: ${problem}`, epochs.damage]
+  const damage = [...history.damage, ...others.filter((reason) => reason !== undefined)]
+  const superblock = superblockOf(findings, damage.length > 0, options)
+  const { committed, configuration, isAlone } = superblock
+  const loss = superblock.loss ?? lossBeforeFirstEpoch(findings, options)
+  const needsRewrite = history.damage.length > 0 || (isEmpty && loss?.kind === 'Unknown')
   const emptyState = isInitialized ? 'EmptyInitialized' : 'Empty'
   const snapshotZxid = snapshot?.base ?? Zxids.ZERO
-  const isNoted = Zxids.equals(noted, snapshotZxid) && !Zxids.equals(noted, Zxids.ZERO)
+  const isNoted = Zxids.equals(committed, snapshotZxid) && !Zxids.equals(committed, Zxids.ZERO)
   return {
-    durable: configuration === undefined ? durable : { ...durable, configuration },
-    ...{ database, applied, snapshotZxid, unusable, damage },
+    durable: { ...emptyStateOf(superblock), base, entries: fromArray(entries), loss },
+    ...{ database, applied, snapshotZxid, unusable, damage, superblock, needsRewrite },
     found: {
       state: isEmpty ? emptyState : 'History',
       isInitialized,
       acceptedEpoch: epochs.foundAccepted,
-      lastEnsemble,
+      lastEnsemble: isAlone ? { kind: 'Alone' } : configuration && { kind: 'Ensemble', configuration },
     },
-    needsRewrite: history.damage.length > 0 || (isEmpty && loss?.kind === 'Unknown'),
+    needsSnapshot: snapshot?.isMarked === false && !needsRewrite,
     absentLog: reachesBase || damage.length > 0 ? undefined : { snapshot: snapshotZxid, isNoted },
   }
 }
 
-/** Returns the loss of a damaged directory, which includes any loss from an earlier start. */
-const lossOf = ({ history: { reached, last }, recorded }: Findings): RecordedLoss =>
+/** Returns the content that the superblock must have for this start. */
+const superblockOf = (findings: Findings, isDamaged: boolean, { self }: RecoveryOptions): Superblock => {
+  const { epochs, history, isEmpty, mismatch } = findings
+  const { state, content } = findings.superblock
+  return {
+    ...content,
+    ...epochs.epochs,
+    server: self ?? content.server,
+    identity: state !== 'valid' && isEmpty ? { kind: 'Unnamed' } : content.identity,
+    loss: isDamaged ? lossOf(history, content.loss) : content.loss,
+    differsAt: mismatch === undefined && history.damage.length === 0 ? undefined : content.differsAt,
+  }
+}
+
+/** Returns the state that the superblock holds, with an empty history. */
+export const emptyStateOf = (superblock: Superblock): DurableState<Transaction> => {
+  const { acceptedEpoch, currentEpoch, configuration, loss } = superblock
+  const state = { acceptedEpoch, currentEpoch, loss, base: Zxids.ZERO, entries: fromArray([]) }
+  // The ensemble has never agreed on a configuration without a version (RECFG-9).
+  const isCommitted = configuration !== undefined && Zxids.isAfter(configuration.version, Zxids.ZERO)
+  return isCommitted ? { ...state, configuration } : state
+}
+
+/** The state that the server starts with. `database` includes the delivered entries, and `applied` counts them. */
+export type StartState = Pick<Recovered, 'applied' | 'database' | 'durable'>
+
+/** Delivers the entries up to the recorded committed zxid, so that no leader can truncate them (SYNC-9.1). */
+export const deliverCommitted = ({ applied, database, durable, superblock }: Recovered): StartState => {
+  const delivered = indexAfter(durable, superblock.committed)
+  return {
+    applied: applied + delivered,
+    database: slice(durable.entries, 0, delivered).reduce((state, entry) => apply(state, entry).database, database),
+    durable: { ...durable, delivered },
+  }
+}
+
+/** Returns the loss of a damaged directory, which includes the loss that an earlier start has recorded. */
+const lossOf = ({ reached, last }: VerifiedHistory, recorded: RecordedLoss | undefined): RecordedLoss =>
   reached === undefined || recorded?.kind === 'Unknown'
     ? { kind: 'Unknown' }
     : { kind: 'Bounded', upTo: [reached, recorded?.upTo ?? last].reduce(Zxids.max, last) }
@@ -338,24 +386,27 @@ const lossBeforeFirstEpoch = (findings: Findings, { autocreate }: RecoveryOption
 /** Makes the files agree with the recovered state, except for damaged logs and snapshots. */
 const store = async (
   directories: Directories,
-  findings: Findings,
-  { damage, needsRewrite }: Recovered,
+  writer: SuperblockWriter,
+  { epochs, history, snapshot, superblock: found, unusable }: Findings,
+  { damage, needsRewrite, superblock }: Recovered,
   { retain }: RecoveryOptions,
 ): Promise<void> => {
-  const { corrupt, epochs, history, snapshot, unusable } = findings
-  // RECV-15.2: the later steps remove evidence of the damage.
-  if (damage.length > 0) await writeLoss(directories, lossOf(findings))
+  const { fileSystem, dataDirectory } = directories
+  const inDirectory = (name: string): string => path.join(dataDirectory, name)
+  // The later steps may need free space.
+  if (retain !== undefined && damage.length === 0) await purge(directories, retain, unusable)
   for (const reason of damage) directories.log('warn', reason, 'storage.damaged')
-  await setAside(directories, [...corrupt.keys(), ...epochs.invalid], [])
+  if (found.state === 'invalid') await setAside(directories, [inDirectory(SUPERBLOCK)])
+  // RECV-15.2: the later steps remove evidence of the damage. A marked snapshot must not precede the superblock.
+  await writer.update(superblock)
+  const names = await fileSystem.list(dataDirectory)
+  for (const name of OLD_FILES) if (names.includes(name)) await fileSystem.remove(inDirectory(name))
+  await setAside(directories, epochs.invalid.map(inDirectory))
   if (!needsRewrite) {
-    if (findings.mismatch === undefined)
-      await directories.fileSystem.remove(path.join(directories.dataDirectory, DATA_DIFFERS))
     if (snapshot === undefined) await writeFirstSnapshot(directories)
-    // The later steps may need free space.
-    if (retain !== undefined) await purge(directories, retain, unusable)
     await history.repairTails()
   }
-  if (epochs.outdated.length > 0 || epochs.damage !== undefined) await writeEpochs(directories, epochs.epochs)
+  for (const name of epochs.outdated) await writeEpoch(directories, name, superblock[name])
 }
 
 /** Writes a snapshot of the empty state to a new directory, as ZooKeeper does. */
@@ -367,28 +418,40 @@ const writeFirstSnapshot = async (directories: Directories): Promise<void> => {
 }
 
 /** Atomically replaces the logs and snapshots with the verified history. The old files are kept aside (RECV-15). */
-export const rewriteHistory = async (directories: Directories, { database, durable }: Recovered): Promise<void> => {
-  await removeDurably(directories.fileSystem, directories.dataDirectory, COMMITTED_ZXID)
-  await installSnapshot(directories, durable.base, database, toArray(durable.entries))
+export const rewriteHistory = async (
+  directories: Directories,
+  writer: SuperblockWriter,
+  { database, durable: { base, entries } }: Pick<Recovered, 'database' | 'durable'>,
+): Promise<void> => {
+  await installSnapshot(directories, base, database, toArray(entries), 'Keep')
+  await lowerCommitted(writer, lastOf(entries)?.zxid ?? base)
 }
 
+/** Limits the committed zxid to a history that has replaced an incomplete one. The recorded loss covers the rest. */
+export const lowerCommitted = (writer: SuperblockWriter, limit: Zxid): Promise<void> =>
+  writer.update(Zxids.isAfter(writer.content.committed, limit) ? { committed: limit } : {})
+
 /** Declares the verified history complete, because the operator has created the `initialize` file. */
-const acceptLoss = async (directories: Directories, findings: Findings, recovered: Recovered): Promise<Recovered> => {
-  const { acceptedEpoch, currentEpoch, loss } = recovered.durable
-  const { last } = findings.history
+const acceptLoss = async (
+  directories: Directories,
+  writer: SuperblockWriter,
+  { history: { last }, isSuspect, mismatch }: Findings,
+  recovered: Recovered,
+): Promise<Recovered> => {
+  const { currentEpoch: adopted, loss } = recovered.durable
   const isShort = loss?.kind === 'Unknown' || (loss?.kind === 'Bounded' && Zxids.isAfter(loss.upTo, last))
   // A shortened history may lack part of its epoch's initial history. A suspect one must lose to every other.
-  const claimed = isShort ? Math.min(currentEpoch, last.epoch) : currentEpoch
-  const epochs: Epochs = { acceptedEpoch, currentEpoch: findings.isSuspect ? 0 : claimed }
-  if (recovered.damage.length > 0 || findings.recorded !== undefined) {
+  const claimed = isShort ? Math.min(adopted, last.epoch) : adopted
+  const currentEpoch = isSuspect ? 0 : claimed
+  if (recovered.superblock.loss !== undefined) {
     const text = `treating the history up to ${Zxids.show(last)} as complete, because the file ${INITIALIZE} exists`
     directories.log('warn', `${directories.dataDirectory}: ${text}. Later writes may be lost`, 'initialize.unsafe')
   }
-  if (epochs.currentEpoch < currentEpoch) await writeEpochs(directories, epochs)
-  if (recovered.needsRewrite) await rewriteHistory(directories, recovered)
-  if (findings.mismatch !== undefined) await writeChecked(directories, DATA_DIFFERS, Zxids.toHex(findings.mismatch))
-  await removeDurably(directories.fileSystem, directories.dataDirectory, INCOMPLETE)
-  return { ...recovered, durable: { ...recovered.durable, ...epochs, loss: undefined }, needsRewrite: false }
+  if (currentEpoch < adopted) await writeEpoch(directories, CURRENT_EPOCH, currentEpoch)
+  if (recovered.needsRewrite) await rewriteHistory(directories, writer, recovered)
+  await writer.update({ currentEpoch, differsAt: mismatch, loss: undefined, isSuspect: false })
+  const durable = { ...recovered.durable, currentEpoch, loss: undefined }
+  return { ...recovered, durable, superblock: writer.content, needsRewrite: false }
 }
 
 /** Describes an absent log, without a remedy. `directory` is the log directory. */
@@ -397,7 +460,7 @@ export const showAbsentLog = (directory: string, { snapshot }: AbsentLog): strin
 
 /** Returns a startup warning if transaction logs seem to be missing from `directory`. */
 export const missingLogWarning = (directory: string, { found, absentLog }: Recovered): string | undefined =>
-  // If this implementation wrote the directory, `committedZxid` detects missing logs without false alarms.
+  // If this implementation wrote the directory, the committed zxid detects missing logs without false alarms.
   absentLog === undefined || absentLog.isNoted || found.lastEnsemble !== undefined
     ? undefined
     : `${showAbsentLog(directory, absentLog)}. Remedy: if the logs are elsewhere, stop this server and correct dataLogDir`

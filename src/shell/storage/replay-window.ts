@@ -5,7 +5,7 @@
  * A record is known to be committed in three cases:
  * - A record from a later epoch follows it. Only an established leader proposes, and its initial history is committed
  *   (SYNC-12) and includes the record (SYNC-11).
- * - The `committedZxid` file covers it (state-files.ts).
+ * - The committed zxid in the superblock covers it.
  * - This server alone is a quorum.
  *
  * Applying these records early is safe. A correct leader never truncates them (SYNC-9). Snapshots still contain only

@@ -17,14 +17,15 @@ import { limits } from '../../configuration/limits.js'
 import type { Host } from '../host.js'
 import { type Compression, compressionOf, detectCompression, withoutSuffix, withSuffix } from './compression.js'
 import { StorageFailure } from './error.js'
-import { type File, withFile } from './file-system.js'
+import { type DataDirectory, type File, withFile } from './file-system.js'
 import { fileName, filesOf, type NamedFile } from './names.js'
-import type { DataDirectory } from './state-files.js'
 
 export interface SnapshotDirectory extends DataDirectory {
   readonly host: Pick<Host, 'compressors' | 'extras' | 'machine'>
   /** The compression for new snapshots. All formats can be read. */
   readonly compression?: Compression
+  /** True for a directory of backups. Their snapshots are not marked, because they have no superblock. */
+  readonly isBackup?: boolean
 }
 
 /** Returns the snapshot files in `names`, sorted by ascending zxid. */
@@ -49,7 +50,10 @@ export const writeSnapshot = (
   zxid: Zxid,
   database: Database,
   isCancelled = (): boolean => false,
-): Promise<void> => writeSnapshotBytes(directory, location, chunksOf(zxid, database, isCancelled), isCancelled)
+): Promise<void> => {
+  const chunks = snapshotChunks(zxid, database, directory.isBackup !== true)
+  return writeSnapshotBytes(directory, location, paced(chunks, isCancelled), isCancelled)
+}
 
 /** Compresses, writes and fsyncs the chunks of an encoded snapshot file. The caller must sync the directory. */
 export const writeSnapshotBytes = (
@@ -102,13 +106,13 @@ const writeInBatches = async (
 }
 
 /** Encodes a snapshot in chunks of about 64 KiB. On an empty chunk, the caller should yield to the event loop. */
-export const snapshotChunks = (zxid: Zxid, database: Database): Generator<Uint8Array, void> =>
-  encodeSnapshotFile(itemsOf(database), { zxid, digest: digestOf(database) }, zxid)
+export const snapshotChunks = (zxid: Zxid, database: Database, isMarked = false): Generator<Uint8Array, void> =>
+  encodeSnapshotFile(itemsOf(database), { zxid, digest: digestOf(database) }, zxid, isMarked)
 
 /** Yields the non-empty chunks of a snapshot, and stops early if cancelled. */
-async function* chunksOf(zxid: Zxid, database: Database, isCancelled: () => boolean): AsyncGenerator<Uint8Array, void> {
+async function* paced(chunks: Iterable<Uint8Array>, isCancelled: () => boolean): AsyncGenerator<Uint8Array, void> {
   let bytesInTurn = 0
-  for (const chunk of snapshotChunks(zxid, database)) {
+  for (const chunk of chunks) {
     if (isCancelled()) return
     if (chunk.length > 0) yield chunk
     bytesInTurn += chunk.length

@@ -9,15 +9,16 @@
  */
 import * as path from 'node:path'
 import { type Either, left, right } from 'fp-ts/lib/Either.js'
-import type { Configuration } from '../../core/configuration.js'
-import type { Durable, Token } from '../../core/effect.js'
+import type { Configuration, ServerId } from '../../core/configuration.js'
+import type { Durable, DurableState, Token } from '../../core/effect.js'
 import { isNext } from '../../core/history.js'
 import { type FoundLog, type LogExtent, type LogRange, NOT_FOUND } from '../../core/log-range.js'
 import type { Entry } from '../../core/message.js'
 import { last } from '../../core/sequence.js'
-import type { Epoch, Zxid } from '../../core/zxid.js'
+import type { Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
 import type { Database } from '../../service/database.js'
+import * as Databases from '../../service/database.js'
 import type { Transaction } from '../../service/transaction.js'
 import type { SnapshotCopy } from '../../wire/quorum.js'
 import type { Host } from '../host.js'
@@ -25,31 +26,42 @@ import { Backlog } from '../runtime/backlog.js'
 import { limits } from '../../configuration/limits.js'
 import type { LogAtLevel } from '../runtime/log.js'
 import { ENTRY_BYTES, memoryLimitsOf } from '../runtime/memory.js'
-import { type Directories, installSnapshot, logReplacement, logTruncation, purge, truncateHistory } from './cleaning.js'
+import {
+  type Directories,
+  disposalOf,
+  installSnapshot,
+  logReplacement,
+  logTruncation,
+  purge,
+  truncateHistory,
+} from './cleaning.js'
 import type { Compression } from './compression.js'
 import { DiskWatch, watchedFileSystem } from './disk-watch.js'
-import { type Epochs, writeEpoch } from './epoch-files.js'
+import { writeEpoch } from './epoch-files.js'
 import { showStorageError, type StorageError, StorageFailure, toStorageError } from './error.js'
-import { type FileSystem, removeDurably } from './file-system.js'
+import type { FileSystem } from './file-system.js'
 import { IncomingSnapshot, type SnapshotSource } from './incoming-snapshot.js'
 import { checkStillHeld, type Lock } from './lock.js'
-import { type LoggedTransaction, readLogRange, seekLogRange } from './log-range.js'
+import { type KnownLog, type LoggedTransaction, readLogRange, seekLogRange } from './log-range.js'
 import { type LogWriter, makeLogWriter, makeRecordBatch } from './log-writer.js'
-import { ACCEPTED_EPOCH, COMMITTED_ZXID, CURRENT_EPOCH, DATA_DIFFERS, INCOMPLETE, VERSION_DIRECTORY } from './names.js'
-import { purgeWithoutRecovery, recover, type Recovered, rewriteHistory } from './recovery.js'
+import { ACCEPTED_EPOCH, CURRENT_EPOCH, VERSION_DIRECTORY } from './names.js'
+import {
+  emptyStateOf,
+  type LastEnsemble,
+  lowerCommitted,
+  purgeWithoutRecovery,
+  recover,
+  type Recovered,
+  rewriteHistory,
+} from './recovery.js'
 import { damageOf } from './verified-history.js'
 import type { WindowLimits } from './replay-window.js'
 import { Snapshotter } from './snapshotter.js'
-import {
-  type LastEnsemble,
-  writeChecked,
-  writeCommittedZxid,
-  writeConfiguration,
-  writeLastEnsemble,
-} from './state-files.js'
 import { StorageStatistics } from './statistics.js'
+import { type Identity, type RecordedLoss, SuperblockWriter } from './superblock.js'
 
 export interface StorageOptions {
+  readonly self: ServerId
   readonly dataDir: string
   readonly dataLogDir: string
   /** The preallocation increment for log files. 0 disables preallocation. */
@@ -87,16 +99,19 @@ interface Append {
   next: number
 }
 
-type Barrier = () => Promise<void>
+type Barrier = () => void | Promise<void>
 
 const weightOf = ({ transaction }: Entry<Transaction>): number => ENTRY_BYTES + transaction.bytes.length
 
 export class Storage {
   readonly backlog: Backlog
   readonly watch: DiskWatch
+  /** True if the files do not protect the state well, until the caller passes it to `saveSnapshot`. */
+  needsSnapshot: boolean
   private readonly directories: Directories
   private readonly lock: Lock
   private readonly writer: LogWriter
+  private readonly superblock: SuperblockWriter
   private readonly snapshotter: Snapshotter
   /** The leader's snapshot, from its first byte until `persist` takes it. */
   private incoming: IncomingSnapshot | undefined
@@ -111,9 +126,12 @@ export class Storage {
   private state: 'open' | 'failed' | 'closed' = 'open'
   /** The last zxid of the history, including the group that is being written. */
   private end: Zxid
-  private epochs: Epochs
-  /** True until the damaged logs and snapshots have been replaced (RECV-15). */
-  private needsRewrite: boolean
+  /** A committed zxid at which the history starts. The superblock may not have recorded one yet. */
+  private base: Zxid
+  /** The verified history, until it has replaced the damaged logs and snapshots (RECV-15). */
+  private toRewrite: Pick<Recovered, 'database' | 'durable'> | undefined
+  /** The findings of reads that have been logged. */
+  private readonly damage = new Set<string>()
   private readonly timers: readonly NodeJS.Timeout[]
   private lastSearch: Promise<unknown> = Promise.resolve()
   private searches = 0
@@ -138,8 +156,10 @@ export class Storage {
     }
     const { forceSync, preAllocSizeKiB, purgeIntervalMs, snapRetainCount } = options
     this.end = last(recovered.durable.entries)?.zxid ?? recovered.durable.base
-    this.epochs = recovered.durable
-    this.needsRewrite = recovered.needsRewrite
+    this.base = recovered.durable.base
+    this.superblock = new SuperblockWriter(directories, recovered.superblock, true)
+    this.toRewrite = recovered.needsRewrite ? recovered : undefined
+    this.needsSnapshot = recovered.needsSnapshot
     this.writer = makeLogWriter(fileSystem, { directory, preAllocBytes: preAllocSizeKiB * 1024, forceSync }, statistics)
     this.snapshotter = new Snapshotter(directories, statistics, (task) => this.enqueue(task))
     this.timers = [
@@ -151,7 +171,7 @@ export class Storage {
 
   /** Enqueues a write. Tokens complete in order. `snapshot` is required if `durable.kind` is Snapshot. */
   persist(token: Token, durable: Durable<Transaction>, snapshot: Database | undefined): void {
-    if (this.needsRewrite) this.replaceDamagedFiles(durable.kind)
+    this.replaceDamagedFiles(durable.kind)
     if (durable.kind !== 'Append') {
       const content = snapshot && (this.takeIncoming(snapshot) ?? snapshot)
       return this.enqueue(() => this.writeBarrier(durable, content).then(() => this.report(token)))
@@ -191,6 +211,7 @@ export class Storage {
 
   /** Rolls the log and writes this snapshot in the background. Skipped while another one is being written. */
   saveSnapshot(zxid: Zxid, database: Database): void {
+    this.needsSnapshot = false
     this.enqueue(async () => {
       const skipping = `skipping snapshot ${Zxids.show(zxid)}: another snapshot is in progress`
       if (this.snapshotter.isBusy) {
@@ -203,30 +224,64 @@ export class Storage {
     })
   }
 
-  /** Records the committed zxid for the next recovery. A failure is not fatal, because the log has the same data. */
+  /**
+   * Records a committed zxid once the log has it, unless it is already recorded. Appends do not wait for this write. A
+   * failure is not fatal, because the log has the same data.
+   */
   noteCommitted(zxid: Zxid): void {
     const warn = (thrown: unknown): void => {
       const reason = showStorageError(toStorageError(thrown))
-      const text = `cannot write committedZxid, so the next start cannot detect a shortened log: ${reason}`
+      const text = `cannot record the committed zxid, so the next start cannot detect a shortened log: ${reason}`
       this.directories.log('warn', text, 'committed-zxid.unwritten')
     }
-    this.enqueue(() => writeCommittedZxid(this.directories, zxid).catch(warn))
+    this.enqueue(() => {
+      const { committed, isSuspect } = this.superblock.content
+      if (Zxids.isAfter(zxid, committed) && !isSuspect) this.superblock.update({ committed: zxid }).catch(warn)
+    })
   }
 
   /** Records that a committed transaction contradicted the tree, so that recovery does not report it as damage (SM-5). */
   noteDifference(zxid: Zxid): void {
-    this.enqueue(() => writeChecked(this.directories, DATA_DIFFERS, Zxids.toHex(zxid)))
+    this.enqueue(() => this.superblock.update({ differsAt: zxid }))
   }
 
-  /** Durably writes the `lastEnsemble` file, or returns the error. `forced` replaces the committed configuration. */
-  async markEnsemble(ensemble: LastEnsemble, forced?: Configuration): Promise<Either<StorageError, void>> {
-    try {
-      if (forced !== undefined) await writeConfiguration(this.directories, forced)
-      await writeLastEnsemble(this.directories, ensemble, this.recovered.found.lastEnsemble)
-      return right(undefined)
-    } catch (thrown) {
-      return left(toStorageError(thrown))
-    }
+  /** The ensemble that the data belongs to. It changes when the write of `setIdentity` starts. */
+  get identity(): Identity {
+    return this.superblock.content.identity
+  }
+
+  /** Records the identity after all earlier requests. Resolves once it is durable, and never if storage fails. */
+  setIdentity(identity: Identity): Promise<void> {
+    return this.inOrder(() => this.superblock.update({ identity }))
+  }
+
+  /**
+   * Records that the history is suspect, after all earlier requests. From then on, also after a restart, storage has an
+   * empty history with this loss, and keeps the old files aside when it replaces them (RECV-15). Resolves to that
+   * state, whose database is empty. Never resolves if storage fails.
+   */
+  distrustHistory(loss: RecordedLoss): Promise<DurableState<Transaction>> {
+    this.toRewrite = { database: Databases.empty, durable: emptyStateOf(this.superblock.content) }
+    this.needsSnapshot = false
+    return this.inOrder(async () => {
+      await this.prepareToDiscard()
+      await this.superblock.update({ loss, isSuspect: true, committed: Zxids.ZERO, differsAt: undefined })
+      this.base = this.end = Zxids.ZERO
+      return emptyStateOf(this.superblock.content)
+    })
+  }
+
+  /** Durably records the membership, or returns the error. `forced` replaces that of a server that runs alone. */
+  markEnsemble(ensemble: LastEnsemble, forced?: Configuration): Promise<Either<StorageError, void>> {
+    const { superblock } = this
+    const isAlone = ensemble.kind === 'Alone'
+    const configuration = isAlone ? (forced ?? superblock.content.configuration) : ensemble.configuration
+    return superblock.update({ isAlone, configuration }).then(right, (thrown: unknown) => left(toStorageError(thrown)))
+  }
+
+  /** Runs a task as a barrier, after all earlier requests are durable. Never settles if storage fails or has closed. */
+  inOrder<A>(task: () => A | Promise<A>): Promise<A> {
+    return new Promise((resolve) => this.enqueue(async () => resolve(await task())))
   }
 
   /**
@@ -239,7 +294,7 @@ export class Storage {
     this.searches += 1
     const endMs = performance.now() + limits.timeoutMs
     const found = this.lastSearch
-      .then(() => seekLogRange(this.directories, range, limit, this.recovered.snapshotZxid, endMs))
+      .then(() => seekLogRange(this.directories, range, limit, this.knownLog(), endMs))
       .finally(() => (this.searches -= 1))
     this.lastSearch = found
     return found
@@ -247,7 +302,18 @@ export class Storage {
 
   /** Reads a range that `seekLog` found, one slice at a time. Rejects if the range has since been deleted. */
   readLog(range: LogRange): AsyncIterable<readonly LoggedTransaction[]> {
-    return readLogRange(this.directories, range, this.recovered.snapshotZxid)
+    return readLogRange(this.directories, range, this.knownLog())
+  }
+
+  private knownLog(): KnownLog {
+    /** Logs a finding once. After a new snapshot, recovery no longer needs the damaged file. */
+    const onDamage = (reason: string): void => {
+      if (this.damage.has(reason)) return
+      this.damage.add(reason)
+      this.directories.log('warn', reason, 'storage.damaged')
+      this.needsSnapshot = true
+    }
+    return { wholeSince: this.recovered.snapshotZxid, committed: this.superblock.content.committed, onDamage }
   }
 
   /** Completes queued writes, cancels any snapshot in progress and releases the lock. */
@@ -262,6 +328,7 @@ export class Storage {
     // Leave the log alone after a failure. Its state is unknown, and the device may hang.
     if (this.state === 'open') await this.writer.roll().catch((thrown: unknown) => this.fail(thrown))
     this.state = 'closed'
+    await this.superblock.idle
     await this.lock.release()
   }
 
@@ -367,67 +434,85 @@ export class Storage {
     durable: Exclude<Durable<Transaction>, { kind: 'Append' }>,
     snapshot?: Database | IncomingSnapshot,
   ): Promise<void> {
-    const { directories, end } = this
+    const { directories, superblock } = this
     switch (durable.kind) {
-      case 'AcceptedEpoch':
-        return this.writeEpoch(ACCEPTED_EPOCH, durable.epoch)
-      case 'CurrentEpoch':
-        await this.writeEpoch(CURRENT_EPOCH, durable.epoch)
+      case 'AcceptedEpoch': {
+        const change = { acceptedEpoch: durable.epoch }
+        return writeEpoch(directories, ACCEPTED_EPOCH, durable.epoch, () => superblock.update(change))
+      }
+      case 'CurrentEpoch': {
         // RECV-15.4
-        if (this.recovered.durable.loss !== undefined)
-          await removeDurably(directories.fileSystem, directories.dataDirectory, INCOMPLETE)
-        return
+        const change = { currentEpoch: durable.epoch, loss: undefined, isSuspect: false }
+        return writeEpoch(directories, CURRENT_EPOCH, durable.epoch, () => superblock.update(change))
+      }
       case 'Configuration':
-        return writeConfiguration(directories, durable.configuration)
+        return superblock.update({ configuration: durable.configuration })
       case 'Truncate':
-        await this.prepareToDiscard()
-        logTruncation(directories, end, durable.zxid)
-        await truncateHistory(directories, durable.zxid)
-        this.end = durable.zxid
-        return
+        return this.truncate(durable.zxid)
       case 'Snapshot':
         if (snapshot === undefined) throw misused('a Snapshot request has no snapshot data to install')
-        await this.prepareToDiscard()
-        await installSnapshot(directories, durable.zxid, snapshot, durable.entries)
-        await removeDurably(directories.fileSystem, directories.dataDirectory, DATA_DIFFERS)
-        this.statistics.snapshots += 1
-        this.end = durable.entries.at(-1)?.zxid ?? durable.zxid
-        logReplacement(directories, end, durable.zxid, this.end)
+        return this.install(durable.zxid, snapshot, durable.entries)
     }
   }
 
-  private writeEpoch(name: keyof Epochs, epoch: Epoch): Promise<void> {
-    this.epochs = { ...this.epochs, [name]: epoch }
-    return writeEpoch(this.directories, this.epochs, name)
+  /** Truncates the history after `zxid`. Rejects if that would remove a committed transaction (SYNC-9). */
+  private async truncate(zxid: Zxid): Promise<void> {
+    const { committed } = this.superblock.content
+    if (Zxids.isBefore(zxid, committed))
+      throw new StorageFailure({ kind: 'CannotTruncate', zxid, reason: `${Zxids.show(committed)} is committed` })
+    await this.prepareToDiscard()
+    logTruncation(this.directories, this.end, zxid)
+    await truncateHistory(this.directories, zxid)
+    this.end = zxid
   }
 
-  /** Replaces damaged files with the verified history, before the first request that builds on that history. */
+  /** Replaces the history with the leader's snapshot. Keeps the old files unless they are known to be redundant. */
+  private async install(
+    zxid: Zxid,
+    snapshot: Database | IncomingSnapshot,
+    entries: readonly Entry<Transaction>[],
+  ): Promise<void> {
+    const { directories, end, superblock } = this
+    const { loss } = superblock.content
+    const committed = Zxids.max(superblock.content.committed, this.base)
+    const disposal = loss === undefined ? disposalOf(committed, zxid, entries) : 'Keep'
+    await this.prepareToDiscard()
+    // After a crash, the recorded loss tells recovery to keep the files.
+    if (disposal === 'Keep') await superblock.update({ loss: loss ?? { kind: 'Bounded', upTo: committed } })
+    await installSnapshot(directories, zxid, snapshot, entries, disposal)
+    if (disposal === 'Keep') await lowerCommitted(superblock, zxid)
+    await superblock.update({ differsAt: undefined })
+    this.needsSnapshot = false
+    this.statistics.snapshots += 1
+    this.base = zxid
+    this.end = entries.at(-1)?.zxid ?? zxid
+    logReplacement(directories, end, zxid, this.end)
+  }
+
+  /** Replaces any damaged files with the verified history, before the first request that builds on that history. */
   private replaceDamagedFiles(request: Durable<Transaction>['kind']): void {
-    if (request === 'AcceptedEpoch' || request === 'Configuration') return
-    this.needsRewrite = false
+    const { toRewrite } = this
+    if (toRewrite === undefined || request === 'AcceptedEpoch' || request === 'Configuration') return
+    this.toRewrite = undefined
     // A snapshot from the leader replaces the files by itself.
-    if (request !== 'Snapshot') this.enqueue(() => rewriteHistory(this.directories, this.recovered))
+    if (request !== 'Snapshot') this.enqueue(() => rewriteHistory(this.directories, this.superblock, toRewrite))
   }
 
-  /** Closes or removes everything that refers to the end of the history, before that end is discarded. */
+  /** Closes everything that refers to the end of the history, before that end is discarded. */
   private async prepareToDiscard(): Promise<void> {
-    const { directories } = this
     this.snapshotter.cancel()
     await checkStillHeld(this.lock)
     await this.writer.roll()
-    await removeDurably(directories.fileSystem, directories.dataDirectory, COMMITTED_ZXID)
   }
 
   /** Resolves when the purge has run. It is a barrier, so it cannot overlap a truncation or an installation. */
   private purge(retain: number): Promise<void> {
-    return new Promise((resolve) =>
-      this.enqueue(async () => {
-        await checkStillHeld(this.lock)
-        if (!this.needsRewrite) await purge(this.directories, retain, this.recovered.unusable)
-        // An error here only leaves the size metrics stale.
-        resolve(await this.statistics.measureDirectories(this.directories).catch(() => undefined))
-      }),
-    )
+    return this.inOrder(async () => {
+      await checkStillHeld(this.lock)
+      if (this.toRewrite === undefined) await purge(this.directories, retain, this.recovered.unusable)
+      // An error here only leaves the size metrics stale.
+      await this.statistics.measureDirectories(this.directories).catch(() => undefined)
+    })
   }
 }
 

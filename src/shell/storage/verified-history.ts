@@ -30,10 +30,12 @@ export interface Snapshot {
   /** The last zxid that the snapshot may contain. */
   readonly end: Zxid
   readonly database: Database
+  /** True if the snapshot was written beside a superblock. */
+  readonly isMarked: boolean
 }
 
 /** The state before the first transaction. */
-export const NO_SNAPSHOT: Snapshot = { base: Zxids.ZERO, end: Zxids.ZERO, database: Databases.empty }
+export const NO_SNAPSHOT: Snapshot = { base: Zxids.ZERO, end: Zxids.ZERO, database: Databases.empty, isMarked: false }
 
 export interface FoundSnapshot {
   /** The newest valid snapshot, if there is one. */
@@ -48,7 +50,7 @@ export const newestSnapshot = async (directories: Directories): Promise<FoundSna
   const unusable: NamedFile[] = []
   for (const { name, zxid } of listSnapshots(await fileSystem.list(dataDirectory)).toReversed()) {
     const read = await readSnapshot(directories, name, zxid).then(
-      filterOrElse(reaches(zxid), () => 'its content ends before the zxid in its name'),
+      filterOrElse(matches(zxid), () => 'its content does not match the zxid in its name'),
       (thrown: unknown) => left(damageOf(thrown)),
     )
     const location = path.join(dataDirectory, name)
@@ -60,16 +62,20 @@ export const newestSnapshot = async (directories: Directories): Promise<FoundSna
     await syncSnapshot(directories, name)
     if (hasWrongDigest(read.right, zxid))
       log('warn', `${location}: the snapshot's digest does not match its content`, 'snapshot.differs')
-    return { snapshot: { base: zxid, end: contentEnd(read.right, zxid), database: read.right.database }, unusable }
+    const { database, isMarked } = read.right
+    return { snapshot: { base: zxid, end: contentEnd(read.right, zxid), database, isMarked }, unusable }
   }
   return { snapshot: undefined, unusable }
 }
 
-/** A file name has no checksum. Snapshots from before ZooKeeper 3.9 do not store their last zxid. */
-const reaches =
+/**
+ * A file name has no checksum. Snapshots from before ZooKeeper 3.9 do not store their last zxid. A marked
+ * snapshot is never fuzzy.
+ */
+const matches =
   (label: Zxid) =>
-  ({ lastZxid }: DecodedSnapshotFile<Database>): boolean =>
-    !Zxids.isBefore(lastZxid ?? label, label)
+  ({ isMarked, lastZxid = label }: DecodedSnapshotFile<Database>): boolean =>
+    isMarked ? Zxids.equals(lastZxid, label) : !Zxids.isBefore(lastZxid, label)
 
 /** Describes an error that damaged files cause, and rethrows any other. */
 export const damageOf = (thrown: unknown): string => {

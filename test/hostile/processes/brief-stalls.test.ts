@@ -8,7 +8,7 @@ import { makeEnsemble } from '../../support/ensemble.js'
 import { get, withHttp } from '../../support/http.js'
 import type { ServerProcess } from '../../support/server-process.js'
 import { untilTrue } from '../../support/wait.js'
-import { hangDisk } from './support/hang-disk.js'
+import { hangDisk, ONE_DISK_THREAD } from './support/hang-disk.js'
 
 /** Twice syncLimit. A leader detects a silent follower within 1.5 times syncLimit. */
 const STALL_MS = 2 * GENERATED_TIMING.syncLimit * GENERATED_TIMING.tickTime
@@ -20,6 +20,7 @@ const start = async () => {
     // The generated leaderSyncLimit would outlast the stall by itself.
     settings: { ...GENERATED_TIMING, leaderSyncLimit: 0 },
     wrapper: [
+      ...ONE_DISK_THREAD,
       'sh',
       '-c',
       `case "$*" in */server.[12]/*) export NODE_OPTIONS=--max-old-space-size=${SMALL_HEAP_MIB};; esac; exec "$@"`,

@@ -24,7 +24,7 @@ describe('the files that a server creates', () => {
       const created = ensemble.servers
         .flatMap((server) => everythingIn(server.dataDirectory))
         .filter((name) => !existing.has(name))
-      for (const kind of ['snapshot.', 'log.', 'acceptedEpoch', 'currentEpoch', 'lastEnsemble', 'zab.lock.'])
+      for (const kind of ['snapshot.', 'log.', 'acceptedEpoch', 'currentEpoch', 'superblock', 'zab.lock.'])
         expect(created.some((name) => name.includes(`/${kind}`))).toBe(true)
       expect(created.filter((name) => (statSync(name).mode & 0o077) !== 0)).toEqual([])
     } finally {

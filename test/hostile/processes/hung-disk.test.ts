@@ -5,7 +5,7 @@ import { connect } from '../../support/client.js'
 import { makeEnsemble } from '../../support/ensemble.js'
 import { get, withHttp } from '../../support/http.js'
 import { untilTrue } from '../../support/wait.js'
-import { hangDisk } from './support/hang-disk.js'
+import { hangDisk, ONE_DISK_THREAD } from './support/hang-disk.js'
 
 const HEAP_MIB = 80
 const { backlogBytes } = memoryLimitsOf(HEAP_MIB * 2 ** 20)
@@ -15,7 +15,7 @@ const start = async (role: 'leader' | 'follower') => {
   const ensemble = await makeEnsemble({
     // Only the disk limits may end a connection or a session.
     settings: { syncLimit: 200, maxSessionTimeout: 100_000 },
-    wrapper: ['env', `NODE_OPTIONS=--max-old-space-size=${HEAP_MIB}`],
+    wrapper: [...ONE_DISK_THREAD, `NODE_OPTIONS=--max-old-space-size=${HEAP_MIB}`],
   })
   const http = await withHttp(ensemble.servers)
   await ensemble.start()

@@ -7,7 +7,7 @@ import { openRelay } from '../../../oracle/runners/conform/relay.js'
 import { zooCfgFile } from '../../../oracle/runners/launcher/directory.js'
 import { HOST } from '../../../oracle/runners/launcher/ports.js'
 import { GENERATED_TIMING } from '../../../src/configuration/generated.js'
-import { hangDisk } from '../../hostile/processes/support/hang-disk.js'
+import { hangDisk, ONE_DISK_THREAD } from '../../hostile/processes/support/hang-disk.js'
 import { connect } from '../../support/client.js'
 import type { Ensemble } from '../../support/ensemble.js'
 import { makeEnsemble } from '../../support/ensemble.js'
@@ -45,7 +45,7 @@ export interface Cluster {
 }
 
 export const startCluster = async (): Promise<Cluster> => {
-  const ensemble = await makeEnsemble({ settings: GENERATED_TIMING })
+  const ensemble = await makeEnsemble({ settings: GENERATED_TIMING, wrapper: ONE_DISK_THREAD })
   const http = await withHttp(ensemble.servers)
   const links: (Link & { readonly from: number; readonly to: number })[] = []
   for (const { id: from, location } of ensemble.servers) {

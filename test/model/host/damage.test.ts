@@ -5,7 +5,10 @@
  * @module-tag gate
  */
 import { beforeAll, describe, expect, it } from 'vitest'
+import { serverLinesOf, ZOO_CFG } from '../../../model/host/installation.js'
 import { filesOf } from '../../../src/shell/storage/names.js'
+import { decodeSuperblock } from '../../../src/shell/storage/superblock.js'
+import { changeSuperblock } from '../../shell/storage/support/harness.js'
 import { logOf, recordsIn } from '../../support/log-files.js'
 import { DATA, type DataFiles, INITIALIZE, namesOf, nodesOf, type Scenario, type Script, simulate } from './scenario.js'
 
@@ -80,14 +83,21 @@ const remove = (pattern: RegExp) => (files: DataFiles) =>
 const both = (one: Damage, other: Damage) => (files: DataFiles) => [one(files), other(files)]
 const deleteLog = (age: number) => (files: DataFiles) => files.delete(newest(files, 'log', age))
 
-const staleCommit: Damage = (files) => files.set('committedZxid', bytesOf(saved('stale'), 'committedZxid'))
+const superblockOf = (files: DataFiles) =>
+  decodeSuperblock(bytesOf(files, 'superblock')) ?? expect.fail('no superblock')
+const commitAsIn = (earlier: DataFiles, files: DataFiles) =>
+  files.set(
+    'superblock',
+    changeSuperblock(bytesOf(files, 'superblock'), { committed: superblockOf(earlier).committed }),
+  )
+const staleCommit: Damage = (files) => commitAsIn(saved('stale'), files)
 const midLogBit: Damage = (files) => flip(logAt(files), Math.floor(logAt(files).length / 2))
 const midLogPage: Damage = (files) => zeroPages(logAt(files), PAGE)
 const lowerEpoch: Damage = (files) => replace('currentEpoch', `${Number(files.get('currentEpoch')) - 1}`)(files)
 const wipe: Damage = (files) => files.clear()
 
-/** Removes what only this implementation writes, so the directory looks like one of Apache ZooKeeper. */
-const asApache = both(remove(/^(?:epochs|committedZxid|lastEnsemble)$/), (files) =>
+/** Removes the superblock and the links between logs, which Apache ZooKeeper does not write. */
+const asApache = both(remove(/^superblock$/), (files) =>
   files.forEach((bytes, name) => name.startsWith('log.') && bytes.fill(0, 8, 16)),
 )
 
@@ -113,7 +123,7 @@ const DAMAGES: Readonly<Record<string, Damage>> = {
   'a zeroed last block': (files) => zeroPages(logAt(files), -500, 2),
   'a shortened log': (files) => files.set(newest(files, 'log'), logAt(files).subarray(0, -5000)),
   'a bit in the middle of the log': midLogBit,
-  'a zeroed block in the middle of the log, before committedZxid knew of it': both(midLogPage, staleCommit),
+  'a zeroed block in the middle of the log, before the superblock knew of it': both(midLogPage, staleCommit),
   'a bit in the log header': (files) => flip(logAt(files), 1),
   'a deleted newest log': deleteLog(0),
   'a zeroed end of an older log': (files) => zeroPages(logAt(files, 1), -500, 2),
@@ -123,11 +133,13 @@ const DAMAGES: Readonly<Record<string, Damage>> = {
   'a wrong value with a valid checksum': alterValue,
   'a bit in the name of the newest snapshot': (files) =>
     rename(files, newest(files, 'snapshot'), newest(files, 'snapshot').replace('snapshot.1', 'snapshot.9')),
-  'no logs and no committedZxid': remove(/^(?:log\.|committedZxid)/),
+  'no logs and no superblock': remove(/^(?:log\.|superblock)/),
+  'no newest log and no superblock': both(deleteLog(0), remove(/^superblock$/)),
+  "a peer's directory": (files) => [files.clear(), saved(2).forEach((bytes, name) => files.set(name, bytes))],
   'no snapshot': remove(/^snapshot\./),
   "a lower currentEpoch in Apache ZooKeeper's format": both(asApache, lowerEpoch),
   'two huge epochs': both(replace('acceptedEpoch', '2000000000'), replace('currentEpoch', '2000000000')),
-  'a bit in lastEnsemble': (files) => flip(bytesOf(files, 'lastEnsemble'), 30),
+  'a bit in the superblock': (files) => flip(bytesOf(files, 'superblock'), 30),
   'a wiped directory': wipe,
 }
 
@@ -147,7 +159,7 @@ describe('one damaged server', () => {
       zab.kill(1)
       await zab.setData(1, saved(1), damage)
       await expectEveryWrite(zab, 1)
-      expect(zab.dataOf(1).has('incomplete')).toBe(false)
+      expect(superblockOf(zab.dataOf(1)).loss).toBeUndefined()
     }),
   )
 
@@ -173,9 +185,8 @@ describe('one damaged server', () => {
   it('truncates a torn last record, logs the truncation, and catches up', () => {
     const name = newest(saved(1), 'log')
     const { offset, end } = recordsIn(logAt(saved(1))).at(-1) ?? expect.fail('no record')
-    // A crash can tear only a record that committedZxid does not cover yet.
-    const tear: Damage = (files) =>
-      files.set(name, logAt(files).subarray(0, (offset + end) / 2)).delete('committedZxid')
+    // A crash can tear only a record that the superblock does not cover yet.
+    const tear: Damage = (files) => staleCommit(files.set(name, logAt(files).subarray(0, (offset + end) / 2)))
     return withDamage([1], tear, async (zab) => {
       await zab.serve(2, 3)
       await expectEveryWrite(zab, 1, 2, 3)
@@ -186,8 +197,8 @@ describe('one damaged server', () => {
 
 describe('two damaged servers beside one that lags', () => {
   it.each([
-    ['a zeroed block before committedZxid', midLogPage],
-    ['a bit after committedZxid', both(midLogBit, staleCommit)],
+    ['a zeroed block before the committed zxid', midLogPage],
+    ['a bit after the committed zxid', both(midLogBit, staleCommit)],
     ['wiped directories', wipe],
   ])('wait after %s, until the operator accepts the loss on the named server', (_, damage) =>
     withDamage([1, 3], damage, async (zab) => {
@@ -206,7 +217,7 @@ describe('two damaged servers beside one that lags', () => {
   it('serve every write once the operator restores the missing files', () =>
     withDamage([1, 3], deleteLog(0), async (zab) => {
       zab.start(1, 2, 3)
-      await zab.until('the loss is recorded', () => zab.dataOf(3).has('incomplete'))
+      await zab.until('the loss is recorded', () => superblockOf(zab.dataOf(3)).loss !== undefined)
       zab.kill(3)
       await zab.setData(3, zab.dataOf(3).set(newest(saved(3), 'log'), logAt(saved(3))))
       await expectEveryWrite(zab, 1, 2, 3)
@@ -219,7 +230,7 @@ describe('two damaged servers beside one that lags', () => {
       await zab.write(1, namesOf('unacknowledged', 30), VALUE)
       zab.kill(1, 3)
       for (const id of [1, 3]) {
-        const files = zab.dataOf(id).set('committedZxid', bytesOf(saved(id), 'committedZxid'))
+        const files = commitAsIn(saved(id), zab.dataOf(id))
         zeroPages(logAt(files), 0)
         await zab.setData(id, files)
       }
@@ -227,6 +238,22 @@ describe('two damaged servers beside one that lags', () => {
       for (const id of [1, 3]) await zab.logs(id, 'storage.damaged')
     }))
 })
+
+it('a server repairs a dynamic file that has lost lines', () =>
+  simulate({ voters: 5, settings: 'reconfigEnabled=true' }, async (zab) => {
+    await zab.serve(1, 2, 3, 4, 5)
+    await zab.stop(1)
+    const path = `${ZOO_CFG}.dynamic.100000000`
+    const lines = serverLinesOf({ voters: [1, 2, 3], observers: [] }, 'example')
+    zab.configure(1, [], `dynamicConfigFile=${path}`)
+    const { disk } = zab.server(1).machine
+    disk.put(path, Buffer.from(lines.join('\n')))
+    await zab.serve(1)
+    await zab.logs(1, 'configuration.ignored')
+    expect(await zab.send(1, 'mntr')).toContain('zk_quorum_size\t5')
+    await zab.stop(1)
+    expect(String(Buffer.from(zab.server(1).machine.disk.read(path))).match(/^server/gm)).toHaveLength(5)
+  }))
 
 it('a damaged standalone server refuses to start, until the operator accepts the loss', () =>
   simulate({ voters: 1 }, async (zab) => {

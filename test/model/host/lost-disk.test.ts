@@ -57,11 +57,12 @@ describe('two of three servers that have lost their data', () => {
     expect(await zab.read(1)).toEqual({})
   }
 
-  it('trigger a warning on the intact server if they are reinitialized and have a shorter history', () =>
+  it('cannot truncate the intact server if they are reinitialized and have a shorter history', () =>
     withData('', async (zab) => {
       await reinitializeMajority(zab)
-      await zab.serve(3)
-      await zab.logs(3, 'history.dropped')
+      zab.start(3)
+      await zab.logs(3, 'history.differs')
+      expect(zab.find(3, 'history.dropped')).toEqual([])
       await zab.logs(1, 'initialize.unsafe', 3)
     }))
 

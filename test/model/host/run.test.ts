@@ -70,10 +70,9 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
     [
       'LOST-WRITE',
       'recovery overlooks the logs',
-      scheduleOf([write, stop(1, 2, 3)]),
+      scheduleOf([write, { kind: 'stop', how: 'kill', group: [1, 2, 3] }]),
       withFiles(({ list }) => ({
-        list: async (path) =>
-          (await list(path)).filter((name) => performance.now() < 300 || !/^(log|committedZ)/.test(name)),
+        list: async (path) => (await list(path)).filter((name) => performance.now() < 300 || !name.startsWith('log')),
       })),
     ],
     ['Q2', 'no directory is synced', scheduleOf([write]), withFiles(() => ({ syncDirectory: async () => {} }))],
@@ -193,15 +192,12 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
   })
 })
 
-/** The gate's campaign omits the faults behind these bugs (model/README.md). After a fix, expect `held` instead. */
-describe('known bugs of the server', { tags: 'gate' }, () => {
+describe('damage to one server', { tags: 'gate' }, () => {
   const damage = (server: number, ...files: readonly Damage[]) => ({ kind: 'damage', server, files }) as const
   const small = { ...write, bytes: 1 }
-  it.each<[string, string, readonly HostCommand[], Partial<HostSchedule>]>([
-    ['a slow name server prevents a failover', 'NO-RECOVERY', [{ kind: 'slowDns', ms: 5000 }, stop(3), check], {}],
+  it.each<[string, readonly HostCommand[], Partial<HostSchedule>]>([
     [
-      'a leader sends a log that has lost its end',
-      'LOST-WRITE',
+      'an older log of the leader loses its end',
       [
         ...[{ ...write, count: 80 }, stop(1), small, stop(2, 3), start(2, 3), small, stop(2)],
         ...[
@@ -213,17 +209,24 @@ describe('known bugs of the server', { tags: 'gate' }, () => {
       { settings: ['snapCount=100 commitLogCount=1 snapshotSizeFactor=1'] },
     ],
     [
-      'an empty log beside an empty committedZxid counts as complete',
-      'LOST-WRITE',
+      'the last log and the superblock are emptied',
       [stop(3), write, stop(1, 2), damage(1, { how: 'empty' }, { how: 'empty', age: 1 }), start(1, 3), check],
       {},
     ],
     [
-      'a shortened dynamic file changes the voters',
-      'WRONG-MEMBERS',
+      'a dynamic file is shortened',
       [stop(3), damage(2, { how: 'shorten', isConfiguration: true, age: 1, permille: 700 }), start(2), check],
       { hasDynamicFile: true },
     ],
+  ])('is harmless if %s', async (_, commands, setup) => {
+    expect(await verdictOf(scheduleOf(commands, setup))).toBe('held')
+  })
+})
+
+/** The gate's campaign omits the faults behind these bugs (model/README.md). After a fix, expect `held` instead. */
+describe('known bugs of the server', { tags: 'gate' }, () => {
+  it.each<[string, string, readonly HostCommand[], Partial<HostSchedule>]>([
+    ['a slow name server prevents a failover', 'NO-RECOVERY', [{ kind: 'slowDns', ms: 5000 }, stop(3), check], {}],
     [
       'the data of another ensemble replaces the history',
       'LOST-WRITE',

@@ -1,21 +1,27 @@
 /** Tests which zxids a server records as committed. */
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import type { Zxid } from '../../../src/core/zxid.js'
 import { zxid } from '../../../src/core/zxid.js'
 import type { Server } from '../../../src/server/server.js'
 import { startCommittedRecorder } from '../../../src/shell/server/committed-recorder.js'
+import { databaseAt } from '../storage/support/harness.js'
 
 const recorderOf = (service: Server['service']) => {
   const noted: Zxid[] = []
-  const server = { service, lastProcessed: zxid(1, 3) }
-  return {
-    noted,
-    ...startCommittedRecorder(
-      () => server,
-      (committed) => noted.push(committed),
-    ),
-  }
+  const server = { service, database: databaseAt(zxid(1, 3)) }
+  const disk = { needsSnapshot: false, noteCommitted: (each: Zxid) => noted.push(each), saveSnapshot: vi.fn() }
+  return { disk, noted, ...startCommittedRecorder(() => server, disk) }
 }
+
+it('passes the state of a serving server to storage only if that needs a snapshot', () => {
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  const { disk } = recorderOf({ kind: 'Leader', epoch: 1 })
+  vi.advanceTimersToNextTimer()
+  disk.needsSnapshot = true
+  vi.advanceTimersToNextTimer()
+  expect(disk.saveSnapshot.mock.calls).toEqual([[zxid(1, 3), databaseAt(zxid(1, 3))]])
+})
 
 it('records the last applied zxid of a server that loses its leader and then stops', () => {
   const { noted, onServiceEnd, stop } = recorderOf({ kind: 'NotServing' })

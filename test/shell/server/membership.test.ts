@@ -10,8 +10,7 @@ import * as Sequences from '../../../src/core/sequence.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { StartConfiguration } from '../../../src/configuration/start-configuration.js'
 import { checkMembership, hasDisjointQuorums } from '../../../src/shell/server/membership.js'
-import type { LastEnsemble } from '../../../src/shell/storage/state-files.js'
-import type { Recovered } from '../../../src/shell/storage/recovery.js'
+import type { LastEnsemble, Recovered } from '../../../src/shell/storage/recovery.js'
 import { configurationOf } from '../storage/support/harness.js'
 import { configurationIn } from './support.js'
 import { integersIn } from '../../support/messages.js'
@@ -21,13 +20,14 @@ interface Directory {
   readonly committed?: Configuration
   readonly acceptedEpoch?: number
   readonly loss?: Loss
+  readonly isInitialized?: boolean
 }
 
 const found = (directory: Directory): Pick<Recovered, 'damage' | 'durable' | 'found'> => ({
   damage: [],
   durable: {
     acceptedEpoch: directory.acceptedEpoch ?? 0,
-    currentEpoch: 0,
+    currentEpoch: directory.acceptedEpoch ?? 0,
     base: Zxids.ZERO,
     entries: Sequences.empty(),
     loss: directory.loss,
@@ -35,9 +35,9 @@ const found = (directory: Directory): Pick<Recovered, 'damage' | 'durable' | 'fo
   },
   found: {
     state: directory.loss?.kind === 'Unknown' ? 'Empty' : 'History',
-    isInitialized: false,
+    isInitialized: directory.isInitialized ?? false,
     acceptedEpoch: directory.acceptedEpoch ?? 0,
-    lastEnsemble: directory.last,
+    lastEnsemble: directory.committed ? { kind: 'Ensemble', configuration: directory.committed } : directory.last,
   },
 })
 
@@ -66,15 +66,8 @@ const standalone = { standalone: true }
 
 describe('a server configured to run alone', () => {
   it.each<[string, Directory]>([
-    ['other voters in lastEnsemble', { last: ensemble(1, 2, 3) }],
+    ['other voters in its last membership', { last: ensemble(1, 2, 3) }],
     ['other voters in the committed configuration', { committed: voters([1, 2, 3], Zxids.zxid(1, 0)) }],
-    [
-      'voters that were added after lastEnsemble was written',
-      {
-        last: ensemble(1),
-        committed: voters([1, 2], Zxids.zxid(3, 0)),
-      },
-    ],
     ['an acceptedEpoch, which standalone ZooKeeper never writes', { acceptedEpoch: 2 }],
   ])('refuses to start if its data directory has %s', (_, directory) => {
     for (const configuration of [server([1]), server([1], standalone)]) {
@@ -96,13 +89,7 @@ describe('a server configured to run alone', () => {
     ['a new directory', {}],
     ['a standalone directory', { last: { kind: 'Alone' }, acceptedEpoch: 9 }],
     ['the directory of a single-server ensemble', { last: ensemble(1), acceptedEpoch: 9 }],
-    [
-      'the directory of an ensemble that was reconfigured to one server',
-      {
-        last: ensemble(1, 2, 3),
-        committed: voters([1], Zxids.zxid(4, 1)),
-      },
-    ],
+    ['the directory of an ensemble that was reconfigured to one server', { committed: voters([1], Zxids.zxid(4, 1)) }],
   ])('starts on %s', (_, directory) => {
     expect(refusal(server([1]), directory)).toBe('')
     expect(refusal(server([1], standalone), directory)).toBe('')
@@ -122,11 +109,11 @@ describe('a server configured to run alone', () => {
 
   it('starts as a member if a committed configuration has added voters', () => {
     const committed = voters([1, 2, 3], Zxids.zxid(1, 0))
-    expect(refusal(server([1], { reconfigEnabled: true }), { committed, last: ensemble(1, 2, 3) })).toBe('')
+    expect(refusal(server([1], { reconfigEnabled: true }), { committed })).toBe('')
   })
 })
 
-describe('lastEnsemble', () => {
+describe('the recorded membership', () => {
   const markOf = (configuration: StartConfiguration, directory: Directory = {}): LastEnsemble | undefined => {
     const result = checkMembership(configuration, found(directory))
     return isRight(result) ? result.right.mark : undefined
@@ -141,12 +128,47 @@ describe('lastEnsemble', () => {
       configuration: committed,
     })
   })
+
+  const committed = voters([1, 2, 3, 4, 5], Zxids.zxid(1, 0))
+  const later = Zxids.zxid(9, 0)
+  it.each<[string, Configuration, Directory, Configuration]>([
+    ['beats other members of the same version', voters([1, 2, 3], committed.version), { committed }, committed],
+    ['beats a higher version of the same members', { ...committed, version: later }, { committed }, committed],
+    [
+      'yields to other members of a higher version',
+      voters([1, 2, 3, 4], later),
+      { committed },
+      voters([1, 2, 3, 4], later),
+    ],
+    [
+      'has no version on an incomplete server without one',
+      committed,
+      { loss: { kind: 'Empty' } },
+      voters([1, 2, 3, 4, 5]),
+    ],
+  ])('%s', (_, inFile, directory, configuration) => {
+    expect(markOf(server([], { ensemble: inFile, reconfigEnabled: true }), directory)).toEqual({
+      kind: 'Ensemble',
+      configuration,
+    })
+  })
 })
 
 describe('a change of voters', () => {
+  it.each([false, true])('from five to three needs a confirmation, with reconfigEnabled=%s', (reconfigEnabled) => {
+    const [three, directory] = [
+      server([1, 2, 3], { reconfigEnabled }),
+      { last: ensemble(1, 2, 3, 4, 5), acceptedEpoch: 1 },
+    ]
+    expect(refusal(three, directory)).toContain('/data/initialize')
+    expect(checkMembership(three, found({ ...directory, isInitialized: true }))).toMatchObject({
+      right: { isMarkedLater: false },
+    })
+  })
+
   it('causes a warning if acknowledged writes may be lost', () => {
-    const [line = ''] = warnings(server([1, 2, 3]), { last: ensemble(1, 2, 3, 4, 5) })
-    expect(integersIn(line)).toEqual([1, 2, 3, 4, 5, 1, 2, 3])
+    const [line = ''] = warnings(server([1, 2, 3, 4, 5]), { last: ensemble(1, 2, 3), acceptedEpoch: 1 })
+    expect(integersIn(line)).toEqual([1, 2, 3, 1, 2, 3, 4, 5])
   })
 
   it('does not cause a warning if at most one voter is added or removed', () => {

@@ -1,5 +1,7 @@
 // Tests an in-process server with client requests, four-letter words and invalid input on all three ports.
+import { readFileSync } from 'node:fs'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { decodeSuperblock } from '../../../src/shell/storage/superblock.js'
 import { exitCode } from '../../../src/configuration/limits.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
 import { encodeHandshake } from '../../../src/wire/election.js'
@@ -258,7 +260,9 @@ it('warns if it cannot record its membership when it starts serving', async () =
   const { rename } = nodeHost.files
   const spy = vi
     .spyOn(nodeHost.files, 'rename')
-    .mockImplementation((from, to) => rename(to.endsWith('lastEnsemble') ? `${from}.missing` : from, to))
+    .mockImplementation((from, to) =>
+      rename(decodeSuperblock(readFileSync(from))?.isAlone === false ? `${from}.missing` : from, to),
+    )
   onTestFinished(() => spy.mockRestore())
   const member = await startTestServer({ dataDir, dataLogDir: dataDir })
   onTestFinished(member.dispose)

@@ -4,7 +4,7 @@ import type { ServerState } from '../../../src/core/message.js'
 import * as Sequences from '../../../src/core/sequence.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { isStandaloneDataInEnsemble, makeStandaloneGuard } from '../../../src/shell/server/standalone-guard.js'
-import type { LastEnsemble } from '../../../src/shell/storage/state-files.js'
+import type { LastEnsemble } from '../../../src/shell/storage/recovery.js'
 import {
   ackEpoch,
   diskOf,

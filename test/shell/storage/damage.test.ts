@@ -149,9 +149,10 @@ describe('recovery from other damage', () => {
   test('changes nothing but the record of the loss', async () => {
     const disk = await makeDiskWithLog()
     const damaged = withLog(disk, flipped(disk.read(LOG), 8 * startOf(1) + 200))
-    const before = damaged.listing()
+    const otherFiles = () => damaged.listing().filter((line) => !line.includes('/superblock '))
+    const before = otherFiles()
     expect((await outcome(damaged)).error).toBeDefined()
-    expect(damaged.listing().filter((line) => !line.includes('/incomplete '))).toEqual(before)
+    expect(otherFiles()).toEqual(before)
   })
 
   test('reports a zeroed record that is followed by valid records', async () => {

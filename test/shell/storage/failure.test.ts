@@ -57,9 +57,9 @@ describe('RECV-14: storage after an I/O error', () => {
   })
 
   test.each([
-    ['write', 'epochs.tmp'],
-    ['sync', 'epochs.tmp'],
-    ['rename', 'epochs.tmp'],
+    ['write', 'superblock.tmp'],
+    ['sync', 'superblock.tmp'],
+    ['rename', 'superblock.tmp'],
   ])('keeps the old epoch when %s on %s fails', async (operation, part) => {
     const disk = makeDisk()
     const each = await open(disk)

@@ -21,7 +21,7 @@ describe('a snapshot from the leader', () => {
     receive(each, DATABASE).end(DATABASE)
     await each.persist(INSTALL, DATABASE)
     const stored = Buffer.from(disk.read('/data/version-2/snapshot.200000007'))
-    expect(stored).toEqual(Buffer.concat([...snapshotChunks(AT, DATABASE)]))
+    expect(stored).toEqual(Buffer.concat([...snapshotChunks(AT, DATABASE, true)]))
     expect(temporaryFiles(disk)).toEqual([])
   })
 

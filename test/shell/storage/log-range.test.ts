@@ -8,11 +8,11 @@ import * as Zxids from '../../../src/core/zxid.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
 import { makeRecordBatch } from '../../../src/shell/storage/log-writer.js'
-import type { LoggedTransaction } from '../../../src/shell/storage/log-range.js'
+import type { KnownLog, LoggedTransaction } from '../../../src/shell/storage/log-range.js'
 import { readLogRange, seekLogRange } from '../../../src/shell/storage/log-range.js'
 import { fileName } from '../../../src/shell/storage/names.js'
 import { messageWith } from '../../support/messages.js'
-import { databaseAt, defaultOptions, entries, entry, open } from './support/harness.js'
+import { databaseAt, defaultOptions, entries, entry, errorOf, open } from './support/harness.js'
 import type { SimulatedDisk } from '../../../model/host/disk.js'
 import { makeDisk } from '../../../model/host/disk.js'
 
@@ -31,6 +31,8 @@ const leaveLog = async (disk: SimulatedDisk, list: readonly Entry<Transaction>[]
   await file.close()
 }
 
+const knownSince = (wholeSince: Zxid): KnownLog => ({ wholeSince, committed: Zxids.ZERO, onDamage: () => undefined })
+
 const read = async (disk: SimulatedDisk, after: Zxid, upTo: Zxid, wholeSince: Zxid): Promise<readonly string[]> => {
   const directories = {
     host: nodeHost,
@@ -40,7 +42,7 @@ const read = async (disk: SimulatedDisk, after: Zxid, upTo: Zxid, wholeSince: Zx
     log: defaultOptions.log,
   }
   const all: LoggedTransaction[] = []
-  for await (const slice of readLogRange(directories, { after, upTo }, wholeSince)) all.push(...slice)
+  for await (const slice of readLogRange(directories, { after, upTo }, knownSince(wholeSince))) all.push(...slice)
   return all.map(({ zxid }) => Zxids.show(zxid))
 }
 
@@ -111,8 +113,10 @@ describe('reading a log range', () => {
       log: defaultOptions.log,
     }
     const range = { after: z(1, 1), upTo: z(1, 5) }
-    expect(await seekLogRange(directories, range, ANY, Zxids.ZERO, Infinity)).toMatchObject({ isWhole: true })
-    expect(await seekLogRange(directories, range, ANY, Zxids.ZERO, 0)).toEqual(NOT_FOUND)
+    expect(await seekLogRange(directories, range, ANY, knownSince(Zxids.ZERO), Infinity)).toMatchObject({
+      isWhole: true,
+    })
+    expect(await seekLogRange(directories, range, ANY, knownSince(Zxids.ZERO), 0)).toEqual(NOT_FOUND)
     await storage.close()
   })
 
@@ -139,13 +143,54 @@ describe('reading a log range', () => {
   })
 })
 
+describe('damage under a running server', () => {
+  const at = (name: string): string => `${DIRECTORY}/${name}`
+  const [OLDER, NEWER] = [at('log.100000001'), at('log.200000001')]
+  const shorten = (disk: SimulatedDisk) => disk.put(OLDER, disk.read(OLDER).slice(0, 3500))
+  const eraseLink = (disk: SimulatedDisk) => disk.put(NEWER, disk.read(NEWER).slice().fill(0, 8, 16))
+
+  /** Writes one log for each of three epochs, with five records of over 1,000 bytes. */
+  const withDamage = async (damage: (disk: SimulatedDisk) => unknown) => {
+    const disk = makeDisk()
+    for (const epoch of [1, 2, 3]) {
+      const each = await open(disk)
+      await each.persist({ kind: 'AcceptedEpoch', epoch })
+      await each.append(entries(epoch, 1, 5, 1000))
+      each.storage.noteCommitted(z(epoch, 1))
+      await each.storage.close()
+    }
+    const events: string[] = []
+    const opened = await open(disk, { log: (_level, _text, event) => void events.push(event) })
+    await damage(disk)
+    return { ...opened, events }
+  }
+
+  test.each<[string, (disk: SimulatedDisk) => unknown, boolean]>([
+    ['the lost end of an epoch', shorten, true],
+    ['a deleted epoch', (disk) => disk.remove(NEWER), true],
+    ['a wrong byte', (disk) => disk.put(NEWER, disk.read(NEWER).slice().fill(99, 1500, 1501)), true],
+    ['a wrong name', (disk) => disk.rename(NEWER, at('log.200000003')), true],
+    ['the lost end of an epoch before a damaged header', (disk) => [shorten(disk), eraseLink(disk)], false],
+    ['a purged log', (disk) => disk.remove(OLDER), false],
+  ])('is never sent: %s', async (_, damage, isReported) => {
+    const { events, storage } = await withDamage(damage)
+    for (let count = 0; count < 2; count += 1)
+      expect(await storage.seekLog({ after: z(1, 1), upTo: z(3, 2) }, ANY)).toEqual(NOT_FOUND)
+    expect([events, storage.needsSnapshot]).toEqual([isReported ? ['storage.damaged'] : [], isReported])
+  })
+
+  test('stops a truncation that would keep a gap', async () => {
+    const { persist } = await withDamage(shorten)
+    expect(await errorOf(persist({ kind: 'Truncate', zxid: z(3, 2) }))).toMatchObject({ kind: 'BrokenHistory' })
+  })
+})
+
 describe('reading Apache ZooKeeper logs that span a SNAP', () => {
   /** The server logged 1:1 to 1:5, received a snapshot at 2:7, and continued logging at 3:1. */
   const withGap = async (): Promise<SimulatedDisk> => {
     const disk = makeDisk()
     await disk.makeDirectory(DIRECTORY)
-    await leaveLog(disk, entries(1, 1, 5))
-    await leaveLog(disk, entries(3, 1, 5))
+    await leaveLog(disk, [...entries(1, 1, 5), ...entries(3, 1, 5)])
     return disk
   }
 

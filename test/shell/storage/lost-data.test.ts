@@ -1,19 +1,17 @@
-/** Tests how recovery handles empty directories and the `initialize` and `lastEnsemble` files. */
+/** Tests how recovery handles empty directories and the `initialize` file. */
 import * as fs from 'node:fs'
 import * as os from 'node:os'
 import * as path from 'node:path'
-import * as fc from 'fast-check'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import * as Zxids from '../../../src/core/zxid.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
 import { showStorageError } from '../../../src/shell/storage/error.js'
-import type { LastEnsemble } from '../../../src/shell/storage/state-files.js'
 import type { Storage, StorageOptions } from '../../../src/shell/storage/storage.js'
 import { openStorage } from '../../../src/shell/storage/storage.js'
 import { messageWith } from '../../support/messages.js'
 import type { LoggedLine } from './support/harness.js'
-import { configurationOf, databaseAt, defaultOptions, entries, watch } from './support/harness.js'
+import { databaseAt, defaultOptions, entries, watch } from './support/harness.js'
 
 let root: string
 let lines: LoggedLine[]
@@ -91,47 +89,6 @@ describe('an empty directory', () => {
     fs.writeFileSync(path.join(logDir(), 'initialize'), '')
     expect(await stateOf()).toEqual(['History', undefined])
     expect(fs.existsSync(path.join(logDir(), 'initialize'))).toBe(false)
-  })
-})
-
-describe('the lastEnsemble file', () => {
-  const ensemble: LastEnsemble = { kind: 'Ensemble', configuration: configurationOf(Zxids.zxid(1, 2), [1, 2, 3]) }
-
-  test('records across a restart whether the server ran alone or in an ensemble', async () => {
-    expect(await run({}, ({ recovered }) => recovered.found.lastEnsemble)).toBeUndefined()
-    for (const mark of [ensemble, { kind: 'Alone' } as const]) {
-      await run({}, (storage) => storage.markEnsemble(mark))
-      expect(await run({}, ({ recovered }) => recovered.found.lastEnsemble)).toEqual(mark)
-    }
-  })
-
-  const damageWith = (content: string | Uint8Array): Promise<readonly string[]> => {
-    fs.writeFileSync(version2('lastEnsemble'), content)
-    return run({}, ({ recovered }) => recovered.damage)
-  }
-
-  test('counts as damage if it is truncated, malformed or altered', { tags: 'gate' }, async () => {
-    await run({}, (storage) => storage.markEnsemble(ensemble))
-    const whole = fs.readFileSync(version2('lastEnsemble'), 'utf8')
-    const cuts = Array.from({ length: whole.length }, (_, length) => whole.slice(0, length))
-    const others = ['alone', 'alone\nalone\n', 'version=0\n', `${whole}more=1\n`, whole.replace('2001', '2009')]
-    for (const text of [...cuts, ...others, 'x'.repeat(4 << 20)])
-      expect(await damageWith(text)).toEqual([messageWith(version2('lastEnsemble'))])
-  })
-
-  test('counts as damage if it contains random bytes', { tags: 'gate' }, async () => {
-    await run({}, (storage) => storage.markEnsemble(ensemble))
-    await fc.assert(
-      fc.asyncProperty(fc.uint8Array({ maxLength: 200 }), async (bytes) => {
-        expect(await damageWith(bytes)).toHaveLength(1)
-      }),
-      { numRuns: 30 },
-    )
-  })
-
-  test('is accepted without a checksum, as earlier versions wrote it', async () => {
-    await run({}, (storage) => storage.markEnsemble(ensemble))
-    expect(await damageWith(fs.readFileSync(version2('lastEnsemble'), 'utf8').replace(/^#.*\n/, ''))).toEqual([])
   })
 })
 

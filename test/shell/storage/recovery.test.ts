@@ -2,10 +2,21 @@
 import { describe, expect, test } from 'vitest'
 import type { Loss } from '../../../src/core/effect.js'
 import * as Zxids from '../../../src/core/zxid.js'
+import { fileName } from '../../../src/shell/storage/names.js'
 import { snapshotChunks } from '../../../src/shell/storage/snapshots.js'
-import { writeChecked } from '../../../src/shell/storage/state-files.js'
 import type { StorageOptions } from '../../../src/shell/storage/storage.js'
-import { databaseAt, entries, entry, errorOf, nameOf, open, type Opened, withDigest } from './support/harness.js'
+import type { Superblock } from '../../../src/shell/storage/superblock.js'
+import {
+  changeSuperblock,
+  databaseAt,
+  entries,
+  entry,
+  errorOf,
+  nameOf,
+  open,
+  type Opened,
+  withDigest,
+} from './support/harness.js'
 import { keepAll, keepSome, makeDisk, type SimulatedDisk } from '../../../model/host/disk.js'
 
 const at = (name: string): string => `/data/version-2/${name}`
@@ -16,7 +27,7 @@ const adopt = async (opened: Opened, epoch: number): Promise<void> => {
   await opened.persist({ kind: 'CurrentEpoch', epoch })
 }
 
-/** Creates one log with 1:1 to 1:3 and one with 2:1 to 2:3. `committedZxid` is 2:1. Each record has over 1,000 bytes. */
+/** Creates one log with 1:1 to 1:3 and one with 2:1 to 2:3. The committed zxid is 2:1. Each record has over 1,000 bytes. */
 const makeDiskWithLogs = async (): Promise<SimulatedDisk> => {
   const disk = makeDisk()
   for (const epoch of [1, 2]) {
@@ -43,11 +54,20 @@ const fill =
   (disk) =>
     disk.put(at(name), Uint8Array.from(disk.read(at(name))).fill(value, from, to))
 
-const foreignSnapshot: Damage = (disk) =>
-  disk.put(
-    at('snapshot.200000009'),
-    Buffer.concat([...snapshotChunks(Zxids.zxid(2, 9), databaseAt(Zxids.zxid(2, 9)))].map((chunk) => chunk.slice())),
-  )
+const record =
+  (change: Partial<Superblock>): Damage =>
+  (disk) =>
+    disk.put(at('superblock'), changeSuperblock(disk.read(at('superblock')), change))
+
+const storedSnapshot =
+  (zxid: Zxids.Zxid, name = zxid, isMarked = false): Damage =>
+  (disk) =>
+    disk.put(
+      at(fileName('snapshot', name)),
+      Buffer.concat(Array.from(snapshotChunks(zxid, databaseAt(zxid), isMarked), (chunk) => chunk.slice())),
+    )
+
+const asApache: Damage = (disk) => Promise.all([remove('superblock')(disk), storedSnapshot(Zxids.ZERO)(disk)])
 
 const damagedBy = async (...damages: readonly Damage[]): Promise<SimulatedDisk> => {
   const disk = await makeDiskWithLogs()
@@ -68,9 +88,13 @@ const start = async (disk: SimulatedDisk, options: Partial<StorageOptions> = {})
 describe('the verified history and the loss', () => {
   test.each<[string, readonly Damage[], string | undefined, string | undefined]>([
     ['intact files', [], '2:3', undefined],
-    ['no committedZxid and no copy of the epochs', [remove('committedZxid'), put('epochs', 'x')], '2:3', undefined],
-    ['a torn committedZxid', [fill('committedZxid', 0, 20)], '2:3', undefined],
-    ['a corrupt committedZxid', [fill('committedZxid', 57, 20, 21)], '2:3', '2:3'],
+    ['the files of Apache ZooKeeper', [asApache], '2:3', undefined],
+    ['a deleted superblock', [remove('superblock')], '2:3', '2:3'],
+    ['an empty superblock', [put('superblock', '')], '2:3', '2:3'],
+    ['a deleted superblock and newest log', [remove('superblock', NEWER)], '1:3', '1:3'],
+    ['the superblock of a peer', [record({ server: 2 })], '2:3', '2:3'],
+    ['the superblock of a standalone server', [record({ server: 2, isAlone: true })], '2:3', undefined],
+    ['a log with a wrong name', [(disk) => disk.rename(at(NEWER), at('log.300000001'))], '1:3', '2:3'],
     ['a deleted newest log', [remove(NEWER)], '1:3', '2:1'],
     ['an empty newest log', [put(NEWER, '')], '1:3', '2:1'],
     ['a deleted older log', [remove(OLDER)], undefined, '2:3'],
@@ -83,15 +107,21 @@ describe('the verified history and the loss', () => {
     ['a log that cannot be opened', [(disk) => disk.refuse('open', NEWER, 'EIO')], '1:3', 'Unknown'],
     ['no snapshot', [remove('snapshot.0')], undefined, '2:3'],
     ['only the small files', [remove('snapshot.0', OLDER, NEWER)], undefined, '2:1'],
-    ['only the epochs', [remove('snapshot.0', OLDER, NEWER, 'committedZxid')], undefined, 'Unknown'],
+    ['only the epochs', [remove('snapshot.0', OLDER, NEWER, 'superblock')], undefined, 'Unknown'],
     [
       'a snapshot with a wrong name',
       [(disk) => disk.rename(at('snapshot.0'), at('snapshot.200000009'))],
       undefined,
       '2:9',
     ],
-    ['a snapshot that no log leads to', [foreignSnapshot], undefined, 'Unknown'],
-    ['a corrupt record of a loss', [put('incomplete', 'x')], '2:3', 'Unknown'],
+    [
+      'a snapshot with a lower name',
+      [storedSnapshot(Zxids.zxid(2, 3), Zxids.zxid(2, 2), true), remove('snapshot.0')],
+      undefined,
+      '2:3',
+    ],
+    ['a snapshot that no log leads to', [storedSnapshot(Zxids.zxid(2, 9))], undefined, 'Unknown'],
+    ['the mark of an earlier version', [asApache, put('incomplete', 'x')], '2:3', 'Unknown'],
   ])('are the same at every start with %s', async (_, damages, last, loss) => {
     const disk = await damagedBy(...damages)
     for (let count = 0; count < 2; count += 1) expect(await start(disk)).toEqual([last, loss])
@@ -106,7 +136,7 @@ describe('the verified history and the loss', () => {
     expect(await start(await damagedBy(fill(NEWER, 0, 1536, 2048)), { decidesAlone: true })).toEqual(['2:1', '2:3'])
   })
 
-  test('exclude committedZxid from the loss with forceSync=no', async () => {
+  test('exclude the committed zxid from the loss with forceSync=no', async () => {
     expect(await start(await damagedBy(remove(NEWER)), { forceSync: false })).toEqual(['1:3', '1:3'])
   })
 
@@ -146,7 +176,7 @@ describe('a tree that does not match the last digest', () => {
 })
 
 describe('the epochs', () => {
-  const noCopy = remove('epochs')
+  const noCopy = asApache
   test.each<[string, readonly Damage[], number, number, boolean]>([
     ['a lower currentEpoch', [put('currentEpoch', '1')], 2, 2, false],
     ['an invalid acceptedEpoch', [put('acceptedEpoch', 'x')], 2, 2, false],
@@ -154,13 +184,7 @@ describe('the epochs', () => {
     ['two higher epochs', [put('acceptedEpoch', '3'), put('currentEpoch', '3')], 3, 2, true],
     ['a huge acceptedEpoch', [put('acceptedEpoch', '2000000000')], 2, 2, true],
     ['a huge acceptedEpoch and no copy', [noCopy, put('acceptedEpoch', '2000000000')], 2, 2, true],
-    [
-      'a copy from another ensemble',
-      [(disk) => writeChecked({ fileSystem: disk, dataDirectory: '/data/version-2' }, 'epochs', '7 7')],
-      2,
-      2,
-      true,
-    ],
+    ['a copy from another ensemble', [record({ acceptedEpoch: 7, currentEpoch: 7 })], 2, 2, true],
     ['a lower currentEpoch and no copy', [noCopy, put('currentEpoch', '1')], 2, 2, true],
     ['a lower acceptedEpoch and no copy', [noCopy, put('acceptedEpoch', '1')], 2, 2, true],
     ['an empty currentEpoch and no copy', [noCopy, put('currentEpoch', '')], 2, 2, true],
@@ -177,11 +201,11 @@ describe('the epochs', () => {
 
   test('ignore a copy from before the epochs that Apache ZooKeeper has logged', async () => {
     const disk = await makeDiskWithLogs()
-    const copy = disk.read(at('epochs'))
+    const copy = disk.read(at('superblock'))
     const opened = await open(disk)
     await adopt(opened, 3)
     await opened.append(entries(3, 1, 1))
-    disk.put(at('epochs'), copy)
+    disk.put(at('superblock'), copy)
     expect((await open(disk)).storage.recovered.durable).toMatchObject({ currentEpoch: 3, loss: undefined })
   })
 

@@ -58,7 +58,7 @@ describe('the replay window', () => {
     expect(window.end().entries.map(({ zxid }) => zxid.epoch)).toEqual(Array.from({ length: 50 }, () => 2))
   })
 
-  test('applies records of the last epoch up to committedZxid', () => {
+  test('applies records of the last epoch up to the committed zxid', () => {
     const window = makeReplayWindow(
       Databases.empty,
       Zxids.ZERO,
@@ -84,7 +84,7 @@ describe('the replay window', () => {
 
   const few = { records: 5, bytes: 1_000_000 }
 
-  test('uses the committedZxid file until a truncation deletes it', async () => {
+  test('uses the recorded committed zxid, which a truncation keeps', async () => {
     const disk = makeDisk()
     const each = await open(disk)
     await each.append(entries(1, 1, 40))
@@ -96,8 +96,8 @@ describe('the replay window', () => {
     await again.persist({ kind: 'Truncate', zxid: Zxids.zxid(1, 35) })
     await again.storage.close()
     const third = await open(disk.nextProcess(), { replayWindow: few })
-    expect(third.storage.recovered).toMatchObject({ applied: 0, durable: { base: Zxids.ZERO } })
-    expect(third.names()).toHaveLength(35)
+    expect(third.storage.recovered).toMatchObject({ applied: 30, durable: { base: Zxids.zxid(1, 30) } })
+    expect(third.names()).toHaveLength(5)
   })
 
   test('treats the whole log as committed on a server that runs alone', async () => {
@@ -108,19 +108,6 @@ describe('the replay window', () => {
     const again = await open(disk.nextProcess(), { replayWindow: few, decidesAlone: true })
     expect(again.storage.recovered).toMatchObject({ applied: 35, durable: { base: Zxids.zxid(1, 35) } })
   })
-
-  test.each(['', '00000001', '0000000100000020', '0000000100000020\nx', '0000000100000020\n0000000100000021\n'])(
-    'ignores a committedZxid file that contains %j',
-    async (text) => {
-      const disk = makeDisk()
-      const each = await open(disk)
-      await each.append(entries(1, 1, 40))
-      await each.storage.close()
-      disk.put('/data/version-2/committedZxid', new TextEncoder().encode(text))
-      const again = await open(disk.nextProcess(), { replayWindow: few })
-      expect(again.storage.recovered).toMatchObject({ applied: 0 })
-    },
-  )
 
   test('handles millions of records without a stack overflow', { tags: 'gate' }, () => {
     const all = Sequences.fromArray(Array.from({ length: 4_200_000 }, (_, index) => index))

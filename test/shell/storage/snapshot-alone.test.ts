@@ -5,6 +5,7 @@
 import { describe, expect, test } from 'vitest'
 import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
+import { snapshotChunks } from '../../../src/shell/storage/snapshots.js'
 import { messageWith } from '../../support/messages.js'
 import type { Opened } from './support/harness.js'
 import type { LoggedLine } from './support/harness.js'
@@ -16,14 +17,10 @@ const DIRECTORY = '/data/version-2'
 
 /** Creates a directory that contains only a snapshot at `zxid`. */
 const restored = async (zxid: Zxid): Promise<SimulatedDisk> => {
-  const used = makeDisk()
-  const first = await open(used)
-  await first.persist({ kind: 'Snapshot', zxid, entries: [] }, databaseAt(zxid))
-  await first.storage.close()
   const name = `${DIRECTORY}/snapshot.${Zxids.toHex(zxid).slice(2)}`
   const disk = makeDisk()
   await disk.makeDirectory(DIRECTORY)
-  disk.put(name, used.read(name))
+  disk.put(name, Buffer.concat([...snapshotChunks(zxid, databaseAt(zxid))]))
   return disk
 }
 

@@ -76,7 +76,7 @@ test('limits unsynced snapshot data to syncBytes plus about one znode', async ()
 
 test('does not reuse a buffer before a slow disk has stored it', async () => {
   const database = largeDatabase()
-  const expected = Buffer.concat([...snapshotChunks(ZXID, database)])
+  const expected = Buffer.concat([...snapshotChunks(ZXID, database, true)])
   const stored = Buffer.alloc(expected.length)
   const write: File['write'] = async (source, length, position) => {
     await slowOperation()

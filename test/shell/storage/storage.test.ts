@@ -86,7 +86,7 @@ describe('a fresh directory', () => {
       base: Zxids.ZERO,
       loss: { kind: 'Empty' },
     })
-    expect(listing()).toEqual(['acceptedEpoch', 'currentEpoch', 'epochs', 'snapshot.0'])
+    expect(listing()).toEqual(['acceptedEpoch', 'currentEpoch', 'snapshot.0', 'superblock'])
     expect(fs.readFileSync(path.join(version2(), 'currentEpoch'), 'latin1')).toBe('0')
     await close(first)
     expect(fs.readdirSync(root)).toEqual(['version-2', 'zab.lock.1'])
@@ -409,64 +409,31 @@ describe('epoch recovery', () => {
 
   test('deletes temporary files left by a crash', async () => {
     await close(await open())
-    const leftovers = ['currentEpoch.tmp', 'saving-snapshot.5', 'installing-snapshot.6']
+    const leftovers = ['currentEpoch.tmp', 'superblock.tmp', 'saving-snapshot.5', 'installing-snapshot.6']
     for (const name of leftovers) fs.writeFileSync(path.join(version2(), name), '9')
     await open()
-    expect(listing()).toEqual(['acceptedEpoch', 'currentEpoch', 'epochs', 'snapshot.0'])
+    expect(listing()).toEqual(['acceptedEpoch', 'currentEpoch', 'snapshot.0', 'superblock'])
   })
 })
 
 describe('the committed configuration', () => {
   const committed = configurationOf(Zxids.zxid(1, 2), [1, 2, 3])
-  const file = (): string => path.join(version2(), 'committedConfiguration')
 
   test('is persisted in order with log appends, and its latest version is recovered', async () => {
     const first = await open()
     await Promise.all([
+      first.persist({ kind: 'AcceptedEpoch', epoch: 1 }),
       first.append(entries(1, 1, 2)),
       first.append(entries(1, 3, 3)),
       first.persist({ kind: 'Configuration', configuration: configurationOf(Zxids.zxid(1, 1), [1, 2, 3, 4, 5]) }),
       first.append(entries(1, 4, 4)),
       first.persist({ kind: 'Configuration', configuration: committed }),
     ])
-    expect(first.persisted).toEqual([2, 3, 4, 5])
-    expect(fs.readFileSync(file(), 'utf8').split('\n').slice(1)).toEqual([
-      ...[1, 2, 3].map((id) => `server.${id}=host:200${id}:300${id}:participant`),
-      'version=100000002',
-      '',
-    ])
+    expect(first.persisted).toEqual([1, 3, 4, 5, 6])
     await close(first)
     const second = await open()
     expect(second.storage.recovered.durable.configuration).toEqual(committed)
     expect(second.names()).toEqual(['1:1', '1:2', '1:3', '1:4'])
-  })
-
-  test('recovery ignores and deletes a leftover temporary configuration file', async () => {
-    await close(await open())
-    fs.writeFileSync(path.join(version2(), 'committedConfiguration.tmp'), 'server.1=')
-    expect((await open()).storage.recovered.durable).not.toHaveProperty('configuration')
-    expect(listing()).toEqual(['acceptedEpoch', 'currentEpoch', 'epochs', 'snapshot.0'])
-  })
-
-  test('counts as damage if its file is truncated, malformed or altered', { tags: 'gate' }, async () => {
-    const first = await open()
-    await first.persist({ kind: 'Configuration', configuration: committed })
-    await close(first)
-    const whole = fs.readFileSync(file(), 'utf8')
-    const bad = [
-      ...Array.from({ length: whole.length }, (_, length) => whole.slice(0, length)),
-      whole.replace('version=100000002\n', ''),
-      whole.replace('server.2', 'server.6'),
-      whole.replace(/server.*\n/g, ''),
-      `${whole}more=1\n`,
-      `x=${'x'.repeat(4 << 20)}\n${whole}`,
-    ]
-    for (const text of bad) {
-      fs.writeFileSync(file(), text)
-      expect(await damageFound()).toEqual([messageWith(file())])
-    }
-    fs.writeFileSync(file(), whole)
-    expect((await open()).storage.recovered.durable.configuration).toEqual(committed)
   })
 })
 

@@ -12,9 +12,14 @@ fcntl.fcntl(os.open(sys.argv[1], os.O_CREAT | os.O_RDONLY), fcntl.F_SETLEASE, fc
 print(flush=True)
 sys.stdin.read()`
 
-/** Blocks the server's disk queue in a system call after its first commit. Returns a function that ends the stall. */
+/** A wrapper that gives a server one thread for file operations, so that one blocked operation blocks them all. */
+export const ONE_DISK_THREAD = ['env', 'UV_THREADPOOL_SIZE=1'] as const
+
+/**
+ * Blocks a server with `ONE_DISK_THREAD` in a system call after its next commit. Returns a function that ends the stall.
+ */
 export const hangDisk = async ({ dataDirectory }: ServerProcess): Promise<() => void> => {
-  const holder = spawn('/usr/bin/python3', ['-c', LEASE, `${dataDirectory}/version-2/committedZxid.tmp`])
+  const holder = spawn('/usr/bin/python3', ['-c', LEASE, `${dataDirectory}/version-2/superblock.tmp`])
   const release = (): void => void holder.kill()
   onTestFinished(release)
   await once(holder.stdout, 'data')

@@ -18,6 +18,7 @@ import type { SnapshotSource } from '../../../../src/shell/storage/incoming-snap
 import type { Lock } from '../../../../src/shell/storage/lock.js'
 import type { Storage, StorageOptions } from '../../../../src/shell/storage/storage.js'
 import { openStorage } from '../../../../src/shell/storage/storage.js'
+import { BLANK, decodeSuperblock, encodeSuperblock, type Superblock } from '../../../../src/shell/storage/superblock.js'
 import type { SnapshotCopy } from '../../../../src/wire/quorum.js'
 import { encodeSnapshot } from '../../../../src/wire/snapshot.js'
 import { encodeTransaction } from '../../../../src/wire/transaction.js'
@@ -60,11 +61,16 @@ export const configurationOf = (version: Zxid, ids: readonly ServerId[]): Config
   quorums: { kind: 'Majority', voters: ids },
 })
 
+/** Returns a valid superblock with other values. */
+export const changeSuperblock = (bytes: Uint8Array, change: Partial<Superblock>): Buffer =>
+  encodeSuperblock({ ...(decodeSuperblock(bytes) ?? BLANK), ...change })
+
 /** Formats an entry as `1:7`, or as `1:7#2` if it has a tag. */
 export const nameOf = ({ zxid, transaction }: Entry<Transaction>): string =>
   transaction.cxid === 0 ? Zxids.show(zxid) : `${Zxids.show(zxid)}#${transaction.cxid}`
 
 export const defaultOptions: StorageOptions = {
+  self: 1,
   dataDir: '/data',
   dataLogDir: '/data',
   preAllocSizeKiB: 8,

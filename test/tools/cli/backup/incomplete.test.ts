@@ -1,5 +1,5 @@
 /**
- * Tests that a backup fails if it would miss any write. The test data directory has no `committedZxid` file, just like
+ * Tests that a backup fails if it would miss any write. The test data directory has no superblock, just like
  * a directory that Apache ZooKeeper wrote.
  */
 import { once } from 'node:events'
