@@ -224,7 +224,7 @@ describe.each(RECORDINGS)('files of $version', ({ names, read }) => {
     }
     const second = new SnapshotFileDecoder(itemsFold, 1 << 20)
     value(second.feed(again))
-    expect(value(second.finish(zxid(0, 0)))).toEqual({ database, digest, lastZxid })
+    expect(value(second.finish(zxid(0, 0)))).toEqual({ isMarked: false, database, digest, lastZxid })
   })
 
   test('the recorded logs contain every transaction type except reconfig', () => {

@@ -55,11 +55,12 @@ test('round-trips items and trailers for any chunking', () =>
       digests,
       lastZxids,
       fc.array(fc.nat(), { maxLength: 9 }),
-      (items, digest, last, cuts) => {
-        const bytes = concat(encodeSnapshotFile(items, digest, last))
+      fc.boolean(),
+      (items, digest, last, cuts, isMarked) => {
+        const bytes = concat(encodeSnapshotFile(items, digest, last, isMarked))
         expect(isCompleteSnapshotFile(bytes.length, bytes.subarray(-5))).toBe(true)
         const database = { lastProcessed: NAME, items }
-        expect(decode(chunksOf(bytes, cuts))).toEqual({ database, digest, lastZxid: last })
+        expect(decode(chunksOf(bytes, cuts))).toEqual({ database, digest, isMarked, lastZxid: last })
       },
     ),
     { numRuns: 200 },

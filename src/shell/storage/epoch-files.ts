@@ -69,7 +69,8 @@ export const recoverEpochs = async (
   }
   const { acceptedEpoch, currentEpoch, server } = superblock.content
   // The operator resets exhausted epochs in ZooKeeper's files (docs/troubleshooting.md).
-  const hasCopy = superblock.state === 'valid' && !isSuperseded(superblock, logged) && acceptedEpoch < RESERVED_EPOCH
+  const isReset = acceptedEpoch >= RESERVED_EPOCH && numberOr(files.acceptedEpoch, Infinity) < acceptedEpoch
+  const hasCopy = superblock.state === 'valid' && !isSuperseded(superblock, logged) && !isReset
   const { epochs, problem } = hasCopy
     ? withCopy(files, { acceptedEpoch, currentEpoch }, logged)
     : withoutCopy(files, logged)

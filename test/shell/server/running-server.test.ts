@@ -1,7 +1,6 @@
 // Tests an in-process server with client requests, four-letter words and invalid input on all three ports.
 import { readFileSync } from 'node:fs'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { decodeSuperblock } from '../../../src/shell/storage/superblock.js'
 import { exitCode } from '../../../src/configuration/limits.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
 import { encodeHandshake } from '../../../src/wire/election.js'
@@ -261,7 +260,7 @@ it('warns if it cannot record its membership when it starts serving', async () =
   const spy = vi
     .spyOn(nodeHost.files, 'rename')
     .mockImplementation((from, to) =>
-      rename(decodeSuperblock(readFileSync(from))?.isAlone === false ? `${from}.missing` : from, to),
+      rename(readFileSync(from).includes('"isAlone": false') ? `${from}.missing` : from, to),
     )
   onTestFinished(() => spy.mockRestore())
   const member = await startTestServer({ dataDir, dataLogDir: dataDir })
