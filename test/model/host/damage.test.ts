@@ -240,7 +240,7 @@ describe('two damaged servers beside one that lags', () => {
 })
 
 it('a server repairs a dynamic file that has lost lines', () =>
-  simulate({ voters: 5, settings: 'reconfigEnabled=true' }, async (zab) => {
+  simulate({ voters: 5, settings: 'reconfigEnabled=true 4lw.commands.whitelist=*' }, async (zab) => {
     await zab.serve(1, 2, 3, 4, 5)
     await zab.stop(1)
     const path = `${ZOO_CFG}.dynamic.100000000`
