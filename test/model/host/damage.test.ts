@@ -135,7 +135,7 @@ const DAMAGES: Readonly<Record<string, Damage>> = {
     rename(files, newest(files, 'snapshot'), newest(files, 'snapshot').replace('snapshot.1', 'snapshot.9')),
   'no logs and no superblock': remove(/^(?:log\.|superblock)/),
   'no newest log and no superblock': both(deleteLog(0), remove(/^superblock$/)),
-  "a peer's directory": (files) => [files.clear(), saved(2).forEach((bytes, name) => files.set(name, bytes))],
+  "a peer's directory": both(wipe, (files) => saved(2).forEach((bytes, name) => files.set(name, bytes))),
   'no snapshot': remove(/^snapshot\./),
   "a lower currentEpoch in Apache ZooKeeper's format": both(asApache, lowerEpoch),
   'two huge epochs': both(replace('acceptedEpoch', '2000000000'), replace('currentEpoch', '2000000000')),

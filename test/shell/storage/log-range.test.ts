@@ -170,7 +170,11 @@ describe('damage under a running server', () => {
     ['a deleted epoch', (disk) => disk.remove(NEWER), true],
     ['a wrong byte', (disk) => disk.put(NEWER, disk.read(NEWER).slice().fill(99, 1500, 1501)), true],
     ['a wrong name', (disk) => disk.rename(NEWER, at('log.200000003')), true],
-    ['the lost end of an epoch before a damaged header', (disk) => [shorten(disk), eraseLink(disk)], false],
+    [
+      'the lost end of an epoch before a damaged header',
+      (disk) => [shorten, eraseLink].forEach((damage) => damage(disk)),
+      false,
+    ],
     ['a purged log', (disk) => disk.remove(OLDER), false],
   ])('is never sent: %s', async (_, damage, isReported) => {
     const { events, storage } = await withDamage(damage)
