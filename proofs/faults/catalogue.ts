@@ -138,6 +138,8 @@ export const faults = {
   }),
   'incomplete server does not wait for enough reports': premises({ 'ELEC-10.allReported': () => true }),
   'incomplete server ignores the extent of its loss': premises({ 'ELEC-10.reaches': () => true }),
+  'leader synchronizes a wiped voter at once': premises({ 'ELEC-10.fenced': () => false }),
+  'fence accepts an old commit': premises({ 'ELEC-10.fresh': () => true }),
   'incomplete server never becomes complete': patchCore(Core.staysIncomplete),
 
   // --- progress

@@ -110,11 +110,14 @@ export const onLearnerProposalsStored = <T>(peer: LearnerPeer<T>, zxids: readonl
 }
 
 /** The leader's own copies are durable, which counts as its ACK (BCAST-4). */
-export const onLeaderProposalsStored = <T>(config: CoreConfig, peer: Leader<T>, zxids: readonly Zxid[]): Outcome<T> =>
-  tryCommit(config, withOwnAck(peer, zxids.reduce(Zxids.max, peer.role.ownAck)))
+export const onLeaderProposalsStored = <T>(
+  config: CoreConfig,
+  peer: Leader<T>,
+  zxids: readonly Zxid[],
+): Outcome<T, Leading> => tryCommit(config, withOwnAck(peer, zxids.reduce(Zxids.max, peer.role.ownAck)))
 
 /** Step ℓ.3.2. The leader records the highest zxid that each follower has acknowledged. */
-export const onAck = <T>(config: CoreConfig, peer: Leader<T>, from: Learner, zxid: Zxid): Outcome<T> => {
+export const onAck = <T>(config: CoreConfig, peer: Leader<T>, from: Learner, zxid: Zxid): Outcome<T, Leading> => {
   const { stage } = from
   const { phase } = peer.role
   // BCAST-5.1: ignore an ACK that is stale or names no proposal of this epoch, such as the second ACK of NEWLEADER.

@@ -170,7 +170,7 @@ export const onLearnerPromiseStored = <T>(
   { epoch, reported }: PhaseOf<T, 'StoringAcceptedEpoch'>,
 ): Outcome<T> => {
   // ELEC-10.4: an incomplete server may be unable to tell whether the winning vote covers what it has lost. It then
-  // reports UNTRUSTED, so that its promise does not count and it receives a snapshot.
+  // reports UNTRUSTED, so that its promise does not count and it waits at the leader's fence for a snapshot.
   const last = canSupport(rules, peer, peer.role.finalVote.vote) ? lastZxid(peer.history) : Zxids.UNTRUSTED
   // DISC-4.5
   const reply = sendToLeader(peer, { type: 'ACKEPOCH', currentEpoch: reported, lastZxid: last })

@@ -4,10 +4,11 @@
  *     step(config, peer, event) → { state, effects, clauses }
  *
  * Start from `defaultConfig(id, staticConfiguration(ids))`. Create a peer with `initial(config)`, and pass `Started` as
- * its first event. Execute the effects of each step in order. Report `Persisted` only after the write is durable. See
- * docs/examples/core.ts for a complete program.
+ * its first event. Execute the effects of each step in order. Report `Persisted` only after the write is durable. If
+ * `needsFreshEntry(state)` holds after a step, submit a transaction without effect, so that a server that has lost data
+ * can rejoin. See docs/examples/core.ts for a complete program.
  */
-export { initial, step } from './peer.js'
+export { initial, needsFreshEntry, step } from './peer.js'
 export type { Step } from './step.js'
 export type { ClauseId } from './clause.js'
 

@@ -26,12 +26,13 @@ import * as Sequences from './sequence.js'
 import type { Completion, Continuation, LearnerInfo, Peer } from './state.js'
 import type { Outcome, Step } from './step.js'
 import { andThen, become, forEach, outcome, stay } from './step.js'
-import { onHistoryStored, onLeaderEpochStored, onLearnerEpochStored } from './synchronization.js'
+import { afterAck, onHistoryStored, onLeaderEpochStored, onLearnerEpochStored } from './synchronization.js'
 import type { TimerName } from './timer.js'
 import type { Zxid } from './zxid.js'
 import * as Zxids from './zxid.js'
 
 export { nextZxid } from './broadcast.js'
+export { needsFreshEntry } from './leader/fence.js'
 export { canReconfigure } from './reconfiguration/propose.js'
 export type { Peer } from './state.js'
 export type { Step } from './step.js'
@@ -233,7 +234,7 @@ const onStored = <T>(config: CoreConfig, peer: Peer<T>, continuation: Continuati
 
 /** Acknowledges durable proposals. `zxids` is in ascending order. */
 const onProposalsStored = <T>(config: CoreConfig, peer: Peer<T>, zxids: readonly Zxid[]): Outcome<T> => {
-  if (isLeading(peer)) return onLeaderProposalsStored(config, peer, zxids)
+  if (isLeading(peer)) return afterAck(config, onLeaderProposalsStored(config, peer, zxids))
   return isLearning(peer) ? onLearnerProposalsStored(peer, zxids) : stay(peer)
 }
 

@@ -272,6 +272,11 @@ export type LearnerStage =
        */
       readonly logSearchEnd?: Zxid
     }
+  /**
+   * The learner is a voter that has lost data. It waits until an entry after `fence` commits (ELEC-10.5). The leader
+   * sets `fence` once it has committed an entry of its epoch.
+   */
+  | { readonly kind: 'Fenced'; readonly fence: Zxid | undefined }
   /** The sync batch has been sent, and the learner is in the forwarding set (SYNC-7). */
   | {
       readonly kind: 'Synchronizing'

@@ -18,6 +18,7 @@ import { commitUpTo, deliverUpTo, onProposal, tryCommit } from './broadcast.js'
 import type { CoreConfig } from './config.js'
 import type { Effect } from './effect.js'
 import * as Histories from './history.js'
+import { hasPassed, isFenced, placeFence } from './leader/fence.js'
 import type { Leader } from './leader/learners.js'
 import { establish, isCountedWith, send, withLearner, withStage } from './leader/learners.js'
 import { needsLogSearch, startLogSearch } from './leader/log-search.js'
@@ -57,9 +58,26 @@ export const onLeaderEpochStored = <T>(config: CoreConfig, peer: Leader<T>, epoc
 export const synchronize = <T>(config: CoreConfig, peer: Leader<T>, to: Learner, epoch: Epoch): Outcome<T, Leading> => {
   const { stage } = to
   if (stage.kind !== 'AcknowledgedEpoch') return stay(peer)
+  if (config.rules.premises['ELEC-10.fenced'](to.isCounted, stage.lastZxid)) return tryPassFence(config, peer, to)
   return needsLogSearch(config, peer.history, stage.lastZxid)
     ? startLogSearch(config, peer, to, stage)
     : sendSyncBatch(config, peer, to, { epoch, learnerZxid: stage.lastZxid, log: NOT_FOUND })
+}
+
+/** Sends a snapshot to a voter that has lost data, once the leader has committed a fresh entry (leader/fence.ts). */
+const tryPassFence = <T>(config: CoreConfig, peer: Leader<T>, to: Learner): Outcome<T, Leading> => {
+  // ELEC-10.5
+  const fence = (to.stage.kind === 'Fenced' ? to.stage.fence : undefined) ?? placeFence(peer)
+  return hasPassed(config, peer, fence)
+    ? sendSyncBatch(config, peer, to, { epoch: peer.acceptedEpoch, learnerZxid: Zxids.UNTRUSTED, log: NOT_FOUND })
+    : stay(withStage(peer, to, { kind: 'Fenced', fence }), ['ELEC-10'])
+}
+
+/** Reconsiders the voters at the fence, after a step in which the leader may have committed. */
+export const afterAck = <T>(config: CoreConfig, acked: Outcome<T, Leading>): Outcome<T, Leading> => {
+  if (acked.become !== undefined || !acked.state.role.learners.some(isFenced)) return acked
+  const fenced = acked.state.role.learners.filter(isFenced)
+  return pipe(acked, andThen(forEach(fenced, (leader: Leader<T>, learner) => tryPassFence(config, leader, learner))))
 }
 
 /**
@@ -195,7 +213,7 @@ export const onHistoryStored = <T>(peer: LearnerPeer<T>, epoch: Epoch): Outcome<
 /**
  * Disk write: currentEpoch := epoch. It records that this server has the epoch's initial history, so that later
  * elections prefer it to a longer but older history (ZOOKEEPER-1282). It also restores a server that had lost data
- * (ELEC-10.5).
+ * (ELEC-10.6).
  */
 export const adoptEpoch = <T, R extends Role<T>>(peer: Peer<T, R>, epoch: Epoch): Outcome<T, R> =>
   persist({ ...peer, currentEpoch: epoch, incomplete: undefined }, { kind: 'CurrentEpoch', epoch }, 'EpochStored')
@@ -221,7 +239,12 @@ export const onLearnerEpochStored = <T>(
 }
 
 /** Step ℓ.2.2. The leader counts the ACKs of NEWLEADER. An established leader admits the learner at once (ℓ.3.4). */
-export const onNewLeaderAck = <T>(config: CoreConfig, peer: Leader<T>, from: Learner, zxid: Zxid): Outcome<T> => {
+export const onNewLeaderAck = <T>(
+  config: CoreConfig,
+  peer: Leader<T>,
+  from: Learner,
+  zxid: Zxid,
+): Outcome<T, Leading> => {
   const { stage } = from
   const epoch = peer.acceptedEpoch
   if (stage.kind !== 'Synchronizing' || zxid.epoch !== epoch) return stay(peer)

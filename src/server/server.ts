@@ -35,7 +35,7 @@ import { onClientRequest } from './requests.js'
 import { beginReadOnly } from './role.js'
 import { onClientConnect, onClientOpened, onRevalidated, onSessionTouches, revalidate } from './sessions.js'
 import type { Server, Turn } from './state.js'
-import { onForwardedRequest } from './writes.js'
+import { onForwardedRequest, proposeEmpty } from './writes.js'
 
 export type { ServerConfig } from './config.js'
 export type { Server } from './state.js'
@@ -99,6 +99,7 @@ export const step = (config: ServerConfig, server: Server, event: ServerEvent, n
   const turn: Turn = { config, now, server: draftOf(server), effects: [], clauses: [] }
   checkLease(turn)
   handle(turn, event)
+  if (Core.needsFreshEntry(turn.server.peer)) proposeEmpty(turn)
   return { server: turn.server, effects: turn.effects, clauses: turn.clauses }
 }
 

@@ -15,7 +15,7 @@ import { configurationOf } from '../service/configuration/data.js'
 import { ephemeralBytesOf, ephemeralCountOf } from '../service/database.js'
 import type { Database } from '../service/database.js'
 import { errorCode } from '../service/error.js'
-import { expansionOf, prepare } from '../service/prepare.js'
+import { expansionOf, prepare, prepareRemoval } from '../service/prepare.js'
 import type { PreparedTransaction } from '../service/prepare.js'
 import type { Request, WriteRequest } from '../service/request.js'
 import type { SessionId } from '../service/session.js'
@@ -230,6 +230,14 @@ export const propose = (turn: Turn, { zxid, transaction, applied }: EncodedPropo
   turn.clauses.push('SM-1')
   const configuration = transaction.record.type === 'reconfig' ? configurationOf(transaction) : undefined
   runCore(turn, { kind: 'Submitted', transaction, ...(configuration && { configuration }) }, { zxid, applied })
+}
+
+/** Proposes a multi without operations, which lets a voter at the fence rejoin an idle ensemble. ELEC-10. */
+export const proposeEmpty = (turn: Turn): void => {
+  const zxid = Core.nextZxid(turn.config.core, turn.server.peer)
+  if (zxid === undefined) return
+  const empty = prepareRemoval(speculative(turn), { zxid, timeMs: turn.now.wallMs }, [])
+  propose(turn, encode(turn, { zxid, sessionId: NO_SESSION, cxid: 0 }, empty))
 }
 
 /**

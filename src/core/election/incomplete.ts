@@ -1,8 +1,9 @@
 /**
  * The rule for a server whose history is incomplete (ELEC-10).
  *
- * Such a server may have acknowledged transactions that it no longer has. Its own history therefore says nothing about
- * what a leader must have, so it derives that bound from the votes of the other voters.
+ * Such a server may have acknowledged transactions that it no longer has. While the complete voters are a quorum, it
+ * counts toward nothing until it has passed a leader's fence (leader/fence.ts), so its vote is only a hint. Otherwise
+ * it must derive what a leader needs from the votes of all voters.
  */
 import { contramap, getSemigroup, max } from 'fp-ts/lib/Ord.js'
 import type { ServerId } from '../configuration.js'
@@ -73,8 +74,8 @@ export const withoutReports = <T>(peer: Peer<T>): Peer<T> =>
 
 /** What the reports tell an incomplete server about the history that a leader needs. */
 export type Requirement =
-  /** The complete voters are a quorum. Their promises decide, and `best` only speeds up the election. */
-  | { readonly kind: 'Delegated'; readonly best: Vote }
+  /** The complete voters are a quorum, so their promises decide. */
+  | { readonly kind: 'Delegated' }
   /** Any history that is at least as recent as `best` contains what this server has lost. */
   | { readonly kind: 'Known'; readonly best: Vote }
   /** These voters have not reported, and may hold the only copy of a committed transaction. */
@@ -89,14 +90,13 @@ export const requirementOf = ({ premises }: Rules, peer: Voter, incomplete: Inco
   const voters = allVoters(peer)
   const votes = voters.flatMap((id) => reportOf(id) ?? [])
   const isIntact = (id: ServerId): boolean => isComplete(reportOf(id) ?? own)
-  const bestComplete = votes.reduce(max(Votes.Ord), own)
   // ELEC-10.2
-  if (premises['ELEC-10.completeQuorum'](quorumSystems(peer), isIntact))
-    return { kind: 'Delegated', best: bestComplete }
+  if (premises['ELEC-10.completeQuorum'](quorumSystems(peer), isIntact)) return { kind: 'Delegated' }
   // ELEC-10.3: a silent voter may have the last copy of a transaction, or still count a lost acknowledgement.
   const unreported = voters.filter((id) => reportOf(id) === undefined)
   if (!premises['ELEC-10.allReported'](unreported)) return { kind: 'Unreported', voters: unreported }
-  if (premises['ELEC-10.intersects'](quorumSystems(peer), isIntact)) return { kind: 'Known', best: bestComplete }
+  if (premises['ELEC-10.intersects'](quorumSystems(peer), isIntact))
+    return { kind: 'Known', best: votes.reduce(max(Votes.Ord), own) }
   // A quorum may have lost the same transactions. Compare all that is left with the evidence of the loss.
   const best = votes.reduce(max(BY_HISTORY), own)
   return { kind: isLossCovered(premises, peer, incomplete, best, votes) ? 'Known' : 'Unmet', best }
@@ -128,22 +128,19 @@ const isLossCovered = (
   }
 }
 
-/** Returns whether the reports allow this server to vote for the candidate, and have one of the given outcomes. */
-const isAcceptable = (rules: Rules, peer: Voter, vote: Vote, kinds: readonly Requirement['kind'][]): boolean => {
+/** Returns whether this server may count toward the quorum of the vote's candidate. A complete server always may. */
+export const canSupport = (rules: Rules, peer: Voter, vote: Vote): boolean => {
   if (peer.incomplete === undefined) return true
   // Another voter may still vote for the history that this server had before the loss.
   if (vote.leader === peer.self && !Votes.Ord.equals(vote, voteForSelf(peer))) return false
   const requirement = requirementOf(rules, peer, peer.incomplete)
-  return (
-    requirement.kind !== 'Unreported' &&
-    kinds.includes(requirement.kind) &&
-    rules.premises['ELEC-10.recent'](summaryOf(vote), summaryOf(requirement.best))
-  )
+  return requirement.kind === 'Known' && rules.premises['ELEC-10.recent'](summaryOf(vote), summaryOf(requirement.best))
 }
 
-/** Returns whether this server may count toward the quorum of the vote's candidate. A complete server always may. */
-export const canSupport = (rules: Rules, peer: Voter, vote: Vote): boolean => isAcceptable(rules, peer, vote, ['Known'])
-
 /** Returns whether this server may adopt the vote or decide for it. A non-voter always may: its vote never counts. */
-export const canVoteFor = (rules: Rules, peer: Voter, vote: Vote): boolean =>
-  isAcceptable(rules, peer, vote, ['Known', 'Delegated']) || !isVotingMember(peer, peer.self)
+export const canVoteFor = (rules: Rules, peer: Voter, vote: Vote): boolean => {
+  if (peer.incomplete === undefined || !isVotingMember(peer, peer.self)) return true
+  return requirementOf(rules, peer, peer.incomplete).kind === 'Delegated'
+    ? vote.leader !== peer.self && isComplete(vote)
+    : canSupport(rules, peer, vote)
+}

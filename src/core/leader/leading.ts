@@ -11,7 +11,7 @@ import type { QuorumMessage } from '../message.js'
 import type { FinalVote, Leading, Learner, Looking, Peer } from '../state.js'
 import type { Outcome } from '../step.js'
 import { andThen, become, forEach, outcome, stay } from '../step.js'
-import { onNewLeaderAck, sendSyncBatch } from '../synchronization.js'
+import { afterAck, onNewLeaderAck, sendSyncBatch } from '../synchronization.js'
 import type { TimerName } from '../timer.js'
 import { initLimitTimer } from '../timer.js'
 import * as Zxids from '../zxid.js'
@@ -101,10 +101,10 @@ const onMessage = <T>(config: CoreConfig, peer: Leader<T>, from: ServerId, messa
       return onFollowerInfo(config, peer, learner, message)
     case 'ACKEPOCH':
       return onAckEpoch(config, peer, learner, message)
-    case 'ACK':
-      return learner.stage.kind === 'Synchronizing'
-        ? onNewLeaderAck(config, peer, learner, message.zxid)
-        : onAck(config, peer, learner, message.zxid)
+    case 'ACK': {
+      const onThisAck = learner.stage.kind === 'Synchronizing' ? onNewLeaderAck : onAck
+      return afterAck(config, onThisAck(config, peer, learner, message.zxid))
+    }
     default:
       return stay(peer)
   }

@@ -267,6 +267,7 @@ class Shell {
       this.log.info(`committed configuration ${showConfiguration(durable.configuration)}`, 'configuration.committed')
       warnIfOutdated(this.configuration, durable.configuration, this.log)
     }
+    if (durable.kind === 'CurrentEpoch') this.ports.election.forgetMessages()
     this.protocol.persists(durable)
     this.data.disk.persist(token, durable, snapshot)
     // The dynamic file must never be ahead of the superblock.

@@ -103,7 +103,7 @@ describe('ELEC-10.2: the complete voters are a quorum', () => {
     const server = new Server(1, { disk }).receivesVote(2, recent)
     expect([requirement(server), proposalOf(server)?.leader]).toEqual([{ kind: 'Unreported', voters: [3] }, 1])
     server.receivesVote(3, lagging)
-    expect([requirement(server), decide(server)]).toEqual([{ kind: 'Delegated', best: recent }, 2])
+    expect([requirement(server), decide(server)]).toEqual([{ kind: 'Delegated' }, 2])
   })
 
   it.each([
@@ -138,9 +138,12 @@ describe('ELEC-10.2: the complete voters are a quorum', () => {
     expect([proposalOf(server), decide(server)]).toEqual([recent, undefined])
   })
 
-  it('does not decide if a more recent report arrives from an earlier round', () => {
-    const server = new Server(1, { disk: empty }).receivesVote(2, recent, 2).receivesVote(3, lagging, 2)
-    expect(decide(server.receivesVote(3, vote(3, '1:3', 1), 1))).toBeUndefined()
+  it('does not vote for an incomplete candidate, or for its own lost history', () => {
+    const stale = vote(1, '1:3', 1)
+    expect(decide(informed(empty, [stale, stale]))).toBeUndefined()
+    const server = new Server(1, { disk: empty, voters: idsUpTo(5) })
+    for (const id of [2, 3, 4]) server.receivesVote(id, recent, 0)
+    expect([requirement(server), proposalOf(server.receivesVote(5, vote(5)))]).toEqual([{ kind: 'Delegated' }, vote(1)])
   })
 
   it('lets an incomplete observer follow the votes of a quorum', () => {
@@ -290,6 +293,9 @@ const ensembleWith = (disks: readonly Disk[]): Network => {
   return network.start(...ids)
 }
 
+/** Returns the transactions that the server has delivered, without those that only let a voter pass the fence. */
+const writesAt = (network: Network, id: number) => network.deliveredBy(id).filter((each) => each !== 'fresh')
+
 const rolesIn = ({ nodes }: Network): readonly string[] => [...nodes.values()].map(({ peer }) => peer.role.kind)
 
 /** Delivers packets in the given order, without any wait for a better vote. Then lets the election finish. */
@@ -330,7 +336,7 @@ describe('ELEC-10 in an ensemble', () => {
         const diskAt = (place: number): Disk =>
           place === 0 ? diskOf(1, 1, '1:1') : place <= count / 2 ? empty : diskOf(1, 1)
         const network = electInOrder(ensembleWith(idsUpTo(count).map((id) => diskAt((id + shift) % count))), order)
-        for (const id of idsUpTo(count)) expect(network.deliveredBy(id)).toEqual(['1:1'])
+        for (const id of idsUpTo(count)) expect(writesAt(network, id)).toEqual(['1:1'])
       }),
       runs,
     )
@@ -363,10 +369,7 @@ describe('ELEC-10 in an ensemble', () => {
       fc.property(orders, (order) => {
         const network = electInOrder(besideLagging('1:3'), order).submit(1, 'new').settle()
         for (const id of idsUpTo(3))
-          expect([network.deliveredBy(id), network.node(id).disk.loss]).toEqual([
-            ['1:1', '1:2', '1:3', 'new'],
-            undefined,
-          ])
+          expect([writesAt(network, id), network.node(id).disk.loss]).toEqual([['1:1', '1:2', '1:3', 'new'], undefined])
       }),
       runs,
     )
@@ -389,6 +392,6 @@ describe('ELEC-10 in an ensemble', () => {
     while (network.node(1).peer.role.kind === 'Looking') network.fire(3, 'election.resend').deliver(() => 0)
     // Server 1 has elected server 3, which now restarts without the transaction.
     network.crash(3).partition(2, 3).start(3).autoSync = true
-    expect(electInOrder(network.elect().heal(), []).deliveredBy(3)).toEqual(['a'])
+    expect(writesAt(electInOrder(network.elect().heal(), []), 3)).toEqual(['a'])
   })
 })

@@ -17,7 +17,7 @@ import type { Durable, DurableState, Effect } from '../../../src/core/effect.js'
 import type { Event } from '../../../src/core/event.js'
 import type { ConnectionSide, Entry, Notification } from '../../../src/core/message.js'
 import type { Peer } from '../../../src/core/peer.js'
-import { initial, step } from '../../../src/core/peer.js'
+import { initial, needsFreshEntry, step } from '../../../src/core/peer.js'
 import type { Rules } from '../../../src/core/rules.js'
 import { rules as productionRules } from '../../../src/core/rules.js'
 import * as Sequences from '../../../src/core/sequence.js'
@@ -220,10 +220,11 @@ export class Network {
     throw new Error('the network did not become idle within the step limit')
   }
 
-  /** Delivers packets and fires election timers until every running server is serving. */
+  /** Delivers packets, fires election timers and submits fresh entries until every running server is serving. */
   elect(rounds = 20): this {
     this.settle()
     for (let round = 0; round < rounds && !this.isServing(); round++) {
+      for (const [id, { peer }] of this.nodes) if (needsFreshEntry(peer)) this.submit(id, 'fresh').settle()
       for (const timer of ['election.finalize', 'learner.reconnect', 'election.resend', 'leader.ping'] as const)
         for (const [id, node] of this.nodes)
           if (node.isUp && node.timers.has(timer)) {

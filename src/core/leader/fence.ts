@@ -1,0 +1,35 @@
+/**
+ * The fence, at which a voter that has lost data waits for synchronization (ELEC-10.5).
+ *
+ * Such a voter may have promised a later epoch and forgotten it. The leader therefore first commits a *fresh* entry,
+ * which it proposes after the voter's ACKEPOCH. The ACKs show that a quorum of other voters still follows this leader.
+ */
+import type { CoreConfig } from '../config.js'
+import { committedZxid, lastZxid, nextUndelivered } from '../history.js'
+import type { Learner, Peer } from '../state.js'
+import type { Zxid } from '../zxid.js'
+import type { Leader } from './learners.js'
+
+/** Returns whether the learner waits at the fence. */
+export const isFenced = ({ stage }: Learner): boolean => stage.kind === 'Fenced'
+
+/**
+ * Returns the zxid after which the leader's next entries are fresh, or undefined before the first commit of the epoch.
+ * A follower thus receives a COMMIT of this epoch, and can check the leader's state, before it acknowledges them.
+ */
+export const placeFence = <T>({ history, acceptedEpoch }: Leader<T>): Zxid | undefined =>
+  committedZxid(history).epoch === acceptedEpoch ? lastZxid(history) : undefined
+
+/** Returns whether the leader has committed an entry after the fence. */
+export const hasPassed = <T>({ rules }: CoreConfig, { history }: Leader<T>, fence: Zxid | undefined): boolean =>
+  fence !== undefined && rules.premises['ELEC-10.fresh'](committedZxid(history), fence)
+
+/**
+ * Returns whether a voter waits at the fence of this established leader, and no proposal is in flight. The caller should
+ * then submit a transaction without effect. Otherwise the voter waits for the application's next transactions.
+ */
+export const needsFreshEntry = <T>({ role, history }: Peer<T>): boolean =>
+  role.kind === 'Leading' &&
+  role.phase.kind === 'Broadcasting' &&
+  role.learners.some(isFenced) &&
+  nextUndelivered(history) === undefined
