@@ -326,7 +326,12 @@ const nodeHostOf = (
     return options.profile === undefined ? read : { ...read, database: reload(environment.report, id, read.database) }
   },
   act: (id, effect) => act(world(), id, effect),
-  stepped: (step) => recordStep(world(), step),
+  stepped: (step) => {
+    recordStep(world(), step)
+    // Stale votes can affect safety only at a server that has lost data (ELEC-10).
+    if (step.event.kind === 'Started' && step.event.durable.loss !== undefined)
+      Networks.repeatNotifications(world().network, step.id)
+  },
   stopped: (id, reason) => handleStop(world(), id, reason),
   failed: (id, error) => reportException(environment.report, id, error),
 })
@@ -399,10 +404,12 @@ const act = (world: WorldState, id: ServerId, effect: ServerEffect): void => {
       })
       return
     case 'ServiceChanged':
+      if (effect.service.kind !== 'NotServing') Networks.forgetNotifications(network, id)
       note(world, 'essential', id, showService(effect.service))
       return
     case 'Persist':
       // The machine has already queued the write (machines/node.ts).
+      if (effect.durable.kind === 'CurrentEpoch') Networks.forgetNotifications(network, id)
       world.membership = afterWrite(world.membership, effect.durable)
       if (journal.isEnabled) note(world, weightOf(effect.durable), id, showDurable(effect.durable))
       return

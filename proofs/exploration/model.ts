@@ -34,9 +34,10 @@ export interface Model extends TransitionSystem<Transition, Violation> {
   readonly counts: () => Readonly<Record<'servers' | 'abstract' | 'channels', number>>
 }
 
-/** Creates the transition system for the given bounds and rules. Fast leader election disables symmetry reduction. */
+/** Creates the transition system for the given bounds and rules. Votes and disk damage disable symmetry reduction. */
 export const makeModel = (setting: ModelOptions): Model => {
-  const reductions = setting.bounds.elections === undefined ? setting.reductions : withElections(setting.reductions)
+  const isSymmetric = setting.bounds.elections === undefined && setting.bounds.damaged === undefined
+  const reductions = isSymmetric ? setting.reductions : withElections(setting.reductions)
   const ensemble = makeEnsembleModel({ ...setting, reductions }, hooksOf(reductions, systemFor(setting.bounds)))
   const { layout, channels, nodes, abstraction } = ensemble
   const { canonicalize, imagesOf } = canonicalizerOf(ensemble)

@@ -44,6 +44,8 @@ export interface Network {
   sentCount: number
   /** The arrival time of the latest notification on each link. */
   readonly notifiedAtMs: Map<number, number>
+  /** The notification that each link repeats when it reopens, as the election port does. */
+  readonly repeated: Map<number, Pick<InFlightNotification, 'from' | 'to' | 'notification'>>
   /** In-flight notifications, in sending order. */
   readonly notices: Set<InFlightNotification>
 }
@@ -107,6 +109,7 @@ export const makeNetwork = (host: NetworkHost): Network => ({
   sentCount: 0,
   // For the election port: the latest arrival time on each link, and the notifications in flight.
   notifiedAtMs: new Map(),
+  repeated: new Map(),
   notices: new Set(),
 })
 
@@ -250,10 +253,22 @@ export const notify = (network: Network, from: ServerId, to: ServerId, sent: Not
   // A notification never overtakes an earlier one on the same link.
   const atMs = Math.max(notifiedAtMs.get(link) ?? 0, host.nowMs() + links.delayMs(from, to))
   notifiedAtMs.set(link, atMs)
+  network.repeated.set(link, { from, to, notification: sent })
   const notification = host.codec === undefined ? sent : host.codec.roundTripNotification(sent)
   // The codec has already reported a failed round trip as a violation.
   if (notification === undefined) return
   scheduleNotice(network, { id: (network.sentCount += 1), sentAtMs: host.nowMs(), from, to, notification, atMs })
+}
+
+/** Sends a restarted server the latest notification of each peer again, however stale it is. */
+export const repeatNotifications = (network: Network, server: ServerId): void => {
+  for (const { from, to, notification } of network.repeated.values())
+    if (to === server) notify(network, from, to, notification)
+}
+
+/** Stops repeating the notifications that a server has sent so far. */
+export const forgetNotifications = ({ repeated }: Network, server: ServerId): void => {
+  for (const [link, { from }] of repeated) if (from === server) repeated.delete(link)
 }
 
 /** Schedules the delivery of a notification. */
@@ -428,6 +443,7 @@ const forget = ({ ends }: Network, end: Endpoint): void => {
  */
 export const disconnectAll = (network: Network, server: ServerId): void => {
   const { dials, others } = network
+  forgetNotifications(network, server)
   for (const link of [...dials.keys()]) if (Math.floor(link / 1024) === server) dials.delete(link)
   for (const end of [...others.keys()]) if (end.server === server && end.isOpen) disconnect(network, end)
   for (const [end, other] of [...others]) if (!end.isOpen && !other.isOpen) others.delete(end)

@@ -4,8 +4,9 @@
  * @module-tag gate
  */
 import { right } from 'fp-ts/lib/Either.js'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { HOME } from '../../../model/host/installation.js'
+import { ElectionPort } from '../../../src/shell/network/election-port.js'
 import { interpretStatus } from '../../../tools/cli/commands/status.js'
 import { alarmsIn, INITIALIZE, namesOf, type Scenario, type Script, simulate } from './scenario.js'
 
@@ -21,6 +22,30 @@ const withData = (settings: string, script: Script) =>
 
 const removeFiles = (zab: Scenario, id: number, pattern: RegExp) =>
   zab.setData(id, new Map([...zab.dataOf(id)].filter(([name]) => !pattern.test(name))))
+
+it('commits empty transactions only for a wiped voter of an idle ensemble, also beside a stopped voter', () =>
+  simulate({ voters: 5, observers: 1 }, async (zab) => {
+    const zxidAfterWiping = async (...ids: readonly number[]): Promise<string | undefined> => {
+      await zab.stop(...ids)
+      await zab.wipe(...ids)
+      await zab.serve(...ids)
+      return /^Zxid: (.*)$/m.exec(await zab.send(5, 'srvr'))?.[1]
+    }
+    await zab.serve(1, 2, 3, 4, 5, 6)
+    expect(await zxidAfterWiping(6)).toBe('0x100000000')
+    expect(await zxidAfterWiping(1)).toBe('0x100000002')
+    await zab.stop(2)
+    expect(await zxidAfterWiping(1)).toBe('0x100000003')
+    expect(await zab.read(1, 3, 4, 5, 6)).toEqual({})
+  }))
+
+it('stops repeating its votes when it adopts an epoch, and again when it serves', () =>
+  simulate({}, async (zab) => {
+    const forgetMessages = vi.spyOn(ElectionPort.prototype, 'forgetMessages')
+    onTestFinished(() => forgetMessages.mockRestore())
+    await zab.serve(1, 2, 3)
+    expect(forgetMessages).toHaveBeenCalledTimes(2 * 3)
+  }))
 
 describe('two of three servers that have lost their data', () => {
   it('do not serve without the intact server, even after a restart or with read-only mode enabled', () =>

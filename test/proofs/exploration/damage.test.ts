@@ -1,6 +1,6 @@
 /**
- * Explores three servers with the real election and one bad disk (ELEC-10). Each search starts after a write that one
- * server lacks, because a search from the empty state is too large.
+ * Explores three servers with one bad disk (ELEC-10). Each search starts after a directed prefix,
+ * because a search from the empty state is too large.
  */
 import { describe, expect, it } from 'vitest'
 import { search } from '../../../proofs/exploration/engine/search.js'
@@ -11,6 +11,7 @@ import { fastBoundsOf } from '../../../proofs/exploration/system/bounds.js'
 import { showTransition } from '../../../proofs/exploration/system/counterexample.js'
 import { makeLedger } from '../../../proofs/exploration/system/ledger.js'
 import type { Transition } from '../../../proofs/exploration/system/transition.js'
+import { faults } from '../../../proofs/faults/catalogue.js'
 import type { Observation } from '../../../proofs/refinement/mapping.js'
 import type { Rules } from '../../../src/core/rules.js'
 import { rules } from '../../../src/core/rules.js'
@@ -30,6 +31,7 @@ const advance = (model: Model, state: Int32Array, isAllowed: Filter): Int32Array
 }
 
 const isProgress: Filter = ({ kind }) => kind === 'Arrive' || kind === 'Dial' || kind === 'Sync'
+const isWipe: Filter = ({ kind }) => kind === 'Wipe'
 
 interface Setting {
   readonly damaged: number
@@ -55,13 +57,13 @@ const run = ({ damaged, lagging, timeouts, elections, prefix = () => false }: Se
 const follower: Setting = { damaged: 1, lagging: 2, timeouts: 1, elections: 5 }
 const leader: Setting = { damaged: 3, lagging: 1, timeouts: 0, elections: 5 }
 /** All three servers enter a new election. */
-const wipedLeader: Setting = { ...leader, elections: 6, prefix: ({ kind }) => kind === 'Wipe' }
+const wipedLeader: Setting = { ...leader, elections: 6, prefix: isWipe }
 
 describe('exhaustive search with one bad disk', () => {
   it.each([
-    ['a follower is damaged or wiped', follower, 43_470],
+    ['a follower is damaged or wiped', follower, 41_771],
     ['the leader is damaged or wiped', leader, 9389],
-    ...inFullRun(['the leader is wiped and all servers vote again', wipedLeader, 316_576]),
+    ...inFullRun(['the leader is wiped and all servers vote again', wipedLeader, 316_507]),
   ] as const)('loses no delivered transaction if %s', (_, setting, states) => {
     expect(run(setting)).toMatchObject({ verdict: 'Held', states })
   })
@@ -77,6 +79,47 @@ describe('exhaustive search with one bad disk', () => {
   it('shows the damage in a trace', () => {
     expect(showTransition({ kind: 'Damage', server: 3, kept: 1, entries: 2 })).toMatch(mentioning(3, 1, 2))
     expect(showTransition({ kind: 'Wipe', server: 3 })).toMatch(mentioning(3))
+  })
+})
+
+describe('exhaustive search with one bad disk and stale votes', () => {
+  /** Elects `leader`, and runs its epoch with these followers. */
+  const startsEpoch =
+    (leader: number, ...followers: readonly number[]): Filter =>
+    (each) =>
+      (each.kind === 'Lead' && each.server === leader) ||
+      (each.kind === 'Follow' && each.leader === leader && followers.includes(each.server)) ||
+      isProgress(each)
+  /** Elects `leader`. Server 1 promises its epoch, but does not adopt it. */
+  const obtainsPromise =
+    (leader: number): Filter =>
+    (each) =>
+      startsEpoch(leader, 1)(each) &&
+      !(each.kind === 'Arrive' && each.item.kind === 'Message' && each.item.message.type === 'NEWLEADER')
+  const timesOut: Filter = ({ kind, server }) => kind === 'TimeOut' && server === 1
+  const losesFollowers: Filter = (each) => each.kind === 'Drop' || isProgress(each)
+  const writes: Filter = (each) => (each.kind === 'Submit' && each.transaction === 1) || isProgress(each)
+  const written = [startsEpoch(3, 1, 2), writes]
+
+  /** Searches from the state after the prefix and the loss of the disk of server 1. */
+  const runAfter = (prefix: readonly Filter[], timeouts: number, chosen: Rules = rules) => {
+    const bounds = { servers: 3, transactions: 2, timeouts, restarts: 1, leaderships: 2, damaged: [1] }
+    const model = makeModel({ bounds, rules: chosen, reductions: allReductions })
+    const initial = [...prefix, isWipe].reduce((state, each) => advance(model, state, each), model.initial)
+    return search({ ...model, initial }, { maxStates: 200_000, subsumes: true })
+  }
+
+  // In both cases, the wiped server has promised a later epoch to server 2, and can still join server 3.
+  it.each([
+    ['leader synchronizes a wiped voter at once', [obtainsPromise(3), timesOut, obtainsPromise(2)], 2, 2889],
+    ['fence accepts an old commit', [...written, losesFollowers, obtainsPromise(2)], 3, 15_711],
+  ] as const)('finds a truncated commit only with the fault "%s"', (name, prefix, timeouts, states) => {
+    expect(runAfter(prefix, timeouts, faults[name].rules).counterexample?.violation.clauses).toContain('SYNC-9')
+    expect(runAfter(prefix, timeouts)).toMatchObject({ verdict: 'Held', states })
+  })
+
+  it('loses no delivered transaction if the wiped server can pass the fence before the leader changes', () => {
+    expect(runAfter(written, 2)).toMatchObject({ verdict: 'Held', states: 188_502 })
   })
 })
 
