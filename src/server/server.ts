@@ -15,7 +15,7 @@ import * as SortedMaps from '../service/sorted-map.js'
 import type { Transaction } from '../service/transaction.js'
 import * as Watches from '../service/watch.js'
 import type { ServerConfig } from './config.js'
-import { findConnection, forget, sweepWatches } from './connections.js'
+import { continueLater, findConnection, forget, sweepWatches } from './connections.js'
 import type { ServerEffect } from './effect.js'
 import type { Now, ServerEvent, ServerTimer } from './event.js'
 import { closeNext, detectPause, expireLocalSessions, expireSessions, reap } from './expiry.js'
@@ -35,7 +35,7 @@ import { onClientRequest } from './requests.js'
 import { beginReadOnly } from './role.js'
 import { onClientConnect, onClientOpened, onRevalidated, onSessionTouches, revalidate } from './sessions.js'
 import type { Server, Turn } from './state.js'
-import { onForwardedRequest, proposeEmpty } from './writes.js'
+import { onForwardedRequest, proposeFreshEntry } from './writes.js'
 
 export type { ServerConfig } from './config.js'
 export type { Server } from './state.js'
@@ -99,7 +99,7 @@ export const step = (config: ServerConfig, server: Server, event: ServerEvent, n
   const turn: Turn = { config, now, server: draftOf(server), effects: [], clauses: [] }
   checkLease(turn)
   handle(turn, event)
-  if (Core.needsFreshEntry(turn.server.peer)) proposeEmpty(turn)
+  if (Core.needsFreshEntry(turn.server.peer)) continueLater(turn)
   return { server: turn.server, effects: turn.effects, clauses: turn.clauses }
 }
 
@@ -140,11 +140,12 @@ const handle = (turn: Turn, event: ServerEvent): void => {
     }
     case 'Continued':
       // Run the next batch of background work: apply delivered transactions, and remove the watches of closed
-      // connections and the ephemeral nodes of closing sessions.
+      // connections and the ephemeral nodes of closing sessions. Then supply the entry that a fence needs.
       turn.server.isContinuing = false
       catchUp(turn)
       sweepWatches(turn, turn.server.watches)
-      return closeNext(turn)
+      closeNext(turn)
+      return proposeFreshEntry(turn)
   }
 }
 

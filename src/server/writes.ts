@@ -232,19 +232,21 @@ export const propose = (turn: Turn, { zxid, transaction, applied }: EncodedPropo
   runCore(turn, { kind: 'Submitted', transaction, ...(configuration && { configuration }) }, { zxid, applied })
 }
 
-/** Proposes a multi without operations, which lets a voter at the fence rejoin an idle ensemble. ELEC-10. */
-export const proposeEmpty = (turn: Turn): void => {
-  const zxid = Core.nextZxid(turn.config.core, turn.server.peer)
-  if (zxid === undefined) return
-  const empty = prepareRemoval(speculative(turn), { zxid, timeMs: turn.now.wallMs }, [])
-  propose(turn, encode(turn, { zxid, sessionId: NO_SESSION, cxid: 0 }, empty))
+/** Proposes a multi without operations, if a voter waits at the fence of an idle leader. ELEC-10. */
+export const proposeFreshEntry = (turn: Turn): void => {
+  const { server, config, now } = turn
+  if (!Core.needsFreshEntry(server.peer)) return
+  const origin = { sessionId: NO_SESSION, cxid: 0 }
+  const zxid = Core.nextZxid(config.core, server.peer)
+  if (zxid === undefined) return submitPlaceholder(turn, origin)
+  propose(turn, encode(turn, { zxid, ...origin }, prepareRemoval(speculative(turn), { zxid, timeMs: now.wallMs }, [])))
 }
 
 /**
  * Drops a write for which the core has no zxid. The core refuses the placeholder, and steps down if its epoch is
  * exhausted. That closes the client's connection (FWD-4).
  */
-const submitPlaceholder = (turn: Turn, { sessionId, cxid }: Write): void => {
+const submitPlaceholder = (turn: Turn, { sessionId, cxid }: Pick<Write, 'sessionId' | 'cxid'>): void => {
   const record = { type: 'error', error: errorCode.SYSTEMERROR } as const
   const transaction = { sessionId, cxid, timeMs: turn.now.wallMs, record, digest: undefined, bytes: new Uint8Array(0) }
   runCore(turn, { kind: 'Submitted', transaction })

@@ -6,6 +6,7 @@
  */
 import type { CoreConfig } from '../config.js'
 import { committedZxid, lastZxid, nextUndelivered } from '../history.js'
+import { isVotingMember } from '../membership.js'
 import type { Learner, Peer } from '../state.js'
 import type { Zxid } from '../zxid.js'
 import type { Leader } from './learners.js'
@@ -28,8 +29,10 @@ export const hasPassed = <T>({ rules }: CoreConfig, { history }: Leader<T>, fenc
  * Returns whether a voter waits at the fence of this established leader, and no proposal is in flight. The caller should
  * then submit a transaction without effect. Otherwise the voter waits for the application's next transactions.
  */
-export const needsFreshEntry = <T>({ role, history }: Peer<T>): boolean =>
-  role.kind === 'Leading' &&
-  role.phase.kind === 'Broadcasting' &&
-  role.learners.some(isFenced) &&
-  nextUndelivered(history) === undefined
+export const needsFreshEntry = <T>(peer: Peer<T>): boolean =>
+  peer.role.kind === 'Leading' &&
+  peer.role.phase.kind === 'Broadcasting' &&
+  peer.role.learners.some(isFenced) &&
+  nextUndelivered(peer.history) === undefined &&
+  // A leader that a reconfiguration has removed refuses every transaction (RECFG-5).
+  isVotingMember(peer, peer.self)

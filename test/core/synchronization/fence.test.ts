@@ -5,7 +5,16 @@ import { needsFreshEntry, step } from '../../../src/core/peer.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { ensembleOf, Network } from '../support/network.js'
 import type { Server } from '../support/server.js'
-import { ack, emptyDisk, enabled, established, followerInfo, synchronizing, vote } from '../support/server.js'
+import {
+  ack,
+  configuration,
+  emptyDisk,
+  enabled,
+  established,
+  followerInfo,
+  synchronizing,
+  vote,
+} from '../support/server.js'
 
 const UNTRUSTED = { type: 'ACKEPOCH', currentEpoch: 0, lastZxid: Zxids.UNTRUSTED } as const
 
@@ -50,6 +59,14 @@ describe('ELEC-10.5: the leader', () => {
   it('sets a new fence for a voter that reconnects', () => {
     const leader = reportsLoss(reportsLoss(commits(established(), '1:1')).submits('stale').syncs())
     expect(sentToFirst(leader.receives(2, 'learner', ack('1:2')))).toEqual([])
+  })
+
+  it('needs no fresh entry once a reconfiguration has removed it', () => {
+    const leader = established(enabled)
+      .reconfigures(configuration([2]))
+      .syncs()
+    reportsLoss(leader).receives(2, 'learner', ack('1:1'))
+    expect([leader.delivered(), sentToFirst(leader), needsFreshEntry(leader.peer)]).toEqual([['reconfig'], [], false])
   })
 
   it.each([
