@@ -49,6 +49,16 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     damaged(rules, '1:3')
       .receivesVote(2, vote(2, '1:1', 1))
       .receivesVote(3, vote(3, '1:2')).clauses,
+  'a voter that has lost data passes the fence': (rules) =>
+    established({ rules })
+      .connects(1, 'learner')
+      .receives(1, 'learner', followerInfo(0), { ...ackEpoch(0, '0:0'), lastZxid: UNTRUSTED })
+      .submits('first')
+      .syncs()
+      .receives(2, 'learner', ack('1:1'))
+      .submits('fresh')
+      .syncs()
+      .receives(2, 'learner', ack('1:2')).clauses,
   'the leader offers an older epoch': (rules) =>
     following({ rules, disk: diskOf(3, 1) }).receives(3, 'leader', leaderInfo(2)).clauses,
   'a learner reports a newer configuration': (rules) =>

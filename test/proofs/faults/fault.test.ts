@@ -81,6 +81,7 @@ describe('the catalogue', () => {
     'test/model/fuzzing/injected-bugs.test.ts',
     'test/model/simulator/replacement.test.ts',
     'test/proofs/exploration/core-faults.test.ts',
+    'test/proofs/exploration/damage.test.ts',
     'test/proofs/exploration/progress.test.ts',
     'test/proofs/exploration/reconfiguration.test.ts',
   ].map((file) => readFileSync(new URL(`../../../${file}`, import.meta.url), 'utf8'))
