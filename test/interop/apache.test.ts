@@ -2,7 +2,7 @@
  * Tests mixed ensembles with Apache ZooKeeper in each role, including failover. Also moves data directories between
  * the two implementations.
  */
-import { readdirSync, writeFileSync } from 'node:fs'
+import { readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import type { Client } from '../support/client.js'
@@ -21,6 +21,18 @@ import { startWriting } from '../support/writer.js'
 import { inFullRun } from '../support/campaign.js'
 
 describe('a mixed ensemble of zab and Apache ZooKeeper servers', () => {
+  it('lets a wiped voter pass the fence with the ACKs of an Apache ZooKeeper follower', async () => {
+    const ensemble = await makeEnsemble({ kinds: ['zab', 'apache', 'zab'] })
+    await ensemble.startLedByThird()
+    const wiped = ensemble.server(1)
+    await wiped.kill()
+    rmSync(join(wiped.dataDirectory, 'version-2'), { recursive: true })
+    wiped.start()
+    await wiped.waitUntilServing()
+    await exercise(ensemble, 'after-the-fence')
+    await expectNoMismatch(ensemble)
+  })
+
   it('fails over from an Apache ZooKeeper leader to a zab leader', async () => {
     const ensemble = await makeEnsemble({ kinds: ['zab', 'zab', 'apache'] })
     await ensemble.startLedByThird()

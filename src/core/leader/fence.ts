@@ -26,8 +26,8 @@ export const hasPassed = <T>({ rules }: CoreConfig, { history }: Leader<T>, fenc
   fence !== undefined && rules.premises['ELEC-10.fresh'](committedZxid(history), fence)
 
 /**
- * Returns whether a voter waits at the fence of this established leader, and no proposal is in flight. The caller should
- * then submit a transaction without effect. Otherwise the voter waits for the application's next transactions.
+ * Returns whether a voter waits at the fence of this established leader, and no proposal is in flight. The caller
+ * should then submit a transaction without effect. Otherwise the voter waits for the application's transactions.
  */
 export const needsFreshEntry = <T>(peer: Peer<T>): boolean =>
   peer.role.kind === 'Leading' &&

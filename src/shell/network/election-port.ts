@@ -114,8 +114,8 @@ export class ElectionPort {
   }
 
   /**
-   * Stops repeating the messages sent so far. Once this server adopts an epoch, its votes no longer describe its history,
-   * and would mislead a peer that restarts with an incomplete one (ELEC-10).
+   * Stops repeating the messages sent so far. Once this server adopts an epoch, its votes no longer describe its
+   * history, and would mislead a peer that restarts with an incomplete one (ELEC-10).
    */
   forgetMessages(): void {
     for (const peer of this.peers.values()) peer.latestMessage = undefined

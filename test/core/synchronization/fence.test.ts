@@ -104,7 +104,7 @@ describe('ELEC-10.5: five servers and a lost promise', () => {
       peer.self === 4 && event.kind === 'Disconnected' && event.from === 1
         ? { state: peer, effects: [], clauses: [] }
         : step(config, peer, event)
-    // Servers 1 and 3 return to leader 5. None of servers 2, 3 and 5 has promised epoch 2, so their promises reveal nothing.
+    // Servers 1 and 3 return to leader 5. Servers 2, 3 and 5 are a quorum, and none has promised epoch 2.
     restart(network, 3, 5).autoSync = true
     if (needsFreshEntry(restart(network, 1, 5).node(5).peer)) network.submit(5, 'fresh').settle()
     expect(network.node(1).peer.service).toEqual({ kind: 'Follower', leader: 5, epoch: 1 })
