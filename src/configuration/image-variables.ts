@@ -4,11 +4,11 @@
  * The zoo.cfg parser validates the result. Each error names the variable that produced the invalid line.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import { getOrElseW, left, right } from 'fp-ts/lib/Either.js'
 import type { ConfigurationError } from '../service/configuration/error.js'
-import { renderProperties } from '../service/configuration/properties.js'
+import { parseProperties, renderProperties } from '../service/configuration/properties.js'
 import { GENERATED_TIMING } from './generated.js'
-import { isSecretKey, ROWS } from './keys.js'
+import { isSecretKey, plainKey, ROWS } from './keys.js'
 import { resolveSettings } from './start-configuration.js'
 import { isUnknownKey } from './unsupported-keys.js'
 import { parse } from './zoo-cfg.js'
@@ -40,20 +40,25 @@ export const imageDirectoriesOf = (
   data: valueOf(variables, 'ZOO_DATA_DIR'),
 })
 
-/**
- * Returns the server id from `ZOO_MY_ID`. The default is the pod ordinal plus one in a StatefulSet, and 1 elsewhere.
- */
-export const myIdOf = (variables: Variables): string => {
+/** Returns the id for `myid`: `serverId` in the text of zoo.cfg, or else the id that the variables imply, or else 1. */
+export const myIdOf = (variables: Variables, zooCfg = ''): string => {
+  const lines = getOrElseW(() => [])(parseProperties(zooCfg, ''))
+  return lines.findLast(({ key }) => plainKey(key) === 'serverId')?.value || serverIdOf(variables) || '1'
+}
+
+/** Returns `ZOO_MY_ID`. The default is the pod ordinal plus one in a StatefulSet, and the empty string elsewhere. */
+const serverIdOf = (variables: Variables): string => {
   const explicitId = valueOf(variables, 'ZOO_MY_ID')
   if (explicitId !== '') return explicitId
   // Match at most three digits, so that the five-character random suffix of a Deployment's pod is not mistaken for an
   // ordinal.
   const ordinal = /-(\d{1,3})$/.exec(variables['HOSTNAME'] ?? '')?.[1]
-  return variables['KUBERNETES_SERVICE_HOST'] === undefined || ordinal === undefined ? '1' : String(Number(ordinal) + 1)
+  return variables['KUBERNETES_SERVICE_HOST'] === undefined || ordinal === undefined ? '' : String(Number(ordinal) + 1)
 }
 
 /** Returns the text of zoo.cfg, or the errors. Each error's `file` field holds the name of the variable. */
-export const zooCfgOf = (variables: Variables): Either<readonly ConfigurationError[], string> => {
+export const zooCfgOf = (environment: Variables): Either<readonly ConfigurationError[], string> => {
+  const variables: Variables = { ...environment, ZOO_MY_ID: serverIdOf(environment) }
   // Each variable in `LISTS` holds whitespace-separated zoo.cfg lines, so a value must not contain whitespace.
   const splitErrors = LISTS.flatMap((name) => splitValueErrors(name, valueOf(variables, name)))
   if (splitErrors.length > 0) return left(splitErrors)
@@ -76,9 +81,11 @@ export const zooCfgOf = (variables: Variables): Either<readonly ConfigurationErr
   const { settings } = parsed.right
   const hasServers = (variables['ZOO_SERVERS'] ?? '').trim() !== ''
   // If ZOO_SERVERS is set, it must list this server. Otherwise each pod added by `kubectl scale` would run standalone.
-  const completed = resolveSettings({ ...settings, standalone: settings.standalone && !hasServers }, 'ZOO_SERVERS', {
+  const standalone = settings.standalone && !hasServers
+  // The id is passed as a `myid`, so that an error names the variable.
+  const completed = resolveSettings({ ...settings, standalone, serverId: undefined }, 'ZOO_SERVERS', {
     path: 'ZOO_MY_ID',
-    text: myIdOf(variables),
+    text: myIdOf(variables, text),
   })
   return completed._tag === 'Left' ? left(completed.left.map((error) => ({ ...error, line: 0 }))) : right(text)
 }

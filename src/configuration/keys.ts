@@ -91,8 +91,14 @@ const DIGEST_ALGORITHMS = {
   'sha3-512': 'sha3-512',
 } as const
 
-/** Defines the keys for the directories, the client port and the timeouts between servers. */
+/** Defines the keys for the server's id, the directories, the client port and the timeouts between servers. */
 const basicKeys = (key: Key) => ({
+  serverId: key('serverId', decimal({ min: 0, example: 1 }), undefined, {
+    description:
+      "This server's id. Defaults to the id in `myid`. With this key, the server can start on an empty `dataDir`. " +
+      'Not in Apache ZooKeeper.',
+    image: ['ZOO_MY_ID', ''],
+  }),
   dataDir: key('dataDir', anyText, '', {
     description: 'Directory for snapshots, epoch files and `myid`. Required.',
     image: ['ZOO_DATA_DIR', '/data'],

@@ -10,7 +10,7 @@ import { MAX_INT } from './codecs.js'
 import type { Values } from './keys.js'
 import { DEFAULTS, PROMETHEUS, TLS_VERSIONS } from './keys.js'
 
-/** The settings from zoo.cfg, as described in keys.ts. The server's own id comes from `myid` and is not included. */
+/** The settings from zoo.cfg, as described in keys.ts. `resolveSettings` determines the server's own id. */
 export type Settings = Readonly<ReturnType<typeof settingsOf>>
 export type AdminServerSettings = Readonly<ReturnType<typeof adminServerOf>>
 

@@ -17,6 +17,8 @@ import type { AdminServerSettings, Settings } from './settings.js'
 export interface ResolvedSettings extends Settings {
   /** This server's id, which is always in `ensemble`. */
   readonly self: ServerId
+  /** True if zoo.cfg sets `serverId`, and `myid` is missing or damaged. */
+  readonly isMyIdMissing?: boolean
 }
 
 /** TLS settings with their keys and certificates loaded. */
@@ -44,37 +46,42 @@ export interface MyId {
 const STANDALONE_ID: ServerId = 1
 
 /**
- * Returns the settings with this server's id and client address. Returns an error if `myid` is missing or invalid, the
- * client addresses conflict, a wildcard host would be committed, or a port violates `plaintextBeyondLoopback`.
+ * Returns the settings with this server's id and client address. Returns an error if the id is unknown or ambiguous,
+ * the client addresses conflict, a wildcard host would be committed, or a port violates `plaintextBeyondLoopback`.
  */
 export const resolveSettings = (
   settings: Settings,
   file: string,
   myId: MyId,
 ): Either<readonly ConfigurationError[], ResolvedSettings> => {
-  const self = readSelf(settings, myId)
+  const { serverId } = settings
+  const self = serverId === undefined ? readSelf(settings, myId) : checkMyId(serverId, file, myId)
   if (self._tag === 'Left') return left([self.left])
   const id = self.right
   const ensemble = isAmongServers(settings, id) ? settings.ensemble : ensembleOfOne(settings, id)
   const member = ensemble.members.find((one) => one.id === id)
-  if (member === undefined) return left([unlistedIdError(id, ensemble.members, file, myId)])
+  if (member === undefined) return left([unlistedIdError(id, settings, file, myId)])
   const conflict = clientConflict(settings, member, file) ?? wildcardConflict(settings, id, file)
   if (conflict !== undefined) return left([conflict])
   const clientAddress = member.clientAddress ?? settings.clientAddress
-  const configuration = { ...settings, ensemble, self: id, clientAddress }
+  const isMyIdMissing = serverId !== undefined && idIn(myId) === undefined
+  const configuration = { ...settings, ensemble, self: id, isMyIdMissing, clientAddress }
   const open = forbiddenPorts(configuration)
   return open.length === 0 ? right(configuration) : left([plaintextError(open, file)])
 }
 
-/** Returns the error for an id in `myid` that has no server line. */
-const unlistedIdError = (id: ServerId, members: readonly Member[], file: string, myId: MyId): ConfigurationError => ({
-  kind: 'Conflict',
-  file: myId.path,
-  line: 1,
-  key: 'myid',
-  reason: `${file} has no server.${id} line`,
-  remedy: `set myid to one of ${members.map((member) => member.id).join(', ')}, or add the missing line`,
-})
+/** Returns the error for an id that has no server line. The error points to the source of the id. */
+const unlistedIdError = (id: ServerId, settings: Settings, file: string, myId: MyId): ConfigurationError => {
+  const source =
+    settings.serverId === undefined ? { file: myId.path, line: 1, key: 'myid' } : { file, line: 0, key: 'serverId' }
+  const listed = settings.ensemble.members.map((member) => member.id).join(', ')
+  return {
+    kind: 'Conflict',
+    ...source,
+    reason: `${file} has no server.${id} line`,
+    remedy: `set ${source.key} to one of ${listed}, or add the missing line`,
+  }
+}
 
 /** Returns warnings about an ignored server line, a missing client port, plaintext ports and unverified peers. */
 export const warningsOf = (
@@ -83,13 +90,16 @@ export const warningsOf = (
   myId: MyId,
   resolved: ResolvedSettings,
 ): readonly ConfigurationWarning[] => {
-  const { clientAddress, secureClientAddress, self } = resolved
+  const { clientAddress, secureClientAddress, self, serverId } = resolved
   const warnings: ConfigurationWarning[] = []
   const warn = (key: string, reason: string): void => void warnings.push({ file, line: 0, key, reason })
   // In the first two cases, Apache ZooKeeper also starts.
   const [only] = settings.ensemble.members
   if (settings.standalone && only !== undefined && only.id !== self)
-    warn(`server.${only.id}`, `no effect: ${myId.path} sets the server id to ${self}`)
+    warn(
+      `server.${only.id}`,
+      `no effect: ${serverId === undefined ? myId.path : 'serverId'} sets the server id to ${self}`,
+    )
   if (clientAddress === undefined && secureClientAddress === undefined)
     warn(
       'clientPort',
@@ -130,7 +140,7 @@ const isAmongServers = ({ ensemble: { members }, standalone }: Settings, id: Ser
 /** Returns this server's id from `myid`. Without that file, a standalone server uses its server line's id, or 1. */
 const readSelf = (settings: Settings, { path, text }: MyId): Either<ConfigurationError, ServerId> => {
   const standaloneId = settings.standalone ? (settings.ensemble.members[0]?.id ?? STANDALONE_ID) : undefined
-  const remedy = `write this server's id to the file, for example: echo 1 > ${path}`
+  const remedy = `set this server's id in zoo.cfg, as in serverId=1, or write it to the file: echo 1 > ${path}`
   if (text === undefined)
     return standaloneId === undefined
       ? left({
@@ -138,7 +148,7 @@ const readSelf = (settings: Settings, { path, text }: MyId): Either<Configuratio
           file: path,
           line: 0,
           key: 'myid',
-          reason: 'every ensemble member needs this file',
+          reason: 'an ensemble member needs an id',
           remedy,
         })
       : right(standaloneId)
@@ -146,6 +156,26 @@ const readSelf = (settings: Settings, { path, text }: MyId): Either<Configuratio
   if (isRight(id)) return id
   const reason = `${quote((text.split('\n', 1)[0] ?? '').trim())} is not a valid server id`
   return left({ kind: 'Invalid', file: path, line: 1, key: 'myid', reason, remedy })
+}
+
+/** Returns the id in `myid`, or undefined if that file is missing or damaged. */
+const idIn = ({ text = '' }: MyId): ServerId | undefined => {
+  const id = decodeMyId(text)
+  return isRight(id) ? id.right : undefined
+}
+
+/** Returns `serverId`, or an error if `myid` shows that the data belongs to another server. */
+const checkMyId = (serverId: ServerId, file: string, myId: MyId): Either<ConfigurationError, ServerId> => {
+  const owner = idIn(myId)
+  if (owner === undefined || owner === serverId) return right(serverId)
+  return left({
+    kind: 'Conflict',
+    file: myId.path,
+    line: 1,
+    key: 'myid',
+    reason: `this directory belongs to server ${owner}, but ${file} sets serverId=${serverId}`,
+    remedy: `mount the volume of server ${serverId} or an empty one, or correct serverId`,
+  })
 }
 
 /** Returns the membership of a standalone server. Its quorum and election ports are never used. */

@@ -167,7 +167,9 @@ describe('numeric keys', () => {
   it('never yield a value above the 32-bit maximum', () => {
     fc.assert(
       fc.property(fc.constantFrom(...RANGES), fc.string({ maxLength: 60 }), ([key], text) => {
-        const { value } = read(key, text)
+        const { printed, value } = read(key, text)
+        // `serverId` has no default.
+        fc.pre(key !== 'serverId' || printed !== '')
         expect(Number.isInteger(value) && value <= MAX_INT).toBe(true)
       }),
     )

@@ -77,7 +77,7 @@ describe('zoo.cfg', () => {
     [{ ZOO_CFG_EXTRA: 'snapCount' }, problem('Malformed ZOO_CFG_EXTRA:0 ZOO_CFG_EXTRA')],
     [{ ZOO_SERVERS: THREE, ZOO_MY_ID: '4' }, problem('Conflict ZOO_MY_ID:0 myid', 'ZOO_SERVERS', 'server.4', 1, 2, 3)],
     [{ ZOO_SERVERS: 'server.1=a:1:2', ZOO_MY_ID: '2' }, problem('Conflict ZOO_MY_ID:0 myid', 'server.2')],
-    [{ ZOO_SERVERS: THREE, ZOO_MY_ID: 'one' }, problem('Invalid ZOO_MY_ID:0 myid', 'one')],
+    [{ ZOO_SERVERS: THREE, ZOO_MY_ID: 'one' }, problem('Invalid ZOO_MY_ID:0 serverId', 'one')],
   ])('rejects %j', (variables, expected) => {
     expect(errorsIn(zooCfgOf(variables))).toEqual([expected])
   })
@@ -104,6 +104,12 @@ describe('myid', () => {
     [{ HOSTNAME: 'zab-2' }, '1'],
   ])('for %j is %s', (variables, id) => {
     expect(myIdOf(variables)).toBe(id)
+  })
+
+  it('agrees with serverId, which ZOO_MY_ID or the pod name sets', () => {
+    expect(linesOf({ ZOO_SERVERS: THREE, ZOO_MY_ID: '2' })).toContain('serverId=2')
+    expect(linesOf({ ZOO_SERVERS: THREE, HOSTNAME: 'zab-2', ...POD })).toContain('serverId=3')
+    expect(myIdOf({}, 'dataDir=/d\nserverId=3')).toBe('3')
   })
 })
 

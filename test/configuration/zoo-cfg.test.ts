@@ -14,6 +14,7 @@ const THREE = ['server.1=a:2888:3888', 'server.2=b:2888:3888', 'server.3=c:2888:
 const DEFAULTS: Settings = {
   ensemble: { version: { epoch: 0, counter: 0 }, members: [], quorums: { kind: 'Majority', voters: [] } },
   effectiveZooCfg: expect.any(String),
+  serverId: undefined,
   standalone: true,
   dataDir: '/d',
   dataLogDir: '/d',
@@ -313,6 +314,18 @@ describe('myid', () => {
     expect(errorsIn(self(undefined, ...quorum))).toEqual([problem('Missing /d/myid:0 myid')])
     expect(errorsIn(self('one', ...quorum))).toEqual([problem('Invalid /d/myid:1 myid', 'one')])
     expect(errorsIn(self('7', ...quorum))).toEqual([problem('Conflict /d/myid:1 myid', 'zoo.cfg', 'server.7', 1, 2, 3)])
+  })
+
+  it('may be missing or damaged if zoo.cfg sets serverId', () => {
+    for (const text of [undefined, '', '\0\0', '2\n'])
+      expect(self(text, 'serverId=2', ...quorum)).toMatchObject({ right: { self: 2, isMyIdMissing: text !== '2\n' } })
+  })
+
+  it('must not contradict serverId, which must be the id of a member', () => {
+    expect(errorsIn(self('3', 'serverId=2', ...quorum))).toEqual([problem('Conflict /d/myid:1 myid', 3, 'serverId=2')])
+    expect(errorsIn(self(undefined, 'serverId=7', ...quorum))).toEqual([
+      problem('Conflict zoo.cfg:0 serverId', 1, 2, 3),
+    ])
   })
 
   it('is optional on a standalone server', () => {

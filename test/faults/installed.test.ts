@@ -56,7 +56,8 @@ it('starts from the installed package and notifies systemd of readiness and shut
       ZOO_CONF_DIR: join(home, 'volume/conf'),
       ZOO_DATA_DIR: join(home, 'volume/data'),
       ZOO_DATA_LOG_DIR: join(home, 'volume/log'),
-      ZOO_SERVERS: `server.1=127.0.0.1:${quorum}:${election};127.0.0.1:${port}`,
+      ZOO_CFG_EXTRA: 'serverId=2',
+      ZOO_SERVERS: `server.2=127.0.0.1:${quorum}:${election};127.0.0.1:${port}`,
       ZOO_ADMINSERVER_ENABLED: 'false',
     },
   })

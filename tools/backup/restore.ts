@@ -24,6 +24,7 @@ import { configurationIn } from '../../src/service/configuration/data.js'
 import type { Database } from '../../src/service/database.js'
 import { nodeCount, withConfigurationText, withLastProcessed } from '../../src/service/database.js'
 import type { StartConfiguration } from '../../src/configuration/start-configuration.js'
+import { writeMissingMyId } from '../../src/shell/configuration/my-id-writer.js'
 import { nodeHost } from '../../src/shell/node/host.js'
 import { plaintext } from '../../src/shell/node/network.js'
 import { nodeFileSystem } from '../../src/shell/node/storage/file-system.js'
@@ -154,11 +155,13 @@ const findExistingData = async ({ dataDir, dataLogDir }: DataDirectories): Promi
  * Atomically writes `database` as the snapshot at `zxid`. Rejects on a storage error or if a server has locked the
  * directory.
  */
-const restoreInto = async ({ dataDir, dataLogDir }: DataDirectories, database: Database, zxid: Zxid): Promise<void> => {
+const restoreInto = async (configuration: StartConfiguration, database: Database, zxid: Zxid): Promise<void> => {
+  const { dataDir, dataLogDir } = configuration
   const lock = await acquireLocks([dataDir, dataLogDir])
   const directory = { host: nodeHost, fileSystem: nodeFileSystem, dataDirectory: path.join(dataDir, VERSION_DIRECTORY) }
   const temporary = path.join(directory.dataDirectory, fileName('saving-snapshot', zxid))
   try {
+    await writeMissingMyId(nodeFileSystem, configuration)
     await writeSnapshot(directory, temporary, zxid, withLastProcessed(database, zxid))
     const state = { acceptedEpoch: zxid.epoch, currentEpoch: zxid.epoch, committed: zxid }
     await new SuperblockWriter(directory, BLANK, false).update(state)

@@ -43,7 +43,7 @@ export const readStartConfiguration = async (
   return right({ ...loaded.right, configuration })
 }
 
-/** Completes a parsed zoo.cfg with its certificates, its SASL users and the server id from `myid`. */
+/** Completes a parsed zoo.cfg with its certificates, its SASL users and the server id. */
 const loadReferencedFiles = async (
   host: Host,
   parsed: Parsed,
@@ -56,7 +56,7 @@ const loadReferencedFiles = async (
   if (directoryErrors.length > 0) return left(directoryErrors)
   const saslUsers = await readSaslUsers(host, parsed)
   if (isLeft(saslUsers)) return left([saslUsers.left])
-  const myId = await readMyId(host, path.join(settings.dataDir, 'myid'))
+  const myId = await readMyId(host, settings)
   if (isLeft(myId)) return left([myId.left])
   const resolved = resolveSettings(settings, file, myId.right)
   if (isLeft(resolved)) return left(withCauses(resolved.left, parsed.warnings))
@@ -82,11 +82,16 @@ const loadTls = async (host: Host, settings: Settings): Promise<Either<readonly 
   return right({ clientTls: client.right, quorumTls: quorum.right, adminServer })
 }
 
-/** Reads `myid`. A missing file is not an error here, because a standalone server needs none. */
-const readMyId = async (host: Host, file: string): Promise<Either<ConfigurationError, MyId>> => {
+/**
+ * Reads `myid`. A missing file is not an error here, because a standalone server needs none. With `serverId`, an
+ * unreadable file counts as missing, so that the server replaces it.
+ */
+const readMyId = async (host: Host, { dataDir, serverId }: Settings): Promise<Either<ConfigurationError, MyId>> => {
+  const file = path.join(dataDir, 'myid')
   const text = await readText(host, file)
   if (isRight(text)) return right({ path: file, text: text.right })
-  return text.left === 'ENOENT' ? right({ path: file, text: undefined }) : left(unreadable(file, text.left))
+  const isMissing = text.left === 'ENOENT' || serverId !== undefined
+  return isMissing ? right({ path: file, text: undefined }) : left(unreadable(file, text.left))
 }
 
 /** Loads the key files for the TLS settings. Returns undefined if TLS is disabled. */
@@ -115,7 +120,7 @@ const unusableDirectories = async (
 ): Promise<readonly ConfigurationError[]> => {
   const errors: ConfigurationError[] = []
   for (const { directory, location } of directoriesOf(parsed, file)) {
-    // An ensemble member's dataDir must exist, because it contains myid. A standalone server creates its directory.
+    // An ensemble member never creates its dataDir, which may be on an unmounted volume. A standalone server does.
     const problem = await directoryProblem(host, directory, location.key === 'dataDir' && !parsed.settings.standalone)
     if (problem !== undefined) errors.push({ kind: 'Unreadable', ...location, ...problem })
   }
@@ -153,9 +158,7 @@ const directoryProblem = async (
       return isRequired
         ? {
             reason: `the directory ${directory} does not exist`,
-            remedy:
-              'correct the path, or create the directory ' +
-              `and write this server's id to ${path.join(directory, 'myid')}`,
+            remedy: "mount its volume, correct the path, or create an empty directory that the server's user owns",
           }
         : undefined
     case 'ENOTDIR':

@@ -1,5 +1,6 @@
 /** Writes zoo.cfg and myid from the environment variables of the container image. */
 import { existsSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
 import path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
@@ -14,10 +15,15 @@ import { nodeFileSystem } from './storage/file-system.js'
 export const writeImageFiles = async (variables: Variables): Promise<Either<readonly ConfigurationError[], string>> => {
   const { configuration, data } = imageDirectoriesOf(variables)
   const zooCfg = path.join(configuration, 'zoo.cfg')
-  const errors = [
-    ...(await writeIfMissing('ZOO_CONF_DIR', zooCfg, () => zooCfgOf(variables))),
-    ...(await writeIfMissing('ZOO_DATA_DIR', path.join(data, 'myid'), () => right(`${myIdOf(variables)}\n`))),
-  ]
+  const zooCfgErrors = await writeIfMissing('ZOO_CONF_DIR', zooCfg, () => zooCfgOf(variables))
+  // Without its zoo.cfg, the server's id is unknown, and a wrong myid would be kept on every later start.
+  if (zooCfgErrors.length > 0) return left(zooCfgErrors)
+  const text = await readFile(zooCfg, 'utf8').catch(() => undefined)
+  // The server reports an unreadable zoo.cfg.
+  if (text === undefined) return right(zooCfg)
+  const errors = await writeIfMissing('ZOO_DATA_DIR', path.join(data, 'myid'), () =>
+    right(`${myIdOf(variables, text)}\n`),
+  )
   return errors.length === 0 ? right(zooCfg) : left(errors)
 }
 

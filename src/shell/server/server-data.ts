@@ -5,9 +5,10 @@ import { isQuorum } from '../../core/quorum.js'
 import * as Zxids from '../../core/zxid.js'
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
 import { exitCode } from '../../configuration/limits.js'
+import { writeMissingMyId } from '../configuration/my-id-writer.js'
 import type { Host } from '../host.js'
 import { type Log, logAtLevel } from '../runtime/log.js'
-import { showStorageError, type StorageError } from '../storage/error.js'
+import { showStorageError, type StorageError, toStorageError } from '../storage/error.js'
 import { openStorage, type Storage, type StorageEvents, type StorageOptions } from '../storage/storage.js'
 import { deliverCommitted, missingLogWarning, type Recovered, type StartState } from '../storage/recovery.js'
 import { checkMembership, type Membership, overrideWarning, showConfiguration, warnIfOutdated } from './membership.js'
@@ -53,6 +54,12 @@ export const openServerData = async (
   if (isLeft(membership)) {
     await disk.close()
     return membership
+  }
+  const failure = await writeMissingMyId(host.files, configuration).catch(toStorageError)
+  if (failure !== undefined) {
+    log.error(`storage failed: ${showStorageError(failure)}`, 'storage.failed')
+    await disk.close()
+    return left(exitCode.storage)
   }
   return right({ disk, ...membership.right, listen })
 }

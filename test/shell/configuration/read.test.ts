@@ -29,15 +29,24 @@ const problemsOf = async (...lines: readonly string[]) => {
 }
 
 describe('the dataDir of an ensemble member', () => {
-  it('causes an error with a suggested fix if it does not exist', async () => {
-    expect(await problemsOf('tickTime=100', `dataDir=${folder}/non`, ...THREE)).toEqual([
-      problem('Unreadable F/zoo.cfg:2 dataDir', 'F/non/myid'),
+  it('causes an error if it does not exist, because its volume may be unmounted', async () => {
+    expect(await problemsOf('serverId=1', `dataDir=${folder}/non`, ...THREE)).toEqual([
+      problem('Unreadable F/zoo.cfg:2 dataDir', 'F/non'),
     ])
   })
 
   it('is not reported as missing if only the myid file in it is missing', async () => {
     mkdirSync(join(folder, 'data'))
     expect(await problemsOf(`dataDir=${folder}/data`, ...THREE)).toEqual([problem('Missing F/data/myid:0 myid')])
+  })
+
+  it('may have an unreadable myid only if zoo.cfg sets serverId', async () => {
+    symlinkSync('myid', join(folder, 'myid'))
+    expect(await problemsOf(`dataDir=${folder}`, ...THREE)).toEqual([problem('Unreadable F/myid:0 file')])
+    await problemsOf('serverId=2', `dataDir=${folder}`, ...THREE)
+    expect(await readStartConfiguration(nodeHost, join(folder, 'zoo.cfg'))).toMatchObject({
+      right: { configuration: { self: 2, isMyIdMissing: true } },
+    })
   })
 })
 

@@ -173,6 +173,7 @@ const renderRanges = (): string =>
       if (range === undefined) return []
       const { min, max, below = min, why } = range
       const clamped = below === min ? 'clamped' : `clamped; values below the minimum become ${showCount(below)}`
-      return [[`\`${name}\``, ...[Number(byDefault), min, max].map(showCount), why === undefined ? 'error' : clamped]]
+      const shownDefault = byDefault === '' ? '' : showCount(Number(byDefault))
+      return [[`\`${name}\``, shownDefault, ...[min, max].map(showCount), why === undefined ? 'error' : clamped]]
     }),
   )

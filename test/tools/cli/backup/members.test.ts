@@ -1,5 +1,5 @@
 /** Tests which membership a restored server starts with. */
-import { writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { map, right } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
@@ -37,11 +37,11 @@ it.each([
     )
     await writeSnapshot({ host: nodeHost, fileSystem: nodeFileSystem, dataDirectory }, backup, last, database)
     const settings = 'initLimit=5\nsyncLimit=2\nreconfigEnabled=true\nstandaloneEnabled=false'
-    writeFileSync(file, `dataDir=${dataDirectory}\n${settings}\n${linesOf(addresses)}`)
-    writeFileSync(join(dataDirectory, 'myid'), '1')
+    writeFileSync(file, `serverId=1\ndataDir=${dataDirectory}\n${settings}\n${linesOf(addresses)}`)
 
     const { status, stderr, stdout } = await runCommand(addRestore, ['restore', backup, '--config', file])
     expect(status, stderr).toBe(0)
+    expect(readFileSync(join(dataDirectory, 'myid'), 'utf8')).toBe('1\n')
     expect(integersIn(stdout.split('\n')[1] ?? '')).toEqual(remaining)
     const restored = await readBackup(join(dataDirectory, 'version-2/snapshot.3e900000001'))
     const members = map((found: Backup) => configurationIn(found.database))(restored)
