@@ -9,9 +9,9 @@ import { VERSION_DIRECTORY } from '../../src/shell/storage/names.js'
 import type { Machine } from './machine.js'
 import type { HostSchedule } from './schedule.js'
 
-/** The server's folder, which is also its dataDir. */
+/** The server's dataDir. */
 export const HOME = '/zab'
-export const ZOO_CFG = `${HOME}/zoo.cfg`
+export const ZOO_CFG = '/etc/zab/zoo.cfg'
 export const PORTS = { client: 2181, quorum: 2888, election: 3888 } as const
 
 /** The superuser's credential, and its digest. */
@@ -64,7 +64,7 @@ export const zooCfgOf = ({ settings }: Pick<HostSchedule, 'settings'>): Readonly
   return Object.fromEntries([...Object.entries(base), ...overrides].map(([key, value]) => [key, String(value)]))
 }
 
-/** Writes myid and the configuration of a server. A joining server lists the members and itself. */
+/** Creates a server's configuration and its empty dataDir. A joining server lists the members and itself. */
 export const install = async (
   { disk }: Machine,
   schedule: HostSchedule,
@@ -72,14 +72,13 @@ export const install = async (
 ): Promise<void> => {
   const listed = membersOf(membership).includes(id) ? membership : { ...membership, voters: [...membership.voters, id] }
   const lines = `${serverLinesOf(listed, domain).join('\n')}\n`
-  const values = renderProperties(Object.entries(zooCfgOf(schedule)))
+  const values = renderProperties([['serverId', id], ...Object.entries(zooCfgOf(schedule))])
   const dynamicFile = `${ZOO_CFG}.dynamic`
   const files = {
-    [`${HOME}/myid`]: `${id}\n`,
     ...(schedule.hasDynamicFile && { [dynamicFile]: lines }),
     [ZOO_CFG]: values + (schedule.hasDynamicFile ? `dynamicConfigFile=${dynamicFile}\n` : lines),
   }
-  await disk.makeDirectory(HOME)
+  for (const directory of [HOME, dirname(ZOO_CFG)]) await disk.makeDirectory(directory)
   for (const [path, text] of Object.entries(files)) disk.put(path, new TextEncoder().encode(text))
 }
 

@@ -15,8 +15,9 @@ it('installs the zoo.cfg of zab init, apart from TLS, administration and preallo
   const spec = { id: 1, role: 'participant', host: 'zab1.example', ...PORTS } as const
   const superDigest = secret(installed['DigestAuthenticationProvider.superDigest'] ?? '')
   const secrets = { superDigest, sessionSecrets: secret(installed['sessionSecrets'] ?? '') }
-  const generated = secureZooCfg(spec, ensembleOf([spec]), secrets, (name) => HOME + name).match(/^\w.*/gm) ?? []
-  const lines = Object.entries(installed).map((pair) => pair.join('='))
+  const paths = { configuration: '/etc/zab', dataDir: HOME }
+  const generated = secureZooCfg(spec, ensembleOf([spec]), secrets, paths).match(/^\w.*/gm) ?? []
+  const lines = Object.entries({ serverId: 1, ...installed }).map((pair) => pair.join('='))
   expect(lines.filter((line) => !OMITTED.test(line))).toEqual(generated.filter((line) => !OMITTED.test(line)))
 })
 

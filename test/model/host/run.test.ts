@@ -231,7 +231,7 @@ describe('known bugs of the server', { tags: 'gate' }, () => {
       'the data of another ensemble replaces the history',
       'LOST-WRITE',
       [write, stop(1, 2, 3), { kind: 'replaceData', server: 1, foreignEpoch: 3 }],
-      {},
+      { seed: 2 },
     ],
   ])('%s', async (_, clause, commands, setup) => {
     expect(await verdictOf(scheduleOf(commands, setup))).toBe(clause)

@@ -2,7 +2,7 @@
  * Runs a script against whole servers on the simulated host. Unlike a schedule of the fuzzer, a script may exceed the
  * faults that ZAB survives, and may act as an operator.
  */
-import { basename } from 'node:path'
+import { basename, dirname } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { expect } from 'vitest'
 import { Client, create } from '../../../model/host/clients.js'
@@ -163,14 +163,15 @@ export class Scenario {
     )
   }
 
-  /** Replaces the data files of a stopped server, and then changes them. Without files, it has no data directory. */
+  /** Replaces the dataDir of a stopped server with these files, and then changes them. Without files, it is blank. */
   async setData(id: number, source: DataFiles, change?: (files: DataFiles) => unknown): Promise<void> {
     const files: DataFiles = new Map([...source].map(([name, bytes]) => [name, Buffer.from(bytes)]))
     change?.(files)
     const { machine } = this.server(id)
     const [old, disk] = [machine.disk, (machine.disk = makeDisk())]
     await disk.makeDirectory(files.size === 0 ? HOME : DATA)
-    for (const path of old.paths()) if (!isDataFile(path)) disk.put(path, old.read(path))
+    await disk.makeDirectory(dirname(ZOO_CFG))
+    for (const path of old.paths()) if (!path.startsWith(HOME)) disk.put(path, old.read(path))
     for (const [name, bytes] of files) disk.put(`${DATA}/${name}`, bytes)
   }
 
@@ -187,7 +188,10 @@ export class Scenario {
     const values = Object.entries(zooCfgOf({ settings: [...this.ensemble.schedule.settings, ...settings] }))
     const lines =
       voters.length === 0 ? [`clientPort=${PORTS.client}`] : serverLinesOf({ voters, observers: [] }, 'example')
-    this.server(id).machine.disk.put(ZOO_CFG, Buffer.from(`${renderProperties(values)}${lines.join('\n')}\n`))
+    this.server(id).machine.disk.put(
+      ZOO_CFG,
+      Buffer.from(`serverId=${id}\n${renderProperties(values)}${lines.join('\n')}\n`),
+    )
   }
 
   // --- Clients
