@@ -33,6 +33,14 @@ it('the systemd unit passes systemd-analyze verify', () => {
   expect(analyze('verify', UNIT)).toEqual({ status: 0, output: '' })
 })
 
+it('the systemd unit does not start while the volume of its data is unmounted', () => {
+  const { stdout } = spawnSync('systemd-analyze', ['verify', UNIT], {
+    env: { ...process.env, SYSTEMD_LOG_LEVEL: 'debug' },
+    encoding: 'utf8',
+  })
+  expect(stdout).toContain('RequiresMountsFor: /var/lib/zab ')
+})
+
 it('the override in the migration guide makes the Apache ZooKeeper data directory writable', () => {
   const page = readFileSync(join(ROOT, 'docs/migrate.md'), 'utf8')
   const [, override = ''] = /```ini\n(\[Unit\][^`]+)/.exec(page) ?? []

@@ -217,7 +217,7 @@ const checks: Readonly<Record<string, Check>> = {
     by: 'test/interop/shell.test.ts',
     evidence: "zab(['cli', server.address], SCRIPT)",
   },
-  'zab init --hosts one.example.org,two.example.org,three.example.org --home /var/lib/zab': {
+  'zab init --hosts one.example.org,two.example.org,three.example.org --systemd': {
     kind: 'elsewhere',
     by: 'test/interop/init.test.ts',
     evidence: "runZab('init', '--hosts'",

@@ -2,7 +2,7 @@
 import path from 'node:path'
 import { GENERATED_TIMING } from '../../src/configuration/generated.js'
 import { PROMETHEUS } from '../../src/configuration/keys.js'
-import type { ServerPlan, ServerSpec, ZooCfgValues } from '../../oracle/runners/launcher/plan.js'
+import type { ServerLocation, ServerPlan, ServerSpec, ZooCfgValues } from '../../oracle/runners/launcher/plan.js'
 import { ensembleOf, planServer } from '../../oracle/runners/launcher/plan.js'
 
 export const DEFAULT_CLIENT_PORT = 2181
@@ -15,17 +15,26 @@ export const planEnsemble = (
   parent: string,
   settings: ZooCfgValues = {},
 ): readonly ServerPlan[] =>
-  specs.map(({ id, host, client, admin, metrics }) => {
+  specs.map((spec) => {
+    const { id, host, client } = spec
     const directory = path.join(parent, `server.${id}`)
     const location = { id, directory, dataDirectory: directory, client: { host, port: client } }
-    const { zooCfg } = planServer(location, ensembleOf(specs), {
-      'admin.enableServer': admin !== undefined,
-      'admin.serverPort': admin,
-      'metricsProvider.className': metrics === undefined ? undefined : PROMETHEUS,
-      'metricsProvider.httpPort': metrics,
-      ...GENERATED_TIMING,
-      standaloneEnabled: specs.length === 1,
-      ...settings,
-    })
-    return { ...location, zooCfg: HEADER + zooCfg }
+    return { ...location, zooCfg: HEADER + planLocalServer(spec, specs, location, settings).zooCfg }
+  })
+
+/** Plans one of the servers in `specs` without TLS. `settings` override the defaults. */
+export const planLocalServer = (
+  { admin, metrics }: ServerSpec,
+  specs: readonly ServerSpec[],
+  location: ServerLocation,
+  settings: ZooCfgValues,
+): ServerPlan =>
+  planServer(location, ensembleOf(specs), {
+    'admin.enableServer': admin !== undefined,
+    'admin.serverPort': admin,
+    'metricsProvider.className': metrics === undefined ? undefined : PROMETHEUS,
+    'metricsProvider.httpPort': metrics,
+    ...GENERATED_TIMING,
+    standaloneEnabled: specs.length === 1,
+    ...settings,
   })

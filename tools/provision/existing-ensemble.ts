@@ -8,11 +8,10 @@ import type { Secret } from '../../src/service/secret.js'
 import { parse } from '../../src/configuration/zoo-cfg.js'
 import { problemOf } from '../../src/shell/runtime/problem.js'
 import type { ServerSpec } from '../../oracle/runners/launcher/plan.js'
+import { type Layout, SYSTEMD_PATHS } from './layout.js'
 
-export interface ExistingEnsemble {
+export interface ExistingEnsemble extends Layout {
   readonly specs: readonly ServerSpec[]
-  /** The directory that contains the server's folder on each host. */
-  readonly home: string
   readonly superDigest: Secret
   /** Undefined if the ensemble uses ZooKeeper's public session passwords. */
   readonly sessionSecrets: Secret | undefined
@@ -35,7 +34,7 @@ export const readExistingEnsemble = (out: string): Either<string, ExistingEnsemb
     if (text._tag === 'Left') return text
     const parsed = parse(text.right, file)
     if (parsed._tag === 'Left') return left(parsed.left.map(showError).join('\n'))
-    const { adminServer, dataDir, ensemble, metricsAddress, secureClientAddress, superDigest } = parsed.right.settings
+    const { adminServer, ensemble, metricsAddress, secureClientAddress, superDigest } = parsed.right.settings
     const own = ensemble.members.find(({ id }) => folder === `server.${id}`)
     if (own === undefined || secureClientAddress === undefined || superDigest === undefined)
       return left(
@@ -44,12 +43,13 @@ export const readExistingEnsemble = (out: string): Either<string, ExistingEnsemb
     const { electionPort: election, host, id, quorumPort: quorum, role } = own
     const [admin, metrics] = [adminServer?.address.port, metricsAddress?.port]
     specs.push({ id, role, host, client: secureClientAddress.port, quorum, election, admin, metrics })
-    const { sessionSecrets } = parsed.right.settings
+    const { clientTls, sessionSecrets } = parsed.right.settings
     if (shared !== undefined && shared.sessionSecrets?.reveal() !== sessionSecrets?.reveal())
       return left(
         `sessionSecrets in ${file} differs from another server's folder. Set the current value in all folders`,
       )
-    shared = { home: path.dirname(dataDir), superDigest, sessionSecrets }
+    const isForSystemd = path.dirname(clientTls?.keyStore?.path ?? '') === SYSTEMD_PATHS.configuration
+    shared = { out, isForSystemd, superDigest, sessionSecrets }
   }
   return shared === undefined ? left(`no server folders found in ${out}`) : right({ specs, ...shared })
 }

@@ -3,7 +3,7 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import { ensembleProperties } from '../../src/service/configuration/ensemble.js'
 import { renderProperties } from '../../src/service/configuration/properties.js'
-import { prepareDirectory, replaceFile } from '../../oracle/runners/launcher/directory.js'
+import { replaceFile } from '../../oracle/runners/launcher/directory.js'
 import type { ServerPlan, ServerSpec } from '../../oracle/runners/launcher/plan.js'
 import { ensembleOf } from '../../oracle/runners/launcher/plan.js'
 import { makeSessionSecret, makeSuperuser } from '../local/superuser.js'
@@ -12,22 +12,19 @@ import { issue, makeAuthority, reissue } from './certificates.js'
 import { FILES, SERVER_FILES } from './files.js'
 import type { ExistingEnsemble } from './existing-ensemble.js'
 import { serverFolders } from './existing-ensemble.js'
+import { folderOf, hostPathsOf, type Layout, locationOf, writeZooCfg } from './layout.js'
 import { ADMIN, secureZooCfg } from './zoo-cfg.js'
 
-/**
- * Writes the files of a new TLS ensemble to `out`, and returns one plan per server.
- *
- * @param home the directory that will contain the server's folder on each host
- */
+/** Writes the files of a new TLS ensemble, and returns one plan per server. */
 export const writeSecureEnsemble = async (
   specs: readonly ServerSpec[],
-  out: string,
-  home: string,
+  layout: Layout,
 ): Promise<readonly ServerPlan[]> => {
+  const { out } = layout
   const authority = await makeAuthority()
   const { password, superDigest } = makeSuperuser()
-  const plans = specs.map(planIn({ specs, home, superDigest, sessionSecrets: makeSessionSecret() }, out))
-  for (const [rank, plan] of plans.entries()) await writeServer(plan, authority, rank)
+  const plans = specs.map(planIn({ ...layout, specs, superDigest, sessionSecrets: makeSessionSecret() }))
+  for (const [rank, plan] of plans.entries()) await writeServer(plan, layout, authority, rank)
   replaceFile(path.join(out, FILES.authorityKey), authority.key)
   replaceFile(path.join(out, FILES.authority), authority.certificate)
   replaceFile(path.join(out, FILES.trusted), authority.certificate)
@@ -47,33 +44,28 @@ export const writeSecureEnsemble = async (
 export const writeAddedServers = async (
   added: readonly ServerSpec[],
   existing: ExistingEnsemble,
-  out: string,
 ): Promise<readonly ServerPlan[]> => {
-  const plans = added.map(planIn({ ...existing, specs: [...existing.specs, ...added] }, out))
+  const { out } = existing
+  const plans = added.map(planIn({ ...existing, specs: [...existing.specs, ...added] }))
   const authority = readAuthority(out)
-  for (const [index, plan] of plans.entries()) await writeServer(plan, authority, existing.specs.length + index)
+  for (const [index, plan] of plans.entries())
+    await writeServer(plan, existing, authority, existing.specs.length + index)
   const lines = renderProperties(ensembleProperties(ensembleOf(added)))
-  for (const { id } of existing.specs) appendFileSync(path.join(out, `server.${id}/zoo.cfg`), `\n${lines}`)
+  for (const { id } of existing.specs) appendFileSync(path.join(folderOf(out, id), 'zoo.cfg'), `\n${lines}`)
   return plans
 }
 
 /** Returns a function that plans one server: its folder in `out`, and a zoo.cfg with the paths on its future host. */
 const planIn =
-  ({ home, specs, ...secrets }: ExistingEnsemble, out: string) =>
-  (spec: ServerSpec): ServerPlan => {
-    const name = `server.${spec.id}`
-    return {
-      id: spec.id,
-      directory: path.join(out, name),
-      dataDirectory: path.join(out, name),
-      client: { host: spec.host, port: spec.client },
-      zooCfg: secureZooCfg(spec, ensembleOf(specs), secrets, (file) => path.join(home, name, file)),
-    }
-  }
+  (ensemble: ExistingEnsemble) =>
+  (spec: ServerSpec): ServerPlan => ({
+    ...locationOf(spec, ensemble),
+    zooCfg: secureZooCfg(spec, ensembleOf(ensemble.specs), ensemble, hostPathsOf(ensemble, spec.id)),
+  })
 
 /** Writes a server's folder with a new certificate. `rank` is the certificate's position in the order of expiry. */
-const writeServer = async (plan: ServerPlan, authority: Identity, rank: number): Promise<void> => {
-  prepareDirectory(plan)
+const writeServer = async (plan: ServerPlan, layout: Layout, authority: Identity, rank: number): Promise<void> => {
+  writeZooCfg(plan, layout)
   replaceFile(path.join(plan.directory, SERVER_FILES.authority), authority.certificate)
   const own = await issue(authority, rank, `CN=server-${plan.id}`, plan.client.host)
   writeStore(path.join(plan.directory, SERVER_FILES.own), own)

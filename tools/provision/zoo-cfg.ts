@@ -1,4 +1,5 @@
 /** Generates the zoo.cfg of a server that requires TLS from clients and peers. */
+import path from 'node:path'
 import type { Configuration } from '../../src/core/configuration.js'
 import { ensembleProperties } from '../../src/service/configuration/ensemble.js'
 import { ANY_HOST, isLoopbackHost } from '../../src/service/configuration/host.js'
@@ -8,23 +9,22 @@ import { PROMETHEUS } from '../../src/configuration/keys.js'
 import type { ServerSpec } from '../../oracle/runners/launcher/plan.js'
 import type { ExistingEnsemble } from './existing-ensemble.js'
 import { SERVER_FILES } from './files.js'
+import type { HostPaths } from './layout.js'
 
 /** The subject of the admin's certificate. */
 export const ADMIN = 'CN=admin'
 
-/**
- * Returns the text of one server's zoo.cfg.
- *
- * @param join resolves a file name against the server's folder
- */
+/** Returns the text of one server's zoo.cfg. */
 export const secureZooCfg = (
-  { admin, client, host, metrics }: ServerSpec,
+  { admin, client, host, id, metrics }: ServerSpec,
   ensemble: Configuration,
   { sessionSecrets, superDigest }: Pick<ExistingEnsemble, 'sessionSecrets' | 'superDigest'>,
-  join: (name: string) => string,
+  { configuration, dataDir }: HostPaths,
 ): string => {
+  const join = (name: string): string => path.join(configuration, name)
   const lines = {
-    ...ensembleSettings(join(''), superDigest, sessionSecrets),
+    serverId: id,
+    ...ensembleSettings(dataDir, superDigest, sessionSecrets),
     // The metrics port has no TLS. It stays on loopback until the operator sets metricsProvider.httpHost.
     plaintextBeyondLoopback: 'metrics',
     secureClientPort: client,

@@ -9,7 +9,7 @@ interface Flags {
   readonly hosts?: string
   readonly observerHosts?: string
   readonly outDir: string
-  readonly home?: string
+  readonly systemd: boolean
   readonly renew: boolean
   readonly add: boolean
   readonly insecureLoopback: boolean
@@ -24,13 +24,13 @@ export const addInit: AddCommand = (program, finish) => {
     .option('--hosts <hosts>', 'voter hosts, such as a,b,c or, with ports, a:2281:2888:3888')
     .option('--observer-hosts <hosts>', 'observer hosts')
     .option('--out-dir <directory>', 'write the files to this empty directory', 'ensemble')
-    .option('--home <directory>', 'installation directory on the hosts (default: same as --out-dir)')
+    .option('--systemd', 'use /etc/zab and /var/lib/zab on the hosts, not --out-dir', false)
     .option('--renew', 'renew the certificates in --out-dir', false)
     .option('--add', 'add the given servers to the ensemble in --out-dir', false)
     .option('--insecure-loopback', 'disable TLS and listen only on loopback addresses', false)
     .option('--json', 'print the result as JSON', false)
     .action(async (flags: Flags) => finish(await runInit(flags)))
-  withExample(command, 'zab init --hosts one.example.org,two.example.org,three.example.org --home /var/lib/zab')
+  withExample(command, 'zab init --hosts one.example.org,two.example.org,three.example.org --systemd')
 }
 
 /** Converts the flags to options, generates the files and prints the result. Returns the exit code. */
@@ -41,7 +41,7 @@ const runInit = async (flags: Flags): Promise<number> => {
     servers: flags.hosts,
     observers: flags.observerHosts,
     out,
-    home: flags.home === undefined ? undefined : path.resolve(flags.home),
+    isForSystemd: flags.systemd,
     isPlaintext: flags.insecureLoopback,
     isRenewal: flags.renew,
     isAddition: flags.add,

@@ -7,6 +7,7 @@ import { connectString, ensembleOf } from '../../../oracle/runners/launcher/plan
 import { ZAB } from '../command.js'
 import { FILES } from '../../provision/files.js'
 import type { ExistingEnsemble } from '../../provision/existing-ensemble.js'
+import { hostPathsOf, type Layout } from '../../provision/layout.js'
 
 export interface InitReport {
   readonly text: string
@@ -16,15 +17,15 @@ export interface InitReport {
 /**
  * Returns the instructions for starting a new ensemble.
  *
- * @param home the directory that will contain the server's folder on each host
  * @param expiryDate the earliest certificate expiry date, or undefined without TLS
  */
-export const reportOf = (plans: readonly ServerPlan[], out: string, home: string, expiryDate?: string): InitReport => {
-  const servers = describeServers(plans, home)
+export const reportOf = (plans: readonly ServerPlan[], layout: Layout, expiryDate?: string): InitReport => {
+  const { out } = layout
+  const servers = describeServers(plans, layout)
   const access = expiryDate === undefined ? '' : ` --tls-ca ${out}/${FILES.trusted} --tls-key ${out}/${FILES.admin}`
   const clientCommand = `${ZAB} cli${access} ${connectString(plans)} ls /`
   const text = [
-    ...startInstructions(servers, out),
+    ...startInstructions(servers, layout),
     '',
     'The first election needs all voters. Once they are running, connect a client:',
     `  ${clientCommand}`,
@@ -45,26 +46,33 @@ export const reportOf = (plans: readonly ServerPlan[], out: string, home: string
   return { text, facts }
 }
 
-/** Returns each server's address, its generated `folder`, the `place` to copy that folder to, and its start command. */
-const describeServers = (plans: readonly ServerPlan[], home: string) =>
+/**
+ * Returns each server's address, its generated `folder`, the `place` to copy that folder to, its `dataDir` and its
+ * start command.
+ */
+const describeServers = (plans: readonly ServerPlan[], layout: Layout) =>
   plans.map(({ client, directory, id }) => {
-    const place = `${home}/server.${id}`
+    const { configuration: place, dataDir } = hostPathsOf(layout, id)
     return {
       id,
       address: showAddress(client),
       host: client.host,
       folder: directory,
       place,
-      start: `${ZAB} server ${place}/zoo.cfg`,
+      dataDir,
+      start: layout.isForSystemd ? 'systemctl enable --now zab' : `${ZAB} server ${place}/zoo.cfg`,
     }
   })
 
 /** Returns the lines that explain where to copy each server's folder and how to start the server. */
-const startInstructions = (servers: ReturnType<typeof describeServers>, out: string): readonly string[] => [
-  `Created ${pluralize(servers.length, 'server')} in ${out}. Copy each folder to its host and start the server:`,
-  ...servers.flatMap(({ folder, host, id, place, start }) => [
+const startInstructions = (servers: ReturnType<typeof describeServers>, layout: Layout): readonly string[] => [
+  `Created ${pluralize(servers.length, 'server')} in ${layout.out}. Copy each folder to its host and start the server:`,
+  ...servers.flatMap(({ dataDir, folder, host, id, place, start }) => [
     '',
     `  server ${id}: copy ${folder} to ${host} as ${place}`,
+    layout.isForSystemd
+      ? '    Install the user and the unit as in docs/install.md, and run:'
+      : `    Make sure that the data directory ${dataDir} exists, and run:`,
     `    ${start}`,
   ]),
 ]
@@ -74,9 +82,9 @@ export const reportAdded = (
   plans: readonly ServerPlan[],
   specs: readonly ServerSpec[],
   existing: ExistingEnsemble,
-  out: string,
 ): InitReport => {
-  const servers = describeServers(plans, existing.home)
+  const { out } = existing
+  const servers = describeServers(plans, existing)
   const voters = existing.specs.filter(({ role }) => role === 'participant')
   const voterAddresses = voters.map(({ client, host }) => showAddress({ host, port: client })).join(',')
   const access = `--tls-ca ${out}/${FILES.trusted} --tls-key ${out}/${FILES.admin}`
@@ -86,7 +94,7 @@ export const reportAdded = (
       `${ZAB} cli ${access} ${admin} ${voterAddresses} reconfig -add 'server.${member.id}=${renderServerLine(member)};${specs[index]?.client ?? 0}'`,
   )
   const text = [
-    ...startInstructions(servers, out),
+    ...startInstructions(servers, existing),
     '',
     'Wait until each new server logs that it is following a leader. Then add it to the membership:',
     ...joins.map((line) => `  ${line}`),

@@ -3,12 +3,12 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
-import { isLoopbackHost } from '../../../src/service/configuration/host.js'
-import { prepareDirectory } from '../../../oracle/runners/launcher/directory.js'
+import { isLoopbackHost, isSameHost } from '../../../src/service/configuration/host.js'
 import type { ServerSpec } from '../../../oracle/runners/launcher/plan.js'
-import { planEnsemble } from '../../local/layout.js'
+import { planLocalServer } from '../../local/layout.js'
 import { makeSessionSecret } from '../../local/superuser.js'
 import { FILES, SERVER_FILES } from '../../provision/files.js'
+import { type Layout, locationOf, writeZooCfg } from '../../provision/layout.js'
 import { parseServerSpecs } from '../../provision/server-specs.js'
 import type { InitReport } from './report.js'
 import { reportAdded, reportOf, reportRenewed } from './report.js'
@@ -17,16 +17,9 @@ import { readExistingEnsemble } from '../../provision/existing-ensemble.js'
 const CLIENT_PORT = 2181
 const TLS_CLIENT_PORT = 2281
 
-export interface InitOptions {
+export interface InitOptions extends Layout {
   readonly servers: string | undefined
   readonly observers: string | undefined
-  /** The output directory. */
-  readonly out: string
-  /**
-   * The installation directory on the hosts. For an existing ensemble, the default is the directory that its servers
-   * use. For a new ensemble, the default is the output directory.
-   */
-  readonly home: string | undefined
   readonly isPlaintext: boolean
   readonly isRenewal: boolean
   /** If true, adds the given servers to an existing ensemble. */
@@ -50,33 +43,36 @@ export const init = async (options: InitOptions): Promise<Either<string, InitRep
   if (servers === '') return left('no servers given. List their hosts, as in --hosts a,b,c')
   const specs = parseServerSpecs(servers, options.observers, options.isPlaintext ? CLIENT_PORT : TLS_CLIENT_PORT)
   if (specs._tag === 'Left') return specs
+  const shared = checkSharedHosts(specs.right, options)
+  if (shared !== undefined) return left(shared)
   if (existsSync(out) && readdirSync(out).length > 0)
     return left(
       `${out} is not empty. Use --out-dir to choose another directory, --renew to renew certificates, or --add to add servers`,
     )
-  return options.isPlaintext ? writePlaintext(specs.right, out) : writeSecure(specs.right, options)
+  return options.isPlaintext ? writePlaintext(specs.right, options) : writeSecure(specs.right, options)
 }
 
 /** Writes the server folders of an ensemble without TLS. Returns Left unless every host is a loopback address. */
-const writePlaintext = (specs: readonly ServerSpec[], out: string): Either<string, InitReport> => {
+const writePlaintext = (specs: readonly ServerSpec[], layout: Layout): Either<string, InitReport> => {
   const remote = specs.find(({ host }) => !isLoopbackHost(host))
   if (remote !== undefined)
     return left(`${remote.host} is not a loopback address. Use 127.0.0.1, or remove --insecure-loopback`)
-  const plans = planEnsemble(specs, out, { sessionSecrets: makeSessionSecret().reveal() })
-  for (const plan of plans) prepareDirectory(plan)
-  return right(reportOf(plans, out, out))
+  const sessionSecrets = makeSessionSecret().reveal()
+  const plans = specs.map((spec) => {
+    const location = locationOf(spec, layout)
+    return planLocalServer(spec, specs, location, { serverId: spec.id, sessionSecrets })
+  })
+  for (const plan of plans) writeZooCfg(plan, layout)
+  return right(reportOf(plans, layout))
 }
 
 /** Writes the server folders and certificates of a TLS ensemble, and returns the instructions for starting it. */
-const writeSecure = async (
-  specs: readonly ServerSpec[],
-  { out, home = out }: InitOptions,
-): Promise<Either<string, InitReport>> => {
+const writeSecure = async (specs: readonly ServerSpec[], layout: Layout): Promise<Either<string, InitReport>> => {
   const { writeSecureEnsemble } = await import('../../provision/folders.js')
   const { expiryDateOf } = await import('../../provision/certificates.js')
-  const plans = await writeSecureEnsemble(specs, out, home)
+  const plans = await writeSecureEnsemble(specs, layout)
   const firstToExpire = path.join(plans[0]?.directory ?? '', SERVER_FILES.own)
-  return right(reportOf(plans, out, home, expiryDateOf(readFileSync(firstToExpire, 'utf8'))))
+  return right(reportOf(plans, layout, expiryDateOf(readFileSync(firstToExpire, 'utf8'))))
 }
 
 /** Renews the certificates of the ensemble in `out`. Returns Left if the CA's files are missing. */
@@ -90,7 +86,8 @@ const renew = async (out: string): Promise<Either<string, InitReport>> => {
 }
 
 /** Writes the folders of new servers for the TLS ensemble in `out`, and returns the instructions for adding them. */
-const addServers = async ({ home, observers, out, servers = '' }: InitOptions): Promise<Either<string, InitReport>> => {
+const addServers = async (options: InitOptions): Promise<Either<string, InitReport>> => {
+  const { observers, out, servers = '' } = options
   const missing = checkAuthorityFiles(out)
   if (missing !== undefined) return left(missing)
   const existing = readExistingEnsemble(out)
@@ -98,10 +95,19 @@ const addServers = async ({ home, observers, out, servers = '' }: InitOptions): 
   const specs = parseServerSpecs(servers, observers, TLS_CLIENT_PORT, existing.right.specs)
   if (specs._tag === 'Left') return specs
   if (specs.right.length === 0) return left('no servers to add. List their hosts with --hosts or --observer-hosts')
+  const ensemble = { ...existing.right, isForSystemd: options.isForSystemd || existing.right.isForSystemd }
+  const shared = checkSharedHosts([...ensemble.specs, ...specs.right], ensemble)
+  if (shared !== undefined) return left(shared)
   const { writeAddedServers } = await import('../../provision/folders.js')
-  const ensemble = { ...existing.right, home: home ?? existing.right.home }
-  const plans = await writeAddedServers(specs.right, ensemble, out)
-  return right(reportAdded(plans, specs.right, ensemble, out))
+  return right(reportAdded(await writeAddedServers(specs.right, ensemble), specs.right, ensemble))
+}
+
+/** Returns an error message if two servers would use the same directories on one host. */
+const checkSharedHosts = (specs: readonly ServerSpec[], { isForSystemd }: Layout): string | undefined => {
+  const second = specs.find(({ host }, index) => specs.slice(0, index).some((other) => isSameHost(other.host, host)))
+  return isForSystemd && second !== undefined
+    ? `${second.host} has two servers, but --systemd allows one per host. Choose another host`
+    : undefined
 }
 
 /** Returns an error message if the CA's certificate or key is missing. */

@@ -18,7 +18,7 @@ const run = (options: Partial<InitOptions> = {}) =>
     servers: 'one.example.org,[::1]',
     observers: undefined,
     out,
-    home: undefined,
+    isForSystemd: false,
     isPlaintext: false,
     isRenewal: false,
     isAddition: false,
@@ -101,7 +101,8 @@ describe('zab init', () => {
     expect(added).toMatchObject({ right: { text: expect.stringContaining("reconfig -add 'server.3=") } })
     expect(readFileSync(join(out, 'server.1/zoo.cfg'), 'utf8')).toContain(kept)
     expect(certificate('server.3/server.pem').checkHost('four.example.org')).toBe('four.example.org')
-    expect(readdirSync(join(out, 'server.4')).toSorted()).toEqual(['authority.pem', 'myid', 'server.pem', 'zoo.cfg'])
+    expect(readdirSync(join(out, 'server.4')).toSorted()).toEqual(['authority.pem', 'server.pem', 'zoo.cfg'])
+    expect(readdirSync(join(out, 'data.4'))).toEqual([])
     const read = await readStartConfiguration(nodeHost, join(out, 'server.4/zoo.cfg'))
     expect(read).toMatchObject({ right: { warnings: [], configuration: { self: 4 } } })
     const members = isRight(read) ? read.right.configuration.ensemble.members : []
@@ -125,9 +126,37 @@ describe('zab init', () => {
     expect(await readStartConfiguration(nodeHost, join(plain.out, 'server.3/zoo.cfg'))).toMatchObject({
       right: {
         warnings: [],
-        configuration: { self: 3, clientAddress: { port: 2183 }, metricsAddress: { port: 7002 } },
+        configuration: {
+          serverId: 3,
+          dataDir: join(plain.out, 'data.3'),
+          clientAddress: { port: 2183 },
+          metricsAddress: { port: 7002 },
+        },
       },
     })
+  })
+
+  it('uses the paths of the systemd unit with --systemd, also for added servers, and one server per host', async () => {
+    const unit = readFileSync(new URL('../../../../deploy/systemd/zab.service', import.meta.url), 'utf8')
+    const [, configuration] = /^ExecStart=.* (\S+)\/zoo\.cfg$/m.exec(unit) ?? []
+    const [, state] = /^StateDirectory=(.*)/m.exec(unit) ?? []
+    const installed = { out: join(directory, 'installed') }
+    expect(await run({ ...installed, servers: 'a,a', isForSystemd: true })).toEqual(
+      left(expect.stringContaining('--systemd')),
+    )
+    await run({ ...installed, servers: 'a', isForSystemd: true })
+    expect(await run({ ...installed, servers: 'a', isAddition: true })).toEqual(
+      left(expect.stringContaining('--systemd')),
+    )
+    await run({ ...installed, servers: 'b', isAddition: true })
+    for (const id of [1, 2])
+      expect(readFileSync(join(installed.out, `server.${id}/zoo.cfg`), 'utf8').split('\n')).toEqual(
+        expect.arrayContaining([
+          `serverId=${id}`,
+          `dataDir=/var/lib/${state}`,
+          `ssl.keyStore.location=${configuration}/server.pem`,
+        ]),
+      )
   })
 
   it('reports missing options and a missing CA', async () => {

@@ -1,0 +1,46 @@
+/** Decides where a server of `zab init` keeps its files. The configuration is never inside dataDir. */
+import path from 'node:path'
+import { replaceFile, zooCfgFile } from '../../oracle/runners/launcher/directory.js'
+import type { ServerLocation, ServerPlan, ServerSpec } from '../../oracle/runners/launcher/plan.js'
+import type { ServerId } from '../../src/core/configuration.js'
+import { DIRECTORY_MODE } from '../../src/shell/node/storage/file-system.js'
+import { makeDirectorySync } from '../../src/shell/node/storage/make-directory.js'
+
+export interface Layout {
+  /** The output directory of `zab init`. */
+  readonly out: string
+  /** If true, the servers use `SYSTEMD_PATHS`. Otherwise they run from the output directory. */
+  readonly isForSystemd: boolean
+}
+
+/** The directories of a server on its host. */
+export interface HostPaths {
+  /** Holds zoo.cfg, the key and the certificates. */
+  readonly configuration: string
+  /** Holds only files that the server can rebuild. */
+  readonly dataDir: string
+}
+
+/** The directories that deploy/systemd/zab.service expects. */
+export const SYSTEMD_PATHS: HostPaths = { configuration: '/etc/zab', dataDir: '/var/lib/zab' }
+
+/** Returns the folder in `out` that receives a server's configuration. */
+export const folderOf = (out: string, id: ServerId): string => path.join(out, `server.${id}`)
+
+/** Returns the directories that a server's zoo.cfg refers to. */
+export const hostPathsOf = ({ isForSystemd, out }: Layout, id: ServerId): HostPaths =>
+  isForSystemd ? SYSTEMD_PATHS : { configuration: folderOf(out, id), dataDir: path.join(out, `data.${id}`) }
+
+/** Returns a server's folder in the output directory, its dataDir on its host, and its client address. */
+export const locationOf = ({ client, host, id }: ServerSpec, layout: Layout): ServerLocation => ({
+  id,
+  directory: folderOf(layout.out, id),
+  dataDirectory: hostPathsOf(layout, id).dataDir,
+  client: { host, port: client },
+})
+
+/** Writes a server's zoo.cfg. Also creates its empty dataDir, unless systemd does that on the host. */
+export const writeZooCfg = (plan: ServerPlan, { isForSystemd }: Layout): void => {
+  replaceFile(zooCfgFile(plan), plan.zooCfg)
+  if (!isForSystemd) makeDirectorySync(plan.dataDirectory, DIRECTORY_MODE)
+}
