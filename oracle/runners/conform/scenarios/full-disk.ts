@@ -5,9 +5,9 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 
-/** File size limits in bytes. The first blocks all writes, and the second allows only the epoch files. */
+/** File size limits in bytes. The first blocks all writes, and the second allows only small state files. */
 export const NO_SPACE = 0
-export const EPOCHS_ONLY = 15
+export const EPOCHS_ONLY = 1024
 
 /** True if this system has /proc and `prlimit`. */
 export const canFillDisk = (): boolean =>

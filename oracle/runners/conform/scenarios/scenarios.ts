@@ -146,7 +146,8 @@ export const SCENARIOS = {
   'full-disk-history': {
     membership: THREE,
     run: async (harness, [first], random) => {
-      const connection = await runFirstEpoch(harness, first, random.between(1, 9))
+      // These transactions make the log larger than EPOCHS_ONLY.
+      const connection = await runFirstEpoch(harness, first, random.between(30, 39))
       // The server misses these proposals, so it must persist them when it synchronizes.
       for (let count = random.between(1, 5); count > 0; count -= 1) first.propose()
       harness.elect(first)
