@@ -25,11 +25,26 @@ const onlyTraces = {
   },
 }
 
+/** The start of a clause's proof, of its list of functions, or of a clause that only the shell applies. */
+const OMITTED = /^(?:\*\*Argument\.|\*\*Decided by|### RECV-(?:11|14|15|16) )/
+
+/** The page shows the rules of the clauses that its servers cite (clauses.ts), so this plugin omits the rest. */
+const onlyRules = {
+  name: 'only-rules',
+  enforce: 'pre',
+  load: (id) => {
+    const file = /^(.*spec\/clauses\/[\w-]+\.md)\?raw$/.exec(id)?.[1]
+    if (file === undefined) return undefined
+    const parts = readFileSync(file, 'utf8').split(/^(?=##|\*\*(?:Argument\.|Decided by|Premises))/m)
+    return `export default ${JSON.stringify(parts.filter((part) => !OMITTED.test(part)).join(''))}`
+  },
+}
+
 const built = await build({
   root: page,
   configFile: false,
   logLevel: 'warn',
-  plugins: [onlyTraces],
+  plugins: [onlyTraces, onlyRules],
   // The bundler can drop unused functions only from the ES modules of these packages.
   resolve: { alias: [{ find: /^(fp-ts|io-ts)\/lib\//, replacement: '$1/es6/' }] },
   define: { 'process.env.NODE_ENV': '"production"' },

@@ -77,7 +77,7 @@ const renderInline = (text: string): string =>
 const renderLink = (link: string): string => {
   const [label = '', target = ''] = link.slice(link.indexOf('[') + 1, -1).split('](')
   if (link.startsWith('!'))
-    return `<img alt="${escapeText(label)}" src="data:image/svg+xml;base64,${readDocument(target).toString('base64')}">`
+    return `<img alt="${escapeText(label)}" src="data:image/svg+xml,${encodeURIComponent(readDocument(target).toString())}">`
   if (!URL.canParse(target)) return renderInline(label)
   return `<a href="${escapeText(target.replace(LOCAL_EXPLAINER, ''))}">${renderInline(label)}</a>`
 }

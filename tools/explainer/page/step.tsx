@@ -72,7 +72,7 @@ const Reasons = ({ step }: { readonly step: StepView }) => (
   </>
 )
 
-/** Renders the title of a clause, which expands to the full text. */
+/** Renders the title of a clause, which expands to its text. */
 export const ClauseText = ({ id }: { readonly id: string }) => {
   const clause = clauses.get(id)
   return clause === undefined ? null : (
