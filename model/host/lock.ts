@@ -42,7 +42,10 @@ export const competeForLocks = (ensemble: Ensemble, network: Network): void => {
   /** Takes a lock, and then sends requests at random intervals. */
   const hold = async (client: Client, server: Server, name: string): Promise<void> => {
     let reply = await client.request(create(`/${name}`, undefined, EPHEMERAL))
-    if (reply?.error !== errorCode.OK) return client.close()
+    if (reply?.error !== errorCode.OK) {
+      client.close()
+      return
+    }
     const lock: Lock = { name, server, createdAt: reply.zxid, heldUntilMs: 0, freeAtMs: Infinity }
     locks.push(lock)
     while (client.state !== 'ended') {

@@ -45,7 +45,10 @@ export class Roaming {
     const reader = new Client(this.network, { servers: this.ensemble.members(), sessionTimeoutMs: SESSION_TIMEOUT_MS })
     const body = (await reader.request({ op: 'getChildren', path: '/', watch: false }))?.body
     reader.close()
-    if (body?.op !== 'getChildren') return this.ensemble.log.report('NO-RECOVERY', 'the last read gets no response')
+    if (body?.op !== 'getChildren') {
+      this.ensemble.log.report('NO-RECOVERY', 'the last read gets no response')
+      return
+    }
     const late = [...body.children].find((name) => this.missed.has(name))
     if (late !== undefined)
       this.ensemble.log.report('SESS-8', `/${late} exists, although its client did not find it after a reconnect`)

@@ -83,7 +83,7 @@ const quorumAtMs = (turn: Turn): number => {
     return quorumSystems(peer).every((system) => isQuorum(system, isIn))
   }
   const times = [turn.now.monotonicMs, ...Array.from(contacts.values(), (contact) => contact.receivedAtMs)]
-  return Math.max(...times.filter(hasQuorum))
+  return times.filter(hasQuorum).reduce((one, other) => Math.max(one, other), -Infinity)
 }
 
 const receivedAtMs = ({ server }: Turn, learner: ServerId): number =>
