@@ -58,7 +58,7 @@ export const onLeaderEpochStored = <T>(config: CoreConfig, peer: Leader<T>, epoc
 export const synchronize = <T>(config: CoreConfig, peer: Leader<T>, to: Learner, epoch: Epoch): Outcome<T, Leading> => {
   const { stage } = to
   if (stage.kind !== 'AcknowledgedEpoch') return stay(peer)
-  if (config.rules.premises['ELEC-10.fenced'](to.isCounted, stage.lastZxid)) return tryPassFence(config, peer, to)
+  if (config.rules.premises['ELEC-10.fenced'](to.isObserver, stage.lastZxid)) return tryPassFence(config, peer, to)
   return needsLogSearch(config, peer.history, stage.lastZxid)
     ? startLogSearch(config, peer, to, stage)
     : sendSyncBatch(config, peer, to, { epoch, learnerZxid: stage.lastZxid, log: NOT_FOUND })

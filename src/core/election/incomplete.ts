@@ -1,9 +1,9 @@
 /**
  * The rule for a server whose history is incomplete (ELEC-10).
  *
- * Such a server may have acknowledged transactions that it no longer has. While the complete voters are a quorum, it
- * counts toward nothing until it has passed a leader's fence (leader/fence.ts), so its vote is only a hint. Otherwise
- * it must derive what a leader needs from the votes of all voters.
+ * Such a server may have acknowledged transactions that it no longer has. While the complete voters are a quorum, its
+ * promises and ACKs do not count until it has passed a leader's fence (leader/fence.ts). Its vote is only a hint.
+ * Otherwise it must derive what a leader needs from the votes of all voters.
  */
 import { contramap, getSemigroup, max } from 'fp-ts/lib/Ord.js'
 import type { ServerId } from '../configuration.js'

@@ -70,11 +70,11 @@ describe('ELEC-10.5: the leader', () => {
   })
 
   it.each([
-    ['an observer', { observers: [4] }, 'observer'],
-    ['a non-member', enabled, 'participant'],
-  ] as const)('synchronizes %s at once', (_, setting, role) => {
+    ['synchronizes an observer at once', { observers: [4] }, 'observer', ['4: SNAP 0:0', '4: NEWLEADER 1']],
+    ['fences a non-member, which a later epoch may have made a voter', enabled, 'participant', []],
+  ] as const)('%s', (_, setting, role, sent) => {
     const leader = reportsLoss(established({ ...setting, limits: { snapshotSizeFactor: -1 } }), 4, role)
-    expect([leader.sent(), needsFreshEntry(leader.peer)]).toEqual([['4: SNAP 0:0', '4: NEWLEADER 1'], false])
+    expect([leader.sent(), needsFreshEntry(leader.peer)]).toEqual([sent, sent.length === 0])
   })
 })
 
