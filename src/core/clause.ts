@@ -66,6 +66,7 @@ export const clauseIds = [
   'RECV-13',
   'RECV-14',
   'RECV-15',
+  'RECV-16',
   'SM-1',
   'SM-2',
   'SM-3',

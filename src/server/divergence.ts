@@ -1,6 +1,6 @@
 /**
- * Detects that this server's data tree differs from the leader's (SM-5). The server reports the difference, but never
- * replaces its data because of it. The leader may be the server that is wrong.
+ * Detects that this server's data tree differs from the leader's (SM-5). The leader may be the server that is wrong.
+ * The shell decides whether this server marks its history as suspect.
  */
 import type { Entry } from '../core/message.js'
 import { show } from '../core/zxid.js'

@@ -207,9 +207,28 @@ export const LOG_EVENTS = {
     means: "This server's committed transactions differ from the leader's history.",
     remedy: `${COMPARE_FIRST}.`,
   },
+  'storage.imported': {
+    level: 'info',
+    means: 'Other software has continued the history in this directory, so the server has no ensemble id for now.',
+  },
+  'ensemble.unconfirmed': {
+    level: 'warn',
+    means: "A peer's data has no ensemble id, so this server ignores its vote until a leader is elected.",
+    remedy: 'Start the other voters. If they are lost, see "Data of another ensemble" in docs/troubleshooting.md.',
+  },
+  'ensemble.differs': {
+    level: 'error',
+    means: 'This server and a peer have the data of different ensembles, so they ignore each other.',
+    remedy: 'Mount the right volume on the server whose ensemble id differs from all others, or wipe that server.',
+  },
+  'data.suspect': {
+    level: 'error',
+    means: 'After `data.differs`, the server has stopped serving. It waits until a quorum confirms the leader.',
+    remedy: `If it does not rejoin, the leader may be wrong. ${COMPARE_FIRST}.`,
+  },
   'data.differs': {
     level: 'warn',
-    means: "This server's data tree differs from the leader's, so the server is not ready. Either may be wrong.",
+    means: "This server's data tree differs from the leader's. Either may be wrong.",
     remedy: `${COMPARE_FIRST}.`,
   },
   'history.purged': { level: 'info', means: 'Autopurge deleted old snapshots and logs.' },

@@ -1,6 +1,6 @@
 /** Codecs for the election port. A connection carries a handshake, then one notification per frame (ELEC-2). */
 import type { Either } from 'fp-ts/lib/Either.js'
-import { map, right } from 'fp-ts/lib/Either.js'
+import { isRight, map, right } from 'fp-ts/lib/Either.js'
 import type { ServerId } from '../core/configuration.js'
 import type { Notification, ServerState } from '../core/message.js'
 import type { Round } from '../core/vote.js'
@@ -146,10 +146,12 @@ const shortLayout = struct<Layout>({ ...fields, configuration: constant<string>(
  *
  * @param configurationText sent if the notification has no configuration. It must end with the line `version=…`,
  * without a trailing newline.
+ * @param tag identifies the sender's ensemble. It is a comment in the configuration, which Apache ZooKeeper ignores.
  */
-export const encodeNotification = (notification: Notification, configurationText: string): Uint8Array => {
+export const encodeNotification = (notification: Notification, configurationText: string, tag?: string): Uint8Array => {
   const { configuration, state, vote, round } = notification
-  const text = configuration === undefined ? configurationText : renderConfigurationText(configuration)
+  const members = configuration === undefined ? configurationText : renderConfigurationText(configuration)
+  const text = tag === undefined ? members : `#ensemble=${tag}\n${members}`
   const writer = new Writer(128 + text.length)
   writeFrame(writer, layout, { state, ...vote, round, configuration: text })
   return writer.written()
@@ -164,6 +166,12 @@ export const encodeNotification = (notification: Notification, configurationText
  */
 export const decodeNotification = (frame: Uint8Array): Either<WireError, Notification> =>
   map(notificationOf)((frame.length === 28 || frame.length === 40 ? shortLayout : layout).decode(frame))
+
+/** Returns the tag of a notification frame, or undefined if it has none. */
+export const decodeEnsembleTag = (frame: Uint8Array): string | undefined => {
+  const decoded = layout.decode(frame)
+  return isRight(decoded) ? /^#ensemble=(\w{1,64})\n/.exec(decoded.right.configuration)?.[1] : undefined
+}
 
 /** Converts the wire fields to a notification. The oldest format has no peer epoch, so the zxid's epoch stands in. */
 const notificationOf = ({ state, leader, zxid, round, peerEpoch, configuration: text }: Layout): Notification => {

@@ -30,7 +30,7 @@ describe('clauses', () => {
       DISC: 12,
       SYNC: 15,
       BCAST: 9,
-      RECV: 15,
+      RECV: 16,
       SM: 5,
       OBS: 4,
       FWD: 5,
@@ -65,7 +65,7 @@ describe('clauses', () => {
   it('list only existing functions under "Decided by"', () => {
     const absent = readClauses().flatMap(({ id, decisions }) =>
       decisions.flatMap(({ name, file }) =>
-        new RegExp(`^(?:export )?const ${name}\\b`, 'm').test(readFileSync(join(root, file), 'utf8'))
+        new RegExp(`^(?:export )?(?:const|class) ${name}\\b`, 'm').test(readFileSync(join(root, file), 'utf8'))
           ? []
           : [`${id}: ${name} in ${file}`],
       ),

@@ -4,8 +4,8 @@
  * A restore discards all writes made after the backup, but an old server that rejoins may still have them. To take
  * precedence, the restored state gets a zxid in an epoch that the old ensemble never reached:
  *
- * - A restored server has the epoch of that zxid, so elections prefer it to old servers
- *   (ELEC-1).
+ * - A restored server has the epoch of that zxid, so elections prefer it to old servers (ELEC-1). An old server with
+ *   an ensemble id does not vote for it (RECV-16), so the restored servers must be a quorum.
  * - New proposals never reuse a zxid of the old ensemble (DISC-2).
  * - An old server's last zxid is not in the restored history. It receives a snapshot and logs the discarded writes
  *   (SYNC-4).

@@ -4,6 +4,7 @@
  */
 import type { Server } from '../../server/server.js'
 import { limits } from '../../configuration/limits.js'
+import { digestOf } from '../../service/database.js'
 import type { Storage } from '../storage/storage.js'
 
 export interface CommittedRecorder {
@@ -20,8 +21,8 @@ export const startCommittedRecorder = (
 ): CommittedRecorder => {
   /** Passes on the last applied zxid. A zxid with counter 0 marks an epoch's start, not a transaction. */
   const record = (): void => {
-    const { lastProcessed } = server().database
-    if (lastProcessed.counter > 0) disk.noteCommitted(lastProcessed)
+    const { database } = server()
+    if (database.lastProcessed.counter > 0) disk.noteCommitted(database.lastProcessed, digestOf(database))
   }
   // While the server is not serving, applied transactions may still be truncated.
   const isServing = (): boolean => server().service.kind !== 'NotServing'

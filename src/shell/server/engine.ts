@@ -69,9 +69,9 @@ class Engine implements ServerEngine {
     this.state = server
     this.observe(event, server)
     for (const effect of effects) {
-      this.perform(effect)
-      // The server must send nothing after a Fatal effect.
+      // The server must send nothing after a Fatal effect, or after the observer has stopped it.
       if (this.isStopped) return
+      this.perform(effect)
     }
   }
 }

@@ -54,6 +54,8 @@ export const checkMembership = (
   if (!isAlone) {
     // `startAlone` is the operator's override for running alone. It must not stay set on a server that has peers.
     if (configuration.startAlone) return left({ reason: NOT_ALONE, code: exitCode.misconfigured })
+    if (isElsewhere(configuration, now))
+      return left({ reason: elsewhereError(configuration, now), code: exitCode.fatal })
     // A server that has never adopted an epoch has acknowledged nothing.
     if (
       before?.kind === 'Ensemble' &&
@@ -93,11 +95,24 @@ const checkVersion = (
   const unversioned = { ...ensemble, version: Zxids.ZERO }
   // An incomplete server has nothing to check the file against, so it takes the configuration from its peers.
   if (before?.kind !== 'Ensemble') return loss !== undefined && ensemble.members.length > 1 ? unversioned : ensemble
+  // This server may have recorded the members before it learned their version.
+  if (Zxids.equals(before.configuration.version, Zxids.ZERO)) return unversioned
   const order = Zxids.compare(ensemble.version, before.configuration.version)
   const isSame = linesOf(ensemble) === linesOf(before.configuration)
   // A higher version with the same members adds nothing but the risk of a damaged name.
   return (order === 0 && !isSame) || (order > 0 && isSame) ? unversioned : ensemble
 }
+
+/**
+ * True if no member of the stored configuration has the address that zoo.cfg lists. This server's wildcard matches
+ * any host. The server would contact only another ensemble, whose id matches its data (RECV-16).
+ */
+const isElsewhere = ({ ensemble, self }: StartConfiguration, { members }: Configuration): boolean =>
+  ensemble.members.every((listed) => {
+    const stored = members.find(({ id }) => id === listed.id)
+    if (listed.id === self && stored !== undefined && hasWildcardHost(listed)) return false
+    return stored?.host !== listed.host || stored.quorumPort !== listed.quorumPort
+  })
 
 /** True if the remaining voters could commit without any server that has an acknowledged write. */
 const hasLostVoters = ({ quorums: before }: Configuration, { quorums: now }: Configuration): boolean =>
@@ -238,6 +253,11 @@ const lostDataError = ({ dataDir }: StartConfiguration, damage: readonly string[
   `${damage[0] ?? `${dataDir} is marked as incomplete`}. Acknowledged writes after ${show(end)} may be lost, and there is no ` +
   'other server to get them from. Remedy: check that dataLogDir is mounted, and put back any missing files. To continue ' +
   `without those writes, run "touch ${dataDir}/initialize" and restart. The server then keeps the damaged files aside`
+
+const elsewhereError = ({ dataDir }: StartConfiguration, { members }: Configuration): string =>
+  `${dataDir} belongs to an ensemble on ${members.map(({ host, quorumPort }) => `${host}:${quorumPort}`).join(', ')}, ` +
+  'and zoo.cfg lists none of these addresses. Remedy: mount the right volume or an empty one. If these are the right ' +
+  'servers, list them in zoo.cfg. To move an ensemble to new addresses, restore a backup there'
 
 const lostVotersError = ({ dataDir }: StartConfiguration, before: Configuration, now: Configuration): string =>
   `this server last ran with the voters ${votersOf(before.quorums).join(', ')}, but now only ` +

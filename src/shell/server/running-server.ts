@@ -3,14 +3,16 @@
  * routes each effect to one of them.
  */
 import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
-import type { ServerId } from '../../core/configuration.js'
+import type { Configuration, ServerId } from '../../core/configuration.js'
 import type { ServiceState } from '../../core/effect.js'
+import { notifyOne } from '../../core/election/notify.js'
 import type { Notification } from '../../core/message.js'
-import { isAfter } from '../../core/zxid.js'
+import { isAfter, type Zxid } from '../../core/zxid.js'
+import { showDivergence } from '../../server/divergence.js'
 import type { ServerEffect } from '../../server/effect.js'
 import { COMPARE_FIRST } from '../../server/log-event.js'
-import type { ServerConfig } from '../../server/server.js'
-import { decodeNotification, encodeNotification } from '../../wire/election.js'
+import type { Server, ServerConfig } from '../../server/server.js'
+import { decodeEnsembleTag, decodeNotification, encodeNotification } from '../../wire/election.js'
 import { showWireError } from '../../wire/error.js'
 import type { AdminTarget } from '../../admin/commands.js'
 import { DEFAULT_TRACE_MASK, makeFourLetterHandler } from '../../admin/four-letter-words.js'
@@ -30,17 +32,20 @@ import { makeLoopTurn } from '../runtime/loop-turn.js'
 import { Meter } from '../../admin/meter.js'
 import { StatisticsRecorder } from '../../admin/client-statistics.js'
 import { showStorageError } from '../storage/error.js'
+import type { RecordedLoss } from '../storage/superblock.js'
 import { adminViewOf } from './admin-view.js'
 import { type CommittedRecorder, startCommittedRecorder } from './committed-recorder.js'
 import { makeEngine, type ServerEngine } from './engine.js'
 import { engineConfigOf } from './engine-config.js'
 import { type HandOver, makeHandOver } from './hand-over.js'
+import { EnsembleIdentity } from './identity.js'
 import { describeIncomplete, makeOverrideCheck } from './incomplete-history.js'
 import { isReconfigurable, showConfiguration, warnAboutWildcards, warnIfOutdated } from './membership.js'
 import { listenOnPorts, makePorts, type PortName, type ServerPorts } from './ports.js'
 import { ProtocolMeters } from './protocol-meters.js'
 import { openServerData, type ServerData } from './server-data.js'
 import { makeStandaloneGuard, type StandaloneGuard } from './standalone-guard.js'
+import { Suspicion } from './suspicion.js'
 import { Timers } from './timers.js'
 import { describeWait, makeWaitReporter, type WaitReporter } from './waiting.js'
 
@@ -71,10 +76,38 @@ export const startServer = async (
     log.error('refusing to start: this host lacks TLS, HTTP and the audit log; disable them in zoo.cfg', 'server.fails')
     return left(exitCode.misconfigured)
   }
-  const startedAtMs = performance.now()
-  const data = await openServerData(host, configuration, log)
-  if (isLeft(data)) return data
-  return new Shell(host, configuration, log, data.right, showStatus, startedAtMs).start(stopping)
+  const start = async (): Promise<Either<number, RunningServer>> => {
+    const startedAtMs = performance.now()
+    const data = await openServerData(host, configuration, log)
+    return isLeft(data)
+      ? data
+      : new Shell(host, configuration, log, data.right, showStatus, startedAtMs).start(stopping)
+  }
+  const first = await start()
+  return isLeft(first) ? first : right(withRestarts(first.right, start))
+}
+
+/** Takes the place of an exit code if the server must start again from its disk. */
+const RESTART = -1
+
+/** Returns a server that calls `start` whenever it ends with `RESTART`. */
+const withRestarts = (first: RunningServer, start: () => Promise<Either<number, RunningServer>>): RunningServer => {
+  let current = first
+  let isStopping = false
+  const follow = async (server: RunningServer): Promise<number> => {
+    current = server
+    const code = await (isStopping ? server.stop() : server.ended)
+    if (code !== RESTART) return code
+    const next = isStopping ? left(exitCode.stopped) : await start()
+    return isLeft(next) ? next.left : follow(next.right)
+  }
+  const ended = follow(first)
+  const stop = (): Promise<number> => {
+    isStopping = true
+    void current.stop()
+    return ended
+  }
+  return { ended, ports: first.ports, stop, view: () => current.view() }
 }
 
 /** The components of one server. */
@@ -101,10 +134,14 @@ class Shell {
   /** Set if the `initialize` file declared this empty server new. */
   private readonly checkOverride: ReturnType<typeof makeOverrideCheck> | undefined
   private readonly handOver: HandOver
+  private readonly identity: EnsembleIdentity
+  private readonly suspicion: Suspicion
   private readonly waiting: WaitReporter
   private readonly committed: CommittedRecorder
   private readonly audit: AuditFile | undefined
   private readonly dynamicFile: DynamicFileWriter | undefined
+  /** The version of the dynamic file, or zero if it cannot be trusted. */
+  private dynamicVersion: Zxid
   /** Undefined until the HTTP ports are open. */
   private http: HttpPorts | undefined
   /** Protects the data of a former standalone server until it first serves as an ensemble member. */
@@ -134,11 +171,22 @@ class Shell {
       turn.now,
       (effect) => this.perform(effect),
       (event, server) => {
+        const loss = this.suspicion.check(server)
+        if (loss !== undefined) return this.markSuspect(loss, server)
         this.protocol.stepped(event, server)
         this.handOver.onStep(server)
         this.ports.quorum.onStep()
       },
     ))
+    this.identity = new EnsembleIdentity({
+      ...{ log, storage: data.disk, peer: () => engine.server().peer },
+      notify: (to) => {
+        for (const effect of notifyOne(config.core, engine.server().peer, to))
+          if (effect.kind === 'Notify') this.notify(to, effect.notification)
+      },
+      newId: () => Buffer.from(host.randomBytes(8)).toString('hex'),
+    })
+    this.suspicion = new Suspicion(this.identity, data.disk.recovered)
     this.timers = new Timers(config.tickTimeMs, (timer) => engine.dispatch({ kind: 'TimerFired', timer }))
     // Read-only mode always allows `isro`, because clients use it to find a read-write server.
     const words = fourLetterWords === 'all' || !readOnlyMode ? fourLetterWords : [...fourLetterWords, 'isro']
@@ -162,6 +210,7 @@ class Shell {
     if (auditFile !== undefined) this.audit = host.extras?.openAuditFile(auditFile, log)
     if (zooCfgToRewrite !== undefined)
       this.dynamicFile = makeDynamicFileWriter(zooCfgToRewrite, configuration, host.files, log)
+    this.dynamicVersion = data.listed.version
     if (data.hasStandaloneData) this.standaloneGuard = makeStandaloneGuard(configuration)
   }
 
@@ -181,7 +230,6 @@ class Shell {
       listenOnPorts({ ...this.ports, configuration, host, log, transports }, listeners, stopping))
     if (failure !== undefined) return left(await this.shutDown(failure))
     const { database, applied } = data
-    this.repairDynamicFile()
     this.waiting.changed({ kind: 'NotServing' })
     engine.dispatch({ kind: 'Started', durable: data.durable, database, applied })
     // Open the HTTP ports last, so that they never expose a server that has not started.
@@ -267,19 +315,19 @@ class Shell {
       this.log.info(`committed configuration ${showConfiguration(durable.configuration)}`, 'configuration.committed')
       warnIfOutdated(this.configuration, durable.configuration, this.log)
     }
-    if (durable.kind === 'CurrentEpoch') this.ports.election.forgetMessages()
+    if (durable.kind === 'CurrentEpoch') {
+      this.ports.election.forgetMessages()
+      this.identity.onEpochAdopted()
+    }
     this.protocol.persists(durable)
     this.data.disk.persist(token, durable, snapshot)
-    // The dynamic file must never be ahead of the superblock.
-    if (durable.kind === 'Configuration')
-      void this.data.disk.inOrder(() => this.dynamicFile?.enqueue(durable.configuration))
+    if (durable.kind === 'Configuration') this.writeDynamicFile(durable.configuration)
   }
 
-  /** Rewrites a dynamic file that the stored configuration overrides. */
-  private repairDynamicFile(): void {
-    const { durable, listed } = this.data
-    const stored = isReconfigurable(this.configuration) ? durable.configuration : undefined
-    if (stored !== undefined && isAfter(stored.version, listed.version)) this.dynamicFile?.enqueue(stored)
+  /** Waits for the disk first, because the dynamic file must never be ahead of the superblock. */
+  private writeDynamicFile(configuration: Configuration): void {
+    this.dynamicVersion = configuration.version
+    void this.data.disk.inOrder(() => this.dynamicFile?.enqueue(configuration))
   }
 
   /** Notifies the components, the log and the service manager that the server has started or stopped serving. */
@@ -288,9 +336,14 @@ class Shell {
     if (service.kind === 'NotServing') this.committed.onServiceEnd()
     else {
       this.ports.election.forgetMessages()
+      this.identity.onServing()
       this.standaloneGuard = undefined
-      warnAboutWildcards(this.configuration, this.engine.server().peer.configuration.committed, this.log)
-      if (this.data.isMarkedLater) void this.markEnsemble()
+      const { committed } = this.engine.server().peer.configuration
+      warnAboutWildcards(this.configuration, committed, this.log)
+      // Damaged copies of the configuration are repaired only now, because it could have been another ensemble's.
+      const isNewer = isReconfigurable(this.configuration) && isAfter(committed.version, this.dynamicVersion)
+      if (isNewer || this.data.isMarkedLater) void this.markEnsemble()
+      if (isNewer) this.writeDynamicFile(committed)
     }
     const status = showService(service)
     this.log.info(status, SERVICE_EVENTS[service.kind])
@@ -308,7 +361,8 @@ class Shell {
   // --- Election notifications
 
   private notify(to: ServerId, notification: Notification): void {
-    this.ports.election.send(to, encodeNotification(notification, this.config.configurationText))
+    const tag = this.identity.tag()
+    this.ports.election.send(to, encodeNotification(notification, this.config.configurationText, tag))
   }
 
   /** Decodes an election message. It goes to the shutdown logic and to the core. */
@@ -318,6 +372,7 @@ class Shell {
       const reason = showWireError(notification.left)
       return this.log.warn(`ignoring an invalid notification from server ${from}: ${reason}`, 'notification.refused')
     }
+    if (!this.identity.admit(from, notification.right, decodeEnsembleTag(payload))) return
     this.handOver.onNotification(from, notification.right)
     this.checkOverride?.(from, notification.right.vote)
     this.deliverNotification(from, notification.right)
@@ -360,6 +415,14 @@ class Shell {
   }
 
   // --- Stopping
+
+  /** Stops before the effects of the step that found a mismatch, as a crash could, and restarts without the history. */
+  private markSuspect(loss: RecordedLoss, { divergedAt, lastProcessed }: Server): void {
+    this.log.warn(showDivergence(divergedAt ?? lastProcessed), 'data.differs')
+    this.log.error('restarting without the suspect history. Its files are kept', 'data.suspect')
+    this.data.disk.markSuspect(loss)
+    void this.shutDown(RESTART)
+  }
 
   private fail(reason: string): void {
     this.log.error(`this server must stop: ${reason}`, 'server.fails')

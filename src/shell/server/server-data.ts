@@ -97,7 +97,7 @@ const settleMembership = async (
     log.error(`storage failed: ${showStorageError(marked.left)}`, 'storage.failed')
     return left(exitCode.storage)
   }
-  const start = deliverCommitted(disk.recovered)
+  const start = deliverCommitted(disk.recovered, disk.recovered.superblock.committed)
   return right({ ...start, durable: { ...start.durable, loss }, listed, isMarkedLater, hasStandaloneData })
 }
 

@@ -99,7 +99,7 @@ interface Checked {
 /** The superblock replaces a file that is lower or unreadable. A higher file is damaged, or comes from Apache ZooKeeper. */
 const withCopy = (files: Files, copy: Epochs, logged: Epoch): Checked => {
   const problem = `but the ${SUPERBLOCK} has ${copy.acceptedEpoch} and ${copy.currentEpoch}`
-  // A crash leaves at most one file behind the copy. Two such files outvote it.
+  // A crash leaves at most one file behind the copy. If both are behind, they count instead.
   if (NAMES.every((name) => numberOr(files[name], Infinity) < copy[name]))
     return { ...withoutCopy(files, logged), problem }
   if (NAMES.every((name) => numberOr(files[name], 0) <= copy[name])) return { epochs: copy, problem: undefined }

@@ -12,7 +12,7 @@ import { fromArray, last as lastOf, slice, toArray } from '../../core/sequence.j
 import type { Epoch, Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
 import { apply } from '../../service/apply.js'
-import type { Database } from '../../service/database.js'
+import { type Database, digestOf } from '../../service/database.js'
 import type { Transaction } from '../../service/transaction.js'
 import { type Directories, discardUnfinished, finishInstall, installSnapshot, purge, setAside } from './cleaning.js'
 import { isSuperseded, recoverEpochs, type RecoveredEpochs, writeEpoch } from './epoch-files.js'
@@ -186,20 +186,52 @@ const inspect = async (
   const { committed } = stored.content
   const readable = isEmpty ? historyAt(NO_SNAPSHOT) : await readHistory(directories, found, committed, options)
   const epochs = await recoverEpochs(directories, stored, readable.last.epoch)
-  // Apache ZooKeeper may have changed the members.
-  const superblock = isSuperseded(stored, readable.last.epoch)
-    ? { ...stored, content: { ...stored.content, configuration: undefined, isAlone: false } }
-    : stored
+  // Apache ZooKeeper writes a snapshot at startup, even if it then joins the same epoch.
+  const isContinued = isUnexpected(found, stored) && found.snapshot?.isMarked === false && readable.reachesBase
+  const isImported = isContinued || isSuperseded(stored, readable.last.epoch)
+  const superblock = isImported ? asImported(directories, stored) : stored
   const mismatch = findDigestMismatch(readable)
   const files = { ...found, isEmpty, superblock, epochs }
-  const suspect = await findSuspectHistory(directories, readable, mismatch, files)
+  const suspect =
+    (await findSuspectHistory(directories, readable, mismatch, files)) ??
+    // A tool may read the files while a server changes them.
+    (options.self === undefined ? undefined : findForeignFiles(directories, readable, files))
   // The findings do not show where a suspect history went wrong, so none of it is verified.
   const kept = suspect === undefined || options.keepsSuspect === true ? readable : historyAt(NO_SNAPSHOT)
-  // The files of a distrusted history are no evidence of what the ensemble has committed.
+  // The files of a suspect history are no evidence of what the ensemble has committed.
   const history = stored.content.isSuspect
     ? { ...kept, ...suspect }
     : withEvidence(directories, { ...kept, ...suspect }, files, options)
   return { ...files, history, mismatch, isSuspect: suspect !== undefined }
+}
+
+/** Withdraws what the superblock says about the ensemble. The later files may have other members, or be foreign. */
+const asImported = ({ dataDirectory, log }: Directories, { state, content }: FoundSuperblock): FoundSuperblock => {
+  const text = `${dataDirectory} has later files than its ${SUPERBLOCK} records, as after use by Apache ZooKeeper`
+  log('info', `${text}. Treating it as imported`, 'storage.imported')
+  const withdrawn = { configuration: undefined, digest: undefined, snapshotLimit: undefined, isAlone: false }
+  return { state, content: { ...content, ...withdrawn, identity: { kind: 'Imported' } } }
+}
+
+/** Returns whether the newest snapshot is later than any that this server has written. */
+const isUnexpected = ({ snapshot }: FoundSnapshot, { content: { snapshotLimit } }: FoundSuperblock): boolean =>
+  snapshot !== undefined && snapshotLimit !== undefined && Zxids.isAfter(snapshot.base, snapshotLimit)
+
+/** Returns the damage if the logs and snapshots agree with each other, but are not those that the superblock records. */
+const findForeignFiles = (
+  { dataDirectory }: Directories,
+  { base, damage, database, entries, last }: VerifiedHistory,
+  files: OtherFiles,
+): Pick<VerifiedHistory, 'damage' | 'reached'> | undefined => {
+  const { committed, digest } = files.superblock.content
+  const finding = (reason: string) => ({ damage: [...damage, `${dataDirectory}: ${reason}`], reached: undefined })
+  if (isUnexpected(files, files.superblock)) return finding('this server has not written the newest snapshot')
+  if (digest === undefined || Zxids.isAfter(base, committed) || Zxids.isAfter(committed, last)) return undefined
+  const tree = entries
+    .filter(({ zxid }) => !Zxids.isAfter(zxid, committed))
+    .reduce((state, entry) => apply(state, entry).database, database)
+  if (digestOf(tree).toString(16) === digest) return undefined
+  return finding(`the tree at ${Zxids.show(committed)} is not the one that the ${SUPERBLOCK} records`)
 }
 
 /** The files that the history is checked against. */
@@ -239,16 +271,17 @@ const findSuspectHistory = async (
   { epochs, superblock }: OtherFiles,
 ): Promise<Pick<VerifiedHistory, 'damage' | 'reached'> | undefined> => {
   const { fileSystem, dataDirectory, directory } = directories
-  const { committed, differsAt, isSuspect } = superblock.content
+  const { committed, differsAt, identity, isSuspect } = superblock.content
   if (isSuspect) return { damage: [`${dataDirectory}: the history is marked as suspect`], reached: Zxids.ZERO }
   // After `data.differs`, the logged digests may come from a leader whose own data was wrong.
   if (mismatch !== undefined && differsAt === undefined) {
     const reason = `the state does not match the digest of transaction ${Zxids.show(mismatch)}, so a log may be missing`
-    return { damage: [...damage, `${directory}: ${reason}`], reached }
+    // As in SM-5, the loss is unknown unless the digest may be Apache ZooKeeper's.
+    return { damage: [...damage, `${directory}: ${reason}`], reached: identity.kind === 'Named' ? undefined : reached }
   }
   // This implementation logs every transaction of its own snapshots, and a leader's snapshot replaces all other files.
   const isAhead = !reachesBase && damage.length === 0 && last.counter > 0 && Zxids.isBefore(committed, last)
-  if (!isAhead || !epochs.isOwn) return undefined
+  if (!isAhead || !epochs.isOwn || identity.kind === 'Imported') return undefined
   const names = await fileSystem.list(dataDirectory)
   const newestLog = filesOf('log', await fileSystem.list(directory)).at(-1)
   // A crash can leave an empty log after the snapshot. Replay then skips the logs before it.
@@ -282,7 +315,7 @@ const withEvidence = (
   return { ...history, damage: [`${dataDirectory}: only the epoch files are left`], reached: undefined }
 }
 
-/** Describes why the superblock cannot vouch for what this server has acknowledged, if it cannot. */
+/** Describes why the superblock does not show what this server has acknowledged, if it cannot. */
 const findSuperblockDamage = (
   { superblock: { state, content }, snapshot }: Findings,
   { self }: RecoveryOptions,
@@ -333,12 +366,13 @@ const recoveredOf = (
 
 /** Returns the content that the superblock must have for this start. */
 const superblockOf = (findings: Findings, isDamaged: boolean, { self }: RecoveryOptions): Superblock => {
-  const { epochs, history, isEmpty, mismatch } = findings
+  const { epochs, history, isEmpty, mismatch, snapshot } = findings
   const { state, content } = findings.superblock
   return {
     ...content,
     ...epochs.epochs,
     server: self ?? content.server,
+    snapshotLimit: content.snapshotLimit ?? (self === undefined ? undefined : (snapshot?.base ?? Zxids.ZERO)),
     identity: state !== 'valid' && isEmpty ? { kind: 'Unnamed' } : content.identity,
     loss: isDamaged ? lossOf(history, content.loss) : content.loss,
     differsAt: mismatch === undefined && history.damage.length === 0 ? undefined : content.differsAt,
@@ -346,7 +380,7 @@ const superblockOf = (findings: Findings, isDamaged: boolean, { self }: Recovery
 }
 
 /** Returns the state that the superblock holds, with an empty history. */
-export const emptyStateOf = (superblock: Superblock): DurableState<Transaction> => {
+const emptyStateOf = (superblock: Superblock): DurableState<Transaction> => {
   const { acceptedEpoch, currentEpoch, configuration, loss } = superblock
   const state = { acceptedEpoch, currentEpoch, loss, base: Zxids.ZERO, entries: fromArray([]) }
   // The ensemble has never agreed on a configuration without a version (RECFG-9).
@@ -357,9 +391,9 @@ export const emptyStateOf = (superblock: Superblock): DurableState<Transaction> 
 /** The state that the server starts with. `database` includes the delivered entries, and `applied` counts them. */
 export type StartState = Pick<Recovered, 'applied' | 'database' | 'durable'>
 
-/** Delivers the entries up to the recorded committed zxid, so that no leader can truncate them (SYNC-9.1). */
-export const deliverCommitted = ({ applied, database, durable, superblock }: Recovered): StartState => {
-  const delivered = indexAfter(durable, superblock.committed)
+/** Delivers the entries up to a committed zxid, so that no leader can truncate them (SYNC-9.1). */
+export const deliverCommitted = ({ applied, database, durable }: Recovered, committed: Zxid): StartState => {
+  const delivered = indexAfter(durable, committed)
   return {
     applied: applied + delivered,
     database: slice(durable.entries, 0, delivered).reduce((state, entry) => apply(state, entry).database, database),
@@ -387,7 +421,7 @@ const lossBeforeFirstEpoch = (findings: Findings, { autocreate }: RecoveryOption
 const store = async (
   directories: Directories,
   writer: SuperblockWriter,
-  { epochs, history, snapshot, superblock: found, unusable }: Findings,
+  { epochs, history, snapshot, unusable }: Findings,
   { damage, needsRewrite, superblock }: Recovered,
   { retain }: RecoveryOptions,
 ): Promise<void> => {
@@ -396,7 +430,6 @@ const store = async (
   // The later steps may need free space.
   if (retain !== undefined && damage.length === 0) await purge(directories, retain, unusable)
   for (const reason of damage) directories.log('warn', reason, 'storage.damaged')
-  if (found.state === 'invalid') await setAside(directories, [inDirectory(SUPERBLOCK)])
   // RECV-15.2: the later steps remove evidence of the damage. A marked snapshot must not precede the superblock.
   await writer.update(superblock)
   const names = await fileSystem.list(dataDirectory)
@@ -423,6 +456,7 @@ export const rewriteHistory = async (
   writer: SuperblockWriter,
   { database, durable: { base, entries } }: Pick<Recovered, 'database' | 'durable'>,
 ): Promise<void> => {
+  await Promise.all([writer.update({ digest: undefined }), writer.allowSnapshot(base)])
   await installSnapshot(directories, base, database, toArray(entries), 'Keep')
   await lowerCommitted(writer, lastOf(entries)?.zxid ?? base)
 }
@@ -447,12 +481,23 @@ const acceptLoss = async (
     const text = `treating the history up to ${Zxids.show(last)} as complete, because the file ${INITIALIZE} exists`
     directories.log('warn', `${directories.dataDirectory}: ${text}. Later writes may be lost`, 'initialize.unsafe')
   }
-  if (currentEpoch < adopted) await writeEpoch(directories, CURRENT_EPOCH, currentEpoch)
-  if (recovered.needsRewrite) await rewriteHistory(directories, writer, recovered)
-  await writer.update({ currentEpoch, differsAt: mismatch, loss: undefined, isSuspect: false })
-  const durable = { ...recovered.durable, currentEpoch, loss: undefined }
-  return { ...recovered, durable, superblock: writer.content, needsRewrite: false }
+  if (currentEpoch < adopted)
+    await writeEpoch(directories, CURRENT_EPOCH, currentEpoch, () => writer.update({ currentEpoch }))
+  // A learner would suspect its own data if it received a transaction with a wrong digest (SM-5).
+  const accepted = mismatch === undefined ? recovered : withoutLog(recovered, last)
+  if (accepted.needsRewrite) await rewriteHistory(directories, writer, accepted)
+  await writer.update({ differsAt: undefined, loss: undefined, isSuspect: false })
+  const durable = { ...accepted.durable, currentEpoch, loss: undefined }
+  return { ...accepted, durable, superblock: writer.content, needsRewrite: false }
 }
+
+/** Applies all entries, so that a snapshot at `last` can replace the files. */
+const withoutLog = (recovered: Recovered, last: Zxid): Recovered => ({
+  ...recovered,
+  database: deliverCommitted(recovered, last).database,
+  durable: { ...recovered.durable, base: last, entries: fromArray([]) },
+  needsRewrite: true,
+})
 
 /** Describes an absent log, without a remedy. `directory` is the log directory. */
 export const showAbsentLog = (directory: string, { snapshot }: AbsentLog): string =>

@@ -8,6 +8,7 @@ import { showStorageError, toStorageError } from './error.js'
 import { fileName } from './names.js'
 import { renameToSnapshot, writeSnapshot } from './snapshots.js'
 import type { StorageStatistics } from './statistics.js'
+import type { SuperblockWriter } from './superblock.js'
 
 /**
  * The number of new log records after which a failed snapshot is retried (1% of the default `snapCount`). An idle
@@ -33,6 +34,7 @@ export class Snapshotter {
   constructor(
     private readonly directories: Directories,
     private readonly statistics: StorageStatistics,
+    private readonly superblock: Pick<SuperblockWriter, 'allowSnapshot'>,
     private readonly enqueue: (task: () => Promise<void>) => void,
   ) {}
 
@@ -69,6 +71,7 @@ export class Snapshotter {
     await writeSnapshot(this.directories, job.temporary, job.zxid, job.database, () => job.isCancelled)
     if (job.isCancelled) return this.discard(job)
     this.statistics.snapshotTimes.add(performance.now() - startedMs)
+    await this.superblock.allowSnapshot(job.zxid)
     this.enqueue(() => this.publish(job).catch((thrown: unknown) => this.fail(job, thrown)))
   }
 

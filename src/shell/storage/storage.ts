@@ -10,7 +10,7 @@
 import * as path from 'node:path'
 import { type Either, left, right } from 'fp-ts/lib/Either.js'
 import type { Configuration, ServerId } from '../../core/configuration.js'
-import type { Durable, DurableState, Token } from '../../core/effect.js'
+import type { Durable, Token } from '../../core/effect.js'
 import { isNext } from '../../core/history.js'
 import { type FoundLog, type LogExtent, type LogRange, NOT_FOUND } from '../../core/log-range.js'
 import type { Entry } from '../../core/message.js'
@@ -18,7 +18,6 @@ import { last } from '../../core/sequence.js'
 import type { Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
 import type { Database } from '../../service/database.js'
-import * as Databases from '../../service/database.js'
 import type { Transaction } from '../../service/transaction.js'
 import type { SnapshotCopy } from '../../wire/quorum.js'
 import type { Host } from '../host.js'
@@ -46,7 +45,6 @@ import { type KnownLog, type LoggedTransaction, readLogRange, seekLogRange } fro
 import { type LogWriter, makeLogWriter, makeRecordBatch } from './log-writer.js'
 import { ACCEPTED_EPOCH, CURRENT_EPOCH, VERSION_DIRECTORY } from './names.js'
 import {
-  emptyStateOf,
   type LastEnsemble,
   lowerCommitted,
   purgeWithoutRecovery,
@@ -161,7 +159,7 @@ export class Storage {
     this.toRewrite = recovered.needsRewrite ? recovered : undefined
     this.needsSnapshot = recovered.needsSnapshot
     this.writer = makeLogWriter(fileSystem, { directory, preAllocBytes: preAllocSizeKiB * 1024, forceSync }, statistics)
-    this.snapshotter = new Snapshotter(directories, statistics, (task) => this.enqueue(task))
+    this.snapshotter = new Snapshotter(directories, statistics, this.superblock, (task) => this.enqueue(task))
     this.timers = [
       every(limits.timeoutMs, () => checkStillHeld(this.lock).catch((thrown: unknown) => this.fail(thrown))),
       setInterval(() => this.checkDisk(options), limits.intervalMs).unref(),
@@ -228,7 +226,8 @@ export class Storage {
    * Records a committed zxid once the log has it, unless it is already recorded. Appends do not wait for this write. A
    * failure is not fatal, because the log has the same data.
    */
-  noteCommitted(zxid: Zxid): void {
+  noteCommitted(zxid: Zxid, treeDigest?: bigint): void {
+    const digest = treeDigest?.toString(16)
     const warn = (thrown: unknown): void => {
       const reason = showStorageError(toStorageError(thrown))
       const text = `cannot record the committed zxid, so the next start cannot detect a shortened log: ${reason}`
@@ -236,7 +235,7 @@ export class Storage {
     }
     this.enqueue(() => {
       const { committed, isSuspect } = this.superblock.content
-      if (Zxids.isAfter(zxid, committed) && !isSuspect) this.superblock.update({ committed: zxid }).catch(warn)
+      if (Zxids.isAfter(zxid, committed) && !isSuspect) this.superblock.update({ committed: zxid, digest }).catch(warn)
     })
   }
 
@@ -255,20 +254,9 @@ export class Storage {
     return this.inOrder(() => this.superblock.update({ identity }))
   }
 
-  /**
-   * Records that the history is suspect, after all earlier requests. From then on, also after a restart, storage has an
-   * empty history with this loss, and keeps the old files aside when it replaces them (RECV-15). Resolves to that
-   * state, whose database is empty. Never resolves if storage fails.
-   */
-  distrustHistory(loss: RecordedLoss): Promise<DurableState<Transaction>> {
-    this.toRewrite = { database: Databases.empty, durable: emptyStateOf(this.superblock.content) }
-    this.needsSnapshot = false
-    return this.inOrder(async () => {
-      await this.prepareToDiscard()
-      await this.superblock.update({ loss, isSuspect: true, committed: Zxids.ZERO, differsAt: undefined })
-      this.base = this.end = Zxids.ZERO
-      return emptyStateOf(this.superblock.content)
-    })
+  /** Records that the history is suspect. The next recovery returns an empty one with this loss (RECV-15). */
+  markSuspect(loss: RecordedLoss): void {
+    this.enqueue(() => this.superblock.update({ loss, isSuspect: true, committed: Zxids.ZERO, differsAt: undefined }))
   }
 
   /** Durably records the membership, or returns the error. `forced` replaces that of a server that runs alone. */
@@ -479,6 +467,8 @@ export class Storage {
     await this.prepareToDiscard()
     // After a crash, the recorded loss tells recovery to keep the files.
     if (disposal === 'Keep') await superblock.update({ loss: loss ?? { kind: 'Bounded', upTo: committed } })
+    // The leader's tree may differ from the recorded one, and a snapshot of Apache ZooKeeper may be fuzzy.
+    await Promise.all([superblock.update({ digest: undefined }), superblock.allowSnapshot(zxid)])
     await installSnapshot(directories, zxid, snapshot, entries, disposal)
     if (disposal === 'Keep') await lowerCommitted(superblock, zxid)
     await superblock.update({ differsAt: undefined })

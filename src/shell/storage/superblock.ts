@@ -19,9 +19,9 @@ import { SUPERBLOCK } from './names.js'
 
 /** The ensemble that the data belongs to. */
 export type Identity =
-  /** The directory had a history but no valid superblock, or `zab restore` created it. */
+  /** The directory had a history that no valid superblock covers, or `zab restore` created it. */
   | { readonly kind: 'Imported' }
-  /** The directory was empty. */
+  /** The directory was empty, or a leader without an id has confirmed its history. */
   | { readonly kind: 'Unnamed' }
   | { readonly kind: 'Named'; readonly id: string }
 
@@ -36,6 +36,10 @@ export interface Superblock {
   readonly currentEpoch: Epoch
   /** A zxid that is committed, and was durable in this directory. */
   readonly committed: Zxid
+  /** The digest of the tree at `committed`, in hexadecimal. It ties the logs and snapshots to this record. */
+  readonly digest?: string | undefined
+  /** No snapshot that this server has written is later. */
+  readonly snapshotLimit?: Zxid | undefined
   /** The members that the server last ran with or saw committed. Version zero means that they come from zoo.cfg. */
   readonly configuration?: Configuration | undefined
   /** True if the server last ran standalone, or was forced to run alone. */
@@ -76,6 +80,8 @@ const fields = t.intersection([
     configuration: t.array(t.string),
     loss: t.union([t.type({ kind: t.literal('Unknown') }), t.type({ kind: t.literal('Bounded'), upTo: zxid })]),
     differsAt: zxid,
+    digest: t.string,
+    snapshotLimit: zxid,
   }),
 ])
 
@@ -206,6 +212,11 @@ export class SuperblockWriter {
     const done = this.idle.then(() => this.write())
     this.idle = done.catch(() => undefined)
     return done
+  }
+
+  /** Resolves when a snapshot with this zxid may become visible. */
+  allowSnapshot(zxid: Zxid): Promise<void> {
+    return this.update({ snapshotLimit: Zxids.max(zxid, this.content.snapshotLimit ?? zxid) })
   }
 
   private async write(): Promise<void> {

@@ -88,7 +88,7 @@ const superblockOf = (files: DataFiles) =>
 const commitAsIn = (earlier: DataFiles, files: DataFiles) =>
   files.set(
     'superblock',
-    changeSuperblock(bytesOf(files, 'superblock'), { committed: superblockOf(earlier).committed }),
+    changeSuperblock(bytesOf(files, 'superblock'), { committed: superblockOf(earlier).committed, digest: undefined }),
   )
 const staleCommit: Damage = (files) => commitAsIn(saved('stale'), files)
 const midLogBit: Damage = (files) => flip(logAt(files), Math.floor(logAt(files).length / 2))

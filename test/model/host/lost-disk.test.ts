@@ -3,11 +3,9 @@
  *
  * @module-tag gate
  */
-import { right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { HOME } from '../../../model/host/installation.js'
 import { ElectionPort } from '../../../src/shell/network/election-port.js'
-import { interpretStatus } from '../../../tools/cli/commands/status.js'
 import { alarmsIn, INITIALIZE, namesOf, type Scenario, type Script, simulate } from './scenario.js'
 
 /** Runs a script on three stopped servers that have the node /x. */
@@ -91,14 +89,14 @@ describe('two of three servers that have lost their data', () => {
       await zab.logs(1, 'initialize.unsafe', 3)
     }))
 
-  it('trigger a warning on the intact server if they are reinitialized and have a longer history', () =>
+  it('make the intact server keep its files aside if they are reinitialized and have a longer history', () =>
     withData('', async (zab) => {
       await reinitializeMajority(zab)
       await zab.write(1, namesOf('other', 20))
-      await zab.serve(3)
-      await zab.write(1, ['last'])
+      zab.start(3)
       await zab.logs(3, 'data.differs', 'zab check data')
-      expect(interpretStatus(right(await zab.send(3, 'srvr')))).toMatchObject({ exitCode: 1 })
+      await zab.logs(3, 'storage.set-aside')
+      expect([...zab.dataOf(3)].some(([name, bytes]) => /^damaged-/.test(name) && bytes.includes('kept'))).toBe(true)
     }))
 
   it('cause no loss of writes when db.autocreate is false', () =>

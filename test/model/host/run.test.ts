@@ -36,7 +36,7 @@ const corruptReplies: HostPatch = (host) => ({
       (socket) => {
         const send = socket._write.bind(socket)
         socket._write = (chunk: Buffer, ...rest) => {
-          const at = address.port === 2181 ? chunk.indexOf(Buffer.alloc(600, 9)) : -1
+          const at = address.port === 2181 ? chunk.toString('latin1').search(/([^\0])\1{599}/s) : -1
           send(at < 0 ? chunk : Buffer.from(chunk).fill(1, at, at + 1), ...rest)
         }
         accepted(socket)
@@ -76,7 +76,7 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
       })),
     ],
     ['Q2', 'no directory is synced', scheduleOf([write]), withFiles(() => ({ syncDirectory: async () => {} }))],
-    ['READ-1', 'a reply is corrupt', scheduleOf([write]), corruptReplies],
+    ['READ-1', 'a reply is corrupt', scheduleOf([write, check, write, check, write]), corruptReplies],
     [
       'WRONG-MEMBERS',
       'servers mistake an observer for a voter',
@@ -218,6 +218,19 @@ describe('damage to one server', { tags: 'gate' }, () => {
       [stop(3), damage(2, { how: 'shorten', isConfiguration: true, age: 1, permille: 700 }), start(2), check],
       { hasDynamicFile: true },
     ],
+    [
+      'a dynamic file is shortened after the loss of the superblock',
+      [
+        ...[wait(1000), damage(3, { how: 'delete', family: 'superblock' }), start(3), check],
+        damage(3, { how: 'shorten', isConfiguration: true, age: 1, permille: 980 }),
+      ],
+      { hasDynamicFile: true, observers: 1, hasLocks: true, settings: ['snapCount=20'] },
+    ],
+    [
+      'it gets the data of another ensemble',
+      [write, stop(1, 2, 3), { kind: 'replaceData', server: 1, foreignEpoch: 3 }],
+      { seed: 2 },
+    ],
   ])('is harmless if %s', async (_, commands, setup) => {
     expect(await verdictOf(scheduleOf(commands, setup))).toBe('held')
   })
@@ -227,12 +240,6 @@ describe('damage to one server', { tags: 'gate' }, () => {
 describe('known bugs of the server', { tags: 'gate' }, () => {
   it.each<[string, string, readonly HostCommand[], Partial<HostSchedule>]>([
     ['a slow name server prevents a failover', 'NO-RECOVERY', [{ kind: 'slowDns', ms: 5000 }, stop(3), check], {}],
-    [
-      'the data of another ensemble replaces the history',
-      'LOST-WRITE',
-      [write, stop(1, 2, 3), { kind: 'replaceData', server: 1, foreignEpoch: 3 }],
-      { seed: 2 },
-    ],
   ])('%s', async (_, clause, commands, setup) => {
     expect(await verdictOf(scheduleOf(commands, setup))).toBe(clause)
   })

@@ -11,7 +11,7 @@ import { Ensemble } from '../../../model/host/ensemble.js'
 import { EventLoop } from '../../../model/host/event-loop.js'
 import { HOME, isDataFile, PORTS, serverLinesOf, ZOO_CFG, zooCfgOf } from '../../../model/host/installation.js'
 import { SimulatedNetwork } from '../../../model/host/network.js'
-import type { Server } from '../../../model/host/server.js'
+import type { HostPatch, Server } from '../../../model/host/server.js'
 import { type ClientLog, makeClientLog } from '../../../model/simulator/clients/client-log.js'
 import { LOG_EVENTS, type LogEvent } from '../../../src/server/log-event.js'
 import { renderProperties } from '../../../src/service/configuration/properties.js'
@@ -37,6 +37,7 @@ interface Options {
   readonly observers?: number
   /** Overrides of zoo.cfg, as `key=value` pairs that are separated by spaces. */
   readonly settings?: string
+  readonly patch?: HostPatch
 }
 
 /** The defaults of ZooKeeper, where `zab init` differs. */
@@ -68,7 +69,7 @@ export class Scenario {
   private readonly starts = new Map<number, number>()
   private readonly network: Network
 
-  constructor({ voters = 3, observers = 0, settings = '' }: Options) {
+  constructor({ voters = 3, observers = 0, settings = '', patch }: Options) {
     const network = new SimulatedNetwork(this.loop, 0.5)
     const overrides = [`${DEFAULTS} ${settings}`.trim()]
     const log: Ensemble['log'] = {
@@ -80,7 +81,7 @@ export class Scenario {
       report: (_, what) => this.loop.end({ error: new Error(what) }),
     }
     const schedule = { level: 'host', seed: 1, voters, observers, settings: overrides, commands: [] } as const
-    this.ensemble = new Ensemble(network, schedule, log, 'example')
+    this.ensemble = new Ensemble(network, schedule, log, 'example', patch)
     // A script may change any file, so it must check the reports of damage and the exit codes itself.
     for (const server of this.ensemble.servers) server.isDamaged = true
     this.network = network.viewOf(network.addNode('client'), this.loop.main)

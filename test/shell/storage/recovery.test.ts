@@ -5,7 +5,7 @@ import * as Zxids from '../../../src/core/zxid.js'
 import { fileName } from '../../../src/shell/storage/names.js'
 import { snapshotChunks } from '../../../src/shell/storage/snapshots.js'
 import type { StorageOptions } from '../../../src/shell/storage/storage.js'
-import type { Superblock } from '../../../src/shell/storage/superblock.js'
+import type { Identity, Superblock } from '../../../src/shell/storage/superblock.js'
 import {
   changeSuperblock,
   databaseAt,
@@ -121,6 +121,7 @@ describe('the verified history and the loss', () => {
       '2:3',
     ],
     ['a snapshot that no log leads to', [storedSnapshot(Zxids.zxid(2, 9))], undefined, 'Unknown'],
+    ["Apache ZooKeeper's files after SNAP", [asApache, storedSnapshot(Zxids.zxid(2, 9))], undefined, undefined],
     ['the mark of an earlier version', [asApache, put('incomplete', 'x')], '2:3', 'Unknown'],
   ])('are the same at every start with %s', async (_, damages, last, loss) => {
     const disk = await damagedBy(...damages)
@@ -150,9 +151,10 @@ describe('the verified history and the loss', () => {
 })
 
 describe('a tree that does not match the last digest', () => {
-  const withWrongDigest = async (isNoted: boolean): Promise<SimulatedDisk> => {
+  const withWrongDigest = async (isNoted: boolean, identity?: Identity): Promise<SimulatedDisk> => {
     const disk = await makeDiskWithLogs()
     const opened = await open(disk)
+    if (identity !== undefined) await opened.storage.setIdentity(identity)
     await opened.append([withDigest(entry(2, 4), 7n)])
     if (isNoted) opened.storage.noteDifference(Zxids.zxid(2, 4))
     await opened.storage.close()
@@ -163,6 +165,11 @@ describe('a tree that does not match the last digest', () => {
     expect(await start(await withWrongDigest(false))).toEqual([undefined, '2:4'])
   })
 
+  test('leaves no bound that would let a wrong leader replace it, if the ensemble has an id', async () => {
+    const { durable } = (await open(await withWrongDigest(false, { kind: 'Named', id: 'a' }))).storage.recovered
+    expect(durable).toMatchObject({ base: Zxids.ZERO, entries: { length: 0 }, loss: { kind: 'Unknown' } })
+  })
+
   test("is kept if it already differed from the leader's while the server ran", async () => {
     expect(await start(await withWrongDigest(true))).toEqual(['2:4', undefined])
   })
@@ -171,7 +178,9 @@ describe('a tree that does not match the last digest', () => {
     const disk = await withWrongDigest(false)
     disk.put('/data/initialize', new Uint8Array())
     expect((await open(disk)).storage.recovered.durable).toMatchObject({ currentEpoch: 0, loss: undefined })
-    expect(await start(disk)).toEqual(['2:4', '2:4'])
+    // The transaction with the wrong digest is now part of a snapshot, so no learner receives it.
+    const { damage, durable } = (await open(disk)).storage.recovered
+    expect([damage, durable.base, durable.entries.length]).toEqual([[], Zxids.zxid(2, 4), 0])
   })
 })
 

@@ -75,7 +75,7 @@ describe('the committed zxid', () => {
   test('is delivered after a restart, and cannot be truncated', async () => {
     const { persist, storage } = await openWithHistory(makeDisk())
     const start = { applied: 3, database: { lastProcessed: z(1, 3) }, durable: { delivered: 3 } }
-    expect(deliverCommitted(storage.recovered)).toMatchObject(start)
+    expect(deliverCommitted(storage.recovered, storage.recovered.superblock.committed)).toMatchObject(start)
     expect(await errorOf(persist({ kind: 'Truncate', zxid: z(1, 2) }))).toMatchObject({ kind: 'CannotTruncate' })
   })
 
@@ -145,11 +145,14 @@ describe('a history that a snapshot replaces', () => {
 test.each<[string, (opened: Opened) => Promise<void>]>([
   ['SNAP', (opened) => install(opened, z(2, 1))],
   ['DIFF', (opened) => opened.append(entries(2, 1, 1))],
-])('a distrusted history stays empty until %s replaces it, and is kept aside', async (_, synchronize) => {
+])('a suspect history stays empty until %s replaces it, and is kept aside', async (_, synchronize) => {
   const disk = makeDisk()
-  const opened = await openWithHistory(disk)
+  const { storage } = await openWithHistory(disk)
   const loss = { kind: 'Bounded', upTo: z(1, 1) } as const
-  const state = await opened.storage.distrustHistory(loss)
+  storage.markSuspect(loss)
+  await storage.close()
+  const state = (await restart(disk)).durable
+  const opened = await open(disk)
   expect(state).toMatchObject({ acceptedEpoch: 3, currentEpoch: 1, base: ZERO, entries: { length: 0 }, loss })
   expect((await restart(disk)).durable).toEqual(state)
   await synchronize(opened)

@@ -1,0 +1,60 @@
+/**
+ * Decides what a server does when its tree contradicts a digest (SM-5).
+ *
+ * The server cannot tell whether it or the leader is wrong, so it marks its history as suspect. If a quorum without it
+ * keeps following the leader, that leader repairs it (ELEC-10). If a quorum finds the same mismatch, the ensemble waits.
+ */
+import { lastZxid } from '../../core/history.js'
+import * as Zxids from '../../core/zxid.js'
+import type { Server } from '../../server/server.js'
+import type { Recovered } from '../storage/recovery.js'
+import type { RecordedLoss } from '../storage/superblock.js'
+import type { EnsembleIdentity } from './identity.js'
+
+/** The part of a server's state that the decision reads. */
+export type Replica = Pick<Server, 'digestMismatches' | 'divergedAt' | 'lastProcessed' | 'leaderDigest' | 'service'> & {
+  readonly peer: Pick<Server['peer'], 'history'>
+}
+
+/** What is known about the tree. */
+type Standing =
+  /** It comes from this server's disk, and no leader has confirmed it. */
+  | 'Recovered'
+  /** It has matched a leader's digest, or consists only of what leaders have sent. */
+  | 'Confirmed'
+  /** The last digest did not match, and that has been attributed to the digest. */
+  | 'Tolerated'
+
+export class Suspicion {
+  private mismatches = 0
+  private standing: Standing
+
+  constructor(
+    private readonly peers: Pick<EnsembleIdentity, 'isMixed' | 'isOtherImplementation'>,
+    { durable, superblock }: Pick<Recovered, 'durable' | 'superblock'>,
+  ) {
+    const isEmpty = Zxids.equals(durable.base, Zxids.ZERO) && durable.entries.length === 0
+    this.standing = isEmpty ? 'Confirmed' : 'Recovered'
+    if (superblock.differsAt !== undefined) this.standing = 'Tolerated'
+  }
+
+  /** Call after each step, before its effects. Returns the loss to record if the history is suspect. */
+  check(server: Replica): RecordedLoss | undefined {
+    const { digestMismatches, divergedAt, lastProcessed, leaderDigest, peer, service } = server
+    // A mismatch during catch-up may be temporary.
+    if (service.kind === 'NotServing') return undefined
+    const isNew = digestMismatches > this.mismatches
+    this.mismatches = digestMismatches
+    if (divergedAt === undefined && leaderDigest !== undefined) this.standing = 'Confirmed'
+    if (divergedAt === undefined || !isNew) return undefined
+    const isReliable =
+      service.kind !== 'Leader' && lastProcessed.epoch === service.epoch
+        ? !this.peers.isOtherImplementation(service.leader)
+        : !this.peers.isMixed() && this.standing !== 'Tolerated'
+    if (isReliable) return { kind: 'Unknown' }
+    // The digest may be Apache ZooKeeper's, and wrong. A bounded loss lets any one complete server repair all others.
+    if (this.standing === 'Recovered') return { kind: 'Bounded', upTo: lastZxid(peer.history) }
+    this.standing = 'Tolerated'
+    return undefined
+  }
+}

@@ -1,0 +1,232 @@
+/**
+ * Gives one server valid files with the wrong content, and checks that this content never spreads (RECV-16, SM-5).
+ *
+ * @module-tag gate
+ */
+import { beforeAll, describe, expect, it } from 'vitest'
+import { HOME, ZOO_CFG } from '../../../model/host/installation.js'
+import type { HostPatch } from '../../../model/host/server.js'
+import { decodeSuperblock, type Identity } from '../../../src/shell/storage/superblock.js'
+import { changeSuperblock } from '../../shell/storage/support/harness.js'
+import { alarmsIn, type DataFiles, namesOf, type Scenario, type Script, simulate } from './scenario.js'
+
+/** Runs a new ensemble for some epochs, writes /x, and returns the files of its three servers. */
+const record = async (value: string, epochs: number, others = 0): Promise<readonly DataFiles[]> => {
+  const files: DataFiles[] = []
+  await simulate({ settings: 'snapCount=10' }, async (zab) => {
+    for (let epoch = 1; epoch <= epochs; epoch += 1) {
+      await zab.serve(1, 2, 3)
+      if (epoch === epochs) await zab.write(1, ['x', ...namesOf('other', others)], value)
+      await zab.loop.sleep(100)
+      await zab.stop(1, 2, 3)
+    }
+    files.push(...[1, 2, 3].map((id) => zab.dataOf(id)))
+  })
+  return files
+}
+
+const OWN: Identity = { kind: 'Named', id: 'own' }
+const recorded = new Map<'own' | 'twin' | 'later' | 'longer', readonly DataFiles[]>()
+
+/** The twin has the same zxids as the ensemble under test. */
+beforeAll(async () => {
+  recorded.set('own', await record('right', 1))
+  recorded.set('twin', await record('wrong', 1))
+  recorded.set('longer', await record('wrong', 1, 30))
+  recorded.set('later', await record('wrong', 3))
+})
+
+const install = (zab: Scenario, id: number, source: 'own' | 'twin' | 'later', identity: Identity) =>
+  zab.setData(id, recorded.get(source)?.[id - 1] ?? expect.fail(), (files) =>
+    files.set('superblock', changeSuperblock(files.get('superblock') ?? expect.fail(), { identity })),
+  )
+
+const installOwn = (zab: Scenario, identity: Identity = OWN) =>
+  Promise.all([1, 2, 3].map((id) => install(zab, id, 'own', identity)))
+
+const identitiesOf = (zab: Scenario, ...ids: readonly number[]) =>
+  ids.map((id) => decodeSuperblock(zab.dataOf(id).get('superblock') ?? new Uint8Array(0))?.identity)
+
+const keepsAside = (zab: Scenario, id: number, value: string): boolean =>
+  [...zab.dataOf(id)].some(([name, bytes]) => name.startsWith('damaged-') && bytes.includes(value))
+
+describe('the id of an ensemble (RECV-16)', () => {
+  it.each(['empty', 'restored'])('is chosen once by %s servers, and reaches observers and wiped servers', (start) =>
+    simulate({ observers: 1 }, async (zab) => {
+      if (start === 'restored') await installOwn(zab, { kind: 'Imported' })
+      await zab.serve(1, 2, 3, 4)
+      await zab.loop.sleep(500)
+      const [first] = identitiesOf(zab, 1)
+      await zab.stop(1, 2, 3, 4)
+      await zab.wipe(2)
+      await zab.serve(1, 2, 3, 4)
+      await zab.loop.sleep(500)
+      expect(first?.kind).toBe('Named')
+      expect(identitiesOf(zab, 1, 2, 3, 4)).toEqual([first, first, first, first])
+    }),
+  )
+
+  it('keeps a server with another id out, leaves its data alone, and admits it once it is wiped', () =>
+    simulate({}, async (zab) => {
+      await installOwn(zab)
+      await install(zab, 3, 'later', { kind: 'Named', id: 'other' })
+      const before = zab.dataOf(3)
+      zab.start(3)
+      expect(await zab.read(1, 2)).toEqual({ x: 'right' })
+      for (const id of [1, 2, 3]) await zab.logs(id, 'ensemble.differs', 'own', 'other')
+      expect([await zab.modesOf(3), zab.dataOf(3)]).toEqual([[undefined], before])
+      await zab.stop(3)
+      await zab.wipe(3)
+      expect(await zab.read(1, 2, 3)).toEqual({ x: 'right' })
+    }))
+
+  it.each([1, 4])('is not needed by server %i if its stored configuration has only other addresses', (id) =>
+    simulate({ settings: 'reconfigEnabled=true' }, async (zab) => {
+      await zab.serve(1, 2, 3)
+      await zab.stop(1, 2, 3)
+      zab.configure(1, [2, 3, id].toSorted(), `serverId=${id}`)
+      const { disk } = zab.server(1).machine
+      await disk.remove(`${HOME}/myid`)
+      disk.put(ZOO_CFG, Buffer.from(String(Buffer.from(disk.read(ZOO_CFG))).replaceAll('.example', '.other')))
+      zab.start(1)
+      await zab.logs(1, 'membership.refused', 'zab2.example:2888')
+    }),
+  )
+
+  const besideOwnSuperblock = async (zab: Scenario): Promise<void> => {
+    const own = zab.dataOf(3).get('superblock') ?? expect.fail()
+    await install(zab, 3, 'later', OWN)
+    await zab.setData(3, zab.dataOf(3).set('superblock', own))
+  }
+
+  it.each<[string, Script]>([
+    ['imported data', (zab) => install(zab, 3, 'later', { kind: 'Imported' })],
+    ['imported data of the same epoch', (zab) => install(zab, 3, 'twin', { kind: 'Imported' })],
+    ['later data of an ensemble without an id', (zab) => install(zab, 3, 'later', { kind: 'Unnamed' })],
+    ["later data beside the server's own superblock", besideOwnSuperblock],
+  ])('keeps %s from winning an election, and from being served', (_, change) =>
+    simulate({}, async (zab) => {
+      await installOwn(zab)
+      await change(zab)
+      zab.start(1, 3)
+      await zab.logs(1, 'ensemble.unconfirmed', 3)
+      await zab.loop.sleep(10_000)
+      expect(await zab.modesOf(1, 3)).toEqual([undefined, undefined])
+      await zab.serve(1, 2)
+      await zab.write(1, ['y'])
+      await zab.loop.sleep(30_000)
+      // Server 3 refuses a TRUNC below its last commit, but accepts a snapshot.
+      const ids = zab.find(3, 'history.differs').length > 0 ? [1, 2] : [1, 2, 3]
+      expect((await zab.modesOf(1, 2, 3)).filter(Boolean)).toHaveLength(ids.length)
+      expect(await zab.read(...ids)).toEqual({ x: 'right', y: 'x' })
+    }),
+  )
+
+  it('keeps older imported data from completing a quorum', () =>
+    simulate({}, async (zab) => {
+      await install(zab, 3, 'later', OWN)
+      await install(zab, 1, 'twin', { kind: 'Imported' })
+      zab.start(1, 3)
+      await zab.loop.sleep(10_000)
+      expect(await zab.modesOf(1, 3)).toEqual([undefined, undefined])
+    }))
+
+  it('admits imported data of the same ensemble', () =>
+    simulate({}, async (zab) => {
+      await installOwn(zab)
+      await install(zab, 3, 'own', { kind: 'Imported' })
+      await zab.serve(1, 2)
+      expect(await zab.read(1, 2, 3)).toEqual({ x: 'right' })
+      expect([identitiesOf(zab, 3), alarmsIn(zab.log)]).toEqual([[OWN], []])
+    }))
+})
+
+it.each([
+  ['logs', 'twin', /^log\./],
+  ['snapshots and logs', 'longer', /^(?:log|snapshot)\./],
+] as const)("a server's superblock reveals foreign %s of the same epoch (RECV-15)", (_, source, pattern) =>
+  simulate({}, async (zab) => {
+    await installOwn(zab)
+    const foreign = [...(recorded.get(source)?.[2] ?? [])].filter(([name]) => pattern.test(name))
+    await zab.setData(3, new Map([...zab.dataOf(3), ...foreign]))
+    expect(await zab.read(3, 2, 1)).toEqual({ x: 'right' })
+    expect(zab.find(3, 'storage.damaged')).not.toEqual([])
+  }),
+)
+
+describe('a server whose tree contradicts a digest (SM-5)', () => {
+  it('is repaired by a leader that has a quorum without it, and keeps its old files', () =>
+    simulate({}, async (zab) => {
+      await installOwn(zab)
+      await install(zab, 1, 'twin', OWN)
+      await zab.serve(2, 3)
+      await zab.write(2, ['y'])
+      expect(await zab.read(1, 2, 3)).toEqual({ x: 'right', y: 'x' })
+      expect(zab.find(1, 'data.suspect')).toHaveLength(1)
+      expect(keepsAside(zab, 1, 'wrong')).toBe(true)
+      expect(alarmsIn([...zab.linesOf(2), ...zab.linesOf(3)])).toEqual([])
+    }))
+
+  it.each([0, 1, 3, 10])('exits if it receives SIGTERM %i ms after it has begun to restart', (ms) =>
+    simulate({}, async (zab) => {
+      await installOwn(zab)
+      await install(zab, 1, 'twin', OWN)
+      await zab.serve(2, 3)
+      await zab.write(2, ['y'])
+      zab.start(1)
+      await zab.logs(1, 'data.suspect')
+      await zab.loop.sleep(ms)
+      await zab.stop(1)
+    }),
+  )
+
+  it('waits, even after a restart, if a quorum contradicts the leader, until the operator chooses', () =>
+    simulate({}, async (zab) => {
+      await installOwn(zab)
+      await install(zab, 3, 'twin', OWN)
+      await zab.serve(3, 2, 1)
+      zab.connect(3)
+      for (const id of [1, 2]) await zab.logs(id, 'data.suspect')
+      for (const _ of ['running', 'restarted']) {
+        await zab.loop.sleep(10_000)
+        expect(await zab.modesOf(1, 2, 3)).toEqual([undefined, undefined, undefined])
+        zab.kill(1, 2, 3)
+        zab.start(1, 2, 3)
+      }
+      zab.kill(1, 2, 3)
+      zab.initialize(1, 2)
+      await zab.wipe(3)
+      expect(await zab.read(1, 2, 3)).toEqual({ x: 'right' })
+    }))
+
+  /** Hides the ensemble's id in all notifications, so that each server takes its peers for Apache ZooKeeper. */
+  const withoutTags: HostPatch = (host) => {
+    const hide = <S extends NodeJS.WritableStream & { _write: (chunk: Buffer, ...rest: never[]) => void }>(
+      socket: S,
+    ): S => {
+      const send = socket._write.bind(socket)
+      socket._write = (chunk, ...rest) =>
+        send(
+          Buffer.from(Buffer.from(chunk).toString('latin1').replaceAll('#ensemble=', '#unrelated'), 'latin1'),
+          ...rest,
+        )
+      return socket
+    }
+    return {
+      ...host,
+      dial: (...parameters) => hide(host.dial(...parameters)),
+      listen: (address, accepted, failed) => host.listen(address, (socket) => accepted(hide(socket)), failed),
+    }
+  }
+
+  it('does not stop an ensemble whose leader is another implementation', () =>
+    simulate({ patch: withoutTags }, async (zab) => {
+      await installOwn(zab)
+      await install(zab, 3, 'twin', OWN)
+      await zab.serve(3, 2, 1)
+      zab.connect(3)
+      for (const id of [1, 2]) await zab.logs(id, 'storage.set-aside')
+      expect(await zab.read(1, 2, 3)).toEqual({ x: 'wrong' })
+      expect([1, 2].map((id) => keepsAside(zab, id, 'right'))).toEqual([true, true])
+    }))
+})
