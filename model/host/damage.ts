@@ -4,6 +4,7 @@
  */
 import { basename, dirname } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
+import type { ServerId } from '../../src/core/configuration.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { removeDurably, withFile } from '../../src/shell/storage/file-system.js'
@@ -24,16 +25,17 @@ import type { Server } from './server.js'
 const BLOCK_BYTES = 512
 const NEWLINE = 10
 
-/** Returns whether the damaged servers, and `next`, are a minority of the voters. */
-export const isMinority = ({ servers }: Ensemble, { voters }: Membership, next?: Server): boolean =>
-  2 * servers.filter((each) => (each.isDamaged || each === next) && voters.includes(each.id)).length < voters.length
+/** Returns whether the damaged servers, and `others`, are a minority of the voters. */
+export const isMinority = ({ servers }: Ensemble, { voters }: Membership, others: readonly ServerId[] = []): boolean =>
+  2 * servers.filter(({ id, isDamaged }) => (isDamaged || others.includes(id)) && voters.includes(id)).length <
+  voters.length
 
 /**
- * Returns whether the promise covers damage to this server now. It does not during a reconfiguration, because a server
- * that has lost its data knows only the voters in its zoo.cfg, which the operator updates afterwards.
+ * Returns whether the promise covers damage to this server now. During a reconfiguration, both memberships count, and an
+ * observer that is being promoted counts as a damaged voter (docs/reconfiguration.md).
  */
 export const canDamage = (ensemble: Ensemble, server: Server): boolean =>
-  ensemble.requested === undefined && isMinority(ensemble, ensemble.membership, server)
+  ensemble.memberships().every((each) => isMinority(ensemble, each, [server.id, ...ensemble.membership.observers]))
 
 /** Damages the files, and returns a description of each one that has changed. */
 export const damageFiles = async (server: Server, all: readonly Damage[]): Promise<readonly string[]> => {
@@ -44,19 +46,20 @@ export const damageFiles = async (server: Server, all: readonly Damage[]): Promi
   const recorded = recordedZxid(disk)
   const descriptions: string[] = []
   for (const [path, damage] of new Map(all.map((each) => [select(machine, each), each]))) {
-    if (path === undefined) continue
+    // A flipped bit in the configuration can leave any other valid setting, which a server must obey.
+    if (path === undefined || (damage.how === 'flip' && !isDataFile(path))) continue
     const { how, permille = 0 } = damage
     const content = disk.read(path)
     const position = Math.floor(((content.findLastIndex((byte) => byte !== 0) + 1) * permille) / 1000)
     // A text file is shortened to whole lines, because a parser rejects most other cuts.
     const cut = isDataFile(path) ? position : content.lastIndexOf(NEWLINE, position) + 1
-    const start = { zero: position - (position % BLOCK_BYTES), shorten: cut, empty: 0, delete: 0 }[how]
-    if (losesOnlyUnrecordedEnd(disk, path, [start, how === 'zero' ? start + BLOCK_BYTES : Infinity], recorded)) continue
-    const zeros = new Uint8Array(Math.min(BLOCK_BYTES, content.length - start))
+    const start = { zero: position - (position % BLOCK_BYTES), shorten: cut, empty: 0, delete: 0, flip: position }[how]
+    const bytes = overwrite(how, content.subarray(start), permille)
+    if (losesOnlyUnrecordedEnd(disk, path, [start, start + (bytes?.length ?? Infinity)], recorded)) continue
     if (how === 'delete') await removeDurably(disk, dirname(path), basename(path))
     else
       await withFile(disk, path, (file) =>
-        how === 'zero' ? file.write(zeros, zeros.length, start) : file.truncate(start),
+        bytes === undefined ? file.truncate(start) : file.write(bytes, bytes.length, start),
       )
     server.isDamaged = true
     if (!isDataFile(path) && !server.lostConfiguration.has(path)) server.lostConfiguration.set(path, content)
@@ -66,8 +69,15 @@ export const damageFiles = async (server: Server, all: readonly Damage[]): Promi
   return descriptions
 }
 
+/** Returns the bytes that replace the start of `content`, or undefined if the damage removes all of it. */
+const overwrite = (how: Damage['how'], content: Uint8Array, permille: number): Uint8Array | undefined => {
+  if (how === 'flip') return Uint8Array.from(content.subarray(0, 1), (byte) => byte ^ (1 << (permille % 8)))
+  return how === 'zero' ? new Uint8Array(Math.min(BLOCK_BYTES, content.length)) : undefined
+}
+
 const describe = (how: Damage['how'], name: string, start: number, length: number): string => {
   if (how === 'zero') return `zero the block at byte ${start} of ${name}`
+  if (how === 'flip') return `flip a bit in byte ${start} of ${name}`
   return how === 'shorten' ? `shorten ${name} from ${length} to ${start} bytes` : `${how} ${name}`
 }
 

@@ -33,6 +33,7 @@ const WEIGHTS: Partial<Readonly<Record<LogEvent, Weight>>> = {
   'history.replaced': 'helpful',
   'history.differs': 'essential',
   'data.differs': 'essential',
+  'ensemble.differs': 'essential',
   'storage.damaged': 'essential',
   'storage.refused': 'essential',
   'storage.failed': 'essential',

@@ -177,10 +177,12 @@ class Runner {
     if (server === undefined || !canDamage(this.ensemble, server)) return undefined
     if (command.kind === 'replaceData') {
       const foreign = command.foreignEpoch === undefined ? undefined : await this.runOtherEnsemble(command.foreignEpoch)
+      const [peer] = this.ensemble.select(command.peer === undefined ? [] : [command.peer])
+      if (command.peer !== undefined && (peer === undefined || peer === server || peer.isDamaged)) return undefined
       server.stop('kill')
       server.isDamaged = true
       server.hasForeignData = foreign !== undefined
-      await replaceData(server, foreign)
+      await replaceData(server, foreign ?? peer?.machine)
       return showHostCommand(command)
     }
     const state = server.isRunning ? (command.isLive ? 'running' : 'killed') : 'stopped'

@@ -64,8 +64,13 @@ export type HostCommand =
   | { readonly kind: 'setMembers'; readonly voters: readonly ServerId[]; readonly observers: readonly ServerId[] }
   /** Damages files. A running server is killed first, unless the damage is live. */
   | { readonly kind: 'damage'; readonly server: ServerId; readonly files: readonly Damage[]; readonly isLive?: true }
-  /** Kills a server and wipes its data, or installs the data of another ensemble that has reached `foreignEpoch`. */
-  | { readonly kind: 'replaceData'; readonly server: ServerId; readonly foreignEpoch?: number }
+  /** Kills a server and wipes its data, or installs that of a `peer`, or of an ensemble that has reached `foreignEpoch`. */
+  | {
+      readonly kind: 'replaceData'
+      readonly server: ServerId
+      readonly foreignEpoch?: number
+      readonly peer?: ServerId
+    }
 
 /** The damage to one file. A *family* of files shares the name before the first dot. */
 export interface Damage {
@@ -85,6 +90,7 @@ export const DAMAGE_FAULTS = {
   shorten: 'shortenedFile',
   empty: 'emptiedFile',
   delete: 'deletedFile',
+  flip: 'flippedBit',
 } as const
 
 /** Returns the faults that must all be enabled for a command. */
@@ -109,7 +115,7 @@ export const faultsOf = (command: HostCommand): readonly AnyFault[] => {
     case 'setMembers':
       return ['reconfigure']
     case 'replaceData':
-      return [command.foreignEpoch === undefined ? 'emptyDisk' : 'foreignDisk']
+      return [(command.foreignEpoch ?? command.peer) === undefined ? 'emptyDisk' : 'foreignDisk']
     case 'damage':
       return [
         ...command.files.flatMap(({ how, age, isConfiguration }) => [
@@ -163,6 +169,8 @@ export const showHostCommand = (command: HostCommand): string => {
     case 'damage':
       return `damage files of server ${command.server}`
     case 'replaceData':
+      if (command.peer !== undefined)
+        return `give server ${command.server} a copy of the data of server ${command.peer}`
       return command.foreignEpoch === undefined
         ? `wipe the data of server ${command.server}`
         : `give server ${command.server} the data of another ensemble, which is in epoch ${command.foreignEpoch}`
@@ -200,7 +208,7 @@ const listOf = <A>(codec: t.Type<A>, name: string) =>
   t.refinement(t.readonlyArray(codec), ({ length }) => length > 0, `a list of one or more ${name}`)
 
 const damage = record<Damage>('a damaged file', {
-  how: oneOf('zero', 'shorten', 'empty', 'delete'),
+  how: oneOf('zero', 'shorten', 'empty', 'delete', 'flip'),
   family: optional(t.union([textUpTo(100), number], 'a name or a number')),
   age: positive,
   permille: optional(wholeNumber(0, 999)),
@@ -221,7 +229,7 @@ export const hostCommand = taggedUnion<HostCommand, 'kind'>('a command', 'kind',
   failDns: {},
   setMembers: { voters: servers, observers: servers },
   damage: { server, files: listOf(damage, 'files'), isLive: flag },
-  replaceData: { server, foreignEpoch: optional(wholeNumber(1, 100)) },
+  replaceData: { server, foreignEpoch: optional(wholeNumber(1, 100)), peer: optional(server) },
 })
 
 export const hostSchedule = record<HostSchedule>('a schedule', {

@@ -16,7 +16,13 @@ import type { RunLog } from './run-log.js'
 const RESTART_MS = 2000
 
 /** Only a bug, or damage to some server, causes these events. */
-const DIVERGENCES: readonly LogEvent[] = ['history.gap', 'history.differs', 'data.differs', 'snapshot.differs']
+const DIVERGENCES: readonly LogEvent[] = [
+  'history.gap',
+  'history.differs',
+  'data.differs',
+  'snapshot.differs',
+  'ensemble.differs',
+]
 
 /** Changes the operating system of a server. Tests inject bugs with it. */
 export type HostPatch = (host: Host) => Host

@@ -62,7 +62,7 @@ const DAMAGE: readonly AnyFault[] = [...hostFaultGroups.damage, 'emptyDisk']
 /** Selects the faults of one schedule. Most schedules concentrate on damage, and the others on the rest. */
 const swarm = (faults: readonly AnyFault[]): fc.Arbitrary<Enabled> =>
   fc.tuple(fc.nat(99), ...faults.map(() => fc.nat(99))).map(([theme, ...rolls]) => {
-    const isFavored = (name: AnyFault): boolean => DAMAGE.includes(name) === theme < 60
+    const isFavored = (name: AnyFault): boolean => name === 'reconfigure' || DAMAGE.includes(name) === theme < 60
     const percentOf = (name: AnyFault): number =>
       COMMON.includes(name) ? 85 : (isFavored(name) ? 50 : 8) / (RARE.includes(name) ? 4 : 1)
     // A short list of faults is the user's own selection.
@@ -113,9 +113,7 @@ const SETTINGS: readonly (readonly string[])[] = [
 ]
 
 const setups = (voters: number | undefined, observers: number, enabled: Enabled): fc.Arbitrary<Setup> => {
-  // Without reconfiguration, a server must obey its server lines. It cannot tell damage from an operator's change.
-  const reconfiguration =
-    enabled.has('reconfigure') || enabled.has('configurationDamage') ? [] : [['', '', '', 'reconfigEnabled=false']]
+  const reconfiguration = enabled.has('reconfigure') ? [] : [['', '', '', 'reconfigEnabled=false']]
   const settings = fc.tuple(timings, ...[...SETTINGS, ...reconfiguration].map((values) => fc.constantFrom(...values)))
   const dynamic = { hasDynamicFile: true } as const
   const options: readonly (readonly Partial<Setup>[])[] = [
@@ -244,11 +242,13 @@ const stop = ({ enabled }: Cast, group: readonly ServerId[], isTimed = false): H
 }
 
 /** Damages the files that a victim has written last, or any of its files, or replaces its data. */
-const damage = ({ enabled, victims }: Cast, isLive: boolean): HostSteps => {
+const damage = ({ enabled, servers, victims }: Cast, isLive: boolean): HostSteps => {
   const server = fc.constantFrom(...victims)
   const weightOf = (name: AnyFault, weight: number): number => (enabled.has(name) ? weight : 0)
-  const kinds = (['zero', 'shorten', 'empty', 'delete'] as const).filter((how) => enabled.has(DAMAGE_FAULTS[how]))
-  const permille = fc.oneof(fc.nat(999), between(700, 999))
+  const kinds = (['zero', 'shorten', 'empty', 'delete', 'flip'] as const).filter((how) =>
+    enabled.has(DAMAGE_FAULTS[how]),
+  )
+  const permille = fc.oneof(fc.nat(999), between(700, 999), fc.nat(7))
   const file = (target: fc.Arbitrary<Omit<Damage, 'how'>>): fc.Arbitrary<Damage> =>
     merged(
       objects({}, { how: fc.constantFrom(...kinds, ...kinds.filter((how) => how === 'shorten')), permille }),
@@ -279,7 +279,10 @@ const damage = ({ enabled, victims }: Cast, isLive: boolean): HostSteps => {
     [weightOf('emptyDisk', isLive ? 0 : 30), all(objects({ kind: 'replaceData' }, { server }))],
     [
       weightOf('foreignDisk', isLive ? 0 : 30),
-      all(objects({ kind: 'replaceData' }, { server, foreignEpoch: between(1, 8) })),
+      either(
+        objects({ kind: 'replaceData' }, { server, foreignEpoch: between(1, 8) }),
+        objects({ kind: 'replaceData' }, { server, peer: fc.constantFrom(...servers) }),
+      ),
     ],
     kinds.length > 0
       ? [40, all(merged(objects({ kind: 'damage' }, { server, files: files() }), timing))]
@@ -306,6 +309,7 @@ const disturbance = (cast: Cast): HostSteps => {
   const longMs = (4 * syncLimit + 8) * tickMs
   const targets = targetsOf({ servers: servers.length, clients: 1 })
   const { server } = targets
+  const damageSoon: HostSteps = [wait(1, 5, 20, 300), damage(cast, false), { kind: 'start', group: cast.victims }]
   const choices: readonly (readonly [AnyFault, HostSteps])[] = [
     ...SHARED.map(
       (name) =>
@@ -319,7 +323,7 @@ const disturbance = (cast: Cast): HostSteps => {
       [{ kind: 'failDns' }, server.chain((id) => all([stop(cast, [id]), { kind: 'start', group: [id] }]))],
     ],
     ...[1, 2, 3].map(() => ['shortSession', server.chain((id) => all(isolation(cast, id, longMs)))] as const),
-    ...[1, 2, 3].map(() => ['reconfigure', reconfiguration(cast)] as const),
+    ...[1, 2, 3].map(() => ['reconfigure', [reconfiguration(cast), sometimes(50, damageSoon)]] as const),
   ]
   const faults = choices.filter(([name]) => enabled.has(name)).map(([, steps]) => steps)
   if (faults.length === 0) return []

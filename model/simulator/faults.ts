@@ -16,7 +16,7 @@ export const hostFaultGroups = {
   process: ['shutdown', 'kill'],
   clients: ['shortSession'],
   damage: [
-    ...(['zeroedBlock', 'shortenedFile', 'emptiedFile', 'deletedFile', 'foreignDisk'] as const),
+    ...(['zeroedBlock', 'shortenedFile', 'emptiedFile', 'deletedFile', 'flippedBit', 'foreignDisk'] as const),
     ...(['liveDamage', 'multipleDamage', 'oldFileDamage', 'configurationDamage'] as const),
   ],
 } as const
