@@ -177,7 +177,7 @@ describe('a file', () => {
   it('the superblock of a data directory', () => {
     const fields = fc.record({
       ...{ acceptedEpoch: Wire.epoch, currentEpoch: Wire.epoch, committed: zxid, differsAt: zxid },
-      identity: fc.string().map((id) => ({ kind: 'Named', id }) as const),
+      identity: fc.string().map((id) => ({ kind: 'Named', id, isSettled: true }) as const),
       configuration: configuration.filter((each) => each.members.length > 0),
       loss: zxid.map((upTo) => ({ kind: 'Bounded', upTo }) as const),
     })

@@ -29,11 +29,23 @@ interface Report {
   readonly notification: Notification
 }
 
+/** Follows the id in a tag until the id is settled. */
+const NEW = '_new'
+
 /** Returns the tag that carries an identity in a notification. */
-const tagOf = (identity: Identity): string => (identity.kind === 'Named' ? identity.id : identity.kind)
+const tagOf = (identity: Identity): string =>
+  identity.kind === 'Named' ? identity.id + (identity.isSettled ? '' : NEW) : identity.kind
 
 const identityOf = (tag: string): Identity =>
-  tag === 'Imported' || tag === 'Unnamed' ? { kind: tag } : { kind: 'Named', id: tag }
+  tag === 'Imported' || tag === 'Unnamed'
+    ? { kind: tag }
+    : { kind: 'Named', id: tag.replace(NEW, ''), isSettled: !tag.endsWith(NEW) }
+
+/** A server goes through these stages in order. */
+const STAGE = { none: 0, named: 1, settled: 2 } as const
+
+const stageOf = (identity: Identity | undefined): number =>
+  identity?.kind === 'Named' ? STAGE[identity.isSettled ? 'settled' : 'named'] : STAGE.none
 
 export class EnsembleIdentity {
   /** Holds only the members and the learners, because other senders can claim any number of ids. */
@@ -102,7 +114,7 @@ export class EnsembleIdentity {
     const { role } = peer()
     if (!('leader' in role)) return
     const leader = this.reports.get(role.leader)
-    const isAgreed = leader?.identity?.kind === 'Named' && this.own.kind === 'Named'
+    const isAgreed = [leader?.identity, this.own].every((each) => stageOf(each) === STAGE.settled)
     if (!isAgreed && (leader === undefined || leader.identity !== undefined)) notify(role.leader)
   }
 
@@ -122,11 +134,11 @@ export class EnsembleIdentity {
     if (vote.leader === self || !isComplete(vote) || this.isOtherImplementation(vote.leader)) return false
     const candidate = this.reports.get(vote.leader)?.identity
     if (candidate?.kind === 'Named') return this.isForeign(candidate)
-    // A server of this ensemble can lack the id for a moment after it was chosen.
-    return candidate?.kind === 'Imported' || vote.peerEpoch > acceptedEpoch
+    // Until the id is settled, a quorum that lacks it can start later epochs.
+    return candidate?.kind === 'Imported' || (stageOf(this.own) === STAGE.settled && vote.peerEpoch > acceptedEpoch)
   }
 
-  /** Spreads the id among the servers of an established leader, or chooses one if none has any. */
+  /** Spreads the id among the servers of an established leader. The leader chooses it, and later settles it. */
   private agree(): void {
     const { storage, peer, notify, newId } = this.options
     const { service, self } = peer()
@@ -135,23 +147,29 @@ export class EnsembleIdentity {
     // Only these notifications are known to be recent.
     const isCurrent = ({ state, vote }: Notification): boolean =>
       state !== 'LOOKING' && vote.leader === leader && vote.peerEpoch === service.epoch
-    const companions = [...this.reports].filter(([, { notification }]) => isCurrent(notification))
-    const unnamed = companions.filter(([, { identity }]) => identity?.kind === 'Unnamed').map(([id]) => id)
-    const announce = (): void => {
-      if (leader !== self) return
-      for (const id of unnamed) {
+    const companions = new Map(
+      [...this.reports].flatMap(([id, { identity, notification }]) =>
+        identity === undefined || this.isForeign(identity) || !isCurrent(notification) ? [] : [[id, identity] as const],
+      ),
+    )
+    const stage = stageOf(this.own)
+    const others = allVoters(peer()).filter((id) => id !== self)
+    const isUnanimous = others.every((id) => companions.has(id) && stageOf(companions.get(id)) === stage)
+    const advance = (own: Identity): Identity =>
+      own.kind === 'Named' ? { ...own, isSettled: true } : { kind: 'Named', id: newId(), isSettled: false }
+    // RECV-16.3
+    const known = [...companions.values()].find((identity) => stageOf(identity) > stage)
+    // RECV-16.4
+    const mayAdvance = leader === self && stage < STAGE.settled && companions.size > 0 && isUnanimous
+    const next = known ?? (mayAdvance ? advance(this.own) : undefined)
+    if (next !== undefined) void this.store(next).then(() => (leader === self ? this.agree() : notify(leader)))
+    else if (leader === self)
+      for (const [id, identity] of companions) {
+        if (stageOf(identity) >= stageOf(storage.identity)) continue
+        // The learner responds once it has stored the change.
         this.reports.delete(id)
         notify(id)
       }
-    }
-    if (storage.identity.kind === 'Named') announce()
-    if (this.own.kind === 'Named') return
-    // RECV-16.3
-    const known = companions.map(([, { identity }]) => identity).find((identity) => identity?.kind === 'Named')
-    // RECV-16.4
-    const isNew =
-      leader === self && unnamed.length > 0 && allVoters(peer()).every((id) => id === self || unnamed.includes(id))
-    if (known !== undefined || isNew) void this.store(known ?? { kind: 'Named', id: newId() }).then(announce)
   }
 
   private reportConflict(from: ServerId, id: string): void {

@@ -23,7 +23,8 @@ export type Identity =
   | { readonly kind: 'Imported' }
   /** The directory was empty, or a leader without an id has confirmed its history. */
   | { readonly kind: 'Unnamed' }
-  | { readonly kind: 'Named'; readonly id: string }
+  /** `isSettled` is true once every voter has stored the id. */
+  | { readonly kind: 'Named'; readonly id: string; readonly isSettled: boolean }
 
 /** A loss that damaged files reveal. */
 export type RecordedLoss = Exclude<Loss, { readonly kind: 'Empty' }>
@@ -67,7 +68,7 @@ const fields = t.intersection([
     identity: t.union([
       t.type({ kind: t.literal('Imported') }),
       t.type({ kind: t.literal('Unnamed') }),
-      t.type({ kind: t.literal('Named'), id: t.string }),
+      t.type({ kind: t.literal('Named'), id: t.string, isSettled: t.boolean }),
     ]),
     acceptedEpoch: t.number,
     currentEpoch: t.number,

@@ -25,7 +25,7 @@ const record = async (value: string, epochs: number, others = 0): Promise<readon
   return files
 }
 
-const OWN: Identity = { kind: 'Named', id: 'own' }
+const OWN = { kind: 'Named', id: 'own', isSettled: true } as const
 const recorded = new Map<'own' | 'twin' | 'later' | 'longer', readonly DataFiles[]>()
 
 /** The twin has the same zxids as the ensemble under test. */
@@ -61,7 +61,7 @@ describe('the id of an ensemble (RECV-16)', () => {
       await zab.wipe(2)
       await zab.serve(1, 2, 3, 4)
       await zab.loop.sleep(500)
-      expect(first?.kind).toBe('Named')
+      expect(first).toMatchObject({ kind: 'Named', isSettled: true })
       expect(identitiesOf(zab, 1, 2, 3, 4)).toEqual([first, first, first, first])
     }),
   )
@@ -69,7 +69,7 @@ describe('the id of an ensemble (RECV-16)', () => {
   it('keeps a server with another id out, leaves its data alone, and admits it once it is wiped', () =>
     simulate({}, async (zab) => {
       await installOwn(zab)
-      await install(zab, 3, 'later', { kind: 'Named', id: 'other' })
+      await install(zab, 3, 'later', { kind: 'Named', id: 'other', isSettled: true })
       const before = zab.dataOf(3)
       zab.start(3)
       expect(await zab.read(1, 2)).toEqual({ x: 'right' })
@@ -129,6 +129,13 @@ describe('the id of an ensemble (RECV-16)', () => {
       zab.start(1, 3)
       await zab.loop.sleep(10_000)
       expect(await zab.modesOf(1, 3)).toEqual([undefined, undefined])
+    }))
+
+  it('does not keep out a later epoch before it is settled', () =>
+    simulate({}, async (zab) => {
+      await install(zab, 1, 'twin', { ...OWN, isSettled: false })
+      await install(zab, 3, 'later', { kind: 'Unnamed' })
+      await zab.serve(1, 3)
     }))
 
   it('admits imported data of the same ensemble', () =>

@@ -166,7 +166,8 @@ describe('a tree that does not match the last digest', () => {
   })
 
   test('leaves no bound that would let a wrong leader replace it, if the ensemble has an id', async () => {
-    const { durable } = (await open(await withWrongDigest(false, { kind: 'Named', id: 'a' }))).storage.recovered
+    const { durable } = (await open(await withWrongDigest(false, { kind: 'Named', id: 'a', isSettled: true }))).storage
+      .recovered
     expect(durable).toMatchObject({ base: Zxids.ZERO, entries: { length: 0 }, loss: { kind: 'Unknown' } })
   })
 

@@ -46,8 +46,12 @@ describe('the identity', () => {
     const disk = makeDisk()
     const { storage } = await open(disk)
     expect((await restart(disk)).superblock.identity).toEqual({ kind: 'Unnamed' })
-    await storage.setIdentity({ kind: 'Named', id: 'a' })
-    expect((await open(disk.restart(loseUnsynced))).storage.identity).toEqual({ kind: 'Named', id: 'a' })
+    await storage.setIdentity({ kind: 'Named', id: 'a', isSettled: true })
+    expect((await open(disk.restart(loseUnsynced))).storage.identity).toEqual({
+      kind: 'Named',
+      id: 'a',
+      isSettled: true,
+    })
     disk.put(`${DIRECTORY}/superblock`, new Uint8Array())
     expect((await open(disk)).storage.identity).toEqual({ kind: 'Imported' })
   })
