@@ -188,8 +188,8 @@ const inspect = async (
   const epochs = await recoverEpochs(directories, stored, readable.last.epoch)
   // Apache ZooKeeper writes a snapshot at startup, even if it then joins the same epoch.
   const isContinued = isUnexpected(found, stored) && found.snapshot?.isMarked === false && readable.reachesBase
-  const isImported = isContinued || isSuperseded(stored, readable.last.epoch)
-  const superblock = isImported ? asImported(directories, stored) : stored
+  const isLater = isSuperseded(stored, readable.last.epoch)
+  const superblock = isContinued || isLater ? asImported(directories, stored, isLater) : stored
   const mismatch = findDigestMismatch(readable)
   const files = { ...found, isEmpty, superblock, epochs }
   const suspect =
@@ -205,12 +205,17 @@ const inspect = async (
   return { ...files, history, mismatch, isSuspect: suspect !== undefined }
 }
 
-/** Withdraws what the superblock says about the ensemble. The later files may have other members, or be foreign. */
-const asImported = ({ dataDirectory, log }: Directories, { state, content }: FoundSuperblock): FoundSuperblock => {
+/** Withdraws the id, because the later files may be foreign. A later epoch may also have had other members. */
+const asImported = (
+  { dataDirectory, log }: Directories,
+  { state, content }: FoundSuperblock,
+  isLaterEpoch: boolean,
+): FoundSuperblock => {
   const text = `${dataDirectory} has later files than its ${SUPERBLOCK} records, as after use by Apache ZooKeeper`
   log('info', `${text}. Treating it as imported`, 'storage.imported')
-  const withdrawn = { configuration: undefined, digest: undefined, snapshotLimit: undefined, isAlone: false }
-  return { state, content: { ...content, ...withdrawn, identity: { kind: 'Imported' } } }
+  const members = isLaterEpoch && { configuration: undefined, isAlone: false }
+  const files = { digest: undefined, snapshotLimit: undefined }
+  return { state, content: { ...content, ...members, ...files, identity: { kind: 'Imported' } } }
 }
 
 /** Returns whether the newest snapshot is later than any that this server has written. */
