@@ -83,7 +83,8 @@ export class EnsembleIdentity {
     // Only an election adopts votes. Otherwise the core responds with the leader, which the sender may then join.
     if (peer.role.kind !== 'Looking' || this.own.kind !== 'Named' || peer.incomplete !== undefined) return true
     // RECV-16.2
-    if (report.identity?.kind !== 'Imported' && (state !== 'LOOKING' || !this.isUnconfirmed(vote))) return true
+    if (report.identity?.kind !== 'Imported' && (state !== 'LOOKING' || !this.isUnconfirmed(vote, report.identity)))
+      return true
     if (vote.leader === from)
       this.options.log.warn(`ignoring the vote of server ${from}: its data has no ensemble id`, 'ensemble.unconfirmed')
     return false
@@ -129,13 +130,15 @@ export class EnsembleIdentity {
   }
 
   /** Returns whether a vote names a candidate whose history may be another ensemble's. */
-  private isUnconfirmed(vote: Vote): boolean {
+  private isUnconfirmed(vote: Vote, sender: Identity | undefined): boolean {
     const { acceptedEpoch, self } = this.options.peer()
     if (vote.leader === self || !isComplete(vote) || this.isOtherImplementation(vote.leader)) return false
     const candidate = this.reports.get(vote.leader)?.identity
     if (candidate?.kind === 'Named') return this.isForeign(candidate)
-    // Until the id is settled, a quorum that lacks it can start later epochs.
-    return candidate?.kind === 'Imported' || (stageOf(this.own) === STAGE.settled && vote.peerEpoch > acceptedEpoch)
+    if (candidate?.kind === 'Imported') return true
+    // Until the id is settled, a quorum that lacks it can start later epochs. A sender with the id has checked the
+    // candidate, which may have stopped since.
+    return stageOf(this.own) === STAGE.settled && sender?.kind === 'Unnamed' && vote.peerEpoch > acceptedEpoch
   }
 
   /** Spreads the id among the servers of an established leader. The leader chooses it, and later settles it. */

@@ -138,6 +138,20 @@ describe('the id of an ensemble (RECV-16)', () => {
       await zab.serve(1, 3)
     }))
 
+  it('does not block an election in which a server still votes for a stopped candidate', () =>
+    simulate({ voters: 5 }, async (zab) => {
+      await zab.serve(1, 2, 3, 4, 5)
+      await zab.loop.sleep(500)
+      zab.kill(2, 5)
+      await zab.logs(4, 'election.leads')
+      await zab.serve(1, 3, 4)
+      zab.kill(1)
+      await zab.logs(4, 'quorum.lost')
+      await zab.loop.sleep(1000)
+      zab.kill(4)
+      await zab.serve(2, 5, 3)
+    }))
+
   it('admits imported data of the same ensemble', () =>
     simulate({}, async (zab) => {
       await installOwn(zab)
