@@ -26,7 +26,7 @@ const onlyTraces = {
 }
 
 /** The start of a clause's proof, of its list of functions, or of a clause that only the shell applies. */
-const OMITTED = /^(?:\*\*Argument\.|\*\*Decided by|### RECV-(?:11|14|15|16) )/
+const OMITTED = /^(?:\*\*Argument\.|\*\*Decided by|### RECV-1[456] )/
 
 /** The page shows the rules of the clauses that its servers cite (clauses.ts), so this plugin omits the rest. */
 const onlyRules = {
