@@ -294,6 +294,8 @@ class Shell {
         return this.audit?.write(effect.entries)
       case 'Log': {
         const [level, text, event] = effect.line
+        // The followers of a leader that finishes its last writes may be stopping too.
+        if (event === 'quorum.lost' && this.ending !== undefined) return
         if (event === 'data.differs') disk.noteDifference(this.engine.server().lastProcessed)
         return logAtLevel(this.log)(level, text, event)
       }
