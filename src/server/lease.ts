@@ -11,7 +11,6 @@ import type { ServerId } from '../core/configuration.js'
 import { isCountedWith, isLeading, learnerOf } from '../core/leader/learners.js'
 import { isKnownMember, quorumSystems } from '../core/membership.js'
 import type { ConnectionSide } from '../core/message.js'
-import { isQuorum } from '../core/quorum.js'
 import type { Zxid } from '../core/zxid.js'
 import { closeAll } from './connections.js'
 import type { Packet } from './packet.js'
@@ -80,7 +79,7 @@ const quorumAtMs = (turn: Turn): number => {
   if (!isLeading(peer)) return -Infinity
   const hasQuorum = (sinceMs: number): boolean => {
     const isIn = isCountedWith(peer, ({ id, stage }) => stage.kind === 'Synced' && receivedAtMs(turn, id) >= sinceMs)
-    return quorumSystems(peer).every((system) => isQuorum(system, isIn))
+    return turn.config.core.rules.premises['SYNC-3.quorum'](quorumSystems(peer), isIn)
   }
   const times = [turn.now.monotonicMs, ...Array.from(contacts.values(), (contact) => contact.receivedAtMs)]
   return times.filter(hasQuorum).reduce((one, other) => Math.max(one, other), -Infinity)
