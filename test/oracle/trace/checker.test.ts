@@ -26,7 +26,7 @@ describe('traces of simulated ensembles', () => {
 
   it.each<readonly [CatalogueId, number, string]>([
     ['ZK-1154', 1, 'TOTAL-ORDER'],
-    ['ZK-2845', 3, 'TOTAL-ORDER'],
+    ['ZK-2845', 12, 'TOTAL-ORDER'],
   ])('reveal the injected bug %s with seed %i as %s', async (id, seed, property) => {
     expect(await check(simulateFiles(catalogue[id].variation, seed))).toMatchObject({ kind: 'Violation', property })
   })
