@@ -22,7 +22,7 @@ export const limitRanges: Readonly<Record<LimitName, readonly [low: number, high
   endedNodesPerStep: [1, 5],
   expiredPerStep: [1, 2],
   reapedPerStep: [1, 3],
-  appliedPerStep: [1, 1],
+  applyCredit: [1, 30],
   pendingRequests: [2, 8],
   pendingBytes: [200, 1500],
   outstandingBytes: [200, 2000],

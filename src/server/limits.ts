@@ -56,8 +56,11 @@ export interface ServerLimits {
   readonly expiredPerStep: number
   /** Container and TTL nodes checked per step. */
   readonly reapedPerStep: number
-  /** Transactions that a learner applies per step after its synchronization. */
-  readonly appliedPerStep: number
+  /**
+   * The work of applying transactions between two Continued events, in messages to clients. A change of a znode counts
+   * as several messages. The last transaction may exceed the credit.
+   */
+  readonly applyCredit: number
 
   // --- Back-pressure. Reading pauses at a limit and resumes at half of it.
 
@@ -106,7 +109,7 @@ export const serverLimits: ServerLimits = {
   endedNodesPerStep: 2 * queueItems,
   expiredPerStep: sliceItems,
   reapedPerStep: 2 * sliceItems,
-  appliedPerStep: sliceItems,
+  applyCredit: 4 * queueItems,
   pendingRequests: queueItems,
   pendingBytes: bufferBytes / 4,
   outstandingBytes: bufferBytes,
@@ -125,8 +128,8 @@ export const serverLimits: ServerLimits = {
  */
 export const MAX_PENDING_PER_CONNECTION = 16 * queueItems
 
-/** A sync batch of up to this multiple of `appliedPerStep` is applied at once, so a brief absence delays no client. */
-export const STEPS_APPLIED_AT_ONCE = 8
+/** The memory of a queued transaction's objects, apart from its encoding. */
+export const ENTRY_BYTES = 1000
 
 /** The number of uncommitted closeSession transactions at which the leader stops expiring sessions. */
 export const MAX_CLOSES_IN_FLIGHT = 2 * sliceItems

@@ -3,8 +3,9 @@
  * that waited for them.
  */
 import type { ServerId } from '../core/configuration.js'
-import type { Effect, ServiceState } from '../core/effect.js'
+import type { Effect } from '../core/effect.js'
 import type { Event } from '../core/event.js'
+import { isLeading, learnerOf } from '../core/leader/learners.js'
 import type { Entry } from '../core/message.js'
 import { trimWindow } from '../core/peer.js'
 import * as Sequences from '../core/sequence.js'
@@ -24,11 +25,11 @@ import { accept, close, connectionOfSession, continueLater, reject } from './con
 import { reportLeaderLoss, reportQuorumLoss, reportSynchronization } from './diagnostics.js'
 import { checkDigest } from './divergence.js'
 import { probeFor } from './lease.js'
-import { STEPS_APPLIED_AT_ONCE } from './limits.js'
+import { ENTRY_BYTES } from './limits.js'
 import type { Packet } from './packet.js'
 import { completeSync, completeWrite, replyBeforeWrite } from './replies.js'
 import { changeService, updateReadOnlyMode } from './role.js'
-import type { Connection, DigestEntry, Outstanding, PendingSync, Server, Turn } from './state.js'
+import type { Connection, Deferred, DigestEntry, Outstanding, PendingSync, Server, Turn } from './state.js'
 import * as Trackers from './tracker.js'
 import { fireWatches } from './watches.js'
 
@@ -51,13 +52,13 @@ export const runCore = (turn: Turn, event: Event<Transaction>, prepared?: Outsta
     updateReadOnlyMode(turn, before)
   }
   for (const clause of step.clauses) turn.clauses.push(clause)
-  const startsLearning = before.service.kind === 'NotServing' && isLearnerService(server.peer.service)
-  if (startsLearning && isLongBatch(config, step.effects)) startCatchUp(turn, step.effects)
-  else for (const effect of step.effects) perform(turn, effect, prepared)
+  for (const effect of step.effects)
+    if (mustWait(turn, effect)) defer(turn, { kind: 'Effect', effect, committed: step.state.configuration.committed })
+    else perform(turn, effect, prepared)
 }
 
 /** Handles one effect of the core, or passes it on to the shell. `prepared` is as in `runCore`. */
-const perform = (turn: Turn, effect: Effect<Transaction>, prepared: Outstanding | undefined): void => {
+const perform = (turn: Turn, effect: Effect<Transaction>, prepared?: Outstanding): void => {
   const { server, effects } = turn
   switch (effect.kind) {
     case 'Proposed':
@@ -85,18 +86,15 @@ const perform = (turn: Turn, effect: Effect<Transaction>, prepared: Outstanding 
       break
     }
     case 'Deliver':
-      if (Sequences.isEmpty(server.unapplied)) return deliver(turn, effect.entry)
-      // Apply one transaction for each new one, so that the queue cannot grow.
-      server.unapplied = Sequences.append(effect.entry)(server.unapplied)
-      return applyUnapplied(turn, 1)
+      return deliver(turn, effect.entry)
     case 'InstallSnapshot':
       return installSnapshot(turn, effect.zxid)
     case 'ServiceChanged':
-      // The next role expects a state that matches the core's commit point.
-      applyUnapplied(turn, server.unapplied.length)
-      return changeService(turn, effect.service)
+      // Only the transactions outlive the role that deferred them.
+      keepDeferred(turn, (each) => each.kind === 'Effect' && each.effect.kind === 'Deliver')
+      return changeService(turn, effect.service, server.peer.configuration.committed)
     case 'Disconnect':
-      if (effect.side === 'learner') dropSyncsOf(turn, effect.from)
+      if (effect.side === 'learner') dropOutputFor(turn, effect.from)
       effects.push(effect)
       break
     default:
@@ -113,7 +111,7 @@ const packetOf = (
   { to, side, message }: Extract<Effect<Transaction>, { readonly kind: 'Send' }>,
 ): Packet => {
   const { server } = turn
-  if (message.type === 'SNAP') return { type: 'SNAP', zxid: message.zxid, snapshot: server.database }
+  if (message.type === 'SNAP') return { type: 'SNAP', zxid: message.zxid, snapshot: stateAt(turn, message.zxid) }
   if (message.type !== 'PING') return message
   if (side === 'learner') return { type: 'PING', zxid: probeFor(turn, to) ?? message.zxid, touched: undefined }
   const touched = Sequences.toArray(server.touches)
@@ -121,6 +119,13 @@ const packetOf = (
   // A new round lets each connection list its session again.
   server.pingRound += 1
   return { type: 'PING', zxid: message.zxid, touched }
+}
+
+/** Returns the state at the core's commit point `zxid`. A leader has prepared it, even if it has not applied it yet. */
+const stateAt = ({ server: { database, leadership } }: Turn, zxid: Zxid): Database => {
+  const outstanding = leadership?.outstanding ?? Sequences.empty()
+  const committed = Sequences.lowerBound(outstanding, (each) => Zxids.isAfter(each.zxid, zxid))
+  return Sequences.at(outstanding, committed - 1)?.applied.database ?? database
 }
 
 /** Keeps the prepared result of a new proposal until it is delivered. SM-1. */
@@ -136,45 +141,73 @@ const recordOutstanding = (turn: Turn, zxid: Zxid, prepared: Outstanding): void 
   }
 }
 
-// --- Catching up. UPTODATE can deliver a hundred thousand transactions. A learner that applied them in one step would
-// be silent for seconds, and the leader would disconnect it.
+// --- Deferring. One ACK or UPTODATE can commit thousands of transactions, and each can trigger thousands of watches. A
+// server that applied them at once would miss its heartbeats. It therefore applies transactions only while it has
+// credit, and defers the others. The core continues meanwhile, so its commit point may be ahead of the database.
 
-const isLearnerService = ({ kind }: ServiceState): boolean => kind === 'Follower' || kind === 'Observer'
-
-const isLongBatch = ({ limits }: ServerConfig, effects: readonly Effect<Transaction>[]): boolean =>
-  effects.filter(({ kind }) => kind === 'Deliver').length > STEPS_APPLIED_AT_ONCE * limits.appliedPerStep
-
-/** Performs the effects of UPTODATE, but queues the transactions and postpones the service. */
-const startCatchUp = (turn: Turn, effects: readonly Effect<Transaction>[]): void => {
-  for (const effect of effects)
-    if (effect.kind !== 'Deliver' && effect.kind !== 'ServiceChanged') perform(turn, effect, undefined)
-  turn.server.unapplied = Sequences.fromArray(effects.flatMap((each) => (each.kind === 'Deliver' ? [each.entry] : [])))
-  catchUp(turn)
+/** Returns true for a transaction that lacks credit, and for an effect that must follow the deferred transactions. */
+const mustWait = ({ server }: Turn, effect: Effect<Transaction>): boolean => {
+  if (Sequences.isEmpty(server.deferred)) return effect.kind === 'Deliver' && server.applyCredit <= 0
+  switch (effect.kind) {
+    case 'Deliver':
+      return true
+    case 'ServiceChanged':
+      return effect.service.kind !== 'NotServing'
+    // A new leader can neither take a snapshot nor handle requests yet, so its learners wait with it.
+    case 'Send':
+      return effect.side === 'learner' && server.leadership === undefined && !isHeartbeat(server, effect)
+    case 'SendLog':
+      return server.leadership === undefined
+    default:
+      return false
+  }
 }
 
-/** Applies the next batch of queued transactions, and starts to serve clients after the last one. SYNC-3. */
-export const catchUp = (turn: Turn): void => {
+/** Returns true for a PING that cannot overtake a sync batch. */
+const isHeartbeat = ({ peer }: Server, { to, message }: Extract<Effect<Transaction>, { kind: 'Send' }>): boolean =>
+  message.type === 'PING' && isLeading(peer) && learnerOf(peer.role, to)?.stage.kind === 'Synced'
+
+const defer = (turn: Turn, work: Deferred): void => {
+  const { server } = turn
+  server.deferred = Sequences.append(work)(server.deferred)
+  server.deferredBytes += bytesOf(work)
+  continueLater(turn)
+}
+
+/** Renews the credit, and does deferred work in order until a transaction lacks credit. */
+export const resumeDeferred = (turn: Turn): void => {
   const { server, config } = turn
-  if (Sequences.isEmpty(server.unapplied)) return
-  applyUnapplied(turn, config.limits.appliedPerStep)
-  if (Sequences.isEmpty(server.unapplied)) changeService(turn, server.peer.service)
-  else continueLater(turn)
+  server.applyCredit = config.limits.applyCredit
+  for (let next = Sequences.first(server.deferred); next !== undefined; next = Sequences.first(server.deferred)) {
+    if (bytesOf(next) > 0 && server.applyCredit <= 0) return continueLater(turn)
+    server.deferred = Sequences.drop(1)(server.deferred)
+    server.deferredBytes -= bytesOf(next)
+    if (next.kind === 'Sync') completeSync(turn, next.connection)
+    else if (next.effect.kind === 'ServiceChanged') changeService(turn, next.effect.service, next.committed)
+    else perform(turn, next.effect)
+  }
 }
 
-/** Applies up to `count` queued transactions, oldest first. */
-const applyUnapplied = (turn: Turn, count: number): void => {
-  const { unapplied } = turn.server
-  const end = Math.min(count, unapplied.length)
-  for (const entry of Sequences.slice(unapplied, 0, end)) deliver(turn, entry)
-  turn.server.unapplied = Sequences.drop(end)(unapplied)
+/** Estimates the memory of a deferred transaction. Other work counts as 0. */
+const bytesOf = (work: Deferred): number =>
+  work.kind === 'Effect' && work.effect.kind === 'Deliver' ? ENTRY_BYTES + weightOf(work.effect.entry.transaction) : 0
+
+/** Drops the deferred work that fails the predicate. The predicate must accept all transactions. */
+const keepDeferred = ({ server }: Turn, isKept: (work: Deferred) => boolean): void => {
+  server.deferred = Sequences.fromArray(Sequences.toArray(server.deferred).filter(isKept))
 }
+
+/** The credit for changing one znode, and the bytes of a transaction per unit of credit. One message costs 1. */
+const CREDIT_PER_CHANGE = 8
+const BYTES_PER_CREDIT = 256
 
 // --- Delivering transactions
 
 /** Applies a committed transaction, fires watches, and then replies to the client. BCAST-6, FWD-3, SESS-6. */
 const deliver = (turn: Turn, entry: Entry<Transaction>): void => {
-  const { server, config } = turn
-  const { sessionId, record } = entry.transaction
+  const { server, config, effects } = turn
+  const { sessionId, record, bytes } = entry.transaction
+  const effectsBefore = effects.length
   replyBeforeWrite(turn, sessionId)
   const { database, changes, result } = takePrepared(turn, entry.zxid) ?? applyEntry(turn, entry)
   server.database = database
@@ -189,6 +222,8 @@ const deliver = (turn: Turn, entry: Entry<Transaction>): void => {
   // READ-2: complete syncs after each commit, even within one step. Reads queued behind a sync must not see later
   // commits.
   releaseSyncs(turn)
+  const work = CREDIT_PER_CHANGE * Math.max(1, changes.length) + Math.floor(bytes.length / BYTES_PER_CREDIT)
+  server.applyCredit -= work + effects.length - effectsBefore
 }
 
 /** Returns the result that the leader computed when it proposed the transaction, to avoid repeating the work. SM-1. */
@@ -254,9 +289,19 @@ const endSession = (turn: Turn, connection: Connection, entry: Entry<Transaction
   if (remaining !== undefined) close(turn, remaining)
 }
 
-// --- Syncs on the leader. A sync completes when all earlier proposals are delivered.
+// --- Syncs. A sync completes when all earlier proposals are delivered.
 
-/** Queues a sync, or completes it immediately if no proposal is outstanding. READ-2. */
+/** Completes a learner's oldest sync. SYNCs arrive in request order, after all earlier COMMITs. READ-2. */
+export const onSyncResponse = (turn: Turn): void => {
+  const { server } = turn
+  const connection = Sequences.first(server.syncs)
+  if (connection === undefined) return
+  server.syncs = Sequences.drop(1)(server.syncs)
+  if (Sequences.isEmpty(server.deferred)) completeSync(turn, connection)
+  else defer(turn, { kind: 'Sync', connection })
+}
+
+/** Queues a sync on the leader, or completes it immediately if no proposal is outstanding. READ-2. */
 export const queueSync = (turn: Turn, from: PendingSync['from']): void => {
   const { leadership } = turn.server
   if (leadership === undefined) return
@@ -287,10 +332,12 @@ const respondToSync = (turn: Turn, from: PendingSync['from']): void => {
 }
 
 /**
- * Drops a disconnected learner's pending syncs. If their responses arrived after a reconnect, the learner would match
- * them to the wrong requests.
+ * Drops a disconnected learner's deferred packets and pending syncs. After a reconnect, the learner would take them for
+ * responses to its new packets.
  */
-export const dropSyncsOf = ({ server: { leadership } }: Turn, learner: ServerId): void => {
+export const dropOutputFor = (turn: Turn, learner: ServerId): void => {
+  keepDeferred(turn, (each) => each.kind === 'Sync' || !('to' in each.effect) || each.effect.to !== learner)
+  const { leadership } = turn.server
   if (leadership === undefined) return
   const syncs = Sequences.toArray(leadership.syncs)
   leadership.syncs = Sequences.fromArray(syncs.filter(({ from }) => from.kind === 'Client' || from.learner !== learner))
@@ -302,6 +349,8 @@ export const dropSyncsOf = ({ server: { leadership } }: Turn, learner: ServerId)
 const installSnapshot = ({ server, config }: Turn, zxid: Zxid): void => {
   server.database = withLastProcessed(server.snapshot ?? server.database, zxid)
   server.lastProcessed = zxid
+  server.deferred = Sequences.empty()
+  server.deferredBytes = 0
   server.divergedAt = undefined
   server.deliveredSinceSnapshot = 0
   server.snapshotDueAfter = snapshotDueAfter(config, server.database)

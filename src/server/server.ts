@@ -29,8 +29,8 @@ import {
   withDialledAddress,
   withRecoveredConfigurations,
 } from './reconfiguration.js'
-import { catchUp, dropSyncsOf, runCore, snapshotDueAfter } from './replica.js'
-import { completeSync, onClientReady } from './replies.js'
+import { dropOutputFor, onSyncResponse, resumeDeferred, runCore, snapshotDueAfter } from './replica.js'
+import { onClientReady } from './replies.js'
 import { onClientRequest } from './requests.js'
 import { beginReadOnly } from './role.js'
 import { onClientConnect, onClientOpened, onRevalidated, onSessionTouches, revalidate } from './sessions.js'
@@ -56,7 +56,9 @@ export const initial = (config: ServerConfig): Server => {
     database,
     lastProcessed: database.lastProcessed,
     snapshot: undefined,
-    unapplied: Sequences.empty(),
+    deferred: Sequences.empty(),
+    deferredBytes: 0,
+    applyCredit: config.limits.applyCredit,
     connections: SortedMaps.empty(),
     connectionOf: SortedMaps.empty(),
     outstandingRequests: 0,
@@ -110,8 +112,8 @@ const handle = (turn: Turn, event: ServerEvent): void => {
       return onStarted(turn, event)
     case 'Connected':
     case 'Disconnected':
-      // Both events end the learner's previous connection, to which its pending syncs belong.
-      if (event.side === 'learner') dropSyncsOf(turn, event.from)
+      // Both events end the learner's previous connection.
+      if (event.side === 'learner') dropOutputFor(turn, event.from)
       return runCore(turn, event)
     case 'Notified':
       turn.server.peer = withDialledAddress(turn.config, turn.server.peer, event)
@@ -142,7 +144,7 @@ const handle = (turn: Turn, event: ServerEvent): void => {
       // Run the next batch of background work: apply delivered transactions, and remove the watches of closed
       // connections and the ephemeral nodes of closing sessions. Then supply the entry that a fence needs.
       turn.server.isContinuing = false
-      catchUp(turn)
+      resumeDeferred(turn)
       sweepWatches(turn, turn.server.watches)
       closeNext(turn)
       return proposeFreshEntry(turn)
@@ -219,15 +221,6 @@ const onPacket = (turn: Turn, from: ServerId, side: ConnectionSide, packet: Pack
   }
 }
 
-/** Completes the oldest forwarded sync. SYNCs arrive in request order, after all earlier COMMITs. READ-2. */
-const onSyncResponse = (turn: Turn): void => {
-  const { server } = turn
-  const connection = Sequences.first(server.syncs)
-  if (connection === undefined) return
-  server.syncs = Sequences.drop(1)(server.syncs)
-  completeSync(turn, connection)
-}
-
 /** Emits Fatal and returns true if the entry holds an unparsable configuration. RECFG-3. */
 const failOnUnparsableConfiguration = (turn: Turn, entry: Entry<Transaction>): boolean => {
   const reason = configurationErrorOf(turn.config, entry)
@@ -244,7 +237,9 @@ const draftOf = (server: Server): Turn['server'] => ({
   database: server.database,
   lastProcessed: server.lastProcessed,
   snapshot: server.snapshot,
-  unapplied: server.unapplied,
+  deferred: server.deferred,
+  deferredBytes: server.deferredBytes,
+  applyCredit: server.applyCredit,
   connections: server.connections,
   connectionOf: server.connectionOf,
   outstandingRequests: server.outstandingRequests,

@@ -224,7 +224,7 @@ export const onRevalidated = (turn: Turn, sessionId: SessionId, valid: boolean):
  */
 const isAliveElsewhere = ({ server, config }: Turn, sessionId: SessionId): boolean =>
   !server.peer.configuration.committed.members.some(({ id }) => id === config.core.self) &&
-  SortedMaps.get(server.database.sessions, sessionId) !== undefined
+  (SortedMaps.has(server.database.sessions, sessionId) || !Sequences.isEmpty(server.deferred))
 
 // --- On the leader
 

@@ -1,8 +1,7 @@
 /** The state of one server: the core, the replicated database, connections and pending requests. */
 import type { ClauseId } from '../core/clause.js'
-import type { ServerId } from '../core/configuration.js'
-import type { ServiceState } from '../core/effect.js'
-import type { Entry } from '../core/message.js'
+import type { Configuration, ServerId } from '../core/configuration.js'
+import type { Effect, ServiceState } from '../core/effect.js'
 import type { Peer } from '../core/peer.js'
 import type { Sequence } from '../core/sequence.js'
 import type { Zxid } from '../core/zxid.js'
@@ -127,7 +126,7 @@ export interface PendingSync {
 /** Leader-only state, discarded when the leader steps down. */
 export interface Leadership {
   readonly sessions: SessionTracker
-  /** Uncommitted proposals in zxid order. The next write is prepared against the result of the last proposal. */
+  /** Unapplied proposals in zxid order. The next write is prepared against the result of the last proposal. */
   readonly outstanding: Sequence<Outstanding>
   readonly syncs: Sequence<PendingSync>
   /** Sessions whose ephemeral nodes are deleted in batches. The first session is in progress. SESS-1. */
@@ -156,6 +155,13 @@ export interface Closing {
   readonly through: ServerId
 }
 
+/** Work that waits until the earlier transactions are applied. */
+export type Deferred =
+  /** An effect of the core, and the configuration that was committed at that time. */
+  | { readonly kind: 'Effect'; readonly effect: Effect<Transaction>; readonly committed: Configuration }
+  /** A sync that the leader has completed for a client of this learner. */
+  | { readonly kind: 'Sync'; readonly connection: ConnectionId }
+
 /** The digest of the tree after the transaction `zxid`. */
 export interface DigestEntry {
   readonly zxid: Zxid
@@ -164,19 +170,20 @@ export interface DigestEntry {
 
 export interface Server {
   readonly peer: Peer<Transaction>
-  /** The role in which this server serves clients, as last reported by the core. */
+  /** The role in which this server serves clients. A new role starts after the earlier transactions are applied. */
   readonly service: ServiceState
-  /** The state after the last delivered transaction. */
+  /** The state after the last applied transaction. */
   readonly database: Database
   /** The zxid of the last applied transaction or installed snapshot, or ⟨epoch, 0⟩ at the start of an epoch. */
   readonly lastProcessed: Zxid
   /** The snapshot from the last SNAP, kept until it is installed and passed to storage. */
   readonly snapshot: Database | undefined
-  /**
-   * The delivered transactions that a learner must still apply after UPTODATE. While there are any, the core takes part
-   * in the broadcast, but `service` is still NotServing.
-   */
-  readonly unapplied: Sequence<Entry<Transaction>>
+  /** The committed transactions that wait for credit, and the work that must follow them, in order. */
+  readonly deferred: Sequence<Deferred>
+  /** The approximate memory of the deferred transactions. The shell applies back-pressure to bound it. */
+  readonly deferredBytes: number
+  /** The credit that remains until the next Continued event (`applyCredit` of ServerLimits). */
+  readonly applyCredit: number
   readonly connections: SortedMap<ConnectionId, Connection>
   /** The connection of each session on this server. */
   readonly connectionOf: SortedMap<SessionId, ConnectionId>

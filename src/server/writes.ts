@@ -235,7 +235,7 @@ export const propose = (turn: Turn, { zxid, transaction, applied }: EncodedPropo
 /** Proposes a multi without operations, if a voter waits at the fence of an idle leader. ELEC-10. */
 export const proposeFreshEntry = (turn: Turn): void => {
   const { server, config, now } = turn
-  if (!Core.needsFreshEntry(server.peer)) return
+  if (server.leadership === undefined || !Core.needsFreshEntry(server.peer)) return
   const origin = { sessionId: NO_SESSION, cxid: 0 }
   const zxid = Core.nextZxid(config.core, server.peer)
   if (zxid === undefined) return submitPlaceholder(turn, origin)

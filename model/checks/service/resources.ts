@@ -3,7 +3,6 @@ import { between } from '../../../src/core/history.js'
 import * as Sequences from '../../../src/core/sequence.js'
 import { sizeOf, localWeight } from '../../../src/server/replies.js'
 import type { ConnectionId } from '../../../src/server/event.js'
-import { STEPS_APPLIED_AT_ONCE } from '../../../src/server/limits.js'
 import type { Connection } from '../../../src/server/state.js'
 import * as SortedMaps from '../../../src/service/sorted-map.js'
 import * as Watches from '../../../src/service/watch.js'
@@ -23,8 +22,8 @@ export class ResourceCheck {
     this.record(step)
     // The server removes the watches of closed connections and the nodes of ended sessions over several steps.
     const hasDeferredWork = !Watches.isSwept(after.watches) || (after.leadership?.closing.length ?? 0) > 0
-    if (after.unapplied.length > 0 && !this.isContinuationScheduled) step.report('LIMITS', 'stopped catching up')
-    checkCatchUp(step)
+    if (after.deferred.length > 0 && !this.isContinuationScheduled) step.report('LIMITS', 'stopped applying')
+    checkApplied(step)
     if (hasDeferredWork && !this.isContinuationScheduled) step.report('LIMITS', 'did not schedule deferred work')
     expectAtMost(step, 'bytes of committed transactions kept in memory', after.windowBytes, config.limits.windowBytes)
     expectAtMost(step, 'transactions since the last snapshot', after.deliveredSinceSnapshot, config.snapCount)
@@ -149,11 +148,10 @@ const checkResponseBatch = (step: ObservedStep): void => {
     )
 }
 
-/** Checks that a learner does not apply a long sync batch in the step in which it starts to serve. */
-const checkCatchUp = (step: ObservedStep): void => {
-  const { before, after, config } = step
-  if (before.service.kind !== 'NotServing' || after.service.kind === 'NotServing' || after.service.kind === 'Leader')
-    return
+/** Checks the number of transactions that one step applies. Each costs at least one unit of credit. */
+const checkApplied = (step: ObservedStep): void => {
+  const { before, after, config, effects } = step
+  if (effects.some((effect) => effect.kind === 'Persist' && effect.durable.kind === 'Snapshot')) return
   const { length } = between(before.peer.history, before.lastProcessed, after.lastProcessed)
-  expectAtMost(step, 'transactions applied in one step', length, STEPS_APPLIED_AT_ONCE * config.limits.appliedPerStep)
+  expectAtMost(step, 'transactions applied in one step', length, config.limits.applyCredit)
 }

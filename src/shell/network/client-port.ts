@@ -313,7 +313,11 @@ class ClientConnection {
   private spendAllowance(frame: Uint8Array, isSlice: boolean): boolean {
     const { turn } = this.options
     // `now()` returns one object per turn, so a different object means a new turn and a fresh allowance of requests.
-    if (turn.now() !== this.allowanceTurn) [this.allowanceTurn, this.allowance] = [turn.now(), limits.sliceItems]
+    // In a long turn, the client gets only its ping, and otherwise waits for a slice.
+    if (turn.now() !== this.allowanceTurn) {
+      this.allowanceTurn = turn.now()
+      this.allowance = isSlice || !turn.isLong() ? limits.sliceItems : Number(isPing(frame))
+    }
     const isLarge = frame.length > limits.smallBytes
     if (this.allowance > 0 && (isSlice || !isLarge)) {
       // A large frame uses up the whole allowance.

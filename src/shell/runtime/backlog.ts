@@ -1,6 +1,7 @@
 /**
- * The transactions that wait for the disk. A quorum can commit without this server, so a slow disk does not slow the
- * writers down by itself. While the backlog is full, the ports therefore hold back the input that would add to it.
+ * The transactions that wait for the disk, or to be applied. A quorum can commit without this server, so neither queue
+ * slows the writers down by itself. While the backlog is full, the ports therefore hold back the input that would add
+ * to it.
  */
 export class Backlog {
   bytes = 0
@@ -17,7 +18,7 @@ export class Backlog {
     this.bytes += bytes
   }
 
-  /** Subtracts written bytes, and resumes the waiting callers in order until the backlog is full again. */
+  /** Subtracts finished bytes, and resumes the waiting callers in order until the backlog is full again. */
   remove(bytes: number): void {
     this.bytes -= bytes
     for (const resume of this.waiting) {

@@ -1,17 +1,14 @@
 /** The limits that depend on the memory that a server may use. */
 import { defaultLimits } from '../../core/config.js'
-import { type ServerLimits, serverLimits } from '../../server/limits.js'
+import { ENTRY_BYTES, type ServerLimits, serverLimits } from '../../server/limits.js'
 import { SESSION_BYTES } from '../../service/footprint.js'
 import { limits } from '../../configuration/limits.js'
 
 /** The heap that a server without data needs. */
 const IDLE_BYTES = 16 * 1024 * 1024
 
-/** The memory of a queued transaction's objects, apart from its encoding. */
-export const ENTRY_BYTES = 1000
-
-export interface MemoryLimits extends Pick<ServerLimits, 'treeBytes' | 'sessions' | 'windowBytes'> {
-  /** The transactions that wait for the disk. */
+export interface MemoryLimits extends Pick<ServerLimits, 'applyCredit' | 'treeBytes' | 'sessions' | 'windowBytes'> {
+  /** The transactions that wait for the disk or to be applied. */
   readonly backlogBytes: number
   /** The transactions that a learner buffers while it synchronizes. */
   readonly learnerInbox: number
@@ -24,6 +21,8 @@ export interface MemoryLimits extends Pick<ServerLimits, 'treeBytes' | 'sessions
 export const memoryLimitsOf = (bytes: number): MemoryLimits => {
   const free = Math.max(bytes - IDLE_BYTES, bytes / 4)
   return {
+    // The messages of one step stay in memory until the turn ends.
+    applyCredit: Math.min(serverLimits.applyCredit, Math.ceil(free / limits.sliceBytes)),
     treeBytes: Math.floor(free / 4),
     sessions: Math.floor(free / 16 / SESSION_BYTES),
     windowBytes: Math.min(serverLimits.windowBytes, Math.floor(free / 16)),

@@ -8,7 +8,6 @@ import { defaultTiming } from '../../core/config.js'
 import type { ServerId } from '../../core/configuration.js'
 import type { ReceivedVotes } from '../../core/election/shutdown-vote.js'
 import { shutdownVoteOf } from '../../core/election/shutdown-vote.js'
-import { nextUndelivered } from '../../core/history.js'
 import { allVoters } from '../../core/membership.js'
 import type { Notification } from '../../core/message.js'
 import type { Server } from '../../server/server.js'
@@ -76,9 +75,8 @@ export const makeHandOver = (
   }
 }
 
-/** True if this server is the leader and has uncommitted proposals. */
-const hasOutstandingProposals = ({ peer }: Server): boolean =>
-  peer.service.kind === 'Leader' && nextUndelivered(peer.history) !== undefined
+/** True if this server is the leader and has proposals that it has not applied. */
+const hasOutstandingProposals = ({ leadership }: Server): boolean => (leadership?.outstanding.length ?? 0) > 0
 
 /** Calls `begin`, and resolves when it calls `done` or after `ms`, whichever comes first. */
 const waitAtMost = (ms: number, begin: (done: () => void) => void): Promise<void> =>

@@ -142,6 +142,8 @@ class Shell {
   private readonly dynamicFile: DynamicFileWriter | undefined
   /** The version of the dynamic file, or zero if it cannot be trusted. */
   private dynamicVersion: Zxid
+  /** The share of the backlog that waits to be applied. */
+  private deferredBytes = 0
   /** Undefined until the HTTP ports are open. */
   private http: HttpPorts | undefined
   /** Protects the data of a former standalone server until it first serves as an ensemble member. */
@@ -173,6 +175,7 @@ class Shell {
       (event, server) => {
         const loss = this.suspicion.check(server)
         if (loss !== undefined) return this.markSuspect(loss, server)
+        if (server.service.kind !== 'NotServing' && server.deferredBytes > this.deferredBytes) this.chargeDeferred()
         this.protocol.stepped(event, server)
         this.handOver.onStep(server)
         this.ports.quorum.onStep()
@@ -287,7 +290,8 @@ class Shell {
       case 'CancelTimer':
         return this.timers.cancel(effect.timer)
       case 'Continue':
-        return this.turn.later(() => dispatch({ kind: 'Continued' }))
+        // Committed transactions must not queue behind the slices of clients, so this runs with the flushes.
+        return this.turn.add({ flush: () => this.continue() })
       case 'ServiceChanged':
         return this.changeService(effect.service)
       case 'Audited':
@@ -304,6 +308,21 @@ class Shell {
       case 'Fatal':
         return this.fail(effect.reason)
     }
+  }
+
+  private continue(): void {
+    this.engine.dispatch({ kind: 'Continued' })
+    this.chargeDeferred()
+  }
+
+  /** Updates the deferred transactions' share of the backlog. A sync batch has its own limit, and counts as nothing. */
+  private chargeDeferred(): void {
+    const { deferredBytes, service } = this.engine.server()
+    const { backlog } = this.data.disk
+    const before = this.deferredBytes
+    this.deferredBytes = service.kind === 'NotServing' ? 0 : deferredBytes
+    if (this.deferredBytes > before) backlog.add(this.deferredBytes - before)
+    else if (this.deferredBytes < before) backlog.remove(before - this.deferredBytes)
   }
 
   /**

@@ -7,13 +7,12 @@ import type { Log } from '../runtime/log.js'
 interface WaitingServer {
   readonly peer: WaitingPeer
   readonly leaderRefusal: string | undefined
-  readonly unapplied?: { readonly length: number }
+  readonly deferred?: { readonly length: number }
 }
 
 /** Describes what the server waits for, and why it last refused a leader. Undefined while it serves. */
-export const describeWait = ({ leaderRefusal, peer, unapplied }: WaitingServer): string | undefined => {
-  if (unapplied !== undefined && unapplied.length > 0)
-    return `applying the leader's transactions, ${unapplied.length} remain`
+export const describeWait = ({ deferred, leaderRefusal, peer }: WaitingServer): string | undefined => {
+  if (deferred !== undefined && deferred.length > 0) return `applying committed transactions, ${deferred.length} remain`
   const wait = waitingFor(peer)
   return wait === undefined || leaderRefusal === undefined ? wait : `${wait}; earlier: ${leaderRefusal}`
 }

@@ -17,6 +17,7 @@ import type { Entry } from '../../core/message.js'
 import { last } from '../../core/sequence.js'
 import type { Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
+import { ENTRY_BYTES } from '../../server/limits.js'
 import type { Database } from '../../service/database.js'
 import type { Transaction } from '../../service/transaction.js'
 import type { SnapshotCopy } from '../../wire/quorum.js'
@@ -24,7 +25,7 @@ import type { Host } from '../host.js'
 import { Backlog } from '../runtime/backlog.js'
 import { limits } from '../../configuration/limits.js'
 import type { LogAtLevel } from '../runtime/log.js'
-import { ENTRY_BYTES, memoryLimitsOf } from '../runtime/memory.js'
+import { memoryLimitsOf } from '../runtime/memory.js'
 import {
   type Directories,
   disposalOf,

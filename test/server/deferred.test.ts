@@ -1,0 +1,144 @@
+/** A server applies committed transactions in bounded steps, and everything that depends on them waits in order. */
+import { describe, expect, it } from 'vitest'
+import type { ServerId } from '../../src/core/configuration.js'
+import type { ServerEffect } from '../../src/server/effect.js'
+import type { Packet } from '../../src/server/packet.js'
+import type { Server } from '../../src/server/server.js'
+import { nodeCount } from '../../src/service/database.js'
+import { errorCode } from '../../src/service/error.js'
+import { Ensemble } from './ensemble.js'
+import { create, exists, sync } from './requests.js'
+
+/** This credit suffices for three creations without watches. */
+const applyCredit = 24
+const PER_STEP = 3
+const WRITES = 300
+/** Makes a server ask for a snapshot. */
+const LOST = { loss: { kind: 'Unknown' }, reports: new Map() } as const
+const RECURSIVE_WATCH = { op: 'addWatch', path: '/', mode: 1 } as const
+
+const start = (): Ensemble => Ensemble.started({ participants: 3, observers: 1, limits: { applyCredit } })
+
+/** Runs one event at a time until the server satisfies the condition. No step may apply too many transactions. */
+const runUntil = (ensemble: Ensemble, id: ServerId, isDone: (server: Server) => boolean): void => {
+  for (let steps = 0; !isDone(ensemble.server(id)); steps++) {
+    expect(steps).toBeLessThan(20_000)
+    const before = nodeCount(ensemble.server(id).database)
+    ensemble.runSome(1, 10_000)
+    expect(nodeCount(ensemble.server(id).database) - before).toBeLessThanOrEqual(PER_STEP)
+  }
+}
+
+const hasDeferred = ({ deferred }: Server): boolean => deferred.length > 0
+const hasSent = (effects: readonly ServerEffect[] | undefined, type: Packet['type']): boolean =>
+  effects?.some((effect) => effect.kind === 'Send' && effect.packet.type === type) === true
+const digestAt = (ensemble: Ensemble, id: ServerId) => ensemble.server(id).database.tree.digest
+
+/** Lets the server miss writes that fit in a DIFF, and stops after it has applied the first of them. */
+const startCatchUp = (ensemble: Ensemble, learner: ServerId) => {
+  ensemble.pause(learner)
+  // The leader disconnects the silent learner.
+  ensemble.advance(30_000)
+  const client = ensemble.connect(ensemble.leader)
+  for (let index = 0; index < WRITES / 2; index++) client.request(create(`/${index}`))
+  ensemble.resume(learner, () => runUntil(ensemble, learner, hasDeferred))
+  return client
+}
+
+/** Commits many writes at once, and stops when the server has deferred some of them. */
+const startBurst = (ensemble: Ensemble, id: ServerId): void => {
+  const writer = ensemble.connect(ensemble.leader)
+  for (let index = 0; index < WRITES; index++) writer.send(create(`/${index}`))
+  runUntil(ensemble, id, ({ deferred }) => deferred.length > WRITES / 2)
+}
+
+describe.each(['Follower', 'Observer'] as const)('a long sync batch at the %s', (role) => {
+  const learnerOf = (ensemble: Ensemble) => (role === 'Observer' ? 4 : (ensemble.followers[0] ?? expect.fail()))
+
+  it('is applied in bounded steps, in order with new writes, before the learner serves', () => {
+    const ensemble = start()
+    const learner = learnerOf(ensemble)
+    startCatchUp(ensemble, learner).send(create('/0/new'))
+    runUntil(ensemble, learner, ({ service }) => service.kind === role)
+    expect(nodeCount(ensemble.server(learner).database)).toBeGreaterThan(WRITES / 2)
+    ensemble.advance(1000)
+    expect(ensemble.server(learner)).toMatchObject({ digestMismatches: 0, deferredBytes: 0 })
+    expect(digestAt(ensemble, learner)).toBe(digestAt(ensemble, ensemble.leader))
+  })
+
+  it('is applied in bounded steps, without serving, after the leader is lost', () => {
+    const ensemble = start()
+    const [leader, learner] = [ensemble.leader, learnerOf(ensemble)]
+    startCatchUp(ensemble, learner)
+    ensemble.inject({ kind: 'isolate', server: learner })
+    ensemble.post(learner, { kind: 'Disconnected', from: leader, side: 'leader' })
+    runUntil(ensemble, learner, (server) => !hasDeferred(server))
+    expect(ensemble.server(learner).service.kind).toBe('NotServing')
+    expect(digestAt(ensemble, learner)).toBe(digestAt(ensemble, leader))
+  })
+})
+
+describe.each(['leader', 'follower'] as const)('a burst of commits at a %s', (role) => {
+  const serverOf = (ensemble: Ensemble) =>
+    role === 'leader' ? ensemble.leader : (ensemble.followers[0] ?? expect.fail())
+
+  it('sends its watch events in order, and charges them to the credit of each step', () => {
+    const ensemble = start()
+    const id = serverOf(ensemble)
+    const watchers = Array.from({ length: applyCredit }, () => ensemble.connect(id))
+    for (const watcher of watchers) watcher.request(RECURSIVE_WATCH)
+    startBurst(ensemble, id)
+    ensemble.run()
+    const events = Array.from({ length: WRITES }, (_, index) => `NodeCreated /${index}`)
+    for (const watcher of watchers) expect(watcher.transcript.slice(2)).toEqual(events)
+    const sent = ensemble.steps(id).map((effects) => effects.filter(({ kind }) => kind === 'ClientSend').length)
+    // The events of one transaction, and the response to its writer.
+    expect(Math.max(...sent)).toBeLessThanOrEqual(watchers.length + 1)
+  })
+
+  it('delays a sync until it is applied, but not a read', () => {
+    const ensemble = start()
+    const id = serverOf(ensemble)
+    const reader = ensemble.connect(id)
+    startBurst(ensemble, id)
+    const last = exists(`/${WRITES - 1}`)
+    const [early, , late] = [last, sync, last].map((request) => reader.send(request))
+    ensemble.run()
+    expect([early, late].map((xid = 0) => reader.replyTo(xid)?.error)).toEqual([errorCode.NONODE, errorCode.OK])
+  })
+})
+
+it('sends a snapshot of the commit point while the leader has not applied it', () => {
+  const ensemble = start()
+  const { leader } = ensemble
+  startBurst(ensemble, leader)
+  ensemble.alter(4, (server) => ({ ...server, peer: { ...server.peer, incomplete: LOST } }))
+  ensemble.post(4, { kind: 'Disconnected', from: leader, side: 'leader' })
+  runUntil(ensemble, leader, () => hasSent(ensemble.steps(leader).at(-1), 'SNAP'))
+  expect(hasDeferred(ensemble.server(leader))).toBe(true)
+  ensemble.advance(1000)
+  expect(digestAt(ensemble, 4)).toBe(digestAt(ensemble, leader))
+})
+
+it('keeps the followers of a new leader waiting until it has applied its history', () => {
+  const ensemble = start()
+  const old = ensemble.leader
+  const [, next = 0] = ensemble.followers
+  const writer = ensemble.connect(old)
+  // The followers log the proposals, but the leader's crash prevents their commit.
+  ensemble.holdsPersisted = true
+  for (let index = 0; index < WRITES; index++) writer.send(create(`/${index}`))
+  ensemble.run()
+  ensemble.crash(old)
+  ensemble.releasePersisted()
+  runUntil(ensemble, next, hasDeferred)
+  const sentSince = ensemble.steps(next).length - 1
+  runUntil(ensemble, next, ({ service }) => service.kind === 'Leader')
+  const isUptodate = ensemble
+    .steps(next)
+    .slice(sentSince)
+    .map((effects) => hasSent(effects, 'UPTODATE'))
+  expect(isUptodate.indexOf(true)).toBe(isUptodate.length - 1)
+  ensemble.advance(1000)
+  expect(ensemble.connect(ensemble.followers[0] ?? 0).request(create(`/${WRITES - 1}/child`))?.error).toBe(0)
+})
