@@ -9,7 +9,6 @@ import { isComplete } from '../../core/election/incomplete.js'
 import { allVoters } from '../../core/membership.js'
 import type { Notification } from '../../core/message.js'
 import type { Peer } from '../../core/state.js'
-import type { Vote } from '../../core/vote.js'
 import type { Log } from '../runtime/log.js'
 import type { Storage } from '../storage/storage.js'
 import type { Identity } from '../storage/superblock.js'
@@ -64,30 +63,30 @@ export class EnsembleIdentity {
     return identity.kind === 'Imported' && this.options.peer().incomplete !== undefined ? 'Unnamed' : tagOf(identity)
   }
 
-  /** Records a notification, and returns whether the core may see it. */
-  admit(from: ServerId, notification: Notification, tag: string | undefined): boolean {
+  /** Records a notification. Returns the part of it that the core may see, if any. */
+  admit(from: ServerId, notification: Notification, tag: string | undefined): Notification | undefined {
     const peer = this.options.peer()
     const before = this.reports.get(from)?.identity
-    const report = { identity: tag === undefined ? undefined : identityOf(tag), notification }
-    const isKnown = allVoters(peer).includes(from) || syncedLearnersOf(peer).includes(from)
-    if (isKnown) this.reports.set(from, report)
+    const sender = tag === undefined ? undefined : identityOf(tag)
+    if (allVoters(peer).includes(from) || syncedLearnersOf(peer).includes(from))
+      this.reports.set(from, { identity: sender, notification })
     // RECV-16.1
-    if (this.isForeign(report.identity)) {
+    if (this.isForeign(sender)) {
       if (before === undefined || tagOf(before) !== tag) this.reportConflict(from, tag ?? '')
       // The sender needs a response to find out why it is alone.
       if (notification.state === 'LOOKING' && peer.role.kind !== 'Looking') this.options.notify(from)
-      return false
+      return undefined
     }
-    this.agree()
-    const { state, vote } = notification
+    this.spread()
     // Only an election adopts votes. Otherwise the core responds with the leader, which the sender may then join.
-    if (peer.role.kind !== 'Looking' || this.own.kind !== 'Named' || peer.incomplete !== undefined) return true
-    // RECV-16.2
-    if (report.identity?.kind !== 'Imported' && (state !== 'LOOKING' || !this.isUnconfirmed(vote, report.identity)))
-      return true
-    if (vote.leader === from)
-      this.options.log.warn(`ignoring the vote of server ${from}: its data has no ensemble id`, 'ensemble.unconfirmed')
-    return false
+    if (peer.role.kind === 'Looking' && this.mustIgnore(notification, sender)) {
+      if (notification.vote.leader === from) this.reportUnconfirmed(from)
+      return undefined
+    }
+    // RECV-16.2: the configuration comes from the same files as the history.
+    const { state, vote, round, configurationVersion } = notification
+    const isUnconfirmed = this.isSettled() && sender !== undefined && sender.kind !== 'Named'
+    return isUnconfirmed ? { state, vote, round, configurationVersion } : notification
   }
 
   /** Returns whether the last notification of a server shows that it runs another implementation. */
@@ -97,7 +96,8 @@ export class EnsembleIdentity {
 
   /** Returns whether some member is known to run another implementation. */
   isMixed(): boolean {
-    return [...this.reports.keys()].some((id) => this.isOtherImplementation(id))
+    const peer = this.options.peer()
+    return [...allVoters(peer), ...syncedLearnersOf(peer)].some((id) => this.isOtherImplementation(id))
   }
 
   /** Call before the server stores currentEpoch. Its history is then the leader's, and belongs to this ensemble. */
@@ -129,50 +129,77 @@ export class EnsembleIdentity {
     return own.kind === 'Named' && other?.kind === 'Named' && other.id !== own.id
   }
 
-  /** Returns whether a vote names a candidate whose history may be another ensemble's. */
-  private isUnconfirmed(vote: Vote, sender: Identity | undefined): boolean {
-    const { acceptedEpoch, self } = this.options.peer()
-    if (vote.leader === self || !isComplete(vote) || this.isOtherImplementation(vote.leader)) return false
+  private isSettled(): boolean {
+    return stageOf(this.own) === STAGE.settled
+  }
+
+  /** Returns whether a vote could elect a history that may be another ensemble's. RECV-16.2. */
+  private mustIgnore({ state, vote }: Notification, sender: Identity | undefined): boolean {
+    if (this.own.kind !== 'Named') return false
+    if (sender?.kind === 'Imported') return true
+    // The vote names an established leader, this server, or a candidate that claims no history.
+    if (state !== 'LOOKING' || vote.leader === this.options.peer().self || !isComplete(vote)) return false
+    if (this.isOtherImplementation(vote.leader)) return false
     const candidate = this.reports.get(vote.leader)?.identity
     if (candidate?.kind === 'Named') return this.isForeign(candidate)
     if (candidate?.kind === 'Imported') return true
     // Until the id is settled, a quorum that lacks it can start later epochs. A sender with the id has checked the
     // candidate, which may have stopped since.
-    return stageOf(this.own) === STAGE.settled && sender?.kind === 'Unnamed' && vote.peerEpoch > acceptedEpoch
+    return this.isSettled() && sender?.kind === 'Unnamed'
   }
 
   /** Spreads the id among the servers of an established leader. The leader chooses it, and later settles it. */
-  private agree(): void {
-    const { storage, peer, notify, newId } = this.options
+  private spread(): void {
+    const { peer, notify } = this.options
     const { service, self } = peer()
     if (service.kind === 'NotServing') return
     const leader = service.kind === 'Leader' ? self : service.leader
-    // Only these notifications are known to be recent.
+    const servers = this.serversOf(leader, service.epoch)
+    // RECV-16.3
+    const known = [...servers.values()].find((identity) => stageOf(identity) > stageOf(this.own))
+    const next = known ?? (leader === self ? this.nextIdentity(servers) : undefined)
+    if (next !== undefined) void this.store(next).then(() => (leader === self ? this.spread() : notify(leader)))
+    else if (leader === self) this.informLearners(servers)
+  }
+
+  /** Returns the identities of the peers that have reported this leader and epoch. Only those are known to be recent. */
+  private serversOf(leader: ServerId, epoch: number): ReadonlyMap<ServerId, Identity> {
     const isCurrent = ({ state, vote }: Notification): boolean =>
-      state !== 'LOOKING' && vote.leader === leader && vote.peerEpoch === service.epoch
-    const companions = new Map(
+      state !== 'LOOKING' && vote.leader === leader && vote.peerEpoch === epoch
+    return new Map(
       [...this.reports].flatMap(([id, { identity, notification }]) =>
         identity === undefined || this.isForeign(identity) || !isCurrent(notification) ? [] : [[id, identity] as const],
       ),
     )
-    const stage = stageOf(this.own)
-    const others = allVoters(peer()).filter((id) => id !== self)
-    const isUnanimous = others.every((id) => companions.has(id) && stageOf(companions.get(id)) === stage)
-    const advance = (own: Identity): Identity =>
-      own.kind === 'Named' ? { ...own, isSettled: true } : { kind: 'Named', id: newId(), isSettled: false }
-    // RECV-16.3
-    const known = [...companions.values()].find((identity) => stageOf(identity) > stage)
-    // RECV-16.4
-    const mayAdvance = leader === self && stage < STAGE.settled && companions.size > 0 && isUnanimous
-    const next = known ?? (mayAdvance ? advance(this.own) : undefined)
-    if (next !== undefined) void this.store(next).then(() => (leader === self ? this.agree() : notify(leader)))
-    else if (leader === self)
-      for (const [id, identity] of companions) {
-        if (stageOf(identity) >= stageOf(storage.identity)) continue
-        // The learner responds once it has stored the change.
-        this.reports.delete(id)
-        notify(id)
-      }
+  }
+
+  /** Returns the leader's next stage, once all other voters have reached its current one. RECV-16.4. */
+  private nextIdentity(learners: ReadonlyMap<ServerId, Identity>): Identity | undefined {
+    const { own, options } = this
+    const peer = options.peer()
+    const isLevel = (id: ServerId): boolean =>
+      id === peer.self || (learners.has(id) && stageOf(learners.get(id)) === stageOf(own))
+    if (this.isSettled() || learners.size === 0 || !allVoters(peer).every(isLevel)) return undefined
+    return own.kind === 'Named' ? { ...own, isSettled: true } : { kind: 'Named', id: options.newId(), isSettled: false }
+  }
+
+  /** Sends the leader's identity to the learners that are at an earlier stage. */
+  private informLearners(learners: ReadonlyMap<ServerId, Identity>): void {
+    const { notify, storage } = this.options
+    for (const [id, identity] of learners) {
+      if (stageOf(identity) >= stageOf(storage.identity)) continue
+      // The learner reports again once it has stored the change. Until then, it needs no second notification.
+      this.reports.delete(id)
+      notify(id)
+    }
+  }
+
+  private reportUnconfirmed(from: ServerId): void {
+    this.options.log.warn(
+      `ignoring the vote of server ${from}: its data has no ensemble id. Remedy: start all other voters. ` +
+        'See docs/troubleshooting.md#data-of-another-ensemble',
+      'ensemble.unconfirmed',
+    )
   }
 
   private reportConflict(from: ServerId, id: string): void {

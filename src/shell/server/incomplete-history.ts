@@ -29,7 +29,7 @@ export const describeIncomplete = (dataDir: string, peer: Peer<unknown>): string
     case 'Unmet': {
       const { best } = requirement
       const lacking = allVoters(peer).filter((id) => id === self || !isComplete(incomplete.reports.get(id) ?? best))
-      // All waiting servers name the same one. Its history must be the best one, or lose to the best one.
+      // All waiting servers name the same one. If the best history is complete, any incomplete server will do.
       const chosen = isComplete(best) ? lacking.reduce((one, other) => Math.min(one, other), self) : best.leader
       const action =
         chosen === self

@@ -14,6 +14,7 @@ import type { StartConfiguration } from '../../configuration/start-configuration
 import { exitCode } from '../../configuration/limits.js'
 import type { LastEnsemble, Recovered } from '../storage/recovery.js'
 import { show } from '../../core/zxid.js'
+import { configurationIn } from '../../service/configuration/data.js'
 import { ensembleProperties } from '../../service/configuration/ensemble.js'
 import { hasWildcardHost } from '../../service/configuration/server-line.js'
 import type { Log } from '../runtime/log.js'
@@ -44,7 +45,7 @@ export interface Refusal {
 /** Returns the membership to run with, or a Left that explains why the server must not start and how to fix it. */
 export const checkMembership = (
   configuration: StartConfiguration,
-  { damage, durable, found }: Pick<Recovered, 'damage' | 'durable' | 'found'>,
+  { damage, database, durable, found }: Pick<Recovered, 'damage' | 'database' | 'durable' | 'found'>,
 ): Either<Refusal, Membership> => {
   // `now` is the membership that this start would use, and `before` is the one that last used this data.
   const before = found.lastEnsemble
@@ -54,8 +55,10 @@ export const checkMembership = (
   if (!isAlone) {
     // `startAlone` is the operator's override for running alone. It must not stay set on a server that has peers.
     if (configuration.startAlone) return left({ reason: NOT_ALONE, code: exitCode.misconfigured })
-    if (isElsewhere(configuration, now))
-      return left({ reason: elsewhereError(configuration, now), code: exitCode.fatal })
+    // The core also takes a newer configuration from the snapshot.
+    const dialled = effective({ ...configuration, ensemble: now }, configurationIn(database))
+    if (isElsewhere(configuration, dialled))
+      return left({ reason: elsewhereError(configuration, dialled), code: exitCode.fatal })
     // A server that has never adopted an epoch has acknowledged nothing.
     if (
       before?.kind === 'Ensemble' &&

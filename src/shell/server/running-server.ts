@@ -393,10 +393,11 @@ class Shell {
       const reason = showWireError(notification.left)
       return this.log.warn(`ignoring an invalid notification from server ${from}: ${reason}`, 'notification.refused')
     }
-    if (!this.identity.admit(from, notification.right, decodeEnsembleTag(payload))) return
-    this.handOver.onNotification(from, notification.right)
-    this.checkOverride?.(from, notification.right.vote)
-    this.deliverNotification(from, notification.right)
+    const admitted = this.identity.admit(from, notification.right, decodeEnsembleTag(payload))
+    if (admitted === undefined) return
+    this.handOver.onNotification(from, admitted)
+    this.checkOverride?.(from, admitted.vote)
+    this.deliverNotification(from, admitted)
   }
 
   /** Passes an election message to the core. Stops the server if the result endangers former standalone data. */

@@ -47,6 +47,7 @@ export class Suspicion {
     this.mismatches = digestMismatches
     if (divergedAt === undefined && leaderDigest !== undefined) this.standing = 'Confirmed'
     if (divergedAt === undefined || !isNew) return undefined
+    // A transaction of this epoch has the current leader's digest. An older one may have any member's.
     const isReliable =
       service.kind !== 'Leader' && lastProcessed.epoch === service.epoch
         ? !this.peers.isOtherImplementation(service.leader)

@@ -23,6 +23,7 @@ import { CURRENT_EPOCH, fileName, filesOf, INITIALIZE, type NamedFile, SUPERBLOC
 import { isSnapshotName, renameToSnapshot, writeSnapshot } from './snapshots.js'
 import {
   type FoundSuperblock,
+  type Identity,
   OLD_FILES,
   type RecordedLoss,
   recoverSuperblock,
@@ -186,7 +187,7 @@ const inspect = async (
   const { committed } = stored.content
   const readable = isEmpty ? historyAt(NO_SNAPSHOT) : await readHistory(directories, found, committed, options)
   const epochs = await recoverEpochs(directories, stored, readable.last.epoch)
-  // Apache ZooKeeper writes a snapshot at startup, even if it then joins the same epoch.
+  // Apache ZooKeeper writes a snapshot at startup, even if it then joins the same epoch. The logs lead to that snapshot.
   const isContinued = isUnexpected(found, stored) && found.snapshot?.isMarked === false && readable.reachesBase
   const isLater = isSuperseded(stored, readable.last.epoch)
   const superblock = isContinued || isLater ? asImported(directories, stored, isLater) : stored
@@ -285,14 +286,14 @@ const findSuspectHistory = async (
     return { damage: [...damage, `${directory}: ${reason}`], reached: identity.kind === 'Named' ? undefined : reached }
   }
   // This implementation logs every transaction of its own snapshots, and a leader's snapshot replaces all other files.
-  const isAhead = !reachesBase && damage.length === 0 && last.counter > 0 && Zxids.isBefore(committed, last)
-  if (!isAhead || !epochs.isOwn || identity.kind === 'Imported') return undefined
+  const lacksLog = !reachesBase && damage.length === 0 && last.counter > 0 && Zxids.isBefore(committed, last)
+  if (!lacksLog || !epochs.isOwn || identity.kind === 'Imported') return undefined
   const names = await fileSystem.list(dataDirectory)
   const newestLog = filesOf('log', await fileSystem.list(directory)).at(-1)
   // A crash can leave an empty log after the snapshot. Replay then skips the logs before it.
-  const isExplained =
+  const isHarmless =
     newestLog === undefined ? names.filter(isSnapshotName).length === 1 : Zxids.isAfter(newestLog.zxid, last)
-  if (isExplained) return undefined
+  if (isHarmless) return undefined
   return { damage: [`${directory}: no log leads to snapshot ${Zxids.show(last)}`], reached: undefined }
 }
 
@@ -491,9 +492,16 @@ const acceptLoss = async (
   // A learner would suspect its own data if it received a transaction with a wrong digest (SM-5).
   const accepted = mismatch === undefined ? recovered : withoutLog(recovered, last)
   if (accepted.needsRewrite) await rewriteHistory(directories, writer, accepted)
-  await writer.update({ differsAt: undefined, loss: undefined, isSuspect: false })
+  const identity = identityAfterLoss(recovered.superblock)
+  await writer.update({ differsAt: undefined, identity, loss: undefined, isSuspect: false })
   const durable = { ...accepted.durable, currentEpoch, loss: undefined }
   return { ...accepted, durable, superblock: writer.content, needsRewrite: false }
+}
+
+/** A server may have lost the id with its superblock, so `initialize` also waives the id until it is settled again. */
+const identityAfterLoss = ({ identity, loss }: Superblock): Identity => {
+  if (identity.kind === 'Named') return { ...identity, isSettled: false }
+  return loss === undefined ? identity : { kind: 'Unnamed' }
 }
 
 /** Applies all entries, so that a snapshot at `last` can replace the files. */

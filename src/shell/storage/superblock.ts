@@ -19,7 +19,7 @@ import { SUPERBLOCK } from './names.js'
 
 /** The ensemble that the data belongs to. */
 export type Identity =
-  /** The directory had a history that no valid superblock covers, or `zab restore` created it. */
+  /** No valid superblock covers the history, other software has continued it, or `zab restore` has created it. */
   | { readonly kind: 'Imported' }
   /** The directory was empty, or a leader without an id has confirmed its history. */
   | { readonly kind: 'Unnamed' }

@@ -86,7 +86,7 @@ export const damageOf = (thrown: unknown): string => {
 export interface VerifiedHistory extends Omit<Replayed, 'largest'>, Omit<ReplayedLogs, 'failure'> {
   /** The reasons why transactions may be missing after `last`. */
   readonly damage: readonly string[]
-  /** The highest zxid of which the logs and snapshots hold evidence. Undefined if the end of the log is unreadable. */
+  /** The highest zxid of which the logs and snapshots hold evidence. Undefined if the size of the loss is unknown. */
   readonly reached: Zxid | undefined
 }
 

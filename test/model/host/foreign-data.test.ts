@@ -10,17 +10,18 @@ import { decodeSuperblock, type Identity } from '../../../src/shell/storage/supe
 import { changeSuperblock } from '../../shell/storage/support/harness.js'
 import { alarmsIn, type DataFiles, namesOf, type Scenario, type Script, simulate } from './scenario.js'
 
-/** Runs a new ensemble for some epochs, writes /x, and returns the files of its three servers. */
-const record = async (value: string, epochs: number, others = 0): Promise<readonly DataFiles[]> => {
+/** Runs a new ensemble for some epochs, writes /x, and returns the files of its servers. */
+const record = async (value: string, epochs: number, others = 0, voters = 3): Promise<readonly DataFiles[]> => {
   const files: DataFiles[] = []
-  await simulate({ settings: 'snapCount=10' }, async (zab) => {
+  await simulate({ voters, settings: 'snapCount=10' }, async (zab) => {
+    const ids = zab.ensemble.membership.voters
     for (let epoch = 1; epoch <= epochs; epoch += 1) {
-      await zab.serve(1, 2, 3)
+      await zab.serve(...ids)
       if (epoch === epochs) await zab.write(1, ['x', ...namesOf('other', others)], value)
       await zab.loop.sleep(100)
-      await zab.stop(1, 2, 3)
+      await zab.stop(...ids)
     }
-    files.push(...[1, 2, 3].map((id) => zab.dataOf(id)))
+    files.push(...ids.map((id) => zab.dataOf(id)))
   })
   return files
 }
@@ -36,10 +37,16 @@ beforeAll(async () => {
   recorded.set('later', await record('wrong', 3))
 })
 
+const withIdentity = (identity: Identity) => (files: DataFiles) =>
+  files.set('superblock', changeSuperblock(files.get('superblock') ?? expect.fail(), { identity }))
+
 const install = (zab: Scenario, id: number, source: 'own' | 'twin' | 'later', identity: Identity) =>
-  zab.setData(id, recorded.get(source)?.[id - 1] ?? expect.fail(), (files) =>
-    files.set('superblock', changeSuperblock(files.get('superblock') ?? expect.fail(), { identity })),
-  )
+  zab.setData(id, recorded.get(source)?.[id - 1] ?? expect.fail(), withIdentity(identity))
+
+const moveToOtherHosts = (zab: Scenario, id: number): void => {
+  const { disk } = zab.server(id).machine
+  disk.put(ZOO_CFG, Buffer.from(String(Buffer.from(disk.read(ZOO_CFG))).replaceAll('.example', '.other')))
+}
 
 const installOwn = (zab: Scenario, identity: Identity = OWN) =>
   Promise.all([1, 2, 3].map((id) => install(zab, id, 'own', identity)))
@@ -85,9 +92,8 @@ describe('the id of an ensemble (RECV-16)', () => {
       await zab.serve(1, 2, 3)
       await zab.stop(1, 2, 3)
       zab.configure(1, [2, 3, id].toSorted(), `serverId=${id}`)
-      const { disk } = zab.server(1).machine
-      await disk.remove(`${HOME}/myid`)
-      disk.put(ZOO_CFG, Buffer.from(String(Buffer.from(disk.read(ZOO_CFG))).replaceAll('.example', '.other')))
+      await zab.server(1).machine.disk.remove(`${HOME}/myid`)
+      moveToOtherHosts(zab, 1)
       zab.start(1)
       await zab.logs(1, 'membership.refused', 'zab2.example:2888')
     }),
@@ -121,6 +127,77 @@ describe('the id of an ensemble (RECV-16)', () => {
       expect(await zab.read(...ids)).toEqual({ x: 'right', y: 'x' })
     }),
   )
+
+  it("keeps data without an id out after its promise has raised the ensemble's epoch", () =>
+    simulate({}, async (zab) => {
+      await installOwn(zab)
+      await install(zab, 3, 'later', { kind: 'Unnamed' })
+      await zab.serve(1, 2)
+      zab.start(3)
+      await zab.loop.sleep(60_000)
+      await zab.stop(1, 2)
+      expect(await zab.read(1, 2)).toEqual({ x: 'right' })
+    }))
+
+  it.each([
+    ['damaged', 3, /^log\./],
+    ['wiped', 1, /^/],
+  ])('keeps a %s server from relaying a vote for imported data', async (_, epochs, lost) => {
+    const [, foreign = expect.fail()] = await record('wrong', epochs, 5, 5)
+    const own = await record('right', 1, 0, 5)
+    await simulate({ voters: 5 }, async (zab) => {
+      for (const [index, files] of own.entries()) await zab.setData(index + 1, files)
+      await zab.setData(1, new Map([...zab.dataOf(1)].filter(([name]) => !lost.test(name))))
+      await zab.setData(2, foreign, withIdentity({ kind: 'Imported' }))
+      zab.start(1, 2, ...(epochs === 1 ? [5] : []))
+      await zab.loop.sleep(1000)
+      expect(await zab.read(3, 4, 5)).toEqual({ x: 'right' })
+    })
+  })
+
+  /** Returns the snapshots and logs of a reconfigurable ensemble of five, whose configuration is newer than 1:0. */
+  const recordLargerEnsemble = async (): Promise<DataFiles> => {
+    let files: DataFiles = new Map()
+    await simulate({ voters: 5, settings: 'snapCount=10' }, async (zab) => {
+      const ids = zab.ensemble.membership.voters
+      await zab.serve(...ids)
+      await zab.stop(...ids)
+      for (const id of ids) zab.configure(id, ids, 'reconfigEnabled=true')
+      await zab.serve(...ids)
+      await zab.write(1, namesOf('other', 25))
+      await zab.stop(...ids)
+      files = new Map([...zab.dataOf(3)].filter(([name]) => name !== 'superblock'))
+    })
+    return files
+  }
+
+  it("keeps the configuration in a foreign snapshot from replacing the other servers'", async () => {
+    const foreign = await recordLargerEnsemble()
+    await simulate({ settings: 'reconfigEnabled=true' }, async (zab) => {
+      await installOwn(zab)
+      await zab.setData(3, foreign)
+      zab.start(3)
+      expect(await zab.read(1, 2)).toEqual({ x: 'right' })
+    })
+  })
+
+  it('is not needed if a foreign snapshot has only other addresses', async () => {
+    const foreign = await recordLargerEnsemble()
+    await simulate({ settings: 'reconfigEnabled=true' }, async (zab) => {
+      await zab.setData(3, foreign)
+      moveToOtherHosts(zab, 3)
+      zab.start(3)
+      await zab.logs(3, 'membership.refused', 'zab2.example:2888')
+    })
+  })
+
+  it('is waived by `initialize`, so that a server without its superblock can complete a quorum', () =>
+    simulate({}, async (zab) => {
+      await installOwn(zab)
+      await zab.setData(2, zab.dataOf(2).set('superblock', Buffer.alloc(0)))
+      zab.initialize(1, 2)
+      expect(await zab.read(1, 2)).toEqual({ x: 'right' })
+    }))
 
   it('keeps older imported data from completing a quorum', () =>
     simulate({}, async (zab) => {

@@ -12,6 +12,7 @@ import type { StartConfiguration } from '../../../src/configuration/start-config
 import { checkMembership, hasDisjointQuorums } from '../../../src/shell/server/membership.js'
 import type { LastEnsemble, Recovered } from '../../../src/shell/storage/recovery.js'
 import { configurationOf } from '../storage/support/harness.js'
+import * as Databases from '../../../src/service/database.js'
 import { configurationIn } from './support.js'
 import { integersIn } from '../../support/messages.js'
 
@@ -23,8 +24,9 @@ interface Directory {
   readonly isInitialized?: boolean
 }
 
-const found = (directory: Directory): Pick<Recovered, 'damage' | 'durable' | 'found'> => ({
+const found = (directory: Directory): Pick<Recovered, 'damage' | 'database' | 'durable' | 'found'> => ({
   damage: [],
+  database: Databases.empty,
   durable: {
     acceptedEpoch: directory.acceptedEpoch ?? 0,
     currentEpoch: directory.acceptedEpoch ?? 0,
