@@ -102,7 +102,7 @@ const timings: fc.Arbitrary<string> = weighted(
 
 /** The alternatives for each group of keys. An empty string keeps the generated values. */
 const SETTINGS: readonly (readonly string[])[] = [
-  ['', 'snapCount=5', 'snapCount=20', 'snapCount=50', 'snapCount=70', 'snapCount=70'],
+  ['', 'snapCount=5', 'snapCount=20', 'snapCount=50', 'snapCount=70', 'snapCount=70 snapSizeLimitInKb=64'],
   ['', 'commitLogCount=1', 'commitLogCount=1', 'commitLogCount=2', 'commitLogCount=10'],
   ['', 'snapshotSizeFactor=1', 'snapshotSizeFactor=1', 'snapshotSizeFactor=1'],
   ['', '', 'autopurge.purgeInterval=0', `autopurge.purgeInterval=${FREQUENT_PURGES}`],

@@ -142,6 +142,12 @@ const storageKeys = (key: Key) => ({
       description: 'Number of transactions between snapshots.',
     },
   ),
+  // ZooKeeper's default of 4 GiB would keep up to 16 GiB of logs after a purge, which exceeds the chart's volume.
+  snapSizeLimitKiB: key('snapSizeLimitInKb', integerProperty({ min: -1, why: '-1 and 0 disable the limit' }), 524_288, {
+    description:
+      'Size of the transactions between snapshots, in KiB. A value of 0 or less disables this limit. The default of ' +
+      'Apache ZooKeeper is eight times as large.',
+  }),
   commitLogCount: key(
     'commitLogCount',
     integerProperty({ min: 1, below: 500, why: 'the count must be positive' }),

@@ -29,7 +29,7 @@ const REASONS: readonly (readonly [why: string, keys: string])[] = [
     multiAddress.reachabilityCheckEnabled multiAddress.reachabilityCheckTimeoutMs nio.directBufferBytes
     nio.numSelectorThreads nio.numWorkerThreads nio.sessionlessCnxnTimeout nio.shutdownTimeout
     observer.election.DelayMs observer.reconnectDelayMs quorum.cnxn.threads.size quorumCnxnTimeoutMs request.timeout
-    request_throttler.shutdownTimeout serializeLastProcessedZxid.enabled snapSizeLimitInKb
+    request_throttler.shutdownTimeout serializeLastProcessedZxid.enabled
     tcpKeepAlive txnLogSizeLimitInKb warningRequestThresholdMs watcherCleanBatchSize watcherCleanIntervalInSeconds
     watcherCleanThreadsNum watcherCleanThreshold watchManagerName admin.httpVersion`,
   ],

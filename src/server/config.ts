@@ -45,6 +45,8 @@ export interface ServerConfig {
   readonly globalOutstandingLimit: number
   /** The server takes a snapshot every `snapCount / 2` to `snapCount` transactions. */
   readonly snapCount: number
+  /** It also takes one before this many bytes of transactions have accumulated. By default, their size is ignored. */
+  readonly snapSizeBytes?: number
   /** The start time of the process in milliseconds. It seeds the session ids. */
   readonly sessionIdStartMs: bigint
   readonly service: ServiceSettings

@@ -47,6 +47,8 @@ export type ServerEvent =
       readonly durable: DurableState<Transaction>
       readonly database: Database
       readonly applied: number
+      /** The size of those records. */
+      readonly appliedBytes?: number
     }
   /** The events that the core receives unchanged. */
   | Exclude<Event<Transaction>, { readonly kind: 'Started' | 'Received' | 'TimerFired' | 'Submitted' }>

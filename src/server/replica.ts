@@ -218,7 +218,7 @@ const deliver = (turn: Turn, entry: Entry<Transaction>): void => {
   trackSessions(turn, entry.transaction)
   if (config.isAudited && record.type === 'closeSession') auditClosing(turn, sessionId, changes)
   respondToWrite(turn, entry, result)
-  saveSnapshotWhenDue(turn)
+  saveSnapshotWhenDue(turn, bytes.length)
   // READ-2: complete syncs after each commit, even within one step. Reads queued behind a sync must not see later
   // commits.
   releaseSyncs(turn)
@@ -360,13 +360,17 @@ const installSnapshot = ({ server, config }: Turn, zxid: Zxid): void => {
  * Requests a snapshot after enough transactions. The state is immutable, so the snapshot is exact, unlike the fuzzy
  * snapshots of Apache ZooKeeper. SM-2.
  */
-const saveSnapshotWhenDue = ({ server, config, effects }: Turn): void => {
-  server.deliveredSinceSnapshot += 1
+const saveSnapshotWhenDue = ({ server, config, effects }: Turn, bytes: number): void => {
+  server.deliveredSinceSnapshot += countTowardSnapshot(config, 1, bytes)
   if (server.deliveredSinceSnapshot < server.snapshotDueAfter) return
   effects.push({ kind: 'SaveSnapshot', zxid: server.lastProcessed, database: server.database })
   server.deliveredSinceSnapshot = 0
   server.snapshotDueAfter = snapshotDueAfter(config, server.database)
 }
+
+/** Returns how much some transactions count toward `snapCount`. Large ones count as their share of `snapSizeBytes`. */
+export const countTowardSnapshot = (config: ServerConfig, transactions: number, bytes: number): number =>
+  Math.max(transactions, (config.snapCount * bytes) / (config.snapSizeBytes ?? Infinity))
 
 /**
  * Returns the number of transactions until the next snapshot, between `snapCount / 2` and `snapCount`. It varies by

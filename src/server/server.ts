@@ -29,7 +29,14 @@ import {
   withDialledAddress,
   withRecoveredConfigurations,
 } from './reconfiguration.js'
-import { dropOutputFor, onSyncResponse, resumeDeferred, runCore, snapshotDueAfter } from './replica.js'
+import {
+  countTowardSnapshot,
+  dropOutputFor,
+  onSyncResponse,
+  resumeDeferred,
+  runCore,
+  snapshotDueAfter,
+} from './replica.js'
 import { onClientReady } from './replies.js'
 import { onClientRequest } from './requests.js'
 import { beginReadOnly } from './role.js'
@@ -157,7 +164,7 @@ const onStarted = (turn: Turn, event: Extract<ServerEvent, { readonly kind: 'Sta
   const durable = withRecoveredConfigurations(config, event.durable, event.database)
   server.database = withConfigurationNode(config, durable.configuration ?? config.core.ensemble, event.database)
   server.lastProcessed = Sequences.at(durable.entries, (durable.delivered ?? 0) - 1)?.zxid ?? durable.base
-  server.deliveredSinceSnapshot = event.applied
+  server.deliveredSinceSnapshot = countTowardSnapshot(config, event.applied, event.appliedBytes ?? 0)
   server.snapshotDueAfter = snapshotDueAfter(config, server.database)
   for (const entry of Sequences.toArray(durable.entries)) if (failOnUnparsableConfiguration(turn, entry)) return
   runCore(turn, { kind: 'Started', durable })

@@ -227,6 +227,7 @@ export interface Server {
   readonly validations: SortedMap<SessionId, number>
   /** Defined only while this server serves as the leader. */
   readonly leadership: Leadership | undefined
+  /** The transactions since the last snapshot. A large one counts as several. */
   readonly deliveredSinceSnapshot: number
   /** An upper bound on the memory of the delivered transactions kept for DIFF. */
   readonly windowBytes: number

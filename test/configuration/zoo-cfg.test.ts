@@ -40,6 +40,7 @@ const DEFAULTS: Settings = {
   maxBufferBytes: 1_048_575,
   ephemeralLimitBytes: undefined,
   snapCount: 100_000,
+  snapSizeLimitKiB: 524_288,
   commitLogCount: 500,
   snapshotSizeFactor: 0.33,
   preAllocSizeKiB: 4096,

@@ -28,6 +28,7 @@ export const engineConfigOf = (host: Host, configuration: StartConfiguration, st
   maxSessionTimeoutMs: configuration.maxSessionTimeoutMs,
   globalOutstandingLimit: configuration.globalOutstandingLimit,
   snapCount: configuration.snapCount,
+  snapSizeBytes: configuration.snapSizeLimitKiB > 0 ? 1024 * configuration.snapSizeLimitKiB : Infinity,
   sessionIdStartMs: BigInt(startedAtMs),
   service: serviceSettingsOf(host, configuration),
   reaping: configuration.reaping,

@@ -232,9 +232,9 @@ class Shell {
     const failure = await (this.ending ??
       listenOnPorts({ ...this.ports, configuration, host, log, transports }, listeners, stopping))
     if (failure !== undefined) return left(await this.shutDown(failure))
-    const { database, applied } = data
+    const { durable, database, applied, appliedBytes } = data
     this.waiting.changed({ kind: 'NotServing' })
-    engine.dispatch({ kind: 'Started', durable: data.durable, database, applied })
+    engine.dispatch({ kind: 'Started', durable, database, applied, appliedBytes })
     // Open the HTTP ports last, so that they never expose a server that has not started.
     const parts = { administered, config, configuration, log, statistics, transports, turn }
     const http = await host.extras?.openHttpPorts({

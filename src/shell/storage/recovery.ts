@@ -47,8 +47,9 @@ export interface Recovered {
   readonly found: FoundDirectory
   /** The content of the superblock after recovery. */
   readonly superblock: Superblock
-  /** The number of log records applied on top of the snapshot to reach `durable.base`. */
+  /** The number of log records applied on top of the snapshot to reach `durable.base`, and their size. */
   readonly applied: number
+  readonly appliedBytes: number
   /** The zxid of the loaded snapshot. The log has no gaps after it. */
   readonly snapshotZxid: Zxid
   /** True if the loaded snapshot is not marked, so the loss of the superblock would go unnoticed. */
@@ -345,7 +346,7 @@ const recoveredOf = (
   options: RecoveryOptions,
 ): Recovered => {
   const { epochs, history, isEmpty, snapshot, unusable } = findings
-  const { applied, base, database, entries, reachesBase } = history
+  const { applied, appliedBytes, base, database, entries, reachesBase } = history
   const problem = findSuperblockDamage(findings, options)
   const others = [problem && `${path.join(dataDirectory, SUPERBLOCK)}: ${problem}`, epochs.damage]
   const damage = [...history.damage, ...others.filter((reason) => reason !== undefined)]
@@ -358,7 +359,7 @@ const recoveredOf = (
   const isNoted = Zxids.equals(committed, snapshotZxid) && !Zxids.equals(committed, Zxids.ZERO)
   return {
     durable: { ...emptyStateOf(superblock), base, entries: fromArray(entries), loss },
-    ...{ database, applied, snapshotZxid, unusable, damage, superblock, needsRewrite },
+    ...{ database, applied, appliedBytes, snapshotZxid, unusable, damage, superblock, needsRewrite },
     found: {
       state: isEmpty ? emptyState : 'History',
       isInitialized,
@@ -395,14 +396,17 @@ const emptyStateOf = (superblock: Superblock): DurableState<Transaction> => {
 }
 
 /** The state that the server starts with. `database` includes the delivered entries, and `applied` counts them. */
-export type StartState = Pick<Recovered, 'applied' | 'database' | 'durable'>
+export type StartState = Pick<Recovered, 'applied' | 'appliedBytes' | 'database' | 'durable'>
 
 /** Delivers the entries up to a committed zxid, so that no leader can truncate them (SYNC-9.1). */
-export const deliverCommitted = ({ applied, database, durable }: Recovered, committed: Zxid): StartState => {
+export const deliverCommitted = (recovered: Recovered, committed: Zxid): StartState => {
+  const { applied, appliedBytes, database, durable } = recovered
   const delivered = indexAfter(durable, committed)
+  const entries = slice(durable.entries, 0, delivered)
   return {
     applied: applied + delivered,
-    database: slice(durable.entries, 0, delivered).reduce((state, entry) => apply(state, entry).database, database),
+    appliedBytes: entries.reduce((sum, { transaction }) => sum + transaction.bytes.length, appliedBytes),
+    database: entries.reduce((state, entry) => apply(state, entry).database, database),
     durable: { ...durable, delivered },
   }
 }

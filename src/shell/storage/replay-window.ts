@@ -50,6 +50,8 @@ export interface Replayed {
   readonly database: Database
   readonly base: Zxid
   readonly applied: number
+  /** The size of those records. */
+  readonly appliedBytes: number
   readonly entries: readonly Entry<Transaction>[]
   /** The peak number of records held in memory. */
   readonly largest: number
@@ -75,6 +77,7 @@ export const makeReplayWindow = (
   const unapplied = new RecordQueue(window)
   let base = snapshotZxid
   let applied = 0
+  let appliedBytes = 0
 
   /** Applies the oldest unapplied record to the tree, and advances `base` to it. */
   const applyOldest = (record: ScannedRecord): void => {
@@ -82,6 +85,7 @@ export const makeReplayWindow = (
     applyToDraft(draft, { zxid, timeMs: transaction.timeMs, sessionId: transaction.sessionId }, transaction.record)
     base = record.zxid
     applied += 1
+    appliedBytes += record.payload.length
     unapplied.removeOldest(record)
   }
   /** Queues a record, and applies the oldest ones while the window is over its limit and they are committed. */
@@ -95,7 +99,8 @@ export const makeReplayWindow = (
   }
   const end = (): Replayed => {
     const database = finish(draft)
-    return { database, base, applied, entries: unapplied.toArray().map(decode), largest: unapplied.peakLength }
+    const entries = unapplied.toArray().map(decode)
+    return { database, base, applied, appliedBytes, entries, largest: unapplied.peakLength }
   }
   return { add, end }
 }
