@@ -1,6 +1,6 @@
 /**
  * The fixed limits of the shell, all derived from `baseLimits`. Configurable limits, such as `jute.maxbuffer` and
- * `maxClientCnxns`, are part of StartConfiguration.
+ * `maxClientCnxns`, are part of StartConfiguration. src/shell/runtime/memory.ts derives the limits on memory.
  */
 import { CLOSING_OVERHEAD_BYTES } from '../server/config.js'
 import { baseLimits } from '../server/limits.js'
@@ -22,13 +22,6 @@ export const limits = {
   fieldBytes: 4 * bufferBytes,
   /** The length at which a log line or an audit value is truncated. */
   lineCharacters: sliceBytes / 16,
-
-  // --- Shared memory budgets. At the limit, the connection that uses the most is closed.
-
-  clientsInputBytes: 1.5 * bufferBytes,
-  clientsOutputBytes: 2 * bufferBytes,
-  learnersInputBytes: 2.5 * bufferBytes,
-  learnersOutputBytes: 4 * bufferBytes,
 
   // --- Connections. At the limit, the oldest or least useful one is evicted.
 

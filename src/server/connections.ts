@@ -180,31 +180,17 @@ export const closeAll = (turn: Turn): void => {
   server.paused = Sequences.empty()
 }
 
-/**
- * Enforces the watch limits after a connection has added watches. Closes that connection if it exceeds its own limit.
- * If the server exceeds the total limit, closes the connection whose watches use the most memory.
- */
-export const enforceWatchLimits = (turn: Turn, id: ConnectionId): void => {
-  const { limits } = turn.config
+/** Call after adding watches. At the limit, closes the connection whose watches use the most memory. */
+export const enforceWatchLimit = (turn: Turn): void => {
   const { watches } = turn.server
-  if (Watches.costOf(Watches.usageOf(watches, id)) > limits.watchBytesPerConnection)
-    closeWatcher(turn, id, 'too many watches')
-  else if (Watches.costOf(watches) > limits.watchBytes) {
-    const largest = Watches.largestConnection(watches)
-    if (largest !== undefined) closeWatcher(turn, largest, 'the server exceeds its total watch limit')
-  }
-}
-
-/** Closes a connection over a watch limit, and logs how many watches it had. */
-const closeWatcher = (turn: Turn, id: ConnectionId, reason: string): void => {
-  const connection = findConnection(turn, id)
+  const { watchBytes } = turn.config.limits
+  const largest = Watches.costOf(watches) > watchBytes ? Watches.largestConnection(watches) : undefined
+  const connection = largest === undefined ? undefined : findConnection(turn, largest)
   if (connection === undefined) return
-  const { size, pathLength } = Watches.usageOf(turn.server.watches, id)
-  closeOverLimit(
-    turn,
-    connection,
-    `${reason}. The connection has ${size} watches with a total path length of ${pathLength}`,
-  )
+  const reason =
+    `${watches.size} watches exceed the limit of ${watchBytes} bytes, and this connection has the largest share, ` +
+    `${Watches.usageOf(watches, connection.id).size}. Remedy: raise --max-old-space-size`
+  closeOverLimit(turn, connection, reason)
 }
 
 // --- Back-pressure

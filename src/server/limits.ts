@@ -16,7 +16,7 @@ export const baseLimits = {
   sliceMs: 10,
   /** The number of items in one queue. */
   queueItems: 4096,
-  /** The memory for one kind of buffered data. */
+  /** The memory for one kind of buffered data. A large heap or `jute.maxbuffer` raises the hard limits. */
   bufferBytes: 64 * MIB,
   /** The percentage of the heap, and of the machine's memory, that the packets of one peer may occupy. */
   memoryPercent: 60,
@@ -90,8 +90,6 @@ export interface ServerLimits {
 
   /** Bytes of pending requests across all connections. The connection with the largest share is closed. */
   readonly outstandingBytesAtMost: number
-  /** Bytes of watch memory per connection. */
-  readonly watchBytesPerConnection: number
   /**
    * The maximum number of watch events per transaction. If a transaction triggers more, the server disconnects the
    * affected clients that have persistent watches.
@@ -101,6 +99,7 @@ export interface ServerLimits {
   readonly watchBytes: number
 }
 
+/** The limits without a machine. A running server replaces those on memory (src/shell/runtime/memory.ts). */
 export const serverLimits: ServerLimits = {
   answersPerStep: sliceItems,
   answerBytesPerStep: 4 * sliceBytes,
@@ -117,7 +116,6 @@ export const serverLimits: ServerLimits = {
   treeBytes: Infinity,
   sessions: Infinity,
   outstandingBytesAtMost: 2 * bufferBytes,
-  watchBytesPerConnection: 0.75 * bufferBytes,
   eventsPerTransaction: 50 * queueItems,
   watchBytes: 1.25 * bufferBytes,
 }

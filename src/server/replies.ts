@@ -24,7 +24,7 @@ import {
   close,
   connectionOfSession,
   copyOf,
-  enforceWatchLimits,
+  enforceWatchLimit,
   findConnection,
   notify,
   pauseWhenBusy,
@@ -147,7 +147,7 @@ export const replyNow = (turn: Turn, connection: Connection, xid: number, reques
   const { watches } = turn.server
   reply(turn, connection.id, xid, replyZxidOf(turn, request), serveLocally(turn, connection, request))
   if (isFinal(request)) close(turn, connection)
-  else if (watches !== turn.server.watches) enforceWatchLimits(turn, connection.id)
+  else if (watches !== turn.server.watches) enforceWatchLimit(turn)
 }
 
 /** Apache ZooKeeper rejects an unknown opcode with the zxid −1. */
@@ -229,7 +229,7 @@ const sendReplies = (turn: Turn, before: Connection, head: PendingRequest, limit
   }
   putConnection(turn, connection)
   // A changed table means that a read may have added watches.
-  if (watches !== turn.server.watches) enforceWatchLimits(turn, connection.id)
+  if (watches !== turn.server.watches) enforceWatchLimit(turn)
   resumeReading(turn, connection.id)
 }
 

@@ -7,10 +7,12 @@ import type { Request } from '../../src/service/request.js'
 import * as Watches from '../../src/service/watch.js'
 import { type ServerLimits, serverLimits } from '../../src/server/limits.js'
 import { limits } from '../../src/configuration/limits.js'
+import { bufferLimitsOf } from '../../src/shell/runtime/memory.js'
 import { type ClientServer, CountingClient, startClientServer } from './support/client-server.js'
 import { eventLine } from '../support/messages.js'
 import { inFullRun } from '../support/campaign.js'
 
+const { clientsInputBytes } = bufferLimitsOf(0, 0)
 const MIB = 1 << 20
 const MEGABYTE = 1_000_000
 const big = { op: 'setData', path: '/big', data: new Uint8Array(MEGABYTE), version: -1 } as const
@@ -123,14 +125,14 @@ describe('incomplete frames', () => {
   it('share one memory limit, enforced by disconnecting the clients with the most buffered input', async () => {
     const server = await start()
     const part = 1_000_000
-    const count = Math.floor(limits.clientsInputBytes / part) + 3
+    const count = Math.floor(clientsInputBytes / part) + 3
     const greedy = await Promise.all(times(count, server).map(open))
     for (const { socket } of greedy) socket.write(partialFrame(1_040_000, part))
     await server.warnings.next()
     const other = await open(server)
     other.send([{ op: 'exists', path: '/big', watch: false }])
     await other.waitForFrames(1)
-    expect(server.counters.maxInput).toBeLessThanOrEqual(limits.clientsInputBytes)
+    expect(server.counters.maxInput).toBeLessThanOrEqual(clientsInputBytes)
     expect(greedy.filter(({ isClosed }) => isClosed).length).toBeLessThanOrEqual(3)
   })
 
@@ -171,8 +173,8 @@ describe('watches', () => {
     expect(server.warnings.waiting).toEqual([])
   })
 
-  it('are limited per connection, and exceeding the limit closes only that connection', async () => {
-    const server = await start({ watchBytesPerConnection: Watches.costOf({ size: 5000, pathLength: 30_000 }) })
+  it('are limited, and exceeding the limit closes only the connection that has the most', async () => {
+    const server = await start({ watchBytes: Watches.costOf({ size: 5000, pathLength: 30_000 }) })
     const normal = await open(server)
     normal.send([setWatches(0, 1000)], -8)
     await normal.waitForFrames(1)

@@ -324,8 +324,8 @@ describe('request queue', () => {
       expect(ensemble.server(1).watches.size).toBe(800)
     })
 
-    it('closes only the connection that exceeds its watch limit, and logs one warning', () => {
-      const ensemble = started({ watchBytesPerConnection: Watches.costOf({ size: 50, pathLength: 200 }) })
+    it('closes only the connection that has filled the watch table, and logs one warning', () => {
+      const ensemble = started({ watchBytes: Watches.costOf({ size: 50, pathLength: 200 }) })
       const modest = ensemble.connect(1)
       modest.send(setWatches(paths(20)), -8)
       const greedy = ensemble.connect(1)

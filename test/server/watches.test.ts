@@ -193,8 +193,8 @@ describe('persistent watches', () => {
     expect(during(other, () => other.request(create('/p3')))).toHaveLength(1)
   })
 
-  it('count toward the per-connection watch limit', () => {
-    const ensemble = start({ watchBytesPerConnection: Watches.costOf({ size: 50, pathLength: 200 }) })
+  it('count toward the watch limit', () => {
+    const ensemble = start({ watchBytes: Watches.costOf({ size: 50, pathLength: 200 }) })
     const [modest, greedy] = [ensemble.connect(1), ensemble.connect(1)]
     for (const path of paths(20)) modest.send(addWatch(path, RECURSIVE))
     for (const path of paths(30)) for (const mode of [PERSISTENT, RECURSIVE]) greedy.send(addWatch(path, mode))

@@ -320,8 +320,8 @@ export class ClientsCheck {
   }
 
   /**
-   * Allows the server to close connections whose watches use too much memory: those over the limit per connection, and
-   * the largest ones if the total is over its limit. Unknown watches count as infinitely large.
+   * Allows the server to close the connections whose watches use the most memory, if the total is over its limit.
+   * Unknown watches count as infinitely large.
    */
   private allowWatchEviction({ config: { limits } }: ObservedStep): void {
     const all = [...this.connections.values()]
@@ -336,8 +336,7 @@ export class ClientsCheck {
         .map(cost)
         .filter(Number.isFinite),
     )
-    for (const each of all)
-      if (cost(each) > limits.watchBytesPerConnection || (isServerFull && cost(each) >= largest)) allowClosing(each)
+    for (const each of all) if (isServerFull && cost(each) >= largest) allowClosing(each)
   }
 
   /**

@@ -123,8 +123,6 @@ const checkWatchTable = (step: ObservedStep): void => {
     [sumOf(usages, ({ size }) => size), sumOf(usages, ({ pathLength }) => pathLength)],
   )
   expectAtMost(step, 'bytes of all watches', Watches.costOf(watches), limits.watchBytes)
-  for (const usage of usages)
-    expectAtMost(step, 'bytes of the watches of one connection', Watches.costOf(usage), limits.watchBytesPerConnection)
   const registered = sumOf(Watches.KINDS, (kind) =>
     sumOf(SortedMaps.entries(watches[kind]), ([, each]) => Watches.watchersOf(each).length),
   )

@@ -20,9 +20,10 @@ import type { Backlog } from '../runtime/backlog.js'
 import { limits } from '../../configuration/limits.js'
 import { type Log, throttleMessages } from '../runtime/log.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
+import type { BufferLimits } from '../runtime/memory.js'
 import { problemOf } from '../runtime/problem.js'
 import { ConnectionStatistics, type StatisticsRecorder } from '../../admin/client-statistics.js'
-import { Connection, makeBudgets } from './connection.js'
+import { type Budgets, Connection, makeBudgets } from './connection.js'
 import { plainIp, remoteOf } from './listener.js'
 import type { Socket } from './socket.js'
 import type { TlsPeer, Transport } from './transport.js'
@@ -41,6 +42,7 @@ export interface ClientPortOptions {
   readonly respondToWord: (word: FourLetterWord, argument: bigint) => FourLetterResponse
   /** While it is full, only pings are dispatched. */
   readonly backlog: Backlog
+  readonly buffers: BufferLimits
   readonly turn: LoopTurn
   readonly statistics: StatisticsRecorder
   readonly log: Log
@@ -49,14 +51,16 @@ export interface ClientPortOptions {
 export class ClientPort {
   /** All open connections, including those without a session. */
   readonly connections = new Map<ConnectionId, ClientConnection>()
-  private readonly budgets = makeBudgets(limits.clientsInputBytes, limits.clientsOutputBytes)
+  private readonly budgets: Budgets
   /** Accepted sockets per address and in total. A socket counts even before its TLS handshake. */
   private readonly socketsPerHost = new Map<string, number>()
   private sockets = 0
   private nextId: ConnectionId = 1
   private readonly logRejection = throttleMessages((text) => this.options.log.warn(text, 'client.closed'))
 
-  constructor(private readonly options: ClientPortOptions) {}
+  constructor(private readonly options: ClientPortOptions) {
+    this.budgets = makeBudgets(options.buffers.clientsInputBytes, options.buffers.clientsOutputBytes)
+  }
 
   /** Serves a new socket, or closes it at a connection limit. */
   accept(socket: Socket, transport: Omit<Transport, 'dial'>): void {
@@ -171,7 +175,8 @@ class ClientConnection {
    */
   send(message: ClientMessage): void {
     const { connection, statistics } = this
-    if (connection.unsentBytes > limits.bufferBytes) connection.close('the client has left too many responses unread')
+    if (connection.unsentBytes > this.options.buffers.clientOutputBytes)
+      connection.close('the client has left too many responses unread')
     if (!connection.isOpen) return
     statistics.recordSent(message)
     try {

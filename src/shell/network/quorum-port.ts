@@ -28,6 +28,7 @@ import type { Backlog } from '../runtime/backlog.js'
 import { limits } from '../../configuration/limits.js'
 import type { Log } from '../runtime/log.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
+import type { BufferLimits } from '../runtime/memory.js'
 import type { LoggedTransaction } from '../storage/log-range.js'
 import type { Storage } from '../storage/storage.js'
 import type { Address } from './address.js'
@@ -45,6 +46,7 @@ export interface QuorumPortOptions extends PeerAdmissionOptions, PacketContext {
   readonly dispatch: (event: ServerEvent) => void
   readonly host: Pick<Host, 'extras' | 'machine'>
   readonly backlog: Backlog
+  readonly buffers: BufferLimits
   readonly snapshots: SnapshotStore
   readonly turn: LoopTurn
   readonly log: Log
@@ -66,7 +68,7 @@ export class QuorumPort {
   private steps = 0
 
   constructor(private readonly options: QuorumPortOptions) {
-    const { log, turn } = options
+    const { buffers, log, turn } = options
     this.admission = new PeerAdmission(
       options,
       (remote, reason) => log.warn(`quorum connection from ${remote} closed: ${reason}`, 'quorum-link.closed'),
@@ -76,7 +78,7 @@ export class QuorumPort {
       // Make `later` run at the end of the turn, instead of queuing behind deferred client work. A snapshot transfer
       // has priority, because the quorum may depend on that learner.
       turn: { add: turn.add, later: (slice) => turn.add({ flush: slice }) },
-      budgets: makeBudgets(limits.learnersInputBytes, limits.learnersOutputBytes),
+      budgets: makeBudgets(buffers.learnersInputBytes, buffers.learnersOutputBytes),
     }
   }
 

@@ -14,7 +14,7 @@ import { ephemeralLimitBytes, maximumTransactionBytes } from '../../configuratio
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
 import { renderConfigurationText } from '../../service/configuration/text.js'
 import type { Host } from '../host.js'
-import { memoryLimitsOf } from '../runtime/memory.js'
+import { bufferLimitsOf, memoryLimitsOf } from '../runtime/memory.js'
 import { isReconfigurable } from './membership.js'
 
 /**
@@ -38,7 +38,11 @@ export const engineConfigOf = (host: Host, configuration: StartConfiguration, st
   isAudited: configuration.auditFile !== undefined,
   configurationText: configurationTextOf(configuration),
   encodeTransaction,
-  limits: { ...serverLimits, ...memoryLimitsOf(host.machine.usableBytes) },
+  limits: {
+    ...serverLimits,
+    ...memoryLimitsOf(host.machine.usableBytes),
+    ...bufferLimitsOf(host.machine.usableBytes, configuration.maxBufferBytes),
+  },
   maximumTransactionBytes: maximumTransactionBytes(configuration.maxBufferBytes),
   ephemeralLimitBytes: ephemeralLimitBytes(configuration.maxBufferBytes, configuration.ephemeralLimitBytes),
 })

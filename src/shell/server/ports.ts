@@ -16,6 +16,7 @@ import type { Backlog } from '../runtime/backlog.js'
 import { exitCode, LARGEST_MAX_BUFFER_BYTES } from '../../configuration/limits.js'
 import type { Log } from '../runtime/log.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
+import { bufferLimitsOf } from '../runtime/memory.js'
 import type { StatisticsRecorder } from '../../admin/client-statistics.js'
 import { descriptorShares } from './descriptors.js'
 import type { ServerEngine } from './engine.js'
@@ -52,7 +53,8 @@ const MIN_HANDSHAKE_TIMEOUT_MS = 6000
 export const makePorts = (context: PortsContext): ServerPorts => {
   const { backlog, configuration, config, engine, host, turn, log, statistics, transports } = context
   const { self, ensemble } = configuration
-  const shared = { self, dispatch: engine.dispatch, backlog, turn, log, statistics }
+  const buffers = bufferLimitsOf(host.machine.usableBytes, configuration.maxBufferBytes)
+  const shared = { self, dispatch: engine.dispatch, backlog, buffers, turn, log, statistics }
   const member = ensemble.members.find(({ id }) => id === self)
   const addresses = memberAddresses(() => knownConfigurations(context))
   const admissionControl = startAdmissionControl(context, addresses('quorumPort'))

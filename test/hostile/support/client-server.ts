@@ -16,6 +16,7 @@ import { ClientPort } from '../../../src/shell/network/client-port.js'
 import { plaintext } from '../../../src/shell/node/network.js'
 import { makeEngine } from '../../../src/shell/server/engine.js'
 import { Backlog } from '../../../src/shell/runtime/backlog.js'
+import { bufferLimitsOf } from '../../../src/shell/runtime/memory.js'
 import { StatisticsRecorder } from '../../../src/admin/client-statistics.js'
 import { makeLoopTurn } from '../../../src/shell/runtime/loop-turn.js'
 import { intAt } from '../../../src/wire/jute.js'
@@ -133,6 +134,7 @@ export const startClientServer = async (limits: Partial<ServerLimits> = {}): Pro
   }
   const clients = new ClientPort({
     backlog: new Backlog(Infinity),
+    buffers: bufferLimitsOf(0, 0),
     maxFrameBytes: 1_048_575,
     maxConnectionsPerHost: 0,
     maxConnections: Infinity,

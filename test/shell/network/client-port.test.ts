@@ -7,6 +7,7 @@ import { UNTRUSTED } from '../../../src/core/zxid.js'
 import { ClientPort } from '../../../src/shell/network/client-port.js'
 import { plaintext } from '../../../src/shell/node/network.js'
 import { Backlog } from '../../../src/shell/runtime/backlog.js'
+import { bufferLimitsOf } from '../../../src/shell/runtime/memory.js'
 import { limits } from '../../../src/configuration/limits.js'
 import { StatisticsRecorder } from '../../../src/admin/client-statistics.js'
 import { type LoopTurn, makeLoopTurn } from '../../../src/shell/runtime/loop-turn.js'
@@ -46,6 +47,7 @@ const start = async (
   const log = recordingLog()
   const port: ClientPort = new ClientPort({
     backlog: options.backlog ?? new Backlog(Infinity),
+    buffers: bufferLimitsOf(0, 0),
     maxFrameBytes: 1 << 20,
     maxConnectionsPerHost: 0,
     maxConnections: options.maxConnections ?? Infinity,

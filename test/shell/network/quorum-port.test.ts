@@ -9,6 +9,7 @@ import { isRedundantAck, QuorumPort, type QuorumPortOptions } from '../../../src
 import { nodeHost } from '../../../src/shell/node/host.js'
 import { plaintext } from '../../../src/shell/node/network.js'
 import { Backlog } from '../../../src/shell/runtime/backlog.js'
+import { bufferLimitsOf } from '../../../src/shell/runtime/memory.js'
 import { limits } from '../../../src/configuration/limits.js'
 import { makeLoopTurn } from '../../../src/shell/runtime/loop-turn.js'
 import type { LoggedTransaction } from '../../../src/shell/storage/log-range.js'
@@ -38,6 +39,7 @@ const start = async (
   const port: QuorumPort = new QuorumPort({
     host: nodeHost,
     backlog: new Backlog(Infinity),
+    buffers: bufferLimitsOf(0, 0),
     snapshots: (await open(makeDisk())).storage,
     self,
     addressOf: (server) => {

@@ -1,7 +1,8 @@
 /** The limits that derive from the heap size. */
 import { expect, it } from 'vitest'
 import { oldSpaceOptionBytes } from '../../../src/shell/node/memory.js'
-import { memoryLimitsOf } from '../../../src/shell/runtime/memory.js'
+import { costOf } from '../../../src/service/watch.js'
+import { bufferLimitsOf, memoryLimitsOf } from '../../../src/shell/runtime/memory.js'
 
 const MIB = 2 ** 20
 
@@ -18,4 +19,17 @@ it.each([16, 40, 4096])('leaves room for three trees and the backlog in %i MiB',
   const { backlogBytes, sessions, treeBytes } = memoryLimitsOf(size * MIB)
   expect(3 * treeBytes + backlogBytes).toBeLessThan(size * MIB)
   expect(Math.min(backlogBytes, sessions, treeBytes)).toBeGreaterThan(0)
+})
+
+it('lets the watches grow with the heap', () => {
+  // Apache ZooKeeper keeps these watches in a heap of 1,000 MB.
+  const watches = costOf({ size: 490_000, pathLength: 490_000 * 60 })
+  expect(memoryLimitsOf(1000 * MIB).watchBytes).toBeGreaterThan(watches)
+  expect(memoryLimitsOf(100 * MIB).watchBytes).toBeLessThan(watches)
+})
+
+it('lets every buffer grow with the heap, and hold the largest request', () => {
+  const [small, large] = [bufferLimitsOf(512 * MIB, MIB), bufferLimitsOf(8192 * MIB, MIB)]
+  expect(large.clientsOutputBytes).toBeGreaterThan(small.clientsOutputBytes)
+  expect(Math.min(...Object.values(bufferLimitsOf(512 * MIB, 100 * MIB)))).toBeGreaterThanOrEqual(100 * MIB)
 })

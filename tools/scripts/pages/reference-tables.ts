@@ -2,7 +2,12 @@
  * Builds the reference tables in the operator documentation. Each exported function returns one page's Markdown tables,
  * keyed by the marker at which each is inserted.
  */
-import { baseLimits, serverLimits } from '../../../src/server/limits.js'
+import {
+  baseLimits,
+  MAX_ID_LENGTH_PER_CONNECTION,
+  MAX_IDS_PER_CONNECTION,
+  serverLimits,
+} from '../../../src/server/limits.js'
 import { AUDIT_FILES } from '../../../src/shell/node/audit-file.js'
 import type { LogLevel } from '../../../src/server/log-event.js'
 import { LOG_EVENTS } from '../../../src/server/log-event.js'
@@ -101,7 +106,6 @@ export const limitTables = (): Tables => ({
 })
 
 const CLOSES = 'closes the connection'
-const CLOSES_LARGEST = 'closes the connection that uses the most memory'
 const PAUSES = 'pauses reading'
 
 const BASE_LIMITS: Readonly<Record<keyof typeof baseLimits, string>> = {
@@ -140,14 +144,22 @@ const renderFixedLimits = (): string =>
         PAUSES,
       ],
       ['Pending requests of all clients', showBytes(serverLimits.outstandingBytes), PAUSES],
-      ['Buffered input of all clients', showBytes(limits.clientsInputBytes), CLOSES_LARGEST],
       ['Unread responses per client', showBytes(limits.transitBytes), PAUSES],
-      ['Unread output per client', showBytes(limits.bufferBytes), CLOSES],
-      ['Unread output of all clients', showBytes(limits.clientsOutputBytes), CLOSES_LARGEST],
-      ['Watch memory per client', showBytes(serverLimits.watchBytesPerConnection), CLOSES],
-      ['Watch memory of all clients', showBytes(serverLimits.watchBytes), CLOSES_LARGEST],
-      ['Result of one `multiRead`', showBytes(serverLimits.multiReadBytes), 'returns MARSHALLINGERROR (−5)'],
-      ['Unsent output to all learners', showBytes(limits.learnersOutputBytes), CLOSES_LARGEST],
+      [
+        'Result of one `multiRead`',
+        `${showBytes(serverLimits.multiReadBytes)}, or \`jute.maxbuffer\` if larger`,
+        'returns MARSHALLINGERROR (−5)',
+      ],
+      [
+        'Watch events of one transaction',
+        showCount(serverLimits.eventsPerTransaction),
+        'closes the affected connections that have persistent watches',
+      ],
+      [
+        'Identities per client',
+        `${MAX_IDS_PER_CONNECTION}, or ${showCount(MAX_ID_LENGTH_PER_CONNECTION)} characters`,
+        'returns AUTHFAILED (−115)',
+      ],
       ['Snapshot or uncommitted proposals from the leader', `${limits.memoryPercent}% of the heap`, CLOSES],
       [
         'Listing of connections, sessions or watches',
