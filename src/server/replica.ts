@@ -5,6 +5,7 @@
 import type { ServerId } from '../core/configuration.js'
 import type { Effect } from '../core/effect.js'
 import type { Event } from '../core/event.js'
+import { lastZxid, nextUndelivered } from '../core/history.js'
 import { isLeading, learnerOf } from '../core/leader/learners.js'
 import type { Entry } from '../core/message.js'
 import { trimWindow } from '../core/peer.js'
@@ -24,6 +25,7 @@ import type { ServerConfig } from './config.js'
 import { accept, close, connectionOfSession, continueLater, reject } from './connections.js'
 import { reportLeaderLoss, reportQuorumLoss, reportSynchronization } from './diagnostics.js'
 import { checkDigest } from './divergence.js'
+import type { ConnectionId } from './event.js'
 import { probeFor } from './lease.js'
 import { ENTRY_BYTES } from './limits.js'
 import type { Packet } from './packet.js'
@@ -52,9 +54,12 @@ export const runCore = (turn: Turn, event: Event<Transaction>, prepared?: Outsta
     updateReadOnlyMode(turn, before)
   }
   for (const clause of step.clauses) turn.clauses.push(clause)
-  for (const effect of step.effects)
+  for (const effect of step.effects) {
     if (mustWait(turn, effect)) defer(turn, { kind: 'Effect', effect, committed: step.state.configuration.committed })
     else perform(turn, effect, prepared)
+    // READ-2: complete syncs between two commits, even within one step. Reads behind a sync must not see later commits.
+    if (effect.kind === 'Deliver') releaseSyncs(turn, effect.entry.zxid)
+  }
 }
 
 /** Handles one effect of the core, or passes it on to the shell. `prepared` is as in `runCore`. */
@@ -219,9 +224,6 @@ const deliver = (turn: Turn, entry: Entry<Transaction>): void => {
   if (config.isAudited && record.type === 'closeSession') auditClosing(turn, sessionId, changes)
   respondToWrite(turn, entry, result)
   saveSnapshotWhenDue(turn, bytes.length)
-  // READ-2: complete syncs after each commit, even within one step. Reads queued behind a sync must not see later
-  // commits.
-  releaseSyncs(turn)
   const work = CREDIT_PER_CHANGE * Math.max(1, changes.length) + Math.floor(bytes.length / BYTES_PER_CREDIT)
   server.applyCredit -= work + effects.length - effectsBefore
 }
@@ -297,28 +299,28 @@ export const onSyncResponse = (turn: Turn): void => {
   const connection = Sequences.first(server.syncs)
   if (connection === undefined) return
   server.syncs = Sequences.drop(1)(server.syncs)
-  if (Sequences.isEmpty(server.deferred)) completeSync(turn, connection)
-  else defer(turn, { kind: 'Sync', connection })
+  completeSyncInOrder(turn, connection)
 }
+
+const completeSyncInOrder = (turn: Turn, connection: ConnectionId): void =>
+  Sequences.isEmpty(turn.server.deferred) ? completeSync(turn, connection) : defer(turn, { kind: 'Sync', connection })
 
 /** Queues a sync on the leader, or completes it immediately if no proposal is outstanding. READ-2. */
 export const queueSync = (turn: Turn, from: PendingSync['from']): void => {
-  const { leadership } = turn.server
+  const { leadership, peer } = turn.server
   if (leadership === undefined) return
   // READ-2.1
-  const last = Sequences.last(leadership.outstanding)
-  if (last === undefined) respondToSync(turn, from)
-  else leadership.syncs = Sequences.append({ after: last.zxid, from })(leadership.syncs)
+  if (nextUndelivered(peer.history) === undefined) respondToSync(turn, from)
+  else leadership.syncs = Sequences.append({ after: lastZxid(peer.history), from })(leadership.syncs)
 }
 
-/** Completes each sync for which all earlier proposals have been delivered. Their COMMITs are already emitted. */
-const releaseSyncs = (turn: Turn): void => {
+/** Completes each sync whose earlier proposals end at `committed`. Their COMMITs are already emitted. */
+const releaseSyncs = (turn: Turn, committed: Zxid): void => {
   const { leadership } = turn.server
   if (leadership === undefined) return
-  const oldest = Sequences.first(leadership.outstanding)
   for (let sync = Sequences.first(leadership.syncs); sync !== undefined; sync = Sequences.first(leadership.syncs)) {
     // READ-2.2
-    if (oldest !== undefined && !Zxids.isAfter(oldest.zxid, sync.after)) return
+    if (Zxids.isAfter(sync.after, committed)) return
     leadership.syncs = Sequences.drop(1)(leadership.syncs)
     respondToSync(turn, sync.from)
   }
@@ -326,7 +328,7 @@ const releaseSyncs = (turn: Turn): void => {
 
 /** Completes a sync for a local client, or sends SYNC to the learner that waits for it. */
 const respondToSync = (turn: Turn, from: PendingSync['from']): void => {
-  if (from.kind === 'Client') return completeSync(turn, from.connection)
+  if (from.kind === 'Client') return completeSyncInOrder(turn, from.connection)
   turn.clauses.push('READ-2')
   turn.effects.push({ kind: 'Send', to: from.learner, side: 'learner', packet: { type: 'SYNC' } })
 }

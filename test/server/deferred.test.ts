@@ -108,6 +108,15 @@ describe.each(['leader', 'follower'] as const)('a burst of commits at a %s', (ro
   })
 })
 
+it("sends a follower's SYNC before the next COMMIT, although the leader has not applied the earlier ones", () => {
+  const ensemble = start()
+  const reader = ensemble.connect(ensemble.followers[0] ?? expect.fail())
+  startBurst(ensemble, ensemble.leader)
+  const [, read = 0] = [sync, exists('/later'), create('/later')].map((request) => reader.send(request))
+  ensemble.run()
+  expect(reader.replyTo(read)?.error).toBe(errorCode.NONODE)
+})
+
 it('sends a snapshot of the commit point while the leader has not applied it', () => {
   const ensemble = start()
   const { leader } = ensemble

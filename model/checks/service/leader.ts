@@ -5,7 +5,7 @@
  * is the client's request number, or 0 if no client sent a request.
  */
 import type { ServerId } from '../../../src/core/configuration.js'
-import { lastZxid } from '../../../src/core/history.js'
+import { committedZxid, lastZxid } from '../../../src/core/history.js'
 import type { Entry } from '../../../src/core/message.js'
 import * as Sequences from '../../../src/core/sequence.js'
 import type { Learner } from '../../../src/core/state.js'
@@ -123,7 +123,7 @@ export class LeaderCheck {
     for (const effect of effects) {
       if (effect.kind !== 'Send' || effect.packet.type !== 'SYNC') continue
       const awaited = this.syncs.get(effect.to)?.shift()
-      if (awaited !== undefined && Zxids.isAfter(awaited, after.lastProcessed))
+      if (awaited !== undefined && Zxids.isAfter(awaited, committedZxid(after.peer.history)))
         report('READ-2', `answered a sync from server ${effect.to} before ${Zxids.show(awaited)} was committed`)
     }
   }
