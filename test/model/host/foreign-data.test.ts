@@ -149,8 +149,12 @@ describe('the id of an ensemble (RECV-16)', () => {
       for (const [index, files] of own.entries()) await zab.setData(index + 1, files)
       await zab.setData(1, new Map([...zab.dataOf(1)].filter(([name]) => !lost.test(name))))
       await zab.setData(2, foreign, withIdentity({ kind: 'Imported' }))
-      zab.start(1, 2, ...(epochs === 1 ? [5] : []))
+      zab.start(1, 2, 5)
       await zab.loop.sleep(1000)
+      // Servers 3 and 4 learn of the candidate only from the others.
+      zab.pause(2, 1500)
+      zab.start(3, 4)
+      await zab.loop.sleep(10_000)
       expect(await zab.read(3, 4, 5)).toEqual({ x: 'right' })
     })
   })
