@@ -236,6 +236,22 @@ it('limits the requests per client in each event loop turn', async () => {
   socket.destroy()
 })
 
+it('dispatches only pings in a long turn, and leaves other requests to a slice', async () => {
+  const slices = new Mailbox<() => void>()
+  const turn = { ...makeLoopTurn(), isLong: () => true, later: (slice: () => void) => slices.put(slice) }
+  const { number, events } = await start(undefined, { turn })
+  const socket = await open(number)
+  socket.write(hello)
+  const slice = await slices.next()
+  expect(events.waiting).toEqual([])
+  slice()
+  expect(events.waiting.map(({ kind }) => kind)).toEqual(['ClientOpened', 'ClientConnect'])
+  await Promise.all([events.next(), events.next(), new Promise(setImmediate)])
+  socket.write(frame(hex('fffffffe 0000000b')))
+  expect(await events.next()).toMatchObject({ request: { xid: -2 } })
+  socket.destroy()
+})
+
 it('limits total input per event loop turn and eventually reads all of it', async () => {
   const clients = 20
   const read: number[] = [0]
