@@ -18,15 +18,18 @@ export class Node {
   isOn = true
   readonly listeners = new Map<number, Listener>()
   readonly sockets = new Set<TcpSocket>()
+  /** The names that the current process has resolved. */
+  readonly resolved = new Set<string>()
 
   constructor(
     readonly name: string,
-    readonly ip: string,
+    public ip: string,
   ) {}
 
   /** Closes the ports and connections of a process that has died. */
   closeAll(): void {
     this.listeners.clear()
+    this.resolved.clear()
     for (const socket of this.sockets) socket.close(this.isOn ? 'FIN' : undefined)
   }
 }
@@ -69,8 +72,13 @@ export class SimulatedNetwork {
 
   /** Returns the network as a process on the machine sees it. */
   viewOf(node: Node, owner: Process): Network {
+    const hostLookup = async (name: string): Promise<readonly string[]> => {
+      const ips = await this.lookup(name)
+      node.resolved.add(name)
+      return ips
+    }
     return {
-      lookup: this.lookup,
+      lookup: hostLookup,
       listen: async ({ ip, port: wanted }, accepted) => {
         const port = wanted || this.nextPort++
         if (ip !== undefined && ip !== '0.0.0.0' && ip !== node.ip) throw systemError('EADDRNOTAVAIL', ip)
@@ -82,7 +90,7 @@ export class SimulatedNetwork {
         }
         return { ip: ip ?? '::', port, close }
       },
-      dial: ({ host, port }, ready = () => undefined, lookup = this.lookup) => {
+      dial: ({ host, port }, ready = () => undefined, lookup = hostLookup) => {
         const socket = new TcpSocket(this, node, owner, port).once('connect', ready)
         const addresses = parseIpAddress(host) === undefined ? lookup(host) : Promise.resolve([host])
         addresses.then(

@@ -8,12 +8,15 @@ import type { Server } from './server.js'
 
 /**
  * Returns the servers that must serve without an operator. They are the members that can reach a majority of running,
- * intact voters. Nothing is promised while DNS fails or a partition is only partial.
+ * intact voters. Nothing is promised while a partition is only partial. While DNS fails, a server counts only if it has
+ * resolved all members since its start.
  */
 export const serversThatMustServe = (ensemble: Ensemble): readonly Server[] => {
   const { links, network } = ensemble
+  const members = ensemble.select(ensemble.memberships().flatMap(membersOf))
+  const knowsAddresses = ({ machine }: Server): boolean =>
+    !network.dns.isFailing || members.every((member) => machine.node.resolved.has(member.machine.node.name))
   const running = ensemble.servers.filter(({ isEnabled }) => isEnabled)
-  if (network.dns.isFailing) return []
   /** Counts the cut ports between two servers in both directions, from 0 to 4. */
   const cutsBetween = ({ id: one }: Server, { id: other }: Server): number =>
     (['election', 'quorum'] as const)
@@ -25,12 +28,17 @@ export const serversThatMustServe = (ensemble: Ensemble): readonly Server[] => {
   // A new voter counts only once all members know it (docs/reconfiguration.md).
   const { voters: known } = ensemble.knownMembership
   const hasMajority = (side: readonly Server[]): boolean => {
-    const ids = side.filter((each) => isIntact(each) && known.includes(each.id)).map(({ id }) => id)
+    const ids = side
+      .filter((each) => isIntact(each) && knowsAddresses(each) && known.includes(each.id))
+      .map(({ id }) => id)
     const all = [ensemble.knownMembership, ...ensemble.memberships()]
     return all.every(({ voters }) => 2 * ids.filter((id) => voters.includes(id)).length > voters.length)
   }
   return (sides.find((side) => isCleanSide(side) && hasMajority(side)) ?? []).filter(
-    (server) => isWorking(server) && ensemble.memberships().every((each) => membersOf(each).includes(server.id)),
+    (server) =>
+      isWorking(server) &&
+      knowsAddresses(server) &&
+      ensemble.memberships().every((each) => membersOf(each).includes(server.id)),
   )
 }
 

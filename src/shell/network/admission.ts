@@ -5,15 +5,13 @@
  * name its host. Non-members are admitted only if reconfiguration is enabled. They have separate connection limits, so
  * they cannot displace members.
  */
-import ipaddr from 'ipaddr.js'
 import type { ServerId } from '../../core/configuration.js'
 import { isLoopbackHost } from '../../service/configuration/host.js'
 import { type Admission, admissionOf } from '../../server/admission.js'
-import { limits } from '../../configuration/limits.js'
-import type { Log } from '../runtime/log.js'
 import { type AddressesOf, isWildcard } from './address.js'
 import type { Connection } from './connection.js'
 import { plainIp } from './listener.js'
+import type { Ips } from './name-cache.js'
 import { makePendingConnections } from './pending.js'
 import type { Lookup } from './socket.js'
 import type { TlsPeer, Transport } from './transport.js'
@@ -29,9 +27,8 @@ export interface AdmissionOptions {
   readonly fromAnywhere?: boolean
   /** Requires a certificate that names the member's host (`memberCertificatesMustNameTheirHost`). */
   readonly requiresHostCertificate?: boolean
-  readonly log: Log
-  readonly nowMs: () => number
-  readonly lookup: Lookup
+  /** Returns the cached addresses of a host, and refreshes them. A peer with a new address is refused until then. */
+  readonly ipsOf: (host: string) => Ips
 }
 
 type Certificate = Pick<TlsPeer, 'isValidForHost'>
@@ -54,14 +51,13 @@ export interface AdmissionControl {
 
 /** Creates the admission check. It uses cached DNS results and never waits for a lookup. */
 export const makeAdmissionControl = (options: AdmissionOptions): AdmissionControl => {
-  const { addressesOf, log, lookup, nowMs } = options
-  const names = makeDnsCache(lookup, nowMs, log)
+  const { addressesOf, ipsOf } = options
   return {
     prefetch: (servers) => {
       // The result is unused. Reading the cache starts the lookup.
-      for (const server of servers) for (const { host } of addressesOf(server)) names.of(host)
+      for (const server of servers) for (const { host } of addressesOf(server)) ipsOf(host)
     },
-    check: (server, remoteAddress, certificate) => checkPeer(options, names.of, { server, remoteAddress, certificate }),
+    check: (server, remoteAddress, certificate) => checkPeer(options, { server, remoteAddress, certificate }),
   }
 }
 
@@ -74,8 +70,7 @@ interface IncomingPeer {
 
 /** Checks a peer's certificate and source address against the hosts of the member that it claims to be. */
 const checkPeer = (
-  { addressesOf, allowsNonMembers, fromAnywhere = false, requiresHostCertificate = false }: AdmissionOptions,
-  ipsOf: (host: string) => Ips,
+  { addressesOf, allowsNonMembers, fromAnywhere = false, ipsOf, requiresHostCertificate = false }: AdmissionOptions,
   { server, remoteAddress, certificate }: IncomingPeer,
 ): Admission => {
   const addresses = server === undefined ? [] : addressesOf(server)
@@ -115,6 +110,8 @@ const wrongAddress = (
 export interface PeerAdmissionOptions {
   readonly self: ServerId
   readonly transport: Transport
+  /** Resolves the hosts that this server dials. */
+  readonly lookup: Lookup
   readonly admissionControl: Pick<AdmissionControl, 'check'>
   /** The time within which an accepted connection must identify itself. */
   readonly handshakeTimeoutMs: number
@@ -174,50 +171,8 @@ export const isSameMachine = (first: string, second: string): boolean => {
 }
 
 /**
- * While a host name is `Resolving`, the peer is refused and must retry. If the name is `Unresolvable`, the address
- * check is skipped.
+ * Returns whether the address may belong to the host. While a name is `Resolving`, the peer is refused and must retry.
+ * An unresolvable host matches every address.
  */
-type Ips = readonly string[] | 'Resolving' | 'Unresolvable'
-
-/** Returns whether the address may belong to the host. An unresolvable host matches every address. */
 const mayInclude = (ips: Ips, remoteAddress: string): boolean =>
   ips === 'Unresolvable' || (ips !== 'Resolving' && ips.some((ip) => isSameMachine(ip, remoteAddress)))
-
-/** Other spellings of an IPv4 address, such as `10.0.0.01`, are left to the resolver. */
-const isIpAddress = (host: string): boolean => ipaddr.IPv4.isValidFourPartDecimal(host) || ipaddr.IPv6.isValid(host)
-
-interface Resolved {
-  readonly ips: Ips
-  readonly atMs: number
-}
-
-/**
- * Creates a DNS cache that refreshes stale entries on access, because containers change their addresses. A peer with a
- * new address is refused until the refresh completes.
- */
-const makeDnsCache = (lookup: Lookup, nowMs: () => number, log: Log): { readonly of: (host: string) => Ips } => {
-  const resolved = new Map<string, Resolved>()
-  const resolving = new Set<string>()
-  /** Starts a lookup unless one is in flight, and caches its result. */
-  const refresh = (host: string): void => {
-    if (resolving.has(host)) return
-    resolving.add(host)
-    const remember = (ips: readonly string[]): void => {
-      resolving.delete(host)
-      const former = resolved.get(host)
-      if (ips.length === 0 && former === undefined)
-        log.warn(`cannot resolve ${host}; accepting this member from any address`, 'host.unresolved')
-      // Keep the previous addresses if the lookup fails.
-      resolved.set(host, { ips: ips.length === 0 ? (former?.ips ?? 'Unresolvable') : ips, atMs: nowMs() })
-    }
-    lookup(host).then(remember, () => remember([]))
-  }
-  return {
-    of: (host) => {
-      if (isIpAddress(host)) return [host]
-      const known = resolved.get(host)
-      if (known === undefined || nowMs() - known.atMs >= limits.intervalMs) refresh(host)
-      return known?.ips ?? 'Resolving'
-    },
-  }
-}

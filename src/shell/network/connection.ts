@@ -16,12 +16,18 @@ import { problemOf } from '../runtime/problem.js'
 import { type Address, showAddress } from './address.js'
 import { type Budget, makeBudget } from './budget.js'
 import { plainIp, remoteOf } from './listener.js'
-import type { Socket } from './socket.js'
+import type { Lookup, Socket } from './socket.js'
 import type { Transport } from './transport.js'
 
 export interface ConnectionOptions {
   readonly turn: Pick<LoopTurn, 'add' | 'later'>
   readonly budgets?: Budgets
+}
+
+/** The means to reach another server. */
+interface Route {
+  readonly lookup: Lookup
+  readonly transport: Pick<Transport, 'dial'>
 }
 
 /** The memory for buffered input and unsent output that the connections of one port share. */
@@ -87,14 +93,27 @@ export class Connection {
     socket.once('close', () => this.close())
   }
 
-  /** Opens an outgoing connection, which closes unless it is established in time. */
-  static dial(transport: Transport, address: Address, options: ConnectionOptions, ready: () => void): Connection {
-    const socket = transport.dial(address, () => {
+  /**
+   * Opens an outgoing connection, which closes unless it is established in time. That time excludes the lookup, which
+   * has the resolver's own timeouts.
+   */
+  static dial(
+    { lookup, transport }: Route,
+    address: Address,
+    options: ConnectionOptions,
+    ready: () => void,
+  ): Connection {
+    const ips = lookup(address.host)
+    const connected = (): void => {
       connection.clearDeadline()
       if (connection.isOpen) ready()
-    })
+    }
+    const socket = transport.dial(address, connected, () => ips)
     const connection = new Connection(socket, options, showAddress(address))
-    connection.setDeadline(limits.timeoutMs, () => connection.close('timeout'))
+    const startDeadline = (): void => {
+      if (connection.isOpen) connection.setDeadline(limits.timeoutMs, () => connection.close('timeout'))
+    }
+    ips.then(startDeadline, startDeadline)
     return connection
   }
 

@@ -240,11 +240,11 @@ export class ElectionPort {
 
   /** Opens or requests a link, unless one exists. A member is dialled at its configured address only. */
   private dial(peer: Peer): void {
-    const { log, self, transport } = this.options
+    const { log, self } = this.options
     if (this.isStopped || peer.id === self || !peer.isIdle) return
     const address = this.nextAddress(peer.id) ?? peer.advertised
     if (address === undefined) return
-    const connection = Connection.dial(transport, address, this.options, () => {
+    const connection = Connection.dial(this.options, address, this.options, () => {
       peer.dialling = undefined
       // For a larger id, the handshake is only a request to dial back.
       if (peer.id > self) connection.end()

@@ -84,13 +84,13 @@ export class QuorumPort {
 
   /** Connects to a leader. A Connected or Disconnected event with side `leader` follows. */
   connect(to: ServerId): void {
-    const { addressOf, dispatch, transport } = this.options
+    const { addressOf, dispatch } = this.options
     for (const former of this.links.leader.keys()) this.disconnect(former, 'leader')
     const address = addressOf(to)
     if (address === undefined) return dispatch({ kind: 'Disconnected', from: to, side: 'leader' })
     const connected = (): void => dispatch({ kind: 'Connected', from: to, side: 'leader' })
     const link = new Link(
-      Connection.dial(transport, address, this.connectionOptions, connected),
+      Connection.dial(this.options, address, this.connectionOptions, connected),
       'leader',
       this.options,
     )

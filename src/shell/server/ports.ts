@@ -5,10 +5,11 @@ import type { ServerConfig } from '../../server/server.js'
 import { peerListenAddresses, type StartConfiguration } from '../../configuration/start-configuration.js'
 import type { Host } from '../host.js'
 import { type Address, type AddressesOf, memberAddresses, roundRobin } from '../network/address.js'
-import { type AdmissionControl, makeAdmissionControl } from '../network/admission.js'
+import { makeAdmissionControl } from '../network/admission.js'
 import { ClientPort, type ClientPortOptions } from '../network/client-port.js'
 import { ElectionPort } from '../network/election-port.js'
 import { listen, type Listener, listenWithRetry } from '../network/listener.js'
+import { NameCache } from '../network/name-cache.js'
 import { QuorumPort, type SnapshotStore } from '../network/quorum-port.js'
 import type { Socket } from '../network/socket.js'
 import type { Transports } from '../network/transport.js'
@@ -25,6 +26,7 @@ export interface ServerPorts {
   readonly quorum: QuorumPort
   readonly election: ElectionPort
   readonly clients: ClientPort
+  readonly names: NameCache
 }
 
 export type PortName = 'quorum' | 'election' | 'client' | 'secureClient'
@@ -57,11 +59,19 @@ export const makePorts = (context: PortsContext): ServerPorts => {
   const shared = { self, dispatch: engine.dispatch, backlog, buffers, turn, log, statistics }
   const member = ensemble.members.find(({ id }) => id === self)
   const addresses = memberAddresses(() => knownConfigurations(context))
-  const admissionControl = startAdmissionControl(context, addresses('quorumPort'))
+  const names = startNameCache(context, addresses('quorumPort'))
+  const admissionControl = makeAdmissionControl({
+    addressesOf: addresses('quorumPort'),
+    allowsNonMembers: config.core.reconfiguration === 'Enabled',
+    fromAnywhere: configuration.membersFromAnywhere,
+    requiresHostCertificate: configuration.membersProveTheirHost,
+    ipsOf: names.ipsOf,
+  })
   // An incoming peer must identify itself within three ticks. A short tick must not exclude a busy or distant peer.
   const handshakeTimeoutMs = Math.max(3 * configuration.tickTimeMs, MIN_HANDSHAKE_TIMEOUT_MS)
-  const peers = { ...shared, transport: transports.servers, admissionControl, handshakeTimeoutMs }
+  const peers = { ...shared, transport: transports.servers, lookup: names.lookup, admissionControl, handshakeTimeoutMs }
   return {
+    names,
     quorum: new QuorumPort({
       ...peers,
       addressOf: roundRobin(addresses('quorumPort')),
@@ -97,22 +107,16 @@ const knownConfigurations = ({ configuration, engine }: PortsContext): readonly 
   return [committed, lastSeen, configuration.ensemble]
 }
 
-/** Creates the admission control for peers, and starts to resolve the members' host names. */
-const startAdmissionControl = (
-  { config, configuration, host, log }: PortsContext,
-  addressesOf: AddressesOf,
-): AdmissionControl => {
-  const admissionControl = makeAdmissionControl({
-    addressesOf,
-    allowsNonMembers: config.core.reconfiguration === 'Enabled',
-    fromAnywhere: configuration.membersFromAnywhere,
-    requiresHostCertificate: configuration.membersProveTheirHost,
-    lookup: host.lookup,
-    log,
-    nowMs: () => performance.now(),
-  })
-  admissionControl.prefetch(configuration.ensemble.members.map(({ id }) => id))
-  return admissionControl
+/** Starts to resolve the members' host names. This server's name comes first, because it must listen on it. */
+const startNameCache = (context: PortsContext, addressesOf: AddressesOf): NameCache => {
+  const { configuration, host, log } = context
+  const hosts = (): readonly string[] => {
+    const ids = knownConfigurations(context).flatMap(({ members }) => members.map(({ id }) => id))
+    return [...new Set([configuration.self, ...ids])].flatMap(addressesOf).map((address) => address.host)
+  }
+  const names = new NameCache({ hosts, lookup: host.lookup, log, nowMs: () => performance.now() })
+  names.start()
+  return names
 }
 
 const LOOPBACK = '127.0.0.1'
@@ -128,10 +132,11 @@ export const listenOnPorts = async (
   listeners: Map<PortName, Listener>,
   stopping: AbortSignal,
 ): Promise<number | undefined> => {
-  const { host, log } = context
+  const { host, log, names } = context
+  const network = { listen: host.listen, lookup: names.lookup }
   for (const { name, address, accept } of endpointsOf(context)) {
     if (address === undefined) continue
-    const opened = await listenWithRetry(() => listen(host, address, accept, log), stopping, log)
+    const opened = await listenWithRetry(() => listen(network, address, accept, log), stopping, log)
     if (opened === undefined) return exitCode.stopped
     if (isLeft(opened)) {
       log.error(opened.left, 'port.refused')

@@ -475,6 +475,7 @@ class Shell {
     if (hasLed) await this.handOver.sendFinalVote()
     this.listeners.get('election')?.close()
     this.ports.election.stop()
+    this.ports.names.stop()
     this.transports.stop()
     const waitMs = this.data.disk.watch.isStalled ? limits.intervalMs : limits.stopTimeoutMs
     await Promise.race([saved, new Promise((resolve) => setTimeout(resolve, waitMs).unref())])

@@ -236,12 +236,12 @@ describe('damage to one server', { tags: 'gate' }, () => {
   })
 })
 
-/** The gate's campaign omits the faults behind these bugs (model/README.md). After a fix, expect `held` instead. */
-describe('known bugs of the server', { tags: 'gate' }, () => {
-  it.each<[string, string, readonly HostCommand[], Partial<HostSchedule>]>([
-    ['a slow name server prevents a failover', 'NO-RECOVERY', [{ kind: 'slowDns', ms: 5000 }, stop(3), check], {}],
-  ])('%s', async (_, clause, commands, setup) => {
-    expect(await verdictOf(scheduleOf(commands, setup))).toBe(clause)
+describe('a failover', { tags: 'gate' }, () => {
+  it.each<[string, HostCommand]>([
+    ['is slow', { kind: 'slowDns', ms: 5000 }],
+    ['fails', { kind: 'failDns' }],
+  ])('succeeds while DNS %s', async (_, fault) => {
+    expect(await verdictOf(scheduleOf([fault, stop(3), check]))).toBe('held')
   })
 })
 

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { isSameMachine, makeAdmissionControl, type AdmissionControl } from '../../../src/shell/network/admission.js'
 import { limits } from '../../../src/configuration/limits.js'
-import { nodeHost } from '../../../src/shell/node/host.js'
+import { NameCache } from '../../../src/shell/network/name-cache.js'
 import { isValidForHost } from '../../../src/shell/node/tls/names.js'
 import { Authority } from '../../support/certificates.js'
 import { recordingLog } from './support.js'
@@ -26,12 +26,8 @@ const open = ({ allowsNonMembers = false, names = new Map([['one', ['10.0.0.1']]
   const clock = { nowMs: 0 }
   const log = recordingLog()
   const lookups: string[] = []
-  const control = makeAdmissionControl({
-    addressesOf: (server) => {
-      const host = hosts.get(server)
-      return host === undefined ? [] : [{ host, port: 1 }]
-    },
-    allowsNonMembers,
+  const { ipsOf } = new NameCache({
+    hosts: () => [...hosts.values()],
     log,
     nowMs: () => clock.nowMs,
     lookup: (host) => {
@@ -40,7 +36,15 @@ const open = ({ allowsNonMembers = false, names = new Map([['one', ['10.0.0.1']]
       return ips === undefined ? Promise.reject(new Error('ENOTFOUND')) : Promise.resolve(ips)
     },
   })
-  return { control, clock, log, lookups, names }
+  const control = makeAdmissionControl({
+    addressesOf: (server) => {
+      const host = hosts.get(server)
+      return host === undefined ? [] : [{ host, port: 1 }]
+    },
+    allowsNonMembers,
+    ipsOf,
+  })
+  return { control, clock, ipsOf, log, lookups, names }
 }
 
 /** Returns the admission result after the DNS lookup has completed. */
@@ -102,9 +106,7 @@ describe('memberCertificatesMustNameTheirHost', () => {
     const options = {
       allowsNonMembers: true,
       fromAnywhere: true,
-      log: recordingLog(),
-      nowMs: () => 0,
-      lookup: nodeHost.lookup,
+      ipsOf: open().ipsOf,
       requiresHostCertificate: true,
     }
     const control = makeAdmissionControl({
@@ -141,15 +143,15 @@ describe('the source address check', () => {
   })
 
   it('checks a literal IP address without a DNS lookup', () => {
+    const { ipsOf, lookups } = open()
     const control = makeAdmissionControl({
       addressesOf: () => [{ host: '10.0.0.2', port: 1 }],
       allowsNonMembers: false,
-      log: recordingLog(),
-      nowMs: () => 0,
-      lookup: () => Promise.reject(new Error('unexpected DNS lookup')),
+      ipsOf,
     })
     expect(control.check(2, '6.6.6.6').kind).toBe('Refused')
     expect(control.check(2, '10.0.0.2').kind).toBe('Member')
+    expect(lookups).toEqual([])
   })
 
   it('refuses a peer while its DNS lookup is pending, and resolves expected peers in advance', async () => {
@@ -165,9 +167,7 @@ describe('the source address check', () => {
   it('can be disabled, and treats a peer with the wrong address as a non-member if non-members are allowed', async () => {
     const options = {
       addressesOf: () => [{ host: '10.0.0.2', port: 1 }],
-      lookup: nodeHost.lookup,
-      log: recordingLog(),
-      nowMs: () => 0,
+      ipsOf: open().ipsOf,
     }
     const anywhere = makeAdmissionControl({ ...options, allowsNonMembers: false, fromAnywhere: true })
     expect(anywhere.check(2, '6.6.6.6').kind).toBe('Member')

@@ -6,7 +6,7 @@ import { ElectionPort } from '../../../src/shell/network/election-port.js'
 import type { Socket } from '../../../src/shell/network/socket.js'
 import type { Transport } from '../../../src/shell/network/transport.js'
 import { limits } from '../../../src/configuration/limits.js'
-import { plaintext } from '../../../src/shell/node/network.js'
+import { nodeNetwork, plaintext } from '../../../src/shell/node/network.js'
 import { encodeHandshake } from '../../../src/wire/election.js'
 import {
   closed,
@@ -66,6 +66,7 @@ const start = async (id: ServerId, choices: Choices = {}): Promise<Node> => {
     },
     turn: makeLoopTurn(),
     transport: choices.transport ?? plaintext,
+    lookup: nodeNetwork.lookup,
     admissionControl: {
       check: choices.check ?? (() => ({ kind: 'Member' })),
       prefetch: choices.expect ?? (() => undefined),

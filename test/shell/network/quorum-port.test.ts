@@ -47,6 +47,7 @@ const start = async (
       return number === undefined ? undefined : { host: '127.0.0.1', port: number }
     },
     transport: plaintext,
+    lookup: nodeHost.lookup,
     admissionControl: { check: () => ({ kind: 'Member' }) },
     aliveMs: 0,
     heartbeatMs: 1000,

@@ -10,7 +10,7 @@ import type { Address } from '../../../../src/shell/network/address.js'
 import { ElectionPort } from '../../../../src/shell/network/election-port.js'
 import { listen } from '../../../../src/shell/network/listener.js'
 import { nodeHost } from '../../../../src/shell/node/host.js'
-import { plaintext } from '../../../../src/shell/node/network.js'
+import { nodeNetwork, plaintext } from '../../../../src/shell/node/network.js'
 import { decodeNotification, encodeNotification } from '../../../../src/wire/election.js'
 import { encodePacket, QuorumDecoder } from '../../../../src/wire/quorum.js'
 import { Writer } from '../../../../src/wire/jute.js'
@@ -71,6 +71,7 @@ export const impersonate = async (
     addressesOf: (server) => [others.get(server) ?? []].flat(),
     turn: makeLoopTurn(),
     handshakeTimeoutMs: 5_000,
+    lookup: nodeNetwork.lookup,
     received: (from, payload) => {
       const notification = decodeNotification(payload)
       // Reply to each LOOKING server with a winning vote for that server's current round. Once the server adopts the

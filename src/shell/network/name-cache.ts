@@ -1,0 +1,129 @@
+/**
+ * The last known IP addresses of the members' host names. With them, an ensemble survives slow or failing DNS.
+ *
+ * Every use refreshes an entry, because containers change their addresses. A failed lookup keeps the former addresses.
+ *
+ * A lookup cannot be cancelled, and occupies a thread of the pool that also serves the disk. A name therefore has at
+ * most one lookup in flight, and names whose last lookup was slow take turns.
+ */
+import ipaddr from 'ipaddr.js'
+import { limits } from '../../configuration/limits.js'
+import type { Log } from '../runtime/log.js'
+import type { Lookup } from './socket.js'
+
+/** A name is `Resolving` until its first lookup ends, and then `Unresolvable` until a lookup succeeds. */
+export type Ips = readonly string[] | 'Resolving' | 'Unresolvable'
+
+export interface NameCacheOptions {
+  /** Returns the hosts of all members. Other names are not cached, because any peer can advertise them. */
+  readonly hosts: () => readonly string[]
+  readonly lookup: Lookup
+  readonly log: Pick<Log, 'warn'>
+  readonly nowMs: () => number
+}
+
+/** A lookup that takes longer is slow, and no caller waits for it if the name has known addresses. */
+export const SLOW_LOOKUP_MS = limits.intervalMs / 10
+
+/** The interval at which all names are refreshed, so that an outage finds recent addresses. */
+export const REFRESH_INTERVAL_MS = 6 * limits.timeoutMs
+
+/** A lookup in flight. */
+interface Refresh {
+  readonly result: Promise<readonly string[]>
+  /** Resolves when the lookup ends or turns out to be slow. */
+  readonly endedOrSlow: Promise<void>
+}
+
+class Entry {
+  ips: Ips = 'Resolving'
+  refreshedAtMs = -Infinity
+  wasSlow = false
+  refresh: Refresh | undefined
+}
+
+export class NameCache {
+  private readonly entries = new Map<string, Entry>()
+  /** Resolves when the last queued lookup of a slow name has ended. */
+  private slowLookups: Promise<unknown> = Promise.resolve()
+  private timer: NodeJS.Timeout | undefined
+  private isStopped = false
+
+  constructor(private readonly options: NameCacheOptions) {}
+
+  /** Looks up all hosts, now and periodically. */
+  start(): void {
+    for (const host of this.options.hosts()) this.ipsOf(host)
+    this.timer = setTimeout(() => this.start(), REFRESH_INTERVAL_MS).unref()
+  }
+
+  /** Drops the queued lookups, because each would delay the exit of the process. */
+  stop(): void {
+    this.isStopped = true
+    clearTimeout(this.timer)
+  }
+
+  /** Returns the known addresses of a member's host without waiting. Refreshes them at most once per second. */
+  readonly ipsOf = (host: string): Ips => {
+    if (isIpAddress(host)) return [host]
+    const entry = this.entryOf(host)
+    if (this.options.nowMs() - entry.refreshedAtMs >= limits.intervalMs) this.refresh(host, entry)
+    return entry.ips
+  }
+
+  /** Returns the current addresses of a host, or the last known ones if the lookup is slow or fails. */
+  readonly lookup: Lookup = async (host) => {
+    if (isIpAddress(host)) return [host]
+    if (!this.options.hosts().includes(host)) return this.options.lookup(host)
+    const entry = this.entryOf(host)
+    const { endedOrSlow, result } = this.refresh(host, entry)
+    await endedOrSlow
+    return typeof entry.ips === 'string' ? result : entry.ips
+  }
+
+  private entryOf(host: string): Entry {
+    const entry = this.entries.get(host) ?? new Entry()
+    this.entries.set(host, entry)
+    return entry
+  }
+
+  /** Starts or queues a lookup, unless the name has one in flight. */
+  private refresh(host: string, entry: Entry): Refresh {
+    if (entry.refresh !== undefined) return entry.refresh
+    const resolve = () => this.resolve(host, entry)
+    const result = entry.wasSlow ? this.slowLookups.then(resolve) : resolve()
+    const ended = result.catch(() => undefined).then(() => (entry.refresh = undefined))
+    if (entry.wasSlow) this.slowLookups = ended
+    return (entry.refresh = { result, endedOrSlow: waitAtMost(SLOW_LOOKUP_MS, ended) })
+  }
+
+  /** Runs one lookup, and records its outcome. */
+  private async resolve(host: string, entry: Entry): Promise<readonly string[]> {
+    const { log, lookup, nowMs } = this.options
+    if (this.isStopped) throw new Error('the server is stopping')
+    const startedAtMs = nowMs()
+    try {
+      return (entry.ips = await lookup(host))
+    } catch (error) {
+      if (entry.ips !== 'Resolving') throw error
+      entry.ips = 'Unresolvable'
+      log.warn(`cannot resolve ${host}; accepting this member from any address`, 'host.unresolved')
+      throw error
+    } finally {
+      entry.refreshedAtMs = nowMs()
+      entry.wasSlow = entry.refreshedAtMs - startedAtMs > SLOW_LOOKUP_MS
+    }
+  }
+}
+
+const waitAtMost = (ms: number, ended: Promise<unknown>): Promise<void> =>
+  new Promise((resolve) => {
+    const timer = setTimeout(resolve, ms)
+    void ended.then(() => {
+      clearTimeout(timer)
+      resolve()
+    })
+  })
+
+/** Other spellings of an IPv4 address, such as `10.0.0.01`, are left to the resolver. */
+const isIpAddress = (host: string): boolean => ipaddr.IPv4.isValidFourPartDecimal(host) || ipaddr.IPv6.isValid(host)
