@@ -50,7 +50,7 @@ jobs:
       - run: npm run -s build
       - name: fuzz
         run: >-
-          npm run -s zab -- fuzz --level world --budget "$BUDGET" --seed "$SEED" --shard "$SHARD/4"
+          npm run -s zab -- fuzz --budget "$BUDGET" --seed "$SEED" --shard "$SHARD/4"
           --junit fuzz.xml --html fuzz.html --json > fuzz.json
       - uses: actions/upload-artifact@v4
         if: always()

@@ -75,7 +75,7 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
     expect(await run(0, 'init', '--hosts', '127.0.0.1')).toMatch(/^ +zab server \S+\/server\.1\/zoo\.cfg$/m)
   },
   fuzz: async ({ directory, run }) => {
-    await run(0, 'fuzz', '--level', 'world', '--cases', '2')
+    await run(0, 'fuzz', '--cases', '2')
     const output = await run(1, 'fuzz', '--bug', 'commit-without-quorum', '--html', 'failure.html')
     expect(existsSync(join(directory, 'failure.html'))).toBe(true)
     await run(1, 'fuzz', '--replay', /zab1\.[\w-]+/.exec(output)?.[0] ?? '')

@@ -171,7 +171,7 @@ describe('a project that depends on zab', () => {
   })
 
   it('can run zab fuzz', () => {
-    const { status, stdout } = run(['npx', '--no-install', 'zab', 'fuzz', '--level=world', '--cases', '3'], {}, project)
+    const { status, stdout } = run(['npx', '--no-install', 'zab', 'fuzz', '--cases', '3'], {}, project)
     expect(numbersIn(firstLine(stdout)).slice(0, 4)).toEqual([1, 1, 1, 3])
     expect(status).toBe(0)
   })
