@@ -52,7 +52,7 @@ const describeTimeout = ({ config }: Turn, peer: LearnerPeer<Transaction>, timer
   const { initLimit, syncLimit, tickTimeMs } = config.core.timing
   return timer === 'liveness'
     ? `leader ${peer.role.leader} has not responded for ${syncLimit * tickTimeMs} ms (syncLimit)`
-    : `timed out after ${initLimit * tickTimeMs} ms (initLimit): ${waitingFor(peer) ?? ''}`
+    : `timed out (initLimit allows at most ${initLimit * tickTimeMs} ms): ${waitingFor(peer) ?? ''}`
 }
 
 /** Returns the log line for a message that made this learner abandon its leader: a gap, or any other violation. */
@@ -116,7 +116,7 @@ const stepDownReason = (
 ): string | undefined => {
   if (phase.kind !== 'Broadcasting')
     return timer === 'phase.limit'
-      ? `no quorum within initLimit (${initLimitMs(config)} ms): ${waitingFor(before) ?? ''}`
+      ? `no quorum in time (initLimit allows at most ${initLimitMs(config)} ms): ${waitingFor(before) ?? ''}`
       : undefined
   // An established leader checks its quorum only on the PING timer.
   if (timer !== 'leader.ping') return undefined

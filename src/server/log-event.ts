@@ -83,7 +83,7 @@ export const LOG_EVENTS = {
   },
   'leader.silent': {
     level: 'warn',
-    means: 'The leader did not respond within syncLimit, or synchronization exceeded initLimit.',
+    means: 'The leader did not respond within syncLimit, or synchronization stalled.',
     remedy: 'Check the leader for pauses, then the network and the disks.',
   },
   'leader.refused': {

@@ -166,6 +166,11 @@ export class Connection {
 
   // --- Output
 
+  /** The number of bytes that the kernel has accepted. */
+  get sentBytes(): number {
+    return this.socket.bytesWritten - this.socket.writableLength
+  }
+
   /** The number of bytes that are encoded and not yet sent. */
   get unsentBytes(): number {
     return this.socket.writableLength + this.encodedBytes + this.batch.length
@@ -318,11 +323,10 @@ export class Connection {
   /** Closes the connection if it waits for the peer and no output leaves the socket for a whole period. */
   private closeWhenStalled(): void {
     const { socket } = this
-    const sentBytes = (): number => socket.bytesWritten - socket.writableLength
-    const before = sentBytes()
+    const before = this.sentBytes
     this.setDeadline(2 * limits.intervalMs, () => {
       const isWaitingForPeer = socket.writableNeedDrain || socket.writableEnded
-      if (isWaitingForPeer && sentBytes() === before) this.close()
+      if (isWaitingForPeer && this.sentBytes === before) this.close()
       else this.closeWhenStalled()
     })
   }

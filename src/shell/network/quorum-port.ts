@@ -121,7 +121,17 @@ export class QuorumPort {
   onStep(): void {
     this.steps = (this.steps + 1) % STEPS_PER_CLOCK_READING
     if (this.steps > 0 || !this.options.turn.isLong()) return
-    for (const { connection } of [...this.links.learner.values(), ...this.links.leader.values()]) connection.flush()
+    for (const connection of this.connections()) connection.flush()
+  }
+
+  /** Returns the traffic of the open connections in both directions. */
+  transferredBytes(): number {
+    return this.connections().reduce((sum, { sentBytes, socket }) => sum + sentBytes + socket.bytesRead, 0)
+  }
+
+  /** Returns whether back-pressure keeps this server from reading a connection. */
+  isInputPaused(): boolean {
+    return this.connections().some(({ socket }) => socket.isPaused())
   }
 
   /** Returns the connected learners, for monitoring. */
@@ -146,6 +156,10 @@ export class QuorumPort {
       else connection.close()
     }
     for (const leader of this.links.leader.keys()) this.disconnect(leader, 'leader')
+  }
+
+  private connections(): readonly Connection[] {
+    return [...this.links.learner.values(), ...this.links.leader.values()].map(({ connection }) => connection)
   }
 
   /**

@@ -44,6 +44,7 @@ import { isReconfigurable, showConfiguration, warnAboutWildcards, warnIfOutdated
 import { listenOnPorts, makePorts, type PortName, type ServerPorts } from './ports.js'
 import { ProtocolMeters } from './protocol-meters.js'
 import { openServerData, type ServerData } from './server-data.js'
+import { StallWatch } from './stall-watch.js'
 import { makeStandaloneGuard, type StandaloneGuard } from './standalone-guard.js'
 import { Suspicion } from './suspicion.js'
 import { Timers } from './timers.js'
@@ -136,6 +137,7 @@ class Shell {
   private readonly handOver: HandOver
   private readonly identity: EnsembleIdentity
   private readonly suspicion: Suspicion
+  private readonly stalls: StallWatch
   private readonly waiting: WaitReporter
   private readonly committed: CommittedRecorder
   private readonly audit: AuditFile | undefined
@@ -204,6 +206,13 @@ class Shell {
     if (found.isInitialized && durable.currentEpoch === 0)
       this.checkOverride = makeOverrideCheck(dataDir, engine.server().peer, log)
     this.handOver = makeHandOver(engine, turn, (to, notification) => this.notify(to, notification))
+    this.stalls = new StallWatch({
+      config: config.core,
+      peer: () => engine.server().peer,
+      quorum: this.ports.quorum,
+      isOtherImplementation: (id) => this.identity.isOtherImplementation(id),
+      expire: () => engine.dispatch({ kind: 'TimerFired', timer: 'phase.limit' }),
+    })
     this.waiting = makeWaitReporter(
       () => describeIncomplete(dataDir, engine.server().peer) ?? describeWait(engine.server()),
       log,
@@ -396,6 +405,7 @@ class Shell {
     const admitted = this.identity.admit(from, notification.right, decodeEnsembleTag(payload))
     if (admitted === undefined) return
     this.handOver.onNotification(from, admitted)
+    this.stalls.onNotification(from, admitted)
     this.checkOverride?.(from, admitted.vote)
     this.deliverNotification(from, admitted)
   }
@@ -470,7 +480,7 @@ class Shell {
     this.timers.stop()
     // The election port stays open for the final vote.
     for (const [name, listener] of this.listeners) if (name !== 'election') listener.close()
-    for (const each of [this.waiting, this.http, this.ports.clients, this.ports.quorum]) each?.stop()
+    for (const each of [this.stalls, this.waiting, this.http, this.ports.clients, this.ports.quorum]) each?.stop()
     const saved = this.data.disk.close().then(() => this.dynamicFile?.flush())
     if (hasLed) await this.handOver.sendFinalVote()
     this.listeners.get('election')?.close()
