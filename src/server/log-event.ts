@@ -319,6 +319,11 @@ export const LOG_EVENTS = {
     means: 'The server could not open a port and exits.',
     remedy: 'Stop the process that uses the port, or configure another port.',
   },
+  'port.loopback': {
+    level: 'warn',
+    means: 'Peers cannot connect, because the host name of this server resolves to a loopback address.',
+    remedy: 'Set quorumListenOnAllIPs=true, or correct /etc/hosts.',
+  },
   'port.partial': {
     level: 'warn',
     means: 'The server could not listen on one of its addresses, or could not accept a connection.',

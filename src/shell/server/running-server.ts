@@ -40,6 +40,7 @@ import { engineConfigOf } from './engine-config.js'
 import { type HandOver, makeHandOver } from './hand-over.js'
 import { EnsembleIdentity } from './identity.js'
 import { describeIncomplete, makeOverrideCheck } from './incomplete-history.js'
+import { describeLoopback } from './loopback.js'
 import { isReconfigurable, showConfiguration, warnAboutWildcards, warnIfOutdated } from './membership.js'
 import { listenOnPorts, makePorts, type PortName, type ServerPorts } from './ports.js'
 import { ProtocolMeters } from './protocol-meters.js'
@@ -213,11 +214,7 @@ class Shell {
       isOtherImplementation: (id) => this.identity.isOtherImplementation(id),
       expire: () => engine.dispatch({ kind: 'TimerFired', timer: 'phase.limit' }),
     })
-    this.waiting = makeWaitReporter(
-      () => describeIncomplete(dataDir, engine.server().peer) ?? describeWait(engine.server()),
-      log,
-      showStatus,
-    )
+    this.waiting = makeWaitReporter(() => this.describeWait(), log, showStatus)
     this.committed = startCommittedRecorder(engine.server, data.disk)
     if (auditFile !== undefined) this.audit = host.extras?.openAuditFile(auditFile, log)
     if (zooCfgToRewrite !== undefined)
@@ -241,6 +238,7 @@ class Shell {
     const failure = await (this.ending ??
       listenOnPorts({ ...this.ports, configuration, host, log, transports }, listeners, stopping))
     if (failure !== undefined) return left(await this.shutDown(failure))
+    void this.warnAboutLoopback()
     const { durable, database, applied, appliedBytes } = data
     this.waiting.changed({ kind: 'NotServing' })
     engine.dispatch({ kind: 'Started', durable, database, applied, appliedBytes })
@@ -419,6 +417,23 @@ class Shell {
   }
 
   // --- Monitoring
+
+  /** Returns why the server does not serve. An unreachable port comes first, because it explains missing votes. */
+  private describeWait(): string | undefined {
+    const { configuration, engine, listeners, ports } = this
+    const server = engine.server()
+    const loopback = describeLoopback(configuration, listeners.get('election'), ports.names)
+    if (loopback !== undefined && server.peer.role.kind === 'Looking') return `${describeWait(server)}; ${loopback}`
+    return describeIncomplete(configuration.dataDir, server.peer) ?? describeWait(server)
+  }
+
+  /** An unreachable server may still join as a follower, so it also warns at startup. */
+  private async warnAboutLoopback(): Promise<void> {
+    const { configuration, listeners, log, ports } = this
+    await Promise.allSettled(configuration.ensemble.members.map(({ host }) => ports.names.lookup(host)))
+    const text = describeLoopback(configuration, listeners.get('election'), ports.names)
+    if (text !== undefined) log.warn(text, 'port.loopback')
+  }
 
   /** False for a leader with `leaderServes=no`. */
   private isServing(): boolean {
