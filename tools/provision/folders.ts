@@ -6,6 +6,7 @@ import { renderProperties } from '../../src/service/configuration/properties.js'
 import { replaceFile } from '../../oracle/runners/launcher/directory.js'
 import type { ServerPlan, ServerSpec } from '../../oracle/runners/launcher/plan.js'
 import { ensembleOf } from '../../oracle/runners/launcher/plan.js'
+import { GENERATED_TIMING } from '../../src/configuration/generated.js'
 import { makeSessionSecret, makeSuperuser } from '../local/superuser.js'
 import type { Identity } from './certificates.js'
 import { issue, makeAuthority, reissue } from './certificates.js'
@@ -23,7 +24,8 @@ export const writeSecureEnsemble = async (
   const { out } = layout
   const authority = await makeAuthority()
   const { password, superDigest } = makeSuperuser()
-  const plans = specs.map(planIn({ ...layout, specs, superDigest, sessionSecrets: makeSessionSecret() }))
+  const settings = { superDigest, sessionSecrets: makeSessionSecret(), timing: GENERATED_TIMING }
+  const plans = specs.map(planIn({ ...layout, specs, ...settings }))
   for (const [rank, plan] of plans.entries()) await writeServer(plan, layout, authority, rank)
   replaceFile(path.join(out, FILES.authorityKey), authority.key)
   replaceFile(path.join(out, FILES.authority), authority.certificate)

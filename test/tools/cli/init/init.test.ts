@@ -83,6 +83,20 @@ describe('zab init', () => {
     expect(refused).toEqual(left(expect.stringContaining('sessionSecrets')))
   })
 
+  it("gives an added server the ensemble's timeouts, and refuses --add if they differ", async () => {
+    const slow = join(directory, 'slow')
+    const timing =
+      'tickTime=1000\ninitLimit=60\nsyncLimit=5\nleaderSyncLimit=0\nminSessionTimeout=18000\nmaxSessionTimeout=50000\n'
+    const retime = (id: number) => writeFileSync(join(slow, `server.${id}/zoo.cfg`), timing, { flag: 'a' })
+    const add = () => run({ out: slow, servers: 'three.example.org', isAddition: true })
+    await run({ out: slow })
+    retime(1)
+    expect(await add()).toEqual(left(expect.stringContaining('tickTime')))
+    retime(2)
+    await add()
+    expect(readFileSync(join(slow, 'server.3/zoo.cfg'), 'utf8')).toContain(timing)
+  })
+
   it('refuses a non-empty directory, but replaces certificates with --renew', async () => {
     expect(await run()).toEqual(left(expect.stringContaining(out)))
     const before = certificate('server.1/server.pem')
