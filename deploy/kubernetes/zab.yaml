@@ -171,7 +171,7 @@ spec:
                   name: "zab-sessions"
                   key: sessionSecrets
             - name: ZOO_CFG_EXTRA
-              value: "quorumListenOnAllIPs=true admin.serverAddress=0.0.0.0"
+              value: "quorumListenOnAllIPs=true admin.serverAddress=0.0.0.0 initLimit=60 leaderSyncLimit=20 maxSessionTimeout=40000 minSessionTimeout=18000 syncLimit=5 tickTime=1000"
           ports:
             - name: client
               containerPort: 2181

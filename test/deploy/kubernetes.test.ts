@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import * as t from 'io-ts'
 import { describe, expect, it } from 'vitest'
 import { parseAllDocuments } from 'yaml'
+import { RECOMMENDED_TIMINGS } from '../../src/configuration/generated.js'
 import { myIdOf, zooCfgOf } from '../../src/configuration/image-variables.js'
 import { jsonOf } from '../support/json.js'
 import { temporaryDirectory } from '../support/ensemble.js'
@@ -84,7 +85,9 @@ describe('the Helm chart', () => {
   it('writes numbers to zoo.cfg in plain decimal notation', () => {
     const values = join(temporaryDirectory(), 'values.yaml')
     writeFileSync(values, 'configuration: { jute.maxbuffer: 4194304, snapshotSizeFactor: 0.5, enforceQuota: true }')
-    expect(render('--values', values)).toContain(' enforceQuota=true jute.maxbuffer=4194304 snapshotSizeFactor=0.5"')
+    expect(render('--values', values).split(' ')).toEqual(
+      expect.arrayContaining(['enforceQuota=true', 'jute.maxbuffer=4194304', 'snapshotSizeFactor=0.5']),
+    )
   })
 
   it('runs one replica as an ensemble that new pods can join', () => {
@@ -128,6 +131,11 @@ describe('the manifests', () => {
     expect(server?.ports.map(({ name }) => name)).toContain(server?.startupProbe.httpGet.port)
     const volumes = [...spec.template.spec.volumes, ...spec.volumeClaimTemplates.map(({ metadata }) => metadata)]
     for (const { name } of server?.volumeMounts ?? []) expect(volumes.map((volume) => volume.name)).toContain(name)
+  })
+
+  it('use the timeouts for network disks', () => {
+    const lines = server?.env.find(({ name }) => name === 'ZOO_CFG_EXTRA')?.value?.split(' ')
+    for (const pair of Object.entries(RECOMMENDED_TIMINGS[2])) expect(lines).toContain(pair.join('='))
   })
 
   it('give each pod the server id that zoo.cfg lists for it', () => {

@@ -18,8 +18,14 @@ resources:
   limits: { memory: 2Gi }
 
 # Additional zoo.cfg settings, such as snapCount: 100000. See docs/configuration.md.
-# To change the timeouts, set all six keys of docs/operate.md#timeouts.
-configuration: {}
+configuration:
+  # These timeouts suit shared CPUs and network disks. Change them together, as in docs/operate.md#timeouts.
+  tickTime: 1000
+  initLimit: 60
+  syncLimit: 5
+  leaderSyncLimit: 20
+  minSessionTimeout: 18000
+  maxSessionTimeout: 40000
 
 # The name of a Secret with the key `sessionSecrets`. If the name is empty, the chart generates <release>-sessions.
 # Set it if you render the chart without a cluster, as Argo CD does. Otherwise, each rendering has a new secret.
