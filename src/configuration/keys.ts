@@ -452,7 +452,7 @@ const tlsKeys = (key: Key, prefix: TlsSettings['prefix']) => ({
     description: 'Reject revoked certificates. The trust store must be a PEM file with a revocation list for each CA.',
   }),
   handshakeTimeoutMs: key(`${prefix}handshakeDetectionTimeoutMillis`, integerProperty(TIMEOUTS), 5000, {
-    description: 'TLS handshake timeout in milliseconds.',
+    description: 'TLS handshake timeout in milliseconds. It excludes the wait behind other handshakes.',
   }),
 })
 

@@ -57,7 +57,8 @@ interface PendingHandshake {
   readonly accepted: Socket
   readonly ready: (socket: Socket) => void
   readonly mayBePlain: boolean
-  readonly timeout: NodeJS.Timeout
+  /** Runs while this server waits for the peer, but not while the connection is queued. */
+  timeout: NodeJS.Timeout
 }
 
 class Handshakes {
@@ -65,8 +66,8 @@ class Handshakes {
   /** Keyed by both endpoints, because Node does not expose the TCP socket underneath a TLS socket. */
   private readonly handshakes = new Map<string, PendingHandshake>()
   private readonly pending = makePendingConnections<string>((endpoints, reason) => this.refuse(endpoints, reason))
-  /** Sockets that have sent their first bytes and are queued for a handshake. */
-  private readonly waiting: Socket[] = []
+  /** Connections that are queued for a handshake, with the first bytes that they have sent. */
+  private readonly waiting: { readonly accepted: Socket; readonly endpoints: string; readonly head: Uint8Array }[] = []
   private readonly warn: (text: string) => void
 
   constructor(private readonly options: SecureTransportOptions) {
@@ -84,9 +85,7 @@ class Handshakes {
    */
   expect(accepted: Socket, ready: PendingHandshake['ready'], mayBePlain: boolean): void {
     const endpoints = endpointsOf(accepted)
-    const { handshakeTimeoutMs } = this.options.settings
-    const timeout = setTimeout(() => this.refuse(endpoints, 'the TLS handshake timed out'), handshakeTimeoutMs)
-    this.handshakes.set(endpoints, { accepted, ready, mayBePlain, timeout })
+    this.handshakes.set(endpoints, { accepted, ready, mayBePlain, timeout: this.startTimeout(endpoints) })
     if (this.options.evictsOldest) this.pending.add(endpoints, accepted.remoteAddress)
     accepted.on('error', () => undefined)
     accepted.once('close', () => this.settle(endpoints))
@@ -95,6 +94,11 @@ class Handshakes {
 
   stop(): void {
     for (const { accepted } of this.handshakes.values()) accepted.destroy()
+  }
+
+  private startTimeout(endpoints: string): NodeJS.Timeout {
+    const { handshakeTimeoutMs } = this.options.settings
+    return setTimeout(() => this.refuse(endpoints, 'the TLS handshake timed out'), handshakeTimeoutMs)
   }
 
   /** Removes and returns a pending handshake, and cancels its timeout. */
@@ -118,23 +122,32 @@ class Handshakes {
   private detectProtocol(accepted: Socket, endpoints: string): void {
     const head: unknown = accepted.read()
     if (!(head instanceof Uint8Array)) return void accepted.destroy()
+    if (head[0] === HANDSHAKE) return this.enqueue(accepted, endpoints, head)
     // Put the bytes back for the protocol that reads them.
     accepted.unshift(head)
-    if (head[0] === HANDSHAKE) this.enqueue(accepted)
-    else if (this.handshakes.get(endpoints)?.mayBePlain === true) this.settle(endpoints)?.ready(accepted)
+    if (this.handshakes.get(endpoints)?.mayBePlain === true) this.settle(endpoints)?.ready(accepted)
     else this.refuse(endpoints, 'the peer sent plaintext to a TLS port')
   }
 
-  /** Queues a handshake. Many clients reconnect after a server fails, and they must not starve existing connections. */
-  private enqueue(accepted: Socket): void {
+  /**
+   * Queues a handshake. Many clients reconnect after a server fails, and they must not starve existing connections. The
+   * queue holds the unread bytes, so that the socket closes if its client gives up.
+   */
+  private enqueue(accepted: Socket, endpoints: string, head: Uint8Array): void {
+    clearTimeout(this.handshakes.get(endpoints)?.timeout)
     // Only the first socket schedules `begin`, which reschedules itself until the queue is empty.
-    if (this.waiting.push(accepted) === 1) setImmediate(() => this.begin())
+    if (this.waiting.push({ accepted, endpoints, head }) === 1) setImmediate(() => this.begin())
   }
 
   /** Starts one time slice of handshakes. Each takes about one millisecond. */
   private begin(): void {
-    for (const accepted of this.waiting.splice(0, limits.sliceMs))
-      if (!accepted.destroyed) this.server.emit('connection', accepted)
+    for (const { accepted, endpoints, head } of this.waiting.splice(0, limits.sliceMs)) {
+      const handshake = this.handshakes.get(endpoints)
+      if (handshake === undefined || !accepted.readable) continue
+      handshake.timeout = this.startTimeout(endpoints)
+      accepted.unshift(head)
+      this.server.emit('connection', accepted)
+    }
     if (this.waiting.length > 0) setImmediate(() => this.begin())
   }
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { connect, TLSSocket } from 'node:tls'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { listen } from '../../../../src/shell/network/listener.js'
 import type { Socket } from '../../../../src/shell/network/socket.js'
 import type { Transport } from '../../../../src/shell/network/transport.js'
@@ -206,6 +206,37 @@ describe('TLS', () => {
     const slow = await open(port)
     slow.write(Buffer.from([0x16, 3, 1]))
     expect(await closed(slow)).toBe('')
+  })
+
+  describe('while a handshake is queued', () => {
+    /** Holds the queue, and returns once a client's first bytes are in it. */
+    const queueClient = async () => {
+      const { log, transport } = await endWith({ handshakeTimeoutMs: 5000 })
+      vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+      const slices = new Mailbox<() => void>()
+      vi.stubGlobal('setImmediate', (slice: () => void) => slices.put(slice))
+      onTestFinished(() => void vi.useRealTimers())
+      const { ended, port } = await openPort(transport.accept)
+      const client = transport.dial({ host: '127.0.0.1', port })
+      const received = closed(client)
+      const begin = await slices.next().finally(() => vi.unstubAllGlobals())
+      return { begin, client, ended, log, received }
+    }
+
+    it('does not count the wait toward the timeout', async () => {
+      const { begin, received } = await queueClient()
+      vi.advanceTimersByTime(60_000)
+      begin()
+      expect(await received).toBe('hello')
+    })
+
+    it('closes the connection if the client gives up', async () => {
+      const { begin, client, ended, log } = await queueClient()
+      client.destroy()
+      await ended.next()
+      begin()
+      expect([vi.getTimerCount(), log.lines.waiting]).toEqual([0, []])
+    })
   })
 
   it('evicts the oldest pending handshake at the limit', async () => {
