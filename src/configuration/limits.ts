@@ -36,6 +36,8 @@ export const limits = {
   sessionlessTimeoutMs: 2 * timeoutMs,
   /** Time to wait for a host name or address to become available, for example while a container starts. */
   addressWaitMs: 120 * intervalMs,
+  /** Time after which a connection uses a name's last known addresses, instead of waiting for the lookup. */
+  slowLookupMs: intervalMs / 10,
   /** Time after which the process exits even if its graceful shutdown is incomplete. */
   stopTimeoutMs: 2 * timeoutMs,
   /** Time after which a disk operation is reported, and the server is no longer ready. */

@@ -3,6 +3,7 @@
  * The host tries the next address only if the TCP connection fails. Without rotation, the client could keep reconnecting to
  * a server that accepts connections but is not serving.
  */
+import { limits } from '../../configuration/limits.js'
 import type { Lookup } from '../network/socket.js'
 import { codeOf } from '../runtime/problem.js'
 
@@ -42,6 +43,8 @@ export class AddressRotation {
   /** Looks up the name, and responds to the waiting attempt. A new address has index −1, so it comes first. */
   private async refresh(name: string): Promise<void> {
     this.pendingLookups += 1
+    // A slow lookup could take longer than every attempt, so fall back to the previous addresses.
+    const fallback = setTimeout(() => this.addresses.length > 0 && this.respond(), limits.slowLookupMs).unref()
     try {
       const found = await this.hostLookup(name)
       this.addresses = found.toSorted((one, other) => this.addresses.indexOf(one) - this.addresses.indexOf(other))
@@ -50,6 +53,7 @@ export class AddressRotation {
       if (codeOf(error) === 'ENOTFOUND') this.addresses = []
       this.respond(error)
     }
+    clearTimeout(fallback)
     this.pendingLookups -= 1
   }
 

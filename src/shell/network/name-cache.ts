@@ -22,9 +22,6 @@ export interface NameCacheOptions {
   readonly nowMs: () => number
 }
 
-/** A lookup that takes longer is slow, and no caller waits for it if the name has known addresses. */
-export const SLOW_LOOKUP_MS = limits.intervalMs / 10
-
 /** The interval at which all names are refreshed, so that an outage finds recent addresses. */
 export const REFRESH_INTERVAL_MS = 6 * limits.timeoutMs
 
@@ -94,7 +91,7 @@ export class NameCache {
     const result = entry.wasSlow ? this.slowLookups.then(resolve) : resolve()
     const ended = result.catch(() => undefined).then(() => (entry.refresh = undefined))
     if (entry.wasSlow) this.slowLookups = ended
-    return (entry.refresh = { result, endedOrSlow: waitAtMost(SLOW_LOOKUP_MS, ended) })
+    return (entry.refresh = { result, endedOrSlow: waitAtMost(limits.slowLookupMs, ended) })
   }
 
   /** Runs one lookup, and records its outcome. */
@@ -111,7 +108,7 @@ export class NameCache {
       throw error
     } finally {
       entry.refreshedAtMs = nowMs()
-      entry.wasSlow = entry.refreshedAtMs - startedAtMs > SLOW_LOOKUP_MS
+      entry.wasSlow = entry.refreshedAtMs - startedAtMs > limits.slowLookupMs
     }
   }
 }

@@ -1,13 +1,14 @@
 // Tests which lookups the cache of host names starts, and when it responds.
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { NameCache, REFRESH_INTERVAL_MS, SLOW_LOOKUP_MS } from '../../../src/shell/network/name-cache.js'
+import { limits } from '../../../src/configuration/limits.js'
+import { NameCache, REFRESH_INTERVAL_MS } from '../../../src/shell/network/name-cache.js'
 import { recordingLog } from './support.js'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
 const HOSTS = ['one', 'two', 'three']
-const SLOW_MS = 50 * SLOW_LOOKUP_MS
+const SLOW_MS = 50 * limits.slowLookupMs
 
 /** Returns a cache that knows all hosts, and a resolver that gives every name the address `ip`. */
 const open = async () => {
@@ -39,9 +40,9 @@ it('returns a changed address at once if the lookup is fast', async () => {
 it('returns the last known address during a slow lookup, and its result afterwards', async () => {
   const { dns, outcomeAfter } = await open()
   Object.assign(dns, { ip: '10.0.0.2', delayMs: SLOW_MS })
-  expect(await outcomeAfter(SLOW_LOOKUP_MS, 'one')).toEqual(['10.0.0.1'])
+  expect(await outcomeAfter(limits.slowLookupMs, 'one')).toEqual(['10.0.0.1'])
   await vi.advanceTimersByTimeAsync(SLOW_MS)
-  expect(await outcomeAfter(SLOW_LOOKUP_MS, 'one')).toEqual(['10.0.0.2'])
+  expect(await outcomeAfter(limits.slowLookupMs, 'one')).toEqual(['10.0.0.2'])
 })
 
 it('keeps the most recent address of an unused name for an outage', async () => {

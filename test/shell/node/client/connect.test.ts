@@ -85,6 +85,13 @@ it('rotates through all addresses even if DNS reorders them, and limits lookups 
   expect(hanging).toHaveLength(2)
 })
 
+it('uses the previous addresses if a lookup is slow, even though the previous lookup has ended', async () => {
+  const answers = [recordsOf('a')]
+  useResolver((respond) => answers.length > 0 && respond(null, answers.shift() ?? []))
+  const { lookup } = new AddressRotation(clientNetwork().lookup)
+  expect([await lookup(NAME), await lookup(NAME)]).toEqual([['a'], ['a']])
+})
+
 it.each([
   [undefined, {}],
   [['a:1'], {}],
