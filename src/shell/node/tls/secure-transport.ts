@@ -131,7 +131,7 @@ class Handshakes {
 
   /**
    * Queues a handshake. Many clients reconnect after a server fails, and they must not starve existing connections. The
-   * queue holds the unread bytes, so that the socket closes if its client gives up.
+   * queue holds the unread bytes, so that the socket closes if its client disconnects.
    */
   private enqueue(accepted: Socket, endpoints: string, head: Uint8Array): void {
     clearTimeout(this.handshakes.get(endpoints)?.timeout)

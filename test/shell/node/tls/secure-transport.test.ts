@@ -230,7 +230,7 @@ describe('TLS', () => {
       expect(await received).toBe('hello')
     })
 
-    it('closes the connection if the client gives up', async () => {
+    it('closes the connection if the client disconnects', async () => {
       const { begin, client, ended, log } = await queueClient()
       client.destroy()
       await ended.next()
