@@ -17,7 +17,7 @@ import { hashOf } from '../simulator/reports/fingerprint.js'
 import type { SimulatedDisk } from './disk.js'
 import type { Ensemble } from './ensemble.js'
 import type { Membership } from './installation.js'
-import { isDataFile } from './installation.js'
+import { isDataFile, ZOO_CFG } from './installation.js'
 import type { Machine } from './machine.js'
 import type { Damage } from './schedule.js'
 import type { Server } from './server.js'
@@ -56,6 +56,7 @@ export const damageFiles = async (server: Server, all: readonly Damage[]): Promi
     const start = { zero: position - (position % BLOCK_BYTES), shorten: cut, empty: 0, delete: 0, flip: position }[how]
     const bytes = overwrite(how, content.subarray(start), permille)
     if (losesOnlyUnrecordedEnd(disk, path, [start, start + (bytes?.length ?? Infinity)], recorded)) continue
+    if (how === 'shorten' && looksLikePlannedChange(disk, content.subarray(cut))) continue
     if (how === 'delete') await removeDurably(disk, dirname(path), basename(path))
     else
       await withFile(disk, path, (file) =>
@@ -120,6 +121,18 @@ const losesOnlyUnrecordedEnd = (
   if (logs.findLast((log) => recordsOf(disk.read(log)).length > 0) !== path) return false
   const affected = recordsOf(disk.read(path)).filter(({ next }) => next > start)
   return affected.length > 0 && affected.every(({ offset, zxid }) => offset < end && Zxids.isAfter(zxid, recorded))
+}
+
+/**
+ * The documented exception: without reconfiguration, an operator removes observers, or one voter, by deleting their
+ * lines. Returns true if the lost end of a file consists of such lines.
+ */
+const looksLikePlannedChange = (disk: SimulatedDisk, lost: Uint8Array): boolean => {
+  const text = new TextDecoder()
+  const lines = text.decode(lost).trimEnd().split('\n')
+  const isStatic = disk.paths().includes(ZOO_CFG) && text.decode(disk.read(ZOO_CFG)).includes('reconfigEnabled=false')
+  const voters = lines.filter((line) => !line.includes(':observer'))
+  return isStatic && lines.every((line) => line.startsWith('server.')) && voters.length <= 1
 }
 
 /** Returns the positions and zxids of the valid records at the start of a log. */

@@ -236,6 +236,16 @@ describe('damage to one server', { tags: 'gate' }, () => {
   })
 })
 
+it.each([
+  ['skips the loss of an observer', 950, true],
+  ['injects the loss of two voters', 780, false],
+])('without reconfiguration, %s from zoo.cfg', { tags: 'gate' }, async (_, permille, isSkipped) => {
+  const files = [{ how: 'shorten', family: 'zoo', isConfiguration: true, permille }] as const
+  const setup = { observers: 1, settings: ['reconfigEnabled=false'] }
+  const { report } = await runHostSchedule(scheduleOf([{ kind: 'damage', server: 1, files, isLive: true }], setup))
+  expect(report.commands.map((text) => text.endsWith('(no effect)'))).toEqual([isSkipped])
+})
+
 describe('a failover', { tags: 'gate' }, () => {
   it.each<[string, HostCommand]>([
     ['is slow', { kind: 'slowDns', ms: 5000 }],
