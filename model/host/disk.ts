@@ -1,19 +1,27 @@
 /**
  * An in-memory disk that tracks written and durable data separately. It can inject crashes and I/O errors.
  *
- * Only fsync guarantees durability. A crash may keep any subset of the unsynced operations and may tear writes.
+ * Only an fsync or a durable write guarantees durability. A crash may keep any subset of the other operations and may
+ * tear writes.
  */
 import * as path from 'node:path'
-import type { File, FileSystem } from '../../src/shell/storage/file-system.js'
-import { ioFailure } from '../../src/shell/storage/file-system.js'
+import type { File, FileSystem, OpenMode } from '../../src/shell/storage/file-system.js'
+import { ioFailure, withDurableWrites } from '../../src/shell/storage/file-system.js'
 
 type Content = Uint8Array
+
+interface Change {
+  /** A fraction below 1 simulates a torn write. */
+  readonly apply: (content: Content, fraction: number) => Content
+  /** True for a completed durable write. It stays pending, so that an earlier change cannot undo it in a crash. */
+  isStored: boolean
+}
 
 interface Inode {
   current: Content
   durable: Content
-  /** The changes since the last fsync. Applying a change with a fraction below 1 simulates a torn write. */
-  pending: ((content: Content, fraction: number) => Content)[]
+  /** The changes since the last fsync. */
+  pending: Change[]
 }
 
 interface Directory {
@@ -41,7 +49,13 @@ export const keepSome = (seed: number): Survival => {
   }
 }
 
+export interface SimulatedFile extends File {
+  /** The second half of a durable write. Unlike `sync`, it stores only the last write. Faults name it `sync` too. */
+  readonly syncLastWrite: () => Promise<void>
+}
+
 export interface SimulatedDisk extends FileSystem {
+  readonly open: (path: string, mode: OpenMode) => Promise<SimulatedFile>
   /** Returns the path and size of each file. */
   readonly listing: () => readonly string[]
   readonly paths: () => readonly string[]
@@ -71,8 +85,15 @@ const resize = (content: Content, size: number): Content => {
 }
 
 const syncContent = (inode: Inode): void => {
-  inode.durable = inode.pending.reduce((content, apply) => apply(content, 1), inode.durable)
+  inode.durable = inode.pending.reduce((content, { apply }) => apply(content, 1), inode.durable)
   inode.pending = []
+}
+
+const syncLastChange = (inode: Inode): void => {
+  const last = inode.pending.at(-1)
+  if (last === undefined) return
+  inode.durable = last.apply(inode.durable, 1)
+  last.isStored = true
 }
 
 const syncEntries = (directory: Directory): void => {
@@ -119,11 +140,19 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
       .filter((each) => each !== parent && path.dirname(each) === parent)
       .map((each) => path.basename(each))
 
-  const fileOf = (location: string, inode: Inode): File => {
-    const alter = (apply: (content: Content, fraction: number) => Content): void => {
+  const fileOf = (location: string, inode: Inode): SimulatedFile => {
+    const alter = (apply: Change['apply']): void => {
       inode.current = apply(inode.current, 1)
-      inode.pending.push(apply)
+      inode.pending.push({ apply, isStored: false })
     }
+    const flush = (store: (inode: Inode) => void): Promise<void> =>
+      perform('sync', location, () => {
+        if (!ignoredSyncs.has('files')) store(inode)
+      }).catch((thrown: unknown) => {
+        // As on Linux, the writes stay readable after an I/O error, and no later fsync stores them.
+        if (operations < limit) inode.pending = []
+        throw thrown
+      })
     return {
       path: location,
       size: () => Promise.resolve(inode.current.length),
@@ -145,14 +174,8 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
         )
       },
       truncate: (size) => perform('truncate', location, () => alter((content) => resize(content, size))),
-      sync: () =>
-        perform('sync', location, () => {
-          if (!ignoredSyncs.has('files')) syncContent(inode)
-        }).catch((thrown: unknown) => {
-          // As on Linux, the writes stay readable after an I/O error, and no later fsync stores them.
-          if (operations < limit) inode.pending = []
-          throw thrown
-        }),
+      sync: () => flush(syncContent),
+      syncLastWrite: () => flush(syncLastChange),
       close: () => Promise.resolve(),
     }
   }
@@ -191,8 +214,8 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
       const survivor = (inode: Inode): Inode => {
         const known = inodes.get(inode)
         if (known !== undefined) return known
-        const content = inode.pending.reduce((result, apply) => {
-          const fraction = survival()
+        const content = inode.pending.reduce((result, { apply, isStored }) => {
+          const fraction = isStored ? 1 : survival()
           return fraction === 0 ? result : apply(result, fraction)
         }, inode.durable)
         const fresh: Inode = { current: content, durable: content, pending: [] }
@@ -227,20 +250,21 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
         if (mode === 'update' && existing === undefined) {
           throw ioFailure('open', location, { code: 'ENOENT', message: 'no such file' })
         }
-        if (mode === 'create' && existing !== undefined) {
+        if ((mode === 'create' || mode === 'createDurable') && existing !== undefined) {
           throw ioFailure('open', location, { code: 'EEXIST', message: 'the file exists' })
         }
         if (existing !== undefined) {
           const file = fileOf(location, existing)
           if (mode === 'replace') {
-            existing.pending.push(() => new Uint8Array(0))
+            existing.pending.push({ apply: () => new Uint8Array(0), isStored: false })
             existing.current = new Uint8Array(0)
           }
           return file
         }
         const inode: Inode = { current: new Uint8Array(0), durable: new Uint8Array(0), pending: [] }
         change(directoryOf(path.dirname(location)), (entries) => entries.set(path.basename(location), inode))
-        return fileOf(location, inode)
+        const file = fileOf(location, inode)
+        return mode === 'createDurable' ? { ...file, ...withDurableWrites(file, file.syncLastWrite) } : file
       }),
     rename: (from, to) =>
       perform('rename', from, () => {

@@ -2,8 +2,9 @@
 import { gunzipSync, gzipSync } from 'node:zlib'
 import type { Compressor, Files, Host } from '../../src/shell/host.js'
 import { StorageFailure } from '../../src/shell/storage/error.js'
-import type { File } from '../../src/shell/storage/file-system.js'
-import { ioFailure } from '../../src/shell/storage/file-system.js'
+import type { File, OpenMode } from '../../src/shell/storage/file-system.js'
+import { ioFailure, withDurableWrites } from '../../src/shell/storage/file-system.js'
+import type { SimulatedFile } from './disk.js'
 import { keepSome, makeDisk } from './disk.js'
 import type { EventLoop, Process } from './event-loop.js'
 import { TooLong } from './event-loop.js'
@@ -27,7 +28,7 @@ export class Machine {
   process: Process | undefined
   /** Multiplies the duration of an fsync. */
   diskSlowdown = 1
-  /** With EIO, the next fsync fails. With ENOSPC, every write fails. */
+  /** With EIO, the next fsync or durable write fails. With ENOSPC, every write fails. */
   diskError: 'EIO' | 'ENOSPC' | undefined
   /** True if the disk has failed or stalled since the process started. */
   hasDiskFault = false
@@ -105,7 +106,7 @@ export class Machine {
     }
     const durably = (act: () => Promise<void>) =>
       this.diskSlowdown === 1 ? perform(act, this.hardware.syncMs) : this.stall().then(() => perform(act))
-    const wrap = (file: File): File => {
+    const wrap = (file: SimulatedFile, mode: OpenMode): File => {
       let isOpen = true
       const ifOpen =
         <A>(operation: string, act: () => Promise<A>) =>
@@ -113,22 +114,26 @@ export class Machine {
           isOpen
             ? act()
             : Promise.reject(ioFailure(operation, file.path, { code: 'EBADF', message: 'the file is closed' }))
-      return {
+      const wrapped: File = {
         path: file.path,
         size: () => perform(ifOpen('stat', file.size)),
         read: (target, length, position) => perform(ifOpen('read', () => file.read(target, length, position))),
         write: (source, length, position) => perform(ifOpen('write', () => this.write(file, source, length, position))),
         truncate: (size) =>
           perform(ifOpen('truncate', () => this.checkSize(file, size).then(() => file.truncate(size)))),
-        sync: () => durably(ifOpen('fdatasync', () => this.sync(file))),
+        sync: () => durably(ifOpen('fdatasync', () => this.flush(file, file.sync))),
         close: () => perform(ifOpen('close', async () => void (isOpen = false))),
       }
+      // A durable write takes two steps here, so that a crash can interrupt it.
+      const flush = () => durably(() => this.flush(file, file.syncLastWrite))
+      return mode === 'createDurable' ? withDurableWrites(wrapped, flush) : wrapped
     }
     const { disk } = this
     return {
       list: (directory) => perform(() => disk.list(directory)),
       makeDirectory: (directory) => perform(() => disk.makeDirectory(directory)),
-      open: async (path, mode) => wrap(await perform(() => disk.open(path, mode))),
+      open: async (path, mode) =>
+        wrap(await perform(() => disk.open(path, mode === 'createDurable' ? 'create' : mode)), mode),
       rename: (from, to) => perform(() => disk.rename(from, to).then(() => this.touch(to))),
       remove: (path) => perform(() => disk.remove(path)),
       syncDirectory: (directory) => durably(() => disk.syncDirectory(directory)),
@@ -160,12 +165,12 @@ export class Machine {
     throw ioFailure('write', file.path, { code: 'ENOSPC', message: 'no space left on device' })
   }
 
-  private async sync(file: File): Promise<void> {
-    if (this.diskError !== 'EIO') return file.sync()
+  private async flush({ path }: File, sync: () => Promise<void>): Promise<void> {
+    if (this.diskError !== 'EIO') return sync()
     this.diskError = undefined
     this.hasDiskFault = this.mayHaveTornWrites = true
-    const endRefusal = this.disk.refuse('sync', file.path, 'EIO')
-    await file.sync().finally(endRefusal)
+    const endRefusal = this.disk.refuse('sync', path, 'EIO')
+    await sync().finally(endRefusal)
   }
 
   /** Ends the run, and never resolves, if a file would grow too large. */

@@ -83,6 +83,17 @@ const CONTRACT: Readonly<Record<string, Test>> = {
     expect([...(await files.readFile(file.path))]).toEqual([0, 0, 1, 0, 0, 0])
     await expectIoError(file.write(source, 1, 0), 'EBADF')
   },
+  'creates a file for durable writes, which extend it and survive reopening': async ({ files, root }) => {
+    const file = await files.open(`${root}/a`, 'createDurable')
+    await expectIoError(files.open(file.path, 'createDurable'), 'EEXIST')
+    await file.truncate(2)
+    await file.write(Buffer.of(1, 2, 3), 3, 1)
+    await file.truncate(3)
+    await file.close()
+    await expectIoError(file.write(Buffer.of(1), 1, 0), 'EBADF')
+    await (await files.open(file.path, 'update')).write(Buffer.of(4), 1, 3)
+    expect([...(await files.readFile(file.path))]).toEqual([0, 1, 2, 4])
+  },
   'renames over a file and removes a file, while both stay open': async ({ files, root }) => {
     const old = await files.open(`${root}/a`, 'create')
     await replaceFile(files, root, 'a', Buffer.of(1))

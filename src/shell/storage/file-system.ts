@@ -14,7 +14,8 @@ export interface FileSystem {
   readonly makeDirectory: (directory: string) => Promise<void>
   /**
    * Opens a file for reading and writing. `create` requires a new file, `update` requires an existing file, and
-   * `replace` creates or empties the file.
+   * `replace` creates or empties the file. `createDurable` is like `create`, but each write is durable when it
+   * resolves, as with O_DSYNC. That covers the written bytes and the size needed to read them, but no truncation.
    */
   readonly open: (path: string, mode: OpenMode) => Promise<File>
   readonly rename: (from: string, to: string) => Promise<void>
@@ -30,7 +31,7 @@ export interface DataDirectory {
   readonly dataDirectory: string
 }
 
-export type OpenMode = 'create' | 'replace' | 'update'
+export type OpenMode = 'create' | 'createDurable' | 'replace' | 'update'
 
 export interface File {
   readonly path: string
@@ -45,6 +46,12 @@ export interface File {
   readonly sync: () => Promise<void>
   readonly close: () => Promise<void>
 }
+
+/** Returns a file whose writes end with `flush`. It provides `createDurable` where one system call cannot. */
+export const withDurableWrites = (file: File, flush: () => Promise<void>): File => ({
+  ...file,
+  write: (source, length, position) => file.write(source, length, position).then(flush),
+})
 
 /** Opens a file, passes it to `use` and always closes it. */
 export const withFile = async <A>(

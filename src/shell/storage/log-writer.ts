@@ -100,8 +100,9 @@ class FileLogWriter implements LogWriter {
     const bytes = isNewFile ? batch.withHeader() : batch.records()
     if (isNewFile && first.epoch > previous.epoch) setPreviousZxid(bytes, previous)
     if (this.needsPreallocation(log, bytes.length)) await this.preallocate(log, bytes.length)
+    const startedMs = performance.now()
     await log.file.write(bytes, bytes.length, log.position)
-    await this.sync(log.file)
+    if (forceSync) this.statistics.fsyncTimes.add(performance.now() - startedMs)
     // The name of a new file must be durable too.
     if (isNewFile && forceSync) await this.fileSystem.syncDirectory(directory)
     log.position += bytes.length
@@ -125,7 +126,9 @@ class FileLogWriter implements LogWriter {
   /** Creates an empty log file. Its name is free, because recovery deletes log files without records. */
   private async createLog(first: Zxid): Promise<OpenLog> {
     const location = path.join(this.options.directory, fileName('log', first))
-    return { file: await this.fileSystem.open(location, 'create'), position: 0, size: 0 }
+    // A durable write needs one trip to the thread pool. A write and an fsync need two.
+    const mode = this.options.forceSync ? 'createDurable' : 'create'
+    return { file: await this.fileSystem.open(location, mode), position: 0, size: 0 }
   }
 
   private needsPreallocation(log: OpenLog, length: number): boolean {
@@ -133,8 +136,8 @@ class FileLogWriter implements LogWriter {
   }
 
   /**
-   * Extends the file sparsely, without allocating blocks. Appends then leave the file size unchanged, so fdatasync
-   * writes less metadata.
+   * Extends the file sparsely, without allocating blocks. Appends then leave the file size unchanged, so they store
+   * less metadata. The new size need not be durable, because a durable write stores the size that it needs.
    */
   private async preallocate(log: OpenLog, length: number): Promise<void> {
     const endOfWrite = log.position + length
@@ -147,13 +150,5 @@ class FileLogWriter implements LogWriter {
   private recordSize(log: OpenLog, size: number): void {
     this.statistics.logBytes += size - log.size
     log.size = size
-  }
-
-  /** Fsyncs the file and records the duration, unless `forceSync` is off. */
-  private async sync(file: File): Promise<void> {
-    if (!this.options.forceSync) return
-    const startedMs = performance.now()
-    await file.sync()
-    this.statistics.fsyncTimes.add(performance.now() - startedMs)
   }
 }

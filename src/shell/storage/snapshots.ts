@@ -69,7 +69,7 @@ export const writeSnapshotBytes = (
 
 /**
  * Writes and fsyncs the chunks in batches, and fills the next batch while the disk stores the previous one. Each batch
- * is synced, because the log usually shares this disk, and its next fdatasync would wait for all unsynced data.
+ * is synced, because the log usually shares this disk, and its next write would wait for all unsynced data.
  */
 const writeInBatches = async (
   file: File,

@@ -1,8 +1,8 @@
 /**
  * A server's persistent storage, in ZooKeeper's file formats.
  *
- * All operations pass through one queue. Consecutive appends form a group commit: one write and one fdatasync. Records
- * that arrive meanwhile form the next group. Every other operation is a barrier, which runs alone. The durable state is
+ * All operations pass through one queue. Consecutive appends form a group commit: one durable write. Records that
+ * arrive meanwhile form the next group. Every other operation is a barrier, which runs alone. The durable state is
  * therefore always a prefix of the requested operations.
  *
  * A token identifies a write request. Reporting a token acknowledges that request and all earlier ones as durable.

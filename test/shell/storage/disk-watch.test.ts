@@ -50,7 +50,6 @@ const SNAPSHOT: Durable<Transaction> = { kind: 'Snapshot', zxid: zxid(1, 5), ent
 it.each<[Call, Durable<Transaction>]>([
   ['open', APPEND],
   ['write', APPEND],
-  ['sync', APPEND],
   ['syncDirectory', APPEND],
   ['rename', { kind: 'AcceptedEpoch', epoch: 1 }],
   ['sync', SNAPSHOT],
@@ -77,7 +76,7 @@ it('accepts a snapshot installation that takes longer than the timeout but makes
 })
 
 it('continues after a stall that ends before the timeout', async () => {
-  const { persist, persisted, stalls, storage } = await openSlow(['sync'], limits.diskTimeoutMs - 1)
+  const { persist, persisted, stalls, storage } = await openSlow(['write'], limits.diskTimeoutMs - 1)
   void persist(APPEND)
   await vi.advanceTimersByTimeAsync(2 * limits.diskTimeoutMs)
   expect([persisted, stalls()]).toEqual([[1], ['disk.stalled', 'disk.resumed']])
@@ -85,7 +84,7 @@ it('continues after a stall that ends before the timeout', async () => {
 })
 
 it('fails sooner if the backlog is full', async () => {
-  const { failure, persist, storage } = await openSlow(['sync'], HOUR_MS)
+  const { failure, persist, storage } = await openSlow(['write'], HOUR_MS)
   void errorOf(persist(APPEND))
   storage.backlog.add(memoryLimitsOf(nodeHost.machine.usableBytes).backlogBytes)
   await vi.advanceTimersByTimeAsync(limits.fullBacklogTimeoutMs + 2 * limits.intervalMs)

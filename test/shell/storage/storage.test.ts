@@ -155,7 +155,7 @@ describe('the transaction log', () => {
     expect(listing()).toContain('log.100000002')
   })
 
-  test('batches concurrent appends into one write, one fdatasync and one completion', async () => {
+  test('batches concurrent appends into one durable write and one completion', async () => {
     const each = await open()
     const all = Array.from({ length: 50 }, (_, index) => each.append(entries(1, 1 + index, 1 + index)))
     await Promise.all(all)

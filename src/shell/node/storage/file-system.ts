@@ -4,7 +4,7 @@ import * as fsp from 'node:fs/promises'
 import * as path from 'node:path'
 import { promisify } from 'node:util'
 import { codeOf, problemOf } from '../../runtime/problem.js'
-import { type File, type FileSystem, ioFailure, type OpenMode } from '../../storage/file-system.js'
+import { type File, type FileSystem, ioFailure, type OpenMode, withDurableWrites } from '../../storage/file-system.js'
 
 /**
  * New files are private to the server's user. Snapshots and logs contain ACL-protected data and session ids, from which
@@ -13,7 +13,14 @@ import { type File, type FileSystem, ioFailure, type OpenMode } from '../../stor
 export const FILE_MODE = 0o600
 export const DIRECTORY_MODE = 0o700
 
-const FLAGS: Readonly<Record<OpenMode, string>> = { create: 'wx+', replace: 'w+', update: 'r+' }
+const { O_CREAT, O_DSYNC, O_EXCL, O_RDWR } = fs.constants
+
+const FLAGS: Readonly<Record<OpenMode, string | number>> = {
+  create: 'wx+',
+  createDurable: O_CREAT | O_EXCL | O_RDWR | O_DSYNC,
+  replace: 'w+',
+  update: 'r+',
+}
 
 /**
  * The real file system for backups and other files outside a server's directories. A new file belongs to the user who
@@ -22,7 +29,12 @@ const FLAGS: Readonly<Record<OpenMode, string>> = { create: 'wx+', replace: 'w+'
 export const privateFileSystem: FileSystem = {
   list: (directory) => attempt('list', directory, () => fsp.readdir(directory)),
   makeDirectory: (directory) => makeDirectory(path.resolve(directory)),
-  open: async (path, mode) => nodeFile(path, await attempt('open', path, () => open(path, FLAGS[mode], FILE_MODE))),
+  open: async (path, mode) => {
+    if (mode !== 'createDurable' || process.platform === 'linux') return openFile(path, mode)
+    // On macOS, O_DSYNC does not flush the cache of the drive, but Node's fdatasync does.
+    const file = await openFile(path, 'create')
+    return withDurableWrites(file, file.sync)
+  },
   rename: (from, to) => attempt('rename', from, () => fsp.rename(from, to)),
   remove: (path) => attempt('remove', path, () => fsp.rm(path, { force: true })),
   syncDirectory: async (directory) => {
@@ -44,12 +56,14 @@ export const nodeFileSystem: FileSystem = {
 // Files use descriptors instead of FileHandles, because a log that has failed is deliberately never closed.
 const open = promisify(fs.open)
 const read = promisify(fs.read)
-const write = promisify(fs.write)
 const fdatasync = promisify(fs.fdatasync)
 
+const openFile = async (path: string, mode: OpenMode): Promise<File> =>
+  nodeFile(path, await attempt('open', path, () => open(path, FLAGS[mode], FILE_MODE)))
+
 /**
- * Wraps an open file descriptor as a `File`. `path` is used in errors. `transfer` repeats a partial read or write from
- * offset `at`. Every call uses Node's thread pool, because a server with a blocked event loop cannot report a hung disk.
+ * Wraps an open file descriptor as a `File`. `path` is used in errors. A partial read or write continues from offset
+ * `at`. Every call uses Node's thread pool, because a server with a blocked event loop cannot report a hung disk.
  */
 const nodeFile = (path: string, descriptor: number): File => ({
   path,
@@ -61,22 +75,24 @@ const nodeFile = (path: string, descriptor: number): File => ({
       length,
       async (at) => (await read(descriptor, target, at, length - at, position + at)).bytesRead,
     ),
-  write: async (source, length, position) => {
-    const written = await transfer(
-      'write',
-      path,
-      length,
-      async (at) => (await write(descriptor, source, at, length - at, position + at)).bytesWritten,
-    )
-    if (written < length)
-      throw ioFailure('write', path, { code: 'EIO', message: `wrote only ${written} of ${length} bytes` })
-  },
+  // Every transaction waits for this call, so it uses a single promise.
+  write: (source, length, position) =>
+    new Promise((resolve, reject) => {
+      const writeFrom = (at: number): void =>
+        fs.write(descriptor, source, at, length - at, position + at, (error, count) => {
+          if (error !== null) reject(ioFailure('write', path, { code: codeOf(error), message: problemOf(error) }))
+          else if (at + count === length) resolve()
+          else if (count > 0) writeFrom(at + count)
+          else reject(ioFailure('write', path, { code: 'EIO', message: `wrote only ${at} of ${length} bytes` }))
+        })
+      writeFrom(0)
+    }),
   truncate: (size) => attempt('truncate', path, () => promisify(fs.ftruncate)(descriptor, size)),
   sync: () => attempt('fdatasync', path, () => fdatasync(descriptor)),
   close: () => attempt('close', path, () => promisify(fs.close)(descriptor)),
 })
 
-/** Repeats a partial read or write until all bytes are transferred or a call transfers none. Returns their number. */
+/** Repeats a partial read until all bytes are transferred or a call transfers none. Returns their number. */
 export const transfer = async (
   operation: string,
   path: string,
