@@ -4,6 +4,7 @@
  */
 import { textOf } from './access/interned-acls.js'
 import { type Acl, OPEN } from './acl.js'
+import { MAX_PACKED_BYTES } from './packed.js'
 import * as SortedMaps from './sorted-map.js'
 import type { SortedMap } from './sorted-map.js'
 import type { PersistedStat } from './stat.js'
@@ -16,8 +17,12 @@ export interface Footprint {
 
 export const NO_FOOTPRINT: Footprint = { bytes: 0, aclUses: SortedMaps.empty() }
 
-/** A znode with its stat, the object for its data, and its entry in the parent's map, which may have no other. */
-const NODE_BYTES = 700
+/** A packed znode with its stat and its entry in the parent's map. */
+const NODE_BYTES = 300
+/** The objects for the stat and the data of a znode that is too large to pack. */
+const LARGE_BYTES = 400
+/** The same objects for a znode with children, and its map of children. */
+const PARENT_BYTES = 550
 /** An entry in the table of ephemeral, container and TTL znodes. */
 const OWNED_BYTES = 150
 /** An ACL with its compiled form and its entries in the interning tables. */
@@ -40,14 +45,20 @@ interface Content {
 export const withNode = (footprint: Footprint, path: string, { data, acl, stat }: Content, sign: 1 | -1): Footprint => {
   const name = CHARACTER_BYTES * (path.length - path.lastIndexOf('/'))
   const owned = stat.ephemeralOwner === 0n ? 0 : OWNED_BYTES + CHARACTER_BYTES * path.length
-  return withAcl(plus(footprint, sign * (NODE_BYTES + name + owned + (data?.length ?? 0))), acl, sign)
+  return withAcl(plus(footprint, sign * (NODE_BYTES + name + owned + dataBytesOf(data))), acl, sign)
 }
 
 /** Returns the footprint after the content of a znode has changed. */
 export const withChange = (footprint: Footprint, path: string, before: Content, after: Content): Footprint =>
   before.acl === after.acl && before.stat.ephemeralOwner === after.stat.ephemeralOwner
-    ? plus(footprint, (after.data?.length ?? 0) - (before.data?.length ?? 0))
+    ? plus(footprint, dataBytesOf(after.data) - dataBytesOf(before.data))
     : withNode(withNode(footprint, path, before, -1), path, after, 1)
+
+/** Accounts for a znode that gains its first child, or that loses its last child if `sign` is −1. */
+export const withParent = (footprint: Footprint, sign: 1 | -1): Footprint => plus(footprint, sign * PARENT_BYTES)
+
+const dataBytesOf = (data: Uint8Array | null): number =>
+  data === null ? 0 : data.length + (data.length > MAX_PACKED_BYTES ? LARGE_BYTES : 0)
 
 const plus = (footprint: Footprint, bytes: number): Footprint =>
   bytes === 0 ? footprint : { bytes: footprint.bytes + bytes, aclUses: footprint.aclUses }

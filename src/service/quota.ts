@@ -6,7 +6,6 @@
  * The usage in a fuzzy snapshot from Apache ZooKeeper may be inaccurate. Apache ZooKeeper recounts it at startup.
  */
 import { isLocal, nameOf, QUOTA_PATH } from './path.js'
-import * as SortedMaps from './sorted-map.js'
 import * as Trees from './tree.js'
 import type { Tree } from './tree.js'
 
@@ -69,8 +68,8 @@ const quotaFor = (tree: Tree, path: string): Quota | undefined => {
     const next = path.indexOf('/', end + 1)
     const name = path.slice(end + 1, next < 0 ? undefined : next)
     end = next < 0 ? path.length : next
-    at = SortedMaps.get(at.children, name)
-    const limits = at && SortedMaps.get(at.children, LIMITS)
+    at = Trees.childOf(at, name)
+    const limits = at && Trees.childOf(at, LIMITS)
     if (limits !== undefined) found = { path: path.slice(0, end), limits }
   }
   return found

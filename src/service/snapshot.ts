@@ -4,7 +4,6 @@ import { pipe } from 'fp-ts/lib/function.js'
 import { canonicalAcl } from './access/authorization.js'
 import { addEphemeral, sessionsOf } from './database.js'
 import * as SortedMaps from './sorted-map.js'
-import { compactStat } from './stat.js'
 import * as Trees from './tree.js'
 import type { Either } from 'fp-ts/lib/Either.js'
 import type { Zxid } from '../core/zxid.js'
@@ -44,6 +43,8 @@ export interface SnapshotFold<D, Builder = unknown> {
   start(): Builder
   /** May retain the item's data, which must therefore not be a view of a decoder's buffer. */
   add(builder: Builder, item: SnapshotItem): Builder
+  /** Returns the estimated memory of the znodes that were added. */
+  bytesOf?(builder: Builder): number
   /** Returns the result, or an error such as the path of an orphaned znode. `zxid` is the snapshot's last zxid. */
   finish(builder: Builder, zxid: Zxid): Either<string, D>
 }
@@ -81,6 +82,7 @@ export const databaseFold: SnapshotFold<Database, DatabaseBuilder> = {
     else addNode(builder, item)
     return builder
   },
+  bytesOf: ({ tree }) => (tree !== undefined && E.isRight(tree) ? tree.right.draft.footprint.bytes : 0),
   finish: ({ sessions, ephemerals, tree = E.left('') }, lastProcessed) =>
     pipe(
       tree,
@@ -90,7 +92,7 @@ export const databaseFold: SnapshotFold<Database, DatabaseBuilder> = {
 }
 
 const addNode = (builder: DatabaseBuilder, { path, data, acl, stat }: NodeItem): void => {
-  const content = { data, acl: canonicalAcl(acl), stat: compactStat(stat) }
+  const content = { data, acl: canonicalAcl(acl), stat }
   addEphemeral(builder, path, stat)
   if (builder.tree === undefined) builder.tree = path === '' ? E.right(Trees.startLoading(content)) : E.left(path)
   else if (E.isRight(builder.tree)) Trees.load(builder.tree.right, path, content)

@@ -1,5 +1,5 @@
 /** Znode metadata (ZooKeeper's `Stat`). */
-import { equals, ZERO } from '../core/zxid.js'
+import { ZERO } from '../core/zxid.js'
 import type { Zxid } from '../core/zxid.js'
 import type { SessionId } from './session.js'
 
@@ -27,19 +27,6 @@ export interface Stat extends PersistedStat {
   readonly dataLength: number
   readonly childCount: number
 }
-
-// Makes V8 store these fields as references, so that equal timestamps can share one heap number (see core/zxid.ts).
-Object.freeze({
-  czxid: undefined,
-  mzxid: undefined,
-  pzxid: undefined,
-  ctimeMs: undefined,
-  mtimeMs: undefined,
-  version: undefined,
-  cversion: undefined,
-  aversion: undefined,
-  ephemeralOwner: undefined,
-})
 
 /** The stat of the znodes that exist before the first transaction. */
 export const ZERO_STAT: PersistedStat = {
@@ -89,19 +76,6 @@ export const withChildren = (stat: PersistedStat, pzxid: Zxid, cversion: number)
   mtimeMs: stat.mtimeMs,
   version: stat.version,
   cversion,
-  aversion: stat.aversion,
-  ephemeralOwner: stat.ephemeralOwner,
-})
-
-/** Returns an equal stat whose equal zxids and times share one object. This saves a sixth of a decoded znode's size. */
-export const compactStat = (stat: PersistedStat): PersistedStat => ({
-  czxid: stat.czxid,
-  mzxid: equals(stat.mzxid, stat.czxid) ? stat.czxid : stat.mzxid,
-  pzxid: equals(stat.pzxid, stat.czxid) ? stat.czxid : stat.pzxid,
-  ctimeMs: stat.ctimeMs,
-  mtimeMs: stat.mtimeMs === stat.ctimeMs ? stat.ctimeMs : stat.mtimeMs,
-  version: stat.version,
-  cversion: stat.cversion,
   aversion: stat.aversion,
   ephemeralOwner: stat.ephemeralOwner,
 })

@@ -1,5 +1,6 @@
 /**
- * The data tree. A znode is one object that holds its children in a persistent sorted map.
+ * The data tree. A znode is one object that holds its children in a persistent sorted map. Most znodes are small and
+ * have no children. The tree stores those as packed leaves, and unpacks one whenever a caller asks for it.
  *
  * A `Tree` is immutable. Every change goes through a `Draft`, which copies a znode the first time it changes and then
  * modifies the copy in place. One write therefore copies only the znodes on its path, and loading a snapshot copies
@@ -7,7 +8,8 @@
  */
 import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { NO_NON_ASCII, nodeDigest, withNonAscii } from './digest.js'
-import { type Footprint, NO_FOOTPRINT, withChange, withNode } from './footprint.js'
+import { type Footprint, NO_FOOTPRINT, withChange, withNode, withParent } from './footprint.js'
+import { MAX_PACKED_BYTES, pack, unpack } from './packed.js'
 import { detachString, nameOf, parentOf } from './path.js'
 import * as SortedMaps from './sorted-map.js'
 import { clientStat } from './stat.js'
@@ -24,7 +26,7 @@ export interface NodeContent {
 }
 
 export interface Node extends NodeContent {
-  readonly children: SortedMap<string, Node>
+  readonly children: SortedMap<string, Node | Leaf>
   /** The number of descendants, stored so that requests need not traverse the subtree. */
   readonly descendantCount: number
   /** The total data size of all descendants in bytes, used for quotas. */
@@ -33,6 +35,11 @@ export interface Node extends NodeContent {
   readonly digest: number
   /** The generation of the draft that allocated this object. Only that draft may modify it. */
   readonly generation: number
+}
+
+/** The stored form of a znode without children and with small data. It takes half the memory of a `Node`. */
+interface Leaf extends Pick<Node, 'acl' | 'digest'> {
+  readonly packed: string
 }
 
 export interface Tree {
@@ -66,10 +73,16 @@ export const find = (tree: Tree, path: string): Node | undefined => {
   let node = path.startsWith('/') ? tree.root : undefined
   for (let start = 1; node !== undefined && start <= path.length; ) {
     const name = nameAt(path, start)
-    node = SortedMaps.get(node.children, name)
+    node = childOf(node, name)
     start += name.length + 1
   }
   return node
+}
+
+/** Returns the child with this name, or `undefined` if there is none. */
+export const childOf = (parent: Node, name: string): Node | undefined => {
+  const stored = SortedMaps.get(parent.children, name)
+  return stored && fromStored(stored)
 }
 
 /** Yields each znode of a subtree with its path, in pre-order. */
@@ -80,7 +93,8 @@ export function* subtree(path: string, top: Node): Generator<readonly [path: str
     const next = level.children.next()
     if (next.done === true) stack.pop()
     else {
-      const [name, node] = next.value
+      const [name, stored] = next.value
+      const node = fromStored(stored)
       yield [level.prefix + name, node]
       if (node.children.size > 0) stack.push({ prefix: `${level.prefix}${name}/`, children: node.children.entries() })
     }
@@ -101,11 +115,31 @@ const nameAt = (path: string, start: number): string => {
   return path.slice(start, slash < 0 ? path.length : slash)
 }
 
+// --- stored forms
+
+/** No draft has this generation, so a draft copies such a znode before it changes. */
+const NO_GENERATION = 0
+
+const fromStored = (stored: Node | Leaf): Node => {
+  if (!('packed' in stored)) return stored
+  const { data, stat } = unpack(stored.packed)
+  return childless({ data, acl: stored.acl, stat }, stored.digest, NO_GENERATION)
+}
+
+const toStored = (node: Node): Node | Leaf =>
+  node.children.size > 0 || lengthOf(node.data) > MAX_PACKED_BYTES
+    ? node
+    : { packed: pack(node.data, node.stat), acl: node.acl, digest: node.digest }
+
+/** Copies small data for a znode with children. The original may be part of a slab, which it would keep in memory. */
+const detachData = (data: Uint8Array | null): Uint8Array | null =>
+  data === null || data.length > MAX_PACKED_BYTES ? data : new Uint8Array(data)
+
 // --- writing
 
 /** Creates a tree that contains only the root. */
 export const ofRoot = (content: NodeContent): Tree => {
-  const root = makeLeaf('', content, 0)
+  const root = makeNode('', content, NO_GENERATION)
   const footprint = withNode(NO_FOOTPRINT, '', root, 1)
   const digest = BigInt(root.digest >>> 0)
   return { root, nodeCount: 1, footprint, approximateDataSize: lengthOf(root.data), digest, nonAscii: NO_NON_ASCII }
@@ -135,10 +169,11 @@ export const insert = (draft: Draft, path: string, content: NodeContent): boolea
   const ancestors = ownAncestors(draft, path)
   const parent = ancestors.at(-1)
   if (parent === undefined) return false
-  const node = makeLeaf(path, content, draft.generation)
+  const node = makeNode(path, content, draft.generation)
   const { size } = parent.children
-  parent.children = SortedMaps.insertInPlace(parent.children, detachString(nameOf(path)), node)
+  parent.children = SortedMaps.insertInPlace(parent.children, detachString(nameOf(path)), toStored(node))
   if (parent.children.size === size) return false
+  if (size === 0) becomeParent(draft, parent)
   addToDescendants(ancestors, 1, lengthOf(node.data))
   addToTotals(draft, path, node, 1)
   return true
@@ -146,55 +181,67 @@ export const insert = (draft: Draft, path: string, content: NodeContent): boolea
 
 /** Replaces the data, ACL and stat of a znode, if it exists. */
 export const update = (draft: Draft, path: string, { data, acl, stat }: NodeContent): void => {
-  const trail = ownTrail(draft, path)
-  const node = trail.pop()
-  if (node === undefined) return
+  const ancestors = ownAncestors(draft, path)
+  const parent = ancestors.at(-1)
+  const found = isRoot(path) ? draft.root : parent && childOf(parent, nameOf(path))
+  if (found === undefined) return
+  const node = own(draft, found)
   const addedBytes = lengthOf(data) - lengthOf(node.data)
   const digest = nodeDigest(path, data, stat)
-  addToDescendants(trail, 0, addedBytes)
+  addToDescendants(ancestors, 0, addedBytes)
   draft.footprint = withChange(draft.footprint, path, node, { data, acl, stat })
   draft.approximateDataSize += addedBytes
   // The tree's digest is the sum of all znode digests, read as unsigned. Replace this znode's term.
   draft.digest += BigInt((digest >>> 0) - (node.digest >>> 0))
   const others = withNonAscii(draft.nonAscii, path, node, -1)
-  node.data = data
+  node.data = node.children.size > 0 && data !== node.data ? detachData(data) : data
   node.acl = acl
   node.stat = stat
   node.digest = digest
   draft.nonAscii = withNonAscii(others, path, node, 1)
+  if (parent === undefined) draft.root = node
+  else replaceChild(parent, path, node)
 }
 
 /** Removes a znode with its subtree and returns it. Returns `undefined` for the root or a missing znode. */
 export const remove = (draft: Draft, path: string): Node | undefined => {
   const ancestors = ownAncestors(draft, path)
   const parent = ancestors.at(-1)
-  const node = parent && SortedMaps.get(parent.children, nameOf(path))
-  if (parent === undefined || node === undefined) return undefined
+  if (parent === undefined) return undefined
+  const node = childOf(parent, nameOf(path))
   parent.children = SortedMaps.remove(parent.children, nameOf(path))
+  const grandparent = ancestors.at(-2)
+  if (grandparent !== undefined && parent.children.size === 0) replaceChild(grandparent, parentOf(path) ?? '', parent)
+  if (node === undefined) return undefined
+  if (parent.children.size === 0) draft.footprint = withParent(draft.footprint, -1)
   addToDescendants(ancestors, -1 - node.descendantCount, 0 - lengthOf(node.data) - node.descendantBytes)
   for (const [removedPath, removed] of subtree(path, node)) addToTotals(draft, removedPath, removed, -1)
   return node
 }
 
-/** Like `ownTrail`, but for the parent of the path. Returns no znodes if the last or first component is empty. */
-const ownAncestors = (draft: Draft, path: string): Mutable<Node>[] => {
-  const parentPath = parentOf(path)
-  return parentPath === undefined || parentPath === '/' || path.endsWith('/') ? [] : ownTrail(draft, parentPath)
+const replaceChild = (parent: Mutable<Node>, path: string, child: Node): void => {
+  parent.children = SortedMaps.set(parent.children, nameOf(path), toStored(child))
+}
+
+/** Accounts for the first child of a znode, which the tree can then no longer pack. */
+const becomeParent = (draft: Draft, node: Mutable<Node>): void => {
+  node.data = detachData(node.data)
+  draft.footprint = withParent(draft.footprint, 1)
 }
 
 /**
- * Returns the znodes from the root down to the path, or none if the path does not exist. The draft may modify them,
- * because each shared znode is first replaced by a copy.
+ * Returns the znodes from the root down to the parent of the path, or none if the path is invalid or has no parent. The
+ * draft may modify them, because each shared or packed znode is first replaced by a copy.
  */
-const ownTrail = (draft: Draft, path: string): Mutable<Node>[] => {
+const ownAncestors = (draft: Draft, path: string): Mutable<Node>[] => {
+  if (!path.startsWith('/') || path.endsWith('/')) return []
   let parent = own(draft, draft.root)
   draft.root = parent
   const trail = [parent]
-  if (isRoot(path)) return trail
-  if (!path.startsWith('/')) return []
-  for (let start = 1; start <= path.length; ) {
+  const lastSlash = path.lastIndexOf('/')
+  for (let start = 1; start <= lastSlash; ) {
     const name = nameAt(path, start)
-    const found = SortedMaps.get(parent.children, name)
+    const found = childOf(parent, name)
     if (found === undefined) return []
     const child = own(draft, found)
     if (child !== found) parent.children = SortedMaps.set(parent.children, name, child)
@@ -220,14 +267,17 @@ const own = ({ generation }: Draft, node: Node): Mutable<Node> =>
         generation,
       }
 
-const makeLeaf = (path: string, { data, acl, stat }: NodeContent, generation: number): Node => ({
+const makeNode = (path: string, content: NodeContent, generation: number): Node =>
+  childless(content, nodeDigest(path, content.data, content.stat), generation)
+
+const childless = ({ data, acl, stat }: NodeContent, digest: number, generation: number): Node => ({
   data,
   acl,
   stat,
   children: SortedMaps.empty(),
   descendantCount: 0,
   descendantBytes: 0,
-  digest: nodeDigest(path, data, stat),
+  digest,
   generation,
 })
 
@@ -242,6 +292,7 @@ const addToDescendants = (ancestors: readonly Mutable<Node>[], count: number, by
 const addToTotals = (draft: Draft, path: string, node: Node, sign: 1 | -1): void => {
   draft.nodeCount += sign
   draft.footprint = withNode(draft.footprint, path, node, sign)
+  if (node.children.size > 0) draft.footprint = withParent(draft.footprint, sign)
   draft.approximateDataSize += sign * (path.length + lengthOf(node.data))
   draft.digest += BigInt(sign * (node.digest >>> 0))
   draft.nonAscii = withNonAscii(draft.nonAscii, path, node, sign)
@@ -253,7 +304,7 @@ const addToTotals = (draft: Draft, path: string, node: Node, sign: 1 | -1): void
 interface OpenNode {
   readonly path: string
   readonly node: Mutable<Node>
-  readonly children: { key: string; value: Node }[]
+  readonly children: { key: string; value: Node | Leaf }[]
 }
 
 /**
@@ -282,8 +333,8 @@ export const load = (loader: Loader, path: string, content: NodeContent): void =
     if (!insert(draft, path, content)) loader.invalidPath ??= path
     return
   }
-  const node = makeLeaf(path, content, draft.generation)
-  parent.children.push({ key: detachString(path.slice(parent.path.length + 1)), value: node })
+  if (parent.children.length === 0) becomeParent(draft, parent.node)
+  const node = makeNode(path, content, draft.generation)
   open.push({ path, node, children: [] })
   addToTotals(draft, path, node, 1)
 }
@@ -301,13 +352,18 @@ const closeUpTo = (loader: Loader, path: string | undefined): OpenNode | undefin
     if (last.path === path) return last
     open.pop()
     if (last.children.length > 0) attachChildren(loader, last)
+    const parent = open.at(-1)
+    if (parent !== undefined) addChild(parent, last)
   }
   return undefined
 }
 
+const addChild = (parent: OpenNode, { path, node }: OpenNode): void => {
+  parent.children.push({ key: detachString(path.slice(parent.path.length + 1)), value: toStored(node) })
+  addToDescendants([parent.node], 1 + node.descendantCount, lengthOf(node.data) + node.descendantBytes)
+}
+
 const attachChildren = (loader: Loader, { path, node, children }: OpenNode): void => {
-  for (const { value } of children)
-    addToDescendants([node], 1 + value.descendantCount, lengthOf(value.data) + value.descendantBytes)
   const map = SortedMaps.fromDistinct(children)
   if (isLeft(map)) loader.invalidPath ??= `${path}/${map.left}`
   else node.children = map.right

@@ -12,6 +12,7 @@ import type { ServerId } from '../core/configuration.js'
 import * as Zxids from '../core/zxid.js'
 import type { Zxid } from '../core/zxid.js'
 import type { ChildNames } from '../service/response.js'
+import { makeSlab } from '../service/slab.js'
 import type { WireError } from './error.js'
 import { wireError } from './error.js'
 
@@ -21,49 +22,10 @@ export const NO_BYTES: Uint8Array = new Uint8Array(0)
 
 // --- memory
 
-/**
- * The maximum array length of each size class, in bytes. Larger arrays get their own buffer. V8 stores arrays of up to
- * 64 bytes inline.
- */
-const SIZE_CLASSES = [128, 256, 512, 1024] as const
-/** The number of maximum-length arrays that fit in one slab. */
-const ARRAYS_PER_SLAB = 8
-const ALIGNMENT = 8
-/** The value of `Math.clz32(length - 1)` for the first size class (65 to 128 bytes). */
-const FIRST_CLASS_LEADING_ZEROS = 25
-
-/**
- * Returns a slab allocator. The caller must fill each array. A small array with its own ArrayBuffer would cost several
- * times as much to allocate and collect.
- *
- * A slab stays in memory while any of its arrays is reachable, so each slab holds only a few arrays of similar size. A
- * surviving array retains at most 16 times its own size, regardless of what clients write.
- */
-export const makeSlab = (): ((length: number) => Uint8Array) => {
-  const sizeClasses = SIZE_CLASSES.map((maxLength) => ({
-    size: ARRAYS_PER_SLAB * maxLength,
-    piece: new ArrayBuffer(0),
-    // Start as full, so that the first allocation creates the slab.
-    used: ARRAYS_PER_SLAB * maxLength,
-  }))
-  return (length) => {
-    // Each class doubles the length, so the bit length selects it. Lengths outside 65 to 1024 have no class.
-    const sizeClass = sizeClasses[FIRST_CLASS_LEADING_ZEROS - Math.clz32(length - 1)]
-    if (sizeClass === undefined) return new Uint8Array(length)
-    if (sizeClass.used + length > sizeClass.size) {
-      sizeClass.piece = new ArrayBuffer(sizeClass.size)
-      sizeClass.used = 0
-    }
-    const start = sizeClass.used
-    sizeClass.used += Math.ceil(length / ALIGNMENT) * ALIGNMENT
-    return new Uint8Array(sizeClass.piece, start, length)
-  }
-}
-
 /** Up to this length in bytes, a copy loop is faster than creating a view. */
 const SHORT_COPY = 128
 
-/** The allocator for copies. Most copies are znode data, which is long-lived. */
+/** The allocator for copies. */
 const allocate = makeSlab()
 
 /** Returns a slab-allocated copy of `length` bytes from offset `at`. The copy may outlive `bytes`. */

@@ -340,6 +340,9 @@ export interface SnapshotCopy {
   end(database: Database): void
 }
 
+/** The heap that one record may take, such as a znode with children. */
+export const RECORD_BYTES = 1_000
+
 /** A list element (an operation, path or identity) needs about a quarter of the memory of a znode. */
 const ELEMENTS_PER_RECORD = 4
 
@@ -437,13 +440,20 @@ export class QuorumDecoder {
   /** Reads the next part of a snapshot or identity list in progress, or else the start of a new packet. */
   private readRecord(reader: Reader): WireError | undefined {
     const { head, snap } = this
+    const bytesBefore = this.snapshotBytes()
     const error = snap
       ? this.readSnapshotRecord(reader, snap)
       : head
         ? this.readIdentity(reader, head)
         : this.readHead(reader)
-    if (!reader.hasFailed()) this.recordCount++
+    // A small znode counts as part of a record. Any tree that is within a leader's limit then fits this one.
+    const addedBytes = this.snapshotBytes() - bytesBefore
+    if (!reader.hasFailed()) this.recordCount += addedBytes > 0 ? Math.min(1, addedBytes / RECORD_BYTES) : 1
     return error
+  }
+
+  private snapshotBytes(): number {
+    return (this.snap && this.options.fold.bytesOf?.(this.snap.snapshot.gathered)) ?? 0
   }
 
   /**

@@ -17,8 +17,9 @@ const startFull = () => {
   const client = ensemble.connect(ensemble.followers[0] ?? 1)
   client.request(create('/a', VALUE))
   client.request(createEphemeral('/e'))
+  client.request(setData('/e', VALUE))
   const free = treeBytes - ensemble.server(ensemble.leader).database.tree.footprint.bytes
-  expect(client.request(setData('/e', 'e'.repeat(free)))?.error).toBe(OK)
+  expect(client.request(setData('/e', VALUE + 'e'.repeat(free)))?.error).toBe(OK)
   return { client, ensemble }
 }
 

@@ -4,6 +4,7 @@
  */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
+import { makeRandom } from '../../model/simulator/random.js'
 import { zxid } from '../../src/core/zxid.js'
 import { OPEN } from '../../src/service/acl.js'
 import type { Acl } from '../../src/service/acl.js'
@@ -12,6 +13,7 @@ import type { Database } from '../../src/service/database.js'
 import { empty } from '../../src/service/database.js'
 import type { SimpleRecord, TransactionRecord } from '../../src/service/transaction.js'
 import { detachString } from '../../src/service/path.js'
+import { MAX_PACKED_BYTES } from '../../src/service/packed.js'
 import * as SortedMaps from '../../src/service/sorted-map.js'
 import * as Watches from '../../src/service/watch.js'
 import { decodeTransaction, encodeTransaction } from '../../src/wire/transaction.js'
@@ -105,13 +107,13 @@ it("a watch notification for a parent does not keep the child's path in memory",
   expect(new Set(notices.flat().map(({ path }) => path))).toEqual(new Set([parent]))
 })
 
-it('takes less than 600 bytes for a znode with 100 bytes of data', () => {
+it('takes less than 350 bytes for a znode with 100 bytes of data', () => {
   const count = 50_000
   const before = usedBytes()
   let database = empty
   for (let index = 0; index < count; index++)
     database = applyEncoded(database, 1 + index, create(`/n-${index}`, new Uint8Array(100)))
-  expect((usedBytes() - before) / count).toBeLessThan(600)
+  expect((usedBytes() - before) / count).toBeLessThan(350)
   expect(database.tree.nodeCount).toBe(empty.tree.nodeCount + count)
 })
 
@@ -149,10 +151,16 @@ const ephemeral = (path: string): SimpleRecord => ({
   ...{ ephemeral: true, parentCversion: -1 },
 })
 
+/** Lets the interning table release the ACLs of earlier tests. */
+const releaseAcls = async (): Promise<void> => {
+  for (let times = 0; times < 3; times++) await new Promise((resolve) => setImmediate(resolve, usedBytes()))
+}
+
 it.each<[string, count: number, (index: number) => SimpleRecord]>(
   sampled(3, [
     ['empty znodes', 30_000, (index) => create(`/${index}`)],
     ['small values', 30_000, (index) => create(`/${index}`, new Uint8Array(64))],
+    ['values just too large to pack', 5_000, (index) => create(`/${index}`, new Uint8Array(MAX_PACKED_BYTES + 1))],
     ['large values', 500, (index) => create(`/${index}`, new Uint8Array(LONG))],
     ['only children', 30_000, (index) => create(chainPath(index), new Uint8Array(64))],
     ['long names', 10_000, (index) => create(`/${index}`.padEnd(900, 'n'))],
@@ -166,13 +174,61 @@ it.each<[string, count: number, (index: number) => SimpleRecord]>(
     ['distinct network ACLs', 2_000, (index) => create(`/${index}`, undefined, networkAcl(index))],
   ]),
 )('estimates the memory of %s', async (_, count, recordOf) => {
-  // Let the interning table release the ACLs of earlier tests.
-  for (let times = 0; times < 3; times++) await new Promise((resolve) => setImmediate(resolve, usedBytes()))
+  await releaseAcls()
   const before = usedBytes()
   let database = empty
   for (let index = 0; index < count; index++) database = applyEncoded(database, 1 + index, recordOf(index))
   const share = (usedBytes() - before) / database.tree.footprint.bytes
   expect(database.tree.nodeCount).toBe(empty.tree.nodeCount + count)
+  expect(share).toBeLessThan(1.05)
+  expect(share).toBeGreaterThan(0.3)
+})
+
+const remove = (path: string): SimpleRecord => ({ type: 'delete', path })
+
+const SURVIVORS = 1_000
+
+/** Yields the records for each survivor and for `others` znodes that are written next to it and then deleted. */
+function* withSurvivors(others: number, recordsOf: (path: string) => readonly SimpleRecord[]): Generator<SimpleRecord> {
+  const all = Array.from({ length: SURVIVORS * (1 + others) }, (_, index) => recordsOf(`/${index}`))
+  yield* all.flat()
+  for (const [index, records] of all.entries())
+    for (const record of index % (1 + others) === 0 ? [] : records.toReversed())
+      if (record.type === 'create') yield remove(record.path)
+}
+
+function* randomOverwrites(): Generator<SimpleRecord> {
+  const random = makeRandom(1)
+  for (let index = 0; index < SURVIVORS; index++) yield create(`/${index}`)
+  for (let version = 1; version < 10 * SURVIVORS; version++)
+    yield set(`/${random.below(SURVIVORS)}`, random.below(1.2 * MAX_PACKED_BYTES), version)
+}
+
+/** Applies the records and returns the footprint. Only `held` refers to the result. */
+const applyAll = (held: { database: Database }, records: Iterable<SimpleRecord>): number => {
+  let counter = 0
+  for (const record of records) held.database = applyEncoded(held.database, ++counter, record)
+  return held.database.tree.footprint.bytes
+}
+
+const VALUE = new Uint8Array(260)
+const parent = (path: string): readonly SimpleRecord[] => [create(path, VALUE), create(`${path}/a`)]
+
+it.each<[string, () => Iterable<SimpleRecord>]>([
+  ['one survivor per slab', () => withSurvivors(14, (path) => [create(path, VALUE)])],
+  ['deletes of 99 % of the znodes', () => withSurvivors(99, (path) => [create(path, new Uint8Array(100))])],
+  ['random overwrites', randomOverwrites],
+  ['leaves that gain children', () => withSurvivors(7, parent)],
+  ['overwrites of parents', () => withSurvivors(7, (path) => [...parent(path), set(path, VALUE.length, 1)])],
+  ['parents that lose their children', () => withSurvivors(0, (path) => [...parent(path), remove(`${path}/a`)])],
+])('stays within the estimate after %s', { tags: 'gate' }, async (_, records) => {
+  const held = { database: empty }
+  const bytes = applyAll(held, records())
+  await releaseAcls()
+  // Measure what dropping the tree frees, which excludes compiled code and other leftovers of the run.
+  const used = usedBytes()
+  held.database = empty
+  const share = (used - usedBytes()) / bytes
   expect(share).toBeLessThan(1.05)
   expect(share).toBeGreaterThan(0.3)
 })

@@ -5,7 +5,8 @@ import { describe, expect, test } from 'vitest'
 import { ZERO, zxid } from '../../src/core/zxid.js'
 import type { Packet } from '../../src/server/packet.js'
 import { configurationFrom } from '../../src/service/configuration/text.js'
-import { encodePacket, encodeSnapshotStream, packetType, QuorumDecoder } from '../../src/wire/quorum.js'
+import { databaseFold } from '../../src/service/snapshot.js'
+import { encodePacket, encodeSnapshotStream, packetType, QuorumDecoder, RECORD_BYTES } from '../../src/wire/quorum.js'
 import type { DecodedPacket, SnapshotCopy } from '../../src/wire/quorum.js'
 import { encodeSnapshot } from '../../src/wire/snapshot.js'
 import { leaderPacket, learnerPacket } from './arbitraries.js'
@@ -127,6 +128,25 @@ describe('time and memory bounds', () => {
     const write = bytesOf({ type: 'COMMIT', zxid: ZERO })
     expect(refusal(concat([uptodate, ...Array.from({ length: 600 }, () => write)]), 490)).toBeUndefined()
     expect(refusal(concat([uptodate, stream]), 510)).toBe('BadValue')
+  })
+
+  test.each([
+    ['leaves', (index: number) => `/${index}`],
+    ['parents', (index: number) => '/a'.repeat(index + 1)],
+  ])('counts the %s in a snapshot like the limit of the tree does', (_, pathOf) => {
+    const nodes = items.map((item, index) => ({ ...item, path: index === 0 ? '' : pathOf(index - 1) }))
+    const snap = encoded((writer) =>
+      encodePacket(writer, { type: 'SNAP', zxid: ZERO, snapshot: collectingSnapshot() }, context),
+    )
+    const bytes = concat([snap, ...encodeSnapshotStream(nodes)])
+    const decode = (records: number) =>
+      new QuorumDecoder({
+        ...{ sender: 'leader', maximumLength: LIMIT },
+        ...{ held: { records, bytes: LIMIT }, fold: databaseFold },
+      }).feed(bytes)
+    const packet = value(decode(Infinity))[0]?.packet
+    const records = (packet?.type === 'SNAP' ? packet.snapshot.tree.footprint.bytes : 0) / RECORD_BYTES
+    expect([records, records + 10].map((limit) => isLeft(decode(limit)))).toEqual([true, false])
   })
 
   const header = (counter: string, type: string): string =>

@@ -20,6 +20,7 @@ import {
   encodeSnapshotStream,
   type PacketContext,
   QuorumDecoder,
+  RECORD_BYTES,
 } from '../../wire/quorum.js'
 import { Writer } from '../../wire/jute.js'
 import type { LearnerView } from '../../admin/view.js'
@@ -387,9 +388,6 @@ async function* encodeLog(slices: AsyncIterable<readonly LoggedTransaction[]>): 
     yield writer.subarray()
   }
 }
-
-/** Heap usage of a snapshot node, the largest kind of record. Measured as 0.95 KB on Node.js 20. */
-const RECORD_BYTES = 1_000
 
 /**
  * Returns the memory that a peer's packets may occupy: until UPTODATE mainly the snapshot, and later the uncommitted

@@ -1,7 +1,7 @@
 /** Tests that slab-allocated arrays never overlap and that a surviving array retains little memory. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { makeSlab } from '../../src/wire/jute.js'
+import { makeSlab } from '../../src/service/slab.js'
 
 describe('slab allocator', () => {
   it('returns non-overlapping arrays of the requested length', () => {
@@ -18,7 +18,7 @@ describe('slab allocator', () => {
   })
 
   it('a live array keeps at most 16 times its own size in memory', () => {
-    for (const own of [65, 128, 129, 500, 1024]) {
+    for (const own of [65, 128, 129, 500, 512, 513]) {
       const allocate = makeSlab()
       const survivors = [65, 300, 1000].flatMap((other) => [allocate(own), allocate(other)])
       for (const { length, buffer } of survivors) expect(buffer.byteLength / length).toBeLessThan(16)
