@@ -3,13 +3,13 @@
  *
  * A *contender* is a server implementation to benchmark.
  */
-import { rmSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
+import path from 'node:path'
 import type { Address } from '../../src/service/configuration/host.js'
 import { prepareDirectory } from '../../oracle/runners/launcher/directory.js'
 import { LaunchedServer } from '../../oracle/runners/launcher/launched-server.js'
 import type { ZooCfgValues } from '../../oracle/runners/launcher/plan.js'
 import { loopbackSpecs, PORTS_PER_SERVER } from '../../oracle/runners/launcher/plan.js'
-import type { PortRange } from '../../oracle/runners/launcher/ports.js'
 import { reserveRange } from '../../oracle/runners/launcher/ports.js'
 import type { ServerStatus } from '../../oracle/runners/launcher/readiness.js'
 import { awaitStatuses } from '../../oracle/runners/launcher/readiness.js'
@@ -26,38 +26,38 @@ const STOP_LIMIT_MS = 20_000
 
 export interface Ensemble {
   readonly contender: Contender
-  readonly directory: string
-  readonly range: PortRange
   readonly servers: readonly LaunchedServer[]
 }
 
 /**
- * Starts an ensemble of the configured size, without waiting for it to serve. `directory` must be empty or absent.
- * Rejects if too few ports are free.
+ * Starts an ensemble of the configured size in a new folder of `parent`, and passes it to `use` without waiting for it
+ * to serve. Afterwards, stops the servers and removes their data. Rejects if too few ports are free.
  */
-export const startEnsemble = async (
+export const withEnsemble = async <A>(
   contender: Contender,
   { firstPort, observers, servers: voters }: BenchOptions,
-  directory: string,
+  parent: string,
+  use: (ensemble: Ensemble) => Promise<A>,
   settings: ZooCfgValues = {},
-): Promise<Ensemble> => {
+): Promise<A> => {
   const portCount = PORTS_PER_SERVER * (voters + observers)
   const range = await reserveRange(firstPort, portCount, portCount)
   if (range === undefined) throw new Error(`too few free ports at or above ${firstPort}. Choose a lower --port.`)
+  const directory = mkdtempSync(path.join(parent, 'ensemble-'))
   const specs = loopbackSpecs(voters + observers, range.ports, (id) => id <= voters)
   const servers = planEnsemble(specs, directory, settings).map((plan) => {
     prepareDirectory(plan)
     const name = `${contender.name} server ${plan.id}`
     return new LaunchedServer(plan, { command: contender.command, name, workingDirectory: plan.directory })
   })
-  const ensemble = { contender, directory, range, servers }
   try {
     for (const server of servers) server.start()
-  } catch (error) {
-    await stopEnsemble(ensemble)
-    throw error
+    return await use({ contender, servers })
+  } finally {
+    await Promise.all(servers.map((server) => server.terminate(STOP_LIMIT_MS)))
+    range.release()
+    rmSync(directory, { recursive: true, force: true })
   }
-  return ensemble
 }
 
 /** Returns the process id of each server. */
@@ -91,10 +91,3 @@ export const awaitZxid = ({ servers }: Ensemble, zxid: bigint, stop: AbortSignal
   awaitStatuses(servers, { limitMs, intervalMs: CATCH_UP_POLL_INTERVAL_MS, stop }, (statuses) =>
     statuses.every((status) => status !== undefined && status.zxid >= zxid) ? true : undefined,
   )
-
-/** Stops the servers, releases their ports and removes their data. */
-export const stopEnsemble = async ({ directory, range, servers }: Ensemble): Promise<void> => {
-  await Promise.all(servers.map((server) => server.terminate(STOP_LIMIT_MS)))
-  range.release()
-  rmSync(directory, { recursive: true, force: true })
-}

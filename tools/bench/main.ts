@@ -67,7 +67,7 @@ const defineCommand = (): Command =>
       integerBetween(1, 100_000_000),
       200_000,
     )
-    .addOption(durationOption('--budget', 'time limit per workload', '10s'))
+    .addOption(durationOption('--budget', 'time limit per workload and ensemble', '10s'))
     .addOption(durationOption('--warmup', 'duration of the load before measuring', '3s'))
     .option('--kills <n>', 'number of leader kills and leader pauses per round', integerBetween(1, 100), 3)
     .option('--starts <n>', 'number of cold starts per round', integerBetween(1, 100), 3)
@@ -107,9 +107,15 @@ const ours: Contender = {
   command: (zooCfg) => [process.execPath, path.join(checkout(), 'dist/bundle/main.js'), 'server', zooCfg],
 }
 
+const floor: Contender = {
+  name: 'floor',
+  command: (zooCfg) => [process.execPath, fileURLToPath(new URL('floor.js', import.meta.url)), zooCfg],
+}
+
 /** Translates the flags into the settings of the benchmark. */
 const settingsOf = (flags: Flags) => ({
   ours,
+  floor,
   theirs: flags.against && { name: flags.name, command: flags.against },
   rounds: flags.rounds ?? (flags.against === undefined ? 1 : COMPARISON_ROUNDS),
   servers: flags.servers,
@@ -121,7 +127,6 @@ const settingsOf = (flags: Flags) => ({
   operations: flags.operations,
   seconds: flags.budget / 1000,
   warmupSeconds: flags.warmup / 1000,
-  latencyOperations: 2000,
   kills: flags.kills,
   starts: flags.starts,
   nodes: flags.nodes,

@@ -1,110 +1,132 @@
 /**
- * Runs one benchmark round for one implementation.
+ * Runs one benchmark round.
  *
  * A *contender* is a server implementation. A *phase* is one kind of measurement, such as `writes` or `failover`.
  */
-import path from 'node:path'
 import type { Ensemble } from './ensemble.js'
-import { awaitLeader, pidsOf, startEnsemble, stopEnsemble } from './ensemble.js'
+import { awaitLeader, pidsOf, withEnsemble } from './ensemble.js'
 import { measureFailover } from './failover.js'
 import { awaitFirstWrite } from './first-write.js'
-import type { Samples } from './metric.js'
-import { joinSamples } from './metric.js'
+import type { MetricName, Samples } from './metric.js'
 import type { BenchOptions, Contender, Phase } from './options.js'
 import { measureRecovery, recoverySettings } from './recovery.js'
-import { leaderShareOf, measureOneByOne, measurePipeline, throughputOf } from './under-load.js'
+import { percentile } from './statistics.js'
+import { type LoadResult, measureUnderLoad } from './under-load.js'
 import { largestMiB } from './usage.js'
 
 const WRITABLE_LIMIT_MS = 60_000
 
-export interface BenchRound {
-  readonly samples: Samples
-  /** The number of writes acknowledged during the `writes` phase, and how far the zxid advanced in that phase. */
-  readonly written: { readonly acknowledged: number; readonly zxidGrowth: number } | undefined
+/** The number of writes acknowledged during the `writes` phase, and how far the zxid advanced in that phase. */
+export type WriteCounts = Pick<LoadResult, 'acknowledged' | 'zxidGrowth'>
+
+export interface Round extends BenchOptions {
+  /** The parent of the ensembles' directories. */
+  readonly directory: string
+  readonly record: (contender: Contender, samples: Samples) => void
+  readonly recordWrites: (contender: Contender, counts: WriteCounts) => void
 }
 
-/** These phases have an ensemble of their own, so the other phases cannot affect their results. */
-const RECOVERIES: readonly Phase[] = ['catch-up', 'restart']
+/** These phases share one running ensemble per contender. */
+const SERVING: readonly Phase[] = ['memory', 'writes', 'reads', 'latency', 'failover', 'pause']
 
-/**
- * Runs the selected phases and returns their samples. Creates `directory` and leaves it empty. Rejects if a phase fails
- * or the run is aborted.
- */
-export const measureRound = async (
-  contender: Contender,
-  options: BenchOptions,
-  directory: string,
-): Promise<BenchRound> => {
-  const recoveries = RECOVERIES.filter((phase) => options.phases.has(phase))
-  const hasOtherPhases = options.phases.size > recoveries.length
-  const round = hasOtherPhases
-    ? await measureService(contender, options, directory)
-    : { samples: {}, written: undefined }
-  if (recoveries.length === 0) return round
-  const ensemble = await startEnsemble(contender, options, path.join(directory, 'recovery'), recoverySettings(options))
-  try {
-    return { ...round, samples: joinSamples(round.samples, await measureRecovery(ensemble, options)) }
-  } finally {
-    await stopEnsemble(ensemble)
+/** Runs the selected phases and records their samples. Rejects if a phase fails or the run is aborted. */
+export const measureRound = async (contenders: readonly Contender[], round: Round): Promise<void> => {
+  const { directory, phases, record, starts } = round
+  for (let count = 0; phases.has('start') && count < starts; count += 1)
+    for (const contender of contenders) record(contender, { startMs: [await measureColdStart(contender, round)] })
+  if (SERVING.some((phase) => phases.has(phase)))
+    await withServing(contenders, round, (ensembles) => measureServing(ensembles, round))
+  if (!phases.has('catch-up') && !phases.has('restart')) return
+  for (const contender of contenders) {
+    const measure = (ensemble: Ensemble): Promise<Samples> => measureRecovery(ensemble, round)
+    record(contender, await withEnsemble(contender, round, directory, measure, recoverySettings(round)))
   }
 }
 
-/** Runs all phases except the recovery phases. They run in sequence on one ensemble. */
-const measureService = async (contender: Contender, options: BenchOptions, directory: string): Promise<BenchRound> => {
-  const has = (phase: Phase): boolean => options.phases.has(phase)
-  const startMs: number[] = []
-  // Each cold start adds one sample to `startMs`. The last ensemble stays up for the other phases.
-  let ensemble = await coldStart(contender, options, path.join(directory, 'start-1'), startMs)
-  try {
-    for (let count = 2; has('start') && count <= options.starts; count += 1) {
-      await stopEnsemble(ensemble)
-      ensemble = await coldStart(contender, options, path.join(directory, `start-${count}`), startMs)
-    }
-    await awaitLeader(ensemble, options.stop)
-    const { samples, written } = await measureRunning(ensemble, options)
-    return { written, samples: joinSamples(has('start') ? { startMs } : {}, samples) }
-  } finally {
-    await stopEnsemble(ensemble)
-  }
+/** Returns the milliseconds from the start of an ensemble to its first acknowledged write. */
+const measureColdStart = async (contender: Contender, round: Round): Promise<number> => {
+  round.progress.step(`${contender.name}: start`)
+  const beforeMs = performance.now()
+  const write = (ensemble: Ensemble): Promise<number> => awaitFirstWrite(ensemble, WRITABLE_LIMIT_MS, round.stop)
+  return (await withEnsemble(contender, round, round.directory, write)) - beforeMs
 }
 
-/** Measures memory, throughput, latency and failover on a serving ensemble. Skipped phases contribute no samples. */
-const measureRunning = async (ensemble: Ensemble, options: BenchOptions): Promise<BenchRound> => {
-  const has = (phase: Phase): boolean => options.phases.has(phase)
-  const samples: Samples[] = []
-  const freshMiB = largestMiB(pidsOf(ensemble))
+/** Starts one ensemble per contender, one after another. Passes them to `use` when all are serving. */
+const withServing = (
+  [contender, ...others]: readonly Contender[],
+  round: Round,
+  use: (ensembles: readonly Ensemble[]) => Promise<void>,
+): Promise<void> =>
+  contender === undefined
+    ? use([])
+    : withEnsemble(contender, round, round.directory, async (ensemble) => {
+        await awaitLeader(ensemble, round.stop)
+        await withServing(others, round, (ensembles) => use([ensemble, ...ensembles]))
+      })
+
+/** Measures memory, throughput, latency and failover. */
+const measureServing = async (ensembles: readonly Ensemble[], round: Round): Promise<void> => {
+  const { phases, record } = round
+  const recordMemory = (name: MetricName): void => {
+    for (const ensemble of phases.has('memory') ? ensembles : [])
+      record(ensemble.contender, { [name]: [largestMiB(pidsOf(ensemble))] })
+  }
+  recordMemory('freshMiB')
   // The memory phase needs the writes too, because it measures the memory before and after them.
-  const writes = has('writes') || has('memory') ? await measurePipeline(ensemble, options, options.write) : undefined
-  if (has('memory')) samples.push({ freshMiB: [freshMiB], loadedMiB: [largestMiB(pidsOf(ensemble))] })
-  if (writes !== undefined)
-    samples.push(throughputOf(writes, 'writesPerSecond', 'cpuUsPerWrite', 'clientCpuUsPerWrite'), leaderShareOf(writes))
-  if (has('reads')) {
-    const reads = await measurePipeline(ensemble, options, 'read')
-    samples.push(throughputOf(reads, 'readsPerSecond', 'cpuUsPerRead', 'clientCpuUsPerRead'))
+  if (phases.has('writes') || phases.has('memory')) await measureWrites(ensembles, round)
+  recordMemory('loadedMiB')
+  if (phases.has('reads')) await measureReads(ensembles, round)
+  if (phases.has('latency')) await measureLatency(ensembles, round)
+  for (const ensemble of ensembles) {
+    const failoverMs = phases.has('failover') ? await measureFailover(ensemble, round, 'SIGKILL') : []
+    const pauseMs = phases.has('pause') ? await measureFailover(ensemble, round, 'SIGSTOP') : []
+    record(ensemble.contender, { failoverMs, pauseMs })
   }
-  if (has('latency')) samples.push(await measureOneByOne(ensemble, options))
-  const failoverMs = has('failover') ? await measureFailover(ensemble, options, 'SIGKILL') : []
-  const pauseMs = has('pause') ? await measureFailover(ensemble, options, 'SIGSTOP') : []
-  samples.push({ failoverMs, pauseMs })
-  const written = writes && { acknowledged: writes.outcome.acknowledged, zxidGrowth: writes.zxidGrowth }
-  return { written, samples: samples.reduce(joinSamples) }
 }
 
-/** Starts an ensemble and appends the time until its first acknowledged write to `startMs`. */
-const coldStart = async (
-  contender: Contender,
-  options: BenchOptions,
-  directory: string,
-  startMs: number[],
-): Promise<Ensemble> => {
-  options.progress.step(`${contender.name}: start`)
-  const before = performance.now()
-  const ensemble = await startEnsemble(contender, options, directory)
-  try {
-    startMs.push((await awaitFirstWrite(ensemble, WRITABLE_LIMIT_MS, options.stop)) - before)
-    return ensemble
-  } catch (error) {
-    await stopEnsemble(ensemble)
-    throw error
+const measureWrites = async (ensembles: readonly Ensemble[], round: Round): Promise<void> => {
+  for (const result of await measureUnderLoad(ensembles, round, 'pipeline', round.write)) {
+    const { acknowledged, cpuUs, ensemble, leaderCpuUs, seconds, serverCpuUs, zxidGrowth } = result
+    round.recordWrites(ensemble.contender, { acknowledged, zxidGrowth })
+    round.record(ensemble.contender, {
+      writesPerSecond: [acknowledged / seconds],
+      cpuUsPerWrite: [serverCpuUs / acknowledged],
+      leaderCpuUsPerWrite: [leaderCpuUs / acknowledged],
+      clientCpuUsPerWrite: [cpuUs / acknowledged],
+    })
+  }
+}
+
+const measureReads = async (ensembles: readonly Ensemble[], round: Round): Promise<void> => {
+  const results = await measureUnderLoad(ensembles, round, 'pipeline', 'read')
+  for (const { acknowledged, cpuUs, ensemble, seconds, serverCpuUs } of results)
+    round.record(ensemble.contender, {
+      readsPerSecond: [acknowledged / seconds],
+      cpuUsPerRead: [serverCpuUs / acknowledged],
+      clientCpuUsPerRead: [cpuUs / acknowledged],
+    })
+}
+
+/** Measures single writes, beside those of the floor, and then single reads. */
+const measureLatency = async (ensembles: readonly Ensemble[], round: Round): Promise<void> => {
+  // The floor has no observers.
+  await withServing(round.observers === 0 ? [round.floor] : [], round, async (floor) => {
+    const writes = await measureUnderLoad([...ensembles, ...floor], round, 'latency', round.write)
+    recordLatencies(round, writes, ['latencyP50Ms', 'latencyP99Ms', 'cpuUsPerLoneWrite'])
+  })
+  const reads = await measureUnderLoad(ensembles, round, 'latency', 'read')
+  recordLatencies(round, reads, ['readLatencyP50Ms', 'readLatencyP99Ms', 'cpuUsPerLoneRead'])
+}
+
+/** Records the median latency, the 99th percentile and the servers' CPU time per request under the given names. */
+const recordLatencies = (
+  { record }: Round,
+  results: readonly LoadResult[],
+  [p50, p99, cpu]: readonly [MetricName, MetricName, MetricName],
+): void => {
+  for (const { acknowledged, ensemble, latenciesMs, serverCpuUs } of results) {
+    const [median, tail] = [percentile(latenciesMs, 0.5), percentile(latenciesMs, 0.99)]
+    if (median !== undefined && tail !== undefined)
+      record(ensemble.contender, { [p50]: [median], [p99]: [tail], [cpu]: [serverCpuUs / acknowledged] })
   }
 }

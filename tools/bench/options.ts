@@ -39,7 +39,6 @@ export interface BenchSize {
   readonly seconds: number
   /** The duration of the warm-up, which gives the JIT compiler time to optimize and is not measured. */
   readonly warmupSeconds: number
-  readonly latencyOperations: number
   /** The number of leader failures in each of the `failover` and `pause` phases. */
   readonly kills: number
   readonly starts: number
@@ -54,6 +53,8 @@ export interface BenchOptions extends BenchSize {
   readonly phases: ReadonlySet<Phase>
   readonly ours: Contender
   readonly theirs: Contender | undefined
+  /** The server of floor.ts, which takes part only in the measurement of single writes. */
+  readonly floor: Contender
   readonly rounds: number
   readonly firstPort: number
   /** The parent of the temporary data directory. It must be on a disk for fsync to have a realistic cost. */

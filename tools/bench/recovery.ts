@@ -3,7 +3,7 @@ import type { Ensemble } from './ensemble.js'
 import { awaitLeader, awaitZxid, pidsOf } from './ensemble.js'
 import { awaitFirstWrite } from './first-write.js'
 import { jobOf } from './under-load.js'
-import { runLoad } from './load-process.js'
+import { startLoad } from './load-process.js'
 import type { Samples } from './metric.js'
 import type { BenchOptions } from './options.js'
 import { cpuUsOf, largestMiB } from './usage.js'
@@ -86,25 +86,11 @@ const createNodes = async (
   servers: readonly LaunchedServer[],
   options: BenchOptions,
 ): Promise<void> => {
-  const { load, nodes, progress, stop } = options
+  const { nodes, progress } = options
   progress.step(`${ensemble.contender.name}: ${showCount(nodes)} nodes`)
-  const { acknowledged } = await runLoad(
-    load,
-    {
-      ...jobOf(ensemble, options),
-      kind: 'pipeline',
-      operation: 'create',
-      addresses: servers.map(({ location }) => location.client),
-      operations: nodes,
-      seconds: Math.ceil(timeoutMs(options) / 1000),
-      warmupSeconds: 0,
-    },
-    {
-      onReady: () => Promise.resolve(),
-      onProgress: (created) => progress.tick(`${showCount(created)} created`),
-      onDone: () => Promise.resolve(),
-    },
-    stop,
-  )
+  const load = await startLoad(options, jobOf({ ...ensemble, servers }, options, 'pipeline'))
+  const { acknowledged } = await load
+    .run({ operation: 'create', operations: nodes, seconds: Math.ceil(timeoutMs(options) / 1000) })
+    .finally(load.close)
   if (acknowledged !== nodes) throw new Error(`only ${acknowledged} of ${nodes} nodes were created`)
 }

@@ -71,12 +71,13 @@ const diskWarnings = ({ isInMemory }: BenchReport): readonly string[] =>
  */
 const toJson = (report: BenchReport, machine: Machine, setting: BenchSetting) => {
   const { nodes, observers, operations, outstanding, seconds, servers, sessions, size, write } = setting
-  const { ours, theirs } = report
+  const { floor, ours, theirs } = report
   return {
     machine,
     setting: { servers, observers, sessions, outstanding, size, write, operations, seconds, nodes },
     isInMemory: report.isInMemory,
     ours: { medians: summarize(ours), samples: ours, written: report.written },
     theirs: theirs && { name: theirs.name, medians: summarize(theirs.samples), samples: theirs.samples },
+    floor: { medians: summarize(floor), samples: floor },
   }
 }

@@ -1,12 +1,11 @@
 /**
- * Runs the benchmark in alternating rounds. Only one ensemble runs at a time.
+ * Runs the benchmark in rounds. Each round starts new ensembles, because two starts of one program can differ in speed.
  *
  * A *contender* is a server implementation: `ours` is this one, and `theirs` is the optional one to compare with.
  */
 import { mkdtempSync, rmSync, statfsSync } from 'node:fs'
 import path from 'node:path'
-import type { BenchRound } from './measure.js'
-import { measureRound } from './measure.js'
+import { measureRound, type Round, type WriteCounts } from './measure.js'
 import type { Samples } from './metric.js'
 import { joinSamples } from './metric.js'
 import type { BenchOptions, Contender } from './options.js'
@@ -20,14 +19,6 @@ export interface BenchReport extends Comparison {
   readonly isInMemory: boolean
 }
 
-type WriteCounts = NonNullable<BenchRound['written']>
-
-/** One implementation's results from all rounds. */
-interface Measurements {
-  readonly samples: Samples
-  readonly written: readonly WriteCounts[]
-}
-
 /** The smallest ensemble that keeps a quorum after one failure. */
 const MIN_FAULT_TOLERANT_SERVERS = 3
 
@@ -39,53 +30,39 @@ const TMPFS = 0x0102_1994
  * rejects.
  */
 export const runBench = async (options: BenchOptions): Promise<BenchReport> => {
-  const { dataDir, ours, progress, theirs } = options
+  const { dataDir, floor, ours, progress, rounds, theirs } = options
   const directory = mkdtempSync(path.join(dataDir, 'zab-bench-'))
   const isInMemory = statfsSync(directory).type === TMPFS
   if (isInMemory)
     progress.note(`${dataDir} is on an in-memory file system, where fsync has no effect. Point --data at a disk.`)
+  const measured = new Map<Contender, Samples>()
+  const samplesOf = (contender: Contender): Samples => measured.get(contender) ?? {}
+  const written: WriteCounts[] = []
+  const round: Round = {
+    ...options,
+    phases: feasiblePhases(options),
+    directory,
+    record: (contender, samples) => measured.set(contender, joinSamples(samplesOf(contender), samples)),
+    recordWrites: (contender, counts) => contender === ours && written.push(counts),
+  }
+  const contenders = theirs === undefined ? [ours] : [ours, theirs]
   try {
-    const contenders = theirs === undefined ? [ours] : [ours, theirs]
-    const [own, other] = await measureInTurn(contenders, options, directory)
-    return {
-      ours: own?.samples ?? {},
-      theirs: theirs && { name: theirs.name, samples: other?.samples ?? {} },
-      written: own?.written ?? [],
-      isInMemory,
+    for (let count = 1; count <= rounds; count += 1) {
+      if (rounds > 1) progress.note(`round ${count} of ${rounds}`)
+      await measureRound(count % 2 === 1 ? contenders : contenders.toReversed(), round)
     }
   } finally {
     progress.end()
     rmSync(directory, { recursive: true, force: true })
   }
-}
-
-/**
- * Returns one result per contender, in the given order. The execution order alternates between rounds to cancel out
- * drift in machine speed.
- */
-const measureInTurn = async (
-  contenders: readonly Contender[],
-  options: BenchOptions,
-  directory: string,
-): Promise<readonly Measurements[]> => {
-  const { progress, rounds } = options
-  const roundOptions = { ...options, phases: feasiblePhases(options) }
-  const measured = new Map<Contender, Measurements>()
-  const measuredSoFar = (contender: Contender): Measurements => measured.get(contender) ?? { samples: {}, written: [] }
-  for (let round = 1; round <= rounds; round += 1) {
-    for (const contender of round % 2 === 1 ? contenders : contenders.toReversed()) {
-      if (rounds > 1) progress.note(`round ${round} of ${rounds}: ${contender.name}`)
-      const result = await measureRound(contender, roundOptions, path.join(directory, nameOf(round, contender)))
-      measured.set(contender, addRound(measuredSoFar(contender), result))
-    }
+  return {
+    ours: samplesOf(ours),
+    theirs: theirs && { name: theirs.name, samples: samplesOf(theirs) },
+    floor: samplesOf(floor),
+    written,
+    isInMemory,
   }
-  return contenders.map(measuredSoFar)
 }
-
-const addRound = (before: Measurements, { samples, written }: BenchRound): Measurements => ({
-  samples: joinSamples(before.samples, samples),
-  written: written === undefined ? before.written : [...before.written, written],
-})
 
 /** Returns the requested phases. If the ensemble is too small to tolerate a failure, skips those that inject one. */
 const feasiblePhases = ({ phases, progress, servers }: BenchOptions): BenchOptions['phases'] => {
@@ -94,6 +71,3 @@ const feasiblePhases = ({ phases, progress, servers }: BenchOptions): BenchOptio
   if (skipped.length > 0) progress.note(`skipping ${skipped.join(', ')}: ${reason}`)
   return new Set([...phases].filter((phase) => !skipped.includes(phase)))
 }
-
-/** Returns a safe directory name. The contender's name may contain any character. */
-const nameOf = (round: number, { name }: Contender): string => `${round}-${name.replace(/[^\w.-]/g, '_')}`

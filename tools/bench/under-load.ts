@@ -1,145 +1,138 @@
-/** Measures throughput, latency and CPU time per request. */
+/**
+ * Measures throughput, latency and CPU time per request. All ensembles stay up and take short turns, so a change in the
+ * machine's speed affects them alike.
+ */
 import type { Ensemble } from './ensemble.js'
 import { addressesOf, awaitLeader, pidsOf } from './ensemble.js'
-import type { Job, LoadOutcome } from './load/job.js'
-import { runLoad } from './load-process.js'
-import type { MetricName, Samples } from './metric.js'
-import { joinSamples } from './metric.js'
+import type { Job, LoadOperation, LoadOutcome } from './load/job.js'
+import { type Load, startLoad } from './load-process.js'
 import type { BenchOptions } from './options.js'
-import { percentile } from './statistics.js'
 import { cpuUsOf } from './usage.js'
-import { showCount } from '../../src/service/format.js'
 import { queryStatus } from '../../oracle/runners/launcher/readiness.js'
 
 /** Reads are much faster than writes, so a measurable run needs more of them. */
 const READS_PER_WRITE = 20
 
-const weightOf = (operation: Job['operation']): number => (operation === 'read' ? READS_PER_WRITE : 1)
+/** A pipeline needs a longer turn, because it takes time to fill and to drain. */
+const TURN_SECONDS: Readonly<Record<Job['kind'], number>> = { pipeline: 1, latency: 0.2 }
 
-export interface LoadResult {
-  readonly outcome: LoadOutcome
+/** The totals of one ensemble's measured turns. */
+export interface LoadResult extends Omit<LoadOutcome, 'errors'> {
+  readonly ensemble: Ensemble
+  /** The CPU time includes the turns of the other ensembles, because a server may defer work. */
   readonly serverCpuUs: number
   readonly leaderCpuUs: number
   readonly zxidGrowth: number
 }
 
-/** Returns the job fields that all phases share. */
-export const jobOf = (ensemble: Ensemble, options: BenchOptions): Omit<Job, 'kind' | 'operation'> => ({
+interface Participant {
+  readonly ensemble: Ensemble
+  readonly load: Load
+  /** The outcomes of the turns so far. */
+  readonly outcomes: LoadOutcome[]
+}
+
+/** Returns the job for a load client of this ensemble. */
+export const jobOf = (
+  ensemble: Ensemble,
+  { outstanding, sessions, sizeBytes }: BenchOptions,
+  kind: Job['kind'],
+): Job => ({
+  kind,
   addresses: addressesOf(ensemble),
-  sessions: options.sessions,
-  outstanding: options.outstanding,
-  sizeBytes: options.sizeBytes,
-  operations: options.operations,
-  seconds: options.seconds,
-  warmupSeconds: options.warmupSeconds,
+  // One session per server gives every server an equal share of the single requests.
+  sessions: kind === 'latency' ? ensemble.servers.length : sessions,
+  outstanding,
+  sizeBytes,
 })
 
-/** Runs pipelined requests and returns their counts and CPU time. Rejects if a request fails. */
-export const measurePipeline = (
-  ensemble: Ensemble,
+/** Warms the ensembles up, measures them, and returns one result for each. Rejects if a request fails. */
+export const measureUnderLoad = async (
+  ensembles: readonly Ensemble[],
   options: BenchOptions,
-  operation: Job['operation'],
-): Promise<LoadResult> => {
-  options.progress.step(`${ensemble.contender.name}: ${operation === 'read' ? 'reads' : 'writes'}`)
-  const operations = options.operations * weightOf(operation)
-  return measureJob(ensemble, options, { ...jobOf(ensemble, options), kind: 'pipeline', operation, operations })
+  kind: Job['kind'],
+  operation: LoadOperation,
+): Promise<readonly LoadResult[]> => {
+  options.progress.step(`${operation} requests, ${kind === 'pipeline' ? 'pipelined' : 'one at a time'}`)
+  const participants: Participant[] = []
+  try {
+    for (const ensemble of ensembles)
+      participants.push({ ensemble, load: await startLoad(options, jobOf(ensemble, options, kind)), outcomes: [] })
+    await warmUp(participants, options, kind, operation)
+    const meters = await Promise.all(participants.map((each) => startMeter(each, options.stop)))
+    const operations = options.operations * (operation === 'read' ? READS_PER_WRITE : 1)
+    await takeTurns(participants, options.seconds, kind, ({ load }, share) =>
+      load.run({ operation, operations: Math.ceil(share * operations), seconds: share * options.seconds }),
+    )
+    return await Promise.all(meters.map((finish) => finish()))
+  } finally {
+    await Promise.all(participants.map(({ load }) => load.close()))
+  }
+}
+
+/** Divides `seconds` per participant into turns. The order rotates. `share` is one turn's part of the total. */
+const takeTurns = async (
+  participants: readonly Participant[],
+  seconds: number,
+  kind: Job['kind'],
+  runTurn: (participant: Participant, share: number) => Promise<LoadOutcome>,
+): Promise<void> => {
+  const count = Math.ceil(seconds / TURN_SECONDS[kind])
+  for (let turn = 0; turn < count; turn += 1) {
+    const first = turn % participants.length
+    for (const participant of [...participants.slice(first), ...participants.slice(0, first)])
+      participant.outcomes.push(await runTurn(participant, 1 / count))
+  }
 }
 
 /**
- * Runs a job and returns its outcome, with the servers' CPU time and the zxid growth. Both exclude the warm-up. Rejects
- * if a request fails.
+ * Generates load for the whole warm-up time. Creates continue as updates after the operation limit, so that a faster
+ * server does not end up with a larger tree.
  */
-const measureJob = async (
-  ensemble: Ensemble,
-  { load, progress, stop }: BenchOptions,
-  job: Job,
-): Promise<LoadResult> => {
+const warmUp = (
+  participants: readonly Participant[],
+  { operations, warmupSeconds }: BenchOptions,
+  kind: Job['kind'],
+  operation: LoadOperation,
+): Promise<void> =>
+  takeTurns(participants, warmupSeconds, kind, ({ load, outcomes }, share) => {
+    const seconds = share * warmupSeconds
+    const createsLeft = operations - totalOf(outcomes, 'acknowledged')
+    return operation === 'create' && createsLeft > 0
+      ? load.run({ operation, operations: createsLeft, seconds })
+      : load.run({
+          operation: operation === 'create' ? 'set' : operation,
+          operations: Number.MAX_SAFE_INTEGER,
+          seconds,
+        })
+  })
+
+/** Returns a function that sums up what the participant has done since this call. */
+const startMeter = async (participant: Participant, stop: AbortSignal): Promise<() => Promise<LoadResult>> => {
+  const { ensemble } = participant
   const leader = await awaitLeader(ensemble, stop)
-  /** Reads the CPU time used so far by all servers and by the leader, and the leader's last zxid. */
-  const sample = async (): Promise<{ readonly cpuUs: number; readonly leaderUs: number; readonly zxid: bigint }> => ({
+  const sample = async () => ({
     cpuUs: cpuUsOf(pidsOf(ensemble)),
     leaderUs: cpuUsOf([leader.pid]),
     zxid: (await queryStatus(leader))?.zxid ?? 0n,
+    turns: participant.outcomes.length,
   })
-  let before = await sample()
-  let after = before
-  const outcome = await runLoad(
-    load,
-    job,
-    {
-      onReady: async () => {
-        before = await sample()
-      },
-      onProgress: (acknowledged) => progress.tick(`${showCount(acknowledged)} done`),
-      onDone: async () => {
-        after = await sample()
-      },
-    },
-    stop,
-  )
-  if (outcome.errors > 0) throw new Error(`${outcome.errors} ${job.operation} requests failed`)
-  return {
-    outcome,
-    serverCpuUs: after.cpuUs - before.cpuUs,
-    leaderCpuUs: after.leaderUs - before.leaderUs,
-    zxidGrowth: Number(after.zxid - before.zxid),
+  const before = await sample()
+  return async () => {
+    const after = await sample()
+    const outcomes = participant.outcomes.slice(before.turns)
+    return {
+      ensemble,
+      acknowledged: totalOf(outcomes, 'acknowledged'),
+      seconds: totalOf(outcomes, 'seconds'),
+      cpuUs: totalOf(outcomes, 'cpuUs'),
+      latenciesMs: outcomes.flatMap(({ latenciesMs }) => latenciesMs),
+      serverCpuUs: after.cpuUs - before.cpuUs,
+      leaderCpuUs: after.leaderUs - before.leaderUs,
+      zxidGrowth: Number(after.zxid - before.zxid),
+    }
   }
 }
 
-/** Returns the leader's CPU time per write, in microseconds. */
-export const leaderShareOf = ({ leaderCpuUs, outcome: { acknowledged } }: LoadResult): Samples =>
-  acknowledged === 0 ? {} : { leaderCpuUsPerWrite: [leaderCpuUs / acknowledged] }
-
-/**
- * Returns three metrics under the given names: requests per second, and the CPU microseconds per request of the servers
- * and of the load client.
- */
-export const throughputOf = (
-  { outcome, serverCpuUs }: LoadResult,
-  perSecond: MetricName,
-  cpu: MetricName,
-  clientCpu: MetricName,
-): Samples => {
-  const { acknowledged, cpuUs, seconds } = outcome
-  if (acknowledged === 0) return {}
-  return {
-    [perSecond]: [acknowledged / seconds],
-    [cpu]: [serverCpuUs / acknowledged],
-    [clientCpu]: [cpuUs / acknowledged],
-  }
-}
-
-/** Measures the latency of sequential writes, then of sequential reads. */
-export const measureOneByOne = async (ensemble: Ensemble, options: BenchOptions): Promise<Samples> =>
-  joinSamples(
-    await measureLatency(ensemble, options, options.write, ['latencyP50Ms', 'latencyP99Ms', 'cpuUsPerLoneWrite']),
-    await measureLatency(ensemble, options, 'read', ['readLatencyP50Ms', 'readLatencyP99Ms', 'cpuUsPerLoneRead']),
-  )
-
-/**
- * Sends one request at a time. Returns three metrics under the given names: the median latency, the 99th percentile,
- * and the servers' CPU time per request.
- */
-const measureLatency = async (
-  ensemble: Ensemble,
-  options: BenchOptions,
-  operation: Job['operation'],
-  [p50, p99, cpu]: readonly [MetricName, MetricName, MetricName],
-): Promise<Samples> => {
-  options.progress.step(`${ensemble.contender.name}: one ${operation} at a time`)
-  const { outcome, serverCpuUs } = await measureJob(ensemble, options, {
-    ...jobOf(ensemble, options),
-    kind: 'latency',
-    operation,
-    // One session per server gives every server an equal share of the requests.
-    sessions: ensemble.servers.length,
-    operations: options.latencyOperations * weightOf(operation),
-    // Sequential requests use different code paths from pipelined requests, so they need their own warm-up.
-    warmupSeconds: options.warmupSeconds,
-  })
-  const { acknowledged, latenciesMs } = outcome
-  const [median, tail] = [percentile(latenciesMs, 0.5), percentile(latenciesMs, 0.99)]
-  return median === undefined || tail === undefined
-    ? {}
-    : { [p50]: [median], [p99]: [tail], [cpu]: [serverCpuUs / acknowledged] }
-}
+const totalOf = (outcomes: readonly LoadOutcome[], field: 'acknowledged' | 'seconds' | 'cpuUs'): number =>
+  outcomes.reduce((sum, outcome) => sum + outcome[field], 0)

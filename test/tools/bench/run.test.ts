@@ -1,6 +1,5 @@
 /** Runs short benchmarks on real servers and checks the write counts and the cleanup. */
-import { appendFileSync, existsSync, readdirSync } from 'node:fs'
-import path from 'node:path'
+import { appendFileSync, existsSync, readdirSync, readFileSync } from 'node:fs'
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { BenchOptions, Contender } from '../../../tools/bench/options.js'
 import { runBench } from '../../../tools/bench/run.js'
@@ -51,13 +50,32 @@ describe('runBench', () => {
     expect(started).toEqual([])
   })
 
-  it('alternates between two implementations', async () => {
+  it('lets two running implementations take turns, in a rotating order', async () => {
+    // This load client only records its turns.
+    const client = `
+      const report = (line) => console.log(JSON.stringify(line))
+      report({ event: 'ready' })
+      require('node:readline').createInterface(process.stdin).on('line', () => {
+        require('node:fs').appendFileSync(${JSON.stringify(`${dataDir}/turns`)}, process.pid + ' ')
+        report({ event: 'done', outcome: { acknowledged: 1, errors: 0, seconds: 1, cpuUs: 0, latenciesMs: [] } })
+      })`
     const phases = new Set(['writes'] as const)
-    const { ours, theirs } = await run({ phases, theirs: contender('other'), rounds: 2, servers: 1, write: 'set' })
-    expect(ours.writesPerSecond).toHaveLength(2)
-    expect(theirs?.samples.writesPerSecond).toHaveLength(2)
-    const order = started.map((zooCfg) => zooCfg.split(path.sep).find((part) => /^\d-/.test(part)))
-    expect(order).toEqual(['1-zab', '1-other', '2-other', '2-zab'])
+    const change = { phases, load: ['-e', client], servers: 1, warmupSeconds: 1, seconds: 3 }
+    const { ours, theirs, written } = await run({ ...change, theirs: contender('other'), rounds: 2 })
+    expect([ours.writesPerSecond, theirs?.samples.writesPerSecond]).toEqual([
+      [1, 1],
+      [1, 1],
+    ])
+    expect(written.map(({ acknowledged }) => acknowledged)).toEqual([3, 3])
+    const pids = readFileSync(`${dataDir}/turns`, 'utf8').trim().split(' ')
+    expect(pids.map((pid) => [...new Set(pids)].indexOf(pid)).join('')).toBe('01011001' + '23233223')
+  })
+
+  it('measures single writes on the floor too', async () => {
+    const { floor, ours } = await run({ phases: new Set(['latency']), seconds: 0.4 })
+    expect(Object.keys(floor)).toEqual(['latencyP50Ms', 'latencyP99Ms', 'cpuUsPerLoneWrite'])
+    expect(Object.keys(ours)).toHaveLength(6)
+    expect(readdirSync(dataDir)).toEqual([])
   })
 
   it('fails with the last log lines of a server that exits', async () => {
@@ -79,7 +97,7 @@ describe('runBench', () => {
     const stop = new AbortController()
     const progress = {
       step: (text: string): void => {
-        if (text.includes('writes')) setImmediate(() => stop.abort())
+        if (text.includes('pipelined')) setImmediate(() => stop.abort())
       },
       tick: () => undefined,
       note: () => undefined,

@@ -2,7 +2,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { joinSamples, classifyRatio, summarize } from '../../../tools/bench/metric.js'
-import { median, percentile } from '../../../tools/bench/statistics.js'
+import { median, pairedRatios, percentile } from '../../../tools/bench/statistics.js'
 
 const numbers = fc.array(fc.double({ min: 0, max: 1e6, noNaN: true }), { minLength: 1, maxLength: 50 })
 
@@ -43,6 +43,10 @@ describe('median', () => {
 })
 
 describe('samples', () => {
+  it('compares the samples of each round with each other, so that drift cancels out', () => {
+    expect(pairedRatios([8, 16, 4, 1], [10, 20, 5, 0])).toEqual([0.8, 0.8, 0.8])
+  })
+
   it('merges two rounds and reports the medians', () => {
     const all = joinSamples({ startMs: [5, 1] }, { startMs: [3], failoverMs: [7] })
     expect(summarize(all)).toEqual({ startMs: 3, failoverMs: 7 })

@@ -29,6 +29,10 @@ export const zabContender = (name: string, onStart: (zooCfg: string) => void): C
 export const shortBench = (change: Pick<BenchOptions, 'ours' | 'dataDir'> & Partial<BenchOptions>): BenchOptions => ({
   phases: new Set(PHASES),
   theirs: undefined,
+  floor: {
+    name: 'floor',
+    command: (zooCfg) => [process.execPath, path.join(ROOT, 'dist/tools/bench/floor.js'), zooCfg],
+  },
   rounds: 1,
   servers: 3,
   observers: 0,
@@ -39,8 +43,6 @@ export const shortBench = (change: Pick<BenchOptions, 'ours' | 'dataDir'> & Part
   operations: 500,
   seconds: 1,
   warmupSeconds: 0,
-  // With fewer operations, the CPU time could be below the kernel's resolution.
-  latencyOperations: 300,
   kills: 1,
   starts: 1,
   nodes: 300,

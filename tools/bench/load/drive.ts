@@ -1,24 +1,19 @@
 /** Load generation loops. Each loop stops at its operation limit or time limit, then waits for outstanding requests. */
 import { performance } from 'node:perf_hooks'
 import type { ClientOperation } from '../../../src/client/protocol.js'
-import type { LoadOutcome } from './job.js'
+import type { LoadOutcome, Turn } from './job.js'
 import type { Session } from './session.js'
-
-export interface Bounds {
-  readonly operations: number
-  readonly seconds: number
-}
 
 /** Keeps a fixed number of requests in flight per session and returns the totals. Rejects if a connection is lost. */
 export const drivePipeline = (
   sessions: readonly Session[],
   outstanding: number,
   next: () => ClientOperation,
-  bounds: Bounds,
+  turn: Turn,
   onProgress: (acknowledged: number) => void,
 ): Promise<LoadOutcome> =>
   new Promise((resolve, reject) => {
-    const pipeline = new Pipeline(next, bounds, onProgress)
+    const pipeline = new Pipeline(next, turn, onProgress)
     for (const session of sessions) {
       session.onReply = (error) => {
         pipeline.countReply(error)
@@ -48,7 +43,7 @@ class Pipeline {
   /** Starts the time limit and the progress reports. `next` returns the next request to send. */
   constructor(
     private readonly next: () => ClientOperation,
-    { operations, seconds }: Bounds,
+    { operations, seconds }: Turn,
     onProgress: (acknowledged: number) => void,
   ) {
     this.remaining = operations
@@ -85,19 +80,18 @@ class Pipeline {
   }
 }
 
-/** Sends one request at a time and returns the latencies. Each session in turn sends an equal share of the requests. */
+/** Sends one request at a time and returns the latencies. Each session sends an equal share of the requests. */
 export const driveOneByOne = async (
   sessions: readonly Session[],
   next: () => ClientOperation,
-  { operations, seconds }: Bounds,
-  onProgress: (acknowledged: number) => void,
+  { operations, seconds }: Turn,
 ): Promise<LoadOutcome> => {
   const cpuBefore = process.cpuUsage()
   const start = performance.now()
   const latenciesMs: number[] = []
   let errors = 0
   for (const [index, session] of sessions.entries()) {
-    // The fraction of both limits that is used up when this session's turn ends.
+    // The fraction of both limits that is used up when this session stops.
     const share = (index + 1) / sessions.length
     while (latenciesMs.length < operations * share) {
       const before = performance.now()
@@ -106,7 +100,6 @@ export const driveOneByOne = async (
       if (error === 0) latenciesMs.push(Number((performance.now() - before).toFixed(4)))
       else errors += 1
     }
-    onProgress(latenciesMs.length)
   }
   return {
     acknowledged: latenciesMs.length,

@@ -8,15 +8,18 @@ export type LoadOperation = 'create' | 'set' | 'read'
 export interface Job {
   /** A `latency` job sends one request at a time and records each latency. */
   readonly kind: 'pipeline' | 'latency'
-  readonly operation: LoadOperation
   /** Sessions are distributed evenly across these servers. */
   readonly addresses: readonly Address[]
   readonly sessions: number
   readonly outstanding: number
   readonly sizeBytes: number
+}
+
+/** A period of load. It ends at its operation limit or time limit, whichever comes first. */
+export interface Turn {
+  readonly operation: LoadOperation
   readonly operations: number
   readonly seconds: number
-  readonly warmupSeconds: number
 }
 
 export interface LoadOutcome {
@@ -25,17 +28,17 @@ export interface LoadOutcome {
   readonly errors: number
   /** The time from the first request to the last response. */
   readonly seconds: number
-  /** The CPU time of the load process during the measurement. */
+  /** The CPU time of the load process during the turn. */
   readonly cpuUs: number
   /** The latency of each operation. Empty for a `pipeline` job. */
   readonly latenciesMs: readonly number[]
 }
 
 export type LoadReport =
-  /** The warm-up is complete. The next input line starts the measurement. */
+  /** The sessions are open. Each input line now starts a turn. */
   | { readonly event: 'ready' }
   | { readonly event: 'progress'; readonly acknowledged: number }
-  /** All requests have completed. The next input line closes the sessions. */
+  /** All requests of the turn have completed. */
   | { readonly event: 'done'; readonly outcome: LoadOutcome }
   | { readonly event: 'failed'; readonly reason: string }
 
@@ -43,14 +46,16 @@ const address = record<Address>('an address', { host: t.string, port: t.number }
 
 export const loadJob = record<Job>('a load job', {
   kind: oneOf('pipeline', 'latency'),
-  operation: oneOf('create', 'set', 'read'),
   addresses: t.readonlyArray(address, 'a list of addresses'),
   sessions: t.number,
   outstanding: t.number,
   sizeBytes: t.number,
+})
+
+export const loadTurn = record<Turn>('a turn', {
+  operation: oneOf('create', 'set', 'read'),
   operations: t.number,
   seconds: t.number,
-  warmupSeconds: t.number,
 })
 
 export const loadReport = taggedUnion<LoadReport, 'event'>('a load report', 'event', {

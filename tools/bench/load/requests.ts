@@ -18,17 +18,17 @@ const SHARED_NODES = 1000
 
 const sharedNode = (number: number): string => `${PARENT}/shared-${number % SHARED_NODES}`
 
-/** Returns a function that generates the next request. `name` is a unique prefix for created nodes. */
-export const makeRequests = (operation: LoadOperation, sizeBytes: number, name: string): (() => ClientOperation) => {
+/** Returns a function per operation that generates the next request. `name` is a unique prefix for created nodes. */
+export const makeRequests = (
+  sizeBytes: number,
+  name: string,
+): Readonly<Record<LoadOperation, () => ClientOperation>> => {
   const data = new Uint8Array(sizeBytes).fill(FILLER_BYTE)
   let number = 0
-  switch (operation) {
-    case 'create':
-      return () => ({ op: 'create', path: `${PARENT}/${name}-${number++}`, data, acl: OPEN, flags: PERSISTENT })
-    case 'set':
-      return () => ({ op: 'setData', path: sharedNode(number++), data, version: ANY_VERSION })
-    case 'read':
-      return () => ({ op: 'getData', path: sharedNode(number++), watch: false })
+  return {
+    create: () => ({ op: 'create', path: `${PARENT}/${name}-${number++}`, data, acl: OPEN, flags: PERSISTENT }),
+    set: () => ({ op: 'setData', path: sharedNode(number++), data, version: ANY_VERSION }),
+    read: () => ({ op: 'getData', path: sharedNode(number++), watch: false }),
   }
 }
 
