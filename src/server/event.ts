@@ -72,6 +72,8 @@ export type ServerEvent =
     }
   /** The response to a ClientContinue effect. */
   | { readonly kind: 'ClientReady'; readonly connection: ConnectionId }
+  /** The client has received a message while back-pressure keeps its pings unread (SESS-7.7). */
+  | { readonly kind: 'ClientHeld'; readonly connection: ConnectionId }
   /** The response to a Continue effect. */
   | { readonly kind: 'Continued' }
   | { readonly kind: 'ClientClosed'; readonly connection: ConnectionId }

@@ -15,7 +15,7 @@ import * as SortedMaps from '../service/sorted-map.js'
 import type { Transaction } from '../service/transaction.js'
 import * as Watches from '../service/watch.js'
 import type { ServerConfig } from './config.js'
-import { continueLater, findConnection, forget, sweepWatches } from './connections.js'
+import { continueLater, findConnection, forget, sweepWatches, touch } from './connections.js'
 import type { ServerEffect } from './effect.js'
 import type { Now, ServerEvent, ServerTimer } from './event.js'
 import { closeNext, detectPause, expireLocalSessions, expireSessions, reap } from './expiry.js'
@@ -142,6 +142,10 @@ const handle = (turn: Turn, event: ServerEvent): void => {
       return onClientRequest(turn, event.connection, event.request, event.bytes)
     case 'ClientReady':
       return onClientReady(turn, event.connection)
+    case 'ClientHeld': {
+      const connection = findConnection(turn, event.connection)
+      return void (connection && touch(turn, connection))
+    }
     case 'ClientClosed': {
       // The session remains until it expires, and pending requests get no response.
       const connection = findConnection(turn, event.connection)

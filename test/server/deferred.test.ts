@@ -96,6 +96,18 @@ describe.each(['leader', 'follower'] as const)('a burst of commits at a %s', (ro
     expect(Math.max(...sent)).toBeLessThanOrEqual(watchers.length + 1)
   })
 
+  it('keeps the session of a client whose pings the server does not read', () => {
+    const ensemble = start()
+    const id = serverOf(ensemble)
+    const [held, silent] = [ensemble.connect(id), ensemble.connect(id)]
+    // The sessions have a timeout of 10 s.
+    for (let second = 0; second < 20; second++) {
+      ensemble.post(id, { kind: 'ClientHeld', connection: held.connection })
+      ensemble.advance(1000)
+    }
+    expect([held.isClosed, silent.isClosed]).toEqual([false, true])
+  })
+
   it('delays a sync until it is applied, but not a read', () => {
     const ensemble = start()
     const id = serverOf(ensemble)

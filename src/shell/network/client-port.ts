@@ -140,6 +140,10 @@ class ClientConnection {
   /** The number of requests that may still be dispatched in the event loop turn `allowanceTurn`. */
   private allowance = 0
   private allowanceTurn: Now | undefined
+  /** True if the last attempt to dispatch has left frames behind. */
+  private hasWaitingFrames = false
+  /** The event loop turn of the last ClientHeld event. */
+  private heldTurn: Now | undefined
   private isSliceScheduled = false
   /** True while a ClientReady event waits for the output to drain. */
   private isReadyPending = false
@@ -167,6 +171,11 @@ class ClientConnection {
     }
   }
 
+  /** True while this server does not read the socket. */
+  private get isHeld(): boolean {
+    return this.isPausedByServer || this.isThrottled || this.hasWaitingFrames
+  }
+
   // --- Effects of the server
 
   /**
@@ -179,6 +188,7 @@ class ClientConnection {
       connection.close('the client has left too many responses unread')
     if (!connection.isOpen) return
     statistics.recordSent(message)
+    if (message.kind !== 'ConnectResponse') this.reportIfHeld()
     try {
       // A congested client gets a medium-sized reply lazily, so that its encoding takes no memory while it waits.
       const isDeferred = connection.isCongested && message.kind === 'Reply' && sizeOf(message) > limits.smallBytes / 4
@@ -192,6 +202,17 @@ class ClientConnection {
     } catch (error) {
       connection.close(`cannot encode a response: ${problemOf(error)}`)
     }
+  }
+
+  /**
+   * Any message shows the client that it is connected, so its session must not expire while this server leaves its
+   * pings unread (SESS-7.7). A client that does not read its messages has caused the pause itself.
+   */
+  private reportIfHeld(): void {
+    const { dispatch, turn } = this.options
+    if (!this.isHeld || this.connection.isCongested || this.heldTurn === turn.now()) return
+    this.heldTurn = turn.now()
+    dispatch({ kind: 'ClientHeld', connection: this.id })
   }
 
   /** Passes a reply's chunks through, and then records its size without the length prefix. */
@@ -306,7 +327,8 @@ class ClientConnection {
     }
     if (!connection.isOpen) return
     const queued = this.frames.slice(this.next)
-    if (this.isPausedByServer || this.isThrottled || queued.length > 0) connection.socket.pause()
+    this.hasWaitingFrames = queued.length > 0
+    if (this.isHeld) connection.socket.pause()
     else connection.socket.resume()
     connection.setBufferedInput(queued.reduce((bytes, { length }) => bytes + length, this.splitter.pending))
   }

@@ -154,7 +154,12 @@ it('pauses a client until it reads its responses', async () => {
   // One response exceeds the limit on unread output, so the second request waits.
   expect([...port.views()][0]?.outstanding).toBeGreaterThan(0)
   socket.on('data', () => undefined)
-  for (let xid = 2; xid <= count; xid++) expect(await events.next()).toMatchObject({ request: { xid } })
+  const xids: number[] = []
+  while (xids.length < count - 1) {
+    const event = await events.next()
+    if (event.kind === 'ClientRequested') xids.push(event.request.xid)
+  }
+  expect(xids).toEqual(Array.from({ length: count - 1 }, (_, index) => index + 2))
   socket.destroy()
 })
 
@@ -235,6 +240,27 @@ it('limits the requests per client in each event loop turn', async () => {
   expect(maxPerTurn).toBeLessThanOrEqual(2 * limits.sliceItems)
   socket.destroy()
 })
+
+it.each(['a pause', 'a full backlog'])(
+  'reports a client that gets a message during %s, once per turn',
+  async (cause) => {
+    const backlog = new Backlog(1)
+    const { number, events, port } = await start(
+      (event, itself) => {
+        if (event.kind !== 'ClientRequested') return
+        if (cause === 'a pause') itself.connections.get(event.connection)?.pause()
+        else backlog.add(1)
+      },
+      { backlog },
+    )
+    const socket = await open(number)
+    socket.write(Buffer.concat([hello, pings(1, 2)]))
+    await Promise.all([events.next(), events.next(), events.next()])
+    for (const _ of [1, 2]) port.connections.get(1)?.send(replyOf(new Uint8Array(0)))
+    expect(events.waiting).toEqual([{ kind: 'ClientHeld', connection: 1 }])
+    socket.destroy()
+  },
+)
 
 it('dispatches only pings in a long turn, and leaves other requests to a slice', async () => {
   const slices = new Mailbox<() => void>()

@@ -24,6 +24,7 @@ const isRoutine = (event: ServerEvent): boolean => {
     case 'ClientRequested':
     case 'ClientOpened':
     case 'ClientClosed':
+    case 'ClientHeld':
     case 'ClientReady':
     case 'Continued':
     case 'Progressed':
