@@ -146,6 +146,9 @@ export const ADDITIONAL_METRICS: readonly Family[] = [
   ]),
   gauge('zab_heap_limit_bytes', 'Maximum heap size.', ({ process }) => [{ value: process.heapLimitBytes }]),
   gauge('zab_heap_used_bytes', 'Heap memory in use.', ({ process }) => [{ value: process.heapUsedBytes }]),
+  gauge('zab_deferred_bytes', 'Memory of the committed transactions that wait to be applied.', ({ view }) => [
+    { value: view.state.deferredBytes },
+  ]),
   gauge('zab_tree_bytes', 'Estimated memory of the data tree.', ({ view }) => [
     { value: view.state.database.tree.footprint.bytes },
   ]),

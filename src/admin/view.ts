@@ -148,6 +148,7 @@ export interface AdminView {
     Server,
     | 'connections'
     | 'database'
+    | 'deferredBytes'
     | 'digests'
     | 'divergedAt'
     | 'leaderRefusal'

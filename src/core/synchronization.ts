@@ -11,7 +11,7 @@
  *                                            ACK(⟨e, 0⟩) ─────▶        a quorum: deliver the history
  *     deliver the history             ◀───── UPTODATE
  *
- * The zxid ⟨e, 0⟩ stands for NEWLEADER. Transactions start at ⟨e, 1⟩. To deliver is to apply to the state machine.
+ * The zxid ⟨e, 0⟩ stands for NEWLEADER. Transactions start at ⟨e, 1⟩. To deliver is to pass to the state machine.
  */
 import { pipe } from 'fp-ts/lib/function.js'
 import { commitUpTo, deliverUpTo, onProposal, tryCommit } from './broadcast.js'

@@ -55,7 +55,7 @@ export const runCore = (turn: Turn, event: Event<Transaction>, prepared?: Outsta
   }
   for (const clause of step.clauses) turn.clauses.push(clause)
   for (const effect of step.effects) {
-    if (mustWait(turn, effect)) defer(turn, { kind: 'Effect', effect, committed: step.state.configuration.committed })
+    if (mustWait(turn, effect)) defer(turn, deferredOf(turn, effect))
     else perform(turn, effect, prepared)
     // READ-2: complete syncs between two commits, even within one step. Reads behind a sync must not see later commits.
     if (effect.kind === 'Deliver') releaseSyncs(turn, effect.entry.zxid)
@@ -96,7 +96,7 @@ const perform = (turn: Turn, effect: Effect<Transaction>, prepared?: Outstanding
       return installSnapshot(turn, effect.zxid)
     case 'ServiceChanged':
       // Only the transactions outlive the role that deferred them.
-      keepDeferred(turn, (each) => each.kind === 'Effect' && each.effect.kind === 'Deliver')
+      keepDeferred(turn, ({ kind }) => kind === 'Transaction')
       return changeService(turn, effect.service, server.peer.configuration.committed)
     case 'Disconnect':
       if (effect.side === 'learner') dropOutputFor(turn, effect.from)
@@ -172,10 +172,21 @@ const mustWait = ({ server }: Turn, effect: Effect<Transaction>): boolean => {
 const isHeartbeat = ({ peer }: Server, { to, message }: Extract<Effect<Transaction>, { kind: 'Send' }>): boolean =>
   message.type === 'PING' && isLeading(peer) && learnerOf(peer.role, to)?.stage.kind === 'Synced'
 
+const deferredOf = ({ server: { leadership, peer } }: Turn, effect: Effect<Transaction>): Deferred => {
+  if (effect.kind !== 'Deliver') return { kind: 'Effect', effect, committed: peer.configuration.committed }
+  const { entry } = effect
+  const { record } = entry.transaction
+  const prepared = leadership === undefined ? 0 : record.type === 'multi' ? record.records.length : 1
+  return { kind: 'Transaction', entry, bytes: ENTRY_BYTES + weightOf(entry.transaction) + PREPARED_BYTES * prepared }
+}
+
+/** The memory of the tree that a leader has prepared for a transaction, per operation. */
+const PREPARED_BYTES = 3000
+
 const defer = (turn: Turn, work: Deferred): void => {
   const { server } = turn
   server.deferred = Sequences.append(work)(server.deferred)
-  server.deferredBytes += bytesOf(work)
+  if (work.kind === 'Transaction') server.deferredBytes += work.bytes
   continueLater(turn)
 }
 
@@ -184,18 +195,25 @@ export const resumeDeferred = (turn: Turn): void => {
   const { server, config } = turn
   server.applyCredit = config.limits.applyCredit
   for (let next = Sequences.first(server.deferred); next !== undefined; next = Sequences.first(server.deferred)) {
-    if (bytesOf(next) > 0 && server.applyCredit <= 0) return continueLater(turn)
+    if (next.kind === 'Transaction' && server.applyCredit <= 0) return continueLater(turn)
     server.deferred = Sequences.drop(1)(server.deferred)
-    server.deferredBytes -= bytesOf(next)
-    if (next.kind === 'Sync') completeSync(turn, next.connection)
-    else if (next.effect.kind === 'ServiceChanged') changeService(turn, next.effect.service, next.committed)
-    else perform(turn, next.effect)
+    resume(turn, next)
   }
 }
 
-/** Estimates the memory of a deferred transaction. Other work counts as 0. */
-const bytesOf = (work: Deferred): number =>
-  work.kind === 'Effect' && work.effect.kind === 'Deliver' ? ENTRY_BYTES + weightOf(work.effect.entry.transaction) : 0
+const resume = (turn: Turn, work: Deferred): void => {
+  switch (work.kind) {
+    case 'Transaction':
+      turn.server.deferredBytes -= work.bytes
+      return deliver(turn, work.entry)
+    case 'Sync':
+      return completeSync(turn, work.connection)
+    case 'Effect':
+      return work.effect.kind === 'ServiceChanged'
+        ? changeService(turn, work.effect.service, work.committed)
+        : perform(turn, work.effect)
+  }
+}
 
 /** Drops the deferred work that fails the predicate. The predicate must accept all transactions. */
 const keepDeferred = ({ server }: Turn, isKept: (work: Deferred) => boolean): void => {
@@ -218,14 +236,16 @@ const deliver = (turn: Turn, entry: Entry<Transaction>): void => {
   server.database = database
   server.lastProcessed = entry.zxid
   server.digests = withDigestAfter(server.digests, entry.zxid, database)
-  if (server.watches.size > 0) fireWatches(turn, changes, entry.zxid)
+  const watchWork = server.watches.size > 0 ? fireWatches(turn, changes, entry.zxid) : 0
   boundWindow(turn, entry.transaction)
   trackSessions(turn, entry.transaction)
   if (config.isAudited && record.type === 'closeSession') auditClosing(turn, sessionId, changes)
   respondToWrite(turn, entry, result)
   saveSnapshotWhenDue(turn, bytes.length)
   const work = CREDIT_PER_CHANGE * Math.max(1, changes.length) + Math.floor(bytes.length / BYTES_PER_CREDIT)
-  server.applyCredit -= work + effects.length - effectsBefore
+  server.applyCredit -= work + watchWork + effects.length - effectsBefore
+  // Renew the credit before the next transaction needs it, so that a quiet server defers nothing.
+  if (server.applyCredit <= 0) continueLater(turn)
 }
 
 /** Returns the result that the leader computed when it proposed the transaction, to avoid repeating the work. SM-1. */
@@ -338,7 +358,7 @@ const respondToSync = (turn: Turn, from: PendingSync['from']): void => {
  * responses to its new packets.
  */
 export const dropOutputFor = (turn: Turn, learner: ServerId): void => {
-  keepDeferred(turn, (each) => each.kind === 'Sync' || !('to' in each.effect) || each.effect.to !== learner)
+  keepDeferred(turn, (each) => each.kind !== 'Effect' || !('to' in each.effect) || each.effect.to !== learner)
   const { leadership } = turn.server
   if (leadership === undefined) return
   const syncs = Sequences.toArray(leadership.syncs)

@@ -2,6 +2,7 @@
 import type { ClauseId } from '../core/clause.js'
 import type { Configuration, ServerId } from '../core/configuration.js'
 import type { Effect, ServiceState } from '../core/effect.js'
+import type { Entry } from '../core/message.js'
 import type { Peer } from '../core/peer.js'
 import type { Sequence } from '../core/sequence.js'
 import type { Zxid } from '../core/zxid.js'
@@ -157,9 +158,11 @@ export interface Closing {
 
 /** Work that waits until the earlier transactions are applied. */
 export type Deferred =
-  /** An effect of the core, and the configuration that was committed at that time. */
+  /** A committed transaction, and its approximate memory. */
+  | { readonly kind: 'Transaction'; readonly entry: Entry<Transaction>; readonly bytes: number }
+  /** Another effect of the core, and the configuration that was committed at that time. */
   | { readonly kind: 'Effect'; readonly effect: Effect<Transaction>; readonly committed: Configuration }
-  /** A sync that the leader has completed for a client of this learner. */
+  /** A sync that the leader has completed for a client of this server. */
   | { readonly kind: 'Sync'; readonly connection: ConnectionId }
 
 /** The digest of the tree after the transaction `zxid`. */

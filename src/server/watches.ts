@@ -8,19 +8,30 @@ import * as Watches from '../service/watch.js'
 import { closeOverLimit, findConnection, notify } from './connections.js'
 import type { Turn } from './state.js'
 
-/** Sends the watch events for the changes of the transaction `zxid`. */
-export const fireWatches = (turn: Turn, changes: readonly NodeChange[], zxid: Zxid): void => {
+/** Removing a one-time watch takes about as long as sending this many messages. */
+const CREDIT_PER_REMOVAL = 3
+
+/**
+ * Sends the watch events for the changes of the transaction `zxid`. Returns the credit for the work that sends nothing:
+ * the events that ACLs have withheld, and the removal of one-time watches.
+ */
+export const fireWatches = (turn: Turn, changes: readonly NodeChange[], zxid: Zxid): number => {
   const { server, config } = turn
   let events = 0
+  let credit = 0
   for (const change of changes) {
     const { table, notifications } = Watches.fire(server.watches, change)
+    credit += CREDIT_PER_REMOVAL * (server.watches.size - table.size)
     server.watches = table
     if (notifications.length === 0) continue
-    notify(turn, filterReadable(turn, change, notifications), zxid)
+    const readable = filterReadable(turn, change, notifications)
+    notify(turn, readable, zxid)
+    credit += notifications.length - readable.length
     events += notifications.length
     if (events > config.limits.eventsPerTransaction) closePersistentWatchers(turn, notifications)
-    if (server.watches.size === 0) return
+    if (server.watches.size === 0) break
   }
+  return credit
 }
 
 /**

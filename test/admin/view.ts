@@ -189,6 +189,7 @@ const withoutWatches: AdminView = {
   connections: () => [client, idle, adminConnection],
   state: {
     leaseEndedAtMs: undefined,
+    deferredBytes: 0,
     connections: SortedMaps.fromEntries([
       [1, connectionOf(1, FIRST, 4000)],
       [2, connectionOf(2, SECOND, 6000)],

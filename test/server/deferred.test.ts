@@ -120,6 +120,19 @@ describe.each(['leader', 'follower'] as const)('a burst of commits at a %s', (ro
   })
 })
 
+it('charges the watch events that an ACL withholds', () => {
+  const ensemble = start()
+  const { leader } = ensemble
+  for (let count = 0; count < applyCredit; count++) ensemble.connect(leader).request(RECURSIVE_WATCH)
+  const writer = ensemble.connect(leader)
+  const acl = [{ permissions: 31, id: { scheme: 'ip', id: '10.0.0.1' } }]
+  for (let index = 0; index < WRITES; index++) writer.send({ ...create(`/${index}`), acl })
+  ensemble.run()
+  const replies = ensemble.steps(leader).map((effects) => effects.filter(({ kind }) => kind === 'ClientSend').length)
+  expect(Math.max(...replies)).toBe(1)
+  expect(writer.received).toHaveLength(1 + WRITES)
+})
+
 it("sends a follower's SYNC before the next COMMIT, although the leader has not applied the earlier ones", () => {
   const ensemble = start()
   const reader = ensemble.connect(ensemble.followers[0] ?? expect.fail())

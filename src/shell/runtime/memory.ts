@@ -20,7 +20,7 @@ export interface MemoryLimits
 /**
  * Divides the memory. The tree gets a quarter, because a server can hold three trees that share nothing: the one that
  * it loaded at startup, the current one, and a snapshot that it receives. It has no clients while it receives one, so
- * the watches use the same quarter.
+ * the watches use that snapshot's quarter.
  */
 export const memoryLimitsOf = (bytes: number): MemoryLimits => {
   const free = freeOf(bytes)
@@ -37,7 +37,7 @@ export const memoryLimitsOf = (bytes: number): MemoryLimits => {
   }
 }
 
-/** The hard limits on buffers, which are outside the heap. At a shared limit, the connection that uses the most is closed. */
+/** The hard limits on buffers. At a shared limit, the connection that uses the most is closed. */
 export interface BufferLimits extends Pick<ServerLimits, 'multiReadBytes' | 'outstandingBytesAtMost'> {
   /** The unread output of one client. */
   readonly clientOutputBytes: number

@@ -84,9 +84,8 @@ export class EnsembleIdentity {
       return undefined
     }
     // RECV-16.2: the configuration comes from the same files as the history.
-    const { state, vote, round, configurationVersion } = notification
     const isUnconfirmed = this.isSettled() && sender !== undefined && sender.kind !== 'Named'
-    return isUnconfirmed ? { state, vote, round, configurationVersion } : notification
+    return isUnconfirmed ? withoutConfiguration(notification) : notification
   }
 
   /** Returns whether the last notification of a server shows that it runs another implementation. */
@@ -211,6 +210,13 @@ export class EnsembleIdentity {
     )
   }
 }
+
+const withoutConfiguration = ({ state, vote, round, configurationVersion }: Notification): Notification => ({
+  state,
+  vote,
+  round,
+  configurationVersion,
+})
 
 const syncedLearnersOf = ({ role }: Peer<unknown>): readonly ServerId[] =>
   role.kind === 'Leading' ? role.learners.filter(({ stage }) => stage.kind === 'Synced').map(({ id }) => id) : []

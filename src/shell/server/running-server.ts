@@ -322,7 +322,7 @@ class Shell {
     this.chargeDeferred()
   }
 
-  /** Updates the deferred transactions' share of the backlog. A sync batch has its own limit, and counts as nothing. */
+  /** Updates the deferred transactions' share of the backlog. It is 0 until the server serves, so that a catch-up reads on. */
   private chargeDeferred(): void {
     const { deferredBytes, service } = this.engine.server()
     const { backlog } = this.data.disk
