@@ -25,8 +25,8 @@ const onlyTraces = {
   },
 }
 
-/** The start of a clause's proof, of its list of functions, or of a clause that only the shell applies. */
-const OMITTED = /^(?:\*\*Argument\.|\*\*Decided by|### RECV-1[456] )/
+/** The start of a clause or of its premises. Only the shell applies the last clauses of recovery. */
+const SHOWN = /^(?:### (?!RECV-1[456] )|\*\*Premises)/
 
 /** The page shows the rules of the clauses that its servers cite (clauses.ts), so this plugin omits the rest. */
 const onlyRules = {
@@ -36,7 +36,7 @@ const onlyRules = {
     const file = /^(.*spec\/clauses\/[\w-]+\.md)\?raw$/.exec(id)?.[1]
     if (file === undefined) return undefined
     const parts = readFileSync(file, 'utf8').split(/^(?=##|\*\*(?:Argument\.|Decided by|Premises))/m)
-    return `export default ${JSON.stringify(parts.filter((part) => !OMITTED.test(part)).join(''))}`
+    return `export default ${JSON.stringify(parts.filter((part) => SHOWN.test(part)).join(''))}`
   },
 }
 
