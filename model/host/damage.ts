@@ -31,11 +31,16 @@ export const isMinority = ({ servers }: Ensemble, { voters }: Membership, others
   voters.length
 
 /**
- * Returns whether the promise covers damage to this server now. During a reconfiguration, both memberships count, and an
- * observer that is being promoted counts as a damaged voter (docs/reconfiguration.md).
+ * Returns whether the promise covers damage to this server now. During a reconfiguration, both memberships count. An
+ * observer that is being promoted, and a new voter that is still empty, count as damaged (docs/reconfiguration.md).
  */
-export const canDamage = (ensemble: Ensemble, server: Server): boolean =>
-  ensemble.memberships().every((each) => isMinority(ensemble, each, [server.id, ...ensemble.membership.observers]))
+export const canDamage = (ensemble: Ensemble, server: Server): boolean => {
+  const empty = ensemble.servers.flatMap(({ hasServed, id }) =>
+    id > ensemble.schedule.voters && !hasServed ? [id] : [],
+  )
+  const others = [server.id, ...ensemble.membership.observers, ...empty]
+  return ensemble.memberships().every((each) => isMinority(ensemble, each, others))
+}
 
 /** Damages the files, and returns a description of each one that has changed. */
 export const damageFiles = async (server: Server, all: readonly Damage[]): Promise<readonly string[]> => {

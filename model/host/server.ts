@@ -37,7 +37,7 @@ export class Server {
   hasForeignData = false
   /** True from a report of damage until the server serves again. A power cut can also cause such a report. */
   isIncomplete = false
-  private hasServed = false
+  hasServed = false
   private shutdown = new AbortController()
 
   constructor(
