@@ -144,7 +144,8 @@ const handle = (turn: Turn, event: ServerEvent): void => {
       return onClientReady(turn, event.connection)
     case 'ClientHeld': {
       const connection = findConnection(turn, event.connection)
-      return void (connection && touch(turn, connection))
+      if (connection !== undefined) touch(turn, connection)
+      return
     }
     case 'ClientClosed': {
       // The session remains until it expires, and pending requests get no response.
