@@ -2,6 +2,7 @@
  * The last known IP addresses of the members' host names. With them, an ensemble survives slow or failing DNS.
  *
  * Every use refreshes an entry, because containers change their addresses. A failed lookup keeps the former addresses.
+ * They are not dialled if the name has been removed, because another member may now have them.
  *
  * A lookup cannot be cancelled, and occupies a thread of the pool that also serves the disk. A name therefore has at
  * most one lookup in flight, and names whose last lookup was slow take turns.
@@ -9,6 +10,7 @@
 import ipaddr from 'ipaddr.js'
 import { limits } from '../../configuration/limits.js'
 import type { Log } from '../runtime/log.js'
+import { codeOf } from '../runtime/problem.js'
 import type { Lookup } from './socket.js'
 
 /** A name is `Resolving` until its first lookup ends, and then `Unresolvable` until a lookup succeeds. */
@@ -17,6 +19,8 @@ export type Ips = readonly string[] | 'Resolving' | 'Unresolvable'
 export interface NameCacheOptions {
   /** Returns the hosts of all members. Other names are not cached, because any peer can advertise them. */
   readonly hosts: () => readonly string[]
+  /** Returns true for this server's own hosts, which often resolve without DNS. */
+  readonly isOwn: (host: string) => boolean
   readonly lookup: Lookup
   readonly log: Pick<Log, 'warn'>
   readonly nowMs: () => number
@@ -36,6 +40,8 @@ class Entry {
   ips: Ips = 'Resolving'
   refreshedAtMs = -Infinity
   wasSlow = false
+  /** The outcome of the last lookup. `NotFound` means that the resolver has denied the name. */
+  outcome: 'Found' | 'NotFound' | 'Failed' = 'Failed'
   refresh: Refresh | undefined
 }
 
@@ -75,7 +81,16 @@ export class NameCache {
     const entry = this.entryOf(host)
     const { endedOrSlow, result } = this.refresh(host, entry)
     await endedOrSlow
-    return typeof entry.ips === 'string' ? result : entry.ips
+    const isRemoved = entry.outcome === 'NotFound' && (await this.canResolvePeer())
+    return typeof entry.ips === 'string' || isRemoved ? result : entry.ips
+  }
+
+  /** Returns whether some peer's name resolves. A broken name server may deny all names. */
+  private async canResolvePeer(): Promise<boolean> {
+    const { hosts, isOwn } = this.options
+    const peers = hosts().filter((host) => !isOwn(host) && !isIpAddress(host))
+    await Promise.all(peers.map((host) => this.refresh(host, this.entryOf(host)).endedOrSlow))
+    return peers.some((host) => this.entryOf(host).outcome === 'Found')
   }
 
   private entryOf(host: string): Entry {
@@ -100,8 +115,11 @@ export class NameCache {
     if (this.isStopped) throw new Error('the server is stopping')
     const startedAtMs = nowMs()
     try {
-      return (entry.ips = await lookup(host))
+      entry.ips = await lookup(host)
+      entry.outcome = 'Found'
+      return entry.ips
     } catch (error) {
+      entry.outcome = codeOf(error) === 'ENOTFOUND' ? 'NotFound' : 'Failed'
       if (entry.ips !== 'Resolving') throw error
       entry.ips = 'Unresolvable'
       log.warn(`cannot resolve ${host}; accepting this member from any address`, 'host.unresolved')

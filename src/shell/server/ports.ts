@@ -114,7 +114,8 @@ const startNameCache = (context: PortsContext, addressesOf: AddressesOf): NameCa
     const ids = knownConfigurations(context).flatMap(({ members }) => members.map(({ id }) => id))
     return [...new Set([configuration.self, ...ids])].flatMap(addressesOf).map((address) => address.host)
   }
-  const names = new NameCache({ hosts, lookup: host.lookup, log, nowMs: () => performance.now() })
+  const isOwn = (name: string): boolean => addressesOf(configuration.self).some((address) => address.host === name)
+  const names = new NameCache({ hosts, isOwn, lookup: host.lookup, log, nowMs: () => performance.now() })
   names.start()
   return names
 }

@@ -28,6 +28,7 @@ const open = ({ allowsNonMembers = false, names = new Map([['one', ['10.0.0.1']]
   const lookups: string[] = []
   const { ipsOf } = new NameCache({
     hosts: () => [...hosts.values()],
+    isOwn: () => false,
     log,
     nowMs: () => clock.nowMs,
     lookup: (host) => {

@@ -12,15 +12,23 @@ const SLOW_MS = 50 * limits.slowLookupMs
 
 /** Returns a cache that knows all hosts, and a resolver that gives every name the address `ip`. */
 const open = async () => {
-  const dns = { ip: '10.0.0.1', delayMs: 1, isFailing: false, inFlight: new Array<string>() }
+  const dns = {
+    ip: '10.0.0.1',
+    delayMs: 1,
+    isFailing: false,
+    removed: new Array<string>(),
+    inFlight: new Array<string>(),
+  }
   const lookup = async (host: string) => {
     dns.inFlight.push(host)
     await new Promise((resolve) => setTimeout(resolve, dns.delayMs))
     dns.inFlight.splice(dns.inFlight.indexOf(host), 1)
     if (dns.isFailing) throw new Error('EAI_AGAIN')
+    if (dns.removed.includes(host)) throw Object.assign(new Error(host), { code: 'ENOTFOUND' })
     return [dns.ip]
   }
-  const names = new NameCache({ hosts: () => HOSTS, lookup, log: recordingLog(), nowMs: () => Date.now() })
+  const isOwn = (host: string) => host === 'three'
+  const names = new NameCache({ hosts: () => HOSTS, isOwn, lookup, log: recordingLog(), nowMs: () => Date.now() })
   names.start()
   await vi.advanceTimersByTimeAsync(1)
   /** Returns the outcome of a lookup after some time. */
@@ -51,6 +59,15 @@ it('keeps the most recent address of an unused name for an outage', async () => 
   await vi.advanceTimersByTimeAsync(REFRESH_INTERVAL_MS + 1)
   dns.isFailing = true
   expect(await outcomeAfter(1, 'one')).toEqual(['10.0.0.2'])
+})
+
+it.each([
+  ['does not dial the address of a removed name', ['one'], 'failed'],
+  ['dials the last known address if DNS denies the names of all peers', ['one', 'two'], ['10.0.0.1']],
+])('%s', async (_, removed, outcome) => {
+  const { dns, outcomeAfter } = await open()
+  dns.removed = removed
+  expect(await outcomeAfter(2, 'one')).toEqual(outcome)
 })
 
 it('does not keep the names of non-members', async () => {
