@@ -98,7 +98,7 @@ export class StallWatch {
     if (isVoterStuck || lacksQuorum(config, peer))
       return Math.max(timing.syncLimit * timing.tickTimeMs, limits.intervalMs)
     // An abandoned Apache ZooKeeper leader waits for its whole initLimit, so a wrong timeout would be expensive.
-    if (!isLearning(peer) || isOtherImplementation(peer.role.leader) || mayWaitLong(peer)) return Infinity
+    if (!isLearning(peer) || isOtherImplementation(peer.role.leader) || mayWaitLong(config, peer)) return Infinity
     // The leader may be waiting for a disk, so allow it the time that it allows a follower.
     return Math.max(leaderSyncLimitMs(timing), timing.minAckTimeoutMs)
   }
@@ -113,5 +113,9 @@ const lacksQuorum = ({ rules }: CoreConfig, peer: Peer<unknown>): boolean =>
   )
 
 /** Returns whether a healthy leader may be synchronizing other voters, or deferring a new epoch (DISC-2). */
-const mayWaitLong = ({ acceptedEpoch, role: { finalVote, phase } }: LearnerPeer<unknown>): boolean =>
-  phase.kind === 'AwaitingUptodate' || (phase.kind === 'AwaitingLeaderInfo' && acceptedEpoch > finalVote.vote.peerEpoch)
+const mayWaitLong = ({ rules }: CoreConfig, peer: LearnerPeer<unknown>): boolean => {
+  const { finalVote, leader, phase } = peer.role
+  if (phase.kind === 'AwaitingLeaderInfo') return peer.acceptedEpoch > finalVote.vote.peerEpoch
+  const isEnough = rules.premises['SYNC-3.quorum'](quorumSystems(peer), (id) => id === peer.self || id === leader)
+  return phase.kind === 'AwaitingUptodate' && !isEnough
+}

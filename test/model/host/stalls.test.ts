@@ -66,6 +66,36 @@ describe('a learner', () => {
       expect(await timeToServe(zab, 1, 2)).toBeLessThan(LONG_MS)
     }))
 
+  it('abandons a leader that freezes before UPTODATE, if its own ACK completes a quorum', () =>
+    simulate({}, async (zab) => {
+      await zab.serve(1, 2, 3)
+      await zab.stop(1, 2, 3)
+      const { node } = zab.server(3).machine
+      const isSent = () => zab.find(3, 'learner.synchronized').length > 0
+      // The ACKs of NEWLEADER never arrive.
+      zab.ensemble.network.slowdown = (_, to, port) => (to === node && port === PORTS.quorum && isSent() ? Infinity : 1)
+      zab.start(1, 2, 3)
+      await zab.until('both are synchronized', () => zab.find(3, 'learner.synchronized').length === 2)
+      await zab.loop.sleep(100)
+      zab.pause(3, FOREVER_MS)
+      expect(await timeToServe(zab, 1, 2)).toBeLessThan(LONG_MS)
+    }))
+
+  it('keeps a leader that waits for the slow voter that completes its quorum', () =>
+    simulate({ voters: 5 }, async (zab) => {
+      await zab.serve(1, 2, 3, 4, 5)
+      await zab.stop(1, 2, 3, 4, 5)
+      const { node } = zab.server(1).machine
+      zab.ensemble.network.slowdown = (_, to, port) => (to === node && port === PORTS.quorum ? 400 : 1)
+      zab.start(1, 4, 5)
+      await zab.until('both are synchronized', () => zab.find(5, 'learner.synchronized').length === 2)
+      zab.server(1).machine.diskSlowdown = 1e9
+      await zab.loop.sleep(LONG_MS)
+      zab.server(1).machine.diskSlowdown = 1
+      expect(await timeToServe(zab, 1, 4, 5)).toBeLessThan(SHORT_MS)
+      expect(zab.find(5, 'quorum.lost')).toEqual([])
+    }))
+
   it('keeps a leader that pauses for longer than syncLimit while no voter is stuck', () =>
     duringSnapshot(3, [1], async (zab) => {
       for (const id of [2, 3]) zab.pause(id, 3000)
