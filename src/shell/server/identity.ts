@@ -140,7 +140,9 @@ export class EnsembleIdentity {
     if (state !== 'LOOKING' || vote.leader === this.options.peer().self || !isComplete(vote)) return false
     if (this.isOtherImplementation(vote.leader)) return false
     const candidate = this.reports.get(vote.leader)?.identity
-    if (candidate?.kind === 'Named') return this.isForeign(candidate)
+    // A sender with the id may have adopted the vote before the candidate's data was replaced. A candidate with another
+    // id ignores these votes and cannot lead, and only an attempt to follow it makes the sender vote again.
+    if (candidate?.kind === 'Named') return this.isForeign(candidate) && sender?.kind !== 'Named'
     if (candidate?.kind === 'Imported') return true
     // Until the id is settled, a quorum that lacks it can start later epochs. A sender with the id has checked the
     // candidate, which may have stopped since.

@@ -231,6 +231,18 @@ describe('damage to one server', { tags: 'gate' }, () => {
       [write, stop(1, 2, 3), { kind: 'replaceData', server: 1, foreignEpoch: 3 }],
       { seed: 2 },
     ],
+    [
+      'it gets the data of another ensemble while a peer votes for it',
+      [
+        ...[{ kind: 'setMembers', voters: [1, 2, 3, 4], observers: [] } as const, wait(100), stop(1, 3)],
+        ...[
+          { kind: 'replaceData', server: 4, foreignEpoch: 1 } as const,
+          start(4),
+          { ...check, orStartAll: true } as const,
+        ],
+      ],
+      { joiners: 1, hasDynamicFile: true, seed: 3590193266 },
+    ],
   ])('is harmless if %s', async (_, commands, setup) => {
     expect(await verdictOf(scheduleOf(commands, setup))).toBe('held')
   })
