@@ -43,3 +43,22 @@ it('recovers after connections to all ports exhaust its file descriptors', async
   })
   expect(await ensemble.stopAll()).toEqual([0, 0, 0])
 })
+
+it('delays a write that needs a new file until a file descriptor is free', async () => {
+  // The server starts a new log after every few transactions.
+  const ensemble = await makeEnsemble({ kinds: ['zab'], settings: { snapCount: 4, maxSessionTimeout: 60_000 } })
+  await ensemble.start()
+  const server = ensemble.server(1)
+  const client = await connect(ensemble.connectString, { sessionTimeoutMs: 60_000 })
+  const setSoftLimit = (count: number): unknown =>
+    execFileSync('prlimit', ['--pid', `${server.pid}`, `--nofile=${count}:`])
+  setSoftLimit(0)
+  const paths = Array.from({ length: 20 }, (_, index) => `/${index}`)
+  const writing = (async () => {
+    for (const path of paths) await client.create(path)
+  })()
+  await untilTrue('the server reports the wait', () => /\[(disk\.stalled|storage\.failed)\]/.test(server.log()))
+  setSoftLimit(DESCRIPTORS)
+  await writing
+  expect(await ensemble.stopAll()).toEqual([0])
+})

@@ -2,7 +2,9 @@
 import * as fs from 'node:fs'
 import * as fsp from 'node:fs/promises'
 import * as path from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
+import { limits } from '../../../configuration/limits.js'
 import { codeOf, problemOf } from '../../runtime/problem.js'
 import { type File, type FileSystem, ioFailure, type OpenMode, withDurableWrites } from '../../storage/file-system.js'
 
@@ -145,8 +147,19 @@ export const inheritOwner = async (location: string): Promise<void> => {
   await fsp.lchown(location, parent.uid, parent.gid).catch(() => undefined)
 }
 
-/** Runs a system call and converts its error to a StorageFailure. */
-export const attempt = <A>(operation: string, path: string, call: () => Promise<A>): Promise<A> =>
-  call().catch((error: unknown) => {
-    throw ioFailure(operation, path, { code: codeOf(error), message: problemOf(error) })
+/** The process or the system has no free file descriptor. The call has had no effect. */
+const NO_DESCRIPTOR: readonly string[] = ['EMFILE', 'ENFILE']
+const DESCRIPTOR_RETRY_MS = 100
+
+/**
+ * Runs a system call and converts its error to a StorageFailure. Connections can use up all file descriptors, so a call
+ * waits for a free one. It fails before the disk counts as hung, so that the error names the real cause.
+ */
+export const attempt = <A>(operation: string, path: string, call: () => Promise<A>, waitedMs = 0): Promise<A> =>
+  call().catch(async (error: unknown) => {
+    const code = codeOf(error)
+    if (!NO_DESCRIPTOR.includes(code) || waitedMs >= limits.diskTimeoutMs - limits.diskStallMs)
+      throw ioFailure(operation, path, { code, message: problemOf(error) })
+    await sleep(DESCRIPTOR_RETRY_MS)
+    return attempt(operation, path, call, waitedMs + DESCRIPTOR_RETRY_MS)
   })
