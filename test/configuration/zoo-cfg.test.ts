@@ -278,6 +278,7 @@ describe('zoo.cfg', () => {
     [['dataDir=/d', 'server.1=a:1:2', 'group.1=1:9'], problem('Invalid zoo.cfg:3 group.1', 9)],
     [['dataDir=/d', 'server.1=a:1:2', 'group.1=1', 'weight.1=0'], problem('Invalid zoo.cfg:3 group.1', 0)],
     [['dataDir=/d', 'server.1=a:1:2', 'group.1=1', 'weight.1=-1'], problem('Invalid zoo.cfg:4 weight.1', -1)],
+    [['dataDir=/d', 'server.1=a:1:2', 'group.1=1', 'weight.1=2147483648'], problem('Invalid zoo.cfg:4 weight.1')],
   ])('rejects %j', (lines, expected) => {
     expect(errors(...lines)).toEqual([expected])
   })

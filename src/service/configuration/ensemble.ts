@@ -13,6 +13,9 @@ export const isEnsembleKey = (key: string): boolean => KEY.test(key)
 
 const KEY = /^(server|group|weight)\.(.*)$/
 
+/** Keeps the total weight of a group exact. A total that is rounded down could admit two disjoint quorums (QUO-2). */
+const MAX_WEIGHT = 2 ** 31 - 1
+
 /** A property and the number N in its key. */
 interface NumberedProperty {
   readonly number: number
@@ -108,8 +111,8 @@ const parseWeights = (
   new Map(
     weights.map(({ number, property }) => {
       const weight = parseId(property.value)
-      if (weight === undefined)
-        reportError(property, `"${property.value}" is not a valid weight`, 'use a non-negative integer')
+      if (weight === undefined || weight > MAX_WEIGHT)
+        reportError(property, `"${property.value}" is not a valid weight`, `use an integer from 0 to ${MAX_WEIGHT}`)
       if (!voters.has(number))
         reportError(property, `server ${number} is not a participant`, `remove the line or add server.${number}`)
       return [number, weight ?? 1]
