@@ -31,5 +31,6 @@ it('lets the watches grow with the heap', () => {
 it('lets every buffer grow with the heap, and hold the largest request', () => {
   const [small, large] = [bufferLimitsOf(512 * MIB, MIB), bufferLimitsOf(8192 * MIB, MIB)]
   expect(large.clientsOutputBytes).toBeGreaterThan(small.clientsOutputBytes)
-  expect(Math.min(...Object.values(bufferLimitsOf(512 * MIB, 100 * MIB)))).toBeGreaterThanOrEqual(100 * MIB)
+  for (const bytes of Object.values(bufferLimitsOf(512 * MIB, 100 * MIB)))
+    expect(bytes).toBeGreaterThanOrEqual(100 * MIB)
 })
