@@ -40,7 +40,8 @@ const bundleCode = async () => {
     // node_modules may be a link to another checkout.
     resolve: { symlinks: false },
     // `zab fuzz` needs its own fast-check, because a replay depends on the version.
-    external: Object.keys(manifest.peerDependencies).filter((name) => name !== 'fast-check'),
+    // Only `zab prove --lean` in a checkout loads TypeScript's compiler.
+    external: [...Object.keys(manifest.peerDependencies).filter((name) => name !== 'fast-check'), 'typescript'],
     plugins: [esModules],
     output: { dir: OUT, comments: false },
   })

@@ -12,10 +12,24 @@ export interface Theorem {
   readonly axioms: readonly string[]
 }
 
+/** Lean rejects a declaration. `place` is `file:line`. */
+interface Rejection {
+  readonly place: string
+  readonly declaration: string
+  readonly message: string
+}
+
 /** A reason why the theorems are not proved. A failed proof does not show that a theorem is false. */
 export type Problem =
-  /** Lean rejects a declaration. `place` is `file:line`. */
-  | { readonly kind: 'Rejected'; readonly place: string; readonly declaration: string; readonly message: string }
+  | ({ readonly kind: 'Rejected' } & Rejection)
+  /** A rejection in a proof about the source. Each function has the form `file:line name`. */
+  | ({
+      readonly kind: 'Broken'
+      readonly theorems: readonly string[]
+      readonly functions: readonly string[]
+    } & Rejection)
+  /** The translator refuses src/core at `place`, which is `file:line`. */
+  | { readonly kind: 'Untranslatable'; readonly place: string; readonly reason: string }
   | { readonly kind: 'NonstandardAxiom'; readonly theorem: string; readonly axiom: string }
   | { readonly kind: 'WrongStatement'; readonly theorem: string; readonly statement: string }
   /** The build failed, or did not print a theorem, without rejecting a declaration. */
@@ -56,24 +70,37 @@ export const verdictOf = (statements: Statements, files: Files, { isSuccess, out
 
 /** Extracts a theorem's statement and axioms from Lean's output. Returns undefined unless Lean printed both. */
 const findTheorem = (name: string, output: string): Theorem | undefined => {
-  // A message continues on indented lines.
-  const messages = [...output.matchAll(/^info: Zab\.lean:\d+:\d+: (.*(?:\n .*)*)/gm)].map(([, text = '']) => text)
-  const statement = messages.find((text) => text.startsWith(`${name} `))
+  // Only a top-level module counts. A message continues on indented lines.
+  const messages = [...output.matchAll(/^info: \w+\.lean:\d+:\d+: (.*(?:\n .*)*)/gm)].map(([, text = '']) => text)
+  // A proof can print a line that looks like such a message, so a duplicate never counts.
+  const only = (prefix: string): string | undefined => {
+    const [first, ...others] = messages.filter((text) => text.startsWith(prefix))
+    return others.length === 0 ? first : undefined
+  }
+  const [statement, report = ''] = [only(`${name} `), only(`'${name}' `)]
   if (statement === undefined) return undefined
-  if (messages.includes(`'${name}' does not depend on any axioms`)) return { name, statement, axioms: [] }
-  const prefix = `'${name}' depends on axioms: [`
-  const list = messages.find((text) => text.startsWith(prefix) && text.endsWith(']'))?.slice(prefix.length, -1)
+  if (report === `'${name}' does not depend on any axioms`) return { name, statement, axioms: [] }
+  const list = /^\S+ depends on axioms: \[([^\]]*)\]$/.exec(report)?.[1]
   return list === undefined ? undefined : { name, statement, axioms: list.split(',').map((axiom) => axiom.trim()) }
 }
 
-const DECLARATION = /^(?:noncomputable )?(?:theorem|def|abbrev|structure|inductive) (\S+)/
+const DECLARATION = /^(?:@\[[^\]]*\] )?(?:noncomputable |private )?(?:theorem|def|abbrev|structure|inductive) (\S+)/
 
-/** Returns one problem per Lean error, attributed to the last declaration that starts at or before the error's line. */
+/** Returns the name and the text of the last declaration that starts at or before a line. The first line is 1. */
+export const declarationAround = (source: string, line: number): { readonly name: string; readonly text: string } => {
+  const lines = source.split('\n')
+  const start = lines.findLastIndex((text, index) => index < line && DECLARATION.test(text))
+  // The body of a declaration is indented.
+  const end = lines.findIndex((text, index) => index >= line && !text.startsWith(' '))
+  const text = lines.slice(Math.max(start, 0), end < 0 ? undefined : end).join('\n')
+  return { name: DECLARATION.exec(text)?.[1] ?? '', text }
+}
+
+/** Returns one problem per Lean error. */
 const findRejections = (files: Files, output: string): readonly Problem[] =>
   [...output.matchAll(/^error: ([\w/]+\.lean):(\d+):\d+: (.*)/gm)].map(([, file = '', line = '', message = '']) => {
-    const before = (files.get(file) ?? '').split('\n').slice(0, Number(line))
-    const declarations = before.flatMap((text) => DECLARATION.exec(text)?.[1] ?? [])
-    return { kind: 'Rejected', place: `${file}:${line}`, declaration: declarations.at(-1) ?? '', message }
+    const declaration = declarationAround(files.get(file) ?? '', Number(line)).name
+    return { kind: 'Rejected', place: `${file}:${line}`, declaration, message }
   })
 
 const REGENERATE = 'ZAB_GOLDEN=write npx vitest run test/proofs/lean/modules.test.ts'
@@ -83,10 +110,18 @@ export const showProblem = (problem: Problem): string => {
   switch (problem.kind) {
     case 'Rejected':
       return `${problem.place}: ${problem.declaration}: ${problem.message}`
+    case 'Broken':
+      return [
+        `proofs/source/${problem.place}: ${problem.declaration}: ${problem.message}`,
+        ...problem.theorems.map((theorem) => `  theorem   ${theorem}`),
+        ...problem.functions.map((origin) => `  function  ${origin}`),
+      ].join('\n')
+    case 'Untranslatable':
+      return `${problem.place}: ${problem.reason}`
     case 'NonstandardAxiom':
       return `${problem.theorem} depends on the nonstandard axiom ${problem.axiom}`
     case 'WrongStatement':
-      return `${problem.theorem} differs from its statement in proofs/lean/projects.ts. Lean proved:\n${problem.statement}`
+      return `${problem.theorem} differs from the statement that its project pins. Lean proved:\n${problem.statement}`
     case 'Incomplete':
       return `Lean did not check all theorems. It printed:\n${problem.output.trimEnd()}`
     case 'Outdated':

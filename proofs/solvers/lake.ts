@@ -31,14 +31,18 @@ export const buildWithLake = async (files: Files, options: BuildOptions): Promis
     }
     const onLine = reportModules(files, options)
     const build = await runLake(directory, ['build', '--no-ansi', ...(options.targets ?? [])], options, onLine)
-    if (!build.isSuccess || options.targets !== undefined || options.signal?.aborted === true) return build
+    if (!build.isSuccess || options.targets !== undefined) return build
     options.onProgress?.('replaying the proof in the kernel')
-    const replay = await runLake(directory, ['env', 'leanchecker', 'Zab'], options)
+    const replay = await runLake(directory, ['env', 'leanchecker', ...librariesOf(files)], options)
     return { isSuccess: replay.isSuccess, output: `${build.output}\n${replay.output}` }
   } finally {
     rmSync(directory, { recursive: true, force: true })
   }
 }
+
+/** Returns the top-level folders, such as `Zab`. Each holds the modules of one library. */
+const librariesOf = (files: Files): ReadonlySet<string> =>
+  new Set([...files.keys()].flatMap((file) => /^(\w+)\//.exec(file)?.[1] ?? []))
 
 /** Creates the missing directories above a file. */
 const makeParents = (file: string): void => {
@@ -70,6 +74,7 @@ const runLake = async (
   { jobs, signal }: BuildOptions,
   onLine?: (line: string) => void,
 ): Promise<Build> => {
+  if (signal?.aborted === true) return { isSuccess: false, output: '' }
   const env = { ...process.env, LEAN_NUM_THREADS: String(jobs) }
   // The separate process group lets an interrupt stop lake together with its Lean processes.
   const lake = spawn('lake', args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'], detached: true })

@@ -23,6 +23,7 @@ it.each([
   ['prints nothing', true, ''],
   ['omits a theorem', true, printed('Zab.safe')],
   ['fails after printing the theorems', false, complete],
+  ['prints a forged theorem before the real one', true, `${printed('Zab.safe')}\n${complete}`],
   ['prints the axioms in an unknown format', true, complete.replace('[propext]', 'sorryAx')],
 ])('rejects a build that %s', (_, isSuccess, output) => {
   expect(kindsOf(isSuccess, output)).toEqual(['Incomplete'])

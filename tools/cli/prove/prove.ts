@@ -55,6 +55,7 @@ export const prove = async (flags: Flags, subjects = subjectsOf(flags)): Promise
   if (flags.lean === true) return proveWithLean(subjects, flags)
   // Only a whole proof has a second subject.
   const [subject, ...others] = subjects
+  if (subject === undefined) return reportUsageError('only Lean proves the theorems about the source. Add --lean.')
   const selected = select(subject.obligations, flags.only, flags.conjunct)
   if (isLeft(selected)) {
     process.stderr.write(`error: ${selected.left}\n`)

@@ -5,6 +5,7 @@ import { once } from 'node:events'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
+import { statements } from '../../../../proofs/source/project.js'
 import { LEAN_VERSION } from '../../../groups/groups.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
 import { addLeanToPath } from '../../../groups/lean.js'
@@ -14,12 +15,13 @@ const PROVE = [join(ROOT, 'dist/bundle/main.js'), 'prove', '--lean']
 
 beforeAll(addLeanToPath)
 
-it('prints the theorems of both systems as proofs/README.md shows them', () => {
+it('proves the theorems of both systems as proofs/README.md shows them, and those about the source', () => {
   const documented = readFileSync(join(ROOT, 'proofs/README.md'), 'utf8').match(/(?<=```text\n)Zab\.[^`]+/g) ?? []
   expect(documented.slice(0, 2).map((text) => text.split(' ')[0])).toEqual(['Zab.safe', 'Zab.Abstract.safe'])
   const { status, stdout, stderr } = spawnSync(process.execPath, PROVE, { encoding: 'utf8' })
   expect(status, `${stdout}${stderr}`).toBe(0)
   for (const text of documented) expect(stdout).toContain(text)
+  for (const [name, statement] of statements) expect(stdout).toContain(`${name} ${statement}`)
 })
 
 it('names the pinned version and exits with 2 if Lean is missing', () => {

@@ -1,0 +1,26 @@
+import Lean.Elab.Command
+/-!
+Prints each final theorem and the axioms that it depends on. `zab prove --lean` reads this output.
+
+This file is trusted. It loads the compiled proofs as data instead of importing them, so their notations and macros
+cannot change what it prints.
+-/
+open Lean
+
+/-- Reports on the theorem `Source.name` that belongs to the statement `Source.Name`, if there is one. -/
+def report (proofs : Environment) (statement : Name) : CoreM Unit := do
+  let .str space last := statement | return
+  let name := space.str last.decapitalize
+  if name == statement then return
+  let some (.thmInfo proof) := proofs.find? name | return
+  if proof.type == .const statement [] then logInfo s!"{name} : {statement}"
+  else logInfo s!"{name} has the type {proof.type}"
+  let axioms ← withEnv proofs (collectAxioms name)
+  if axioms.isEmpty then logInfo s!"'{name}' does not depend on any axioms"
+  else logInfo s!"'{name}' depends on axioms: {axioms.toList}"
+
+#eval show CoreM Unit from do
+  let proofs ← importModules #[{ module := `Source }] {} (loadExts := false)
+  for module in [`Source.Statements, `Source.Functions] do
+    let some index := proofs.getModuleIdx? module | throwError "{module} is missing"
+    proofs.header.moduleData[index.toNat]!.constNames.forM (report proofs)

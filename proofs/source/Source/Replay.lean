@@ -1,0 +1,39 @@
+import Source.Core
+import Lean.Data.Json.Parser
+import Lean.Data.Json.Printer
+/-! Runs the translation for the differential test. Each line of input is one call, and each line of output a result. -/
+open Lean
+
+partial def decode : Json → V
+  | .null => .undefined
+  | .bool b => .boolean b
+  | .num n => .number n.mantissa
+  | .str s => .string s
+  | .arr items => .array (items.toList.map decode)
+  | .obj fields => .object (fields.toList.map fun (key, value) => (key, decode value))
+
+partial def encode : V → Json
+  | .undefined => .null
+  | .boolean b => .bool b
+  | .number n => .num ⟨n, 0⟩
+  | .string s => .str s
+  | .array items => .arr (items.map encode).toArray
+  | object => .mkObj ((object.fields.map (·.1)).eraseDups.map fun key => (key, encode (object.get key)))
+
+/-- A call is the name of a function, followed by its arguments. The fuzzer's steps reach the other functions. -/
+def call : List V → Except String V
+  | [.string "step", config, peer, event] => .ok (Core.Peer.step config peer event)
+  | [.string "initial", config] => .ok (Core.Peer.initial config)
+  | [.string "trimWindow", peer, .number maxWeight] => .ok (Core.Peer.trimWindow peer (fun _ => 1) maxWeight)
+  | [.string "halt", peer, .string reason, .array clauses] => .ok (Core.Step.halt peer reason clauses)
+  | [.string "show", zxid] => .ok (.string (Core.Zxid.show' zxid))
+  | [.string "ELEC-10.reaches", best, lost] => .ok (.boolean (Core.Rules.«ELEC-10.reaches» best lost))
+  | [.string "SYNC-6.lineage", history, .array adopted, .number epoch] =>
+    .ok (.boolean (Core.Rules.«SYNC-6.lineage» history adopted epoch))
+  | _ => .error "unknown call"
+
+def main (files : List String) : IO Unit := do
+  for file in files do
+    for line in ← IO.FS.lines file do
+      let result ← IO.ofExcept (Json.parse line >>= fun json => call (decode json).list)
+      IO.println (encode result).compress

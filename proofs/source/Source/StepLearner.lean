@@ -1,0 +1,20 @@
+import Source.Walk
+/-! The handlers of a follower or an observer are safe. -/
+
+namespace Source.OneServer
+open Core
+variable {m : Monitor} {config peer event : V}
+set_option maxHeartbeats 2000000 -- One call of `walk` follows dozens of paths.
+
+/-- What the statement assumes about the zxids in a message, and what the monitor has recorded about them. -/
+@[simp] def IsRecorded (m : Monitor) (peer message : V) : Prop :=
+  (message.type ∈ ["PROPOSAL", "INFORM", "INFORMANDACTIVATE"] →
+    message.entry.zxid ≠ .undefined ∧ (m.isPlausible → message.entry.zxid.epoch ≤ peer.acceptedEpoch)) ∧
+  (message.type = "SNAP" → message.zxid ≠ .undefined ∧ (m.isPlausible → message.zxid.epoch ≤ peer.acceptedEpoch))
+
+theorem learnerEvent_safe : Invariant m (view peer) → 0 ≤ config.limits.committedWindow →
+    config.limits.learnerInbox < 2 ^ 31 → LearnerLearner.isLearning peer → IsRecorded m peer event.message →
+    Safe m Any (LearnerLearning.onLearnerEvent config peer event) := by
+  walk []
+
+end Source.OneServer

@@ -1,0 +1,89 @@
+/** Records calls of the core while the fuzzer runs, as JSON that Source/Replay.lean can read. */
+import { runSchedule } from '../../../model/checks/schedule.js'
+import { sample } from '../../../model/schedules/combinators.js'
+import { schedules } from '../../../model/schedules/schedules.js'
+import { faultNames } from '../../../model/simulator/faults.js'
+import type { CoreProgram } from '../../../proofs/faults/fault.js'
+import { patchCore } from '../../../proofs/faults/fault.js'
+import type { CoreConfig } from '../../../src/core/config.js'
+import type { Event } from '../../../src/core/event.js'
+import { committedZxid, lastZxid } from '../../../src/core/history.js'
+import type { Peer, Step } from '../../../src/core/peer.js'
+import { initial, step, trimWindow } from '../../../src/core/peer.js'
+import { premises, rules } from '../../../src/core/rules.js'
+import { halt } from '../../../src/core/step.js'
+import { show } from '../../../src/core/zxid.js'
+
+/** A call and its result in Node, each as one line of JSON. */
+export interface Call {
+  readonly input: string
+  readonly output: string
+}
+
+/** Runs one schedule per seed. Returns the first step of each kind, and direct calls on the states of some steps. */
+export const recordCalls = (seeds: readonly number[]): readonly Call[] => {
+  const kinds = new Set<string>()
+  const calls: Call[] = []
+  const record: CoreProgram = (config, peer, event) => {
+    // Some worlds replace a rule, but the translation has only the production rules.
+    const result = step({ ...config, rules }, peer, event)
+    const kind = kindOf(peer, event, result)
+    if (!kinds.has(kind)) {
+      kinds.add(kind)
+      calls.push(callOf(['step', config, peer, event], result))
+      if (tagOf(event) === 'NEWLEADER') calls.push(...directCalls(config, peer))
+      // The world transfers a snapshot at once, so it reports no progress.
+      if (event.kind === 'Received') record(config, peer, { kind: 'Progressed', from: event.from, side: event.side })
+    }
+    return step(config, peer, event)
+  }
+  for (const seed of seeds) {
+    const { options, commands } = sample(schedules({ voters: 3, observers: 1, clients: 2, faults: faultNames }), seed)
+    runSchedule(options, commands, patchCore(record).program)
+  }
+  return calls
+}
+
+/** Calls the functions that the fuzzer's steps rarely or never reach. Source/Replay.lean has a case for each. */
+const directCalls = <T>(config: CoreConfig, peer: Peer<T>): readonly Call[] => {
+  const { history, currentEpoch, acceptedEpoch } = peer
+  const call = <Values extends readonly unknown[]>(name: string, run: (...all: Values) => unknown, ...values: Values) =>
+    callOf([name, ...values], run(...values))
+  return [
+    call('initial', initial, config),
+    call('trimWindow', (state: Peer<T>, maxWeight: number) => trimWindow(state, () => 1, maxWeight), peer, 1),
+    call('halt', halt, peer, 'reason', ['DISC-2']),
+    call('show', show, lastZxid(history)),
+    call('ELEC-10.reaches', premises['ELEC-10.reaches'], committedZxid(history), lastZxid(history)),
+    call('SYNC-6.lineage', premises['SYNC-6.lineage'], history, [acceptedEpoch], currentEpoch),
+  ]
+}
+
+/** Steps of one kind take roughly the same path through the core. */
+const kindOf = <T>(peer: Peer<T>, event: Event<T>, { effects, clauses }: Step<T>): string =>
+  [
+    peer.role.kind,
+    'phase' in peer.role && peer.role.phase.kind,
+    peer.incomplete?.loss.kind,
+    peer.history.entries.chunks.length > 0,
+    peer.configuration.committed.quorums.kind,
+    tagOf(event),
+    ...new Set([...effects.map(tagOf), ...clauses]),
+  ].join()
+
+const tagOf = (value: Event<unknown> | Step<unknown>['effects'][number]): string =>
+  'message' in value ? value.message.type : value.kind === 'Persist' ? value.durable.kind : value.kind
+
+const callOf = (input: readonly unknown[], output: unknown): Call => {
+  // The core never inspects a transaction, so a number can stand for it.
+  const transactions = new Map<unknown, number>()
+  const replace = (key: string, value: unknown): unknown => {
+    if (key === 'rules') return undefined
+    if (key === 'transaction') return transactions.get(value) ?? transactions.set(value, transactions.size).get(value)
+    // The translation has no fractions. The core compares these two only with each other and with 0.
+    if (key === 'share' || key === 'snapshotSizeFactor') return Math.round(Math.min(Number(value), 1e6) * 1e9)
+    if (value instanceof Map) return [...value]
+    return typeof value === 'bigint' ? Number(value) : value
+  }
+  return { input: JSON.stringify(input, replace), output: JSON.stringify(output, replace) }
+}

@@ -1,0 +1,59 @@
+/** Tests that each theorem about the source fails after a bug, and that all survive harmless refactorings. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { beforeAll, expect, it } from 'vitest'
+import type { Problem } from '../../../proofs/lean/verdict.js'
+import { showProblem } from '../../../proofs/lean/verdict.js'
+import { checkSource } from '../../../proofs/source/check.js'
+import { read, THEOREMS } from '../../../proofs/source/project.js'
+import { addLeanToPath } from '../../groups/lean.js'
+import { inFullRun } from '../../support/campaign.js'
+import { ROOT } from '../../support/server-process.js'
+import type { Bug, Edit } from './edits.js'
+import { BUILDS, CHEAP_BUG, REFACTORINGS } from './edits.js'
+
+beforeAll(addLeanToPath)
+
+/** Returns the edited files, keyed by their path in the checkout. */
+const applied = (edits: readonly Edit[]): ReadonlyMap<string, string> =>
+  edits.reduce((files, { file, from, to }) => {
+    const path = `src/core/${file}`
+    const parts = (files.get(path) ?? readFileSync(join(ROOT, path), 'utf8')).split(from)
+    expect(parts.length - 1, `occurrences in ${path} of ${from}`).toBe(1)
+    return files.set(path, parts.join(to))
+  }, new Map<string, string>())
+
+const BUGS = [CHEAP_BUG, ...BUILDS.flatMap(([, bugs]) => bugs)]
+
+it('has a bug for each theorem', () => {
+  expect(new Set(BUGS.map(({ theorem }) => theorem))).toEqual(new Set(THEOREMS.keys()))
+})
+
+it('has a bug for each rule of one server', () => {
+  const structures = read(ROOT, 'Source/Statements.lean').match(/^structure \w+Rules .*(?:\n .*)*/gm) ?? []
+  const rules = structures.flatMap((text) => text.match(/(?<=^ {2})\w+(?= :)/gm) ?? [])
+  expect(new Set(BUGS.flatMap(({ rule }) => rule ?? []))).toEqual(new Set(rules))
+})
+
+it('has only edits that apply to the current source', () => {
+  for (const edits of [...BUILDS.map(([, bugs]) => bugs), Object.values(REFACTORINGS)]) applied(edits)
+})
+
+/** Returns whether one problem names the bug's theorem, its function and its goal. */
+const isReportOf = ({ theorem, culprit, rule = '', goal = rule }: Bug, problem: Problem): boolean =>
+  problem.kind === 'Broken' &&
+  problem.theorems.includes(theorem) &&
+  problem.functions.some((origin) => origin.replace(/:\d+/, '') === `src/core/${culprit}`) &&
+  problem.message.includes(goal)
+
+it.each([['a bug in vote.ts', [CHEAP_BUG]] as const, ...inFullRun(...BUILDS)])('reports %s', async (_, bugs) => {
+  const targets = [...new Set(bugs.map(({ module }) => module))]
+  const { problems } = await checkSource(ROOT, { jobs: 2, targets }, applied(bugs))
+  const missed = bugs.filter((bug) => !problems.some((problem) => isReportOf(bug, problem))).map(({ title }) => title)
+  expect(missed, problems.map(showProblem).join('\n')).toEqual([])
+})
+
+it('proves every theorem after five refactorings of handlers', { tags: 'full' }, async () => {
+  const { problems } = await checkSource(ROOT, { jobs: 2 }, applied(Object.values(REFACTORINGS)))
+  expect(problems.map(showProblem)).toEqual([])
+})

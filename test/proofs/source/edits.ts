@@ -1,0 +1,348 @@
+/** Edits of src/core: bugs that must break a theorem about the source, and refactorings that must not. */
+
+/** Replaces a text that occurs exactly once. `file` is relative to src/core. */
+export interface Edit {
+  readonly file: string
+  readonly from: string
+  readonly to: string
+}
+
+export interface Bug extends Edit {
+  readonly title: string
+  readonly theorem: string
+  /** The field of `EffectRules` or `StateRules` that the bug violates. */
+  readonly rule?: string
+  /** The goal that Lean's message must name. It defaults to the rule, but the proof may fail before it gets there. */
+  readonly goal?: string
+  /** The module whose proof must fail. The test builds no later module. */
+  readonly module: string
+  /** The TypeScript function that the failure must name, in the form `file name`. */
+  readonly culprit: string
+}
+
+/** The bug that the gate injects. Its proof is the shortest. */
+export const CHEAP_BUG: Bug = {
+  title: 'orders votes by the epoch of their zxid',
+  file: 'vote.ts',
+  from: '({ peerEpoch, zxid }: Vote): Summary => ({ currentEpoch: peerEpoch,',
+  to: '({ zxid }: Vote): Summary => ({ currentEpoch: zxid.epoch,',
+  theorem: 'Source.votesAreOrdered',
+  module: 'Source.Votes',
+  culprit: 'vote.ts summaryOf',
+}
+
+const ONE_SERVER = 'Source.oneServerRules'
+
+/** Every proof about a history imports the one that this bug breaks. */
+const SEQUENCE_BUG: Bug = {
+  title: 'keeps a chunk that it has partly dropped',
+  file: 'sequence.ts',
+  from: 'chunks.slice(whole + 1)',
+  to: 'chunks.slice(whole)',
+  theorem: 'Source.sequenceIsList',
+  module: 'Source.Sequences',
+  culprit: 'sequence.ts drop',
+}
+
+const FUNCTION_BUGS: readonly Bug[] = [
+  {
+    title: 'takes half of the groups for a quorum',
+    file: 'quorum.ts',
+    from: '2 * won.length > weightedGroups.length',
+    to: '2 * won.length >= weightedGroups.length',
+    theorem: 'Source.axiomsHold',
+    module: 'Source.Quorums',
+    culprit: 'quorum.ts isQuorum',
+  },
+  {
+    title: 'compares only the counter of an ACK',
+    file: 'broadcast.ts',
+    from: '!Zxids.isBefore(stage.acked, zxid)',
+    to: 'stage.acked.counter >= zxid.counter',
+    theorem: 'Source.commitNeedsQuorum',
+    module: 'Source.Commit',
+    culprit: 'broadcast.ts hasAcknowledged',
+  },
+  {
+    title: 'commits a reconfiguration without the new quorum',
+    file: 'membership.ts',
+    from: 'Zxids.isBefore(zxid, peer.configuration.lastSeen.version)',
+    to: '!Zxids.isAfter(zxid, peer.configuration.lastSeen.version)',
+    theorem: 'Source.commitNeedsQuorum',
+    module: 'Source.Commit',
+    culprit: 'membership.ts quorumSystemsFor',
+  },
+  {
+    title: 'sends DIFF after a range check (ZOOKEEPER-1154)',
+    file: 'rules.ts',
+    from: 'boolean => contains(history, learner),',
+    to: 'boolean => !Zxids.isBefore(learner, history.base),',
+    theorem: 'Source.syncIsRight',
+    module: 'Source.Sync',
+    culprit: 'rules.ts SYNC-4.member',
+  },
+  {
+    title: 'skips a token',
+    file: 'step.ts',
+    from: 'token: nextToken, durable',
+    to: 'token: nextToken + 1, durable',
+    theorem: ONE_SERVER,
+    rule: 'consecutiveTokens',
+    module: 'Source.StepRoles',
+    culprit: 'discovery.ts promise',
+  },
+]
+
+const GUARD_BUGS: readonly Bug[] = [
+  {
+    title: 'promises a lower epoch',
+    file: 'rules.ts',
+    from: 'boolean => offered > accepted,',
+    to: 'boolean => offered !== accepted,',
+    theorem: ONE_SERVER,
+    rule: 'promiseNeverDecreases',
+    module: 'Source.StepLearner',
+    culprit: 'discovery.ts onLeaderInfo',
+  },
+  {
+    title: 'offers an epoch while it is writing its promise',
+    file: 'discovery.ts',
+    from: "phase.kind === 'StoringAcceptedEpoch' ? stay(leader, ['DISC-3']) : offer(",
+    to: 'offer(',
+    theorem: ONE_SERVER,
+    rule: 'promiseBeforeLeaderInfo',
+    module: 'Source.StepLeader',
+    culprit: 'discovery.ts register',
+  },
+  {
+    title: 'adopts an epoch that it has not promised',
+    file: 'rules.ts',
+    from: "'SYNC-2.accepted': (offered: Epoch, accepted: Epoch): boolean => offered ===",
+    to: "'SYNC-2.accepted': (offered: Epoch, accepted: Epoch): boolean => offered >=",
+    theorem: ONE_SERVER,
+    rule: 'historyBeforeEpoch',
+    module: 'Source.StepLearner',
+    culprit: 'synchronization.ts onNewLeader',
+  },
+  {
+    title: 'logs a proposal of a later epoch',
+    file: 'rules.ts',
+    from: "'BCAST-2.currentEpoch': (zxid: Zxid, epoch: Epoch): boolean => zxid.epoch ===",
+    to: "'BCAST-2.currentEpoch': (zxid: Zxid, epoch: Epoch): boolean => zxid.epoch >=",
+    theorem: ONE_SERVER,
+    rule: 'proposalInPromisedEpoch',
+    module: 'Source.StepLearner',
+    culprit: 'broadcast.ts onProposal',
+  },
+  {
+    title: 'acknowledges a duplicate that may not be durable',
+    file: 'broadcast.ts',
+    from: "return stay(peer, ['BCAST-2'])",
+    to: "return outcome(peer, [sendToLeader(peer, { type: 'ACK', zxid: entry.zxid })])",
+    theorem: ONE_SERVER,
+    rule: 'entryBeforeAck',
+    module: 'Source.StepLearner',
+    culprit: 'broadcast.ts onProposal',
+  },
+  {
+    title: 'truncates a delivered entry',
+    file: 'rules.ts',
+    from: 'committedZxid(history))',
+    to: 'committedZxid({ ...history, delivered: 0 }))',
+    theorem: ONE_SERVER,
+    rule: 'deliveredIsKept',
+    module: 'Source.StepLearner',
+    culprit: 'synchronization.ts onTrunc',
+  },
+  {
+    title: 'sends NEWLEADER while it is writing its epoch',
+    file: 'discovery.ts',
+    from: "case 'CollectingAcks':",
+    to: "case 'StoringCurrentEpoch': case 'CollectingAcks':",
+    theorem: ONE_SERVER,
+    rule: 'epochBeforeNewLeader',
+    goal: 'precondition',
+    module: 'Source.StepLeader',
+    culprit: 'discovery.ts onAckEpoch',
+  },
+  {
+    title: "counts a follower's ACK as its own",
+    file: 'broadcast.ts',
+    from: 'tryCommit(config, withStage(peer, from,',
+    to: 'tryCommit(config, withStage(withOwnAck(peer, zxid), from,',
+    theorem: ONE_SERVER,
+    rule: 'ownAckIsDurable',
+    module: 'Source.StepLeader',
+    culprit: 'broadcast.ts onAck',
+  },
+]
+
+const EFFECT_BUGS: readonly Bug[] = [
+  {
+    title: 'repeats a promise without waiting for the disk',
+    file: 'discovery.ts',
+    from: '  // DISC-4.4:',
+    to: "  if (!isNew) return onLearnerPromiseStored(config, peer, { kind: 'StoringAcceptedEpoch', epoch, reported }) //",
+    theorem: ONE_SERVER,
+    rule: 'promiseBeforeAckEpoch',
+    module: 'Source.StepLearner',
+    culprit: 'discovery.ts onLeaderInfo',
+  },
+  {
+    title: 'writes the epoch before the snapshot (ZOOKEEPER-4643)',
+    file: 'synchronization.ts',
+    from: "const { state, effects } = persist(learner, { kind: 'Snapshot', zxid: snapshot, entries }, 'HistoryStored')",
+    to: `const first = persist({ ...learner, currentEpoch: sent.epoch }, { kind: 'CurrentEpoch', epoch: sent.epoch })
+  const second = persist(first.state, { kind: 'Snapshot', zxid: snapshot, entries }, 'EpochStored')
+  const { state } = second
+  const effects = [...first.effects, ...second.effects]`,
+    theorem: ONE_SERVER,
+    rule: 'noSyncAfterEpoch',
+    module: 'Source.StepLearner',
+    culprit: 'synchronization.ts onNewLeader',
+  },
+  {
+    title: 'acknowledges an empty DIFF without writing the epoch',
+    file: 'synchronization.ts',
+    from: 'return onHistoryStored(offered, sent.epoch)',
+    to: 'return onLearnerEpochStored(config, offered, acknowledging)',
+    theorem: ONE_SERVER,
+    rule: 'epochBeforeAck',
+    module: 'Source.StepLearner',
+    culprit: 'synchronization.ts onNewLeader',
+  },
+  {
+    title: 'delivers an entry twice',
+    file: 'broadcast.ts',
+    from: "effects, ['BCAST-6', 'BCAST-7'])",
+    to: "[...effects, ...effects], ['BCAST-6', 'BCAST-7'])",
+    theorem: ONE_SERVER,
+    rule: 'deliveryInOrder',
+    module: 'Source.StepLearner',
+    culprit: 'broadcast.ts deliverUpTo',
+  },
+  {
+    title: 'truncates only in memory',
+    file: 'synchronization.ts',
+    from: "persist(withPhase(learner, Batches.afterHistory(phase.epoch, history)), { kind: 'Truncate', zxid: point })",
+    to: 'stay(withPhase(learner, Batches.afterHistory(phase.epoch, history)))',
+    theorem: ONE_SERVER,
+    rule: 'changesAreWritten',
+    goal: 'historyIsWritten',
+    module: 'Source.StepLearner',
+    culprit: 'synchronization.ts onTrunc',
+  },
+]
+
+/** Bugs with which a server claims a promise, a history or a quorum that it does not have. */
+const CLAIM_BUGS: readonly Bug[] = [
+  {
+    title: 'adopts the epoch without its only committed entry (ZOOKEEPER-4643)',
+    file: 'synchronization.ts',
+    from: 'entries.length === 0',
+    to: 'entries.length <= 1',
+    theorem: ONE_SERVER,
+    rule: 'batchBeforeEpoch',
+    module: 'Source.StepLearner',
+    culprit: 'synchronization.ts onNewLeader',
+  },
+  {
+    title: 'forgets a COMMIT of its sync batch',
+    file: 'learner/batch.ts',
+    from: '{ ...phase, batch: { ...phase.batch, committedZxid } }',
+    to: 'phase',
+    theorem: 'Source.commitIsRecorded',
+    module: 'Source.Sync',
+    culprit: 'learner/batch.ts commit',
+  },
+  {
+    title: 'reports a repeated promise as a new one',
+    file: 'discovery.ts',
+    from: 'isNew ? voteForSelf(peer).peerEpoch : Zxids.REPEATED_PROMISE',
+    to: 'voteForSelf(peer).peerEpoch',
+    theorem: ONE_SERVER,
+    rule: 'promiseCountsOnce',
+    goal: 'promiseIsNew',
+    module: 'Source.StepLearner',
+    culprit: 'discovery.ts onLeaderInfo',
+  },
+  {
+    title: 'reports the epoch of its last zxid as its currentEpoch',
+    file: 'election/incomplete.ts',
+    from: 'peerEpoch: currentEpoch }',
+    to: 'peerEpoch: Math.min(currentEpoch, zxid.epoch) }',
+    theorem: ONE_SERVER,
+    rule: 'ackEpochIsTruthful',
+    goal: 'reportIsTruthful',
+    module: 'Source.StepLearner',
+    culprit: 'discovery.ts onLeaderInfo',
+  },
+  {
+    title: 'commits after a single ACK',
+    file: 'broadcast.ts',
+    from: "tryCommit(config, withStage(peer, from, { kind: 'Synced', acked: zxid }))",
+    to: "commitUpTo(config, withStage(peer, from, { kind: 'Synced', acked: zxid }), zxid)",
+    theorem: 'Source.commitNeedsQuorum',
+    module: 'Source.Commit',
+    culprit: 'broadcast.ts onAck',
+  },
+  {
+    title: 'counts followers that have not acknowledged NEWLEADER',
+    file: 'synchronization.ts',
+    from: 'isCountedWith(peer, isSynced)',
+    to: 'isCountedWith(peer, () => true)',
+    theorem: 'Source.establishNeedsQuorum',
+    module: 'Source.Commit',
+    culprit: 'synchronization.ts tryEstablish',
+  },
+]
+
+/** The bugs of the full run. A build takes minutes, so bugs that break different goals share one. */
+export const BUILDS: readonly (readonly [title: string, bugs: readonly Bug[]])[] = [
+  ['a bug in sequence.ts', [SEQUENCE_BUG]],
+  ['bugs in single functions', FUNCTION_BUGS],
+  ['bugs in the guards of handlers', GUARD_BUGS],
+  ['bugs in the effects of handlers', EFFECT_BUGS],
+  ['bugs in what a server claims', CLAIM_BUGS],
+]
+
+/** Harmless changes of handlers, keyed by their kind. */
+export const REFACTORINGS: Readonly<Record<string, Edit>> = {
+  'renames a local': {
+    file: 'discovery.ts',
+    from: `  const reply = sendToLeader(peer, { type: 'ACKEPOCH', currentEpoch: reported, lastZxid: last })
+  return outcome(withPhase(peer, { kind: 'AwaitingSync', epoch }), [reply],`,
+    to: `  const ackEpoch = sendToLeader(peer, { type: 'ACKEPOCH', currentEpoch: reported, lastZxid: last })
+  return outcome(withPhase(peer, { kind: 'AwaitingSync', epoch }), [ackEpoch],`,
+  },
+  'extracts a function': {
+    file: 'broadcast.ts',
+    from: `  // BCAST-2.3
+`,
+    to: `  return accept(config, peer, entry)
+}
+
+const accept = <T>(config: CoreConfig, peer: LearnerPeer<T>, entry: Entry<T>): Outcome<T, Learning<T>> => {
+`,
+  },
+  'inlines a function': {
+    file: 'synchronization.ts',
+    from: 'return onHistoryStored(offered, sent.epoch)',
+    to: 'return adoptEpoch(offered, sent.epoch)',
+  },
+  'swaps two independent guards': {
+    file: 'broadcast.ts',
+    from: `    stage.kind !== 'Synced' ||
+    phase.kind !== 'Broadcasting' ||`,
+    to: `    phase.kind !== 'Broadcasting' ||
+    stage.kind !== 'Synced' ||`,
+  },
+  'turns an early return into a conditional': {
+    file: 'synchronization.ts',
+    from: `  if (phase.kind !== 'AwaitingSync') return abandon(peer, ['SYNC-1'])
+  return stay(withPhase(peer, Batches.afterHistory(phase.epoch, peer.history)), ['SYNC-4'])`,
+    to: `  return phase.kind === 'AwaitingSync'
+    ? stay(withPhase(peer, Batches.afterHistory(phase.epoch, peer.history)), ['SYNC-4'])
+    : abandon(peer, ['SYNC-1'])`,
+  },
+}
