@@ -40,11 +40,36 @@ const onlyRules = {
   },
 }
 
+/** The initializer of a top-level constant that holds conjuncts, lemmas or attacks, on one line or on several. */
+const LIST =
+  /(?<=^(?:export )?const \w+: [\w<, ]*(?:Statement\[\]|Attack\[\]|Script)>* = )[[{](?:.*|(?:\n .*)+\n)[\]}]$/gm
+
+/** An attack on a guard, as an element of such a list. */
+const ATTACK = /^ {2}without\('(\w+)', '(.+)', \{\n(?: {4}.*\n)+ {2}\}\),\n/gm
+
+const presets = readFileSync(path.join(root, 'tools/explainer/run/presets/attack-presets.ts'), 'utf8')
+
+/**
+ * The page evaluates only a part of the invariant, and plays only some attacks. This plugin omits the other attacks. It
+ * also marks each list as free of side effects, so that the bundler drops the unused ones.
+ */
+const onlyUsedProofs = {
+  name: 'only-used-proofs',
+  enforce: 'pre',
+  transform: (source, id) => {
+    if (!id.startsWith(path.join(root, 'proofs'))) return undefined
+    const code = source
+      .replaceAll(ATTACK, (attack, action, guard) => (presets.includes(`'${action} / ${guard}'`) ? attack : ''))
+      .replaceAll(LIST, '/* @__PURE__ */ (() => ($&))()')
+    return { code, moduleSideEffects: false }
+  },
+}
+
 const built = await build({
   root: page,
   configFile: false,
   logLevel: 'warn',
-  plugins: [onlyTraces, onlyRules],
+  plugins: [onlyTraces, onlyRules, onlyUsedProofs],
   // The bundler can drop unused functions only from the ES modules of these packages.
   resolve: { alias: [{ find: /^(fp-ts|io-ts)\/lib\//, replacement: '$1/es6/' }] },
   define: { 'process.env.NODE_ENV': '"production"' },

@@ -1,18 +1,20 @@
 /**
  * The refinement checker for simulated runs, which connects the proof to the code. It observes each server, and a
  * mapping turns each *observation*, such as "its log is durable up to 1:3", into actions of a specification. Each
- * action must satisfy its guards and preserve the properties and the abstract invariant. Each message must satisfy its
+ * action must satisfy its guards and preserve the properties and the invariant. Each message must satisfy its
  * predicate (spec/messages.ts).
  *
- * Every run starts on the *protocol* (spec/protocol, refinement/protocol-mapping.ts). It stays there until the first of
- * these events, which the protocol does not describe:
+ * Every run starts on the *protocol* (spec/protocol, refinement/protocol-mapping.ts). That includes crashes, torn
+ * writes, failed fsyncs and lost disks (refinement/data-loss.ts). It stays there until the first of these events, which
+ * the protocol does not describe:
  *
- * - A server starts from a disk that reports a loss, because it was damaged or replaced (ELEC-10).
  * - A leader proposes a reconfiguration.
+ * - An incomplete server supports a leader or leads, because too few voters are complete (ELEC-10.3).
+ * - An operator restores the disk of a voter that has made a promise since its loss.
+ * - An incomplete observer joins an epoch below a promise that it has lost.
  *
  * From that event on, the run is checked against the *abstract system* (spec/zab.ts, refinement/mapping.ts). It
- * continues in the same state, because that state is valid with one configuration. A run without such an event is
- * checked entirely against the protocol. That includes crashes, torn writes and failed fsyncs.
+ * continues in the same state, because that state is valid with one configuration.
  *
  * If the host supplies an initial configuration, the checker also supports reconfiguration:
  *
@@ -20,10 +22,9 @@
  *   (configuration-rules.ts: RECFG-1, 3, 6). Each such quorum is an element of the sort `quorum`.
  * - A server may activate only a committed configuration (RECFG-5, RECFG-9).
  *
- * The abstract system never loses durable data. An incomplete server (ELEC-10) therefore keeps its former abstract log
- * until it adopts an epoch. That explains every run in which complete servers form the quorum of discovery. Otherwise a
- * new leader may lack an uncommitted entry of that log. The check then ends without a verdict, and only the
- * simulator's own checkers cover the rest of the run.
+ * The abstract system never loses durable data. There, an incomplete server keeps its former log and promises until it
+ * adopts an epoch. A new leader may lack an uncommitted entry of that log, for example. The check then ends without a
+ * verdict, and only the simulator's own checkers cover the rest of the run.
  *
  * The checker ignores elections, addresses, and the configurations in NEWLEADER and notifications. It also does not
  * check that a quorum of the new configuration is connected before a reconfiguration is proposed (RECFG-2).
@@ -40,13 +41,15 @@ import { zab } from '../spec/zab.js'
 import type { ServerId } from '../src/core/configuration.js'
 import * as Histories from '../src/core/history.js'
 import type { Peer } from '../src/core/peer.js'
-import type { Epoch, Zxid } from '../src/core/zxid.js'
+import type { Zxid } from '../src/core/zxid.js'
 import * as Zxids from '../src/core/zxid.js'
 import type { AbstractSystem } from './refinement/abstract-system.js'
 import { makeAbstractSystem } from './refinement/abstract-system.js'
 import { makeConfigurationTracker } from './refinement/configuration-tracker.js'
 import type { CoreChecker, CoreHost, CoreObserver } from './refinement/core-observer.js'
 import { onCore } from './refinement/core-observer.js'
+import type { Loss } from './refinement/data-loss.js'
+import { hasPromisedSince, isAboutLog, lossOf, observeCatchUp, treatmentOf, undoLoss } from './refinement/data-loss.js'
 import type { Storage, StorageStep } from './refinement/disk.js'
 import { completeWrite, emptyDisk, issueWrite, lastZxidOn, logOf, observeRecovery } from './refinement/disk.js'
 import type { Observation } from './refinement/mapping.js'
@@ -120,6 +123,7 @@ export const coreRefinement =
 interface AbstractRun {
   readonly system: AbstractSystem
   readonly quorums: Quorums
+  readonly servers: Map<ServerId, TrackedServer>
   /** Marks the start of a real server's step. `what` describes that step in any violation that follows. */
   readonly begin: (what: () => string) => void
   /** Runs steps that rely on an incomplete server. If the abstract system forbids one, checking ends silently. */
@@ -139,7 +143,7 @@ const startRun = (host: CoreHost, options: RefinementOptions): AbstractRun => {
   const { structure } = universe
   // The host supplies a configuration only with reconfiguration.
   const quorums = configuration === undefined ? 'Fixed' : 'Changing'
-  const checkState = makeStateCheck(specification.system, structure, options)
+  const checkState = makeStateCheck(structure, options)
   const show = (changes: readonly Change[]): readonly string[] =>
     changes.filter(isWorthShowing).map((each) => showChange(structure, each))
   // The real step in progress and its abstract changes, for the violation message.
@@ -162,23 +166,25 @@ const startRun = (host: CoreHost, options: RefinementOptions): AbstractRun => {
       // `step` is absent if the model only gained an element, such as a new epoch.
       if (step !== undefined) performed?.(step.action, step.attempt, show(changes))
       if (step !== undefined && count !== undefined) countAction(count, system, step.action, changes)
-      const violation = checkState(changes)
+      const violation = checkState(system.specification.system, changes)
       if (violation !== undefined) system.violated(violation)
     },
   })
   system.configurations = configuration && makeConfigurationTracker(configuration, system, count)
   const attempt = (steps: () => void): void => {
-    isAttempt = true
+    isAttempt = !isOnProtocol(system)
     steps()
     isAttempt = false
   }
+  const servers = new Map<ServerId, TrackedServer>()
   const leaveProtocol = (): void => {
     if (!isOnProtocol(system) || isOver) return
     system.specification = abstractContinuation
     count?.(runEvents.leftProtocol)
+    for (const { id, loss } of servers.values()) if (loss !== undefined) attempt(() => undoLoss(system, id, loss))
   }
   count?.(runEvents.started)
-  return { system, quorums, attempt, leaveProtocol, begin: (what) => (current = { what, changes: [] }) }
+  return { system, quorums, servers, attempt, leaveProtocol, begin: (what) => (current = { what, changes: [] }) }
 }
 
 /** `omitted` changes for every earlier epoch at once, which would hide the other changes. */
@@ -205,12 +211,11 @@ const universeOf = ({ voters, observers, configuration, quorums, origin }: CoreH
 
 /** Returns the check to run after each change: the caller's `checkState`, or else the invariant and the properties. */
 const makeStateCheck = (
-  system: System,
   structure: Structure,
   { checkState, fullCheckInterval = Infinity }: RefinementOptions,
-): ((changes: readonly Change[]) => Violation | undefined) => {
+): ((system: System, changes: readonly Change[]) => Violation | undefined) => {
   let checks = 0
-  return (changes) => {
+  return (system, changes) => {
     if (checkState !== undefined) {
       checkState(structure)
       return undefined
@@ -228,12 +233,13 @@ interface TrackedServer {
   /** The epoch and the leader under which the server currently acts. Undefined while the server is down. */
   context: Context | undefined
   storage: Storage<unknown>
+  /** Present while the server is incomplete. Only the protocol needs it. */
+  loss?: Loss | undefined
 }
 
 /** Returns the simulator callbacks that turn each server's steps, messages, writes and crashes into observations. */
 const observerOf = (run: AbstractRun, { count }: RefinementOptions): CoreObserver<unknown> => {
-  const { system, quorums, begin } = run
-  const servers = new Map<ServerId, TrackedServer>()
+  const { system, quorums, servers, begin } = run
   /** Returns the server's record, which it creates on first use. `what` begins a new step and describes it. */
   const track = (id: ServerId, what?: () => string): TrackedServer => {
     if (what !== undefined) begin(() => `server ${id} ${what()}`)
@@ -244,7 +250,7 @@ const observerOf = (run: AbstractRun, { count }: RefinementOptions): CoreObserve
   return {
     started: (id, disk) => {
       const server = track(id, () => 'starts')
-      if (disk.loss !== undefined) run.leaveProtocol()
+      trackLoss(run, server, disk)
       // Forget the previous process's epoch, leader and write queue before recovering from the disk.
       const hasShrunk = Zxids.isBefore(lastZxidOn(disk), lastZxidOn(server.storage.disk))
       stop(server, disk)
@@ -276,8 +282,9 @@ const observerOf = (run: AbstractRun, { count }: RefinementOptions): CoreObserve
     synced: (id, durable) => {
       const server = track(id, () => `syncs ${durable.kind} to disk`)
       // The oldest queued write supplies the epoch and the leader under which the server issued it.
-      if (durable.kind === 'CurrentEpoch' && isIncomplete(server)) catchUp(run, server, durable.epoch)
-      store(run, server, completeWrite(id, server.storage, { ...NO_CONTEXT, ...server.storage.writes[0], durable }))
+      const step = completeWrite(id, server.storage, { ...NO_CONTEXT, ...server.storage.writes[0], durable })
+      if (durable.kind === 'CurrentEpoch' && isIncomplete(server)) recover(run, server, step)
+      else store(run, server, step)
     },
     crashed: (id) => {
       const server = track(id, () => 'crashes')
@@ -305,21 +312,25 @@ const crash = (run: AbstractRun, server: TrackedServer): void => {
 
 const isIncomplete = ({ storage }: TrackedServer): boolean => storage.disk.loss !== undefined
 
-/** The observations that do not apply to an incomplete server, because its abstract log is the one that it has lost. */
-const ABOUT_LOG: ReadonlySet<Observation['kind']> = new Set([
-  'Logged',
-  'Truncated',
-  'Replaced',
-  'Flushed',
-  'HasLog',
-  'HasEpochs',
-  'Sent',
-])
+/** Records the loss that the disk of a starting server reports. If it no longer does, an operator has restored it. */
+const trackLoss = (
+  { system, leaveProtocol }: AbstractRun,
+  server: TrackedServer,
+  disk: Storage<unknown>['disk'],
+): void => {
+  if (disk.loss === undefined && server.loss !== undefined && hasPromisedSince(server.loss)) leaveProtocol()
+  server.loss = disk.loss && (server.loss ?? lossOf(system, server.id))
+}
 
-/** Replaces the former abstract log of an incomplete server with the history that it has received in `epoch`. */
-const catchUp = (run: AbstractRun, server: TrackedServer, epoch: Epoch): void => {
-  server.storage = { ...server.storage, disk: { ...server.storage.disk, loss: undefined } }
-  run.attempt(() => observe(run, server, [{ kind: 'Logged', epoch, zxid: durableEndOf(run, server) }]))
+/** Applies the write of currentEpoch that makes a server complete. Its log becomes the history that it has received. */
+const recover = (run: AbstractRun, server: TrackedServer, step: StorageStep<unknown>): void => {
+  const { acceptedEpoch, currentEpoch } = step.disk
+  server.storage = step
+  server.loss = undefined
+  if (isOnProtocol(run.system)) observe(run, server, observeCatchUp(step.disk))
+  else
+    run.attempt(() => observe(run, server, [{ kind: 'Logged', epoch: currentEpoch, zxid: durableEndOf(run, server) }]))
+  observe(run, server, [...step.observations, { kind: 'HasEpochs', acceptedEpoch, currentEpoch }])
 }
 
 /** Counts two rare cases for coverage: a log from a later epoch than currentEpoch, and a start from a snapshot. */
@@ -343,18 +354,30 @@ const store = (run: AbstractRun, server: TrackedServer, step: StorageStep<unknow
  * then, a failed fsync may safely lose the entries.
  */
 const observe = (run: AbstractRun, server: TrackedServer, observations: readonly Observation[]): void => {
-  const { system } = run
-  const apply = (observation: Observation): void => {
-    if (observation.kind === 'Proposed' && observation.entry.configuration !== undefined) run.leaveProtocol()
-    applyObservation(system, server.id, observation, isOnProtocol(system) ? protocolMapping : abstractMapping)
-  }
-  if (isIncomplete(server))
-    return run.attempt(() => observations.filter(({ kind }) => !ABOUT_LOG.has(kind)).forEach(apply))
   for (const observation of observations) {
-    if (observation.kind === 'Acknowledged' || observation.kind === 'Adopted')
-      apply({ kind: 'Flushed', zxid: durableEndOf(run, server) })
-    if (observation.kind !== 'Flushed') apply(observation)
+    if (isIncomplete(server)) observeIncomplete(run, server, observation)
+    else {
+      if (observation.kind === 'Acknowledged' || observation.kind === 'Adopted')
+        apply(run, server, { kind: 'Flushed', zxid: durableEndOf(run, server) })
+      if (observation.kind !== 'Flushed') apply(run, server, observation)
+    }
   }
+}
+
+const observeIncomplete = (run: AbstractRun, server: TrackedServer, observation: Observation): void => {
+  if (isOnProtocol(run.system)) {
+    const treatment = treatmentOf(run.system, server.id, observation)
+    if (treatment === 'Apply') apply(run, server, observation)
+    if (treatment === 'Defer') server.loss?.deferred.push(observation)
+    if (treatment !== 'Leave') return
+    run.leaveProtocol()
+  }
+  if (!isAboutLog(observation)) run.attempt(() => apply(run, server, observation))
+}
+
+const apply = ({ system, leaveProtocol }: AbstractRun, { id }: TrackedServer, observation: Observation): void => {
+  if (observation.kind === 'Proposed' && observation.entry.configuration !== undefined) leaveProtocol()
+  applyObservation(system, id, observation, isOnProtocol(system) ? protocolMapping : abstractMapping)
 }
 
 const durableEndOf = ({ system }: AbstractRun, { storage }: TrackedServer): Zxid => system.reader.endOf(storage.disk)

@@ -1,4 +1,4 @@
-/** Checks leader election, which the abstract system omits. Safety needs it only if no quorum is complete (ELEC-12). */
+/** Checks leader election, which the abstract system omits. Only incomplete servers need it for safety (ELEC-12). */
 import type { Peer } from '../../src/core/peer.js'
 import type { Vote } from '../../src/core/vote.js'
 import * as Votes from '../../src/core/vote.js'

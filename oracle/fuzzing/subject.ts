@@ -52,7 +52,7 @@ const probeNames: ReadonlySet<string> = new Set([
 export interface CheckedRuns {
   /** Runs that were checked entirely against the protocol. */
   readonly protocol: number
-  /** Runs that continued on the abstract system after disk damage or a proposed reconfiguration. */
+  /** Runs that continued on the abstract system after a proposed reconfiguration or too many lost disks. */
   readonly partlyAbstract: number
   /** Runs whose check ended without a verdict, because the abstract system cannot explain a loss of data. */
   readonly unexplained: number

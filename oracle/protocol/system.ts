@@ -7,12 +7,14 @@
  */
 import { isAboutConfigurations } from '../../spec/configurations.js'
 import type { Formula } from '../../spec/logic/formula.js'
+import { and, choose, equal } from '../../spec/logic/formula.js'
 import { occurrencesIn } from '../../spec/logic/occurrences.js'
 import { compileSystem } from '../../spec/logic/perform.js'
 import type { Definition, System } from '../../spec/logic/system.js'
+import { defineFunction } from '../../spec/logic/system.js'
 import { messagePredicates } from '../../spec/messages.js'
-import { commit } from '../../spec/protocol/broadcast.js'
-import { commitQuorum } from '../../spec/symbols.js'
+import { quorum, zxid } from '../../spec/protocol/action.js'
+import { atMost, commitQuorum, epochHistory, epochOf, t } from '../../spec/symbols.js'
 import { zab } from '../../spec/zab.js'
 
 /** Returns the names of all symbols that the formulas depend on, directly or through updates. */
@@ -37,12 +39,16 @@ const namesIn = (formula: Formula): readonly string[] => occurrencesIn(formula).
 const valueOf = (update: Definition): Formula =>
   update.kind === 'Relation' ? update.value : { kind: 'Equal', left: update.value, right: update.value }
 
+const isUpToZxid = and(equal(epochOf(t), epochOf(zxid)), epochHistory(epochOf(zxid), t), atMost(t, zxid))
+
 /**
- * Replaces the update of `commitQuorum` with that of the protocol, which keeps the last quorum instead of the first.
- * Committed transactions then have the same facts, so that the window can merge them.
+ * Replaces the update of `commitQuorum` with one that keeps the last quorum instead of the first. Committed transactions
+ * then have the same facts, so that the window can merge them.
  */
 const withLastQuorum = (update: Definition): Definition =>
-  commit.updates.find(({ symbol }) => symbol === commitQuorum.symbol && symbol === update.symbol) ?? update
+  update.symbol === commitQuorum.symbol
+    ? defineFunction(commitQuorum, t)(choose(isUpToZxid, quorum, commitQuorum(t)))
+    : update
 
 const actions = zab.actions.map((action) => ({
   ...action,

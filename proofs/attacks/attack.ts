@@ -2,13 +2,18 @@
 import type { Action, System } from '../../spec/logic/system.js'
 import { protocol } from '../../spec/protocol/system.js'
 import type { FiniteInstance } from '../induction/finite-instances.js'
-import { threeServers } from '../induction/finite-instances.js'
+import { fiveServers, threeServers } from '../induction/finite-instances.js'
 import type { Script } from './script.js'
+import { connectionsIn } from './script.js'
 
-/** A missing guard, a missing update or wrong quorums. `refusedBy` is the `action / guard` that the update protects. */
+/**
+ * A missing guard, a missing update, another version of an action, or wrong quorums. `refusedBy` is the
+ * `action / guard` that stops the attack in the intact system.
+ */
 export type Bug =
   | { readonly kind: 'Guard'; readonly action: string; readonly guard: string }
   | { readonly kind: 'Update'; readonly action: string; readonly symbol: string; readonly refusedBy: string }
+  | { readonly kind: 'Action'; readonly replacement: Action; readonly refusedBy: string }
   | { readonly kind: 'Quorums'; readonly quorums: readonly string[] }
 
 export interface Attack {
@@ -36,6 +41,7 @@ export const without = (action: string, guard: string, run: Run): Attack => ({
 export const mutantOf = (bug: Bug): System => ({
   ...protocol,
   actions: protocol.actions.map((action): Action => {
+    if (bug.kind === 'Action') return bug.replacement.name === action.name ? bug.replacement : action
     if (bug.kind === 'Quorums' || bug.action !== action.name) return action
     return bug.kind === 'Guard'
       ? { ...action, guards: action.guards.filter(({ name }) => name !== bug.guard) }
@@ -43,13 +49,15 @@ export const mutantOf = (bug: Bug): System => ({
   }),
 })
 
-/** Returns the instance of an attack: three voters, and the observer 4 if the script needs it. */
+/** Returns the instance of an attack: three voters, three and the observer 4, or five voters, as the script needs. */
 export const instanceOf = ({ bug, script }: Attack): FiniteInstance => {
   const steps = script.flatMap((passage) => passage.steps)
+  const hasServer = (server: string): boolean => steps.some(({ of }) => of['server'] === server)
   return {
     ...threeServers,
-    ...(steps.some(({ of }) => of['server'] === '4') && { nodes: [...threeServers.nodes, '4'] }),
+    ...(hasServer('4') && { nodes: [...threeServers.nodes, '4'] }),
+    ...(hasServer('5') && fiveServers),
     ...(bug.kind === 'Quorums' && { quorums: bug.quorums }),
-    connections: [...new Set(steps.flatMap(({ of }) => of['connection'] ?? []))],
+    connections: connectionsIn(steps),
   }
 }

@@ -2,6 +2,7 @@
 import type { Attack } from './attack.js'
 import { attacksOnBroadcast } from './broadcast.js'
 import { attacksOnDiscovery } from './discovery.js'
+import { attacksOnLostDisks } from './lost-disks.js'
 import { acknowledge, commit, commitIsLost, deliver, elect, flush, join, leadAndWrite, on } from './script.js'
 import { onlyLeaderLogs, rejoinAndTruncate, truncateAndWrite } from './script.js'
 import { attacksOnSynchronization } from './synchronization.js'
@@ -61,23 +62,18 @@ const otherAttacks: readonly Attack[] = [
   },
 ]
 
-export const attacks: readonly Attack[] = [
+/** The attacks in which no server loses its disk. */
+export const attacksWithIntactDisks: readonly Attack[] = [
   ...attacksOnDiscovery,
   ...attacksOnSynchronization,
   ...attacksOnBroadcast,
   ...otherAttacks,
 ]
 
-/** Guards that safety does not need. The proof does not use them: a test finds them in no unsat core. */
-export const unusedGuards: Readonly<Record<string, string>> = {
-  'startEpoch / the source is in the quorum': 'Any history that ranks as high as those of a quorum is safe.',
-}
+export const attacks: readonly Attack[] = [...attacksWithIntactDisks, ...attacksOnLostDisks]
 
 /** Guards that the proof uses, but for which no counterexample is known. The reasons are arguments, not proofs. */
 export const guardsWithoutCounterexample: Readonly<Record<string, string>> = {
-  'promise / the epoch is not genesis': 'Epoch 0 has no zxid that a leader could propose.',
-  'promise / no later promise':
-    'The server cannot connect in the older epoch, so it never acknowledges anything there.',
   'startEpoch / the lineage of the source': 'It only names a ghost value for the lemmas. No update reads that value.',
   'applyDiff / the connection is open': 'DIFF leaves the log as it is, and the next steps need an open connection.',
   'installSnap / the connection is open': 'A stale snapshot is still a prefix of the committed transactions.',

@@ -4,7 +4,7 @@ import type { Violation } from '../../spec/logic/monitor.js'
 import type { Structure } from '../../spec/logic/structure.js'
 import { nameOf, valueOf } from '../../spec/logic/structure.js'
 import * as Added from '../../spec/protocol/symbols.js'
-import { leaderOf, promisedTo, reported, started } from '../../spec/symbols.js'
+import { epochHistory, leaderOf, promisedTo, started } from '../../spec/symbols.js'
 import { EMPTY, elementsOf, holdsFor } from '../induction/finite-instances.js'
 import type { ScriptStep } from '../induction/script.js'
 import { endsOf, showServers } from './script.js'
@@ -20,17 +20,18 @@ export interface Message {
   readonly connection: string
 }
 
-type Argument = 'connection' | 'server' | 'leader' | 'epoch' | 'quorum' | 'adoptedEpoch' | 'zxid' | 'point' | 'last'
+type Argument = 'connection' | 'server' | 'leader' | 'epoch' | 'quorum' | 'current' | 'zxid' | 'point' | 'last'
 
 /** The arguments of a step, with the epoch and both ends filled in. Other missing arguments are empty. */
 type Context = Readonly<Record<Argument, string>> & { readonly state: Structure }
 
 const contextOf = ({ of }: ScriptStep, state: Structure): Context => {
-  const { connection = '', quorum = '', adoptedEpoch = '', zxid = '', point = '', last = '' } = of
-  const ends = connection === '' ? { server: '', epoch: zxid.charAt(0) } : endsOf(connection)
+  const { candidacy, connection = '', quorum = '', current = '', zxid = '', point = '', last = '' } = of
+  const named = candidacy ?? connection
+  const ends = named === '' ? { server: '', epoch: zxid.charAt(0) } : endsOf(named)
   const { server = ends.server, epoch = ends.epoch } = of
-  const { leader = leaderIn(state, epoch, server) } = of
-  return { state, connection, server, leader, epoch, quorum, adoptedEpoch, zxid, point, last }
+  const leader = candidacy === undefined ? leaderIn(state, epoch, server) : ends.server
+  return { state, connection, server, leader, epoch, quorum, current, zxid, point, last }
 }
 
 /** Returns the leader of an epoch. Before the epoch starts, that is the candidate that `server` has promised it to. */
@@ -53,12 +54,9 @@ const zxidsOn = (
 const isRejoining = ({ state, connection, server, epoch }: Context): boolean =>
   elementsOf(state, 'connection')
     .filter((other) => other !== connection && holdsFor(state, Added.wasOpened, other))
+    .filter((other) => !holdsFor(state, Added.sentLeaderInfo, other))
     .map(endsOf)
     .some((ends) => ends.server === server && ends.epoch === epoch)
-
-/** Returns the last zxid that the server reported with its promise. */
-const reportedZxid = ({ state, server, epoch }: Pick<Context, 'state' | 'server' | 'epoch'>): string | undefined =>
-  elementsOf(state, 'transaction').findLast((zxid) => holdsFor(state, reported, server, epoch, zxid))
 
 // --- sentences
 
@@ -74,7 +72,8 @@ const connectionNote = (action: string, { state, connection, server, leader }: C
   // A leader cannot know that the learner has closed a connection. It only knows that it has answered a newer one.
   if (action === 'receiveAck' && holdsFor(state, Added.isAnswered, connection))
     return holdsFor(state, Added.isServed, connection) ? '' : `, on a connection that server ${leader} has replaced`
-  if (connection === '' || holdsFor(state, Added.isOpen, connection)) return ''
+  const isInUse = [Added.isOpen, Added.isRecovering].some((relation) => holdsFor(state, relation, connection))
+  if (connection === '' || isInUse) return ''
   return holdsFor(state, Added.wasOpened, connection)
     ? `, on a connection that server ${server} has closed`
     : `, on a connection that server ${server} has not used yet`
@@ -100,16 +99,12 @@ const describeLog = (context: Context): string => {
   return zxids.length === 0 ? 'an empty log' : `the log ${zxids.join(', ')}`
 }
 
-/** Describes what the other server of a two-server quorum has reported. */
-const describeAckEpoch = ({ state, leader, epoch, quorum }: Context): string => {
-  const server = quorum.replace(leader, '')
-  const current = elementsOf(state, 'epoch').findLast((each) =>
-    holdsFor(state, Added.reportedEpoch, server, epoch, each),
+/** Describes the initial history of the epoch that has just started. */
+const describeHistory = ({ state, epoch }: Context): string => {
+  const zxids = elementsOf(state, 'transaction').filter(
+    (zxid) => zxid !== EMPTY && holdsFor(state, epochHistory, epoch, zxid),
   )
-  const last = reportedZxid({ state, server, epoch })
-  return current === undefined
-    ? `Server ${server} has sent no ACKEPOCH`
-    : `Server ${server} reported currentEpoch ${current}, last zxid ${last}`
+  return zxids.length === 0 ? 'an empty history' : `the history ${zxids.join(', ')}`
 }
 
 /** Returns the message, if any, from which a follower has learned the commit point of a delivery. */
@@ -126,9 +121,9 @@ const sentences: Readonly<Record<string, (context: Context) => string>> = {
     server === leader
       ? `Server ${server} sends LEADERINFO for epoch ${epoch}`
       : `Server ${server} receives LEADERINFO from server ${leader} and promises epoch ${epoch}`,
-  startEpoch: (context) =>
-    `Server ${context.leader} starts epoch ${context.epoch} from currentEpoch ${context.adoptedEpoch}, ` +
-    `last zxid ${context.zxid}. ${describeAckEpoch(context)}`,
+  receiveAckEpoch: ({ server, leader, current, last }) =>
+    `Server ${leader} counts ACKEPOCH from server ${server}, with currentEpoch ${current} and last zxid ${last}`,
+  startEpoch: (context) => `Server ${context.leader} starts epoch ${context.epoch} with ${describeHistory(context)}`,
   connect: (context) =>
     isRejoining(context)
       ? `Server ${context.server} opens a new connection to server ${context.leader} and sends ACKEPOCH with last zxid ${context.last}`
@@ -156,6 +151,12 @@ const sentences: Readonly<Record<string, (context: Context) => string>> = {
   },
   crash: ({ server, point }) =>
     `Server ${server} crashes and restarts with ${point === EMPTY ? 'an empty log' : `its log up to ${point}`}`,
+  loseDisk: ({ server }) => `Server ${server} loses its disk`,
+  rejoin: ({ server, leader, epoch }) =>
+    `Server ${server} sends server ${leader} ACKEPOCH with zxid −1 in epoch ${epoch}`,
+  fence: ({ server, leader }) => `Server ${leader} places the fence for server ${server}`,
+  recover: (context) =>
+    `Server ${context.server} recovers in epoch ${context.epoch} with ${describeLog(context)} and acknowledges NEWLEADER`,
 }
 
 // --- messages
@@ -203,7 +204,7 @@ const forward =
 const traffic: Readonly<Record<string, Traffic>> = {
   promise: (context) => [
     toLearner('received', context, 'LEADERINFO'),
-    toLeader('sent', context, 'ACKEPOCH', reportedZxid(context)),
+    toLeader('sent', context, 'ACKEPOCH', context.last),
   ],
   connect: (context) => (isRejoining(context) ? [toLeader('sent', context, 'ACKEPOCH', context.last)] : []),
   sendDiff: (context) => syncBatch(context, 'DIFF', context.last),
@@ -220,6 +221,8 @@ const traffic: Readonly<Record<string, Traffic>> = {
   receiveAck: (context) => [toLeader('received', context, 'ACK', context.zxid)],
   commit: forward('COMMIT'),
   deliver: causeOfDelivery,
+  rejoin: (context) => [toLeader('sent', context, 'ACKEPOCH', '−1')],
+  recover: (context) => [toLearner('received', context, 'SNAP'), toLeader('sent', context, 'ACK')],
 }
 
 // --- verdicts

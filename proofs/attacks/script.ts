@@ -2,15 +2,20 @@
  * Builds scripts for the protocol (spec/protocol).
  *
  * A quorum lists its servers with the leader first, as in `21`. The connection `2@1` joins server 2 to the leader of
- * epoch 1, and `2@1'` is a second connection between the same two.
+ * epoch 1, and `2@1'` is a second connection between the same two. `2@1*` is the candidacy of server 2 for epoch 1.
  */
 import { EMPTY } from '../induction/finite-instances.js'
 import type { ScriptStep } from '../induction/script.js'
 
-/** One line of a counterexample: a single step, or a routine stretch of steps with its own text. */
-export type Passage =
-  | { readonly kind: 'Step'; readonly steps: readonly [ScriptStep] }
-  | { readonly kind: 'Stretch'; readonly steps: readonly ScriptStep[]; readonly text: string }
+/** Routine steps that one line of a counterexample tells. */
+interface Stretch {
+  readonly kind: 'Stretch'
+  readonly steps: readonly ScriptStep[]
+  readonly text: string
+}
+
+/** One line of a counterexample. */
+export type Passage = { readonly kind: 'Step'; readonly steps: readonly [ScriptStep] } | Stretch
 
 export type Script = readonly Passage[]
 
@@ -22,12 +27,20 @@ export const endsOf = (connection: string): { readonly server: string; readonly 
   epoch: connection.charAt(2),
 })
 
+/** Returns the connections and the candidacies that the steps use. */
+export const connectionsIn = (steps: readonly ScriptStep[]): readonly string[] => [
+  ...new Set(steps.flatMap(({ of }) => of['connection'] ?? of['candidacy'] ?? [])),
+]
+
 /** Returns "server 1", "servers 1 and 2" or "servers 1, 2 and 3". */
 export const showServers = (servers: string): string =>
   servers.length === 1 ? `server ${servers}` : `servers ${[...servers.slice(0, -1)].join(', ')} and ${servers.at(-1)}`
 
 const epochIn = (zxid: string): number => Number.parseInt(zxid)
 const sorted = (quorum: string): string => [...quorum].sort().join('')
+const leaderIn = (quorum: string): number => Number(quorum.charAt(0))
+const followersIn = (quorum: string): readonly number[] => [...quorum.slice(1)].map(Number)
+const candidacyOf = (leader: number, epoch: number): string => `${leader}@${epoch}*`
 const connectionsOf = (quorum: string, epoch: number): readonly string[] =>
   [...quorum].map((server) => `${server}@${epoch}`)
 
@@ -41,14 +54,15 @@ const step = (action: string, of: Arguments): Passage => ({ kind: 'Step', steps:
 export const on = (connection: string, action: string, of: Arguments = {}): Passage =>
   step(action, { connection, ...of })
 
-export const promise = (server: number, leader: number, epoch: number): Passage =>
-  step('promise', { server: `${server}`, leader: `${leader}`, epoch: `${epoch}` })
+export const promise = (server: number, leader: number, epoch: number, of: Arguments = {}): Passage =>
+  step('promise', { server: `${server}`, candidacy: candidacyOf(leader, epoch), ...of })
 
-/** The leader starts the epoch with its own history. */
-export const startEpoch = (epoch: number, quorum: string, of: Arguments = {}): Passage => {
-  const leader = quorum.charAt(0)
-  return step('startEpoch', { leader, source: leader, epoch: `${epoch}`, quorum: sorted(quorum), ...of })
-}
+/** The prospective leader counts the promise of the server. */
+export const count = (server: number, leader: number, epoch: number, of: Arguments = {}): Passage =>
+  step('receiveAckEpoch', { server: `${server}`, candidacy: candidacyOf(leader, epoch), ...of })
+
+export const startEpoch = (epoch: number, quorum: string): Passage =>
+  step('startEpoch', { candidacy: candidacyOf(leaderIn(quorum), epoch), quorum: sorted(quorum) })
 
 export const flush = (server: number, point: string): Passage => step('flush', { server: `${server}`, point })
 
@@ -67,10 +81,12 @@ export const deliver = (connection: string, zxid: string, point = zxid): Passage
 export const crash = (server: number, point = EMPTY): Passage =>
   step('crash', { server: `${server}`, point, snapshot: EMPTY })
 
+export const loseDisk = (server: number): Passage => step('loseDisk', { server: `${server}` })
+
 // --- routine stretches
 
 /** Tells several passages in one line. */
-export const fold = (text: string, ...passages: Script): Passage => ({
+export const fold = (text: string, ...passages: Script): Stretch => ({
   kind: 'Stretch',
   text,
   steps: passages.flatMap(({ steps }) => steps),
@@ -82,19 +98,34 @@ const withFollowers = (quorum: string): string =>
 const withHistory = (zxid: string | undefined): string =>
   zxid === undefined ? 'an empty history' : `the history ${zxid}`
 
-export const promises = (epoch: number, quorum: string): Passage =>
+/** The prospective leader makes and counts its own promise. Its log is empty or ends with `zxid`. */
+export const offer = (leader: number, epoch: number, zxid = EMPTY): Passage =>
+  fold(
+    `Server ${leader} sends LEADERINFO for epoch ${epoch}`,
+    promise(leader, leader, epoch, { last: zxid }),
+    count(leader, leader, epoch),
+  )
+
+export const promises = (epoch: number, quorum: string, zxid?: string): Passage =>
   fold(
     `Server ${quorum.charAt(0)} sends LEADERINFO for epoch ${epoch}, and ${showServers(quorum.slice(1))} promises it`,
-    ...[...quorum].map((server) => promise(Number(server), Number(quorum.charAt(0)), epoch)),
+    offer(leaderIn(quorum), epoch, zxid),
+    ...followersIn(quorum).map((server) => promise(server, leaderIn(quorum), epoch)),
+  )
+
+/** The leader counts the promises of its followers, and starts the epoch. Its log is empty or holds only `zxid`. */
+export const countAndStart = (epoch: number, quorum: string, zxid?: string): Stretch =>
+  fold(
+    `Server ${quorum.charAt(0)} starts epoch ${epoch} with ${withHistory(zxid)}, after ACKEPOCH from ${showServers(quorum.slice(1))}`,
+    ...followersIn(quorum).map((server) => count(server, leaderIn(quorum), epoch)),
+    startEpoch(epoch, quorum),
   )
 
 /** Discovery. The leader's log is empty or holds only `zxid`. */
-export const elect = (epoch: number, quorum: string, zxid?: string): Passage =>
-  fold(
-    `Server ${quorum.charAt(0)} starts epoch ${epoch} with ${withHistory(zxid)}, after ACKEPOCH from ${showServers(quorum.slice(1))}`,
-    promises(epoch, quorum),
-    startEpoch(epoch, quorum, { zxid: zxid ?? EMPTY }),
-  )
+export const elect = (epoch: number, quorum: string, zxid?: string): Passage => {
+  const start = countAndStart(epoch, quorum, zxid)
+  return fold(start.text, promises(epoch, quorum, zxid), start)
+}
 
 export const store = (connection: string, zxid: string): Passage =>
   fold(
@@ -121,15 +152,15 @@ export const synchronize = (connection: string, zxid?: string): Passage =>
     on(connection, 'adopt'),
   )
 
-/** The leader's synchronization with itself. */
-export const adoptOwn = (leader: number, epoch: number): Passage =>
-  fold(`Server ${leader} sets its currentEpoch to ${epoch}`, synchronize(`${leader}@${epoch}`))
+/** The leader's synchronization with itself. `missing` is an entry of its initial history that its log lacks. */
+export const adoptOwn = (leader: number, epoch: number, missing?: string): Passage =>
+  fold(`Server ${leader} sets its currentEpoch to ${epoch}`, synchronize(`${leader}@${epoch}`, missing))
 
 /** The leader finishes its own synchronization. Its followers have acknowledged NEWLEADER. */
-export const finish = (epoch: number, quorum: string): Passage =>
+export const finish = (epoch: number, quorum: string, missing?: string): Passage =>
   fold(
     `Server ${quorum.charAt(0)} establishes epoch ${epoch} ${withFollowers(quorum)} and sends UPTODATE`,
-    adoptOwn(Number(quorum.charAt(0)), epoch),
+    adoptOwn(leaderIn(quorum), epoch, missing),
     establish(epoch, quorum),
     ...connectionsOf(quorum, epoch).map((connection) => on(connection, 'sendUpToDate')),
   )

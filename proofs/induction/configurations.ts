@@ -17,13 +17,13 @@ import { all, and, different, equal, not, or, some, when } from '../../spec/logi
 import type { Statement } from '../../spec/logic/system.js'
 import * as Symbols from '../../spec/symbols.js'
 import { adoptedEpoch, commitCuts, epoch, establishCuts, quorum, source, startEpochCuts, zxid } from './cuts.js'
-import { commonInvariant, fact, isBlocked, isKept } from './invariant.js'
+import { commonInvariant, fact, isKept, storageInvariant } from './invariant.js'
 
 const { active, isSupersededBy, latest, quorumOf, reconfigures, successorOf, superseded } = Configurations
 const { supersededIn, version, c } = Configurations
 const { acknowledged, adopted, adoptionQuorum, atMost, below, commitQuorum, committed, committedIn } = Symbols
 const { epochAtMost, epochBelow, epochHistory, epochOf, established, genesis, initialHistory, omitted } = Symbols
-const { discoveryQuorum, member, reported, skipped, e, f, k, q, t, u } = Symbols
+const { discoveryQuorum, left, member, reported, skipped, e, f, k, q, t, u } = Symbols
 
 type Epoch = Term<Symbols.Epoch>
 type Configuration = Term<Configurations.Configuration>
@@ -36,6 +36,10 @@ const isSupersededBefore = (limit: Epoch, configuration: Configuration): Formula
 const mayBeCurrent = (inEpoch: Epoch, configuration: Configuration): Formula =>
   and(isKept(inEpoch, version(configuration)), not(isSupersededBy(inEpoch, configuration)))
 
+/** States that some member `k` of the quorum has promised a later epoch, without having satisfied the condition. */
+const isBlocked = (of: Term<Symbols.Quorum>, inEpoch: Epoch, condition: Formula): Formula =>
+  some(k)(and(member(k, of), left(k, inEpoch), not(condition)))
+
 const [successor, successorEpoch] = [successorOf(c), supersededIn(c)]
 /** The successor was committed as a proposal, not as part of an initial history. */
 const isProposal = equal(epochOf(successor), successorEpoch)
@@ -44,6 +48,7 @@ const isProposal = equal(epochOf(successor), successorEpoch)
 // biome-ignore format: two lines per conjunct keep the invariant compact.
 export const invariant: readonly Statement[] = [
   ...commonInvariant,
+  ...storageInvariant(),
   fact('one pending reconfiguration', 'a leader proposes a reconfiguration only after it has committed the earlier ones (RECFG-1)',
     all(t, u)(when(epochHistory(epochOf(u), u), epochHistory(epochOf(u), t), reconfigures(t), reconfigures(u), below(t, u)).then(committedIn(epochOf(u), t)))),
   fact('a commit supersedes earlier configurations', 'committing a reconfiguration supersedes all configurations before it (RECFG-5)',

@@ -44,6 +44,13 @@ export const threeServers: FiniteInstance = {
   transactions: [EMPTY, '1:1', '1:2', '2:1', '3:1', '4:1'],
 }
 
+/** Five servers. The quorums are the smallest majorities. */
+export const fiveServers: FiniteInstance = {
+  ...threeServers,
+  nodes: ['1', '2', '3', '4', '5'],
+  quorums: ['123', '124', '125', '134', '135', '145', '234', '235', '245', '345'],
+}
+
 /**
  * Returns an initial state of the system over the given instance. It first interprets the constant symbols: the orders,
  * quorum membership, the epoch of each zxid, epoch 0 (`genesis`) and zxid 0:0 (`origin`).

@@ -16,9 +16,9 @@
  * other conjuncts state that logs and reports are prefixes of epoch histories.
  */
 import type { Formula, Term } from '../../spec/logic/formula.js'
-import { all, and, different, equal, iff, not, or, some, when } from '../../spec/logic/formula.js'
+import { all, and, different, equal, iff, not, or, when } from '../../spec/logic/formula.js'
 import type { Statement } from '../../spec/logic/system.js'
-import type { Epoch, Node, Quorum, Transaction } from '../../spec/symbols.js'
+import type { Epoch, Node, Transaction } from '../../spec/symbols.js'
 import {
   acknowledged,
   adopted,
@@ -46,7 +46,6 @@ import {
   genesis,
   epochHistory,
   initialHistory,
-  k,
   l,
   leaderOf,
   left,
@@ -77,15 +76,20 @@ export const hasAcknowledged = (server: Term<Node>, epoch: Term<Epoch>, zxid: Te
     and(equal(epochOf(zxid), epoch), acknowledged(server, zxid)),
   )
 
-/** States that some member `k` of the quorum has promised a later epoch, without having satisfied the condition. */
-export const isBlocked = (quorum: Term<Quorum>, epoch: Term<Epoch>, condition: Formula): Formula =>
-  some(k)(and(member(k, quorum), left(k, epoch), not(condition)))
-
 /** States that every epoch that has started after this one has the transaction in its initial history. */
 export const isKept = (epoch: Term<Epoch>, zxid: Term<Transaction>): Formula => not(omitted(epoch, zxid))
 
 /** Returns a named conjunct or lemma. */
 export const fact = (name: string, why: string, formula: Formula): Statement => ({ name, why, formula })
+
+/** Returns K4, for the servers `n` that satisfy the premises. Only the protocol has servers that lose their disks. */
+// biome-ignore format: two lines per conjunct keep the invariant compact.
+export const storageInvariant = (...hasDisk: readonly Formula[]): readonly Statement[] => [
+  fact('acknowledging servers store kept transactions', 'K4a: a server that acknowledged a kept transaction has it on disk (RECV-4, RECV-6, SYNC-14)',
+    all(n, e, t)(when(hasAcknowledged(n, e, t), isKept(e, t), ...hasDisk).then(durable(n, t)))),
+  fact('servers in later epochs store kept transactions', 'K4b: a server that adopted an epoch stores every transaction that is kept after an earlier epoch (RECV-3, SYNC-14)',
+    all(n, e, f, t)(when(epochBelow(e, f), adopted(n, f), isKept(e, t), ...hasDisk).then(durable(n, t)))),
+]
 
 // biome-ignore format: two lines per conjunct keep the invariant compact.
 export const commonInvariant: readonly Statement[] = [
@@ -184,10 +188,6 @@ export const commonInvariant: readonly Statement[] = [
     all(n, e, f, t)(when(hasAcknowledged(n, e, t), epochBelow(e, f), promised(n, f), isKept(e, t)).then(reported(n, f, t)))),
   fact('servers in later epochs report kept transactions', 'K3b: a server that adopted an epoch reports every transaction that is kept after an earlier epoch',
     all(n, e, f, g, t)(when(epochBelow(e, f), adopted(n, f), epochBelow(f, g), promised(n, g), isKept(e, t)).then(reported(n, g, t)))),
-  fact('acknowledging servers store kept transactions', 'K4a: a server that acknowledged a kept transaction has it on disk (RECV-4, RECV-6, SYNC-14)',
-    all(n, e, t)(when(hasAcknowledged(n, e, t), isKept(e, t)).then(durable(n, t)))),
-  fact('servers in later epochs store kept transactions', 'K4b: a server that adopted an epoch stores every transaction that is kept after an earlier epoch (RECV-3, SYNC-14)',
-    all(n, e, f, t)(when(epochBelow(e, f), adopted(n, f), isKept(e, t)).then(durable(n, t)))),
   fact('established epochs are not skipped', 'by K1, the quorum that adopted the epoch prevents that (SYNC-3, DISC-5)',
     all(e)(when(established(e)).then(not(skipped(e))))),
   fact('committed transactions are kept', 'by K1, the quorum that committed a transaction prevents its omission (BCAST-5, DISC-5)',

@@ -21,15 +21,32 @@ export const protocolHints: Hints = {
     clear a i h
     automatic`,
 
-  // The server's ACKEPOCH reports every epoch that it adopted before the new one.
-  'startEpoch / no quorum member adopted a later epoch': `
-      intro n f
-      have := h.a_quorum_has_promised n
-      have := h.no_ACKEPOCH_has_a_later_epoch n f
-      have := i.promisedTo_implies_promised n epoch leader
-      have := i.ACKEPOCH_reports_the_adopted_epochs n epoch f
-      clear a i h
-      automatic`,
+  // The quorum of the missed commit shares a server with this one.
+  'startEpoch / the candidacy is not doomed': `
+    intro doomed
+    have ⟨k, inQuorum, inCommitQuorum⟩ := a.quorums_intersect quorum (s.commitQuorum (s.missedCommit candidacy))
+    have := i.a_doomed_candidate_counts_no_member_of_the_commit_quorum candidacy k
+    exact this h.the_leader_is_collecting_ACKEPOCH doomed inCommitQuorum (h.the_leader_has_counted_a_quorum k inQuorum)`,
+
+  // If the new epoch is the first to omit t, then the server that it shares with q has not acknowledged t.
+  'startEpoch / no quorum can commit an omitted proposal': `
+    intro q t omitted
+    by_cases before : s.omitted (R.epochOf t) t
+    · have ⟨k, _⟩ := i.no_quorum_can_commit_an_omitted_proposal q t before
+      exact ⟨k, by automatic⟩
+    have ⟨k, _, _⟩ := a.quorums_intersect q quorum
+    have := startEpoch.the_log_is_the_report a i h t
+    have := startEpoch.the_report_has_the_kept_transactions_that_a_member_acknowledged a i h k (R.epochOf t) t
+    exact ⟨k, by automatic⟩`,
+
+  // A later epoch would bind its own leader.
+  'recover / the server has led no later epoch': `
+    intro e
+    have := i.a_started_epoch_binds_its_quorum (R.learnerOf connection) (R.epochOn connection) e
+    have := recover.no_later_epoch_has_counted_the_server a i h (R.epochOn connection)
+    have := a.epoch_order_is_total e (R.epochOn connection)
+    clear a i h
+    automatic`,
 }
 
 /** The hints for the abstract system. */

@@ -98,12 +98,8 @@ const showRoot = ({ witnesses, statements }: Project): string =>
   showFile(
     ['Safe', ...witnesses],
     'Prints the theorems and the axioms of Lean that they depend on. `zab prove --lean` reads this output.',
-    showChecks(statements),
+    [...statements.keys()].map((name) => lines(`#check ${name}`, `#print axioms ${name}`)),
   )
-
-/** Returns the commands that print each theorem and its axioms. */
-const showChecks = (statements: Statements): readonly string[] =>
-  [...statements.keys()].map((name) => lines(`#check ${name}`, `#print axioms ${name}`))
 
 const showFile = (imports: readonly string[], about: string, blocks: readonly string[]): string => {
   const header = lines(

@@ -31,7 +31,8 @@ spec/symbols.ts and spec/protocol/symbols.ts explain each field of \`Rigid\` and
     ['Zab.Witness.axioms_hold', ': Zab.Axioms Zab.Witness.R'],
     [
       'Zab.Witness.truncates_and_delivers',
-      ': ∃ s, Zab.Reachable Zab.Witness.R s ∧ s.broadcast 1 ∧ s.reported 0 2 1 ∧ s.sentTrunc (0, 2) 0 ∧ ¬s.log 0 1 ∧ ' +
+      ': ∃ s, Zab.Reachable Zab.Witness.R s ∧ s.broadcast 1 ∧ s.reported 0 2 1 ∧ s.sentTrunc (0, 2, 0) 0 ∧ ' +
+        '¬s.log 0 1 ∧ s.sentUntrusted (2, 2, 0) ∧ s.isFresh (2, 2, 0) 11 ∧ ¬s.isIncomplete 2 ∧ ' +
         '∀ (n : Fin 3), s.delivered n 11',
     ],
   ]),

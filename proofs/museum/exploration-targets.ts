@@ -47,7 +47,7 @@ const detectable = (within: PartialBounds, check: string, steps: number, fault?:
 const undetectable = (reason: string): Undetectable => ({ kind: 'Undetectable', reason })
 
 export const explorationTargets: Readonly<Record<CatalogueId, ExplorationTarget>> = {
-  'ZK-335': detectable({ servers: 2, timeouts: 1 }, 'startEpoch', 18),
+  'ZK-335': detectable({ servers: 2, timeouts: 1 }, 'receiveAckEpoch', 18),
   'ZK-1154': detectable({ servers: 3, transactions: 2, timeouts: 1 }, 'sendDiff', 43),
   'ZK-1156': detectable({ servers: 2, transactions: 2, timeouts: 1 }, 'applyTrunc', 32),
   'ZK-962': detectable({ servers: 3, transactions: 1 }, 'adopt', 29),
@@ -80,7 +80,7 @@ export const explorationTargets: Readonly<Record<CatalogueId, ExplorationTarget>
   'promise-answered-early': detectable({ servers: 2 }, 'ACKEPOCH', 6),
   'entry-acknowledged-early': detectable({ servers: 1, transactions: 1 }, 'acknowledge', 4),
   'leader-epoch-not-stored': detectable({ servers: 1 }, 'establish', 2),
-  'follower-ahead-ignored': detectable({ servers: 2, timeouts: 1 }, 'startEpoch', 18),
+  'follower-ahead-ignored': detectable({ servers: 2, timeouts: 1 }, 'receiveAckEpoch', 18),
   'commit-without-quorum': detectable({ servers: 2, transactions: 1 }, 'commit', 15),
   'established-without-quorum': detectable({ servers: 2 }, 'establish', 9),
   'discovery-without-quorum': detectable({ servers: 2 }, 'startEpoch', 2),

@@ -30,7 +30,7 @@ export const auditLocality = ({ actions }: Protocol, obligations: readonly Oblig
 }
 
 /** The formula of `lineageOfSource`. If that guard says anything else, it needs an obligation too. */
-const EXEMPT_GUARD = '(reportedLineage source epoch sourceLineage)'
+const EXEMPT_GUARD = '(reportedLineage (learnerOf candidacy) (epochOn candidacy) sourceLineage)'
 
 const messageNames = protocol.state.filter(isMessage).map(({ name }) => name)
 

@@ -4,12 +4,12 @@
  */
 import { isAboutConfigurations } from '../../spec/configurations.js'
 import type { Formula, Term } from '../../spec/logic/formula.js'
-import { all, and, equal, iff, not, when } from '../../spec/logic/formula.js'
+import { all, and, different, equal, iff, not, when } from '../../spec/logic/formula.js'
 import { substitute } from '../../spec/logic/substitute.js'
 import type { Action, Statement } from '../../spec/logic/system.js'
-import { commitPoint, connection, last, learner, ownEpoch, point, zxid } from '../../spec/protocol/action.js'
+import { commitPoint, connection, last, learner, ownEpoch, point, server, zxid } from '../../spec/protocol/action.js'
 import { acknowledge, commit, deliver } from '../../spec/protocol/broadcast.js'
-import { startEpoch } from '../../spec/protocol/discovery.js'
+import { candidacy, current, epoch, leader, startEpoch } from '../../spec/protocol/discovery.js'
 import type { Transaction } from '../../spec/protocol/symbols.js'
 import * as Symbols from '../../spec/protocol/symbols.js'
 import { adopt, establish, logAfter } from '../../spec/protocol/synchronization.js'
@@ -19,7 +19,9 @@ import { commitCuts, establishCuts, startEpochCuts } from '../induction/cuts.js'
 const { atMost, basis, below, commitQuorum, committed, committedIn, delivered, earliest, epochAtMost } = Symbols
 const { epochHistory, epochOf, inBatch, inSnapshot, isAnswered, isOpen, isServed, isSynced } = Symbols
 const { leaderOf, left, lineage, log, member, origin, promised, sentAck, sentDiff, sentProposal, sentSnap } = Symbols
-const { sentTrunc, started, withinCommitPoint, t, u } = Symbols
+const { acknowledged, adopted, candidateEpoch, candidateZxid, epochBelow, everDelivered, genesis } = Symbols
+const { isBound, isCollecting, isDoomed, isFresh, isIncomplete, learnerOf, omitted, sentTrunc } = Symbols
+const { initialHistory, reported, skipped, snapCommitPoint, started, withinCommitPoint, d, e, n, t, u } = Symbols
 
 const lemma = (name: string, why: string, formula: Formula): Statement => ({ name, why, formula })
 
@@ -72,9 +74,8 @@ const answering = (start: Term<Transaction>, ...first: readonly Statement[]): re
   ),
 ]
 
-/** The lemmas that make applying a sync mode an instance of `synchronize` in spec/zab.ts. */
-const applying = (kept: (each: Term<Transaction>) => Formula): readonly Statement[] => [
-  ...inEpoch,
+/** The lemmas about the log that a learner has `kept` after a sync mode. */
+const newLog = (kept: (each: Term<Transaction>) => Formula): readonly Statement[] => [
   lemma(
     'the new log is in the epoch history',
     'the mode is right',
@@ -85,6 +86,12 @@ const applying = (kept: (each: Term<Transaction>) => Formula): readonly Statemen
     'the mode is right',
     and(kept(origin), all(t, u)(when(kept(t), epochHistory(ownEpoch, u), atMost(u, t)).then(kept(u)))),
   ),
+]
+
+/** The lemmas that make applying a sync mode an instance of `synchronize` in spec/zab.ts. */
+const applying = (kept: (each: Term<Transaction>) => Formula): readonly Statement[] => [
+  ...inEpoch,
+  ...newLog(kept),
   lemma(
     'truncation is safe',
     'a guard of spec/zab.ts',
@@ -108,8 +115,84 @@ const following: readonly Statement[] = [
   ),
 ]
 
+/** Replaces the parameters of `startEpoch` in spec/zab.ts with their values in the candidacy. */
+const inCandidacy = substitute(
+  new Map<string, Term>([
+    ['leader', leader],
+    ['source', leader],
+    ['epoch', epoch],
+    ['adoptedEpoch', candidateEpoch(candidacy)],
+    ['zxid', candidateZxid(candidacy)],
+  ]),
+)
+
+/** The lemmas that make `startEpoch` an instance of that in spec/zab.ts, whose source is the leader. */
+const starting: readonly Statement[] = [
+  lemma(
+    'the candidacy is not doomed',
+    'its quorum would intersect the quorum of the missed commit',
+    not(isDoomed(candidacy)),
+  ),
+  lemma(
+    'the log is the report',
+    'the log of a candidate does not change',
+    all(t)(iff(log(leader, t), reported(leader, epoch, t))),
+  ),
+  ...[
+    ...abstractGuardsOf(startEpoch).filter(({ name }) => name !== 'the source is in the quorum'),
+    ...startEpochCuts([]),
+  ].map((each) => ({ ...each, formula: inCandidacy(each.formula) })),
+]
+
+const fresh = snapCommitPoint(connection)
+
+/** The lemmas of `recover`. Letters refer to the argument in lost-disks.ts. */
+// biome-ignore format: two lines per lemma keep the argument compact.
+const recovering: readonly Statement[] = [
+  lemma('the fresh entry is committed', 'the leader has sent SNAP to a fenced server',
+    and(isAnswered(connection), started(ownEpoch), different(ownEpoch, genesis), isIncomplete(learner), not(isSynced(connection)),
+      isFresh(connection, fresh), equal(epochOf(fresh), ownEpoch), committedIn(ownEpoch, fresh), not(omitted(ownEpoch, fresh)))),
+  lemma('no later epoch has counted the server', 'by A',
+    all(e)(when(isBound(learner, e)).then(epochBelow(e, ownEpoch)))),
+  lemma('the server has led no later epoch', 'by A',
+    all(e)(when(started(e), equal(leaderOf(e), learner)).then(epochAtMost(e, ownEpoch)))),
+  lemma('the server has adopted no later epoch', 'by A',
+    all(e)(when(adopted(learner, e)).then(epochAtMost(e, ownEpoch)))),
+  lemma('the server has delivered nothing from a later epoch', 'by A',
+    all(t)(when(everDelivered(learner, t)).then(epochAtMost(earliest(t), ownEpoch)))),
+  lemma('a candidate without the fresh entry is behind it', 'a later history would contain that entry',
+    all(d)(when(isCollecting(d), not(log(learnerOf(d), fresh))).then(and(epochAtMost(candidateEpoch(d), ownEpoch), below(candidateZxid(d), fresh))))),
+  lemma('the commit quorum has adopted the epoch', 'it has acknowledged the fresh entry',
+    all(n)(when(member(n, commitQuorum(fresh))).then(and(acknowledged(n, fresh), adopted(n, ownEpoch))))),
+  lemma('the commit quorum reports the fresh entry', 'by K3a',
+    all(n, e)(when(member(n, commitQuorum(fresh)), promised(n, e), epochBelow(ownEpoch, e)).then(reported(n, e, fresh)))),
+  lemma('the epoch is not skipped', 'it is established', not(skipped(ownEpoch))),
+  ...newLog(logAfter.applySnap),
+  lemma('the new log has the initial history', 'the sync batch completes it',
+    all(t)(when(initialHistory(ownEpoch, t)).then(logAfter.applySnap(t)))),
+  lemma('the new log has the lost ACKs of the epoch', 'by C',
+    all(t)(when(acknowledged(learner, t), equal(epochOf(t), ownEpoch)).then(logAfter.applySnap(t)))),
+]
+
 export const cuts: Readonly<Record<string, readonly Statement[]>> = {
-  startEpoch: [...abstractGuardsOf(startEpoch), ...startEpochCuts([])],
+  promise: [
+    lemma(
+      'the promise is new',
+      'the guards of spec/zab.ts',
+      and(different(epoch, genesis), not(promised(server, epoch)), not(left(server, epoch))),
+    ),
+    lemma('the currentEpoch is lower', 'it was promised before', epochBelow(current, epoch)),
+    lemma(
+      'the server stores the commits that it has acknowledged',
+      'by K4a',
+      all(t)(
+        when(committedIn(epochOf(t), t), member(server, commitQuorum(t))).then(
+          and(log(server, t), epochAtMost(epochOf(t), current)),
+        ),
+      ),
+    ),
+  ],
+  startEpoch: starting,
   sendDiff: answering(last),
   sendTrunc: answering(
     point,
@@ -138,6 +221,11 @@ export const cuts: Readonly<Record<string, readonly Statement[]>> = {
   ),
   sendSnap: answering(
     point,
+    lemma(
+      'the leader has not left its epoch',
+      'its acceptedEpoch is still that epoch',
+      not(left(leaderOf(ownEpoch), ownEpoch)),
+    ),
     lemma(
       'the leader has delivered only its own history',
       'by C1, its history contains the commits of all epochs up to its own',
@@ -173,6 +261,7 @@ export const cuts: Readonly<Record<string, readonly Statement[]>> = {
       all(t)(iff(log(learner, t), and(epochHistory(ownEpoch, t), below(t, zxid)))),
     ),
   ],
+  recover: recovering,
   adopt: abstractGuardsOf(adopt),
   establish: [...abstractGuardsOf(establish), ...establishCuts([])],
   acknowledge: abstractGuardsOf(acknowledge),

@@ -211,7 +211,7 @@ export const abstractMapping: Mapping = {
     // Compare indices, because all epochs from before the run share index 0.
     const isSame = (one: Epoch, other: Epoch): boolean => reader.epochOf(one) === reader.epochOf(other)
     if (isSame(promised, acceptedEpoch) && isSame(adopted, currentEpoch)) return
-    const found = `starts with acceptedEpoch ${acceptedEpoch} and currentEpoch ${currentEpoch}`
+    const found = `has acceptedEpoch ${acceptedEpoch} and currentEpoch ${currentEpoch}`
     violated('epochs', `${found}, but it has promised ${promised} and adopted ${adopted}`, ['RECV-10'])
   },
 }

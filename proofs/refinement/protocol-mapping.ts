@@ -22,19 +22,31 @@ import type { Relation } from './reader.js'
 export const protocolMapping: Mapping = {
   ...abstractMapping,
 
+  Offered: (actor, { epoch }) => promise(actor, `offers epoch ${epoch}`, epoch, actor.server),
+
+  // Writing the same acceptedEpoch again is not a new promise.
+  Promised: (actor, { epoch, leader }) => {
+    const { node, reader } = actor
+    if (!reader.holds(Messages.acceptedEpoch, node, reader.epochOf(epoch)))
+      promise(actor, `persists acceptedEpoch ${epoch} for leader ${leader}`, epoch, leader)
+  },
+
   // The leader keeps its own log through a connection to itself, which it answers with an empty DIFF.
   Discovered: (actor, observation) => {
-    const { perform, node, reader } = actor
-    abstractMapping.Discovered(actor, observation)
+    const { perform } = actor
+    startEpoch(actor, observation)
     const description = `takes its log as the initial history of epoch ${observation.epoch}`
-    const last = reader.lastOf(reader.rowOf(Symbols.log, node))
+    const last = lastInLog(actor)
     const connection = connect(actor, description, observation.epoch, last)
     perform('sendDiff', description, { connection, last, commitPoint: last })
   },
 
   Joined: (actor, { epoch, leader, zxid }) => {
     const description = `sends ACKEPOCH with last zxid ${Zxids.show(zxid)} to server ${leader} in epoch ${epoch}`
-    connect(actor, description, epoch, actor.reader.transactionOf(zxid))
+    if (!Zxids.equals(zxid, Zxids.UNTRUSTED)) connect(actor, description, epoch, actor.reader.transactionOf(zxid))
+    else if (actor.reader.isVoter(actor.node)) rejoin(actor, description, epoch)
+    // An observer that has lost data still has its log in the protocol (data-loss.ts).
+    else connect(actor, description, epoch, lastInLog(actor))
   },
 
   Logged: (actor, { epoch, zxid }) => appendUpTo(actor, zxid, epoch),
@@ -44,8 +56,13 @@ export const protocolMapping: Mapping = {
     performAsLearner(actor, 'applyTrunc', `truncates its log after ${Zxids.show(zxid)}`, { point }, epoch)
   },
 
-  Replaced: (actor, { epoch, zxid }) =>
-    performAsLearner(actor, 'applySnap', `persists a snapshot and its log up to ${Zxids.show(zxid)}`, {}, epoch),
+  Replaced: (actor, { epoch, zxid }) => {
+    const description = `persists a snapshot and its log up to ${Zxids.show(zxid)}`
+    if (!actor.reader.holds(Messages.isIncomplete, actor.node))
+      return performAsLearner(actor, 'applySnap', description, {}, epoch)
+    const connection = findOrAddConnection(actor, Messages.isRecovering, actor.server, epoch)
+    actor.perform('recover', description, { connection })
+  },
 
   Adopted: (actor, { epoch }) => {
     applyPendingDiff(actor)
@@ -149,6 +166,11 @@ const findConnection = (
   return undefined
 }
 
+/** Like `findConnection`. If there is none, returns an unused connection, for which a guard then fails. */
+const findOrAddConnection = (actor: Actor, relation: Relation, learner: ServerId, epoch: Epoch): number =>
+  findConnection(actor, relation, learner, epoch) ??
+  actor.system.universe.connect(actor.reader.nodeOf(learner), actor.reader.epochOf(epoch))
+
 /** Sends ACKEPOCH on a new connection, and returns that connection. */
 const connect = ({ perform, node, reader, system }: Actor, description: string, epoch: Epoch, last: number): number => {
   const connection = system.universe.connect(node, reader.epochOf(epoch))
@@ -184,6 +206,51 @@ const performAsLeader = (
   actor.violated(action, `${description}, but it has not synchronized server ${learner} in epoch ${epoch}`, ['SYNC-7'])
 }
 
+// --- discovery
+
+const lastInLog = ({ node, reader }: Actor): number => reader.lastOf(reader.rowOf(Symbols.log, node))
+
+/** Promises the epoch to the latest candidacy of `leader`. A promise to the server itself starts a candidacy. */
+const promise = (actor: Actor, description: string, epoch: Epoch, leader: ServerId): void => {
+  const { perform, server, node, reader, system } = actor
+  const candidacy =
+    leader === server
+      ? system.universe.connect(node, reader.epochOf(epoch))
+      : findOrAddConnection(actor, Messages.sentLeaderInfo, leader, epoch)
+  const [accepted = 0] = reader.rowOf(Messages.acceptedEpoch, node)
+  const [current = 0] = reader.rowOf(Messages.currentEpoch, node)
+  perform('promise', description, { server: node, candidacy, accepted, current, last: lastInLog(actor) })
+}
+
+/** Receives the ACKEPOCH of each voter that the leader has counted, and starts the epoch. */
+const startEpoch = (actor: Actor, { epoch, among }: Observation<'Discovered'>): void => {
+  const { perform, performWithQuorum, server, node, reader, system } = actor
+  const id = reader.epochOf(epoch)
+  const required = system.configurations?.toStart(server, node, id)
+  const candidacy = findOrAddConnection(actor, Messages.sentLeaderInfo, server, epoch)
+  // With reconfiguration, `among` also lists followers that do not vote. They may be ahead of the leader.
+  for (const voter of among.filter((each) => reader.isVoter(reader.nodeOf(each)))) {
+    const sender = reader.nodeOf(voter)
+    const [current = 0] = reader.rowOf(Messages.reportedEpoch, candidacy, sender)
+    const [last = 0] = reader.rowOf(Messages.reportedZxid, candidacy, sender)
+    const description = `counts a promise of epoch ${epoch} from server ${voter}`
+    perform('receiveAckEpoch', description, { candidacy, server: sender, current, last })
+  }
+  const parameters = { candidacy, sourceLineage: reader.reportOf(node, id).sourceLineage }
+  performWithQuorum('startEpoch', `starts epoch ${epoch} with promises`, parameters, among, required)
+}
+
+/**
+ * Loses the disk, and sends ACKEPOCH with zxid −1 on a new connection. The leader receives it at once, so every later
+ * proposal is fresh. The real leader places its fence later, which only makes it wait longer.
+ */
+const rejoin = ({ perform, node, reader, system }: Actor, description: string, epoch: Epoch): void => {
+  const connection = system.universe.connect(node, reader.epochOf(epoch))
+  perform('loseDisk', description, { server: node })
+  perform('rejoin', description, { connection })
+  perform('fence', description, { connection })
+}
+
 // --- the leader
 
 const SYNC_ACTIONS = { DIFF: 'sendDiff', TRUNC: 'sendTrunc', SNAP: 'sendSnap' } as const
@@ -207,7 +274,10 @@ const answer = (actor: Actor, mode: keyof typeof SYNC_ACTIONS, { to, claim }: Ob
   if (mode === 'SNAP' && snapshot.length > 0 && reader.lastOf(snapshot) === point) return
   // DIFF carries the leader's commit point.
   const commitPoint = mode === 'DIFF' ? point : commitPointOf(actor, epoch)
-  const description = `${sends}, whose last zxid is ${Zxids.show(actor.system.universe.zxidOf(last))}`
+  const reported = reader.holds(Messages.sentUntrusted, connection)
+    ? Zxids.UNTRUSTED
+    : actor.system.universe.zxidOf(last)
+  const description = `${sends}, whose last zxid is ${Zxids.show(reported)}`
   actor.perform(action, description, { connection, last, commitPoint, point })
 }
 

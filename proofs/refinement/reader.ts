@@ -34,6 +34,8 @@ export interface Reader {
   /** Returns the highest epoch e for which `relation(node, e)` holds, or 0 if that epoch precedes the run. */
   readonly lastEpochOf: (relation: Relation, node: number) => Epoch
   readonly lineageOf: (node: number) => number
+  /** Returns whether the node belongs to a quorum. */
+  readonly isVoter: (node: number) => boolean
   /** Returns the transaction with the highest zxid, or 0 if the list is empty. */
   readonly lastOf: (transactions: readonly number[]) => number
   /** Returns the transactions that a snapshot at `zxid` contains: the history of that zxid's epoch, up to `zxid`. */
@@ -92,6 +94,7 @@ export const makeReader = (universe: Universe, violated: (violation: Violation) 
     lineageOf,
     lastOf,
     snapshotOf,
+    isVoter: (node) => rowOf(Symbols.member, node).length > 0,
     holds: ({ symbol }, ...ids) => holds(structure, symbol, ids),
     lastZxidOf: (relation, first) => universe.zxidOf(lastOf(rowOf(relation, first))),
     lastEpochOf: (relation, node) => universe.numberOf(rowOf(relation, node).at(-1) ?? 0),

@@ -18,10 +18,10 @@ export const reconfigurationSituations = {
   activated: 'a server activates a reconfiguration',
 } as const
 
-/** Counts the coverage points that an action reached. Only a crash and synchronization remove log entries. */
+/** Counts the coverage points that an action reached. Only crashes, losses and synchronization remove entries. */
 export const countSituations = (count: (what: string) => void, action: string, changes: readonly Change[]): void => {
   const drops = (name: string): boolean =>
     changes.some((change) => change.kind === 'Relation' && change.value === 0 && change.symbol.name === name)
   if (drops('acknowledged')) count(situations.withdrawn)
-  if (drops('log')) count(action === 'crash' ? situations.suffixLost : situations.truncated)
+  if (action !== 'loseDisk' && drops('log')) count(action === 'crash' ? situations.suffixLost : situations.truncated)
 }

@@ -1,13 +1,13 @@
 /** The form of the protocol's actions, and the parameters and formulas that several phases share. */
-import type { Formula, Term } from '../logic/formula.js'
-import { all, and, choose, equal, not, or, variable, when } from '../logic/formula.js'
+import type { Formula, Relation, Term } from '../logic/formula.js'
+import { all, and, choose, different, equal, not, or, variable, when } from '../logic/formula.js'
 import type { Action, Definition } from '../logic/system.js'
-import { add, defineFunction, guard } from '../logic/system.js'
-import type { Epoch, Node, Transaction } from './symbols.js'
+import { add, define, defineFunction, guard, replace } from '../logic/system.js'
+import type { Connection, Epoch, Node, Transaction } from './symbols.js'
 import * as Symbols from './symbols.js'
 
 const { atMost, committed, committedIn, committer, earliest, epochBelow, epochOn, isOpen, isSynced } = Symbols
-const { learnerOf, c, e, t } = Symbols
+const { learnerOf, c, e, n, t } = Symbols
 
 /** The process that takes an action. A leader that uses its server's disk or state machine also names `server`. */
 export interface Actor {
@@ -26,7 +26,7 @@ export interface ProtocolAction extends Action {
 // --- parameters. The one-letter variables n, e, t and c are different: an update ranges over all their values.
 
 export const connection = variable('connection', 'connection')
-export const [server, leader] = [variable('server', 'node'), variable('leader', 'node')]
+export const server = variable('server', 'node')
 export const quorum = variable('quorum', 'quorum')
 export const epoch = variable('epoch', 'epoch')
 export const [zxid, point] = [variable('zxid', 'transaction'), variable('point', 'transaction')]
@@ -47,7 +47,15 @@ export const connectionIsOpen = guard('the connection is open', isOpen(connectio
 /** A learner handles DIFF, TRUNC or SNAP before any other message of the sync batch. */
 export const batchHasStarted = guard('the learner has started the sync batch', isSynced(connection))
 
+/** The learner starts to use `connection`, and abandons its previous one. */
+export const switchTo = (isInUse: Relation<[Connection]>): Definition =>
+  define(isInUse, c)(or(here, and(isInUse(c), different(learnerOf(c), learner))))
+
 // --- formulas
+
+/** The server writes `value` to `acceptedEpoch` or to `currentEpoch`. */
+export const store = (file: Relation<[Node, Epoch]>, at: Term<Node>, value: Term<Epoch>): Definition =>
+  replace(file, n, e)(equal(n, at), equal(e, value))
 
 /** States that `greatest` is the greatest zxid that satisfies the condition. */
 export const isGreatest = (greatest: Term<Transaction>, condition: (each: Term<Transaction>) => Formula): Formula =>

@@ -16,10 +16,10 @@ import * as Symbols from './symbols.js'
 
 const { batchHasStarted, commitAll, connection, connectionIsOpen, epoch, here, learner, ownEpoch } = Actions
 const { point, quorum, theLeader, theLearner, zxid } = Actions
-const { acknowledged, adopted, allOf, atMost, below, broadcast, commitQuorum, counted, delivered } = Symbols
+const { acknowledged, allOf, atMost, below, broadcast, commitQuorum, committedIn, counted, delivered } = Symbols
 const { deliveredAtBroadcast, durable, epochHistory, epochOf, epochOn, established, everDelivered } = Symbols
 const { everDeliveredBefore, inBatch, initialHistory, isServed, leaderOf, log, sentAck, sentCommit } = Symbols
-const { sentProposal, sentUpToDate, settled, c, e, n, t, u } = Symbols
+const { currentEpoch, isFenced, isFresh, sentProposal, sentUpToDate, settled, c, e, n, t, u } = Symbols
 
 /** PROPOSAL, at the leader. The leader assigns a zxid, and sends the transaction on every connection that it serves. */
 export const propose: ProtocolAction = {
@@ -41,6 +41,7 @@ export const propose: ProtocolAction = {
   updates: [
     add(epochHistory, e, t)(equal(e, epoch), equal(t, zxid)),
     add(sentProposal, c, t)(equal(epochOn(c), epoch), isServed(c), equal(t, zxid)),
+    add(isFresh, c, t)(equal(epochOn(c), epoch), isFenced(c), equal(t, zxid)),
     // Ghost state.
     add(broadcast, t)(equal(t, zxid)),
     replace(deliveredAtBroadcast, t, u)(equal(t, zxid), delivered(leaderOf(epoch), u)),
@@ -59,7 +60,7 @@ export const acknowledge: ProtocolAction = {
     connectionIsOpen,
     batchHasStarted,
     guard('the zxid belongs to the epoch', equal(epochOf(zxid), ownEpoch)),
-    guard('the epoch is adopted', adopted(learner, ownEpoch)),
+    guard('the epoch is adopted', currentEpoch(learner, ownEpoch)),
     guard('the transaction is durable', durable(learner, zxid)),
   ],
   updates: [
@@ -96,6 +97,8 @@ export const receiveAck: ProtocolAction = {
 }
 
 const isUpToZxid = and(epochHistory(epochOf(zxid), t), atMost(t, zxid))
+/** The ghost `commitQuorum` keeps the first quorum, on which the proof for lost disks relies. */
+const isNewCommit = and(equal(epochOf(t), epochOf(zxid)), isUpToZxid, not(committedIn(epochOf(zxid), t)))
 
 /** COMMIT, at the leader. The leader commits its history up to a zxid that a quorum has acknowledged. */
 export const commit: ProtocolAction = {
@@ -110,7 +113,7 @@ export const commit: ProtocolAction = {
     add(sentCommit, c, t)(equal(epochOn(c), epochOf(zxid)), isServed(c), equal(t, zxid)),
     ...commitAll(epochOf(zxid), isUpToZxid),
     // Ghost state.
-    defineFunction(commitQuorum, t)(choose(and(equal(epochOf(t), epochOf(zxid)), isUpToZxid), quorum, commitQuorum(t))),
+    defineFunction(commitQuorum, t)(choose(isNewCommit, quorum, commitQuorum(t))),
   ],
 }
 

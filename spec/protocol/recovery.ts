@@ -4,12 +4,14 @@
  * A lost connection or a timeout needs no action. The server merely takes no further step on that connection.
  */
 import { all, and, equal, not, variable, when } from '../logic/formula.js'
+import type { Definition } from '../logic/system.js'
 import { add, define, guard, remove, replace } from '../logic/system.js'
 import type { ProtocolAction } from './action.js'
 import { point, server } from './action.js'
 import * as Symbols from './symbols.js'
 
-const { atMost, below, candidate, delivered, durable, everDelivered, isOpen, learnerOf, log, c, e, n, t } = Symbols
+const { atMost, below, delivered, durable, everDelivered, isCollecting, isOpen, isRecovering } = Symbols
+const { learnerOf, log, c, n, t } = Symbols
 
 /** A server's log becomes durable up to `point`. */
 export const flush: ProtocolAction = {
@@ -22,6 +24,11 @@ export const flush: ProtocolAction = {
   guards: [],
   updates: [add(durable, n, t)(equal(n, server), log(n, t), atMost(t, point))],
 }
+
+/** The server's process ends, and with it its candidacy and its connections. */
+export const endProcess: readonly Definition[] = [isCollecting, isOpen, isRecovering].map((relation) =>
+  remove(relation, c)(equal(learnerOf(c), server)),
+)
 
 const snapshot = variable('snapshot', 'transaction')
 
@@ -42,7 +49,6 @@ export const crash: ProtocolAction = {
   updates: [
     define(log, n, t)(and(log(n, t), when(equal(n, server)).then(atMost(t, point)))),
     replace(delivered, n, t)(equal(n, server), and(everDelivered(n, t), atMost(t, snapshot))),
-    remove(candidate, n, e)(equal(n, server)),
-    remove(isOpen, c)(equal(learnerOf(c), server)),
+    ...endProcess,
   ],
 }

@@ -22,18 +22,19 @@ import type { Transaction } from './symbols.js'
 import * as Symbols from './symbols.js'
 
 const { batchHasStarted, commitAll, commitPoint, connection, connectionIsOpen, epoch, here } = Actions
-const { isGreatest, last, learner, ownEpoch, point, quorum, theLeader, theLearner, zxid } = Actions
+const { isGreatest, last, learner, ownEpoch, point, quorum, store, theLeader, theLearner, zxid } = Actions
 const { acknowledged, adopted, adoptionQuorum, atMost, basis, below, counted, delivered, durable } = Symbols
 const { epochHistory, epochOf, epochOn, established, everDelivered, everDeliveredBefore, inBatch } = Symbols
-const { initialHistory, inSnapshot, isAnswered, isServed, isSynced, leaderOf, learnerOf, left, lineage, log } = Symbols
+const { initialHistory, inSnapshot, isAnswered, isServed, isSynced, leaderOf, learnerOf, lineage, log } = Symbols
 const { received, sentAckEpoch, sentAckNewLeader, sentDiff, sentProposal, sentSnap, sentTrunc, sentUpToDate } = Symbols
-const { allOf, settled, withinCommitPoint, c, e, n, t, u } = Symbols
+const { acceptedEpoch, currentEpoch, isFenced, isFresh, settled, snapCommitPoint, withinCommitPoint } = Symbols
+const { allOf, c, e, n, t, u } = Symbols
 
 // --- the leader chooses DIFF, TRUNC or SNAP
 
 /** The leader answers each ACKEPOCH once. `last` is the learner's last zxid. */
-const canAnswer: readonly Guard[] = [
-  guard('ACKEPOCH has arrived', sentAckEpoch(connection, last)),
+const canAnswer = (hasArrived = sentAckEpoch(connection, last)): readonly Guard[] => [
+  guard('ACKEPOCH has arrived', hasArrived),
   guard('not answered yet', not(isAnswered(connection))),
   guard(
     'the commit point',
@@ -66,7 +67,7 @@ export const sendDiff: ProtocolAction = {
   actor: theLeader,
   parameters: [connection, last, commitPoint],
   guards: [
-    ...canAnswer,
+    ...canAnswer(),
     guard('the history contains the last zxid', epochHistory(ownEpoch, last)),
     guard('the learner is not ahead', atMost(last, commitPoint)),
   ],
@@ -85,7 +86,7 @@ export const sendTrunc: ProtocolAction = {
   actor: theLeader,
   parameters: [connection, last, commitPoint, point],
   guards: [
-    ...canAnswer,
+    ...canAnswer(),
     guard(
       'the last committed zxid up to that of the learner',
       isGreatest(point, (each) => and(withinCommitPoint(ownEpoch, each), atMost(each, last))),
@@ -94,17 +95,21 @@ export const sendTrunc: ProtocolAction = {
   updates: [add(sentTrunc, c, t)(here, equal(t, point)), ...sendHistoryAfter(point)],
 }
 
-/** SNAP, at the leader. The snapshot is a copy of the leader's state machine. It suits every learner. */
+/**
+ * SNAP, at the leader. The snapshot is a copy of the leader's state machine. It suits every learner, but a learner that
+ * has lost its disk must first pass the fence (lost-disks.ts).
+ */
 export const sendSnap: ProtocolAction = {
   name: 'sendSnap',
   standsFor: 'sending SNAP and the sync batch',
-  clauses: ['SYNC-4', 'SYNC-5', 'SYNC-7', 'SYNC-8'],
+  clauses: ['SYNC-4', 'SYNC-5', 'SYNC-7', 'SYNC-8', 'ELEC-10'],
   implementedBy: ['leader/sync-mode.ts:chooseSync', 'synchronization.ts:sendSyncBatch'],
   actor: { server: leaderOf(ownEpoch), leaderOf: ownEpoch },
   parameters: [connection, last, commitPoint, point],
   guards: [
-    ...canAnswer,
-    guard('the leader has made no later promise', not(left(leaderOf(ownEpoch), ownEpoch))),
+    ...canAnswer(or(sentAckEpoch(connection, last), isFenced(connection))),
+    guard('a fresh entry is committed', when(isFenced(connection)).then(isFresh(connection, commitPoint))),
+    guard('the leader has made no later promise', acceptedEpoch(leaderOf(ownEpoch), ownEpoch)),
     guard(
       'the last zxid of the state machine',
       isGreatest(point, (each) => delivered(leaderOf(ownEpoch), each)),
@@ -114,6 +119,7 @@ export const sendSnap: ProtocolAction = {
     add(sentSnap, c)(here),
     add(inSnapshot, c, t)(here, delivered(leaderOf(ownEpoch), t)),
     ...sendHistoryAfter(point),
+    defineFunction(snapCommitPoint, c)(choose(here, commitPoint, snapCommitPoint(c))),
   ],
 }
 
@@ -169,6 +175,14 @@ export const applyTrunc: ProtocolAction = {
   ],
 }
 
+/** The learner replaces its log with the snapshot and the committed part of the sync batch. */
+export const writeSnapshot: readonly Definition[] = [
+  replace(log, n, t)(equal(n, learner), logAfter.applySnap(t)),
+  replace(durable, n, t)(equal(n, learner), logAfter.applySnap(t)),
+  add(received, c, t)(here, inBatch(connection, t)),
+  ...startBatch(logAfter.applySnap(t)),
+]
+
 /**
  * SNAP, on the learner's disk. The snapshot and the committed part of the sync batch replace the log in one write. The
  * snapshot alone could lack entries that the learner has helped to commit.
@@ -181,13 +195,7 @@ export const applySnap: ProtocolAction = {
   actor: theLearner,
   parameters: [connection],
   guards: [connectionIsOpen, awaitsBatch, guard('SNAP has arrived', sentSnap(connection))],
-  updates: [
-    replace(log, n, t)(equal(n, learner), logAfter.applySnap(t)),
-    replace(durable, n, t)(equal(n, learner), logAfter.applySnap(t)),
-    add(received, c, t)(here, inBatch(connection, t)),
-    ...startBatch(logAfter.applySnap(t)),
-    withdrawAcknowledgements(logAfter.applySnap(t)),
-  ],
+  updates: [...writeSnapshot, withdrawAcknowledgements(logAfter.applySnap(t))],
 }
 
 /** SNAP, in the learner's state machine, before or after the disk. The learner inherits the leader's deliveries. */
@@ -235,6 +243,14 @@ export const append: ProtocolAction = {
   updates: [add(log, n, t)(equal(n, learner), equal(t, zxid)), add(received, c, t)(here, equal(t, zxid))],
 }
 
+/** The learner persists `currentEpoch`, and acknowledges NEWLEADER. */
+export const writeCurrentEpoch: readonly Definition[] = [
+  store(currentEpoch, learner, ownEpoch),
+  add(sentAckNewLeader, n, e)(equal(n, learner), equal(e, ownEpoch)),
+  // Ghost state.
+  add(adopted, n, e)(equal(n, learner), equal(e, ownEpoch)),
+]
+
 /**
  * NEWLEADER. The learner persists `currentEpoch` only after its log is durable. In the other order, a crash would leave
  * a short log that wins the next election (ZOOKEEPER-4643).
@@ -252,10 +268,7 @@ export const adopt: ProtocolAction = {
     guard('the sync batch is logged', all(t)(when(inBatch(connection, t)).then(received(connection, t)))),
     guard('the log is durable', all(t)(when(log(learner, t)).then(durable(learner, t)))),
   ],
-  updates: [
-    add(adopted, n, e)(equal(n, learner), equal(e, ownEpoch)),
-    add(sentAckNewLeader, n, e)(equal(n, learner), equal(e, ownEpoch)),
-  ],
+  updates: writeCurrentEpoch,
 }
 
 // --- the leader is established

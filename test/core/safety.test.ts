@@ -4,6 +4,7 @@ import { workloads } from '../../model/schedules/workloads/workloads.js'
 import type { Schedule } from '../../model/checks/schedule.js'
 import { noFault, patchServer, rewriteEffects, withPremises } from '../../proofs/faults/fault.js'
 import { actionEvent, refinement, runEvents, situations } from '../../proofs/refinement.js'
+import { fence, loseDisk, recover, rejoin } from '../../spec/protocol/lost-disks.js'
 import { protocol } from '../../spec/protocol/system.js'
 import { mutants } from './support/mutants.js'
 import { recovers, seedsFrom, simulate, staticSchedule, violationsOf } from './support/simulation.js'
@@ -12,8 +13,10 @@ import { SEED, sized } from '../support/campaign.js'
 const RUNS = sized(40, 200)
 /** The number of seeds per test. Running all seeds in one test takes a minute on a slow machine. */
 const BATCH = 55
-/** The size of the first batch, which must reach every action of the protocol and every case in situations.ts. */
+/** The size of the first batch, which must reach every action but `LOSS_ACTIONS`, and every case in situations.ts. */
 const COVERING_BATCH = 90
+/** These schedules lose no disk. The campaign of test/proofs/refinement.test.ts reaches these actions too. */
+const LOSS_ACTIONS = [loseDisk, rejoin, fence, recover]
 const MUTANT_SEEDS = seedsFrom(1, 1000)
 
 describe('random schedules', { tags: 'full' }, () => {
@@ -38,9 +41,10 @@ describe('random schedules', { tags: 'full' }, () => {
     return events
   }
 
-  it(`refines the protocol, with every action and every situation, for ${COVERING_BATCH} seeds from ${SEED}`, () => {
+  it(`refines the protocol in every situation with intact disks, for ${COVERING_BATCH} seeds from ${SEED}`, () => {
     const events = checkRuns(seedsFrom(SEED, COVERING_BATCH))
-    const actions = protocol.actions.map(({ name }) => actionEvent('protocol', name))
+    const withoutLoss = protocol.actions.filter((action) => !LOSS_ACTIONS.includes(action))
+    const actions = withoutLoss.map(({ name }) => actionEvent('protocol', name))
     expect([...actions, ...Object.values(situations)].filter((event) => !events.has(event))).toEqual([])
   })
 

@@ -175,7 +175,7 @@ const checks: Readonly<Record<string, Check>> = {
   'zab sandbox --chaos -- python3 jobs.py': sandbox("runDocumented('jobs.py'"),
   'zab sandbox -- python3 -m pytest test_expiry.py': sandbox("runDocumented('test_expiry.py'"),
   'zab museum ZK-4643': { kind: 'elsewhere', by: 'test/docs/exercises.test.ts', evidence: 'docs/exercises.md' },
-  'zab prove --only promise --conjunct "one leader per promise"': {
+  'zab prove --only promise --conjunct "the promise is new"': {
     kind: 'elsewhere',
     by: 'test/docs/exercises.test.ts',
     evidence: 'docs/exercises.md',

@@ -25,6 +25,7 @@ import { sampleBugs } from '../support/museum.js'
 import { SEED } from '../support/campaign.js'
 
 const WORLDS = 120
+const TAIL_WORLDS = 30
 
 /**
  * The number of schedules per seed. Several are needed, because a simulator check may end a run before the refinement
@@ -69,6 +70,9 @@ describe('the unmodified core', () => {
     )
     expect(violations).toEqual([])
     expect(counts.get(runEvents.started)).toBe(WORLDS)
+    // Random commands rarely cause a TRUNC.
+    const tails = seedsFrom(SEED, TAIL_WORLDS).map((seed) => staticSchedule(seed, [workloads.uncommittedTails]))
+    expect(tails.flatMap((schedule) => simulate(schedule, noFault, checker).violation() ?? [])).toEqual([])
     expect(missingActions(protocol, 'protocol', counts)).toEqual([])
     expect(missingActions(zab, 'abstract', counts)).toEqual([])
   })

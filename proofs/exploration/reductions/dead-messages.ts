@@ -6,9 +6,10 @@
  * reduction is close to the messages in flight and the memory of the real servers.
  */
 import type { Structure } from '../../../spec/logic/structure.js'
-import { sizeOf, valueOf } from '../../../spec/logic/structure.js'
+import { holds, setRelation, sizeOf, valueOf } from '../../../spec/logic/structure.js'
 import * as Messages from '../../../spec/protocol/symbols.js'
 import type { ServerId } from '../../../src/core/configuration.js'
+import type { Universe } from '../../refinement/universe.js'
 import type { ObservedStep, Release } from '../system/finite-system.js'
 import type { NodeState } from '../system/node-state.js'
 import type { RelationView } from './facts.js'
@@ -17,8 +18,10 @@ import { factsIn, hasEnded, isInDiscovery, isLeading, viewOf } from './facts.js'
 /** Returns the facts of the protocol. spec/protocol defines the relations. */
 export const messageFactsIn = (structure: Structure) => ({
   ...factsIn(structure),
+  sentLeaderInfo: viewOf(structure, Messages.sentLeaderInfo),
   reportedEpoch: viewOf(structure, Messages.reportedEpoch),
-  candidate: viewOf(structure, Messages.candidate),
+  reportedZxid: viewOf(structure, Messages.reportedZxid),
+  isCollecting: viewOf(structure, Messages.isCollecting),
   sentAckEpoch: viewOf(structure, Messages.sentAckEpoch),
   sentAckNewLeader: viewOf(structure, Messages.sentAckNewLeader),
   sentAck: viewOf(structure, Messages.sentAck),
@@ -49,6 +52,13 @@ interface Connection {
   readonly epoch: number
 }
 
+const connectionsIn = (structure: Structure): readonly Connection[] =>
+  Array.from({ length: sizeOf(structure, 'connection') }, (_, id) => ({
+    id,
+    learner: valueOf(structure, Messages.learnerOf.symbol, [id]),
+    epoch: valueOf(structure, Messages.epochOn.symbol, [id]),
+  }))
+
 // --- the real servers
 
 /** Returns the connections that a server stops using in a step. */
@@ -75,12 +85,10 @@ const isReading = (node: NodeState): boolean =>
 
 /** Removes the facts that are dead after the step. */
 export const dropMessages = (facts: Facts, { server, releases }: ObservedStep): void => {
-  const { structure } = facts
-  const connections = Array.from({ length: sizeOf(structure, 'connection') }, (_, id) => ({
-    id,
-    learner: valueOf(structure, Messages.learnerOf.symbol, [id]),
-    epoch: valueOf(structure, Messages.epochOn.symbol, [id]),
-  }))
+  const all = connectionsIn(facts.structure)
+  const isCandidacy = ({ id }: Connection): boolean => facts.sentLeaderInfo.holds(id)
+  for (const candidacy of all.filter(isCandidacy)) dropInCandidacy(facts, candidacy)
+  const connections = all.filter((connection) => !isCandidacy(connection))
   for (const connection of connections) {
     // Server ids start at 1, but the indices of nodes start at 0.
     for (const each of releases) release(facts, connection, server - 1, each)
@@ -90,6 +98,38 @@ export const dropMessages = (facts: Facts, { server, releases }: ObservedStep): 
   }
   for (const epoch of facts.epochs) if (epoch !== 0) dropInEpoch(facts, epoch)
   for (const node of facts.nodes) dropDeliveries(facts, node, connections)
+}
+
+/**
+ * Removes a candidacy that has ended, or else its dead reports. A LEADERINFO may still be in flight. The channel then
+ * stands for it, and `restoreOffers` adds it again.
+ */
+const dropInCandidacy = (facts: Facts, { id, learner: leader, epoch }: Connection): void => {
+  if (!facts.isCollecting.holds(id) || !isLeading(facts, leader, epoch)) return facts.wasOpened.drop(id)
+  for (const node of facts.nodes) {
+    if (isInDiscovery(facts, node, epoch)) continue
+    for (const reported of facts.epochs) facts.reportedEpoch.drop(id, node, reported)
+    for (const transaction of facts.transactions) facts.reportedZxid.drop(id, node, transaction)
+  }
+}
+
+/**
+ * Adds the LEADERINFO of each removed candidacy that a promise of the step answers. The full state has that message:
+ * the learner has received it (node-step.ts), and the mapping has checked the leader's promise when it was sent.
+ */
+export const restoreOffers = (universe: Universe, { server, observations }: ObservedStep): void => {
+  const { structure } = universe
+  for (const observation of observations) {
+    if (observation.kind !== 'Promised' || observation.leader === server) continue
+    // Server ids start at 1, but the indices of nodes start at 0.
+    const [leader, { epoch }] = [observation.leader - 1, observation]
+    const isOffer = (connection: Connection): boolean =>
+      connection.learner === leader &&
+      connection.epoch === epoch &&
+      holds(structure, Messages.sentLeaderInfo.symbol, [connection.id])
+    if (!connectionsIn(structure).some(isOffer))
+      setRelation(structure, Messages.sentLeaderInfo.symbol, [universe.connect(leader, epoch)], true)
+  }
 }
 
 /** Closes one end of the connection, if that is the end that the server has released. */
@@ -164,14 +204,9 @@ const dropIfDead = (facts: Facts, { id }: Connection): void => {
 /** Drops the dead facts about an epoch that belong to no connection. */
 const dropInEpoch = (facts: Facts, epoch: number): void => {
   for (const node of facts.nodes) {
-    if (!isLeading(facts, node, epoch)) facts.candidate.drop(node, epoch)
     if (hasEnded(facts, epoch) || facts.established.holds(epoch)) facts.sentAckNewLeader.drop(node, epoch)
     // The mapping receives the ACKs again before each commit.
     for (const transaction of facts.transactions) facts.counted.drop(epoch, node, transaction)
-    // `startEpoch` bounds the reported epochs, so the greatest one suffices. It dies with the rest of the report.
-    const greatest = facts.epochs.findLast((reported) => facts.reportedEpoch.holds(node, epoch, reported))
-    for (const reported of facts.epochs)
-      if (reported !== greatest || !isInDiscovery(facts, node, epoch)) facts.reportedEpoch.drop(node, epoch, reported)
   }
   if (!hasEnded(facts, epoch)) return
   // Answers and proposals read the commits and the leader, but they also require `sentAckEpoch` or `established`.

@@ -18,12 +18,12 @@
 import { successorOf, superseded, supersededIn } from '../../../spec/configurations.js'
 import type { SymbolOf } from '../../../spec/logic/formula.js'
 import { assign, valueOf } from '../../../spec/logic/structure.js'
-import { basis, earliest } from '../../../spec/protocol/symbols.js'
+import * as Messages from '../../../spec/protocol/symbols.js'
 import * as Symbols from '../../../spec/symbols.js'
 import type { Projection } from '../system/abstraction.js'
 import type { CheckedSystem } from '../system/bounds.js'
 import type { ObservedStep } from '../system/finite-system.js'
-import { dropMessages, messageFactsIn, releasesOf } from './dead-messages.js'
+import { dropMessages, messageFactsIn, releasesOf, restoreOffers } from './dead-messages.js'
 import type { Facts } from './facts.js'
 import { factsIn, hasEnded, isInDiscovery, isLeading } from './facts.js'
 
@@ -44,10 +44,15 @@ export const deadVariables: Readonly<Record<CheckedSystem, Projection | undefine
   protocol: {
     omittedSymbols: namesOf(
       ...invariantOnly,
-      ...[Symbols.acknowledged, Symbols.commitQuorum, basis, earliest],
+      ...[Symbols.acknowledged, Symbols.commitQuorum, Messages.basis, Messages.earliest, Messages.isBound],
       ...[Symbols.everDeliveredBefore, Symbols.broadcast, Symbols.deliveredAtBroadcast],
+      // The mapping receives each ACKEPOCH in the step that starts the epoch.
+      Messages.countedPromise,
+      // These relations stay empty, because no disk is lost.
+      ...[Messages.sentUntrusted, Messages.isRecovering, Messages.isFenced, Messages.isFresh, Messages.isDoomed],
     ),
     releasesOf,
+    restore: restoreOffers,
     of: (structure) => {
       const facts = messageFactsIn(structure)
       return (step) => {
@@ -59,6 +64,7 @@ export const deadVariables: Readonly<Record<CheckedSystem, Projection | undefine
   abstract: {
     omittedSymbols: namesOf(...invariantOnly, superseded, supersededIn, successorOf),
     releasesOf: () => [],
+    restore: () => undefined,
     of: (structure) => {
       const facts = factsIn(structure)
       return (step) => {
@@ -80,7 +86,7 @@ const dropDiscovery = (facts: Facts, { server, observations }: ObservedStep): vo
     if (hasSteppedDown) dropLeadership(facts, server - 1, epoch)
     dropPromises(facts, epoch)
     for (const node of facts.nodes) {
-      // `promise` forbids an earlier promise of the epoch, but `left` already blocks it.
+      // The abstract `promise` forbids an earlier promise of the epoch, but `left` already blocks it.
       if (facts.left.holds(node, epoch)) facts.promised.drop(node, epoch)
       dropReports(facts, node, epoch)
     }
@@ -110,8 +116,8 @@ const dropPromises = (facts: Facts, epoch: number): void => {
 }
 
 /**
- * Drops the state that a server reported in ACKEPOCH. `startEpoch` bounds the reports of its quorum. But the server's
- * promise is gone, or the epoch has started, and no second leader can collect a quorum of promises for it.
+ * Drops the state that a server reported in ACKEPOCH. The abstract `startEpoch` bounds the reports of its quorum. But
+ * the server's promise is gone, or the epoch has started, and no second leader can collect a quorum of promises for it.
  */
 const dropReports = (facts: Facts, node: number, epoch: number): void => {
   if (isInDiscovery(facts, node, epoch)) return

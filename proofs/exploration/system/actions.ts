@@ -102,7 +102,7 @@ const canAcceptConnection = ({ enabledAt }: EnsembleModel, state: State, leader:
 /**
  * Generates one transition for each leader that the oracle may assign to a LOOKING server. With reconfiguration, that
  * leader need not be a voter in this server's configuration. Other servers may have a newer configuration (RECFG-7),
- * and safety must not depend on the election result (ELEC-12).
+ * and complete servers must be safe with any election result (ELEC-12).
  */
 const electByOracle = (
   ensemble: EnsembleModel,

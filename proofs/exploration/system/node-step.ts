@@ -24,7 +24,7 @@ import type { PendingWrite, StorageStep } from '../../refinement/disk.js'
 import { completeWrite, emptyDisk, issueWrite, lastZxidOn, observeRecovery } from '../../refinement/disk.js'
 import type { Observation } from '../../refinement/mapping.js'
 import type { Context } from '../../refinement/observe.js'
-import { contextOfStep, observeMessage, observeStep } from '../../refinement/observe.js'
+import { contextOfStep, NO_CONTEXT, observeMessage, observeStep } from '../../refinement/observe.js'
 import type { Violation } from '../../refinement/violation.js'
 import type { Semantics } from './semantics.js'
 import { oracle } from './oracle.js'
@@ -193,6 +193,7 @@ const runCore = (config: CoreConfig, builder: StepBuilder, event: Event<Transact
     checkDeliveries(Histories.committedZxid(before.history), before, state, effects) ??
     checkProposals(state, observations, effects)
   const context = contextOfStep(before, state)
+  builder.violation ??= checkPromises(state.self, context, event, effects)
   // A leader chosen by the oracle is always reachable. After a real election, connecting is a separate transition. With
   // deadlines, a server that does not lead closes the connection, and the core retries.
   const canConnect = !builder.semantics.hasElections || builder.semantics.hasDeadlines || isRedial(event)
@@ -202,6 +203,26 @@ const runCore = (config: CoreConfig, builder: StepBuilder, event: Event<Transact
   // outcome.
   for (const effect of executed)
     if (effect.kind === 'Connect') runCore(config, builder, { kind: 'Connected', from: effect.to, side: 'leader' })
+}
+
+/**
+ * Checks that a learner promises only an epoch that its leader offers in this step. The dead-variable reduction relies
+ * on that, because it removes the LEADERINFO of a leader that has stepped down (reductions/dead-messages.ts).
+ */
+const checkPromises = (
+  server: ServerId,
+  { leader }: Context,
+  event: Event<Transaction>,
+  effects: readonly Effect<Transaction>[],
+): Violation | undefined => {
+  if (leader === server || leader === NO_CONTEXT.leader) return undefined
+  const isFromLeader = event.kind === 'Received' && event.from === leader
+  const offered = isFromLeader && event.message.type === 'LEADERINFO' ? event.message.epoch : undefined
+  const isUnoffered = (effect: Effect<Transaction>): boolean =>
+    effect.kind === 'Persist' && effect.durable.kind === 'AcceptedEpoch' && effect.durable.epoch !== offered
+  if (!effects.some(isUnoffered)) return undefined
+  const what = `server ${server} promises an epoch without a LEADERINFO for it from server ${leader}`
+  return { id: 'promise', what, clauses: ['DISC-4'] }
 }
 
 const isRedial = (event: Event<Transaction>): boolean =>

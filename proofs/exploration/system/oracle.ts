@@ -3,8 +3,8 @@
  * any time, including that server itself.
  *
  * The oracle sends a notification to the real core, whose election guards are overridden to accept it. Its outcomes
- * include all those of fast leader election, so it checks safety in more cases. Safety must not depend on the election
- * result (ELEC-12).
+ * include all those of fast leader election, so it checks safety in more cases. Complete servers must be safe with any
+ * election result (ELEC-12).
  */
 import type { CoreConfig } from '../../../src/core/config.js'
 import { defaultLimits, defaultTiming } from '../../../src/core/config.js'

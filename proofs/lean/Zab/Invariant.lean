@@ -200,19 +200,6 @@ abbrev Conjunct.servers_in_later_epochs_report_kept_transactions (s : State R) :
   ∀ (n : Node) (e f g : Epoch) (t : Transaction), R.epochAtMost e f → e ≠ f → s.adopted n f → R.epochAtMost f g →
     f ≠ g → s.promised n g → ¬ s.omitted e t → s.reported n g t
 
-/-- K4a: a server that acknowledged a kept transaction has it on disk (RECV-4, RECV-6, SYNC-14). -/
-abbrev Conjunct.acknowledging_servers_store_kept_transactions (s : State R) : Prop :=
-  ∀ (n : Node) (e : Epoch) (t : Transaction),
-    ((s.adopted n e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨
-      (R.epochOf t = e ∧ s.acknowledged n t)) → ¬ s.omitted e t → s.durable n t
-
-/--
-K4b: a server that adopted an epoch stores every transaction that is kept after an earlier epoch (RECV-3, SYNC-14).
--/
-abbrev Conjunct.servers_in_later_epochs_store_kept_transactions (s : State R) : Prop :=
-  ∀ (n : Node) (e f : Epoch) (t : Transaction), R.epochAtMost e f → e ≠ f → s.adopted n f → ¬ s.omitted e t →
-    s.durable n t
-
 /-- By K1, the quorum that adopted the epoch prevents that (SYNC-3, DISC-5). -/
 abbrev Conjunct.established_epochs_are_not_skipped (s : State R) : Prop :=
   ∀ (e : Epoch), s.established e → ¬ s.skipped e
@@ -272,22 +259,27 @@ abbrev Conjunct.primaries_deliver_first (s : State R) : Prop :=
   ∀ (e : Epoch) (t u : Transaction), s.epochHistory e u → R.epochOf u = e → e ≠ R.genesis → s.epochHistory e t →
     (R.epochOf t ≠ e ∨ e = R.genesis) → s.deliveredAtBroadcast u t
 
+/-- K4a: a server that acknowledged a kept transaction has it on disk (RECV-4, RECV-6, SYNC-14). -/
+abbrev Conjunct.acknowledging_servers_store_kept_transactions (s : State R) : Prop :=
+  ∀ (n : Node) (e : Epoch) (t : Transaction),
+    ((s.adopted n e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨
+      (R.epochOf t = e ∧ s.acknowledged n t)) → ¬ s.omitted e t → ¬ s.isIncomplete n → s.durable n t
+
+/--
+K4b: a server that adopted an epoch stores every transaction that is kept after an earlier epoch (RECV-3, SYNC-14).
+-/
+abbrev Conjunct.servers_in_later_epochs_store_kept_transactions (s : State R) : Prop :=
+  ∀ (n : Node) (e f : Epoch) (t : Transaction), R.epochAtMost e f → e ≠ f → s.adopted n f → ¬ s.omitted e t →
+    ¬ s.isIncomplete n → s.durable n t
+
 /-- K1a: every quorum intersects the one that started an epoch without the proposal (DISC-5). -/
 abbrev Conjunct.no_quorum_can_commit_an_omitted_proposal (s : State R) : Prop :=
-  ∀ (q : Quorum) (t : Transaction), s.omitted (R.epochOf t) t → ∃ (k : Node), R.member k q ∧ s.left k (R.epochOf t) ∧
+  ∀ (q : Quorum) (t : Transaction), s.omitted (R.epochOf t) t → ∃ (k : Node), R.member k q ∧ s.isBound k (R.epochOf t) ∧
     ¬ s.acknowledged k t
 
 /-- K1b: every quorum intersects the one that skipped the epoch (DISC-5). -/
 abbrev Conjunct.no_quorum_can_adopt_a_skipped_epoch (s : State R) : Prop :=
-  ∀ (q : Quorum) (e : Epoch), s.skipped e → ∃ (k : Node), R.member k q ∧ s.left k e ∧ ¬ s.adopted k e
-
-/-- After a promise, a server adopts no lower epoch, so its report stays true. -/
-abbrev Conjunct.ACKEPOCH_reports_the_adopted_epochs (s : State R) : Prop :=
-  ∀ (n : Node) (e f : Epoch), s.reportedEpoch n e f ↔ (s.promised n e ∧ s.adopted n f ∧ R.epochAtMost f e ∧ f ≠ e)
-
-/-- A server offers an epoch only once (DISC-3). -/
-abbrev Conjunct.a_candidate_has_not_started_its_epoch (s : State R) : Prop :=
-  ∀ (n : Node) (e : Epoch), s.candidate n e → s.promised n e ∧ ¬ (s.started e ∧ s.leaderOf e = n)
+  ∀ (q : Quorum) (e : Epoch), s.skipped e → ∃ (k : Node), R.member k q ∧ s.isBound k e ∧ ¬ s.adopted k e
 
 /-- A leader persists its own promise first (DISC-3). -/
 abbrev Conjunct.a_leader_has_promised_its_epoch (s : State R) : Prop :=
@@ -329,7 +321,7 @@ abbrev Conjunct.an_open_connection_is_in_acceptedEpoch (s : State R) : Prop :=
 
 /-- A new connection carries no ACKEPOCH. -/
 abbrev Conjunct.ACKEPOCH_opens_a_connection (s : State R) : Prop :=
-  ∀ (c : Connection) (t : Transaction), s.sentAckEpoch c t → s.wasOpened c
+  ∀ (c : Connection) (t : Transaction), s.sentAckEpoch c t → s.wasOpened c ∧ R.epochOn c ≠ R.genesis
 
 /-- Only a leader answers, and its history starts at zxid 0:0. -/
 abbrev Conjunct.an_answer_follows_ACKEPOCH (s : State R) : Prop :=
@@ -467,6 +459,183 @@ abbrev Conjunct.an_ACK_that_can_arrive_is_valid (s : State R) : Prop :=
 abbrev Conjunct.a_counted_ACK_is_valid (s : State R) : Prop :=
   ∀ (e : Epoch) (n : Node) (t : Transaction), s.counted e n t → s.acknowledged n t ∧ R.epochOf t = e
 
+/-- A complete server has forgotten no promise that the proof still uses. -/
+abbrev Conjunct.acceptedEpoch_is_the_last_promise (s : State R) : Prop :=
+  ∀ (n : Node) (e : Epoch), s.acceptedEpoch n e → e ≠ R.genesis → s.promised n e ∧ ¬ s.isIncomplete n
+
+/-- AcceptedEpoch decreases only in a loss. -/
+abbrev Conjunct.acceptedEpoch_excludes_later_promises (s : State R) : Prop :=
+  ∀ (n : Node) (e : Epoch), s.acceptedEpoch n e → ¬ s.isIncomplete n → ¬ s.left n e
+
+/-- A server writes currentEpoch only to adopt an epoch. -/
+abbrev Conjunct.currentEpoch_is_adopted (s : State R) : Prop :=
+  ∀ (n : Node) (e : Epoch), s.currentEpoch n e → s.adopted n e
+
+/-- A server recovers in an epoch that is at least as high as before. -/
+abbrev Conjunct.currentEpoch_is_the_last_adopted_epoch (s : State R) : Prop :=
+  ∀ (n : Node) (e f : Epoch), s.currentEpoch n e → s.adopted n f → ¬ s.isIncomplete n → R.epochAtMost f e
+
+/-- A loss ends the process, and the server then only rejoins. -/
+abbrev Conjunct.an_incomplete_server_has_no_role (s : State R) : Prop :=
+  ∀ (c : Connection), (s.isOpen c ∨ s.isCollecting c) → ¬ s.isIncomplete (R.learnerOf c)
+
+/-- The epoch has started with the promises of these servers. -/
+abbrev Conjunct.a_started_epoch_binds_its_quorum (s : State R) : Prop :=
+  ∀ (n : Node) (e f : Epoch), s.started f → R.epochAtMost e f → e ≠ f →
+    (R.member n (s.discoveryQuorum f) ∨ n = s.leaderOf f) → s.isBound n e
+
+/-- A: no recovery drops a promise that has counted. -/
+abbrev Conjunct.a_bound_server_has_left (s : State R) : Prop :=
+  ∀ (n : Node) (e : Epoch), s.isBound n e → s.left n e
+
+/-- An epoch that is later than one epoch is also later than all lower ones. -/
+abbrev Conjunct.a_bound_extends_to_earlier_epochs (s : State R) : Prop :=
+  ∀ (n : Node) (e f : Epoch), s.isBound n f → R.epochAtMost e f → s.isBound n e
+
+/-- Its initial history was chosen before they existed. -/
+abbrev Conjunct.a_later_epoch_omits_future_proposals (s : State R) : Prop :=
+  ∀ (n : Node) (e : Epoch) (t : Transaction), s.isBound n e → ¬ s.omitted e t → s.epochHistory (R.epochOf t) t
+
+/-- A new candidacy has sent nothing. -/
+abbrev Conjunct.LEADERINFO_uses_the_candidacy (s : State R) : Prop :=
+  ∀ (d : Connection), (s.sentLeaderInfo d ∨ s.isCollecting d ∨ s.isDoomed d) → s.wasOpened d ∧ s.sentLeaderInfo d
+
+/-- A new candidacy has received nothing. -/
+abbrev Conjunct.a_reply_follows_LEADERINFO (s : State R) : Prop :=
+  ∀ (d : Connection) (n : Node) (e : Epoch) (u : Transaction), (s.reportedEpoch d n e → s.sentLeaderInfo d) ∧
+    (s.reportedZxid d n u → s.sentLeaderInfo d) ∧ (s.countedPromise d n → s.sentLeaderInfo d)
+
+/-- A server offers an epoch only above its acceptedEpoch (DISC-3). -/
+abbrev Conjunct.a_candidate_has_not_started_its_epoch (s : State R) : Prop :=
+  ∀ (d : Connection), s.isCollecting d → s.promised (R.learnerOf d) (R.epochOn d) ∧
+    ¬ (s.started (R.epochOn d) ∧ s.leaderOf (R.epochOn d) = R.learnerOf d)
+
+/-- A new promise closes the connection, and a new connection ends the candidacy. -/
+abbrev Conjunct.a_candidate_follows_no_leader (s : State R) : Prop :=
+  ∀ (c d : Connection), s.isOpen c → s.isCollecting d → R.learnerOf c ≠ R.learnerOf d
+
+/-- Its log cannot change without a connection. -/
+abbrev Conjunct.a_candidate_has_the_log_that_it_reported (s : State R) : Prop :=
+  ∀ (d : Connection) (t : Transaction), s.isCollecting d →
+    (s.log (R.learnerOf d) t ↔ s.reported (R.learnerOf d) (R.epochOn d) t)
+
+/-- The ghost functions name its currentEpoch and a zxid of its log. -/
+abbrev Conjunct.the_epoch_and_the_zxid_of_a_candidate (s : State R) : Prop :=
+  ∀ (d : Connection), s.isCollecting d → s.currentEpoch (R.learnerOf d) (s.candidateEpoch d) ∧
+    R.epochAtMost (s.candidateEpoch d) (R.epochOn d) ∧ s.candidateEpoch d ≠ R.epochOn d ∧
+    s.log (R.learnerOf d) (s.candidateZxid d)
+
+/-- Its log cannot grow without a connection. -/
+abbrev Conjunct.the_zxid_of_a_candidate_is_its_last (s : State R) : Prop :=
+  ∀ (d : Connection) (t : Transaction), s.isCollecting d → s.log (R.learnerOf d) t → R.atMost t (s.candidateZxid d)
+
+/-- The candidacy is doomed before a recovery drops the promise. -/
+abbrev Conjunct.a_reply_is_a_promise (s : State R) : Prop :=
+  ∀ (d : Connection) (n : Node) (e : Epoch) (u : Transaction),
+    (s.reportedEpoch d n e → s.isCollecting d → ¬ s.isDoomed d → s.promisedTo n (R.epochOn d) (R.learnerOf d)) ∧
+    (s.reportedZxid d n u → s.isCollecting d → ¬ s.isDoomed d → s.promisedTo n (R.epochOn d) (R.learnerOf d)) ∧
+    (s.countedPromise d n → s.isCollecting d → ¬ s.isDoomed d → s.promisedTo n (R.epochOn d) (R.learnerOf d))
+
+/-- After a promise, a server adopts no lower epoch. -/
+abbrev Conjunct.a_reported_epoch_is_true (s : State R) : Prop :=
+  ∀ (d : Connection) (n : Node) (e f : Epoch), s.isCollecting d → ¬ s.isDoomed d → s.reportedEpoch d n e →
+    s.adopted n f → R.epochAtMost f (R.epochOn d) → f ≠ R.epochOn d → R.epochAtMost f e
+
+/-- It is the last zxid of the report. -/
+abbrev Conjunct.a_reported_zxid_is_true (s : State R) : Prop :=
+  ∀ (d : Connection) (n : Node) (t u : Transaction), s.isCollecting d → ¬ s.isDoomed d → s.reportedZxid d n t →
+    s.reported n (R.epochOn d) u → R.atMost u t
+
+/-- The leader has compared the epochs (DISC-5). -/
+abbrev Conjunct.a_counted_server_has_no_later_epoch (s : State R) : Prop :=
+  ∀ (d : Connection) (n : Node) (f : Epoch), s.isCollecting d → ¬ s.isDoomed d → s.countedPromise d n → s.adopted n f →
+    R.epochAtMost f (R.epochOn d) → f ≠ R.epochOn d → R.epochAtMost f (s.candidateEpoch d)
+
+/-- The leader has compared the zxids of servers with its own epoch (DISC-5). -/
+abbrev Conjunct.a_counted_server_has_no_later_zxid (s : State R) : Prop :=
+  ∀ (d : Connection) (n : Node) (t : Transaction), s.isCollecting d → ¬ s.isDoomed d → s.countedPromise d n →
+    s.adopted n (s.candidateEpoch d) → s.reported n (R.epochOn d) t → R.atMost t (s.candidateZxid d)
+
+/-- B: an earlier epoch has committed an entry after the history of the candidate. -/
+abbrev Conjunct.a_doomed_candidate_is_behind_a_commit (s : State R) : Prop :=
+  ∀ (d : Connection), s.isCollecting d → s.isDoomed d →
+    s.committedIn (R.epochOf (s.missedCommit d)) (s.missedCommit d) ∧
+    R.epochAtMost (s.candidateEpoch d) (R.epochOf (s.missedCommit d)) ∧
+    R.atMost (s.candidateZxid d) (s.missedCommit d) ∧ s.candidateZxid d ≠ s.missedCommit d
+
+/-- B: its members have adopted the epoch of the commit. -/
+abbrev Conjunct.the_commit_quorum_reports_no_earlier_epoch (s : State R) : Prop :=
+  ∀ (d : Connection) (n : Node) (e : Epoch), s.isCollecting d → s.isDoomed d →
+    R.member n (s.commitQuorum (s.missedCommit d)) → s.reportedEpoch d n e → R.epochAtMost (s.candidateEpoch d) e
+
+/-- B: its members store the commit whenever they are complete. -/
+abbrev Conjunct.the_commit_quorum_reports_a_later_zxid (s : State R) : Prop :=
+  ∀ (d : Connection) (n : Node) (t : Transaction), s.isCollecting d → s.isDoomed d →
+    R.member n (s.commitQuorum (s.missedCommit d)) → s.reportedZxid d n t → R.atMost (s.candidateZxid d) t ∧
+    s.candidateZxid d ≠ t
+
+/-- B: all of them are ahead, so it never counts a quorum. -/
+abbrev Conjunct.a_doomed_candidate_counts_no_member_of_the_commit_quorum (s : State R) : Prop :=
+  ∀ (d : Connection) (n : Node), s.isCollecting d → s.isDoomed d → R.member n (s.commitQuorum (s.missedCommit d)) →
+    ¬ s.countedPromise d n
+
+/-- It has sent zxid −1, and has applied nothing. -/
+abbrev Conjunct.a_recovering_server_is_incomplete (s : State R) : Prop :=
+  ∀ (c : Connection), s.isRecovering c → s.isIncomplete (R.learnerOf c) ∧ s.sentUntrusted c ∧ ¬ s.isSynced c
+
+/-- A new connection has no fence. -/
+abbrev Conjunct.the_fence_follows_ACKEPOCH (s : State R) : Prop :=
+  ∀ (c : Connection), (s.isFenced c ∨ s.sentUntrusted c) → s.sentUntrusted c ∧ s.wasOpened c
+
+/-- A server that sends zxid −1 sends no other zxid. -/
+abbrev Conjunct.one_ACKEPOCH_per_connection (s : State R) : Prop :=
+  ∀ (c : Connection) (t : Transaction), s.sentUntrusted c → ¬ s.sentAckEpoch c t
+
+/-- The leader of the epoch has proposed it after the fence. -/
+abbrev Conjunct.a_fresh_entry_is_a_proposal (s : State R) : Prop :=
+  ∀ (c : Connection) (t : Transaction), s.isFresh c t → s.isFenced c ∧ R.epochOf t = R.epochOn c ∧
+    s.epochHistory (R.epochOn c) t ∧ R.epochOn c ≠ R.genesis
+
+/-- The leader holds the server at the fence (ELEC-10.5). -/
+abbrev Conjunct.a_lost_disk_is_replaced_only_after_a_fresh_commit (s : State R) : Prop :=
+  ∀ (c : Connection), s.sentUntrusted c → s.isAnswered c → s.sentSnap c ∧ s.isFresh c (s.snapCommitPoint c) ∧
+    s.committedIn (R.epochOn c) (s.snapCommitPoint c)
+
+/-- The snapshot and the COMMITs end at the commit point. -/
+abbrev Conjunct.the_sync_batch_reaches_the_fresh_commit (s : State R) : Prop :=
+  ∀ (c : Connection) (t : Transaction), s.sentUntrusted c → s.isAnswered c → s.epochHistory (R.epochOn c) t →
+    R.atMost t (s.snapCommitPoint c) → s.basis c t ∨ s.inBatch c t
+
+/-- A: the epoch that counted it would have omitted the fresh entry. -/
+abbrev Conjunct.no_lost_promise_has_counted (s : State R) : Prop :=
+  ∀ (c : Connection) (t : Transaction), s.isRecovering c → s.isFresh c t → ¬ s.omitted (R.epochOn c) t →
+    ¬ s.isBound (R.learnerOf c) (R.epochOn c)
+
+/-- A: that epoch had started before the loss, and would have omitted the fresh entry. -/
+abbrev Conjunct.no_lost_log_is_from_a_later_epoch (s : State R) : Prop :=
+  ∀ (c : Connection) (t : Transaction) (f : Epoch), s.isRecovering c → s.isFresh c t → ¬ s.omitted (R.epochOn c) t →
+    (s.lineage (R.learnerOf c) f ∨ s.adopted (R.learnerOf c) f) → R.epochAtMost f (R.epochOn c)
+
+/-- A: that epoch had started before the loss, and would have omitted the fresh entry. -/
+abbrev Conjunct.no_lost_delivery_is_from_a_later_epoch (s : State R) : Prop :=
+  ∀ (c : Connection) (t u : Transaction), s.isRecovering c → s.isFresh c t → ¬ s.omitted (R.epochOn c) t →
+    s.everDelivered (R.learnerOf c) u → R.epochAtMost (s.earliest u) (R.epochOn c)
+
+/-- B: its log was fixed before the loss. -/
+abbrev Conjunct.a_candidate_with_a_lost_promise_lacks_fresh_entries (s : State R) : Prop :=
+  ∀ (c d : Connection) (t : Transaction) (e : Epoch) (u : Transaction),
+    (s.reportedEpoch d (R.learnerOf c) e → s.isRecovering c → s.isFresh c t → s.isCollecting d →
+      ¬ s.log (R.learnerOf d) t) ∧
+    (s.reportedZxid d (R.learnerOf c) u → s.isRecovering c → s.isFresh c t → s.isCollecting d →
+      ¬ s.log (R.learnerOf d) t) ∧
+    (s.countedPromise d (R.learnerOf c) → s.isRecovering c → s.isFresh c t → s.isCollecting d →
+      ¬ s.log (R.learnerOf d) t)
+
+/-- C: an incomplete server acknowledges nothing. -/
+abbrev Conjunct.lost_ACKs_precede_fresh_entries (s : State R) : Prop :=
+  ∀ (c : Connection) (t u : Transaction), s.isRecovering c → s.isFresh c t → s.acknowledged (R.learnerOf c) u →
+    R.epochOf u = R.epochOn c → R.atMost u t ∧ u ≠ t
+
 structure Invariant (s : State R) : Prop where
   one_leader_per_promise : Conjunct.one_leader_per_promise R s
   promisedTo_implies_promised : Conjunct.promisedTo_implies_promised R s
@@ -511,8 +680,6 @@ structure Invariant (s : State R) : Prop where
   discarded_transactions_never_reappear : Conjunct.discarded_transactions_never_reappear R s
   acknowledging_servers_report_kept_transactions : Conjunct.acknowledging_servers_report_kept_transactions R s
   servers_in_later_epochs_report_kept_transactions : Conjunct.servers_in_later_epochs_report_kept_transactions R s
-  acknowledging_servers_store_kept_transactions : Conjunct.acknowledging_servers_store_kept_transactions R s
-  servers_in_later_epochs_store_kept_transactions : Conjunct.servers_in_later_epochs_store_kept_transactions R s
   established_epochs_are_not_skipped : Conjunct.established_epochs_are_not_skipped R s
   committed_transactions_are_kept : Conjunct.committed_transactions_are_kept R s
   later_epochs_contain_committed_transactions : Conjunct.later_epochs_contain_committed_transactions R s
@@ -527,10 +694,10 @@ structure Invariant (s : State R) : Prop where
   past_deliveries_are_in_zxid_order : Conjunct.past_deliveries_are_in_zxid_order R s
   broadcasts_are_the_proposals : Conjunct.broadcasts_are_the_proposals R s
   primaries_deliver_first : Conjunct.primaries_deliver_first R s
+  acknowledging_servers_store_kept_transactions : Conjunct.acknowledging_servers_store_kept_transactions R s
+  servers_in_later_epochs_store_kept_transactions : Conjunct.servers_in_later_epochs_store_kept_transactions R s
   no_quorum_can_commit_an_omitted_proposal : Conjunct.no_quorum_can_commit_an_omitted_proposal R s
   no_quorum_can_adopt_a_skipped_epoch : Conjunct.no_quorum_can_adopt_a_skipped_epoch R s
-  ACKEPOCH_reports_the_adopted_epochs : Conjunct.ACKEPOCH_reports_the_adopted_epochs R s
-  a_candidate_has_not_started_its_epoch : Conjunct.a_candidate_has_not_started_its_epoch R s
   a_leader_has_promised_its_epoch : Conjunct.a_leader_has_promised_its_epoch R s
   ACK_of_NEWLEADER_implies_adopted : Conjunct.ACK_of_NEWLEADER_implies_adopted R s
   a_zxid_determines_the_log_before_it : Conjunct.a_zxid_determines_the_log_before_it R s
@@ -571,3 +738,39 @@ structure Invariant (s : State R) : Prop where
   no_ACK_can_arrive_during_a_pending_truncation : Conjunct.no_ACK_can_arrive_during_a_pending_truncation R s
   an_ACK_that_can_arrive_is_valid : Conjunct.an_ACK_that_can_arrive_is_valid R s
   a_counted_ACK_is_valid : Conjunct.a_counted_ACK_is_valid R s
+  acceptedEpoch_is_the_last_promise : Conjunct.acceptedEpoch_is_the_last_promise R s
+  acceptedEpoch_excludes_later_promises : Conjunct.acceptedEpoch_excludes_later_promises R s
+  currentEpoch_is_adopted : Conjunct.currentEpoch_is_adopted R s
+  currentEpoch_is_the_last_adopted_epoch : Conjunct.currentEpoch_is_the_last_adopted_epoch R s
+  an_incomplete_server_has_no_role : Conjunct.an_incomplete_server_has_no_role R s
+  a_started_epoch_binds_its_quorum : Conjunct.a_started_epoch_binds_its_quorum R s
+  a_bound_server_has_left : Conjunct.a_bound_server_has_left R s
+  a_bound_extends_to_earlier_epochs : Conjunct.a_bound_extends_to_earlier_epochs R s
+  a_later_epoch_omits_future_proposals : Conjunct.a_later_epoch_omits_future_proposals R s
+  LEADERINFO_uses_the_candidacy : Conjunct.LEADERINFO_uses_the_candidacy R s
+  a_reply_follows_LEADERINFO : Conjunct.a_reply_follows_LEADERINFO R s
+  a_candidate_has_not_started_its_epoch : Conjunct.a_candidate_has_not_started_its_epoch R s
+  a_candidate_follows_no_leader : Conjunct.a_candidate_follows_no_leader R s
+  a_candidate_has_the_log_that_it_reported : Conjunct.a_candidate_has_the_log_that_it_reported R s
+  the_epoch_and_the_zxid_of_a_candidate : Conjunct.the_epoch_and_the_zxid_of_a_candidate R s
+  the_zxid_of_a_candidate_is_its_last : Conjunct.the_zxid_of_a_candidate_is_its_last R s
+  a_reply_is_a_promise : Conjunct.a_reply_is_a_promise R s
+  a_reported_epoch_is_true : Conjunct.a_reported_epoch_is_true R s
+  a_reported_zxid_is_true : Conjunct.a_reported_zxid_is_true R s
+  a_counted_server_has_no_later_epoch : Conjunct.a_counted_server_has_no_later_epoch R s
+  a_counted_server_has_no_later_zxid : Conjunct.a_counted_server_has_no_later_zxid R s
+  a_doomed_candidate_is_behind_a_commit : Conjunct.a_doomed_candidate_is_behind_a_commit R s
+  the_commit_quorum_reports_no_earlier_epoch : Conjunct.the_commit_quorum_reports_no_earlier_epoch R s
+  the_commit_quorum_reports_a_later_zxid : Conjunct.the_commit_quorum_reports_a_later_zxid R s
+  a_doomed_candidate_counts_no_member_of_the_commit_quorum : Conjunct.a_doomed_candidate_counts_no_member_of_the_commit_quorum R s
+  a_recovering_server_is_incomplete : Conjunct.a_recovering_server_is_incomplete R s
+  the_fence_follows_ACKEPOCH : Conjunct.the_fence_follows_ACKEPOCH R s
+  one_ACKEPOCH_per_connection : Conjunct.one_ACKEPOCH_per_connection R s
+  a_fresh_entry_is_a_proposal : Conjunct.a_fresh_entry_is_a_proposal R s
+  a_lost_disk_is_replaced_only_after_a_fresh_commit : Conjunct.a_lost_disk_is_replaced_only_after_a_fresh_commit R s
+  the_sync_batch_reaches_the_fresh_commit : Conjunct.the_sync_batch_reaches_the_fresh_commit R s
+  no_lost_promise_has_counted : Conjunct.no_lost_promise_has_counted R s
+  no_lost_log_is_from_a_later_epoch : Conjunct.no_lost_log_is_from_a_later_epoch R s
+  no_lost_delivery_is_from_a_later_epoch : Conjunct.no_lost_delivery_is_from_a_later_epoch R s
+  a_candidate_with_a_lost_promise_lacks_fresh_entries : Conjunct.a_candidate_with_a_lost_promise_lacks_fresh_entries R s
+  lost_ACKs_precede_fresh_entries : Conjunct.lost_ACKs_precede_fresh_entries R s

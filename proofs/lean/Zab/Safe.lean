@@ -2,6 +2,7 @@
 import Zab.Proof.Initially
 import Zab.Proof.Promise
 import Zab.Proof.Connect
+import Zab.Proof.ReceiveAckEpoch
 import Zab.Proof.StartEpoch
 import Zab.Proof.SendDiff
 import Zab.Proof.SendTrunc
@@ -21,6 +22,10 @@ import Zab.Proof.Commit
 import Zab.Proof.Deliver
 import Zab.Proof.Flush
 import Zab.Proof.Crash
+import Zab.Proof.LoseDisk
+import Zab.Proof.Rejoin
+import Zab.Proof.Fence
+import Zab.Proof.Recover
 import Zab.Proof.Properties
 
 /-! The induction over reachable states. -/
@@ -36,9 +41,10 @@ theorem invariant_holds (a : Axioms R) (reachable : Reachable R s) : Invariant R
   | initially i => exact initially.all a i
   | step _ step i =>
     cases step with
-    | promise server leader epoch h => exact promise.all a i h
+    | promise server candidacy accepted current last h => exact promise.all a i h
     | connect connection last h => exact connect.all a i h
-    | startEpoch leader epoch quorum source adoptedEpoch sourceLineage zxid h => exact startEpoch.all a i h
+    | receiveAckEpoch candidacy server current last h => exact receiveAckEpoch.all a i h
+    | startEpoch candidacy quorum sourceLineage h => exact startEpoch.all a i h
     | sendDiff connection last commitPoint h => exact sendDiff.all a i h
     | sendTrunc connection last commitPoint point h => exact sendTrunc.all a i h
     | sendSnap connection last commitPoint point h => exact sendSnap.all a i h
@@ -57,6 +63,10 @@ theorem invariant_holds (a : Axioms R) (reachable : Reachable R s) : Invariant R
     | deliver connection zxid point h => exact deliver.all a i h
     | flush server point h => exact flush.all a i h
     | crash server point snapshot h => exact crash.all a i h
+    | loseDisk server h => exact loseDisk.all a i h
+    | rejoin connection h => exact rejoin.all a i h
+    | fence connection h => exact fence.all a i h
+    | recover connection h => exact recover.all a i h
 
 /-- The delivery properties hold in every reachable state. -/
 theorem safe (a : Axioms R) (reachable : Reachable R s) : Safety R s :=

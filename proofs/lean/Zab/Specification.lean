@@ -78,8 +78,16 @@ structure State (R : Rigid Node Quorum Epoch Transaction Connection) where
   everDeliveredBefore : Node → Transaction → Transaction → Prop
   broadcast : Transaction → Prop
   deliveredAtBroadcast : Transaction → Transaction → Prop
-  reportedEpoch : Node → Epoch → Epoch → Prop
+  acceptedEpoch : Node → Epoch → Prop
+  currentEpoch : Node → Epoch → Prop
+  isIncomplete : Node → Prop
+  sentLeaderInfo : Connection → Prop
+  reportedEpoch : Connection → Node → Epoch → Prop
+  reportedZxid : Connection → Node → Transaction → Prop
+  isCollecting : Connection → Prop
+  countedPromise : Connection → Node → Prop
   sentAckEpoch : Connection → Transaction → Prop
+  sentUntrusted : Connection → Prop
   sentAckNewLeader : Node → Epoch → Prop
   sentAck : Connection → Transaction → Prop
   sentDiff : Connection → Prop
@@ -90,17 +98,25 @@ structure State (R : Rigid Node Quorum Epoch Transaction Connection) where
   sentProposal : Connection → Transaction → Prop
   sentCommit : Connection → Transaction → Prop
   sentUpToDate : Connection → Prop
-  candidate : Node → Epoch → Prop
   wasOpened : Connection → Prop
   isOpen : Connection → Prop
+  isRecovering : Connection → Prop
   isSynced : Connection → Prop
   received : Connection → Transaction → Prop
   settled : Connection → Transaction → Prop
   isAnswered : Connection → Prop
   isServed : Connection → Prop
   counted : Epoch → Node → Transaction → Prop
+  isFenced : Connection → Prop
+  isFresh : Connection → Transaction → Prop
   basis : Connection → Transaction → Prop
+  isBound : Node → Epoch → Prop
+  isDoomed : Connection → Prop
   earliest : Transaction → Epoch
+  candidateEpoch : Connection → Epoch
+  candidateZxid : Connection → Transaction
+  snapCommitPoint : Connection → Transaction
+  missedCommit : Connection → Transaction
 
 /-- t is in the history with which epoch e starts. -/
 abbrev State.initialHistory {R : Rigid Node Quorum Epoch Transaction Connection} (s : State R) (e : Epoch)
@@ -125,27 +141,41 @@ An action may occur whenever all of its `Guards` hold. `next` is the state after
 Models persisting acceptedEpoch, before the leader sends LEADERINFO or a learner sends ACKEPOCH (DISC-3, DISC-4, DISC-7,
 RECV-1, RECV-2).
 -/
-structure promise.Guards (s : State R) (server leader : Node) (epoch : Epoch) : Prop where
-  the_epoch_is_not_genesis : epoch ≠ R.genesis
-  not_promised_before : ¬ s.promised server epoch
-  no_later_promise : ¬ s.left server epoch
+structure promise.Guards (s : State R) (server : Node) (candidacy : Connection) (accepted current : Epoch)
+    (last : Transaction) : Prop where
+  the_candidacy_is_new : server = R.learnerOf candidacy → ¬ s.wasOpened candidacy
+  LEADERINFO_has_arrived : server ≠ R.learnerOf candidacy → s.sentLeaderInfo candidacy
+  the_server_is_complete : ¬ s.isIncomplete server
+  the_acceptedEpoch_of_the_server : s.acceptedEpoch server accepted
+  not_promised_before : accepted ≠ R.epochOn candidacy
+  no_later_promise : R.epochAtMost accepted (R.epochOn candidacy)
+  the_currentEpoch_of_the_server : s.currentEpoch server current
+  the_last_zxid_of_the_log : s.log server last ∧ (∀ (t : Transaction), s.log server t → R.atMost t last)
 
-noncomputable abbrev promise.next (s : State R) (server leader : Node) (epoch : Epoch) : State R :=
+noncomputable abbrev promise.next (s : State R) (server : Node) (candidacy : Connection) (accepted current : Epoch)
+    (last : Transaction) : State R :=
   { s with
-    promised := fun n e => s.promised n e ∨ (n = server ∧ e = epoch)
-    left := fun n e => s.left n e ∨ (n = server ∧ R.epochAtMost e epoch ∧ e ≠ epoch)
+    acceptedEpoch := fun n e => (n = server ∧ e = R.epochOn candidacy) ∨ (n ≠ server ∧ s.acceptedEpoch n e)
     isOpen := fun c => s.isOpen c ∧ R.learnerOf c ≠ server
-    candidate := fun n e => s.candidate n e ∨ (n = server ∧ e = epoch ∧ leader = server)
-    promisedTo := fun n e l => s.promisedTo n e l ∨ (n = server ∧ e = epoch ∧ l = leader)
-    reportedEpoch := fun n e f => s.reportedEpoch n e f ∨ (n = server ∧ e = epoch ∧ s.adopted n f)
-    reported := fun n e t => s.reported n e t ∨ (n = server ∧ e = epoch ∧ s.log n t)
-    reportedLineage := fun n e f => s.reportedLineage n e f ∨ (n = server ∧ e = epoch ∧ s.lineage n f) }
+    isCollecting := fun c => (c = candidacy ∧ server = R.learnerOf candidacy) ∨
+      (s.isCollecting c ∧ R.learnerOf c ≠ server)
+    wasOpened := fun c => s.wasOpened c ∨ (c = candidacy ∧ server = R.learnerOf candidacy)
+    sentLeaderInfo := fun c => s.sentLeaderInfo c ∨ (c = candidacy ∧ server = R.learnerOf candidacy)
+    reportedEpoch := fun c n e => s.reportedEpoch c n e ∨ (c = candidacy ∧ n = server ∧ e = current)
+    reportedZxid := fun c n t => s.reportedZxid c n t ∨ (c = candidacy ∧ n = server ∧ t = last)
+    promised := fun n e => s.promised n e ∨ (n = server ∧ e = R.epochOn candidacy)
+    promisedTo := fun n e l => s.promisedTo n e l ∨ (n = server ∧ e = R.epochOn candidacy ∧ l = R.learnerOf candidacy)
+    left := fun n e => s.left n e ∨ (n = server ∧ R.epochAtMost e (R.epochOn candidacy) ∧ e ≠ R.epochOn candidacy)
+    reported := fun n e t => s.reported n e t ∨ (n = server ∧ e = R.epochOn candidacy ∧ s.log n t)
+    reportedLineage := fun n e f => s.reportedLineage n e f ∨ (n = server ∧ e = R.epochOn candidacy ∧ s.lineage n f)
+    candidateEpoch := fun c => (if c = candidacy ∧ server = R.learnerOf candidacy then current else s.candidateEpoch c)
+    candidateZxid := fun c => (if c = candidacy ∧ server = R.learnerOf candidacy then last else s.candidateZxid c) }
 
 /-- Models sending ACKEPOCH, with a new or a repeated promise (DISC-4). -/
 structure connect.Guards (s : State R) (connection : Connection) (last : Transaction) : Prop where
   the_connection_is_new : ¬ s.wasOpened connection
-  the_epoch_is_acceptedEpoch : s.promised (R.learnerOf connection) (R.epochOn connection) ∧
-    ¬ s.left (R.learnerOf connection) (R.epochOn connection)
+  the_epoch_is_not_genesis : R.epochOn connection ≠ R.genesis
+  the_epoch_is_acceptedEpoch : s.acceptedEpoch (R.learnerOf connection) (R.epochOn connection)
   the_last_zxid_of_the_log : s.log (R.learnerOf connection) last ∧
     (∀ (t : Transaction), s.log (R.learnerOf connection) t → R.atMost t last)
 
@@ -153,36 +183,47 @@ noncomputable abbrev connect.next (s : State R) (connection : Connection) (last 
   { s with
     wasOpened := fun c => s.wasOpened c ∨ c = connection
     isOpen := fun c => c = connection ∨ (s.isOpen c ∧ R.learnerOf c ≠ R.learnerOf connection)
+    isCollecting := fun c => s.isCollecting c ∧ R.learnerOf c ≠ R.learnerOf connection
     sentAckEpoch := fun c t => s.sentAckEpoch c t ∨ (c = connection ∧ t = last) }
 
-/--
-Models receiving ACKEPOCH from a quorum in which no member is more up to date than the leader (DISC-2, DISC-5, DISC-7).
--/
-structure startEpoch.Guards (s : State R) (leader : Node) (epoch : Epoch) (quorum : Quorum) (source : Node)
-    (adoptedEpoch sourceLineage : Epoch) (zxid : Transaction) : Prop where
-  a_quorum_has_promised : ∀ (n : Node), R.member n quorum → s.promisedTo n epoch leader
-  the_leader_is_collecting_ACKEPOCH : s.candidate leader epoch
-  the_source_is_in_the_quorum : R.member source quorum
-  the_currentEpoch_of_the_source : s.reportedEpoch source epoch adoptedEpoch
-  no_ACKEPOCH_has_a_later_epoch : ∀ (n : Node) (f : Epoch), R.member n quorum → s.reportedEpoch n epoch f →
-    R.epochAtMost f adoptedEpoch
-  the_lineage_of_the_source : s.reportedLineage source epoch sourceLineage
-  the_last_zxid_of_the_source : s.reported source epoch zxid ∧
-    (∀ (t : Transaction), s.reported source epoch t → R.atMost t zxid)
-  no_ACKEPOCH_with_the_same_epoch_has_a_later_zxid : ∀ (n : Node) (t : Transaction), R.member n quorum →
-    s.reportedEpoch n epoch adoptedEpoch → s.reported n epoch t → R.atMost t zxid
+/-- Models receiving ACKEPOCH from a server that is not more up to date than the leader (DISC-5). -/
+structure receiveAckEpoch.Guards (s : State R) (candidacy : Connection) (server : Node) (current : Epoch)
+    (last : Transaction) : Prop where
+  the_currentEpoch_in_ACKEPOCH : s.reportedEpoch candidacy server current
+  the_last_zxid_in_ACKEPOCH : s.reportedZxid candidacy server last
+  the_sender_has_no_later_epoch : ∀ (e : Epoch), s.currentEpoch (R.learnerOf candidacy) e → R.epochAtMost current e
+  a_sender_with_the_same_epoch_has_no_later_zxid : s.currentEpoch (R.learnerOf candidacy) current → ∃ (t : Transaction),
+    s.log (R.learnerOf candidacy) t ∧ R.atMost last t
 
-noncomputable abbrev startEpoch.next (s : State R) (leader : Node) (epoch : Epoch) (quorum : Quorum) (source : Node)
-    (adoptedEpoch sourceLineage : Epoch) (zxid : Transaction) : State R :=
+noncomputable abbrev receiveAckEpoch.next (s : State R) (candidacy : Connection) (server : Node) (current : Epoch)
+    (last : Transaction) : State R :=
   { s with
-    candidate := fun n e => s.candidate n e ∧ ¬ (n = leader ∧ e = epoch)
-    started := fun e => s.started e ∨ e = epoch
-    leaderOf := fun e => (if e = epoch then leader else s.leaderOf e)
-    epochHistory := fun e t => (e = epoch ∧ s.reported source epoch t) ∨ (e ≠ epoch ∧ s.epochHistory e t)
-    discoveryQuorum := fun e => (if e = epoch then quorum else s.discoveryQuorum e)
-    omitted := fun e t => s.omitted e t ∨ (R.epochAtMost e epoch ∧ e ≠ epoch ∧ ¬ s.reported source epoch t)
+    countedPromise := fun c n => s.countedPromise c n ∨ (c = candidacy ∧ n = server) }
+
+/-- Models completing a quorum of promises (DISC-2, DISC-5, DISC-7). -/
+structure startEpoch.Guards (s : State R) (candidacy : Connection) (quorum : Quorum)
+    (sourceLineage : Epoch) : Prop where
+  the_leader_has_counted_a_quorum : ∀ (n : Node), R.member n quorum → s.countedPromise candidacy n
+  the_leader_is_collecting_ACKEPOCH : s.isCollecting candidacy
+  the_lineage_of_the_source : s.reportedLineage (R.learnerOf candidacy) (R.epochOn candidacy) sourceLineage
+
+noncomputable abbrev startEpoch.next (s : State R) (candidacy : Connection) (quorum : Quorum)
+    (sourceLineage : Epoch) : State R :=
+  { s with
+    isCollecting := fun c => s.isCollecting c ∧ R.learnerOf c ≠ R.learnerOf candidacy
+    started := fun e => s.started e ∨ e = R.epochOn candidacy
+    leaderOf := fun e => (if e = R.epochOn candidacy then R.learnerOf candidacy else s.leaderOf e)
+    epochHistory := fun e t => (e = R.epochOn candidacy ∧ s.log (R.learnerOf candidacy) t) ∨
+      (e ≠ R.epochOn candidacy ∧ s.epochHistory e t)
+    discoveryQuorum := fun e => (if e = R.epochOn candidacy then quorum else s.discoveryQuorum e)
+    isBound := fun n e => s.isBound n e ∨
+      ((R.member n quorum ∨ n = R.learnerOf candidacy) ∧ R.epochAtMost e (R.epochOn candidacy) ∧
+        e ≠ R.epochOn candidacy)
+    omitted := fun e t => s.omitted e t ∨
+      (R.epochAtMost e (R.epochOn candidacy) ∧ e ≠ R.epochOn candidacy ∧ ¬ s.log (R.learnerOf candidacy) t)
     skipped := fun e => s.skipped e ∨
-      (R.epochAtMost adoptedEpoch e ∧ adoptedEpoch ≠ e ∧ R.epochAtMost e epoch ∧ e ≠ epoch) }
+      (R.epochAtMost (s.candidateEpoch candidacy) e ∧ s.candidateEpoch candidacy ≠ e ∧
+        R.epochAtMost e (R.epochOn candidacy) ∧ e ≠ R.epochOn candidacy) }
 
 /-- Models sending DIFF and the sync batch (SYNC-4, SYNC-5, SYNC-7). -/
 structure sendDiff.Guards (s : State R) (connection : Connection) (last commitPoint : Transaction) : Prop where
@@ -230,13 +271,14 @@ noncomputable abbrev sendTrunc.next (s : State R) (connection : Connection)
       (s.isServed c ∧ ¬ (R.learnerOf c = R.learnerOf connection ∧ R.epochOn c = R.epochOn connection))
     basis := fun c t => s.basis c t ∨ (c = connection ∧ s.epochHistory (R.epochOn connection) t ∧ R.atMost t point) }
 
-/-- Models sending SNAP and the sync batch (SYNC-4, SYNC-5, SYNC-7, SYNC-8). -/
+/-- Models sending SNAP and the sync batch (SYNC-4, SYNC-5, SYNC-7, SYNC-8, ELEC-10). -/
 structure sendSnap.Guards (s : State R) (connection : Connection) (last commitPoint point : Transaction) : Prop where
-  ACKEPOCH_has_arrived : s.sentAckEpoch connection last
+  ACKEPOCH_has_arrived : s.sentAckEpoch connection last ∨ s.isFenced connection
   not_answered_yet : ¬ s.isAnswered connection
   the_commit_point : s.withinCommitPoint (R.epochOn connection) commitPoint ∧
     (∀ (t : Transaction), s.withinCommitPoint (R.epochOn connection) t → R.atMost t commitPoint)
-  the_leader_has_made_no_later_promise : ¬ s.left (s.leaderOf (R.epochOn connection)) (R.epochOn connection)
+  a_fresh_entry_is_committed : s.isFenced connection → s.isFresh connection commitPoint
+  the_leader_has_made_no_later_promise : s.acceptedEpoch (s.leaderOf (R.epochOn connection)) (R.epochOn connection)
   the_last_zxid_of_the_state_machine : s.delivered (s.leaderOf (R.epochOn connection)) point ∧
     (∀ (t : Transaction), s.delivered (s.leaderOf (R.epochOn connection)) t → R.atMost t point)
 
@@ -253,7 +295,8 @@ noncomputable abbrev sendSnap.next (s : State R) (connection : Connection)
     counted := fun e n t => s.counted e n t ∧ ¬ (e = R.epochOn connection ∧ n = R.learnerOf connection)
     isServed := fun c => c = connection ∨
       (s.isServed c ∧ ¬ (R.learnerOf c = R.learnerOf connection ∧ R.epochOn c = R.epochOn connection))
-    basis := fun c t => s.basis c t ∨ (c = connection ∧ s.epochHistory (R.epochOn connection) t ∧ R.atMost t point) }
+    basis := fun c t => s.basis c t ∨ (c = connection ∧ s.epochHistory (R.epochOn connection) t ∧ R.atMost t point)
+    snapCommitPoint := fun c => (if c = connection then commitPoint else s.snapCommitPoint c) }
 
 /-- Models receiving DIFF (SYNC-4). -/
 structure applyDiff.Guards (s : State R) (connection : Connection) : Prop where
@@ -342,8 +385,10 @@ structure adopt.Guards (s : State R) (connection : Connection) : Prop where
 
 noncomputable abbrev adopt.next (s : State R) (connection : Connection) : State R :=
   { s with
-    adopted := fun n e => s.adopted n e ∨ (n = R.learnerOf connection ∧ e = R.epochOn connection)
-    sentAckNewLeader := fun n e => s.sentAckNewLeader n e ∨ (n = R.learnerOf connection ∧ e = R.epochOn connection) }
+    currentEpoch := fun n e => (n = R.learnerOf connection ∧ e = R.epochOn connection) ∨
+      (n ≠ R.learnerOf connection ∧ s.currentEpoch n e)
+    sentAckNewLeader := fun n e => s.sentAckNewLeader n e ∨ (n = R.learnerOf connection ∧ e = R.epochOn connection)
+    adopted := fun n e => s.adopted n e ∨ (n = R.learnerOf connection ∧ e = R.epochOn connection) }
 
 /-- Models receiving ACK of NEWLEADER from a quorum (SYNC-3, SYNC-5). -/
 structure establish.Guards (s : State R) (epoch : Epoch) (quorum : Quorum) : Prop where
@@ -380,6 +425,7 @@ noncomputable abbrev propose.next (s : State R) (epoch : Epoch) (zxid : Transact
   { s with
     epochHistory := fun e t => s.epochHistory e t ∨ (e = epoch ∧ t = zxid)
     sentProposal := fun c t => s.sentProposal c t ∨ (R.epochOn c = epoch ∧ s.isServed c ∧ t = zxid)
+    isFresh := fun c t => s.isFresh c t ∨ (R.epochOn c = epoch ∧ s.isFenced c ∧ t = zxid)
     broadcast := fun t => s.broadcast t ∨ t = zxid
     deliveredAtBroadcast := fun t u => (t = zxid ∧ s.delivered (s.leaderOf epoch) u) ∨
       (t ≠ zxid ∧ s.deliveredAtBroadcast t u) }
@@ -389,7 +435,7 @@ structure acknowledge.Guards (s : State R) (connection : Connection) (zxid : Tra
   the_connection_is_open : s.isOpen connection
   the_learner_has_started_the_sync_batch : s.isSynced connection
   the_zxid_belongs_to_the_epoch : R.epochOf zxid = R.epochOn connection
-  the_epoch_is_adopted : s.adopted (R.learnerOf connection) (R.epochOn connection)
+  the_epoch_is_adopted : s.currentEpoch (R.learnerOf connection) (R.epochOn connection)
   the_transaction_is_durable : s.durable (R.learnerOf connection) zxid
 
 noncomputable abbrev acknowledge.next (s : State R) (connection : Connection) (zxid : Transaction) : State R :=
@@ -426,8 +472,8 @@ noncomputable abbrev commit.next (s : State R) (zxid : Transaction) (quorum : Qu
         (¬ s.committed t ∨ (R.epochAtMost (R.epochOf zxid) (s.earliest t) ∧ R.epochOf zxid ≠ s.earliest t))
         then R.epochOf zxid else s.earliest t)
     commitQuorum := fun t =>
-      (if R.epochOf t = R.epochOf zxid ∧ s.epochHistory (R.epochOf zxid) t ∧ R.atMost t zxid then quorum
-        else s.commitQuorum t) }
+      (if R.epochOf t = R.epochOf zxid ∧ s.epochHistory (R.epochOf zxid) t ∧ R.atMost t zxid ∧
+        ¬ s.committedIn (R.epochOf zxid) t then quorum else s.commitQuorum t) }
 
 /-- Models applying the next entry of the log, after UPTODATE or COMMIT (BCAST-6, BCAST-7, SYNC-3, SYNC-10). -/
 structure deliver.Guards (s : State R) (connection : Connection) (zxid point : Transaction) : Prop where
@@ -463,8 +509,97 @@ noncomputable abbrev crash.next (s : State R) (server : Node) (point snapshot : 
   { s with
     log := fun n t => s.log n t ∧ (n = server → R.atMost t point)
     delivered := fun n t => (n = server ∧ s.everDelivered n t ∧ R.atMost t snapshot) ∨ (n ≠ server ∧ s.delivered n t)
-    candidate := fun n e => s.candidate n e ∧ n ≠ server
-    isOpen := fun c => s.isOpen c ∧ R.learnerOf c ≠ server }
+    isCollecting := fun c => s.isCollecting c ∧ R.learnerOf c ≠ server
+    isOpen := fun c => s.isOpen c ∧ R.learnerOf c ≠ server
+    isRecovering := fun c => s.isRecovering c ∧ R.learnerOf c ≠ server }
+
+/-- Models a restart from an empty or damaged disk (ELEC-10, RECV-15). -/
+structure loseDisk.Guards (s : State R) (server : Node) : Prop where
+
+noncomputable abbrev loseDisk.next (s : State R) (server : Node) : State R :=
+  { s with
+    isIncomplete := fun n => s.isIncomplete n ∨ n = server
+    acceptedEpoch := fun n e => (n = server ∧ e = R.genesis) ∨ (n ≠ server ∧ s.acceptedEpoch n e)
+    currentEpoch := fun n e => (n = server ∧ e = R.genesis) ∨ (n ≠ server ∧ s.currentEpoch n e)
+    log := fun n t => (n = server ∧ t = R.origin) ∨ (n ≠ server ∧ s.log n t)
+    durable := fun n t => (n = server ∧ t = R.origin) ∨ (n ≠ server ∧ s.durable n t)
+    delivered := fun n t => (n = server ∧ t = R.origin) ∨ (n ≠ server ∧ s.delivered n t)
+    isCollecting := fun c => s.isCollecting c ∧ R.learnerOf c ≠ server
+    isOpen := fun c => s.isOpen c ∧ R.learnerOf c ≠ server
+    isRecovering := fun c => s.isRecovering c ∧ R.learnerOf c ≠ server }
+
+/-- Models sending ACKEPOCH with zxid −1 (ELEC-10). -/
+structure rejoin.Guards (s : State R) (connection : Connection) : Prop where
+  the_connection_is_new : ¬ s.wasOpened connection
+  the_server_is_incomplete : s.isIncomplete (R.learnerOf connection)
+
+noncomputable abbrev rejoin.next (s : State R) (connection : Connection) : State R :=
+  { s with
+    wasOpened := fun c => s.wasOpened c ∨ c = connection
+    isRecovering := fun c => c = connection ∨ (s.isRecovering c ∧ R.learnerOf c ≠ R.learnerOf connection)
+    sentUntrusted := fun c => s.sentUntrusted c ∨ c = connection }
+
+/-- Models receiving ACKEPOCH with zxid −1 (ELEC-10). -/
+structure fence.Guards (s : State R) (connection : Connection) : Prop where
+  ACKEPOCH_has_arrived : s.sentUntrusted connection
+
+noncomputable abbrev fence.next (s : State R) (connection : Connection) : State R :=
+  { s with
+    isFenced := fun c => s.isFenced c ∨ c = connection }
+
+/--
+Models persisting acceptedEpoch, the snapshot and currentEpoch after a loss, and acknowledging NEWLEADER (ELEC-10,
+SYNC-2, SYNC-8).
+-/
+structure recover.Guards (s : State R) (connection : Connection) : Prop where
+  the_server_is_recovering_on_the_connection : s.isRecovering connection
+  SNAP_has_arrived : s.sentSnap connection
+
+noncomputable abbrev recover.next (s : State R) (connection : Connection) : State R :=
+  { s with
+    isIncomplete := fun n => s.isIncomplete n ∧ n ≠ R.learnerOf connection
+    isRecovering := fun c => s.isRecovering c ∧ R.learnerOf c ≠ R.learnerOf connection
+    isOpen := fun c => s.isOpen c ∨ c = connection
+    acceptedEpoch := fun n e => (n = R.learnerOf connection ∧ e = R.epochOn connection) ∨
+      (n ≠ R.learnerOf connection ∧ s.acceptedEpoch n e)
+    log := fun n t => (n = R.learnerOf connection ∧ (s.inSnapshot connection t ∨ s.inBatch connection t)) ∨
+      (n ≠ R.learnerOf connection ∧ s.log n t)
+    durable := fun n t => (n = R.learnerOf connection ∧ (s.inSnapshot connection t ∨ s.inBatch connection t)) ∨
+      (n ≠ R.learnerOf connection ∧ s.durable n t)
+    received := fun c t => s.received c t ∨ (c = connection ∧ s.inBatch connection t)
+    isSynced := fun c => s.isSynced c ∨ c = connection
+    settled := fun c t => s.settled c t ∨ (c = connection ∧ (s.inSnapshot connection t ∨ s.inBatch connection t))
+    lineage := fun n e => (n = R.learnerOf connection ∧ e = R.epochOn connection) ∨
+      (n ≠ R.learnerOf connection ∧ s.lineage n e)
+    currentEpoch := fun n e => (n = R.learnerOf connection ∧ e = R.epochOn connection) ∨
+      (n ≠ R.learnerOf connection ∧ s.currentEpoch n e)
+    sentAckNewLeader := fun n e => s.sentAckNewLeader n e ∨ (n = R.learnerOf connection ∧ e = R.epochOn connection)
+    adopted := fun n e => s.adopted n e ∨ (n = R.learnerOf connection ∧ e = R.epochOn connection)
+    promised := fun n e =>
+      (n = R.learnerOf connection ∧
+        (e = R.epochOn connection ∨
+          (s.promised n e ∧ R.epochAtMost e (R.epochOn connection) ∧ e ≠ R.epochOn connection))) ∨
+      (n ≠ R.learnerOf connection ∧ s.promised n e)
+    left := fun n e =>
+      (n = R.learnerOf connection ∧ R.epochAtMost e (R.epochOn connection) ∧ e ≠ R.epochOn connection) ∨
+      (n ≠ R.learnerOf connection ∧ s.left n e)
+    promisedTo := fun n e l => s.promisedTo n e l ∧
+      ¬ (n = R.learnerOf connection ∧ R.epochAtMost (R.epochOn connection) e ∧ R.epochOn connection ≠ e)
+    reportedLineage := fun n e f => s.reportedLineage n e f ∧
+      ¬ (n = R.learnerOf connection ∧ R.epochAtMost (R.epochOn connection) e ∧ R.epochOn connection ≠ e)
+    reported := fun n e t =>
+      (((n = R.learnerOf connection ∧ R.epochAtMost (R.epochOn connection) e ∧ R.epochOn connection ≠ e) ∨
+          (n = R.learnerOf connection ∧ e = R.epochOn connection ∧ ¬ s.promised n e)) ∧ e = R.epochOn connection ∧
+        s.initialHistory e t) ∨
+      (¬ ((n = R.learnerOf connection ∧ R.epochAtMost (R.epochOn connection) e ∧ R.epochOn connection ≠ e) ∨
+          (n = R.learnerOf connection ∧ e = R.epochOn connection ∧ ¬ s.promised n e)) ∧ s.reported n e t)
+    isDoomed := fun c => s.isDoomed c ∨
+      (s.isCollecting c ∧ ¬ s.isDoomed c ∧ R.epochAtMost (R.epochOn connection) (R.epochOn c) ∧
+        R.epochOn connection ≠ R.epochOn c ∧ ¬ s.log (R.learnerOf c) (s.snapCommitPoint connection))
+    missedCommit := fun c =>
+      (if s.isCollecting c ∧ ¬ s.isDoomed c ∧ R.epochAtMost (R.epochOn connection) (R.epochOn c) ∧
+        R.epochOn connection ≠ R.epochOn c ∧ ¬ s.log (R.learnerOf c) (s.snapCommitPoint connection)
+        then s.snapCommitPoint connection else s.missedCommit c) }
 
 /-! ## Reachable states -/
 
@@ -493,8 +628,16 @@ structure Initial (s : State R) : Prop where
   everDeliveredBefore : s.everDeliveredBefore = fun _ _ _ => False
   broadcast : s.broadcast = fun _ => False
   deliveredAtBroadcast : s.deliveredAtBroadcast = fun _ _ => False
+  acceptedEpoch : s.acceptedEpoch = fun _ e => e = R.genesis
+  currentEpoch : s.currentEpoch = fun _ e => e = R.genesis
+  isIncomplete : s.isIncomplete = fun _ => False
+  sentLeaderInfo : s.sentLeaderInfo = fun _ => False
   reportedEpoch : s.reportedEpoch = fun _ _ _ => False
+  reportedZxid : s.reportedZxid = fun _ _ _ => False
+  isCollecting : s.isCollecting = fun _ => False
+  countedPromise : s.countedPromise = fun _ _ => False
   sentAckEpoch : s.sentAckEpoch = fun _ _ => False
+  sentUntrusted : s.sentUntrusted = fun _ => False
   sentAckNewLeader : s.sentAckNewLeader = fun _ _ => False
   sentAck : s.sentAck = fun _ _ => False
   sentDiff : s.sentDiff = fun _ => False
@@ -505,27 +648,34 @@ structure Initial (s : State R) : Prop where
   sentProposal : s.sentProposal = fun _ _ => False
   sentCommit : s.sentCommit = fun _ _ => False
   sentUpToDate : s.sentUpToDate = fun _ => False
-  candidate : s.candidate = fun _ _ => False
   wasOpened : s.wasOpened = fun _ => False
   isOpen : s.isOpen = fun _ => False
+  isRecovering : s.isRecovering = fun _ => False
   isSynced : s.isSynced = fun _ => False
   received : s.received = fun _ _ => False
   settled : s.settled = fun _ _ => False
   isAnswered : s.isAnswered = fun _ => False
   isServed : s.isServed = fun _ => False
   counted : s.counted = fun _ _ _ => False
+  isFenced : s.isFenced = fun _ => False
+  isFresh : s.isFresh = fun _ _ => False
   basis : s.basis = fun _ _ => False
+  isBound : s.isBound = fun _ _ => False
+  isDoomed : s.isDoomed = fun _ => False
   earliest : s.earliest = fun _ => R.genesis
 
 /-- A step takes any action whose guards hold, with any parameters. -/
 inductive Step (s : State R) : State R → Prop where
-  | promise server leader epoch :
-      promise.Guards R s server leader epoch → Step s (promise.next R s server leader epoch)
+  | promise server candidacy accepted current last :
+      promise.Guards R s server candidacy accepted current last →
+        Step s (promise.next R s server candidacy accepted current last)
   | connect connection last :
       connect.Guards R s connection last → Step s (connect.next R s connection last)
-  | startEpoch leader epoch quorum source adoptedEpoch sourceLineage zxid :
-      startEpoch.Guards R s leader epoch quorum source adoptedEpoch sourceLineage zxid →
-        Step s (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid)
+  | receiveAckEpoch candidacy server current last :
+      receiveAckEpoch.Guards R s candidacy server current last →
+        Step s (receiveAckEpoch.next R s candidacy server current last)
+  | startEpoch candidacy quorum sourceLineage :
+      startEpoch.Guards R s candidacy quorum sourceLineage → Step s (startEpoch.next R s candidacy quorum sourceLineage)
   | sendDiff connection last commitPoint :
       sendDiff.Guards R s connection last commitPoint → Step s (sendDiff.next R s connection last commitPoint)
   | sendTrunc connection last commitPoint point :
@@ -564,6 +714,14 @@ inductive Step (s : State R) : State R → Prop where
       flush.Guards R s server point → Step s (flush.next R s server point)
   | crash server point snapshot :
       crash.Guards R s server point snapshot → Step s (crash.next R s server point snapshot)
+  | loseDisk server :
+      loseDisk.Guards R s server → Step s (loseDisk.next R s server)
+  | rejoin connection :
+      rejoin.Guards R s connection → Step s (rejoin.next R s connection)
+  | fence connection :
+      fence.Guards R s connection → Step s (fence.next R s connection)
+  | recover connection :
+      recover.Guards R s connection → Step s (recover.next R s connection)
 
 inductive Reachable : State R → Prop where
   | initially {s} : Initial R s → Reachable s

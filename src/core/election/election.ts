@@ -1,8 +1,8 @@
 /**
  * Phase 0: fast leader election (ELEC-1 … ELEC-12).
  *
- * While a quorum has its data, safety does not depend on the result (ELEC-12). The election tries to pick the server
- * with the most recent history, so that discovery succeeds on the first attempt.
+ * While no server is incomplete, safety does not depend on the result (ELEC-12). The election tries to pick the
+ * server with the most recent history, so that discovery succeeds on the first attempt.
  */
 import { pipe } from 'fp-ts/lib/function.js'
 import type { ServerId } from '../configuration.js'

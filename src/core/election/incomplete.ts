@@ -2,7 +2,7 @@
  * The rule for a server whose history is incomplete (ELEC-10).
  *
  * Such a server may have acknowledged transactions that it no longer has. While the complete voters are a quorum, its
- * promises and ACKs do not count until it has passed a leader's fence (leader/fence.ts). Its vote is only a hint.
+ * promises and ACKs do not count until it has passed a leader's fence (leader/fence.ts).
  * Otherwise it must derive what a leader needs from the votes of all voters.
  */
 import { contramap, getSemigroup, max } from 'fp-ts/lib/Ord.js'

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import type { Attack, Bug } from '../../../proofs/attacks/attack.js'
 import { without } from '../../../proofs/attacks/attack.js'
-import { attacks, guardsWithoutCounterexample, unusedGuards } from '../../../proofs/attacks/attacks.js'
+import { attacks, guardsWithoutCounterexample } from '../../../proofs/attacks/attacks.js'
 import { renderCounterexample, runAttack } from '../../../proofs/attacks/run.js'
 import { crash, leadAndWrite } from '../../../proofs/attacks/script.js'
 import { protocolProof } from '../../../proofs/protocol/proof.js'
@@ -29,12 +29,12 @@ const isUsed = (guard: string): boolean => {
 describe('the guards', () => {
   it('each have either a counterexample or a documented reason why there is none', () => {
     const attacked = attacks.filter(({ bug }) => bug.kind === 'Guard').map(({ mutant }) => mutant)
-    const explained = Object.keys({ ...unusedGuards, ...guardsWithoutCounterexample })
+    const explained = Object.keys(guardsWithoutCounterexample)
     expect([...attacked, ...explained].sort()).toEqual(guards.toSorted())
   })
 
-  it('each occur in an unsat core, except for those listed as unused', () => {
-    expect(guards.filter((guard) => !isUsed(guard))).toEqual(Object.keys(unusedGuards))
+  it('each occur in an unsat core', () => {
+    expect(guards.filter((guard) => !isUsed(guard))).toEqual([])
   })
 })
 
@@ -44,6 +44,7 @@ const obstacleTo = (bug: Bug): { readonly guards?: readonly string[]; readonly a
     case 'Guard':
       return { guards: [`${bug.action} / ${bug.guard}`] }
     case 'Update':
+    case 'Action':
       return { guards: [bug.refusedBy] }
     case 'Quorums':
       return { axiom: 'quorums intersect' }

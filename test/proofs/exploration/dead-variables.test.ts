@@ -7,13 +7,12 @@ import { successors } from '../../../proofs/exploration/system/actions.js'
 import type { Bounds } from '../../../proofs/exploration/system/bounds.js'
 import { boundsOf } from '../../../proofs/exploration/system/bounds.js'
 import { initialState, makeEnsembleModel } from '../../../proofs/exploration/system/ensemble.js'
-import type { RelationSymbol } from '../../../spec/logic/formula.js'
 import { compileSystem } from '../../../spec/logic/perform.js'
 import type { Structure } from '../../../spec/logic/structure.js'
-import { copy, forEachTuple, lookUpIndex, relationTable } from '../../../spec/logic/structure.js'
+import { copy, forEachTuple, lookUpIndex, relationTable, setRelation } from '../../../spec/logic/structure.js'
 import { sentUpToDate } from '../../../spec/protocol/symbols.js'
 import { protocol } from '../../../spec/protocol/system.js'
-import { promised } from '../../../spec/symbols.js'
+import { durable } from '../../../spec/symbols.js'
 import { rules } from '../../../src/core/rules.js'
 import { inFullRun } from '../../support/campaign.js'
 
@@ -32,8 +31,8 @@ const findEnabled = (before: Structure, after: Structure, found: Set<string>): v
   }
 }
 
-/** Explores the bounds, and returns the actions that a projection enables. It also clears the relations in `extra`. */
-const enabledByProjection = (bounds: Bounds, extra: readonly RelationSymbol[] = []): readonly string[] => {
+/** Explores the bounds, and returns the actions that a projection enables. `dropMore` removes further facts. */
+const enabledByProjection = (bounds: Bounds, dropMore?: (structure: Structure) => void): readonly string[] => {
   const original = deadVariables.protocol
   if (original === undefined) throw new Error('expected a projection for the protocol')
   const found = new Set<string>()
@@ -44,7 +43,7 @@ const enabledByProjection = (bounds: Bounds, extra: readonly RelationSymbol[] = 
       return (step) => {
         const before = copy(structure)
         project(step)
-        for (const symbol of extra) relationTable(structure, symbol).values.fill(0)
+        dropMore?.(structure)
         findEnabled(before, structure, found)
       }
     },
@@ -56,7 +55,7 @@ const enabledByProjection = (bounds: Bounds, extra: readonly RelationSymbol[] = 
   for (const state of states.values())
     successors(ensemble, state, (next, violation) => {
       // Only the additional removals may cause a spurious violation.
-      if (extra.length === 0) expect(violation).toBeUndefined()
+      if (dropMore === undefined) expect(violation).toBeUndefined()
       if (violation === undefined && found.size === 0) states.set(next.join(), next.slice())
     })
   expect(states.size).toBeGreaterThan(1)
@@ -76,10 +75,12 @@ describe('the projection of the protocol', () => {
   })
 
   it('enables an action if it also removes facts that a guard forbids', () => {
-    expect(enabledByProjection(boundsOf(pair), [promised.symbol])).toEqual(['promise'])
+    const dropDurable = (structure: Structure) => setRelation(structure, durable.symbol, [0, 1], false)
+    expect(enabledByProjection(boundsOf(pair), dropDurable)).toEqual(['crash'])
   })
 
   it('enables no action if it also removes facts that guards only require', () => {
-    expect(enabledByProjection(boundsOf(pair), [sentUpToDate.symbol])).toEqual([])
+    const dropUpToDate = (structure: Structure) => relationTable(structure, sentUpToDate.symbol).values.fill(0)
+    expect(enabledByProjection(boundsOf(pair), dropUpToDate)).toEqual([])
   })
 })

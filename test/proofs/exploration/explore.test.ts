@@ -36,7 +36,7 @@ const bugsFound: readonly BugCase<BoundsTuple>[] = [
   ['ZK-1291', [2, 1, 0, 0], 'LEADERINFO', 4],
   ['ZK-3911', [2, 1, 0, 0], 'ACK of NEWLEADER', 11],
   ['ZK-1282', [2, 1, 0, 0], 'ACK of NEWLEADER', 11],
-  ['ZK-335', [2, 1, 1, 0], 'startEpoch', 19],
+  ['ZK-335', [2, 1, 1, 0], 'receiveAckEpoch', 19],
   ['ZK-4643', [2, 1, 1, 0], 'adopt', 32],
   ['ZK-1319', [2, 1, 1, 0], 'adopt', 30],
   ['commit-without-quorum', [2, 1, 0, 0], 'commit', 15],
@@ -50,7 +50,7 @@ const bugsFound: readonly BugCase<BoundsTuple>[] = [
 
 describe('exhaustive search', () => {
   const counts: readonly (readonly [BoundsTuple, number, number])[] = [
-    [[1, 2, 1, 1], 774, 324],
+    [[1, 2, 1, 1], 734, 317],
     [[2, 2, 0, 0], 251, 53],
     [[2, 1, 1, 0], 10_097, 525],
     [[2, 1, 0, 1], 12_281, 503],

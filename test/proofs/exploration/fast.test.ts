@@ -63,7 +63,7 @@ describe('exhaustive search with fast leader election', () => {
   ]
   // These bounds are explored only with reductions.
   const large: readonly (readonly [BoundsTuple, number])[] = [
-    [[2, 1, 1, 1], 22_971],
+    [[2, 1, 1, 1], 22_899],
     [[3, 0, 0, 0], 16_806],
     [[3, 1, 0, 0], 41_984],
   ]

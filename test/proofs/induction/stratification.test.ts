@@ -21,7 +21,7 @@ const EDGES = [
 describe('stratification', () => {
   it.each([
     ['abstract', ['configuration → epoch', 'configuration → transaction', ...EDGES]],
-    ['protocol', ['connection → epoch', 'connection → node', ...EDGES]],
+    ['protocol', ['connection → epoch', 'connection → node', 'connection → transaction', ...EDGES]],
   ] as const)('holds for every obligation of the system %s', { tags: 'gate' }, (name, expected) => {
     const { system, obligations } = subjects[name]
     const graphs = obligations.map((obligation) => edgesOf(system, obligation))

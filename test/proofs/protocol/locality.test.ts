@@ -5,18 +5,20 @@ import { dischargeAll } from '../../../proofs/solvers/discharge.js'
 import type { Engine } from '../../../proofs/solvers/engine.js'
 import { startZ3Pool } from '../../../proofs/solvers/z3-pool.js'
 import type { Term } from '../../../spec/logic/formula.js'
-import { equal, not } from '../../../spec/logic/formula.js'
+import { all, equal, not, when } from '../../../spec/logic/formula.js'
 import { substitute, substituteIn } from '../../../spec/logic/substitute.js'
 import { add, guard, remove } from '../../../spec/logic/system.js'
 import type { ProtocolAction } from '../../../spec/protocol/action.js'
-import { batchHasStarted, connection, epoch, here, learner, ownEpoch, zxid } from '../../../spec/protocol/action.js'
+import { batchHasStarted, connection, here, learner, ownEpoch, zxid } from '../../../spec/protocol/action.js'
 import { acknowledge, receiveAck } from '../../../spec/protocol/broadcast.js'
-import { startEpoch } from '../../../spec/protocol/discovery.js'
+import { epoch, startEpoch } from '../../../spec/protocol/discovery.js'
 import {
   c,
   committed,
+  everDelivered,
   inBatch,
   leaderOf,
+  learnerOf,
   log,
   n,
   sentAck,
@@ -24,6 +26,7 @@ import {
   sentProposal,
   started,
   t,
+  wasOpened,
 } from '../../../spec/protocol/symbols.js'
 import { protocol } from '../../../spec/protocol/system.js'
 import { zab } from '../../../spec/zab.js'
@@ -53,6 +56,10 @@ it("accepts guards that read the actor's own log or a message to it", async () =
 it.each([
   ['the log of another server', log(leaderOf(ownEpoch), zxid)],
   ['ghost state', committed(zxid)],
+  // The last three would let a server remember its past after the loss of its disk.
+  ['its other connections', all(c)(when(equal(learnerOf(c), learner), wasOpened(c)).then(here))],
+  ['its past deliveries', everDelivered(learner, zxid)],
+  ['a message that it has sent', sentAck(connection, zxid)],
 ])('rejects a guard that reads %s', async (name, formula) => {
   expect(await failuresOf({ guards: [guard(name, formula)] })).toEqual([`refuted: "${name}" is local`])
 })
@@ -96,6 +103,8 @@ it.each([
     'synchronize',
     [
       '"the previous lineage"',
+      '"the epoch is promised"',
+      '"no later promise"',
       '"the point is in the epoch history"',
       '"truncation is safe"',
       'the update of log',

@@ -28,7 +28,7 @@ const PROJECTS = { protocol: protocolProject, abstract: abstractProject } as con
 const DURATIONS = {
   protocol: 'about four minutes',
   abstract: 'about two minutes',
-  source: 'about three minutes',
+  source: 'about four minutes',
 } as const
 
 const NEEDS_CHECKOUT = 'the theorems about the source need src/core, which this package lacks. Run zab in a checkout.'

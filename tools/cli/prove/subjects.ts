@@ -35,9 +35,9 @@ export const subjectOf = (system: Protocol): Subject => {
     audit: (obligations) => [...audit(system, proof.invariant, obligations), ...auditLocality(system, obligations)],
     conclusion: [
       'Then every execution of the protocol (spec/protocol), whose voters are fixed,',
-      `has the six delivery properties (spec/properties.ts). Each of its ${system.actions.length} actions`,
-      'reads only the state and the messages of its actor, except for one guard that',
-      'names a ghost value.',
+      'has the six delivery properties (spec/properties.ts), even if disks are lost.',
+      `Each of its ${system.actions.length} actions reads only the state and the messages of its actor,`,
+      'except for one guard that names a ghost value.',
     ],
     coresFile: 'proofs/protocol/recorded-cores.ts',
   }
@@ -51,8 +51,9 @@ export const subjects: Readonly<Record<SystemName, Subject>> = {
     title: 'The abstract system, with reconfiguration',
     audit: (obligations) => audit(abstractProof.system, abstractProof.invariant, obligations),
     conclusion: [
-      'Then every execution of the abstract system (spec/zab.ts) has the six delivery',
-      'properties (spec/properties.ts), across any number of reconfigurations.',
+      'Then the quorum rules of any number of reconfigurations preserve commits. The',
+      'abstract system (spec/zab.ts) has the six properties, but its guards assume',
+      'correct synchronization and delivery.',
     ],
     coresFile: 'proofs/induction/recorded-cores.ts',
   },

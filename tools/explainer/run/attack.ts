@@ -9,7 +9,7 @@ import { runAttack } from '../../../proofs/attacks/run.js'
 import { endsOf } from '../../../proofs/attacks/script.js'
 import { elementsOf, holdsFor } from '../../../proofs/induction/finite-instances.js'
 import type { Structure } from '../../../spec/logic/structure.js'
-import { isOpen, sentUpToDate, wasOpened } from '../../../spec/protocol/symbols.js'
+import { isOpen, sentLeaderInfo, sentUpToDate, wasOpened } from '../../../spec/protocol/symbols.js'
 import { protocol } from '../../../spec/protocol/system.js'
 import * as Symbols from '../../../spec/symbols.js'
 import { STEP_MS, messagesInFlight } from './attack-messages.js'
@@ -29,7 +29,7 @@ export interface PlayedAttack {
 const violatedStatementsIn = violationsIn(protocol)
 
 /** Without a message, these actions only model how a leader keeps its own log, or repeat the ACKEPOCH of a promise. */
-const BOOKKEEPING = ['connect', 'sendDiff', 'applyDiff', 'sendUpToDate', 'acknowledge', 'receiveAck']
+const BOOKKEEPING = ['connect', 'receiveAckEpoch', 'sendDiff', 'applyDiff', 'sendUpToDate', 'acknowledge', 'receiveAck']
 
 const shownSteps = ({ steps }: Line): Line['steps'] =>
   steps.filter(({ action, messages }) => steps.length === 1 || messages.length > 0 || !BOOKKEEPING.includes(action))
@@ -118,9 +118,10 @@ const standingOf = (
   epoch: string,
   leader: string | undefined,
 ): Exclude<Standing, 'down' | 'observer'> => {
-  const connections = elementsOf(state, 'connection').filter(
-    (each) => endsOf(each).server === server && endsOf(each).epoch === epoch && holdsFor(state, wasOpened, each),
-  )
+  const connections = elementsOf(state, 'connection')
+    .filter((each) => endsOf(each).server === server && endsOf(each).epoch === epoch)
+    // A candidacy counts as opened, but it is never open.
+    .filter((each) => holdsFor(state, wasOpened, each) && !holdsFor(state, sentLeaderInfo, each))
   const open = connections.find((each) => holdsFor(state, isOpen, each))
   const hasRestarted = connections.length > 0 && open === undefined
   if (leader === undefined || hasRestarted) return 'looking'

@@ -1,10 +1,9 @@
-/** Evaluates the delivery properties and the invariant, which both systems preserve while the membership is fixed. */
-import { fixedQuorumInvariant as invariant } from '../../../proofs/protocol/invariant.js'
+/** Evaluates the delivery properties and the invariant of a system. */
+import { statementsOf } from '../../../proofs/refinement/monitors.js'
 import type { Monitor, Violation } from '../../../spec/logic/monitor.js'
 import { makeMonitor } from '../../../spec/logic/monitor.js'
 import type { Structure } from '../../../spec/logic/structure.js'
 import type { System } from '../../../spec/logic/system.js'
-import { properties } from '../../../spec/properties.js'
 
 /** Maps the name of each violated property or invariant to a description of the violation. */
 export type ViolatedStatements = ReadonlyMap<string, string>
@@ -16,7 +15,7 @@ export type ViolatedStatements = ReadonlyMap<string, string>
 export const violationsIn = (system: System): ((structure: Structure) => ViolatedStatements) => {
   let monitors: readonly Monitor[] | undefined
   return (structure) => {
-    monitors ??= [...properties, ...invariant].map((statement) => makeMonitor(system, [statement]))
+    monitors ??= statementsOf(system).map((statement) => makeMonitor(system, [statement]))
     return new Map(
       monitors.flatMap((monitor) => {
         const violation = monitor.checkAll(structure)

@@ -27,6 +27,7 @@ theorem acknowledge.the_epoch_of_the_zxid_is_adopted :
     s.adopted (R.learnerOf connection) (R.epochOf zxid) := by
   have := h.the_zxid_belongs_to_the_epoch
   have := h.the_epoch_is_adopted
+  have := i.currentEpoch_is_adopted
   clear a i h
   automatic
 
@@ -102,6 +103,7 @@ theorem acknowledge.no_quorum_can_commit_an_omitted_proposal :
   dsimp only [Conjunct.no_quorum_can_commit_an_omitted_proposal, acknowledge.next]
   have := acknowledge.no_later_promise a i h
   have := fun q (_ : Marked q) t => i.no_quorum_can_commit_an_omitted_proposal q t
+  have := i.a_bound_server_has_left
   intro q
   have := mark q
   clear a i h
@@ -143,6 +145,16 @@ theorem acknowledge.a_counted_ACK_is_valid :
   clear a i h
   automatic
 
+theorem acknowledge.lost_ACKs_precede_fresh_entries :
+    Conjunct.lost_ACKs_precede_fresh_entries R (acknowledge.next R s connection zxid) := by
+  dsimp only [Conjunct.lost_ACKs_precede_fresh_entries, acknowledge.next]
+  have := h.the_connection_is_open
+  have := i.an_incomplete_server_has_no_role
+  have := i.a_recovering_server_is_incomplete
+  have := i.lost_ACKs_precede_fresh_entries
+  clear a i h
+  automatic
+
 theorem acknowledge.all : Invariant R (acknowledge.next R s connection zxid) :=
   { i with
     acknowledged_implies_adopted := acknowledge.acknowledged_implies_adopted a i h
@@ -154,4 +166,5 @@ theorem acknowledge.all : Invariant R (acknowledge.next R s connection zxid) :=
     the_learner_applies_the_sync_mode_first := acknowledge.the_learner_applies_the_sync_mode_first a i h
     no_ACK_can_arrive_during_a_pending_truncation := acknowledge.no_ACK_can_arrive_during_a_pending_truncation a i h
     an_ACK_that_can_arrive_is_valid := acknowledge.an_ACK_that_can_arrive_is_valid a i h
-    a_counted_ACK_is_valid := acknowledge.a_counted_ACK_is_valid a i h }
+    a_counted_ACK_is_valid := acknowledge.a_counted_ACK_is_valid a i h
+    lost_ACKs_precede_fresh_entries := acknowledge.lost_ACKs_precede_fresh_entries a i h }

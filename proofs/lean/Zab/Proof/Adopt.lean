@@ -134,17 +134,9 @@ theorem adopt.no_quorum_can_adopt_a_skipped_epoch :
   dsimp only [Conjunct.no_quorum_can_adopt_a_skipped_epoch, adopt.next]
   have := adopt.no_later_promise a i h
   have := fun q (_ : Marked q) e => i.no_quorum_can_adopt_a_skipped_epoch q e
+  have := i.a_bound_server_has_left
   intro q
   have := mark q
-  clear a i h
-  automatic
-
-theorem adopt.ACKEPOCH_reports_the_adopted_epochs :
-    Conjunct.ACKEPOCH_reports_the_adopted_epochs R (adopt.next R s connection) := by
-  dsimp only [Conjunct.ACKEPOCH_reports_the_adopted_epochs, adopt.next]
-  have := adopt.no_later_promise a i h
-  have := i.a_promise_excludes_lower_epochs
-  have := i.ACKEPOCH_reports_the_adopted_epochs
   clear a i h
   automatic
 
@@ -152,6 +144,80 @@ theorem adopt.ACK_of_NEWLEADER_implies_adopted :
     Conjunct.ACK_of_NEWLEADER_implies_adopted R (adopt.next R s connection) := by
   dsimp only [Conjunct.ACK_of_NEWLEADER_implies_adopted, adopt.next]
   have := i.ACK_of_NEWLEADER_implies_adopted
+  clear a i h
+  automatic
+
+theorem adopt.currentEpoch_is_adopted :
+    Conjunct.currentEpoch_is_adopted R (adopt.next R s connection) := by
+  dsimp only [Conjunct.currentEpoch_is_adopted, adopt.next]
+  have := i.currentEpoch_is_adopted
+  clear a i h
+  automatic
+
+theorem adopt.currentEpoch_is_the_last_adopted_epoch :
+    Conjunct.currentEpoch_is_the_last_adopted_epoch R (adopt.next R s connection) := by
+  dsimp only [Conjunct.currentEpoch_is_the_last_adopted_epoch, adopt.next]
+  have := a.epoch_order_is_total
+  have := adopt.the_log_is_synchronized_with_the_epoch a i h
+  have := i.a_log_is_at_least_as_recent_as_the_adopted_epoch
+  have := i.currentEpoch_is_the_last_adopted_epoch
+  clear a i h
+  automatic
+
+theorem adopt.the_epoch_and_the_zxid_of_a_candidate :
+    Conjunct.the_epoch_and_the_zxid_of_a_candidate R (adopt.next R s connection) := by
+  dsimp only [Conjunct.the_epoch_and_the_zxid_of_a_candidate, adopt.next]
+  have := h.the_connection_is_open
+  have := i.a_candidate_follows_no_leader
+  have := i.the_epoch_and_the_zxid_of_a_candidate
+  clear a i h
+  automatic
+
+theorem adopt.a_reported_epoch_is_true :
+    Conjunct.a_reported_epoch_is_true R (adopt.next R s connection) := by
+  dsimp only [Conjunct.a_reported_epoch_is_true, adopt.next]
+  have := adopt.no_later_promise a i h
+  have := i.promisedTo_implies_promised
+  have := i.a_promise_excludes_lower_epochs
+  have := fun d n e => (i.a_reply_is_a_promise d n e R.origin).1
+  have := fun d n u => (i.a_reply_is_a_promise d n R.genesis u).2.1
+  have := fun d n => (i.a_reply_is_a_promise d n R.genesis R.origin).2.2
+  have := i.a_reported_epoch_is_true
+  clear a i h
+  automatic
+
+theorem adopt.a_counted_server_has_no_later_epoch :
+    Conjunct.a_counted_server_has_no_later_epoch R (adopt.next R s connection) := by
+  dsimp only [Conjunct.a_counted_server_has_no_later_epoch, adopt.next]
+  have := adopt.no_later_promise a i h
+  have := i.promisedTo_implies_promised
+  have := i.a_promise_excludes_lower_epochs
+  have := fun d n e => (i.a_reply_is_a_promise d n e R.origin).1
+  have := fun d n u => (i.a_reply_is_a_promise d n R.genesis u).2.1
+  have := fun d n => (i.a_reply_is_a_promise d n R.genesis R.origin).2.2
+  have := i.a_counted_server_has_no_later_epoch
+  clear a i h
+  automatic
+
+theorem adopt.a_counted_server_has_no_later_zxid :
+    Conjunct.a_counted_server_has_no_later_zxid R (adopt.next R s connection) := by
+  dsimp only [Conjunct.a_counted_server_has_no_later_zxid, adopt.next]
+  have := adopt.no_later_promise a i h
+  have := i.promisedTo_implies_promised
+  have := i.a_promise_excludes_lower_epochs
+  have := i.the_epoch_and_the_zxid_of_a_candidate
+  have := fun d n e => (i.a_reply_is_a_promise d n e R.origin).1
+  have := fun d n u => (i.a_reply_is_a_promise d n R.genesis u).2.1
+  have := fun d n => (i.a_reply_is_a_promise d n R.genesis R.origin).2.2
+  have := i.a_counted_server_has_no_later_zxid
+  clear a i h
+  automatic
+
+theorem adopt.no_lost_log_is_from_a_later_epoch :
+    Conjunct.no_lost_log_is_from_a_later_epoch R (adopt.next R s connection) := by
+  dsimp only [Conjunct.no_lost_log_is_from_a_later_epoch, adopt.next]
+  have := adopt.the_log_is_synchronized_with_the_epoch a i h
+  have := i.no_lost_log_is_from_a_later_epoch
   clear a i h
   automatic
 
@@ -168,5 +234,11 @@ theorem adopt.all : Invariant R (adopt.next R s connection) :=
     acknowledging_servers_store_kept_transactions := adopt.acknowledging_servers_store_kept_transactions a i h
     servers_in_later_epochs_store_kept_transactions := adopt.servers_in_later_epochs_store_kept_transactions a i h
     no_quorum_can_adopt_a_skipped_epoch := adopt.no_quorum_can_adopt_a_skipped_epoch a i h
-    ACKEPOCH_reports_the_adopted_epochs := adopt.ACKEPOCH_reports_the_adopted_epochs a i h
-    ACK_of_NEWLEADER_implies_adopted := adopt.ACK_of_NEWLEADER_implies_adopted a i h }
+    ACK_of_NEWLEADER_implies_adopted := adopt.ACK_of_NEWLEADER_implies_adopted a i h
+    currentEpoch_is_adopted := adopt.currentEpoch_is_adopted a i h
+    currentEpoch_is_the_last_adopted_epoch := adopt.currentEpoch_is_the_last_adopted_epoch a i h
+    the_epoch_and_the_zxid_of_a_candidate := adopt.the_epoch_and_the_zxid_of_a_candidate a i h
+    a_reported_epoch_is_true := adopt.a_reported_epoch_is_true a i h
+    a_counted_server_has_no_later_epoch := adopt.a_counted_server_has_no_later_epoch a i h
+    a_counted_server_has_no_later_zxid := adopt.a_counted_server_has_no_later_zxid a i h
+    no_lost_log_is_from_a_later_epoch := adopt.no_lost_log_is_from_a_later_epoch a i h }

@@ -206,6 +206,42 @@ theorem append.a_pending_truncation_is_safe :
   clear a i h
   automatic
 
+theorem append.a_candidate_has_the_log_that_it_reported :
+    Conjunct.a_candidate_has_the_log_that_it_reported R (append.next R s connection zxid) := by
+  dsimp only [Conjunct.a_candidate_has_the_log_that_it_reported, append.next]
+  have := h.the_connection_is_open
+  have := i.a_candidate_follows_no_leader
+  have := i.a_candidate_has_the_log_that_it_reported
+  clear a i h
+  automatic
+
+theorem append.the_epoch_and_the_zxid_of_a_candidate :
+    Conjunct.the_epoch_and_the_zxid_of_a_candidate R (append.next R s connection zxid) := by
+  dsimp only [Conjunct.the_epoch_and_the_zxid_of_a_candidate, append.next]
+  have := i.the_epoch_and_the_zxid_of_a_candidate
+  clear a i h
+  automatic
+
+theorem append.the_zxid_of_a_candidate_is_its_last :
+    Conjunct.the_zxid_of_a_candidate_is_its_last R (append.next R s connection zxid) := by
+  dsimp only [Conjunct.the_zxid_of_a_candidate_is_its_last, append.next]
+  have := h.the_connection_is_open
+  have := i.a_candidate_follows_no_leader
+  have := i.the_zxid_of_a_candidate_is_its_last
+  clear a i h
+  automatic
+
+theorem append.a_candidate_with_a_lost_promise_lacks_fresh_entries :
+    Conjunct.a_candidate_with_a_lost_promise_lacks_fresh_entries R (append.next R s connection zxid) := by
+  dsimp only [Conjunct.a_candidate_with_a_lost_promise_lacks_fresh_entries, append.next]
+  have := h.the_connection_is_open
+  have := i.a_candidate_follows_no_leader
+  have := fun c d t e => (i.a_candidate_with_a_lost_promise_lacks_fresh_entries c d t e R.origin).1
+  have := fun c d t u => (i.a_candidate_with_a_lost_promise_lacks_fresh_entries c d t R.genesis u).2.1
+  have := fun c d t => (i.a_candidate_with_a_lost_promise_lacks_fresh_entries c d t R.genesis R.origin).2.2
+  clear a i h
+  automatic
+
 theorem append.all : Invariant R (append.next R s connection zxid) :=
   { i with
     origin_is_durable := append.origin_is_durable a i h
@@ -222,4 +258,8 @@ theorem append.all : Invariant R (append.next R s connection zxid) :=
     DIFF_is_right := append.DIFF_is_right a i h
     TRUNC_is_right := append.TRUNC_is_right a i h
     a_synchronized_log_is_the_basis_and_the_proposals := append.a_synchronized_log_is_the_basis_and_the_proposals a i h
-    a_pending_truncation_is_safe := append.a_pending_truncation_is_safe a i h }
+    a_pending_truncation_is_safe := append.a_pending_truncation_is_safe a i h
+    a_candidate_has_the_log_that_it_reported := append.a_candidate_has_the_log_that_it_reported a i h
+    the_epoch_and_the_zxid_of_a_candidate := append.the_epoch_and_the_zxid_of_a_candidate a i h
+    the_zxid_of_a_candidate_is_its_last := append.the_zxid_of_a_candidate_is_its_last a i h
+    a_candidate_with_a_lost_promise_lacks_fresh_entries := append.a_candidate_with_a_lost_promise_lacks_fresh_entries a i h }

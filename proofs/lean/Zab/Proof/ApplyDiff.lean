@@ -205,6 +205,25 @@ theorem applyDiff.no_ACK_can_arrive_during_a_pending_truncation :
   clear a i h
   automatic
 
+theorem applyDiff.a_recovering_server_is_incomplete :
+    Conjunct.a_recovering_server_is_incomplete R (applyDiff.next R s connection) := by
+  dsimp only [Conjunct.a_recovering_server_is_incomplete, applyDiff.next]
+  have := h.the_connection_is_open
+  have := i.an_incomplete_server_has_no_role
+  have := i.a_recovering_server_is_incomplete
+  clear a i h
+  automatic
+
+theorem applyDiff.no_lost_log_is_from_a_later_epoch :
+    Conjunct.no_lost_log_is_from_a_later_epoch R (applyDiff.next R s connection) := by
+  dsimp only [Conjunct.no_lost_log_is_from_a_later_epoch, applyDiff.next]
+  have := h.the_connection_is_open
+  have := i.an_incomplete_server_has_no_role
+  have := i.a_recovering_server_is_incomplete
+  have := i.no_lost_log_is_from_a_later_epoch
+  clear a i h
+  automatic
+
 theorem applyDiff.all : Invariant R (applyDiff.next R s connection) :=
   { i with
     a_log_comes_from_one_epoch := applyDiff.a_log_comes_from_one_epoch a i h
@@ -223,4 +242,6 @@ theorem applyDiff.all : Invariant R (applyDiff.next R s connection) :=
     a_synchronized_log_is_the_basis_and_the_proposals := applyDiff.a_synchronized_log_is_the_basis_and_the_proposals a i h
     a_pending_truncation_is_safe := applyDiff.a_pending_truncation_is_safe a i h
     no_ACK_is_counted_during_a_pending_truncation := applyDiff.no_ACK_is_counted_during_a_pending_truncation a i h
-    no_ACK_can_arrive_during_a_pending_truncation := applyDiff.no_ACK_can_arrive_during_a_pending_truncation a i h }
+    no_ACK_can_arrive_during_a_pending_truncation := applyDiff.no_ACK_can_arrive_during_a_pending_truncation a i h
+    a_recovering_server_is_incomplete := applyDiff.a_recovering_server_is_incomplete a i h
+    no_lost_log_is_from_a_later_epoch := applyDiff.no_lost_log_is_from_a_later_epoch a i h }

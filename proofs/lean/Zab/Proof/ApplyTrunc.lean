@@ -160,12 +160,14 @@ theorem applyTrunc.acknowledgements_are_cumulative :
 theorem applyTrunc.commit_quorum :
     Conjunct.commit_quorum R (applyTrunc.next R s connection point) := by
   dsimp only [Conjunct.commit_quorum, applyTrunc.next]
+  have := h.the_connection_is_open
   have := applyTrunc.truncation_is_safe a i h
   have := i.durable_implies_logged
   have := i.commit_quorum
   have := i.committed_implies_established
-  have := i.acknowledging_servers_store_kept_transactions
   have := i.committed_transactions_are_kept
+  have := i.acknowledging_servers_store_kept_transactions
+  have := i.an_incomplete_server_has_no_role
   clear a i h
   automatic
 
@@ -363,6 +365,66 @@ theorem applyTrunc.a_counted_ACK_is_valid :
   clear a i h
   automatic
 
+theorem applyTrunc.a_candidate_has_the_log_that_it_reported :
+    Conjunct.a_candidate_has_the_log_that_it_reported R (applyTrunc.next R s connection point) := by
+  dsimp only [Conjunct.a_candidate_has_the_log_that_it_reported, applyTrunc.next]
+  have := h.the_connection_is_open
+  have := i.a_candidate_follows_no_leader
+  have := i.a_candidate_has_the_log_that_it_reported
+  clear a i h
+  automatic
+
+theorem applyTrunc.the_epoch_and_the_zxid_of_a_candidate :
+    Conjunct.the_epoch_and_the_zxid_of_a_candidate R (applyTrunc.next R s connection point) := by
+  dsimp only [Conjunct.the_epoch_and_the_zxid_of_a_candidate, applyTrunc.next]
+  have := h.the_connection_is_open
+  have := i.a_candidate_follows_no_leader
+  have := i.the_epoch_and_the_zxid_of_a_candidate
+  clear a i h
+  automatic
+
+theorem applyTrunc.the_zxid_of_a_candidate_is_its_last :
+    Conjunct.the_zxid_of_a_candidate_is_its_last R (applyTrunc.next R s connection point) := by
+  dsimp only [Conjunct.the_zxid_of_a_candidate_is_its_last, applyTrunc.next]
+  have := i.the_zxid_of_a_candidate_is_its_last
+  clear a i h
+  automatic
+
+theorem applyTrunc.a_recovering_server_is_incomplete :
+    Conjunct.a_recovering_server_is_incomplete R (applyTrunc.next R s connection point) := by
+  dsimp only [Conjunct.a_recovering_server_is_incomplete, applyTrunc.next]
+  have := h.the_connection_is_open
+  have := i.an_incomplete_server_has_no_role
+  have := i.a_recovering_server_is_incomplete
+  clear a i h
+  automatic
+
+theorem applyTrunc.no_lost_log_is_from_a_later_epoch :
+    Conjunct.no_lost_log_is_from_a_later_epoch R (applyTrunc.next R s connection point) := by
+  dsimp only [Conjunct.no_lost_log_is_from_a_later_epoch, applyTrunc.next]
+  have := h.the_connection_is_open
+  have := i.an_incomplete_server_has_no_role
+  have := i.a_recovering_server_is_incomplete
+  have := i.no_lost_log_is_from_a_later_epoch
+  clear a i h
+  automatic
+
+theorem applyTrunc.a_candidate_with_a_lost_promise_lacks_fresh_entries :
+    Conjunct.a_candidate_with_a_lost_promise_lacks_fresh_entries R (applyTrunc.next R s connection point) := by
+  dsimp only [Conjunct.a_candidate_with_a_lost_promise_lacks_fresh_entries, applyTrunc.next]
+  have := fun c d t e => (i.a_candidate_with_a_lost_promise_lacks_fresh_entries c d t e R.origin).1
+  have := fun c d t u => (i.a_candidate_with_a_lost_promise_lacks_fresh_entries c d t R.genesis u).2.1
+  have := fun c d t => (i.a_candidate_with_a_lost_promise_lacks_fresh_entries c d t R.genesis R.origin).2.2
+  clear a i h
+  automatic
+
+theorem applyTrunc.lost_ACKs_precede_fresh_entries :
+    Conjunct.lost_ACKs_precede_fresh_entries R (applyTrunc.next R s connection point) := by
+  dsimp only [Conjunct.lost_ACKs_precede_fresh_entries, applyTrunc.next]
+  have := i.lost_ACKs_precede_fresh_entries
+  clear a i h
+  automatic
+
 theorem applyTrunc.all : Invariant R (applyTrunc.next R s connection point) :=
   { i with
     a_log_comes_from_one_epoch := applyTrunc.a_log_comes_from_one_epoch a i h
@@ -395,4 +457,11 @@ theorem applyTrunc.all : Invariant R (applyTrunc.next R s connection point) :=
     no_ACK_is_counted_during_a_pending_truncation := applyTrunc.no_ACK_is_counted_during_a_pending_truncation a i h
     no_ACK_can_arrive_during_a_pending_truncation := applyTrunc.no_ACK_can_arrive_during_a_pending_truncation a i h
     an_ACK_that_can_arrive_is_valid := applyTrunc.an_ACK_that_can_arrive_is_valid a i h
-    a_counted_ACK_is_valid := applyTrunc.a_counted_ACK_is_valid a i h }
+    a_counted_ACK_is_valid := applyTrunc.a_counted_ACK_is_valid a i h
+    a_candidate_has_the_log_that_it_reported := applyTrunc.a_candidate_has_the_log_that_it_reported a i h
+    the_epoch_and_the_zxid_of_a_candidate := applyTrunc.the_epoch_and_the_zxid_of_a_candidate a i h
+    the_zxid_of_a_candidate_is_its_last := applyTrunc.the_zxid_of_a_candidate_is_its_last a i h
+    a_recovering_server_is_incomplete := applyTrunc.a_recovering_server_is_incomplete a i h
+    no_lost_log_is_from_a_later_epoch := applyTrunc.no_lost_log_is_from_a_later_epoch a i h
+    a_candidate_with_a_lost_promise_lacks_fresh_entries := applyTrunc.a_candidate_with_a_lost_promise_lacks_fresh_entries a i h
+    lost_ACKs_precede_fresh_entries := applyTrunc.lost_ACKs_precede_fresh_entries a i h }

@@ -250,6 +250,53 @@ theorem commit.a_pending_truncation_is_safe :
   clear a i h
   automatic
 
+theorem commit.a_doomed_candidate_is_behind_a_commit :
+    Conjunct.a_doomed_candidate_is_behind_a_commit R (commit.next R s zxid quorum) := by
+  dsimp only [Conjunct.a_doomed_candidate_is_behind_a_commit, commit.next]
+  have := i.a_doomed_candidate_is_behind_a_commit
+  clear a i h
+  automatic
+
+theorem commit.the_commit_quorum_reports_no_earlier_epoch :
+    Conjunct.the_commit_quorum_reports_no_earlier_epoch R (commit.next R s zxid quorum) := by
+  dsimp only [Conjunct.the_commit_quorum_reports_no_earlier_epoch, commit.next]
+  have := i.a_doomed_candidate_is_behind_a_commit
+  have := i.the_commit_quorum_reports_no_earlier_epoch
+  clear a i h
+  automatic
+
+theorem commit.the_commit_quorum_reports_a_later_zxid :
+    Conjunct.the_commit_quorum_reports_a_later_zxid R (commit.next R s zxid quorum) := by
+  dsimp only [Conjunct.the_commit_quorum_reports_a_later_zxid, commit.next]
+  have := i.a_doomed_candidate_is_behind_a_commit
+  have := i.the_commit_quorum_reports_a_later_zxid
+  clear a i h
+  automatic
+
+theorem commit.a_doomed_candidate_counts_no_member_of_the_commit_quorum :
+    Conjunct.a_doomed_candidate_counts_no_member_of_the_commit_quorum R (commit.next R s zxid quorum) := by
+  dsimp only [Conjunct.a_doomed_candidate_counts_no_member_of_the_commit_quorum, commit.next]
+  have := i.a_doomed_candidate_is_behind_a_commit
+  have := i.a_doomed_candidate_counts_no_member_of_the_commit_quorum
+  clear a i h
+  automatic
+
+theorem commit.a_lost_disk_is_replaced_only_after_a_fresh_commit :
+    Conjunct.a_lost_disk_is_replaced_only_after_a_fresh_commit R (commit.next R s zxid quorum) := by
+  dsimp only [Conjunct.a_lost_disk_is_replaced_only_after_a_fresh_commit, commit.next]
+  have := i.a_lost_disk_is_replaced_only_after_a_fresh_commit
+  clear a i h
+  automatic
+
+theorem commit.no_lost_delivery_is_from_a_later_epoch :
+    Conjunct.no_lost_delivery_is_from_a_later_epoch R (commit.next R s zxid quorum) := by
+  dsimp only [Conjunct.no_lost_delivery_is_from_a_later_epoch, commit.next]
+  have := a.epoch_order_is_transitive
+  have := i.past_deliveries_are_committed
+  have := i.no_lost_delivery_is_from_a_later_epoch
+  clear a i h
+  automatic
+
 theorem commit.all : Invariant R (commit.next R s zxid quorum) :=
   { i with
     genesis := commit.genesis a i h
@@ -272,4 +319,10 @@ theorem commit.all : Invariant R (commit.next R s zxid quorum) :=
     no_delivery_is_later_than_the_promise := commit.no_delivery_is_later_than_the_promise a i h
     commit_points_are_true := commit.commit_points_are_true a i h
     a_snapshot_is_committed := commit.a_snapshot_is_committed a i h
-    a_pending_truncation_is_safe := commit.a_pending_truncation_is_safe a i h }
+    a_pending_truncation_is_safe := commit.a_pending_truncation_is_safe a i h
+    a_doomed_candidate_is_behind_a_commit := commit.a_doomed_candidate_is_behind_a_commit a i h
+    the_commit_quorum_reports_no_earlier_epoch := commit.the_commit_quorum_reports_no_earlier_epoch a i h
+    the_commit_quorum_reports_a_later_zxid := commit.the_commit_quorum_reports_a_later_zxid a i h
+    a_doomed_candidate_counts_no_member_of_the_commit_quorum := commit.a_doomed_candidate_counts_no_member_of_the_commit_quorum a i h
+    a_lost_disk_is_replaced_only_after_a_fresh_commit := commit.a_lost_disk_is_replaced_only_after_a_fresh_commit a i h
+    no_lost_delivery_is_from_a_later_epoch := commit.no_lost_delivery_is_from_a_later_epoch a i h }

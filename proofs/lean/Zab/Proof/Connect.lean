@@ -24,14 +24,18 @@ theorem connect.one_open_connection :
 theorem connect.an_open_connection_is_in_acceptedEpoch :
     Conjunct.an_open_connection_is_in_acceptedEpoch R (connect.next R s connection last) := by
   dsimp only [Conjunct.an_open_connection_is_in_acceptedEpoch, connect.next]
+  have := h.the_epoch_is_not_genesis
   have := h.the_epoch_is_acceptedEpoch
   have := i.an_open_connection_is_in_acceptedEpoch
+  have := i.acceptedEpoch_is_the_last_promise
+  have := i.acceptedEpoch_excludes_later_promises
   clear a i h
   automatic
 
 theorem connect.ACKEPOCH_opens_a_connection :
     Conjunct.ACKEPOCH_opens_a_connection R (connect.next R s connection last) := by
   dsimp only [Conjunct.ACKEPOCH_opens_a_connection, connect.next]
+  have := h.the_epoch_is_not_genesis
   have := i.ACKEPOCH_opens_a_connection
   clear a i h
   automatic
@@ -139,6 +143,148 @@ theorem connect.no_ACK_can_arrive_during_a_pending_truncation :
   clear a i h
   automatic
 
+theorem connect.an_incomplete_server_has_no_role :
+    Conjunct.an_incomplete_server_has_no_role R (connect.next R s connection last) := by
+  dsimp only [Conjunct.an_incomplete_server_has_no_role, connect.next]
+  have := h.the_epoch_is_not_genesis
+  have := h.the_epoch_is_acceptedEpoch
+  have := i.acceptedEpoch_is_the_last_promise
+  have := i.an_incomplete_server_has_no_role
+  clear a i h
+  automatic
+
+theorem connect.LEADERINFO_uses_the_candidacy :
+    Conjunct.LEADERINFO_uses_the_candidacy R (connect.next R s connection last) := by
+  dsimp only [Conjunct.LEADERINFO_uses_the_candidacy, connect.next]
+  have := i.LEADERINFO_uses_the_candidacy
+  clear a i h
+  automatic
+
+theorem connect.a_candidate_has_not_started_its_epoch :
+    Conjunct.a_candidate_has_not_started_its_epoch R (connect.next R s connection last) := by
+  dsimp only [Conjunct.a_candidate_has_not_started_its_epoch, connect.next]
+  have := i.a_candidate_has_not_started_its_epoch
+  clear a i h
+  automatic
+
+theorem connect.a_candidate_follows_no_leader :
+    Conjunct.a_candidate_follows_no_leader R (connect.next R s connection last) := by
+  dsimp only [Conjunct.a_candidate_follows_no_leader, connect.next]
+  have := i.a_candidate_follows_no_leader
+  clear a i h
+  automatic
+
+theorem connect.a_candidate_has_the_log_that_it_reported :
+    Conjunct.a_candidate_has_the_log_that_it_reported R (connect.next R s connection last) := by
+  dsimp only [Conjunct.a_candidate_has_the_log_that_it_reported, connect.next]
+  have := i.a_candidate_has_the_log_that_it_reported
+  clear a i h
+  automatic
+
+theorem connect.the_epoch_and_the_zxid_of_a_candidate :
+    Conjunct.the_epoch_and_the_zxid_of_a_candidate R (connect.next R s connection last) := by
+  dsimp only [Conjunct.the_epoch_and_the_zxid_of_a_candidate, connect.next]
+  have := i.the_epoch_and_the_zxid_of_a_candidate
+  clear a i h
+  automatic
+
+theorem connect.the_zxid_of_a_candidate_is_its_last :
+    Conjunct.the_zxid_of_a_candidate_is_its_last R (connect.next R s connection last) := by
+  dsimp only [Conjunct.the_zxid_of_a_candidate_is_its_last, connect.next]
+  have := i.the_zxid_of_a_candidate_is_its_last
+  clear a i h
+  automatic
+
+theorem connect.a_reply_is_a_promise :
+    Conjunct.a_reply_is_a_promise R (connect.next R s connection last) := by
+  dsimp only [Conjunct.a_reply_is_a_promise, connect.next]
+  have := fun d n e => (i.a_reply_is_a_promise d n e R.origin).1
+  have := fun d n u => (i.a_reply_is_a_promise d n R.genesis u).2.1
+  have := fun d n => (i.a_reply_is_a_promise d n R.genesis R.origin).2.2
+  clear a i h
+  automatic
+
+theorem connect.a_reported_epoch_is_true :
+    Conjunct.a_reported_epoch_is_true R (connect.next R s connection last) := by
+  dsimp only [Conjunct.a_reported_epoch_is_true, connect.next]
+  have := i.a_reported_epoch_is_true
+  clear a i h
+  automatic
+
+theorem connect.a_reported_zxid_is_true :
+    Conjunct.a_reported_zxid_is_true R (connect.next R s connection last) := by
+  dsimp only [Conjunct.a_reported_zxid_is_true, connect.next]
+  have := i.a_reported_zxid_is_true
+  clear a i h
+  automatic
+
+theorem connect.a_counted_server_has_no_later_epoch :
+    Conjunct.a_counted_server_has_no_later_epoch R (connect.next R s connection last) := by
+  dsimp only [Conjunct.a_counted_server_has_no_later_epoch, connect.next]
+  have := i.a_counted_server_has_no_later_epoch
+  clear a i h
+  automatic
+
+theorem connect.a_counted_server_has_no_later_zxid :
+    Conjunct.a_counted_server_has_no_later_zxid R (connect.next R s connection last) := by
+  dsimp only [Conjunct.a_counted_server_has_no_later_zxid, connect.next]
+  have := i.a_counted_server_has_no_later_zxid
+  clear a i h
+  automatic
+
+theorem connect.a_doomed_candidate_is_behind_a_commit :
+    Conjunct.a_doomed_candidate_is_behind_a_commit R (connect.next R s connection last) := by
+  dsimp only [Conjunct.a_doomed_candidate_is_behind_a_commit, connect.next]
+  have := i.a_doomed_candidate_is_behind_a_commit
+  clear a i h
+  automatic
+
+theorem connect.the_commit_quorum_reports_no_earlier_epoch :
+    Conjunct.the_commit_quorum_reports_no_earlier_epoch R (connect.next R s connection last) := by
+  dsimp only [Conjunct.the_commit_quorum_reports_no_earlier_epoch, connect.next]
+  have := i.the_commit_quorum_reports_no_earlier_epoch
+  clear a i h
+  automatic
+
+theorem connect.the_commit_quorum_reports_a_later_zxid :
+    Conjunct.the_commit_quorum_reports_a_later_zxid R (connect.next R s connection last) := by
+  dsimp only [Conjunct.the_commit_quorum_reports_a_later_zxid, connect.next]
+  have := i.the_commit_quorum_reports_a_later_zxid
+  clear a i h
+  automatic
+
+theorem connect.a_doomed_candidate_counts_no_member_of_the_commit_quorum :
+    Conjunct.a_doomed_candidate_counts_no_member_of_the_commit_quorum R (connect.next R s connection last) := by
+  dsimp only [Conjunct.a_doomed_candidate_counts_no_member_of_the_commit_quorum, connect.next]
+  have := i.a_doomed_candidate_counts_no_member_of_the_commit_quorum
+  clear a i h
+  automatic
+
+theorem connect.the_fence_follows_ACKEPOCH :
+    Conjunct.the_fence_follows_ACKEPOCH R (connect.next R s connection last) := by
+  dsimp only [Conjunct.the_fence_follows_ACKEPOCH, connect.next]
+  have := i.the_fence_follows_ACKEPOCH
+  clear a i h
+  automatic
+
+theorem connect.one_ACKEPOCH_per_connection :
+    Conjunct.one_ACKEPOCH_per_connection R (connect.next R s connection last) := by
+  dsimp only [Conjunct.one_ACKEPOCH_per_connection, connect.next]
+  have := h.the_connection_is_new
+  have := i.the_fence_follows_ACKEPOCH
+  have := i.one_ACKEPOCH_per_connection
+  clear a i h
+  automatic
+
+theorem connect.a_candidate_with_a_lost_promise_lacks_fresh_entries :
+    Conjunct.a_candidate_with_a_lost_promise_lacks_fresh_entries R (connect.next R s connection last) := by
+  dsimp only [Conjunct.a_candidate_with_a_lost_promise_lacks_fresh_entries, connect.next]
+  have := fun c d t e => (i.a_candidate_with_a_lost_promise_lacks_fresh_entries c d t e R.origin).1
+  have := fun c d t u => (i.a_candidate_with_a_lost_promise_lacks_fresh_entries c d t R.genesis u).2.1
+  have := fun c d t => (i.a_candidate_with_a_lost_promise_lacks_fresh_entries c d t R.genesis R.origin).2.2
+  clear a i h
+  automatic
+
 theorem connect.all : Invariant R (connect.next R s connection last) :=
   { i with
     one_open_connection := connect.one_open_connection a i h
@@ -154,4 +300,23 @@ theorem connect.all : Invariant R (connect.next R s connection last) :=
     a_synchronized_log_is_the_basis_and_the_proposals := connect.a_synchronized_log_is_the_basis_and_the_proposals a i h
     a_pending_truncation_is_safe := connect.a_pending_truncation_is_safe a i h
     no_ACK_is_counted_during_a_pending_truncation := connect.no_ACK_is_counted_during_a_pending_truncation a i h
-    no_ACK_can_arrive_during_a_pending_truncation := connect.no_ACK_can_arrive_during_a_pending_truncation a i h }
+    no_ACK_can_arrive_during_a_pending_truncation := connect.no_ACK_can_arrive_during_a_pending_truncation a i h
+    an_incomplete_server_has_no_role := connect.an_incomplete_server_has_no_role a i h
+    LEADERINFO_uses_the_candidacy := connect.LEADERINFO_uses_the_candidacy a i h
+    a_candidate_has_not_started_its_epoch := connect.a_candidate_has_not_started_its_epoch a i h
+    a_candidate_follows_no_leader := connect.a_candidate_follows_no_leader a i h
+    a_candidate_has_the_log_that_it_reported := connect.a_candidate_has_the_log_that_it_reported a i h
+    the_epoch_and_the_zxid_of_a_candidate := connect.the_epoch_and_the_zxid_of_a_candidate a i h
+    the_zxid_of_a_candidate_is_its_last := connect.the_zxid_of_a_candidate_is_its_last a i h
+    a_reply_is_a_promise := connect.a_reply_is_a_promise a i h
+    a_reported_epoch_is_true := connect.a_reported_epoch_is_true a i h
+    a_reported_zxid_is_true := connect.a_reported_zxid_is_true a i h
+    a_counted_server_has_no_later_epoch := connect.a_counted_server_has_no_later_epoch a i h
+    a_counted_server_has_no_later_zxid := connect.a_counted_server_has_no_later_zxid a i h
+    a_doomed_candidate_is_behind_a_commit := connect.a_doomed_candidate_is_behind_a_commit a i h
+    the_commit_quorum_reports_no_earlier_epoch := connect.the_commit_quorum_reports_no_earlier_epoch a i h
+    the_commit_quorum_reports_a_later_zxid := connect.the_commit_quorum_reports_a_later_zxid a i h
+    a_doomed_candidate_counts_no_member_of_the_commit_quorum := connect.a_doomed_candidate_counts_no_member_of_the_commit_quorum a i h
+    the_fence_follows_ACKEPOCH := connect.the_fence_follows_ACKEPOCH a i h
+    one_ACKEPOCH_per_connection := connect.one_ACKEPOCH_per_connection a i h
+    a_candidate_with_a_lost_promise_lacks_fresh_entries := connect.a_candidate_with_a_lost_promise_lacks_fresh_entries a i h }

@@ -79,13 +79,6 @@ theorem crash.deliveries_are_recorded :
   clear a i h
   automatic
 
-theorem crash.a_candidate_has_not_started_its_epoch :
-    Conjunct.a_candidate_has_not_started_its_epoch R (crash.next R s server point snapshot) := by
-  dsimp only [Conjunct.a_candidate_has_not_started_its_epoch, crash.next]
-  have := i.a_candidate_has_not_started_its_epoch
-  clear a i h
-  automatic
-
 theorem crash.a_zxid_determines_the_log_before_it :
     Conjunct.a_zxid_determines_the_log_before_it R (crash.next R s server point snapshot) := by
   dsimp only [Conjunct.a_zxid_determines_the_log_before_it, crash.next]
@@ -178,6 +171,164 @@ theorem crash.no_ACK_can_arrive_during_a_pending_truncation :
   clear a i h
   automatic
 
+theorem crash.an_incomplete_server_has_no_role :
+    Conjunct.an_incomplete_server_has_no_role R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.an_incomplete_server_has_no_role, crash.next]
+  have := i.an_incomplete_server_has_no_role
+  clear a i h
+  automatic
+
+theorem crash.LEADERINFO_uses_the_candidacy :
+    Conjunct.LEADERINFO_uses_the_candidacy R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.LEADERINFO_uses_the_candidacy, crash.next]
+  have := i.LEADERINFO_uses_the_candidacy
+  clear a i h
+  automatic
+
+theorem crash.a_candidate_has_not_started_its_epoch :
+    Conjunct.a_candidate_has_not_started_its_epoch R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.a_candidate_has_not_started_its_epoch, crash.next]
+  have := i.a_candidate_has_not_started_its_epoch
+  clear a i h
+  automatic
+
+theorem crash.a_candidate_follows_no_leader :
+    Conjunct.a_candidate_follows_no_leader R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.a_candidate_follows_no_leader, crash.next]
+  have := i.a_candidate_follows_no_leader
+  clear a i h
+  automatic
+
+theorem crash.a_candidate_has_the_log_that_it_reported :
+    Conjunct.a_candidate_has_the_log_that_it_reported R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.a_candidate_has_the_log_that_it_reported, crash.next]
+  have := i.a_candidate_has_the_log_that_it_reported
+  clear a i h
+  automatic
+
+theorem crash.the_epoch_and_the_zxid_of_a_candidate :
+    Conjunct.the_epoch_and_the_zxid_of_a_candidate R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.the_epoch_and_the_zxid_of_a_candidate, crash.next]
+  have := i.the_epoch_and_the_zxid_of_a_candidate
+  clear a i h
+  automatic
+
+theorem crash.the_zxid_of_a_candidate_is_its_last :
+    Conjunct.the_zxid_of_a_candidate_is_its_last R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.the_zxid_of_a_candidate_is_its_last, crash.next]
+  have := i.the_zxid_of_a_candidate_is_its_last
+  clear a i h
+  automatic
+
+theorem crash.a_reply_is_a_promise :
+    Conjunct.a_reply_is_a_promise R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.a_reply_is_a_promise, crash.next]
+  have := fun d n e => (i.a_reply_is_a_promise d n e R.origin).1
+  have := fun d n u => (i.a_reply_is_a_promise d n R.genesis u).2.1
+  have := fun d n => (i.a_reply_is_a_promise d n R.genesis R.origin).2.2
+  clear a i h
+  automatic
+
+theorem crash.a_reported_epoch_is_true :
+    Conjunct.a_reported_epoch_is_true R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.a_reported_epoch_is_true, crash.next]
+  have := i.a_reported_epoch_is_true
+  clear a i h
+  automatic
+
+theorem crash.a_reported_zxid_is_true :
+    Conjunct.a_reported_zxid_is_true R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.a_reported_zxid_is_true, crash.next]
+  have := i.a_reported_zxid_is_true
+  clear a i h
+  automatic
+
+theorem crash.a_counted_server_has_no_later_epoch :
+    Conjunct.a_counted_server_has_no_later_epoch R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.a_counted_server_has_no_later_epoch, crash.next]
+  have := i.a_counted_server_has_no_later_epoch
+  clear a i h
+  automatic
+
+theorem crash.a_counted_server_has_no_later_zxid :
+    Conjunct.a_counted_server_has_no_later_zxid R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.a_counted_server_has_no_later_zxid, crash.next]
+  have := i.a_counted_server_has_no_later_zxid
+  clear a i h
+  automatic
+
+theorem crash.a_doomed_candidate_is_behind_a_commit :
+    Conjunct.a_doomed_candidate_is_behind_a_commit R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.a_doomed_candidate_is_behind_a_commit, crash.next]
+  have := i.a_doomed_candidate_is_behind_a_commit
+  clear a i h
+  automatic
+
+theorem crash.the_commit_quorum_reports_no_earlier_epoch :
+    Conjunct.the_commit_quorum_reports_no_earlier_epoch R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.the_commit_quorum_reports_no_earlier_epoch, crash.next]
+  have := i.the_commit_quorum_reports_no_earlier_epoch
+  clear a i h
+  automatic
+
+theorem crash.the_commit_quorum_reports_a_later_zxid :
+    Conjunct.the_commit_quorum_reports_a_later_zxid R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.the_commit_quorum_reports_a_later_zxid, crash.next]
+  have := i.the_commit_quorum_reports_a_later_zxid
+  clear a i h
+  automatic
+
+theorem crash.a_doomed_candidate_counts_no_member_of_the_commit_quorum :
+    Conjunct.a_doomed_candidate_counts_no_member_of_the_commit_quorum R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.a_doomed_candidate_counts_no_member_of_the_commit_quorum, crash.next]
+  have := i.a_doomed_candidate_counts_no_member_of_the_commit_quorum
+  clear a i h
+  automatic
+
+theorem crash.a_recovering_server_is_incomplete :
+    Conjunct.a_recovering_server_is_incomplete R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.a_recovering_server_is_incomplete, crash.next]
+  have := i.a_recovering_server_is_incomplete
+  clear a i h
+  automatic
+
+theorem crash.no_lost_promise_has_counted :
+    Conjunct.no_lost_promise_has_counted R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.no_lost_promise_has_counted, crash.next]
+  have := i.no_lost_promise_has_counted
+  clear a i h
+  automatic
+
+theorem crash.no_lost_log_is_from_a_later_epoch :
+    Conjunct.no_lost_log_is_from_a_later_epoch R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.no_lost_log_is_from_a_later_epoch, crash.next]
+  have := i.no_lost_log_is_from_a_later_epoch
+  clear a i h
+  automatic
+
+theorem crash.no_lost_delivery_is_from_a_later_epoch :
+    Conjunct.no_lost_delivery_is_from_a_later_epoch R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.no_lost_delivery_is_from_a_later_epoch, crash.next]
+  have := i.no_lost_delivery_is_from_a_later_epoch
+  clear a i h
+  automatic
+
+theorem crash.a_candidate_with_a_lost_promise_lacks_fresh_entries :
+    Conjunct.a_candidate_with_a_lost_promise_lacks_fresh_entries R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.a_candidate_with_a_lost_promise_lacks_fresh_entries, crash.next]
+  have := fun c d t e => (i.a_candidate_with_a_lost_promise_lacks_fresh_entries c d t e R.origin).1
+  have := fun c d t u => (i.a_candidate_with_a_lost_promise_lacks_fresh_entries c d t R.genesis u).2.1
+  have := fun c d t => (i.a_candidate_with_a_lost_promise_lacks_fresh_entries c d t R.genesis R.origin).2.2
+  clear a i h
+  automatic
+
+theorem crash.lost_ACKs_precede_fresh_entries :
+    Conjunct.lost_ACKs_precede_fresh_entries R (crash.next R s server point snapshot) := by
+  dsimp only [Conjunct.lost_ACKs_precede_fresh_entries, crash.next]
+  have := i.lost_ACKs_precede_fresh_entries
+  clear a i h
+  automatic
+
 theorem crash.all : Invariant R (crash.next R s server point snapshot) :=
   { i with
     genesis := crash.genesis a i h
@@ -188,7 +339,6 @@ theorem crash.all : Invariant R (crash.next R s server point snapshot) :=
     durable_is_a_prefix := crash.durable_is_a_prefix a i h
     delivered_is_a_prefix := crash.delivered_is_a_prefix a i h
     deliveries_are_recorded := crash.deliveries_are_recorded a i h
-    a_candidate_has_not_started_its_epoch := crash.a_candidate_has_not_started_its_epoch a i h
     a_zxid_determines_the_log_before_it := crash.a_zxid_determines_the_log_before_it a i h
     no_entry_is_later_than_the_promise := crash.no_entry_is_later_than_the_promise a i h
     one_open_connection := crash.one_open_connection a i h
@@ -201,4 +351,26 @@ theorem crash.all : Invariant R (crash.next R s server point snapshot) :=
     a_synchronized_log_is_the_basis_and_the_proposals := crash.a_synchronized_log_is_the_basis_and_the_proposals a i h
     a_pending_truncation_is_safe := crash.a_pending_truncation_is_safe a i h
     no_ACK_is_counted_during_a_pending_truncation := crash.no_ACK_is_counted_during_a_pending_truncation a i h
-    no_ACK_can_arrive_during_a_pending_truncation := crash.no_ACK_can_arrive_during_a_pending_truncation a i h }
+    no_ACK_can_arrive_during_a_pending_truncation := crash.no_ACK_can_arrive_during_a_pending_truncation a i h
+    an_incomplete_server_has_no_role := crash.an_incomplete_server_has_no_role a i h
+    LEADERINFO_uses_the_candidacy := crash.LEADERINFO_uses_the_candidacy a i h
+    a_candidate_has_not_started_its_epoch := crash.a_candidate_has_not_started_its_epoch a i h
+    a_candidate_follows_no_leader := crash.a_candidate_follows_no_leader a i h
+    a_candidate_has_the_log_that_it_reported := crash.a_candidate_has_the_log_that_it_reported a i h
+    the_epoch_and_the_zxid_of_a_candidate := crash.the_epoch_and_the_zxid_of_a_candidate a i h
+    the_zxid_of_a_candidate_is_its_last := crash.the_zxid_of_a_candidate_is_its_last a i h
+    a_reply_is_a_promise := crash.a_reply_is_a_promise a i h
+    a_reported_epoch_is_true := crash.a_reported_epoch_is_true a i h
+    a_reported_zxid_is_true := crash.a_reported_zxid_is_true a i h
+    a_counted_server_has_no_later_epoch := crash.a_counted_server_has_no_later_epoch a i h
+    a_counted_server_has_no_later_zxid := crash.a_counted_server_has_no_later_zxid a i h
+    a_doomed_candidate_is_behind_a_commit := crash.a_doomed_candidate_is_behind_a_commit a i h
+    the_commit_quorum_reports_no_earlier_epoch := crash.the_commit_quorum_reports_no_earlier_epoch a i h
+    the_commit_quorum_reports_a_later_zxid := crash.the_commit_quorum_reports_a_later_zxid a i h
+    a_doomed_candidate_counts_no_member_of_the_commit_quorum := crash.a_doomed_candidate_counts_no_member_of_the_commit_quorum a i h
+    a_recovering_server_is_incomplete := crash.a_recovering_server_is_incomplete a i h
+    no_lost_promise_has_counted := crash.no_lost_promise_has_counted a i h
+    no_lost_log_is_from_a_later_epoch := crash.no_lost_log_is_from_a_later_epoch a i h
+    no_lost_delivery_is_from_a_later_epoch := crash.no_lost_delivery_is_from_a_later_epoch a i h
+    a_candidate_with_a_lost_promise_lacks_fresh_entries := crash.a_candidate_with_a_lost_promise_lacks_fresh_entries a i h
+    lost_ACKs_precede_fresh_entries := crash.lost_ACKs_precede_fresh_entries a i h }

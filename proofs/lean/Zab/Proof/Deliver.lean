@@ -130,6 +130,16 @@ theorem deliver.a_snapshot_is_committed :
   clear a i h
   automatic
 
+theorem deliver.no_lost_delivery_is_from_a_later_epoch :
+    Conjunct.no_lost_delivery_is_from_a_later_epoch R (deliver.next R s connection zxid point) := by
+  dsimp only [Conjunct.no_lost_delivery_is_from_a_later_epoch, deliver.next]
+  have := h.the_connection_is_open
+  have := i.an_incomplete_server_has_no_role
+  have := i.a_recovering_server_is_incomplete
+  have := i.no_lost_delivery_is_from_a_later_epoch
+  clear a i h
+  automatic
+
 theorem deliver.all : Invariant R (deliver.next R s connection zxid point) :=
   { i with
     genesis := deliver.genesis a i h
@@ -139,4 +149,5 @@ theorem deliver.all : Invariant R (deliver.next R s connection zxid point) :=
     past_deliveries_form_a_prefix := deliver.past_deliveries_form_a_prefix a i h
     past_deliveries_are_in_zxid_order := deliver.past_deliveries_are_in_zxid_order a i h
     no_delivery_is_later_than_the_promise := deliver.no_delivery_is_later_than_the_promise a i h
-    a_snapshot_is_committed := deliver.a_snapshot_is_committed a i h }
+    a_snapshot_is_committed := deliver.a_snapshot_is_committed a i h
+    no_lost_delivery_is_from_a_later_epoch := deliver.no_lost_delivery_is_from_a_later_epoch a i h }

@@ -288,6 +288,29 @@ theorem establish.a_pending_truncation_is_safe :
   clear a i h
   automatic
 
+theorem establish.a_doomed_candidate_is_behind_a_commit :
+    Conjunct.a_doomed_candidate_is_behind_a_commit R (establish.next R s epoch quorum) := by
+  dsimp only [Conjunct.a_doomed_candidate_is_behind_a_commit, establish.next]
+  have := i.a_doomed_candidate_is_behind_a_commit
+  clear a i h
+  automatic
+
+theorem establish.a_lost_disk_is_replaced_only_after_a_fresh_commit :
+    Conjunct.a_lost_disk_is_replaced_only_after_a_fresh_commit R (establish.next R s epoch quorum) := by
+  dsimp only [Conjunct.a_lost_disk_is_replaced_only_after_a_fresh_commit, establish.next]
+  have := i.a_lost_disk_is_replaced_only_after_a_fresh_commit
+  clear a i h
+  automatic
+
+theorem establish.no_lost_delivery_is_from_a_later_epoch :
+    Conjunct.no_lost_delivery_is_from_a_later_epoch R (establish.next R s epoch quorum) := by
+  dsimp only [Conjunct.no_lost_delivery_is_from_a_later_epoch, establish.next]
+  have := a.epoch_order_is_transitive
+  have := i.past_deliveries_are_committed
+  have := i.no_lost_delivery_is_from_a_later_epoch
+  clear a i h
+  automatic
+
 theorem establish.all : Invariant R (establish.next R s epoch quorum) :=
   { i with
     genesis := establish.genesis a i h
@@ -315,4 +338,7 @@ theorem establish.all : Invariant R (establish.next R s epoch quorum) :=
     commit_points_are_true := establish.commit_points_are_true a i h
     UPTODATE_implies_established := establish.UPTODATE_implies_established a i h
     a_snapshot_is_committed := establish.a_snapshot_is_committed a i h
-    a_pending_truncation_is_safe := establish.a_pending_truncation_is_safe a i h }
+    a_pending_truncation_is_safe := establish.a_pending_truncation_is_safe a i h
+    a_doomed_candidate_is_behind_a_commit := establish.a_doomed_candidate_is_behind_a_commit a i h
+    a_lost_disk_is_replaced_only_after_a_fresh_commit := establish.a_lost_disk_is_replaced_only_after_a_fresh_commit a i h
+    no_lost_delivery_is_from_a_later_epoch := establish.no_lost_delivery_is_from_a_later_epoch a i h }

@@ -15,7 +15,7 @@ include a i
 
 /-- Replaces each state symbol with its initial value. -/
 local macro "unfold_initial" i:ident : tactic =>
-  `(tactic| simp only [($i).promisedTo, ($i).promised, ($i).left, ($i).reported, ($i).reportedLineage, ($i).log, ($i).durable, ($i).lineage, ($i).started, ($i).epochHistory, ($i).adopted, ($i).established, ($i).omitted, ($i).skipped, ($i).acknowledged, ($i).committedIn, ($i).committed, ($i).committer, ($i).delivered, ($i).everDelivered, ($i).everDeliveredBefore, ($i).broadcast, ($i).deliveredAtBroadcast, ($i).reportedEpoch, ($i).sentAckEpoch, ($i).sentAckNewLeader, ($i).sentAck, ($i).sentDiff, ($i).sentTrunc, ($i).sentSnap, ($i).inSnapshot, ($i).inBatch, ($i).sentProposal, ($i).sentCommit, ($i).sentUpToDate, ($i).candidate, ($i).wasOpened, ($i).isOpen, ($i).isSynced, ($i).received, ($i).settled, ($i).isAnswered, ($i).isServed, ($i).counted, ($i).basis, ($i).earliest])
+  `(tactic| simp only [($i).promisedTo, ($i).promised, ($i).left, ($i).reported, ($i).reportedLineage, ($i).log, ($i).durable, ($i).lineage, ($i).started, ($i).epochHistory, ($i).adopted, ($i).established, ($i).omitted, ($i).skipped, ($i).acknowledged, ($i).committedIn, ($i).committed, ($i).committer, ($i).delivered, ($i).everDelivered, ($i).everDeliveredBefore, ($i).broadcast, ($i).deliveredAtBroadcast, ($i).acceptedEpoch, ($i).currentEpoch, ($i).isIncomplete, ($i).sentLeaderInfo, ($i).reportedEpoch, ($i).reportedZxid, ($i).isCollecting, ($i).countedPromise, ($i).sentAckEpoch, ($i).sentUntrusted, ($i).sentAckNewLeader, ($i).sentAck, ($i).sentDiff, ($i).sentTrunc, ($i).sentSnap, ($i).inSnapshot, ($i).inBatch, ($i).sentProposal, ($i).sentCommit, ($i).sentUpToDate, ($i).wasOpened, ($i).isOpen, ($i).isRecovering, ($i).isSynced, ($i).received, ($i).settled, ($i).isAnswered, ($i).isServed, ($i).counted, ($i).isFenced, ($i).isFresh, ($i).basis, ($i).isBound, ($i).isDoomed, ($i).earliest])
 
 theorem initially.one_leader_per_promise :
     Conjunct.one_leader_per_promise R s := by
@@ -242,18 +242,6 @@ theorem initially.servers_in_later_epochs_report_kept_transactions :
   unfold Conjunct.servers_in_later_epochs_report_kept_transactions
   unfold_initial i <;> automatic
 
-theorem initially.acknowledging_servers_store_kept_transactions :
-    Conjunct.acknowledging_servers_store_kept_transactions R s := by
-  unfold Conjunct.acknowledging_servers_store_kept_transactions
-  unfold_initial i <;> automatic
-
-theorem initially.servers_in_later_epochs_store_kept_transactions :
-    Conjunct.servers_in_later_epochs_store_kept_transactions R s := by
-  have := a.epoch_order_is_antisymmetric
-  have := a.genesis_is_the_least_epoch
-  unfold Conjunct.servers_in_later_epochs_store_kept_transactions
-  unfold_initial i <;> automatic
-
 theorem initially.established_epochs_are_not_skipped :
     Conjunct.established_epochs_are_not_skipped R s := by
   unfold Conjunct.established_epochs_are_not_skipped
@@ -326,6 +314,18 @@ theorem initially.primaries_deliver_first :
   unfold Conjunct.primaries_deliver_first
   unfold_initial i <;> automatic
 
+theorem initially.acknowledging_servers_store_kept_transactions :
+    Conjunct.acknowledging_servers_store_kept_transactions R s := by
+  unfold Conjunct.acknowledging_servers_store_kept_transactions
+  unfold_initial i <;> automatic
+
+theorem initially.servers_in_later_epochs_store_kept_transactions :
+    Conjunct.servers_in_later_epochs_store_kept_transactions R s := by
+  have := a.epoch_order_is_antisymmetric
+  have := a.genesis_is_the_least_epoch
+  unfold Conjunct.servers_in_later_epochs_store_kept_transactions
+  unfold_initial i <;> automatic
+
 theorem initially.no_quorum_can_commit_an_omitted_proposal :
     Conjunct.no_quorum_can_commit_an_omitted_proposal R s := by
   unfold Conjunct.no_quorum_can_commit_an_omitted_proposal
@@ -334,16 +334,6 @@ theorem initially.no_quorum_can_commit_an_omitted_proposal :
 theorem initially.no_quorum_can_adopt_a_skipped_epoch :
     Conjunct.no_quorum_can_adopt_a_skipped_epoch R s := by
   unfold Conjunct.no_quorum_can_adopt_a_skipped_epoch
-  unfold_initial i <;> automatic
-
-theorem initially.ACKEPOCH_reports_the_adopted_epochs :
-    Conjunct.ACKEPOCH_reports_the_adopted_epochs R s := by
-  unfold Conjunct.ACKEPOCH_reports_the_adopted_epochs
-  unfold_initial i <;> automatic
-
-theorem initially.a_candidate_has_not_started_its_epoch :
-    Conjunct.a_candidate_has_not_started_its_epoch R s := by
-  unfold Conjunct.a_candidate_has_not_started_its_epoch
   unfold_initial i <;> automatic
 
 theorem initially.a_leader_has_promised_its_epoch :
@@ -553,6 +543,189 @@ theorem initially.a_counted_ACK_is_valid :
   unfold Conjunct.a_counted_ACK_is_valid
   unfold_initial i <;> automatic
 
+theorem initially.acceptedEpoch_is_the_last_promise :
+    Conjunct.acceptedEpoch_is_the_last_promise R s := by
+  unfold Conjunct.acceptedEpoch_is_the_last_promise
+  unfold_initial i <;> automatic
+
+theorem initially.acceptedEpoch_excludes_later_promises :
+    Conjunct.acceptedEpoch_excludes_later_promises R s := by
+  unfold Conjunct.acceptedEpoch_excludes_later_promises
+  unfold_initial i <;> automatic
+
+theorem initially.currentEpoch_is_adopted :
+    Conjunct.currentEpoch_is_adopted R s := by
+  unfold Conjunct.currentEpoch_is_adopted
+  unfold_initial i <;> automatic
+
+theorem initially.currentEpoch_is_the_last_adopted_epoch :
+    Conjunct.currentEpoch_is_the_last_adopted_epoch R s := by
+  have := a.genesis_is_the_least_epoch
+  unfold Conjunct.currentEpoch_is_the_last_adopted_epoch
+  unfold_initial i <;> automatic
+
+theorem initially.an_incomplete_server_has_no_role :
+    Conjunct.an_incomplete_server_has_no_role R s := by
+  unfold Conjunct.an_incomplete_server_has_no_role
+  unfold_initial i <;> automatic
+
+theorem initially.a_started_epoch_binds_its_quorum :
+    Conjunct.a_started_epoch_binds_its_quorum R s := by
+  have := a.epoch_order_is_antisymmetric
+  have := a.genesis_is_the_least_epoch
+  unfold Conjunct.a_started_epoch_binds_its_quorum
+  unfold_initial i <;> automatic
+
+theorem initially.a_bound_server_has_left :
+    Conjunct.a_bound_server_has_left R s := by
+  unfold Conjunct.a_bound_server_has_left
+  unfold_initial i <;> automatic
+
+theorem initially.a_bound_extends_to_earlier_epochs :
+    Conjunct.a_bound_extends_to_earlier_epochs R s := by
+  unfold Conjunct.a_bound_extends_to_earlier_epochs
+  unfold_initial i <;> automatic
+
+theorem initially.a_later_epoch_omits_future_proposals :
+    Conjunct.a_later_epoch_omits_future_proposals R s := by
+  unfold Conjunct.a_later_epoch_omits_future_proposals
+  unfold_initial i <;> automatic
+
+theorem initially.LEADERINFO_uses_the_candidacy :
+    Conjunct.LEADERINFO_uses_the_candidacy R s := by
+  unfold Conjunct.LEADERINFO_uses_the_candidacy
+  unfold_initial i <;> automatic
+
+theorem initially.a_reply_follows_LEADERINFO :
+    Conjunct.a_reply_follows_LEADERINFO R s := by
+  unfold Conjunct.a_reply_follows_LEADERINFO
+  unfold_initial i <;> automatic
+
+theorem initially.a_candidate_has_not_started_its_epoch :
+    Conjunct.a_candidate_has_not_started_its_epoch R s := by
+  unfold Conjunct.a_candidate_has_not_started_its_epoch
+  unfold_initial i <;> automatic
+
+theorem initially.a_candidate_follows_no_leader :
+    Conjunct.a_candidate_follows_no_leader R s := by
+  unfold Conjunct.a_candidate_follows_no_leader
+  unfold_initial i <;> automatic
+
+theorem initially.a_candidate_has_the_log_that_it_reported :
+    Conjunct.a_candidate_has_the_log_that_it_reported R s := by
+  unfold Conjunct.a_candidate_has_the_log_that_it_reported
+  unfold_initial i <;> automatic
+
+theorem initially.the_epoch_and_the_zxid_of_a_candidate :
+    Conjunct.the_epoch_and_the_zxid_of_a_candidate R s := by
+  unfold Conjunct.the_epoch_and_the_zxid_of_a_candidate
+  unfold_initial i <;> automatic
+
+theorem initially.the_zxid_of_a_candidate_is_its_last :
+    Conjunct.the_zxid_of_a_candidate_is_its_last R s := by
+  unfold Conjunct.the_zxid_of_a_candidate_is_its_last
+  unfold_initial i <;> automatic
+
+theorem initially.a_reply_is_a_promise :
+    Conjunct.a_reply_is_a_promise R s := by
+  unfold Conjunct.a_reply_is_a_promise
+  unfold_initial i <;> automatic
+
+theorem initially.a_reported_epoch_is_true :
+    Conjunct.a_reported_epoch_is_true R s := by
+  unfold Conjunct.a_reported_epoch_is_true
+  unfold_initial i <;> automatic
+
+theorem initially.a_reported_zxid_is_true :
+    Conjunct.a_reported_zxid_is_true R s := by
+  unfold Conjunct.a_reported_zxid_is_true
+  unfold_initial i <;> automatic
+
+theorem initially.a_counted_server_has_no_later_epoch :
+    Conjunct.a_counted_server_has_no_later_epoch R s := by
+  unfold Conjunct.a_counted_server_has_no_later_epoch
+  unfold_initial i <;> automatic
+
+theorem initially.a_counted_server_has_no_later_zxid :
+    Conjunct.a_counted_server_has_no_later_zxid R s := by
+  unfold Conjunct.a_counted_server_has_no_later_zxid
+  unfold_initial i <;> automatic
+
+theorem initially.a_doomed_candidate_is_behind_a_commit :
+    Conjunct.a_doomed_candidate_is_behind_a_commit R s := by
+  unfold Conjunct.a_doomed_candidate_is_behind_a_commit
+  unfold_initial i <;> automatic
+
+theorem initially.the_commit_quorum_reports_no_earlier_epoch :
+    Conjunct.the_commit_quorum_reports_no_earlier_epoch R s := by
+  unfold Conjunct.the_commit_quorum_reports_no_earlier_epoch
+  unfold_initial i <;> automatic
+
+theorem initially.the_commit_quorum_reports_a_later_zxid :
+    Conjunct.the_commit_quorum_reports_a_later_zxid R s := by
+  unfold Conjunct.the_commit_quorum_reports_a_later_zxid
+  unfold_initial i <;> automatic
+
+theorem initially.a_doomed_candidate_counts_no_member_of_the_commit_quorum :
+    Conjunct.a_doomed_candidate_counts_no_member_of_the_commit_quorum R s := by
+  unfold Conjunct.a_doomed_candidate_counts_no_member_of_the_commit_quorum
+  unfold_initial i <;> automatic
+
+theorem initially.a_recovering_server_is_incomplete :
+    Conjunct.a_recovering_server_is_incomplete R s := by
+  unfold Conjunct.a_recovering_server_is_incomplete
+  unfold_initial i <;> automatic
+
+theorem initially.the_fence_follows_ACKEPOCH :
+    Conjunct.the_fence_follows_ACKEPOCH R s := by
+  unfold Conjunct.the_fence_follows_ACKEPOCH
+  unfold_initial i <;> automatic
+
+theorem initially.one_ACKEPOCH_per_connection :
+    Conjunct.one_ACKEPOCH_per_connection R s := by
+  unfold Conjunct.one_ACKEPOCH_per_connection
+  unfold_initial i <;> automatic
+
+theorem initially.a_fresh_entry_is_a_proposal :
+    Conjunct.a_fresh_entry_is_a_proposal R s := by
+  unfold Conjunct.a_fresh_entry_is_a_proposal
+  unfold_initial i <;> automatic
+
+theorem initially.a_lost_disk_is_replaced_only_after_a_fresh_commit :
+    Conjunct.a_lost_disk_is_replaced_only_after_a_fresh_commit R s := by
+  unfold Conjunct.a_lost_disk_is_replaced_only_after_a_fresh_commit
+  unfold_initial i <;> automatic
+
+theorem initially.the_sync_batch_reaches_the_fresh_commit :
+    Conjunct.the_sync_batch_reaches_the_fresh_commit R s := by
+  unfold Conjunct.the_sync_batch_reaches_the_fresh_commit
+  unfold_initial i <;> automatic
+
+theorem initially.no_lost_promise_has_counted :
+    Conjunct.no_lost_promise_has_counted R s := by
+  unfold Conjunct.no_lost_promise_has_counted
+  unfold_initial i <;> automatic
+
+theorem initially.no_lost_log_is_from_a_later_epoch :
+    Conjunct.no_lost_log_is_from_a_later_epoch R s := by
+  unfold Conjunct.no_lost_log_is_from_a_later_epoch
+  unfold_initial i <;> automatic
+
+theorem initially.no_lost_delivery_is_from_a_later_epoch :
+    Conjunct.no_lost_delivery_is_from_a_later_epoch R s := by
+  unfold Conjunct.no_lost_delivery_is_from_a_later_epoch
+  unfold_initial i <;> automatic
+
+theorem initially.a_candidate_with_a_lost_promise_lacks_fresh_entries :
+    Conjunct.a_candidate_with_a_lost_promise_lacks_fresh_entries R s := by
+  unfold Conjunct.a_candidate_with_a_lost_promise_lacks_fresh_entries
+  unfold_initial i <;> automatic
+
+theorem initially.lost_ACKs_precede_fresh_entries :
+    Conjunct.lost_ACKs_precede_fresh_entries R s := by
+  unfold Conjunct.lost_ACKs_precede_fresh_entries
+  unfold_initial i <;> automatic
+
 theorem initially.all : Invariant R s :=
   {
     one_leader_per_promise := initially.one_leader_per_promise a i
@@ -598,8 +771,6 @@ theorem initially.all : Invariant R s :=
     discarded_transactions_never_reappear := initially.discarded_transactions_never_reappear a i
     acknowledging_servers_report_kept_transactions := initially.acknowledging_servers_report_kept_transactions a i
     servers_in_later_epochs_report_kept_transactions := initially.servers_in_later_epochs_report_kept_transactions a i
-    acknowledging_servers_store_kept_transactions := initially.acknowledging_servers_store_kept_transactions a i
-    servers_in_later_epochs_store_kept_transactions := initially.servers_in_later_epochs_store_kept_transactions a i
     established_epochs_are_not_skipped := initially.established_epochs_are_not_skipped a i
     committed_transactions_are_kept := initially.committed_transactions_are_kept a i
     later_epochs_contain_committed_transactions := initially.later_epochs_contain_committed_transactions a i
@@ -614,10 +785,10 @@ theorem initially.all : Invariant R s :=
     past_deliveries_are_in_zxid_order := initially.past_deliveries_are_in_zxid_order a i
     broadcasts_are_the_proposals := initially.broadcasts_are_the_proposals a i
     primaries_deliver_first := initially.primaries_deliver_first a i
+    acknowledging_servers_store_kept_transactions := initially.acknowledging_servers_store_kept_transactions a i
+    servers_in_later_epochs_store_kept_transactions := initially.servers_in_later_epochs_store_kept_transactions a i
     no_quorum_can_commit_an_omitted_proposal := initially.no_quorum_can_commit_an_omitted_proposal a i
     no_quorum_can_adopt_a_skipped_epoch := initially.no_quorum_can_adopt_a_skipped_epoch a i
-    ACKEPOCH_reports_the_adopted_epochs := initially.ACKEPOCH_reports_the_adopted_epochs a i
-    a_candidate_has_not_started_its_epoch := initially.a_candidate_has_not_started_its_epoch a i
     a_leader_has_promised_its_epoch := initially.a_leader_has_promised_its_epoch a i
     ACK_of_NEWLEADER_implies_adopted := initially.ACK_of_NEWLEADER_implies_adopted a i
     a_zxid_determines_the_log_before_it := initially.a_zxid_determines_the_log_before_it a i
@@ -657,4 +828,40 @@ theorem initially.all : Invariant R s :=
     no_ACK_is_counted_during_a_pending_truncation := initially.no_ACK_is_counted_during_a_pending_truncation a i
     no_ACK_can_arrive_during_a_pending_truncation := initially.no_ACK_can_arrive_during_a_pending_truncation a i
     an_ACK_that_can_arrive_is_valid := initially.an_ACK_that_can_arrive_is_valid a i
-    a_counted_ACK_is_valid := initially.a_counted_ACK_is_valid a i }
+    a_counted_ACK_is_valid := initially.a_counted_ACK_is_valid a i
+    acceptedEpoch_is_the_last_promise := initially.acceptedEpoch_is_the_last_promise a i
+    acceptedEpoch_excludes_later_promises := initially.acceptedEpoch_excludes_later_promises a i
+    currentEpoch_is_adopted := initially.currentEpoch_is_adopted a i
+    currentEpoch_is_the_last_adopted_epoch := initially.currentEpoch_is_the_last_adopted_epoch a i
+    an_incomplete_server_has_no_role := initially.an_incomplete_server_has_no_role a i
+    a_started_epoch_binds_its_quorum := initially.a_started_epoch_binds_its_quorum a i
+    a_bound_server_has_left := initially.a_bound_server_has_left a i
+    a_bound_extends_to_earlier_epochs := initially.a_bound_extends_to_earlier_epochs a i
+    a_later_epoch_omits_future_proposals := initially.a_later_epoch_omits_future_proposals a i
+    LEADERINFO_uses_the_candidacy := initially.LEADERINFO_uses_the_candidacy a i
+    a_reply_follows_LEADERINFO := initially.a_reply_follows_LEADERINFO a i
+    a_candidate_has_not_started_its_epoch := initially.a_candidate_has_not_started_its_epoch a i
+    a_candidate_follows_no_leader := initially.a_candidate_follows_no_leader a i
+    a_candidate_has_the_log_that_it_reported := initially.a_candidate_has_the_log_that_it_reported a i
+    the_epoch_and_the_zxid_of_a_candidate := initially.the_epoch_and_the_zxid_of_a_candidate a i
+    the_zxid_of_a_candidate_is_its_last := initially.the_zxid_of_a_candidate_is_its_last a i
+    a_reply_is_a_promise := initially.a_reply_is_a_promise a i
+    a_reported_epoch_is_true := initially.a_reported_epoch_is_true a i
+    a_reported_zxid_is_true := initially.a_reported_zxid_is_true a i
+    a_counted_server_has_no_later_epoch := initially.a_counted_server_has_no_later_epoch a i
+    a_counted_server_has_no_later_zxid := initially.a_counted_server_has_no_later_zxid a i
+    a_doomed_candidate_is_behind_a_commit := initially.a_doomed_candidate_is_behind_a_commit a i
+    the_commit_quorum_reports_no_earlier_epoch := initially.the_commit_quorum_reports_no_earlier_epoch a i
+    the_commit_quorum_reports_a_later_zxid := initially.the_commit_quorum_reports_a_later_zxid a i
+    a_doomed_candidate_counts_no_member_of_the_commit_quorum := initially.a_doomed_candidate_counts_no_member_of_the_commit_quorum a i
+    a_recovering_server_is_incomplete := initially.a_recovering_server_is_incomplete a i
+    the_fence_follows_ACKEPOCH := initially.the_fence_follows_ACKEPOCH a i
+    one_ACKEPOCH_per_connection := initially.one_ACKEPOCH_per_connection a i
+    a_fresh_entry_is_a_proposal := initially.a_fresh_entry_is_a_proposal a i
+    a_lost_disk_is_replaced_only_after_a_fresh_commit := initially.a_lost_disk_is_replaced_only_after_a_fresh_commit a i
+    the_sync_batch_reaches_the_fresh_commit := initially.the_sync_batch_reaches_the_fresh_commit a i
+    no_lost_promise_has_counted := initially.no_lost_promise_has_counted a i
+    no_lost_log_is_from_a_later_epoch := initially.no_lost_log_is_from_a_later_epoch a i
+    no_lost_delivery_is_from_a_later_epoch := initially.no_lost_delivery_is_from_a_later_epoch a i
+    a_candidate_with_a_lost_promise_lacks_fresh_entries := initially.a_candidate_with_a_lost_promise_lacks_fresh_entries a i
+    lost_ACKs_precede_fresh_entries := initially.lost_ACKs_precede_fresh_entries a i }

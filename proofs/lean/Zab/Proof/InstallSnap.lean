@@ -100,6 +100,16 @@ theorem installSnap.a_snapshot_is_committed :
   clear a i h
   automatic
 
+theorem installSnap.no_lost_delivery_is_from_a_later_epoch :
+    Conjunct.no_lost_delivery_is_from_a_later_epoch R (installSnap.next R s connection) := by
+  dsimp only [Conjunct.no_lost_delivery_is_from_a_later_epoch, installSnap.next]
+  have := h.the_connection_is_open
+  have := i.an_incomplete_server_has_no_role
+  have := i.a_recovering_server_is_incomplete
+  have := i.no_lost_delivery_is_from_a_later_epoch
+  clear a i h
+  automatic
+
 theorem installSnap.all : Invariant R (installSnap.next R s connection) :=
   { i with
     genesis := installSnap.genesis a i h
@@ -109,4 +119,5 @@ theorem installSnap.all : Invariant R (installSnap.next R s connection) :=
     past_deliveries_form_a_prefix := installSnap.past_deliveries_form_a_prefix a i h
     past_deliveries_are_in_zxid_order := installSnap.past_deliveries_are_in_zxid_order a i h
     no_delivery_is_later_than_the_promise := installSnap.no_delivery_is_later_than_the_promise a i h
-    a_snapshot_is_committed := installSnap.a_snapshot_is_committed a i h }
+    a_snapshot_is_committed := installSnap.a_snapshot_is_committed a i h
+    no_lost_delivery_is_from_a_later_epoch := installSnap.no_lost_delivery_is_from_a_later_epoch a i h }

@@ -10,44 +10,87 @@ variable {Node Quorum Epoch Transaction Connection : Type}
 
 variable {R : Rigid Node Quorum Epoch Transaction Connection} {s : State R}
 
-variable {server leader : Node} {epoch : Epoch}
-  (a : Axioms R) (i : Invariant R s) (h : promise.Guards R s server leader epoch)
+variable {server : Node} {candidacy : Connection} {accepted current : Epoch} {last : Transaction}
+  (a : Axioms R) (i : Invariant R s) (h : promise.Guards R s server candidacy accepted current last)
 include a i h
 
-theorem promise.one_leader_per_promise :
-    Conjunct.one_leader_per_promise R (promise.next R s server leader epoch) := by
-  dsimp only [Conjunct.one_leader_per_promise, promise.next]
+theorem promise.the_promise_is_new :
+    R.epochOn candidacy ≠ R.genesis ∧ ¬ s.promised server (R.epochOn candidacy) ∧ ¬ s.left server (R.epochOn candidacy) := by
+  have := a.epoch_order_is_antisymmetric
+  have := a.genesis_is_the_least_epoch
+  have := h.the_server_is_complete
+  have := h.the_acceptedEpoch_of_the_server
   have := h.not_promised_before
+  have := h.no_later_promise
+  have := i.a_promise_excludes_lower_epochs
+  have := i.leaving_an_epoch_leaves_all_lower_epochs
+  have := i.acceptedEpoch_excludes_later_promises
+  clear a i h
+  automatic
+
+theorem promise.the_currentEpoch_is_lower :
+    R.epochAtMost current (R.epochOn candidacy) ∧ current ≠ R.epochOn candidacy := by
+  have := a.epoch_order_is_total
+  have := a.genesis_is_the_least_epoch
+  have := h.the_currentEpoch_of_the_server
+  have := promise.the_promise_is_new a i h
+  have := i.a_promise_excludes_lower_epochs
+  have := i.adopted_implies_promised
+  have := i.currentEpoch_is_adopted
+  clear a i h
+  automatic
+
+theorem promise.the_server_stores_the_commits_that_it_has_acknowledged :
+    ∀ (t : Transaction), s.committedIn (R.epochOf t) t → R.member server (s.commitQuorum t) → s.log server t ∧ R.epochAtMost (R.epochOf t) current := by
+  have := a.only_origin_is_in_the_genesis_epoch
+  have := h.the_server_is_complete
+  have := h.the_currentEpoch_of_the_server
+  have := i.genesis
+  have := fun n => (i.origin_is_durable n).1
+  have := fun n => (i.origin_is_durable n).2
+  have := i.durable_implies_logged
+  have := i.acknowledged_implies_adopted
+  have := i.commit_quorum
+  have := i.committed_transactions_are_kept
+  have := i.acknowledging_servers_store_kept_transactions
+  have := i.currentEpoch_is_the_last_adopted_epoch
+  clear a i h
+  automatic
+
+theorem promise.one_leader_per_promise :
+    Conjunct.one_leader_per_promise R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.one_leader_per_promise, promise.next]
+  have := promise.the_promise_is_new a i h
   have := i.one_leader_per_promise
   have := i.promisedTo_implies_promised
   clear a i h
   automatic
 
 theorem promise.promisedTo_implies_promised :
-    Conjunct.promisedTo_implies_promised R (promise.next R s server leader epoch) := by
+    Conjunct.promisedTo_implies_promised R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.promisedTo_implies_promised, promise.next]
-  have := h.the_epoch_is_not_genesis
+  have := promise.the_promise_is_new a i h
   have := i.promisedTo_implies_promised
   clear a i h
   automatic
 
 theorem promise.epoch_0_is_never_promised :
-    Conjunct.epoch_0_is_never_promised R (promise.next R s server leader epoch) := by
+    Conjunct.epoch_0_is_never_promised R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.epoch_0_is_never_promised, promise.next]
-  have := h.the_epoch_is_not_genesis
+  have := promise.the_promise_is_new a i h
   have := i.epoch_0_is_never_promised
   clear a i h
   automatic
 
 theorem promise.a_promise_excludes_lower_epochs :
-    Conjunct.a_promise_excludes_lower_epochs R (promise.next R s server leader epoch) := by
+    Conjunct.a_promise_excludes_lower_epochs R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.a_promise_excludes_lower_epochs, promise.next]
   have := i.a_promise_excludes_lower_epochs
   clear a i h
   automatic
 
 theorem promise.leaving_an_epoch_leaves_all_lower_epochs :
-    Conjunct.leaving_an_epoch_leaves_all_lower_epochs R (promise.next R s server leader epoch) := by
+    Conjunct.leaving_an_epoch_leaves_all_lower_epochs R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.leaving_an_epoch_leaves_all_lower_epochs, promise.next]
   have := a.epoch_order_is_antisymmetric
   have := a.epoch_order_is_transitive
@@ -56,27 +99,25 @@ theorem promise.leaving_an_epoch_leaves_all_lower_epochs :
   automatic
 
 theorem promise.discovery_quorum :
-    Conjunct.discovery_quorum R (promise.next R s server leader epoch) := by
+    Conjunct.discovery_quorum R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.discovery_quorum, promise.next]
   have := i.discovery_quorum
   clear a i h
   automatic
 
 theorem promise.a_log_comes_from_a_promised_epoch :
-    Conjunct.a_log_comes_from_a_promised_epoch R (promise.next R s server leader epoch) := by
+    Conjunct.a_log_comes_from_a_promised_epoch R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.a_log_comes_from_a_promised_epoch, promise.next]
   have := i.a_log_comes_from_a_promised_epoch
   clear a i h
   automatic
 
 theorem promise.reports_are_well_formed :
-    Conjunct.reports_are_well_formed R (promise.next R s server leader epoch) := by
+    Conjunct.reports_are_well_formed R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.reports_are_well_formed, promise.next]
   have := a.epoch_order_is_total
   have := a.genesis_is_the_least_epoch
-  have := h.the_epoch_is_not_genesis
-  have := h.not_promised_before
-  have := h.no_later_promise
+  have := promise.the_promise_is_new a i h
   have := i.a_promise_excludes_lower_epochs
   have := i.a_log_comes_from_a_promised_epoch
   have := fun n e f => (i.reports_are_well_formed n e f R.origin).1
@@ -85,9 +126,9 @@ theorem promise.reports_are_well_formed :
   automatic
 
 theorem promise.a_reported_log_comes_from_one_epoch :
-    Conjunct.a_reported_log_comes_from_one_epoch R (promise.next R s server leader epoch) := by
+    Conjunct.a_reported_log_comes_from_one_epoch R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.a_reported_log_comes_from_one_epoch, promise.next]
-  have := h.not_promised_before
+  have := promise.the_promise_is_new a i h
   have := i.a_log_comes_from_one_epoch
   have := fun n e f => (i.reports_are_well_formed n e f R.origin).1
   have := fun n e t => (i.reports_are_well_formed n e R.genesis t).2
@@ -96,7 +137,7 @@ theorem promise.a_reported_log_comes_from_one_epoch :
   automatic
 
 theorem promise.origin_is_reported :
-    Conjunct.origin_is_reported R (promise.next R s server leader epoch) := by
+    Conjunct.origin_is_reported R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.origin_is_reported, promise.next]
   have := fun n => (i.origin_is_durable n).1
   have := fun n => (i.origin_is_durable n).2
@@ -105,9 +146,9 @@ theorem promise.origin_is_reported :
   automatic
 
 theorem promise.a_reported_log_is_part_of_one_epoch_history :
-    Conjunct.a_reported_log_is_part_of_one_epoch_history R (promise.next R s server leader epoch) := by
+    Conjunct.a_reported_log_is_part_of_one_epoch_history R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.a_reported_log_is_part_of_one_epoch_history, promise.next]
-  have := h.not_promised_before
+  have := promise.the_promise_is_new a i h
   have := i.a_log_is_part_of_one_epoch_history
   have := fun n e f => (i.reports_are_well_formed n e f R.origin).1
   have := fun n e t => (i.reports_are_well_formed n e R.genesis t).2
@@ -116,9 +157,9 @@ theorem promise.a_reported_log_is_part_of_one_epoch_history :
   automatic
 
 theorem promise.report_is_a_prefix :
-    Conjunct.report_is_a_prefix R (promise.next R s server leader epoch) := by
+    Conjunct.report_is_a_prefix R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.report_is_a_prefix, promise.next]
-  have := h.not_promised_before
+  have := promise.the_promise_is_new a i h
   have := i.log_is_a_prefix
   have := fun n e f => (i.reports_are_well_formed n e f R.origin).1
   have := fun n e t => (i.reports_are_well_formed n e R.genesis t).2
@@ -127,7 +168,7 @@ theorem promise.report_is_a_prefix :
   automatic
 
 theorem promise.a_report_is_at_least_as_recent_as_earlier_adopted_epochs :
-    Conjunct.a_report_is_at_least_as_recent_as_earlier_adopted_epochs R (promise.next R s server leader epoch) := by
+    Conjunct.a_report_is_at_least_as_recent_as_earlier_adopted_epochs R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.a_report_is_at_least_as_recent_as_earlier_adopted_epochs, promise.next]
   have := i.a_log_is_at_least_as_recent_as_the_adopted_epoch
   have := i.a_report_is_at_least_as_recent_as_earlier_adopted_epochs
@@ -135,15 +176,16 @@ theorem promise.a_report_is_at_least_as_recent_as_earlier_adopted_epochs :
   automatic
 
 theorem promise.adopted_implies_promised :
-    Conjunct.adopted_implies_promised R (promise.next R s server leader epoch) := by
+    Conjunct.adopted_implies_promised R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.adopted_implies_promised, promise.next]
   have := i.adopted_implies_promised
   clear a i h
   automatic
 
 theorem promise.acknowledging_servers_report_kept_transactions :
-    Conjunct.acknowledging_servers_report_kept_transactions R (promise.next R s server leader epoch) := by
+    Conjunct.acknowledging_servers_report_kept_transactions R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.acknowledging_servers_report_kept_transactions, promise.next]
+  have := h.the_server_is_complete
   have := i.durable_implies_logged
   have := i.acknowledging_servers_report_kept_transactions
   have := i.acknowledging_servers_store_kept_transactions
@@ -151,155 +193,365 @@ theorem promise.acknowledging_servers_report_kept_transactions :
   automatic
 
 theorem promise.servers_in_later_epochs_report_kept_transactions :
-    Conjunct.servers_in_later_epochs_report_kept_transactions R (promise.next R s server leader epoch) := by
+    Conjunct.servers_in_later_epochs_report_kept_transactions R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.servers_in_later_epochs_report_kept_transactions, promise.next]
+  have := h.the_server_is_complete
   have := i.durable_implies_logged
   have := i.servers_in_later_epochs_report_kept_transactions
   have := i.servers_in_later_epochs_store_kept_transactions
   clear a i h
   automatic
 
-theorem promise.no_quorum_can_commit_an_omitted_proposal :
-    Conjunct.no_quorum_can_commit_an_omitted_proposal R (promise.next R s server leader epoch) := by
-  dsimp only [Conjunct.no_quorum_can_commit_an_omitted_proposal, promise.next]
-  have := fun q (_ : Marked q) t => i.no_quorum_can_commit_an_omitted_proposal q t
-  intro q
-  have := mark q
-  clear a i h
-  automatic
-
-theorem promise.no_quorum_can_adopt_a_skipped_epoch :
-    Conjunct.no_quorum_can_adopt_a_skipped_epoch R (promise.next R s server leader epoch) := by
-  dsimp only [Conjunct.no_quorum_can_adopt_a_skipped_epoch, promise.next]
-  have := fun q (_ : Marked q) e => i.no_quorum_can_adopt_a_skipped_epoch q e
-  intro q
-  have := mark q
-  clear a i h
-  automatic
-
-theorem promise.ACKEPOCH_reports_the_adopted_epochs :
-    Conjunct.ACKEPOCH_reports_the_adopted_epochs R (promise.next R s server leader epoch) := by
-  dsimp only [Conjunct.ACKEPOCH_reports_the_adopted_epochs, promise.next]
-  have := a.epoch_order_is_total
-  have := a.genesis_is_the_least_epoch
-  have := h.the_epoch_is_not_genesis
-  have := h.not_promised_before
-  have := h.no_later_promise
-  have := i.a_promise_excludes_lower_epochs
-  have := i.adopted_implies_promised
-  have := i.ACKEPOCH_reports_the_adopted_epochs
-  clear a i h
-  automatic
-
-theorem promise.a_candidate_has_not_started_its_epoch :
-    Conjunct.a_candidate_has_not_started_its_epoch R (promise.next R s server leader epoch) := by
-  dsimp only [Conjunct.a_candidate_has_not_started_its_epoch, promise.next]
-  have := h.the_epoch_is_not_genesis
-  have := h.not_promised_before
-  have := i.a_candidate_has_not_started_its_epoch
-  have := i.a_leader_has_promised_its_epoch
-  clear a i h
-  automatic
-
 theorem promise.a_leader_has_promised_its_epoch :
-    Conjunct.a_leader_has_promised_its_epoch R (promise.next R s server leader epoch) := by
+    Conjunct.a_leader_has_promised_its_epoch R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.a_leader_has_promised_its_epoch, promise.next]
   have := i.a_leader_has_promised_its_epoch
   clear a i h
   automatic
 
 theorem promise.no_entry_is_later_than_the_promise :
-    Conjunct.no_entry_is_later_than_the_promise R (promise.next R s server leader epoch) := by
+    Conjunct.no_entry_is_later_than_the_promise R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.no_entry_is_later_than_the_promise, promise.next]
   have := i.no_entry_is_later_than_the_promise
   clear a i h
   automatic
 
 theorem promise.no_delivery_is_later_than_the_promise :
-    Conjunct.no_delivery_is_later_than_the_promise R (promise.next R s server leader epoch) := by
+    Conjunct.no_delivery_is_later_than_the_promise R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.no_delivery_is_later_than_the_promise, promise.next]
   have := i.no_delivery_is_later_than_the_promise
   clear a i h
   automatic
 
 theorem promise.one_open_connection :
-    Conjunct.one_open_connection R (promise.next R s server leader epoch) := by
+    Conjunct.one_open_connection R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.one_open_connection, promise.next]
   have := i.one_open_connection
   clear a i h
   automatic
 
 theorem promise.an_open_connection_is_in_acceptedEpoch :
-    Conjunct.an_open_connection_is_in_acceptedEpoch R (promise.next R s server leader epoch) := by
+    Conjunct.an_open_connection_is_in_acceptedEpoch R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.an_open_connection_is_in_acceptedEpoch, promise.next]
   have := i.an_open_connection_is_in_acceptedEpoch
   clear a i h
   automatic
 
+theorem promise.ACKEPOCH_opens_a_connection :
+    Conjunct.ACKEPOCH_opens_a_connection R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.ACKEPOCH_opens_a_connection, promise.next]
+  have := i.ACKEPOCH_opens_a_connection
+  clear a i h
+  automatic
+
+theorem promise.an_answer_follows_ACKEPOCH :
+    Conjunct.an_answer_follows_ACKEPOCH R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.an_answer_follows_ACKEPOCH, promise.next]
+  have := i.an_answer_follows_ACKEPOCH
+  clear a i h
+  automatic
+
 theorem promise.ACKEPOCH_reports_a_logged_zxid :
-    Conjunct.ACKEPOCH_reports_a_logged_zxid R (promise.next R s server leader epoch) := by
+    Conjunct.ACKEPOCH_reports_a_logged_zxid R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.ACKEPOCH_reports_a_logged_zxid, promise.next]
   have := i.ACKEPOCH_reports_a_logged_zxid
   clear a i h
   automatic
 
 theorem promise.ACKEPOCH_reports_the_last_zxid :
-    Conjunct.ACKEPOCH_reports_the_last_zxid R (promise.next R s server leader epoch) := by
+    Conjunct.ACKEPOCH_reports_the_last_zxid R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.ACKEPOCH_reports_the_last_zxid, promise.next]
   have := i.ACKEPOCH_reports_the_last_zxid
   clear a i h
   automatic
 
 theorem promise.DIFF_is_right :
-    Conjunct.DIFF_is_right R (promise.next R s server leader epoch) := by
+    Conjunct.DIFF_is_right R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.DIFF_is_right, promise.next]
   have := i.DIFF_is_right
   clear a i h
   automatic
 
 theorem promise.TRUNC_is_right :
-    Conjunct.TRUNC_is_right R (promise.next R s server leader epoch) := by
+    Conjunct.TRUNC_is_right R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.TRUNC_is_right, promise.next]
   have := i.TRUNC_is_right
   clear a i h
   automatic
 
 theorem promise.a_synchronized_log_comes_from_the_epoch :
-    Conjunct.a_synchronized_log_comes_from_the_epoch R (promise.next R s server leader epoch) := by
+    Conjunct.a_synchronized_log_comes_from_the_epoch R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.a_synchronized_log_comes_from_the_epoch, promise.next]
   have := i.a_synchronized_log_comes_from_the_epoch
   clear a i h
   automatic
 
 theorem promise.a_synchronized_log_is_the_basis_and_the_proposals :
-    Conjunct.a_synchronized_log_is_the_basis_and_the_proposals R (promise.next R s server leader epoch) := by
+    Conjunct.a_synchronized_log_is_the_basis_and_the_proposals R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.a_synchronized_log_is_the_basis_and_the_proposals, promise.next]
   have := i.a_synchronized_log_is_the_basis_and_the_proposals
   clear a i h
   automatic
 
 theorem promise.a_pending_truncation_is_safe :
-    Conjunct.a_pending_truncation_is_safe R (promise.next R s server leader epoch) := by
+    Conjunct.a_pending_truncation_is_safe R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.a_pending_truncation_is_safe, promise.next]
   have := i.a_pending_truncation_is_safe
   clear a i h
   automatic
 
 theorem promise.no_ACK_is_counted_during_a_pending_truncation :
-    Conjunct.no_ACK_is_counted_during_a_pending_truncation R (promise.next R s server leader epoch) := by
+    Conjunct.no_ACK_is_counted_during_a_pending_truncation R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.no_ACK_is_counted_during_a_pending_truncation, promise.next]
   have := i.no_ACK_is_counted_during_a_pending_truncation
   clear a i h
   automatic
 
 theorem promise.no_ACK_can_arrive_during_a_pending_truncation :
-    Conjunct.no_ACK_can_arrive_during_a_pending_truncation R (promise.next R s server leader epoch) := by
+    Conjunct.no_ACK_can_arrive_during_a_pending_truncation R (promise.next R s server candidacy accepted current last) := by
   dsimp only [Conjunct.no_ACK_can_arrive_during_a_pending_truncation, promise.next]
   have := i.no_ACK_can_arrive_during_a_pending_truncation
   clear a i h
   automatic
 
-theorem promise.all : Invariant R (promise.next R s server leader epoch) :=
+theorem promise.acceptedEpoch_is_the_last_promise :
+    Conjunct.acceptedEpoch_is_the_last_promise R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.acceptedEpoch_is_the_last_promise, promise.next]
+  have := h.the_server_is_complete
+  have := i.acceptedEpoch_is_the_last_promise
+  clear a i h
+  automatic
+
+theorem promise.acceptedEpoch_excludes_later_promises :
+    Conjunct.acceptedEpoch_excludes_later_promises R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.acceptedEpoch_excludes_later_promises, promise.next]
+  have := promise.the_promise_is_new a i h
+  have := i.acceptedEpoch_excludes_later_promises
+  clear a i h
+  automatic
+
+theorem promise.an_incomplete_server_has_no_role :
+    Conjunct.an_incomplete_server_has_no_role R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.an_incomplete_server_has_no_role, promise.next]
+  have := h.the_server_is_complete
+  have := i.an_incomplete_server_has_no_role
+  clear a i h
+  automatic
+
+theorem promise.a_bound_server_has_left :
+    Conjunct.a_bound_server_has_left R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.a_bound_server_has_left, promise.next]
+  have := i.a_bound_server_has_left
+  clear a i h
+  automatic
+
+theorem promise.LEADERINFO_uses_the_candidacy :
+    Conjunct.LEADERINFO_uses_the_candidacy R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.LEADERINFO_uses_the_candidacy, promise.next]
+  have := i.LEADERINFO_uses_the_candidacy
+  clear a i h
+  automatic
+
+theorem promise.a_reply_follows_LEADERINFO :
+    Conjunct.a_reply_follows_LEADERINFO R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.a_reply_follows_LEADERINFO, promise.next]
+  have := h.LEADERINFO_has_arrived
+  have := fun d n e => (i.a_reply_follows_LEADERINFO d n e R.origin).1
+  have := fun d n u => (i.a_reply_follows_LEADERINFO d n R.genesis u).2.1
+  have := fun d n => (i.a_reply_follows_LEADERINFO d n R.genesis R.origin).2.2
+  clear a i h
+  automatic
+
+theorem promise.a_candidate_has_not_started_its_epoch :
+    Conjunct.a_candidate_has_not_started_its_epoch R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.a_candidate_has_not_started_its_epoch, promise.next]
+  have := promise.the_promise_is_new a i h
+  have := i.a_leader_has_promised_its_epoch
+  have := i.a_candidate_has_not_started_its_epoch
+  clear a i h
+  automatic
+
+theorem promise.a_candidate_follows_no_leader :
+    Conjunct.a_candidate_follows_no_leader R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.a_candidate_follows_no_leader, promise.next]
+  have := i.a_candidate_follows_no_leader
+  clear a i h
+  automatic
+
+theorem promise.a_candidate_has_the_log_that_it_reported :
+    Conjunct.a_candidate_has_the_log_that_it_reported R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.a_candidate_has_the_log_that_it_reported, promise.next]
+  have := promise.the_promise_is_new a i h
+  have := fun n e f => (i.reports_are_well_formed n e f R.origin).1
+  have := fun n e t => (i.reports_are_well_formed n e R.genesis t).2
+  have := i.a_candidate_has_the_log_that_it_reported
+  clear a i h
+  automatic
+
+theorem promise.the_epoch_and_the_zxid_of_a_candidate :
+    Conjunct.the_epoch_and_the_zxid_of_a_candidate R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.the_epoch_and_the_zxid_of_a_candidate, promise.next]
+  have := h.the_currentEpoch_of_the_server
+  have := h.the_last_zxid_of_the_log
+  have := promise.the_currentEpoch_is_lower a i h
+  have := i.the_epoch_and_the_zxid_of_a_candidate
+  clear a i h
+  automatic
+
+theorem promise.the_zxid_of_a_candidate_is_its_last :
+    Conjunct.the_zxid_of_a_candidate_is_its_last R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.the_zxid_of_a_candidate_is_its_last, promise.next]
+  have := h.the_last_zxid_of_the_log
+  have := i.the_zxid_of_a_candidate_is_its_last
+  clear a i h
+  automatic
+
+theorem promise.a_reply_is_a_promise :
+    Conjunct.a_reply_is_a_promise R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.a_reply_is_a_promise, promise.next]
+  have := h.the_candidacy_is_new
+  have := i.LEADERINFO_uses_the_candidacy
+  have := fun d n e => (i.a_reply_follows_LEADERINFO d n e R.origin).1
+  have := fun d n u => (i.a_reply_follows_LEADERINFO d n R.genesis u).2.1
+  have := fun d n => (i.a_reply_follows_LEADERINFO d n R.genesis R.origin).2.2
+  have := fun d n e => (i.a_reply_is_a_promise d n e R.origin).1
+  have := fun d n u => (i.a_reply_is_a_promise d n R.genesis u).2.1
+  have := fun d n => (i.a_reply_is_a_promise d n R.genesis R.origin).2.2
+  clear a i h
+  automatic
+
+theorem promise.a_reported_epoch_is_true :
+    Conjunct.a_reported_epoch_is_true R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.a_reported_epoch_is_true, promise.next]
+  have := h.the_candidacy_is_new
+  have := h.the_server_is_complete
+  have := h.the_currentEpoch_of_the_server
+  have := i.currentEpoch_is_the_last_adopted_epoch
+  have := i.LEADERINFO_uses_the_candidacy
+  have := fun d n e => (i.a_reply_follows_LEADERINFO d n e R.origin).1
+  have := fun d n u => (i.a_reply_follows_LEADERINFO d n R.genesis u).2.1
+  have := fun d n => (i.a_reply_follows_LEADERINFO d n R.genesis R.origin).2.2
+  have := i.a_reported_epoch_is_true
+  clear a i h
+  automatic
+
+theorem promise.a_reported_zxid_is_true :
+    Conjunct.a_reported_zxid_is_true R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.a_reported_zxid_is_true, promise.next]
+  have := h.the_candidacy_is_new
+  have := h.the_last_zxid_of_the_log
+  have := promise.the_promise_is_new a i h
+  have := i.promisedTo_implies_promised
+  have := fun n e f => (i.reports_are_well_formed n e f R.origin).1
+  have := fun n e t => (i.reports_are_well_formed n e R.genesis t).2
+  have := i.LEADERINFO_uses_the_candidacy
+  have := fun d n e => (i.a_reply_follows_LEADERINFO d n e R.origin).1
+  have := fun d n u => (i.a_reply_follows_LEADERINFO d n R.genesis u).2.1
+  have := fun d n => (i.a_reply_follows_LEADERINFO d n R.genesis R.origin).2.2
+  have := fun d n e => (i.a_reply_is_a_promise d n e R.origin).1
+  have := fun d n u => (i.a_reply_is_a_promise d n R.genesis u).2.1
+  have := fun d n => (i.a_reply_is_a_promise d n R.genesis R.origin).2.2
+  have := i.a_reported_zxid_is_true
+  clear a i h
+  automatic
+
+theorem promise.a_counted_server_has_no_later_epoch :
+    Conjunct.a_counted_server_has_no_later_epoch R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.a_counted_server_has_no_later_epoch, promise.next]
+  have := h.the_candidacy_is_new
+  have := i.LEADERINFO_uses_the_candidacy
+  have := fun d n e => (i.a_reply_follows_LEADERINFO d n e R.origin).1
+  have := fun d n u => (i.a_reply_follows_LEADERINFO d n R.genesis u).2.1
+  have := fun d n => (i.a_reply_follows_LEADERINFO d n R.genesis R.origin).2.2
+  have := i.a_counted_server_has_no_later_epoch
+  clear a i h
+  automatic
+
+theorem promise.a_counted_server_has_no_later_zxid :
+    Conjunct.a_counted_server_has_no_later_zxid R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.a_counted_server_has_no_later_zxid, promise.next]
+  have := h.the_candidacy_is_new
+  have := promise.the_promise_is_new a i h
+  have := i.promisedTo_implies_promised
+  have := i.LEADERINFO_uses_the_candidacy
+  have := fun d n e => (i.a_reply_follows_LEADERINFO d n e R.origin).1
+  have := fun d n u => (i.a_reply_follows_LEADERINFO d n R.genesis u).2.1
+  have := fun d n => (i.a_reply_follows_LEADERINFO d n R.genesis R.origin).2.2
+  have := fun d n e => (i.a_reply_is_a_promise d n e R.origin).1
+  have := fun d n u => (i.a_reply_is_a_promise d n R.genesis u).2.1
+  have := fun d n => (i.a_reply_is_a_promise d n R.genesis R.origin).2.2
+  have := i.a_counted_server_has_no_later_zxid
+  clear a i h
+  automatic
+
+theorem promise.a_doomed_candidate_is_behind_a_commit :
+    Conjunct.a_doomed_candidate_is_behind_a_commit R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.a_doomed_candidate_is_behind_a_commit, promise.next]
+  have := h.the_candidacy_is_new
+  have := i.LEADERINFO_uses_the_candidacy
+  have := i.a_doomed_candidate_is_behind_a_commit
+  clear a i h
+  automatic
+
+theorem promise.the_commit_quorum_reports_no_earlier_epoch :
+    Conjunct.the_commit_quorum_reports_no_earlier_epoch R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.the_commit_quorum_reports_no_earlier_epoch, promise.next]
+  have := a.epoch_order_is_transitive
+  have := h.the_candidacy_is_new
+  have := promise.the_server_stores_the_commits_that_it_has_acknowledged a i h
+  have := i.LEADERINFO_uses_the_candidacy
+  have := i.a_doomed_candidate_is_behind_a_commit
+  have := i.the_commit_quorum_reports_no_earlier_epoch
+  clear a i h
+  automatic
+
+theorem promise.the_commit_quorum_reports_a_later_zxid :
+    Conjunct.the_commit_quorum_reports_a_later_zxid R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.the_commit_quorum_reports_a_later_zxid, promise.next]
+  have := a.zxid_order_is_antisymmetric
+  have := a.zxid_order_is_transitive
+  have := h.the_candidacy_is_new
+  have := h.the_last_zxid_of_the_log
+  have := promise.the_server_stores_the_commits_that_it_has_acknowledged a i h
+  have := i.LEADERINFO_uses_the_candidacy
+  have := i.a_doomed_candidate_is_behind_a_commit
+  have := i.the_commit_quorum_reports_a_later_zxid
+  clear a i h
+  automatic
+
+theorem promise.a_doomed_candidate_counts_no_member_of_the_commit_quorum :
+    Conjunct.a_doomed_candidate_counts_no_member_of_the_commit_quorum R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.a_doomed_candidate_counts_no_member_of_the_commit_quorum, promise.next]
+  have := h.the_candidacy_is_new
+  have := i.LEADERINFO_uses_the_candidacy
+  have := i.a_doomed_candidate_counts_no_member_of_the_commit_quorum
+  clear a i h
+  automatic
+
+theorem promise.the_fence_follows_ACKEPOCH :
+    Conjunct.the_fence_follows_ACKEPOCH R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.the_fence_follows_ACKEPOCH, promise.next]
+  have := i.the_fence_follows_ACKEPOCH
+  clear a i h
+  automatic
+
+theorem promise.a_candidate_with_a_lost_promise_lacks_fresh_entries :
+    Conjunct.a_candidate_with_a_lost_promise_lacks_fresh_entries R (promise.next R s server candidacy accepted current last) := by
+  dsimp only [Conjunct.a_candidate_with_a_lost_promise_lacks_fresh_entries, promise.next]
+  have := h.the_candidacy_is_new
+  have := h.the_server_is_complete
+  have := i.LEADERINFO_uses_the_candidacy
+  have := fun d n e => (i.a_reply_follows_LEADERINFO d n e R.origin).1
+  have := fun d n u => (i.a_reply_follows_LEADERINFO d n R.genesis u).2.1
+  have := fun d n => (i.a_reply_follows_LEADERINFO d n R.genesis R.origin).2.2
+  have := i.a_recovering_server_is_incomplete
+  have := fun c d t e => (i.a_candidate_with_a_lost_promise_lacks_fresh_entries c d t e R.origin).1
+  have := fun c d t u => (i.a_candidate_with_a_lost_promise_lacks_fresh_entries c d t R.genesis u).2.1
+  have := fun c d t => (i.a_candidate_with_a_lost_promise_lacks_fresh_entries c d t R.genesis R.origin).2.2
+  clear a i h
+  automatic
+
+theorem promise.all : Invariant R (promise.next R s server candidacy accepted current last) :=
   { i with
     one_leader_per_promise := promise.one_leader_per_promise a i h
     promisedTo_implies_promised := promise.promisedTo_implies_promised a i h
@@ -317,15 +569,13 @@ theorem promise.all : Invariant R (promise.next R s server leader epoch) :=
     adopted_implies_promised := promise.adopted_implies_promised a i h
     acknowledging_servers_report_kept_transactions := promise.acknowledging_servers_report_kept_transactions a i h
     servers_in_later_epochs_report_kept_transactions := promise.servers_in_later_epochs_report_kept_transactions a i h
-    no_quorum_can_commit_an_omitted_proposal := promise.no_quorum_can_commit_an_omitted_proposal a i h
-    no_quorum_can_adopt_a_skipped_epoch := promise.no_quorum_can_adopt_a_skipped_epoch a i h
-    ACKEPOCH_reports_the_adopted_epochs := promise.ACKEPOCH_reports_the_adopted_epochs a i h
-    a_candidate_has_not_started_its_epoch := promise.a_candidate_has_not_started_its_epoch a i h
     a_leader_has_promised_its_epoch := promise.a_leader_has_promised_its_epoch a i h
     no_entry_is_later_than_the_promise := promise.no_entry_is_later_than_the_promise a i h
     no_delivery_is_later_than_the_promise := promise.no_delivery_is_later_than_the_promise a i h
     one_open_connection := promise.one_open_connection a i h
     an_open_connection_is_in_acceptedEpoch := promise.an_open_connection_is_in_acceptedEpoch a i h
+    ACKEPOCH_opens_a_connection := promise.ACKEPOCH_opens_a_connection a i h
+    an_answer_follows_ACKEPOCH := promise.an_answer_follows_ACKEPOCH a i h
     ACKEPOCH_reports_a_logged_zxid := promise.ACKEPOCH_reports_a_logged_zxid a i h
     ACKEPOCH_reports_the_last_zxid := promise.ACKEPOCH_reports_the_last_zxid a i h
     DIFF_is_right := promise.DIFF_is_right a i h
@@ -334,4 +584,26 @@ theorem promise.all : Invariant R (promise.next R s server leader epoch) :=
     a_synchronized_log_is_the_basis_and_the_proposals := promise.a_synchronized_log_is_the_basis_and_the_proposals a i h
     a_pending_truncation_is_safe := promise.a_pending_truncation_is_safe a i h
     no_ACK_is_counted_during_a_pending_truncation := promise.no_ACK_is_counted_during_a_pending_truncation a i h
-    no_ACK_can_arrive_during_a_pending_truncation := promise.no_ACK_can_arrive_during_a_pending_truncation a i h }
+    no_ACK_can_arrive_during_a_pending_truncation := promise.no_ACK_can_arrive_during_a_pending_truncation a i h
+    acceptedEpoch_is_the_last_promise := promise.acceptedEpoch_is_the_last_promise a i h
+    acceptedEpoch_excludes_later_promises := promise.acceptedEpoch_excludes_later_promises a i h
+    an_incomplete_server_has_no_role := promise.an_incomplete_server_has_no_role a i h
+    a_bound_server_has_left := promise.a_bound_server_has_left a i h
+    LEADERINFO_uses_the_candidacy := promise.LEADERINFO_uses_the_candidacy a i h
+    a_reply_follows_LEADERINFO := promise.a_reply_follows_LEADERINFO a i h
+    a_candidate_has_not_started_its_epoch := promise.a_candidate_has_not_started_its_epoch a i h
+    a_candidate_follows_no_leader := promise.a_candidate_follows_no_leader a i h
+    a_candidate_has_the_log_that_it_reported := promise.a_candidate_has_the_log_that_it_reported a i h
+    the_epoch_and_the_zxid_of_a_candidate := promise.the_epoch_and_the_zxid_of_a_candidate a i h
+    the_zxid_of_a_candidate_is_its_last := promise.the_zxid_of_a_candidate_is_its_last a i h
+    a_reply_is_a_promise := promise.a_reply_is_a_promise a i h
+    a_reported_epoch_is_true := promise.a_reported_epoch_is_true a i h
+    a_reported_zxid_is_true := promise.a_reported_zxid_is_true a i h
+    a_counted_server_has_no_later_epoch := promise.a_counted_server_has_no_later_epoch a i h
+    a_counted_server_has_no_later_zxid := promise.a_counted_server_has_no_later_zxid a i h
+    a_doomed_candidate_is_behind_a_commit := promise.a_doomed_candidate_is_behind_a_commit a i h
+    the_commit_quorum_reports_no_earlier_epoch := promise.the_commit_quorum_reports_no_earlier_epoch a i h
+    the_commit_quorum_reports_a_later_zxid := promise.the_commit_quorum_reports_a_later_zxid a i h
+    a_doomed_candidate_counts_no_member_of_the_commit_quorum := promise.a_doomed_candidate_counts_no_member_of_the_commit_quorum a i h
+    the_fence_follows_ACKEPOCH := promise.the_fence_follows_ACKEPOCH a i h
+    a_candidate_with_a_lost_promise_lacks_fresh_entries := promise.a_candidate_with_a_lost_promise_lacks_fresh_entries a i h }

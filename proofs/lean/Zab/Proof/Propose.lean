@@ -179,18 +179,6 @@ theorem propose.acknowledging_servers_report_kept_transactions :
   clear a i h
   automatic
 
-theorem propose.acknowledging_servers_store_kept_transactions :
-    Conjunct.acknowledging_servers_store_kept_transactions R (propose.next R s epoch zxid) := by
-  dsimp only [Conjunct.acknowledging_servers_store_kept_transactions, propose.next]
-  have := a.only_origin_is_in_the_genesis_epoch
-  have := h.the_epoch_is_established
-  have := h.the_zxid_belongs_to_the_epoch
-  have := i.epoch_histories_start_at_zxid_0_0
-  have := i.established_implies_started
-  have := i.acknowledging_servers_store_kept_transactions
-  clear a i h
-  automatic
-
 theorem propose.later_epochs_contain_committed_transactions :
     Conjunct.later_epochs_contain_committed_transactions R (propose.next R s epoch zxid) := by
   dsimp only [Conjunct.later_epochs_contain_committed_transactions, propose.next]
@@ -248,6 +236,18 @@ theorem propose.primaries_deliver_first :
   have := h.the_zxid_belongs_to_the_epoch
   have := h.the_primary_has_delivered_the_initial_history
   have := i.primaries_deliver_first
+  clear a i h
+  automatic
+
+theorem propose.acknowledging_servers_store_kept_transactions :
+    Conjunct.acknowledging_servers_store_kept_transactions R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.acknowledging_servers_store_kept_transactions, propose.next]
+  have := a.only_origin_is_in_the_genesis_epoch
+  have := h.the_epoch_is_established
+  have := h.the_zxid_belongs_to_the_epoch
+  have := i.epoch_histories_start_at_zxid_0_0
+  have := i.established_implies_started
+  have := i.acknowledging_servers_store_kept_transactions
   clear a i h
   automatic
 
@@ -360,6 +360,118 @@ theorem propose.a_pending_truncation_is_safe :
   clear a i h
   automatic
 
+theorem propose.a_later_epoch_omits_future_proposals :
+    Conjunct.a_later_epoch_omits_future_proposals R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.a_later_epoch_omits_future_proposals, propose.next]
+  have := i.a_later_epoch_omits_future_proposals
+  clear a i h
+  automatic
+
+theorem propose.a_fresh_entry_is_a_proposal :
+    Conjunct.a_fresh_entry_is_a_proposal R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.a_fresh_entry_is_a_proposal, propose.next]
+  have := a.only_origin_is_in_the_genesis_epoch
+  have := h.the_epoch_is_established
+  have := h.the_zxid_belongs_to_the_epoch
+  have := h.the_zxid_extends_the_epoch_history
+  have := i.epoch_histories_start_at_zxid_0_0
+  have := i.established_implies_started
+  have := i.a_fresh_entry_is_a_proposal
+  clear a i h
+  automatic
+
+theorem propose.a_lost_disk_is_replaced_only_after_a_fresh_commit :
+    Conjunct.a_lost_disk_is_replaced_only_after_a_fresh_commit R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.a_lost_disk_is_replaced_only_after_a_fresh_commit, propose.next]
+  have := i.a_lost_disk_is_replaced_only_after_a_fresh_commit
+  clear a i h
+  automatic
+
+theorem propose.the_sync_batch_reaches_the_fresh_commit :
+    Conjunct.the_sync_batch_reaches_the_fresh_commit R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.the_sync_batch_reaches_the_fresh_commit, propose.next]
+  have := a.zxid_order_is_antisymmetric
+  have := h.the_zxid_extends_the_epoch_history
+  have := i.a_fresh_entry_is_a_proposal
+  have := i.a_lost_disk_is_replaced_only_after_a_fresh_commit
+  have := i.the_sync_batch_reaches_the_fresh_commit
+  clear a i h
+  automatic
+
+theorem propose.no_lost_promise_has_counted :
+    Conjunct.no_lost_promise_has_counted R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.no_lost_promise_has_counted, propose.next]
+  have := h.the_zxid_belongs_to_the_epoch
+  have := h.the_zxid_extends_the_epoch_history
+  have := i.a_later_epoch_omits_future_proposals
+  have := i.no_lost_promise_has_counted
+  clear a i h
+  automatic
+
+theorem propose.no_lost_log_is_from_a_later_epoch :
+    Conjunct.no_lost_log_is_from_a_later_epoch R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.no_lost_log_is_from_a_later_epoch, propose.next]
+  have := a.epoch_order_is_total
+  have := a.zxid_order_is_total
+  have := a.origin_is_in_the_genesis_epoch
+  have := h.the_epoch_is_established
+  have := h.the_zxid_belongs_to_the_epoch
+  have := h.the_zxid_extends_the_epoch_history
+  have := i.epoch_histories_are_well_formed
+  have := i.epoch_histories_agree_on_prefixes
+  have := i.epoch_histories_start_at_zxid_0_0
+  have := i.established_implies_started
+  have := i.a_log_comes_from_a_promised_epoch
+  have := i.adopted_implies_promised
+  have := i.later_epochs_start_with_kept_transactions
+  have := i.no_lost_log_is_from_a_later_epoch
+  clear a i h
+  automatic
+
+theorem propose.no_lost_delivery_is_from_a_later_epoch :
+    Conjunct.no_lost_delivery_is_from_a_later_epoch R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.no_lost_delivery_is_from_a_later_epoch, propose.next]
+  have := a.epoch_order_is_total
+  have := h.the_zxid_belongs_to_the_epoch
+  have := h.the_zxid_extends_the_epoch_history
+  have := i.established_implies_started
+  have := i.committed_implies_established
+  have := i.initial_history_is_committed
+  have := i.later_epochs_start_with_kept_transactions
+  have := i.committed_implies_proposed
+  have := i.past_deliveries_are_committed
+  have := i.the_earliest_committer_has_committed
+  have := i.no_lost_delivery_is_from_a_later_epoch
+  clear a i h
+  automatic
+
+theorem propose.a_candidate_with_a_lost_promise_lacks_fresh_entries :
+    Conjunct.a_candidate_with_a_lost_promise_lacks_fresh_entries R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.a_candidate_with_a_lost_promise_lacks_fresh_entries, propose.next]
+  have := h.the_zxid_belongs_to_the_epoch
+  have := h.the_zxid_extends_the_epoch_history
+  have := i.proposed_implies_established
+  have := i.committed_implies_established
+  have := i.initial_history_is_committed
+  have := i.committed_implies_proposed
+  have := i.a_zxid_determines_the_log_before_it
+  have := i.the_epoch_and_the_zxid_of_a_candidate
+  have := i.the_zxid_of_a_candidate_is_its_last
+  have := fun c d t e => (i.a_candidate_with_a_lost_promise_lacks_fresh_entries c d t e R.origin).1
+  have := fun c d t u => (i.a_candidate_with_a_lost_promise_lacks_fresh_entries c d t R.genesis u).2.1
+  have := fun c d t => (i.a_candidate_with_a_lost_promise_lacks_fresh_entries c d t R.genesis R.origin).2.2
+  clear a i h
+  automatic
+
+theorem propose.lost_ACKs_precede_fresh_entries :
+    Conjunct.lost_ACKs_precede_fresh_entries R (propose.next R s epoch zxid) := by
+  dsimp only [Conjunct.lost_ACKs_precede_fresh_entries, propose.next]
+  have := h.the_zxid_extends_the_epoch_history
+  have := i.acknowledged_implies_adopted
+  have := i.lost_ACKs_precede_fresh_entries
+  clear a i h
+  automatic
+
 theorem propose.all : Invariant R (propose.next R s epoch zxid) :=
   { i with
     genesis := propose.genesis a i h
@@ -380,7 +492,6 @@ theorem propose.all : Invariant R (propose.next R s epoch zxid) :=
     the_initial_history_is_kept := propose.the_initial_history_is_kept a i h
     discarded_transactions_never_reappear := propose.discarded_transactions_never_reappear a i h
     acknowledging_servers_report_kept_transactions := propose.acknowledging_servers_report_kept_transactions a i h
-    acknowledging_servers_store_kept_transactions := propose.acknowledging_servers_store_kept_transactions a i h
     later_epochs_contain_committed_transactions := propose.later_epochs_contain_committed_transactions a i h
     committed_transactions_form_one_sequence := propose.committed_transactions_form_one_sequence a i h
     the_committed_sequence_has_no_gaps := propose.the_committed_sequence_has_no_gaps a i h
@@ -388,6 +499,7 @@ theorem propose.all : Invariant R (propose.next R s epoch zxid) :=
     committed_implies_proposed := propose.committed_implies_proposed a i h
     broadcasts_are_the_proposals := propose.broadcasts_are_the_proposals a i h
     primaries_deliver_first := propose.primaries_deliver_first a i h
+    acknowledging_servers_store_kept_transactions := propose.acknowledging_servers_store_kept_transactions a i h
     a_zxid_determines_the_log_before_it := propose.a_zxid_determines_the_log_before_it a i h
     transactions_follow_the_answer := propose.transactions_follow_the_answer a i h
     ACKEPOCH_reports_a_proposed_zxid := propose.ACKEPOCH_reports_a_proposed_zxid a i h
@@ -399,4 +511,13 @@ theorem propose.all : Invariant R (propose.next R s epoch zxid) :=
     the_forwarding_set_has_every_proposal := propose.the_forwarding_set_has_every_proposal a i h
     the_sync_batch_has_no_gaps := propose.the_sync_batch_has_no_gaps a i h
     the_sync_batch_completes_the_initial_history := propose.the_sync_batch_completes_the_initial_history a i h
-    a_pending_truncation_is_safe := propose.a_pending_truncation_is_safe a i h }
+    a_pending_truncation_is_safe := propose.a_pending_truncation_is_safe a i h
+    a_later_epoch_omits_future_proposals := propose.a_later_epoch_omits_future_proposals a i h
+    a_fresh_entry_is_a_proposal := propose.a_fresh_entry_is_a_proposal a i h
+    a_lost_disk_is_replaced_only_after_a_fresh_commit := propose.a_lost_disk_is_replaced_only_after_a_fresh_commit a i h
+    the_sync_batch_reaches_the_fresh_commit := propose.the_sync_batch_reaches_the_fresh_commit a i h
+    no_lost_promise_has_counted := propose.no_lost_promise_has_counted a i h
+    no_lost_log_is_from_a_later_epoch := propose.no_lost_log_is_from_a_later_epoch a i h
+    no_lost_delivery_is_from_a_later_epoch := propose.no_lost_delivery_is_from_a_later_epoch a i h
+    a_candidate_with_a_lost_promise_lacks_fresh_entries := propose.a_candidate_with_a_lost_promise_lacks_fresh_entries a i h
+    lost_ACKs_precede_fresh_entries := propose.lost_ACKs_precede_fresh_entries a i h }

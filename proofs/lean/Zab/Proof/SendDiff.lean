@@ -222,6 +222,24 @@ theorem sendDiff.a_counted_ACK_is_valid :
   clear a i h
   automatic
 
+theorem sendDiff.a_lost_disk_is_replaced_only_after_a_fresh_commit :
+    Conjunct.a_lost_disk_is_replaced_only_after_a_fresh_commit R (sendDiff.next R s connection last commitPoint) := by
+  dsimp only [Conjunct.a_lost_disk_is_replaced_only_after_a_fresh_commit, sendDiff.next]
+  have := h.ACKEPOCH_has_arrived
+  have := i.one_ACKEPOCH_per_connection
+  have := i.a_lost_disk_is_replaced_only_after_a_fresh_commit
+  clear a i h
+  automatic
+
+theorem sendDiff.the_sync_batch_reaches_the_fresh_commit :
+    Conjunct.the_sync_batch_reaches_the_fresh_commit R (sendDiff.next R s connection last commitPoint) := by
+  dsimp only [Conjunct.the_sync_batch_reaches_the_fresh_commit, sendDiff.next]
+  have := h.ACKEPOCH_has_arrived
+  have := i.one_ACKEPOCH_per_connection
+  have := i.the_sync_batch_reaches_the_fresh_commit
+  clear a i h
+  automatic
+
 theorem sendDiff.all : Invariant R (sendDiff.next R s connection last commitPoint) :=
   { i with
     an_answer_follows_ACKEPOCH := sendDiff.an_answer_follows_ACKEPOCH a i h
@@ -245,4 +263,6 @@ theorem sendDiff.all : Invariant R (sendDiff.next R s connection last commitPoin
     no_ACK_is_counted_during_a_pending_truncation := sendDiff.no_ACK_is_counted_during_a_pending_truncation a i h
     no_ACK_can_arrive_during_a_pending_truncation := sendDiff.no_ACK_can_arrive_during_a_pending_truncation a i h
     an_ACK_that_can_arrive_is_valid := sendDiff.an_ACK_that_can_arrive_is_valid a i h
-    a_counted_ACK_is_valid := sendDiff.a_counted_ACK_is_valid a i h }
+    a_counted_ACK_is_valid := sendDiff.a_counted_ACK_is_valid a i h
+    a_lost_disk_is_replaced_only_after_a_fresh_commit := sendDiff.a_lost_disk_is_replaced_only_after_a_fresh_commit a i h
+    the_sync_batch_reaches_the_fresh_commit := sendDiff.the_sync_batch_reaches_the_fresh_commit a i h }

@@ -34,11 +34,23 @@ theorem sendSnap.the_commit_point_ends_a_prefix :
   clear a i h
   automatic
 
+theorem sendSnap.the_leader_has_not_left_its_epoch :
+    ¬ s.left (s.leaderOf (R.epochOn connection)) (R.epochOn connection) := by
+  have := h.ACKEPOCH_has_arrived
+  have := h.a_fresh_entry_is_committed
+  have := h.the_leader_has_made_no_later_promise
+  have := i.ACKEPOCH_opens_a_connection
+  have := i.acceptedEpoch_is_the_last_promise
+  have := i.acceptedEpoch_excludes_later_promises
+  have := i.a_fresh_entry_is_a_proposal
+  clear a i h
+  automatic
+
 theorem sendSnap.the_leader_has_delivered_only_its_own_history :
     ∀ (t : Transaction), s.delivered (s.leaderOf (R.epochOn connection)) t → s.committed t ∧ R.epochAtMost (s.earliest t) (R.epochOn connection) ∧ ((s.epochHistory (R.epochOn connection) t ∧ (R.epochOf t ≠ R.epochOn connection ∨ R.epochOn connection = R.genesis)) ∨ s.committedIn (R.epochOn connection) t) := by
   have := a.epoch_order_is_total
-  have := h.the_leader_has_made_no_later_promise
   have := sendSnap.the_commit_point_ends_a_prefix a i h
+  have := sendSnap.the_leader_has_not_left_its_epoch a i h
   have := i.epoch_histories_are_well_formed
   have := i.committed_implies_established
   have := i.later_epochs_contain_committed_transactions
@@ -77,6 +89,7 @@ theorem sendSnap.an_answer_follows_ACKEPOCH :
   have := i.epoch_histories_start_at_zxid_0_0
   have := i.ACKEPOCH_opens_a_connection
   have := i.an_answer_follows_ACKEPOCH
+  have := i.the_fence_follows_ACKEPOCH
   clear a i h
   automatic
 
@@ -263,6 +276,25 @@ theorem sendSnap.a_counted_ACK_is_valid :
   clear a i h
   automatic
 
+theorem sendSnap.a_lost_disk_is_replaced_only_after_a_fresh_commit :
+    Conjunct.a_lost_disk_is_replaced_only_after_a_fresh_commit R (sendSnap.next R s connection last commitPoint point) := by
+  dsimp only [Conjunct.a_lost_disk_is_replaced_only_after_a_fresh_commit, sendSnap.next]
+  have := h.ACKEPOCH_has_arrived
+  have := h.the_commit_point
+  have := h.a_fresh_entry_is_committed
+  have := i.one_ACKEPOCH_per_connection
+  have := i.a_fresh_entry_is_a_proposal
+  have := i.a_lost_disk_is_replaced_only_after_a_fresh_commit
+  clear a i h
+  automatic
+
+theorem sendSnap.the_sync_batch_reaches_the_fresh_commit :
+    Conjunct.the_sync_batch_reaches_the_fresh_commit R (sendSnap.next R s connection last commitPoint point) := by
+  dsimp only [Conjunct.the_sync_batch_reaches_the_fresh_commit, sendSnap.next]
+  have := i.the_sync_batch_reaches_the_fresh_commit
+  clear a i h
+  automatic
+
 theorem sendSnap.all : Invariant R (sendSnap.next R s connection last commitPoint point) :=
   { i with
     an_answer_follows_ACKEPOCH := sendSnap.an_answer_follows_ACKEPOCH a i h
@@ -288,4 +320,6 @@ theorem sendSnap.all : Invariant R (sendSnap.next R s connection last commitPoin
     no_ACK_is_counted_during_a_pending_truncation := sendSnap.no_ACK_is_counted_during_a_pending_truncation a i h
     no_ACK_can_arrive_during_a_pending_truncation := sendSnap.no_ACK_can_arrive_during_a_pending_truncation a i h
     an_ACK_that_can_arrive_is_valid := sendSnap.an_ACK_that_can_arrive_is_valid a i h
-    a_counted_ACK_is_valid := sendSnap.a_counted_ACK_is_valid a i h }
+    a_counted_ACK_is_valid := sendSnap.a_counted_ACK_is_valid a i h
+    a_lost_disk_is_replaced_only_after_a_fresh_commit := sendSnap.a_lost_disk_is_replaced_only_after_a_fresh_commit a i h
+    the_sync_batch_reaches_the_fresh_commit := sendSnap.the_sync_batch_reaches_the_fresh_commit a i h }

@@ -266,6 +266,24 @@ theorem sendTrunc.a_counted_ACK_is_valid :
   clear a i h
   automatic
 
+theorem sendTrunc.a_lost_disk_is_replaced_only_after_a_fresh_commit :
+    Conjunct.a_lost_disk_is_replaced_only_after_a_fresh_commit R (sendTrunc.next R s connection last commitPoint point) := by
+  dsimp only [Conjunct.a_lost_disk_is_replaced_only_after_a_fresh_commit, sendTrunc.next]
+  have := h.ACKEPOCH_has_arrived
+  have := i.one_ACKEPOCH_per_connection
+  have := i.a_lost_disk_is_replaced_only_after_a_fresh_commit
+  clear a i h
+  automatic
+
+theorem sendTrunc.the_sync_batch_reaches_the_fresh_commit :
+    Conjunct.the_sync_batch_reaches_the_fresh_commit R (sendTrunc.next R s connection last commitPoint point) := by
+  dsimp only [Conjunct.the_sync_batch_reaches_the_fresh_commit, sendTrunc.next]
+  have := h.ACKEPOCH_has_arrived
+  have := i.one_ACKEPOCH_per_connection
+  have := i.the_sync_batch_reaches_the_fresh_commit
+  clear a i h
+  automatic
+
 theorem sendTrunc.all : Invariant R (sendTrunc.next R s connection last commitPoint point) :=
   { i with
     an_answer_follows_ACKEPOCH := sendTrunc.an_answer_follows_ACKEPOCH a i h
@@ -290,4 +308,6 @@ theorem sendTrunc.all : Invariant R (sendTrunc.next R s connection last commitPo
     no_ACK_is_counted_during_a_pending_truncation := sendTrunc.no_ACK_is_counted_during_a_pending_truncation a i h
     no_ACK_can_arrive_during_a_pending_truncation := sendTrunc.no_ACK_can_arrive_during_a_pending_truncation a i h
     an_ACK_that_can_arrive_is_valid := sendTrunc.an_ACK_that_can_arrive_is_valid a i h
-    a_counted_ACK_is_valid := sendTrunc.a_counted_ACK_is_valid a i h }
+    a_counted_ACK_is_valid := sendTrunc.a_counted_ACK_is_valid a i h
+    a_lost_disk_is_replaced_only_after_a_fresh_commit := sendTrunc.a_lost_disk_is_replaced_only_after_a_fresh_commit a i h
+    the_sync_batch_reaches_the_fresh_commit := sendTrunc.the_sync_batch_reaches_the_fresh_commit a i h }

@@ -10,46 +10,79 @@ variable {Node Quorum Epoch Transaction Connection : Type}
 
 variable {R : Rigid Node Quorum Epoch Transaction Connection} {s : State R}
 
-variable {leader : Node} {epoch : Epoch} {quorum : Quorum} {source : Node} {adoptedEpoch sourceLineage : Epoch} {zxid : Transaction}
-  (a : Axioms R) (i : Invariant R s) (h : startEpoch.Guards R s leader epoch quorum source adoptedEpoch sourceLineage zxid)
+variable {candidacy : Connection} {quorum : Quorum} {sourceLineage : Epoch}
+  (a : Axioms R) (i : Invariant R s) (h : startEpoch.Guards R s candidacy quorum sourceLineage)
 include a i h
 
+theorem startEpoch.the_candidacy_is_not_doomed :
+    ¬ s.isDoomed candidacy := by
+  intro doomed
+  have ⟨k, inQuorum, inCommitQuorum⟩ := a.quorums_intersect quorum (s.commitQuorum (s.missedCommit candidacy))
+  have := i.a_doomed_candidate_counts_no_member_of_the_commit_quorum candidacy k
+  exact this h.the_leader_is_collecting_ACKEPOCH doomed inCommitQuorum (h.the_leader_has_counted_a_quorum k inQuorum)
+
+theorem startEpoch.the_log_is_the_report :
+    ∀ (t : Transaction), s.log (R.learnerOf candidacy) t ↔ s.reported (R.learnerOf candidacy) (R.epochOn candidacy) t := by
+  have := h.the_leader_is_collecting_ACKEPOCH
+  have := i.a_candidate_has_the_log_that_it_reported
+  clear a i h
+  automatic
+
+theorem startEpoch.a_quorum_has_promised :
+    ∀ (n : Node), R.member n quorum → s.promisedTo n (R.epochOn candidacy) (R.learnerOf candidacy) := by
+  have := h.the_leader_has_counted_a_quorum
+  have := h.the_leader_is_collecting_ACKEPOCH
+  have := startEpoch.the_candidacy_is_not_doomed a i h
+  have := fun d n e => (i.a_reply_is_a_promise d n e R.origin).1
+  have := fun d n u => (i.a_reply_is_a_promise d n R.genesis u).2.1
+  have := fun d n => (i.a_reply_is_a_promise d n R.genesis R.origin).2.2
+  clear a i h
+  automatic
+
 theorem startEpoch.not_started_by_this_leader_before :
-    ¬ (s.started epoch ∧ s.leaderOf epoch = leader) := by
+    ¬ (s.started (R.epochOn candidacy) ∧ s.leaderOf (R.epochOn candidacy) = R.learnerOf candidacy) := by
   have := h.the_leader_is_collecting_ACKEPOCH
   have := i.a_candidate_has_not_started_its_epoch
   clear a i h
   automatic
 
 theorem startEpoch.the_source_adopted_the_epoch_that_it_reports :
-    s.adopted source adoptedEpoch ∧ R.epochAtMost adoptedEpoch epoch ∧ adoptedEpoch ≠ epoch := by
-  have := h.the_currentEpoch_of_the_source
-  have := i.ACKEPOCH_reports_the_adopted_epochs
+    s.adopted (R.learnerOf candidacy) (s.candidateEpoch candidacy) ∧ R.epochAtMost (s.candidateEpoch candidacy) (R.epochOn candidacy) ∧ s.candidateEpoch candidacy ≠ R.epochOn candidacy := by
+  have := h.the_leader_is_collecting_ACKEPOCH
+  have := i.currentEpoch_is_adopted
+  have := i.the_epoch_and_the_zxid_of_a_candidate
   clear a i h
   automatic
 
 theorem startEpoch.no_quorum_member_adopted_a_later_epoch :
-    ∀ (n : Node) (f : Epoch), R.member n quorum → s.adopted n f → R.epochAtMost f epoch → f ≠ epoch → R.epochAtMost f adoptedEpoch := by
-  intro n f
-  have := h.a_quorum_has_promised n
-  have := h.no_ACKEPOCH_has_a_later_epoch n f
-  have := i.promisedTo_implies_promised n epoch leader
-  have := i.ACKEPOCH_reports_the_adopted_epochs n epoch f
+    ∀ (n : Node) (f : Epoch), R.member n quorum → s.adopted n f → R.epochAtMost f (R.epochOn candidacy) → f ≠ R.epochOn candidacy → R.epochAtMost f (s.candidateEpoch candidacy) := by
+  have := h.the_leader_has_counted_a_quorum
+  have := h.the_leader_is_collecting_ACKEPOCH
+  have := startEpoch.the_candidacy_is_not_doomed a i h
+  have := i.a_counted_server_has_no_later_epoch
+  clear a i h
+  automatic
+
+theorem startEpoch.the_last_zxid_of_the_source :
+    s.reported (R.learnerOf candidacy) (R.epochOn candidacy) (s.candidateZxid candidacy) ∧ (∀ (t : Transaction), s.reported (R.learnerOf candidacy) (R.epochOn candidacy) t → R.atMost t (s.candidateZxid candidacy)) := by
+  have := h.the_leader_is_collecting_ACKEPOCH
+  have := startEpoch.the_log_is_the_report a i h
+  have := i.the_epoch_and_the_zxid_of_a_candidate
+  have := i.the_zxid_of_a_candidate_is_its_last
   clear a i h
   automatic
 
 theorem startEpoch.no_quorum_member_with_the_same_epoch_has_a_later_zxid :
-    ∀ (n : Node) (t : Transaction), R.member n quorum → s.adopted n adoptedEpoch → s.reported n epoch t → R.atMost t zxid := by
-  have := h.a_quorum_has_promised
-  have := h.no_ACKEPOCH_with_the_same_epoch_has_a_later_zxid
-  have := startEpoch.the_source_adopted_the_epoch_that_it_reports a i h
-  have := i.promisedTo_implies_promised
-  have := i.ACKEPOCH_reports_the_adopted_epochs
+    ∀ (n : Node) (t : Transaction), R.member n quorum → s.adopted n (s.candidateEpoch candidacy) → s.reported n (R.epochOn candidacy) t → R.atMost t (s.candidateZxid candidacy) := by
+  have := h.the_leader_has_counted_a_quorum
+  have := h.the_leader_is_collecting_ACKEPOCH
+  have := startEpoch.the_candidacy_is_not_doomed a i h
+  have := i.a_counted_server_has_no_later_zxid
   clear a i h
   automatic
 
 theorem startEpoch.the_report_is_from_an_older_epoch :
-    s.started sourceLineage ∧ R.epochAtMost sourceLineage epoch ∧ sourceLineage ≠ epoch ∧ R.epochAtMost adoptedEpoch sourceLineage ∧ (∀ (t : Transaction), s.reported source epoch t → s.epochHistory sourceLineage t) := by
+    s.started sourceLineage ∧ R.epochAtMost sourceLineage (R.epochOn candidacy) ∧ sourceLineage ≠ R.epochOn candidacy ∧ R.epochAtMost (s.candidateEpoch candidacy) sourceLineage ∧ (∀ (t : Transaction), s.reported (R.learnerOf candidacy) (R.epochOn candidacy) t → s.epochHistory sourceLineage t) := by
   have := h.the_lineage_of_the_source
   have := startEpoch.the_source_adopted_the_epoch_that_it_reports a i h
   have := fun n e f => (i.reports_are_well_formed n e f R.origin).1
@@ -60,7 +93,7 @@ theorem startEpoch.the_report_is_from_an_older_epoch :
   automatic
 
 theorem startEpoch.the_report_has_the_kept_transactions_of_older_epochs :
-    ∀ (e : Epoch) (t : Transaction), R.epochAtMost e adoptedEpoch → e ≠ adoptedEpoch → ¬ s.omitted e t → s.reported source epoch t := by
+    ∀ (e : Epoch) (t : Transaction), R.epochAtMost e (s.candidateEpoch candidacy) → e ≠ s.candidateEpoch candidacy → ¬ s.omitted e t → s.reported (R.learnerOf candidacy) (R.epochOn candidacy) t := by
   have := h.the_lineage_of_the_source
   have := startEpoch.the_source_adopted_the_epoch_that_it_reports a i h
   have := fun n e f => (i.reports_are_well_formed n e f R.origin).1
@@ -70,8 +103,8 @@ theorem startEpoch.the_report_has_the_kept_transactions_of_older_epochs :
   automatic
 
 theorem startEpoch.the_members_have_left_the_earlier_epochs :
-    ∀ (n : Node) (e : Epoch), R.member n quorum → R.epochAtMost e epoch → e ≠ epoch → s.left n e ∧ (s.adopted n e → R.epochAtMost e adoptedEpoch) := by
-  have := h.a_quorum_has_promised
+    ∀ (n : Node) (e : Epoch), R.member n quorum → R.epochAtMost e (R.epochOn candidacy) → e ≠ R.epochOn candidacy → s.left n e ∧ (s.adopted n e → R.epochAtMost e (s.candidateEpoch candidacy)) := by
+  have := startEpoch.a_quorum_has_promised a i h
   have := startEpoch.no_quorum_member_adopted_a_later_epoch a i h
   have := i.promisedTo_implies_promised
   have := i.a_promise_excludes_lower_epochs
@@ -79,9 +112,9 @@ theorem startEpoch.the_members_have_left_the_earlier_epochs :
   automatic
 
 theorem startEpoch.the_report_is_a_prefix_of_the_last_adopted_epoch :
-    ∀ (t : Transaction), s.epochHistory adoptedEpoch t → ¬ s.omitted adoptedEpoch t → R.atMost t zxid → s.reported source epoch t := by
+    ∀ (t : Transaction), s.epochHistory (s.candidateEpoch candidacy) t → ¬ s.omitted (s.candidateEpoch candidacy) t → R.atMost t (s.candidateZxid candidacy) → s.reported (R.learnerOf candidacy) (R.epochOn candidacy) t := by
   have := h.the_lineage_of_the_source
-  have := h.the_last_zxid_of_the_source
+  have := startEpoch.the_last_zxid_of_the_source a i h
   have := startEpoch.the_report_is_from_an_older_epoch a i h
   have := i.report_is_a_prefix
   have := i.later_epochs_start_with_kept_transactions
@@ -89,8 +122,8 @@ theorem startEpoch.the_report_is_a_prefix_of_the_last_adopted_epoch :
   automatic
 
 theorem startEpoch.a_member_reports_the_kept_transactions_that_it_acknowledged :
-    ∀ (n : Node) (e : Epoch) (t : Transaction), R.member n quorum → ((s.adopted n e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨ (R.epochOf t = e ∧ s.acknowledged n t)) → R.epochAtMost e epoch → e ≠ epoch → ¬ s.omitted e t → s.reported n epoch t ∧ s.adopted n e ∧ s.epochHistory e t := by
-  have := h.a_quorum_has_promised
+    ∀ (n : Node) (e : Epoch) (t : Transaction), R.member n quorum → ((s.adopted n e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨ (R.epochOf t = e ∧ s.acknowledged n t)) → R.epochAtMost e (R.epochOn candidacy) → e ≠ R.epochOn candidacy → ¬ s.omitted e t → s.reported n (R.epochOn candidacy) t ∧ s.adopted n e ∧ s.epochHistory e t := by
+  have := startEpoch.a_quorum_has_promised a i h
   have := i.promisedTo_implies_promised
   have := i.acknowledged_implies_adopted
   have := i.acknowledging_servers_report_kept_transactions
@@ -98,7 +131,7 @@ theorem startEpoch.a_member_reports_the_kept_transactions_that_it_acknowledged :
   automatic
 
 theorem startEpoch.the_report_has_the_kept_transactions_that_a_member_acknowledged :
-    ∀ (n : Node) (e : Epoch) (t : Transaction), R.member n quorum → ((s.adopted n e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨ (R.epochOf t = e ∧ s.acknowledged n t)) → R.epochAtMost e epoch → e ≠ epoch → ¬ s.omitted e t → s.reported source epoch t := by
+    ∀ (n : Node) (e : Epoch) (t : Transaction), R.member n quorum → ((s.adopted n e ∧ s.epochHistory e t ∧ (R.epochOf t ≠ e ∨ e = R.genesis)) ∨ (R.epochOf t = e ∧ s.acknowledged n t)) → R.epochAtMost e (R.epochOn candidacy) → e ≠ R.epochOn candidacy → ¬ s.omitted e t → s.reported (R.learnerOf candidacy) (R.epochOn candidacy) t := by
   have := startEpoch.no_quorum_member_adopted_a_later_epoch a i h
   have := startEpoch.no_quorum_member_with_the_same_epoch_has_a_later_zxid a i h
   have := startEpoch.the_report_has_the_kept_transactions_of_older_epochs a i h
@@ -108,18 +141,19 @@ theorem startEpoch.the_report_has_the_kept_transactions_that_a_member_acknowledg
   automatic
 
 theorem startEpoch.the_report_has_the_kept_initial_histories :
-    ∀ (e : Epoch) (t : Transaction), s.epochHistory e t → (R.epochOf t ≠ e ∨ e = R.genesis) → R.epochAtMost e adoptedEpoch → ¬ s.omitted e t → s.reported source epoch t := by
-  have := h.the_currentEpoch_of_the_source
+    ∀ (e : Epoch) (t : Transaction), s.epochHistory e t → (R.epochOf t ≠ e ∨ e = R.genesis) → R.epochAtMost e (s.candidateEpoch candidacy) → ¬ s.omitted e t → s.reported (R.learnerOf candidacy) (R.epochOn candidacy) t := by
+  have := h.the_leader_is_collecting_ACKEPOCH
+  have := startEpoch.the_source_adopted_the_epoch_that_it_reports a i h
   have := startEpoch.the_report_has_the_kept_transactions_of_older_epochs a i h
   have := i.acknowledging_servers_report_kept_transactions
-  have := i.ACKEPOCH_reports_the_adopted_epochs
+  have := i.a_candidate_has_not_started_its_epoch
   clear a i h
   automatic
 
 theorem startEpoch.the_epoch_is_new :
-    ¬ s.started epoch := by
+    ¬ s.started (R.epochOn candidacy) := by
   have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
-  have := h.a_quorum_has_promised
+  have := startEpoch.a_quorum_has_promised a i h
   have := startEpoch.not_started_by_this_leader_before a i h
   have := i.one_leader_per_promise
   have := i.promisedTo_implies_promised
@@ -130,11 +164,11 @@ theorem startEpoch.the_epoch_is_new :
   automatic
 
 theorem startEpoch.the_new_epoch_has_no_state :
-    epoch ≠ R.epochOf zxid ∧ ¬ s.established epoch ∧ (∀ (t : Transaction), ¬ s.epochHistory epoch t) ∧ (∀ (n : Node), ¬ s.adopted n epoch) ∧ (∀ (t : Transaction), ¬ s.committedIn epoch t) := by
+    R.epochOn candidacy ≠ R.epochOf (s.candidateZxid candidacy) ∧ ¬ s.established (R.epochOn candidacy) ∧ (∀ (t : Transaction), ¬ s.epochHistory (R.epochOn candidacy) t) ∧ (∀ (n : Node), ¬ s.adopted n (R.epochOn candidacy)) ∧ (∀ (t : Transaction), ¬ s.committedIn (R.epochOn candidacy) t) := by
   have := a.epoch_order_is_antisymmetric
   have := a.genesis_is_the_least_epoch
   have := h.the_lineage_of_the_source
-  have := h.the_last_zxid_of_the_source
+  have := startEpoch.the_last_zxid_of_the_source a i h
   have := startEpoch.the_epoch_is_new a i h
   have := i.epoch_histories_are_well_formed
   have := i.established_implies_started
@@ -147,7 +181,7 @@ theorem startEpoch.the_new_epoch_has_no_state :
   automatic
 
 theorem startEpoch.the_new_epoch_has_no_transactions :
-    (∀ (n : Node) (t : Transaction), s.acknowledged n t → R.epochOf t ≠ epoch) ∧ (∀ (t : Transaction), s.committed t → R.epochOf t ≠ epoch) ∧ (∀ (f : Epoch) (t : Transaction), s.epochHistory f t → R.epochOf t ≠ epoch) := by
+    (∀ (n : Node) (t : Transaction), s.acknowledged n t → R.epochOf t ≠ R.epochOn candidacy) ∧ (∀ (t : Transaction), s.committed t → R.epochOf t ≠ R.epochOn candidacy) ∧ (∀ (f : Epoch) (t : Transaction), s.epochHistory f t → R.epochOf t ≠ R.epochOn candidacy) := by
   have := a.zxid_order_is_total
   have := startEpoch.the_new_epoch_has_no_state a i h
   have := i.epoch_histories_agree_on_prefixes
@@ -157,7 +191,7 @@ theorem startEpoch.the_new_epoch_has_no_transactions :
   automatic
 
 theorem startEpoch.no_established_epoch_is_skipped :
-    ∀ (e : Epoch), s.established e → R.epochAtMost e epoch → e ≠ epoch → R.epochAtMost e adoptedEpoch := by
+    ∀ (e : Epoch), s.established e → R.epochAtMost e (R.epochOn candidacy) → e ≠ R.epochOn candidacy → R.epochAtMost e (s.candidateEpoch candidacy) := by
   have := a.genesis_is_the_least_epoch
   have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
   have := startEpoch.no_quorum_member_adopted_a_later_epoch a i h
@@ -168,7 +202,7 @@ theorem startEpoch.no_established_epoch_is_skipped :
   automatic
 
 theorem startEpoch.the_report_has_all_earlier_commits :
-    ∀ (e : Epoch) (t : Transaction), s.committedIn e t → R.epochAtMost e epoch → e ≠ epoch → s.reported source epoch t := by
+    ∀ (e : Epoch) (t : Transaction), s.committedIn e t → R.epochAtMost e (R.epochOn candidacy) → e ≠ R.epochOn candidacy → s.reported (R.learnerOf candidacy) (R.epochOn candidacy) t := by
   intro e t committed atMost differs
   have ⟨established, _, _⟩ := i.committed_implies_established e t committed
   have ⟨k, _, _⟩ := a.quorums_intersect quorum (s.commitQuorum t)
@@ -181,10 +215,10 @@ theorem startEpoch.the_report_has_all_earlier_commits :
   automatic
 
 theorem startEpoch.the_report_has_no_discarded_transactions :
-    ∀ (e : Epoch) (t : Transaction), R.epochAtMost e adoptedEpoch → s.reported source epoch t → R.epochAtMost (R.epochOf t) e → R.epochOf t ≠ e → ¬ s.skipped e → s.epochHistory e t := by
+    ∀ (e : Epoch) (t : Transaction), R.epochAtMost e (s.candidateEpoch candidacy) → s.reported (R.learnerOf candidacy) (R.epochOn candidacy) t → R.epochAtMost (R.epochOf t) e → R.epochOf t ≠ e → ¬ s.skipped e → s.epochHistory e t := by
   have := a.epoch_order_is_transitive
   have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
-  have := h.a_quorum_has_promised
+  have := startEpoch.a_quorum_has_promised a i h
   have := startEpoch.no_quorum_member_adopted_a_later_epoch a i h
   have := startEpoch.the_report_is_from_an_older_epoch a i h
   have := i.promisedTo_implies_promised
@@ -195,15 +229,15 @@ theorem startEpoch.the_report_has_no_discarded_transactions :
   automatic
 
 theorem startEpoch.discovery_quorum :
-    Conjunct.discovery_quorum R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.discovery_quorum R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.discovery_quorum, startEpoch.next]
-  have := h.a_quorum_has_promised
+  have := startEpoch.a_quorum_has_promised a i h
   have := i.discovery_quorum
   clear a i h
   automatic
 
 theorem startEpoch.genesis :
-    Conjunct.genesis R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.genesis R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.genesis, startEpoch.next]
   have := a.origin_is_in_the_genesis_epoch
   have := startEpoch.the_new_epoch_has_no_transactions a i h
@@ -212,29 +246,32 @@ theorem startEpoch.genesis :
   automatic
 
 theorem startEpoch.epoch_histories_are_well_formed :
-    Conjunct.epoch_histories_are_well_formed R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.epoch_histories_are_well_formed R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.epoch_histories_are_well_formed, startEpoch.next]
   have := a.epoch_order_is_transitive
+  have := startEpoch.the_log_is_the_report a i h
   have := startEpoch.the_report_is_from_an_older_epoch a i h
   have := i.epoch_histories_are_well_formed
   clear a i h
   automatic
 
 theorem startEpoch.epoch_histories_agree_on_prefixes :
-    Conjunct.epoch_histories_agree_on_prefixes R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.epoch_histories_agree_on_prefixes R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.epoch_histories_agree_on_prefixes, startEpoch.next]
   have := h.the_lineage_of_the_source
+  have := startEpoch.the_log_is_the_report a i h
+  have := startEpoch.the_report_is_from_an_older_epoch a i h
   have := startEpoch.the_new_epoch_has_no_transactions a i h
   have := i.epoch_histories_agree_on_prefixes
-  have := i.a_reported_log_is_part_of_one_epoch_history
   have := i.report_is_a_prefix
   clear a i h
   automatic
 
 theorem startEpoch.epoch_histories_start_at_zxid_0_0 :
-    Conjunct.epoch_histories_start_at_zxid_0_0 R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.epoch_histories_start_at_zxid_0_0 R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.epoch_histories_start_at_zxid_0_0, startEpoch.next]
-  have := h.the_last_zxid_of_the_source
+  have := startEpoch.the_log_is_the_report a i h
+  have := startEpoch.the_last_zxid_of_the_source a i h
   have := i.epoch_histories_start_at_zxid_0_0
   have := fun n e f => (i.reports_are_well_formed n e f R.origin).1
   have := fun n e t => (i.reports_are_well_formed n e R.genesis t).2
@@ -243,9 +280,10 @@ theorem startEpoch.epoch_histories_start_at_zxid_0_0 :
   automatic
 
 theorem startEpoch.proposed_implies_established :
-    Conjunct.proposed_implies_established R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.proposed_implies_established R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.proposed_implies_established, startEpoch.next]
   have := a.epoch_order_is_antisymmetric
+  have := startEpoch.the_log_is_the_report a i h
   have := startEpoch.the_report_is_from_an_older_epoch a i h
   have := i.epoch_histories_are_well_formed
   have := i.proposed_implies_established
@@ -253,21 +291,21 @@ theorem startEpoch.proposed_implies_established :
   automatic
 
 theorem startEpoch.established_implies_started :
-    Conjunct.established_implies_started R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.established_implies_started R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.established_implies_started, startEpoch.next]
   have := i.established_implies_started
   clear a i h
   automatic
 
 theorem startEpoch.a_log_comes_from_a_promised_epoch :
-    Conjunct.a_log_comes_from_a_promised_epoch R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.a_log_comes_from_a_promised_epoch R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.a_log_comes_from_a_promised_epoch, startEpoch.next]
   have := i.a_log_comes_from_a_promised_epoch
   clear a i h
   automatic
 
 theorem startEpoch.a_log_is_part_of_one_epoch_history :
-    Conjunct.a_log_is_part_of_one_epoch_history R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.a_log_is_part_of_one_epoch_history R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.a_log_is_part_of_one_epoch_history, startEpoch.next]
   have := startEpoch.the_epoch_is_new a i h
   have := i.a_log_comes_from_a_promised_epoch
@@ -276,7 +314,7 @@ theorem startEpoch.a_log_is_part_of_one_epoch_history :
   automatic
 
 theorem startEpoch.log_is_a_prefix :
-    Conjunct.log_is_a_prefix R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.log_is_a_prefix R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.log_is_a_prefix, startEpoch.next]
   have := startEpoch.the_epoch_is_new a i h
   have := i.a_log_comes_from_a_promised_epoch
@@ -285,7 +323,7 @@ theorem startEpoch.log_is_a_prefix :
   automatic
 
 theorem startEpoch.reports_are_well_formed :
-    Conjunct.reports_are_well_formed R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.reports_are_well_formed R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.reports_are_well_formed, startEpoch.next]
   have := fun n e f => (i.reports_are_well_formed n e f R.origin).1
   have := fun n e t => (i.reports_are_well_formed n e R.genesis t).2
@@ -293,7 +331,7 @@ theorem startEpoch.reports_are_well_formed :
   automatic
 
 theorem startEpoch.a_reported_log_is_part_of_one_epoch_history :
-    Conjunct.a_reported_log_is_part_of_one_epoch_history R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.a_reported_log_is_part_of_one_epoch_history R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.a_reported_log_is_part_of_one_epoch_history, startEpoch.next]
   have := startEpoch.the_epoch_is_new a i h
   have := fun n e f => (i.reports_are_well_formed n e f R.origin).1
@@ -303,7 +341,7 @@ theorem startEpoch.a_reported_log_is_part_of_one_epoch_history :
   automatic
 
 theorem startEpoch.report_is_a_prefix :
-    Conjunct.report_is_a_prefix R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.report_is_a_prefix R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.report_is_a_prefix, startEpoch.next]
   have := startEpoch.the_epoch_is_new a i h
   have := fun n e f => (i.reports_are_well_formed n e f R.origin).1
@@ -313,14 +351,14 @@ theorem startEpoch.report_is_a_prefix :
   automatic
 
 theorem startEpoch.adopted_implies_promised :
-    Conjunct.adopted_implies_promised R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.adopted_implies_promised R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.adopted_implies_promised, startEpoch.next]
   have := i.adopted_implies_promised
   clear a i h
   automatic
 
 theorem startEpoch.acknowledged_implies_adopted :
-    Conjunct.acknowledged_implies_adopted R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.acknowledged_implies_adopted R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.acknowledged_implies_adopted, startEpoch.next]
   have := startEpoch.the_new_epoch_has_no_transactions a i h
   have := i.acknowledged_implies_adopted
@@ -328,7 +366,7 @@ theorem startEpoch.acknowledged_implies_adopted :
   automatic
 
 theorem startEpoch.acknowledgements_are_cumulative :
-    Conjunct.acknowledgements_are_cumulative R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.acknowledgements_are_cumulative R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.acknowledgements_are_cumulative, startEpoch.next]
   have := startEpoch.the_new_epoch_has_no_transactions a i h
   have := i.acknowledgements_are_cumulative
@@ -336,7 +374,7 @@ theorem startEpoch.acknowledgements_are_cumulative :
   automatic
 
 theorem startEpoch.committed_implies_established :
-    Conjunct.committed_implies_established R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.committed_implies_established R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.committed_implies_established, startEpoch.next]
   have := startEpoch.the_new_epoch_has_no_state a i h
   have := i.committed_implies_established
@@ -344,7 +382,7 @@ theorem startEpoch.committed_implies_established :
   automatic
 
 theorem startEpoch.initial_history_is_committed :
-    Conjunct.initial_history_is_committed R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.initial_history_is_committed R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.initial_history_is_committed, startEpoch.next]
   have := startEpoch.the_new_epoch_has_no_state a i h
   have := i.initial_history_is_committed
@@ -352,7 +390,7 @@ theorem startEpoch.initial_history_is_committed :
   automatic
 
 theorem startEpoch.committed_is_a_prefix :
-    Conjunct.committed_is_a_prefix R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.committed_is_a_prefix R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.committed_is_a_prefix, startEpoch.next]
   have := startEpoch.the_new_epoch_has_no_state a i h
   have := i.committed_is_a_prefix
@@ -360,8 +398,9 @@ theorem startEpoch.committed_is_a_prefix :
   automatic
 
 theorem startEpoch.later_epochs_start_with_kept_transactions :
-    Conjunct.later_epochs_start_with_kept_transactions R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.later_epochs_start_with_kept_transactions R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.later_epochs_start_with_kept_transactions, startEpoch.next]
+  have := startEpoch.the_log_is_the_report a i h
   have := startEpoch.the_report_is_from_an_older_epoch a i h
   have := startEpoch.the_new_epoch_has_no_transactions a i h
   have := i.later_epochs_start_with_kept_transactions
@@ -369,7 +408,7 @@ theorem startEpoch.later_epochs_start_with_kept_transactions :
   automatic
 
 theorem startEpoch.omission_extends_to_earlier_epochs :
-    Conjunct.omission_extends_to_earlier_epochs R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.omission_extends_to_earlier_epochs R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.omission_extends_to_earlier_epochs, startEpoch.next]
   have := a.epoch_order_is_antisymmetric
   have := a.epoch_order_is_transitive
@@ -378,7 +417,7 @@ theorem startEpoch.omission_extends_to_earlier_epochs :
   automatic
 
 theorem startEpoch.an_epoch_that_starts_late_is_skipped :
-    Conjunct.an_epoch_that_starts_late_is_skipped R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.an_epoch_that_starts_late_is_skipped R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.an_epoch_that_starts_late_is_skipped, startEpoch.next]
   have := a.epoch_order_is_transitive
   have := a.epoch_order_is_total
@@ -388,14 +427,15 @@ theorem startEpoch.an_epoch_that_starts_late_is_skipped :
   automatic
 
 theorem startEpoch.an_epoch_with_omissions_has_started_or_is_skipped :
-    Conjunct.an_epoch_with_omissions_has_started_or_is_skipped R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.an_epoch_with_omissions_has_started_or_is_skipped R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.an_epoch_with_omissions_has_started_or_is_skipped, startEpoch.next]
+  have := a.epoch_order_is_antisymmetric
   have := a.epoch_order_is_transitive
   have := a.epoch_order_is_total
-  have := h.the_last_zxid_of_the_source
+  have := startEpoch.the_log_is_the_report a i h
+  have := startEpoch.the_last_zxid_of_the_source a i h
   have := startEpoch.the_report_is_from_an_older_epoch a i h
   have := startEpoch.the_report_has_the_kept_transactions_of_older_epochs a i h
-  have := startEpoch.the_new_epoch_has_no_state a i h
   have := startEpoch.no_established_epoch_is_skipped a i h
   have := startEpoch.the_report_has_no_discarded_transactions a i h
   have := i.epoch_histories_are_well_formed
@@ -406,9 +446,10 @@ theorem startEpoch.an_epoch_with_omissions_has_started_or_is_skipped :
   automatic
 
 theorem startEpoch.the_initial_history_is_kept :
-    Conjunct.the_initial_history_is_kept R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.the_initial_history_is_kept R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.the_initial_history_is_kept, startEpoch.next]
   have := a.epoch_order_is_total
+  have := startEpoch.the_log_is_the_report a i h
   have := startEpoch.the_report_has_the_kept_initial_histories a i h
   have := startEpoch.the_epoch_is_new a i h
   have := i.an_epoch_with_omissions_has_started_or_is_skipped
@@ -417,9 +458,10 @@ theorem startEpoch.the_initial_history_is_kept :
   automatic
 
 theorem startEpoch.discarded_transactions_never_reappear :
-    Conjunct.discarded_transactions_never_reappear R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.discarded_transactions_never_reappear R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.discarded_transactions_never_reappear, startEpoch.next]
   have := a.epoch_order_is_total
+  have := startEpoch.the_log_is_the_report a i h
   have := startEpoch.the_new_epoch_has_no_state a i h
   have := startEpoch.the_report_has_no_discarded_transactions a i h
   have := i.discarded_transactions_never_reappear
@@ -427,7 +469,7 @@ theorem startEpoch.discarded_transactions_never_reappear :
   automatic
 
 theorem startEpoch.acknowledging_servers_report_kept_transactions :
-    Conjunct.acknowledging_servers_report_kept_transactions R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.acknowledging_servers_report_kept_transactions R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.acknowledging_servers_report_kept_transactions, startEpoch.next]
   have := startEpoch.the_new_epoch_has_no_state a i h
   have := i.acknowledging_servers_report_kept_transactions
@@ -435,29 +477,14 @@ theorem startEpoch.acknowledging_servers_report_kept_transactions :
   automatic
 
 theorem startEpoch.servers_in_later_epochs_report_kept_transactions :
-    Conjunct.servers_in_later_epochs_report_kept_transactions R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.servers_in_later_epochs_report_kept_transactions R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.servers_in_later_epochs_report_kept_transactions, startEpoch.next]
   have := i.servers_in_later_epochs_report_kept_transactions
   clear a i h
   automatic
 
-theorem startEpoch.acknowledging_servers_store_kept_transactions :
-    Conjunct.acknowledging_servers_store_kept_transactions R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
-  dsimp only [Conjunct.acknowledging_servers_store_kept_transactions, startEpoch.next]
-  have := startEpoch.the_new_epoch_has_no_state a i h
-  have := i.acknowledging_servers_store_kept_transactions
-  clear a i h
-  automatic
-
-theorem startEpoch.servers_in_later_epochs_store_kept_transactions :
-    Conjunct.servers_in_later_epochs_store_kept_transactions R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
-  dsimp only [Conjunct.servers_in_later_epochs_store_kept_transactions, startEpoch.next]
-  have := i.servers_in_later_epochs_store_kept_transactions
-  clear a i h
-  automatic
-
 theorem startEpoch.established_epochs_are_not_skipped :
-    Conjunct.established_epochs_are_not_skipped R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.established_epochs_are_not_skipped R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.established_epochs_are_not_skipped, startEpoch.next]
   have := a.epoch_order_is_antisymmetric
   have := startEpoch.no_established_epoch_is_skipped a i h
@@ -466,23 +493,25 @@ theorem startEpoch.established_epochs_are_not_skipped :
   automatic
 
 theorem startEpoch.committed_transactions_are_kept :
-    Conjunct.committed_transactions_are_kept R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.committed_transactions_are_kept R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.committed_transactions_are_kept, startEpoch.next]
+  have := startEpoch.the_log_is_the_report a i h
   have := startEpoch.the_report_has_all_earlier_commits a i h
   have := i.committed_transactions_are_kept
   clear a i h
   automatic
 
 theorem startEpoch.later_epochs_contain_committed_transactions :
-    Conjunct.later_epochs_contain_committed_transactions R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.later_epochs_contain_committed_transactions R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.later_epochs_contain_committed_transactions, startEpoch.next]
+  have := startEpoch.the_log_is_the_report a i h
   have := startEpoch.the_report_has_all_earlier_commits a i h
   have := i.later_epochs_contain_committed_transactions
   clear a i h
   automatic
 
 theorem startEpoch.committed_transactions_form_one_sequence :
-    Conjunct.committed_transactions_form_one_sequence R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.committed_transactions_form_one_sequence R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.committed_transactions_form_one_sequence, startEpoch.next]
   have := startEpoch.the_new_epoch_has_no_transactions a i h
   have := i.committed_transactions_form_one_sequence
@@ -490,7 +519,7 @@ theorem startEpoch.committed_transactions_form_one_sequence :
   automatic
 
 theorem startEpoch.the_committed_sequence_has_no_gaps :
-    Conjunct.the_committed_sequence_has_no_gaps R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.the_committed_sequence_has_no_gaps R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.the_committed_sequence_has_no_gaps, startEpoch.next]
   have := startEpoch.the_new_epoch_has_no_transactions a i h
   have := i.the_committed_sequence_has_no_gaps
@@ -498,7 +527,7 @@ theorem startEpoch.the_committed_sequence_has_no_gaps :
   automatic
 
 theorem startEpoch.initial_histories_contain_earlier_commits :
-    Conjunct.initial_histories_contain_earlier_commits R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.initial_histories_contain_earlier_commits R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.initial_histories_contain_earlier_commits, startEpoch.next]
   have := startEpoch.the_new_epoch_has_no_state a i h
   have := i.initial_histories_contain_earlier_commits
@@ -506,7 +535,7 @@ theorem startEpoch.initial_histories_contain_earlier_commits :
   automatic
 
 theorem startEpoch.committed_implies_proposed :
-    Conjunct.committed_implies_proposed R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.committed_implies_proposed R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.committed_implies_proposed, startEpoch.next]
   have := startEpoch.the_new_epoch_has_no_transactions a i h
   have := i.committed_implies_proposed
@@ -514,8 +543,9 @@ theorem startEpoch.committed_implies_proposed :
   automatic
 
 theorem startEpoch.broadcasts_are_the_proposals :
-    Conjunct.broadcasts_are_the_proposals R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.broadcasts_are_the_proposals R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.broadcasts_are_the_proposals, startEpoch.next]
+  have := startEpoch.the_log_is_the_report a i h
   have := startEpoch.the_report_is_from_an_older_epoch a i h
   have := startEpoch.the_new_epoch_has_no_transactions a i h
   have := i.broadcasts_are_the_proposals
@@ -523,30 +553,45 @@ theorem startEpoch.broadcasts_are_the_proposals :
   automatic
 
 theorem startEpoch.primaries_deliver_first :
-    Conjunct.primaries_deliver_first R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.primaries_deliver_first R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.primaries_deliver_first, startEpoch.next]
   have := a.epoch_order_is_antisymmetric
+  have := startEpoch.the_log_is_the_report a i h
   have := startEpoch.the_report_is_from_an_older_epoch a i h
   have := i.epoch_histories_are_well_formed
   have := i.primaries_deliver_first
   clear a i h
   automatic
 
-theorem startEpoch.no_quorum_can_commit_an_omitted_proposal :
-    Conjunct.no_quorum_can_commit_an_omitted_proposal R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
-  dsimp only [Conjunct.no_quorum_can_commit_an_omitted_proposal, startEpoch.next]
-  have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
-  have := startEpoch.the_members_have_left_the_earlier_epochs a i h
-  have := startEpoch.the_report_has_the_kept_transactions_that_a_member_acknowledged a i h
-  have := fun q (_ : Marked q) t => i.no_quorum_can_commit_an_omitted_proposal q t
-  intro q
-  have := mark quorum
-  have := mark q
+theorem startEpoch.acknowledging_servers_store_kept_transactions :
+    Conjunct.acknowledging_servers_store_kept_transactions R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.acknowledging_servers_store_kept_transactions, startEpoch.next]
+  have := startEpoch.the_new_epoch_has_no_state a i h
+  have := i.acknowledging_servers_store_kept_transactions
   clear a i h
   automatic
 
+theorem startEpoch.servers_in_later_epochs_store_kept_transactions :
+    Conjunct.servers_in_later_epochs_store_kept_transactions R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.servers_in_later_epochs_store_kept_transactions, startEpoch.next]
+  have := i.servers_in_later_epochs_store_kept_transactions
+  clear a i h
+  automatic
+
+theorem startEpoch.no_quorum_can_commit_an_omitted_proposal :
+    Conjunct.no_quorum_can_commit_an_omitted_proposal R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.no_quorum_can_commit_an_omitted_proposal, startEpoch.next]
+  intro q t omitted
+  by_cases before : s.omitted (R.epochOf t) t
+  · have ⟨k, _⟩ := i.no_quorum_can_commit_an_omitted_proposal q t before
+    exact ⟨k, by automatic⟩
+  have ⟨k, _, _⟩ := a.quorums_intersect q quorum
+  have := startEpoch.the_log_is_the_report a i h t
+  have := startEpoch.the_report_has_the_kept_transactions_that_a_member_acknowledged a i h k (R.epochOf t) t
+  exact ⟨k, by automatic⟩
+
 theorem startEpoch.no_quorum_can_adopt_a_skipped_epoch :
-    Conjunct.no_quorum_can_adopt_a_skipped_epoch R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.no_quorum_can_adopt_a_skipped_epoch R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.no_quorum_can_adopt_a_skipped_epoch, startEpoch.next]
   have := a.epoch_order_is_antisymmetric
   have := fun q (_ : Marked q) r (_ : Marked r) => a.quorums_intersect q r
@@ -558,24 +603,17 @@ theorem startEpoch.no_quorum_can_adopt_a_skipped_epoch :
   clear a i h
   automatic
 
-theorem startEpoch.a_candidate_has_not_started_its_epoch :
-    Conjunct.a_candidate_has_not_started_its_epoch R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
-  dsimp only [Conjunct.a_candidate_has_not_started_its_epoch, startEpoch.next]
-  have := i.a_candidate_has_not_started_its_epoch
-  clear a i h
-  automatic
-
 theorem startEpoch.a_leader_has_promised_its_epoch :
-    Conjunct.a_leader_has_promised_its_epoch R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.a_leader_has_promised_its_epoch R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.a_leader_has_promised_its_epoch, startEpoch.next]
   have := h.the_leader_is_collecting_ACKEPOCH
-  have := i.a_candidate_has_not_started_its_epoch
   have := i.a_leader_has_promised_its_epoch
+  have := i.a_candidate_has_not_started_its_epoch
   clear a i h
   automatic
 
 theorem startEpoch.a_zxid_determines_the_log_before_it :
-    Conjunct.a_zxid_determines_the_log_before_it R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.a_zxid_determines_the_log_before_it R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.a_zxid_determines_the_log_before_it, startEpoch.next]
   have := a.zxid_order_is_total
   have := startEpoch.the_new_epoch_has_no_state a i h
@@ -584,14 +622,14 @@ theorem startEpoch.a_zxid_determines_the_log_before_it :
   automatic
 
 theorem startEpoch.an_answer_follows_ACKEPOCH :
-    Conjunct.an_answer_follows_ACKEPOCH R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.an_answer_follows_ACKEPOCH R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.an_answer_follows_ACKEPOCH, startEpoch.next]
   have := i.an_answer_follows_ACKEPOCH
   clear a i h
   automatic
 
 theorem startEpoch.ACKEPOCH_reports_a_proposed_zxid :
-    Conjunct.ACKEPOCH_reports_a_proposed_zxid R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.ACKEPOCH_reports_a_proposed_zxid R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.ACKEPOCH_reports_a_proposed_zxid, startEpoch.next]
   have := startEpoch.the_new_epoch_has_no_state a i h
   have := i.ACKEPOCH_reports_a_proposed_zxid
@@ -599,7 +637,7 @@ theorem startEpoch.ACKEPOCH_reports_a_proposed_zxid :
   automatic
 
 theorem startEpoch.commit_points_are_true :
-    Conjunct.commit_points_are_true R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.commit_points_are_true R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.commit_points_are_true, startEpoch.next]
   have := startEpoch.the_new_epoch_has_no_state a i h
   have := i.commit_points_are_true
@@ -607,7 +645,7 @@ theorem startEpoch.commit_points_are_true :
   automatic
 
 theorem startEpoch.the_basis_is_a_prefix :
-    Conjunct.the_basis_is_a_prefix R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.the_basis_is_a_prefix R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.the_basis_is_a_prefix, startEpoch.next]
   have := startEpoch.the_epoch_is_new a i h
   have := i.an_answer_follows_ACKEPOCH
@@ -617,7 +655,7 @@ theorem startEpoch.the_basis_is_a_prefix :
   automatic
 
 theorem startEpoch.proposals_extend_the_basis :
-    Conjunct.proposals_extend_the_basis R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.proposals_extend_the_basis R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.proposals_extend_the_basis, startEpoch.next]
   have := startEpoch.the_new_epoch_has_no_state a i h
   have := i.proposals_extend_the_basis
@@ -625,7 +663,7 @@ theorem startEpoch.proposals_extend_the_basis :
   automatic
 
 theorem startEpoch.proposals_have_no_gaps :
-    Conjunct.proposals_have_no_gaps R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.proposals_have_no_gaps R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.proposals_have_no_gaps, startEpoch.next]
   have := startEpoch.the_new_epoch_has_no_state a i h
   have := i.proposals_extend_the_basis
@@ -634,7 +672,7 @@ theorem startEpoch.proposals_have_no_gaps :
   automatic
 
 theorem startEpoch.the_forwarding_set_has_every_proposal :
-    Conjunct.the_forwarding_set_has_every_proposal R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.the_forwarding_set_has_every_proposal R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.the_forwarding_set_has_every_proposal, startEpoch.next]
   have := startEpoch.the_epoch_is_new a i h
   have := i.an_answer_follows_ACKEPOCH
@@ -644,7 +682,7 @@ theorem startEpoch.the_forwarding_set_has_every_proposal :
   automatic
 
 theorem startEpoch.the_sync_batch_has_no_gaps :
-    Conjunct.the_sync_batch_has_no_gaps R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.the_sync_batch_has_no_gaps R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.the_sync_batch_has_no_gaps, startEpoch.next]
   have := startEpoch.the_epoch_is_new a i h
   have := i.an_answer_follows_ACKEPOCH
@@ -654,7 +692,7 @@ theorem startEpoch.the_sync_batch_has_no_gaps :
   automatic
 
 theorem startEpoch.the_sync_batch_completes_the_initial_history :
-    Conjunct.the_sync_batch_completes_the_initial_history R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.the_sync_batch_completes_the_initial_history R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.the_sync_batch_completes_the_initial_history, startEpoch.next]
   have := startEpoch.the_epoch_is_new a i h
   have := i.an_answer_follows_ACKEPOCH
@@ -663,7 +701,7 @@ theorem startEpoch.the_sync_batch_completes_the_initial_history :
   automatic
 
 theorem startEpoch.a_snapshot_is_committed :
-    Conjunct.a_snapshot_is_committed R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.a_snapshot_is_committed R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.a_snapshot_is_committed, startEpoch.next]
   have := startEpoch.the_epoch_is_new a i h
   have := i.an_answer_follows_ACKEPOCH
@@ -673,7 +711,7 @@ theorem startEpoch.a_snapshot_is_committed :
   automatic
 
 theorem startEpoch.a_pending_truncation_is_safe :
-    Conjunct.a_pending_truncation_is_safe R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) := by
+    Conjunct.a_pending_truncation_is_safe R (startEpoch.next R s candidacy quorum sourceLineage) := by
   dsimp only [Conjunct.a_pending_truncation_is_safe, startEpoch.next]
   have := startEpoch.the_epoch_is_new a i h
   have := i.an_answer_follows_ACKEPOCH
@@ -681,7 +719,220 @@ theorem startEpoch.a_pending_truncation_is_safe :
   clear a i h
   automatic
 
-theorem startEpoch.all : Invariant R (startEpoch.next R s leader epoch quorum source adoptedEpoch sourceLineage zxid) :=
+theorem startEpoch.an_incomplete_server_has_no_role :
+    Conjunct.an_incomplete_server_has_no_role R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.an_incomplete_server_has_no_role, startEpoch.next]
+  have := i.an_incomplete_server_has_no_role
+  clear a i h
+  automatic
+
+theorem startEpoch.a_started_epoch_binds_its_quorum :
+    Conjunct.a_started_epoch_binds_its_quorum R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.a_started_epoch_binds_its_quorum, startEpoch.next]
+  have := i.a_started_epoch_binds_its_quorum
+  clear a i h
+  automatic
+
+theorem startEpoch.a_bound_server_has_left :
+    Conjunct.a_bound_server_has_left R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.a_bound_server_has_left, startEpoch.next]
+  have := h.the_leader_is_collecting_ACKEPOCH
+  have := startEpoch.the_members_have_left_the_earlier_epochs a i h
+  have := i.a_promise_excludes_lower_epochs
+  have := i.a_bound_server_has_left
+  have := i.a_candidate_has_not_started_its_epoch
+  clear a i h
+  automatic
+
+theorem startEpoch.a_bound_extends_to_earlier_epochs :
+    Conjunct.a_bound_extends_to_earlier_epochs R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.a_bound_extends_to_earlier_epochs, startEpoch.next]
+  have := a.epoch_order_is_antisymmetric
+  have := a.epoch_order_is_transitive
+  have := i.a_bound_extends_to_earlier_epochs
+  clear a i h
+  automatic
+
+theorem startEpoch.a_later_epoch_omits_future_proposals :
+    Conjunct.a_later_epoch_omits_future_proposals R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.a_later_epoch_omits_future_proposals, startEpoch.next]
+  have := h.the_leader_is_collecting_ACKEPOCH
+  have := startEpoch.the_last_zxid_of_the_source a i h
+  have := startEpoch.the_report_is_from_an_older_epoch a i h
+  have := startEpoch.the_epoch_is_new a i h
+  have := i.epoch_histories_are_well_formed
+  have := i.epoch_histories_agree_on_prefixes
+  have := i.proposed_implies_established
+  have := i.committed_implies_established
+  have := i.initial_history_is_committed
+  have := i.committed_implies_proposed
+  have := i.a_later_epoch_omits_future_proposals
+  have := i.a_candidate_has_the_log_that_it_reported
+  clear a i h
+  automatic
+
+theorem startEpoch.LEADERINFO_uses_the_candidacy :
+    Conjunct.LEADERINFO_uses_the_candidacy R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.LEADERINFO_uses_the_candidacy, startEpoch.next]
+  have := i.LEADERINFO_uses_the_candidacy
+  clear a i h
+  automatic
+
+theorem startEpoch.a_candidate_has_not_started_its_epoch :
+    Conjunct.a_candidate_has_not_started_its_epoch R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.a_candidate_has_not_started_its_epoch, startEpoch.next]
+  have := i.a_candidate_has_not_started_its_epoch
+  clear a i h
+  automatic
+
+theorem startEpoch.a_candidate_follows_no_leader :
+    Conjunct.a_candidate_follows_no_leader R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.a_candidate_follows_no_leader, startEpoch.next]
+  have := i.a_candidate_follows_no_leader
+  clear a i h
+  automatic
+
+theorem startEpoch.a_candidate_has_the_log_that_it_reported :
+    Conjunct.a_candidate_has_the_log_that_it_reported R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.a_candidate_has_the_log_that_it_reported, startEpoch.next]
+  have := i.a_candidate_has_the_log_that_it_reported
+  clear a i h
+  automatic
+
+theorem startEpoch.the_epoch_and_the_zxid_of_a_candidate :
+    Conjunct.the_epoch_and_the_zxid_of_a_candidate R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.the_epoch_and_the_zxid_of_a_candidate, startEpoch.next]
+  have := i.the_epoch_and_the_zxid_of_a_candidate
+  clear a i h
+  automatic
+
+theorem startEpoch.the_zxid_of_a_candidate_is_its_last :
+    Conjunct.the_zxid_of_a_candidate_is_its_last R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.the_zxid_of_a_candidate_is_its_last, startEpoch.next]
+  have := i.the_zxid_of_a_candidate_is_its_last
+  clear a i h
+  automatic
+
+theorem startEpoch.a_reply_is_a_promise :
+    Conjunct.a_reply_is_a_promise R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.a_reply_is_a_promise, startEpoch.next]
+  have := fun d n e => (i.a_reply_is_a_promise d n e R.origin).1
+  have := fun d n u => (i.a_reply_is_a_promise d n R.genesis u).2.1
+  have := fun d n => (i.a_reply_is_a_promise d n R.genesis R.origin).2.2
+  clear a i h
+  automatic
+
+theorem startEpoch.a_reported_epoch_is_true :
+    Conjunct.a_reported_epoch_is_true R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.a_reported_epoch_is_true, startEpoch.next]
+  have := i.a_reported_epoch_is_true
+  clear a i h
+  automatic
+
+theorem startEpoch.a_reported_zxid_is_true :
+    Conjunct.a_reported_zxid_is_true R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.a_reported_zxid_is_true, startEpoch.next]
+  have := i.a_reported_zxid_is_true
+  clear a i h
+  automatic
+
+theorem startEpoch.a_counted_server_has_no_later_epoch :
+    Conjunct.a_counted_server_has_no_later_epoch R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.a_counted_server_has_no_later_epoch, startEpoch.next]
+  have := i.a_counted_server_has_no_later_epoch
+  clear a i h
+  automatic
+
+theorem startEpoch.a_counted_server_has_no_later_zxid :
+    Conjunct.a_counted_server_has_no_later_zxid R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.a_counted_server_has_no_later_zxid, startEpoch.next]
+  have := i.a_counted_server_has_no_later_zxid
+  clear a i h
+  automatic
+
+theorem startEpoch.a_doomed_candidate_is_behind_a_commit :
+    Conjunct.a_doomed_candidate_is_behind_a_commit R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.a_doomed_candidate_is_behind_a_commit, startEpoch.next]
+  have := i.a_doomed_candidate_is_behind_a_commit
+  clear a i h
+  automatic
+
+theorem startEpoch.the_commit_quorum_reports_no_earlier_epoch :
+    Conjunct.the_commit_quorum_reports_no_earlier_epoch R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.the_commit_quorum_reports_no_earlier_epoch, startEpoch.next]
+  have := i.the_commit_quorum_reports_no_earlier_epoch
+  clear a i h
+  automatic
+
+theorem startEpoch.the_commit_quorum_reports_a_later_zxid :
+    Conjunct.the_commit_quorum_reports_a_later_zxid R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.the_commit_quorum_reports_a_later_zxid, startEpoch.next]
+  have := i.the_commit_quorum_reports_a_later_zxid
+  clear a i h
+  automatic
+
+theorem startEpoch.a_doomed_candidate_counts_no_member_of_the_commit_quorum :
+    Conjunct.a_doomed_candidate_counts_no_member_of_the_commit_quorum R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.a_doomed_candidate_counts_no_member_of_the_commit_quorum, startEpoch.next]
+  have := i.a_doomed_candidate_counts_no_member_of_the_commit_quorum
+  clear a i h
+  automatic
+
+theorem startEpoch.a_fresh_entry_is_a_proposal :
+    Conjunct.a_fresh_entry_is_a_proposal R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.a_fresh_entry_is_a_proposal, startEpoch.next]
+  have := startEpoch.the_new_epoch_has_no_transactions a i h
+  have := i.a_fresh_entry_is_a_proposal
+  clear a i h
+  automatic
+
+theorem startEpoch.the_sync_batch_reaches_the_fresh_commit :
+    Conjunct.the_sync_batch_reaches_the_fresh_commit R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.the_sync_batch_reaches_the_fresh_commit, startEpoch.next]
+  have := startEpoch.the_new_epoch_has_no_state a i h
+  have := i.a_lost_disk_is_replaced_only_after_a_fresh_commit
+  have := i.the_sync_batch_reaches_the_fresh_commit
+  clear a i h
+  automatic
+
+theorem startEpoch.no_lost_promise_has_counted :
+    Conjunct.no_lost_promise_has_counted R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.no_lost_promise_has_counted, startEpoch.next]
+  have := h.the_leader_has_counted_a_quorum
+  have := h.the_leader_is_collecting_ACKEPOCH
+  have := i.an_incomplete_server_has_no_role
+  have := i.a_recovering_server_is_incomplete
+  have := i.no_lost_promise_has_counted
+  have := fun c d t e => (i.a_candidate_with_a_lost_promise_lacks_fresh_entries c d t e R.origin).1
+  have := fun c d t u => (i.a_candidate_with_a_lost_promise_lacks_fresh_entries c d t R.genesis u).2.1
+  have := fun c d t => (i.a_candidate_with_a_lost_promise_lacks_fresh_entries c d t R.genesis R.origin).2.2
+  clear a i h
+  automatic
+
+theorem startEpoch.no_lost_log_is_from_a_later_epoch :
+    Conjunct.no_lost_log_is_from_a_later_epoch R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.no_lost_log_is_from_a_later_epoch, startEpoch.next]
+  have := i.no_lost_log_is_from_a_later_epoch
+  clear a i h
+  automatic
+
+theorem startEpoch.no_lost_delivery_is_from_a_later_epoch :
+    Conjunct.no_lost_delivery_is_from_a_later_epoch R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.no_lost_delivery_is_from_a_later_epoch, startEpoch.next]
+  have := i.no_lost_delivery_is_from_a_later_epoch
+  clear a i h
+  automatic
+
+theorem startEpoch.a_candidate_with_a_lost_promise_lacks_fresh_entries :
+    Conjunct.a_candidate_with_a_lost_promise_lacks_fresh_entries R (startEpoch.next R s candidacy quorum sourceLineage) := by
+  dsimp only [Conjunct.a_candidate_with_a_lost_promise_lacks_fresh_entries, startEpoch.next]
+  have := fun c d t e => (i.a_candidate_with_a_lost_promise_lacks_fresh_entries c d t e R.origin).1
+  have := fun c d t u => (i.a_candidate_with_a_lost_promise_lacks_fresh_entries c d t R.genesis u).2.1
+  have := fun c d t => (i.a_candidate_with_a_lost_promise_lacks_fresh_entries c d t R.genesis R.origin).2.2
+  clear a i h
+  automatic
+
+theorem startEpoch.all : Invariant R (startEpoch.next R s candidacy quorum sourceLineage) :=
   { i with
     discovery_quorum := startEpoch.discovery_quorum a i h
     genesis := startEpoch.genesis a i h
@@ -710,8 +961,6 @@ theorem startEpoch.all : Invariant R (startEpoch.next R s leader epoch quorum so
     discarded_transactions_never_reappear := startEpoch.discarded_transactions_never_reappear a i h
     acknowledging_servers_report_kept_transactions := startEpoch.acknowledging_servers_report_kept_transactions a i h
     servers_in_later_epochs_report_kept_transactions := startEpoch.servers_in_later_epochs_report_kept_transactions a i h
-    acknowledging_servers_store_kept_transactions := startEpoch.acknowledging_servers_store_kept_transactions a i h
-    servers_in_later_epochs_store_kept_transactions := startEpoch.servers_in_later_epochs_store_kept_transactions a i h
     established_epochs_are_not_skipped := startEpoch.established_epochs_are_not_skipped a i h
     committed_transactions_are_kept := startEpoch.committed_transactions_are_kept a i h
     later_epochs_contain_committed_transactions := startEpoch.later_epochs_contain_committed_transactions a i h
@@ -721,9 +970,10 @@ theorem startEpoch.all : Invariant R (startEpoch.next R s leader epoch quorum so
     committed_implies_proposed := startEpoch.committed_implies_proposed a i h
     broadcasts_are_the_proposals := startEpoch.broadcasts_are_the_proposals a i h
     primaries_deliver_first := startEpoch.primaries_deliver_first a i h
+    acknowledging_servers_store_kept_transactions := startEpoch.acknowledging_servers_store_kept_transactions a i h
+    servers_in_later_epochs_store_kept_transactions := startEpoch.servers_in_later_epochs_store_kept_transactions a i h
     no_quorum_can_commit_an_omitted_proposal := startEpoch.no_quorum_can_commit_an_omitted_proposal a i h
     no_quorum_can_adopt_a_skipped_epoch := startEpoch.no_quorum_can_adopt_a_skipped_epoch a i h
-    a_candidate_has_not_started_its_epoch := startEpoch.a_candidate_has_not_started_its_epoch a i h
     a_leader_has_promised_its_epoch := startEpoch.a_leader_has_promised_its_epoch a i h
     a_zxid_determines_the_log_before_it := startEpoch.a_zxid_determines_the_log_before_it a i h
     an_answer_follows_ACKEPOCH := startEpoch.an_answer_follows_ACKEPOCH a i h
@@ -736,4 +986,30 @@ theorem startEpoch.all : Invariant R (startEpoch.next R s leader epoch quorum so
     the_sync_batch_has_no_gaps := startEpoch.the_sync_batch_has_no_gaps a i h
     the_sync_batch_completes_the_initial_history := startEpoch.the_sync_batch_completes_the_initial_history a i h
     a_snapshot_is_committed := startEpoch.a_snapshot_is_committed a i h
-    a_pending_truncation_is_safe := startEpoch.a_pending_truncation_is_safe a i h }
+    a_pending_truncation_is_safe := startEpoch.a_pending_truncation_is_safe a i h
+    an_incomplete_server_has_no_role := startEpoch.an_incomplete_server_has_no_role a i h
+    a_started_epoch_binds_its_quorum := startEpoch.a_started_epoch_binds_its_quorum a i h
+    a_bound_server_has_left := startEpoch.a_bound_server_has_left a i h
+    a_bound_extends_to_earlier_epochs := startEpoch.a_bound_extends_to_earlier_epochs a i h
+    a_later_epoch_omits_future_proposals := startEpoch.a_later_epoch_omits_future_proposals a i h
+    LEADERINFO_uses_the_candidacy := startEpoch.LEADERINFO_uses_the_candidacy a i h
+    a_candidate_has_not_started_its_epoch := startEpoch.a_candidate_has_not_started_its_epoch a i h
+    a_candidate_follows_no_leader := startEpoch.a_candidate_follows_no_leader a i h
+    a_candidate_has_the_log_that_it_reported := startEpoch.a_candidate_has_the_log_that_it_reported a i h
+    the_epoch_and_the_zxid_of_a_candidate := startEpoch.the_epoch_and_the_zxid_of_a_candidate a i h
+    the_zxid_of_a_candidate_is_its_last := startEpoch.the_zxid_of_a_candidate_is_its_last a i h
+    a_reply_is_a_promise := startEpoch.a_reply_is_a_promise a i h
+    a_reported_epoch_is_true := startEpoch.a_reported_epoch_is_true a i h
+    a_reported_zxid_is_true := startEpoch.a_reported_zxid_is_true a i h
+    a_counted_server_has_no_later_epoch := startEpoch.a_counted_server_has_no_later_epoch a i h
+    a_counted_server_has_no_later_zxid := startEpoch.a_counted_server_has_no_later_zxid a i h
+    a_doomed_candidate_is_behind_a_commit := startEpoch.a_doomed_candidate_is_behind_a_commit a i h
+    the_commit_quorum_reports_no_earlier_epoch := startEpoch.the_commit_quorum_reports_no_earlier_epoch a i h
+    the_commit_quorum_reports_a_later_zxid := startEpoch.the_commit_quorum_reports_a_later_zxid a i h
+    a_doomed_candidate_counts_no_member_of_the_commit_quorum := startEpoch.a_doomed_candidate_counts_no_member_of_the_commit_quorum a i h
+    a_fresh_entry_is_a_proposal := startEpoch.a_fresh_entry_is_a_proposal a i h
+    the_sync_batch_reaches_the_fresh_commit := startEpoch.the_sync_batch_reaches_the_fresh_commit a i h
+    no_lost_promise_has_counted := startEpoch.no_lost_promise_has_counted a i h
+    no_lost_log_is_from_a_later_epoch := startEpoch.no_lost_log_is_from_a_later_epoch a i h
+    no_lost_delivery_is_from_a_later_epoch := startEpoch.no_lost_delivery_is_from_a_later_epoch a i h
+    a_candidate_with_a_lost_promise_lacks_fresh_entries := startEpoch.a_candidate_with_a_lost_promise_lacks_fresh_entries a i h }

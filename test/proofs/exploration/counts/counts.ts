@@ -15,7 +15,7 @@ type PinnedCount = readonly [bounds: readonly number[], states?: number]
 /** Checked in CI by explore.test.ts. */
 export const smallCounts = [
   [[3, 2, 0, 0], 1876],
-  [[2, 2, 1, 1], 31_388],
+  [[2, 2, 1, 1], 31_058],
   [[3, 1, 1, 0], 24_862],
   [[3, 1, 0, 1], 26_538],
 ] as const satisfies readonly PinnedCount[]

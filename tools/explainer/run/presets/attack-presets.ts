@@ -2,7 +2,7 @@
  * The attacks that docs/why-zab-is-safe.md links to. Their summaries, steps and verdicts come from proofs/attacks, which
  * has many more.
  */
-import { attacks } from '../../../../proofs/attacks/attacks.js'
+import { attacksWithIntactDisks } from '../../../../proofs/attacks/attacks.js'
 import type { AttackPreset } from './preset.js'
 import { groups } from './preset.js'
 
@@ -20,28 +20,28 @@ const discovery: readonly Description[] = [
     'After a promise, a server reads nothing more from the leader of an older epoch.',
   ],
   [
-    'startEpoch / a quorum has promised',
+    'startEpoch / the leader has counted a quorum',
     'An epoch starts without a quorum of promises',
     'A candidate waits for ACKEPOCH from a quorum.',
   ],
   ['quorums that do not intersect', 'Two quorums have no server in common', 'Any two quorums share a server.'],
   [
-    'startEpoch / the last zxid of the source',
-    'A candidate claims a write that it lacks',
-    'A candidate compares each ACKEPOCH with the true end of its log.',
+    'promise / the last zxid of the log',
+    'A follower hides a write from the candidate',
+    'ACKEPOCH reports the true end of the log.',
   ],
   [
-    'startEpoch / the currentEpoch of the source',
-    'A candidate claims an epoch that it never adopted',
-    'A candidate compares each ACKEPOCH with the last epoch that it has adopted.',
+    'promise / the currentEpoch of the server',
+    'A follower hides the epoch that it has adopted',
+    'ACKEPOCH reports the last epoch that the server has adopted.',
   ],
   [
-    'startEpoch / no ACKEPOCH with the same epoch has a later zxid',
+    'receiveAckEpoch / a sender with the same epoch has no later zxid',
     'Logs are compared by epoch only',
     'A candidate steps down if an ACKEPOCH has the same currentEpoch and a later zxid.',
   ],
   [
-    'startEpoch / no ACKEPOCH has a later epoch',
+    'receiveAckEpoch / the sender has no later epoch',
     'Logs are compared by zxid only',
     'A candidate steps down if an ACKEPOCH has a later currentEpoch.',
   ],
@@ -105,7 +105,7 @@ const broadcast: readonly Description[] = [
 
 const presetsOf = (group: keyof typeof groups, descriptions: readonly Description[]): readonly AttackPreset[] =>
   descriptions.map(([mutant, title, rule]) => {
-    const attack = attacks.find((each) => each.mutant === mutant)
+    const attack = attacksWithIntactDisks.find((each) => each.mutant === mutant)
     if (attack === undefined) throw new RangeError(`No attack is defined for the mutant "${mutant}".`)
     const id = `attack-${mutant.replaceAll(/[^A-Za-z0-9]+/g, '-')}`
     return { id, group: groups[group].title, title, about: `${attack.summary} The missing rule: ${rule}`, attack, rule }
