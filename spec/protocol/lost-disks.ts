@@ -1,7 +1,7 @@
 /**
  * Lost disks (ELEC-10). A server forgets its log and its promises, as if a Raft server lost `currentTerm` and
- * `votedFor` too. Other servers may still count its earlier promises and ACKs. The server is now *incomplete*, and makes
- * no new ones. A leader holds it at a *fence*: it withholds the snapshot until it has committed a new entry.
+ * `votedFor` too. Other servers may still count its earlier promises and ACKs. The server is now *incomplete*, and
+ * makes no new ones. A leader holds it at a *fence*: it withholds the snapshot until it has committed a new entry.
  *
  *     learner                             leader
  *     loseDisk

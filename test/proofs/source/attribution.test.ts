@@ -22,7 +22,8 @@ const rejected = (message: string) =>
   attribute(files, definitions, { kind: 'Rejected', place: 'Source/Base.lean:4', declaration: 'b', message })
 
 it('names the theorems that depend on the module, and the functions in the failed proof', () => {
-  expect(rejected('failed')).toMatchObject({ theorems: ['Source.commitNeedsQuorum'], functions: [NEWER] })
+  const theorems = ['Source.commitNeedsQuorum', 'Source.establishNeedsQuorum']
+  expect(rejected('failed')).toMatchObject({ theorems, functions: [NEWER] })
 })
 
 it("prefers the functions in Lean's message", () => {
