@@ -4,11 +4,19 @@ import { once } from 'node:events'
 import { onTestFinished } from 'vitest'
 import type { ServerProcess } from '../../../support/server-process.js'
 
-/** While a process holds a lease on a file, Linux blocks other processes in `open` for up to 45 s. */
+/**
+ * While a process holds a lease on a file, Linux blocks other processes in `open` for up to 45 s. The server may be
+ * about to rename a file of that name, so the leased file gets the name only when it is free.
+ */
 const LEASE = `
 import fcntl, os, signal, sys
 signal.signal(signal.SIGIO, signal.SIG_IGN)
-fcntl.fcntl(os.open(sys.argv[1], os.O_CREAT | os.O_RDONLY), fcntl.F_SETLEASE, fcntl.F_RDLCK)
+leased = sys.argv[1] + '.leased'
+fcntl.fcntl(os.open(leased, os.O_CREAT | os.O_RDONLY), fcntl.F_SETLEASE, fcntl.F_RDLCK)
+while os.stat(leased).st_nlink == 1:
+    try: os.link(leased, sys.argv[1])
+    except FileExistsError: os.sched_yield()
+os.remove(leased)
 print(flush=True)
 sys.stdin.read()`
 
