@@ -2,7 +2,7 @@
 import type { Coverage } from '../verdict.js'
 import type { KnownDifferences } from './known-differences.js'
 import { isKnown } from './known-differences.js'
-import type { Difference, Feature, ScenarioResult } from './result.js'
+import type { Difference, Feature, NotChecked, ScenarioResult } from './result.js'
 
 /** The name under which `--scenario` selects the concurrent clients. */
 export const CLIENTS = 'clients'
@@ -16,6 +16,7 @@ export interface ApiRun {
   readonly clients?: Coverage['counts']
   /** One element per cause, from all phases. */
   readonly differences: readonly Difference[]
+  readonly notChecked: readonly NotChecked[]
   /** What the run left out or left behind, one sentence each. */
   readonly notes: readonly string[]
   /** The reasons why the run is incomplete, apart from scenarios that did not run. */

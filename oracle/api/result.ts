@@ -25,6 +25,14 @@ export interface Difference {
   readonly scenarios: readonly string[]
 }
 
+/** Something about which a run says nothing. It does not fail the run. */
+export interface NotChecked {
+  /** A noun phrase, such as `the deletion of TTL nodes`. */
+  readonly what: string
+  /** A clause that follows "because", such as `the run has one address`. A remedy may follow as a second sentence. */
+  readonly why: string
+}
+
 export type Outcome =
   | { readonly kind: 'Passed' }
   /** `differences` has the ids of at least one violation. */

@@ -84,10 +84,18 @@ const countOutcomes = (scenarios: readonly ScenarioResult[]): string => {
 }
 
 /** Returns one remark for each observation that does not fail the run. */
-const toleratedIn = ({ expected, differences, unsupported, scenarios, notes }: Assessment): readonly Remark[] => [
+const toleratedIn = ({
+  expected,
+  differences,
+  unsupported,
+  scenarios,
+  notChecked,
+  notes,
+}: Assessment): readonly Remark[] => [
   ...expected.map((difference): Remark => ['known', describe(difference)]),
   ...differences.filter(({ kind }) => kind === 'Dialect').map(({ what }): Remark => ['harmless', what]),
   ...unsupported.map((feature): Remark => ['not supported', withCount(feature, countNeeding(feature, scenarios))]),
+  ...notChecked.map(({ what, why }): Remark => ['not checked', `${what}, because ${why}`]),
   ...notes.map((note): Remark => ['note', note]),
 ]
 

@@ -89,6 +89,7 @@ const conclusionOf = (
     scenarios: results,
     ...(clients !== undefined && { clients: clients.counts }),
     differences: [...differences, ...(clients?.differences ?? [])],
+    notChecked: [],
     notes: clients?.notes ?? [],
     reasons: [...(clients?.reasons ?? []), ...(endedBy === undefined ? [] : [EARLY_ENDS[endedBy]])],
   },

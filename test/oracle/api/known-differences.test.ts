@@ -62,6 +62,7 @@ describe('the assessment of a run', () => {
     scenarios: Object.entries(outcomes).map(([name, outcome]) => ({ name, outcome })),
     differences,
     unsupported: [],
+    notChecked: [],
     notes: [],
     reasons: [],
   })

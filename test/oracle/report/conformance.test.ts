@@ -26,6 +26,7 @@ const assessment = assess(
       { name: 'c', outcome: failed },
     ],
     differences: [difference('new', 'Violation'), difference('old', 'Violation'), difference('short', 'Dialect')],
+    notChecked: [{ what: 'what-ttl', why: 'why-ttl' }],
     notes: [],
     reasons: [],
   },
@@ -39,9 +40,9 @@ describe('the report of a conformance run', () => {
 
   it('starts with the counts and one line per cause', () => {
     expect(numbersIn(summary.split('\n')[0])).toEqual([1, 2, 0])
-    for (const cause of ['what-new', 'what-old', 'what-short', 'multi', 'fixed'])
+    for (const cause of ['what-new', 'what-old', 'what-short', 'multi', 'why-ttl', 'fixed'])
       expect(matchingLines(summary, lineWith(cause))).toHaveLength(1)
-    expect(summary.split('\n')).toHaveLength(6)
+    expect(summary.split('\n')).toHaveLength(7)
   })
 
   it('has details only for a new violation', () => {
