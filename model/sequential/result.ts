@@ -3,6 +3,7 @@ import type { Zxid } from '../../src/core/zxid.js'
 import type { Acl } from '../../src/service/acl.js'
 import type { ErrorName } from '../../src/service/error.js'
 import type { SessionId } from '../../src/service/session.js'
+import { showSessionId } from '../../src/service/session.js'
 
 /** The stat of a node, without timestamps. */
 export interface NodeStat {
@@ -127,7 +128,7 @@ const fieldsOf = (result: PartialResult): Readonly<Record<string, string | undef
     cversion: stat.cversion?.toString(),
     aversion: stat.aversion?.toString(),
     dataLength: stat.dataLength?.toString(),
-    ephemeralOwner: stat.ephemeralOwner === undefined ? undefined : `0x${stat.ephemeralOwner.toString(16)}`,
+    ephemeralOwner: stat.ephemeralOwner === undefined ? undefined : showOwner(stat.ephemeralOwner),
     czxid: stat.czxid && showZxid(stat.czxid),
     mzxid: stat.mzxid && showZxid(stat.mzxid),
     pzxid: stat.pzxid && showZxid(stat.pzxid),
@@ -145,9 +146,9 @@ export const showResult = (result: PartialResult): string => {
     ...(result.path === undefined ? [] : [result.path]),
     ...(result.data === undefined ? [] : [showData(result.data)]),
     ...(result.stat === undefined ? [] : [showStat(result.stat)]),
-    ...(result.children === undefined ? [] : [`{${[...result.children].sort().join(' ')}}`]),
+    ...(result.children === undefined ? [] : [`children {${[...result.children].sort().join(' ')}}`]),
     ...(result.acl === undefined ? [] : [result.acl.map(showAcl).join()]),
-    ...(result.count === undefined ? [] : [String(result.count)]),
+    ...(result.count === undefined ? [] : [`${result.count} descendants`]),
     ...(result.results === undefined ? [] : [`(${result.results.map(showResult).join('; ')})`]),
   ]
   return ['OK', ...parts].join(' ')
@@ -160,7 +161,7 @@ export const showAcl = ({ permissions, id }: Acl): string => `${id.scheme}:${id.
 export const showData = (data: Uint8Array | null): string => {
   if (data === null) return 'null'
   const isPrintable = data.every((byte) => byte >= 0x20 && byte < 0x7f)
-  if (!isPrintable) return `[${data.join(' ')}]`
+  if (!isPrintable) return `bytes [${data.join(' ')}]`
   const text = JSON.stringify(String.fromCharCode(...data.subarray(0, MAX_TEXT)))
   return data.length > MAX_TEXT ? `${text} ${data.join(' ')}` : text
 }
@@ -171,7 +172,7 @@ export const showData = (data: Uint8Array | null): string => {
  */
 const MAX_TEXT = 1000
 
-/** Formats the recorded fields of a stat. The prefixes v, c and a mark the data, child and ACL versions. */
+/** Formats the recorded fields of a stat under their names. It omits an ACL version of 0. */
 const showStat = ({
   czxid,
   mzxid,
@@ -182,13 +183,19 @@ const showStat = ({
   ephemeralOwner,
   dataLength,
   childCount,
-}: Partial<NodeStat>): string =>
-  [
-    ...[czxid, mzxid, pzxid].flatMap((zxid) => (zxid === undefined ? [] : [`${zxid.epoch}:${zxid.counter}`])),
-    ...(version === undefined ? [] : [`v${version}`]),
-    ...(cversion === undefined ? [] : [`c${cversion}`]),
-    ...(aversion === undefined || aversion === 0 ? [] : [`a${aversion}`]),
-    ...(ephemeralOwner === undefined ? [] : [`owner ${ephemeralOwner}`]),
+}: Partial<NodeStat>): string => {
+  const fields = [
+    ...(czxid === undefined ? [] : [`czxid ${showZxid(czxid)}`]),
+    ...(mzxid === undefined ? [] : [`mzxid ${showZxid(mzxid)}`]),
+    ...(pzxid === undefined ? [] : [`pzxid ${showZxid(pzxid)}`]),
+    ...(version === undefined ? [] : [`version ${version}`]),
+    ...(cversion === undefined ? [] : [`cversion ${cversion}`]),
+    ...(aversion === undefined || aversion === 0 ? [] : [`aversion ${aversion}`]),
+    ...(ephemeralOwner === undefined ? [] : [showOwner(ephemeralOwner)]),
     ...(dataLength === undefined ? [] : [`${dataLength} bytes`]),
     ...(childCount === undefined ? [] : [`${childCount} children`]),
-  ].join(',')
+  ]
+  return `(${fields.join(', ')})`
+}
+
+const showOwner = (owner: SessionId): string => (owner === 0n ? 'no owner' : `owner session ${showSessionId(owner)}`)

@@ -1,7 +1,7 @@
 /** Compares the stats of a scenario. Zxids and times are symbols, so only their relations are compared. */
 import { watchedParentOf } from '../../src/service/path.js'
 import type { Check, Checks, Finding } from './finding.js'
-import { showMismatch, STAT } from './finding.js'
+import { showField, showMismatch, STAT } from './finding.js'
 import type { Fields, Step } from './scenario.js'
 import { operationsOf, pairsOf, resultsIn } from './scenario.js'
 
@@ -58,20 +58,21 @@ const compareValues = (field: string, expected: Fields[string], actual: string |
 
 /** Gives a symbol its value, unless that contradicts the other symbols. Zxids increase with the symbol's number. */
 const bind = (symbols: Map<string, bigint>, field: string, symbol: string, actual: bigint): Mismatch => {
+  const show = (value: bigint): string => showField(field, String(value))
   const mismatch = (expected: string, isHigh: boolean): Mismatch => ({
-    what: `${field}: expected ${expected}, got ${actual}`,
+    what: `${field}: expected ${expected}, got ${show(actual)}`,
     symptom: isHigh ? 'high' : 'low',
   })
   const known = symbols.get(symbol)
-  if (known !== undefined) return known === actual ? undefined : mismatch(String(known), actual > known)
+  if (known !== undefined) return known === actual ? undefined : mismatch(show(known), actual > known)
   if (symbol.startsWith('t')) {
     // Clocks may stand still or go back, so times have no order.
     if (actual < MIN_TIME_MS) return mismatch('a time in milliseconds', false)
   } else {
     for (const [other, value] of [['z0', 0n] as const, ...symbols].toReversed()) {
       const order = other.startsWith('z') ? Number(symbol.slice(1)) - Number(other.slice(1)) : 0
-      if (order > 0 && actual <= value) return mismatch(`a zxid after ${value}`, false)
-      if (order < 0 && actual >= value) return mismatch(`a zxid before ${value}`, true)
+      if (order > 0 && actual <= value) return mismatch(`a zxid after ${show(value)}`, false)
+      if (order < 0 && actual >= value) return mismatch(`a zxid before ${show(value)}`, true)
     }
   }
   symbols.set(symbol, actual)

@@ -2,7 +2,7 @@
 import type { Request } from '../../src/service/request.js'
 import type { Evidence } from '../verdict.js'
 import type { Finding } from './finding.js'
-import { showValue, STAT } from './finding.js'
+import { showField, showValue, STAT } from './finding.js'
 import type { Fields, Step } from './scenario.js'
 import { fieldsIn, isList, plain } from './scenario.js'
 import type { Entry, Transcript } from './transcript.js'
@@ -73,7 +73,7 @@ const showFields = ({ op, err, path, stat, ...rest }: Fields, isShown: (statFiel
   ].flatMap(([name, value]) => {
     if (isList(value) && (name === 'operations' || name === 'results'))
       return [`[${value.map((each) => showFields(fieldsIn(each), isShown)).join('; ')}]`]
-    return name === 'data' && value === null && err === undefined ? [] : [`${name}=${showValue(value)}`]
+    return name === 'data' && value === null && err === undefined ? [] : [`${name}=${showField(name, value)}`]
   })
   return [...[op, err, path].flatMap((value) => (value === undefined ? [] : [showValue(value)])), ...named].join(' ')
 }

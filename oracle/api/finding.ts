@@ -1,4 +1,5 @@
 /** The results of single comparisons, before they are grouped by cause. */
+import { fromBigInt, show } from '../../src/core/zxid.js'
 import type { Value } from './scenario.js'
 
 /** The start of the topics for the fields of a stat. */
@@ -40,6 +41,20 @@ export const showValue = (value: Value | undefined): string => {
   if (value === undefined) return 'nothing'
   const text = typeof value === 'string' && /^[\w$/:-]+$/.test(value) ? value : JSON.stringify(value)
   return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : text
+}
+
+/** The names of the numeric codes in requests. */
+const CODES: Readonly<Record<string, readonly (string | undefined)[]>> = {
+  flags: ['persistent', 'ephemeral', 'sequential', 'ephemeral-sequential', 'container', 'TTL', 'TTL-sequential'],
+  mode: ['persistent', 'recursive'],
+  watcherType: [undefined, 'children', 'data', 'any', 'persistent', 'recursive'],
+}
+
+/** Formats the value of a named field: a code as its name, and a zxid as `epoch:counter`. */
+export const showField = (name: string, value: Value): string => {
+  if (typeof value === 'number') return CODES[name]?.[value] ?? String(value)
+  const isZxid = name.endsWith('zxid') && typeof value === 'string' && /^\d+$/.test(value)
+  return isZxid ? show(fromBigInt(BigInt(value))) : showValue(value)
 }
 
 export const showMismatch = (name: string, expected: Value | undefined, actual: Value | undefined): string =>

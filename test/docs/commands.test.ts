@@ -337,7 +337,7 @@ describe('documented commands', () => {
 it('replays a completed write, a stale read and a fresh read after sync, as in docs/guarantees.md', () => {
   const { output } = run('npm run zab -- fuzz --replay docs/examples/stale-read.json')
   expect(output.replace(/\s+/g, ' ')).toMatch(
-    /create2 \/ready → OK .*@1:3 .*client 1: exists .*→ NONODE @1:2 .*client 1: sync .*exists \/ready → OK /,
+    /create2 \/ready → OK .*at zxid 1:3 .*client 1: exists .*→ NONODE at zxid 1:2 .*client 1: sync .*exists \/ready → OK /,
   )
 })
 

@@ -19,7 +19,7 @@ const KINDS_BY_TYPE: readonly (readonly WatchKind[])[] = [
 
 /** Formats the fields of a watch event that the client receives. */
 export const showWatchEvent = ({ type, path, zxid }: Omit<ModelEvent, 'acl'>): string =>
-  `${type} ${path} @${Zxids.show(zxid)}`
+  `${type} ${path} at zxid ${Zxids.show(zxid)}`
 
 export class WatchModel {
   readonly paths: Readonly<Record<WatchKind, Set<string>>> = {

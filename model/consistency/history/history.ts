@@ -160,7 +160,7 @@ export const showCall = (call: Call): string => {
   const path = 'path' in call.operation ? ` ${call.operation.path}` : ''
   const response =
     call.outcome.kind === 'ok'
-      ? `${showResult(call.outcome.result)}${hasZxid(call) ? ` @${show(call.outcome.zxid)}` : ''}`
+      ? `${showResult(call.outcome.result)}${hasZxid(call) ? ` at zxid ${show(call.outcome.zxid)}` : ''}`
       : call.outcome.kind
   return `${showSession(call.session)} #${call.xid} ${call.operation.op}${path} → ${response}`
 }

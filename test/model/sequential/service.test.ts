@@ -25,7 +25,7 @@ describe('the sequential service model', () => {
       'NONODE',
       'BADARGUMENTS',
       'BADARGUMENTS',
-      'OK {a zookeeper}',
+      'OK children {a zookeeper}',
     ])
   })
 
@@ -50,8 +50,8 @@ describe('the sequential service model', () => {
     )
     expect(responses.slice(3)).toEqual([
       'BADVERSION',
-      'OK 1:2,1:6,1:4,v1,c2,owner 0,0 bytes,0 children',
-      'OK null 1:2,1:6,1:4,v1,c2,owner 0,0 bytes,0 children',
+      'OK (czxid 1:2, mzxid 1:6, pzxid 1:4, version 1, cversion 2, no owner, 0 bytes, 0 children)',
+      'OK null (czxid 1:2, mzxid 1:6, pzxid 1:4, version 1, cversion 2, no owner, 0 bytes, 0 children)',
     ])
   })
 
@@ -71,7 +71,7 @@ describe('the sequential service model', () => {
       'OK /e',
       'NOCHILDRENFOREPHEMERALS',
       'OK',
-      'OK {zookeeper}',
+      'OK children {zookeeper}',
       'SESSIONEXPIRED',
     ])
   })
@@ -87,7 +87,7 @@ describe('the sequential service model', () => {
     })
     expect(run(multi(4), children('/'), multi(0))).toEqual([
       'OK (OK; BADVERSION; RUNTIMEINCONSISTENCY)',
-      'OK {zookeeper}',
+      'OK children {zookeeper}',
       'OK (OK /a; OK; OK)',
     ])
   })
@@ -118,7 +118,9 @@ describe('the sequential service model', () => {
 
   it('returns the stat for a create2 inside a multi', () => {
     const operations = [{ op: 'create2', path: '/a', data: bytes, acl: null, flags: 1 }] as const
-    expect(run({ op: 'multi', operations })).toEqual(['OK (OK /a 1:2,1:2,1:2,v0,c0,owner 7,2 bytes,0 children)'])
+    expect(run({ op: 'multi', operations })).toEqual([
+      'OK (OK /a (czxid 1:2, mzxid 1:2, pzxid 1:2, version 0, cversion 0, owner session 0x7, 2 bytes, 0 children))',
+    ])
   })
 
   it('requires the read permission for exists', () => {
