@@ -11,7 +11,7 @@ import { isCompleted, isWrite, showEvent } from '../history/history.js'
 import type { StatZxid } from '../history/stats.js'
 import { hasEffect } from '../history/positions.js'
 import { dataKey, namedPathsOf, parentOf, touchedKeys, writtenDataKeys } from '../history/touches.js'
-import { mismatch } from '../mismatch.js'
+import { compareChildren, mismatch } from '../mismatch.js'
 import type { Constraint, Step } from '../search/constraint.js'
 import type { HistoryOrder, Mismatch, Trail } from '../search/history-order.js'
 import { initialServiceOf, orderHistory } from '../search/history-order.js'
@@ -81,13 +81,19 @@ export const blameSync = (history: History, failed: HistoryOrder): Violation => 
   return { ...violated('READ-2', `after a sync, ${what}`, ...calls), anomaly: 'stale-read-after-sync' }
 }
 
-/** Returns the mismatch with the fewest wrong fields. A wrong error hides the other fields, so it comes last. */
+/**
+ * Returns the mismatch with the fewest wrong fields. A wrong error hides the other fields, so it comes last. Among
+ * equals, it prefers the state that has the most of the listed children, because the response shows that they exist.
+ */
 const closestOf = (call: CompletedCall, mismatches: readonly Mismatch[]): Mismatch | undefined => {
   const distanceOf = ({ expected }: Mismatch): number => {
     const differences = differencesOf(expected, call.outcome.result)
     return differences.some(({ field }) => field === 'error') ? Number.MAX_SAFE_INTEGER : differences.length
   }
-  return mismatches.toSorted((one, other) => distanceOf(one) - distanceOf(other))[0]
+  const surplusOf = ({ expected }: Mismatch): number => compareChildren(expected, call.outcome.result).surplus.length
+  return mismatches.toSorted(
+    (one, other) => distanceOf(one) - distanceOf(other) || surplusOf(one) - surplusOf(other),
+  )[0]
 }
 
 const describeUnclaimed = ({ field, path, zxid, shownBy }: StatZxid): Violation => ({
@@ -146,7 +152,7 @@ const failedWritesBehind = (history: History, call: CompletedCall, last: Call | 
 }
 
 /** The fields that a change of a node's children affects. */
-const CHILD_FIELDS = new Set(['path', 'children', 'numChildren', 'cversion', 'pzxid'])
+const CHILD_FIELDS = new Set(['numChildren', 'cversion', 'pzxid'])
 
 /** Returns the watch keys of the changes that determine the first wrong field of a response. */
 const keysBehind = ({ operation, outcome }: CompletedCall, expected: Mismatch['expected']): readonly string[] => {
@@ -157,6 +163,8 @@ const keysBehind = ({ operation, outcome }: CompletedCall, expected: Mismatch['e
   const request = operation.op === 'multi' ? operation.operations[index] : operation
   if (request === undefined || !('path' in request)) return []
   const { path } = request
+  const { missing, surplus } = compareChildren(expected, outcome.result)
+  if (field === 'children') return [...missing, ...surplus].map((name) => `data ${path === '/' ? '' : path}/${name}`)
   // The name of a sequential node depends on the children of its parent.
   if (field === 'path') return [`child ${parentOf(path)}`]
   const isAboutChildren = CHILD_FIELDS.has(field) || values.includes('NOTEMPTY')

@@ -336,3 +336,14 @@ it.each([
     mentioning(responses - undecided, responses, /run\.ndjson:\d+/, '--max-moves'),
   )
 })
+
+it.each([
+  { listed: ['y', 'z'], lost: 'x' },
+  { listed: ['z'], lost: 'x, y' },
+])('names $lost as lost if a read lists only the later children', ({ listed, lost }) => {
+  const creates = ['x', 'y', 'z'].map((name, index) => call('b', index + 1, { ...create, path: `/a/${name}` }, {}))
+  const read = call('a', 2, { op: 'getChildren', path: '/a' }, { children: listed })
+  const verdict = checkLines([...call('a', 1, create, {}), ...creates.flat(), ...read])
+  expect(verdict).toMatchObject({ what: expect.stringContaining(`lacks ${lost};`) })
+  expect(JSON.stringify(verdict)).toContain('create /a/x')
+})
