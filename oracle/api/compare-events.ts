@@ -10,6 +10,7 @@ import type { Check, Checks, Finding } from './finding.js'
 import type { Step } from './scenario.js'
 import { operationsOf } from './scenario.js'
 import type { Transcript } from './transcript.js'
+import { replyTo } from './transcript.js'
 
 interface Event {
   readonly on: number
@@ -27,7 +28,7 @@ export const compareEvents = (transcript: Transcript): Checks => {
   const partners = match(expected, received)
   const extra = received.filter((event) => ![...partners.values()].includes(event))
   return [
-    ...expected.map((event) => compareEvent(steps, event, partners.get(event))),
+    ...expected.map((event) => compareEvent(transcript, event, partners.get(event))),
     ...extra.map((event) => describeExtra(steps, event, received)),
     ...compareOrder(steps, expected, (event) => {
       const partner = partners.get(event)
@@ -89,7 +90,8 @@ const match = (expected: readonly Event[], received: readonly Event[]): Readonly
 
 const show = ({ type, path }: Event): string => `${type} ${path}`
 
-const compareEvent = (steps: readonly Step[], expected: Event, received: Event | undefined): Check | Finding => {
+const compareEvent = (transcript: Transcript, expected: Event, received: Event | undefined): Check | Finding => {
+  const { steps } = transcript.scenario
   const { step, type } = expected
   const watches = watchesFor(steps, expected)
   const { family, kind } = watches.findLast((watch) => watch.family === 'addWatch') ?? watches.at(-1) ?? NO_WATCH
@@ -105,9 +107,11 @@ const compareEvent = (steps: readonly Step[], expected: Event, received: Event |
   }
   if (received.interval === expected.interval) return check
   if (op.startsWith('setWatches') && received.interval === expected.interval + 1) {
-    const rule = 'ZooKeeper sends the missed events first. The reply to setWatches shows no change.'
+    const rule = 'The missed events precede the reply to setWatches, so that a second disconnect cannot lose them.'
+    // Clients put the zxid of this reply into their next setWatches. Only a reply without a zxid is harmless.
+    const isHarmless = (replyTo(transcript, triggerOf(steps, expected))?.zxid ?? 0n) <= 0n
     const what = `${show(expected)} arrived after the reply to ${op}`
-    return { topic: 'event.after-setWatches', step, what, rule, isHarmless: true }
+    return { topic: 'event.after-setWatches', step, what, rule, isHarmless }
   }
   return {
     topic: 'watches.late',

@@ -64,6 +64,7 @@ const compareSession = (
   actual: Extract<Entry, { kind: 'Session' }>,
 ): Checks => {
   const wanted = expected?.kind === 'session' ? expected.session : 'closed'
+  // Harmless: the Java and C clients and kazoo take a missing byte for false. The Go and Node clients never read it.
   const short = {
     topic: 'handshake.short',
     step,
@@ -91,16 +92,26 @@ const describeNoResponse = (
   { reason }: Extract<Entry, { kind: 'NoResponse' }>,
 ): Finding => {
   const name = nameOf(sent)
+  const what = `${name}: expected a response, got ${reason === 'closed' ? 'a closed connection' : 'none in time'}`
+  const finding = { topic: `${name}.no-response`, symptom: reason, step, what, isFinal: true }
+  // Silence is never harmless. Clients have no timeout per request by default, and pings keep the connection open.
+  if (reason === 'timeout') return { ...finding, rule: 'A server replies to a request or closes the connection.' }
+  // Harmless: a client that closes its session waits for the reply or for the end of the connection.
   if (name === 'closeSession') {
     const rule = 'ZooKeeper replies and then closes the connection. Clients do not need the reply.'
     return { topic: 'closeSession.no-reply', step, what: 'closeSession gets no reply', rule, isHarmless: true }
   }
-  const what = `${name}: expected a response, got ${reason === 'closed' ? 'a closed connection' : 'none in time'}`
-  const finding = { topic: `${name}.no-response`, symptom: reason, step, what, isFinal: true }
   if (name !== 'unknown-opcode') return finding
-  const rule = 'ZooKeeper replies with UNIMPLEMENTED. Clients send only the opcodes that their server supports.'
+  // Harmless: the call fails with a connection loss, and the client reconnects as it does after ZooKeeper's reply.
+  const rule = 'ZooKeeper replies with UNIMPLEMENTED, and then closes the connection.'
   return { ...finding, rule, isHarmless: true }
 }
+
+/**
+ * After these requests, an open connection is harmless. A client disconnects by itself once its session is closed or
+ * refused. A client that stays after a failed auth or an unknown opcode still has a valid session.
+ */
+const NEEDS_NO_DISCONNECT: readonly string[] = ['closeSession', 'resumption', 'auth', 'unknown-opcode']
 
 const describeStillOpen = (
   { scenario, entries }: Transcript,
@@ -111,8 +122,7 @@ const describeStillOpen = (
   const isMoved = scenario.steps[index]?.on !== on
   // The missing reply to closeSession has its own finding.
   if (entries.some((entry) => entry.kind === 'NoResponse' && entry.step === index)) return []
-  // A client closes the connection itself when its session ends, and it does not send unknown opcodes.
-  const isHarmless = !isMoved && name !== 'connect'
+  const isHarmless = !isMoved && NEEDS_NO_DISCONNECT.includes(name)
   const what = `after ${name}: expected the server to close ${isMoved ? 'the old' : 'the'} connection, but it stayed open`
   const topic = isHarmless ? 'connection.stays-open' : `${isMoved ? 'old-' : ''}connection.not-closed`
   return [{ topic, step, what, isHarmless, clauses: isHarmless ? [] : [isMoved ? 'SESS-4' : 'SESS-3'] }]
@@ -146,7 +156,7 @@ const describeOutage = ({ scenario: { steps }, entries, outage }: Transcript): C
   return [{ topic: `${kind}.${nameOf(sent)}`, step, what, rule, ...symptom }]
 }
 
-/** The replies to these requests may overtake others. */
+/** The replies to these requests may overtake others, as in ZooKeeper. Clients recognize them by their reserved xids. */
 const UNORDERED: readonly string[] = ['ping', 'auth']
 
 const compareOrder = (
@@ -196,9 +206,12 @@ const compareReply = (context: Context, expected: Fields, actual: DecodedReply):
 
 const dialectsOf = ({ step, request }: Context, { fields, zxid, hasTrailingBytes }: DecodedReply): Checks => {
   const dialect = (topic: string, what: string, rule: string): Checks => [{ topic, step, what, rule, isHarmless: true }]
+  // Harmless: clients split the stream by the length of each frame, and decode only the fields that they know.
   if (hasTrailingBytes === true)
     return dialect('reply.trailing-bytes', `the ${request.op} reply has trailing bytes`, 'Clients ignore them.')
   if (fields['err'] === 'OK' || zxid > 0n || !isWrite(request)) return []
+  // Harmless: the Java, C and Go clients and kazoo keep their last zxid. The exception is node-zookeeper-client, which
+  // stores the header's zxid. If it reconnects before its next reply, its watches may fire without a change.
   const rule = 'ZooKeeper assigns a zxid to a failed write. Clients do not need it.'
   return dialect('reply.no-zxid', 'the reply to a failed write has no zxid', rule)
 }

@@ -12,7 +12,7 @@ import { replyTo } from './transcript.js'
 
 export interface Probe {
   readonly unsupported: readonly Feature[]
-  /** Crashes, missing essential features, and differences in the handshake. */
+  /** Crashes, unanswered requests, missing essential features, and differences in the handshake. */
   readonly differences: readonly Difference[]
   /** Why no scenario can run, if the server did not return from an outage. */
   readonly obstacle?: string
@@ -113,8 +113,10 @@ export const interpretProbes = (transcripts: readonly Transcript[]): Probe => {
       }),
     )
   const resumption = differencesIn(transcripts.filter(({ scenario }) => scenario === RESUMPTION))
-  const outages = differencesIn(transcripts.filter(({ scenario }) => scenario !== RESUMPTION)).filter(isOutage)
-  const differences = [...missing, ...resumption, ...mergeOutages(outages)]
+  const others = differencesIn(transcripts.filter(({ scenario }) => scenario !== RESUMPTION))
+  // A server may reject an operation with an error or by closing the connection, but silence blocks the caller.
+  const unanswered = others.filter(({ id }) => id.endsWith('.no-response/timeout'))
+  const differences = [...missing, ...resumption, ...unanswered, ...mergeOutages(others.filter(isOutage))]
   return {
     unsupported: failed.map(({ feature }) => feature),
     differences: differences.map((difference) => ({ ...difference, scenarios: [] })),

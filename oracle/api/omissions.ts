@@ -56,7 +56,7 @@ const CAUSES: readonly (readonly [Omission, ...RegExp[]])[] = [
   ['null', /^data\.null-or-empty\b/],
   ['pipelining', /^reply\.order\b/],
   ['session resumption', /\b(?:resumption|not-resumed)\b/],
-  ['setWatches', /\bsetWatches\b/],
+  ['setWatches', /(?<!after-)\bsetWatches\b/],
   ['the order of watch events', /^watches\./, /^event\.(?!fires-twice).*\bwatches\b/],
   ['surplus watch events', /^event\.(?:fires-twice|extra)\b.*\bwatches\b/],
 ]

@@ -69,6 +69,7 @@ const errorName = (code: number): string => ERROR_NAMES.get(code) ?? String(code
 
 const EVENT_TYPES = ['None', 'NodeCreated', 'NodeDeleted', 'NodeDataChanged', 'NodeChildrenChanged']
 const NOTIFICATION_XID = -1
+const HEADER_BYTES = 16
 
 export type Frame =
   | { readonly kind: 'Event'; readonly type: string; readonly path: string }
@@ -96,7 +97,9 @@ const decodeSuccess = (frame: Uint8Array, op: Request['op']): Omit<DecodedReply,
   if (isLeft(decoded)) return { fields: { err: 'OK' }, flaw: decoded.left }
   const reply = decoded.right
   if (reply.kind !== 'Reply') return { fields: { err: 'OK' } }
-  const fields = { err: 'OK', ...(reply.body && bodyFields(reply.body)) }
+  // The decoder reads a null list as empty, but the Java client returns null to the application.
+  const isNull = op.startsWith('getChildren') && new Reader(frame.subarray(HEADER_BYTES)).int() < 0
+  const fields = { err: 'OK', ...(reply.body && bodyFields(reply.body)), ...(isNull && { children: null }) }
   // A lenient decoder accepts a frame that stricter clients reject, so compare the lengths.
   const writer = new Writer()
   writeReply(writer, reply)

@@ -1,7 +1,7 @@
 /** Tests the comparison and the grouping by cause, with the transcripts of a correct server that are then altered. */
 import { describe, expect, it } from 'vitest'
 import { differencesIn } from '../../../oracle/api/causes.js'
-import { missingFor } from '../../../oracle/api/features.js'
+import { interpretProbes, missingFor, PROBE_SCENARIOS } from '../../../oracle/api/features.js'
 import type { Fields, Scenario, Step, Value } from '../../../oracle/api/scenario.js'
 import { decodeScenarios, fieldsIn, pairsOf, resultsIn } from '../../../oracle/api/scenario.js'
 import type { Entry, Transcript } from '../../../oracle/api/transcript.js'
@@ -42,8 +42,11 @@ const correct = scenarios.map(correctTranscript)
 
 type Fault = (entries: readonly Entry[], steps: readonly Step[]) => readonly Entry[]
 
-const differencesWith = (fault: Fault, transcripts = correct) =>
-  differencesIn(transcripts.map(({ scenario, entries }) => ({ scenario, entries: fault(entries, scenario.steps) })))
+const altered =
+  (fault: Fault) =>
+  ({ scenario, entries }: Transcript): Transcript => ({ scenario, entries: fault(entries, scenario.steps) })
+
+const differencesWith = (fault: Fault, transcripts = correct) => differencesIn(transcripts.map(altered(fault)))
 
 const idsWith = (fault: Fault): readonly string[] => differencesWith(fault).map(({ id }) => id)
 
@@ -63,6 +66,15 @@ const inEvents =
   (change: (event: Extract<Entry, { readonly kind: 'Event' }>) => readonly Entry[]): Fault =>
   (entries) =>
     entries.flatMap((entry) => (entry.kind === 'Event' ? change(entry) : [entry]))
+
+const ignoring =
+  (op: string, reason: 'closed' | 'timeout'): Fault =>
+  (entries, steps) =>
+    entries.map((entry) => {
+      const sent = entry.kind === 'Reply' ? steps[entry.step] : undefined
+      if (entry.kind !== 'Reply' || sent?.kind !== 'send' || sent.request.op !== op) return entry
+      return { on: entry.on, kind: 'NoResponse', step: entry.step, reason }
+    })
 
 /** Swaps the first two adjacent entries that have these kinds. */
 const swap =
@@ -98,13 +110,13 @@ describe('the comparison of scenarios', () => {
     expect(idsWith(fault)).toEqual([id])
   })
 
-  it.each<[string, Fault]>([
-    ['event.missing', inEvents(() => [])],
-    ['event.fires-twice', inEvents((event) => [event, event])],
-    ['watches.late', swap('Event', 'Reply')],
-  ])('reports %s once for all kinds of watches', (topic, fault) => {
+  it.each<[readonly string[], Fault]>([
+    [['event.missing'], inEvents(() => [])],
+    [['event.fires-twice'], inEvents((event) => [event, event])],
+    [['watches.late', 'event.after-setWatches'], swap('Event', 'Reply')],
+  ])('reports %j once for all kinds of watches', (topics, fault) => {
     const violations = differencesWith(fault).filter(({ kind }) => kind === 'Violation')
-    expect(violations.map(({ id }) => id.split('/')[0])).toEqual([topic])
+    expect(violations.map(({ id }) => id.split('/')[0])).toEqual(topics)
   })
 
   it('reports two faults separately, and continues after a field difference', () => {
@@ -132,17 +144,32 @@ describe('the comparison of scenarios', () => {
     expect([idsWith(afterWrite), idsWith(always)]).toEqual([['stat.cversion/high/write'], ['stat.cversion/high']])
   })
 
-  it.each(['closed', 'timeout'] as const)('accepts no response (%s) only to an unknown opcode', (reason) => {
-    const ignoring =
-      (op: string): Fault =>
-      (entries, steps) =>
-        entries.map((entry) => {
-          const sent = entry.kind === 'Reply' ? steps[entry.step] : undefined
-          if (entry.kind !== 'Reply' || sent?.kind !== 'send' || sent.request.op !== op) return entry
-          return { on: entry.on, kind: 'NoResponse', step: entry.step, reason }
-        })
-    expect(differencesWith(ignoring('unimplemented'))).toMatchObject([{ kind: 'Dialect' }])
-    expect(differencesWith(ignoring('sync'))).toMatchObject([{ kind: 'Violation' }])
+  it.each([
+    ['unimplemented', 'closed', 'Dialect'],
+    ['closeSession', 'closed', 'Dialect'],
+    ['sync', 'closed', 'Violation'],
+    ['unimplemented', 'timeout', 'Violation'],
+    ['closeSession', 'timeout', 'Violation'],
+    ['sync', 'timeout', 'Violation'],
+  ] as const)('takes no response to %s (%s) for a %s', (op, reason, kind) => {
+    expect(differencesWith(ignoring(op, reason))).toMatchObject([{ kind }])
+  })
+
+  it.each([
+    ['closed', []],
+    ['timeout', ['create2.no-response/timeout']],
+  ] as const)('takes a probe without a response (%s) for an unsupported operation, with %j', (reason, ids) => {
+    const probes = PROBE_SCENARIOS.map(correctTranscript).map(altered(ignoring('create2', reason)))
+    expect(interpretProbes(probes)).toMatchObject({ unsupported: ['create2'], differences: ids.map((id) => ({ id })) })
+  })
+
+  it.each([
+    [1n, 'Violation'],
+    [0n, 'Dialect'],
+  ])('takes a missed event after a reply to setWatches with zxid %s for a %s', (zxid, kind) => {
+    const late: Fault = (entries, steps) =>
+      swap('Event', 'Reply')(entries, steps).map((entry) => (entry.kind === 'Reply' ? { ...entry, zxid } : entry))
+    expect(differencesWith(late).filter(({ id }) => id === 'event.after-setWatches')).toMatchObject([{ kind }])
   })
 
   it('reports a short handshake and missing zxids as one dialect each', () => {
@@ -173,10 +200,10 @@ describe('the decoding of replies', () => {
     return frame.kind === 'Reply' ? frame.decode(op) : undefined
   }
 
-  it('sorts children, reads a null list as empty, and accepts trailing bytes', () => {
+  it('sorts children, tells a null list from an empty one, and accepts trailing bytes', () => {
     expect(decode('getChildren', 0, (writer) => writer.strings(['b', 'a']))?.fields['children']).toEqual(['a', 'b'])
     expect(decode('getChildren', 0, (writer) => writer.long(-1n))).toMatchObject({
-      fields: { children: [] },
+      fields: { children: null },
       hasTrailingBytes: true,
     })
   })
