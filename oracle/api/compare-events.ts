@@ -100,7 +100,7 @@ const compareEvent = (transcript: Transcript, expected: Event, received: Event |
   const op = trigger?.kind === 'send' ? trigger.request.op : ''
   const cause = op === 'multi' || op === 'closeSession' ? [op] : []
   const check = { topic: 'event.missing', tags: [kind, type, ...cause] }
-  if (received === undefined) return { ...check, step, what, symptom: family, subject: family }
+  if (received === undefined) return { ...check, step, what, symptom: family }
   if (!isSame(received, expected)) {
     const topic = received.type === type ? 'event.wrong-path' : 'event.wrong-type'
     return { topic, tags: [type, ...cause, ...watches.flatMap((watch) => [watch.family, watch.kind])], step, what }
@@ -111,7 +111,13 @@ const compareEvent = (transcript: Transcript, expected: Event, received: Event |
     // Clients put the zxid of this reply into their next setWatches. Only a reply without a zxid is harmless.
     const isHarmless = (replyTo(transcript, triggerOf(steps, expected))?.zxid ?? 0n) <= 0n
     const what = `${show(expected)} arrived after the reply to ${op}`
-    return { topic: 'event.after-setWatches', step, what, rule, isHarmless }
+    return {
+      topic: isHarmless ? 'event.after-setWatches-without-zxid' : 'event.after-setWatches',
+      step,
+      what,
+      rule,
+      isHarmless,
+    }
   }
   return {
     topic: 'watches.late',
@@ -147,7 +153,7 @@ const describeExtra = (steps: readonly Step[], event: Event, received: readonly 
   const what = `watch event: expected nothing, got ${show(event)}`
   // A server that ignores ACLs also sends this event.
   if (isUnreadable(steps, event.path))
-    return { topic: 'err.NOAUTH', tags: ['event'], symptom: 'OK', subject: 'event', step, what, isFinal: true }
+    return { topic: 'err.NOAUTH', tags: ['event'], symptom: 'OK', subject: 'a watch event', step, what, isFinal: true }
   // The event has used up the watch, so the watch's proper event will be missing.
   return { topic: 'event.extra', symptom: family, tags: [kind, event.type], step, what, isFinal: true }
 }

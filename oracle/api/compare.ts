@@ -278,7 +278,7 @@ const compareError = (
   const hasDiverged = [wanted, found].includes('OK') && (!isRead || [wanted, found].includes('NONODE'))
   // The server may close the connection after these errors.
   const isFinal = hasDiverged || found === 'UNIMPLEMENTED' || operation.op === 'malformed'
-  return { ...check, step, what, symptom: found, subject: `${name} ${found}`, isFinal }
+  return { ...check, step, what, symptom: found, subject: name, isFinal }
 }
 
 const compareField = (

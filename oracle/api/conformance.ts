@@ -1,7 +1,7 @@
 /** The outcome of `zab conform HOST:PORT`, and its comparison with the known differences. */
 import type { Coverage } from '../verdict.js'
 import type { KnownDifferences } from './known-differences.js'
-import { isKnown } from './known-differences.js'
+import { isKnown, scenarioOf, unlistedIn } from './known-differences.js'
 import type { Difference, Feature, NotChecked, ScenarioResult } from './result.js'
 
 /** The name under which `--scenario` selects the concurrent clients. */
@@ -17,7 +17,7 @@ export interface ApiRun {
   /** One element per cause, from all phases. */
   readonly differences: readonly Difference[]
   readonly notChecked: readonly NotChecked[]
-  /** What the run left out or left behind, one sentence each. */
+  /** What the run left behind, one sentence each. */
   readonly notes: readonly string[]
   /** The reasons why the run is incomplete, apart from scenarios that did not run. */
   readonly reasons: readonly string[]
@@ -41,18 +41,26 @@ export const assess = (run: ApiRun, known: KnownDifferences): Assessment => {
     outcome.kind === 'Passed' || outcome.kind === 'Failed' ? [name] : [],
   )
   const wasSought = (scenarios: readonly string[]): boolean =>
-    scenarios.length === 0 ? run.clients !== undefined : scenarios.some((name) => compared.includes(name))
+    scenarios.length === 0 ? run.clients !== undefined : scenarios.some((each) => compared.includes(scenarioOf(each)))
   const reasons = [...reasonsNotRun(run.scenarios), ...run.reasons]
   const isEmpty = compared.length === 0 && run.clients === undefined
   return {
     ...run,
-    unexpected: violations.filter((difference) => !isKnown(known, difference)),
+    unexpected: violations.filter((difference) => !isKnown(known, difference)).map((each) => withSpread(known, each)),
     expected: violations.filter((difference) => isKnown(known, difference)),
     absent: [...known].flatMap(([id, scenarios]) =>
       wasSought(scenarios) && !run.differences.some((difference) => difference.id === id) ? [id] : [],
     ),
     reasons: isEmpty && reasons.length === 0 ? ['the server supports none of the selected scenarios'] : reasons,
   }
+}
+
+/** Says where a listed difference is new, because its example may be one of the listed occurrences. */
+const withSpread = (known: KnownDifferences, difference: Difference): Difference => {
+  const [first] = unlistedIn(known, difference)
+  if (first === undefined) return difference
+  const scenarios = [...new Set([scenarioOf(first), ...difference.scenarios])]
+  return { ...difference, what: `a known difference has spread to "${first}". Example: ${difference.what}`, scenarios }
 }
 
 /** Returns one sentence for each reason why scenarios did not run. */

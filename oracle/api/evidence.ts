@@ -12,9 +12,8 @@ const MAX_EVIDENCE = 16
 /** Returns the requests up to the finding with their responses, and the events that arrived before the next request. */
 export const evidenceOf = ({ scenario, entries }: Transcript, { step, topic }: Finding): readonly Evidence[] => {
   const end = entries.findIndex((entry) => entry.kind === 'Sent' && entry.step > step)
-  // Only the stat fields in question are shown. Zxids are compared with each other, so they are shown together.
-  const fields = topic.startsWith(STAT) ? topic.slice(STAT.length).split('+') : []
-  const isShown = (name: string): boolean => fields.includes(name) || (name.endsWith('zxid') && topic.includes('zxid'))
+  // Only the stat field in question is shown. Zxids are compared with each other, so they are shown together.
+  const isShown = (name: string): boolean => topic === STAT + name || (name.endsWith('zxid') && topic.includes('zxid'))
   return entries
     .slice(0, end < 0 ? entries.length : end)
     .map(

@@ -119,7 +119,7 @@ export const interpretProbes = (transcripts: readonly Transcript[]): Probe => {
   const differences = [...missing, ...resumption, ...unanswered, ...mergeOutages(others.filter(isOutage))]
   return {
     unsupported: failed.map(({ feature }) => feature),
-    differences: differences.map((difference) => ({ ...difference, scenarios: [] })),
+    differences: differences.map((difference) => ({ ...difference, scenarios: [], occurrences: [] })),
   }
 }
 
@@ -140,10 +140,15 @@ const mergeOutages = (outages: readonly Difference[]): readonly Difference[] => 
 /** The features that each create mode needs. */
 const MODES: readonly (readonly Feature[])[] = [[], ['ephemeral'], ['sequential'], ['ephemeral', 'sequential']]
 
-/** Returns the unsupported features that a scenario needs. */
-export const missingFor = ({ steps }: Scenario, unsupported: readonly Feature[]): readonly Feature[] => {
-  const needed = steps
+/** True for a scenario whose requests no client library sends. Servers are most likely to crash on these. */
+export const isInvalid = (name: string): boolean => name.startsWith('invalid: ')
+
+/** Returns the features that a scenario uses. */
+export const featuresOf = ({ steps }: Scenario): readonly Feature[] =>
+  steps
     .flatMap((step) => (step.kind === 'send' ? [step.request, ...operationsOf(step.request)] : []))
     .flatMap((operation) => [operation.op, ...('flags' in operation ? (MODES[operation.flags] ?? []) : [])])
-  return unsupported.filter((feature) => needed.includes(feature))
-}
+
+/** Returns the unsupported features that a scenario needs. */
+export const missingFor = (scenario: Scenario, unsupported: readonly Feature[]): readonly Feature[] =>
+  unsupported.filter((feature) => featuresOf(scenario).includes(feature))

@@ -17,9 +17,9 @@ export interface Finding extends Check {
   /** The index of the step at which it failed. */
   readonly step: number
   readonly what: string
-  /** How the value differs, such as `high` or the name of an error. */
+  /** How the value differs, such as `high` or the name of an error. It is the second part of the id. */
   readonly symptom?: string
-  /** Findings on one topic with different subjects have different causes, unless the topic never passes. */
+  /** The operation, if the topic does not name it. */
   readonly subject?: string
   /** The default is the name of the scenario. */
   readonly rule?: string
@@ -29,7 +29,7 @@ export interface Finding extends Check {
   readonly isFinal?: boolean
 }
 
-/** The results of all comparisons of a scenario or step. Passed checks help to tell causes apart. */
+/** The results of all comparisons of a scenario or step. */
 export type Checks = readonly (Check | Finding)[]
 
 export const isFinding = (check: Check | Finding): check is Finding => 'what' in check

@@ -3,16 +3,16 @@
  *
  *     # A comment takes a whole line, or follows an id.
  *     id-of-a-difference
- *       the name of a scenario that shows it
+ *       the name of a scenario that shows it [its+circumstances]
  *
- * An id without scenarios covers every scenario.
+ * An id without scenarios covers every scenario, and a scenario without circumstances covers all of them.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { plainLine } from '../../src/wire/plain-text.js'
 import type { Difference } from './result.js'
 
-/** Maps the id of each known difference to the scenarios that may show it. */
+/** Maps the id of each known difference to its occurrences. */
 export type KnownDifferences = ReadonlyMap<string, readonly string[]>
 
 const HEADER = [
@@ -22,18 +22,49 @@ const HEADER = [
 
 const MAX_QUOTE = 200
 
-/** Matches the ids of races between an event and another message. The affected scenarios vary between runs. */
-const RACE = /^watches\.(?:late|order)\b/
+/** Matches the ids of races, such as one between an event and another message. The affected scenarios vary between runs. */
+const RACE = /^(?:watches\.(?:late|order)|event\.after-setWatches|\w+\.unattributed)\b/
 
-/** Returns the scenarios that show a known difference although its entry does not list them. */
-const unlistedScenarios = (known: KnownDifferences, { id, scenarios }: Difference): readonly string[] => {
+/** Formats an occurrence: a scenario, and the tags of a finding in it. */
+export const showOccurrence = (scenario: string, tags: readonly string[]): string =>
+  tags.length === 0 ? scenario : `${scenario} [${[...new Set(tags)].toSorted().join('+')}]`
+
+/** Returns the name of the scenario in an occurrence. */
+export const scenarioOf = (occurrence: string): string => occurrence.replace(/ \[\S+\]$/, '')
+
+/** Returns the occurrences of a known difference that its entry does not list. */
+export const unlistedIn = (
+  known: KnownDifferences,
+  { id, scenarios, occurrences = scenarios }: Difference,
+): readonly string[] => {
   const listed = known.get(id) ?? []
-  return listed.length === 0 ? [] : scenarios.filter((name) => !listed.includes(name))
+  const isListed = (occurrence: string): boolean =>
+    listed.includes(occurrence) || listed.includes(scenarioOf(occurrence))
+  return listed.length === 0 ? [] : occurrences.filter((occurrence) => !isListed(occurrence))
 }
 
-/** A difference that spreads to another scenario is not known, because it may have a new cause. */
+/** A difference that spreads to another scenario or operation is not known, because it may have a new cause. */
 export const isKnown = (known: KnownDifferences, difference: Difference): boolean =>
-  known.has(difference.id) && unlistedScenarios(known, difference).length === 0
+  known.has(difference.id) && unlistedIn(known, difference).length === 0
+
+/**
+ * Returns the observed violations, and the known ones in the scenarios that are not selected. An entry without scenarios
+ * is left out, because the run cannot tell whether it has looked for that difference.
+ */
+export const violationsFor = (
+  observed: readonly Difference[],
+  known: KnownDifferences,
+  selected: readonly string[],
+): KnownDifferences => {
+  const violations = new Map<string, readonly string[]>()
+  for (const [id, occurrences] of known) {
+    const unseen = occurrences.filter((occurrence) => !selected.includes(scenarioOf(occurrence)))
+    if (unseen.length > 0) violations.set(id, unseen)
+  }
+  for (const { id, kind, scenarios, occurrences = scenarios } of observed)
+    if (kind === 'Violation') violations.set(id, [...occurrences, ...(violations.get(id) ?? [])])
+  return violations
+}
 
 /** Returns a file that lists the violations. It is sorted, so that the files of two runs can be compared. */
 export const renderKnownDifferences = (differences: readonly Difference[]): string => {
@@ -41,11 +72,11 @@ export const renderKnownDifferences = (differences: readonly Difference[]): stri
     .filter(({ kind }) => kind === 'Violation')
     .toSorted((one, other) => (one.id < other.id ? -1 : 1))
     // The comment is the rule, because `what` may quote values that change between runs.
-    .flatMap(({ id, rule, scenarios }) => [
+    .flatMap(({ id, rule, scenarios, occurrences = scenarios }) => [
       '',
       `# ${plainLine(rule, MAX_QUOTE)}`,
       id,
-      ...(RACE.test(id) ? [] : scenarios).toSorted().map((name) => `  ${name}`),
+      ...(RACE.test(id) ? [] : occurrences).toSorted().map((name) => `  ${name}`),
     ])
   return [...HEADER, ...entries, ''].join('\n')
 }

@@ -1,10 +1,20 @@
 /**
  * Decides what the concurrent clients leave out: unsupported features, and whatever the scenarios have shown to differ.
- * A known cause then neither appears twice in the report nor hides another.
+ * A cause then neither appears twice in the report nor hides another.
+ *
+ * An omission can hide a bug, so it is narrow. A difference affects only the rounds that use everything that its scenario
+ * uses. A difference in a scenario with ACLs, for example, affects no round.
  */
+import { OPEN } from '../../src/service/acl.js'
+import type { Request } from '../../src/service/request.js'
 import type { HistoryEvent, HistoryResult, HistoryStat } from '../history/event.js'
 import type { Ingredient } from '../history/workload.js'
-import type { Difference, Feature } from './result.js'
+import { featuresOf, isInvalid } from './features.js'
+import type { KnownDifferences } from './known-differences.js'
+import { scenarioOf } from './known-differences.js'
+import type { Feature } from './result.js'
+import type { Scenario } from './scenario.js'
+import { operationsOf } from './scenario.js'
 
 export type StatField = keyof HistoryStat
 
@@ -26,64 +36,114 @@ export type Omission =
   | 'pipelining'
   | 'session resumption'
   | 'setWatches'
-  | 'the order of watch events'
+  | 'the results within a failed multi'
+  | 'missing and late watch events'
   | 'surplus watch events'
 
-export type Omissions = ReadonlySet<Omission>
+/** Maps each omission to the reason for it, as a clause that follows "because". */
+export type Omissions = ReadonlyMap<Omission, string>
+
+/** What a run knows about the server before the clients start. */
+export interface Limitations {
+  /** The features that the server lacks, or that the user has skipped. */
+  readonly unsupported: readonly Feature[]
+  readonly violations: KnownDifferences
+  /** The scenarios that the occurrences of the violations name. */
+  readonly scenarios: readonly Scenario[]
+}
 
 /** Matches the ids that show an operation to be unusable, whatever its arguments are. */
 const unusable = (op: string): RegExp => new RegExp(`^(?:(?:crash|hang)\\.${op}|${op}\\.(?:body|no-response))\\b`)
 
-/**
- * For each omission, the ids of the differences that require it. Differences that need invalid requests, ACLs or
- * persistent watches require none, because the clients use none of these.
- */
+/** For each omission, the violations that require it. A pattern matches `ID [TAGS] with FEATURES`. */
 const CAUSES: readonly (readonly [Omission, ...RegExp[]])[] = [
-  ...STAT_FIELDS.map((field) => [field, new RegExp(`^stat\\.(?:\\w+\\+)*${field}\\b`)] as const),
+  ...STAT_FIELDS.map((field) => [field, new RegExp(`^stat\\.${field}\\b`)] as const),
   ['setData', unusable('setData')],
-  ['create2', unusable('create2')],
+  ['create2', unusable('create2'), /^multi\.result-type\S* \[create2\]/],
   ['getChildren2', unusable('getChildren2')],
-  ['sync', unusable('sync'), /^sync\.fails/],
+  // The clients sync only a node that exists.
+  ['sync', unusable('sync'), /^sync\.fails\/(?!NONODE)/],
   [
     'multi',
     unusable('multi'),
-    /^multi\./,
-    /^(?:\w+\.fails|err\.(?:NONODE|NODEEXISTS|BADVERSION|NOTEMPTY|RUNTIMEINCONSISTENCY))\b.*\bin-multi\b/,
+    /^multi\.(?:fails|results|result-type\S* (?!\[create2\]))/,
+    /^(?:\w+\.fails|err\.(?:NONODE|NODEEXISTS))\/(?!RUNTIMEINCONSISTENCY).*\bin-multi\b/,
+    // The reads after a multi show that it was not atomic.
+    /^(?:err\.NONODE|(?:exists|getData)\.fails|getData\.data|getChildren\.children)\b.* with multi$/,
   ],
+  ['the results within a failed multi', /\bRUNTIMEINCONSISTENCY\b/],
   ['sequential', /^create\.path\b/],
-  ['nested', /^err\.NOTEMPTY\b(?!.*in-multi)/, /^err\.NONODE\b(?!.*in-multi).*\bcreate\b/],
-  ['versions', /^err\.BADVERSION\b(?!.*(?:in-multi|setACL))/],
+  [
+    'ephemeral',
+    /^ephemeral\./,
+    /^(?:err\.NONODE|(?:exists|getData)\.fails|getChildren\.children)\b.* with .*ephemeral/,
+  ],
+  ['nested', /^err\.NOTEMPTY\b/, /^err\.NONODE\S* \[create\]/],
+  ['versions', /^err\.BADVERSION\b/],
   ['null', /^data\.null-or-empty\b/],
   ['pipelining', /^reply\.order\b/],
   ['session resumption', /\b(?:resumption|not-resumed)\b/],
   ['setWatches', /(?<!after-)\bsetWatches\b/],
-  ['the order of watch events', /^watches\./, /^event\.(?!fires-twice).*\bwatches\b/],
+  ['missing and late watch events', /^watches\./, /^event\.(?!fires-twice).*\bwatches\b/],
   ['surplus watch events', /^event\.(?:fires-twice|extra)\b.*\bwatches\b/],
 ]
 
-/** Matches the ids of wrong results about the existence of a node. Only their scenarios tell what caused them. */
-const EXISTENCE = /^(?:err\.NONODE|(?:exists|getData)\.fails|getChildren\.children)\b/
-
-/** Returns the omissions for a server that lacks these features and has these differences. */
-export const omissionsFor = (unsupported: readonly Feature[], differences: readonly Difference[]): Omissions => {
-  const violations = differences.filter(({ kind }) => kind === 'Violation')
-  const isOmitted = (name: Omission, ...patterns: readonly RegExp[]): boolean =>
-    unsupported.includes(name) || violations.some(({ id }) => patterns.some((pattern) => pattern.test(id)))
-  const hasWrongEphemerals = violations.some(
-    ({ id, scenarios }) => EXISTENCE.test(id) && scenarios.some((name) => name.includes('ephemeral')),
+/** Returns the omissions of a round that has these ingredients. */
+export const omissionsFor = (
+  { unsupported, violations, scenarios }: Limitations,
+  ingredients: readonly string[],
+): Omissions => {
+  const symptoms = [...violations].flatMap(([id, occurrences]) =>
+    (occurrences.length === 0 ? [''] : occurrences).flatMap((occurrence) => {
+      const name = scenarioOf(occurrence)
+      const needs = scenarios.filter((scenario) => scenario.name === name).flatMap(needsOf)
+      const text = `${id}${occurrence.slice(name.length)} with ${needs.join(' ')}`
+      return needs.every((need) => ingredients.includes(need)) ? [{ id, text }] : []
+    }),
   )
-  return new Set([
-    ...CAUSES.filter((row) => isOmitted(...row)).map(([name]) => name),
-    ...(hasWrongEphemerals || isOmitted('ephemeral', /^ephemeral\./) ? (['ephemeral'] as const) : []),
-  ])
+  return new Map(
+    CAUSES.flatMap(([name, ...patterns]): readonly (readonly [Omission, string])[] => {
+      if (unsupported.includes(name)) return [[name, 'it is not supported or was skipped']]
+      const cause = symptoms.find(({ text }) => patterns.some((pattern) => pattern.test(text)))
+      return cause === undefined ? [] : [[name, `the difference ${cause.id} would fail these rounds`]]
+    }),
+  )
 }
 
-/** Returns the event without these stat fields. The checker ignores absent fields. */
-export const withoutFields = (fields: readonly StatField[], event: HistoryEvent): HistoryEvent => {
+/** The operations that do not tell one kind of round from another. */
+const COMMON = /^(?:create|delete|exists|[gs]etData|getChildren|check|ping|closeSession|setWatches)$/
+
+/** The clients write less data than this. */
+const MAX_DATA_BYTES = 100
+
+const isExtreme = (request: Request): boolean =>
+  operationsOf(request).length === 0 || ('data' in request && (request.data?.length ?? 0) > MAX_DATA_BYTES)
+
+/** Returns what a scenario uses beyond the common operations. No round has an ingredient for ACLs or odd requests. */
+const needsOf = (scenario: Scenario): readonly string[] => {
+  const requests = scenario.steps.flatMap((step) => (step.kind === 'send' ? [step.request] : []))
+  const hasAcls = requests
+    .flatMap(operationsOf)
+    .some((each) => 'acl' in each && JSON.stringify(each.acl) !== JSON.stringify(OPEN))
+  const isOdd = isInvalid(scenario.name) || requests.some(isExtreme)
+  const features = featuresOf(scenario).filter((feature) => !COMMON.test(feature))
+  return [...new Set(features), ...(hasAcls ? ['ACLs'] : []), ...(isOdd ? ['odd requests'] : [])]
+}
+
+/** The errors that a failed multi reports for the operations that did not fail. */
+const ROLLED_BACK: readonly (string | undefined)[] = [undefined, 'OK', 'RUNTIMEINCONSISTENCY']
+
+/** Returns the event without the omitted parts of its result. The checker ignores absent parts. */
+export const withoutParts = (omitted: readonly Omission[], event: HistoryEvent): HistoryEvent => {
+  if (event.event !== 'return') return event
+  const error = event.result.results?.find((result) => !ROLLED_BACK.includes(result.error))?.error
+  if (error !== undefined && omitted.includes('the results within a failed multi'))
+    return { ...event, result: { error } }
+  const fields = STAT_FIELDS.filter((field) => omitted.includes(field))
   const strip = ({ stat, results, ...rest }: HistoryResult): HistoryResult => ({
     ...rest,
     ...(stat && { stat: fields.reduce((kept, field) => ({ ...kept, [field]: undefined }), stat) }),
     ...(results && { results: results.map(strip) }),
   })
-  return event.event === 'return' ? { ...event, result: strip(event.result) } : event
+  return { ...event, result: strip(event.result) }
 }

@@ -8,7 +8,7 @@ export type Feature = string
 export interface Difference {
   /**
    * The key in a file of known differences, such as `addWatch.body/truncated`. It has no white space and no `#`.
-   * It is stable across runs and seeds. Two causes with the same symptom may share an id.
+   * It is stable across runs, seeds and selections of scenarios. Two causes with the same symptom may share an id.
    */
   readonly id: string
   /** A dialect is harmless. It never fails a scenario or the run. */
@@ -23,6 +23,8 @@ export interface Difference {
   readonly evidence: readonly Evidence[]
   /** The names of the scenarios that show it. Empty if only the probe or the concurrent clients do. */
   readonly scenarios: readonly string[]
+  /** Each of these scenarios with the circumstances of a finding, such as `NAME [delete+in-multi]`. */
+  readonly occurrences?: readonly string[]
 }
 
 /** Something about which a run says nothing. It does not fail the run. */

@@ -12,7 +12,7 @@ import { createParsedHistory, readText } from '../history/reader.js'
 import type { Verdict, Violation } from '../verdict.js'
 import { inconclusive } from '../verdict.js'
 import type { Omissions } from './omissions.js'
-import { STAT_FIELDS, withoutFields } from './omissions.js'
+import { STAT_FIELDS, withoutParts } from './omissions.js'
 import type { Difference } from './result.js'
 import type { Condition } from './round-plans.js'
 import { showConditions } from './round-plans.js'
@@ -29,6 +29,8 @@ export interface Diagnosis {
   readonly causes: readonly Cause[]
   /** The reasons why the check is inconclusive. */
   readonly reasons: readonly string[]
+  /** The parts of the history that the checker accepted without a check, one sentence each. */
+  readonly gaps: readonly string[]
 }
 
 /** A part of a history that a view can hide. */
@@ -77,20 +79,23 @@ export const diagnose = (
     const view = viewOf(events, parts)
     return check(source, events, (event) => (reported.has(event) ? undefined : view(event)))
   }
-  const parts = PARTS.filter((part) => !omissions.has(part === 'watches' ? 'the order of watch events' : part))
+  const parts = PARTS.filter((part) => !omissions.has(part === 'watches' ? 'missing and late watch events' : part))
   const whole = checkParts(parts)
-  if (whole.kind !== 'Violation') return { causes: direct, reasons: whole.kind === 'Inconclusive' ? whole.reasons : [] }
+  if (whole.kind !== 'Violation') {
+    const reasons = whole.kind === 'Inconclusive' ? whole.reasons : []
+    return { causes: direct, reasons, gaps: whole.coverage.notChecked ?? [] }
+  }
   const causesIn = (part: Part | 'results', verdict: Verdict): readonly Cause[] =>
     verdict.kind === 'Violation' ? [causeOf(part, conditions, verdict)] : []
   // Wrong results make stats and watch events wrong too, so they are the only cause to report.
   const results = causesIn('results', checkParts([]))
   const found = results.length > 0 ? results : parts.flatMap((part) => causesIn(part, checkParts([part])))
-  return { causes: [...direct, ...(found.length > 0 ? found : causesIn('results', whole))], reasons: [] }
+  return { causes: [...direct, ...(found.length > 0 ? found : causesIn('results', whole))], reasons: [], gaps: [] }
 }
 
 /**
  * Returns whether a cause probably explains another. A bug has many symptoms, and it recurs in every round that has its
- * conditions. The simplest of these rounds therefore identifies the bug, and gives it its id.
+ * conditions. The simplest of these rounds therefore identifies the bug.
  */
 export const explains = ({ scope }: Cause, { scope: other }: Cause): boolean =>
   scope !== undefined &&
@@ -100,7 +105,9 @@ export const explains = ({ scope }: Cause, { scope: other }: Cause): boolean =>
 
 const causeOf = (part: Part | 'results', conditions: readonly Condition[], violation: Violation): Cause => {
   const name = STAT_FIELDS.some((field) => field === part) ? `stat.${part}` : part
-  const difference = differenceOf(`${name}/${showConditions(conditions)}`, ruleOf(part), violation)
+  // The kind of round that first shows a bug depends on the seed, so it is no part of the id.
+  const what = `${violation.what} Kind of round: ${showConditions(conditions)}.`
+  const difference = differenceOf(name, ruleOf(part), { ...violation, what })
   return { difference, scope: { part, conditions } }
 }
 
@@ -150,7 +157,7 @@ const viewOf = (events: readonly HistoryEvent[], parts: readonly Part[]): View =
     if (event.event === 'watch' && !hasWatches) return undefined
     if (event.event === 'history' && !hasWatches) return { ...event, records: ['connections'] }
     if ('xid' in event && hiddenRequests.has(`${event.session}/${event.xid}`)) return undefined
-    return withoutFields(hiddenFields, event)
+    return withoutParts(hiddenFields, event)
   }
 }
 

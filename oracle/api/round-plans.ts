@@ -1,7 +1,8 @@
 /** The kinds of rounds that the concurrent clients run. A bug in one feature leaves the rounds without it unaffected. */
 import type { Ingredient, Mix } from '../history/workload.js'
 import { INGREDIENTS } from '../history/workload.js'
-import type { Omissions } from './omissions.js'
+import type { Limitations, Omissions } from './omissions.js'
+import { omissionsFor } from './omissions.js'
 
 /** A way in which a round goes beyond one client that sends basic operations one at a time. */
 export type Condition = 'concurrent' | 'pipelined' | 'all-operations' | 'closed-sessions' | 'cut-connections'
@@ -13,6 +14,7 @@ export interface RoundPlan {
   readonly mix: Mix
   /** Whether a client resumes its session and restores its watches after a connection loss. */
   readonly canResume: boolean
+  readonly omissions: Omissions
 }
 
 interface Kind {
@@ -45,8 +47,9 @@ const MAX_IN_FLIGHT = 6
 const MAX_PAUSE_MS = 2
 
 /** Returns a plan for each kind of round, without the omitted ingredients. */
-export const plansFor = (omissions: Omissions): readonly RoundPlan[] =>
+export const plansFor = (limitations: Limitations): readonly RoundPlan[] =>
   KINDS.map(({ conditions, nodes, uses }) => {
+    const omissions = omissionsFor(limitations, uses)
     const ingredients = new Set(uses.filter((each) => !omissions.has(each)))
     const clients = conditions.includes('concurrent') ? CLIENTS : 1
     const maxInFlight = conditions.includes('pipelined') && !omissions.has('pipelining') ? MAX_IN_FLIGHT : 1
@@ -57,6 +60,7 @@ export const plansFor = (omissions: Omissions): readonly RoundPlan[] =>
       requestsPerClient: REQUESTS_PER_ROUND / clients,
       mix: { ingredients, nodes, maxInFlight, maxPauseMs: MAX_PAUSE_MS, disruption: disruptionOf(conditions) },
       canResume: !omissions.has('session resumption') && !losesWatches,
+      omissions,
     }
   })
 
@@ -65,5 +69,5 @@ const disruptionOf = (conditions: readonly Condition[]): Mix['disruption'] => {
   return conditions.includes('closed-sessions') ? 'Close' : 'None'
 }
 
-/** Names a kind of round in ids and messages. */
+/** Names a kind of round in messages. */
 export const showConditions = (conditions: readonly Condition[]): string => conditions.join('+') || 'one-client'

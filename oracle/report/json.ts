@@ -124,6 +124,7 @@ const difference = record<Difference>('a difference', {
   clauses: texts,
   evidence,
   scenarios: texts,
+  occurrences: optional(texts),
 })
 
 /** The schema of `--json`. */

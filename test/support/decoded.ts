@@ -5,7 +5,7 @@ import type { WireError } from '../../src/wire/error.js'
 import { showWireError } from '../../src/wire/error.js'
 
 /** Returns the value of a Right. Throws the decoder's error for a Left. */
-export const value = <A>(result: Either<WireError, A>): A => {
-  if (isLeft(result)) throw new Error(showWireError(result.left))
+export const value = <A>(result: Either<WireError | string, A>): A => {
+  if (isLeft(result)) throw new Error(typeof result.left === 'string' ? result.left : showWireError(result.left))
   return result.right
 }

@@ -3,9 +3,9 @@
  * checked on its own. A finding therefore ends nothing, and its counterexample is small.
  */
 import { randomBytes } from 'node:crypto'
-import type { Omissions } from '../../api/omissions.js'
-import { omissionsFor, STAT_FIELDS, withoutFields } from '../../api/omissions.js'
-import type { Difference, Feature } from '../../api/result.js'
+import type { Limitations } from '../../api/omissions.js'
+import { withoutParts } from '../../api/omissions.js'
+import type { Difference, NotChecked } from '../../api/result.js'
 import type { Cause } from '../../api/round-diagnosis.js'
 import { diagnose, explains } from '../../api/round-diagnosis.js'
 import type { RoundPlan } from '../../api/round-plans.js'
@@ -15,11 +15,7 @@ import type { HistoryEvent } from '../../history/event.js'
 import type { Round, Target } from './round.js'
 import { recordRound } from './round.js'
 
-export interface ClientsOptions {
-  /** The features that the probe found to be missing. */
-  readonly unsupported: readonly Feature[]
-  /** The differences found so far. The clients avoid their causes. */
-  readonly differences: readonly Difference[]
+export interface ClientsOptions extends Limitations {
   readonly seed: number
   /** No round starts after this time, provided that each kind of round has run. May be Infinity if `rounds` is given. */
   readonly durationMs: number
@@ -41,7 +37,8 @@ export interface ClientsResult {
   readonly histories: ReadonlyMap<string, string>
   /** The reasons why the phase is inconclusive. It passes if this list and `differences` are empty. */
   readonly reasons: readonly string[]
-  /** What the clients left out or left behind, one sentence each. */
+  readonly notChecked: readonly NotChecked[]
+  /** What the clients left behind, one sentence each. */
   readonly notes: readonly string[]
 }
 
@@ -61,9 +58,8 @@ const MAX_PROBLEMS = 10
 export const runClients = async (target: Target, options: ClientsOptions): Promise<ClientsResult> => {
   const { seed, durationMs, rounds = Infinity, stop } = options
   const { timeoutMs = target.servers.length > 1 ? TIMEOUT_MS.ensemble : TIMEOUT_MS.standalone } = options
-  const omissions = omissionsFor(options.unsupported, options.differences)
-  const plans = plansFor(omissions)
-  const findings = new Findings(omissions, options.onHistory)
+  const plans = plansFor(options)
+  const findings = new Findings(options.onHistory)
   const prefix = `/zab-conform-${randomBytes(4).toString('hex')}`
   const endMs = performance.now() + durationMs
   const required = Math.min(plans.length, rounds)
@@ -78,7 +74,25 @@ export const runClients = async (target: Target, options: ClientsOptions): Promi
     findings.add(`history-${done}.ndjson`, root, plan, round)
     options.onProgress?.(findings.counts)
   }
-  return findings.result(done < required ? [`the clients completed only ${done} of ${required} kinds of rounds`] : [])
+  const incomplete = done < required ? [`the clients completed only ${done} of ${required} kinds of rounds`] : []
+  return findings.result(incomplete, leftOutBy(plans, rounds, target))
+}
+
+/** Returns what these plans leave out in a run with this limit on rounds. */
+const leftOutBy = (plans: readonly RoundPlan[], rounds: number, { servers }: Target): readonly NotChecked[] => [
+  ...[...new Map(plans.flatMap(({ omissions }) => [...omissions]))].map(([name, why]) => {
+    const isEverywhere = plans.every(({ omissions }) => omissions.has(name))
+    return { what: `${name} in ${isEverywhere ? 'the' : 'some'} rounds of the concurrent clients`, why }
+  }),
+  ...(rounds < plans.length
+    ? [{ what: `${plans.length - rounds} of ${plans.length} kinds of rounds`, why: `--cases is ${rounds}` }]
+    : []),
+  ...(servers.length > 1 ? [SYNC_AT_LEADER] : []),
+]
+
+const SYNC_AT_LEADER: NotChecked = {
+  what: 'sync by a concurrent client at the leader, or at a server that does not name its role',
+  why: "a sync at Apache ZooKeeper's leader can miss a write",
 }
 
 function* cycle<A>(elements: readonly A[]): Generator<A, void> {
@@ -93,26 +107,25 @@ class Findings {
   private readonly histories = new Map<string, string>()
   private readonly reasons: string[] = []
   private readonly leftovers: string[] = []
+  /** The parts of the histories that the checker accepted without a check. */
+  private readonly gaps: string[] = []
   private inconclusiveRounds = 0
   private obstacle: string | undefined
 
-  constructor(
-    private readonly omissions: Omissions,
-    private readonly onHistory: ClientsOptions['onHistory'],
-  ) {}
+  constructor(private readonly onHistory: ClientsOptions['onHistory']) {}
 
   /** Checks the history of a round, and keeps it if it shows something new. */
-  add(name: string, root: string, { conditions }: RoundPlan, round: Round): void {
-    const fields = STAT_FIELDS.filter((field) => this.omissions.has(field))
-    const events = round.events.map((event) => withoutFields(fields, event))
+  add(name: string, root: string, { conditions, omissions }: RoundPlan, round: Round): void {
+    const events = round.events.map((event) => withoutParts([...omissions.keys()], event))
     const text = events.map((event) => `${JSON.stringify(event)}\n`).join('')
     this.onHistory?.(name, text)
     const counts = countsOf(round)
     for (const [key, count] of Object.entries(counts)) this.counts.set(key, (this.counts.get(key) ?? 0) + count)
-    const diagnosis = diagnose(name, events, conditions, this.omissions)
-    const found = diagnosis.causes.filter(
-      (cause) => !this.has(cause.difference.id) && !this.causes.some((known) => explains(known, cause)),
-    )
+    const diagnosis = diagnose(name, events, conditions, omissions)
+    this.gaps.push(...diagnosis.gaps)
+    const isCovered = (cause: Cause, known: Cause): boolean =>
+      explains(known, cause) || (known.difference.id === cause.difference.id && !explains(cause, known))
+    const found = diagnosis.causes.filter((cause) => !this.causes.some((known) => isCovered(cause, known)))
     this.causes = [...this.causes.filter((known) => !found.some((cause) => explains(cause, known))), ...found]
     const reasons = round.obstacle === undefined ? [...diagnosis.reasons] : []
     const { losses } = round
@@ -135,21 +148,27 @@ class Findings {
     return this.has('clients/missing-reply')
   }
 
-  result(incomplete: readonly string[]): ClientsResult {
-    const { counts, histories, obstacle, leftovers, omissions } = this
+  result(incomplete: readonly string[], leftOut: readonly NotChecked[]): ClientsResult {
+    const { counts, histories, obstacle, leftovers, gaps } = this
     const responses = counts.get('checked responses') ?? 0
     const requests = counts.get('requests') ?? 0
     const isEnough = responses >= MIN_RESPONSES && 2 * responses >= requests
     const tooFew = isEnough ? [] : [`the clients got only ${responses} results for ${requests} requests`]
     const early = obstacle === undefined ? [...incomplete, ...tooFew].slice(0, 1) : [obstacle]
-    const notes = [
-      ...(omissions.size === 0
-        ? []
-        : [`The clients left out what is missing or differs: ${[...omissions].join(', ')}.`]),
-      ...(leftovers.length === 0 ? [] : [`The clients could not delete ${leftovers.join(', ')}.`]),
-    ]
+    const notes = leftovers.length === 0 ? [] : [`The clients could not delete ${leftovers.join(', ')}.`]
+    const undecided = gaps.slice(0, 1).map((first) => ({
+      what: `parts of the client histories (${gaps.length} in all)`,
+      why: `the histories cannot show them. The first is ${first}`,
+    }))
     const differences = this.causes.map(({ difference }) => difference)
-    return { differences, counts, histories, reasons: [...this.reasons, ...early], notes }
+    return {
+      differences,
+      counts,
+      histories,
+      reasons: [...this.reasons, ...early],
+      notChecked: [...leftOut, ...undecided],
+      notes,
+    }
   }
 
   private has(id: string): boolean {

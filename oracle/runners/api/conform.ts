@@ -4,15 +4,20 @@ import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { ApiRun } from '../../api/conformance.js'
 import { CLIENTS } from '../../api/conformance.js'
 import type { Probe } from '../../api/features.js'
+import { isInvalid } from '../../api/features.js'
+import type { KnownDifferences } from '../../api/known-differences.js'
+import { violationsFor } from '../../api/known-differences.js'
 import type { ClientsOptions, ClientsResult } from './clients.js'
 import { runClients } from './clients.js'
 import type { Target } from './round.js'
 import type { ScenariosResult } from './scenarios.js'
-import { isInvalid, probe, ScenarioRun } from './scenarios.js'
+import { probe, ScenarioRun } from './scenarios.js'
 
 export interface ApiOptions extends Pick<ClientsOptions, 'seed' | 'rounds' | 'onHistory' | 'stop'> {
   /** The scenarios to run. The name CLIENTS selects the concurrent clients. */
   readonly names: readonly string[]
+  /** The clients avoid the known differences of the scenarios that did not run, as they would in a full run. */
+  readonly known: KnownDifferences
   /** The time limit. The clients use the time that the scenarios leave. */
   readonly budgetMs?: number | undefined
   /** Shows the start of a phase, and the progress within it. */
@@ -70,7 +75,8 @@ export const conformAt = async (target: Target, options: ApiOptions): Promise<Ei
   const clients = await runClients(target, {
     ...options,
     unsupported: found.unsupported,
-    differences: scenarios.result(early).differences,
+    violations: violationsFor(scenarios.result(early).differences, options.known, names),
+    scenarios: scenarios.scenarios,
     durationMs: budgetMs === undefined && rounds === undefined ? CLIENTS_MS : remainingMs,
     onProgress: (counts) => progress.tick(`${counts.get('requests') ?? 0} requests`),
   })
@@ -89,7 +95,7 @@ const conclusionOf = (
     scenarios: results,
     ...(clients !== undefined && { clients: clients.counts }),
     differences: [...differences, ...(clients?.differences ?? [])],
-    notChecked: [],
+    notChecked: clients?.notChecked ?? [],
     notes: clients?.notes ?? [],
     reasons: [...(clients?.reasons ?? []), ...(endedBy === undefined ? [] : [EARLY_ENDS[endedBy]])],
   },

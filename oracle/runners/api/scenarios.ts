@@ -42,14 +42,11 @@ export interface ScenariosResult {
   readonly differences: readonly Difference[]
 }
 
-/** True for a scenario whose requests no client library sends. Servers are most likely to crash on these. */
-export const isInvalid = (name: string): boolean => name.startsWith('invalid: ')
-
 /** Plays the scenarios in one or more parts, and groups the differences of all parts. */
 export class ScenarioRun {
   private readonly played = new Map<string, Transcript | string>()
   private readonly unattributed: Transcript[] = []
-  private readonly scenarios = decodeScenarios(recording)
+  readonly scenarios = decodeScenarios(recording)
 
   constructor(
     private readonly target: Target,
@@ -75,13 +72,13 @@ export class ScenarioRun {
       ...differencesIn([...this.played.values()].filter((result) => typeof result !== 'string')),
       ...differencesIn(this.unattributed)
         .filter(isOutage)
-        .map((outage) => ({ ...outage, scenarios: [] })),
+        .map((outage) => ({ ...outage, scenarios: [], occurrences: [] })),
     ]
     const sameAs = ({ id }: Difference, others: readonly Difference[]) => others.find((other) => other.id === id)
     return {
       results: this.named(names).map((scenario) => ({ name: scenario.name, outcome: this.outcomeOf(scenario, found) })),
       differences: [
-        ...probed.map((difference) => ({ ...difference, scenarios: sameAs(difference, found)?.scenarios ?? [] })),
+        ...probed.map((difference) => sameAs(difference, found) ?? difference),
         ...found.filter((difference) => sameAs(difference, probed) === undefined),
       ],
     }

@@ -2,12 +2,15 @@
 import { describe, expect, it } from 'vitest'
 import { differencesIn } from '../../../oracle/api/causes.js'
 import { interpretProbes, missingFor, PROBE_SCENARIOS } from '../../../oracle/api/features.js'
+import type { KnownDifferences } from '../../../oracle/api/known-differences.js'
+import { isKnown, parseKnownDifferences, renderKnownDifferences } from '../../../oracle/api/known-differences.js'
 import type { Fields, Scenario, Step, Value } from '../../../oracle/api/scenario.js'
 import { decodeScenarios, fieldsIn, pairsOf, resultsIn } from '../../../oracle/api/scenario.js'
 import type { Entry, Transcript } from '../../../oracle/api/transcript.js'
 import { decodeFrame } from '../../../oracle/api/transcript.js'
 import recording from '../../../spec/vectors/api/api.json' with { type: 'json' }
 import { Writer } from '../../../src/wire/jute.js'
+import { value } from '../../support/decoded.js'
 
 const scenarios = decodeScenarios(recording)
 
@@ -27,7 +30,7 @@ const mapStats = (reply: Fields, change: (stat: Fields) => Fields): Fields => ({
 const correctTranscript = (scenario: Scenario): Transcript => {
   const pairs = pairsOf(scenario.steps)
   const withValues = (stat: Fields): Fields =>
-    Object.fromEntries(Object.entries(stat).map(([name, value]) => [name, valueOf(value)]))
+    Object.fromEntries(Object.entries(stat).map(([name, symbol]) => [name, valueOf(symbol)]))
   const entries = scenario.steps.flatMap((each, index): readonly Entry[] => {
     const [{ on }, step] = [each, pairs.get(index) ?? index]
     if (each.kind === 'connect' || each.kind === 'send') return [{ on, kind: 'Sent', step }]
@@ -49,6 +52,10 @@ const altered =
 const differencesWith = (fault: Fault, transcripts = correct) => differencesIn(transcripts.map(altered(fault)))
 
 const idsWith = (fault: Fault): readonly string[] => differencesWith(fault).map(({ id }) => id)
+
+/** Returns what `--expect` reads after `--write-expect` has run against a server with this fault. */
+const knownAfter = (fault: Fault): KnownDifferences =>
+  value(parseKnownDifferences('known', renderKnownDifferences(differencesWith(fault))))
 
 const inReplies =
   (change: (fields: Fields, op: string) => Fields): Fault =>
@@ -94,18 +101,15 @@ describe('the comparison of scenarios', () => {
 
   it.each<[string, Fault]>([
     ['stat.version/high', inStats(({ version }) => ({ version: Number(version) + 1 }))],
-    ['stat.mzxid/low/write', inStats(({ czxid = null }) => ({ mzxid: czxid }))],
-    ['stat.pzxid/low/child-create', inStats(({ czxid = null }) => ({ pzxid: czxid }))],
-    ['stat.ctime+mtime/low', inStats(() => ({ ctime: 0, mtime: 0 }))],
+    ['stat.mzxid/low', inStats(({ czxid = null }) => ({ mzxid: czxid }))],
+    ['stat.pzxid/low', inStats(({ czxid = null }) => ({ pzxid: czxid }))],
+    ['stat.mtime/low', inStats(() => ({ mtime: 0 }))],
     ['stat.ephemeralOwner', inStats(() => ({ ephemeralOwner: 0 }))],
     ['data.null-or-empty/empty', inReplies((fields) => (fields['data'] === null ? { ...fields, data: '' } : fields))],
-    ['err.NOTEMPTY/OK/delete', inReplies((fields) => (fields['err'] === 'NOTEMPTY' ? { err: 'OK' } : fields))],
+    ['err.NOTEMPTY/OK', inReplies((fields) => (fields['err'] === 'NOTEMPTY' ? { err: 'OK' } : fields))],
     ['sync.fails/NONODE', inReplies((fields, op) => (op === 'sync' ? { err: 'NONODE' } : fields))],
     ['reply.order', swap('Reply', 'Reply')],
-    [
-      'event.wrong-type/NodeCreated',
-      inEvents((event) => [{ ...event, type: event.type.replace('Created', 'Deleted') }]),
-    ],
+    ['event.wrong-type', inEvents((event) => [{ ...event, type: event.type.replace('Created', 'Deleted') }])],
   ])('reports only %s for one fault', (id, fault) => {
     expect(idsWith(fault)).toEqual([id])
   })
@@ -114,9 +118,9 @@ describe('the comparison of scenarios', () => {
     [['event.missing'], inEvents(() => [])],
     [['event.fires-twice'], inEvents((event) => [event, event])],
     [['watches.late', 'event.after-setWatches'], swap('Event', 'Reply')],
-  ])('reports %j once for all kinds of watches', (topics, fault) => {
+  ])('reports only %j for all kinds of watches', (topics, fault) => {
     const violations = differencesWith(fault).filter(({ kind }) => kind === 'Violation')
-    expect(violations.map(({ id }) => id.split('/')[0])).toEqual(topics)
+    expect([...new Set(violations.map(({ id }) => id.split('/')[0]))]).toEqual(topics)
   })
 
   it('reports two faults separately, and continues after a field difference', () => {
@@ -124,10 +128,10 @@ describe('the comparison of scenarios', () => {
       aversion: Number(aversion) + 1,
       numChildren: Math.min(0, Number(numChildren)),
     }))
-    expect(idsWith(fault)).toEqual(['stat.aversion/high', 'stat.numChildren/low/child-create'])
+    expect(idsWith(fault)).toEqual(['stat.aversion/high', 'stat.numChildren/low'])
   })
 
-  it('reports an ephemeral node that outlives its session once, with all effects', () => {
+  it('reports an ephemeral node that outlives its session, and the missing events of its deletion', () => {
     const keepsEphemerals: Fault = (entries, steps) => {
       const close = steps.findIndex((step) => step.kind === 'send' && step.request.op === 'closeSession')
       const at = entries.findIndex((entry) => entry.kind === 'Sent' && entry.step === close)
@@ -135,13 +139,37 @@ describe('the comparison of scenarios', () => {
       const stillExists = inReplies((fields) => (fields['err'] === 'NONODE' ? { err: 'OK' } : fields))
       return [...entries.slice(0, at), ...stillExists(entries.slice(at), steps).filter(({ kind }) => kind !== 'Event')]
     }
-    expect(idsWith(keepsEphemerals)).toEqual(['ephemeral.not-deleted'])
+    const others = differencesWith(keepsEphemerals).filter(({ id }) => id !== 'ephemeral.not-deleted')
+    expect(idsWith(keepsEphemerals)).toContain('ephemeral.not-deleted')
+    for (const occurrence of others.flatMap(({ occurrences = [] }) => occurrences))
+      expect(occurrence).toMatch(/\[.*closeSession/)
   })
 
-  it('changes the id if a field also differs in new circumstances', () => {
+  it('does not take a field that differs in new circumstances for a known difference', () => {
     const afterWrite = inStats(({ version, cversion }) => ({ cversion: Number(cversion) + Number(version) }))
     const always = inStats(({ cversion }) => ({ cversion: Number(cversion) + 1 }))
-    expect([idsWith(afterWrite), idsWith(always)]).toEqual([['stat.cversion/high/write'], ['stat.cversion/high']])
+    const known = knownAfter(afterWrite)
+    expect(differencesWith(always).map((difference) => isKnown(known, difference))).toEqual([false])
+  })
+
+  it('does not take the same wrong error of another operation in the same scenario for a known difference', () => {
+    const ignoringAcls = (...ops: readonly string[]): Fault =>
+      inReplies((fields, op) => (fields['err'] === 'NOAUTH' && ops.includes(op) ? { err: 'NONODE' } : fields))
+    const known = knownAfter(ignoringAcls('getData'))
+    const writeOnly = correct.filter(({ scenario }) => scenario.name.includes('write-only'))
+    const [difference] = differencesWith(ignoringAcls('getData', 'getChildren'), writeOnly)
+    expect(difference && [known.has(difference.id), isKnown(known, difference)]).toEqual([true, false])
+  })
+
+  it.each<[string, Fault]>([
+    ['wrong stats', inStats(() => ({ version: 1, cversion: 1, ctime: 0, mtime: 0 }))],
+    ['no errors', inReplies((fields) => ({ ...fields, err: 'OK' }))],
+    ['no events', inEvents(() => [])],
+  ])('knows the differences of each scenario alone from a full run against a server with %s', (_, fault) => {
+    const known = knownAfter(fault)
+    const alone = correct.flatMap((transcript) => differencesWith(fault, [transcript]))
+    expect(new Set(alone.map(({ id }) => id))).toEqual(new Set(known.keys()))
+    expect(alone.filter((difference) => !isKnown(known, difference))).toEqual([])
   })
 
   it.each([
@@ -169,7 +197,7 @@ describe('the comparison of scenarios', () => {
   ])('takes a missed event after a reply to setWatches with zxid %s for a %s', (zxid, kind) => {
     const late: Fault = (entries, steps) =>
       swap('Event', 'Reply')(entries, steps).map((entry) => (entry.kind === 'Reply' ? { ...entry, zxid } : entry))
-    expect(differencesWith(late).filter(({ id }) => id === 'event.after-setWatches')).toMatchObject([{ kind }])
+    expect(differencesWith(late).filter(({ id }) => id.startsWith('event.after-setWatches'))).toMatchObject([{ kind }])
   })
 
   it('reports a short handshake and missing zxids as one dialect each', () => {

@@ -52,7 +52,7 @@ export const runAtAddress = async (hosts: string, flags: AddressFlags): Promise<
   const onHistory = outDir === undefined ? undefined : histories.save
   const outcome = await conformAt(
     { servers, dial: dialOf(flags) ?? plaintext.dial },
-    { names, seed, budgetMs, rounds, onHistory, progress, stop: stopOnSignal().signal },
+    { names, known, seed, budgetMs, rounds, onHistory, progress, stop: stopOnSignal().signal },
   )
   progress.end()
   if (isLeft(outcome)) return publish([{ subject, verdict: inconclusive(outcome.left) }], flags)

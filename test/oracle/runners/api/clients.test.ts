@@ -1,7 +1,6 @@
 /** Runs the concurrent clients against our server, behind a relay that injects a fault or imitates a dialect. */
 import { isRight } from 'fp-ts/lib/Either.js'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import type { Difference } from '../../../../oracle/api/result.js'
 import { checkParsedHistory } from '../../../../oracle/history/checker.js'
 import { createParsedHistory, readText } from '../../../../oracle/history/reader.js'
 import type { ClientsOptions, ClientsResult } from '../../../../oracle/runners/api/clients.js'
@@ -9,7 +8,7 @@ import { runClients } from '../../../../oracle/runners/api/clients.js'
 import type { Verdict } from '../../../../oracle/verdict.js'
 import { fromBigInt, ZERO } from '../../../../src/core/zxid.js'
 import { errorCode } from '../../../../src/service/error.js'
-import type { Reply } from '../../../../src/service/response.js'
+import type { MultiResult, Reply } from '../../../../src/service/response.js'
 import { connect } from '../../../../src/shell/node/client/connect.js'
 import { plaintext } from '../../../../src/shell/node/network.js'
 import type { Behaviour } from '../../../support/client-dialects.js'
@@ -22,15 +21,16 @@ import { startStandalone } from '../../../support/standalone.js'
 import { WAIT_TIMEOUT_MS } from '../../../support/wait.js'
 import { inFullRun } from '../../../support/campaign.js'
 
-/** The numbers of the first round that pipelines requests, of the first that cuts connections, and of the last kind. */
-const ROUND = { pipeline: 2, cuts: 8, last: 10 }
+/** The numbers of the first round that pipelines requests, sends multis or cuts connections, and of the last kind. */
+const ROUND = { pipeline: 2, multis: 3, cuts: 8, last: 10 }
 
 const run = (ports: readonly number[], options: Partial<ClientsOptions>): Promise<ClientsResult> =>
   runClients(
     { servers: ports.map((port) => ({ host: '127.0.0.1', port })), dial: plaintext.dial },
     {
       unsupported: [],
-      differences: [],
+      violations: new Map(),
+      scenarios: [],
       seed: 1,
       durationMs: Infinity,
       rounds: 1,
@@ -79,6 +79,13 @@ const onFirstWrite = (change: (reply: Reply) => readonly Reply[]): Behaviour => 
   })
 }
 
+const isSkipped = (result: MultiResult): boolean =>
+  result.op === 'error' && result.error === errorCode.RUNTIMEINCONSISTENCY
+
+/** Returns the error of the operation that made a multi fail, or OK. */
+const failureIn = (results: readonly MultiResult[]): Reply['error'] =>
+  results.flatMap((each) => (each.op === 'error' && each.error !== errorCode.OK ? [each.error] : []))[0] ?? errorCode.OK
+
 const losingNodes = (): Changes => ({
   reply: (reply, { op }) => [op === 'exists' ? { ...reply, error: errorCode.NONODE } : reply],
 })
@@ -107,8 +114,8 @@ describe('a faulty server', () => {
     ['clients/unexpected-error/SYSTEMERROR', onFirstWrite((reply) => [{ ...reply, error: errorCode.SYSTEMERROR }]), 1],
     ...inFullRun(['clients/replaced-session', replacedSession, ROUND.cuts]),
     ['clients/surplus-watch-event', duplicatedEvents, 1],
-    ['clients/results/one-client', losingNodes, ROUND.pipeline],
-    ['clients/watches/one-client', () => ({ event: () => [] }), 1],
+    ['clients/results', losingNodes, ROUND.pipeline],
+    ['clients/watches', () => ({ event: () => [] }), 1],
   ])('is reported as %s, also by the saved history', async (id, behaviour, rounds) => {
     const result = await runBehindRelay(behaviour, { rounds })
     expect(idsOf(result)).toEqual([id])
@@ -136,11 +143,36 @@ describe('a faulty server', () => {
   it('gets one line for each of two bugs, and for no bug that is already known', async () => {
     const changes = (): Changes => ({ ...withWrongCversion, event: () => [] })
     const first = await runBehindRelay(changes, { rounds: 2 })
-    expect(idsOf(first).toSorted()).toEqual(['clients/stat.cversion/one-client', 'clients/watches/one-client'])
-    const differences: readonly Difference[] = first.differences
-      .slice(0, 1)
-      .map((each) => ({ ...each, id: 'stat.cversion/high' }))
-    expect(idsOf(await runBehindRelay(changes, { differences }))).toEqual(['clients/watches/one-client'])
+    expect(idsOf(first).toSorted()).toEqual(['clients/stat.cversion', 'clients/watches'])
+    const second = await runBehindRelay(changes, { violations: new Map([['stat.cversion/high', []]]) })
+    expect(idsOf(second)).toEqual(['clients/watches'])
+    expect(second.notChecked).toContainEqual({
+      what: expect.stringContaining('cversion'),
+      why: expect.stringContaining('stat.cversion/high'),
+    })
+  })
+
+  it.each<readonly [id: string, change: (reply: Reply, results: readonly MultiResult[]) => Reply]>([
+    ['multi.header', (reply, results) => ({ ...reply, error: failureIn(results), body: undefined })],
+    [
+      'err.RUNTIMEINCONSISTENCY/OK',
+      (reply, results) => {
+        const changed = results.map((each) => (isSkipped(each) ? { ...each, error: errorCode.OK } : each))
+        return { ...reply, body: { op: 'multi', results: changed } }
+      },
+    ],
+  ])('still gets multis after %s, and is not reported for that difference again', async (id, change) => {
+    let failedMultis = 0
+    const behaviour: Behaviour = () => ({
+      reply: (reply) => {
+        if (reply.body?.op !== 'multi' || failureIn(reply.body.results) === errorCode.OK) return [reply]
+        failedMultis += 1
+        return [change(reply, reply.body.results)]
+      },
+    })
+    const result = await runBehindRelay(behaviour, { violations: new Map([[id, []]]), rounds: ROUND.multis })
+    expect(result).toMatchObject({ differences: [], reasons: [] })
+    expect(failedMultis).toBeGreaterThan(0)
   })
 
   it('is reported if it crashes, and is tested further when it returns', async () => {
