@@ -148,7 +148,8 @@ const describeOutage = ({ scenario: { steps }, entries, outage }: Transcript): C
   if (sent === undefined)
     return [{ topic: `${kind}.unattributed`, step, what: `the server ${effect} between scenarios`, rule }]
   const what = `the server ${effect} after ${sent.kind === 'send' ? showRequest(sent.request) : nameOf(sent)}`
-  if (!isAttributed) return [{ topic: `${kind}.unattributed`, step, what: `${what} or a concurrent request`, rule }]
+  if (!isAttributed)
+    return [{ topic: `${kind}.unattributed`, step, what: `${what}, or after a concurrent request`, rule }]
   // The error that the request deserves tells apart the crashes in one operation.
   const expected = steps[[...pairsOf(steps)].find(([, request]) => request === step)?.[0] ?? -1]
   const err = expected?.kind === 'reply' ? textIn(expected.reply['err']) : 'OK'

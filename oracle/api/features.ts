@@ -74,13 +74,16 @@ const RESUMPTION: Scenario = {
   ],
 }
 
-const nameFor = (feature: Feature): string => `probe: ${feature}`
+export const probeNameFor = (feature: Feature): string => `probe: ${feature}`
+
+/** The features that have a probe. */
+export const FEATURES: readonly Feature[] = ['session resumption', ...Object.keys(PROBES)]
 
 /** The scenarios that probe a server. Each has its own connection, because an unknown opcode may close it. */
 export const PROBE_SCENARIOS: readonly Scenario[] = [
   RESUMPTION,
   ...Object.entries(PROBES).map(([feature, requests]) => ({
-    name: nameFor(feature),
+    name: probeNameFor(feature),
     steps: requests.flatMap((request): readonly Step[] => [
       { on: 1, kind: 'send', request },
       { on: 1, kind: 'reply', reply: { err: 'OK' } },
@@ -92,7 +95,7 @@ export const PROBE_SCENARIOS: readonly Scenario[] = [
 export const interpretProbes = (transcripts: readonly Transcript[]): Probe => {
   const failed = Object.keys(PROBES).flatMap((feature) => {
     const transcript = transcripts.find(
-      ({ scenario, outage }) => scenario.name === nameFor(feature) && outage?.isAttributed !== false,
+      ({ scenario, outage }) => scenario.name === probeNameFor(feature) && outage?.isAttributed !== false,
     )
     if (transcript === undefined) return []
     const reply = replyTo(transcript, transcript.scenario.steps.length - 2)

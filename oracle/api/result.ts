@@ -35,6 +35,10 @@ export interface NotChecked {
   readonly why: string
 }
 
+/** Names the first of some scenarios, and counts the others. */
+export const showScenarios = ([first = '', ...others]: readonly string[]): string =>
+  `"${first}"${others.length === 0 ? '' : ` and ${others.length} more scenario${others.length === 1 ? '' : 's'}`}`
+
 export type Outcome =
   | { readonly kind: 'Passed' }
   /** `differences` has the ids of at least one violation. */

@@ -53,6 +53,8 @@ export interface Outage {
   readonly kind: 'crash' | 'hang'
   /** False if other scenarios were in flight, and running this one alone did not confirm it as the cause. */
   readonly isAttributed: boolean
+  /** The names of the scenarios that may have caused an outage that is not attributed, the likeliest first. */
+  readonly suspects?: readonly string[]
 }
 
 /** Returns the response to a send step. */

@@ -3,6 +3,7 @@ import type { Remark } from '../../model/reports/columns.js'
 import { plainLine } from '../../src/wire/plain-text.js'
 import type { Assessment } from '../api/conformance.js'
 import type { Difference, Feature, Outcome, ScenarioResult } from '../api/result.js'
+import { showScenarios } from '../api/result.js'
 import type { Coverage, Verdict } from '../verdict.js'
 import type { ClauseDescriptions } from './descriptions.js'
 import type { CheckResult } from './results.js'
@@ -103,8 +104,8 @@ const countNeeding = (feature: Feature, scenarios: readonly ScenarioResult[]): n
   scenarios.filter(({ outcome }) => outcome.kind === 'NotSupported' && outcome.features.includes(feature)).length
 
 /** Adds the scenario of the example, because a text such as `err: expected NOAUTH, got OK` needs its context. */
-const describe = ({ what, scenarios: [first, ...others] }: Difference): string =>
-  first === undefined ? what : `${what} (in "${first}"${others.length === 0 ? '' : ` and ${others.length} more`})`
+const describe = ({ what, scenarios }: Difference): string =>
+  scenarios.length === 0 ? what : `${what} (in ${showScenarios(scenarios)})`
 
 const withCount = (text: string, scenarios: number): string =>
   scenarios === 0 ? text : `${text} (${inScenarios(scenarios)})`

@@ -7,6 +7,7 @@ import type { Probe } from '../../api/features.js'
 import { isInvalid } from '../../api/features.js'
 import type { KnownDifferences } from '../../api/known-differences.js'
 import { violationsFor } from '../../api/known-differences.js'
+import type { Feature } from '../../api/result.js'
 import type { ClientsOptions, ClientsResult } from './clients.js'
 import { runClients } from './clients.js'
 import type { Target } from './round.js'
@@ -16,6 +17,8 @@ import { probe, ScenarioRun } from './scenarios.js'
 export interface ApiOptions extends Pick<ClientsOptions, 'seed' | 'rounds' | 'onHistory' | 'stop'> {
   /** The scenarios to run. The name CLIENTS selects the concurrent clients. */
   readonly names: readonly string[]
+  /** The features that the probe and the clients must not use. */
+  readonly skipped: readonly Feature[]
   /** The clients avoid the known differences of the scenarios that did not run, as they would in a full run. */
   readonly known: KnownDifferences
   /** The time limit. The clients use the time that the scenarios leave. */
@@ -52,7 +55,7 @@ export const conformAt = async (target: Target, options: ApiOptions): Promise<Ei
   const stop = timeout === undefined ? options.stop : AbortSignal.any([options.stop, timeout])
   const onProgress = (done: number, total: number): void => progress.tick(`${done} of ${total}`)
   progress.step('Probing the supported operations')
-  const probed = await probe(target, { stop, onProgress })
+  const probed = await probe(target, { stop, onProgress }, options.skipped)
   if (isLeft(probed) && !stop.aborted) return left(probed.left)
   // After an early stop, the scenarios are listed as not run.
   const found = isLeft(probed) ? { unsupported: [], differences: [] } : probed.right
@@ -74,7 +77,7 @@ export const conformAt = async (target: Target, options: ApiOptions): Promise<Ei
   progress.step('Running concurrent clients')
   const clients = await runClients(target, {
     ...options,
-    unsupported: found.unsupported,
+    unsupported: [...found.unsupported, ...options.skipped],
     violations: violationsFor(scenarios.result(early).differences, options.known, names),
     scenarios: scenarios.scenarios,
     durationMs: budgetMs === undefined && rounds === undefined ? CLIENTS_MS : remainingMs,

@@ -6,6 +6,8 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Address } from '../../../src/service/configuration/host.js'
 import { showAddress } from '../../../src/service/configuration/host.js'
 import type { Scenario } from '../../api/scenario.js'
+import type { Suspect } from '../../api/suspects.js'
+import { rankSuspects } from '../../api/suspects.js'
 import type { Transcript } from '../../api/transcript.js'
 import { Connection } from './connection.js'
 import type { Limits, Played } from './play.js'
@@ -61,8 +63,8 @@ interface Attempt {
 const isDisrupted = ({ played }: Attempt): boolean =>
   played.kind === 'NoSession' || (played.kind === 'Played' && played.transcript.outage !== undefined)
 
-const transcriptsOf = (attempts: readonly Attempt[]): readonly Transcript[] =>
-  attempts.flatMap(({ played }) => (played.kind === 'Played' ? [played.transcript] : []))
+const suspectsIn = (attempts: readonly Attempt[]): readonly Suspect[] =>
+  attempts.flatMap(({ played, play: { sentAtMs } }) => (played.kind === 'Played' ? [{ ...played, sentAtMs }] : []))
 
 class Player {
   private readonly results = new Map<Scenario, Transcript | string>()
@@ -114,9 +116,10 @@ class Player {
   /** Finds the scenario that caused an outage, by repeating the disrupted ones alone. */
   private async investigate(disrupted: readonly Attempt[]): Promise<void> {
     if (disrupted.length === 0) return
-    const wasDown = await this.recover(disrupted)
     const suspects = disrupted.filter(({ played }) => played.kind === 'Played')
+    const ranked = rankSuspects(suspectsIn(suspects), this.scenarios)
     const culprit = suspects.length === 1 ? suspects[0] : undefined
+    const wasDown = await this.recover(disrupted, ranked[0]?.scenario)
     if (culprit !== undefined) this.accept(culprit)
     const repeated: Attempt[] = []
     for (const { scenario } of disrupted.filter((attempt) => attempt !== culprit)) {
@@ -124,19 +127,17 @@ class Player {
       const attempt = await this.attempt(scenario)
       repeated.push(attempt)
       this.accept(attempt)
-      if (isDisrupted(attempt)) await this.recover([attempt])
+      if (isDisrupted(attempt)) await this.recover([attempt], scenario)
       // The server grants sessions but fails in the setup, so all other scenarios would fail too.
       if (attempt.played.kind === 'NoSession') this.obstacle ??= attempt.played.reason
     }
-    if (culprit !== undefined || transcriptsOf(repeated).some(({ outage }) => outage !== undefined)) return
+    if (culprit !== undefined || suspectsIn(repeated.filter(isDisrupted)).length > 0) return
     // The outage has no known cause, but it must still be reported.
-    const transcripts = transcriptsOf(suspects)
-    const likeliest =
-      transcripts.find(({ entries }) => entries.some(({ kind }) => kind === 'NoResponse')) ??
-      transcripts[0] ??
-      (wasDown ? BETWEEN_SCENARIOS : undefined)
+    const likeliest = ranked[0] ?? (wasDown ? BETWEEN_SCENARIOS : undefined)
     if (likeliest === undefined) return
-    this.unattributed.push({ ...likeliest, outage: { kind: likeliest.outage?.kind ?? 'crash', isAttributed: false } })
+    const names = ranked.map(({ scenario }) => scenario.name)
+    const outage = { kind: likeliest.outage?.kind ?? 'crash', isAttributed: false, suspects: names }
+    this.unattributed.push({ ...likeliest, outage })
   }
 
   /** All connections of a scenario go to one server, because another server's reads may be stale. */
@@ -157,14 +158,16 @@ class Player {
    * Waits until all servers grant sessions again, and deletes the nodes of the disrupted attempts. Returns whether a
    * server was unavailable.
    */
-  private async recover(disrupted: readonly Attempt[]): Promise<boolean> {
+  private async recover(disrupted: readonly Attempt[], suspect: Scenario | undefined): Promise<boolean> {
+    const remedy =
+      suspect === undefined ? 'Run the server in a restart loop' : `Restart it, and add --skip "${suspect.name}"`
     const deadline = performance.now() + this.limits.returnMs
     let wasDown = false
     for (const server of this.target.servers) {
       while (this.canContinue() && (await findObstacle(this.target, server, this.options)) !== undefined) {
         wasDown = true
         if (performance.now() > deadline)
-          this.obstacle = `${showAddress(server)} did not return after an outage. Run the server in a restart loop`
+          this.obstacle = `${showAddress(server)} did not return after an outage. ${remedy}`
         await delay(RETRY_MS)
       }
     }

@@ -35,6 +35,8 @@ export type Played =
   | { readonly kind: 'NoSession' | 'NoRoot'; readonly reason: string }
 
 export class Play {
+  /** When the latest request or handshake was sent. */
+  sentAtMs = 0
   private readonly rootName = `zab-conform-${randomBytes(6).toString('hex')}`
   private readonly entries: Entry[] = []
   private readonly connections = new Map<number, Connection>()
@@ -156,6 +158,7 @@ export class Play {
   /** Returns whether the scenario can continue. */
   private async take(step: Step, index: number): Promise<boolean> {
     const { on } = step
+    if (step.kind === 'connect' || step.kind === 'send') this.sentAtMs = performance.now()
     if (step.kind === 'connect') this.connect(on, this.claimOf(step.claim))
     const connection = this.connections.get(on)
     if (connection === undefined) throw new Error(`${this.scenario.name}: connection ${on} is not open`)

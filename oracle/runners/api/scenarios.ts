@@ -5,8 +5,8 @@ import recording from '../../../spec/vectors/api/api.json' with { type: 'json' }
 import { showAddress } from '../../../src/service/configuration/host.js'
 import { differencesIn } from '../../api/causes.js'
 import type { Probe } from '../../api/features.js'
-import { interpretProbes, isOutage, missingFor, PROBE_SCENARIOS } from '../../api/features.js'
-import type { Difference, Outcome, ScenarioResult } from '../../api/result.js'
+import { interpretProbes, isOutage, missingFor, PROBE_SCENARIOS, probeNameFor } from '../../api/features.js'
+import type { Difference, Feature, Outcome, ScenarioResult } from '../../api/result.js'
 import type { Scenario } from '../../api/scenario.js'
 import { decodeScenarios } from '../../api/scenario.js'
 import type { Transcript } from '../../api/transcript.js'
@@ -14,18 +14,33 @@ import type { PlayOptions } from './play-all.js'
 import { findObstacle, playAll } from './play-all.js'
 import type { Target } from './round.js'
 
+/** Returns the names of the scenarios that use one of these features. */
+export const scenariosUsing = (features: readonly Feature[]): readonly string[] =>
+  decodeScenarios(recording).flatMap((scenario) => (missingFor(scenario, features).length > 0 ? [scenario.name] : []))
+
 /** The names of all scenarios, in the order in which they run. */
 export const scenarioNames = (): readonly string[] => recording.scenarios.map(({ name }) => name)
 
-/** Finds the features that the servers lack. Returns Left with a message if a server cannot be tested at all. */
-export const probe = async (target: Target, options: PlayOptions = {}): Promise<Either<string, Probe>> => {
+/**
+ * Finds the features that the servers lack, apart from the skipped ones. Returns Left with a message if a server cannot
+ * be tested at all.
+ */
+export const probe = async (
+  target: Target,
+  options: PlayOptions = {},
+  skipped: readonly Feature[] = [],
+): Promise<Either<string, Probe>> => {
   for (const server of target.servers) {
     const obstacle = await findObstacle(target, server, options)
     if (obstacle === undefined) continue
     const remedy = 'Check that this is the client port of a writable server with a quorum. For TLS, pass --tls-ca.'
     return left(`Cannot open a session at ${showAddress(server)}: ${obstacle}. ${remedy}`)
   }
-  const plays = await playAll(target, PROBE_SCENARIOS, options)
+  const plays = await playAll(
+    target,
+    PROBE_SCENARIOS.filter(({ name }) => !skipped.map(probeNameFor).includes(name)),
+    options,
+  )
   const results = [...plays.results.values(), ...plays.unattributed]
   const transcripts = results.filter((result) => typeof result !== 'string')
   const obstacle = results.find((result) => typeof result === 'string')
@@ -68,18 +83,18 @@ export class ScenarioRun {
   /** Returns the differences so far, and the outcomes of the scenarios with these names. */
   result(names: readonly string[]): ScenariosResult {
     const probed = this.probed.differences
-    const found = [
-      ...differencesIn([...this.played.values()].filter((result) => typeof result !== 'string')),
-      ...differencesIn(this.unattributed)
-        .filter(isOutage)
-        .map((outage) => ({ ...outage, scenarios: [], occurrences: [] })),
-    ]
+    const transcripts = [...this.played.values()].filter((result) => typeof result !== 'string')
+    const found = differencesIn(transcripts)
+    const suspects = [...new Set(this.unattributed.flatMap(({ outage }) => outage?.suspects ?? []))]
+    const outages = differencesIn(this.unattributed)
+      .filter(isOutage)
+      .map((outage) => ({ ...outage, scenarios: suspects, occurrences: [] }))
     const sameAs = ({ id }: Difference, others: readonly Difference[]) => others.find((other) => other.id === id)
     return {
       results: this.named(names).map((scenario) => ({ name: scenario.name, outcome: this.outcomeOf(scenario, found) })),
       differences: [
         ...probed.map((difference) => sameAs(difference, found) ?? difference),
-        ...found.filter((difference) => sameAs(difference, probed) === undefined),
+        ...[...found, ...outages].filter((difference) => sameAs(difference, probed) === undefined),
       ],
     }
   }

@@ -79,6 +79,14 @@ describe('the runner of the API scenarios', () => {
     })
   })
 
+  it('names the scenario to skip if the server does not return', async () => {
+    const target = { servers: [{ host: '127.0.0.1', port: await startStub('exit') }], dial: plaintext.dial }
+    // More scenarios follow than can be in flight, so the last one never starts.
+    const later = Array.from({ length: 20 }, (_, index) => ({ ...culprit, name: `culprit ${index}` }))
+    const { results } = await playAll(target, later, { limits: { responseMs: WAIT_TIMEOUT_MS, returnMs: 0 } })
+    expect([...results.values()].at(-1)).toEqual(expect.stringContaining('--skip "culprit'))
+  })
+
   it('reports a crash and ends if the server does not return', async () => {
     expect(await run('exit', [culprit], { returnMs: 0 })).toEqual({
       played: ['culprit'],

@@ -40,6 +40,7 @@ export const addConform: AddCommand = (program, finish) => {
     })
   withReportOptions(command).helpOption('-h, --help')
   withTls(command.optionsGroup(WITH_HOSTS))
+    .option('--skip <names...>', 'do not run these scenarios')
     .option('--expect <file>', 'do not fail on the known differences in this file')
     .option('--write-expect <file>', 'write the differences of this run to this file')
   withServerOptions(command.optionsGroup(WITH_SERVER))

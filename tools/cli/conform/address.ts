@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
+import type { ApiRun } from '../../../oracle/api/conformance.js'
 import { assess, CLIENTS } from '../../../oracle/api/conformance.js'
 import type { KnownDifferences } from '../../../oracle/api/known-differences.js'
 import { parseKnownDifferences, renderKnownDifferences } from '../../../oracle/api/known-differences.js'
@@ -11,7 +12,6 @@ import type { Difference } from '../../../oracle/api/result.js'
 import { renderConformance, resultsOf } from '../../../oracle/report/conformance.js'
 import type { ApiConformance } from '../../../oracle/runners/api/conform.js'
 import { conformAt } from '../../../oracle/runners/api/conform.js'
-import { scenarioNames } from '../../../oracle/runners/api/scenarios.js'
 import { inconclusive } from '../../../oracle/verdict.js'
 import { parseConnectString } from '../../../src/client/connect-string.js'
 import type { Address } from '../../../src/service/configuration/host.js'
@@ -27,12 +27,13 @@ import { LOCAL_SERVER, shellQuote, stopOnSignal, ZAB } from '../command.js'
 import { EXIT } from '../exit-code.js'
 import { checkWritable, reportUsageError, STANDARD_OUTPUT, writeOut } from '../output.js'
 import { makeSteps } from '../progress-line.js'
+import type { Selection, SelectionFlags } from './selection.js'
+import { select } from './selection.js'
 
-export interface AddressFlags extends ReportFlags, TlsFlags {
+export interface AddressFlags extends ReportFlags, SelectionFlags, TlsFlags {
   /** The time limit in milliseconds. The concurrent clients use the time that the scenarios leave. */
   readonly budget?: number
   readonly seed: number
-  readonly scenario?: readonly string[]
   /** The maximum number of rounds of the concurrent clients. */
   readonly cases?: number
   readonly outDir?: string
@@ -44,7 +45,7 @@ export interface AddressFlags extends ReportFlags, TlsFlags {
 export const runAtAddress = async (hosts: string, flags: AddressFlags): Promise<number> => {
   const prepared = prepare(hosts, flags)
   if (isLeft(prepared)) return reportUsageError(prepared.left)
-  const { servers, names, known } = prepared.right
+  const { servers, names, skipped, known } = prepared.right
   const { seed, budget: budgetMs, cases: rounds, outDir } = flags
   const subject = servers.map(showAddress).join(',')
   const progress = makeSteps(process.stderr)
@@ -52,13 +53,14 @@ export const runAtAddress = async (hosts: string, flags: AddressFlags): Promise<
   const onHistory = outDir === undefined ? undefined : histories.save
   const outcome = await conformAt(
     { servers, dial: dialOf(flags) ?? plaintext.dial },
-    { names, known, seed, budgetMs, rounds, onHistory, progress, stop: stopOnSignal().signal },
+    { names, skipped, known, seed, budgetMs, rounds, onHistory, progress, stop: stopOnSignal().signal },
   )
   progress.end()
   if (isLeft(outcome)) return publish([{ subject, verdict: inconclusive(outcome.left) }], flags)
-  const { run, endedBy } = outcome.right
+  const { endedBy } = outcome.right
+  const run = { ...outcome.right.run, notChecked: [...prepared.right.notChecked, ...outcome.right.run.notChecked] }
   for (const [name, text] of outcome.right.histories) histories.save(name, text)
-  const report = { ...assess(run, known), subject, rerun: (found: Difference) => rerunOf(found, subject, flags) }
+  const report = { ...assess(run, known), subject, rerun: (found: Difference) => rerunOf(found, run, subject, flags) }
   const { scenarios, unsupported, differences, absent } = report
   const exitCode = await publish(resultsOf(report), flags, {
     run: { ...(endedBy === 'budget' && { endedBy }), scenarios, unsupported, differences, absent },
@@ -70,9 +72,8 @@ export const runAtAddress = async (hosts: string, flags: AddressFlags): Promise<
   return exitCode === EXIT.unknown && endedBy === 'budget' ? EXIT.budget : exitCode
 }
 
-interface Prepared {
+interface Prepared extends Selection {
   readonly servers: readonly Address[]
-  readonly names: readonly string[]
   readonly known: KnownDifferences
 }
 
@@ -80,15 +81,15 @@ interface Prepared {
 const prepare = (hosts: string, flags: AddressFlags): Either<string, Prepared> => {
   const servers = parseServers(hosts)
   if (isLeft(servers)) return servers
-  const names = selectNames(flags.scenario)
-  if (isLeft(names)) return names
+  const selection = select(flags)
+  if (isLeft(selection)) return selection
   const known = readKnownDifferences(flags.expect)
   if (isLeft(known)) return known
   if (flags.writeExpect === STANDARD_OUTPUT)
     return left('--write-expect -: standard output is reserved for the verdict. Pass a file name.')
   const problem = createDirectory(flags.outDir) ?? checkWritable('--write-expect', flags.writeExpect)
   if (problem !== undefined) return left(problem)
-  return right({ servers: servers.right, names: names.right, known: known.right })
+  return right({ servers: servers.right, ...selection.right, known: known.right })
 }
 
 /** Parses a connect string without a chroot, or a bare port on this machine. */
@@ -102,17 +103,6 @@ const parseServers = (hosts: string): Either<string, readonly Address[]> => {
   return chroot === ''
     ? right(servers)
     : left(`${hosts}: remove the chroot ${chroot}. The test creates and deletes its own top-level nodes`)
-}
-
-/** Each text selects the scenario with that name, or else all scenarios whose names contain it. */
-const selectNames = (texts: readonly string[] | undefined): Either<string, readonly string[]> => {
-  const all = [...scenarioNames(), CLIENTS]
-  if (texts === undefined) return right(all)
-  const matching = (text: string) => (all.includes(text) ? [text] : all.filter((name) => name.includes(text)))
-  const unknown = texts.find((text) => matching(text).length === 0)
-  return unknown === undefined
-    ? right([...new Set(texts.flatMap(matching))])
-    : left(`--scenario ${unknown}: no such scenario. Pass part of a name, such as watch, or pass ${CLIENTS}`)
 }
 
 const readKnownDifferences = (file: string | undefined): Either<string, KnownDifferences> => {
@@ -134,18 +124,29 @@ const createDirectory = (directory: string | undefined): string | undefined => {
   }
 }
 
-/** Returns the command that runs the first scenario that shows a difference, or else the concurrent clients. */
-const rerunOf = ({ scenarios: [first] }: Difference, subject: string, flags: AddressFlags): string => {
+/**
+ * Returns a command that repeats a difference: its first scenario, or all suspects of an outage. The concurrent clients
+ * avoid what the scenarios have found, so they run alone only if no scenario has failed. In all other cases, such as a
+ * difference in the probe, the command repeats the selection of this run.
+ */
+const rerunOf = ({ id, scenarios }: Difference, run: ApiRun, subject: string, flags: AddressFlags): string => {
   const { seed, cases, budget, tlsCa, tlsKey } = flags
-  const clients = [
-    `--scenario ${CLIENTS} --seed ${seed}`,
+  const option = (name: string, values: readonly string[] = []): readonly string[] =>
+    values.length === 0 ? [] : [name, ...values.map(shellQuote)]
+  const isAlone = id.startsWith(`${CLIENTS}/`) && !run.scenarios.some(({ outcome }) => outcome.kind === 'Failed')
+  const repetition = [
+    ...(isAlone ? [`--scenario ${CLIENTS}`] : option('--scenario', flags.scenario)),
+    `--seed ${seed}`,
     ...(cases === undefined ? [] : [`--cases ${cases}`]),
     ...(budget === undefined ? [] : [`--budget ${Math.ceil(budget / 1000)}s`]),
+    ...(flags.expect === undefined ? [] : option('--expect', [flags.expect])),
   ]
+  const names = id.endsWith('.unattributed') ? scenarios : scenarios.slice(0, 1)
   return [
     // A shell would expand the brackets of an IPv6 address.
     `${ZAB} conform ${subject.includes('[') ? shellQuote(subject) : subject}`,
-    ...(first === undefined ? clients : [`--scenario ${shellQuote(first)}`]),
+    ...(names.length === 0 ? repetition : option('--scenario', names)),
+    ...option('--skip', flags.skip),
     ...(tlsCa === undefined ? [] : ['--tls-ca FILE']),
     ...(tlsKey === undefined ? [] : ['--tls-key FILE']),
   ].join(' ')

@@ -1,0 +1,28 @@
+/** Tests the options `--scenario` and `--skip` of `zab conform <hosts>`. */
+import { left } from 'fp-ts/lib/Either.js'
+import { expect, it } from 'vitest'
+import { select } from '../../../../tools/cli/conform/selection.js'
+import { value } from '../../../support/decoded.js'
+import { messageWith } from '../../../support/messages.js'
+
+it('skips the scenarios that the same text selects', () => {
+  const all = value(select({})).names
+  const matching = value(select({ scenario: ['setWatches:'] })).names
+  expect(value(select({ skip: ['setWatches:'] })).names).toEqual(all.filter((name) => !matching.includes(name)))
+})
+
+it('lists the skipped and the unselected scenarios, and nothing for a full run', () => {
+  const { notChecked } = value(select({ scenario: ['ping:', 'clients'], skip: ['clients'] }))
+  expect(notChecked.map(({ why }) => why)).toEqual([messageWith('--skip', 'clients'), messageWith('--scenario')])
+  expect(value(select({})).notChecked).toEqual([])
+})
+
+it('avoids a feature everywhere if its probe is skipped', () => {
+  const { names, skipped } = value(select({ skip: ['probe: addWatch'] }))
+  expect(skipped).toEqual(['addWatch'])
+  expect(names.filter((name) => name.startsWith('persistent watch'))).toEqual([])
+})
+
+it.each([{ skip: ['no such name'] }, { scenario: ['clients'], skip: ['clients'] }])('rejects %j', (flags) => {
+  expect(select(flags)).toEqual(left(messageWith('--skip')))
+})
