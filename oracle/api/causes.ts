@@ -8,7 +8,8 @@ import { evidenceOf } from './evidence.js'
 import type { Finding } from './finding.js'
 import { isFinding } from './finding.js'
 import { showOccurrence } from './known-differences.js'
-import type { Difference } from './result.js'
+import type { Difference, NotChecked } from './result.js'
+import { showScenarios } from './result.js'
 import type { Transcript } from './transcript.js'
 
 interface Located extends Finding {
@@ -18,6 +19,20 @@ interface Located extends Finding {
 /** Returns one difference per cause. */
 export const differencesIn = (transcripts: readonly Transcript[]): readonly Difference[] =>
   [...groupBy(transcripts.flatMap(findingsIn), idOf)].flatMap(([id, group]) => describe(id, group))
+
+/** Returns the scenarios in which a difference leaves later requests without a comparison, grouped by that difference. */
+export const cutShortIn = (transcripts: readonly Transcript[]): readonly NotChecked[] => {
+  const ends = transcripts
+    .flatMap(findingsIn)
+    .filter(
+      ({ isFinal, step, transcript }) =>
+        isFinal === true && transcript.scenario.steps.slice(step + 1).some(({ kind }) => kind === 'send'),
+    )
+  return [...groupBy(ends, idOf)].map(([id, group]) => ({
+    what: `the later steps of ${showScenarios(group.map(({ transcript }) => transcript.scenario.name))}`,
+    why: `they would only show effects of ${id}`,
+  }))
+}
 
 const findingsIn = (transcript: Transcript): readonly Located[] =>
   joinEphemerals(compare(transcript).flatMap((check) => (isFinding(check) ? [{ ...check, transcript }] : [])))
@@ -43,7 +58,12 @@ const joinEphemerals = (findings: readonly Located[]): readonly Located[] => {
   // An effect gets the last possible step, so that it is never the example.
   return findings.map((finding) =>
     isEffect(finding)
-      ? { ...cause, transcript: finding.transcript, step: isLeftOver(finding) ? finding.step : Number.MAX_VALUE }
+      ? {
+          ...cause,
+          transcript: finding.transcript,
+          isFinal: isLeftOver(finding),
+          step: isLeftOver(finding) ? finding.step : Number.MAX_VALUE,
+        }
       : finding,
   )
 }

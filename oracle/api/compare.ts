@@ -154,7 +154,7 @@ const describeOutage = ({ scenario: { steps }, entries, outage }: Transcript): C
   const expected = steps[[...pairsOf(steps)].find(([, request]) => request === step)?.[0] ?? -1]
   const err = expected?.kind === 'reply' ? textIn(expected.reply['err']) : 'OK'
   const symptom = err !== 'OK' && err !== 'UNIMPLEMENTED' && { symptom: `instead-of-${err}` }
-  return [{ topic: `${kind}.${nameOf(sent)}`, step, what, rule, ...symptom }]
+  return [{ topic: `${kind}.${nameOf(sent)}`, step, what, rule, isFinal: true, ...symptom }]
 }
 
 /** The replies to these requests may overtake others, as in ZooKeeper. Clients recognize them by their reserved xids. */

@@ -2,7 +2,9 @@
 import type { Coverage } from '../verdict.js'
 import type { KnownDifferences } from './known-differences.js'
 import { isKnown, scenarioOf, unlistedIn } from './known-differences.js'
+import { byRank } from './ranks.js'
 import type { Difference, Feature, NotChecked, ScenarioResult } from './result.js'
+import { showScenarios } from './result.js'
 
 /** The name under which `--scenario` selects the concurrent clients. */
 export const CLIENTS = 'clients'
@@ -24,7 +26,7 @@ export interface ApiRun {
 }
 
 export interface Assessment extends ApiRun {
-  /** The violations that fail the run. */
+  /** The violations that fail the run, the most serious first. */
   readonly unexpected: readonly Difference[]
   /** The violations that are known differences. */
   readonly expected: readonly Difference[]
@@ -34,9 +36,11 @@ export interface Assessment extends ApiRun {
   readonly reasons: readonly string[]
 }
 
-/** Separates new violations from known ones, and collects the reasons why the run is incomplete. */
+/** Separates new violations from known ones, and collects what the run has left out, and why it is incomplete. */
 export const assess = (run: ApiRun, known: KnownDifferences): Assessment => {
-  const violations = run.differences.filter(({ kind }) => kind === 'Violation')
+  const differences = run.differences.toSorted(byRank)
+  const violations = differences.filter(({ kind }) => kind === 'Violation')
+  const expected = violations.filter((difference) => isKnown(known, difference))
   const compared = run.scenarios.flatMap(({ name, outcome }) =>
     outcome.kind === 'Passed' || outcome.kind === 'Failed' ? [name] : [],
   )
@@ -46,14 +50,36 @@ export const assess = (run: ApiRun, known: KnownDifferences): Assessment => {
   const isEmpty = compared.length === 0 && run.clients === undefined
   return {
     ...run,
+    differences,
+    notChecked: [...unsupportedIn(run), ...expected.flatMap(hiddenBy), ...run.notChecked],
     unexpected: violations.filter((difference) => !isKnown(known, difference)).map((each) => withSpread(known, each)),
-    expected: violations.filter((difference) => isKnown(known, difference)),
+    expected,
     absent: [...known].flatMap(([id, scenarios]) =>
       wasSought(scenarios) && !run.differences.some((difference) => difference.id === id) ? [id] : [],
     ),
     reasons: isEmpty && reasons.length === 0 ? ['the server supports none of the selected scenarios'] : reasons,
   }
 }
+
+const unsupportedIn = ({ unsupported, scenarios }: ApiRun): readonly NotChecked[] =>
+  unsupported.map((feature) => {
+    const lost = scenarios.filter(
+      ({ outcome }) => outcome.kind === 'NotSupported' && outcome.features.includes(feature),
+    )
+    const names = lost.length === 0 ? '' : ` (${showScenarios(lost.map(({ name }) => name))})`
+    return { what: feature + names, why: 'it is not supported' }
+  })
+
+/** The ids of the concurrent clients are coarse, and the check of a history stops at its first violation. */
+const hiddenBy = ({ id }: Difference): readonly NotChecked[] =>
+  id.startsWith(`${CLIENTS}/`) ? [{ what: `other causes of ${id}`, why: '--expect lists this id' }] : []
+
+/** Returns what no run with this number of addresses can check. */
+export const beyondReach = (addresses: number): readonly NotChecked[] => [
+  ...(addresses > 1 ? [] : [{ what: 'replication', why: 'the run has one address. Pass all servers of an ensemble' }]),
+  { what: 'durability and recovery', why: 'the command stops no server. Kill servers during a run with --budget' },
+  { what: 'SASL, quotas, reconfig, read-only mode and four-letter commands', why: 'no scenario covers them' },
+]
 
 /** Says where a listed difference is new, because its example may be one of the listed occurrences. */
 const withSpread = (known: KnownDifferences, difference: Difference): Difference => {

@@ -2,7 +2,7 @@
 import type { Remark } from '../../model/reports/columns.js'
 import { plainLine } from '../../src/wire/plain-text.js'
 import type { Assessment } from '../api/conformance.js'
-import type { Difference, Feature, Outcome, ScenarioResult } from '../api/result.js'
+import type { Difference, NotChecked, Outcome, ScenarioResult } from '../api/result.js'
 import { showScenarios } from '../api/result.js'
 import type { Coverage, Verdict } from '../verdict.js'
 import type { ClauseDescriptions } from './descriptions.js'
@@ -18,12 +18,12 @@ export interface ConformanceReport extends Assessment {
 }
 
 const NO_COVERAGE: Coverage = { grain: [], counts: new Map() }
-const MAX_LINE = 300
+const MAX_LINE = 400
 
 /** Returns one result per new violation, one per passed scenario, and one for the remainder of the run. */
 export const resultsOf = (report: ConformanceReport): readonly CheckResult[] => {
   const { subject, scenarios, clients = NO_COVERAGE.counts, reasons } = report
-  const notChecked = toleratedIn(report).map(([label, text]) => `${label}: ${text}`)
+  const notChecked = [...report.notChecked.map(showGap), ...toleratedIn(report).map((remark) => remark.join(': '))]
   const coverage = { ...NO_COVERAGE, counts: clients, ...(notChecked.length > 0 && { notChecked }) }
   const remainder: Verdict =
     reasons.length > 0 ? { kind: 'Inconclusive', reasons, coverage } : { kind: 'Consistent', coverage }
@@ -56,6 +56,7 @@ export const renderConformance = (report: ConformanceReport, descriptions: Claus
     ...report.unexpected.map((difference): Remark => ['failed', describe(difference)]),
     ...report.reasons.map((reason): Remark => ['incomplete', reason]),
     ...toleratedIn(report),
+    ...report.notChecked.map((gap): Remark => ['not checked', showGap(gap)]),
     ...report.absent.map((id): Remark => ['not observed', `${id}, which is a known difference`]),
     ...(report.clients === undefined ? [] : [['clients', showCounts(report.clients)] as const]),
   ]
@@ -85,30 +86,17 @@ const countOutcomes = (scenarios: readonly ScenarioResult[]): string => {
 }
 
 /** Returns one remark for each observation that does not fail the run. */
-const toleratedIn = ({
-  expected,
-  differences,
-  unsupported,
-  scenarios,
-  notChecked,
-  notes,
-}: Assessment): readonly Remark[] => [
+const toleratedIn = ({ expected, differences, notes }: Assessment): readonly Remark[] => [
   ...expected.map((difference): Remark => ['known', describe(difference)]),
   ...differences.filter(({ kind }) => kind === 'Dialect').map(({ what }): Remark => ['harmless', what]),
-  ...unsupported.map((feature): Remark => ['not supported', withCount(feature, countNeeding(feature, scenarios))]),
-  ...notChecked.map(({ what, why }): Remark => ['not checked', `${what}, because ${why}`]),
   ...notes.map((note): Remark => ['note', note]),
 ]
 
-const countNeeding = (feature: Feature, scenarios: readonly ScenarioResult[]): number =>
-  scenarios.filter(({ outcome }) => outcome.kind === 'NotSupported' && outcome.features.includes(feature)).length
+const showGap = ({ what, why }: NotChecked): string => `${what}, because ${why}`
 
 /** Adds the scenario of the example, because a text such as `err: expected NOAUTH, got OK` needs its context. */
 const describe = ({ what, scenarios }: Difference): string =>
   scenarios.length === 0 ? what : `${what} (in ${showScenarios(scenarios)})`
-
-const withCount = (text: string, scenarios: number): string =>
-  scenarios === 0 ? text : `${text} (${inScenarios(scenarios)})`
 
 const inScenarios = (count: number): string => `${count} scenario${count === 1 ? '' : 's'}`
 

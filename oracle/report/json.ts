@@ -4,7 +4,7 @@ import { map } from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { oneOf, optional, readJson, record, taggedUnion, wholeNumber } from '../../src/wire/json.js'
 import { plainLines } from '../../src/wire/plain-text.js'
-import type { Difference, Feature, Outcome, ScenarioResult } from '../api/result.js'
+import type { Difference, Feature, NotChecked, Outcome, ScenarioResult } from '../api/result.js'
 import type { Consistent, Coverage, Evidence, Inconclusive, Place, Verdict, Violation } from '../verdict.js'
 import type { CheckResult } from './results.js'
 
@@ -16,7 +16,8 @@ export interface RunInJson {
   readonly endedBy?: 'budget'
   readonly scenarios?: readonly ScenarioResult[]
   readonly unsupported?: readonly Feature[]
-  /** All differences, including harmless and known ones. `results` has only those that fail the run. */
+  readonly notChecked?: readonly NotChecked[]
+  /** All differences, the most serious first, including harmless and known ones. `results` has those that fail the run. */
   readonly differences?: readonly Difference[]
   /** The ids of the known differences that the run did not observe. */
   readonly absent?: readonly string[]
@@ -133,6 +134,7 @@ export const reportCodec: t.Type<ReportInJson> = record<ReportInJson>('a report'
   endedBy: optional(t.literal('budget')),
   scenarios: optional(t.readonlyArray(record('a scenario', { name: t.string, outcome }), 'a list of scenarios')),
   unsupported: optional(texts),
+  notChecked: optional(t.readonlyArray(record('a gap', { what: t.string, why: t.string }), 'a list of gaps')),
   differences: optional(t.readonlyArray(difference, 'a list of differences')),
   absent: optional(texts),
   results: t.readonlyArray(record('a check result', { subject: t.string, verdict }), 'a list of verdicts'),

@@ -1,25 +1,28 @@
 /** Renders verdicts as a JUnit report. */
-import type { TestResult } from '../../model/reports/junit.js'
+import type { TestCase, TestResult } from '../../model/reports/junit.js'
 import { renderJunit as render } from '../../model/reports/junit.js'
+import type { NotChecked } from '../api/result.js'
 import type { CheckResult } from './results.js'
-import { sanitizeResult } from './sanitize.js'
+import { sanitizeResult, sentence } from './sanitize.js'
 import { renderText } from './text.js'
 import type { ClauseDescriptions } from './descriptions.js'
 import { NO_DESCRIPTIONS } from './descriptions.js'
 
-/** Returns JUnit XML with one test case per result. */
+/** Returns JUnit XML with one test case per result, and a skipped one for each part that was not checked. */
 export const renderJunit = (
   results: readonly CheckResult[],
   descriptions: ClauseDescriptions = NO_DESCRIPTIONS,
+  notChecked: readonly NotChecked[] = [],
 ): string =>
   render({
     name: 'zab check',
-    cases: results.map((one) => ({
-      className: 'zab.check',
-      name: sanitizeResult(one).subject,
-      result: resultOf(one, descriptions),
-    })),
+    cases: [
+      ...results.map((one) => caseOf(sanitizeResult(one).subject, resultOf(one, descriptions))),
+      ...notChecked.map(({ what, why }) => caseOf(sentence(what), { kind: 'Skipped', message: sentence(why) })),
+    ],
   })
+
+const caseOf = (name: string, result: TestResult): TestCase => ({ className: 'zab.check', name, result })
 
 /** An inconclusive verdict is reported as a JUnit error, so that it does not count as a pass. */
 const resultOf = (result: CheckResult, descriptions: ClauseDescriptions): TestResult => {

@@ -13,7 +13,8 @@ const MAX_SENTENCE = 1000
 const MAX_SENTENCES = 50
 
 const name = (text: string): string => plainLine(text, MAX_NAME)
-const sentence = (text: string): string => plainLine(text, MAX_SENTENCE)
+/** Returns a sanitized sentence. */
+export const sentence = (text: string): string => plainLine(text, MAX_SENTENCE)
 const sentences = (texts: readonly string[]): readonly string[] => [
   ...texts.slice(0, MAX_SENTENCES).map(sentence),
   ...(texts.length <= MAX_SENTENCES ? [] : [`… and ${texts.length - MAX_SENTENCES} more`]),

@@ -79,6 +79,20 @@ describe('behind a relay', () => {
     expect(report).toMatchObject({ code: 1, ids: ['clients/reordered-reply'] })
   })
 
+  it('runs no skipped scenario or probe, and lists what it left out', async () => {
+    const sent = new Set<string>()
+    const port = await relayed(() => ({
+      request: (request) => {
+        sent.add(request.op)
+        return request
+      },
+    }))
+    const report = await conform(port, '--scenario', 'ping:', 'addWatch:', '--skip', 'probe: addWatch')
+    expect(report).toMatchObject({ code: 0, unsupported: [], scenarios: [{ name: startingWith('ping:') }] })
+    expect(report.notChecked).toContainEqual({ what: startingWith('"addWatch:'), why: startingWith('--skip') })
+    expect(sent).not.toContain('addWatch')
+  })
+
   it('fails only on differences that the file of --expect does not list', { tags: 'full' }, async () => {
     const file = join(temporaryDirectory(), 'known.txt')
     const run = async (port: number, option: string) => conform(port, '--scenario', 'recursive', option, file)

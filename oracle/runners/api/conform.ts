@@ -89,7 +89,7 @@ export const conformAt = async (target: Target, options: ApiOptions): Promise<Ei
 /** Combines the results of the phases. */
 const conclusionOf = (
   { unsupported }: Probe,
-  { results, differences }: ScenariosResult,
+  { results, differences, notChecked }: ScenariosResult,
   clients: ClientsResult | undefined,
   endedBy: ApiConformance['endedBy'],
 ): ApiConformance => ({
@@ -98,7 +98,7 @@ const conclusionOf = (
     scenarios: results,
     ...(clients !== undefined && { clients: clients.counts }),
     differences: [...differences, ...(clients?.differences ?? [])],
-    notChecked: clients?.notChecked ?? [],
+    notChecked: [...notChecked, ...(clients?.notChecked ?? [])],
     notes: clients?.notes ?? [],
     reasons: [...(clients?.reasons ?? []), ...(endedBy === undefined ? [] : [EARLY_ENDS[endedBy]])],
   },

@@ -3,10 +3,10 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import recording from '../../../spec/vectors/api/api.json' with { type: 'json' }
 import { showAddress } from '../../../src/service/configuration/host.js'
-import { differencesIn } from '../../api/causes.js'
+import { cutShortIn, differencesIn } from '../../api/causes.js'
 import type { Probe } from '../../api/features.js'
 import { interpretProbes, isOutage, missingFor, PROBE_SCENARIOS, probeNameFor } from '../../api/features.js'
-import type { Difference, Feature, Outcome, ScenarioResult } from '../../api/result.js'
+import type { Difference, Feature, NotChecked, Outcome, ScenarioResult } from '../../api/result.js'
 import type { Scenario } from '../../api/scenario.js'
 import { decodeScenarios } from '../../api/scenario.js'
 import type { Transcript } from '../../api/transcript.js'
@@ -55,6 +55,7 @@ export interface ScenariosResult {
   readonly results: readonly ScenarioResult[]
   /** One per cause, including those that the probe found. */
   readonly differences: readonly Difference[]
+  readonly notChecked: readonly NotChecked[]
 }
 
 /** Plays the scenarios in one or more parts, and groups the differences of all parts. */
@@ -92,6 +93,7 @@ export class ScenarioRun {
     const sameAs = ({ id }: Difference, others: readonly Difference[]) => others.find((other) => other.id === id)
     return {
       results: this.named(names).map((scenario) => ({ name: scenario.name, outcome: this.outcomeOf(scenario, found) })),
+      notChecked: cutShortIn(transcripts),
       differences: [
         ...probed.map((difference) => sameAs(difference, found) ?? difference),
         ...[...found, ...outages].filter((difference) => sameAs(difference, probed) === undefined),

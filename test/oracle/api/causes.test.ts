@@ -1,6 +1,6 @@
 /** Tests the comparison and the grouping by cause, with the transcripts of a correct server that are then altered. */
 import { describe, expect, it } from 'vitest'
-import { differencesIn } from '../../../oracle/api/causes.js'
+import { cutShortIn, differencesIn } from '../../../oracle/api/causes.js'
 import { interpretProbes, missingFor, PROBE_SCENARIOS } from '../../../oracle/api/features.js'
 import type { KnownDifferences } from '../../../oracle/api/known-differences.js'
 import { isKnown, parseKnownDifferences, renderKnownDifferences } from '../../../oracle/api/known-differences.js'
@@ -198,6 +198,14 @@ describe('the comparison of scenarios', () => {
     const late: Fault = (entries, steps) =>
       swap('Event', 'Reply')(entries, steps).map((entry) => (entry.kind === 'Reply' ? { ...entry, zxid } : entry))
     expect(differencesWith(late).filter(({ id }) => id.startsWith('event.after-setWatches'))).toMatchObject([{ kind }])
+  })
+
+  it('lists the steps after a difference as not checked only if the difference changes the state', () => {
+    const deletesParents = inReplies((fields) => (fields['err'] === 'NOTEMPTY' ? { err: 'OK' } : fields))
+    expect(cutShortIn(correct.map(altered(deletesParents)))).toEqual([
+      { what: expect.stringContaining('a node that has children'), why: expect.stringContaining('err.NOTEMPTY/OK') },
+    ])
+    expect(cutShortIn(correct.map(altered(inStats(() => ({ cversion: 9 })))))).toEqual([])
   })
 
   it('reports a short handshake and missing zxids as one dialect each', () => {

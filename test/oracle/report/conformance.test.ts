@@ -4,6 +4,9 @@ import { assess } from '../../../oracle/api/conformance.js'
 import type { Difference } from '../../../oracle/api/result.js'
 import { renderConformance, resultsOf } from '../../../oracle/report/conformance.js'
 import { NO_DESCRIPTIONS } from '../../../oracle/report/descriptions.js'
+import { renderJson } from '../../../oracle/report/json.js'
+import { renderJunit } from '../../../oracle/report/junit.js'
+import { renderPage } from '../../../oracle/report/page.js'
 import { lineWith, matchingLines, mentioning, numbersIn } from '../../support/messages.js'
 
 const difference = (id: string, kind: Difference['kind']): Difference => ({
@@ -50,6 +53,25 @@ describe('the report of a conformance run', () => {
     expect(details.join('\n')).not.toMatch(/-old|-short/)
     const violations = resultsOf(report).filter(({ verdict }) => verdict.kind === 'Violation')
     expect(violations).toMatchObject([{ subject: 'new' }])
+  })
+
+  it.each([
+    ['text', text],
+    ['JSON', renderJson(resultsOf(report))],
+    ['JUnit', renderJunit(resultsOf(report))],
+    ['HTML', renderPage(resultsOf(report))],
+  ])('lists in %s what was not checked, and why', (_, rendered) => {
+    expect(rendered).toMatch(mentioning('what-ttl', 'why-ttl', 'multi'))
+  })
+
+  it('has a skipped JUnit test case for the unsupported operation and for the other gap', () => {
+    expect(renderJunit([], NO_DESCRIPTIONS, report.notChecked).match(/<skipped /g)).toHaveLength(2)
+  })
+
+  it('puts hangs before lost data, and cosmetic differences last', () => {
+    const ids = ['hang.setWatches', 'clients/results', 'event.missing/watches', 'stat.cversion/high']
+    const differences = ids.toReversed().map((id) => difference(id, 'Violation'))
+    expect(assess({ ...assessment, differences }, new Map()).unexpected.map(({ id }) => id)).toEqual(ids)
   })
 
   it('escapes control characters', () => {

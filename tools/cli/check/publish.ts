@@ -65,7 +65,7 @@ export const unwritableReport = ({ junit, html }: ReportFlags): string | undefin
 }
 
 interface PublishOptions {
-  /** Additional fields of the JSON report. */
+  /** Additional fields of the JSON report. The JUnit report also lists the parts that were not checked. */
   readonly run?: RunInJson
   /** Replaces the text report. It must sanitize untrusted text. */
   readonly render?: (descriptions: ClauseDescriptions) => string
@@ -91,7 +91,9 @@ export const publish = async (
   }
   const { GITHUB_STEP_SUMMARY: summary = '' } = process.env
   const problems = [
-    junit === undefined ? undefined : await writeOut('--junit', junit, renderJunit(results, clauseTexts)),
+    junit === undefined
+      ? undefined
+      : await writeOut('--junit', junit, renderJunit(results, clauseTexts, run?.notChecked)),
     html === undefined ? undefined : await writeOut('--html', html, renderPage(results, clauseTexts)),
     summary === '' ? undefined : appendOutput('GITHUB_STEP_SUMMARY', summary, renderStepSummary(results, clauseTexts)),
   ].flatMap((problem) => problem ?? [])

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { ApiRun } from '../../../oracle/api/conformance.js'
-import { assess, CLIENTS } from '../../../oracle/api/conformance.js'
+import { assess, beyondReach, CLIENTS } from '../../../oracle/api/conformance.js'
 import type { KnownDifferences } from '../../../oracle/api/known-differences.js'
 import { parseKnownDifferences, renderKnownDifferences } from '../../../oracle/api/known-differences.js'
 import type { Difference } from '../../../oracle/api/result.js'
@@ -57,13 +57,17 @@ export const runAtAddress = async (hosts: string, flags: AddressFlags): Promise<
   )
   progress.end()
   if (isLeft(outcome)) return publish([{ subject, verdict: inconclusive(outcome.left) }], flags)
-  const { endedBy } = outcome.right
-  const run = { ...outcome.right.run, notChecked: [...prepared.right.notChecked, ...outcome.right.run.notChecked] }
+  const { run, endedBy } = outcome.right
+  const leftOut = [...prepared.right.notChecked, ...run.notChecked, ...beyondReach(servers.length)]
   for (const [name, text] of outcome.right.histories) histories.save(name, text)
-  const report = { ...assess(run, known), subject, rerun: (found: Difference) => rerunOf(found, run, subject, flags) }
-  const { scenarios, unsupported, differences, absent } = report
+  const report = {
+    ...assess({ ...run, notChecked: leftOut }, known),
+    subject,
+    rerun: (found: Difference) => rerunOf(found, run, subject, flags),
+  }
+  const { scenarios, unsupported, notChecked, differences, absent } = report
   const exitCode = await publish(resultsOf(report), flags, {
-    run: { ...(endedBy === 'budget' && { endedBy }), scenarios, unsupported, differences, absent },
+    run: { ...(endedBy === 'budget' && { endedBy }), scenarios, unsupported, notChecked, differences, absent },
     render: (descriptions) => renderConformance(report, descriptions),
   })
   const problems = [histories.finish(), await saveKnownDifferences(outcome.right, flags)].flatMap((each) => each ?? [])
