@@ -1,7 +1,7 @@
 /** Orders differences by the harm that they do to an application. */
 import type { Difference } from './result.js'
 
-/** The server crashes, or a client waits for ever. */
+/** The server crashes, or a client waits forever. */
 const UNAVAILABLE = /^(?:crash|hang)\.|\.no-response\/timeout$|^clients\/(?:crash|unavailable|missing-reply)$/
 
 /** Data, a session or its ephemeral nodes are lost, stale or left behind, or an ACL does not protect them. */

@@ -112,6 +112,7 @@ describe('behind a relay', () => {
     const file = join(temporaryDirectory(), 'known.txt')
     const report = await conform(server.address, '--budget', '1ms', '--write-expect', file)
     expect(report).toMatchObject({ code: 3, endedBy: 'budget' })
+    expect(report.notChecked).toContainEqual(expect.objectContaining({ what: expect.stringContaining('clients') }))
     expect(existsSync(file)).toBe(false)
   })
 })

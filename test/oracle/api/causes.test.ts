@@ -203,7 +203,7 @@ describe('the comparison of scenarios', () => {
   it('lists the steps after a difference as not checked only if the difference changes the state', () => {
     const deletesParents = inReplies((fields) => (fields['err'] === 'NOTEMPTY' ? { err: 'OK' } : fields))
     expect(cutShortIn(correct.map(altered(deletesParents)))).toEqual([
-      { what: expect.stringContaining('a node that has children'), why: expect.stringContaining('err.NOTEMPTY/OK') },
+      { what: expect.stringContaining('delete:'), why: expect.stringContaining('err.NOTEMPTY/OK') },
     ])
     expect(cutShortIn(correct.map(altered(inStats(() => ({ cversion: 9 })))))).toEqual([])
   })

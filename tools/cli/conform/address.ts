@@ -58,7 +58,9 @@ export const runAtAddress = async (hosts: string, flags: AddressFlags): Promise<
   progress.end()
   if (isLeft(outcome)) return publish([{ subject, verdict: inconclusive(outcome.left) }], flags)
   const { run, endedBy } = outcome.right
-  const leftOut = [...prepared.right.notChecked, ...run.notChecked, ...beyondReach(servers.length)]
+  const lacksClients = names.includes(CLIENTS) && run.clients === undefined
+  const unreached = lacksClients ? [{ what: 'the concurrent clients', why: 'the run ended early' }] : []
+  const leftOut = [...prepared.right.notChecked, ...unreached, ...run.notChecked, ...beyondReach(servers.length)]
   for (const [name, text] of outcome.right.histories) histories.save(name, text)
   const report = {
     ...assess({ ...run, notChecked: leftOut }, known),
