@@ -40,8 +40,11 @@ export const startChaos = (
     if (!isActive) return
     world.driver.schedule(IDLE_MS, disturbIdleClients)
     // A client that has lost a response may be deadlocked on its own node. An expiry would hide that bug.
-    const clients = injector.gateway.clients.filter((each) => each.connection !== undefined && !each.hasLostWrite)
-    const choices = faults.filter(isClientFault)
+    const connected = injector.gateway.clients.filter((each) => each.connection !== undefined)
+    const clients = connected.filter((each) => !each.hasLostWrite)
+    // An isolated follower could expire that client too.
+    const mayIsolate = clients.length === connected.length
+    const choices = faults.filter(isClientFault).filter(({ kind }) => mayIsolate || kind !== 'isolateFollower')
     const [client, fault] = [clients[idleRandom.below(clients.length)], choices[idleRandom.below(choices.length)]]
     const isIdle = world.nowMs() - (timeline.steps.at(-1)?.atMs ?? 0) >= IDLE_MS
     if (isIdle && client !== undefined && fault !== undefined)

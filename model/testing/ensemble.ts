@@ -21,7 +21,8 @@ import { isArmedOrDone } from './injector.js'
 import type { Tree } from './report.js'
 import { HEADING, reportOf, treeOf } from './report.js'
 import { Overdue } from './scheduler.js'
-import { leaderOf } from './servers.js'
+import type { Timeouts } from './servers.js'
+import { LIMIT_RANGE, leaderOf, TICK_RANGE_MS } from './servers.js'
 import type { Time } from './simulated-time.js'
 import { withSimulatedTime } from './simulated-time.js'
 import type { SimulatedTransport } from './simulated-transport.js'
@@ -30,12 +31,12 @@ import type { Simulation } from './simulation.js'
 import { makeSimulation, waitFor } from './simulation.js'
 import { recordedHistory, verdictOf } from './verdict.js'
 
-export interface EnsembleOptions {
+export interface EnsembleOptions extends Timeouts {
   /** The number of voters. Defaults to 3. */
   readonly servers?: number | undefined
   readonly observers?: number | undefined
   readonly seed?: number | undefined
-  /** The session timeout that simulated clients request. Defaults to 4,000 ms. Servers grant 1,000 to 40,000 ms. */
+  /** The session timeout that simulated clients request. Defaults to 4,000 ms. Servers grant 2 to 20 ticks. */
   readonly sessionTimeoutMs?: number | undefined
   /** Encodes messages in ZooKeeper's wire format and splits them at random offsets. This slows the simulation. */
   readonly codecs?: boolean | undefined
@@ -104,6 +105,9 @@ const ensembleOptions = optionsOf<EnsembleOptions>({
   observers: integer(0, MAX_SERVERS),
   seed: integer(Number.MIN_SAFE_INTEGER),
   sessionTimeoutMs: sessionRules.sessionTimeoutMs,
+  tickTimeMs: integer(...TICK_RANGE_MS),
+  initLimit: integer(...LIMIT_RANGE),
+  syncLimit: integer(...LIMIT_RANGE),
   codecs: flag,
 })
 
@@ -127,8 +131,8 @@ interface State extends Simulation {
  */
 export const createEnsemble = (options: EnsembleOptions = {}, program?: Program): Ensemble => {
   checkArguments('createEnsemble', { options: ensembleOptions }, [options])
-  const { servers: voters = 3, observers = 0, seed = 1, codecs = false } = options
-  const simulation = makeSimulation({ seed, voters, observers, codecs }, program)
+  const { servers: voters = 3, observers = 0, seed = 1, codecs = false, tickTimeMs, initLimit, syncLimit } = options
+  const simulation = makeSimulation({ seed, voters, observers, codecs, tickTimeMs, initLimit, syncLimit }, program)
   const { world, scheduler, injector } = simulation
   // The program gets its own random numbers, so that drawing one does not change the servers' delays.
   const time = { nowMs: world.nowMs, setTimer: scheduler.setTimer, random: makeRandom(~seed) }

@@ -1,7 +1,7 @@
 /** The faults that a test can inject into a simulated ensemble, and their validation. See docs/testing.md. */
 import * as t from 'io-ts'
 import type { ServerId } from '../../src/core/configuration.js'
-import { fromGuard, optional, taggedUnion, textUpTo, wholeNumber } from '../../src/wire/json.js'
+import { fromGuard, oneOf, optional, taggedUnion, textUpTo, wholeNumber } from '../../src/wire/json.js'
 import type { Command } from '../simulator/command.js'
 import { showCommand } from '../simulator/command.js'
 import { MAX_NUMBER, serverFaultFields } from '../simulator/scenario/command-codec.js'
@@ -20,8 +20,8 @@ interface Matching extends Targeted {
 }
 
 interface Lasting {
-  /** The duration of the fault, in milliseconds. */
-  readonly ms?: number | undefined
+  /** The duration of the fault in milliseconds. `session` is just long enough to expire the client's session. */
+  readonly ms?: number | 'session' | undefined
 }
 
 /** A fault that waits for the next matching write or watch event. Without `client`, it matches any client. */
@@ -37,17 +37,22 @@ export type MessageFault =
 
 /** A fault in one client's session or connection. Without `client`, it hits the client that got the latest response. */
 export type ClientFault =
-  /** The connection breaks and the session ends. The client learns of the expiry when it reconnects. */
-  | ({ readonly kind: 'expireSession' } & Targeted)
+  /**
+   * The connection breaks and the session ends, as if another process had closed it. With `byTimeout`, the client cannot
+   * reconnect until the servers have timed the session out. It learns of the expiry when it reconnects.
+   */
+  | ({ readonly kind: 'expireSession'; readonly byTimeout?: boolean | undefined } & Targeted)
   /** The connection breaks. The client reconnects to a server that then receives no commits for `ms`. */
   | ({ readonly kind: 'moveToLaggingServer' } & Targeted & Lasting)
   /** The client's traffic is silently blocked for `ms`, or by default until `heal`. */
   | ({ readonly kind: 'cutClient' } & Targeted & Lasting)
   /** The connection breaks, and the responses in flight are lost. */
   | ({ readonly kind: 'dropClient' } & Targeted)
+  /** The client's server, or a follower if that server leads, loses its links to the other servers for `ms`. */
+  | ({ readonly kind: 'isolateFollower' } & Targeted & Lasting)
 
-/** The leader crashes, and restarts `ms` later. */
-export type LeaderFault = { readonly kind: 'crashLeader' } & Lasting
+/** The leader crashes, all servers crash, or the leader loses its links to the other servers. It ends after `ms`. */
+export type EnsembleFault = { readonly kind: 'crashLeader' | 'crashEnsemble' | 'isolateLeader' } & Lasting
 
 /** A fault in a server's process, links, disk or clock, or its repair. See model/simulator/command.ts. */
 export type ServerFault = Extract<Command, { readonly kind: ServerFaultKind }>
@@ -58,25 +63,36 @@ type ServerFaultKind =
   | ('slowDisk' | 'failDisk' | 'replaceDisk' | 'flip')
   | ('drift' | 'jump' | 'stallTimers')
 
-export type ImmediateFault = MessageFault | ClientFault | LeaderFault | ServerFault
+export type ImmediateFault = MessageFault | ClientFault | EnsembleFault | ServerFault
 
 export type Fault = ImmediateFault & {
   /** Postpones the fault until the clients have together received this many more responses. Pings do not count. */
   readonly after?: number | undefined
 }
 
-/** The faults with their relative frequencies. Writes with an unknown outcome cause most bugs in applications. */
-const WEIGHTS: readonly (readonly [weight: number, fault: MessageFault | ClientFault | LeaderFault])[] = [
-  [5, { kind: 'loseResponse' }],
-  [4, { kind: 'delayRequest' }],
+/**
+ * The random faults with their relative frequencies. Writes with an unknown outcome cause most bugs in applications.
+ * Apache ZooKeeper must be able to produce each fault, or a correct application would fail. The comments say how.
+ */
+const WEIGHTS: readonly (readonly [weight: number, fault: MessageFault | ClientFault | EnsembleFault])[] = [
+  // A TCP connection can be reset at any byte: after a request, before it, or between requests.
+  [7, { kind: 'loseResponse' }],
   [2, { kind: 'loseRequest' }],
-  [3, { kind: 'expireSession' }],
+  [1, { kind: 'dropClient' }],
+  // A reset during a slow fsync. docs/findings/reproduce.py shows the late commit on Apache ZooKeeper.
+  [6, { kind: 'delayRequest' }],
+  // TCP retransmits a lost segment, and later bytes wait for it. That delays a client or the commits of a follower.
   [1, { kind: 'delayWatchEvent' }],
   [1, { kind: 'moveToLaggingServer' }],
-  [1, { kind: 'dropClient' }],
-  // Longer than the default session timeout, so the session expires before the client can be notified.
-  [1, { kind: 'cutClient', ms: 6000 }],
+  // The client's network rejects or drops its packets. Only the leader's own timeout ends the session.
+  [2, { kind: 'expireSession', byTimeout: true }],
+  [1, { kind: 'cutClient', ms: 'session' }],
+  // A partition between servers. Until `syncLimit`, a server answers reads and pings that the others never learn of.
+  [4, { kind: 'isolateFollower' }],
+  [1, { kind: 'isolateLeader' }],
+  // Machines lose power. Sessions outlive an outage of any length, because a new leader restarts their timeouts.
   [1, { kind: 'crashLeader' }],
+  [1, { kind: 'crashEnsemble', ms: 'session' }],
 ]
 
 /** The faults from which `arbitraries` and `--chaos` choose uniformly. Each ends by itself and names no target. */
@@ -90,18 +106,24 @@ const isClient = (value: unknown): value is number | string =>
   typeof value === 'string' ? /^(?:-?\d{1,20}|0x[\da-f]{1,16})$/i.test(value) : wholeNumber(0, MAX_NUMBER).is(value)
 const client = optional(fromGuard("a client's number, or a session id as a string", isClient))
 const path = optional(t.refinement(textUpTo(MAX_TEXT), (text) => text.startsWith('/'), 'text that starts with /'))
+const isDuration = (value: unknown): value is number | 'session' =>
+  value === 'session' || wholeNumber(0, MAX_NUMBER).is(value)
+const ms = optional(fromGuard('a whole number of milliseconds, or "session"', isDuration))
 
 /** Validates the fields of a fault other than `after`. */
 export const immediateFault = taggedUnion<ImmediateFault, 'kind'>('a fault', 'kind', {
   loseResponse: { client, path },
   loseRequest: { client, path },
-  delayRequest: { client, path, ms: optionalCount },
-  delayWatchEvent: { client, path, ms: optionalCount },
-  expireSession: { client },
-  moveToLaggingServer: { client, ms: optionalCount },
-  cutClient: { client, ms: optionalCount },
+  delayRequest: { client, path, ms },
+  delayWatchEvent: { client, path, ms },
+  expireSession: { client, byTimeout: optional(oneOf(true, false)) },
+  moveToLaggingServer: { client, ms },
+  cutClient: { client, ms },
   dropClient: { client },
-  crashLeader: { ms: optionalCount },
+  isolateFollower: { client, ms },
+  isolateLeader: { ms },
+  crashLeader: { ms },
+  crashEnsemble: { ms },
   ...serverFaultFields,
 })
 
@@ -111,7 +133,11 @@ export const isMessageFault = (fault: ImmediateFault): fault is MessageFault =>
 
 /** Returns whether the fault hits one client's session or connection. */
 export const isClientFault = (fault: ImmediateFault): fault is ClientFault =>
-  ['expireSession', 'moveToLaggingServer', 'cutClient', 'dropClient'].includes(fault.kind)
+  ['expireSession', 'moveToLaggingServer', 'cutClient', 'dropClient', 'isolateFollower'].includes(fault.kind)
+
+/** Returns whether the fault hits the current leader or all servers. */
+export const isEnsembleFault = (fault: ImmediateFault): fault is EnsembleFault =>
+  ['crashLeader', 'crashEnsemble', 'isolateLeader'].includes(fault.kind)
 
 /** Returns the servers that a fault names. */
 export const serversIn = (fault: ImmediateFault): readonly ServerId[] => {
@@ -123,7 +149,7 @@ export const serversIn = (fault: ImmediateFault): readonly ServerId[] => {
 
 /** Formats a fault as one line, such as `loseResponse (client 0, path /lock)`. */
 export const showFault = (fault: Fault): string => {
-  if (!isMessageFault(fault) && !isClientFault(fault) && fault.kind !== 'crashLeader') return showCommand(fault)
+  if (!isMessageFault(fault) && !isClientFault(fault) && !isEnsembleFault(fault)) return showCommand(fault)
   const { kind, ...options } = fault
   const shown = Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [`${name} ${value}`]))
   return shown.length === 0 ? kind : `${kind} (${shown.join(', ')})`

@@ -23,6 +23,8 @@ export class ClientRecord {
   /** The position in `Gateway.clients`. Undefined until a client on a socket has a session. */
   number: number | undefined
   sessionId: SessionId = 0n
+  /** The session timeout that the servers have granted. */
+  timeoutMs = 0
   connection: Connection | undefined
   /** The highest xid that the servers have received in this session. */
   lastXid = 0
@@ -263,6 +265,7 @@ export class Gateway {
       )
     const text = client.sessionId === 0n ? `opens session ${showSessionId(sessionId)} at` : 'reconnects to'
     client.sessionId = sessionId
+    client.timeoutMs = timeoutMs
     // Watches belong to a connection. Most client libraries restore them, but kazoo does not.
     client.watches = new WatchTable()
     this.sessions.set(sessionId, this.register(client))

@@ -2,6 +2,7 @@
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { ZooKeeperError } from '../../src/client/error.js'
 import { isRecord } from '../../src/client/validation.js'
+import type { Timing } from '../../src/core/config.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import { ZERO } from '../../src/core/zxid.js'
 import { pluralize } from '../../src/service/format.js'
@@ -13,11 +14,19 @@ import * as SortedMaps from '../../src/service/sorted-map.js'
 import { showErrors } from '../../src/wire/json.js'
 import { requestOf } from '../simulator/clients/client-wire.js'
 import type { World } from '../simulator/world.js'
-import type { ClientFault, ImmediateFault, MessageFault } from './fault.js'
-import { optionalCount, immediateFault, isClientFault, isMessageFault, serversIn, showFault } from './fault.js'
+import type { ClientFault, EnsembleFault, ImmediateFault, MessageFault, ServerFault } from './fault.js'
+import {
+  optionalCount,
+  immediateFault,
+  isClientFault,
+  isEnsembleFault,
+  isMessageFault,
+  serversIn,
+  showFault,
+} from './fault.js'
 import type { ClientRecord, Connection, Disposition, Interceptor } from './gateway.js'
 import { Gateway } from './gateway.js'
-import { leaderOf, servingIn } from './servers.js'
+import { leaderOf, learnerAt, servingIn } from './servers.js'
 import type { Timeline } from './timeline.js'
 
 export interface Injection {
@@ -32,11 +41,14 @@ export interface Injection {
   state: 'waiting' | 'active' | 'done' | 'cancelled'
 }
 
+/** A fault that chooses its servers when it starts. */
+type Outage = EnsembleFault | Extract<ClientFault, { readonly kind: 'isolateFollower' }>
+
 /** Returns whether the fault has taken effect, or waits for a response, a write or a watch event. */
 export const isArmedOrDone = ({ fault, after, state }: Injection): boolean =>
   state === 'waiting' ? after > 0 || isMessageFault(fault) : state !== 'active'
 
-/** The default duration of a fault. It is shorter than the servers' `syncLimit`, so it causes no election. */
+/** The default duration of a fault. It is shorter than the default `syncLimit`, so it causes no election. */
 const DEFAULT_MS = 1000
 /** A delayed write must outlast the reconnection, for which the Java client waits up to 1.1 s. */
 const DEFAULT_REQUEST_DELAY_MS = 1500
@@ -45,6 +57,8 @@ const EXPIRY_NOTICE_MS = 200
 /** The time in which a healthy ensemble commits a write that is on its disks. */
 const COMMIT_MS = 20
 const POLL_MS = 10
+/** A session can outlast its timeout: followers report pings late, and the leader rounds the deadline up to a tick. */
+const EXPIRY_TICKS = 2
 
 export class Injector implements Interceptor {
   readonly gateway: Gateway
@@ -58,10 +72,13 @@ export class Injector implements Interceptor {
   private healCount = 0
   /** The clients whose next connection goes to a lagging server, with the duration of the lag. */
   private readonly moving = new Map<ClientRecord, number>()
+  /** The faults that impair links between servers now. */
+  private readonly linkFaults = new Set<ServerFault>()
 
   constructor(
     private readonly world: World,
     private readonly timeline: Timeline,
+    private readonly timing: Timing,
   ) {
     this.gateway = new Gateway(world, timeline, this)
   }
@@ -122,9 +139,7 @@ export class Injector implements Interceptor {
   // --- the gateway's hooks
 
   route(client: ClientRecord, server: ServerId): ServerId {
-    if (!this.moving.has(client)) return server
-    const learners = servingIn(this.world).filter((id) => id !== leaderOf(this.world))
-    return learners.includes(server) ? server : (learners[0] ?? server)
+    return this.moving.has(client) ? (learnerAt(this.world, server) ?? server) : server
   }
 
   onConnected({ client, server }: Connection): void {
@@ -147,7 +162,7 @@ export class Injector implements Interceptor {
     }
     // A write that reaches the leader after its session has reconnected is refused (SESS-4). To take effect late, it
     // must be proposed now and committed later.
-    const ms = durationOf(fault, DEFAULT_REQUEST_DELAY_MS)
+    const ms = this.durationOf(fault, client, DEFAULT_REQUEST_DELAY_MS)
     this.world.driver.stallDisks(ms)
     this.finishAfter(injection, ms + COMMIT_MS)
     return 'abandon'
@@ -156,7 +171,7 @@ export class Injector implements Interceptor {
   onWatchEvent(client: ClientRecord, { path }: WatchNotification): number {
     const injection = this.take(client, [path], ['delayWatchEvent'])
     if (injection === undefined) return 0
-    const ms = durationOf(injection.fault, DEFAULT_MS)
+    const ms = this.durationOf(injection.fault, client, DEFAULT_MS)
     this.finishAfter(injection, ms)
     return ms
   }
@@ -227,7 +242,7 @@ export class Injector implements Interceptor {
     injection.onDue?.()
     if (isMessageFault(fault)) return
     const hasTarget = (): boolean =>
-      fault.kind === 'crashLeader'
+      isEnsembleFault(fault) || fault.kind === 'isolateFollower'
         ? leaderOf(this.world) !== undefined
         : fault.kind !== 'expireSession' || client?.sessionId !== 0n
     this.when(
@@ -244,58 +259,89 @@ export class Injector implements Interceptor {
     fault: Exclude<ImmediateFault, MessageFault>,
     client: ClientRecord | undefined,
   ): () => boolean {
-    const { world } = this
-    if (isClientFault(fault)) {
-      this.markStarted(injection, client)
-      return client === undefined ? always : this.performOnClient(fault, client)
-    }
-    if (fault.kind === 'crashLeader') {
-      const server = leaderOf(world) ?? 1
-      this.markStarted(injection, undefined, `: server ${server}`)
-      world.run({ kind: 'crash', server })
-      const { healCount } = this
-      world.driver.schedule(fault.ms ?? DEFAULT_MS, () => {
-        if (healCount === this.healCount) world.run({ kind: 'restart', server })
-      })
-      return () => leaderOf(world) !== undefined
-    }
-    this.markStarted(injection, undefined)
+    if (fault.kind === 'isolateFollower' || isEnsembleFault(fault)) return this.performOutage(injection, fault, client)
+    this.markStarted(injection, isClientFault(fault) ? client : undefined)
+    if (isClientFault(fault)) return client === undefined ? always : this.performOnClient(fault, client)
     if (fault.kind === 'heal') this.healLinks()
-    else world.run(fault)
+    else this.world.run(fault)
+    if (['cut', 'isolate', 'partition', 'slowLink'].includes(fault.kind)) this.linkFaults.add(fault)
     return always
   }
 
-  private performOnClient(fault: ClientFault, client: ClientRecord): () => boolean {
+  /** Crashes or isolates servers, and schedules the end of that outage. */
+  private performOutage(injection: Injection, { kind }: Outage, client: ClientRecord | undefined): () => boolean {
+    const { world, timing, healCount } = this
+    const chosen = kind === 'isolateFollower' ? learnerAt(world, client?.connection?.server) : leaderOf(world)
+    const servers = world.servers.filter((id) => kind === 'crashEnsemble' || id === chosen)
+    const isCrash = kind === 'crashLeader' || kind === 'crashEnsemble'
+    // By default, an isolation lasts until the servers have noticed it, and then for a whole session.
+    const defaultMs = isCrash ? DEFAULT_MS : timing.syncLimit * timing.tickTimeMs + this.expiryMsOf(client)
+    const ms = this.durationOf(injection.fault, client, defaultMs)
+    this.markStarted(injection, undefined, `: server ${servers.join(', ') || 'none'} for ${ms} ms`)
+    for (const server of servers) {
+      const fault = { kind: isCrash ? 'crash' : 'isolate', server } as const
+      world.run(fault)
+      if (!isCrash) this.linkFaults.add(fault)
+      world.driver.schedule(ms, () => {
+        if (!isCrash) this.endLinkFault(fault)
+        else if (healCount === this.healCount) world.run({ kind: 'restart', server })
+      })
+    }
+    return kind === 'crashLeader' ? () => leaderOf(world) !== undefined : always
+  }
+
+  /** Ends one fault of the links. The simulator heals all links at once, so the other faults are applied again. */
+  private endLinkFault(fault: ServerFault): void {
+    if (!this.linkFaults.delete(fault)) return
+    this.world.run({ kind: 'heal' })
+    for (const other of this.linkFaults) this.world.run(other)
+  }
+
+  private durationOf(fault: ImmediateFault, client: ClientRecord | undefined, defaultMs: number): number {
+    const ms = 'ms' in fault ? fault.ms : undefined
+    return ms === 'session' ? this.expiryMsOf(client) : (ms ?? defaultMs)
+  }
+
+  /** Returns the silence after which the leader has expired the client's session, or by default the longest session. */
+  private expiryMsOf(client: ClientRecord | undefined): number {
+    const timeoutMs = client?.timeoutMs ?? this.gateway.clients.reduce((ms, each) => Math.max(ms, each.timeoutMs), 0)
+    return timeoutMs + EXPIRY_TICKS * this.timing.tickTimeMs
+  }
+
+  private performOnClient(fault: Exclude<ClientFault, Outage>, client: ClientRecord): () => boolean {
     const { world, gateway, moving } = this
     if (fault.kind !== 'cutClient') gateway.disconnect(client)
     switch (fault.kind) {
       case 'dropClient':
         return always
-      case 'cutClient':
-        client.cutUntilMs = Math.max(client.cutUntilMs, world.nowMs() + (fault.ms ?? Infinity))
-        if (fault.ms !== undefined) world.driver.schedule(fault.ms, () => gateway.flush(client))
+      case 'cutClient': {
+        const ms = this.durationOf(fault, client, Infinity)
+        client.cutUntilMs = Math.max(client.cutUntilMs, world.nowMs() + ms)
+        if (ms !== Infinity) world.driver.schedule(ms, () => gateway.flush(client))
         return always
+      }
       case 'moveToLaggingServer':
-        moving.set(client, fault.ms ?? DEFAULT_MS)
+        moving.set(client, this.durationOf(fault, client, DEFAULT_MS))
         return () => !moving.has(client) || hasEnded(world, client.sessionId)
       case 'expireSession':
         client.isExpiring = true
-        world.driver.schedule(EXPIRY_NOTICE_MS, () => this.expire(client))
+        world.driver.schedule(EXPIRY_NOTICE_MS, () => this.expire(client, fault.byTimeout === true))
         return () => !client.isExpiring
     }
   }
 
-  /** Asks the leader to close the client's session, and repeats that until the session has ended. */
-  private expire(client: ClientRecord): void {
+  /** Waits until the client's session has ended. Unless `byTimeout`, it keeps asking the leader to close the session. */
+  private expire(client: ClientRecord, byTimeout: boolean): void {
     const { world } = this
     client.isExpiring = !hasEnded(world, client.sessionId)
     if (!client.isExpiring) return
     const leader = leaderOf(world)
-    if (leader !== undefined) closeSession(world, leader, client.sessionId)
-    world.driver.schedule(5 * POLL_MS, () => this.expire(client))
+    if (leader !== undefined && !byTimeout) closeSession(world, leader, client.sessionId)
+    world.driver.schedule(5 * POLL_MS, () => this.expire(client, byTimeout))
   }
 
   private healLinks(): void {
+    this.linkFaults.clear()
     this.world.run({ kind: 'heal' })
     for (const client of this.gateway.clients) {
       client.cutUntilMs = 0
@@ -304,9 +350,6 @@ export class Injector implements Interceptor {
     }
   }
 }
-
-const durationOf = (fault: ImmediateFault, defaultMs: number): number =>
-  ('ms' in fault ? fault.ms : undefined) ?? defaultMs
 
 const always = (): boolean => true
 

@@ -1,5 +1,7 @@
 /** Configures the servers for an application's test, and reads their roles and their committed state. */
 import { sha1 } from '@noble/hashes/legacy.js'
+import type { Timing } from '../../src/core/config.js'
+import { defaultTiming } from '../../src/core/config.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import * as Sequences from '../../src/core/sequence.js'
 import type { ServerConfig } from '../../src/server/config.js'
@@ -13,23 +15,46 @@ import { requestKey } from '../consistency/history/history.js'
 import type { CheckedWorld } from '../checks/checked-world.js'
 import type { EnsembleAge } from '../simulator/ensemble-age.js'
 import type { Program } from '../simulator/machines/node.js'
+import { worldTiming } from '../simulator/options.js'
 import type { World } from '../simulator/world.js'
 
 /** The default `jute.maxbuffer`. A server closes the connection on a longer request. */
 export const MAX_FRAME_BYTES = 0xfffff
 
-/** ZooKeeper's default limit. */
-const MAX_SESSION_TIMEOUT_MS = 40_000
+/** The keys of zoo.cfg that set the servers' timeouts. The defaults are those of Apache ZooKeeper's sample file. */
+export interface Timeouts {
+  /** Defaults to 2,000 ms. Servers grant session timeouts of 2 to 20 ticks. */
+  readonly tickTimeMs?: number | undefined
+  /** The ticks in which a follower must synchronize. Defaults to 10. */
+  readonly initLimit?: number | undefined
+  /** The ticks for which an isolated server keeps serving reads and pings. Defaults to 5. */
+  readonly syncLimit?: number | undefined
+}
+
+/** The range of `tickTimeMs`. A shorter tick would time out the simulator's healthy links and disks. */
+export const TICK_RANGE_MS = [50, 60_000] as const
+/** The range of `initLimit` and `syncLimit`. */
+export const LIMIT_RANGE = [1, 1000] as const
+
+/** Fills in the defaults. As in Apache ZooKeeper, `syncLimit` also applies to a follower that stops acknowledging. */
+export const timingOf = ({
+  tickTimeMs = defaultTiming.tickTimeMs,
+  initLimit = defaultTiming.initLimit,
+  syncLimit = defaultTiming.syncLimit,
+}: Timeouts): Timing => ({ ...worldTiming, tickTimeMs, initLimit, syncLimit, minAckTimeoutMs: syncLimit * tickTimeMs })
 
 /** The distance between the session ids of ensembles that start in consecutive epochs, in ms of start time. */
 const SESSION_ID_STRIDE = 1n << 24n
 
 /** Replaces the simulator's settings that an application could tell from those of a real server. */
 export const forApplications =
-  ({ epochsUsed = 0 }: EnsembleAge) =>
+  ({ epochsUsed = 0 }: EnsembleAge, timing: Timing) =>
   (config: ServerConfig): ServerConfig => ({
     ...config,
-    maxSessionTimeoutMs: MAX_SESSION_TIMEOUT_MS,
+    core: { ...config.core, timing },
+    tickTimeMs: timing.tickTimeMs,
+    minSessionTimeoutMs: 2 * timing.tickTimeMs,
+    maxSessionTimeoutMs: 20 * timing.tickTimeMs,
     limits: serverLimits,
     service: { ...config.service, digest: sha1 },
     // After a reset of the sandbox, an old client must not find its session id in use again.
@@ -85,6 +110,12 @@ export const leaderOf = (world: World): ServerId | undefined =>
       return service?.kind === 'Leader' ? [{ id, epoch: service.epoch }] : []
     })
     .toSorted((first, second) => second.epoch - first.epoch)[0]?.id
+
+/** Returns `preferred` if it serves as a follower or an observer, and otherwise another such server, if there is one. */
+export const learnerAt = (world: World, preferred: ServerId | undefined): ServerId | undefined => {
+  const learners = servingIn(world).filter((id) => roleOf(world, id) !== 'leader')
+  return learners.find((id) => id === preferred) ?? learners[0]
+}
 
 /** The state after all committed transactions. It is available even while no server is running. */
 export interface Committed {

@@ -6,11 +6,11 @@ import { makeCheckedWorld } from '../checks/checked-world.js'
 import type { Program } from '../simulator/machines/node.js'
 import { Injector } from './injector.js'
 import { Scheduler } from './scheduler.js'
-import type { Committed } from './servers.js'
-import { followCommits, forApplications, withoutBarrierAfterMove } from './servers.js'
+import type { Committed, Timeouts } from './servers.js'
+import { followCommits, forApplications, timingOf, withoutBarrierAfterMove } from './servers.js'
 import { Timeline } from './timeline.js'
 
-export interface SimulationOptions extends EnsembleAge {
+export interface SimulationOptions extends EnsembleAge, Timeouts {
   readonly seed: number
   readonly voters: number
   readonly observers: number
@@ -27,13 +27,14 @@ export interface Simulation {
 
 /** Starts the servers at simulated time 0. `program` replaces their implementation, for example with a mutant. */
 export const makeSimulation = (options: SimulationOptions, program: Program = server): Simulation => {
+  const timing = timingOf(options)
   // The world gets no built-in clients, because the application brings its own.
   const world = makeCheckedWorld(
-    { ...options, clients: 0, configure: forApplications(options) },
+    { ...options, clients: 0, configure: forApplications(options, timing) },
     withoutBarrierAfterMove(program),
   )
   const timeline = new Timeline(world.nowMs)
-  const injector = new Injector(world, timeline)
+  const injector = new Injector(world, timeline, timing)
   return { world, timeline, injector, scheduler: new Scheduler(world), committed: followCommits(world) }
 }
 

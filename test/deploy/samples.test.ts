@@ -100,7 +100,14 @@ describe('the tutorial of docs/testing.md', () => {
 
   it('fails with the obvious election.ts, because leaders overlap', () => {
     expect(run('election.test.ts', { 'election.ts': obviousElection })).toMatchObject(
-      failure(/expected \[ 'n-[^]*FAULT (?:expireSession|cutClient)/),
+      failure(/expected \[ 'n-[^]*FAULT (?:expireSession|cutClient|isolate|crashEnsemble)/),
+    )
+  })
+
+  it('fails with isolateFollower if election.ts trusts the state of its connection', () => {
+    const trusting = obviousElection.replace('count < 10', "count < 10 && client.state === 'connected'")
+    expect(run('election.test.ts', { 'election.ts': trusting })).toMatchObject(
+      failure(/expected \[ 'n-[^]*FAULT isolateFollower/),
     )
   })
 

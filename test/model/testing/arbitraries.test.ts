@@ -1,6 +1,7 @@
 // Tests that the default scenarios find the classic bugs of a lock without tuning, and accept a correct lock.
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
+import { DEFAULT_FAULTS } from '../../../model/testing/fault.js'
 import type { Client } from '../../../model/testing/index.js'
 import { arbitraries, createEnsemble, isError } from '../../../model/testing/index.js'
 
@@ -54,3 +55,19 @@ it('shrinks a failure to the one fault that causes it', { tags: 'gate' }, async 
 })
 
 it('accepts the correct lookup', { tags: 'gate' }, () => fc.assert(leavesNoOrphan(lookups.correct), { seed: 1 }))
+
+it.each([...new Set(DEFAULT_FAULTS)])('never ends a session before its timeout with %j', async (fault) => {
+  const sessionTimeoutMs = 30_000
+  const ensemble = createEnsemble({ sessionTimeoutMs })
+  await ensemble.run(async () => {
+    const client = ensemble.client()
+    await client.create('/lease', '', { ephemeral: true })
+    void ensemble.inject(fault)
+    client.set('/lease', '').catch(() => undefined)
+    await ensemble.sleep(sessionTimeoutMs - 100)
+    expect(ensemble.tree()).toHaveProperty(['/lease'])
+    // An outage is scaled to the session, however long that is.
+    await ensemble.sleep(10_000)
+    expect('/lease' in ensemble.tree()).toBe(fault.kind !== 'expireSession' && fault.kind !== 'cutClient')
+  })
+})

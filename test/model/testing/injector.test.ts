@@ -5,6 +5,9 @@ import { createEnsemble, isError, operation } from '../../../model/testing/index
 
 type Program = (ensemble: Ensemble, client: Client, other: Client) => Promise<void>
 
+/** The default session of 4 s, and two ticks of 2 s in which the leader notices its end. */
+const EXPIRY_MS = 8000
+
 /** Runs the program with two connected clients, on ensembles of several sizes and seeds. */
 const check = async (program: Program, sizes: readonly number[] = [1, 3, 3, 3]): Promise<void> => {
   for (const [seed, servers] of sizes.entries()) {
@@ -121,7 +124,7 @@ describe('expireSession', () => {
   it('skips a client whose session has timed out', () =>
     check(async (ensemble, _client, other) => {
       await ensemble.inject({ kind: 'cutClient', client: 0 })
-      await ensemble.sleep(6000)
+      await ensemble.sleep(EXPIRY_MS)
       await ensemble.inject({ kind: 'expireSession' })
       expect(await codeOf(other.sync())).toBe('SESSIONEXPIRED')
     }))
@@ -186,6 +189,46 @@ it('crashLeader resolves under a new leader, and the old one restarts', () =>
     },
     [3],
   ))
+
+it.each([
+  [{}, 10_000],
+  [{ tickTimeMs: 500, syncLimit: 16 }, 8000],
+])('isolateFollower with %j expires a session whose client stays connected for %i ms', async (timeouts, limitMs) => {
+  const ensemble = createEnsemble(timeouts)
+  await ensemble.run(async () => {
+    await ensemble.client().sync()
+    const client = ensemble.client({ server: ensemble.servers.findLast((id) => id !== ensemble.leader()) })
+    await client.create('/lock', '', { ephemeral: true })
+    await ensemble.inject({ kind: 'isolateFollower' })
+    await ensemble.sleep(limitMs - 1000)
+    expect(ensemble.tree()).toEqual({})
+    expect(await client.exists('/lock')).toBeDefined()
+    await ensemble.sleep(2000)
+    expect(client.state).toBe('expired')
+  })
+})
+
+it('isolateLeader causes an election, and its end leaves another isolation in place', () =>
+  check(
+    async (ensemble) => {
+      const first = ensemble.leader() ?? 0
+      const server = ensemble.servers.find((id) => id !== first) ?? 0
+      await ensemble.inject([{ kind: 'isolateLeader' }, { kind: 'isolate', server }])
+      await ensemble.sleep(30_000)
+      expect(ensemble.leader()).not.toBe(first)
+      expect(ensemble.summary()).toMatch(new RegExp(`^Servers:(?=.* ${first} follower)(?=.* ${server} looking)`, 'm'))
+    },
+    [5],
+  ))
+
+it('crashEnsemble outlasts the session at its client, but not at the servers', () =>
+  check(async (ensemble, client) => {
+    await client.create('/lock', '', { ephemeral: true })
+    await ensemble.inject({ kind: 'crashEnsemble', ms: 'session' })
+    await ensemble.sleep(EXPIRY_MS)
+    expect(client.state).toBe('expired')
+    expect(await ensemble.client().exists('/lock')).toBeDefined()
+  }))
 
 it('heal ends the delays that have begun, and the timer that restarts a crashed leader', () =>
   check(

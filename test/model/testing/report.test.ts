@@ -76,6 +76,8 @@ it('lists only the lost writes that succeeded as having taken effect', async () 
     }
     await client.sync()
     await Promise.all([client.create('/unsent').catch(ignore), ensemble.inject({ kind: 'dropClient' })])
+    // The broken connection can be reported while its last request is still in flight.
+    await ensemble.sleep(10)
   })
   const lost = ['/exists .*NODEEXISTS', '/lost', '/late .*TOOK EFFECT', '/unsent']
   expect(linesWith(report, 'NO RESPONSE')).toEqual(lost.map((pattern): unknown => expect.stringMatching(pattern)))

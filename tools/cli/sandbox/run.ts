@@ -5,6 +5,7 @@ import { once } from 'node:events'
 import { constants } from 'node:os'
 import { addressOf } from '../../../model/testing/bridge.js'
 import { reportOf } from '../../../model/testing/report.js'
+import { TICK_RANGE_MS } from '../../../model/testing/servers.js'
 import { pluralize } from '../../../src/service/format.js'
 import { problemOf } from '../../../src/shell/runtime/problem.js'
 import { stopOnSignal } from '../command.js'
@@ -18,6 +19,10 @@ import { openSandbox } from './sandbox.js'
 export interface SandboxFlags extends JsonFlag {
   readonly servers: number
   readonly observers: number
+  /** In milliseconds. */
+  readonly tickTime?: number
+  readonly initLimit?: number
+  readonly syncLimit?: number
   readonly chaos?: true
   readonly without?: readonly string[]
   readonly seed?: number
@@ -29,13 +34,18 @@ const SEED_COUNT = 1_000_000
 /** Serves until a signal arrives, or until the command in `words` ends. Resolves to the exit code. */
 export const runSandbox = async (flags: SandboxFlags, words: readonly string[]): Promise<number> => {
   const { servers: voters, observers, without = [], seed = randomInt(SEED_COUNT) } = flags
+  const { tickTime: tickTimeMs, initLimit, syncLimit } = flags
+  const [minTickMs, maxTickMs] = TICK_RANGE_MS
+  if (tickTimeMs !== undefined && (tickTimeMs < minTickMs || tickTimeMs > maxTickMs))
+    return reportUsageError(`--tick-time is out of range. Use ${minTickMs}ms to ${maxTickMs}ms`)
   const stop = stopOnSignal()
   let violation: string | undefined
   const onViolation = (error: unknown): void => {
     violation = problemOf(error)
     stop.abort()
   }
-  const sandbox = await openSandbox({ voters, observers, seed, without, hasChaos: flags.chaos === true, onViolation })
+  const ensemble = { voters, observers, seed, tickTimeMs, initLimit, syncLimit }
+  const sandbox = await openSandbox({ ...ensemble, without, hasChaos: flags.chaos === true, onViolation })
   const connectString = sandbox.ports.addresses.join(',')
   const control = `http://${await addressOf(openControl(sandbox))}`
   const text = `connect string: ${connectString}\ncontrol: ${control}\nseed: ${seed}`
