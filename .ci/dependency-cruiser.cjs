@@ -118,7 +118,7 @@ module.exports = {
     only(
       'simulator-on-pure-code',
       '^model/(simulator|checks|testing)/',
-      ['^model/', '^src/(core|service|server|wire|client|configuration)/', '^spec/'],
+      ['^model/', '^src/(core|service|server|wire|client|configuration|admin)/', '^spec/'],
       'model/simulator, model/checks and model/testing may import model, spec and the pure modules of src.',
     ),
     {

@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import type { Server, Socket } from 'node:net'
 import { createServer } from 'node:net'
 import { isLeft } from 'fp-ts/lib/Either.js'
+import { ARGUMENT_BYTES, makeFourLetterHandler, wordOf } from '../../src/admin/four-letter-words.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { ConnectRequest } from '../../src/service/request.js'
 import { isPasswordOf } from '../../src/service/session.js'
@@ -126,8 +127,8 @@ const serve = (simulation: Simulation, server: ServerId, socket: Socket): void =
   socket.on('error', () => undefined)
   socket.on('close', () => link && Links.close(link))
   socket.on('data', (chunk: Buffer) => {
-    const word = link === undefined && splitter.pending === 0 ? chunk.toString('latin1', 0, 4) : ''
-    if (/^[a-z]{4}$/.test(word)) return void socket.end(respondTo(word, simulation.world.isUp(server)))
+    const response = link === undefined && splitter.pending === 0 ? respondToWord(simulation, server, chunk) : undefined
+    if (response !== undefined) return void socket.end(response)
     const frames = splitter.split(chunk)
     if (isLeft(frames)) return refuse(showWireError(frames.left))
     // The copy keeps a stored value from holding on to the whole chunk.
@@ -135,10 +136,16 @@ const serve = (simulation: Simulation, server: ServerId, socket: Socket): void =
   })
 }
 
-/** Answers a four-letter word like a server with `4lw.commands.whitelist=ruok`. */
-const respondTo = (word: string, isUp: boolean): string => {
-  if (!isUp) return ''
-  return word === 'ruok' ? 'imok' : `${word} is not executed because it is not in the whitelist.\n`
+const WORD_BYTES = 4
+
+/** Answers like a server with `4lw.commands.whitelist=*`. Returns undefined unless `chunk` starts with a four-letter word. */
+const respondToWord = ({ world, admins }: Simulation, server: ServerId, chunk: Buffer): string | undefined => {
+  const word = chunk.length < WORD_BYTES ? undefined : wordOf(chunk.readUInt32BE())
+  if (word === undefined) return undefined
+  const target = admins.get(server)
+  if (target === undefined || !world.isUp(server)) return ''
+  const argument = chunk.length < WORD_BYTES + ARGUMENT_BYTES ? undefined : chunk.readBigInt64BE(WORD_BYTES)
+  return [...makeFourLetterHandler('all', target)(word, argument)].join('')
 }
 
 /** Opens the simulated connection for a socket, or closes the socket if the server is unreachable. */

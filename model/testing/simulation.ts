@@ -1,9 +1,13 @@
 /** Assembles the parts behind `createEnsemble` and `zab sandbox`. */
+import type { AdminTarget } from '../../src/admin/commands.js'
+import type { ServerId } from '../../src/core/configuration.js'
 import * as server from '../../src/server/server.js'
 import type { EnsembleAge } from '../simulator/ensemble-age.js'
 import type { CheckedWorld } from '../checks/checked-world.js'
 import { makeCheckedWorld } from '../checks/checked-world.js'
 import type { Program } from '../simulator/machines/node.js'
+import type { MeteredServer } from './admin.js'
+import { withAdmin } from './admin.js'
 import { Injector } from './injector.js'
 import { Scheduler } from './scheduler.js'
 import type { Committed, Timeouts } from './servers.js'
@@ -23,19 +27,22 @@ export interface Simulation {
   readonly timeline: Timeline
   readonly injector: Injector
   readonly committed: () => Committed
+  /** The admin interface of each server's latest process. */
+  readonly admins: ReadonlyMap<ServerId, AdminTarget>
 }
 
 /** Starts the servers at simulated time 0. `program` replaces their implementation, for example with a mutant. */
 export const makeSimulation = (options: SimulationOptions, program: Program = server): Simulation => {
   const timing = timingOf(options)
+  const admins = new Map<ServerId, MeteredServer>()
   // The world gets no built-in clients, because the application brings its own.
   const world = makeCheckedWorld(
     { ...options, clients: 0, configure: forApplications(options, timing) },
-    withoutBarrierAfterMove(program),
+    withAdmin(withoutBarrierAfterMove(program), admins),
   )
   const timeline = new Timeline(world.nowMs)
   const injector = new Injector(world, timeline, timing)
-  return { world, timeline, injector, scheduler: new Scheduler(world), committed: followCommits(world) }
+  return { world, timeline, injector, admins, scheduler: new Scheduler(world), committed: followCommits(world) }
 }
 
 /** Resolves as soon as the condition holds, or to false after `limitMs` of simulated time. Requires a running clock. */

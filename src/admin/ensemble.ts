@@ -1,12 +1,12 @@
 /** One server's view of the ensemble: its members, its readiness, and the admin commands that describe them. */
-import type { Member, ServerId } from '../core/configuration.js'
-import { isQuorum, isVoter } from '../core/quorum.js'
+import type { Configuration, Member, ServerId } from '../core/configuration.js'
+import { isQuorum, isVoter, votersOf } from '../core/quorum.js'
 import { toHex } from '../core/zxid.js'
 import { showDivergence } from '../server/divergence.js'
 import { showAddress } from '../service/configuration/host.js'
 import { addressesOf } from '../service/configuration/server-line.js'
 import type { JsonObject } from './json.js'
-import type { AdminView } from './view.js'
+import type { AdminView, LearnerView } from './view.js'
 
 export interface MemberView {
   readonly member: Member
@@ -21,6 +21,23 @@ export interface MemberView {
 /** Returns the status and lag of every member, as seen from this server. Only the leader tracks others. */
 export const membersOf = (view: AdminView): readonly MemberView[] =>
   view.own.configuration.members.map((member) => ({ member, ...memberStateOf(view, member.id) }))
+
+/** Counts the voters, and the connected learners by role. */
+export const countMembers = (
+  { quorums }: Configuration,
+  learners: readonly Pick<LearnerView, 'server' | 'role' | 'synced'>[],
+) => {
+  const voters = votersOf(quorums)
+  const synced = learners.filter((learner) => learner.synced)
+  const followers = synced.filter(({ role }) => role === 'participant')
+  return {
+    quorumSize: voters.length,
+    learners: learners.length,
+    syncedFollowers: followers.length,
+    syncedNonVotingFollowers: followers.filter((follower) => !voters.includes(follower.server)).length,
+    syncedObservers: synced.length - followers.length,
+  }
+}
 
 /** Returns whether this server has its lease (SESS-7) and, if it leads, a synchronized quorum. */
 const hasQuorum = ({ own, state: { peer, leaseEndedAtMs, service } }: AdminView): boolean =>

@@ -1,11 +1,11 @@
 /** Collects the data for four-letter words and admin commands. */
 import * as path from 'node:path'
 import type { Configuration, Member } from '../../core/configuration.js'
-import { votersOf } from '../../core/quorum.js'
 import { metricsOf } from '../../server/metrics.js'
 import type { Server } from '../../server/server.js'
 import { renderConfigurationText } from '../../service/configuration/text.js'
 import { sessionKeysOf, showKeyIds } from '../../service/session-key.js'
+import { countMembers } from '../../admin/ensemble.js'
 import type { AdminView, DiskMetrics, LearnerView, ProtocolMetrics } from '../../admin/view.js'
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
 import type { Host } from '../host.js'
@@ -72,20 +72,6 @@ export const adminViewOf = (sources: AdminSources): AdminView => {
 const readClocks = ({ extras }: Host): Pick<AdminView, 'now' | 'machineClockMs'> => {
   const now = { wallMs: Date.now(), monotonicMs: performance.now() }
   return { now, machineClockMs: extras === undefined ? 0 : extras.machineNowMs() - now.monotonicMs }
-}
-
-/** Counts the voters, and the connected learners by role. */
-const countMembers = ({ quorums }: Configuration, learners: readonly LearnerView[]) => {
-  const voters = votersOf(quorums)
-  const synced = learners.filter((learner) => learner.synced)
-  const followers = synced.filter(({ role }) => role === 'participant')
-  return {
-    quorumSize: voters.length,
-    learners: learners.length,
-    syncedFollowers: followers.length,
-    syncedNonVotingFollowers: followers.filter((follower) => !voters.includes(follower.server)).length,
-    syncedObservers: synced.length - followers.length,
-  }
 }
 
 /** Selects the storage statistics that admin commands report. */

@@ -5,6 +5,8 @@ import { text } from 'node:stream/consumers'
 import { expect, it, onTestFinished } from 'vitest'
 import { createEnsemble, permission } from '../../../model/testing/index.js'
 import { forgetsEpochs } from '../../../proofs/faults/server-patches.js'
+import { FOUR_LETTER_WORDS } from '../../../src/admin/four-letter-words.js'
+import { showSessionId } from '../../../src/service/session.js'
 import { connect } from '../../../src/shell/node/client/index.js'
 
 const listen = async () => {
@@ -56,6 +58,21 @@ it('answers ruok, closes a connection that sends garbage, and keeps serving', as
   for (const bytes of [Uint8Array.of(0, 0, 0, 1, 0), Uint8Array.of(255, 255, 255, 255), 'GET / HTTP/1.1\r\n\r\n'])
     expect(await exchange(connectString, bytes)).toBe('')
   expect(await client.create('/a')).toBe('/a')
+})
+
+it('answers every four-letter word from the state of the server', async () => {
+  const { ensemble, connectString, client } = await listen()
+  const askAll = (word: string) => Promise.all(connectString.split(',').map((address) => exchange(address, word)))
+  await client.create('/a', '', { ephemeral: true })
+  for (const word of FOUR_LETTER_WORDS.keys()) expect((await askAll(word)).join()).not.toContain('whitelist')
+  const modes = ensemble.servers.map((id) => (id === ensemble.leader() ? 'leader' : 'follower'))
+  expect((await askAll('srvr')).map((text) => /^Mode: (.*)/m.exec(text)?.[1])).toEqual(modes)
+  expect(await exchange(connectString, 'envi')).toContain('zookeeper.version=3.9.6')
+  expect((await askAll('mntr')).join()).toContain('zk_synced_followers\t2\n')
+  expect((await askAll('cons')).join()).toContain(`sid=${showSessionId(client.sessionId)}`)
+  await ensemble.inject([1, 2].map((server) => ({ kind: 'crash', server })))
+  expect(await exchange(connectString, 'srvr')).toBe('')
+  ensemble.heal()
 })
 
 it('limits a run in real time', async () => {

@@ -1,12 +1,12 @@
 // Tests the election, downtime and proposal metrics.
 import { expect, it } from 'vitest'
-import type { Entry } from '../../../src/core/message.js'
-import { zxid } from '../../../src/core/zxid.js'
-import type { Zxid } from '../../../src/core/zxid.js'
-import type { ServerEvent } from '../../../src/server/event.js'
-import type { Server } from '../../../src/server/server.js'
-import type { Transaction } from '../../../src/service/transaction.js'
-import { ProtocolMeters } from '../../../src/shell/server/protocol-meters.js'
+import type { Entry } from '../../src/core/message.js'
+import { zxid } from '../../src/core/zxid.js'
+import type { Zxid } from '../../src/core/zxid.js'
+import type { ServerEvent } from '../../src/server/event.js'
+import type { Server } from '../../src/server/server.js'
+import type { Transaction } from '../../src/service/transaction.js'
+import { ProtocolMeters } from '../../src/admin/protocol-meters.js'
 
 const TICK: ServerEvent = { kind: 'Continued' }
 

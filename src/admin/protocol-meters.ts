@@ -1,13 +1,13 @@
 /** Measures elections, downtime and proposals for the `mntr` command. */
-import type { Durable } from '../../core/effect.js'
-import type { Zxid } from '../../core/zxid.js'
-import * as Zxids from '../../core/zxid.js'
-import type { ServerEvent } from '../../server/event.js'
-import type { Packet } from '../../server/packet.js'
-import type { Server } from '../../server/server.js'
-import type { Transaction } from '../../service/transaction.js'
-import type { ProtocolMetrics, ServicePeriod } from '../../admin/view.js'
-import { Meter, MILLISECONDS } from '../../admin/meter.js'
+import type { Durable } from '../core/effect.js'
+import type { Zxid } from '../core/zxid.js'
+import * as Zxids from '../core/zxid.js'
+import type { ServerEvent } from '../server/event.js'
+import type { Packet } from '../server/packet.js'
+import type { Server } from '../server/server.js'
+import type { Transaction } from '../service/transaction.js'
+import type { ProtocolMetrics, ServicePeriod } from './view.js'
+import { Meter, MILLISECONDS } from './meter.js'
 
 /** The number of recent elections that the status page shows. */
 const RECENT_PERIODS = 8
