@@ -6,6 +6,7 @@ import { ALL, kindsRemovedBy, WatchTable, watchSetBy } from '../../src/client/wa
 import type { ServerId } from '../../src/core/configuration.js'
 import type { ConnectionId, ServerEvent } from '../../src/server/event.js'
 import { isOrdered } from '../../src/server/ordered.js'
+import { errorCode } from '../../src/service/error.js'
 import type { Request, SetWatches } from '../../src/service/request.js'
 import type { ClientMessage, ConnectResponse, Reply, WatchNotification } from '../../src/service/response.js'
 import type { SessionId } from '../../src/service/session.js'
@@ -15,6 +16,7 @@ import type { ClientEndpoint } from '../simulator/clients/client-link.js'
 import type { SessionHost } from '../simulator/clients/session.js'
 import { watchListsOf } from '../simulator/reports/show-request.js'
 import type { World } from '../simulator/world.js'
+import type { Committed } from './servers.js'
 import type { Step, Timeline } from './timeline.js'
 import { showPublicRequest, showResult } from './timeline.js'
 
@@ -37,6 +39,8 @@ export class ClientRecord {
   isExpiring = false
   /** Whether the client has asked to close its session. */
   hasClosed = false
+  /** The server that has answered the client after the expiry of its session, if any. */
+  staleServer: ServerId | undefined
 }
 
 export interface Connection {
@@ -97,6 +101,7 @@ export class Gateway {
     private readonly world: World,
     private readonly timeline: Timeline,
     private readonly interceptor: Interceptor,
+    private readonly committed: () => Committed,
   ) {}
 
   /** Gives the client the next number. */
@@ -237,7 +242,12 @@ export class Gateway {
   }
 
   /** Delivers a response under the client's own xid, unless a fault drops it. */
-  private reply({ client, endpoint, inFlight }: Connection, reply: Reply): void {
+  private reply({ client, server, endpoint, inFlight }: Connection, reply: Reply): void {
+    const isStale = reply.error === errorCode.OK && this.committed().expired.has(client.sessionId)
+    if (isStale && client.staleServer === undefined) {
+      client.staleServer = server
+      this.timeline.add('event', client.number, `has expired, but server ${server} still answers it`)
+    }
     const exchange = inFlight.get(reply.xid)
     if (exchange === undefined) return endpoint.deliver(reply)
     const { xid, request, step, disposition } = exchange

@@ -26,6 +26,7 @@ import {
 } from './fault.js'
 import type { ClientRecord, Connection, Disposition, Interceptor } from './gateway.js'
 import { Gateway } from './gateway.js'
+import type { Committed } from './servers.js'
 import { leaderOf, learnerAt, servingIn } from './servers.js'
 import type { Timeline } from './timeline.js'
 
@@ -79,8 +80,9 @@ export class Injector implements Interceptor {
     private readonly world: World,
     private readonly timeline: Timeline,
     private readonly timing: Timing,
+    committed: () => Committed,
   ) {
-    this.gateway = new Gateway(world, timeline, this)
+    this.gateway = new Gateway(world, timeline, this, committed)
   }
 
   /**

@@ -1,19 +1,18 @@
 /** Explains a run to the author of an application: what each client did, what still waits, and the final tree. */
-import { errorCode } from '../../src/service/error.js'
-import type { RequestResult } from '../../src/service/apply.js'
 import { alignColumns, pluralize } from '../../src/service/format.js'
 import { isLocal } from '../../src/service/path.js'
 import { showSessionId } from '../../src/service/session.js'
 import * as SortedMaps from '../../src/service/sorted-map.js'
 import type { Node } from '../../src/service/tree.js'
 import { find, statOf, subtree } from '../../src/service/tree.js'
+import { diagnose } from './diagnosis.js'
 import { showFault } from './fault.js'
 import type { ClientRecord } from './gateway.js'
 import type { Committed } from './servers.js'
 import { roleOf } from './servers.js'
 import type { Simulation } from './simulation.js'
 import type { Step } from './timeline.js'
-import { showData, showResult } from './timeline.js'
+import { hasSucceeded, resultOf, showData, showResult } from './timeline.js'
 
 export interface TreeNode {
   /** The data, decoded as UTF-8. */
@@ -46,7 +45,7 @@ export const treeOf = ({ committed }: Simulation): Tree => {
 }
 
 /** The first line of every report. */
-export const HEADING = 'Requests and faults:'
+export const HEADING = 'Diagnosis:'
 
 /** Returns the report. Unless `isComplete`, it selects from a long timeline and shortens long lists. */
 export const reportOf = (simulation: Simulation, isComplete = false): string => {
@@ -58,12 +57,13 @@ export const reportOf = (simulation: Simulation, isComplete = false): string => 
       : [...lines.slice(0, MAX_LIST), `… and ${lines.length - MAX_LIST} more`]
   const section = (heading: string, lines: readonly string[]): readonly string[] =>
     lines.length === 0 ? [`${heading} none`] : [heading, ...lines.map((line) => `  ${line}`)]
-  const unacknowledged = timeline.steps.filter((step) => hasSucceeded(resultOf(step, committed)))
+  const unacknowledged = timeline.steps.filter((step) => hasSucceeded(resultOf(step, committed.results)))
   const showUnacknowledged = ({ atMs, client, text }: Step): string => `client ${client} at ${atMs} ms: ${text}`
   // The random faults of `--chaos`, which have `onDue`, always include some that have not started.
   const unused = [...injector.waiting].flatMap(({ fault, onDue }) => (onDue === undefined ? showFault(fault) : []))
   return [
-    ...section(HEADING, timelineLines(simulation, committed, isComplete)),
+    ...section(HEADING, diagnose(simulation)),
+    ...section('Requests and faults:', timelineLines(simulation, committed, isComplete)),
     ...section('Writes that took effect without a response:', list(unacknowledged.map(showUnacknowledged))),
     ...section('Still waiting:', list(waitsIn(simulation))),
     ...section('Final tree:', list(nodesOf(committed).map(([path, node]) => `${path} ${showNode(simulation, node)}`))),
@@ -98,7 +98,7 @@ const STEPS_AFTER_LOSS = 4
 const select = (steps: readonly Step[], committed: Committed): ReadonlySet<Step> => {
   const ofClient = (client: number | undefined): readonly Step[] => steps.filter((step) => step.client === client)
   const lost = steps.filter(({ state }) => state.kind === 'lost' || state.kind === 'dropped')
-  const applied = steps.filter((step) => hasSucceeded(resultOf(step, committed)))
+  const applied = steps.filter((step) => hasSucceeded(resultOf(step, committed.results)))
   const withContext = (step: Step): readonly Step[] => {
     const own = ofClient(step.client)
     const index = own.indexOf(step)
@@ -135,18 +135,9 @@ const showStep = (step: Step, committed: Committed): string => {
   }
 }
 
-/** Returns the committed result of a write that has no response. */
-const resultOf = ({ state, key }: Step, { results }: Committed): RequestResult | undefined =>
-  state.kind === 'answered' || key === undefined ? undefined : results.get(key)
-
-/** A failed multi reports its error in the body. */
-const hasSucceeded = (result: RequestResult | undefined): boolean =>
-  result?.error === errorCode.OK &&
-  (result.body?.op !== 'multi' || result.body.results.every(({ op }) => op !== 'error'))
-
 const showEffect = (step: Step, committed: Committed): string => {
   if (step.key === undefined) return ''
-  const result = resultOf(step, committed)
+  const result = resultOf(step, committed.results)
   if (result === undefined) return ', and it has not taken effect'
   return `, ${hasSucceeded(result) ? 'but it TOOK EFFECT' : 'and it failed'}: ${showResult(result)}`
 }

@@ -11,6 +11,7 @@ import { apply } from '../../src/service/apply.js'
 import type { Database } from '../../src/service/database.js'
 import * as Databases from '../../src/service/database.js'
 import type { SessionId } from '../../src/service/session.js'
+import * as SortedMaps from '../../src/service/sorted-map.js'
 import { requestKey } from '../consistency/history/history.js'
 import type { CheckedWorld } from '../checks/checked-world.js'
 import type { EnsembleAge } from '../simulator/ensemble-age.js'
@@ -122,20 +123,27 @@ export interface Committed {
   readonly database: Database
   /** The result of each committed request, by `requestKey`. */
   readonly results: ReadonlyMap<string, RequestResult>
+  /** The sessions that ended without their client's request, each with one of its ephemeral nodes if it had any. */
+  readonly expired: ReadonlyMap<SessionId, readonly string[]>
 }
 
 /** Returns a function that applies the transactions that were committed since its last call. */
 export const followCommits = (world: CheckedWorld): (() => Committed) => {
   const results = new Map<string, RequestResult>()
+  const expired = new Map<SessionId, readonly string[]>()
   let database = Databases.empty
   let appliedCount = 0
   return () => {
     for (const entry of world.committed().slice(appliedCount)) {
       const applied = apply(database, entry)
+      const { sessionId, cxid } = entry.transaction
+      const hasEnded =
+        SortedMaps.has(database.sessions, sessionId) && !SortedMaps.has(applied.database.sessions, sessionId)
+      if (hasEnded && cxid === 0) expired.set(sessionId, Databases.someEphemeralsOf(database, sessionId, 1))
       database = applied.database
-      results.set(requestKey(entry.transaction.sessionId, entry.transaction.cxid), applied.result)
+      results.set(requestKey(sessionId, cxid), applied.result)
       appliedCount += 1
     }
-    return { database, results }
+    return { database, results, expired }
   }
 }

@@ -41,8 +41,9 @@ export const makeSimulation = (options: SimulationOptions, program: Program = se
     withAdmin(withoutBarrierAfterMove(program), admins),
   )
   const timeline = new Timeline(world.nowMs)
-  const injector = new Injector(world, timeline, timing)
-  return { world, timeline, injector, admins, scheduler: new Scheduler(world), committed: followCommits(world) }
+  const committed = followCommits(world)
+  const injector = new Injector(world, timeline, timing, committed)
+  return { world, timeline, injector, admins, scheduler: new Scheduler(world), committed }
 }
 
 /** Resolves as soon as the condition holds, or to false after `limitMs` of simulated time. Requires a running clock. */

@@ -1,4 +1,5 @@
 /** The timeline of a run: the requests, events and faults at the clients' connections, in order. */
+import type { RequestResult } from '../../src/service/apply.js'
 import { errorCode, errorNameOf } from '../../src/service/error.js'
 import type { Request } from '../../src/service/request.js'
 import type { MultiResult, Reply, ResponseBody } from '../../src/service/response.js'
@@ -53,6 +54,17 @@ export class Timeline {
     this.steps = [...steps.slice(0, OLD_STEPS), ...lost.slice(-OLD_STEPS), ...steps.slice(-LATEST_STEPS)]
   }
 }
+
+/** Returns the committed result of a write that has no response. `results` holds them by `requestKey`. */
+export const resultOf = (
+  { state, key }: Step,
+  results: ReadonlyMap<string, RequestResult>,
+): RequestResult | undefined => (state.kind === 'answered' || key === undefined ? undefined : results.get(key))
+
+/** A failed multi reports its error in the body. */
+export const hasSucceeded = (result: RequestResult | undefined): boolean =>
+  result?.error === errorCode.OK &&
+  (result.body?.op !== 'multi' || result.body.results.every(({ op }) => op !== 'error'))
 
 const MAX_LINE = 200
 const MAX_DATA = 40

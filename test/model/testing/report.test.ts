@@ -1,5 +1,5 @@
 // Tests the report with which every failed run ends.
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import type { Client, Ensemble } from '../../../model/testing/index.js'
 import { createEnsemble } from '../../../model/testing/index.js'
 
@@ -34,6 +34,71 @@ it('explains a deadlock by the lost create, the watch on its node and the tree',
     [0, 1].map((n): unknown => expect.stringContaining(`/n-000000000${n} ("me"`)),
   )
   expect(report).not.toContain('ensemble.listen')
+})
+
+describe('the diagnosis', () => {
+  const create = (client: Client) => client.create('/n-', '', { ephemeral: true, sequential: true })
+  const diagnosisOf = async (program: Parameters<typeof failureOf>[0]): Promise<readonly string[]> => {
+    const [, ...lines] = (await failureOf(program))
+      .trim()
+      .split(/\n(?! )/, 1)
+      .join()
+      .split('\n')
+    return lines
+  }
+
+  it('opens the report with the duplicate node, and then the client that waits for it', async () => {
+    const lines = await diagnosisOf(async (ensemble, client) => {
+      await ensemble.inject({ kind: 'loseResponse' })
+      await create(client).catch(() => create(client))
+      await ensemble.client().exists('/n-0000000000', ignore)
+    })
+    expect(lines).toEqual([
+      expect.stringMatching(/client 0 owns .* \/n-0000000000$/),
+      expect.stringMatching(/client 1 .* \/n-0000000000, .*client 0/),
+    ])
+  })
+
+  it('keeps a late duplicate after its session has closed, and names the finding and the option', async () => {
+    const lines = await diagnosisOf(async (ensemble, client) => {
+      await ensemble.inject({ kind: 'delayRequest' })
+      await create(client).catch(() => create(client))
+      await client.close()
+    })
+    expect(lines.join()).toMatch(/client 0 created .*\/n-0000000000.*docs\/findings.*--without delayRequest/)
+  })
+
+  it('names a retry that fails because the first attempt took effect', async () => {
+    const lines = await diagnosisOf(async (ensemble, client) => {
+      await ensemble.inject({ kind: 'loseResponse' })
+      await client.create('/a').catch(() => client.create('/a').catch(ignore))
+    })
+    expect(lines).toEqual([expect.stringMatching(/client 0 .*create \/a.*NODEEXISTS/)])
+  })
+
+  it.each([
+    ['isolateFollower', /client 1 .*\/n-0000000000 .*server \d/],
+    ['expireSession', /client 1 .*\/n-0000000000 (?!.*server)/],
+  ] as const)('names the node that %s takes away, and any server that hides the expiry', async (kind, line) => {
+    const lines = await diagnosisOf(async (ensemble, client) => {
+      await client.sync()
+      await create(ensemble.client({ server: ensemble.servers.findLast((id) => id !== ensemble.leader()) }))
+      await ensemble.inject({ kind })
+      await ensemble.sleep(10_000)
+    })
+    expect(lines).toEqual([expect.stringMatching(line)])
+  })
+
+  it('is empty if the client retries a lost request, or deletes the node of a lost response', async () => {
+    const lines = await diagnosisOf(async (ensemble, client) => {
+      await ensemble.inject({ kind: 'loseResponse' })
+      await create(client).catch(() => client.delete('/n-0000000000'))
+      await ensemble.inject({ kind: 'loseRequest' })
+      await create(client).catch(() => create(client))
+      await client.close()
+    })
+    expect(lines).toEqual([])
+  })
 })
 
 it('keeps the lost write of a program that then polls for a long time', { tags: 'gate' }, async () => {

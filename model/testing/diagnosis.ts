@@ -1,0 +1,98 @@
+/**
+ * Finds the patterns in a run that commonly break applications. Each line states only what the gateway and the commit
+ * log show, because the program may have handled it correctly.
+ */
+import { errorCode } from '../../src/service/error.js'
+import { find } from '../../src/service/tree.js'
+import type { Committed } from './servers.js'
+import type { Simulation } from './simulation.js'
+import type { Step } from './timeline.js'
+import { hasSucceeded, resultOf, showResult } from './timeline.js'
+
+/** The patterns, from the one that most often explains a failure to the one that is most often harmless. */
+const PATTERNS = ['duplicate', 'waitsForOrphan', 'unnoticedExpiry', 'pastDuplicate', 'failedRetry', 'expiry'] as const
+
+type Finding = readonly [pattern: (typeof PATTERNS)[number], text: string]
+
+const MAX_FINDINGS = 5
+
+const LATE_CREATE_ADVICE = [
+  'A create was delayed, so a lookup without sync can miss its node. The locks of kazoo and Curator have this bug:',
+  'docs/findings/README.md#locks-deadlock-after-a-reconnect. To avoid it, use zab sandbox --without delayRequest.',
+]
+
+/** Returns the most suspicious findings, one per line. */
+export const diagnose = (simulation: Simulation): readonly string[] => {
+  const { steps } = simulation.timeline
+  const committed = simulation.committed()
+  const lost = steps.filter((step) => step.state.kind === 'lost' && hasSucceeded(resultOf(step, committed.results)))
+  const findings = [
+    ...lost.flatMap((step) => [...findRetry(steps, step, committed), ...findWaiters(simulation, step, committed)]),
+    ...findExpiries(simulation, committed),
+  ]
+  const ranked = PATTERNS.flatMap((wanted) => findings.flatMap(([pattern, text]) => (pattern === wanted ? text : [])))
+  const hasLateDuplicate = lost.some(
+    (step) =>
+      steps[steps.indexOf(step) - 1]?.text.startsWith('delayRequest') === true &&
+      step.text.includes(' ephemeral sequential') &&
+      findRetry(steps, step, committed).length > 0,
+  )
+  return [...ranked.slice(0, MAX_FINDINGS), ...(hasLateDuplicate ? LATE_CREATE_ADVICE : [])]
+}
+
+const createdBy = (step: Step, { results }: Committed): string | undefined => {
+  const body = results.get(step.key ?? '')?.body
+  return body?.op === 'create' || body?.op === 'create2' ? body.path : undefined
+}
+
+/** Finds the repetition of a write that took effect without a response, if that created a second node or failed. */
+const findRetry = (steps: readonly Step[], lost: Step, committed: Committed): readonly Finding[] => {
+  const { client, text } = lost
+  const first = createdBy(lost, committed)
+  // A client that writes to the new node has found it.
+  const retry = steps.find(
+    (step) =>
+      step.index > lost.index &&
+      step.client === client &&
+      committed.results.has(step.key ?? '') &&
+      (step.text === text || (first !== undefined && step.text.includes(first))),
+  )
+  const result = committed.results.get(retry?.key ?? '')
+  if (retry?.text !== text || result === undefined) return []
+  if (result.error !== errorCode.OK)
+    return [['failedRetry', `client ${client} repeated ${text}, which had taken effect, and got ${showResult(result)}`]]
+  const second = createdBy(retry, committed)
+  if (first === undefined || second === undefined || first === second) return []
+  const nodes = [first, second].map((path) => find(committed.database.tree, path))
+  const verb = nodes.every((node) => node !== undefined && node.stat.ephemeralOwner !== 0n) ? 'owns' : 'created'
+  const parent = first.slice(0, first.lastIndexOf('/')) || '/'
+  const what = `client ${client} ${verb} two nodes in ${parent}, and never got the response for the first: ${first}`
+  return [[nodes[0] === undefined ? 'pastDuplicate' : 'duplicate', what]]
+}
+
+/** Finds the clients that watch an ephemeral node whose create got no response. */
+const findWaiters = ({ injector }: Simulation, lost: Step, committed: Committed): readonly Finding[] => {
+  const path = createdBy(lost, committed)
+  const owner = path === undefined ? undefined : find(committed.database.tree, path)?.stat.ephemeralOwner
+  if (path === undefined || owner !== injector.gateway.clients[lost.client ?? -1]?.sessionId) return []
+  return injector.gateway.clients
+    .filter(({ connection, watches }) => connection !== undefined && watches.paths().includes(path))
+    .map(({ number }) => {
+      const creator = number === lost.client ? 'it' : `client ${lost.client}`
+      return [
+        'waitsForOrphan',
+        `client ${number} waits for ${path}, which ${creator} created without getting the response`,
+      ]
+    })
+}
+
+/** Finds the clients that lost an ephemeral node through an expiry, the latest expiry first. */
+const findExpiries = ({ injector }: Simulation, { expired }: Committed): readonly Finding[] =>
+  [...expired].reverse().flatMap(([sessionId, [path]]): readonly Finding[] => {
+    const client = injector.gateway.clientOf(sessionId)
+    if (client === undefined || path === undefined) return []
+    const what = `client ${client.number} lost ${path} when its session expired`
+    return client.staleServer === undefined
+      ? [['expiry', what]]
+      : [['unnoticedExpiry', `${what}, but server ${client.staleServer} kept answering it`]]
+  })
