@@ -66,14 +66,17 @@ export interface Ports {
   readonly close: () => void
 }
 
-/** Opens a free loopback port per server. `current` returns the simulation that takes a new connection. */
-export const openPorts = async (current: () => Simulation): Promise<Ports> => {
+/**
+ * Opens a loopback port per server: consecutive ones from `firstPort`, or else free ones. `current` returns the
+ * simulation that takes a new connection. Rejects if a port is in use.
+ */
+export const openPorts = async (current: () => Simulation, firstPort?: number): Promise<Ports> => {
   const sockets = new Set<Socket>()
-  const listeners = current().world.servers.map((server) =>
+  const listeners = current().world.servers.map((server, index) =>
     createServer({ noDelay: true }, (socket) => {
       sockets.add(socket.once('close', () => sockets.delete(socket)))
       serve(current(), server, socket)
-    }).listen(0, '127.0.0.1'),
+    }).listen(firstPort === undefined ? 0 : firstPort + index, '127.0.0.1'),
   )
   const disconnect = (): void => {
     for (const socket of sockets) socket.destroy()

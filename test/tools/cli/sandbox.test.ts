@@ -67,6 +67,13 @@ describe('zab sandbox', () => {
     expect(await second.ask('GET /tree')).toEqual({ '/second': { data: 'b', version: 0, children: [] } })
   })
 
+  it('serves zab status, and refuses a --port that is in use', { tags: 'gate' }, async () => {
+    const { connectString } = await start()
+    expect(runZab('status', connectString)).toMatchObject({ status: 0 })
+    const port = connectString.split(':').at(-1) ?? ''
+    expect(runZab('sandbox', '--port', port)).toMatchObject({ status: 2, stderr: expect.stringContaining(port) })
+  })
+
   it.each(['SIGINT', 'SIGTERM'] as const)(
     'exits with 0 on %s, and leaves its directory empty',
     { tags: 'gate' },
@@ -177,6 +184,38 @@ describe('zab sandbox -- COMMAND', () => {
     expect({ status, stdout }).toEqual({ status: 7, stdout: `${connectString} ${control}\n` })
     expect(stderr).toMatch(/client 0 +create \/a/)
     expect(stderr).not.toMatch(WARNING)
+  })
+
+  it('repeats the command on an empty ensemble with the next seed, until it fails', { tags: 'gate' }, () => {
+    // The create would fail on a used ensemble. The second run finds the file of the first.
+    const script = '"$@" cli "$ZAB_CONNECT" create /a || exit 1; [ -e "$0" ] && exit 7; touch "$0"'
+    const command = ['sh', '-c', script, `${temporaryDirectory()}/ran`, process.execPath, zabProgram()]
+    const { status, stderr } = runZab('sandbox', '--seed', '1', '--runs', '3', '--', ...command)
+    expect({ status, seeds: stderr.match(/(?<=\(seed )\d+/g) }).toEqual({ status: 7, seeds: ['1', '2'] })
+  })
+
+  it('reports the state at a signal, although the command then cleans up and succeeds', { tags: 'gate' }, async () => {
+    // The command prints a line when the sandbox terminates it, and exits when its input ends.
+    const script = 'process.on("SIGTERM", () => console.log()).stdin.resume(); console.log(process.env.ZAB_CONNECT)'
+    const child = spawn(process.execPath, [zabProgram(), 'sandbox', '--', process.execPath, '-e', script])
+    onTestFinished(() => void child.kill('SIGKILL'))
+    const [lines, report] = [createInterface(child.stdout), text(child.stderr)]
+    const client = await connect(String(await once(lines, 'line')), { sessionTimeoutMs: 40_000 })
+    await client.exists('/never', () => undefined)
+    child.kill('SIGINT')
+    await once(lines, 'line')
+    await client.close()
+    child.stdin.end()
+    expect(await once(child, 'exit')).toEqual([4, null])
+    expect(await report).toContain('watches /never')
+  })
+
+  it.each([
+    [3, ['--timeout', '1ms', '--', 'sleep', '60']],
+    [2, ['--runs', '2']],
+    [2, ['--tick-time', '1ms']],
+  ])('exits with %i for %j', { tags: 'gate' }, (status, args) => {
+    expect(runZab('sandbox', ...args)).toMatchObject({ status })
   })
 
   it.each([

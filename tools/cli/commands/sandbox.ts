@@ -8,14 +8,16 @@ import { durationOption } from '../duration.js'
 import type { SandboxFlags } from '../sandbox/run.js'
 
 const MAX_SERVERS = 31
+/** Leaves a port for each further server. */
+const MAX_FIRST_PORT = 65_536 - 2 * MAX_SERVERS
 
 const KINDS = [...new Set(DEFAULT_FAULTS.map(({ kind }) => kind))]
 
-const DESCRIPTION = `Serve a simulated ensemble on free loopback ports, for testing any ZooKeeper application.
+const DESCRIPTION = `Serve a simulated ensemble on loopback ports, for testing any ZooKeeper application.
 An HTTP interface injects faults. Nothing is stored on disk. See docs/testing.md.
 
 With a command, run it with ZAB_CONNECT and ZAB_CONTROL in its environment, and exit with its exit code.
-If the command fails, print each client's requests and the faults.`
+If the command fails or is stopped, print a diagnosis, each client's requests and the faults.`
 
 /** Registers `zab sandbox`. */
 export const addSandbox: AddCommand = (program, finish) => {
@@ -27,16 +29,19 @@ export const addSandbox: AddCommand = (program, finish) => {
     .argument('[command...]', 'command to run against the ensemble')
     .option('--servers <number>', 'number of voters', integerBetween(1, MAX_SERVERS), 3)
     .option('--observers <number>', 'number of observers', integerBetween(0, MAX_SERVERS), 0)
+    .option('--port <port>', 'first client port (default: free ports)', integerBetween(1, MAX_FIRST_PORT))
     .addOption(durationOption('--tick-time', "servers' tickTime; sessions last 2 to 20 ticks (default: 2s)"))
     .option('--init-limit <number>', "servers' initLimit in ticks (default: 10)", integerBetween(...LIMIT_RANGE))
     .option('--sync-limit <number>', "servers' syncLimit in ticks (default: 5)", integerBetween(...LIMIT_RANGE))
     .option('--chaos', 'inject random faults')
     .addOption(new Option('--without <kinds...>', 'leave these kinds out of the random faults').choices(KINDS))
     .option('--seed <number>', 'seed of the faults and delays (default: random)', integerBetween(0, 0xffff_ffff))
+    .option('--runs <number>', 'repeat the command with new seeds until it fails', integerBetween(1, 1_000_000))
+    .addOption(durationOption('--timeout', 'stop a run after this time, and exit with 3'))
     .option('--json', 'print the addresses as one line of JSON')
     .action(async (words: readonly string[], flags: SandboxFlags) => {
       const { runSandbox } = await import('../sandbox/run.js')
       finish(await runSandbox(flags, words))
     })
-  withExample(command, 'zab sandbox --chaos -- pytest')
+  withExample(command, 'zab sandbox --chaos --runs 10 --timeout 5m -- pytest')
 }

@@ -13,7 +13,7 @@ import { EXIT } from '../exit-code.js'
 import type { JsonFlag } from '../output.js'
 import { printText, reportError, reportUsageError } from '../output.js'
 import { openControl } from './control.js'
-import type { Round } from './sandbox.js'
+import type { Round, Sandbox } from './sandbox.js'
 import { openSandbox } from './sandbox.js'
 
 export interface SandboxFlags extends JsonFlag {
@@ -26,6 +26,10 @@ export interface SandboxFlags extends JsonFlag {
   readonly chaos?: true
   readonly without?: readonly string[]
   readonly seed?: number
+  readonly port?: number
+  readonly runs?: number
+  /** In milliseconds. */
+  readonly timeout?: number
 }
 
 /** Random seeds are short, so that they are easy to copy. */
@@ -34,10 +38,10 @@ const SEED_COUNT = 1_000_000
 /** Serves until a signal arrives, or until the command in `words` ends. Resolves to the exit code. */
 export const runSandbox = async (flags: SandboxFlags, words: readonly string[]): Promise<number> => {
   const { servers: voters, observers, without = [], seed = randomInt(SEED_COUNT) } = flags
-  const { tickTime: tickTimeMs, initLimit, syncLimit } = flags
-  const [minTickMs, maxTickMs] = TICK_RANGE_MS
-  if (tickTimeMs !== undefined && (tickTimeMs < minTickMs || tickTimeMs > maxTickMs))
-    return reportUsageError(`--tick-time is out of range. Use ${minTickMs}ms to ${maxTickMs}ms`)
+  const { tickTime: tickTimeMs, initLimit, syncLimit, port } = flags
+  const [program] = words
+  const misuse = misuseOf(flags, words)
+  if (misuse !== undefined) return reportUsageError(misuse)
   const stop = stopOnSignal()
   let violation: string | undefined
   const onViolation = (error: unknown): void => {
@@ -45,11 +49,16 @@ export const runSandbox = async (flags: SandboxFlags, words: readonly string[]):
     stop.abort()
   }
   const ensemble = { voters, observers, seed, tickTimeMs, initLimit, syncLimit }
-  const sandbox = await openSandbox({ ...ensemble, without, hasChaos: flags.chaos === true, onViolation })
+  let sandbox: Sandbox
+  try {
+    sandbox = await openSandbox({ ...ensemble, port, without, hasChaos: flags.chaos === true, onViolation })
+  } catch (error) {
+    if (port === undefined) throw error
+    return reportUsageError(`${problemOf(error)}. Choose another --port, or omit it to get free ports`)
+  }
   const connectString = sandbox.ports.addresses.join(',')
   const control = `http://${await addressOf(openControl(sandbox))}`
   const text = `connect string: ${connectString}\ncontrol: ${control}\nseed: ${seed}`
-  const [program, ...args] = words
   // A command keeps standard output for itself.
   const stream = program === undefined ? process.stdout : process.stderr
   await printText(`${flags.json === true ? JSON.stringify({ connectString, control, seed }) : text}\n`, stream)
@@ -58,13 +67,55 @@ export const runSandbox = async (flags: SandboxFlags, words: readonly string[]):
   if (program !== undefined) {
     const env = { ...process.env, ZAB_CONNECT: connectString, ZAB_CONTROL: control }
     try {
-      exitCode = await runCommand(program, args, env, stop.signal)
+      exitCode = await repeatCommand(sandbox, flags, stop.signal, (signal) =>
+        runCommand(program, words.slice(1), env, signal),
+      )
     } catch (error) {
       return reportUsageError(`cannot run ${program}: ${problemOf(error)}. Check its name and PATH`)
     }
-    await printText(`${conclusionOf(sandbox.round(), exitCode, seed)}\n`, process.stderr)
   } else if (!stop.signal.aborted) await once(stop.signal, 'abort')
   return violation === undefined ? exitCode : reportError(`${violation}. Please report this bug in zab`, EXIT.violated)
+}
+
+/** Returns the reason why the options cannot be used, if there is one. */
+const misuseOf = ({ tickTime, runs, timeout }: SandboxFlags, words: readonly string[]): string | undefined => {
+  const [minMs, maxMs] = TICK_RANGE_MS
+  if (tickTime !== undefined && (tickTime < minMs || tickTime > maxMs))
+    return `--tick-time is out of range. Use ${minMs}ms to ${maxMs}ms`
+  const lacksCommand = words.length === 0 && (runs !== undefined || timeout !== undefined)
+  return lacksCommand ? '--runs and --timeout need a command. Add one after --' : undefined
+}
+
+/** Runs the command on one empty ensemble after another, until it fails or is stopped. Resolves to the exit code. */
+const repeatCommand = async (
+  sandbox: Sandbox,
+  { runs = 1, timeout }: SandboxFlags,
+  stop: AbortSignal,
+  start: (signal: AbortSignal) => Promise<number>,
+): Promise<number> => {
+  for (let run = 1; run <= runs; run += 1) {
+    if (run > 1) await sandbox.reset()
+    const { seed } = sandbox.round()
+    const limit = timeout === undefined ? undefined : AbortSignal.timeout(timeout)
+    const signal = limit === undefined ? stop : AbortSignal.any([stop, limit])
+    // A stopped command closes its sessions, which would erase a deadlock from the report.
+    let stopped: Ending | undefined
+    const onStop = (): void => {
+      stopped = {
+        how: limit?.aborted === true ? `timed out after ${timeout} ms` : 'was interrupted',
+        report: reportOf(sandbox.round()),
+      }
+    }
+    signal.addEventListener('abort', onStop)
+    const exitCode = await start(signal)
+    signal.removeEventListener('abort', onStop)
+    const failed = exitCode === 0 ? undefined : { how: `exited with ${exitCode}`, report: reportOf(sandbox.round()) }
+    await printText(`${conclusionOf(sandbox.round(), stopped ?? failed, seed)}\n`, process.stderr)
+    if (stop.aborted) return exitCode === 0 ? EXIT.unknown : exitCode
+    if (stopped !== undefined) return EXIT.budget
+    if (exitCode !== 0) return exitCode
+  }
+  return EXIT.held
 }
 
 /** The exit code that a shell reports for a signal is this number plus the signal's number. */
@@ -92,16 +143,22 @@ const runCommand = async (
 const TERMINATE_AFTER_MS = 2000
 const KILL_AFTER_MS = 10_000
 
+/** The end of a run that did not succeed. `how` completes the sentence "The command …". */
+interface Ending {
+  readonly how: string
+  readonly report: string
+}
+
 /** Returns the report after a failure, and one line after a success. */
-const conclusionOf = (round: Round, exitCode: number, firstSeed: number): string => {
+const conclusionOf = (round: Round, ending: Ending | undefined, firstSeed: number): string => {
   const { injector, seed } = round
   const hasBeenReset = seed !== firstSeed
   if (injector.gateway.clients.length === 0 && !hasBeenReset)
     return 'warning: no client has connected to the sandbox. The command must take its servers from $ZAB_CONNECT'
   const faults = `${pluralize(injector.startedCount, 'fault')}${hasBeenReset ? ' since the last reset' : ''}`
-  if (exitCode === 0) return `The command succeeded (seed ${firstSeed}, ${faults}).`
+  if (ending === undefined) return `The command succeeded (seed ${firstSeed}, ${faults}).`
   const scope = hasBeenReset
     ? `\nThis report begins at the last reset (seed ${seed}). For an earlier test, print GET /summary before its reset.`
     : ''
-  return `\n${reportOf(round)}\n\nThe command exited with ${exitCode} (seed ${firstSeed}, ${faults}).${scope}`
+  return `\n${ending.report}\n\nThe command ${ending.how} (seed ${firstSeed}, ${faults}).${scope}`
 }

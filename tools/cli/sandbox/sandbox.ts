@@ -7,6 +7,8 @@ import type { Simulation, SimulationOptions } from '../../../model/testing/simul
 import { makeSimulation } from '../../../model/testing/simulation.js'
 
 export interface SandboxOptions extends SimulationOptions {
+  /** The port of the first server. By default, the servers get free ports. */
+  readonly port: number | undefined
   readonly hasChaos: boolean
   /** The kinds of fault that are never chosen at random. */
   readonly without: readonly string[]
@@ -31,10 +33,10 @@ export interface Sandbox {
   readonly reset: () => Promise<void>
 }
 
-/** Starts an ensemble, and resolves when it serves on its ports. */
+/** Starts an ensemble, and resolves when it serves on its ports. Rejects if a port is in use. */
 export const openSandbox = async (options: SandboxOptions): Promise<Sandbox> => {
   let round = await startRound(options)
-  const ports = await openPorts(() => round)
+  const ports = await openPorts(() => round, options.port)
   const replaceRound = async (): Promise<void> => {
     const { world, seed, stop } = round
     // A server ignores a client that has seen a higher zxid. In a later epoch, it reports the old session as expired.
