@@ -1,5 +1,6 @@
 /** Injects an endless sequence of faults, for `zab sandbox --chaos`. The seed fixes their kinds and positions. */
 import { makeRandom } from '../simulator/random.js'
+import { isBlockedByDuplicate } from './diagnosis.js'
 import { DEFAULT_FAULTS, isClientFault, isMessageFault } from './fault.js'
 import type { Injection } from './injector.js'
 import type { Simulation } from './simulation.js'
@@ -8,17 +9,17 @@ import type { Simulation } from './simulation.js'
 const MAX_GAP = 200
 /** If the clients send no request for this long, a fault hits one of them anyway. */
 const IDLE_MS = 5000
+/** The interval of the check for a deadlock. It is shorter than a session. */
+const CHECK_MS = 200
 
 /** Starts the faults, except those of the given kinds. Returns a function that stops adding more. */
-export const startChaos = (
-  { world, injector, timeline }: Simulation,
-  seed: number,
-  without: readonly string[],
-): (() => void) => {
+export const startChaos = (simulation: Simulation, seed: number, without: readonly string[]): (() => void) => {
+  const { world, injector, timeline } = simulation
   const [random, idleRandom] = [makeRandom(seed), makeRandom(~seed)]
   const latestOfKind = new Map<string, Injection>()
   const faults = DEFAULT_FAULTS.filter(({ kind }) => !without.includes(kind))
   let isActive = true
+  let isPaused = false
 
   /** Submits fault number `count`, and the next one when this one is due. */
   const plan = (count: number): void => {
@@ -30,6 +31,7 @@ export const startChaos = (
       const older = latestOfKind.get(fault.kind)
       if (older !== undefined) injector.cancel(older)
       latestOfKind.set(fault.kind, injection)
+      if (isPaused) injector.cancel(injection)
       plan(count + 1)
     }
     const injection: Injection = { ...injector.prepare({ ...fault, after }), onDue }
@@ -47,11 +49,23 @@ export const startChaos = (
     const choices = faults.filter(isClientFault).filter(({ kind }) => mayIsolate || kind !== 'isolateFollower')
     const [client, fault] = [clients[idleRandom.below(clients.length)], choices[idleRandom.below(choices.length)]]
     const isIdle = world.nowMs() - (timeline.steps.at(-1)?.atMs ?? 0) >= IDLE_MS
-    if (isIdle && client !== undefined && fault !== undefined)
+    if (isIdle && !isPaused && client !== undefined && fault !== undefined)
       injector.submit(injector.prepare({ ...fault, client: client.number }))
   }
 
+  /** An outage would expire the sessions of a deadlock, and the test would pass. */
+  const pauseDuringDeadlock = (): void => {
+    if (!isActive) return
+    world.driver.schedule(CHECK_MS, pauseDuringDeadlock)
+    const wasPaused = isPaused
+    isPaused = isBlockedByDuplicate(simulation)
+    if (!isPaused || wasPaused) return
+    timeline.add('event', undefined, 'random faults pause while a client waits for a duplicate node')
+    injector.endIsolations()
+  }
+
   plan(1)
+  pauseDuringDeadlock()
   disturbIdleClients()
   return () => {
     isActive = false

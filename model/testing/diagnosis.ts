@@ -25,7 +25,7 @@ const LATE_CREATE_ADVICE = [
 export const diagnose = (simulation: Simulation): readonly string[] => {
   const { steps } = simulation.timeline
   const committed = simulation.committed()
-  const lost = steps.filter((step) => step.state.kind === 'lost' && hasSucceeded(resultOf(step, committed.results)))
+  const lost = lostWritesOf(simulation)
   const findings = [
     ...lost.flatMap((step) => [...findRetry(steps, step, committed), ...findWaiters(simulation, step, committed)]),
     ...findExpiries(simulation, committed),
@@ -39,6 +39,20 @@ export const diagnose = (simulation: Simulation): readonly string[] => {
   )
   return [...ranked.slice(0, MAX_FINDINGS), ...(hasLateDuplicate ? LATE_CREATE_ADVICE : [])]
 }
+
+/** Returns whether a client waits for an ephemeral node that its owner has created twice. */
+export const isBlockedByDuplicate = (simulation: Simulation): boolean => {
+  const committed = simulation.committed()
+  return lostWritesOf(simulation).some(
+    (step) =>
+      findWaiters(simulation, step, committed).length > 0 &&
+      findRetry(simulation.timeline.steps, step, committed).some(([pattern]) => pattern === 'duplicate'),
+  )
+}
+
+/** Returns the writes that took effect, and whose responses were lost. */
+const lostWritesOf = ({ timeline, committed }: Simulation): readonly Step[] =>
+  timeline.steps.filter((step) => step.state.kind === 'lost' && hasSucceeded(resultOf(step, committed().results)))
 
 const createdBy = (step: Step, { results }: Committed): string | undefined => {
   const body = results.get(step.key ?? '')?.body

@@ -75,6 +75,8 @@ export class Injector implements Interceptor {
   private readonly moving = new Map<ClientRecord, number>()
   /** The faults that impair links between servers now. */
   private readonly linkFaults = new Set<ServerFault>()
+  /** The link faults that end by themselves. */
+  private readonly isolations = new WeakSet<ServerFault>()
 
   constructor(
     private readonly world: World,
@@ -130,6 +132,11 @@ export class Injector implements Interceptor {
     for (const kind of ['repair', 'flush', 'restart'] as const)
       for (const server of world.servers) world.run({ kind, server })
     this.healLinks()
+  }
+
+  /** Ends each `isolateFollower` and `isolateLeader` early. */
+  endIsolations(): void {
+    for (const fault of this.linkFaults) if (this.isolations.has(fault)) this.endLinkFault(fault)
   }
 
   /** Runs `action` as soon as the condition holds. */
@@ -283,7 +290,7 @@ export class Injector implements Interceptor {
     for (const server of servers) {
       const fault = { kind: isCrash ? 'crash' : 'isolate', server } as const
       world.run(fault)
-      if (!isCrash) this.linkFaults.add(fault)
+      if (!isCrash) for (const set of [this.linkFaults, this.isolations]) set.add(fault)
       world.driver.schedule(ms, () => {
         if (!isCrash) this.endLinkFault(fault)
         else if (healCount === this.healCount) world.run({ kind: 'restart', server })

@@ -1,7 +1,10 @@
 // Tests the random faults of `zab sandbox --chaos`, in simulated time.
 import { expect, it } from 'vitest'
+import { ApplicationSession } from '../../../src/client/api/application-session.js'
+import { SessionClient } from '../../../src/client/api/session-client.js'
 import { startChaos } from '../../../model/testing/chaos.js'
 import { ClientRecord } from '../../../model/testing/gateway.js'
+import { simulatedTransport } from '../../../model/testing/simulated-transport.js'
 import { makeSimulation } from '../../../model/testing/simulation.js'
 
 /** Reports 2,000 responses to the injector, and returns the kinds of the faults that started or still wait. */
@@ -29,4 +32,26 @@ it('does not pile up faults that find no write', () => {
 it('omits the excepted kinds', () => {
   expect(faultsOf(1, [])).toContain('delayRequest')
   expect(faultsOf(1, ['delayRequest'])).not.toContain('delayRequest')
+})
+
+it('ends an isolation and starts no fault while a client waits for its duplicate node', async () => {
+  const simulation = makeSimulation({ seed: 1, voters: 3, observers: 0 })
+  const { injector, scheduler, world } = simulation
+  const transport = simulatedTransport(simulation, { timeoutMs: 4000, firstServer: 1, codecs: false, stamp: () => 0 })
+  const client = new SessionClient(new ApplicationSession(transport, '', {}))
+  const create = () => client.create('/n-', '', { ephemeral: true, sequential: true })
+  await scheduler.run(async () => {
+    injector.submit(injector.prepare({ kind: 'loseResponse' }))
+    await create().catch(create)
+    await client.exists('/n-0000000000', () => undefined)
+    for (const kind of ['isolateFollower', 'isolateLeader']) injector.submit(injector.prepare({ kind }))
+    startChaos(simulation, 1, [])
+    const untilMs = world.nowMs() + 30_000
+    while (world.nowMs() < untilMs) {
+      await client.set('/n-0000000001', '')
+      await new Promise<void>((resolve) => scheduler.setTimer(1000, resolve))
+    }
+  }, 60_000)
+  // The three faults above.
+  expect(injector.startedCount).toBe(3)
 })
