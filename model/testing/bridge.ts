@@ -148,7 +148,8 @@ const respondToWord = ({ world, admins }: Simulation, server: ServerId, chunk: B
   const target = admins.get(server)
   if (target === undefined || !world.isUp(server)) return ''
   const argument = chunk.length < WORD_BYTES + ARGUMENT_BYTES ? undefined : chunk.readBigInt64BE(WORD_BYTES)
-  return [...makeFourLetterHandler('all', target)(word, argument)].join('')
+  const response = makeFourLetterHandler('all', target)(word, argument)
+  return typeof response === 'string' ? response : [...response].join('')
 }
 
 /** Opens the simulated connection for a socket, or closes the socket if the server is unreachable. */

@@ -22,7 +22,7 @@ import type { Tree } from './report.js'
 import { HEADING, reportOf, treeOf } from './report.js'
 import { Overdue } from './scheduler.js'
 import type { Timeouts } from './servers.js'
-import { LIMIT_RANGE, leaderOf, TICK_RANGE_MS } from './servers.js'
+import { leaderOf, MAX_LIMIT_TICKS, TICK_RANGE_MS } from './servers.js'
 import type { Time } from './simulated-time.js'
 import { withSimulatedTime } from './simulated-time.js'
 import type { SimulatedTransport } from './simulated-transport.js'
@@ -106,8 +106,8 @@ const ensembleOptions = optionsOf<EnsembleOptions>({
   seed: integer(Number.MIN_SAFE_INTEGER),
   sessionTimeoutMs: sessionRules.sessionTimeoutMs,
   tickTimeMs: integer(...TICK_RANGE_MS),
-  initLimit: integer(...LIMIT_RANGE),
-  syncLimit: integer(...LIMIT_RANGE),
+  initLimit: integer(1, MAX_LIMIT_TICKS),
+  syncLimit: integer(1, MAX_LIMIT_TICKS),
   codecs: flag,
 })
 

@@ -34,8 +34,8 @@ export interface Timeouts {
 
 /** The range of `tickTimeMs`. A shorter tick would time out the simulator's healthy links and disks. */
 export const TICK_RANGE_MS = [50, 60_000] as const
-/** The range of `initLimit` and `syncLimit`. */
-export const LIMIT_RANGE = [1, 1000] as const
+/** The largest `initLimit` and `syncLimit`. */
+export const MAX_LIMIT_TICKS = 1000
 
 /** Fills in the defaults. As in Apache ZooKeeper, `syncLimit` also applies to a follower that stops acknowledging. */
 export const timingOf = ({

@@ -1,7 +1,7 @@
 /** `zab sandbox` serves a simulated ensemble on loopback ports, and injects faults on request. */
 import { Option } from 'commander'
 import { DEFAULT_FAULTS } from '../../../model/testing/fault.js'
-import { LIMIT_RANGE } from '../../../model/testing/servers.js'
+import { MAX_LIMIT_TICKS } from '../../../model/testing/servers.js'
 import type { AddCommand } from '../command.js'
 import { integerBetween, withExample } from '../command.js'
 import { durationOption } from '../duration.js'
@@ -31,8 +31,8 @@ export const addSandbox: AddCommand = (program, finish) => {
     .option('--observers <number>', 'number of observers', integerBetween(0, MAX_SERVERS), 0)
     .option('--port <port>', 'first client port (default: free ports)', integerBetween(1, MAX_FIRST_PORT))
     .addOption(durationOption('--tick-time', "servers' tickTime; sessions last 2 to 20 ticks (default: 2s)"))
-    .option('--init-limit <number>', "servers' initLimit in ticks (default: 10)", integerBetween(...LIMIT_RANGE))
-    .option('--sync-limit <number>', "servers' syncLimit in ticks (default: 5)", integerBetween(...LIMIT_RANGE))
+    .option('--init-limit <number>', "servers' initLimit in ticks (default: 10)", integerBetween(1, MAX_LIMIT_TICKS))
+    .option('--sync-limit <number>', "servers' syncLimit in ticks (default: 5)", integerBetween(1, MAX_LIMIT_TICKS))
     .option('--chaos', 'inject random faults')
     .addOption(new Option('--without <kinds...>', 'leave these kinds out of the random faults').choices(KINDS))
     .option('--seed <number>', 'seed of the faults and delays (default: random)', integerBetween(0, 0xffff_ffff))
