@@ -59,8 +59,8 @@ export const startChaos = (simulation: Simulation, seed: number, without: readon
     world.driver.schedule(CHECK_MS, pauseDuringDeadlock)
     const wasPaused = isPaused
     isPaused = isBlockedByDuplicate(simulation)
-    if (!isPaused || wasPaused) return
-    timeline.add('event', undefined, 'random faults pause while a client waits for a duplicate node')
+    if (!isPaused) return
+    if (!wasPaused) timeline.add('event', undefined, 'random faults pause while a client waits for a duplicate node')
     injector.endIsolations()
   }
 

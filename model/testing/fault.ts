@@ -48,11 +48,15 @@ export type ClientFault =
   | ({ readonly kind: 'cutClient' } & Targeted & Lasting)
   /** The connection breaks, and the responses in flight are lost. */
   | ({ readonly kind: 'dropClient' } & Targeted)
-  /** The client's server, or a follower if that server leads, loses its links to the other servers for `ms`. */
+  /** A follower, preferably the client's, loses its links to the other servers for `ms`. */
   | ({ readonly kind: 'isolateFollower' } & Targeted & Lasting)
 
-/** The leader crashes, all servers crash, or the leader loses its links to the other servers. It ends after `ms`. */
-export type EnsembleFault = { readonly kind: 'crashLeader' | 'crashEnsemble' | 'isolateLeader' } & Lasting
+/** A fault that chooses its servers itself, and ends after `ms`. */
+export type EnsembleFault =
+  /** The leader crashes, all servers crash, or the leader loses its links to the other servers. */
+  | ({ readonly kind: 'crashLeader' | 'crashEnsemble' | 'isolateLeader' } & Lasting)
+  /** Waits until a follower's client appears to hold a lock, and isolates that follower. */
+  | ({ readonly kind: 'isolateHolder' } & Lasting)
 
 /** A fault in a server's process, links, disk or clock, or its repair. See model/simulator/command.ts. */
 export type ServerFault = Extract<Command, { readonly kind: ServerFaultKind }>
@@ -88,7 +92,8 @@ const WEIGHTS: readonly (readonly [weight: number, fault: MessageFault | ClientF
   [2, { kind: 'expireSession', byTimeout: true }],
   [1, { kind: 'cutClient', ms: 'session' }],
   // A partition between servers. Until `syncLimit`, a server answers reads and pings that the others never learn of.
-  [4, { kind: 'isolateFollower' }],
+  [1, { kind: 'isolateFollower' }],
+  [3, { kind: 'isolateHolder' }],
   [1, { kind: 'isolateLeader' }],
   // Machines lose power. Sessions outlive an outage of any length, because a new leader restarts their timeouts.
   [1, { kind: 'crashLeader' }],
@@ -121,6 +126,7 @@ export const immediateFault = taggedUnion<ImmediateFault, 'kind'>('a fault', 'ki
   cutClient: { client, ms },
   dropClient: { client },
   isolateFollower: { client, ms },
+  isolateHolder: { ms },
   isolateLeader: { ms },
   crashLeader: { ms },
   crashEnsemble: { ms },
@@ -135,9 +141,9 @@ export const isMessageFault = (fault: ImmediateFault): fault is MessageFault =>
 export const isClientFault = (fault: ImmediateFault): fault is ClientFault =>
   ['expireSession', 'moveToLaggingServer', 'cutClient', 'dropClient', 'isolateFollower'].includes(fault.kind)
 
-/** Returns whether the fault hits the current leader or all servers. */
+/** Returns whether the fault chooses its servers itself. */
 export const isEnsembleFault = (fault: ImmediateFault): fault is EnsembleFault =>
-  ['crashLeader', 'crashEnsemble', 'isolateLeader'].includes(fault.kind)
+  ['crashLeader', 'crashEnsemble', 'isolateLeader', 'isolateHolder'].includes(fault.kind)
 
 /** Returns the servers that a fault names. */
 export const serversIn = (fault: ImmediateFault): readonly ServerId[] => {

@@ -30,6 +30,8 @@ export class ClientRecord {
   connection: Connection | undefined
   /** The highest xid that the servers have received in this session. */
   lastXid = 0
+  /** The time of the latest response other than a ping's. */
+  answeredAtMs = 0
   watches = new WatchTable<true>()
   /** Whether the response to one of the client's writes was lost. */
   hasLostWrite = false
@@ -253,6 +255,7 @@ export class Gateway {
     const { xid, request, step, disposition } = exchange
     if (disposition === 'loseResponse') return this.disconnect(client)
     inFlight.delete(reply.xid)
+    client.answeredAtMs = this.world.nowMs()
     step.state = { kind: 'answered', result: showResult(reply), afterMs: this.world.nowMs() - step.atMs }
     const watch = 'watch' in request || request.op === 'addWatch' ? watchSetBy(request, reply) : undefined
     if (watch !== undefined) client.watches.add(watch.kind, watch.path, true)

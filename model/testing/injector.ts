@@ -5,12 +5,14 @@ import { isRecord } from '../../src/client/validation.js'
 import type { Timing } from '../../src/core/config.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import { ZERO } from '../../src/core/zxid.js'
+import { ephemeralCountOf } from '../../src/service/database.js'
 import { pluralize } from '../../src/service/format.js'
 import type { Request } from '../../src/service/request.js'
 import type { WatchNotification } from '../../src/service/response.js'
 import type { SessionId } from '../../src/service/session.js'
 import { passwordOf } from '../../src/service/session.js'
 import * as SortedMaps from '../../src/service/sorted-map.js'
+import { find } from '../../src/service/tree.js'
 import { showErrors } from '../../src/wire/json.js'
 import { requestOf } from '../simulator/clients/client-wire.js'
 import type { World } from '../simulator/world.js'
@@ -45,9 +47,9 @@ export interface Injection {
 /** A fault that chooses its servers when it starts. */
 type Outage = EnsembleFault | Extract<ClientFault, { readonly kind: 'isolateFollower' }>
 
-/** Returns whether the fault has taken effect, or waits for a response, a write or a watch event. */
+/** Returns whether the fault has taken effect, or waits for a response, a write, a watch event or a holder. */
 export const isArmedOrDone = ({ fault, after, state }: Injection): boolean =>
-  state === 'waiting' ? after > 0 || isMessageFault(fault) : state !== 'active'
+  state === 'waiting' ? after > 0 || isMessageFault(fault) || fault.kind === 'isolateHolder' : state !== 'active'
 
 /** The default duration of a fault. It is shorter than the default `syncLimit`, so it causes no election. */
 const DEFAULT_MS = 1000
@@ -57,6 +59,8 @@ const DEFAULT_REQUEST_DELAY_MS = 1500
 const EXPIRY_NOTICE_MS = 200
 /** The time in which a healthy ensemble commits a write that is on its disks. */
 const COMMIT_MS = 20
+/** The time in which a contender for a lock reacts to a response with its next request. */
+const REACTION_MS = 50
 const POLL_MS = 10
 /** A session can outlast its timeout: followers report pings late, and the leader rounds the deadline up to a tick. */
 const EXPIRY_TICKS = 2
@@ -82,7 +86,7 @@ export class Injector implements Interceptor {
     private readonly world: World,
     private readonly timeline: Timeline,
     private readonly timing: Timing,
-    committed: () => Committed,
+    private readonly committed: () => Committed,
   ) {
     this.gateway = new Gateway(world, timeline, this, committed)
   }
@@ -134,7 +138,7 @@ export class Injector implements Interceptor {
     this.healLinks()
   }
 
-  /** Ends each `isolateFollower` and `isolateLeader` early. */
+  /** Ends the isolations that have a duration early. */
   endIsolations(): void {
     for (const fault of this.linkFaults) if (this.isolations.has(fault)) this.endLinkFault(fault)
   }
@@ -203,6 +207,18 @@ export class Injector implements Interceptor {
     return [...this.recent].findLast(({ isExpiring, sessionId }) => !isExpiring && !hasEnded(this.world, sessionId))
   }
 
+  /** Returns an idle client of a learner that owns an ephemeral node, and watches no other session's. */
+  private holder(): ClientRecord | undefined {
+    const { database } = this.committed()
+    return this.gateway.clients.find(({ connection, sessionId, watches, answeredAtMs }) => {
+      const isIdle = connection?.inFlight.size === 0 && this.world.nowMs() - answeredAtMs >= REACTION_MS
+      if (!isIdle || ephemeralCountOf(database, sessionId) === 0) return false
+      const owners = watches.paths().map((path) => find(database.tree, path)?.stat.ephemeralOwner ?? 0n)
+      const isAtLearner = learnerAt(this.world, connection.server) === connection.server
+      return isAtLearner && owners.every((owner) => owner === 0n || owner === sessionId)
+    })
+  }
+
   private find(name: number | string): ClientRecord {
     const { gateway } = this
     const found = typeof name === 'number' ? gateway.clients[name] : gateway.clientOf(BigInt.asIntN(64, BigInt(name)))
@@ -250,10 +266,11 @@ export class Injector implements Interceptor {
     const { fault, client = latest } = injection
     injection.onDue?.()
     if (isMessageFault(fault)) return
-    const hasTarget = (): boolean =>
-      isEnsembleFault(fault) || fault.kind === 'isolateFollower'
-        ? leaderOf(this.world) !== undefined
-        : fault.kind !== 'expireSession' || client?.sessionId !== 0n
+    const hasTarget = (): boolean => {
+      if (fault.kind === 'isolateHolder') return this.holder() !== undefined
+      if (isEnsembleFault(fault) || fault.kind === 'isolateFollower') return leaderOf(this.world) !== undefined
+      return fault.kind !== 'expireSession' || client?.sessionId !== 0n
+    }
     this.when(
       () => injection.state !== 'waiting' || hasTarget(),
       () => {
@@ -278,9 +295,11 @@ export class Injector implements Interceptor {
   }
 
   /** Crashes or isolates servers, and schedules the end of that outage. */
-  private performOutage(injection: Injection, { kind }: Outage, client: ClientRecord | undefined): () => boolean {
+  private performOutage(injection: Injection, { kind }: Outage, latest: ClientRecord | undefined): () => boolean {
     const { world, timing, healCount } = this
-    const chosen = kind === 'isolateFollower' ? learnerAt(world, client?.connection?.server) : leaderOf(world)
+    const client = kind === 'isolateHolder' ? this.holder() : latest
+    const hitsLearner = kind === 'isolateFollower' || kind === 'isolateHolder'
+    const chosen = hitsLearner ? learnerAt(world, client?.connection?.server) : leaderOf(world)
     const servers = world.servers.filter((id) => kind === 'crashEnsemble' || id === chosen)
     const isCrash = kind === 'crashLeader' || kind === 'crashEnsemble'
     // By default, an isolation lasts until the servers have noticed it, and then for a whole session.

@@ -104,10 +104,10 @@ describe('the tutorial of docs/testing.md', () => {
     )
   })
 
-  it('fails with isolateFollower if election.ts trusts the state of its connection', () => {
+  it('fails with an isolated follower if election.ts trusts the state of its connection', () => {
     const trusting = obviousElection.replace('count < 10', "count < 10 && client.state === 'connected'")
     expect(run('election.test.ts', { 'election.ts': trusting })).toMatchObject(
-      failure(/expected \[ 'n-[^]*FAULT isolateFollower/),
+      failure(/expected \[ 'n-[^]*FAULT isolate(?:Holder|Follower)/),
     )
   })
 

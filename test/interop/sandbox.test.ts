@@ -62,7 +62,7 @@ describe('docs/testing.md', () => {
 
   it('jobs.py fails under random faults, and the report shows a job that was created twice', () => {
     // The first faults of this seed lose responses while the jobs are created, whatever the timing.
-    const { status, stderr } = runDocumented('jobs.py', 28)
+    const { status, stderr } = runDocumented('jobs.py', 863)
     expect(status, stderr).toBe(1)
     expect(stderr).toMatch(/^AssertionError: 2[1-9] jobs$/m)
     expect(stderr).toMatch(/("\d+") → NO RESPONSE.* TOOK EFFECT: \/jobs\/job-\d+$[^]* \1 → \/jobs\/job-\d+/m)

@@ -208,6 +208,24 @@ it.each([
   })
 })
 
+it('isolateHolder spares a waiting client, and hits it once it holds the lock', async () => {
+  const ensemble = createEnsemble()
+  await ensemble.run(async () => {
+    await ensemble.client().sync()
+    const follower = ensemble.servers.findLast((id) => id !== ensemble.leader())
+    const [holder, waiter] = [ensemble.client({ server: ensemble.leader() }), ensemble.client({ server: follower })]
+    await holder.create('/first', '', { ephemeral: true })
+    await waiter.create('/second', '', { ephemeral: true })
+    await waiter.exists('/first', () => undefined)
+    await ensemble.inject({ kind: 'isolateHolder' })
+    await ensemble.sleep(EXPIRY_MS)
+    expect(Object.keys(ensemble.tree())).toEqual(['/first', '/second'])
+    await holder.close()
+    await ensemble.sleep(EXPIRY_MS)
+    expect([ensemble.tree(), waiter.state]).toEqual([{}, 'connected'])
+  })
+})
+
 it('isolateLeader causes an election, and its end leaves another isolation in place', () =>
   check(
     async (ensemble) => {
