@@ -141,7 +141,7 @@ const serve = (simulation: Simulation, server: ServerId, socket: Socket): void =
 
 const WORD_BYTES = 4
 
-/** Answers like a server with `4lw.commands.whitelist=*`. Returns undefined unless `chunk` starts with a four-letter word. */
+/** Answers like a server with `4lw.commands.whitelist=*`. Returns undefined unless `chunk` starts with a word. */
 const respondToWord = ({ world, admins }: Simulation, server: ServerId, chunk: Buffer): string | undefined => {
   const word = chunk.length < WORD_BYTES ? undefined : wordOf(chunk.readUInt32BE())
   if (word === undefined) return undefined
