@@ -41,7 +41,7 @@ export const inject = (
 const resetConnections = (pair: readonly Server[]): void => {
   const nodes = pair.map(({ machine }) => machine.node)
   for (const socket of nodes.flatMap(({ sockets }) => [...sockets]))
-    if (socket.peer !== undefined && nodes.includes(socket.peer.node)) socket.abort()
+    if (nodes.some((node) => node === socket.peer?.node)) socket.abort()
 }
 
 /** Starts or ends a fault of a machine. A pause ends only by itself. */

@@ -4,12 +4,12 @@ import type { Compressor, Files, Host } from '../../src/shell/host.js'
 import { StorageFailure } from '../../src/shell/storage/error.js'
 import type { File, OpenMode } from '../../src/shell/storage/file-system.js'
 import { ioFailure, withDurableWrites } from '../../src/shell/storage/file-system.js'
+import { systemError } from '../testing/tcp-socket.js'
 import type { SimulatedFile } from './disk.js'
 import { keepSome, makeDisk } from './disk.js'
 import type { EventLoop, Process } from './event-loop.js'
 import { TooLong } from './event-loop.js'
 import type { Node, SimulatedNetwork } from './network.js'
-import { systemError } from './network.js'
 
 export interface Hardware {
   /** The typical duration of an fsync. */
