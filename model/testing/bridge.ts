@@ -2,6 +2,7 @@
 import { once } from 'node:events'
 import type { Server, Socket } from 'node:net'
 import { createServer } from 'node:net'
+import type { Duplex } from 'node:stream'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { ARGUMENT_BYTES, makeFourLetterHandler, wordOf } from '../../src/admin/four-letter-words.js'
 import type { ServerId } from '../../src/core/configuration.js'
@@ -106,7 +107,7 @@ export const addressOf = async (
 const MAX_UNREAD_BYTES = 64 << 20
 
 /** Decodes a socket's frames. The first one opens a simulated connection, and the others are requests on it. */
-const serve = (simulation: Simulation, server: ServerId, socket: Socket): void => {
+export const serve = (simulation: Simulation, server: ServerId, socket: Duplex): void => {
   const splitter = new FrameSplitter(MAX_FRAME_BYTES)
   let link: ClientLink | undefined
   let client: ClientRecord | undefined
@@ -157,7 +158,7 @@ const connect = (
   { injector }: Simulation,
   client: ClientRecord,
   server: ServerId,
-  socket: Socket,
+  socket: Duplex,
   request: ConnectRequest,
 ): ClientLink | undefined => {
   const host = injector.gateway.hostOf(client)
@@ -175,7 +176,7 @@ const connect = (
   return link
 }
 
-const write = (socket: Socket, message: FromServer): void => {
+const write = (socket: Duplex, message: FromServer): void => {
   if (!socket.writable || message instanceof Uint8Array) return
   // A paused socket would never notice that the client has closed its end.
   if (message === 'closed') return void socket.end().resume()

@@ -23,6 +23,7 @@ import { HEADING, reportOf, treeOf } from './report.js'
 import { Overdue } from './scheduler.js'
 import type { Timeouts } from './servers.js'
 import { leaderOf, MAX_LIMIT_TICKS, TICK_RANGE_MS } from './servers.js'
+import { connectStringOf, simulatedConnect } from './simulated-connect.js'
 import type { Time } from './simulated-time.js'
 import { withSimulatedTime } from './simulated-time.js'
 import type { SimulatedTransport } from './simulated-transport.js'
@@ -58,14 +59,16 @@ export interface Listening {
 
 export interface Ensemble {
   readonly servers: readonly ServerId[]
+  /** The addresses at which any client library in pure JavaScript reaches the servers. They work only inside `run`. */
+  readonly connectString: string
   /** Returns a `zab/client` client that uses a simulated connection. Its requests reject outside `run` and `listen`. */
   readonly client: (options?: ClientOptions) => Client
   /**
-   * Advances simulated time until the program finishes, and returns its result. The program's timers, clocks and
-   * `Math.random` are simulated too. While the ensemble listens, the program runs in real time instead.
+   * Advances simulated time until the program finishes, and returns its result. The program's timers, clocks,
+   * connections and `Math.random` are simulated too. While the ensemble listens, the program runs in real time instead.
    *
-   * Rejects if the program fails, a server violates a clause, or `limitMs` passes (default: ten minutes). The error's
-   * message ends with `summary()`.
+   * Rejects if the program fails or connects to a real address, a server violates a clause, or `limitMs` passes
+   * (default: ten minutes). The error's message ends with `summary()`.
    */
   readonly run: <A>(program: () => Promise<A>, limitMs?: number) => Promise<A>
   /** Serves the ensemble on free loopback ports, in real time, for any ZooKeeper client. Not deterministic. */
@@ -139,7 +142,7 @@ export const createEnsemble = (options: EnsembleOptions = {}, program?: Program)
   const state: State = {
     ...simulation,
     options,
-    time,
+    time: { ...time, connect: simulatedConnect(simulation) },
     clients: [],
     stampCount: 0,
     hasListened: false,
@@ -147,6 +150,7 @@ export const createEnsemble = (options: EnsembleOptions = {}, program?: Program)
   }
   return {
     servers: world.servers,
+    connectString: connectStringOf(world.servers),
     client: (clientOptions = {}) => addClient(state, clientOptions),
     run: (start, limitMs = DEFAULT_LIMIT_MS) => run(state, start, limitMs),
     listen: () => listen(state),

@@ -1,11 +1,12 @@
 /**
- * Gives the program under test simulated timers, clocks and random numbers through Node's usual functions.
+ * Gives the program under test simulated timers, clocks, random numbers and connections through Node's usual functions.
  *
  * The replacements act only in the asynchronous context of a run. The test runner, and other runs in the same process,
  * keep their own time. Libraries of fake timers cannot do that, because they have one clock per process.
  */
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { syncBuiltinESMExports } from 'node:module'
+import { Socket } from 'node:net'
 import timers from 'node:timers'
 import promises from 'node:timers/promises'
 import { WALL_START_MS } from '../simulator/options.js'
@@ -17,6 +18,8 @@ export interface Time {
   readonly random: Random
   /** The delay of `setImmediate`. Defaults to 1 ms. */
   readonly immediateMs?: number
+  /** Replaces `socket.connect(...args)`, through which Node opens every connection. */
+  readonly connect?: (socket: Socket, args: readonly unknown[]) => Socket
 }
 
 const context = new AsyncLocalStorage<Time>()
@@ -142,6 +145,7 @@ const replaceAll = (): readonly (() => void)[] => [
   ),
   replace(Date, 'now', inRun(wallMs)),
   replace(globalThis, 'Date', constructingDates),
+  replace(Socket.prototype, 'connect', connecting),
 ]
 
 type Handler = ProxyHandler<CallableFunction>
@@ -152,6 +156,11 @@ const inRun = (replacement: Replacement): Handler => ({
     return time === undefined ? Reflect.apply(original, self, args) : replacement(time, ...args)
   },
 })
+
+const connecting: Handler = {
+  apply: (original, socket: Socket, args: readonly unknown[]): unknown =>
+    context.getStore()?.connect?.(socket, args) ?? Reflect.apply(original, socket, args),
+}
 
 const clearing: Handler = {
   apply: (original, self, [timer]: readonly unknown[]): unknown =>
