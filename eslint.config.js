@@ -163,7 +163,7 @@ export default tseslint.config(
   {
     files: PURE_ALL,
     // These parts of `zab/testing` use sockets and replace Node's timers. The simulated host uses timers and streams.
-    ignores: ['model/testing/{bridge,simulated-connect,simulated-time,tcp-socket}.ts', 'model/host/**'],
+    ignores: ['model/testing/{bridge,escapes,simulated-connect,simulated-time,tcp-socket}.ts', 'model/host/**'],
     rules: {
       'no-restricted-imports': ['error', { patterns: [FP_TS, NODE] }],
       'no-restricted-globals': ['error', ...GLOBALS],

@@ -21,7 +21,7 @@ const only = (name, from, folders, comment) => ({
 const RUNNERS = '^oracle/runners/'
 
 /** The parts of `zab/testing` that use sockets and replace Node's timers. */
-const TESTING_EDGE = '^model/testing/(bridge|simulated-connect|simulated-time|tcp-socket)\\.ts$'
+const TESTING_EDGE = '^model/testing/(bridge|escapes|simulated-connect|simulated-time|tcp-socket)\\.ts$'
 
 /** The simulated host, which runs src/shell. */
 const SIMULATED_HOST = '^model/host/'

@@ -16,6 +16,7 @@ import { inconclusive, violated } from '../consistency/verdict.js'
 import type { Program } from '../simulator/machines/node.js'
 import { makeRandom } from '../simulator/random.js'
 import { openPorts, runInRealTime, warmUp } from './bridge.js'
+import { explainingEscapes } from './escapes.js'
 import type { Fault } from './fault.js'
 import { isArmedOrDone } from './injector.js'
 import type { Tree } from './report.js'
@@ -190,20 +191,22 @@ const run = async <A>(state: State, program: () => Promise<A>, limitMs: number):
   checkArguments('run', { program: callback, limitMs: duration }, [program, limitMs])
   const { scheduler, time, realTime } = state
   try {
-    if (realTime === undefined) return await withSimulatedTime(time, () => scheduler.run(program, limitMs))
+    if (realTime === undefined)
+      return await withSimulatedTime(time, () => explainingEscapes(time, () => scheduler.run(program, limitMs)))
     const overdue = sleep(state, limitMs).then(() => Promise.reject(new Overdue(limitMs)))
     const stopped = realTime.then(() =>
       Promise.reject(new Error('the ensemble was closed before the program finished')),
     )
     return await Promise.race([(async () => program())(), overdue, stopped])
   } catch (error) {
-    // Without a fault, a program that never finishes may be waiting for a file or a socket.
+    // Without a fault, a program that never finishes may be waiting for real work that `explainingEscapes` cannot see.
     const mayAwaitIo = error instanceof Overdue && realTime === undefined && state.injector.startedCount === 0
     throw withReport(mayAwaitIo ? new Error(`${error.message}. ${IO_HINT}`) : error, reportOf(state))
   }
 }
 
-const IO_HINT = 'If it waits for a file or a socket, do that outside ensemble.run, or use ensemble.listen.'
+const IO_HINT =
+  'If it waits for real work, such as a hash or an earlier timer, do that outside ensemble.run, or use ensemble.listen.'
 
 /** Appends the report to an error. The error keeps its identity, so that a test runner can still show its diff. */
 const withReport = (error: unknown, report: string): Error => {

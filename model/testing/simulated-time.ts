@@ -26,6 +26,9 @@ const context = new AsyncLocalStorage<Time>()
 let runCount = 0
 let restorers: readonly (() => void)[] = []
 
+/** Returns the time of the run to which the caller belongs, if any. */
+export const currentTime = (): Time | undefined => context.getStore()
+
 /** Runs `work`, and everything that it starts, on simulated time. The last run to end restores Node's functions. */
 export const withSimulatedTime = async <A>(time: Time, work: () => Promise<A>): Promise<A> => {
   runCount += 1
@@ -178,6 +181,12 @@ const constructingDates: Handler = {
 /** Wraps a method in a proxy, which keeps its other properties. Returns a function that restores the method. */
 const replace = (owner: object, name: string, handler: Handler): (() => void) => {
   const original: unknown = Reflect.get(owner, name)
-  if (typeof original === 'function') Reflect.set(owner, name, new Proxy(original, handler))
-  return () => void Reflect.set(owner, name, original)
+  const traps = { ...handler }
+  const proxy = typeof original === 'function' ? new Proxy(original, traps) : original
+  Reflect.set(owner, name, proxy)
+  return () => {
+    if (Reflect.get(owner, name) === proxy) Reflect.set(owner, name, original)
+    // A library of fake timers has replaced the proxy, and will put it back. It must then act like the original.
+    else for (const trap of Object.keys(traps)) Reflect.deleteProperty(traps, trap)
+  }
 }
