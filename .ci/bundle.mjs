@@ -31,6 +31,16 @@ const esModules = {
   },
 }
 
+/**
+ * Removes `import.meta` from the bundler's runtime, so that Jest can transform the libraries to CommonJS. The runtime
+ * requires only Node's own modules, for which any base path works.
+ */
+const withoutImportMeta = {
+  name: 'without-import-meta',
+  renderChunk: (code, { name }) =>
+    name === 'rolldown-runtime' ? code.replace('import.meta.url', 'process.execPath') : null,
+}
+
 /** Writes the code, and returns the paths of all modules in it. */
 const bundleCode = async () => {
   const { output } = await build({
@@ -42,7 +52,7 @@ const bundleCode = async () => {
     // `zab fuzz` needs its own fast-check, because a replay depends on the version.
     // Only `zab prove --lean` in a checkout loads TypeScript's compiler.
     external: [...Object.keys(manifest.peerDependencies).filter((name) => name !== 'fast-check'), 'typescript'],
-    plugins: [esModules],
+    plugins: [esModules, withoutImportMeta],
     output: { dir: OUT, comments: false },
   })
   return output.flatMap(({ moduleIds }) => moduleIds)
