@@ -3,20 +3,30 @@ import { spawnSync } from 'node:child_process'
 import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import * as t from 'io-ts'
+import ts from 'typescript'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { jsonOf } from '../support/json.js'
 import type { Packed } from '../support/packed.js'
-import { installInProject, pack } from '../support/packed.js'
+import { installInProject, npm, pack } from '../support/packed.js'
 import { samplesIn } from '../support/samples.js'
 import { ROOT } from '../support/server-process.js'
+
+/** Only this file needs these packages, so they are not in the lockfile. */
+const PACKAGES = [
+  'jest@30.5.2',
+  '@babel/plugin-transform-modules-commonjs@7.29.17',
+  '@types/node-zookeeper-client@1.1.0',
+]
 
 let packed: Packed = { folder: '', tarball: '' }
 let project = ''
 beforeAll(() => {
   packed = pack()
   project = installInProject(packed)
+  // The project finds them in its parent directory.
+  npm(['install', '--ignore-scripts', '--no-audit', '--prefer-offline', '--prefix', packed.folder, ...PACKAGES])
   mkdirSync(join(project, 'node_modules/@types'))
-  for (const name of ['fast-check', 'vitest', '@types/node'])
+  for (const name of ['fast-check', 'node-zookeeper-client', 'vitest', '@types/node'])
     symlinkSync(join(ROOT, 'node_modules', name), join(project, 'node_modules', name))
 })
 afterAll(() => rmSync(packed.folder, { recursive: true, force: true }))
@@ -26,12 +36,10 @@ const save = (path: string, content: string): void => {
   writeFileSync(join(project, path), content)
 }
 
-const runTool = (script: string, ...args: readonly string[]) =>
-  spawnSync(process.execPath, [join(ROOT, 'node_modules', script), ...args], {
-    cwd: project,
-    encoding: 'utf8',
-    timeout: 280_000,
-  })
+const runNode = (...args: readonly string[]) =>
+  spawnSync(process.execPath, args, { cwd: project, encoding: 'utf8', timeout: 280_000 })
+
+const runTool = (script: string, ...args: readonly string[]) => runNode(join(ROOT, 'node_modules', script), ...args)
 
 describe('the TypeScript samples', () => {
   const compile = (directory: string) => {
@@ -111,7 +119,58 @@ describe('the tutorial of docs/testing.md', () => {
     )
   })
 
-  it.each(['lock.test.ts', 'election.test.ts', 'listen.test.ts'])('passes %s with the correct files', (test) => {
-    expect(run(test)).toMatchObject([{ status: 'passed', failureMessages: [] }])
+  it.each(['lock.test.ts', 'election.test.ts', 'library.test.ts', 'listen.test.ts'])(
+    'passes %s with the correct files',
+    (test) => {
+      expect(run(test)).toMatchObject([{ status: 'passed', failureMessages: [] }])
+    },
+  )
+})
+
+describe('the samples of docs/testing.md under other test runners', () => {
+  const ESCAPE = `import { expect, test } from 'vitest'
+import { createEnsemble } from 'zab/testing'
+const copied = setTimeout
+test('names an escaped timer', async () => {
+  const run = createEnsemble().run(() => new Promise(() => copied(() => undefined)), 1000)
+  await expect(run).rejects.toThrow(/real timer .*escape.test.js:5/)
+})`
+  // A later version of a file replaces the earlier one.
+  const files = new Map(samplesIn('docs/testing.md', 'ts').map(({ file = '', code }) => [file, code]))
+  const testCount = [...files.keys(), 'escape.test.js'].filter((file) => file.includes('.test.')).length
+
+  /** Saves the samples as JavaScript, with another import of `expect` and `test`, and with few scenarios. */
+  const saveSamples = (directory: string, imports: string): void => {
+    const adapt = (code: string): string =>
+      code
+        .replace("import { expect, test } from 'vitest'", imports)
+        .replace("from 'fast-check'", '$&; fc.configureGlobal({ seed: 1, numRuns: 3 })')
+    for (const [file, code] of files)
+      save(`${directory}/${file.replace(/ts$/, 'js')}`, ts.transpile(adapt(code), { target: ts.ScriptTarget.ES2022 }))
+    save(`${directory}/escape.test.js`, adapt(ESCAPE))
+  }
+
+  it('pass under node:test', () => {
+    saveSamples('node', "import { test } from 'node:test'; import { expect } from 'expect'")
+    const tests = readdirSync(join(project, 'node')).flatMap((file) => (file.includes('.test.') ? `node/${file}` : []))
+    const { stdout } = runNode('--test', '--test-reporter=tap', ...tests)
+    expect(stdout).toContain(`# pass ${testCount}\n# fail 0\n`)
+  })
+
+  const commonJs = {
+    transform: { '\\.js$': ['babel-jest', { plugins: ['@babel/plugin-transform-modules-commonjs'] }] },
+    transformIgnorePatterns: ['/node_modules/(?!zab/)'],
+  }
+
+  it.each([
+    { type: 'module', flags: ['--experimental-vm-modules'], config: { transform: {} } },
+    { type: 'commonjs', flags: [], config: commonJs },
+  ])('pass under Jest in a project of type $type', ({ type, flags, config }) => {
+    saveSamples(type, "import { expect, test } from '@jest/globals'")
+    const jest = { ...config, cacheDirectory: join(packed.folder, 'jest'), testTimeout: 120_000 }
+    save(`${type}/package.json`, JSON.stringify({ type, jest }))
+    const options = ['--config', `${type}/package.json`, '--runInBand', '--json']
+    const { stdout, stderr } = runNode(...flags, '../node_modules/jest/bin/jest.js', ...options)
+    expect(JSON.parse(stdout), stderr).toMatchObject({ success: true, numPassedTests: testCount })
   })
 })
