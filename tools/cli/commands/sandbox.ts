@@ -13,11 +13,15 @@ const MAX_FIRST_PORT = 65_536 - 2 * MAX_SERVERS
 
 const KINDS = [...new Set(DEFAULT_FAULTS.map(({ kind }) => kind))]
 
-const DESCRIPTION = `Serve a simulated ensemble on loopback ports, for testing any ZooKeeper application.
-An HTTP interface injects faults. Nothing is stored on disk. See docs/testing.md.
+const DESCRIPTION = `Serve a simulated ensemble on loopback ports, to test any ZooKeeper application.
+Nothing is stored on disk. See docs/testing.md.
 
-With a command, run it with ZAB_CONNECT and ZAB_CONTROL in its environment, and exit with its exit code.
-If the command fails or is stopped, print a diagnosis, each client's requests and the faults.`
+Run the command after --, and exit with its exit code. Its environment has:
+  ZAB_CONNECT  the connect string
+  ZAB_CONTROL  the URL of an HTTP interface that injects faults
+
+If the command fails or is stopped, print a diagnosis, the requests and faults.
+Without a command, serve until Ctrl-C.`
 
 /** Registers `zab sandbox`. */
 export const addSandbox: AddCommand = (program, finish) => {
@@ -29,15 +33,15 @@ export const addSandbox: AddCommand = (program, finish) => {
     .argument('[command...]', 'command to run against the ensemble')
     .option('--servers <number>', 'number of voters', integerBetween(1, MAX_SERVERS), 3)
     .option('--observers <number>', 'number of observers', integerBetween(0, MAX_SERVERS), 0)
-    .option('--port <port>', 'first client port (default: free ports)', integerBetween(1, MAX_FIRST_PORT))
+    .option('--port <port>', 'first of consecutive ports (default: free ports)', integerBetween(1, MAX_FIRST_PORT))
     .addOption(durationOption('--tick-time', "servers' tickTime; sessions last 2 to 20 ticks (default: 2s)"))
     .option('--init-limit <number>', "servers' initLimit in ticks (default: 10)", integerBetween(1, MAX_LIMIT_TICKS))
     .option('--sync-limit <number>', "servers' syncLimit in ticks (default: 5)", integerBetween(1, MAX_LIMIT_TICKS))
     .option('--chaos', 'inject random faults')
-    .addOption(new Option('--without <kinds...>', 'leave these kinds out of the random faults').choices(KINDS))
+    .addOption(new Option('--without <kinds...>', 'faults that --chaos omits').choices(KINDS))
     .option('--seed <number>', 'seed of the faults and delays (default: random)', integerBetween(0, 0xffff_ffff))
-    .option('--runs <number>', 'repeat the command with new seeds until it fails', integerBetween(1, 1_000_000))
-    .addOption(durationOption('--timeout', 'stop a run after this time, and exit with 3'))
+    .option('--runs <number>', 'try this many seeds, until the command fails', integerBetween(1, 1_000_000))
+    .addOption(durationOption('--timeout', 'limit per run; print the report and exit with 3'))
     .option('--json', 'print the addresses as one line of JSON')
     .action(async (words: readonly string[], flags: SandboxFlags) => {
       const { runSandbox } = await import('../sandbox/run.js')
