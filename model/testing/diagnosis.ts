@@ -17,8 +17,9 @@ type Finding = readonly [pattern: (typeof PATTERNS)[number], text: string]
 const MAX_FINDINGS = 5
 
 const LATE_CREATE_ADVICE = [
-  'A create was delayed, so a lookup without sync can miss its node. The locks of kazoo and Curator have this bug:',
-  'docs/findings/README.md#locks-deadlock-after-a-reconnect. To avoid it, use zab sandbox --without delayRequest.',
+  'A create was delayed, so a lookup without sync can miss its node. The locks of kazoo and Curator have this bug.',
+  'See docs/findings/README.md#locks-deadlock-after-a-reconnect in the package zab.',
+  'Call sync before the lookup, or omit this fault with zab sandbox --without delayRequest.',
 ]
 
 /** Returns the most suspicious findings, one per line. */
