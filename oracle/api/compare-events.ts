@@ -187,7 +187,7 @@ const compareOrder = (
 /** Returns the index of the last request before an event that can have caused it. */
 const triggerOf = (steps: readonly Step[], { step, path }: Event): number =>
   steps.slice(0, step).findLastIndex((each) => {
-    if (each.kind !== 'send') return false
+    if (each.kind !== 'send') return each.kind === 'expiry'
     if (each.request.op === 'closeSession' || 'relativeZxid' in each.request) return true
     return operationsOf(each.request).some(
       (write) => ('flags' in write || 'version' in write) && [write.path, watchedParentOf(write.path)].includes(path),

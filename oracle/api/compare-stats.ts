@@ -40,6 +40,10 @@ export const compareStats = (steps: readonly Step[], pairs: readonly StatPair[])
       const [wanted, found] = [expected[field], actual[field]]
       if (wanted === undefined || (typeof found !== 'string' && typeof found !== 'number')) return []
       const isSymbol = typeof wanted === 'string' && /^[tz]\d+$/.test(wanted)
+      // Two times may be equal, unless the scenario has waited between them.
+      const hasWaited = (): boolean => steps.slice(0, step).some(({ kind }) => kind === 'wait')
+      if (field === 'mtime' && wanted !== expected['ctime'] && found === actual['ctime'] && hasWaited())
+        return [{ topic: STAT + field, symptom: 'low', step, rule, what: 'mtime: a later write left it unchanged' }]
       const mismatch = isSymbol ? bind(symbols, field, wanted, BigInt(found)) : compareValues(field, wanted, found)
       const topic = STAT + field
       return [

@@ -6,10 +6,11 @@ import type { StatPair } from './compare-stats.js'
 import { compareStats } from './compare-stats.js'
 import { showRequest } from './evidence.js'
 import type { Check, Checks, Finding } from './finding.js'
-import { isFinding, showMismatch } from './finding.js'
+import { isFinding, showField, showMismatch } from './finding.js'
 import type { Fields, Operation, Step } from './scenario.js'
 import { fieldsIn, operationsOf, pairsOf, resultsIn, textIn } from './scenario.js'
 import type { DecodedReply, Entry, Transcript } from './transcript.js'
+import { statsIn } from './transcript.js'
 
 /** Returns all comparisons, except those that only show the effects of an earlier difference. */
 export const compare = (transcript: Transcript): Checks => {
@@ -21,6 +22,7 @@ export const compare = (transcript: Transcript): Checks => {
     if (entry.kind === 'Sent' || entry.kind === 'Event') return []
     if (entry.kind === 'Stray') return [describeStray(entry, entries.slice(0, index))]
     if (entry.kind === 'StillOpen') return describeStillOpen(transcript, entry)
+    if (entry.kind === 'Waited') return describeDeletion(steps[entry.step], entry)
     const step = responseSteps.get(entry.step) ?? entry.step
     const [sent, expected] = [steps[entry.step], steps[step]]
     if (entry.kind === 'NoResponse') return transcript.outage ? [] : [describeNoResponse(sent, step, entry)]
@@ -28,6 +30,7 @@ export const compare = (transcript: Transcript): Checks => {
     if (sent?.kind !== 'send' || expected?.kind !== 'reply') return []
     return [
       ...compareOrder(steps, step, entry, entries.slice(0, index)),
+      ...compareHeader(step, sent.request, entry),
       ...compareReply({ step, request: sent.request, stats }, expected.reply, entry),
     ]
   })
@@ -128,6 +131,24 @@ const describeStillOpen = (
   return [{ topic, step, what, isHarmless, clauses: isHarmless ? [] : [isMoved ? 'SESS-4' : 'SESS-3'] }]
 }
 
+const WRONG_EXPIRIES = {
+  early: 'a session expired before its timeout',
+  overdue: 'an ephemeral node still exists long after the timeout of its silent session',
+  'session-survives': 'a session can still write after its expiry has deleted its ephemeral nodes',
+} as const
+
+const describeDeletion = (
+  awaited: Step | undefined,
+  { step, deletion }: Extract<Entry, { kind: 'Waited' }>,
+): Checks => {
+  if (deletion === 'in-time') return []
+  const finding = { step, symptom: deletion, isFinal: true }
+  if (awaited?.kind === 'reaping')
+    return [{ ...finding, topic: 'node.reaping', what: 'the server does not delete an unused container or TTL node' }]
+  const rule = 'A session ends once the servers have received nothing from its client for the session timeout.'
+  return [{ ...finding, topic: 'session.expiry', what: WRONG_EXPIRIES[deletion], rule, clauses: ['SESS-2'] }]
+}
+
 const describeStray = ({ problem }: Extract<Entry, { kind: 'Stray' }>, earlier: readonly Entry[]): Finding => ({
   topic: `frame.${problem}`,
   step: earlier.findLast((entry) => entry.kind === 'Sent')?.step ?? 0,
@@ -186,6 +207,17 @@ interface Context {
 }
 
 const isWrite = (operation: Request | Operation): boolean => 'flags' in operation || 'version' in operation
+
+/** A read may have no zxid in its header. */
+const compareHeader = (step: number, request: Request, { fields, zxid }: DecodedReply): Checks => {
+  const seen = statsIn(fields).flatMap(({ mzxid, pzxid }) => [mzxid, pzxid].map((each) => BigInt(textIn(each))))
+  const later = seen.find((each) => each > zxid)
+  if (later === undefined || (zxid <= 0n && !isWrite(request))) return []
+  const [shown, header] = [later, zxid].map((each) => showField('zxid', String(each)))
+  const what = `the reply to ${request.op} shows the zxid ${shown}, but has ${header} in its header`
+  const rule = 'A header has at least the zxids that the reply shows. Clients present it when they reconnect.'
+  return [{ topic: 'reply.stale-zxid', step, what, rule, clauses: ['SESS-3'] }]
+}
 
 const compareReply = (context: Context, expected: Fields, actual: DecodedReply): Checks => {
   const { step, request } = context

@@ -57,7 +57,7 @@ export const assess = (run: ApiRun, known: KnownDifferences): Assessment => {
     absent: [...known].flatMap(([id, scenarios]) =>
       wasSought(scenarios) && !run.differences.some((difference) => difference.id === id) ? [id] : [],
     ),
-    reasons: isEmpty && reasons.length === 0 ? ['the server supports none of the selected scenarios'] : reasons,
+    reasons: isEmpty && reasons.length === 0 ? ['none of the selected scenarios could be checked'] : reasons,
   }
 }
 

@@ -41,6 +41,8 @@ const showEntry = (entry: Entry, steps: readonly Step[], isShown: (statField: st
       return entry.reason === 'closed' ? 'is disconnected' : 'receives no response in time'
     case 'StillOpen':
       return 'stays connected'
+    case 'Waited':
+      return `waits for the server to delete a node (${entry.deletion})`
   }
 }
 
@@ -48,7 +50,11 @@ const showEntry = (entry: Entry, steps: readonly Step[], isShown: (statField: st
 export const showRequest = (request: Request): string => showFields(fieldsIn(plain(request)), () => false)
 
 const showSent = (step: Step | undefined): string => {
-  if (step?.kind === 'send') return `sends ${showRequest(step.request)}`
+  if (step?.kind === 'send') return `sends ${showRequest(step.request)}${step.times ? ` ${step.times} times` : ''}`
+  if (step?.kind === 'cut') return 'closes the connection, but not the session'
+  if (step?.kind === 'wait') return `waits for ${step.timeouts} session timeouts`
+  if (step?.kind === 'heartbeat')
+    return step.request === null ? 'stops sending' : `sends ${showRequest(step.request)} instead of pings`
   if (step?.kind !== 'connect' || step.claim === 'new') return 'connects'
   if (step.claim === 'ahead') return 'connects with a last zxid that the server has not reached'
   if (step.claim === 'forged') return 'connects with the session of client 1 and a wrong password'

@@ -14,7 +14,7 @@ import type { KnownDifferences } from './known-differences.js'
 import { scenarioOf } from './known-differences.js'
 import type { Feature } from './result.js'
 import type { Scenario } from './scenario.js'
-import { operationsOf } from './scenario.js'
+import { isTimed, operationsOf } from './scenario.js'
 
 export type StatField = keyof HistoryStat
 
@@ -125,7 +125,8 @@ const needsOf = (scenario: Scenario): readonly string[] => {
   const hasAcls = requests
     .flatMap(operationsOf)
     .some((each) => 'acl' in each && JSON.stringify(each.acl) !== JSON.stringify(OPEN))
-  const isOdd = isInvalid(scenario.name) || requests.some(isExtreme)
+  const isOdd =
+    isInvalid(scenario.name) || isTimed(scenario) || scenario.name.startsWith('values: ') || requests.some(isExtreme)
   const features = featuresOf(scenario).filter((feature) => !COMMON.test(feature))
   return [...new Set(features), ...(hasAcls ? ['ACLs'] : []), ...(isOdd ? ['odd requests'] : [])]
 }

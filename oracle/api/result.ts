@@ -44,6 +44,8 @@ export type Outcome =
   /** `differences` has the ids of at least one violation. */
   | { readonly kind: 'Failed'; readonly differences: readonly string[] }
   | { readonly kind: 'NotSupported'; readonly features: readonly Feature[] }
+  /** The server's timing allowed no verdict. `why` is as in NotChecked. */
+  | { readonly kind: 'NotChecked'; readonly why: string }
   /** The scenario has no result, for example after an interrupt. A run with this outcome never passes. */
   | { readonly kind: 'NotRun'; readonly reason: string }
 

@@ -26,16 +26,31 @@ export interface Fields {
 export type Claim = 'new' | 'unknown' | 'forged' | 'ahead' | number
 
 /** An action or an expectation on the connection with the number `on`. */
-export type Step = { readonly on: number } & (
-  | { readonly kind: 'connect'; readonly claim: Claim }
-  /** `since` selects the relativeZxid of a setWatches, as an index into the sorted zxids of all stats so far. */
-  | { readonly kind: 'send'; readonly request: Request; readonly since?: number }
+export type Step = {
+  readonly on: number
+} /** A brief session requests a short timeout. `isElsewhere` selects another server, if the run has one. */ & (
+  | { readonly kind: 'connect'; readonly claim: Claim; readonly isBrief?: boolean; readonly isElsewhere?: boolean }
+  /**
+   * `since` selects the relativeZxid of a setWatches, as an index into the sorted zxids of all stats so far. With
+   * `times`, the request is sent that often, and the reply step belongs to the last one.
+   */
+  | { readonly kind: 'send'; readonly request: Request; readonly since?: number; readonly times?: number }
   | { readonly kind: 'session'; readonly session: 'new' | 'resumed' | 'refused' }
   /** The reply to the oldest request that has no reply step yet. Absent fields are not compared. */
   | { readonly kind: 'reply'; readonly reply: Fields }
   | { readonly kind: 'event'; readonly type: string; readonly path: string }
   /** The server closes the connection. */
   | { readonly kind: 'end' }
+  /** The client closes the connection, and leaves the session open. */
+  | { readonly kind: 'cut' }
+  /** From now on, the client sends this request instead of pings. With null, it sends nothing. */
+  | { readonly kind: 'heartbeat'; readonly request: Request | null }
+  /** This multiple of the session's timeout passes. */
+  | { readonly kind: 'wait'; readonly timeouts: number }
+  /** The session expires, which deletes this ephemeral node. */
+  | { readonly kind: 'expiry'; readonly path: string }
+  /** The server deletes this container or TTL node. */
+  | { readonly kind: 'reaping'; readonly path: string }
 )
 
 export interface Scenario {
@@ -43,6 +58,10 @@ export interface Scenario {
   /** Connection 1 is open before the first step, and ROOT exists. */
   readonly steps: readonly Step[]
 }
+
+/** True if the scenario waits for the server's timers. */
+export const isTimed = ({ steps }: Scenario): boolean =>
+  steps.some(({ kind }) => kind === 'wait' || kind === 'expiry' || kind === 'reaping')
 
 export const isList = (value: Value | undefined): value is readonly Value[] => Array.isArray(value)
 
@@ -86,12 +105,26 @@ const ZOOKEEPER_NAMES: Readonly<Record<string, string>> = {
 const isZxid = (value: object): value is Zxid => 'epoch' in value
 const isAcl = (value: object): value is Acl => 'permissions' in value
 
+/** Returns data that contains every byte value, is not UTF-8, and has no short period. Its text is `$bytes-LENGTH`. */
+export const binaryData = (length: number): Uint8Array =>
+  new Uint8Array(length).map((_, index) => ~(index + (index >> 8) + (index >> 16)))
+
+const showData = (bytes: Uint8Array): string => {
+  const isBinary = bytes.length > 0 && binaryData(bytes.length).every((byte, index) => byte === bytes[index])
+  return isBinary ? `$bytes-${bytes.length}` : new TextDecoder().decode(bytes)
+}
+
+const parseData = (text: string): Uint8Array => {
+  const length = /^\$bytes-(\d+)$/.exec(text)?.[1]
+  return length === undefined ? new TextEncoder().encode(text) : binaryData(Number(length))
+}
+
 /** Converts a message to JSON. Data becomes text, and zxids and other 64-bit values become decimal strings. */
 export const plain = (value: unknown): Value => {
   if (typeof value === 'boolean' || typeof value === 'number' || typeof value === 'string') return value
   if (typeof value === 'bigint') return String(value)
   if (typeof value !== 'object' || value === null) return null
-  if (value instanceof Uint8Array) return new TextDecoder().decode(value)
+  if (value instanceof Uint8Array) return showData(value)
   if (Array.isArray(value)) return value.map(plain)
   if (isZxid(value)) return String(BigInt.asIntN(64, toBigInt(value)))
   if (isAcl(value)) return showAcl(value)
@@ -121,7 +154,7 @@ const fromText = <A>(name: string, parse: (text: string) => A | undefined): t.Ty
     plain,
   )
 
-const data = t.union([t.null, fromText<Uint8Array>('text', (text) => new TextEncoder().encode(text))])
+const data = t.union([t.null, fromText('text', parseData)])
 const long = fromText('a decimal string', (text) => (/^-?\d{1,19}$/.test(text) ? BigInt(text) : undefined))
 const zero = fromText('"0"', (text) => (text === '0' ? ZERO : undefined))
 const aclEntry = fromText('scheme:id:permissions', (text) => {
@@ -171,16 +204,24 @@ const value: t.Type<Value> = t.recursion('a JSON value', () =>
 
 const on = t.number
 const step = t.union([
-  t.type({ on, kind: t.literal('connect'), claim: t.union([oneOf('new', 'unknown', 'forged', 'ahead'), t.number]) }),
-  t.intersection([t.type({ on, kind: t.literal('send'), request }), t.partial({ since: t.number })]),
+  t.intersection([
+    t.type({ on, kind: t.literal('connect'), claim: t.union([oneOf('new', 'unknown', 'forged', 'ahead'), t.number]) }),
+    t.partial({ isBrief: t.boolean, isElsewhere: t.boolean }),
+  ]),
+  t.intersection([t.type({ on, kind: t.literal('send'), request }), t.partial({ since: t.number, times: t.number })]),
   t.type({ on, kind: t.literal('session'), session: oneOf('new', 'resumed', 'refused') }),
   t.type({ on, kind: t.literal('reply'), reply: t.record(t.string, value) }),
   t.type({ on, kind: t.literal('event'), type: t.string, path }),
   t.type({ on, kind: t.literal('end') }),
+  t.type({ on, kind: t.literal('cut') }),
+  t.type({ on, kind: t.literal('heartbeat'), request: t.union([t.null, request]) }),
+  t.type({ on, kind: t.literal('wait'), timeouts: t.number }),
+  t.type({ on, kind: t.literal('expiry'), path }),
+  t.type({ on, kind: t.literal('reaping'), path }),
 ])
 
 const file = t.type({
-  version: t.literal(2),
+  version: t.literal(3),
   scenarios: t.readonlyArray(t.type({ name: t.string, steps: t.readonlyArray(step) })),
 })
 
@@ -198,7 +239,7 @@ export const decodeScenarios = (json: unknown): readonly Scenario[] => decode(fi
 export const encodeScenarios = (scenarios: readonly Scenario[]): string => {
   const entryOf = ({ name, steps }: Scenario): string =>
     `{"name":${JSON.stringify(name)},"steps":[\n${steps.map((each) => JSON.stringify(plain(each))).join(',\n')}]}`
-  return `{"version":2,"scenarios":[\n${scenarios.map(entryOf).join(',\n')}]}\n`
+  return `{"version":3,"scenarios":[\n${scenarios.map(entryOf).join(',\n')}]}\n`
 }
 
 /** Returns the request for a root node with the given name. */

@@ -20,6 +20,9 @@ export interface DecodedReply {
   readonly hasTrailingBytes?: boolean
 }
 
+/** How a wait for a deletion ended. With `session-survives`, the session of the deleted node could still write. */
+export type Deletion = 'in-time' | 'early' | 'overdue' | 'session-survives'
+
 /** Something that happened on the connection `on`. `step` is the index of a step of the scenario. */
 export type Entry = { readonly on: number } & (
   | { readonly kind: 'Sent'; readonly step: number }
@@ -39,6 +42,8 @@ export type Entry = { readonly on: number } & (
   | { readonly kind: 'NoResponse'; readonly step: number; readonly reason: 'closed' | 'timeout' }
   /** The server did not close the connection at an end step. */
   | { readonly kind: 'StillOpen'; readonly step: number }
+  /** The result of an expiry or reaping step. */
+  | { readonly kind: 'Waited'; readonly step: number; readonly deletion: Deletion }
 )
 
 export interface Transcript {
@@ -72,6 +77,7 @@ const errorName = (code: number): string => ERROR_NAMES.get(code) ?? String(code
 const EVENT_TYPES = ['None', 'NodeCreated', 'NodeDeleted', 'NodeDataChanged', 'NodeChildrenChanged']
 const NOTIFICATION_XID = -1
 const HEADER_BYTES = 16
+const CONNECTED = 3
 
 export type Frame =
   | { readonly kind: 'Event'; readonly type: string; readonly path: string }
@@ -85,9 +91,11 @@ export const decodeFrame = (frame: Uint8Array): Frame => {
   const [xid, zxid, code] = [reader.int(), reader.long(), reader.int()]
   if (reader.hasFailed()) return { kind: 'Undecodable' }
   if (xid === NOTIFICATION_XID) {
-    const [type, , path] = [reader.int(), reader.int(), reader.nullableString()]
+    const [type, state, path] = [reader.int(), reader.int(), reader.nullableString()]
     if (reader.hasFailed()) return { kind: 'Undecodable' }
-    return { kind: 'Event', type: EVENT_TYPES[type] ?? String(type), path: path ?? '' }
+    // Clients pass the state to the application, which takes any other one for a lost connection or session.
+    const suffix = state === CONNECTED ? '' : `-in-state-${state}`
+    return { kind: 'Event', type: `${EVENT_TYPES[type] ?? type}${suffix}`, path: path ?? '' }
   }
   const decode = (op: Request['op']): DecodedReply =>
     code === errorCode.OK ? { zxid, ...decodeSuccess(frame, op) } : { zxid, fields: { err: errorName(code) } }

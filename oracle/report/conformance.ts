@@ -81,8 +81,9 @@ const verdictOf = ({ unexpected, reasons }: Assessment): string => {
 /** Returns a text such as `107 scenarios passed, 3 failed, 0 not supported`. */
 const countOutcomes = (scenarios: readonly ScenarioResult[]): string => {
   const count = (kind: Outcome['kind']): number => scenarios.filter(({ outcome }) => outcome.kind === kind).length
+  const notChecked = count('NotChecked') === 0 ? '' : `, ${count('NotChecked')} not checked`
   const notRun = count('NotRun') === 0 ? '' : `, ${count('NotRun')} not run`
-  return `${inScenarios(count('Passed'))} passed, ${count('Failed')} failed, ${count('NotSupported')} not supported${notRun}`
+  return `${inScenarios(count('Passed'))} passed, ${count('Failed')} failed, ${count('NotSupported')} not supported${notChecked}${notRun}`
 }
 
 /** Returns one remark for each observation that does not fail the run. */

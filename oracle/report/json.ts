@@ -114,6 +114,7 @@ const outcome = taggedUnion<Outcome, 'kind'>('an outcome', 'kind', {
   Passed: {},
   Failed: { differences: texts },
   NotSupported: { features: texts },
+  NotChecked: { why: t.string },
   NotRun: { reason: t.string },
 })
 

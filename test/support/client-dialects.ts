@@ -6,10 +6,10 @@ import { parentOf } from '../../src/service/path.js'
 import type { Request } from '../../src/service/request.js'
 import type { Reply } from '../../src/service/response.js'
 import type { Stat } from '../../src/service/stat.js'
-import type { Changes } from './client-relay.js'
+import type { Changes, Inject } from './client-relay.js'
 
 /** Returns the changes for each new connection. */
-export type Behaviour = () => Changes
+export type Behaviour = (inject: Inject) => Changes
 
 const isWrite = ({ op }: Request): boolean => /^(?:create|delete|setData|setACL|multi$)/.test(op)
 
@@ -79,7 +79,7 @@ export const pzxidIgnoresDelete = (): Behaviour => {
   })
 }
 
-const withStat = (reply: Reply, request: Request, change: (stat: Stat, path: string) => Stat): Reply =>
+export const withStat = (reply: Reply, request: Request, change: (stat: Stat, path: string) => Stat): Reply =>
   reply.body !== undefined && 'stat' in reply.body && 'path' in request && request.path !== null
     ? { ...reply, body: { ...reply.body, stat: change(reply.body.stat, request.path) } }
     : reply

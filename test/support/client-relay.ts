@@ -4,6 +4,7 @@ import type { Socket } from 'node:net'
 import { connect, createServer } from 'node:net'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { onTestFinished } from 'vitest'
+import { ZERO } from '../../src/core/zxid.js'
 import type { ConnectRequest, Request } from '../../src/service/request.js'
 import type { ConnectResponse, Reply, WatchNotification } from '../../src/service/response.js'
 import { decodeClientRequest, decodeConnectRequest, decodeConnectResponse, decodeReply } from '../../src/wire/client.js'
@@ -20,15 +21,29 @@ export interface Changes {
   /** `request` is what the client sent, and `outstanding` counts its later requests that have no reply yet. */
   readonly reply?: (reply: Reply, request: Request, outstanding: number) => readonly Reply[]
   readonly event?: (event: WatchNotification) => readonly WatchNotification[]
+  /** Returns the relay's own reply, if the server should not see the request. */
+  readonly intercept?: (request: Request) => Pick<Reply, 'error' | 'body'> | undefined
+  /** Runs when the client has closed the connection, before the relay closes its own. */
+  readonly close?: () => void
 }
 
+/** Sends a request in the client's session. The client does not see the reply. */
+export type Inject = (request: Request) => void
+
+const INJECTED_XID = 2 ** 31 - 1
+
 /** Starts a relay that stops when the test ends, and returns its port. `changes` is called for each connection. */
-export const startRelay = (serverPort: number, changes: () => Changes): Promise<number> =>
+export const startRelay = (serverPort: number, changes: (inject: Inject) => Changes): Promise<number> =>
   listen((socket) => {
     const upstream = connect({ host: '127.0.0.1', port: serverPort, noDelay: true })
-    socket.on('close', () => upstream.end())
+    const server = new RawConnection(upstream)
+    const hooks = changes((request) => server.write([{ xid: INJECTED_XID, request }]))
+    socket.on('close', () => {
+      hooks.close?.()
+      upstream.end()
+    })
     upstream.on('close', () => socket.end())
-    relay(new RawConnection(socket), new RawConnection(upstream), changes())
+    relay(new RawConnection(socket), server, hooks)
   })
 
 /** Accepts connections on a loopback port until the test ends, and returns the port. */
@@ -46,6 +61,8 @@ const relay = (client: RawConnection, server: RawConnection, changes: Changes): 
     const decoded = decodeClientRequest(frame)
     if (isLeft(decoded)) return server.write([framed(frame)])
     const { xid, request: original } = decoded.right
+    const own = changes.intercept?.(original)
+    if (own !== undefined) return client.write([{ kind: 'Reply', xid, zxid: ZERO, ...own }])
     const sent = changes.request?.(original) ?? original
     pending.set(xid, { original, sent })
     // A malformed request cannot be encoded again.
@@ -53,6 +70,7 @@ const relay = (client: RawConnection, server: RawConnection, changes: Changes): 
   }
   const forwardReply = (frame: Uint8Array): void => {
     const xid = intAt(frame, 0)
+    if (xid === INJECTED_XID) return
     const { original, sent } = pending.get(xid) ?? UNSOLICITED
     pending.delete(xid)
     const message = value(decodeReply(frame, sent.op))

@@ -9,9 +9,8 @@ import { RELEASE } from '../support/apache.js'
 import { sharedDirectory } from '../support/ensemble.js'
 import type { Kind, ServerProcess } from '../support/server-process.js'
 import { ROOT } from '../support/server-process.js'
-import { startStandalone } from '../support/standalone.js'
 import { WAIT_TIMEOUT_MS } from '../support/wait.js'
-import { record } from './generate/api/record.js'
+import { record, startWithShortTimers } from './generate/api/record.js'
 import { NOT_IN_3_8 } from './generate/api/scenario.js'
 
 const recording = readFileSync(join(ROOT, 'spec/vectors/api/api.json'), 'utf8')
@@ -19,7 +18,7 @@ const recording = readFileSync(join(ROOT, 'spec/vectors/api/api.json'), 'utf8')
 const directory = sharedDirectory()
 const running: ServerProcess[] = []
 const start = async (kind: Kind): Promise<number> => {
-  const server = await startStandalone(kind, join(directory, kind), ['extendedTypesEnabled=true'])
+  const server = await startWithShortTimers(kind, join(directory, kind))
   running.push(server)
   return server.clientPort
 }
@@ -30,7 +29,7 @@ afterAll(async () => {
 /** Returns the names of the scenarios that a server does not pass. */
 const notPassedBy = async (port: number): Promise<readonly string[]> => {
   const target = { servers: [{ host: '127.0.0.1', port }], dial: plaintext.dial }
-  const limits = { responseMs: WAIT_TIMEOUT_MS }
+  const limits = { responseMs: WAIT_TIMEOUT_MS, reapingMs: WAIT_TIMEOUT_MS }
   const probed = await probe(target, { limits })
   if (isLeft(probed)) throw new Error(probed.left)
   const run = new ScenarioRun(target, probed.right, { limits })

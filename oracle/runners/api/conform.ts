@@ -59,17 +59,30 @@ export const conformAt = async (target: Target, options: ApiOptions): Promise<Ei
   if (isLeft(probed) && !stop.aborted) return left(probed.left)
   // After an early stop, the scenarios are listed as not run.
   const found = isLeft(probed) ? { unsupported: [], differences: [] } : probed.right
-  const scenarios = new ScenarioRun(target, found, { stop, onProgress })
+  const limits = budgetMs === undefined ? {} : { expiryMs: budgetMs, reapingMs: budgetMs }
+  const scenarios = new ScenarioRun(target, found, { stop, onProgress, limits })
   const play = (title: string, selected: readonly string[]): Promise<boolean> => {
     if (!stop.aborted && selected.some((name) => name !== CLIENTS)) progress.step(title)
     return scenarios.play(selected)
   }
-  const conclude = (endedBy: ApiConformance['endedBy'], clients?: ClientsResult): Either<string, ApiConformance> =>
-    right(conclusionOf(found, scenarios.result(names), clients, options.stop.aborted ? 'interrupt' : endedBy))
+  const timed = scenarios.timedAmong(names)
+  const beside = scenarios.play(timed, { isBeside: true, onProgress: undefined })
+  /** Plays the timed scenarios that an outage disrupted, now that it can be attributed, and then the `late` ones. */
+  const conclude = async (
+    endedBy: ApiConformance['endedBy'],
+    late: readonly string[] = [],
+    clients?: ClientsResult,
+  ) => {
+    if (timed.length > 0 && !stop.aborted) progress.step('Waiting for sessions and nodes to expire')
+    await beside
+    if (endedBy === undefined && !stop.aborted) await scenarios.play(timed)
+    const end = late.length === 0 || (await play('Sending invalid requests', late)) ? endedBy : 'server'
+    return right(conclusionOf(found, scenarios.result(names), clients, options.stop.aborted ? 'interrupt' : end))
+  }
   const hasClients = names.includes(CLIENTS)
   // Invalid requests may crash the server, so they follow the clients. With a budget, the clients use all that remains.
   const late = hasClients && budgetMs === undefined ? names.filter(isInvalid) : []
-  const early = names.filter((name) => !late.includes(name))
+  const early = names.filter((name) => !late.includes(name) && !timed.includes(name))
   if (!(await play('Running the scenarios', early))) return conclude(timeout?.aborted === true ? 'budget' : 'server')
   if (!hasClients || options.stop.aborted) return conclude(undefined)
   const remainingMs = endMs - performance.now()
@@ -83,7 +96,7 @@ export const conformAt = async (target: Target, options: ApiOptions): Promise<Ei
     durationMs: budgetMs === undefined && rounds === undefined ? CLIENTS_MS : remainingMs,
     onProgress: (counts) => progress.tick(`${counts.get('requests') ?? 0} requests`),
   })
-  return conclude((await play('Sending invalid requests', late)) ? undefined : 'server', clients)
+  return conclude(undefined, late, clients)
 }
 
 /** Combines the results of the phases. */

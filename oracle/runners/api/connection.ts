@@ -14,11 +14,20 @@ import { decodeFrame } from '../../api/transcript.js'
 /** The protocol reserves an xid for each of these requests. */
 const RESERVED_XIDS: Readonly<Record<string, number>> = { ping: -2, auth: -4, setWatches: -8, setWatches2: -8 }
 
-/** No scenario has a larger response, or more frames on one connection. */
-const MAX_FRAME_BYTES = 1 << 16
-const MAX_FRAMES = 500
+/**
+ * A resumed session's xids follow this one. Apache ZooKeeper can answer a write with the result of an earlier
+ * connection's write that has the same xid (SESS-8).
+ */
+const RESUMED_XID = 1_000_000
 
+/** No scenario has a larger response, or more frames on one connection. */
+const MAX_FRAME_BYTES = 1 << 20
+const MAX_FRAMES = 4000
+
+/** The wait for the reply to closeSession in a teardown. Some servers send none. */
+const CLOSE_MS = 250
 const MIN_PING_INTERVAL_MS = 100
+const HEARTBEAT_INTERVAL_MS = 500
 
 const NEW_SESSION: ConnectRequest = {
   protocolVersion: 0,
@@ -37,6 +46,7 @@ export type Unsolicited =
 interface Outstanding {
   readonly xid: number
   readonly op: Request['op']
+  readonly sentMs: number
   readonly onReply: (reply: DecodedReply) => void
 }
 
@@ -46,8 +56,12 @@ export class Connection {
   closure: string | undefined
   /** The number of watch events received. */
   events = 0
+  /** The time of the last message to the server, from `performance.now`. */
+  lastSentMs = performance.now()
+  /** The longest wait for a response, or for a disconnect in its place. */
+  longestWaitMs = 0
   private outstanding: readonly Outstanding[] = []
-  private xid = 0
+  private xid: number
   private frames = 0
   private pings: NodeJS.Timeout | undefined
   private readonly splitter = new FrameSplitter(MAX_FRAME_BYTES)
@@ -59,6 +73,7 @@ export class Connection {
     claim: Partial<ConnectRequest> = {},
     private readonly onUnsolicited: (frame: Unsolicited) => void = () => undefined,
   ) {
+    this.xid = claim.sessionId === undefined ? 0 : RESUMED_XID
     socket.on('data', (chunk: Uint8Array) => this.receive(chunk))
     socket.on('error', (error) => this.close(problemOf(error)))
     socket.on('close', () => this.close('the server closed the connection'))
@@ -75,18 +90,33 @@ export class Connection {
     return this.outstanding.length === 0
   }
 
+  /** The session timeout that the server granted, or 0 without a session. */
+  get timeoutMs(): number {
+    return this.session?.timeoutMs ?? 0
+  }
+
   /** Waits for the ConnectResponse. Returns whether the server granted a session. */
   async hasSession(limitMs: number): Promise<boolean> {
     await this.until(() => this.session !== undefined, limitMs)
-    return (this.session?.timeoutMs ?? 0) > 0
+    return this.timeoutMs > 0
   }
 
   send(request: Request, onReply: Outstanding['onReply']): void {
     const xid = RESERVED_XIDS[request.op] ?? ++this.xid
-    this.outstanding = [...this.outstanding, { xid, op: request.op, onReply }]
+    this.outstanding = [...this.outstanding, { xid, op: request.op, sentMs: performance.now(), onReply }]
     const writer = new Writer()
     encodeClientRequest(writer, { xid, request })
-    if (this.isOpen) this.socket.write(writer.written())
+    if (!this.isOpen) return
+    this.lastSentMs = performance.now()
+    this.socket.write(writer.written())
+  }
+
+  /** Replaces the request that keeps an idle session alive. With null, the connection sends none. */
+  setHeartbeat(request: Request | null, intervalMs = Math.min(HEARTBEAT_INTERVAL_MS, this.timeoutMs / 3)): void {
+    clearInterval(this.pings)
+    if (request === null || !this.isOpen) return
+    const beat = (): void => (this.isIdle ? this.send(request, () => undefined) : undefined)
+    this.pings = setInterval(beat, Math.max(MIN_PING_INTERVAL_MS, intervalMs))
   }
 
   /** Sends a request and returns its reply, or undefined if the connection closes or the time limit expires first. */
@@ -113,7 +143,15 @@ export class Connection {
     })
   }
 
+  /** Closes the session, if there is one, and then the connection. */
+  async end(): Promise<void> {
+    if (this.session !== undefined) await this.call({ op: 'closeSession' }, CLOSE_MS)
+    this.close()
+  }
+
   close(reason = 'the client closed the connection'): void {
+    const [oldest] = this.outstanding
+    if (this.isOpen && oldest !== undefined) this.noteWait(oldest.sentMs)
     this.closure ??= reason
     clearInterval(this.pings)
     this.socket.destroy()
@@ -136,9 +174,9 @@ export class Connection {
     const response = decodeConnectResponse(frame)
     if (isLeft(response)) return this.reject()
     this.session = response.right
+    this.noteWait(this.lastSentMs)
     // Without pings, a short session would expire while another connection waits.
-    const ping = (): void => (this.isIdle ? this.send({ op: 'ping' }, () => undefined) : undefined)
-    this.pings = setInterval(ping, Math.max(MIN_PING_INTERVAL_MS, this.session.timeoutMs / 3))
+    this.setHeartbeat({ op: 'ping' }, this.timeoutMs / 3)
   }
 
   private receiveFrame(bytes: Uint8Array): void {
@@ -151,7 +189,12 @@ export class Connection {
     const request = this.outstanding.find(({ xid }) => xid === frame.xid)
     if (request === undefined) return this.onUnsolicited({ kind: 'Stray', problem: 'unknown-xid' })
     this.outstanding = this.outstanding.filter((each) => each !== request)
+    this.noteWait(request.sentMs)
     request.onReply(frame.decode(request.op))
+  }
+
+  private noteWait(sentMs: number): void {
+    this.longestWaitMs = Math.max(this.longestWaitMs, performance.now() - sentMs)
   }
 
   private reject(): void {

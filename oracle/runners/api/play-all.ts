@@ -13,17 +13,23 @@ import { Connection } from './connection.js'
 import type { Limits, Played } from './play.js'
 import { Play } from './play.js'
 import type { Target } from './round.js'
+import { WAIT_LIMITS } from './timekeeper.js'
 
 export interface PlayOptions {
   readonly stop?: AbortSignal
   /** The defaults suit real servers. */
   readonly limits?: Partial<Limits>
-  readonly onProgress?: (done: number, total: number) => void
+  readonly onProgress?: ((done: number, total: number) => void) | undefined
+  /** True if other requests run at the same time. A lost connection then has no known cause, and gives DISRUPTED. */
+  readonly isBeside?: boolean
 }
 
-const LIMITS: Limits = { responseMs: 5_000, overdueMs: 1_000, returnMs: 15_000 }
-/** A scenario has at most four connections, and ZooKeeper's default limit is 60 per client address. */
-const MAX_IN_FLIGHT = 10
+const LIMITS: Limits = { ...WAIT_LIMITS, overdueMs: 1_000, returnMs: 15_000 }
+/**
+ * A scenario has about three open connections, and the timed scenarios run beside the others. ZooKeeper's default limit
+ * is 60 connections per client address.
+ */
+const MAX_IN_FLIGHT = 8
 const SLOW_MS = 150
 const RETRY_MS = 100
 
@@ -33,6 +39,8 @@ export interface Plays {
   /** The outages that no single scenario reproduced. */
   readonly unattributed: readonly Transcript[]
 }
+
+export const DISRUPTED = 'it lost a connection while other requests ran. Repeat the scenario alone'
 
 const BETWEEN_SCENARIOS: Transcript = { scenario: { name: 'setup or teardown', steps: [] }, entries: [] }
 
@@ -62,6 +70,9 @@ interface Attempt {
 
 const isDisrupted = ({ played }: Attempt): boolean =>
   played.kind === 'NoSession' || (played.kind === 'Played' && played.transcript.outage !== undefined)
+
+const lacksResponse = ({ played }: Attempt): boolean =>
+  played.kind === 'Played' && played.transcript.entries.some(({ kind }) => kind === 'NoResponse')
 
 const suspectsIn = (attempts: readonly Attempt[]): readonly Suspect[] =>
   attempts.flatMap(({ played, play: { sentAtMs } }) => (played.kind === 'Played' ? [{ ...played, sentAtMs }] : []))
@@ -102,7 +113,7 @@ class Player {
       if (scenario === undefined) break
       const done: Promise<void> = this.attempt(scenario).then((attempt) => {
         inFlight.delete(done)
-        if (isDisrupted(attempt)) disrupted.push(attempt)
+        if (isDisrupted(attempt) || (this.options.isBeside === true && lacksResponse(attempt))) disrupted.push(attempt)
         else this.accept(attempt)
       })
       inFlight.add(done)
@@ -116,6 +127,11 @@ class Player {
   /** Finds the scenario that caused an outage, by repeating the disrupted ones alone. */
   private async investigate(disrupted: readonly Attempt[]): Promise<void> {
     if (disrupted.length === 0) return
+    if (this.options.isBeside === true) {
+      for (const { scenario } of disrupted) this.results.set(scenario, DISRUPTED)
+      await this.recover(disrupted, undefined)
+      return
+    }
     const suspects = disrupted.filter(({ played }) => played.kind === 'Played')
     const ranked = rankSuspects(suspectsIn(suspects), this.scenarios)
     const culprit = suspects.length === 1 ? suspects[0] : undefined
@@ -140,12 +156,13 @@ class Player {
     this.unattributed.push({ ...likeliest, outage })
   }
 
-  /** All connections of a scenario go to one server, because another server's reads may be stale. */
+  /** The connections of a scenario go to one server by default, because another server's reads may be stale. */
   private async attempt(scenario: Scenario): Promise<Attempt> {
     const { servers, dial } = this.target
-    const server = servers[this.scenarios.indexOf(scenario) % servers.length]
-    if (server === undefined) throw new Error('the target has no servers')
-    const play = new Play(scenario, () => dial(server), this.limits)
+    const index = this.scenarios.indexOf(scenario)
+    const [server, other] = [index, index + 1].map((each) => servers[each % servers.length])
+    if (server === undefined || other === undefined) throw new Error('the target has no servers')
+    const play = new Play(scenario, (isElsewhere) => dial(isElsewhere ? other : server), this.limits, this.options.stop)
     return { scenario, play, played: await play.run() }
   }
 

@@ -5,34 +5,39 @@ import { fromBigInt, MAX_EPOCH, zxid } from '../../../src/core/zxid.js'
 import { OPEN } from '../../../src/service/acl.js'
 import type { ConnectRequest, Request } from '../../../src/service/request.js'
 import type { Socket } from '../../../src/shell/network/socket.js'
+import { differencesIn } from '../../api/causes.js'
 import type { Claim, Fields, Scenario, Step, Value } from '../../api/scenario.js'
-import { fieldsIn, isList, pairsOf, relocate, replaceIn, resultsIn, ROOT_NAME, textIn } from '../../api/scenario.js'
+import { fieldsIn, isList, isTimed, pairsOf, relocate, replaceIn, resultsIn } from '../../api/scenario.js'
+import { ROOT_NAME, textIn } from '../../api/scenario.js'
 import type { DecodedReply, Entry, Outage, Transcript } from '../../api/transcript.js'
 import { statsIn } from '../../api/transcript.js'
 import type { Unsolicited } from './connection.js'
 import { Connection } from './connection.js'
+import type { WaitLimits } from './timekeeper.js'
+import { BRIEF_TIMEOUT_MS, LONG_TIMEOUT_MS, Timekeeper } from './timekeeper.js'
 
-export interface Limits {
-  /** The time allowed for a response, or for a disconnect that a scenario expects. */
-  readonly responseMs: number
+export interface Limits extends WaitLimits {
   /** The wait for an event that is already due, or for a closed session to end. */
   readonly overdueMs: number
   /** The wait for a server that has crashed or hangs. */
   readonly returnMs: number
 }
 
-/** The wait for the reply to closeSession in the teardown. Some servers send none. */
-const CLOSE_MS = 250
 /** The wait for duplicate events after a scenario's last reply. */
 const SETTLE_MS = 50
 /** Limits the cleanup, because a faulty server can list children without end. */
-const MAX_CLEANUP_REQUESTS = 100
+const MAX_CLEANUP_REQUESTS = 1500
+/** The number of copies of a repeated request that are in flight together. */
+const BATCH_SIZE = 50
+const PASSWORD_BYTES = 16
 const UNKNOWN_SESSION = 0x0123456789n
+/** The steps that the client performs. The others are expectations. */
+const ACTIONS: readonly Step['kind'][] = ['connect', 'send', 'cut', 'heartbeat', 'wait']
 
-/** The result of a scenario, or the reason why its setup failed. */
+/** The result of a scenario, or the reason why its setup failed or its timing allows no verdict. */
 export type Played =
   | { readonly kind: 'Played'; readonly transcript: Transcript }
-  | { readonly kind: 'NoSession' | 'NoRoot'; readonly reason: string }
+  | { readonly kind: 'NoSession' | 'NoRoot' | 'NoVerdict'; readonly reason: string }
 
 export class Play {
   /** When the latest request or handshake was sent. */
@@ -48,26 +53,33 @@ export class Play {
 
   constructor(
     private readonly scenario: Scenario,
-    private readonly dial: () => Socket,
+    /** Connects to the scenario's server, or to another one. */
+    private readonly dial: (isElsewhere?: boolean) => Socket,
     private readonly limits: Limits,
+    private readonly stop?: AbortSignal,
   ) {
     this.pairs = pairsOf(scenario.steps)
   }
 
   /** A separate connection does the setup and the teardown. If it fails too, the whole server has failed. */
   async run(): Promise<Played> {
-    const control = new Connection(this.dial())
+    const control = new Connection(this.dial(), isTimed(this.scenario) ? { timeoutMs: LONG_TIMEOUT_MS } : {})
+    const timekeeper = new Timekeeper(control, this.limits, this.stop)
     try {
       const failure = await this.setUp(control)
       if (failure !== undefined) return failure
-      await this.perform()
+      const stopMonitor = isTimed(this.scenario) ? timekeeper.monitor(() => this.createRoot(control)) : undefined
+      await this.perform(timekeeper)
       const entries = [...this.entries]
+      const reason = timekeeper.obstacle ?? this.excuseFor(entries, timekeeper)
+      stopMonitor?.()
       const kind = await this.outageOf(control)
       if (kind === undefined) await this.deleteNodes(control)
+      if (kind === undefined && reason !== undefined) return { kind: 'NoVerdict', reason }
       const outage = kind && { outage: { kind, isAttributed: true } }
       return { kind: 'Played', transcript: { scenario: this.scenario, entries, ...outage } }
     } finally {
-      await Promise.all([control, ...this.connections.values()].map((connection) => this.end(connection)))
+      await Promise.all([control, ...this.connections.values()].map((connection) => connection.end()))
     }
   }
 
@@ -76,7 +88,16 @@ export class Play {
     if (this.created.size === 0) return
     const control = new Connection(this.dial())
     if (await control.hasSession(this.limits.responseMs)) await this.deleteNodes(control)
-    await this.end(control)
+    await control.end()
+  }
+
+  /** Returns a stall that can explain the violations of a timed scenario. No stall explains an overdue deletion. */
+  private excuseFor(entries: readonly Entry[], timekeeper: Timekeeper): string | undefined {
+    const { scenario } = this
+    if (!isTimed(scenario) || entries.some((each) => each.kind === 'Waited' && each.deletion === 'overdue'))
+      return undefined
+    const hasViolation = differencesIn([{ scenario, entries }]).some(({ kind }) => kind === 'Violation')
+    return hasViolation ? timekeeper.findStall([...this.connections.values()]) : undefined
   }
 
   // --- setup and teardown
@@ -137,15 +158,10 @@ export class Play {
     return this.scenario.steps.some((step) => step.kind === 'send' && isRestricted(step.request))
   }
 
-  private async end(connection: Connection): Promise<void> {
-    if (connection.session !== undefined) await connection.call({ op: 'closeSession' }, CLOSE_MS)
-    connection.close()
-  }
-
   // --- steps
 
-  private async perform(): Promise<void> {
-    for (const [index, step] of this.scenario.steps.entries()) if (!(await this.take(step, index))) return
+  private async perform(timekeeper: Timekeeper): Promise<void> {
+    for (const [index, step] of this.scenario.steps.entries()) if (!(await this.take(step, index, timekeeper))) return
     const watching = this.scenario.steps.filter((step) => step.kind === 'send' && setsWatch(step.request))
     if (watching.length === 0) return
     // The reply to a read follows the events of all earlier changes.
@@ -156,18 +172,21 @@ export class Play {
   }
 
   /** Returns whether the scenario can continue. */
-  private async take(step: Step, index: number): Promise<boolean> {
+  private async take(step: Step, index: number, timekeeper: Timekeeper): Promise<boolean> {
     const { on } = step
     if (step.kind === 'connect' || step.kind === 'send') this.sentAtMs = performance.now()
-    if (step.kind === 'connect') this.connect(on, this.claimOf(step.claim))
+    if (step.kind === 'connect') {
+      const timeout = step.isBrief === true && { timeoutMs: BRIEF_TIMEOUT_MS }
+      this.connect(on, { ...this.claimOf(step.claim), ...timeout }, step.isElsewhere)
+    }
     const connection = this.connections.get(on)
     if (connection === undefined) throw new Error(`${this.scenario.name}: connection ${on} is not open`)
+    if (ACTIONS.includes(step.kind)) this.entries.push({ on, kind: 'Sent', step: index })
     switch (step.kind) {
       case 'connect':
-        this.entries.push({ on, kind: 'Sent', step: index })
         return true
       case 'send':
-        this.entries.push({ on, kind: 'Sent', step: index })
+        if (step.times !== undefined) await this.repeat(connection, this.requestOf(step), step.times - 1)
         connection.send(this.requestOf(step), (reply) => this.noteReply(step, index, reply))
         return true
       case 'session':
@@ -176,19 +195,39 @@ export class Play {
         return this.awaitReply(connection, on, this.pairs.get(index) ?? index)
       case 'event':
         this.dueEvents.set(on, (this.dueEvents.get(on) ?? 0) + 1)
-        if (connection.isIdle) await this.awaitEvents(connection, on)
+        if (connection.isIdle && !this.isEventOn(on, index + 1)) await this.awaitEvents(connection, on)
         return true
       case 'end':
         return this.awaitEnd(connection, on, index)
+      case 'cut':
+        connection.close()
+        return true
+      case 'heartbeat':
+        connection.setHeartbeat(step.request && relocate(step.request, this.rootName))
+        return true
+      case 'wait':
+        return timekeeper.hasTimeFor(connection) && timekeeper.wait(step.timeouts * connection.timeoutMs)
+      case 'expiry':
+      case 'reaping':
+        return this.awaitDeletion(connection, step, index, timekeeper)
     }
   }
 
-  private connect(on: number, claim: Partial<ConnectRequest>): Connection {
+  /** Sends copies of a request in batches, so that a slow server responds to each batch in time. */
+  private async repeat(connection: Connection, request: Request, count: number): Promise<void> {
+    for (let remaining = count; remaining > 0; remaining -= BATCH_SIZE) {
+      const size = Math.min(remaining, BATCH_SIZE)
+      const calls = Array.from({ length: size }, () => connection.call(request, this.limits.responseMs))
+      if ((await Promise.all(calls)).includes(undefined)) return
+    }
+  }
+
+  private connect(on: number, claim: Partial<ConnectRequest>, isElsewhere = false): Connection {
     const note = (frame: Unsolicited): void => {
       const path = frame.kind === 'Event' && { path: frame.path.split(this.rootName).join(ROOT_NAME) }
       this.entries.push({ on, ...frame, ...path })
     }
-    const connection = new Connection(this.dial(), claim, note)
+    const connection = new Connection(this.dial(isElsewhere), claim, note)
     this.connections.set(on, connection)
     return connection
   }
@@ -196,7 +235,12 @@ export class Play {
   private claimOf(claim: Claim): Partial<ConnectRequest> {
     if (claim === 'ahead') return { lastZxidSeen: zxid(MAX_EPOCH, 0) }
     if (claim === 'unknown') return { sessionId: UNKNOWN_SESSION }
-    if (claim === 'forged') return { ...this.claimOf(1), password: new Uint8Array(16).fill(1) }
+    if (claim === 'forged') {
+      // Only the last byte is wrong, so the server must compare all of them.
+      const { password: real, ...session } = this.claimOf(1)
+      const forge = (_: number, index: number): number => (real?.[index] ?? 0) + (index === PASSWORD_BYTES - 1 ? 1 : 0)
+      return { ...session, password: new Uint8Array(PASSWORD_BYTES).map(forge) }
+    }
     const session = claim === 'new' ? undefined : this.connections.get(claim)?.session
     return session === undefined ? {} : { sessionId: session.sessionId, password: session.password }
   }
@@ -276,11 +320,31 @@ export class Play {
     return true
   }
 
+  private isEventOn(on: number, index: number): boolean {
+    const step = this.scenario.steps[index]
+    return step?.kind === 'event' && step.on === on
+  }
+
   /** Waits for late events, so that they do not disturb the next steps. */
   private async awaitEvents(connection: Connection, on: number): Promise<void> {
     const due = this.dueEvents.get(on) ?? 0
     await connection.until(() => connection.events >= due, this.limits.overdueMs)
     this.dueEvents.set(on, Math.min(due, connection.events))
+  }
+
+  private async awaitDeletion(
+    connection: Connection,
+    { on, kind, path }: Extract<Step, { readonly kind: 'expiry' | 'reaping' }>,
+    step: number,
+    timekeeper: Timekeeper,
+  ): Promise<boolean> {
+    const node = path.replace(ROOT_NAME, this.rootName)
+    const write: Request = { op: 'setData', path: `/${this.rootName}`, data: null, version: -1 }
+    const deletion = await (kind === 'expiry'
+      ? timekeeper.awaitExpiry(connection, node, write)
+      : timekeeper.awaitReaping(node))
+    if (deletion !== undefined) this.entries.push({ on, kind: 'Waited', step, deletion })
+    return deletion === 'in-time'
   }
 
   private async awaitEnd(connection: Connection, on: number, step: number): Promise<boolean> {

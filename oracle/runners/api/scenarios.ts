@@ -8,15 +8,15 @@ import type { Probe } from '../../api/features.js'
 import { interpretProbes, isOutage, missingFor, PROBE_SCENARIOS, probeNameFor } from '../../api/features.js'
 import type { Difference, Feature, NotChecked, Outcome, ScenarioResult } from '../../api/result.js'
 import type { Scenario } from '../../api/scenario.js'
-import { decodeScenarios } from '../../api/scenario.js'
+import { decodeScenarios, isTimed } from '../../api/scenario.js'
 import type { Transcript } from '../../api/transcript.js'
 import type { PlayOptions } from './play-all.js'
-import { findObstacle, playAll } from './play-all.js'
+import { DISRUPTED, findObstacle, playAll } from './play-all.js'
 import type { Target } from './round.js'
 
 /** Returns the names of the scenarios that use one of these features. */
 export const scenariosUsing = (features: readonly Feature[]): readonly string[] =>
-  decodeScenarios(recording).flatMap((scenario) => (missingFor(scenario, features).length > 0 ? [scenario.name] : []))
+  decodeScenarios(recording).flatMap((each) => (missingFor(each, features).length > 0 ? [each.name] : []))
 
 /** The names of all scenarios, in the order in which they run. */
 export const scenarioNames = (): readonly string[] => recording.scenarios.map(({ name }) => name)
@@ -58,6 +58,11 @@ export interface ScenariosResult {
   readonly notChecked: readonly NotChecked[]
 }
 
+const ENDED_EARLY = 'the run ended early'
+
+const notCheckedIn = ({ name, outcome }: ScenarioResult): readonly NotChecked[] =>
+  outcome.kind === 'NotChecked' ? [{ what: `"${name}"`, why: outcome.why }] : []
+
 /** Plays the scenarios in one or more parts, and groups the differences of all parts. */
 export class ScenarioRun {
   private readonly played = new Map<string, Transcript | string>()
@@ -70,15 +75,26 @@ export class ScenarioRun {
     private readonly options: PlayOptions = {},
   ) {}
 
-  /** Plays the supported scenarios among `names`. Resolves to false if a stop or an outage left some out. */
-  async play(names: readonly string[]): Promise<boolean> {
+  /** Returns the names of the scenarios that wait for the server's timers. */
+  timedAmong(names: readonly string[]): readonly string[] {
+    return this.named(names)
+      .filter(isTimed)
+      .map(({ name }) => name)
+  }
+
+  /**
+   * Plays the supported scenarios among `names` that have no outcome yet. Resolves to false if a stop or an outage left
+   * some out.
+   */
+  async play(names: readonly string[], options: PlayOptions = {}): Promise<boolean> {
     const { unsupported, obstacle } = this.probed
     if (obstacle !== undefined) return false
     const supported = this.named(names).filter((scenario) => missingFor(scenario, unsupported).length === 0)
-    const { results, unattributed } = await playAll(this.target, supported, this.options)
+    const pending = supported.filter(({ name }) => (this.played.get(name) ?? DISRUPTED) === DISRUPTED)
+    const { results, unattributed } = await playAll(this.target, pending, { ...this.options, ...options })
     for (const [{ name }, result] of results) this.played.set(name, result)
     this.unattributed.push(...unattributed)
-    return [...results.values()].every((result) => typeof result !== 'string')
+    return [...results].every(([scenario, result]) => typeof result !== 'string' || isTimed(scenario))
   }
 
   /** Returns the differences so far, and the outcomes of the scenarios with these names. */
@@ -91,9 +107,13 @@ export class ScenarioRun {
       .filter(isOutage)
       .map((outage) => ({ ...outage, scenarios: suspects, occurrences: [] }))
     const sameAs = ({ id }: Difference, others: readonly Difference[]) => others.find((other) => other.id === id)
+    const results = this.named(names).map((scenario) => ({
+      name: scenario.name,
+      outcome: this.outcomeOf(scenario, found),
+    }))
     return {
-      results: this.named(names).map((scenario) => ({ name: scenario.name, outcome: this.outcomeOf(scenario, found) })),
-      notChecked: cutShortIn(transcripts),
+      results,
+      notChecked: [...results.flatMap(notCheckedIn), ...cutShortIn(transcripts)],
       differences: [
         ...probed.map((difference) => sameAs(difference, found) ?? difference),
         ...[...found, ...outages].filter((difference) => sameAs(difference, probed) === undefined),
@@ -108,8 +128,9 @@ export class ScenarioRun {
   private outcomeOf(scenario: Scenario, found: readonly Difference[]): Outcome {
     const features = missingFor(scenario, this.probed.unsupported)
     if (features.length > 0) return { kind: 'NotSupported', features }
-    const result = this.played.get(scenario.name) ?? this.probed.obstacle ?? 'the run ended early'
-    if (typeof result === 'string') return { kind: 'NotRun', reason: result }
+    const result = this.played.get(scenario.name) ?? this.probed.obstacle ?? ENDED_EARLY
+    if (typeof result === 'string')
+      return isTimed(scenario) ? { kind: 'NotChecked', why: result } : { kind: 'NotRun', reason: result }
     const violations = found.filter(({ kind, scenarios }) => kind === 'Violation' && scenarios.includes(scenario.name))
     return violations.length === 0
       ? { kind: 'Passed' }

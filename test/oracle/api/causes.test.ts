@@ -27,6 +27,8 @@ const mapStats = (reply: Fields, change: (stat: Fields) => Fields): Fields => ({
   ...(reply['results'] !== undefined && { results: resultsIn(reply).map((each) => mapStats(each, change)) }),
 })
 
+const LATEST_ZXID = 2n ** 32n
+
 const correctTranscript = (scenario: Scenario): Transcript => {
   const pairs = pairsOf(scenario.steps)
   const withValues = (stat: Fields): Fields =>
@@ -35,7 +37,8 @@ const correctTranscript = (scenario: Scenario): Transcript => {
     const [{ on }, step] = [each, pairs.get(index) ?? index]
     if (each.kind === 'connect' || each.kind === 'send') return [{ on, kind: 'Sent', step }]
     if (each.kind === 'session') return [{ on, kind: 'Session', step, session: each.session, isShort: false }]
-    if (each.kind === 'reply') return [{ on, kind: 'Reply', step, zxid: 1n, fields: mapStats(each.reply, withValues) }]
+    if (each.kind === 'reply')
+      return [{ on, kind: 'Reply', step, zxid: LATEST_ZXID, fields: mapStats(each.reply, withValues) }]
     return each.kind === 'event' ? [{ on, kind: 'Event', type: each.type, path: each.path }] : []
   })
   return { scenario, entries }
@@ -92,11 +95,14 @@ const swap =
   }
 
 describe('the comparison of scenarios', () => {
-  it.each<[string, Fault]>([
-    ['a correct server', (entries) => entries],
-    ['another order of the events of one change', swap('Event', 'Event')],
-  ])('accepts %s', (_, variation) => {
-    expect(idsWith(variation)).toEqual([])
+  it('accepts a correct server', () => {
+    expect(idsWith((entries) => entries)).toEqual([])
+  })
+
+  it('accepts another order of the events of one change, but not of two', () => {
+    expect(differencesWith(swap('Event', 'Event'))).toMatchObject([
+      { id: 'watches.order', scenarios: ['watch: writes at another server trigger the watches in order'] },
+    ])
   })
 
   it.each<[string, Fault]>([
@@ -137,7 +143,8 @@ describe('the comparison of scenarios', () => {
       const at = entries.findIndex((entry) => entry.kind === 'Sent' && entry.step === close)
       if (at < 0) return entries
       const stillExists = inReplies((fields) => (fields['err'] === 'NONODE' ? { err: 'OK' } : fields))
-      return [...entries.slice(0, at), ...stillExists(entries.slice(at), steps).filter(({ kind }) => kind !== 'Event')]
+      const isDeletion = (entry: Entry): boolean => entry.kind === 'Event' && /Deleted|Children/.test(entry.type)
+      return [...entries.slice(0, at), ...stillExists(entries.slice(at), steps).filter((entry) => !isDeletion(entry))]
     }
     const others = differencesWith(keepsEphemerals).filter(({ id }) => id !== 'ephemeral.not-deleted')
     expect(idsWith(keepsEphemerals)).toContain('ephemeral.not-deleted')
@@ -212,7 +219,7 @@ describe('the comparison of scenarios', () => {
     const dialects: Fault = (entries) =>
       entries.map((entry) => {
         if (entry.kind === 'Session') return { ...entry, isShort: true }
-        return entry.kind === 'Reply' ? { ...entry, zxid: 0n } : entry
+        return entry.kind === 'Reply' && entry.fields['err'] !== 'OK' ? { ...entry, zxid: 0n } : entry
       })
     expect(differencesWith(dialects).map(({ id, kind }) => [id, kind])).toEqual([
       ['reply.no-zxid', 'Dialect'],

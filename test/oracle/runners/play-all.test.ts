@@ -5,7 +5,7 @@ import { differencesIn } from '../../../oracle/api/causes.js'
 import type { Scenario } from '../../../oracle/api/scenario.js'
 import { ROOT } from '../../../oracle/api/scenario.js'
 import type { Limits } from '../../../oracle/runners/api/play.js'
-import { playAll } from '../../../oracle/runners/api/play-all.js'
+import { DISRUPTED, playAll } from '../../../oracle/runners/api/play-all.js'
 import { ZERO } from '../../../src/core/zxid.js'
 import type { Request } from '../../../src/service/request.js'
 import { plaintext } from '../../../src/shell/node/network.js'
@@ -76,6 +76,14 @@ describe('the runner of the API scenarios', () => {
     expect(await run('restart', [culprit, next])).toEqual({
       played: ['culprit', 'next'],
       differences: [['crash.sync', ['culprit']]],
+    })
+  })
+
+  it.each(['disconnect', 'restart'] as const)('blames no scenario for a %s beside other requests', async (reaction) => {
+    const target = { servers: [{ host: '127.0.0.1', port: await startStub(reaction) }], dial: plaintext.dial }
+    expect(await playAll(target, [culprit], { isBeside: true, limits: { responseMs: WAIT_TIMEOUT_MS } })).toEqual({
+      results: new Map([[culprit, DISRUPTED]]),
+      unattributed: [],
     })
   })
 

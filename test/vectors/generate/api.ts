@@ -2,14 +2,13 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { startStandalone } from '../../support/standalone.js'
-import { record } from './api/record.js'
+import { record, startWithShortTimers } from './api/record.js'
 import { scenarios } from './api/scenarios.js'
 
 const FILE = new URL('../../../spec/vectors/api/api.json', import.meta.url)
 
 const directory = mkdtempSync(join(tmpdir(), 'zab-api-'))
-const server = await startStandalone('apache', directory, ['extendedTypesEnabled=true'])
+const server = await startWithShortTimers('apache', directory)
 try {
   const text = await record(server.clientPort)
   writeFileSync(FILE, text)

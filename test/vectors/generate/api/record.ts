@@ -7,17 +7,31 @@ import { replyTo, statsIn } from '../../../../oracle/api/transcript.js'
 import { playAll } from '../../../../oracle/runners/api/play-all.js'
 import { ZERO } from '../../../../src/core/zxid.js'
 import { plaintext } from '../../../../src/shell/node/network.js'
+import type { Kind, ServerProcess } from '../../../support/server-process.js'
+import { startStandalone } from '../../../support/standalone.js'
 import { WAIT_TIMEOUT_MS } from '../../../support/wait.js'
 import type { Step } from './scenario.js'
 import { ROOT } from './scenario.js'
 import { scenarios } from './scenarios.js'
+
+/** Starts a server whose timers are short enough for the timed scenarios. */
+export const startWithShortTimers = (
+  kind: Kind,
+  directory: string,
+  lines: readonly string[] = [],
+): Promise<ServerProcess> => {
+  const interval = 'znode.container.checkIntervalMs=500'
+  // Apache ZooKeeper reads the interval only from a system property.
+  const wrapper = ['env', `JAVA_TOOL_OPTIONS=-D${interval}`]
+  return startStandalone(kind, directory, ['extendedTypesEnabled=true', 'tickTime=2000', interval, ...lines], wrapper)
+}
 
 /** Returns the content of api.json. Throws if the server contradicts the errors or events that a scenario states. */
 export const record = async (port: number): Promise<string> => {
   const outlines = scenarios.map(({ name, steps }) => ({ name, steps: steps.map((step) => outline(step, steps)) }))
   const target = { servers: [{ host: '127.0.0.1', port }], dial: plaintext.dial }
   const { results: played } = await playAll(target, outlines, {
-    limits: { responseMs: WAIT_TIMEOUT_MS, overdueMs: WAIT_TIMEOUT_MS },
+    limits: { responseMs: WAIT_TIMEOUT_MS, overdueMs: WAIT_TIMEOUT_MS, reapingMs: WAIT_TIMEOUT_MS },
   })
   const transcripts = [...played].map(([{ name }, result]) => {
     if (typeof result === 'string') throw new Error(`${name}: ${result}`)
@@ -37,13 +51,15 @@ const outline = (step: Step, steps: readonly Step[]): Data.Step => {
         on,
         kind: 'connect',
         claim: step.isAhead ? 'ahead' : typeof step.claim === 'object' ? step.claim.of : step.claim,
+        ...step.options,
       }
     case 'session': {
       const isNew = steps.some((each) => each.kind === 'connect' && each.on === on && each.claim === 'new')
       return { on, kind: 'session', session: step.isRefused ? 'refused' : isNew ? 'new' : 'resumed' }
     }
     case 'request': {
-      if (step.request.op !== 'restoreWatches') return { on, kind: 'send', request: step.request }
+      const times = step.times !== undefined && { times: step.times }
+      if (step.request.op !== 'restoreWatches') return { on, kind: 'send', request: step.request, ...times }
       const { since, data, exist, child } = step.request
       const below = (paths: readonly string[] = []): readonly string[] => paths.map((path) => ROOT + path)
       const lists = { dataWatches: below(data), existWatches: below(exist), childWatches: below(child) }
@@ -57,6 +73,12 @@ const outline = (step: Step, steps: readonly Step[]): Data.Step => {
       return { on, kind: 'event', type: step.type, path: step.path }
     case 'end':
       return { on, kind: 'end' }
+    case 'cut':
+    case 'heartbeat':
+    case 'wait':
+    case 'expiry':
+    case 'reaping':
+      return step
   }
 }
 

@@ -1,4 +1,5 @@
 /** Types and builders for scenarios. A scenario lists the requests and expected responses of each connection. */
+import type * as Data from '../../../../oracle/api/scenario.js'
 import { ROOT } from '../../../../oracle/api/scenario.js'
 import type { Acl } from '../../../../src/service/acl.js'
 import type { ErrorName } from '../../../../src/service/error.js'
@@ -22,14 +23,23 @@ export interface WatchesToRestore {
   readonly child?: readonly string[]
 }
 
+type ConnectOptions = Pick<Extract<Data.Step, { readonly kind: 'connect' }>, 'isBrief' | 'isElsewhere'>
+
 export type Step =
   /** Opens the connection. With `isAhead`, the client claims a last zxid that no server has reached. */
-  | { readonly kind: 'connect'; readonly on: number; readonly claim: Claim; readonly isAhead: boolean }
+  | {
+      readonly kind: 'connect'
+      readonly on: number
+      readonly claim: Claim
+      readonly isAhead: boolean
+      readonly options?: ConnectOptions
+    }
   /** Sends a request. */
   | {
       readonly kind: 'request'
       readonly on: number
       readonly request: Request | WatchesToRestore
+      readonly times?: number
     }
   /** Expects the ConnectResponse. */
   | { readonly kind: 'session'; readonly on: number; readonly isRefused: boolean }
@@ -43,6 +53,7 @@ export type Step =
   | { readonly kind: 'event'; readonly on: number; readonly type: WatchEventType; readonly path: string }
   /** Expects the server to close the connection. */
   | { readonly kind: 'end'; readonly on: number }
+  | Extract<Data.Step, { readonly kind: 'cut' | 'heartbeat' | 'wait' | 'expiry' | 'reaping' }>
 
 export interface Scenario {
   readonly name: string
@@ -68,8 +79,8 @@ const on = (connection: number, steps: readonly (readonly Step[])[]): readonly S
 
 // --- steps (on connection 1 by default)
 
-export const connects = (connection: number, claim: Claim = 'new'): readonly Step[] => [
-  { kind: 'connect', on: connection, claim, isAhead: false },
+export const connects = (connection: number, claim: Claim = 'new', options: ConnectOptions = {}): readonly Step[] => [
+  { kind: 'connect', on: connection, claim, isAhead: false, options },
   { kind: 'session', on: connection, isRefused: false },
 ]
 
@@ -86,6 +97,18 @@ export const closeSession = (connection: number): readonly Step[] =>
 export const sends = (request: Request | WatchesToRestore): readonly Step[] => [{ kind: 'request', on: 1, request }]
 export const expectReply = (error: ErrorName = 'OK'): readonly Step[] => [{ kind: 'reply', on: 1, error }]
 export const expectClose = (): readonly Step[] => [{ kind: 'end', on: 1 }]
+
+export const cut = (): readonly Step[] => [{ kind: 'cut', on: 1 }]
+export const heartbeat = (request: Request | null): readonly Step[] => [{ kind: 'heartbeat', on: 1, request }]
+export const waits = (timeouts: number): readonly Step[] => [{ kind: 'wait', on: 1, timeouts }]
+export const expectExpiry = (path: string): readonly Step[] => [{ kind: 'expiry', on: 1, path: ROOT + path }]
+export const expectReaping = (path: string): readonly Step[] => [{ kind: 'reaping', on: 1, path: ROOT + path }]
+
+/** Sends a request many times, and expects the last one to succeed. */
+export const repeats = (times: number, request: Request): readonly Step[] => [
+  { kind: 'request', on: 1, request, times },
+  ...expectReply(),
+]
 
 export const event = (type: WatchEventType, path: string): readonly Step[] => [
   { kind: 'event', on: 1, type, path: ROOT + path },

@@ -5,12 +5,15 @@ import { bulkReads } from './scenarios/bulk-reads.js'
 import { creations } from './scenarios/create.js'
 import { data } from './scenarios/data.js'
 import { deletions } from './scenarios/delete.js'
+import { ephemerals } from './scenarios/ephemerals.js'
+import { expiries } from './scenarios/expiry.js'
 import { extendedNodes } from './scenarios/extended-nodes.js'
 import { invalidRequests } from './scenarios/invalid.js'
 import { multis } from './scenarios/multi.js'
 import { others } from './scenarios/others.js'
 import { persistentWatches } from './scenarios/persistent-watches.js'
 import { sessions } from './scenarios/sessions.js'
+import { values } from './scenarios/values.js'
 import { watchRemovals } from './scenarios/watch-removal.js'
 import { watches } from './scenarios/watches.js'
 import type { Scenario } from './scenario.js'
@@ -22,12 +25,15 @@ export const scenarios: readonly Scenario[] = [
   ...access,
   ...aclChanges,
   ...sessions,
+  ...ephemerals,
+  ...expiries,
   ...watches,
   ...multis,
   ...persistentWatches,
   ...watchRemovals,
   ...bulkReads,
   ...extendedNodes,
+  ...values,
   ...others,
   ...invalidRequests,
 ]

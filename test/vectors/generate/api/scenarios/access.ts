@@ -70,6 +70,21 @@ export const access: readonly Scenario[] = [
     failsAt(['NOAUTH', check('/a', 0)]),
   ),
   scenario(
+    'access: each write in a multi requires its permission',
+    ok(create('/a', { acl: anyone('ra') })),
+    failsAt(['NOAUTH', setData('/a', text('1'))]),
+    failsAt(['NOAUTH', create('/a/b')]),
+    failsAt(['OK', create('/b', { acl: anyone('cra') })], ['OK', create('/b/c')], ['NOAUTH', remove('/b/c')]),
+  ),
+  scenario(
+    "access: any entry of an ACL can grant a permission, and a child does not inherit its parent's ACL",
+    ok(create('/a', { acl: [anyone('c'), anyone('d'), anyone('w')].flat() })),
+    ok(setData('/a', text('1'))),
+    ok(create('/a/b', withData)),
+    ok(getData('/a/b')),
+    ok(remove('/a/b')),
+  ),
+  scenario(
     `access: exists requires read permission${NOT_IN_3_8}`,
     ok(create('/a', { acl: anyone('w') })),
     fails('NOAUTH', exists('/a', 'watch')),

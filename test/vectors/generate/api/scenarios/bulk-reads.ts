@@ -1,6 +1,19 @@
 /** Scenarios for the operations that read several nodes: multiRead, getAllChildrenNumber and getEphemerals. */
 import { anyone } from '../acl.js'
-import { connects, create, fails, mode, multiRead, ok, ROOT, scenario, second, text, withData } from '../scenario.js'
+import {
+  connects,
+  create,
+  fails,
+  mode,
+  multiRead,
+  ok,
+  remove,
+  ROOT,
+  scenario,
+  second,
+  text,
+  withData,
+} from '../scenario.js'
 import type { Scenario } from '../scenario.js'
 
 const ephemeral = { flags: mode.ephemeral }
@@ -38,5 +51,13 @@ export const bulkReads: readonly Scenario[] = [
     ok(create('/a-persistent')),
     ok(create('/b', ephemeral)),
     ok({ op: 'getEphemerals', prefix: `${ROOT}/a` }),
+  ),
+  scenario(
+    'getEphemerals: has the full names of sequential nodes, and omits a node that another session deleted',
+    ok(create('/s-', { flags: mode.ephemeralSequential })),
+    ok(create('/a', ephemeral)),
+    connects(2),
+    second(ok(remove('/a'))),
+    ok({ op: 'getEphemerals', prefix: ROOT }),
   ),
 ]

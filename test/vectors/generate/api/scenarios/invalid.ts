@@ -28,6 +28,10 @@ export const invalidRequests: readonly Scenario[] = [
     fails('BADARGUMENTS', create('', { path: '' })),
   ),
   scenario(
+    'invalid: create rejects the reserved ranges of Unicode',
+    ...['\u007f', '\u009f', '\uf8ff', '\ufff0', '\u{1f600}'].map((name) => fails('BADARGUMENTS', create(`/${name}`))),
+  ),
+  scenario(
     'invalid: delete rejects a relative path',
     fails('BADARGUMENTS', { op: 'delete', path: RELATIVE, version: -1 }),
   ),

@@ -1,5 +1,6 @@
 /** Scenarios for the atomic multi operation. Errors appear in the per-operation results, not in the reply header. */
 import {
+  addWatch,
   check,
   create,
   create2,
@@ -7,6 +8,7 @@ import {
   exists,
   fails,
   failsAt,
+  getChildren,
   getData,
   mode,
   multi,
@@ -52,6 +54,40 @@ export const multis: readonly Scenario[] = [
     ),
     fails('NONODE', exists('/b')),
     ok(getData('/a')),
+  ),
+  scenario(
+    'multi: a failure restores a deleted node, and the stat of its parent',
+    ok(create('/a', withData)),
+    ok(exists('')),
+    failsAt(['OK', remove('/a')], ['OK', create('/a')], ['OK', create('/b')], ['NONODE', remove('/none')]),
+    ok(getData('/a')),
+    ok(exists('')),
+    ok(getChildren('')),
+  ),
+  scenario(
+    'multi: replacing a node resets its stat, and triggers the watches on it and on its parent',
+    ok(create('/a', withData)),
+    ok(create('/a/b')),
+    ok(setData('/a', text('1'))),
+    ok(getData('/a', 'watch')),
+    ok(getChildren('', 'watch')),
+    ok(
+      multi(remove('/a/b'), remove('/a', 1), create('/a', withData), check('/a', 0)),
+      event('NodeDeleted', '/a'),
+      event('NodeChildrenChanged', ''),
+    ),
+    ok(getData('/a')),
+    ok(exists('')),
+  ),
+  scenario(
+    'multi: check triggers no watch, and each write triggers a recursive watch',
+    ok(addWatch('', 'recursive')),
+    ok(
+      multi(check('', 0), create('/a'), setData('/a', text('1')), remove('/a')),
+      event('NodeCreated', '/a'),
+      event('NodeDataChanged', '/a'),
+      event('NodeDeleted', '/a'),
+    ),
   ),
   scenario(
     'multi: the first failing operation determines the error',

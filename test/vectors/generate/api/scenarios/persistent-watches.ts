@@ -24,7 +24,7 @@ import {
 } from '../scenario.js'
 import type { Scenario } from '../scenario.js'
 
-type WatchList = 'data' | 'exist' | 'persistent' | 'recursive'
+type WatchList = 'data' | 'exist' | 'child' | 'persistent' | 'recursive'
 
 /** Returns the request of a client that has seen no transaction, so every change counts as missed. */
 const setWatches2 = (lists: Partial<Record<WatchList, readonly string[]>>): Request => {
@@ -34,7 +34,7 @@ const setWatches2 = (lists: Partial<Record<WatchList, readonly string[]>>): Requ
     relativeZxid: ZERO,
     dataWatches: pathsOf('data'),
     existWatches: pathsOf('exist'),
-    childWatches: [],
+    childWatches: pathsOf('child'),
     persistentWatches: pathsOf('persistent'),
     recursiveWatches: pathsOf('recursive'),
   }
@@ -140,5 +140,18 @@ export const persistentWatches: readonly Scenario[] = [
     ok(create('/a')),
     ok(setWatches2({ data: ['/a'], exist: ['/b'] }), event('NodeDataChanged', '/a')),
     ok(create('/b'), event('NodeCreated', '/b')),
+  ),
+  scenario(
+    'setWatches2: a child watch reports a missed change',
+    ok(create('/a')),
+    ok(setWatches2({ child: [''] }), event('NodeChildrenChanged', '')),
+  ),
+  scenario(
+    'persistent watch: outlives a closed session that watched the same path',
+    ok(addWatch('/a', 'persistent')),
+    connects(2),
+    second(ok(addWatch('/a', 'persistent'))),
+    closeSession(2),
+    ok(create('/a'), event('NodeCreated', '/a')),
   ),
 ]
