@@ -25,6 +25,8 @@ export interface Changes {
   readonly intercept?: (request: Request) => Pick<Reply, 'error' | 'body'> | undefined
   /** Runs when the client has closed the connection, before the relay closes its own. */
   readonly close?: () => void
+  /** The role in the response to `srvr`. Without it, the relay does not respond. */
+  readonly role?: string
 }
 
 /** Sends a request in the client's session. The client does not see the reply. */
@@ -38,6 +40,9 @@ export const startRelay = (serverPort: number, changes: (inject: Inject) => Chan
     const upstream = connect({ host: '127.0.0.1', port: serverPort, noDelay: true })
     const server = new RawConnection(upstream)
     const hooks = changes((request) => server.write([{ xid: INJECTED_XID, request }]))
+    socket.once('data', (chunk: Buffer) => {
+      if (hooks.role !== undefined && chunk.toString().startsWith('srvr')) socket.end(`Mode: ${hooks.role}\n`)
+    })
     socket.on('close', () => {
       hooks.close?.()
       upstream.end()

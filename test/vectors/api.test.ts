@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { afterAll, describe, expect, it } from 'vitest'
+import { ACROSS_SERVERS } from '../../oracle/runners/api/across-servers.js'
 import { probe, ScenarioRun, scenarioNames } from '../../oracle/runners/api/scenarios.js'
 import { plaintext } from '../../src/shell/node/network.js'
 import { RELEASE } from '../support/apache.js'
@@ -36,7 +37,9 @@ const notPassedBy = async (port: number): Promise<readonly string[]> => {
   await run.play(scenarioNames())
   const { results } = run.result(scenarioNames())
   expect(results.map(({ name }) => name)).toEqual(scenarioNames())
-  return results.filter(({ outcome }) => outcome.kind !== 'Passed').map(({ name }) => name)
+  return results
+    .filter(({ name, outcome }) => name !== ACROSS_SERVERS && outcome.kind !== 'Passed')
+    .map(({ name }) => name)
 }
 
 // These tests run concurrently because they mostly wait for I/O.

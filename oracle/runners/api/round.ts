@@ -179,7 +179,7 @@ class RoundRecorder {
 }
 
 /** Returns the server's role, or an empty string if its response names none. Returns undefined without a response. */
-const modeOf = async (server: Address, dial: Target['dial']): Promise<string | undefined> => {
+export const modeOf = async (server: Address, dial: Target['dial']): Promise<string | undefined> => {
   const response = await fourLetter(server, 'srvr', CONNECT_TIMEOUT_MS, dial)
   return isRight(response) ? (/^Mode: (\w+)/m.exec(response.right)?.[1] ?? '') : undefined
 }

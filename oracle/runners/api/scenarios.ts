@@ -10,16 +10,20 @@ import type { Difference, Feature, NotChecked, Outcome, ScenarioResult } from '.
 import type { Scenario } from '../../api/scenario.js'
 import { decodeScenarios, isTimed } from '../../api/scenario.js'
 import type { Transcript } from '../../api/transcript.js'
+import type { AcrossServersResult } from './across-servers.js'
+import { ACROSS_SERVERS, checkAcrossServers } from './across-servers.js'
 import type { PlayOptions } from './play-all.js'
 import { DISRUPTED, findObstacle, playAll } from './play-all.js'
 import type { Target } from './round.js'
 
 /** Returns the names of the scenarios that use one of these features. */
-export const scenariosUsing = (features: readonly Feature[]): readonly string[] =>
-  decodeScenarios(recording).flatMap((each) => (missingFor(each, features).length > 0 ? [each.name] : []))
+export const scenariosUsing = (features: readonly Feature[]): readonly string[] => [
+  ...decodeScenarios(recording).flatMap((each) => (missingFor(each, features).length > 0 ? [each.name] : [])),
+  ...(features.includes('sync') ? [ACROSS_SERVERS] : []),
+]
 
 /** The names of all scenarios, in the order in which they run. */
-export const scenarioNames = (): readonly string[] => recording.scenarios.map(({ name }) => name)
+export const scenarioNames = (): readonly string[] => [...recording.scenarios.map(({ name }) => name), ACROSS_SERVERS]
 
 /**
  * Finds the features that the servers lack, apart from the skipped ones. Returns Left with a message if a server cannot
@@ -59,6 +63,7 @@ export interface ScenariosResult {
 }
 
 const ENDED_EARLY = 'the run ended early'
+const ACROSS_NOT_RUN = { outcome: { kind: 'NotRun', reason: ENDED_EARLY }, differences: [], notChecked: [] } as const
 
 const notCheckedIn = ({ name, outcome }: ScenarioResult): readonly NotChecked[] =>
   outcome.kind === 'NotChecked' ? [{ what: `"${name}"`, why: outcome.why }] : []
@@ -67,6 +72,7 @@ const notCheckedIn = ({ name, outcome }: ScenarioResult): readonly NotChecked[] 
 export class ScenarioRun {
   private readonly played = new Map<string, Transcript | string>()
   private readonly unattributed: Transcript[] = []
+  private across: AcrossServersResult | undefined
   readonly scenarios = decodeScenarios(recording)
 
   constructor(
@@ -94,7 +100,10 @@ export class ScenarioRun {
     const { results, unattributed } = await playAll(this.target, pending, { ...this.options, ...options })
     for (const [{ name }, result] of results) this.played.set(name, result)
     this.unattributed.push(...unattributed)
-    return [...results].every(([scenario, result]) => typeof result !== 'string' || isTimed(scenario))
+    const isComplete = [...results].every(([scenario, result]) => typeof result !== 'string' || isTimed(scenario))
+    if (!isComplete || !names.includes(ACROSS_SERVERS)) return isComplete
+    this.across = await checkAcrossServers(this.target, unsupported, this.options.stop)
+    return this.across.outcome.kind !== 'NotRun'
   }
 
   /** Returns the differences so far, and the outcomes of the scenarios with these names. */
@@ -107,16 +116,18 @@ export class ScenarioRun {
       .filter(isOutage)
       .map((outage) => ({ ...outage, scenarios: suspects, occurrences: [] }))
     const sameAs = ({ id }: Difference, others: readonly Difference[]) => others.find((other) => other.id === id)
-    const results = this.named(names).map((scenario) => ({
-      name: scenario.name,
-      outcome: this.outcomeOf(scenario, found),
-    }))
+    const { outcome, differences, notChecked } = this.across ?? ACROSS_NOT_RUN
+    const results: readonly ScenarioResult[] = [
+      ...this.named(names).map((scenario) => ({ name: scenario.name, outcome: this.outcomeOf(scenario, found) })),
+      ...(names.includes(ACROSS_SERVERS) ? [{ name: ACROSS_SERVERS, outcome }] : []),
+    ]
     return {
       results,
-      notChecked: [...results.flatMap(notCheckedIn), ...cutShortIn(transcripts)],
+      notChecked: [...results.flatMap(notCheckedIn), ...notChecked, ...cutShortIn(transcripts)],
       differences: [
         ...probed.map((difference) => sameAs(difference, found) ?? difference),
         ...[...found, ...outages].filter((difference) => sameAs(difference, probed) === undefined),
+        ...differences,
       ],
     }
   }

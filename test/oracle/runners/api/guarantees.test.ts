@@ -10,7 +10,7 @@ import { ZERO } from '../../../../src/core/zxid.js'
 import { OPEN } from '../../../../src/service/acl.js'
 import { plaintext } from '../../../../src/shell/node/network.js'
 import type { Behaviour } from '../../../support/client-dialects.js'
-import { duplicatedEvents, pzxidIgnoresDelete, reorderedReplies } from '../../../support/client-dialects.js'
+import { duplicatedEvents, pzxidIgnoresDelete, reorderedReplies, withStat } from '../../../support/client-dialects.js'
 import * as faults from '../../../support/client-faults.js'
 import { changing, changingStats } from '../../../support/client-faults.js'
 import { startRelay } from '../../../support/client-relay.js'
@@ -122,5 +122,33 @@ describe('a timed scenario is not checked', () => {
       ids: [],
       notChecked: [{}],
     })
+  })
+})
+
+describe('the checks across servers', () => {
+  const inRole =
+    (role: string, behaviour = correct): Behaviour =>
+    (inject) => ({ ...behaviour(inject), role })
+  const lags: Behaviour = () => ({
+    reply: (reply, request) => [
+      request.op === 'exists' ? withStat(reply, request, (stat) => ({ ...stat, version: 0 })) : reply,
+    ],
+  })
+  const [leader, follower, stale] = [inRole('leader'), inRole('follower'), inRole('unknown', lags)]
+  const skipsOne = { ids: [], notChecked: [{}] }
+
+  it.each<readonly [string, readonly Behaviour[], object]>([
+    ['are not checked with one address', [leader], { outcome: 'NotChecked', ...skipsOne }],
+    ['accept a stale leader', [inRole('leader', lags), follower], { outcome: 'Passed', ...skipsOne }],
+    ['report a stale follower', [leader, inRole('follower', lags)], { ids: ['sync.stale-read'] }],
+    ['leave out one stale server whose role is unknown', [leader, stale], { ids: [], notChecked: [{}, {}] }],
+    ['report two stale servers whose roles are unknown', [stale, stale], { ids: ['sync.stale-read'] }],
+    [
+      'report a write on the old connection',
+      [leader, inRole('leader', faults.resumptionIsFaked)],
+      { ids: ['session.moved'] },
+    ],
+  ])('%s', async (_, behaviours, result) => {
+    expect(await play('ensemble: ', behaviours)).toMatchObject(result)
   })
 })
