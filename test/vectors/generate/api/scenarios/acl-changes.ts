@@ -15,6 +15,7 @@ import {
   setAcl,
   setData,
   text,
+  waits,
   withData,
 } from '../scenario.js'
 import type { Scenario } from '../scenario.js'
@@ -64,12 +65,24 @@ export const aclChanges: readonly Scenario[] = [
     fails('NOAUTH', setAcl('/a', anyone('cdrwa'))),
   ),
   scenario(
-    'setACL: the new ACL applies to the next request',
-    ok(create('/a')),
-    ok(setAcl('/a', anyone('ra'))),
-    fails('NOAUTH', setData('/a', text('1'))),
+    'setACL: the new ACL applies to the next read',
+    ok(create('/a', withData)),
+    ok(setAcl('/a', anyone('wa'))),
+    fails('NOAUTH', getData('/a')),
     ok(setAcl('/a', anyone('cdrwa'))),
-    ok(setData('/a', text('1'))),
+    ok(getData('/a')),
+  ),
+  scenario(
+    'setACL: the new ACL applies to later writes',
+    ok(create('/a')),
+    ok(create('/b', { acl: anyone('ra') })),
+    ok(setAcl('/a', anyone('ra'))),
+    ok(setAcl('/b', anyone('cdrwa'))),
+    // Apache ZooKeeper's leader uses the old ACL until it applies the change, and a follower can reply before that.
+    connects(2, 'new', { isBrief: true }),
+    second(waits(0.5)),
+    fails('NOAUTH', setData('/a', text('1'))),
+    ok(setData('/b', text('1'))),
   ),
   scenario(
     'setACL: rejects an empty ACL and a missing node',
