@@ -190,9 +190,11 @@ const addClient = (state: State, own: ClientOptions): Client => {
 const run = async <A>(state: State, program: () => Promise<A>, limitMs: number): Promise<A> => {
   checkArguments('run', { program: callback, limitMs: duration }, [program, limitMs])
   const { scheduler, time, realTime } = state
+  const hints: string[] = []
+  const simulate = (): Promise<A> => scheduler.run(program, limitMs)
   try {
     if (realTime === undefined)
-      return await withSimulatedTime(time, () => explainingEscapes(time, () => scheduler.run(program, limitMs)))
+      return await withSimulatedTime(time, () => explainingEscapes(time, simulate, (hint) => hints.push(hint)))
     const overdue = sleep(state, limitMs).then(() => Promise.reject(new Overdue(limitMs)))
     const stopped = realTime.then(() =>
       Promise.reject(new Error('the ensemble was closed before the program finished')),
@@ -201,12 +203,13 @@ const run = async <A>(state: State, program: () => Promise<A>, limitMs: number):
   } catch (error) {
     // Without a fault, a program that never finishes may be waiting for real work that `explainingEscapes` cannot see.
     const mayAwaitIo = error instanceof Overdue && realTime === undefined && state.injector.startedCount === 0
-    throw withReport(mayAwaitIo ? new Error(`${error.message}. ${IO_HINT}`) : error, reportOf(state))
+    if (mayAwaitIo && hints.length === 0) hints.push(IO_HINT)
+    throw withReport(error, reportOf(state, false, hints))
   }
 }
 
 const IO_HINT =
-  'If it waits for real work, such as a hash or an earlier timer, do that outside ensemble.run, or use ensemble.listen.'
+  'If the program waits for a hash, an earlier timer or other real work, do that outside ensemble.run, or use ensemble.listen.'
 
 /** Appends the report to an error. The error keeps its identity, so that a test runner can still show its diff. */
 const withReport = (error: unknown, report: string): Error => {

@@ -18,8 +18,15 @@ const REAL_IO = 'Do that outside ensemble.run, or use ensemble.listen.'
 const FAKE_TIMERS =
   'the program may wait for a fake timer, which simulated time never fires. Turn the fake timers off in this test.'
 
-/** Runs `work`, which must be on simulated time. If it fails after an escape, the error names the place and the remedy. */
-export const explainingEscapes = async <A>(time: Time, work: () => Promise<A>): Promise<A> => {
+/**
+ * Runs `work`, which must be on simulated time. If it fails after an escape, `explain` receives the place and the remedy.
+ * The error stays as it is, because the escape may be harmless.
+ */
+export const explainingEscapes = async <A>(
+  time: Time,
+  work: () => Promise<A>,
+  explain: (text: string) => void,
+): Promise<A> => {
   const escapes = new Map<string, object>()
   const init = (_id: number, type: string, _trigger: number, resource: object): void => {
     const isTimer = type === 'Timeout' || type === 'Immediate'
@@ -40,8 +47,8 @@ export const explainingEscapes = async <A>(time: Time, work: () => Promise<A>): 
     // The fake timers of Vitest, Jest and Sinon have a `clock`.
     const hasFakes = setTimeout !== simulated || 'clock' in setTimeout
     const explanation = real ?? (hasFakes && error instanceof Overdue ? FAKE_TIMERS : undefined)
-    if (explanation === undefined) throw error
-    throw new Error(`${explanation}\nThis may be why the run failed with: ${String(error)}`, { cause: error })
+    if (explanation !== undefined) explain(explanation)
+    throw error
   } finally {
     hook.disable()
   }

@@ -47,8 +47,8 @@ export const treeOf = ({ committed }: Simulation): Tree => {
 /** The first line of every report. */
 export const HEADING = 'Diagnosis:'
 
-/** Returns the report. Unless `isComplete`, it selects from a long timeline and shortens long lists. */
-export const reportOf = (simulation: Simulation, isComplete = false): string => {
+/** Returns the report. Unless `isComplete`, it shortens the timeline and long lists. `hints` open its diagnosis. */
+export const reportOf = (simulation: Simulation, isComplete = false, hints: readonly string[] = []): string => {
   const { world, injector, timeline } = simulation
   const committed = simulation.committed()
   const list = (lines: readonly string[]): readonly string[] =>
@@ -62,7 +62,7 @@ export const reportOf = (simulation: Simulation, isComplete = false): string => 
   // The random faults of `--chaos`, which have `onDue`, always include some that have not started.
   const unused = [...injector.waiting].flatMap(({ fault, onDue }) => (onDue === undefined ? showFault(fault) : []))
   return [
-    ...section(HEADING, diagnose(simulation)),
+    ...section(HEADING, [...hints, ...diagnose(simulation)]),
     ...section('Requests and faults:', timelineLines(simulation, committed, isComplete)),
     ...section('Writes that took effect without a response:', list(unacknowledged.map(showUnacknowledged))),
     ...section('Still waiting:', list(waitsIn(simulation))),

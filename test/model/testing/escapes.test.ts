@@ -11,12 +11,13 @@ const forever = () => new Promise(() => undefined)
 
 afterEach(() => void vi.useRealTimers())
 
+/** Returns the first line of the diagnosis of a failed run. */
 const firstLineOf = (program: () => Promise<unknown>): Promise<string | undefined> =>
   createEnsemble({ servers: 1 })
     .run(program, LIMIT_MS)
     .then(
       () => undefined,
-      (error: unknown) => String(error).split('\n')[0],
+      (error: unknown) => String(error).split('Diagnosis:\n')[1]?.split('\n')[0],
     )
 
 it.each<readonly [string, () => Promise<unknown>]>([
@@ -25,6 +26,14 @@ it.each<readonly [string, () => Promise<unknown>]>([
   ['real timer', async () => copied.setTimeout(() => undefined) && expect.unreachable()],
 ])('names a %s and its place', async (kind, program) => {
   expect(await firstLineOf(program)).toMatch(new RegExp(`${kind} .*escapes\\.test\\.ts:\\d+`))
+})
+
+it('keeps the error of a failed assertion after an escape, so that the test runner can show its diff', async () => {
+  const run = createEnsemble({ servers: 1 }).run(async () => {
+    void readFile(import.meta.filename)
+    expect(1).toBe(2)
+  })
+  await expect(run).rejects.toMatchObject({ actual: 1, expected: 2, message: expect.stringContaining('real I/O') })
 })
 
 it('names fake timers that the program turns on, and leaves real timers when the test turns them off', async () => {
