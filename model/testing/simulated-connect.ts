@@ -51,6 +51,8 @@ const dial = (simulation: Simulation, socket: Socket, server: ServerId): void =>
   const machine = { isOn: true, sockets: new Set<TcpSocket>() }
   const near = new TcpSocket(kernel, machine, PORT)
   reroute(socket, near, scheduler)
+  // As in Node, no write completes before the connection is established.
+  near.cork()
   const answer = (): void => {
     if (near.destroyed) return
     if (!world.isUp(server)) return void socket.destroy(systemError('ECONNREFUSED', `${ipOf(server)}:${PORT}`))
@@ -59,6 +61,7 @@ const dial = (simulation: Simulation, socket: Socket, server: ServerId): void =>
     serve(simulation, server, far)
     far.attach(near, CLIENT_ADDRESS.address, CLIENT_ADDRESS.port)
     near.attach(far, ipOf(server), PORT)
+    near.uncork()
     kernel.wake(() => {
       if (!near.destroyed) Object.assign(socket, { connecting: false }).emit('connect')
       if (!near.destroyed) socket.emit('ready')

@@ -54,6 +54,14 @@ describe('a socket', () => {
     })
   })
 
+  it('fails a write to a server that refuses the connection', async () => {
+    await inRun(async ({ inject }) => {
+      await inject({ kind: 'crash', server: 1 })
+      const socket = connect(port, host).on('error', () => undefined)
+      expect(await new Promise((resolve) => socket.write('ruok', resolve))).toBeInstanceOf(Error)
+    })
+  })
+
   it('waits for a paused server, and times out in simulated time', async () => {
     await inRun(async ({ inject, nowMs }) => {
       await inject({ kind: 'pause', server: 1, ms: 2 * WAIT_MS })
