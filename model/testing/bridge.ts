@@ -4,6 +4,7 @@ import type { Server, Socket } from 'node:net'
 import { createServer } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { isLeft } from 'fp-ts/lib/Either.js'
+import type { FourLetterWord } from '../../src/admin/four-letter-words.js'
 import { ARGUMENT_BYTES, makeFourLetterHandler, wordOf } from '../../src/admin/four-letter-words.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { ConnectRequest } from '../../src/service/request.js'
@@ -130,25 +131,40 @@ export const serve = (simulation: Simulation, server: ServerId, socket: Duplex):
   }
   socket.on('error', () => undefined)
   socket.on('close', () => link && Links.close(link))
-  socket.on('data', (chunk: Buffer) => {
-    const response = link === undefined && splitter.pending === 0 ? respondToWord(simulation, server, chunk) : undefined
-    if (response !== undefined) return void socket.end(response)
+  const onBytes = (chunk: Buffer): void => {
     const frames = splitter.split(chunk)
     if (isLeft(frames)) return refuse(showWireError(frames.left))
     // The copy keeps a stored value from holding on to the whole chunk.
     for (const frame of frames.right) if (!socket.destroyed) onFrame(frame.slice())
+  }
+  let start = Buffer.alloc(0)
+  // The first bytes are either a four-letter word or the length of a frame.
+  socket.on('data', function onStart(chunk: Buffer) {
+    start = Buffer.concat([start, chunk])
+    const word = start.length < WORD_BYTES ? undefined : wordOf(start.readUInt32BE())
+    if (start.length < WORD_BYTES + (word === 'stmk' ? ARGUMENT_BYTES : 0)) return
+    socket.off('data', onStart)
+    if (word === undefined) {
+      socket.on('data', onBytes)
+      return onBytes(start)
+    }
+    const canAnswer = (): boolean => !simulation.world.isPaused(server)
+    simulation.injector.when(canAnswer, () => socket.end(respondToWord(simulation, server, word, start)))
   })
 }
 
 const WORD_BYTES = 4
 
-/** Answers like a server with `4lw.commands.whitelist=*`. Returns undefined unless `chunk` starts with a word. */
-const respondToWord = ({ world, admins }: Simulation, server: ServerId, chunk: Buffer): string | undefined => {
-  const word = chunk.length < WORD_BYTES ? undefined : wordOf(chunk.readUInt32BE())
-  if (word === undefined) return undefined
+/** Answers like a server with `4lw.commands.whitelist=*`. `bytes` are the word and its argument. */
+const respondToWord = (
+  { world, admins }: Simulation,
+  server: ServerId,
+  word: FourLetterWord,
+  bytes: Buffer,
+): string => {
   const target = admins.get(server)
   if (target === undefined || !world.isUp(server)) return ''
-  const argument = chunk.length < WORD_BYTES + ARGUMENT_BYTES ? undefined : chunk.readBigInt64BE(WORD_BYTES)
+  const argument = word === 'stmk' ? bytes.readBigInt64BE(WORD_BYTES) : undefined
   const response = makeFourLetterHandler('all', target)(word, argument)
   return typeof response === 'string' ? response : [...response].join('')
 }

@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers'
 import { expect, it, onTestFinished } from 'vitest'
 import { createEnsemble, permission } from '../../../model/testing/index.js'
 import { forgetsEpochs } from '../../../proofs/faults/server-patches.js'
-import { FOUR_LETTER_WORDS } from '../../../src/admin/four-letter-words.js'
+import { ARGUMENT_BYTES, FOUR_LETTER_WORDS } from '../../../src/admin/four-letter-words.js'
 import { showSessionId } from '../../../src/service/session.js'
 import { connect } from '../../../src/shell/node/client/index.js'
 
@@ -64,7 +64,9 @@ it('answers every four-letter word from the state of the server', async () => {
   const { ensemble, connectString, client } = await listen()
   const askAll = (word: string) => Promise.all(connectString.split(',').map((address) => exchange(address, word)))
   await client.create('/a', '', { ephemeral: true })
-  for (const word of FOUR_LETTER_WORDS.keys()) expect((await askAll(word)).join()).not.toContain('whitelist')
+  // `stmk` waits for its argument, and the other words ignore it.
+  for (const word of FOUR_LETTER_WORDS.keys())
+    expect((await askAll(word + '\0'.repeat(ARGUMENT_BYTES))).join()).not.toContain('whitelist')
   const modes = ensemble.servers.map((id) => (id === ensemble.leader() ? 'leader' : 'follower'))
   expect((await askAll('srvr')).map((text) => /^Mode: (.*)/m.exec(text)?.[1])).toEqual(modes)
   expect(await exchange(connectString, 'envi')).toContain('zookeeper.version=3.9.6')

@@ -73,6 +73,28 @@ describe('a socket', () => {
     })
   })
 
+  it.each([
+    [['ru', 'ok'], 'imok'],
+    [['stmk', '\0\0\0\0', '\0\0\0\x05'], '5'],
+  ])('gets the response to a four-letter word that arrives as %j', async (pieces, response) => {
+    await inRun(async ({ sleep }) => {
+      const socket = connect(port, host)
+      for (const piece of pieces) await sleep(WAIT_MS).then(() => socket.write(piece))
+      expect(await text(socket)).toBe(response)
+    })
+  })
+
+  it('gets no response to a four-letter word until a paused server resumes', async () => {
+    await inRun(async ({ inject, nowMs }) => {
+      const socket = connect(port, host)
+      await once(socket, 'connect')
+      await inject({ kind: 'pause', server: 1, ms: WAIT_MS })
+      socket.write('ruok')
+      expect(await text(socket)).toBe('imok')
+      expect(nowMs()).toBeGreaterThanOrEqual(WAIT_MS)
+    })
+  })
+
   it.each<readonly [string, () => unknown]>([
     ['localhost:2181', () => connect(port)],
     ['/run/database', () => connect('/run/database')],
