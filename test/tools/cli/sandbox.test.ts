@@ -210,8 +210,23 @@ describe('zab sandbox -- COMMAND', () => {
     expect(await report).toContain('watches /never')
   })
 
+  it('ends the processes of a script at its --timeout, and names the timeout', { tags: 'gate' }, () => {
+    // A background process ignores SIGINT. `runZab` waits until all processes have closed their output.
+    const script = '(sleep 30; echo survived) & wait'
+    expect(runZab('sandbox', '--timeout', '500ms', '--', 'sh', '-c', script)).toMatchObject({
+      status: 3,
+      stdout: '',
+      stderr: expect.stringContaining('500 ms'),
+    })
+  })
+
+  it('leaves no listener behind after a run', { tags: 'gate' }, () => {
+    // Node warns about the eleventh listener.
+    const { status, stderr } = runZab('sandbox', '--runs', '11', '--', 'true')
+    expect({ status, stderr }).toEqual({ status: 0, stderr: expect.not.stringContaining('MaxListeners') })
+  })
+
   it.each([
-    [3, ['--timeout', '1ms', '--', 'sleep', '60']],
     [2, ['--runs', '2']],
     [2, ['--tick-time', '1ms']],
   ])('exits with %i for %j', { tags: 'gate' }, (status, args) => {

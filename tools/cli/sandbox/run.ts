@@ -68,7 +68,7 @@ export const runSandbox = async (flags: SandboxFlags, words: readonly string[]):
     const env = { ...process.env, ZAB_CONNECT: connectString, ZAB_CONTROL: control }
     try {
       exitCode = await repeatCommand(sandbox, flags, stop.signal, (signal) =>
-        runCommand(program, words.slice(1), env, signal),
+        runCommand(program, words.slice(1), { env, detached: flags.timeout !== undefined }, signal),
       )
     } catch (error) {
       return reportUsageError(`cannot run ${program}: ${problemOf(error)}. Check its name and PATH`)
@@ -95,6 +95,7 @@ const repeatCommand = async (
 ): Promise<number> => {
   for (let run = 1; run <= runs; run += 1) {
     if (run > 1) await sandbox.reset()
+    if (stop.aborted) return EXIT.unknown
     const { seed } = sandbox.round()
     const limit = timeout === undefined ? undefined : AbortSignal.timeout(timeout)
     const signal = limit === undefined ? stop : AbortSignal.any([stop, limit])
@@ -121,22 +122,36 @@ const repeatCommand = async (
 /** The exit code that a shell reports for a signal is this number plus the signal's number. */
 const SIGNAL_BASE = 128
 
-/** Runs the command, terminates it when `stop` aborts, and resolves to its exit code. Rejects if it cannot start. */
+/**
+ * Runs the command, terminates it when `stop` aborts, and resolves to its exit code. Rejects if it cannot start. A
+ * `detached` command has its own process group, so that the signals also reach the processes that it has started.
+ */
 const runCommand = async (
   program: string,
   args: readonly string[],
-  env: NodeJS.ProcessEnv,
+  options: { readonly env: NodeJS.ProcessEnv; readonly detached: boolean },
   stop: AbortSignal,
 ): Promise<number> => {
-  const child = spawn(program, args, { env, stdio: 'inherit' })
-  // Ctrl-C also reaches the command, which may need the ensemble to clean up.
-  const terminate = (): void => {
-    setTimeout(() => child.kill('SIGTERM'), TERMINATE_AFTER_MS)
-    setTimeout(() => child.kill('SIGKILL'), KILL_AFTER_MS)
+  const child = spawn(program, args, { ...options, stdio: 'inherit' })
+  const send = (signal: NodeJS.Signals): void => {
+    try {
+      if (child.pid !== undefined) process.kill(options.detached ? -child.pid : child.pid, signal)
+    } catch {
+      // All processes have already exited.
+    }
   }
-  if (stop.aborted) terminate()
-  else stop.addEventListener('abort', terminate)
+  // The command may need the ensemble to clean up after Ctrl-C.
+  const terminate = (): void => {
+    // The terminal signals only the sandbox's own process group.
+    if (options.detached) send('SIGINT')
+    setTimeout(send, TERMINATE_AFTER_MS, 'SIGTERM')
+    setTimeout(send, KILL_AFTER_MS, 'SIGKILL')
+  }
+  stop.addEventListener('abort', terminate)
   await once(child, 'exit')
+  stop.removeEventListener('abort', terminate)
+  // A process that outlives its parent would keep the caller's pipes open.
+  if (options.detached && stop.aborted) send('SIGKILL')
   return child.exitCode ?? SIGNAL_BASE + constants.signals[child.signalCode ?? 'SIGTERM']
 }
 
@@ -149,12 +164,14 @@ interface Ending {
   readonly report: string
 }
 
+const NO_CLIENT = 'warning: no client has connected to the sandbox. The command must take its servers from $ZAB_CONNECT'
+
 /** Returns the report after a failure, and one line after a success. */
 const conclusionOf = (round: Round, ending: Ending | undefined, firstSeed: number): string => {
   const { injector, seed } = round
   const hasBeenReset = seed !== firstSeed
   if (injector.gateway.clients.length === 0 && !hasBeenReset)
-    return 'warning: no client has connected to the sandbox. The command must take its servers from $ZAB_CONNECT'
+    return ending === undefined ? NO_CLIENT : `${NO_CLIENT}\nThe command ${ending.how}.`
   const faults = `${pluralize(injector.startedCount, 'fault')}${hasBeenReset ? ' since the last reset' : ''}`
   if (ending === undefined) return `The command succeeded (seed ${firstSeed}, ${faults}).`
   const scope = hasBeenReset
