@@ -119,6 +119,13 @@ describe('the tutorial of docs/testing.md', () => {
     )
   })
 
+  it('passes with the correct election.ts if the outages outlast the request timeout', () => {
+    const [test = ''] = versionsOf('election.test.ts')
+    const longSessions = test.replace('createEnsemble({ seed', '$&, sessionTimeoutMs: 40_000')
+    expect(longSessions).not.toBe(test)
+    expect(run('election.test.ts', { 'election.test.ts': longSessions })).toMatchObject([{ status: 'passed' }])
+  })
+
   it.each(['lock.test.ts', 'election.test.ts', 'library.test.ts', 'listen.test.ts'])(
     'passes %s with the correct files',
     (test) => {
