@@ -3,6 +3,7 @@
  * log show, because the program may have handled it correctly.
  */
 import { errorCode } from '../../src/service/error.js'
+import { parentOf } from '../../src/service/path.js'
 import { find } from '../../src/service/tree.js'
 import type { Committed } from './servers.js'
 import type { Simulation } from './simulation.js'
@@ -35,7 +36,7 @@ export const diagnose = (simulation: Simulation): readonly string[] => {
   const hasLateDuplicate = lost.some(
     (step) =>
       steps[steps.indexOf(step) - 1]?.text.startsWith('delayRequest') === true &&
-      step.text.includes(' ephemeral sequential') &&
+      isLockNode(step) &&
       findRetry(steps, step, committed).length > 0,
   )
   return [...ranked.slice(0, MAX_FINDINGS), ...(hasLateDuplicate ? LATE_CREATE_ADVICE : [])]
@@ -60,27 +61,36 @@ const createdBy = (step: Step, { results }: Committed): string | undefined => {
   return body?.op === 'create' || body?.op === 'create2' ? body.path : undefined
 }
 
+const isLockNode = ({ text }: Step): boolean => text.includes(' ephemeral sequential')
+
 /** Finds the repetition of a write that took effect without a response, if that created a second node or failed. */
 const findRetry = (steps: readonly Step[], lost: Step, committed: Committed): readonly Finding[] => {
   const { client, text } = lost
   const first = createdBy(lost, committed)
+  // Locks such as Curator's give each attempt a new name.
+  const queueOf = (step: Step): string | undefined => {
+    const path = isLockNode(step) ? createdBy(step, committed) : undefined
+    return path === undefined ? undefined : parentOf(path)
+  }
+  const queue = queueOf(lost)
+  const isRetry = (step: Step): boolean => step.text === text || (queue !== undefined && queueOf(step) === queue)
   // A client that writes to the new node has found it.
   const retry = steps.find(
     (step) =>
       step.index > lost.index &&
       step.client === client &&
       committed.results.has(step.key ?? '') &&
-      (step.text === text || (first !== undefined && step.text.includes(first))),
+      (isRetry(step) || (first !== undefined && step.text.includes(first))),
   )
   const result = committed.results.get(retry?.key ?? '')
-  if (retry?.text !== text || result === undefined) return []
+  if (retry === undefined || !isRetry(retry) || result === undefined) return []
   if (result.error !== errorCode.OK)
     return [['failedRetry', `client ${client} repeated ${text}, which had taken effect, and got ${showResult(result)}`]]
   const second = createdBy(retry, committed)
   if (first === undefined || second === undefined || first === second) return []
   const nodes = [first, second].map((path) => find(committed.database.tree, path))
   const verb = nodes.every((node) => node !== undefined && node.stat.ephemeralOwner !== 0n) ? 'owns' : 'created'
-  const parent = first.slice(0, first.lastIndexOf('/')) || '/'
+  const parent = parentOf(first) || '/'
   const what = `client ${client} ${verb} two nodes in ${parent}, and never got the response for the first: ${first}`
   return [[nodes[0] === undefined ? 'pastDuplicate' : 'duplicate', what]]
 }

@@ -59,6 +59,18 @@ describe('the diagnosis', () => {
     ])
   })
 
+  it.each([
+    ['/other-', [expect.stringMatching(/client 0 owns .* \/n-0000000001$/)]],
+    ['/elsewhere/n-', []],
+  ])('counts a later node %s as a duplicate only if it has the same parent', async (path, expected) => {
+    const lines = await diagnosisOf(async (ensemble, client) => {
+      await client.create('/elsewhere')
+      await ensemble.inject({ kind: 'loseResponse' })
+      await create(client).catch(() => client.create(path, '', { ephemeral: true, sequential: true }))
+    })
+    expect(lines).toEqual(expected)
+  })
+
   it('keeps a late duplicate after its session has closed, and names the finding and the option', async () => {
     const lines = await diagnosisOf(async (ensemble, client) => {
       await ensemble.inject({ kind: 'delayRequest' })
