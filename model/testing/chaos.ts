@@ -12,6 +12,9 @@ const IDLE_MS = 5000
 /** The interval of the check for a deadlock. It is shorter than a session. */
 const CHECK_MS = 200
 
+/** The text of the timeline's step at which the faults pause. */
+export const PAUSE_NOTICE = 'random faults pause while a client waits for a duplicate node'
+
 /** Starts the faults, except those of the given kinds. Returns a function that stops adding more. */
 export const startChaos = (simulation: Simulation, seed: number, without: readonly string[]): (() => void) => {
   const { world, injector, timeline } = simulation
@@ -60,7 +63,7 @@ export const startChaos = (simulation: Simulation, seed: number, without: readon
     const wasPaused = isPaused
     isPaused = isBlockedByDuplicate(simulation)
     if (!isPaused) return
-    if (!wasPaused) timeline.add('event', undefined, 'random faults pause while a client waits for a duplicate node')
+    if (!wasPaused) timeline.add('event', undefined, PAUSE_NOTICE)
     injector.endIsolations()
   }
 

@@ -210,6 +210,25 @@ describe('zab sandbox -- COMMAND', () => {
     expect(await report).toContain('watches /never')
   })
 
+  it('warns after a success if a duplicate node has paused the random faults', { tags: 'gate' }, async () => {
+    const child = spawn(process.execPath, [zabProgram(), 'sandbox', '--json', '--', 'cat'])
+    onTestFinished(() => void child.kill('SIGKILL'))
+    const lines = createInterface(child.stderr)[Symbol.asyncIterator]()
+    const { connectString, control } = jsonOf(announcement, String((await lines.next()).value))
+    const client = await connect(connectString, { sessionTimeoutMs: 40_000 })
+    const create = () => client.create('/n-', '', { ephemeral: true, sequential: true })
+    await fetch(`${control}/inject`, { method: 'POST', body: JSON.stringify({ kind: 'loseResponse' }) })
+    await create().catch(create)
+    await client.exists('/n-0000000000', () => undefined)
+    await fetch(`${control}/chaos`, { method: 'POST' })
+    await client.close()
+    child.stdin.end()
+    expect([await lines.next(), await lines.next()]).toMatchObject([
+      { value: expect.stringContaining('succeeded') },
+      { value: expect.stringMatching(/^warning: .*duplicate/) },
+    ])
+  })
+
   it('ends the processes of a script at its --timeout, and names the timeout', { tags: 'gate' }, () => {
     // A background process ignores SIGINT. `runZab` waits until all processes have closed their output.
     const script = '(sleep 30; echo survived) & wait'

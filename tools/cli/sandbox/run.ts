@@ -4,6 +4,7 @@ import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
 import { constants } from 'node:os'
 import { addressOf } from '../../../model/testing/bridge.js'
+import { PAUSE_NOTICE } from '../../../model/testing/chaos.js'
 import { reportOf } from '../../../model/testing/report.js'
 import { TICK_RANGE_MS } from '../../../model/testing/servers.js'
 import { pluralize } from '../../../src/service/format.js'
@@ -173,7 +174,9 @@ const conclusionOf = (round: Round, ending: Ending | undefined, firstSeed: numbe
   if (injector.gateway.clients.length === 0 && !hasBeenReset)
     return ending === undefined ? NO_CLIENT : `${NO_CLIENT}\nThe command ${ending.how}.`
   const faults = `${pluralize(injector.startedCount, 'fault')}${hasBeenReset ? ' since the last reset' : ''}`
-  if (ending === undefined) return `The command succeeded (seed ${firstSeed}, ${faults}).`
+  const hasPaused = round.timeline.steps.some(({ text }) => text === PAUSE_NOTICE)
+  const caveat = hasPaused ? `\nwarning: this run had fewer faults, because ${PAUSE_NOTICE}` : ''
+  if (ending === undefined) return `The command succeeded (seed ${firstSeed}, ${faults}).${caveat}`
   const scope = hasBeenReset
     ? `\nThis report begins at the last reset (seed ${seed}). For an earlier test, print GET /summary before its reset.`
     : ''
