@@ -11,7 +11,15 @@ import type { Step } from './timeline.js'
 import { hasSucceeded, resultOf, showResult } from './timeline.js'
 
 /** The patterns, from the one that most often explains a failure to the one that is most often harmless. */
-const PATTERNS = ['duplicate', 'waitsForOrphan', 'unnoticedExpiry', 'pastDuplicate', 'failedRetry', 'expiry'] as const
+const PATTERNS = [
+  'duplicate',
+  'waitsForOrphan',
+  'unnoticedExpiry',
+  'pastDuplicate',
+  'failedRetry',
+  'rewrite',
+  'expiry',
+] as const
 
 type Finding = readonly [pattern: (typeof PATTERNS)[number], text: string]
 
@@ -30,6 +38,7 @@ export const diagnose = (simulation: Simulation): readonly string[] => {
   const lost = lostWritesOf(simulation)
   const findings = [
     ...lost.flatMap((step) => [...findRetry(steps, step, committed), ...findWaiters(simulation, step, committed)]),
+    ...lost.flatMap((step) => findRewrite(steps, step, committed)),
     ...findExpiries(simulation, committed),
   ]
   const ranked = PATTERNS.flatMap((wanted) => findings.flatMap(([pattern, text]) => (pattern === wanted ? text : [])))
@@ -93,6 +102,20 @@ const findRetry = (steps: readonly Step[], lost: Step, committed: Committed): re
   const parent = parentOf(first) || '/'
   const what = `client ${client} ${verb} two nodes in ${parent}, and never got the response for the first: ${first}`
   return [[nodes[0] === undefined ? 'pastDuplicate' : 'duplicate', what]]
+}
+
+/** Finds a setData that follows one without a response on the same node, as when a counter is incremented twice. */
+const findRewrite = (
+  steps: readonly Step[],
+  { client, index, text }: Step,
+  { results }: Committed,
+): readonly Finding[] => {
+  const target = /^setData \S+ /.exec(text)?.[0]
+  if (target === undefined) return []
+  const next = steps.find((step) => step.index > index && step.client === client && step.text.startsWith(target))
+  return hasSucceeded(results.get(next?.key ?? ''))
+    ? [['rewrite', `client ${client} wrote again after ${text}, which had taken effect without a response`]]
+    : []
 }
 
 /** Finds the clients that watch an ephemeral node whose create got no response. */

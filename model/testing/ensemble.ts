@@ -219,6 +219,8 @@ const withReport = (error: unknown, report: string): Error => {
     const { message, stack = '' } = error
     const longer = append(message)
     if (Reflect.set(error, 'message', longer)) {
+      // Without this tag, `node:test` prints an error that only inherits from Error.prototype on one line.
+      Reflect.defineProperty(error, Symbol.toStringTag, { value: 'Error' })
       // Node prints the stack, which has its own copy of the message.
       Reflect.set(
         error,

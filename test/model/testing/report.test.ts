@@ -88,6 +88,15 @@ describe('the diagnosis', () => {
     expect(lines).toEqual([expect.stringMatching(/client 0 .*create \/a.*NODEEXISTS/)])
   })
 
+  it('names a setData that the client followed with another, although it had taken effect', async () => {
+    const lines = await diagnosisOf(async (ensemble, client) => {
+      await client.create('/counter', '0')
+      await ensemble.inject({ kind: 'loseResponse' })
+      await client.set('/counter', '1').catch(() => client.set('/counter', '2'))
+    })
+    expect(lines).toEqual([expect.stringMatching(/client 0 .*setData \/counter "1"/)])
+  })
+
   it.each([
     ['isolateFollower', /client 1 .*\/n-0000000000 .*server \d/],
     ['expireSession', /client 1 .*\/n-0000000000 (?!.*server)/],
@@ -200,6 +209,15 @@ it('is added once to the message and the stack of the error that the program thr
       false,
       true,
     ])
+})
+
+it("makes a library's own kind of error look native to a test runner", async () => {
+  const error: unknown = Object.create(Error.prototype)
+  const run = createEnsemble().run(() => {
+    throw error
+  })
+  await expect(run).rejects.toBe(error)
+  expect(Object.prototype.toString.call(error)).toBe('[object Error]')
 })
 
 it.each([Object.freeze(new Error()), new DOMException(), 7])('wraps %s, which cannot carry it', async (cause) => {
