@@ -248,6 +248,7 @@ describe('zab sandbox -- COMMAND', () => {
   it.each([
     [2, ['--runs', '2']],
     [2, ['--tick-time', '1ms']],
+    [4, ['--chaos', '--', 'true']],
   ])('exits with %i for %j', { tags: 'gate' }, (status, args) => {
     expect(runZab('sandbox', ...args)).toMatchObject({ status })
   })

@@ -90,7 +90,7 @@ const misuseOf = ({ tickTime, runs, timeout }: SandboxFlags, words: readonly str
 /** Runs the command on one empty ensemble after another, until it fails or is stopped. Resolves to the exit code. */
 const repeatCommand = async (
   sandbox: Sandbox,
-  { runs = 1, timeout }: SandboxFlags,
+  { runs = 1, timeout, chaos }: SandboxFlags,
   stop: AbortSignal,
   start: (signal: AbortSignal) => Promise<number>,
 ): Promise<number> => {
@@ -116,6 +116,7 @@ const repeatCommand = async (
     if (stop.aborted) return exitCode === 0 ? EXIT.unknown : exitCode
     if (stopped !== undefined) return EXIT.budget
     if (exitCode !== 0) return exitCode
+    if (chaos === true && isUnused(sandbox.round(), seed)) return EXIT.unknown
   }
   return EXIT.held
 }
@@ -165,14 +166,17 @@ interface Ending {
   readonly report: string
 }
 
+/** Returns whether no client has connected since the start of a run. After a reset, that is unknown. */
+const isUnused = ({ injector, seed }: Round, firstSeed: number): boolean =>
+  seed === firstSeed && injector.gateway.clients.length === 0
+
 const NO_CLIENT = 'warning: no client has connected to the sandbox. The command must take its servers from $ZAB_CONNECT'
 
 /** Returns the report after a failure, and one line after a success. */
 const conclusionOf = (round: Round, ending: Ending | undefined, firstSeed: number): string => {
   const { injector, seed } = round
   const hasBeenReset = seed !== firstSeed
-  if (injector.gateway.clients.length === 0 && !hasBeenReset)
-    return ending === undefined ? NO_CLIENT : `${NO_CLIENT}\nThe command ${ending.how}.`
+  if (isUnused(round, firstSeed)) return ending === undefined ? NO_CLIENT : `${NO_CLIENT}\nThe command ${ending.how}.`
   const faults = `${pluralize(injector.startedCount, 'fault')}${hasBeenReset ? ' since the last reset' : ''}`
   const hasPaused = round.timeline.steps.some(({ text }) => text === PAUSE_NOTICE)
   const caveat = hasPaused ? `\nwarning: this run had fewer faults, because ${PAUSE_NOTICE}` : ''
