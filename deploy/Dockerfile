@@ -2,7 +2,7 @@
 #
 # The package bundles its dependencies, so only the base image is downloaded. The base image needs
 # Node 20.19+, 22.13+ or 24+ and a user with id 1000.
-ARG BASE=docker.io/library/node:26-slim
+ARG BASE=node:26-slim
 FROM ${BASE}
 
 ADD zab-*.tgz /opt/
