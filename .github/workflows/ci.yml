@@ -4,6 +4,8 @@ on:
   push:
     branches: [main]
   pull_request:
+  # A release runs the gate first.
+  workflow_call:
   # These two events start the full run instead of the gate.
   schedule:
     - cron: '17 2 * * *'
