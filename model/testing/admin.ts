@@ -89,8 +89,15 @@ export class MeteredServer implements AdminTarget {
     }))
     return {
       ...NO_MACHINE,
-      ...{ standalone, state, now, statistics, protocol, metrics: metricsOf(state), tickTimeMs: config.tickTimeMs },
+      standalone,
+      state,
+      now,
+      statistics,
+      protocol,
+      metrics: metricsOf(state),
+      tickTimeMs: config.tickTimeMs,
       ...countMembers(committed, learners),
+      // The connection that sent the word counts too.
       connectionCount: this.clients.size + 1,
       connections: () => this.connections(),
       own: { id: config.core.self, configuration: committed, clientAddress: undefined, initialConfiguration: () => '' },
@@ -123,9 +130,16 @@ const UNMEASURED = new Meter(0)
 
 const NO_MACHINE = {
   disk: {
-    ...{ syncTimes: UNMEASURED, batchSizes: UNMEASURED, snapshotTimes: UNMEASURED, loadingTime: UNMEASURED },
-    ...{ failedSnapshots: 0, operationAgeMs: 0, isStalled: false },
-    ...{ backlogBytes: 0, dataDirBytes: 0, dataLogDirBytes: 0 },
+    syncTimes: UNMEASURED,
+    batchSizes: UNMEASURED,
+    snapshotTimes: UNMEASURED,
+    loadingTime: UNMEASURED,
+    failedSnapshots: 0,
+    operationAgeMs: 0,
+    isStalled: false,
+    backlogBytes: 0,
+    dataDirBytes: 0,
+    dataLogDirBytes: 0,
   },
   machineClockMs: 0,
   clientQueues: { inputBytes: 0, outputBytes: 0 },

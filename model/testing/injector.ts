@@ -309,7 +309,10 @@ export class Injector implements Interceptor {
     for (const server of servers) {
       const fault = { kind: isCrash ? 'crash' : 'isolate', server } as const
       world.run(fault)
-      if (!isCrash) for (const set of [this.linkFaults, this.isolations]) set.add(fault)
+      if (!isCrash) {
+        this.linkFaults.add(fault)
+        this.isolations.add(fault)
+      }
       world.driver.schedule(ms, () => {
         if (!isCrash) this.endLinkFault(fault)
         else if (healCount === this.healCount) world.run({ kind: 'restart', server })

@@ -58,16 +58,18 @@ it('accepts the correct lookup', { tags: 'gate' }, () => fc.assert(leavesNoOrpha
 
 it.each([...new Set(DEFAULT_FAULTS)])('never ends a session before its timeout with %j', async (fault) => {
   const sessionTimeoutMs = 30_000
+  // The leader notices an expiry within a few ticks of 2 s.
+  const [justBeforeMs, wellAfterMs] = [100, 10_000]
   const ensemble = createEnsemble({ sessionTimeoutMs })
   await ensemble.run(async () => {
     const client = ensemble.client()
     await client.create('/lease', '', { ephemeral: true })
     void ensemble.inject(fault)
     client.set('/lease', '').catch(() => undefined)
-    await ensemble.sleep(sessionTimeoutMs - 100)
+    await ensemble.sleep(sessionTimeoutMs - justBeforeMs)
     expect(ensemble.tree()).toHaveProperty(['/lease'])
     // An outage is scaled to the session, however long that is.
-    await ensemble.sleep(10_000)
+    await ensemble.sleep(wellAfterMs)
     expect('/lease' in ensemble.tree()).toBe(fault.kind !== 'expireSession' && fault.kind !== 'cutClient')
   })
 })

@@ -40,18 +40,20 @@ it('ends an isolation and starts no fault while a client waits for its duplicate
   const transport = simulatedTransport(simulation, { timeoutMs: 4000, firstServer: 1, codecs: false, stamp: () => 0 })
   const client = new SessionClient(new ApplicationSession(transport, '', {}))
   const create = () => client.create('/n-', '', { ephemeral: true, sequential: true })
+  // Long enough for an isolation to expire the session, and for many random faults.
+  const durationMs = 30_000
   await scheduler.run(async () => {
     injector.submit(injector.prepare({ kind: 'loseResponse' }))
     await create().catch(create)
     await client.exists('/n-0000000000', () => undefined)
     for (const kind of ['isolateFollower', 'isolateLeader']) injector.submit(injector.prepare({ kind }))
     startChaos(simulation, 1, [])
-    const untilMs = world.nowMs() + 30_000
+    const untilMs = world.nowMs() + durationMs
     while (world.nowMs() < untilMs) {
       await client.set('/n-0000000001', '')
       await new Promise<void>((resolve) => scheduler.setTimer(1000, resolve))
     }
-  }, 60_000)
+  }, 2 * durationMs)
   // The three faults above.
   expect(injector.startedCount).toBe(3)
 })

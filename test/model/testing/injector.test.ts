@@ -200,10 +200,11 @@ it.each([
     const client = ensemble.client({ server: ensemble.servers.findLast((id) => id !== ensemble.leader()) })
     await client.create('/lock', '', { ephemeral: true })
     await ensemble.inject({ kind: 'isolateFollower' })
-    await ensemble.sleep(limitMs - 1000)
+    const marginMs = 1000
+    await ensemble.sleep(limitMs - marginMs)
     expect(ensemble.tree()).toEqual({})
     expect(await client.exists('/lock')).toBeDefined()
-    await ensemble.sleep(2000)
+    await ensemble.sleep(2 * marginMs)
     expect(client.state).toBe('expired')
   })
 })
@@ -232,6 +233,7 @@ it('isolateLeader causes an election, and its end leaves another isolation in pl
       const first = ensemble.leader() ?? 0
       const server = ensemble.servers.find((id) => id !== first) ?? 0
       await ensemble.inject([{ kind: 'isolateLeader' }, { kind: 'isolate', server }])
+      // Longer than isolateLeader, which lasts for syncLimit (10 s) and a session.
       await ensemble.sleep(30_000)
       expect(ensemble.leader()).not.toBe(first)
       expect(ensemble.summary()).toMatch(new RegExp(`^Servers:(?=.* ${first} follower)(?=.* ${server} looking)`, 'm'))

@@ -54,7 +54,7 @@ export const runSandbox = async (flags: SandboxFlags, words: readonly string[]):
   try {
     sandbox = await openSandbox({ ...ensemble, port, without, hasChaos: flags.chaos === true, onViolation })
   } catch (error) {
-    if (port === undefined) throw error
+    if (port === undefined || !(error instanceof Error && 'syscall' in error)) throw error
     return reportUsageError(`${problemOf(error)}. Choose another --port, or omit it to get free ports`)
   }
   const connectString = sandbox.ports.addresses.join(',')
