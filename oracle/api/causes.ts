@@ -6,7 +6,6 @@ import { groupBy } from '../../model/consistency/lists.js'
 import { compare } from './compare.js'
 import { evidenceOf } from './evidence.js'
 import type { Finding } from './finding.js'
-import { isFinding } from './finding.js'
 import { showOccurrence } from './known-differences.js'
 import type { Difference, NotChecked } from './result.js'
 import { showScenarios } from './result.js'
@@ -35,7 +34,7 @@ export const cutShortIn = (transcripts: readonly Transcript[]): readonly NotChec
 }
 
 const findingsIn = (transcript: Transcript): readonly Located[] =>
-  joinEphemerals(compare(transcript).flatMap((check) => (isFinding(check) ? [{ ...check, transcript }] : [])))
+  joinEphemerals(compare(transcript).map((finding) => ({ ...finding, transcript })))
 
 const idOf = ({ topic, symptom }: Finding): string => (symptom === undefined ? topic : `${topic}/${symptom}`)
 

@@ -6,7 +6,7 @@ import { isAnyone, permission } from '../../src/service/acl.js'
 import { watchedParentOf } from '../../src/service/path.js'
 import type { Request } from '../../src/service/request.js'
 import { addWatchMode } from '../../src/service/watcher-type.js'
-import type { Check, Checks, Finding } from './finding.js'
+import type { Finding, Findings } from './finding.js'
 import type { Step } from './scenario.js'
 import { operationsOf } from './scenario.js'
 import type { Transcript } from './transcript.js'
@@ -22,13 +22,13 @@ interface Event {
   readonly step: number
 }
 
-export const compareEvents = (transcript: Transcript): Checks => {
+export const compareEvents = (transcript: Transcript): Findings => {
   const { steps } = transcript.scenario
   const [expected, received] = [expectedEvents(steps), receivedEvents(transcript)]
   const partners = match(expected, received)
   const extra = received.filter((event) => ![...partners.values()].includes(event))
   return [
-    ...expected.map((event) => compareEvent(transcript, event, partners.get(event))),
+    ...expected.flatMap((event) => compareEvent(transcript, event, partners.get(event))),
     ...extra.map((event) => describeExtra(steps, event, received)),
     ...compareOrder(steps, expected, (event) => {
       const partner = partners.get(event)
@@ -90,7 +90,8 @@ const match = (expected: readonly Event[], received: readonly Event[]): Readonly
 
 const show = ({ type, path }: Event): string => `${type} ${path}`
 
-const compareEvent = (transcript: Transcript, expected: Event, received: Event | undefined): Check | Finding => {
+const compareEvent = (transcript: Transcript, expected: Event, received: Event | undefined): Findings => {
+  if (received !== undefined && isOnTime(expected, received)) return []
   const { steps } = transcript.scenario
   const { step, type } = expected
   const watches = watchesFor(steps, expected)
@@ -99,25 +100,24 @@ const compareEvent = (transcript: Transcript, expected: Event, received: Event |
   const trigger = steps[triggerOf(steps, expected)]
   const op = trigger?.kind === 'send' ? trigger.request.op : ''
   const cause = op === 'multi' || op === 'closeSession' ? [op] : []
-  const check = { topic: 'event.missing', tags: [kind, type, ...cause] }
-  if (received === undefined) return { ...check, step, what, symptom: family }
+  if (received === undefined)
+    return [{ topic: 'event.missing', tags: [kind, type, ...cause], step, what, symptom: family }]
   if (!isSame(received, expected)) {
     const topic = received.type === type ? 'event.wrong-path' : 'event.wrong-type'
-    return { topic, tags: [type, ...cause, ...watches.flatMap((watch) => [watch.family, watch.kind])], step, what }
+    return [{ topic, tags: [type, ...cause, ...watches.flatMap((watch) => [watch.family, watch.kind])], step, what }]
   }
-  if (received.interval === expected.interval) return check
+  return [describeLate(transcript, expected, received, op)]
+}
+
+/** `op` is the operation that triggered the event. */
+const describeLate = (transcript: Transcript, expected: Event, received: Event, op: string): Finding => {
+  const { step } = expected
   if (op.startsWith('setWatches') && received.interval === expected.interval + 1) {
     const rule = 'The missed events precede the reply to setWatches, so that a second disconnect cannot lose them.'
     // Clients put the zxid of this reply into their next setWatches. Only a reply without a zxid is harmless.
-    const isHarmless = (replyTo(transcript, triggerOf(steps, expected))?.zxid ?? 0n) <= 0n
-    const what = `${show(expected)} arrived after the reply to ${op}`
-    return {
-      topic: isHarmless ? 'event.after-setWatches-without-zxid' : 'event.after-setWatches',
-      step,
-      what,
-      rule,
-      isHarmless,
-    }
+    const isHarmless = (replyTo(transcript, triggerOf(transcript.scenario.steps, expected))?.zxid ?? 0n) <= 0n
+    const topic = isHarmless ? 'event.after-setWatches-without-zxid' : 'event.after-setWatches'
+    return { topic, step, what: `${show(expected)} arrived after the reply to ${op}`, rule, isHarmless }
   }
   return {
     topic: 'watches.late',
@@ -171,7 +171,7 @@ const compareOrder = (
   steps: readonly Step[],
   expected: readonly Event[],
   positionOf: (event: Event) => number,
-): Checks =>
+): Findings =>
   expected.flatMap((event, index) => {
     const overtaken = expected
       .slice(0, index)

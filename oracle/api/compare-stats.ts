@@ -1,6 +1,6 @@
 /** Compares the stats of a scenario. Zxids and times are symbols, so only their relations are compared. */
 import { watchedParentOf } from '../../src/service/path.js'
-import type { Check, Checks, Finding } from './finding.js'
+import type { Finding, Findings } from './finding.js'
 import { showField, showMismatch, STAT } from './finding.js'
 import type { Fields, Step } from './scenario.js'
 import { operationsOf, pairsOf, resultsIn } from './scenario.js'
@@ -33,10 +33,10 @@ const MIN_TIME_MS = 1e11
 
 type Mismatch = Pick<Finding, 'what' | 'symptom'> | undefined
 
-export const compareStats = (steps: readonly Step[], pairs: readonly StatPair[]): Checks => {
+export const compareStats = (steps: readonly Step[], pairs: readonly StatPair[]): Findings => {
   const symbols = new Map<string, bigint>()
   return Object.entries(RULES).flatMap(([field, rule]) =>
-    pairs.flatMap(({ step, path, expected, actual }): readonly (Check | Finding)[] => {
+    pairs.flatMap(({ step, path, expected, actual }): Findings => {
       const [wanted, found] = [expected[field], actual[field]]
       if (wanted === undefined || (typeof found !== 'string' && typeof found !== 'number')) return []
       const isSymbol = typeof wanted === 'string' && /^[tz]\d+$/.test(wanted)
@@ -45,10 +45,8 @@ export const compareStats = (steps: readonly Step[], pairs: readonly StatPair[])
       if (field === 'mtime' && wanted !== expected['ctime'] && found === actual['ctime'] && hasWaited())
         return [{ topic: STAT + field, symptom: 'low', step, rule, what: 'mtime: a later write left it unchanged' }]
       const mismatch = isSymbol ? bind(symbols, field, wanted, BigInt(found)) : compareValues(field, wanted, found)
-      const topic = STAT + field
-      return [
-        mismatch === undefined ? { topic } : { topic, tags: changesOf(steps, step, path), step, rule, ...mismatch },
-      ]
+      if (mismatch === undefined) return []
+      return [{ topic: STAT + field, tags: changesOf(steps, step, path), step, rule, ...mismatch }]
     }),
   )
 }

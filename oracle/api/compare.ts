@@ -5,20 +5,20 @@ import { compareEvents } from './compare-events.js'
 import type { StatPair } from './compare-stats.js'
 import { compareStats } from './compare-stats.js'
 import { showRequest } from './evidence.js'
-import type { Check, Checks, Finding } from './finding.js'
-import { isFinding, showField, showMismatch } from './finding.js'
+import type { Finding, Findings } from './finding.js'
+import { showField, showMismatch } from './finding.js'
 import type { Fields, Operation, Step } from './scenario.js'
 import { fieldsIn, operationsOf, pairsOf, resultsIn, textIn } from './scenario.js'
 import type { DecodedReply, Entry, Transcript } from './transcript.js'
 import { statsIn } from './transcript.js'
 
-/** Returns all comparisons, except those that only show the effects of an earlier difference. */
-export const compare = (transcript: Transcript): Checks => {
+/** Returns all findings, except those that only show the effects of an earlier difference. */
+export const compare = (transcript: Transcript): Findings => {
   const { scenario, entries } = transcript
   const { steps } = scenario
   const responseSteps = new Map([...pairsOf(steps)].map(([response, request]) => [request, response]))
   const stats: StatPair[] = []
-  const checks = entries.flatMap((entry, index): Checks => {
+  const findings = entries.flatMap((entry, index): Findings => {
     if (entry.kind === 'Sent' || entry.kind === 'Event') return []
     if (entry.kind === 'Stray') return [describeStray(entry, entries.slice(0, index))]
     if (entry.kind === 'StillOpen') return describeStillOpen(transcript, entry)
@@ -34,14 +34,13 @@ export const compare = (transcript: Transcript): Checks => {
       ...compareReply({ step, request: sent.request, stats }, expected.reply, entry),
     ]
   })
-  const all = [...checks, ...compareStats(steps, stats), ...compareEvents(transcript)]
+  const all = [...findings, ...compareStats(steps, stats), ...compareEvents(transcript)]
   return [...withoutEffects(all, transcript), ...describeOutage(transcript)]
 }
 
 /** Drops the findings that follow a final one, and those that are due after the scenario has ended early. */
-const withoutEffects = (checks: Checks, { scenario: { steps }, entries, outage }: Transcript): Checks => {
-  const final = checks.flatMap((check) => (isFinding(check) && check.isFinal === true ? [check] : []))
-  const [first] = final.toSorted((a, b) => a.step - b.step)
+const withoutEffects = (findings: Findings, { scenario: { steps }, entries, outage }: Transcript): Findings => {
+  const [first] = findings.filter(({ isFinal }) => isFinal === true).toSorted((a, b) => a.step - b.step)
   // A request's events precede its reply, but they are effects of its outcome.
   const isEventStep = (step: number): boolean => steps[step]?.kind === 'event'
   const lastSent = entries.findLast((entry) => entry.kind === 'Sent')?.step ?? 0
@@ -50,7 +49,7 @@ const withoutEffects = (checks: Checks, { scenario: { steps }, entries, outage }
     isFinal ||
     step > end ||
     (step < end && end < Infinity && steps.slice(step, end).every((_, at) => isEventStep(step + at)))
-  return checks.filter((check) => !isFinding(check) || check === first || !isEffect(check))
+  return findings.filter((finding) => finding === first || !isEffect(finding))
 }
 
 /** Names a request in an id. */
@@ -65,7 +64,7 @@ const compareSession = (
   step: number,
   expected: Step | undefined,
   actual: Extract<Entry, { kind: 'Session' }>,
-): Checks => {
+): Findings => {
   const wanted = expected?.kind === 'session' ? expected.session : 'closed'
   // Harmless: the Java and C clients and kazoo take a missing byte for false. The Go and Node clients never read it.
   const short = {
@@ -119,7 +118,7 @@ const NEEDS_NO_DISCONNECT: readonly string[] = ['closeSession', 'resumption', 'a
 const describeStillOpen = (
   { scenario, entries }: Transcript,
   { on, step }: Extract<Entry, { kind: 'StillOpen' }>,
-): Checks => {
+): Findings => {
   const index = scenario.steps.slice(0, step).findLastIndex(({ kind }) => kind === 'send' || kind === 'connect')
   const name = nameOf(scenario.steps[index])
   const isMoved = scenario.steps[index]?.on !== on
@@ -140,7 +139,7 @@ const WRONG_EXPIRIES = {
 const describeDeletion = (
   awaited: Step | undefined,
   { step, deletion }: Extract<Entry, { kind: 'Waited' }>,
-): Checks => {
+): Findings => {
   if (deletion === 'in-time') return []
   const finding = { step, symptom: deletion, isFinal: true }
   if (awaited?.kind === 'reaping')
@@ -157,7 +156,7 @@ const describeStray = ({ problem }: Extract<Entry, { kind: 'Stray' }>, earlier: 
   isFinal: true,
 })
 
-const describeOutage = ({ scenario: { steps }, entries, outage }: Transcript): Checks => {
+const describeOutage = ({ scenario: { steps }, entries, outage }: Transcript): Findings => {
   if (outage === undefined) return []
   const { kind, isAttributed } = outage
   const last =
@@ -186,7 +185,7 @@ const compareOrder = (
   step: number,
   reply: Extract<Entry, { kind: 'Reply' }>,
   earlier: readonly Entry[],
-): Checks => {
+): Findings => {
   const isOrdered = (entry: { readonly step: number }): boolean => !UNORDERED.includes(nameOf(steps[entry.step]))
   const overtaking = earlier
     .filter((entry) => entry.kind === 'Reply')
@@ -209,7 +208,7 @@ interface Context {
 const isWrite = (operation: Request | Operation): boolean => 'flags' in operation || 'version' in operation
 
 /** A read may have no zxid in its header. */
-const compareHeader = (step: number, request: Request, { fields, zxid }: DecodedReply): Checks => {
+const compareHeader = (step: number, request: Request, { fields, zxid }: DecodedReply): Findings => {
   const seen = statsIn(fields).flatMap(({ mzxid, pzxid }) => [mzxid, pzxid].map((each) => BigInt(textIn(each))))
   const later = seen.find((each) => each > zxid)
   if (later === undefined || (zxid <= 0n && !isWrite(request))) return []
@@ -219,7 +218,7 @@ const compareHeader = (step: number, request: Request, { fields, zxid }: Decoded
   return [{ topic: 'reply.stale-zxid', step, what, rule, clauses: ['SESS-3'] }]
 }
 
-const compareReply = (context: Context, expected: Fields, actual: DecodedReply): Checks => {
+const compareReply = (context: Context, expected: Fields, actual: DecodedReply): Findings => {
   const { step, request } = context
   const { fields, flaw } = actual
   const dialects = dialectsOf(context, actual)
@@ -237,8 +236,10 @@ const compareReply = (context: Context, expected: Fields, actual: DecodedReply):
   return [...dialects, ...compareResult(context, request, expected, fields)]
 }
 
-const dialectsOf = ({ step, request }: Context, { fields, zxid, hasTrailingBytes }: DecodedReply): Checks => {
-  const dialect = (topic: string, what: string, rule: string): Checks => [{ topic, step, what, rule, isHarmless: true }]
+const dialectsOf = ({ step, request }: Context, { fields, zxid, hasTrailingBytes }: DecodedReply): Findings => {
+  const dialect = (topic: string, what: string, rule: string): Findings => [
+    { topic, step, what, rule, isHarmless: true },
+  ]
   // Harmless: clients split the stream by the length of each frame, and decode only the fields that they know.
   if (hasTrailingBytes === true)
     return dialect('reply.trailing-bytes', `the ${request.op} reply has trailing bytes`, 'Clients ignore them.')
@@ -250,14 +251,19 @@ const dialectsOf = ({ step, request }: Context, { fields, zxid, hasTrailingBytes
 }
 
 /** Compares a reply, or one result of a multi or multiRead. */
-const compareResult = (context: Context, operation: Request | Operation, expected: Fields, actual: Fields): Checks => {
+const compareResult = (
+  context: Context,
+  operation: Request | Operation,
+  expected: Fields,
+  actual: Fields,
+): Findings => {
   const error = compareError(context, operation, expected, actual)
-  if (isFinding(error)) return [error]
+  if (error !== undefined) return [error]
   const others = Object.keys(expected).filter((name) => !['err', 'stat', 'results'].includes(name))
-  const checks = others.map((name) => compareField(context, operation, name, expected, actual))
+  const findings = others.flatMap((name) => compareField(context, operation, name, expected, actual))
   if (expected['stat'] !== undefined) {
     const path = textIn(expected['path'] ?? ('path' in operation ? operation.path : ''))
-    const isCounted = (name: string): boolean => checks.some((check) => isFinding(check) && check.topic.endsWith(name))
+    const isCounted = (name: string): boolean => findings.some(({ topic }) => topic.endsWith(name))
     const { dataLength, numChildren, ...stat } = fieldsIn(expected['stat'])
     const counts = {
       ...(dataLength !== undefined && !isCounted('.data') && { dataLength }),
@@ -265,10 +271,10 @@ const compareResult = (context: Context, operation: Request | Operation, expecte
     }
     context.stats.push({ step: context.step, path, expected: { ...stat, ...counts }, actual: fieldsIn(actual['stat']) })
   }
-  return [error, ...checks, ...(expected['results'] === undefined ? [] : compareResults(context, expected, actual))]
+  return [...findings, ...(expected['results'] === undefined ? [] : compareResults(context, expected, actual))]
 }
 
-const compareResults = (context: Context, expected: Fields, actual: Fields): Checks => {
+const compareResults = (context: Context, expected: Fields, actual: Fields): Findings => {
   const { step, request } = context
   const [wanted, found] = [resultsIn(expected), resultsIn(actual)]
   if (wanted.length !== found.length) {
@@ -281,7 +287,7 @@ const compareResults = (context: Context, expected: Fields, actual: Fields): Che
   // The first failure of a multi determines all its other results.
   const hasFailed = ({ err }: Fields = {}): boolean => err !== undefined && err !== 'OK'
   const decisive = results[wanted.findIndex((each, index) => hasFailed(each) || hasFailed(found[index]))]
-  return request.op === 'multi' && decisive?.some(isFinding) === true ? decisive : results.flat()
+  return request.op === 'multi' && decisive !== undefined && decisive.length > 0 ? decisive : results.flat()
 }
 
 /** Variants of one operation usually share their code, and so their faults. */
@@ -298,20 +304,20 @@ const compareError = (
   operation: Request | Operation,
   expected: Fields,
   actual: Fields,
-): Check | Finding => {
+): Finding | undefined => {
   const [wanted, found] = [textIn(expected['err'], 'OK'), textIn(actual['err'], 'OK')]
+  if (wanted === found) return undefined
   const name = baseOf(operation)
   const place = operation === request ? [] : [`in-${request.op}`]
-  const check =
+  const naming =
     wanted === 'OK' ? { topic: `${name}.fails`, tags: place } : { topic: `err.${wanted}`, tags: [name, ...place] }
-  if (wanted === found) return check
   const what = showMismatch(`${operation.op}${operation === request ? '' : ` in ${request.op}`}: err`, wanted, found)
   // Two different errors leave the same state. So does a read, unless it shows that a node is missing or left over.
   const isRead = !isWrite(operation) && !('operations' in operation) && !('watch' in operation && operation.watch)
   const hasDiverged = [wanted, found].includes('OK') && (!isRead || [wanted, found].includes('NONODE'))
   // The server may close the connection after these errors.
   const isFinal = hasDiverged || found === 'UNIMPLEMENTED' || operation.op === 'malformed'
-  return { ...check, step, what, symptom: found, subject: name, isFinal }
+  return { ...naming, step, what, symptom: found, subject: name, isFinal }
 }
 
 const compareField = (
@@ -320,32 +326,25 @@ const compareField = (
   name: string,
   expected: Fields,
   actual: Fields,
-): Check | Finding => {
+): Findings => {
   const [wanted, found] = [expected[name], actual[name]]
   // A result of another type lacks some fields, and the type has its own finding.
   const isSame = JSON.stringify(wanted) === JSON.stringify(found) || (name !== 'op' && expected['op'] !== actual['op'])
+  if (isSame) return []
   if (name === 'op') {
     const what = showMismatch(`${operation.op} in ${request.op}: type of the result`, wanted, found)
-    const check = { topic: `${request.op}.result-type`, tags: [operation.op] }
-    return isSame ? check : { ...check, step, what, symptom: textIn(found) }
+    return [{ topic: `${request.op}.result-type`, tags: [operation.op], step, what, symptom: textIn(found) }]
   }
-  const topic = `${baseOf(operation)}.${name}`
-  if (isSame) return { topic }
   const what = showMismatch(`${operation.op}: ${name}`, wanted, found)
   if (name === 'data' && (wanted ?? '') === (found ?? '')) {
     const rule =
       'Null data and empty data are distinct, and the Java client returns them as null and as an empty array.'
-    return { topic: 'data.null-or-empty', symptom: found === null ? 'null' : 'empty', step, what, rule }
+    return [{ topic: 'data.null-or-empty', symptom: found === null ? 'null' : 'empty', step, what, rule }]
   }
   // Later requests name the node that the scenario expected.
   const isCreate = 'flags' in operation
-  return {
-    topic,
-    step,
-    what,
-    isFinal: isCreate,
-    tags: isCreate && (operation.flags & SEQUENTIAL) !== 0 ? ['sequential'] : [],
-  }
+  const tags = isCreate && (operation.flags & SEQUENTIAL) !== 0 ? ['sequential'] : []
+  return [{ topic: `${baseOf(operation)}.${name}`, tags, step, what, isFinal: isCreate }]
 }
 
 /** The bit of a create mode that appends a counter to the name. */

@@ -1,19 +1,16 @@
-/** The results of single comparisons, before they are grouped by cause. */
+/** The differences that single comparisons find, before they are grouped by cause. */
 import { fromBigInt, show } from '../../src/core/zxid.js'
 import type { Value } from './scenario.js'
 
 /** The start of the topics for the fields of a stat. */
 export const STAT = 'stat.'
 
-/** One comparison. Tags describe its circumstances, such as the operation, and contain no white space. */
-export interface Check {
+/** A comparison that failed. */
+export interface Finding {
   /** What was compared, such as `stat.cversion`. It is the first part of the id of a difference. */
   readonly topic: string
+  /** The circumstances, such as the operation. A tag contains no white space. */
   readonly tags?: readonly string[]
-}
-
-/** A comparison that failed. */
-export interface Finding extends Check {
   /** The index of the step at which it failed. */
   readonly step: number
   readonly what: string
@@ -29,10 +26,8 @@ export interface Finding extends Check {
   readonly isFinal?: boolean
 }
 
-/** The results of all comparisons of a scenario or step. */
-export type Checks = readonly (Check | Finding)[]
-
-export const isFinding = (check: Check | Finding): check is Finding => 'what' in check
+/** The findings of a scenario or step. The list is empty if all comparisons held. */
+export type Findings = readonly Finding[]
 
 const MAX_VALUE_LENGTH = 200
 
