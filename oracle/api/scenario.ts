@@ -26,9 +26,10 @@ export interface Fields {
 export type Claim = 'new' | 'unknown' | 'forged' | 'ahead' | number
 
 /** An action or an expectation on the connection with the number `on`. */
-export type Step = {
-  readonly on: number
-} /** A brief session requests a short timeout. `isElsewhere` selects another server, if the run has one. */ & (
+export type Step = { readonly on: number } & StepKind
+
+type StepKind =
+  /** A brief session requests a short timeout. `isElsewhere` selects another server, if the run has one. */
   | { readonly kind: 'connect'; readonly claim: Claim; readonly isBrief?: boolean; readonly isElsewhere?: boolean }
   /**
    * `since` selects the relativeZxid of a setWatches, as an index into the sorted zxids of all stats so far. With
@@ -51,7 +52,6 @@ export type Step = {
   | { readonly kind: 'expiry'; readonly path: string }
   /** The server deletes this container or TTL node. */
   | { readonly kind: 'reaping'; readonly path: string }
-)
 
 export interface Scenario {
   readonly name: string
