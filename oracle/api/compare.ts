@@ -8,7 +8,7 @@ import { showRequest } from './evidence.js'
 import type { Finding, Findings } from './finding.js'
 import { showField, showMismatch } from './finding.js'
 import type { Fields, Operation, Step } from './scenario.js'
-import { fieldsIn, operationsOf, pairsOf, resultsIn, textIn } from './scenario.js'
+import { fieldsIn, isResumption, operationsOf, pairsOf, resultsIn, textIn } from './scenario.js'
 import type { DecodedReply, Entry, Transcript } from './transcript.js'
 import { statsIn } from './transcript.js'
 
@@ -55,7 +55,7 @@ const withoutEffects = (findings: Findings, { scenario: { steps }, entries, outa
 /** Names a request in an id. */
 const nameOf = (sent: Step | undefined): string => {
   if (sent?.kind === 'send') return sent.request.op === 'unimplemented' ? 'unknown-opcode' : sent.request.op
-  return sent?.kind === 'connect' && sent.claim !== 'new' && sent.claim !== 'ahead' ? 'resumption' : 'connect'
+  return isResumption(sent) ? 'resumption' : 'connect'
 }
 
 // --- connections

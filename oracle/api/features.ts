@@ -6,7 +6,7 @@ import { addWatchMode, watcherType } from '../../src/service/watcher-type.js'
 import { differencesIn } from './causes.js'
 import type { Difference, Feature } from './result.js'
 import type { Scenario, Step } from './scenario.js'
-import { operationsOf, ROOT } from './scenario.js'
+import { isResumption, operationsOf, ROOT } from './scenario.js'
 import type { Transcript } from './transcript.js'
 import { replyTo } from './transcript.js'
 
@@ -64,8 +64,13 @@ const SPECIFIC_ERRORS: readonly unknown[] = ['OK', 'NONODE', 'NOWATCHER', 'BADVE
 const isKnown = (feature: Feature, err: unknown): boolean =>
   ESSENTIAL.includes(feature) ? err !== undefined && err !== 'UNIMPLEMENTED' : SPECIFIC_ERRORS.includes(err)
 
+export const probeNameFor = (feature: Feature): string => `probe: ${feature}`
+
+/** The feature of every handshake that claims an existing session. */
+export const SESSION_RESUMPTION: Feature = 'session resumption'
+
 const RESUMPTION: Scenario = {
-  name: 'probe: session resumption',
+  name: probeNameFor(SESSION_RESUMPTION),
   steps: [
     { on: 2, kind: 'connect', claim: 'new' },
     { on: 2, kind: 'session', session: 'new' },
@@ -74,10 +79,8 @@ const RESUMPTION: Scenario = {
   ],
 }
 
-export const probeNameFor = (feature: Feature): string => `probe: ${feature}`
-
 /** The features that have a probe. */
-export const FEATURES: readonly Feature[] = ['session resumption', ...Object.keys(PROBES)]
+export const FEATURES: readonly Feature[] = [SESSION_RESUMPTION, ...Object.keys(PROBES)]
 
 /** The scenarios that probe a server. Each has its own connection, because an unknown opcode may close it. */
 export const PROBE_SCENARIOS: readonly Scenario[] = [
@@ -146,12 +149,14 @@ const MODES: readonly (readonly Feature[])[] = [[], ['ephemeral'], ['sequential'
 /** True for a scenario whose requests no client library sends. Servers are most likely to crash on these. */
 export const isInvalid = (name: string): boolean => name.startsWith('invalid: ')
 
-/** Returns the features that a scenario uses. */
+/** Returns the features that the requests of a scenario use. */
 export const featuresOf = ({ steps }: Scenario): readonly Feature[] =>
   steps
     .flatMap((step) => (step.kind === 'send' ? [step.request, ...operationsOf(step.request)] : []))
     .flatMap((operation) => [operation.op, ...('flags' in operation ? (MODES[operation.flags] ?? []) : [])])
 
 /** Returns the unsupported features that a scenario needs. */
-export const missingFor = (scenario: Scenario, unsupported: readonly Feature[]): readonly Feature[] =>
-  unsupported.filter((feature) => featuresOf(scenario).includes(feature))
+export const missingFor = (scenario: Scenario, unsupported: readonly Feature[]): readonly Feature[] => {
+  const needed = [...featuresOf(scenario), ...(scenario.steps.some(isResumption) ? [SESSION_RESUMPTION] : [])]
+  return unsupported.filter((feature) => needed.includes(feature))
+}

@@ -63,6 +63,10 @@ export interface Scenario {
 export const isTimed = ({ steps }: Scenario): boolean =>
   steps.some(({ kind }) => kind === 'wait' || kind === 'expiry' || kind === 'reaping')
 
+/** True if the step connects with the id of a session. */
+export const isResumption = (step: Step | undefined): boolean =>
+  step?.kind === 'connect' && step.claim !== 'new' && step.claim !== 'ahead'
+
 export const isList = (value: Value | undefined): value is readonly Value[] => Array.isArray(value)
 
 /** Returns the value if it is a record, and otherwise no fields. */

@@ -5,7 +5,14 @@ import recording from '../../../spec/vectors/api/api.json' with { type: 'json' }
 import { showAddress } from '../../../src/service/configuration/host.js'
 import { cutShortIn, differencesIn } from '../../api/causes.js'
 import type { Probe } from '../../api/features.js'
-import { interpretProbes, isOutage, missingFor, PROBE_SCENARIOS, probeNameFor } from '../../api/features.js'
+import {
+  interpretProbes,
+  isOutage,
+  missingFor,
+  PROBE_SCENARIOS,
+  probeNameFor,
+  SESSION_RESUMPTION,
+} from '../../api/features.js'
 import type { Difference, Feature, NotChecked, Outcome, ScenarioResult } from '../../api/result.js'
 import type { Scenario } from '../../api/scenario.js'
 import { decodeScenarios, isTimed } from '../../api/scenario.js'
@@ -16,14 +23,16 @@ import type { PlayOptions } from './play-all.js'
 import { DISRUPTED, findObstacle, playAll } from './play-all.js'
 import type { Target } from './round.js'
 
+const SCENARIOS = decodeScenarios(recording)
+
 /** Returns the names of the scenarios that use one of these features. */
 export const scenariosUsing = (features: readonly Feature[]): readonly string[] => [
-  ...decodeScenarios(recording).flatMap((each) => (missingFor(each, features).length > 0 ? [each.name] : [])),
-  ...(features.includes('sync') ? [ACROSS_SERVERS] : []),
+  ...SCENARIOS.flatMap((each) => (missingFor(each, features).length > 0 ? [each.name] : [])),
+  ...(features.includes('sync') || features.includes(SESSION_RESUMPTION) ? [ACROSS_SERVERS] : []),
 ]
 
 /** The names of all scenarios, in the order in which they run. */
-export const scenarioNames = (): readonly string[] => [...recording.scenarios.map(({ name }) => name), ACROSS_SERVERS]
+export const scenarioNames = (): readonly string[] => [...SCENARIOS.map(({ name }) => name), ACROSS_SERVERS]
 
 /**
  * Finds the features that the servers lack, apart from the skipped ones. Returns Left with a message if a server cannot
@@ -73,7 +82,7 @@ export class ScenarioRun {
   private readonly played = new Map<string, Transcript | string>()
   private readonly unattributed: Transcript[] = []
   private across: AcrossServersResult | undefined
-  readonly scenarios = decodeScenarios(recording)
+  readonly scenarios = SCENARIOS
 
   constructor(
     private readonly target: Target,

@@ -1,6 +1,7 @@
 /** Tests the options `--scenario` and `--skip` of `zab conform <hosts>`. */
 import { left } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
+import { FEATURES, probeNameFor } from '../../../../oracle/api/features.js'
 import { select } from '../../../../tools/cli/conform/selection.js'
 import { value } from '../../../support/decoded.js'
 import { messageWith } from '../../../support/messages.js'
@@ -17,10 +18,17 @@ it('lists the skipped and the unselected scenarios, and nothing for a full run',
   expect(value(select({})).notChecked).toEqual([])
 })
 
-it('avoids a feature everywhere if its probe is skipped', () => {
-  const { names, skipped } = value(select({ skip: ['probe: addWatch'] }))
-  expect(skipped).toEqual(['addWatch'])
-  expect(names.filter((name) => name.startsWith('persistent watch'))).toEqual([])
+it.each([
+  ['addWatch', /^persistent watch/],
+  ['session resumption', /resum|moved session/],
+])('avoids %s everywhere if its probe is skipped', (feature, users) => {
+  const { names, skipped } = value(select({ skip: [`probe: ${feature}`] }))
+  expect(skipped).toEqual([feature])
+  expect(names.filter((name) => users.test(name))).toEqual([])
+})
+
+it.each(FEATURES)('skips at least one scenario with the probe of %s', (feature) => {
+  expect(value(select({ skip: [probeNameFor(feature)] })).notChecked).not.toEqual([])
 })
 
 it.each([{ skip: ['no such name'] }, { scenario: ['clients'], skip: ['clients'] }])('rejects %j', (flags) => {
