@@ -19,43 +19,43 @@ export interface Selection {
   readonly notChecked: readonly NotChecked[]
 }
 
-/**
- * Each text matches the scenario with that name, or else all scenarios whose names contain it. The full name of a probe
- * matches the scenarios that use its feature. Returns Left with a message if a text matches nothing, or nothing remains.
- */
+/** Returns Left with a message if a text matches nothing, or if nothing remains. */
 export const select = ({ scenario, skip = [] }: SelectionFlags): Either<string, Selection> => {
-  const all = [...scenarioNames(), CLIENTS]
-  const featuresIn = (text: string) => FEATURES.filter((feature) => probeNameFor(feature) === text)
-  const matching = (text: string): readonly string[] => {
-    if (featuresIn(text).length > 0) return scenariosUsing(featuresIn(text))
-    return all.includes(text) ? [text] : all.filter((name) => name.includes(text))
-  }
-  const unknown = [...(scenario ?? []), ...skip].find((text) => matching(text).length + featuresIn(text).length === 0)
+  const unknown = [...(scenario ?? []), ...skip].find((text) => matching(text).length === 0)
   if (unknown !== undefined) {
     const option = skip.includes(unknown) ? '--skip' : '--scenario'
     return left(`${option} ${unknown}: no such scenario. Pass part of a name, such as watch, or pass ${CLIENTS}`)
   }
-  const chosen = scenario === undefined ? all : [...new Set(scenario.flatMap(matching))]
+  const chosen = scenario === undefined ? ALL : [...new Set(scenario.flatMap(matching))]
   const excluded = skip.flatMap(matching)
   const names = chosen.filter((name) => !excluded.includes(name))
   if (names.length === 0) return left('no scenario remains. Select more with --scenario, or fewer with --skip')
-  const listed = (some: readonly string[], why: string): readonly NotChecked[] => [
-    ...(some.some((name) => name !== CLIENTS)
-      ? [{ what: showScenarios(some.filter((name) => name !== CLIENTS)), why }]
-      : []),
-    ...(some.includes(CLIENTS) ? [{ what: 'the concurrent clients', why }] : []),
-  ]
+  const skippedBy = (text: string): readonly string[] => matching(text).filter((name) => chosen.includes(name))
+  const unselected = ALL.filter((name) => !chosen.includes(name))
   const notChecked = [
-    ...skip.flatMap((text) =>
-      listed(
-        matching(text).filter((name) => chosen.includes(name)),
-        `--skip has "${text}"`,
-      ),
-    ),
-    ...listed(
-      all.filter((name) => !chosen.includes(name)),
-      '--scenario selects others',
-    ),
+    ...skip.flatMap((text) => leftOut(skippedBy(text), `--skip has "${text}"`)),
+    ...leftOut(unselected, '--scenario selects others'),
   ]
   return right({ names, skipped: skip.flatMap(featuresIn), notChecked })
+}
+
+const ALL = [...scenarioNames(), CLIENTS]
+
+const featuresIn = (text: string): readonly Feature[] => FEATURES.filter((feature) => probeNameFor(feature) === text)
+
+/**
+ * A text matches the scenario with that name, or else all scenarios whose names contain it. The full name of a probe
+ * matches the scenarios that use its feature.
+ */
+const matching = (text: string): readonly string[] => {
+  if (featuresIn(text).length > 0) return scenariosUsing(featuresIn(text))
+  return ALL.includes(text) ? [text] : ALL.filter((name) => name.includes(text))
+}
+
+const leftOut = (names: readonly string[], why: string): readonly NotChecked[] => {
+  const scenarios = names.filter((name) => name !== CLIENTS)
+  return [
+    ...(scenarios.length > 0 ? [{ what: showScenarios(scenarios), why }] : []),
+    ...(names.includes(CLIENTS) ? [{ what: 'the concurrent clients', why }] : []),
+  ]
 }
