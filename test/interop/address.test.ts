@@ -79,6 +79,12 @@ describe('behind a relay', () => {
     expect(report).toMatchObject({ code: 1, ids: ['clients/reordered-reply'] })
   })
 
+  it('keeps the budget in the command that repeats a scenario, because a wait may need it', async () => {
+    const port = await relayed(dialects.addWatchWithoutBody)
+    const { results } = await conform(port, '--scenario', 'addWatch:', '--budget', '300s')
+    expect(JSON.stringify(results)).toMatch(/--scenario 'addWatch:[^"]* --budget 300s/)
+  })
+
   it('runs no skipped scenario or probe, and lists what it left out', async () => {
     const sent = new Set<string>()
     const port = await relayed(() => ({

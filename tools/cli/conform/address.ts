@@ -144,7 +144,6 @@ const rerunOf = ({ id, scenarios }: Difference, run: ApiRun, subject: string, fl
     ...(isAlone ? [`--scenario ${CLIENTS}`] : option('--scenario', flags.scenario)),
     `--seed ${seed}`,
     ...(cases === undefined ? [] : [`--cases ${cases}`]),
-    ...(budget === undefined ? [] : [`--budget ${Math.ceil(budget / 1000)}s`]),
     ...(flags.expect === undefined ? [] : option('--expect', [flags.expect])),
   ]
   const names = id.endsWith('.unattributed') ? scenarios : scenarios.slice(0, 1)
@@ -153,6 +152,8 @@ const rerunOf = ({ id, scenarios }: Difference, run: ApiRun, subject: string, fl
     `${ZAB} conform ${subject.includes('[') ? shellQuote(subject) : subject}`,
     ...(names.length === 0 ? repetition : option('--scenario', names)),
     ...option('--skip', flags.skip),
+    // The budget also sets how long a scenario waits for a deletion.
+    ...(budget === undefined ? [] : [`--budget ${Math.ceil(budget / 1000)}s`]),
     ...(tlsCa === undefined ? [] : ['--tls-ca FILE']),
     ...(tlsKey === undefined ? [] : ['--tls-key FILE']),
   ].join(' ')
