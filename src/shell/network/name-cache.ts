@@ -10,6 +10,7 @@
 import ipaddr from 'ipaddr.js'
 import { limits } from '../../configuration/limits.js'
 import type { Log } from '../runtime/log.js'
+import { waitAtMost } from '../runtime/wait.js'
 import { codeOf } from '../runtime/problem.js'
 import type { Lookup } from './socket.js'
 
@@ -106,7 +107,7 @@ export class NameCache {
     const result = entry.wasSlow ? this.slowLookups.then(resolve) : resolve()
     const ended = result.catch(() => undefined).then(() => (entry.refresh = undefined))
     if (entry.wasSlow) this.slowLookups = ended
-    return (entry.refresh = { result, endedOrSlow: waitAtMost(limits.slowLookupMs, ended) })
+    return (entry.refresh = { result, endedOrSlow: waitAtMost(limits.slowLookupMs, (done) => void ended.then(done)) })
   }
 
   /** Runs one lookup, and records its outcome. */
@@ -130,15 +131,6 @@ export class NameCache {
     }
   }
 }
-
-const waitAtMost = (ms: number, ended: Promise<unknown>): Promise<void> =>
-  new Promise((resolve) => {
-    const timer = setTimeout(resolve, ms)
-    void ended.then(() => {
-      clearTimeout(timer)
-      resolve()
-    })
-  })
 
 /** Other spellings of an IPv4 address, such as `10.0.0.01`, are left to the resolver. */
 const isIpAddress = (host: string): boolean => ipaddr.IPv4.isValidFourPartDecimal(host) || ipaddr.IPv6.isValid(host)

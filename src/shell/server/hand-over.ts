@@ -13,6 +13,7 @@ import type { Notification } from '../../core/message.js'
 import type { Server } from '../../server/server.js'
 import { limits } from '../../configuration/limits.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
+import { waitAtMost } from '../runtime/wait.js'
 import type { ServerEngine } from './engine.js'
 
 export interface HandOver {
@@ -77,13 +78,3 @@ export const makeHandOver = (
 
 /** True if this server is the leader and has proposals that it has not applied. */
 const hasOutstandingProposals = ({ leadership }: Server): boolean => (leadership?.outstanding.length ?? 0) > 0
-
-/** Calls `begin`, and resolves when it calls `done` or after `ms`, whichever comes first. */
-const waitAtMost = (ms: number, begin: (done: () => void) => void): Promise<void> =>
-  new Promise((resolve) => {
-    const timer = setTimeout(resolve, ms)
-    begin(() => {
-      clearTimeout(timer)
-      resolve()
-    })
-  })
