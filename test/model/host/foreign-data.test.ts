@@ -5,10 +5,10 @@
  */
 import { beforeAll, describe, expect, it } from 'vitest'
 import { HOME, ZOO_CFG } from '../../../model/host/installation.js'
-import type { HostPatch } from '../../../model/host/server.js'
 import { decodeSuperblock, type Identity } from '../../../src/shell/storage/superblock.js'
 import { changeSuperblock } from '../../shell/storage/support/harness.js'
 import { alarmsIn, type DataFiles, namesOf, type Scenario, type Script, simulate } from './scenario.js'
+import { rewriteOutput } from './tampering.js'
 
 /** Runs a new ensemble for some epochs, writes /x, and returns the files of its servers. */
 const record = async (value: string, epochs: number, others = 0, voters = 3): Promise<readonly DataFiles[]> => {
@@ -302,24 +302,9 @@ describe('a server whose tree contradicts a digest (SM-5)', () => {
     }))
 
   /** Hides the ensemble's id in all notifications, so that each server takes its peers for Apache ZooKeeper. */
-  const withoutTags: HostPatch = (host) => {
-    const hide = <S extends NodeJS.WritableStream & { _write: (chunk: Buffer, ...rest: never[]) => void }>(
-      socket: S,
-    ): S => {
-      const send = socket._write.bind(socket)
-      socket._write = (chunk, ...rest) =>
-        send(
-          Buffer.from(Buffer.from(chunk).toString('latin1').replaceAll('#ensemble=', '#unrelated'), 'latin1'),
-          ...rest,
-        )
-      return socket
-    }
-    return {
-      ...host,
-      dial: (...parameters) => hide(host.dial(...parameters)),
-      listen: (address, accepted, failed) => host.listen(address, (socket) => accepted(hide(socket)), failed),
-    }
-  }
+  const withoutTags = rewriteOutput((chunk) =>
+    Buffer.from(chunk.toString('latin1').replaceAll('#ensemble=', '#unrelated'), 'latin1'),
+  )
 
   it('does not stop an ensemble whose leader is another implementation', () =>
     simulate({ patch: withoutTags }, async (zab) => {

@@ -1,5 +1,6 @@
 /** Shows each checker of whole servers a fault that it must report, and a harmless variation that it must accept. */
 import { describe, expect, it } from 'vitest'
+import { PORTS } from '../../../model/host/installation.js'
 import { runHostSchedule } from '../../../model/host/run.js'
 import type { Damage, HostCommand, HostSchedule } from '../../../model/host/schedule.js'
 import { faultsIn } from '../../../model/host/schedule.js'
@@ -8,6 +9,7 @@ import { sample } from '../../../model/schedules/combinators.js'
 import { hostSchedules } from '../../../model/schedules/host.js'
 import { hostFaultNames } from '../../../model/simulator/faults.js'
 import type { Files } from '../../../src/shell/host.js'
+import { rewriteInput, rewriteOutput } from './tampering.js'
 
 const scheduleOf = (commands: readonly HostCommand[], setup: Partial<HostSchedule> = {}): HostSchedule => ({
   ...{ level: 'host', seed: 1, voters: 3, observers: 0, settings: [], commands },
@@ -28,40 +30,16 @@ const withFiles =
   (host) => ({ ...host, files: { ...host.files, ...change(host.files) } })
 
 /** Changes a byte of each large value in a reply to a client. */
-const corruptReplies: HostPatch = (host) => ({
-  ...host,
-  listen: (address, accepted, failed) =>
-    host.listen(
-      address,
-      (socket) => {
-        const send = socket._write.bind(socket)
-        socket._write = (chunk: Buffer, ...rest) => {
-          const at = address.port === 2181 ? chunk.toString('latin1').search(/([^\0])\1{599}/s) : -1
-          send(at < 0 ? chunk : Buffer.from(chunk).fill(1, at, at + 1), ...rest)
-        }
-        accepted(socket)
-      },
-      failed,
-    ),
+const corruptReplies = rewriteOutput((chunk, port) => {
+  const at = port === PORTS.client ? chunk.toString('latin1').search(/([^\0])\1{599}/s) : -1
+  return at < 0 ? chunk : chunk.fill(1, at, at + 1)
 })
 
 /** Replaces a pattern in the requests of clients, which are given in hexadecimal. */
-const rewriteRequests =
-  (pattern: RegExp, replacement: string): HostPatch =>
-  (host) => ({
-    ...host,
-    listen: (address, accepted, failed) =>
-      host.listen(
-        address,
-        (socket) => {
-          const push = socket.push.bind(socket)
-          const rewrite = (chunk: Buffer) => Buffer.from(chunk.toString('hex').replace(pattern, replacement), 'hex')
-          if (address.port === 2181) socket.push = (chunk: Buffer | null) => push(chunk && rewrite(Buffer.from(chunk)))
-          accepted(socket)
-        },
-        failed,
-      ),
-  })
+const rewriteRequests = (pattern: RegExp, replacement: string): HostPatch =>
+  rewriteInput((chunk, port) =>
+    port === PORTS.client ? Buffer.from(chunk.toString('hex').replace(pattern, replacement), 'hex') : chunk,
+  )
 
 const roaming = scheduleOf([{ kind: 'roam', count: 20 }, wait(2000)])
 
