@@ -8,8 +8,8 @@ export interface Suspect {
   readonly sentAtMs: number
 }
 
-/** A server may take requests in either order if different connections send them within this time. */
-const SIMULTANEOUS_MS = 25
+/** A request that precedes the cause by less than this time may still be in flight, if the server is under load. */
+const SIMULTANEOUS_MS = 500
 
 const operationOf = (step: Step | undefined): string | undefined =>
   step?.kind === 'send' ? step.request.op : step?.kind

@@ -16,9 +16,10 @@ const suspect = (name: string, request: Request, sentAtMs: number, isAnswered = 
 })
 
 it.each<readonly [string, readonly Suspect[]]>([
-  ['the first request without a response', [suspect('other', RARE, 500), suspect('cause', COMMON, 100)]],
+  ['the first request without a response', [suspect('other', RARE, 1100), suspect('cause', COMMON, 100)]],
   ['no request that has a response', [suspect('other', RARE, 100, true), suspect('cause', COMMON, 500)]],
   ['the rarer of two simultaneous requests', [suspect('other', COMMON, 100), suspect('cause', RARE, 101)]],
+  ['no common request that was only slow', [suspect('other', COMMON, 100), suspect('cause', RARE, 300)]],
 ])('blames %s', (_, suspects) => {
   const scenarios = [...suspects, suspect('earlier', COMMON, 0)].map(({ transcript }) => transcript.scenario)
   expect(rankSuspects(suspects, scenarios).map(({ scenario }) => scenario.name)).toEqual(['cause', 'other'])
