@@ -76,7 +76,9 @@ const hiddenBy = ({ id }: Difference): readonly NotChecked[] =>
 
 /** Returns what no run with this number of addresses can check. */
 export const beyondReach = (addresses: number): readonly NotChecked[] => [
-  ...(addresses > 1 ? [] : [{ what: 'replication', why: 'the run has one address. Pass all servers of an ensemble' }]),
+  addresses > 1
+    ? { what: 'each scenario at every server', why: 'a scenario runs at one. Rotate the addresses to choose another' }
+    : { what: 'replication', why: 'the run has one address. Pass all servers of an ensemble' },
   { what: 'durability and recovery', why: 'the command stops no server. Kill servers during a run with --budget' },
   { what: 'SASL, quotas, reconfig, read-only mode and four-letter commands', why: 'no scenario covers them' },
 ]

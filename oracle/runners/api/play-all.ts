@@ -159,7 +159,8 @@ class Player {
   /** The connections of a scenario go to one server by default, because another server's reads may be stale. */
   private async attempt(scenario: Scenario): Promise<Attempt> {
     const { servers, dial } = this.target
-    const index = this.scenarios.indexOf(scenario)
+    // The choice depends only on the scenario, so that `--scenario` repeats a failure at the same server.
+    const index = scenario.name.length
     const [server, other] = [index, index + 1].map((each) => servers[each % servers.length])
     if (server === undefined || other === undefined) throw new Error('the target has no servers')
     const play = new Play(scenario, (isElsewhere) => dial(isElsewhere ? other : server), this.limits, this.options.stop)

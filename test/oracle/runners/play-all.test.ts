@@ -1,6 +1,6 @@
 /** Tests how the runner of the API scenarios handles outages, with a stub that accepts every request but one. */
 import type { Socket } from 'node:net'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { differencesIn } from '../../../oracle/api/causes.js'
 import type { Scenario } from '../../../oracle/api/scenario.js'
 import { ROOT } from '../../../oracle/api/scenario.js'
@@ -85,6 +85,17 @@ describe('the runner of the API scenarios', () => {
       results: new Map([[culprit, DISRUPTED]]),
       unattributed: [],
     })
+  })
+
+  it('plays a scenario at the same server, whichever others are selected', async () => {
+    const ports = [await startStub('disconnect'), await startStub('disconnect')]
+    const lastPortIn = async (scenarios: readonly Scenario[]) => {
+      const dial = vi.fn(plaintext.dial)
+      const servers = ports.map((port) => ({ host: '127.0.0.1', port }))
+      await playAll({ servers, dial }, scenarios, { limits: { responseMs: WAIT_TIMEOUT_MS } })
+      return dial.mock.lastCall?.[0].port
+    }
+    expect(await lastPortIn([{ name: 'first', steps: [] }, next])).toBe(await lastPortIn([next]))
   })
 
   it('names the scenario to skip if the server does not return', async () => {
