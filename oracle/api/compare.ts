@@ -207,11 +207,11 @@ interface Context {
 
 const isWrite = (operation: Request | Operation): boolean => 'flags' in operation || 'version' in operation
 
-/** A read may have no zxid in its header. */
+/** A read needs a zxid too. Otherwise a client that only reads may reconnect to a server with an older state. */
 const compareHeader = (step: number, request: Request, { fields, zxid }: DecodedReply): Findings => {
   const seen = statsIn(fields).flatMap(({ mzxid, pzxid }) => [mzxid, pzxid].map((each) => BigInt(textIn(each))))
   const later = seen.find((each) => each > zxid)
-  if (later === undefined || (zxid <= 0n && !isWrite(request))) return []
+  if (later === undefined) return []
   const [shown, header] = [later, zxid].map((each) => showField('zxid', String(each)))
   const what = `the reply to ${request.op} shows the zxid ${shown}, but has ${header} in its header`
   const rule = 'A header has at least the zxids that the reply shows. Clients present it when they reconnect.'

@@ -1,5 +1,5 @@
 /** Violations of the guarantees in ZooKeeper's programmer's guide, for the relay of client-relay.ts. */
-import { fromBigInt, toBigInt } from '../../src/core/zxid.js'
+import { fromBigInt, toBigInt, ZERO } from '../../src/core/zxid.js'
 import { errorCode } from '../../src/service/error.js'
 import type { Request } from '../../src/service/request.js'
 import type { Reply } from '../../src/service/response.js'
@@ -33,6 +33,10 @@ export const childrenEndAfterOnePage: Behaviour = () => ({
 
 export const headerZxidLags: Behaviour = () => ({
   reply: (reply) => [{ ...reply, zxid: fromBigInt(toBigInt(reply.zxid) - 1n) }],
+})
+
+export const readsHaveNoZxid: Behaviour = () => ({
+  reply: (reply, { op }) => [op === 'getData' ? { ...reply, zxid: ZERO } : reply],
 })
 
 export const multiCreatesPersistentNodes = changing('multi', (request) => ({

@@ -72,6 +72,7 @@ const IMMEDIATE: readonly Row[] = [
   ['a multi is atomic', 'a failure changes nothing', faults.failedMultiKeepsFirstCreate, 'err.NONODE'],
   ['requests execute in order', 'pipeline: a read', reorderedReplies, 'reply.order'],
   ['a client never sees an older state', 'setData: updates', faults.headerZxidLags, 'reply.stale-zxid'],
+  ['a reader never sees an older state', 'create: stores', faults.readsHaveNoZxid, 'reply.stale-zxid'],
   ['ephemeral nodes end with their session', 'nodes of a multi', faults.multiCreatesPersistentNodes, 'ephemeral.not-deleted'],
   ['other nodes outlive the session', 'that replaced its own', faults.closeDeletesSuccessors, 'exists.fails'],
   ['a session needs its password', 'wrong password is', faults.resumptionIsFaked, 'session.resumed'],
