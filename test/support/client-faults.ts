@@ -98,6 +98,12 @@ export const sessionsExpireEarly = withTimeouts(
   () => MAX_SHOWN_MS,
 )
 
+/** A brief session ends after three times the timeout that its client sees. */
+export const sessionsExpireLate = withTimeouts(
+  (requestedMs) => requestedMs,
+  (requestedMs) => Math.floor(asRequested(requestedMs) / 3),
+)
+
 /** The session survives, but a silence of `timeoutMs` deletes its ephemeral nodes. */
 export const onlyNodesExpire =
   (timeoutMs: number): Behaviour =>

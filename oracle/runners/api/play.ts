@@ -91,13 +91,13 @@ export class Play {
     await control.end()
   }
 
-  /** Returns a stall that can explain the violations of a timed scenario. No stall explains an overdue deletion. */
+  /** Returns why a timed scenario has no verdict. A stall explains any violation except an overdue deletion. */
   private excuseFor(entries: readonly Entry[], timekeeper: Timekeeper): string | undefined {
     const { scenario } = this
     if (!isTimed(scenario) || entries.some((each) => each.kind === 'Waited' && each.deletion === 'overdue'))
       return undefined
     const hasViolation = differencesIn([{ scenario, entries }]).some(({ kind }) => kind === 'Violation')
-    return hasViolation ? timekeeper.findStall([...this.connections.values()]) : undefined
+    return hasViolation ? timekeeper.findStall([...this.connections.values()]) : timekeeper.doubt
   }
 
   // --- setup and teardown

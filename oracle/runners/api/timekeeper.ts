@@ -33,17 +33,22 @@ const MAX_TIMEOUT_TICKS = 20
 const TIMEOUTS_PER_SCENARIO = 3
 /** An expiry is early before this share of the timeout. The remainder allows for clocks with different rates. */
 const EARLIEST_EXPIRY = 0.9
+/** An expiry is late after this many timeouts and one tick. A late one neither passes nor fails until it is overdue. */
+const LATEST_EXPIRY = 2
 const POLL_MS = 200
 /** One poll counts for at most this much of a grace period, so that a stalled server does not become overdue. */
 const MAX_POLL_MS = 1000
 
 const RAISE_BUDGET = 'Pass --budget 5m'
+const LATE_IS_A_BUG = 'That is a bug, unless the server has a long tick or has stalled'
 
 const seconds = (durationMs: number): string => `${Math.round(durationMs / 100) / 10} s`
 
 export class Timekeeper {
   /** Why the scenario had to end without a verdict, as a clause that follows "because". */
   obstacle: string | undefined
+  /** Why the scenario cannot pass, although it can still fail. It has the same form as `obstacle`. */
+  doubt: string | undefined
   private readonly startMs = performance.now()
   private pulseMs = this.startMs
   private longestPulseMs = 0
@@ -100,7 +105,10 @@ export class Timekeeper {
       this.limits.expiryMs,
     )
     if (deletion !== 'in-time') return deletion
-    if (performance.now() - lastSentMs < EARLIEST_EXPIRY * timeoutMs) return 'early'
+    const silenceMs = performance.now() - lastSentMs
+    if (silenceMs < EARLIEST_EXPIRY * timeoutMs) return 'early'
+    if (silenceMs > LATEST_EXPIRY * timeoutMs + tickMs)
+      this.doubt = `a session of ${seconds(timeoutMs)} expired after ${seconds(silenceMs)}. ${LATE_IS_A_BUG}`
     return (await owner.call(write, this.limits.responseMs))?.fields['err'] === 'OK' ? 'session-survives' : deletion
   }
 

@@ -110,6 +110,7 @@ it('reports each server that breaks a guarantee about time', async () => {
 describe('a timed scenario is not checked', () => {
   it.each<readonly [string, string, Behaviour, Partial<Limits>]>([
     ['if the session timeout is too long', 'pings keep', correct, { expiryMs: BRIEF_TIMEOUT_MS }],
+    ['if a session expires late, but is not overdue', 'a closed connection', faults.sessionsExpireLate, {}],
     ['if the run cannot wait for a deletion', 'TTL: the node is deleted', correct, { reapingMs: 0 }],
     [
       'if a stall can explain a lost session',
