@@ -21,9 +21,9 @@ export interface Fields {
 
 /**
  * The session to request. A number stands for the session of that connection. `forged` is the session of connection 1
- * with a wrong password, and `ahead` has a future last zxid.
+ * with a wrong password, `blank` has a password of zeros instead, and `ahead` has a future last zxid.
  */
-export type Claim = 'new' | 'unknown' | 'forged' | 'ahead' | number
+export type Claim = 'new' | 'unknown' | 'forged' | 'blank' | 'ahead' | number
 
 /** An action or an expectation on the connection with the number `on`. */
 export type Step = { readonly on: number } & StepKind
@@ -209,7 +209,11 @@ const value: t.Type<Value> = t.recursion('a JSON value', () =>
 const on = t.number
 const step = t.union([
   t.intersection([
-    t.type({ on, kind: t.literal('connect'), claim: t.union([oneOf('new', 'unknown', 'forged', 'ahead'), t.number]) }),
+    t.type({
+      on,
+      kind: t.literal('connect'),
+      claim: t.union([oneOf('new', 'unknown', 'forged', 'blank', 'ahead'), t.number]),
+    }),
     t.partial({ isBrief: t.boolean, isElsewhere: t.boolean }),
   ]),
   t.intersection([t.type({ on, kind: t.literal('send'), request }), t.partial({ since: t.number, times: t.number })]),

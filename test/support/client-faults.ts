@@ -52,6 +52,16 @@ export const failedMultiKeepsFirstCreate: Behaviour = (inject) => ({
   },
 })
 
+export const laterMultisApplyTwice: Behaviour = (inject) => {
+  let multis = 0
+  return {
+    request: (request) => {
+      if (request.op === 'multi' && ++multis > 1) inject(request)
+      return request
+    },
+  }
+}
+
 /** `deleteAll` deletes each path at which the session has tried to create an ephemeral node. */
 const trackingEphemerals =
   (onRequest: (request: Request, deleteAll: () => void) => void): Behaviour =>
@@ -130,6 +140,28 @@ export const readsDoNotCount: Behaviour = () => {
       return [reply]
     },
   }
+}
+
+export const onlyFirstAuthCounts: Behaviour = () => {
+  let first: Request | undefined
+  return { request: (request) => (request.op === 'auth' ? (first ??= request) : request) }
+}
+
+/** Takes a password of zeros for the right one. */
+export const blankPasswordMatches = (): Behaviour => {
+  const passwords = new Map<bigint, Uint8Array>()
+  return () => ({
+    connectRequest: (request) => {
+      const real = passwords.get(request.sessionId)
+      return real !== undefined && request.password?.every((byte) => byte === 0)
+        ? { ...request, password: real }
+        : request
+    },
+    connectResponse: (response) => {
+      passwords.set(response.sessionId, response.password)
+      return response
+    },
+  })
 }
 
 export const sessionEndsWithConnection: Behaviour = (inject) => ({ close: () => inject({ op: 'closeSession' }) })

@@ -235,6 +235,7 @@ export class Play {
   private claimOf(claim: Claim): Partial<ConnectRequest> {
     if (claim === 'ahead') return { lastZxidSeen: zxid(MAX_EPOCH, 0) }
     if (claim === 'unknown') return { sessionId: UNKNOWN_SESSION }
+    if (claim === 'blank') return { ...this.claimOf(1), password: new Uint8Array(PASSWORD_BYTES) }
     if (claim === 'forged') {
       // Only the last byte is wrong, so the server must compare all of them.
       const { password: real, ...session } = this.claimOf(1)

@@ -56,6 +56,12 @@ const expectReported = async ([guarantee, scenario, fault, id, limits]: Row): Pr
 }
 
 const correct: Behaviour = () => ({})
+
+const expectReportedAtEitherServer = async (scenario: string, fault: Behaviour): Promise<void> => {
+  const runs = await Promise.all([play(scenario, [correct, fault]), play(scenario, [fault, correct])])
+  expect.soft(runs, scenario).toMatchObject([{ outcome: 'Failed' }, { outcome: 'Failed' }])
+}
+
 const asUtf8 = (data: Uint8Array | null) => data && new TextEncoder().encode(new TextDecoder().decode(data))
 
 // biome-ignore format: one row per line
@@ -70,12 +76,15 @@ const IMMEDIATE: readonly Row[] = [
   ['sequential names have a counter', 'ten-digit', changing('create', (r) => ({ ...r, flags: 0 })), 'create.path'],
   ['an ACL restricts access', 'write-only', changing('create', (r) => ({ ...r, acl: OPEN })), 'err.NOAUTH'],
   ['a multi is atomic', 'a failure changes nothing', faults.failedMultiKeepsFirstCreate, 'err.NONODE'],
+  ['a connection may have several identities', 'all identities', faults.onlyFirstAuthCounts, 'getData.fails/NOAUTH'],
+  ['a multi is applied once', 'pipelined multis', faults.laterMultisApplyTwice, 'setData.fails/BADVERSION'],
   ['requests execute in order', 'pipeline: a read', reorderedReplies, 'reply.order'],
   ['a client never sees an older state', 'setData: updates', faults.headerZxidLags, 'reply.stale-zxid'],
   ['a reader never sees an older state', 'create: stores', faults.readsHaveNoZxid, 'reply.stale-zxid'],
   ['ephemeral nodes end with their session', 'nodes of a multi', faults.multiCreatesPersistentNodes, 'ephemeral.not-deleted'],
   ['other nodes outlive the session', 'that replaced its own', faults.closeDeletesSuccessors, 'exists.fails'],
   ['a session needs its password', 'wrong password is', faults.resumptionIsFaked, 'session.resumed'],
+  ['a password of zeros is wrong', 'password of a new client', faults.blankPasswordMatches(), 'session.resumed'],
   ['a closed session stays closed', 'closed session cannot', faults.resumptionIsFaked, 'session.resumed'],
   ['a session can move', 'when it moves', faults.resumptionIsFaked, 'stat.ephemeralOwner'],
   ['a watch fires once', 'getData watch fires once', duplicatedEvents, 'event.fires-twice'],
@@ -104,7 +113,11 @@ it.for(IMMEDIATE)('reports a server that breaks the guarantee: %s', (row) => exp
 
 // The rows mostly wait, so they share one test.
 it('reports each server that breaks a guarantee about time', async () => {
-  await Promise.all(TIMED.map(expectReported))
+  await Promise.all([
+    ...TIMED.map(expectReported),
+    expectReportedAtEitherServer('pings keep', faults.pingsDoNotCount),
+    expectReportedAtEitherServer('reads keep', faults.readsDoNotCount),
+  ])
 })
 
 describe('a timed scenario is not checked', () => {

@@ -9,7 +9,7 @@ import { addWatchMode, watcherType } from '../../../../src/service/watcher-type.
 import { anyone } from './acl.js'
 
 /** The session to request: a new or unknown one, that of connection 1 with a wrong password, or that of a connection. */
-export type Claim = 'new' | 'unknown' | 'forged' | { readonly of: number }
+export type Claim = 'new' | 'unknown' | 'forged' | 'blank' | { readonly of: number }
 
 /**
  * A setWatches request. `since` selects its zxid, as an index into the sorted zxids of all stats received so far. Index
@@ -70,9 +70,10 @@ export const scenario = (name: string, ...steps: readonly (readonly Step[])[]): 
   steps: steps.flat(),
 })
 
-/** Moves steps to connection 2. `third` does the same for connection 3. */
+/** Moves steps to connection 2. `third` and `fourth` do the same for connections 3 and 4. */
 export const second = (...steps: readonly (readonly Step[])[]): readonly Step[] => on(2, steps)
 export const third = (...steps: readonly (readonly Step[])[]): readonly Step[] => on(3, steps)
+export const fourth = (...steps: readonly (readonly Step[])[]): readonly Step[] => on(4, steps)
 
 const on = (connection: number, steps: readonly (readonly Step[])[]): readonly Step[] =>
   steps.flat().map((step) => ({ ...step, on: connection }))

@@ -3,6 +3,7 @@ import { anyone, entry } from '../acl.js'
 import {
   connects,
   create,
+  cut,
   event,
   exists,
   fails,
@@ -15,6 +16,7 @@ import {
   setAcl,
   setData,
   text,
+  third,
   waits,
   withData,
 } from '../scenario.js'
@@ -103,6 +105,15 @@ export const aclChanges: readonly Scenario[] = [
     second(authenticate('bob:secret'), ok(getData('/a'))),
     authenticate('bob:wrong'),
     fails('NOAUTH', getData('/a')),
+  ),
+  scenario(
+    'auth: a connection has all identities that it has sent, and a resumed session has none',
+    ok(create('/a', { ...withData, acl: ONLY_BOB })),
+    connects(2),
+    second(authenticate('alice:secret'), authenticate('bob:secret'), authenticate('carol:secret'), ok(getData('/a'))),
+    second(cut()),
+    connects(3, { of: 2 }),
+    third(fails('NOAUTH', getData('/a'))),
   ),
   scenario(
     "auth: an ACL with the scheme auth is stored as the creator's identities",

@@ -1,12 +1,17 @@
 /** Scenarios that wait for session timeouts. Connection 1 observes, and the other connections have brief sessions. */
 import type { Scenario } from '../scenario.js'
 import { connects, create, cut, event, exists, expectExpiry, expectRejection, fails, getChildren } from '../scenario.js'
-import { getData, heartbeat, mode, ok, scenario, second, setData, third, waits, withData } from '../scenario.js'
+import { fourth, getData, heartbeat, mode, ok, scenario, second, setData, third, waits, withData } from '../scenario.js'
 import { HISTORIES } from './ephemerals.js'
 
 const ephemeral = { ...withData, flags: mode.ephemeral }
 const brief = { isBrief: true }
 const ownsNode = [...connects(2, 'new', brief), ...second(ok(create('/a', ephemeral)))]
+/** One of two servers is a follower, which must report its clients' activity to the leader. */
+const ownsNodeElsewhere = [
+  ...connects(3, 'new', { ...brief, isElsewhere: true }),
+  ...third(ok(create('/b', ephemeral))),
+]
 
 /** A session without heartbeats lasts for one timeout and one tick, and a tick is at most half a timeout by default. */
 const BEYOND_EXPIRY = 2
@@ -47,8 +52,10 @@ export const expiries: readonly Scenario[] = [
   scenario(
     'expiry: pings keep a session and its watches alive, and a later write has a later mtime',
     ownsNode,
+    ownsNodeElsewhere,
     second(ok(getData('/a', 'watch')), waits(BEYOND_EXPIRY)),
     ok(exists('/a')),
+    ok(exists('/b')),
     ok(setData('/a', null)),
     second(event('NodeDataChanged', '/a')),
   ),
@@ -56,8 +63,10 @@ export const expiries: readonly Scenario[] = [
     'expiry: reads keep a session alive, and so do writes',
     ownsNode,
     second(heartbeat(exists('/a'))),
-    connects(3, 'new', brief),
-    third(ok(create('/b', ephemeral)), heartbeat(setData('/b', null)), waits(BEYOND_EXPIRY)),
+    ownsNodeElsewhere,
+    third(heartbeat(exists('/b'))),
+    connects(4, 'new', brief),
+    fourth(ok(create('/c', ephemeral)), heartbeat(setData('/c', null)), waits(BEYOND_EXPIRY)),
     ok(getChildren('')),
   ),
   scenario(

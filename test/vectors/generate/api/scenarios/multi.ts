@@ -6,6 +6,7 @@ import {
   create2,
   event,
   exists,
+  expectReply,
   fails,
   failsAt,
   getChildren,
@@ -16,6 +17,7 @@ import {
   ok,
   remove,
   scenario,
+  sends,
   setData,
   text,
   withData,
@@ -23,6 +25,7 @@ import {
 import type { Scenario } from '../scenario.js'
 
 const sequential = { flags: mode.sequential }
+const PIPELINED = ['1', '2', '3']
 
 export const multis: readonly Scenario[] = [
   scenario(
@@ -30,6 +33,12 @@ export const multis: readonly Scenario[] = [
     ok(create('/a', withData)),
     ok(multi(check('/a', 0), create('/b', { data: text('1') }), setData('/a', text('2'), 0), remove('/b', 0))),
     ok(getData('/a')),
+  ),
+  scenario(
+    'multi: each of several pipelined multis is applied once',
+    ...PIPELINED.map((data) => sends(multi(setData('', text(data))))),
+    ...PIPELINED.map(() => expectReply()),
+    ok(setData('', null, PIPELINED.length)),
   ),
   scenario('multi: accepts an empty list of operations', ok(multi())),
   scenario(

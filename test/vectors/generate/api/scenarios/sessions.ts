@@ -88,6 +88,7 @@ export const sessions: readonly Scenario[] = [
   ),
   scenario('session: a closed session cannot be resumed', connects(2), closeSession(2), expectRejection(3, { of: 2 })),
   scenario('session: a wrong password is rejected', expectRejection(2, 'forged')),
+  scenario('session: the password of a new client is rejected', expectRejection(2, 'blank')),
   scenario(
     'session: a wrong password does not end the session',
     ok(create('/a', ephemeral)),
