@@ -103,6 +103,11 @@ const describeNoResponse = (
     const rule = 'ZooKeeper replies and then closes the connection. Clients do not need the reply.'
     return { topic: 'closeSession.no-reply', step, what: 'closeSession gets no reply', rule, isHarmless: true }
   }
+  if (name === 'connect')
+    return {
+      ...finding,
+      rule: 'A server accepts new clients. The run needs maxClientCnxns of at least 60, the default.',
+    }
   if (name !== 'unknown-opcode') return finding
   // Harmless: the call fails with a connection loss, and the client reconnects as it does after ZooKeeper's reply.
   const rule = 'ZooKeeper replies with UNIMPLEMENTED, and then closes the connection.'
