@@ -24,11 +24,14 @@ export interface AcrossServersResult {
   readonly notChecked: readonly NotChecked[]
 }
 
+const STOPPED = 'the run was stopped'
+
 const RESPONSE_MS = 10_000
 /** Each pair gets this many bursts, unless it has used up its share of SYNC_MS. */
 const BURSTS = 30
 const SYNC_MS = 24_000
-const WRITES_PER_BURST = 20
+/** The number of writes, each with its sync and read, that are in flight together. */
+export const WRITES_PER_BURST = 20
 /** This read keeps the reader's server busy, so that it applies the writes late. The response is short. */
 const SLOW_READ: Request = { op: 'exists', path: `/${'x'.repeat(300_000)}`, watch: false }
 
@@ -47,11 +50,10 @@ export const checkAcrossServers = async (
   const pairs = servers.flatMap((first) =>
     servers.filter((each) => each !== first).map((second) => ({ first, second })),
   )
-  const run = new PairChecks(target)
-  for (const pair of pairs) {
-    if (stop?.aborted === true) return run.result({ kind: 'NotRun', reason: 'the run was stopped' })
-    await run.check(pair, unsupported.includes('sync') ? undefined : SYNC_MS / pairs.length)
-  }
+  const run = new PairChecks(target, stop)
+  for (const pair of pairs)
+    if (stop?.aborted !== true) await run.check(pair, unsupported.includes('sync') ? undefined : SYNC_MS / pairs.length)
+  if (stop?.aborted === true) return run.result({ kind: 'NotRun', reason: STOPPED })
   if (run.verdicts > 0) return run.result({ kind: 'Passed' })
   const why =
     pairs.length === 0
@@ -83,7 +85,10 @@ class PairChecks {
   private readonly write: Request = { op: 'setData', path: this.path, data: null, version: -1 }
   private readonly connections: Connection[] = []
 
-  constructor(private readonly target: Target) {}
+  constructor(
+    private readonly target: Target,
+    private readonly stop: AbortSignal | undefined,
+  ) {}
 
   /** Without `syncMs`, the check of sync is left out. */
   async check(pair: Pair, syncMs: number | undefined): Promise<void> {
@@ -116,6 +121,7 @@ class PairChecks {
     if (mode === 'leader') return "Apache ZooKeeper's leader can miss a write after a sync"
     let stale: string | undefined
     for (let burst = 0; stale === undefined && burst < BURSTS && (burst === 0 || performance.now() < endMs); burst++) {
+      if (this.stop?.aborted === true) return STOPPED
       const reads = await Promise.all(
         Array.from({ length: WRITES_PER_BURST }, () => this.writeAndRead(writer, reader, load)),
       )

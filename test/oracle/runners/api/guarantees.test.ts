@@ -3,6 +3,7 @@
  * front of our server injects the fault. test/vectors/api.test.ts shows that correct servers pass the same scenarios.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { checkAcrossServers, WRITES_PER_BURST } from '../../../../oracle/runners/api/across-servers.js'
 import type { Limits } from '../../../../oracle/runners/api/play.js'
 import { ScenarioRun, scenarioNames } from '../../../../oracle/runners/api/scenarios.js'
 import { BRIEF_TIMEOUT_MS } from '../../../../oracle/runners/api/timekeeper.js'
@@ -165,5 +166,21 @@ describe('the checks across servers', () => {
     ],
   ])('%s', async (_, behaviours, result) => {
     expect(await play('ensemble: ', behaviours)).toMatchObject(result)
+  })
+
+  it('end after the current burst if the run is stopped', async () => {
+    const stop = new AbortController()
+    let syncs = 0
+    const stopping = changing('sync', (request) => {
+      syncs += 1
+      stop.abort()
+      return request
+    })
+    const ports = await Promise.all(
+      [leader, inRole('follower', stopping)].map((each) => startRelay(server.clientPort, each)),
+    )
+    const target = { servers: ports.map((port) => ({ host: '127.0.0.1', port })), dial: plaintext.dial }
+    expect(await checkAcrossServers(target, [], stop.signal)).toMatchObject({ outcome: { kind: 'NotRun' } })
+    expect(syncs).toBe(WRITES_PER_BURST)
   })
 })
