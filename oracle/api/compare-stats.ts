@@ -30,6 +30,8 @@ const RULES = {
 
 /** A smaller time is not in milliseconds, because it would be before 1974. */
 const MIN_TIME_MS = 1e11
+/** A larger time is not in milliseconds, because it would be after the year 5000. */
+const MAX_TIME_MS = 1e14
 
 type Mismatch = Pick<Finding, 'what' | 'symptom'> | undefined
 
@@ -69,7 +71,7 @@ const bind = (symbols: Map<string, bigint>, field: string, symbol: string, actua
   if (known !== undefined) return known === actual ? undefined : mismatch(show(known), actual > known)
   if (symbol.startsWith('t')) {
     // Clocks may stand still or go back, so times have no order.
-    if (actual < MIN_TIME_MS) return mismatch('a time in milliseconds', false)
+    if (actual < MIN_TIME_MS || actual > MAX_TIME_MS) return mismatch('a time in milliseconds', actual > MAX_TIME_MS)
   } else {
     for (const [other, value] of [['z0', 0n] as const, ...symbols].toReversed()) {
       const order = other.startsWith('z') ? Number(symbol.slice(1)) - Number(other.slice(1)) : 0

@@ -72,6 +72,7 @@ const IMMEDIATE: readonly Row[] = [
   ['data may have 1 MB', 'million', changing('setData', (r) => ({ ...r, data: r.data?.slice(0, 2 ** 19) ?? null })), 'getData.data'],
   ['a wrong version fails', 'only -1', changing('delete', (r) => ({ ...r, version: Math.max(-1, r.version) })), 'err.BADVERSION'],
   ['versions count all changes', 'beyond a thousand', changingStats(({ version }) => ({ version: version % 2 ** 8 })), 'stat.version'],
+  ['times are in milliseconds', 'create: stores', changingStats(({ ctimeMs }) => ({ ctimeMs: ctimeMs * 1000 })), 'stat.ctime/high'],
   ['pzxid is the last change of the children', 'delete: updates the parent', pzxidIgnoresDelete(), 'stat.pzxid'],
   ['getChildren lists all children', 'thousand sequential', faults.childrenEndAfterOnePage, 'getChildren.children'],
   ['sequential names have a counter', 'ten-digit', changing('create', (r) => ({ ...r, flags: 0 })), 'create.path'],
