@@ -1,6 +1,7 @@
 /** The differences that single comparisons find, before they are grouped by cause. */
 import { fromBigInt, show } from '../../src/core/zxid.js'
 import type { Value } from './scenario.js'
+import { isList } from './scenario.js'
 
 /** The start of the topics for the fields of a stat. */
 export const STAT = 'stat.'
@@ -52,5 +53,11 @@ export const showField = (name: string, value: Value): string => {
   return isZxid ? show(fromBigInt(BigInt(value))) : showValue(value)
 }
 
-export const showMismatch = (name: string, expected: Value | undefined, actual: Value | undefined): string =>
-  `${name}: expected ${showValue(expected)}, got ${showValue(actual)}`
+/** Formats two values that differ. Long lists would look alike once truncated, so it shows their lengths. */
+export const showMismatch = (name: string, expected: Value | undefined, actual: Value | undefined): string => {
+  if (!isList(expected) || !isList(actual) || JSON.stringify(expected).length <= MAX_VALUE_LENGTH)
+    return `${name}: expected ${showValue(expected)}, got ${showValue(actual)}`
+  const missing = expected.find((each) => !actual.includes(each))
+  const example = missing === undefined ? '' : `, without ${showValue(missing)}`
+  return `${name}: expected ${expected.length} entries, got ${actual.length}${example}`
+}
