@@ -178,7 +178,9 @@ class Player {
    */
   private async recover(disrupted: readonly Attempt[], suspect: Scenario | undefined): Promise<boolean> {
     const remedy =
-      suspect === undefined ? 'Run the server in a restart loop' : `Restart it, and add --skip "${suspect.name}"`
+      suspect === undefined
+        ? 'Run the server in a restart loop'
+        : `Restart it, and add --skip "${suspect.name}". To avoid an operation in all phases, skip "probe: OPERATION"`
     const deadline = performance.now() + this.limits.returnMs
     let wasDown = false
     for (const server of this.target.servers) {

@@ -103,7 +103,7 @@ describe('the runner of the API scenarios', () => {
     // More scenarios follow than can be in flight, so the last one never starts.
     const later = Array.from({ length: 20 }, (_, index) => ({ ...culprit, name: `culprit ${index}` }))
     const { results } = await playAll(target, later, { limits: { responseMs: WAIT_TIMEOUT_MS, returnMs: 0 } })
-    expect([...results.values()].at(-1)).toEqual(expect.stringContaining('--skip "culprit'))
+    expect([...results.values()].at(-1)).toEqual(expect.stringMatching(/--skip "culprit.*"probe: /))
   })
 
   it('reports a crash and ends if the server does not return', async () => {
