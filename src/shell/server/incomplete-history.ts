@@ -39,7 +39,7 @@ export const describeIncomplete = (dataDir: string, peer: Peer<unknown>): string
         `${loss}, and no voter is known to have the data. Incomplete servers: ${lacking.join(', ')}. ` +
         `Server ${best.leader} has the most recent history, up to ${Zxids.show(Zxids.max(best.zxid, Zxids.ZERO))}. ` +
         'Remedy: put back any missing files, and compare the servers with "zab check data --explain". To continue without ' +
-        `the missing writes, keep all voters running, ${action}. See docs/data-directory.md`
+        `the missing writes, keep all voters running, ${action}. See docs/troubleshooting.md`
       )
     }
   }

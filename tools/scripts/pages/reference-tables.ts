@@ -41,6 +41,9 @@ export const configurationTables = (): Tables => ({
     ['Reason', 'Keys'],
     WITHOUT_EFFECT.map(({ why, keys }) => [why, showNames(keys)]),
   ),
+  base: renderBaseLimits(),
+  limits: renderFixedLimits(),
+  keys: renderRanges(),
 })
 
 const showNames = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(', ')
@@ -77,6 +80,7 @@ export const monitoringTables = (): Tables => ({
     ['Metric', 'Type', 'Description'],
     ADDITIONAL_METRICS.map(({ help, name, type }) => [`\`${name}\``, type, help]),
   ),
+  'log events': renderLogEvents(),
 })
 
 interface LogEventRow {
@@ -86,8 +90,8 @@ interface LogEventRow {
 }
 
 /** Returns the table of log events. */
-export const logEventTables = (): Tables => ({
-  'log events': markdownTable(
+const renderLogEvents = (): string =>
+  markdownTable(
     ['Event', 'Level', 'Meaning', 'Remedy'],
     Object.entries<LogEventRow>(LOG_EVENTS).map(([id, { level, means, remedy = '' }]) => [
       `\`${id}\``,
@@ -95,15 +99,7 @@ export const logEventTables = (): Tables => ({
       means,
       remedy,
     ]),
-  ),
-})
-
-/** Returns the tables of docs/limits.md. */
-export const limitTables = (): Tables => ({
-  base: renderBaseLimits(),
-  limits: renderFixedLimits(),
-  keys: renderRanges(),
-})
+  )
 
 const CLOSES = 'closes the connection'
 const PAUSES = 'pauses reading'
