@@ -113,7 +113,7 @@ const SCHEMES: readonly string[] = ['digest', 'ip', 'sasl', 'x509']
 
 /** Reports values that are incomplete without another key. */
 export const checkValues = (values: Values, { error }: Report): void => {
-  if (values.dataDir === '') error('Missing', 'dataDir', REQUIRED, 'add a line such as dataDir=/var/lib/zookeeper')
+  if (values.dataDir === '') error('Missing', 'dataDir', REQUIRED, 'add a line such as dataDir=/var/lib/zab')
   for (const [key, { host, port }, example] of [
     ['clientPort', values.clientAddress, 2181],
     ['secureClientPort', values.secureClientAddress, 2281],

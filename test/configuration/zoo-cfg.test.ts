@@ -230,7 +230,7 @@ describe('zoo.cfg', () => {
   })
 
   it.each([
-    [['tickTime=2000'], problem('Missing zoo.cfg:0 dataDir', 'dataDir=/var/lib/zookeeper')],
+    [['tickTime=2000'], problem('Missing zoo.cfg:0 dataDir', 'dataDir=/var/lib/zab')],
     [['dataDir=/d', 'tickTime=2s'], problem('Invalid zoo.cfg:2 tickTime', '2s', 1, 107374182, 'tickTime=3000')],
     [['dataDir=/d', 'electionAlg=1'], problem('Invalid zoo.cfg:2 electionAlg', 1, 'electionAlg=3')],
     [

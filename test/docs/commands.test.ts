@@ -68,6 +68,7 @@ type Check =
 
 const TEST_GROUP: Check = { kind: 'elsewhere', by: '.ci/run', evidence: 'npm run -s test:all' }
 const TLS_CLIENTS: Check = { kind: 'elsewhere', by: 'test/interop/init.test.ts', evidence: 'docs/install.md' }
+const BACKUPS: Check = { kind: 'elsewhere', by: 'test/faults/backup-procedures.test.ts', evidence: 'docs/operate.md' }
 const finding = (evidence: string): Check => ({
   kind: 'elsewhere',
   by: 'test/interop/findings/commands.test.ts',
@@ -230,21 +231,9 @@ const checks: Readonly<Record<string, Check>> = {
     by: 'test/interop/shell.test.ts',
     evidence: "zab(['cli', server.address, 'load', file",
   },
-  'zab backup 127.0.0.1:8080 --auth digest:admin --password-file admin.password --out monday.snapshot': {
-    kind: 'elsewhere',
-    by: 'test/faults/lifecycle.test.ts',
-    evidence: "'--password-file'",
-  },
-  'zab backup /etc/zookeeper/zoo.cfg --out monday.snapshot': {
-    kind: 'elsewhere',
-    by: 'test/deploy/ownership.test.ts',
-    evidence: "runZab('backup', configuration, '--out', backup)",
-  },
-  'zab restore monday.snapshot --config /etc/zookeeper/zoo.cfg': {
-    kind: 'elsewhere',
-    by: 'test/interop/backup.test.ts',
-    evidence: "runZab('restore', file, '--config', configuration)",
-  },
+  'zab backup 127.0.0.1:8080 --auth digest:admin --password-file admin.password --out monday.snapshot': BACKUPS,
+  'zab backup /etc/zab/zoo.cfg --out monday.snapshot': BACKUPS,
+  'zab restore monday.snapshot --config /etc/zab/zoo.cfg': BACKUPS,
   'zab server /etc/zookeeper/zoo.cfg': {
     kind: 'elsewhere',
     by: 'test/support/server-process.ts',

@@ -37,7 +37,7 @@ export const addRestore: AddCommand = (program, finish) => {
     )
     .option('--json', 'print the result as JSON')
     .action(async (file: string, flags: Flags) => finish(await restoreBackup(file, flags)))
-  withExample(command, 'zab restore monday.snapshot --config /etc/zookeeper/zoo.cfg')
+  withExample(command, 'zab restore monday.snapshot --config /etc/zab/zoo.cfg')
 }
 
 /**
