@@ -62,7 +62,7 @@ const HEAD = {
 
 const IN_AN_ENSEMBLE = {
   peer_state: label('Role and protocol phase, such as `leading - broadcast`.', ({ metrics }) => metrics.peerState),
-  quorum_size: gauge('Number of voters.', ({ quorumSize }) => quorumSize),
+  quorum_size: gauge('Voters.', ({ quorumSize }) => quorumSize),
 }
 
 const ON_AN_OBSERVER = {
@@ -72,9 +72,8 @@ const ON_AN_OBSERVER = {
 }
 
 const ALWAYS = {
-  avg_latency: gauge(
-    'Average request latency in milliseconds. Sampled from one request at a time per connection.',
-    ({ statistics }) => showDecimal(statistics.latency.average),
+  avg_latency: gauge('Average request latency in milliseconds, sampled.', ({ statistics }) =>
+    showDecimal(statistics.latency.average),
   ),
   min_latency: gauge('Minimum request latency in milliseconds.', ({ statistics }) =>
     Math.round(statistics.latency.min),
@@ -87,21 +86,18 @@ const ALWAYS = {
     ({ statistics }) => statistics.packetsReceived,
   ),
   packets_sent: gauge('Responses and watch events sent.', ({ statistics }) => statistics.packetsSent),
-  num_alive_connections: gauge(
-    'Open client connections, including the connection that sent `mntr`.',
-    ({ connectionCount }) => connectionCount,
-  ),
+  num_alive_connections: gauge('Open client connections.', ({ connectionCount }) => connectionCount),
   outstanding_requests: gauge('Requests awaiting a response.', ({ metrics }) => metrics.outstandingRequests),
-  znode_count: gauge('Number of nodes. The root counts twice, as in Apache ZooKeeper.', nodeCountOf),
+  znode_count: gauge('Nodes. The root counts twice, as in Apache ZooKeeper.', nodeCountOf),
   watch_count: gauge('Watches of all types registered on this server.', ({ metrics }) => metrics.watchCount),
-  ephemerals_count: gauge('Number of ephemeral nodes.', ({ metrics }) => metrics.ephemeralCount),
+  ephemerals_count: gauge('Ephemeral nodes.', ({ metrics }) => metrics.ephemeralCount),
   // The root is counted twice, which adds one character.
   approximate_data_size: gauge(
     'Approximate size of all node data and paths in bytes.',
     ({ state: { database } }) => database.tree.approximateDataSize + 1,
   ),
-  global_sessions: gauge('Number of sessions replicated across the ensemble.', ({ metrics }) => metrics.globalSessions),
-  local_sessions: gauge('Number of sessions that exist only on this server.', ({ metrics }) => metrics.localSessions),
+  global_sessions: gauge('Sessions replicated across the ensemble.', ({ metrics }) => metrics.globalSessions),
+  local_sessions: gauge('Sessions that exist only on this server.', ({ metrics }) => metrics.localSessions),
   open_file_descriptor_count: gauge(
     'Open file descriptors, or -1 if the count is unavailable.',
     ({ openFileDescriptors }) => openFileDescriptors(),
@@ -119,9 +115,7 @@ const ALWAYS = {
   max_client_response_size: gauge('Size of the largest response in bytes.', ({ statistics }) =>
     sizeOf(statistics.replySizes, 'max'),
   ),
-  connection_drop_probability: gauge('Always 0.0, because connections are never dropped at random.', () =>
-    showDecimal(0),
-  ),
+  connection_drop_probability: gauge('Always 0.0.', () => showDecimal(0)),
   bytes_received_count: counter(
     'Total size of client requests in bytes.',
     ({ statistics }) => statistics.bytesReceived,
@@ -163,13 +157,10 @@ const ALWAYS = {
     ({ protocol }) => protocol.received.PROPOSAL,
   ),
   learner_commit_received_count: counter('Commits received from a leader.', ({ protocol }) => protocol.received.COMMIT),
-  diff_count: counter(
-    'Learner synchronizations that sent only the missing transactions.',
-    ({ protocol }) => protocol.diffs,
-  ),
-  snap_count: counter('Learner synchronizations that sent a snapshot.', ({ protocol }) => protocol.snapshots),
+  diff_count: counter('Synchronizations that sent only the missing transactions.', ({ protocol }) => protocol.diffs),
+  snap_count: counter('Synchronizations that sent a snapshot.', ({ protocol }) => protocol.snapshots),
   revalidate_count: counter(
-    'Session revalidation requests received from learners after a client reconnected.',
+    'Session revalidation requests from learners.',
     ({ protocol }) => protocol.received.REVALIDATE,
   ),
   snapshot_error_count: counter(
@@ -190,14 +181,14 @@ const ALWAYS = {
 }
 
 const ON_A_LEADER = {
-  learners: gauge('Number of connected followers and observers.', ({ learners }) => learners),
-  synced_followers: gauge('Number of synchronized followers.', ({ syncedFollowers }) => syncedFollowers),
+  learners: gauge('Connected followers and observers.', ({ learners }) => learners),
+  synced_followers: gauge('Synchronized followers.', ({ syncedFollowers }) => syncedFollowers),
   synced_non_voting_followers: gauge(
-    'Number of synchronized followers that are not yet voters.',
+    'Synchronized followers that are not yet voters.',
     ({ syncedNonVotingFollowers }) => syncedNonVotingFollowers,
   ),
-  synced_observers: gauge('Number of synchronized observers.', ({ syncedObservers }) => syncedObservers),
-  pending_syncs: gauge('Number of `sync` requests waiting for a commit.', ({ metrics }) => metrics.pendingSyncs),
+  synced_observers: gauge('Synchronized observers.', ({ syncedObservers }) => syncedObservers),
+  pending_syncs: gauge('`sync` requests waiting for a commit.', ({ metrics }) => metrics.pendingSyncs),
   leader_uptime: gauge('Milliseconds since this server became the leader.', ({ now, protocol }) =>
     Math.round(now.monotonicMs - (protocol.leadingSinceMs ?? now.monotonicMs)),
   ),
@@ -211,24 +202,15 @@ const ON_A_LEADER = {
     sizeOf(protocol.proposalSizes, 'max'),
   ),
   outstanding_proposals: gauge(
-    'Number of uncommitted proposals. Not in Apache ZooKeeper.',
+    'Uncommitted proposals. Not in Apache ZooKeeper.',
     ({ metrics }) => metrics.outstandingProposals,
   ),
 }
 
 const SUMMARIES = {
-  readlatency: latency(
-    'Read latency in milliseconds. Sampled from one request at a time per connection.',
-    ({ statistics }) => statistics.readLatency,
-  ),
-  updatelatency: latency(
-    'Write latency in milliseconds. Sampled from one request at a time per connection.',
-    ({ statistics }) => statistics.writeLatency,
-  ),
-  quorum_ack_latency: latency(
-    'Milliseconds from proposal to commit. The leader samples one proposal at a time.',
-    ({ protocol }) => protocol.commitTimes,
-  ),
+  readlatency: latency('Read latency in milliseconds, sampled.', ({ statistics }) => statistics.readLatency),
+  updatelatency: latency('Write latency in milliseconds, sampled.', ({ statistics }) => statistics.writeLatency),
+  quorum_ack_latency: latency('Milliseconds from proposal to commit, sampled.', ({ protocol }) => protocol.commitTimes),
   fsynctime: summary('Milliseconds to fsync the transaction log.', ({ disk }) => disk.syncTimes),
   sync_processor_batch_size: summary('Transactions per batch written to disk.', ({ disk }) => disk.batchSizes),
   snapshottime: summary('Milliseconds to write a snapshot.', ({ disk }) => disk.snapshotTimes),

@@ -94,9 +94,7 @@ const DIGEST_ALGORITHMS = {
 /** Defines the keys for the server's id, the directories, the client port and the timeouts between servers. */
 const basicKeys = (key: Key) => ({
   serverId: key('serverId', decimal({ min: 0, example: 1 }), undefined, {
-    description:
-      "This server's id. Defaults to the id in `myid`. With this key, the server can start on an empty `dataDir`. " +
-      'Not in Apache ZooKeeper.',
+    description: "This server's id. Defaults to the id in `myid`. Not in Apache ZooKeeper.",
     image: ['ZOO_MY_ID', ''],
   }),
   dataDir: key('dataDir', anyText, '', {
@@ -116,7 +114,7 @@ const basicKeys = (key: Key) => ({
     }),
   },
   tickTimeMs: key('tickTime', decimal({ min: 1, max: MAX_TICK_MS }), 3000, {
-    description: 'Length of a tick in milliseconds. The following limits are measured in ticks.',
+    description: 'Length of a tick in milliseconds.',
     image: ['ZOO_TICK_TIME', '2000'],
   }),
   initLimit: key('initLimit', decimal({ min: 1 }), 10, {
@@ -139,28 +137,24 @@ const storageKeys = (key: Key) => ({
     integerProperty({ min: 2, why: 'snapshots must be at least 2 transactions apart' }),
     100_000,
     {
-      description: 'Number of transactions between snapshots.',
+      description: 'Transactions between snapshots.',
     },
   ),
   // ZooKeeper's default of 4 GiB would keep up to 16 GiB of logs after a purge, which exceeds the chart's volume.
   snapSizeLimitKiB: key('snapSizeLimitInKb', integerProperty({ min: -1, why: '-1 and 0 disable the limit' }), 524_288, {
-    description:
-      'Size of the transactions between snapshots, in KiB. A value of 0 or less disables this limit. The default of ' +
-      'Apache ZooKeeper is eight times as large.',
+    description: 'KiB of transactions between snapshots, or 0 for no limit. Apache ZooKeeper defaults to 4 GiB.',
   }),
   commitLogCount: key(
     'commitLogCount',
     integerProperty({ min: 1, below: 500, why: 'the count must be positive' }),
     500,
     {
-      description: 'Number of committed transactions kept in memory to synchronize learners.',
+      description: 'Committed transactions kept in memory to synchronize learners.',
     },
   ),
   snapshotSizeFactor: key('snapshotSizeFactor', fraction, 0.33, {
     description:
-      'Largest amount of on-disk log to send to a lagging learner, as a fraction of the snapshot size. Above it, ' +
-      'the leader sends a snapshot. A value of 0 is treated as 1, and a negative value disables synchronization ' +
-      'from disk.',
+      'Largest on-disk log to send instead of a snapshot, as a fraction of its size. 0 means 1, and -1 means none.',
   }),
   // ZooKeeper's default of 65,536 KiB has no benefit here, because extending the file reserves no disk blocks. A large
   // value also slows down startup, which reads the unused tail of the file.
@@ -176,14 +170,13 @@ const storageKeys = (key: Key) => ({
       decimal({ min: 3, why: 'at least 3 snapshots are always retained' }),
       3,
       {
-        description: 'Number of snapshots that a purge retains.',
+        description: 'Snapshots that a purge retains.',
         image: ['ZOO_AUTOPURGE_SNAPRETAINCOUNT', '3'],
       },
     ),
     purgeIntervalMs: key('autopurge.purgeInterval', interval, 0, {
       description:
-        'Time between purges of old snapshots and logs, in hours or with a unit (`d`, `h`, `m`, `s`, `ms`), such as ' +
-        '`30m`. The first purge runs at startup; 0 disables purging. Apache ZooKeeper 3.9.6 rejects units.',
+        'Time between purges of old snapshots and logs, in hours or with a unit, such as `30m`. 0 disables purging.',
       image: ['ZOO_AUTOPURGE_PURGEINTERVAL', '0'],
     }),
   },
@@ -198,8 +191,7 @@ const storageKeys = (key: Key) => ({
       'first start.',
   }),
   snapshotCompression: key('snapshot.compression.method', compression, 'none', {
-    description:
-      'Compression for new snapshots: `gz`, `snappy`, or empty for none. The server can always read all three formats.',
+    description: 'Compression for new snapshots: `gz`, `snappy`, or empty for none.',
   }),
 })
 
@@ -212,11 +204,11 @@ const clientKeys = (key: Key) => ({
     description: 'Maximum session timeout in milliseconds. -1 means twenty ticks.',
   }),
   maxClientCnxns: key('maxClientCnxns', decimal(CONNECTIONS), 60, {
-    description: 'Maximum number of connections per client address. 0 means unlimited.',
+    description: 'Maximum connections per client address. 0 means unlimited.',
     image: ['ZOO_MAX_CLIENT_CNXNS', '60'],
   }),
   maxCnxns: key('maxCnxns', integerProperty(CONNECTIONS), 0, {
-    description: 'Maximum total number of client connections. 0 means unlimited.',
+    description: 'Maximum client connections in total. 0 means unlimited.',
   }),
   globalOutstandingLimit: key(
     'globalOutstandingLimit',
@@ -234,9 +226,7 @@ const clientKeys = (key: Key) => ({
       description: 'Create new sessions on the local server only, without replicating them.',
     }),
     isUpgraded: key('localSessionsUpgradingEnabled', trueOrFalse, false, {
-      description:
-        'Upgrade a local session to a global session when it creates an ephemeral node. With `false`, the request ' +
-        'fails.',
+      description: 'Make a local session global when it creates an ephemeral node, instead of failing.',
     }),
   },
   readOnlyMode: key('readonlymode.enabled', booleanProperty, false, {
@@ -295,7 +285,7 @@ const ensembleKeys = (key: Key) => ({
   // Only the parser uses these values.
   membership: {
     standaloneEnabled: key('standaloneEnabled', trueOrFalse, true, {
-      description: 'Run in standalone mode, without quorum and election ports, if there is only one participant.',
+      description: 'Run without quorum and election ports if there is only one participant.',
       image: ['ZOO_STANDALONE_ENABLED', 'true'],
     }),
     dynamicFile: key(DYNAMIC_FILE_KEY, anyText, undefined, {
@@ -315,7 +305,7 @@ const ensembleKeys = (key: Key) => ({
     description: 'Allow membership changes at run time.',
   }),
   quorumListenOnAllIPs: key('quorumListenOnAllIPs', trueOrFalse, false, {
-    description: 'Bind the quorum and election ports to all addresses, instead of the address in the server line.',
+    description: 'Bind the quorum and election ports to all addresses.',
   }),
   membersFromAnywhere: key('membersMayComeFromAnyAddress', yesOrNo, false, {
     description: 'Accept peers without checking their source address. Not in Apache ZooKeeper.',
@@ -357,9 +347,7 @@ const accessKeys = (key: Key) => ({
   }),
   saslFiles: {
     jaas: key('java.security.auth.login.config', anyText, undefined, {
-      description:
-        'JAAS file that lists the users for SASL DIGEST-MD5. Apache ZooKeeper accepts this key only on the command ' +
-        'line.',
+      description: 'JAAS file that lists the users for SASL DIGEST-MD5.',
     }),
     section: key('sasl.serverconfig', anyText, undefined, {
       description: 'Section of the JAAS file that lists the users. Defaults to `Server`.',
@@ -404,7 +392,7 @@ const transportKeys = (key: Key) => ({
     description: 'Use TLS between servers.',
   }),
   serversMaySpeakEither: key('portUnification', trueOrFalse, false, {
-    description: 'Accept both plaintext and TLS from other servers, for a rolling migration to `sslQuorum`.',
+    description: 'Accept both plaintext and TLS from other servers.',
   }),
   membersProveTheirHost: key('memberCertificatesMustNameTheirHost', yesOrNo, false, {
     description:
@@ -452,7 +440,7 @@ const tlsKeys = (key: Key, prefix: TlsSettings['prefix']) => ({
     description: 'Reject revoked certificates. The trust store must be a PEM file with a revocation list for each CA.',
   }),
   handshakeTimeoutMs: key(`${prefix}handshakeDetectionTimeoutMillis`, integerProperty(TIMEOUTS), 5000, {
-    description: 'TLS handshake timeout in milliseconds. It excludes the wait behind other handshakes.',
+    description: 'TLS handshake timeout in milliseconds.',
   }),
 })
 
@@ -468,9 +456,7 @@ const storeKeys = (key: Key, store: string, content: string) => ({
 /** Defines the `admin.*` keys of the HTTP admin server. */
 const adminServerKeys = (key: Key) => ({
   isEnabled: key('admin.enableServer', booleanProperty, true, {
-    description:
-      'Serve admin commands, health probes and the status page over HTTP. If the port is in use, the server logs a ' +
-      'warning and continues.',
+    description: 'Serve admin commands, health probes and the status page over HTTP.',
     image: ['ZOO_ADMINSERVER_ENABLED', 'true'],
   }),
   address: {
@@ -478,7 +464,7 @@ const adminServerKeys = (key: Key) => ({
       description: 'Port of the admin server. 0 selects a free port.',
     }),
     host: key('admin.serverAddress', host('0.0.0.0'), LOOPBACK, {
-      description: 'Listen address of the admin server. Apache ZooKeeper listens on all addresses by default.',
+      description: 'Listen address of the admin server.',
     }),
   },
   commandUrl: key('admin.commandURL', urlPath, '/commands', {
@@ -489,8 +475,7 @@ const adminServerKeys = (key: Key) => ({
   }),
   https: {
     isRequired: key('admin.forceHttps', booleanProperty, false, {
-      description:
-        'Require HTTPS on the admin server. As in Apache ZooKeeper, it uses the `ssl.quorum.*` certificates.',
+      description: 'Require HTTPS on the admin server, with the `ssl.quorum.*` certificates.',
     }),
     isAllowed: key('admin.portUnification', booleanProperty, false, {
       description: 'Accept both HTTP and HTTPS on the admin port.',
@@ -533,7 +518,7 @@ const monitoringKeys = (key: Key) => ({
         'Set to `org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider` to serve metrics at `/metrics`.',
     }),
     host: key('metricsProvider.httpHost', host('0.0.0.0'), LOOPBACK, {
-      description: 'Listen address for metrics. Apache ZooKeeper listens on all addresses by default.',
+      description: 'Listen address for metrics.',
     }),
     port: key('metricsProvider.httpPort', decimal(PORTS), 7000, {
       description: 'Port for metrics. 0 selects a free port.',

@@ -95,7 +95,7 @@ const objection = (result: Objection['result'], prefixes: string, reason: string
  * A prefix matches at the start of the key or after any dot, ignoring case. Matching by prefix also catches related
  * keys from future ZooKeeper releases. The first matching row applies.
  */
-export const SECURITY_KEYS = [
+const SECURITY_KEYS = [
   objection(
     'warning',
     'requireClientAuthScheme',

@@ -47,7 +47,7 @@ export const LOG_EVENTS = {
   'quorum.missing': {
     level: 'warn',
     means: 'The server is still waiting for a quorum or for its leader.',
-    remedy: 'Start the missing servers, or check why they are unreachable.',
+    remedy: 'Start the missing servers, or check the network.',
   },
   'election.leads': { level: 'info', means: 'This server is the leader, and a quorum has synchronized with it.' },
   'election.follows': {
@@ -78,8 +78,7 @@ export const LOG_EVENTS = {
   'session.unsafe': {
     level: 'warn',
     means: 'The server granted a session timeout that is too short to keep locks safe.',
-    remedy:
-      'Raise minSessionTimeout, so a crashed client keeps its locks longer, or lower the timeouts in docs/operate.md.',
+    remedy: 'Raise minSessionTimeout, or lower the other timeouts. See docs/operate.md.',
   },
   'leader.silent': {
     level: 'warn',
@@ -94,7 +93,7 @@ export const LOG_EVENTS = {
   'read-only.begins': {
     level: 'warn',
     means: 'The server has no quorum and entered read-only mode.',
-    remedy: 'Start the missing servers, or check why they are unreachable.',
+    remedy: 'Start the missing servers, or check the network.',
   },
   'read-only.ends': { level: 'info', means: 'The server found a quorum and left read-only mode.' },
 
@@ -124,12 +123,12 @@ export const LOG_EVENTS = {
 
   'client.closed': {
     level: 'warn',
-    means: 'The server closed a client connection. The message gives the reason.',
+    means: 'The server closed a client connection.',
     remedy: 'Fix the client, or raise the limit that it exceeded.',
   },
   'session.unknown-key': {
     level: 'warn',
-    means: 'A client tried to resume a session with a password from a key that this server lacks.',
+    means: 'A session password comes from a secret that this server lacks.',
     remedy: 'Set the same `sessionSecrets` on all servers. See docs/troubleshooting.md.',
   },
   'quota.exceeded': {
@@ -139,14 +138,14 @@ export const LOG_EVENTS = {
   },
   'tree.full': {
     level: 'warn',
-    means: 'The data tree has reached its memory limit, so the leader refuses writes that enlarge it.',
+    means: 'The data tree is full, so the leader refuses writes that enlarge it.',
     remedy: 'Delete nodes, or enlarge the heap of every server. See docs/troubleshooting.md.',
   },
 
   'storage.refused': {
     level: 'error',
     means: 'The data directory is unusable, so the server does not start.',
-    remedy: 'Follow the remedy in the message. See docs/data-directory.md.',
+    remedy: 'Follow the remedy in the message.',
   },
   'storage.failed': {
     level: 'error',
@@ -156,7 +155,7 @@ export const LOG_EVENTS = {
   'storage.damaged': {
     level: 'warn',
     means: 'A file is corrupt or missing. At startup, the server is then incomplete until a leader repairs it.',
-    remedy: 'Check the disk. Keep the files. See docs/data-directory.md.',
+    remedy: 'Check the disk. Keep the files. See docs/troubleshooting.md.',
   },
   'storage.set-aside': {
     level: 'warn',
@@ -278,7 +277,7 @@ export const LOG_EVENTS = {
   },
   'configuration.wildcard': {
     level: 'warn',
-    means: 'The committed configuration lists a member with a wildcard host, such as 0.0.0.0.',
+    means: 'A member has a wildcard host, such as 0.0.0.0.',
     remedy: 'Send a reconfig request that adds the member again with its host name.',
   },
   'configuration.ignored': {
@@ -317,7 +316,7 @@ export const LOG_EVENTS = {
   'port.refused': {
     level: 'error',
     means: 'The server could not open a port and exits.',
-    remedy: 'Stop the process that uses the port, or configure another port.',
+    remedy: 'Free the port, or configure another.',
   },
   'port.loopback': {
     level: 'warn',
@@ -347,18 +346,18 @@ export const LOG_EVENTS = {
   'tls.renewed': { level: 'info', means: 'New certificates are in use.' },
   'tls.not-renewed': {
     level: 'error',
-    means: 'The new certificate files are invalid. The server keeps using the old certificates.',
+    means: 'The new certificate files are invalid, so the old certificates stay in use.',
     remedy: 'Fix the files before the old certificates expire.',
   },
   'tls.expires': {
     level: 'warn',
-    means: 'A certificate expires within a month. This warning repeats daily.',
+    means: 'A certificate expires within a month.',
     remedy: 'Renew the certificate. See docs/troubleshooting.md.',
   },
   'audit.unwritten': {
     level: 'error',
     means: 'The server could not write some audit log entries.',
-    remedy: 'Free space on the disk that holds the audit log.',
+    remedy: 'Free disk space.',
   },
   'systemd.unreachable': {
     level: 'warn',
@@ -374,7 +373,7 @@ export const LOG_EVENTS = {
   'log.unwritten': {
     level: 'warn',
     means: 'The server could not write some log lines.',
-    remedy: 'Free space on the disk that holds the log.',
+    remedy: 'Free disk space.',
   },
 } as const satisfies Readonly<Record<string, EventDescription>>
 

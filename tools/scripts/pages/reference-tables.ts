@@ -2,23 +2,17 @@
  * Builds the reference tables in the operator documentation. Each exported function returns one page's Markdown tables,
  * keyed by the marker at which each is inserted.
  */
-import {
-  baseLimits,
-  MAX_ID_LENGTH_PER_CONNECTION,
-  MAX_IDS_PER_CONNECTION,
-  serverLimits,
-} from '../../../src/server/limits.js'
+import { MAX_ID_LENGTH_PER_CONNECTION, MAX_IDS_PER_CONNECTION, serverLimits } from '../../../src/server/limits.js'
 import { AUDIT_FILES } from '../../../src/shell/node/audit-file.js'
 import type { LogLevel } from '../../../src/server/log-event.js'
-import { LOG_EVENTS } from '../../../src/server/log-event.js'
+import { COMPARE_FIRST, LOG_EVENTS } from '../../../src/server/log-event.js'
 import { markdownTable, showBytes, showCount } from '../../../src/service/format.js'
 import { ALL_COMMANDS } from '../../../src/admin/commands.js'
 import { METRICS } from '../../../src/admin/metrics.js'
 import { ADDITIONAL_METRICS } from '../../../src/admin/prometheus.js'
 import { ROWS } from '../../../src/configuration/keys.js'
-import { SECURITY_KEYS, WITHOUT_EFFECT } from '../../../src/configuration/unsupported-keys.js'
+import { WITHOUT_EFFECT } from '../../../src/configuration/unsupported-keys.js'
 import { limits } from '../../../src/configuration/limits.js'
-import { OMITTED_METRICS } from './omitted-metrics.js'
 
 type Tables = Readonly<Record<string, string>>
 
@@ -33,55 +27,47 @@ export const configurationTables = (): Tables => ({
       description,
     ]),
   ),
-  refused: markdownTable(
-    ['Key prefix', 'Result', 'Reason', 'Remedy'],
-    SECURITY_KEYS.map(({ prefixes, result, reason, remedy }) => [showNames(prefixes), result, reason, remedy]),
-  ),
+
   'without effect': markdownTable(
     ['Reason', 'Keys'],
     WITHOUT_EFFECT.map(({ why, keys }) => [why, showNames(keys)]),
   ),
-  base: renderBaseLimits(),
   limits: renderFixedLimits(),
-  keys: renderRanges(),
 })
 
 const showNames = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(', ')
 
 /** Returns the tables of docs/monitoring.md. */
 export const monitoringTables = (): Tables => ({
-  words: markdownTable(
-    ['Command', 'Description'],
-    ALL_COMMANDS.flatMap(({ description, word }) => (word === undefined ? [] : [[`\`${word[0]}\``, description]])),
-  ),
+  words: showNames(ALL_COMMANDS.flatMap(({ word }) => (word === undefined ? [] : [word[0]]))),
   commands: markdownTable(
-    ['Command', 'Aliases', 'Description'],
-    ALL_COMMANDS.map(({ description, names: [name, ...aliases] }) => [`\`${name}\``, showNames(aliases), description]),
+    ['Command and aliases', 'Description'],
+    ALL_COMMANDS.map(({ description, names }) => [showNames(names), description]),
   ),
-  figures: markdownTable(
-    ['Name', 'Scope', 'Description'],
-    METRICS.filter(({ kind }) => kind !== 'summary').map(({ name, scope, description }) => [
-      `\`zk_${name}\``,
-      scope,
-      description,
-    ]),
-  ),
+  figures: renderScalars(),
   summaries: markdownTable(
-    ['Name', 'Percentiles', 'Description'],
-    METRICS.flatMap((metric) =>
-      metric.kind === 'summary' ? [[`\`${metric.name}\``, metric.hasPercentiles ? 'yes' : '', metric.description]] : [],
-    ),
-  ),
-  'left out': markdownTable(
-    ['Reason', 'Names'],
-    OMITTED_METRICS.map(({ names, why }) => [why, showNames(names)]),
+    ['Name', 'Description'],
+    METRICS.filter(({ kind }) => kind === 'summary').map(({ name, description }) => [`\`${name}\``, description]),
   ),
   metrics: markdownTable(
-    ['Metric', 'Type', 'Description'],
-    ADDITIONAL_METRICS.map(({ help, name, type }) => [`\`${name}\``, type, help]),
+    ['Metric', 'Description'],
+    ADDITIONAL_METRICS.map(({ help, name }) => [`\`${name}\``, help]),
   ),
-  'log events': renderLogEvents(),
+  errors: renderLogEvents('Error', 'error'),
+  warnings: renderLogEvents('Warning', 'warn'),
+  information: showNames(eventsAt('info').map(([id]) => id)),
 })
+
+/** Returns one table of `mntr` values per scope. */
+const renderScalars = (): string => {
+  const scalars = METRICS.filter(({ kind }) => kind !== 'summary')
+  return Array.from(new Set(scalars.map(({ scope }) => scope)), (scope) =>
+    markdownTable(
+      [`Reported ${scope}`, 'Description'],
+      scalars.filter((one) => one.scope === scope).map(({ name, description }) => [`\`zk_${name}\``, description]),
+    ),
+  ).join('\n\n')
+}
 
 interface LogEventRow {
   readonly level: LogLevel
@@ -89,43 +75,24 @@ interface LogEventRow {
   readonly remedy?: string
 }
 
-/** Returns the table of log events. */
-const renderLogEvents = (): string =>
+const eventsAt = (wanted: LogLevel) =>
+  Object.entries<LogEventRow>(LOG_EVENTS).filter(([, { level }]) => level === wanted)
+
+/** Returns the table of one level's events. Links replace the remedies' references to other pages. */
+const renderLogEvents = (heading: string, level: LogLevel): string =>
   markdownTable(
-    ['Event', 'Level', 'Meaning', 'Remedy'],
-    Object.entries<LogEventRow>(LOG_EVENTS).map(([id, { level, means, remedy = '' }]) => [
+    [heading, 'Meaning and remedy'],
+    eventsAt(level).map(([id, { means, remedy = '' }]) => [
       `\`${id}\``,
-      level,
-      means,
-      remedy,
+      `${means} ${remedy}`
+        .replace(COMPARE_FIRST, 'Keep all data, and [compare the servers](troubleshooting.md#diverged-histories)')
+        .replace(/docs\/([\w-]+)\.md/g, '[$1]($1.md)')
+        .trim(),
     ]),
   )
 
 const CLOSES = 'closes the connection'
 const PAUSES = 'pauses reading'
-
-const BASE_LIMITS: Readonly<Record<keyof typeof baseLimits, string>> = {
-  sliceBytes: 'Bytes handled in one piece of work (a slice)',
-  sliceItems: 'Requests or responses in one slice',
-  sliceMs: 'Time for all slices in one event loop turn',
-  queueItems: 'Items in one queue',
-  bufferBytes: 'Memory for one kind of buffered data',
-  memoryPercent: 'Share of the memory for the packets of one peer',
-  connections: 'Connections per port that are not yet trusted',
-  timeoutMs: 'Time to connect or to send a handshake',
-  intervalMs: 'Interval of retries and periodic work',
-  logLines: 'Log lines per second and level',
-}
-
-/** Returns the table of the base limits, with each one's value and meaning. */
-const renderBaseLimits = (): string => {
-  const values = new Map<string, number>(Object.entries(baseLimits))
-  const show = (name: string): string => (name.endsWith('Bytes') ? showBytes : showCount)(values.get(name) ?? NaN)
-  return markdownTable(
-    ['Base limit', 'Value', 'Meaning'],
-    Object.entries(BASE_LIMITS).map(([name, meaning]) => [`\`${name}\``, show(name), meaning]),
-  )
-}
 
 /** Returns the table of the built-in resource limits, with what the server does at each. */
 const renderFixedLimits = (): string =>
@@ -168,20 +135,4 @@ const renderFixedLimits = (): string =>
       ['One disk operation', `${limits.diskTimeoutMs / 1000} s`, 'exits'],
       ['Graceful shutdown', `${limits.stopTimeoutMs / 1000} s`, 'exits'],
     ],
-  )
-
-/**
- * Returns the table of the zoo.cfg keys that have a numeric range. A key whose range gives a reason (`why`) is clamped.
- * For other keys, a value out of range is an error.
- */
-const renderRanges = (): string =>
-  markdownTable(
-    ['Key', 'Default', 'Minimum', 'Maximum', 'Out of range'],
-    ROWS.flatMap(({ name, byDefault, range }) => {
-      if (range === undefined) return []
-      const { min, max, below = min, why } = range
-      const clamped = below === min ? 'clamped' : `clamped; values below the minimum become ${showCount(below)}`
-      const shownDefault = byDefault === '' ? '' : showCount(Number(byDefault))
-      return [[`\`${name}\``, shownDefault, ...[min, max].map(showCount), why === undefined ? 'error' : clamped]]
-    }),
   )
