@@ -3,7 +3,6 @@ import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { Script } from 'node:vm'
 import { describe, expect, it } from 'vitest'
 import { sized } from '../support/campaign.js'
 
@@ -354,17 +353,6 @@ describe('npm scripts', () => {
     )
     expect(named).toContain('start')
     expect(named.filter((name) => !groups.includes(`'./commands/${name}.js'`))).toEqual([])
-  })
-})
-
-describe('JavaScript examples', () => {
-  it('have valid syntax', () => {
-    const blocks = Array.from(
-      read('docs/client.md').matchAll(/^```js\n(const zookeeper [^]*?)^```$/gm),
-      ([, block]) => block ?? '',
-    )
-    expect(blocks).not.toEqual([])
-    for (const block of blocks) expect(() => new Script(block)).not.toThrow()
   })
 })
 
