@@ -3,7 +3,7 @@
  *
  * A member must be listed in a configuration and connect from its configured address. Optionally, its certificate must
  * name its host. Non-members are admitted only if reconfiguration is enabled. They have separate connection limits, so
- * they cannot displace members.
+ * they cannot displace members. A non-member receives all data, so a client's certificate must not admit it.
  */
 import type { ServerId } from '../../core/configuration.js'
 import { isLoopbackHost } from '../../service/configuration/host.js'
@@ -25,13 +25,13 @@ export interface AdmissionOptions {
   readonly allowsNonMembers: boolean
   /** Skips the source address check, for use behind NAT (`membersMayComeFromAnyAddress`). */
   readonly fromAnywhere?: boolean
-  /** Requires a certificate that names the member's host (`memberCertificatesMustNameTheirHost`). */
+  /** Requires a certificate for the member's host, or any host for a non-member (`memberCertificatesMustNameTheirHost`). */
   readonly requiresHostCertificate?: boolean
   /** Returns the cached addresses of a host, and refreshes them. A peer with a new address is refused until then. */
   readonly ipsOf: (host: string) => Ips
 }
 
-type Certificate = Pick<TlsPeer, 'isValidForHost'>
+type Certificate = Pick<TlsPeer, 'hasHost' | 'isValidForHost'>
 
 export interface AdmissionControl {
   /**
@@ -77,6 +77,7 @@ const checkPeer = (
   const hosts = addresses.map(({ host }) => host)
   const isMember = hosts.length > 0
   if (requiresHostCertificate && isMember && !namesAnyHost(certificate, hosts)) return wrongCertificate(server, hosts)
+  if (requiresHostCertificate && certificate?.hasHost() !== true) return NO_SERVER_CERTIFICATE
   const admission = admissionOf(server, isMember, allowsNonMembers)
   // A wildcard address cannot be compared with the source address.
   if (fromAnywhere || !isMember || addresses.some(isWildcard) || remoteAddress === undefined) return admission
@@ -93,6 +94,11 @@ const wrongCertificate = (server: ServerId | undefined, hosts: readonly string[]
   kind: 'Refused',
   reason: `the peer claims to be server ${server} but has no certificate for ${hosts.join(' or ')}`,
 })
+
+const NO_SERVER_CERTIFICATE: Admission = {
+  kind: 'Refused',
+  reason: 'the peer is not a member, and has no certificate with a host in its subjectAltName',
+}
 
 /** Refuses a peer whose source address belongs to none of the member's hosts. */
 const wrongAddress = (

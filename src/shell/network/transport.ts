@@ -17,6 +17,8 @@ export interface Transport {
 export interface TlsPeer {
   /** Returns the subject of the verified certificate in the format that ACLs use, or undefined if there is none. */
   readonly subject: () => string | undefined
+  /** Returns whether a verified certificate names any host. The client certificates of `zab init` name none. */
+  readonly hasHost: () => boolean
   /** Returns whether a verified certificate names the host. */
   readonly isValidForHost: (host: string) => boolean
 }

@@ -7,7 +7,7 @@ import { afterAll, describe, expect, it } from 'vitest'
 import { isSameMachine, makeAdmissionControl, type AdmissionControl } from '../../../src/shell/network/admission.js'
 import { limits } from '../../../src/configuration/limits.js'
 import { NameCache } from '../../../src/shell/network/name-cache.js'
-import { isValidForHost } from '../../../src/shell/node/tls/names.js'
+import { hasHost, isValidForHost } from '../../../src/shell/node/tls/names.js'
 import { Authority } from '../../support/certificates.js'
 import { recordingLog } from './support.js'
 
@@ -98,26 +98,32 @@ describe('memberCertificatesMustNameTheirHost', () => {
   const directory = mkdtempSync(join(tmpdir(), 'zab-admission-'))
   afterAll(() => rmSync(directory, { recursive: true, force: true }))
 
+  const authority = new Authority(directory)
+  const certificateFor = (names: string) => {
+    const certificate = new X509Certificate(readFileSync(authority.issue({ subject: '/CN=one', names })))
+    return { hasHost: () => hasHost(certificate), isValidForHost: (host: string) => isValidForHost(certificate, host) }
+  }
+  const control = makeAdmissionControl({
+    allowsNonMembers: true,
+    fromAnywhere: true,
+    ipsOf: open().ipsOf,
+    requiresHostCertificate: true,
+    addressesOf: (server) => (server === 1 ? [{ host: 'one', port: 1 }] : []),
+  })
+
   it('admits a member only with a certificate for its host', () => {
-    const authority = new Authority(directory)
-    const certificateFor = (names: string) => {
-      const certificate = new X509Certificate(readFileSync(authority.issue({ subject: '/CN=one', names })))
-      return { isValidForHost: (host: string) => isValidForHost(certificate, host) }
-    }
-    const options = {
-      allowsNonMembers: true,
-      fromAnywhere: true,
-      ipsOf: open().ipsOf,
-      requiresHostCertificate: true,
-    }
-    const control = makeAdmissionControl({
-      ...options,
-      addressesOf: (server) => (server === 1 ? [{ host: 'one', port: 1 }] : []),
-    })
     expect(control.check(1, '10.0.0.1', certificateFor('DNS:one')).kind).toBe('Member')
     expect(control.check(1, '10.0.0.1', certificateFor('DNS:two')).kind).toBe('Refused')
     expect(control.check(1, '10.0.0.1').kind).toBe('Refused')
-    expect(control.check(9, '10.0.0.1', certificateFor('DNS:one')).kind).toBe('NonMember')
+  })
+
+  const UNLISTED_ID = 9
+
+  it.each([UNLISTED_ID, undefined])('admits a non-member only with a certificate for some host (id %s)', (id) => {
+    expect(control.check(id, '10.0.0.1', certificateFor('DNS:nine')).kind).toBe('NonMember')
+    expect(control.check(id, '10.0.0.1', certificateFor('IP:10.0.0.9')).kind).toBe('NonMember')
+    expect(control.check(id, '10.0.0.1', certificateFor('')).kind).toBe('Refused')
+    expect(control.check(id, '10.0.0.1').kind).toBe('Refused')
   })
 })
 

@@ -32,6 +32,7 @@ export const tlsPeerOf = (socket: Socket): TlsPeer | undefined => {
   if (!(socket instanceof TLSSocket)) return undefined
   return {
     subject: () => provenSubject(socket),
+    hasHost: () => hasHost(provenCertificate(socket)),
     isValidForHost: (host) => {
       const certificate = provenCertificate(socket)
       return certificate !== undefined && isValidForHost(certificate, host)
@@ -54,6 +55,10 @@ export const nextUpdateOf = (list: Uint8Array): Date | undefined => {
     .filter((field) => field instanceof UTCTime)[1]
     ?.toDate()
 }
+
+/** Returns whether the certificate has a host name or an IP address among its alternative names. */
+export const hasHost = (certificate: X509Certificate | undefined): boolean =>
+  /(?:^|, )(?:DNS|IP Address):/.test(certificate?.subjectAltName ?? '')
 
 /** Returns whether the certificate is valid for a host name or IP address. Performs no DNS lookup. */
 export const isValidForHost = (certificate: X509Certificate, host: string): boolean => {
