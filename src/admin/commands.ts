@@ -313,7 +313,7 @@ type NamedCommand = Pick<AdminCommand, 'names' | 'description' | 'word'>
 
 export const SNAPSHOT: NamedCommand = {
   names: ['snapshot', 'snap'],
-  description: 'Download a snapshot. Requires authentication and all permissions on `/`.',
+  description: 'Download a snapshot. Only the superuser may do so.',
 }
 
 /** The JSON commands and `snapshot`, sorted by name. */

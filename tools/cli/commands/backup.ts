@@ -43,8 +43,8 @@ export const addBackup: AddCommand = (program, finish) => {
     .requiredOption('--out <file>', 'write the backup to this new file')
     .option('--allow-incomplete', 'save the state even if logs seem to be missing')
     .option('--json', 'print the summary as JSON')
-  withTls(withAuth(command, 'digest:user:password (needs explicit full permissions on /)')).action(
-    async (source: string, flags: Flags) => finish(await backUp(source, flags)),
+  withTls(withAuth(command, 'digest:user:password of the superuser')).action(async (source: string, flags: Flags) =>
+    finish(await backUp(source, flags)),
   )
   withExample(
     command,

@@ -1,11 +1,10 @@
 /**
  * The `snapshot` command, which downloads the whole database as a snapshot file.
- * A snapshot bypasses every ACL in the tree, so the default open ACL on the root does not grant access. The client must
- * be the superuser or be named in the root ACL.
+ * A snapshot bypasses every ACL in the tree, so the client must be the superuser. Apache ZooKeeper consults the root's
+ * ACL instead, but by default any client may change that ACL.
  */
-import type { Acl, Id } from '../../../service/acl.js'
-import { isAnyone, permission, SUPER } from '../../../service/acl.js'
-import { isAllowed } from '../../../service/access/authorization.js'
+import type { Id } from '../../../service/acl.js'
+import { SUPER } from '../../../service/acl.js'
 import type { Database } from '../../../service/database.js'
 import { toHex } from '../../../core/zxid.js'
 import { NOT_SERVING } from '../../../admin/commands.js'
@@ -44,7 +43,7 @@ export const makeSnapshotCommand = (
     // Other commands report this error with status 200. With that status, a backup script would save the error message
     // as the snapshot.
     if (database === undefined) return refuse(503, NOT_SERVING)
-    const problem = checkAccess(host, database, request)
+    const problem = checkAccess(host, request)
     if (problem !== undefined) {
       const [status, reason] = problem
       return refuse(status, reason)
@@ -63,14 +62,13 @@ export const makeSnapshotCommand = (
 /** Returns the HTTP status and reason if the caller may not read the whole tree. */
 const checkAccess = (
   host: SnapshotHost,
-  database: Database,
   request: HttpRequest,
 ): readonly [status: number, reason: string] | undefined => {
   const { authorization } = request.headers
   if (authorization === undefined) return [401, 'Auth info is missing for the command']
   const ids = idsOf(host, authorization, request)
   if (ids === undefined) return [401, 'Not authenticated']
-  return host.skipsAcl || hasFullAccess(database.tree.root.acl, ids) ? undefined : [403, NOT_AUTHORIZED]
+  return host.skipsAcl || ids.some(({ scheme }) => scheme === SUPER.scheme) ? undefined : [403, NOT_AUTHORIZED]
 }
 
 /**
@@ -79,20 +77,7 @@ const checkAccess = (
  */
 const NOT_AUTHORIZED =
   "Not authorized: the user name or password is wrong, or this server's zoo.cfg defines no superuser " +
-  '(DigestAuthenticationProvider.superDigest). Other users need an explicit ACL entry on / with all permissions'
-
-/**
- * Returns whether the identities include the superuser or hold all permissions on the root, ignoring `world:anyone`.
- */
-export const hasFullAccess = (rootAcl: readonly Acl[], ids: readonly Id[]): boolean => {
-  const named = rootAcl.filter(({ id }) => !isAnyone(id))
-  return (
-    ids.some(({ scheme }) => scheme === SUPER.scheme) ||
-    (named.length > 0 && PERMISSIONS.every((needed) => isAllowed(named, needed, ids)))
-  )
-}
-
-const PERMISSIONS = [permission.READ, permission.WRITE, permission.CREATE, permission.DELETE, permission.ADMIN]
+  '(DigestAuthenticationProvider.superDigest). Only the superuser may download a snapshot'
 
 /** Authenticates an Authorization header such as `digest name:password`. */
 const idsOf = (

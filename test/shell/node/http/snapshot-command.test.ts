@@ -3,13 +3,13 @@ import { right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it, vi } from 'vitest'
 import { ZERO } from '../../../../src/core/zxid.js'
 import type { Acl } from '../../../../src/service/acl.js'
-import { OPEN, permission, SUPER } from '../../../../src/service/acl.js'
+import { permission, SUPER } from '../../../../src/service/acl.js'
 import { databaseFold } from '../../../../src/service/snapshot.js'
 import { empty } from '../../../../src/service/database.js'
 import { ofRoot } from '../../../../src/service/tree.js'
 import type { HttpResponse, HttpRequest } from '../../../../src/shell/node/http/http-port.js'
 import type { SnapshotHost } from '../../../../src/shell/node/http/snapshot-command.js'
-import { makeSnapshotCommand, hasFullAccess } from '../../../../src/shell/node/http/snapshot-command.js'
+import { makeSnapshotCommand } from '../../../../src/shell/node/http/snapshot-command.js'
 import { SnapshotFileDecoder } from '../../../../src/wire/snapshot-file.js'
 import { messageWith } from '../../../support/messages.js'
 
@@ -18,25 +18,19 @@ const ZOOKEEPER_NOT_SERVING = 'This ZooKeeper instance is not currently serving 
 
 const SETTINGS = { snapshotEnabled: true, intervalMs: 1000 }
 
-const ADMIN = { scheme: 'digest', id: 'admin:hash' }
 const OTHER = { scheme: 'digest', id: 'other:hash' }
 
-const aclOf = (...permissions: readonly number[]): readonly Acl[] =>
-  permissions.map((each) => ({ permissions: each, id: ADMIN }))
-
-const withRootAcl = (acl: readonly Acl[]) => ({
-  ...empty,
-  tree: ofRoot({ ...empty.tree.root, acl }),
-})
+/** Any client can give itself this ACL on a root that is still open. */
+const ROOT_ACL: readonly Acl[] = [{ permissions: permission.ALL, id: OTHER }]
 
 const make = (changes: Partial<SnapshotHost> = {}) => {
   const time = { nowMs: 0 }
   const onRateLimited = vi.fn<() => void>()
   const command = makeSnapshotCommand({
     settings: SETTINGS,
-    database: () => withRootAcl(aclOf(permission.ALL)),
+    database: () => ({ ...empty, tree: ofRoot({ ...empty.tree.root, acl: ROOT_ACL }) }),
     authenticate: (_address, _scheme, proof) =>
-      proof === null ? undefined : new TextDecoder().decode(proof) === 'admin:secret' ? [ADMIN] : [OTHER],
+      proof === null ? undefined : new TextDecoder().decode(proof) === 'admin:secret' ? [SUPER] : [OTHER],
     skipsAcl: false,
     turn: { later: (slice) => void setImmediate(slice) },
     nowMs: () => time.nowMs,
@@ -65,11 +59,11 @@ describe('the snapshot command', () => {
     const decoder = new SnapshotFileDecoder(databaseFold, bytes.length)
     expect(decoder.feed(bytes)).toEqual(right(undefined))
     expect(decoder.finish(ZERO)).toMatchObject({
-      right: { database: { tree: { root: { acl: aclOf(permission.ALL) } } } },
+      right: { database: { tree: { root: { acl: ROOT_ACL } } } },
     })
   })
 
-  it('requires a client with all permissions on the root', async () => {
+  it('requires the superuser, whatever the ACL of the root', async () => {
     const { ask } = make()
     const statusOf = async (authorization?: string) => (await ask(authorization)).status
     expect(await statusOf()).toBe(401)
@@ -86,7 +80,7 @@ describe('the snapshot command', () => {
   })
 
   it('ignores client addresses in proxy headers', async () => {
-    const { ask } = make({ authenticate: ({ remoteAddress }) => (remoteAddress === '10.0.0.1' ? [ADMIN] : [OTHER]) })
+    const { ask } = make({ authenticate: ({ remoteAddress }) => (remoteAddress === '10.0.0.1' ? [SUPER] : [OTHER]) })
     const headers = { 'x-forwarded-for': '10.0.0.1', 'x-real-ip': '10.0.0.1', forwarded: 'for=10.0.0.1' }
     expect((await ask('ip 10.0.0.1', headers)).status).toBe(403)
   })
@@ -110,13 +104,4 @@ describe('the snapshot command', () => {
     expect(response.status).toBe(503)
     expect(bodyOf(response).toString()).toContain(ZOOKEEPER_NOT_SERVING)
   })
-})
-
-it('grants snapshot access to the superuser and explicit ACL entries, but not to world:anyone', () => {
-  expect(hasFullAccess(OPEN, [ADMIN])).toBe(false)
-  expect(hasFullAccess([], [ADMIN])).toBe(false)
-  expect(hasFullAccess(aclOf(permission.READ), [ADMIN])).toBe(false)
-  expect(hasFullAccess(aclOf(permission.READ, permission.ALL - permission.READ), [ADMIN])).toBe(true)
-  expect(hasFullAccess([...OPEN, ...aclOf(permission.ALL)], [OTHER])).toBe(false)
-  expect(hasFullAccess(OPEN, [SUPER])).toBe(true)
 })
