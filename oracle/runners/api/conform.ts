@@ -10,11 +10,12 @@ import { violationsFor } from '../../api/known-differences.js'
 import type { Feature } from '../../api/result.js'
 import type { ClientsOptions, ClientsResult } from './clients.js'
 import { runClients } from './clients.js'
+import { findObstacle } from './play-all.js'
 import type { Target } from './round.js'
 import type { ScenariosResult } from './scenarios.js'
 import { probe, ScenarioRun } from './scenarios.js'
 
-export interface ApiOptions extends Pick<ClientsOptions, 'seed' | 'rounds' | 'onHistory' | 'stop'> {
+export interface ApiOptions extends Pick<ClientsOptions, 'seed' | 'rounds' | 'timeoutMs' | 'onHistory' | 'stop'> {
   /** The scenarios to run. The name CLIENTS selects the concurrent clients. */
   readonly names: readonly string[]
   /** The features that the probe and the clients must not use. */
@@ -96,7 +97,14 @@ export const conformAt = async (target: Target, options: ApiOptions): Promise<Ei
     durationMs: budgetMs === undefined && rounds === undefined ? CLIENTS_MS : remainingMs,
     onProgress: (counts) => progress.tick(`${counts.get('requests') ?? 0} requests`),
   })
-  return conclude(undefined, late, clients)
+  return (await hasLostServer(target, clients)) ? conclude('server', [], clients) : conclude(undefined, late, clients)
+}
+
+/** Returns whether a server is still down after a finding of the clients. Later scenarios would get the blame for that. */
+const hasLostServer = async (target: Target, { differences }: ClientsResult): Promise<boolean> => {
+  if (differences.length === 0) return false
+  const obstacles = await Promise.all(target.servers.map((server) => findObstacle(target, server, {})))
+  return obstacles.some((obstacle) => obstacle !== undefined)
 }
 
 /** Combines the results of the phases. */

@@ -1,10 +1,14 @@
 /** Runs the concurrent clients against our server, behind a relay that injects a fault or imitates a dialect. */
 import { isRight } from 'fp-ts/lib/Either.js'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { CLIENTS } from '../../../../oracle/api/conformance.js'
+import { isInvalid } from '../../../../oracle/api/features.js'
 import { checkParsedHistory } from '../../../../oracle/history/checker.js'
 import { createParsedHistory, readText } from '../../../../oracle/history/reader.js'
 import type { ClientsOptions, ClientsResult } from '../../../../oracle/runners/api/clients.js'
 import { runClients } from '../../../../oracle/runners/api/clients.js'
+import { conformAt } from '../../../../oracle/runners/api/conform.js'
+import { scenarioNames } from '../../../../oracle/runners/api/scenarios.js'
 import type { Verdict } from '../../../../oracle/verdict.js'
 import { fromBigInt, ZERO } from '../../../../src/core/zxid.js'
 import { errorCode } from '../../../../src/service/error.js'
@@ -193,6 +197,25 @@ describe('a faulty server', () => {
     expect(idsOf(result)).toEqual(['clients/unavailable'])
     expect(result.reasons).toHaveLength(1)
     expectSavedViolation(result)
+  })
+
+  it('ends the whole run if it never returns, so that no later scenario is blamed', async () => {
+    const server = await startServer()
+    const target = { servers: [{ host: '127.0.0.1', port: server.clientPort }], dial: plaintext.dial }
+    const outcome = await conformAt(target, {
+      names: [CLIENTS, ...scenarioNames().filter(isInvalid)],
+      skipped: [],
+      known: new Map(),
+      seed: 1,
+      timeoutMs: 1000,
+      stop: new AbortController().signal,
+      progress: { step: () => undefined, tick: () => undefined },
+      onHistory: () => void server.kill(),
+    })
+    const ids = isRight(outcome) ? outcome.right.run.differences.map(({ id }) => id) : []
+    expect(ids).toContain('clients/unavailable')
+    expect(ids.filter((id) => !id.startsWith('clients/'))).toEqual([])
+    expect(outcome).toMatchObject({ right: { endedBy: 'server' } })
   })
 
   it('does not pass if it rejects most requests', async () => {
