@@ -79,9 +79,20 @@ const copyTypes = () => {
     .filter((file) => packageOf(file) === undefined || bundled.includes(packageOf(file)))
   // fp-ts redirects its imports of HKT through a second package.json.
   const manifests = [...packagesOf(files), 'node_modules/fp-ts/lib/HKT'].map((folder) => `${folder}/package.json`)
-  for (const file of [...files, ...manifests])
-    cpSync(file, path.join(OUT, 'types', path.relative('.', file).replace(/^dist\//, '')))
+  const copyOf = (file) => path.join(OUT, 'types', path.relative('.', file).replace(/^dist\//, ''))
+  for (const file of [...files, ...manifests]) cpSync(file, copyOf(file))
+  for (const copy of files.map(copyOf)) writeFileSync(copy, allowMissingPeers(readFileSync(copy, 'utf8')))
   return files
+}
+
+/**
+ * Lets a declaration file compile without the optional peer dependencies. A type from a missing peer becomes `any`.
+ * That affects only functions that need the peer at run time too.
+ */
+const allowMissingPeers = (declarations) => {
+  const peers = Object.keys(manifest.peerDependenciesMeta).join('|')
+  const importOfPeer = new RegExp(`^.*(?:from |import\\()['"](?:${peers})['"]`, 'gm')
+  return declarations.replace(importOfPeer, '// @ts-ignore: this peer dependency is optional\n$&')
 }
 
 const packagesOf = (files) => [...new Set(files.flatMap((file) => packageOf(file) ?? []))].sort()

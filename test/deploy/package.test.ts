@@ -116,8 +116,8 @@ describe('a project with only the package installed', () => {
     expect(stdout.trim()).not.toBe('')
   })
 
-  it('type-checks every entry point but zab/testing, whose types need fast-check', () => {
-    const source = `${reexport(ENTRY_POINTS.filter((name) => name !== 'zab/testing'))}
+  it('type-checks every entry point without the optional peers and @types/node', () => {
+    const source = `${reexport(ENTRY_POINTS)}
 import { connect } from 'zab/client'
 export const path: Promise<string> = connect('127.0.0.1').then((client) => client.create('/a'))
 // @ts-expect-error a path must be a string
@@ -145,8 +145,14 @@ describe('a project that also has fast-check and @types/node', () => {
     expect(status, stderr).toBe(expected)
   }
 
-  it('type-checks every entry point without loading @types/node', () => {
-    expect(compileWithoutNodeTypes(reexport(ENTRY_POINTS))).toEqual(COMPILED)
+  it("gives the arbitraries the types of the project's fast-check", () => {
+    const source = `import fc from 'fast-check'
+import { arbitraries, type Scenario } from 'zab/testing'
+export const scenario: fc.Arbitrary<Scenario> = arbitraries(fc).scenario()
+// @ts-expect-error a scenario is not a number
+export const wrong: fc.Arbitrary<number> = arbitraries(fc).scenario()
+`
+    expect(compileWithoutNodeTypes(source)).toEqual(COMPILED)
   })
 
   it.each(EXAMPLES.filter((name) => name !== 'client.ts'))('runs the example %s', (name) => expectExitCode(0, name))
