@@ -11,16 +11,19 @@
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { checkParsedHistory } from './history/checker.js'
 import { createParsedHistory, readText } from './history/reader.js'
+import type { CheckResult } from './report/results.js'
+import { renderText as renderWithOptions } from './report/text.js'
 import type { Verdict } from './verdict.js'
 import { inconclusive } from './verdict.js'
 
 export type { Consistent, Coverage, Evidence, Inconclusive, Place, Verdict, Violation } from './verdict.js'
-export type { HistoryEvent } from './history/event.js'
 export type { EventDetail, ProtocolEvent } from './protocol/event.js'
 export type { ProtocolChecker, ProtocolOptions } from './protocol/checker.js'
 export { checkProtocol, createProtocolChecker } from './protocol/checker.js'
 export type { CheckResult } from './report/results.js'
-export { renderText } from './report/text.js'
+
+/** Returns a text report that ends with a newline. Violations come first. Control characters in the input are escaped. */
+export const renderText = (results: readonly CheckResult[]): string => renderWithOptions(results)
 
 /**
  * Returns the verdict on a client history with one JSON event per line. An invalid line gives an inconclusive verdict

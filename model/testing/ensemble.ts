@@ -129,11 +129,14 @@ interface State extends Simulation {
 }
 
 /**
- * Creates an ensemble whose servers start at simulated time 0. Throws if the options are invalid.
+ * Creates an ensemble whose servers start at simulated time 0.
  *
- * @param program replaces the server implementation, for example with a mutant
+ * @throws ZooKeeperError BADARGUMENTS if an option is unknown or out of range
  */
-export const createEnsemble = (options: EnsembleOptions = {}, program?: Program): Ensemble => {
+export const createEnsemble = (options: EnsembleOptions = {}): Ensemble => createEnsembleWith(options)
+
+/** Like `createEnsemble`, but `program` replaces the server implementation, for example with a mutant. */
+export const createEnsembleWith = (options: EnsembleOptions, program?: Program): Ensemble => {
   checkArguments('createEnsemble', { options: ensembleOptions }, [options])
   const { servers: voters = 3, observers = 0, seed = 1, codecs = false, tickTimeMs, initLimit, syncLimit } = options
   const simulation = makeSimulation({ seed, voters, observers, codecs, tickTimeMs, initLimit, syncLimit }, program)

@@ -8,6 +8,9 @@
  * `needsFreshEntry(state)` holds after a step, submit a transaction without effect, so that a server that has lost data
  * can rejoin. See docs/examples/core.ts for a complete program.
  */
+import * as sequences from './sequence.js'
+import * as zxids from './zxid.js'
+
 export { initial, needsFreshEntry, step } from './peer.js'
 export type { Step } from './step.js'
 export type { ClauseId } from './clause.js'
@@ -19,8 +22,7 @@ export { defaultConfig, defaultLimits, defaultTiming } from './config.js'
 export type { Configuration, Member, MemberAddress, MemberRole, ServerId } from './configuration.js'
 export { staticConfiguration } from './configuration.js'
 export type { HierarchicalQuorums, MajorityQuorums, QuorumGroup, QuorumSystem } from './quorum.js'
-export type { Premises, Rules } from './rules.js'
-export { rules } from './rules.js'
+export type { Rules } from './rules.js'
 
 // --- events, effects and messages
 
@@ -38,16 +40,30 @@ export type {
 } from './message.js'
 export type { SetTimer, TimerName } from './timer.js'
 
-// --- state; use indexed types for its inner parts, such as `Leading['phase']`
+// --- state
 
 export type { History } from './history.js'
-export type { Leading, Learning, Looking, Peer, Role, Stopped } from './state.js'
+export type { Peer, Role } from './state.js'
 
 // --- zxids, votes, and the immutable sequence that holds log entries
 
 export type { Epoch, Zxid } from './zxid.js'
-export * as Zxids from './zxid.js'
 export type { Round, Vote } from './vote.js'
-export * as Votes from './vote.js'
 export type { Sequence } from './sequence.js'
-export * as Sequences from './sequence.js'
+
+/**
+ * Creates, compares, formats and converts zxids.
+ *
+ * @namespace
+ */
+export const Zxids: Pick<
+  typeof zxids,
+  'zxid' | 'ZERO' | 'compare' | 'equals' | 'isAfter' | 'isBefore' | 'show' | 'parse' | 'toBigInt' | 'fromBigInt'
+> = zxids
+
+/**
+ * Builds the `entries` of a {@link DurableState}, and reads those of a {@link History}.
+ *
+ * @namespace
+ */
+export const Sequences: Pick<typeof sequences, 'fromArray' | 'toArray' | 'at' | 'last'> = sequences

@@ -1,5 +1,4 @@
-/** The exports that `zab/client` and `zab/testing` share. */
-export { parseAcl, parseAcls, showAcl } from '../acl-text.js'
+/** The exports of `zab/client` that do not need Node. */
 export type { FailureOutcome } from '../error.js'
 export { isError, ZooKeeperError } from '../error.js'
 export type { CreateOptions, Data } from '../requests.js'
@@ -10,7 +9,8 @@ export type { Acl, Id } from '../../service/acl.js'
 export { OPEN, permission, READ_ONLY } from '../../service/acl.js'
 export type { ErrorName } from '../../service/error.js'
 export type { MultiOperation } from '../../service/request.js'
-export type { ClientInfo, MultiResult } from '../../service/response.js'
+export type { ClientInfo, MultiResult, WatchEventType } from '../../service/response.js'
+export type { SessionId } from '../../service/session.js'
 export type { Stat } from '../../service/stat.js'
 export type {
   Client,

@@ -4,7 +4,7 @@ import { createEnsemble } from '../../../model/testing/index.js'
 import { sessionRules } from '../../../src/client/api/options.js'
 import type { Method } from '../../../src/client/api/signatures.js'
 import type { Client, SessionOptions } from '../../../src/shell/node/client/index.js'
-import { connect, isError, OPEN, operation, parseAcls } from '../../../src/shell/node/client/index.js'
+import { connect, isError, OPEN, operation } from '../../../src/shell/node/client/index.js'
 import { startStandalone } from '../../support/standalone.js'
 import { sharedDirectory } from '../../support/ensemble.js'
 import type { ServerProcess } from '../../support/server-process.js'
@@ -117,7 +117,7 @@ describe.each([
       const others = [
         client.create('/a/'),
         client.create('/a', '', { ephemeral: true, container: true }),
-        client.create('/a', '', { acl: untyped(parseAcls('world:anyone:r')) }),
+        client.create('/a', '', { acl: untyped({ acl: OPEN }) }),
         client.set('/', untyped(undefined)),
         client.set('/', '', { version: 2 ** 32 - 1 }),
         client.multi([operation.delete('/', untyped({ version: 7 }))]),

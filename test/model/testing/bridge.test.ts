@@ -3,11 +3,12 @@ import { createHash } from 'node:crypto'
 import { createConnection } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { expect, it, onTestFinished } from 'vitest'
-import { createEnsemble, permission } from '../../../model/testing/index.js'
+import { createEnsembleWith } from '../../../model/testing/ensemble.js'
+import { createEnsemble } from '../../../model/testing/index.js'
 import { forgetsEpochs } from '../../../proofs/faults/server-patches.js'
 import { ARGUMENT_BYTES, FOUR_LETTER_WORDS } from '../../../src/admin/four-letter-words.js'
 import { showSessionId } from '../../../src/service/session.js'
-import { connect } from '../../../src/shell/node/client/index.js'
+import { connect, permission } from '../../../src/shell/node/client/index.js'
 
 const listen = async () => {
   const ensemble = createEnsemble()
@@ -83,7 +84,7 @@ it('limits a run in real time', async () => {
 })
 
 it('closes its ports and reports the clause when a server violates an invariant', async () => {
-  const ensemble = createEnsemble({}, forgetsEpochs)
+  const ensemble = createEnsembleWith({}, forgetsEpochs)
   const { connectString, close } = await ensemble.listen()
   for (const kind of ['crash', 'restart'] as const)
     await ensemble.inject(ensemble.servers.map((server) => ({ kind, server })))

@@ -1,17 +1,13 @@
 // Tests the simulated ensemble of `zab/testing`: client semantics, fault injection and determinism.
 import { describe, expect, it } from 'vitest'
 import fc from 'fast-check'
-import type {
-  Client,
-  ClientState,
-  Ensemble,
-  EnsembleOptions,
-  Fault,
-  WatchedEvent,
-} from '../../../model/testing/index.js'
-import { arbitraries, isError, createEnsemble, operation, READ_ONLY } from '../../../model/testing/index.js'
+import { createEnsembleWith } from '../../../model/testing/ensemble.js'
+import type { Client, Ensemble, EnsembleOptions, Fault } from '../../../model/testing/index.js'
+import { arbitraries, isError, createEnsemble } from '../../../model/testing/index.js'
 import { rewriteEffects } from '../../../proofs/faults/fault.js'
 import { dropsWatchEvents, forgetsEpochs } from '../../../proofs/faults/server-patches.js'
+import type { ClientState, WatchedEvent } from '../../../src/client/api/index.js'
+import { operation, READ_ONLY } from '../../../src/client/api/index.js'
 import { mentioning } from '../../support/messages.js'
 import { untyped } from '../../support/untyped.js'
 
@@ -487,7 +483,7 @@ describe("the ensemble's checks", () => {
   })
 
   it('detect a wrong response', async () => {
-    const ensemble = createEnsemble({}, confused)
+    const ensemble = createEnsembleWith({}, confused)
     await ensemble.run(async () => {
       const client = ensemble.client()
       await client.create('/a', 'x')
@@ -497,7 +493,7 @@ describe("the ensemble's checks", () => {
   })
 
   it.each([false, true])('detect a missing watch event (after a reconnection: %s)', async (isLost) => {
-    const ensemble = createEnsemble({}, dropsWatchEvents)
+    const ensemble = createEnsembleWith({}, dropsWatchEvents)
     await ensemble.run(async () => {
       const [client, other] = [ensemble.client(), ensemble.client()]
       await client.exists('/a', () => undefined)
@@ -510,7 +506,7 @@ describe("the ensemble's checks", () => {
   })
 
   it('stop the run when a server violates an invariant', async () => {
-    const ensemble = createEnsemble({}, forgetsEpochs)
+    const ensemble = createEnsembleWith({}, forgetsEpochs)
     const message = await settled(
       ensemble.run(async () => {
         const client = ensemble.client()

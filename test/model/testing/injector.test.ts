@@ -1,7 +1,8 @@
 // Tests each fault that is tied to a request, by what the clients observe. The history checker must accept every run.
 import { describe, expect, it } from 'vitest'
 import type { Client, Ensemble } from '../../../model/testing/index.js'
-import { createEnsemble, isError, operation } from '../../../model/testing/index.js'
+import { createEnsemble, isError } from '../../../model/testing/index.js'
+import { operation } from '../../../src/client/api/index.js'
 
 type Program = (ensemble: Ensemble, client: Client, other: Client) => Promise<void>
 

@@ -82,7 +82,7 @@ const REFUSED_FILES = Object.entries({
   'rules from a call': 'export const lax = (make: () => Rules) => make()',
 })
 
-const IMPORT = "import type { CoreConfig, Premises, Rules } from './index.js'"
+const IMPORT = "import type { CoreConfig } from './config.js'; import type { Premises, Rules } from './rules.js'"
 const TYPES = `${IMPORT}; export type Used = [CoreConfig, Premises, Rules]`
 
 const ACCEPTED = {
