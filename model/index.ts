@@ -3,7 +3,11 @@
  *
  * `createService` is the sequential model: it executes one operation at a time. `checkHistory` checks a concurrent
  * history against that model and ZooKeeper's ordering guarantees. Use `checkWithoutZxids` if the responses carry no
- * zxids. Operations and histories are plain data. See docs/examples/history.ts for a complete program.
+ * zxids. Operations and histories are plain data.
+ *
+ * {@includeCode ../docs/examples/history.ts}
+ *
+ * @module zab/model
  */
 
 // --- sequential model
@@ -38,6 +42,6 @@ export { zxid } from '../src/core/zxid.js'
 export type { Acl, Id } from '../src/service/acl.js'
 export { OPEN, permission, READ_ONLY } from '../src/service/acl.js'
 export type { ErrorName } from '../src/service/error.js'
-export type { MultiOperation, ReadRequest, WriteRequest } from '../src/service/request.js'
+export type { CreateOperation, MultiOperation, ReadRequest, WriteRequest } from '../src/service/request.js'
 export type { WatchEventType } from '../src/service/response.js'
 export type { SessionId } from '../src/service/session.js'

@@ -1,12 +1,9 @@
 /**
  * `zab/oracle`: checks client histories and protocol events of any ZAB implementation. Performs no I/O.
  *
- * ```ts
- * import { checkHistory, renderText } from 'zab/oracle'
+ * {@includeCode ../docs/examples/oracle.ts}
  *
- * const verdict = checkHistory(lines) // one event per line, see oracle/history/README.md
- * if (verdict.kind !== 'Consistent') throw new Error(renderText([{ subject: 'my run', verdict }]))
- * ```
+ * @module zab/oracle
  */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { checkParsedHistory } from './history/checker.js'
@@ -17,7 +14,7 @@ import type { Verdict } from './verdict.js'
 import { inconclusive } from './verdict.js'
 
 export type { Consistent, Coverage, Evidence, Inconclusive, Place, Verdict, Violation } from './verdict.js'
-export type { EventDetail, ProtocolEvent } from './protocol/event.js'
+export type { Content, EventDetail, ProtocolEvent } from './protocol/event.js'
 export type { ProtocolChecker, ProtocolOptions } from './protocol/checker.js'
 export { checkProtocol, createProtocolChecker } from './protocol/checker.js'
 export type { CheckResult } from './report/results.js'
@@ -27,7 +24,7 @@ export const renderText = (results: readonly CheckResult[]): string => renderWit
 
 /**
  * Returns the verdict on a client history with one JSON event per line. An invalid line gives an inconclusive verdict
- * that includes `source` and the line number.
+ * that includes `source` and the line number. docs/schemas/history.schema.json defines the events.
  */
 export const checkHistory = (lines: Iterable<string>, source = 'history'): Verdict => {
   const reading = createParsedHistory()

@@ -5,6 +5,7 @@
  */
 import type { ServerId } from '../src/core/configuration.js'
 
+/** The result of a check. Only `Consistent` is a pass. */
 export type Verdict = Violation | Consistent | Inconclusive
 
 /** Behaviour that is impossible in a correct run of ZAB or of the ZooKeeper service. */
@@ -26,8 +27,10 @@ export interface Violation {
   readonly rerun?: string
 }
 
+/** No violation was found in this run. That does not prove the implementation correct. */
 export interface Consistent {
   readonly kind: 'Consistent'
+  /** The extent of the check. */
   readonly coverage: Coverage
 }
 
@@ -36,9 +39,11 @@ export interface Inconclusive {
   readonly kind: 'Inconclusive'
   /** At least one reason why the check is incomplete. */
   readonly reasons: readonly string[]
+  /** The extent of the part of the check that completed. */
   readonly coverage: Coverage
 }
 
+/** The properties that a check covers, and how much evidence it had. */
 export interface Coverage {
   /** The properties that can be checked with this kind of evidence, one sentence each. */
   readonly grain: readonly string[]
@@ -50,11 +55,13 @@ export interface Coverage {
 
 /** One observed event or record. */
 export interface Evidence {
+  /** The location of the event in the input. */
   readonly place: Place
   /** A description, such as `server 2 sends ACK 1:3 to server 3`. */
   readonly text: string
   /** The acting or sending server, for the sequence diagram. */
   readonly from?: ServerId
+  /** The receiving server, if the event is a message. */
   readonly to?: ServerId
 }
 
@@ -62,6 +69,7 @@ export interface Evidence {
 export interface Place {
   /** The name of a file or run. */
   readonly source: string
+  /** The unit of `position`. */
   readonly unit: 'line' | 'byte' | 'event'
   /** Byte offsets start at 0, and all other units start at 1. */
   readonly position: number

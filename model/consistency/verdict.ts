@@ -8,8 +8,11 @@ import { showCall } from './history/history.js'
 /** A violated clause or property, with a description and the calls that demonstrate the violation. */
 export interface Violation {
   readonly kind: 'Violation'
+  /** The id of a clause in spec/clauses, such as `SESS-3`, or the name of a property. */
   readonly clause: string
+  /** A description for people. Its wording may change. */
   readonly what: string
+  /** The calls that demonstrate the violation. `showCall` formats them. */
   readonly calls: readonly Call[]
   /** A stable name for the symptom, such as `wrong-cversion`. Absent if the clause is specific enough. */
   readonly anomaly?: string
@@ -17,7 +20,11 @@ export interface Violation {
   readonly events?: readonly WatchEvent[]
 }
 
-/** The progress of a search that reached its limit. */
+/**
+ * The progress of a search that reached its limit.
+ *
+ * @inline
+ */
 export interface Progress {
   /** Number of responses for which the search found an order. */
   readonly explained: number
@@ -28,6 +35,10 @@ export interface Progress {
   readonly stuckAt: readonly Call[]
 }
 
+/**
+ * The result of checking a history. Only `Consistent` is a pass. `Inconclusive` gives its reason in `why`, and has
+ * `progress` if a search reached its limit.
+ */
 export type Verdict =
   | { readonly kind: 'Consistent' }
   | Violation

@@ -19,28 +19,39 @@ export interface NodeStat {
   readonly cversion: number
   /** The number of changes of its ACL. */
   readonly aversion: number
+  /** The session that owns an ephemeral node, or 0. */
   readonly ephemeralOwner: SessionId
+  /** The size of its data in bytes. */
   readonly dataLength: number
+  /** The number of its direct children. */
   readonly childCount: number
 }
 
-/** The result of one operation. `error` is 'OK' on success. */
+/** The result of one operation. It has the fields of ZooKeeper's response to that operation. */
 export interface Result {
+  /** `OK` on success. A failed multi is `OK` too, and has its errors in `results`. */
   readonly error: ErrorName
+  /** The path of a created node, including the suffix of a sequential node. */
   readonly path?: string
+  /** The node's metadata after the operation. */
   readonly stat?: NodeStat
+  /** The node's data, from getData. */
   readonly data?: Uint8Array | null
   /** The child names, or the paths from getEphemerals, in sorted order. */
   readonly children?: readonly string[]
+  /** The node's ACL, from getACL. */
   readonly acl?: readonly Acl[]
   /** The number of descendants, from getAllChildrenNumber. */
   readonly count?: number
+  /** One result per operation of a multi or multiRead. */
   readonly results?: readonly Result[]
 }
 
 /** The fields of a result that a client recorded. Absent fields are not checked. */
 export interface PartialResult extends Omit<Result, 'stat' | 'results'> {
+  /** The recorded fields of the node's metadata. */
   readonly stat?: Partial<NodeStat>
+  /** One recorded result per operation of a multi or multiRead. */
   readonly results?: readonly PartialResult[]
   /** True if `error` is the error of one operation inside a multi. Client libraries report a failed multi this way. */
   readonly isThrown?: true

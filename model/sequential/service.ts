@@ -17,8 +17,13 @@ import { failed } from './result.js'
 import type { Tree } from './tree.js'
 import { makeTree, undo } from './tree.js'
 
+/** A request that the model executes. `op` is the name of ZooKeeper's opcode. */
 export type Operation = WriteRequest | ReadRequest
 
+/**
+ * A mutable model of one tree and its sessions, without watches and timestamps (SM-1, SESS-1). A write fails with
+ * SESSIONEXPIRED unless its session has executed createSession.
+ */
 export interface Service {
   /**
    * Executes one operation for a session and returns its result.
@@ -27,6 +32,7 @@ export interface Service {
    * @param ids the client's identities. If omitted, ACLs are not checked.
    */
   readonly execute: (session: SessionId, operation: Operation, zxid: Zxid, ids?: Identities) => Result
+  /** Returns the paths of all nodes, including the root, in sorted order. */
   readonly paths: () => readonly string[]
   /** Returns a checkpoint for `undo`. The checkpoint is the same before and after an operation that has no effect. */
   readonly mark: () => number
@@ -36,6 +42,12 @@ export interface Service {
   readonly key: () => string
 }
 
+/**
+ * The server settings that affect results. By default, TTL nodes and hard quotas are enabled, the scheme `sasl` is
+ * disabled, and ephemeral paths have no limit.
+ *
+ * @interface
+ */
 export type ServiceOptions = Partial<Settings>
 
 /** Creates a sequential model that contains only the root and the `/zookeeper` subtree, and has no sessions. */

@@ -42,12 +42,16 @@ export type ClientAction =
  * - `unsynced`: just before the next fsync completes.
  * - `synced`: after that fsync completes, but before the process is notified.
  * - `rename`: between renaming an epoch file and syncing its directory, so the rename is lost.
+ *
+ * @inline
  */
 export type CrashPoint = 'unsynced' | 'synced' | 'rename'
 
 /**
- * Specifies which unsynced writes a crash loses. `scattered` leaves a gap in the log, which recovery reports as a
- * loss. By default, a random prefix survives.
+ * Specifies which unsynced writes a crash loses. `scattered` leaves a gap in the log, which recovery reports as a loss.
+ * By default, a random prefix survives.
+ *
+ * @inline
  */
 export type Loss = 'all' | 'none' | 'scattered'
 
@@ -105,6 +109,10 @@ export type Command =
       readonly leaving?: readonly ServerId[]
       readonly version?: 'last' | 'unknown'
     }
+  | ServerFault
+
+/** A fault in a server's process, links, disk or clock, or its repair. */
+export type ServerFault =
   // --- processes
   /**
    * Crashes the machine, immediately by default. The `at` field defers the crash until a disk operation. If `effect` is
@@ -164,6 +172,11 @@ export type Command =
 
 export type Reconfiguration = Extract<Command, { readonly kind: 'reconfigure' }>
 
+/**
+ * The port for notifications, or the one for all other messages between servers.
+ *
+ * @inline
+ */
 export type Port = 'election' | 'quorum'
 
 /** Grants all permissions. Unlike the open ACL, it needs an entry in a snapshot's table of ACLs. */

@@ -4,12 +4,15 @@ import type { Arbitrary } from 'fast-check'
 import type { Fault } from './fault.js'
 import { DEFAULT_FAULTS, isMessageFault } from './fault.js'
 
-/** The random choices of one run: pass `seed` to `createEnsemble`, and `faults` to `inject`. */
+/** The random choices of one run. The same scenario and program repeat the run. */
 export interface Scenario {
+  /** Pass this to `createEnsemble`. */
   readonly seed: number
+  /** Pass these to `Ensemble.inject`. */
   readonly faults: readonly Fault[]
 }
 
+/** Generators for `fc.asyncProperty`. They produce only faults that Apache ZooKeeper can have too. */
 export interface Arbitraries {
   /** Generates one fault that follows a random response and ends by itself. It suits any ensemble and any clients. */
   readonly fault: () => Arbitrary<Fault>

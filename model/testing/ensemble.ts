@@ -33,10 +33,13 @@ import type { Simulation } from './simulation.js'
 import { makeSimulation, waitFor } from './simulation.js'
 import { recordedHistory, verdictOf } from './verdict.js'
 
+/** The options of {@link createEnsemble}. An option set to undefined has its default. */
 export interface EnsembleOptions extends Timeouts {
   /** The number of voters. Defaults to 3. */
   readonly servers?: number | undefined
+  /** The number of servers that do not vote. Defaults to 0. */
   readonly observers?: number | undefined
+  /** An integer that determines all delays, and `Math.random` inside `run`. Defaults to 1. */
   readonly seed?: number | undefined
   /** The session timeout that simulated clients request. Defaults to 4,000 ms. Servers grant 2 to 20 ticks. */
   readonly sessionTimeoutMs?: number | undefined
@@ -44,6 +47,7 @@ export interface EnsembleOptions extends Timeouts {
   readonly codecs?: boolean | undefined
 }
 
+/** The options of {@link Ensemble.client}. `sessionTimeoutMs` defaults to the ensemble's. */
 export interface ClientOptions extends SessionOptions {
   /** A prefix for all paths that the client uses, like `/app` in the connect string `host:2181/app`. */
   readonly chroot?: string | undefined
@@ -51,6 +55,7 @@ export interface ClientOptions extends SessionOptions {
   readonly server?: ServerId | undefined
 }
 
+/** The open ports of {@link Ensemble.listen}. */
 export interface Listening {
   /** The servers' addresses, such as `127.0.0.1:40001,127.0.0.1:40002,127.0.0.1:40003`. */
   readonly connectString: string
@@ -58,7 +63,9 @@ export interface Listening {
   readonly close: () => Promise<void>
 }
 
+/** Servers that run the real server code in this process, on a simulated network, clock and disks. */
 export interface Ensemble {
+  /** The server ids, from 1: first the voters, then the observers. */
   readonly servers: readonly ServerId[]
   /** The addresses at which any client library in pure JavaScript reaches the servers. They work only inside `run`. */
   readonly connectString: string
@@ -85,8 +92,11 @@ export interface Ensemble {
   readonly inject: (faults: Fault | readonly Fault[]) => Promise<void>
   /** Cancels the waiting faults and repairs all links and servers. An expiry or a lag that has begun still completes. */
   readonly heal: () => void
+  /** Returns whether the server's process is running. It may still be isolated or not serving. */
   readonly isUp: (server: ServerId) => boolean
+  /** Returns the established leader with the highest epoch, or undefined if there is none. */
   readonly leader: () => ServerId | undefined
+  /** Returns the simulated milliseconds since the creation of the ensemble. */
   readonly nowMs: () => number
   /** Returns the committed nodes. It sends no request, so no fault can affect it. */
   readonly tree: () => Tree

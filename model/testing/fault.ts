@@ -2,10 +2,11 @@
 import * as t from 'io-ts'
 import type { ServerId } from '../../src/core/configuration.js'
 import { fromGuard, oneOf, optional, taggedUnion, textUpTo, wholeNumber } from '../../src/wire/json.js'
-import type { Command } from '../simulator/command.js'
+import type { ServerFault } from '../simulator/command.js'
 import { showCommand } from '../simulator/command.js'
 import { MAX_NUMBER, serverFaultFields } from '../simulator/scenario/command-codec.js'
 
+/** @inline */
 interface Targeted {
   /**
    * The client's number, or its session id as a decimal or `0x` string. Clients are numbered from 0: a simulated client
@@ -14,11 +15,13 @@ interface Targeted {
   readonly client?: number | string | undefined
 }
 
+/** @inline */
 interface Matching extends Targeted {
   /** Matches only paths that start with this text. The path includes the client's chroot. */
   readonly path?: string | undefined
 }
 
+/** @inline */
 interface Lasting {
   /** The duration of the fault in milliseconds. `session` is just long enough to expire the client's session. */
   readonly ms?: number | 'session' | undefined
@@ -58,17 +61,10 @@ export type EnsembleFault =
   /** Waits until a follower's client appears to hold a lock, and isolates that follower. */
   | ({ readonly kind: 'isolateHolder' } & Lasting)
 
-/** A fault in a server's process, links, disk or clock, or its repair. See model/simulator/command.ts. */
-export type ServerFault = Extract<Command, { readonly kind: ServerFaultKind }>
-
-type ServerFaultKind =
-  | ('crash' | 'restart' | 'pause' | 'repair')
-  | ('cut' | 'isolate' | 'partition' | 'slowLink' | 'reset' | 'halfOpen' | 'heal')
-  | ('slowDisk' | 'failDisk' | 'replaceDisk' | 'flip')
-  | ('drift' | 'jump' | 'stallTimers')
-
+/** A fault without `after`. */
 export type ImmediateFault = MessageFault | ClientFault | EnsembleFault | ServerFault
 
+/** A failure for {@link Ensemble.inject}, as plain JSON. The default durations are in docs/testing.md. */
 export type Fault = ImmediateFault & {
   /** Postpones the fault until the clients have together received this many more responses. Pings do not count. */
   readonly after?: number | undefined

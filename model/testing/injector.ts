@@ -14,9 +14,10 @@ import { passwordOf } from '../../src/service/session.js'
 import * as SortedMaps from '../../src/service/sorted-map.js'
 import { find } from '../../src/service/tree.js'
 import { showErrors } from '../../src/wire/json.js'
+import type { ServerFault } from '../simulator/command.js'
 import { requestOf } from '../simulator/clients/client-wire.js'
 import type { World } from '../simulator/world.js'
-import type { ClientFault, EnsembleFault, ImmediateFault, MessageFault, ServerFault } from './fault.js'
+import type { ClientFault, EnsembleFault, ImmediateFault, MessageFault } from './fault.js'
 import {
   optionalCount,
   immediateFault,

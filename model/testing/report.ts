@@ -14,9 +14,11 @@ import type { Simulation } from './simulation.js'
 import type { Step } from './timeline.js'
 import { hasSucceeded, resultOf, showData, showResult } from './timeline.js'
 
+/** One committed node in {@link Ensemble.tree}. */
 export interface TreeNode {
   /** The data, decoded as UTF-8. */
   readonly data: string
+  /** The number of changes of the data. */
   readonly version: number
   /** The names of the children, in order. */
   readonly children: readonly string[]

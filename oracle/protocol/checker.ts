@@ -22,6 +22,7 @@ import { recordReceipt, checkSent } from './messages.js'
 import type { ObservedServer } from './servers.js'
 import { makeServer } from './servers.js'
 
+/** The ensemble that produced the events. */
 export interface ProtocolOptions extends Members {
   /** The last zxid of the history before the first event. Defaults to an empty history. */
   readonly origin?: Zxid
@@ -29,11 +30,16 @@ export interface ProtocolOptions extends Members {
   readonly except?: readonly string[]
 }
 
+/** Replays the messages between servers in the abstract system, and reports the first one that ZAB does not allow. */
 export interface ProtocolChecker {
   /** Checks the next event. Returns the first violation so far, if any. */
   readonly add: (event: ProtocolEvent) => Violation | undefined
   /** Returns the zxids committed after the origin, in order. Undefined if an ignored violation makes them uncertain. */
   readonly committed: () => readonly Zxid[] | undefined
+  /**
+   * Returns the verdict. It is inconclusive if events are missing, a violation was ignored, or no leader was
+   * established.
+   */
   readonly end: () => Verdict
 }
 

@@ -7,11 +7,15 @@ import type { Place } from '../verdict.js'
 /** The bytes or a digest of a transaction. Equal transactions must have equal content. */
 export type Content = string
 
+/** One observation for the protocol checker. Events must arrive in causal order. */
 export interface ProtocolEvent {
+  /** The location that a violation cites as evidence. */
   readonly place: Place
+  /** The start or message that was observed. */
   readonly detail: EventDetail
 }
 
+/** The start of a server, a message between servers, or a gap in the observation. */
 export type EventDetail =
   /** The process starts. `found` is its recovered state, if known. */
   | { readonly kind: 'Started'; readonly server: ServerId; readonly found?: ReportedState }
@@ -29,6 +33,11 @@ export type EventDetail =
   /** An unknown number of events are missing. */
   | { readonly kind: 'Gap' }
 
+/**
+ * The parts of a recovered state that a server has reported.
+ *
+ * @inline
+ */
 export interface ReportedState {
   readonly acceptedEpoch?: Epoch
   readonly currentEpoch?: Epoch

@@ -4,7 +4,9 @@ import { staticConfiguration } from '../../src/core/configuration.js'
 import type { QuorumSystem } from '../../src/core/quorum.js'
 
 export interface Members {
+  /** The ids of the servers that count toward quorums. */
   readonly voters: readonly ServerId[]
+  /** The ids of the other servers (OBS-1). */
   readonly observers: readonly ServerId[]
   /** Defaults to majority quorums. */
   readonly quorums?: QuorumSystem

@@ -2,9 +2,11 @@
 import type { Verdict } from '../verdict.js'
 import { all } from '../verdict.js'
 
+/** A verdict with the name of its input, as one entry of a report. */
 export interface CheckResult {
   /** The checked input, such as file names, an address or a command. */
   readonly subject: string
+  /** The result of checking the subject. */
   readonly verdict: Verdict
 }
 

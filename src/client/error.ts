@@ -10,7 +10,11 @@ export type FailureOutcome =
   /** No response arrived. A write was applied at most once. FWD-4. */
   | 'unknown'
 
-/** Optional context for a {@link ZooKeeperError}. */
+/**
+ * Optional context for a {@link ZooKeeperError}.
+ *
+ * @inline
+ */
 export interface ErrorDetails {
   readonly path?: string | undefined
   /** An explanation, if the error code alone is not enough. */
@@ -25,12 +29,18 @@ export interface ErrorDetails {
  * operation. Check `outcome` before retrying a write.
  */
 export class ZooKeeperError extends Error {
+  /** `AbortError` for the code `ABORTED`, as in other APIs that take an AbortSignal. */
   override readonly name: 'ZooKeeperError' | 'AbortError'
+  /** The path of the failed operation, without the chroot. Undefined if the error concerns no path. */
   readonly path: string | undefined
+  /** The zero-based index of the operation that made the server reject a multi. */
   readonly index: number | undefined
 
+  /** Builds the message from the arguments. An application needs this only in a test double. */
   constructor(
+    /** The reason for the failure. {@link Client} lists the codes of each operation. */
     readonly code: ErrorName | 'ABORTED',
+    /** Only with `unknown` may the operation have been applied. */
     readonly outcome: FailureOutcome,
     { path, reason, index, cause }: ErrorDetails = {},
   ) {

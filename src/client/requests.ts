@@ -9,6 +9,10 @@ import { anything, arrayOf, checkArguments, flag, int32, integer, optionsOf, rec
 /** Node data. A string is stored as UTF-8. Null means no data, which differs from empty data. */
 export type Data = string | Uint8Array | null
 
+/**
+ * The kind of a new node, which is persistent by default. `ephemeral`, `container` and `ttlMs` exclude each other, and
+ * a container cannot be sequential.
+ */
 export interface CreateOptions {
   /** Delete the node when the session ends. */
   readonly ephemeral?: boolean | undefined
@@ -69,18 +73,21 @@ const CREATE = { path: anything, data: anything, options: optionsOf(createRules)
 const SET = { path: anything, data: anything, version: anything }
 const VERSIONED = { path: anything, version: anything }
 
-/** The operations of a multi. A `version` of −1 matches any. */
+/** Builds the operations for {@link Client.multi}. A `version` of −1, the default, matches any version. */
 export const operation = {
+  /** Creates a node, like {@link Client.create}. Throws BADARGUMENTS if the options are invalid. */
   create: (...values: [path: string, data?: Data, options?: CreateOptions]) => {
     checkArguments('operation.create', CREATE, values)
     const [path, data, options] = values
     return createRequest(path, data, options)
   },
+  /** Replaces a node's data, like {@link Client.set}. */
   set: (...values: [path: string, data: Data, version?: number]) => {
     checkArguments('operation.set', SET, values)
     const [path, data, version = -1] = values
     return { op: 'setData', path, data: bytesOf(data), version }
   },
+  /** Deletes a node without children, like {@link Client.delete}. */
   delete: (...values: [path: string, version?: number]) => {
     checkArguments('operation.delete', VERSIONED, values)
     const [path, version = -1] = values

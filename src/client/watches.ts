@@ -8,12 +8,18 @@ import { utf8Length } from '../service/utf8.js'
 import { kindOfMode, kindsOfType } from '../service/watcher-type.js'
 import type { ClientOperation } from './protocol.js'
 
+/** A notification that a watched node has changed. It carries no data, so read the node again. */
 export interface WatchedEvent {
   /** `SessionEnded` means that the session expired or was closed, so no further events follow. */
   readonly type: WatchEventType | 'SessionEnded'
+  /** The node that changed, without the chroot. For `NodeChildrenChanged`, it is the parent. */
   readonly path: string
 }
 
+/**
+ * Receives an event before any result that shows the change (SESS-6). If it throws or rejects, the client calls
+ * `onError` and continues.
+ */
 export type Watcher = (event: WatchedEvent) => void
 
 /** The kinds of watches, in the order in which a server restores them. `exist` is a watch on a missing node. */

@@ -3,6 +3,7 @@ import type { Configuration, ServerId } from './configuration.js'
 import type { Rules } from './rules.js'
 import { rules } from './rules.js'
 
+/** The constant input of `initial` and `step`. Start from `defaultConfig`, and pass the same value to every step. */
 export interface CoreConfig {
   /** This server's id. */
   readonly self: ServerId
@@ -13,9 +14,11 @@ export interface CoreConfig {
    * disabled, the server keeps the static configuration and ignores configurations from other servers.
    */
   readonly reconfiguration: 'Disabled' | 'Enabled'
+  /** The durations from which the core computes its SetTimer effects. */
   readonly timing: Timing
+  /** The bounds on the entries that synchronization keeps in memory or reads from disk (SYNC-4). */
   readonly limits: Limits
-  /** The guards and write orders of the protocol. Production code passes `rules` from rules.ts. */
+  /** The guards of the protocol. Production code keeps those of `defaultConfig`. */
   readonly rules: Rules
 }
 
@@ -54,7 +57,7 @@ export interface Limits {
   readonly snapshotSizeFactor: number
 }
 
-/** The default timeouts. */
+/** The timeouts of ZooKeeper's sample zoo.cfg: ticks of 2 s, an initLimit of 10 and a syncLimit of 5. */
 export const defaultTiming: Timing = {
   tickTimeMs: 2000,
   initLimit: 10,

@@ -30,7 +30,9 @@ export interface MemberAddress {
 
 /** One server of the ensemble, as described by a `server.N` line. */
 export interface Member extends MemberAddress {
+  /** The N of `server.N`. */
   readonly id: ServerId
+  /** Only a participant counts toward quorums (OBS-1). */
   readonly role: MemberRole
   /** Additional addresses of the same server. Absent if there are none. */
   readonly otherAddresses?: readonly MemberAddress[]

@@ -6,7 +6,11 @@
  * Start from `defaultConfig(id, staticConfiguration(ids))`. Create a peer with `initial(config)`, and pass `Started` as
  * its first event. Execute the effects of each step in order. Report `Persisted` only after the write is durable. If
  * `needsFreshEntry(state)` holds after a step, submit a transaction without effect, so that a server that has lost data
- * can rejoin. See docs/examples/core.ts for a complete program.
+ * can rejoin.
+ *
+ * {@includeCode ../../docs/examples/core.ts}
+ *
+ * @module zab/core
  */
 import * as sequences from './sequence.js'
 import * as zxids from './zxid.js'

@@ -3,7 +3,9 @@ import type { Zxid } from './zxid.js'
 
 /** The transactions with after < zxid ≤ upTo. */
 export interface LogRange {
+  /** The learner's last zxid, which the range excludes. */
   readonly after: Zxid
+  /** The last zxid that the range includes. */
   readonly upTo: Zxid
 }
 

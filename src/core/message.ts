@@ -12,7 +12,9 @@ import type { Round, Vote } from './vote.js'
 
 /** A transaction and its zxid. */
 export interface Entry<T> {
+  /** The position in the total order, which the leader assigns (BCAST-1). */
   readonly zxid: Zxid
+  /** The submitted value. The core never inspects it. */
   readonly transaction: T
   /** The new configuration, if the transaction is a reconfiguration. Its version equals `zxid` (RECFG-1). */
   readonly configuration?: Configuration

@@ -9,18 +9,22 @@ export type ServerId = number
 /** A quorum is more than half of the voters. */
 export interface MajorityQuorums {
   readonly kind: 'Majority'
+  /** The ids of the participants, without duplicates. */
   readonly voters: readonly ServerId[]
 }
 
 /** A group of weighted voters, as defined by ZooKeeper's `group.N` and `weight.N` settings. */
 export interface QuorumGroup {
+  /** The N of `group.N`. */
   readonly id: number
+  /** The voters of the group. A voter of weight 0 never affects a quorum (QUO-2). */
   readonly members: readonly { readonly id: ServerId; readonly weight: number }[]
 }
 
 /** A quorum has more than half of the weight in more than half of the groups. Groups of weight 0 are ignored. */
 export interface HierarchicalQuorums {
   readonly kind: 'Hierarchical'
+  /** The groups, which must have no voter in common. */
   readonly groups: readonly QuorumGroup[]
 }
 

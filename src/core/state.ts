@@ -60,7 +60,11 @@ export interface Incomplete {
 /** The failed leaders, most recent last. This server passes over the `Suspected` and `Unreachable` ones (ELEC-15). */
 export type FailedLeaders = ReadonlyMap<ServerId, 'Failed' | 'Suspected' | 'Unreachable'>
 
-/** The configurations that determine quorums (RECFG-3). Invariant: committed.version ≤ lastSeen.version. */
+/**
+ * The configurations that determine quorums (RECFG-3). Invariant: committed.version ≤ lastSeen.version.
+ *
+ * @inline
+ */
 export interface Configurations {
   /** The latest configuration known to be committed. */
   readonly committed: Configuration
@@ -80,7 +84,10 @@ export type Completion =
   /** Continue discovery or synchronization (RECV-1 … RECV-5). */
   | { readonly kind: Continuation; readonly incarnation: number }
 
-/** A server's role, with the state that exists only in that role. */
+/**
+ * A server's role, with the state that exists only in that role. Its `kind` is `Stopped`, `Looking`, `Following`,
+ * `Observing` or `Leading`.
+ */
 export type Role<T> = Stopped | Looking | Learning<T> | Leading
 
 /** The server has not started, or has stopped permanently after a Fatal effect. */

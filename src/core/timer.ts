@@ -17,12 +17,19 @@ export const timerNames = [
   'learner.reconnect',
 ] as const
 
+/**
+ * Identifies a timer. At most one timer per name runs at a time.
+ *
+ * @useDeclaredType
+ */
 export type TimerName = (typeof timerNames)[number]
 
 /** The effect that starts or restarts a timer. The caller reports TimerFired after `afterMs` milliseconds. */
 export interface SetTimer {
   readonly kind: 'SetTimer'
+  /** If this timer is running, the caller cancels it first. */
   readonly timer: TimerName
+  /** The delay in milliseconds. It may be fractional. */
   readonly afterMs: number
 }
 

@@ -34,6 +34,11 @@ export const errorCode = {
   THROTTLEDOP: -127,
 } as const
 
+/**
+ * The name of a `KeeperException.Code` in ZooKeeper's Java client, such as `NONODE`. `OK` means success.
+ *
+ * @useDeclaredType
+ */
 export type ErrorName = keyof typeof errorCode
 export type ErrorCode = (typeof errorCode)[ErrorName]
 

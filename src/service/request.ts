@@ -15,7 +15,11 @@ export interface ConnectRequest {
   readonly readOnly: boolean | undefined
 }
 
-/** The fields common to all create requests. `flags` is not validated yet, and null data is preserved. */
+/**
+ * The fields common to all create requests. `flags` is not validated yet, and null data is preserved.
+ *
+ * @inline
+ */
 interface NewNode {
   readonly path: string
   readonly data: Uint8Array | null
@@ -23,20 +27,28 @@ interface NewNode {
   readonly flags: number
 }
 
-/** A create request (opcode 1, 15, 19 or 21). The response includes a Stat, except for `create`. */
+/**
+ * A create request (opcode 1, 15, 19 or 21). The response includes a Stat, except for `create`. `flags` is ZooKeeper's
+ * CreateMode: 0 persistent, 1 ephemeral, 2 sequential, 3 both, 4 container, 5 TTL, 6 sequential with TTL.
+ */
 export type CreateOperation =
   | ({ readonly op: 'create' | 'create2' } & NewNode)
   | ({ readonly op: 'createContainer' } & NewNode)
   /** A znode without children expires `ttlMs` after its last modification. The value is not validated yet. */
   | ({ readonly op: 'createTTL'; readonly ttlMs: bigint } & NewNode)
 
-/** An operation that is allowed in a multi. */
+/** An operation that is allowed in a multi. A `version` is the expected data version, or −1 for any version. */
 export type MultiOperation =
   | CreateOperation
   | { readonly op: 'delete'; readonly path: string; readonly version: number }
   | { readonly op: 'setData'; readonly path: string; readonly data: Uint8Array | null; readonly version: number }
   | { readonly op: 'check'; readonly path: string; readonly version: number }
 
+/**
+ * Replaces a znode's ACL (opcode 7).
+ *
+ * @inline
+ */
 export interface SetAclRequest {
   readonly op: 'setACL'
   readonly path: string
@@ -45,6 +57,7 @@ export interface SetAclRequest {
   readonly version: number
 }
 
+/** A request that the leader orders (FWD-1). `op` is the name of ZooKeeper's opcode. */
 export type WriteRequest =
   | Exclude<MultiOperation, { readonly op: 'check' }>
   | { readonly op: 'multi'; readonly operations: readonly MultiOperation[] }
@@ -60,6 +73,8 @@ export type WriteRequest =
  * A request to reconfigure the ensemble (opcode 16). `newMembers` replaces the configuration, while `joining` and
  * `leaving` change it incrementally. `leaving` lists server ids, and the other two fields list configuration lines.
  * Lists are comma-separated, and unused fields are null.
+ *
+ * @inline
  */
 export interface ReconfigRequest {
   readonly op: 'reconfig'
@@ -70,19 +85,31 @@ export interface ReconfigRequest {
   readonly fromConfig: Zxid
 }
 
-/** A read of one znode that can set a watch. */
+/**
+ * A read of one znode that can set a watch.
+ *
+ * @inline
+ */
 export interface NodeRead {
   readonly op: 'exists' | 'getData' | 'getChildren' | 'getChildren2'
   readonly path: string
   readonly watch: boolean
 }
 
-/** A read that is allowed in a multiRead. It cannot set a watch. */
+/**
+ * A read that is allowed in a multiRead. It cannot set a watch.
+ *
+ * @inline
+ */
 export interface MultiReadOperation {
   readonly op: 'getData' | 'getChildren'
   readonly path: string
 }
 
+/**
+ * A request that a server answers from its own tree, which may be stale (READ-1). `op` is the name of ZooKeeper's
+ * opcode.
+ */
 export type ReadRequest =
   | NodeRead
   /** getAllChildrenNumber counts all descendants of the znode. */

@@ -22,7 +22,10 @@ export interface ConnectResponse {
   readonly readOnly: boolean | undefined
 }
 
-/** The result of one operation in a multi. All create variants except `create` return a `create2` result. */
+/**
+ * The result of one operation in a multi. All create variants except `create` return a `create2` result. `Client.multi`
+ * rejects instead of returning an `error` result.
+ */
 export type MultiResult =
   | { readonly op: 'create'; readonly path: string }
   | { readonly op: 'create2'; readonly path: string; readonly stat: Stat }
@@ -38,7 +41,9 @@ export type MultiReadResult =
 
 /** An identity in a whoAmI response. It never contains a password or a password digest. */
 export interface ClientInfo {
+  /** The authentication scheme, such as `ip` or `digest`. */
   readonly scheme: string
+  /** The user name, or the client's address for the scheme `ip`. */
   readonly user: string
 }
 
@@ -72,6 +77,7 @@ export interface Reply {
   readonly body: ResponseBody | undefined
 }
 
+/** The change that triggered a watch (SESS-6). `NodeChildrenChanged` means that a child was created or deleted. */
 export type WatchEventType = 'NodeCreated' | 'NodeDeleted' | 'NodeDataChanged' | 'NodeChildrenChanged'
 
 /** A watch event. It is sent with xid −1 and the state SyncConnected. */

@@ -5,26 +5,35 @@ import type { SessionId } from './session.js'
 
 /** The stored metadata of a znode (ZooKeeper's `StatPersisted`). It takes 60 bytes on disk. */
 export interface PersistedStat {
+  /** The zxid of the transaction that created the znode. */
   readonly czxid: Zxid
+  /** The zxid of the last change of its data, or of its creation. */
   readonly mzxid: Zxid
+  /** The zxid of the last creation or deletion of a child, or of its own creation. */
   readonly pzxid: Zxid
   /** The creation time on the leader's clock, in milliseconds since the Unix epoch. */
   readonly ctimeMs: number
+  /** The time of the last change of its data, on the same scale as `ctimeMs`. */
   readonly mtimeMs: number
+  /** The number of changes of its data. Like the other versions, it is a 32-bit integer that wraps around. */
   readonly version: number
   /** The number of child creations. The cversion that clients see also counts deletions. */
   readonly cversion: number
+  /** The number of changes of its ACL. */
   readonly aversion: number
   /** Raw 64-bit value: 0, a session id, or the container and TTL encodings. */
   readonly ephemeralOwner: SessionId
 }
 
-/**
- * The metadata that clients see (68 bytes). `cversion` is twice the stored cversion minus the number of children.
- * Container and TTL znodes report an ephemeral owner of 0.
- */
+/** The metadata that clients see, as in ZooKeeper's `Stat`. It takes 68 bytes on the wire. */
 export interface Stat extends PersistedStat {
+  /** The number of creations and deletions of children. */
+  readonly cversion: number
+  /** The session that owns an ephemeral znode. It is 0 for all other znodes, including containers and TTL znodes. */
+  readonly ephemeralOwner: SessionId
+  /** The size of the data in bytes, or 0 for null data. */
   readonly dataLength: number
+  /** The number of direct children, which ZooKeeper calls `numChildren`. */
   readonly childCount: number
 }
 

@@ -24,7 +24,9 @@ import type { PartialResult } from '../../sequential/result.js'
 import type { Operation } from '../../sequential/service.js'
 import { showResult } from '../../sequential/result.js'
 
+/** How a call ended. `returned` is on the same clock as `Call.invoked`. */
 export type CallOutcome =
+  /** A response arrived, which may be an error. `zxid` is from its header. */
   | { readonly kind: 'ok'; readonly returned: number; readonly zxid: Zxid; readonly result: PartialResult }
   /** The call definitely had no effect. It was never sent, or was rejected for a reason outside the model. */
   | { readonly kind: 'fail'; readonly returned: number }
@@ -35,19 +37,27 @@ export type CallOutcome =
       readonly isAbandoned?: true
     }
 
+/** One request of a client, from its invocation to its outcome. */
 export interface Call {
+  /** The session that sent the request. */
   readonly session: SessionId
   /** The request number, which strictly increases within a session. */
   readonly xid: number
+  /** The request, with full paths that include any chroot. */
   readonly operation: Operation
+  /** A time before the client sent the request. */
   readonly invoked: number
+  /** The response, or the reason why there is none. */
   readonly outcome: CallOutcome
 }
 
 /** An entry of the servers' commit log, which maps a zxid to its request. */
 export interface Commit {
+  /** The transaction's position in the log. */
   readonly zxid: Zxid
+  /** The session of the request. */
   readonly session: SessionId
+  /** The `xid` of the call that caused the transaction. */
   readonly xid: number
   /** The operation of a transaction without a client request, such as session creation or expiry. */
   readonly internal?: Operation
@@ -55,19 +65,25 @@ export interface Commit {
   readonly isRefused?: boolean
 }
 
-/** A completed sync (READ-2). `zxid` is the last zxid that the responding server had applied. */
+/** A completed sync (READ-2). */
 export interface Sync {
+  /** The session whose later reads must be up to date. */
   readonly session: SessionId
   /** The request number, from the same sequence as `Call.xid`. */
   readonly xid: number
+  /** A time before the client sent the request. */
   readonly invoked: number
+  /** The last zxid that the responding server had applied. */
   readonly zxid: Zxid
 }
 
 /** A watch event that a session received (SESS-6). */
 export interface WatchEvent {
+  /** The session that had set the watch. */
   readonly session: SessionId
+  /** The change that the event reports. */
   readonly type: WatchEventType
+  /** The node that changed. For `NodeChildrenChanged`, it is the parent. */
   readonly path: string
   /** The arrival time at the client, on the same clock as the calls. */
   readonly receivedAt: number
@@ -75,12 +91,17 @@ export interface WatchEvent {
 
 /** A successful addWatch or removeWatches request (SESS-6). */
 export interface PersistentWatch {
+  /** The session that sent the request. */
   readonly session: SessionId
+  /** The arrival time of the response. */
   readonly at: number
   /** The zxid of the response. */
   readonly zxid: Zxid
+  /** The watched node. */
   readonly path: string
+  /** Whether the watch covers the whole subtree. */
   readonly isRecursive: boolean
+  /** Present for removeWatches, and absent for addWatch. */
   readonly isRemoved?: true
   /** The kind of the removed watch. Present only if the request removed a one-shot watch. */
   readonly oneShot?: 'data' | 'child'
@@ -88,7 +109,9 @@ export interface PersistentWatch {
 
 /** A session's switch to a new connection. Its watches are lost unless the client restores them. */
 export interface Reconnection {
+  /** The session, which keeps its id. */
   readonly session: SessionId
+  /** The time at which the client got the new connection. */
   readonly at: number
   /**
    * The time and zxid of the setWatches response. If the field is absent here and in all later reconnections, the
@@ -99,11 +122,18 @@ export interface Reconnection {
 
 /** A client's observation that a session has ended, such as a rejected reconnect (SESS-1, SESS-2). */
 export interface SessionEnd {
+  /** The session that has ended, which need not be that of the observing client. */
   readonly session: SessionId
+  /** A time by which the session had ended. */
   readonly receivedAt: number
 }
 
+/**
+ * All that the clients observed in one run, which starts from the initial tree. All times come from one clock in any unit,
+ * because only their order matters.
+ */
 export interface History {
+  /** The reads and writes of every session that writes, and of any other sessions. Syncs belong in `syncs`. */
   readonly calls: readonly Call[]
   /** The completed syncs. */
   readonly syncs?: readonly Sync[]

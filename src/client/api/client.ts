@@ -10,20 +10,23 @@ import type { CreateOptions, Data } from '../requests.js'
 import type { Watcher } from '../watches.js'
 import type { ClientState, RequestOptions } from './options.js'
 
-/** Passing a function instead of these options is shorthand for `{ watch }`. */
+/** The options of a read that can set a watch. Passing a function instead is shorthand for `{ watch }`. */
 export interface ReadOptions extends RequestOptions {
   /** Called once, at the next change to the returned data or list of children. */
   readonly watch?: Watcher | undefined
 }
 
+/** The options of a write that can be conditional. */
 export interface WriteOptions extends RequestOptions {
   /** The expected version of the node. A mismatch fails with BADVERSION. The default, −1, matches any version. */
   readonly version?: number | undefined
 }
 
+/** A node's data and metadata at one point in time. */
 export interface NodeContent {
   /** Null if the node has no data. */
   readonly data: Uint8Array | null
+  /** Pass `stat.version` to `set` or `delete` for a compare-and-set. */
   readonly stat: Stat
 }
 
@@ -31,6 +34,7 @@ export interface NodeContent {
 export interface EnsembleConfiguration {
   /** One line per server, followed by the configuration version. Empty for a standalone server. */
   readonly text: string
+  /** The metadata of the node /zookeeper/config. */
   readonly stat: Stat
 }
 
@@ -39,37 +43,75 @@ export interface EnsembleConfiguration {
  * zoo.cfg: `server.4=host:2888:3888;2181`.
  */
 export interface Reconfiguration {
+  /** The servers to add, or to give a new role or address. */
   readonly joining?: readonly string[] | undefined
   /** The ids of the servers to remove. */
   readonly leaving?: readonly number[] | undefined
+  /** All servers of the new configuration. It excludes `joining` and `leaving`. */
   readonly members?: readonly string[] | undefined
   /** The expected version of the current configuration. A mismatch fails with BADVERSION. */
   readonly version?: Zxid | undefined
 }
 
 /**
- * A client with one ZooKeeper session. Operations execute in call order. Paths are relative to the chroot of the
- * connect string.
+ * A client with one ZooKeeper session. Operations execute in call order (SESS-5). Writes are linearizable, but a read
+ * may miss another session's write (READ-1). Paths are absolute, and start at the chroot of the connect string.
  *
- * Operations reject with a `ZooKeeperError`. Its `outcome` shows whether the operation may have been applied.
+ * Operations reject with a {@link ZooKeeperError}. Its `outcome` shows whether the operation may have been applied. The
+ * client never retries a write. Each method lists its own codes, and these are common to all requests:
+ *
+ * - BADARGUMENTS: a path or an option is invalid.
+ * - CONNECTIONLOSS: the connection broke before the response arrived (FWD-4).
+ * - REQUESTTIMEOUT or ABORTED: the request's timeout passed, or its signal fired.
+ * - THROTTLEDOP: too many requests are pending.
+ * - SESSIONMOVED: the session has moved to another server (SESS-4).
+ * - SESSIONEXPIRED or AUTHFAILED: the session has ended. Create a new client.
  */
 export interface Client {
+  /** Stop using a lock as soon as this is not `connected`. The option `onStateChange` reports each change. */
   readonly state: ClientState
   /** Zero until the session is established. */
   readonly sessionId: SessionId
   /** The `host:port` of the current or most recent server. */
   readonly server: string
-  /** Creates a node and returns its path. */
+  /**
+   * Creates a node and returns its path, including the suffix of a sequential node. The data is empty by default.
+   *
+   * @throws ZooKeeperError NODEEXISTS, NONODE if the parent is missing, NOCHILDRENFOREPHEMERALS, INVALIDACL,
+   * QUOTAEXCEEDED, NOAUTH without the CREATE permission on the parent, or UNIMPLEMENTED if the servers do not allow
+   * `ttlMs`
+   */
   create(path: string, data?: Data, options?: CreateOptions & RequestOptions): Promise<string>
+  /**
+   * Returns the node's data and stat. A watch fires when the node is set or deleted. A failed read sets no watch.
+   *
+   * @throws ZooKeeperError NONODE, or NOAUTH without the READ permission
+   */
   get(path: string, options?: ReadOptions | Watcher): Promise<NodeContent>
+  /**
+   * Replaces the node's data, increments its version, and returns the new stat.
+   *
+   * @throws ZooKeeperError NONODE, BADVERSION, QUOTAEXCEEDED, or NOAUTH without the WRITE permission
+   */
   set(path: string, data: Data, options?: WriteOptions): Promise<Stat>
+  /**
+   * Deletes a node that has no children.
+   *
+   * @throws ZooKeeperError NONODE, BADVERSION, NOTEMPTY, or NOAUTH without the DELETE permission on the parent
+   */
   delete(path: string, options?: WriteOptions): Promise<void>
   /**
-   * Returns the node's stat, or undefined if it does not exist. A watch on a missing node fires on its creation. Fails
-   * with NOAUTH without the READ permission, except on ZooKeeper 3.8.0.
+   * Returns the node's stat, or undefined if it does not exist. A watch fires when the node is created, set or deleted.
+   *
+   * @throws ZooKeeperError NOAUTH without the READ permission, except on ZooKeeper 3.8.0
    */
   exists(path: string, options?: ReadOptions | Watcher): Promise<Stat | undefined>
-  /** Returns the names of the node's children, in no particular order. */
+  /**
+   * Returns the names of the node's children, in no particular order. A watch fires when a child is created or deleted,
+   * or the node itself is deleted.
+   *
+   * @throws ZooKeeperError NONODE, or NOAUTH without the READ permission
+   */
   children(path: string, options?: ReadOptions | Watcher): Promise<readonly string[]>
   /**
    * Yields the node's current content, and yields again after each data change. Yields undefined for a missing node.
@@ -79,23 +121,53 @@ export interface Client {
    * If the session ends for any other reason, the iterator throws. Reads have no timeout unless `timeoutMs` is given.
    */
   follow(path: string, options?: RequestOptions): AsyncGenerator<NodeContent | undefined, void>
+  /**
+   * Returns the node's ACL and stat. Without the ADMIN permission, each password digest is replaced with `x`.
+   *
+   * @throws ZooKeeperError NONODE, or NOAUTH without the READ or the ADMIN permission
+   */
   getAcl(path: string, options?: RequestOptions): Promise<{ readonly acl: readonly Acl[]; readonly stat: Stat }>
-  /** Replaces the node's ACL. The option `version` is compared with the ACL version, `stat.aversion`. */
+  /**
+   * Replaces the node's ACL. The option `version` is compared with the ACL version, `stat.aversion`.
+   *
+   * @throws ZooKeeperError NONODE, BADVERSION, INVALIDACL, or NOAUTH without the ADMIN permission
+   */
   setAcl(path: string, acl: readonly Acl[], options?: WriteOptions): Promise<Stat>
-  /** Authenticates now and after every reconnect. A rejected credential ends the session. */
+  /**
+   * Authenticates now and after every reconnect. Pass a `sasl` credential to `connect` instead.
+   *
+   * @throws ZooKeeperError AUTHFAILED if the server rejects the credential. That ends the session.
+   */
   addAuth(scheme: string, auth: string | Uint8Array, options?: RequestOptions): Promise<void>
-  /** Applies the operations atomically. On failure, the error's `index` identifies the operation that failed. */
+  /**
+   * Applies all operations or none, and returns one result per operation. Build them with {@link operation}.
+   *
+   * @throws ZooKeeperError with the code and the `index` of the first operation that failed
+   */
   multi(operations: readonly MultiOperation[], options?: RequestOptions): Promise<readonly MultiResult[]>
-  /** Waits for the server to catch up with its leader. Later reads see the writes that this leader had committed. */
+  /**
+   * Waits for the server to catch up with its leader (READ-2). Later reads see the writes that this leader had
+   * committed. A deposed leader may still answer, so such reads are linearizable only under timing assumptions.
+   */
   sync(path?: string, options?: RequestOptions): Promise<void>
   /** Returns the paths of this session's ephemeral nodes that start with `prefix`. */
   ephemerals(prefix?: string, options?: RequestOptions): Promise<readonly string[]>
-  /** Returns the number of nodes below `path`, at any depth. */
+  /**
+   * Returns the number of nodes below `path`, at any depth.
+   *
+   * @throws ZooKeeperError NONODE, or NOAUTH without the READ permission
+   */
   descendantCount(path: string, options?: RequestOptions): Promise<number>
   /** Returns the identities that the server has authenticated for this client. */
   whoami(options?: RequestOptions): Promise<readonly ClientInfo[]>
+  /** Returns the membership that the server knows. It reads /zookeeper/config, even if the client has a chroot. */
   config(options?: ReadOptions | Watcher): Promise<EnsembleConfiguration>
-  /** Changes the ensemble's membership and returns the new configuration. */
+  /**
+   * Changes the ensemble's membership and returns the new configuration.
+   *
+   * @throws ZooKeeperError RECONFIGDISABLED, RECONFIGINPROGRESS (RECFG-1), NEWCONFIGNOQUORUM (RECFG-2), BADVERSION, or
+   * NOAUTH without the WRITE permission on /zookeeper/config
+   */
   reconfig(change: Reconfiguration, options?: RequestOptions): Promise<EnsembleConfiguration>
   /**
    * Adds a persistent watch on the node and its list of children. With `recursive`, the watch covers the whole subtree.

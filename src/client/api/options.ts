@@ -3,9 +3,11 @@ import type { ClientConfig } from '../protocol.js'
 import type { Rules } from '../validation.js'
 import { arrayOf, callback, integer, limit, MAX_INT32, record, text, textOrBytes } from '../validation.js'
 
-/** A credential. For the schemes `digest` and `sasl` (DIGEST-MD5), `auth` is `user:password`. */
+/** A secret with which the client authenticates. */
 export interface ClientCredential {
+  /** The authentication scheme, such as `digest`, or `sasl` for DIGEST-MD5. */
   readonly scheme: string
+  /** `user:password` for `digest` and `sasl`. A string is sent as UTF-8. */
   readonly auth: string | Uint8Array
 }
 

@@ -16,7 +16,8 @@ import { dialByTls } from './tls.js'
  * Connects to the first server that responds. Resolves once the session is established.
  *
  * @param hosts a connect string, such as `127.0.0.1:2181,127.0.0.1:2182/app`
- * @throws ZooKeeperError BADARGUMENTS for invalid hosts or options, or CONNECTIONLOSS if no server responds in time
+ * @throws ZooKeeperError BADARGUMENTS for invalid hosts or options, CONNECTIONLOSS if no server responds in time,
+ * AUTHFAILED if a server rejects a credential, or ABORTED
  */
 export const connect = async (hosts: string, options: ConnectOptions = {}): Promise<Client> => {
   checkArguments('connect', { hosts: text, options: connectOptions }, [hosts, options])

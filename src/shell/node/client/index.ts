@@ -1,4 +1,10 @@
-/** The public API of `zab/client`. See docs/client.md. */
+/**
+ * `zab/client`: a client for Zab and Apache ZooKeeper. Start with {@link connect}. See docs/client.md.
+ *
+ * {@includeCode ../../../../docs/examples/client.ts}
+ *
+ * @module zab/client
+ */
 export * from '../../../client/api/index.js'
 export { connect } from './connect.js'
 export type { ClientTls, ConnectOptions } from './options.js'

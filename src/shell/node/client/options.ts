@@ -9,10 +9,13 @@ export interface ClientTls {
   readonly ca?: string | Uint8Array | undefined
   /** The client certificate, for servers that require one. */
   readonly cert?: string | Uint8Array | undefined
+  /** The private key of `cert`. */
   readonly key?: string | Uint8Array | undefined
+  /** Decrypts `key`, if it is encrypted. */
   readonly passphrase?: string | undefined
 }
 
+/** The options of {@link connect}. An option set to undefined has its default. */
 export interface ConnectOptions extends SessionOptions {
   /**
    * Connects over TLS, to each server's `secureClientPort`. Certificates must match the hosts in the connect string.
