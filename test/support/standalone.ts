@@ -27,3 +27,15 @@ export const startStandalone = async (
   await server.waitUntilServing()
   return server
 }
+
+/** Starts a server whose timers are short enough for the timed scenarios of `zab conform`. */
+export const startWithShortTimers = (
+  kind: Kind,
+  directory: string,
+  lines: readonly string[] = [],
+): Promise<ServerProcess> => {
+  const interval = 'znode.container.checkIntervalMs=500'
+  // Apache ZooKeeper reads the interval only from a system property.
+  const wrapper = ['env', `JAVA_TOOL_OPTIONS=-D${interval}`]
+  return startStandalone(kind, directory, ['extendedTypesEnabled=true', 'tickTime=2000', interval, ...lines], wrapper)
+}

@@ -11,7 +11,8 @@ import { sharedDirectory } from '../support/ensemble.js'
 import type { Kind, ServerProcess } from '../support/server-process.js'
 import { ROOT } from '../support/server-process.js'
 import { WAIT_TIMEOUT_MS } from '../support/wait.js'
-import { record, startWithShortTimers } from './generate/api/record.js'
+import { startWithShortTimers } from '../support/standalone.js'
+import { record } from './generate/api/record.js'
 import { NOT_IN_3_8 } from './generate/api/scenario.js'
 
 const recording = readFileSync(join(ROOT, 'spec/vectors/api/api.json'), 'utf8')

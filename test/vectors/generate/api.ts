@@ -2,7 +2,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { record, startWithShortTimers } from './api/record.js'
+import { startWithShortTimers } from '../../support/standalone.js'
+import { record } from './api/record.js'
 import { scenarios } from './api/scenarios.js'
 
 const FILE = new URL('../../../spec/vectors/api/api.json', import.meta.url)

@@ -18,7 +18,7 @@ import { startRelay } from '../../../support/client-relay.js'
 import { sharedDirectory } from '../../../support/ensemble.js'
 import type { ServerProcess } from '../../../support/server-process.js'
 import { WAIT_TIMEOUT_MS } from '../../../support/wait.js'
-import { startWithShortTimers } from '../../../vectors/generate/api/record.js'
+import { startWithShortTimers } from '../../../support/standalone.js'
 
 const directory = sharedDirectory()
 let server: ServerProcess

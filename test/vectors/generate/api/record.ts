@@ -7,24 +7,10 @@ import { replyTo, statsIn } from '../../../../oracle/api/transcript.js'
 import { playAll } from '../../../../oracle/runners/api/play-all.js'
 import { ZERO } from '../../../../src/core/zxid.js'
 import { plaintext } from '../../../../src/shell/node/network.js'
-import type { Kind, ServerProcess } from '../../../support/server-process.js'
-import { startStandalone } from '../../../support/standalone.js'
 import { WAIT_TIMEOUT_MS } from '../../../support/wait.js'
 import type { Step } from './scenario.js'
 import { ROOT } from './scenario.js'
 import { scenarios } from './scenarios.js'
-
-/** Starts a server whose timers are short enough for the timed scenarios. */
-export const startWithShortTimers = (
-  kind: Kind,
-  directory: string,
-  lines: readonly string[] = [],
-): Promise<ServerProcess> => {
-  const interval = 'znode.container.checkIntervalMs=500'
-  // Apache ZooKeeper reads the interval only from a system property.
-  const wrapper = ['env', `JAVA_TOOL_OPTIONS=-D${interval}`]
-  return startStandalone(kind, directory, ['extendedTypesEnabled=true', 'tickTime=2000', interval, ...lines], wrapper)
-}
 
 /** Returns the content of api.json. Throws if the server contradicts the errors or events that a scenario states. */
 export const record = async (port: number): Promise<string> => {
