@@ -12,6 +12,7 @@ import { decodeMyId } from '../wire/number-file.js'
 import type { KeyFiles, TlsSettings } from './tls-settings.js'
 import { quote } from './codecs.js'
 import type { AdminServerSettings, Settings } from './settings.js'
+import { shellQuote } from './shell-quote.js'
 
 /** The zoo.cfg settings, resolved for one server. */
 export interface ResolvedSettings extends Settings {
@@ -140,7 +141,8 @@ const isAmongServers = ({ ensemble: { members }, standalone }: Settings, id: Ser
 /** Returns this server's id from `myid`. Without that file, a standalone server uses its server line's id, or 1. */
 const readSelf = (settings: Settings, { path, text }: MyId): Either<ConfigurationError, ServerId> => {
   const standaloneId = settings.standalone ? (settings.ensemble.members[0]?.id ?? STANDALONE_ID) : undefined
-  const remedy = `set this server's id in zoo.cfg, as in serverId=1, or write it to the file: echo 1 > ${path}`
+  const command = `echo 1 > ${shellQuote(path)}`
+  const remedy = `set this server's id in zoo.cfg, as in serverId=1, or write it to the file: ${command}`
   if (text === undefined)
     return standaloneId === undefined
       ? left({

@@ -8,13 +8,14 @@ import type { Incomplete, Peer } from '../../core/state.js'
 import type { Vote } from '../../core/vote.js'
 import * as Zxids from '../../core/zxid.js'
 import type { Log } from '../runtime/log.js'
+import { initializeCommandOf } from '../storage/names.js'
 
 /** If an incomplete history keeps this server from voting, returns the reason and the remedy. */
 export const describeIncomplete = (dataDir: string, peer: Peer<unknown>): string | undefined => {
   const { incomplete, role, self } = peer
   if (incomplete === undefined || role.kind !== 'Looking' || !isVotingMember(peer, self)) return undefined
   const requirement = requirementOf(rules, peer, incomplete)
-  const command = `run "touch ${dataDir}/initialize" and restart this server`
+  const command = `run "${initializeCommandOf(dataDir)}" and restart this server`
   const loss = showLoss(peer, incomplete)
   switch (requirement.kind) {
     case 'Delegated':

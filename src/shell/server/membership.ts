@@ -12,6 +12,7 @@ import { isQuorum, type QuorumSystem, votersOf } from '../../core/quorum.js'
 import * as Zxids from '../../core/zxid.js'
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
 import { exitCode } from '../../configuration/limits.js'
+import { initializeCommandOf } from '../storage/names.js'
 import type { LastEnsemble, Recovered } from '../storage/recovery.js'
 import { show } from '../../core/zxid.js'
 import { configurationIn } from '../../service/configuration/data.js'
@@ -255,7 +256,7 @@ const emptyDirectoryError = ({ dataDir, dataLogDir }: StartConfiguration): strin
 const lostDataError = ({ dataDir }: StartConfiguration, damage: readonly string[], end: Zxids.Zxid): string =>
   `${damage[0] ?? `${dataDir} is marked as incomplete`}. Acknowledged writes after ${show(end)} may be lost, and there is no ` +
   'other server to get them from. Remedy: check that dataLogDir is mounted, and put back any missing files. To continue ' +
-  `without those writes, run "touch ${dataDir}/initialize" and restart. The server then keeps the damaged files aside`
+  `without those writes, run "${initializeCommandOf(dataDir)}" and restart. The server then keeps the damaged files aside`
 
 const elsewhereError = ({ dataDir }: StartConfiguration, { members }: Configuration): string =>
   `${dataDir} belongs to an ensemble on ${members.map(({ host, quorumPort }) => `${host}:${quorumPort}`).join(', ')}, ` +
@@ -265,7 +266,7 @@ const elsewhereError = ({ dataDir }: StartConfiguration, { members }: Configurat
 const lostVotersError = ({ dataDir }: StartConfiguration, before: Configuration, now: Configuration): string =>
   `this server last ran with the voters ${votersOf(before.quorums).join(', ')}, but now only ` +
   `${votersOf(now.quorums).join(', ')} are listed. Their quorum could lose acknowledged writes. Remedy: restore the ` +
-  `server lines, or remove one voter at a time. To accept the risk instead, run "touch ${dataDir}/initialize" and restart`
+  `server lines, or remove one voter at a time. To accept the risk instead, run "${initializeCommandOf(dataDir)}" and restart`
 
 const votersChangedWarning = (before: readonly ServerId[], now: Configuration): string =>
   `the voters changed from ${before.join(', ')} to ${votersOf(now.quorums).join(', ')}. Old and new quorums may not ` +

@@ -168,6 +168,11 @@ describe('a change of voters', () => {
     })
   })
 
+  it('suggests a command that works if dataDir contains a space', () => {
+    const fewer = server([1, 2, 3], { dataDir: '/my data' })
+    expect(refusal(fewer, { last: ensemble(1, 2, 3, 4, 5), acceptedEpoch: 1 })).toContain("touch '/my data/initialize'")
+  })
+
   it('causes a warning if acknowledged writes may be lost', () => {
     const [line = ''] = warnings(server([1, 2, 3, 4, 5]), { last: ensemble(1, 2, 3), acceptedEpoch: 1 })
     expect(integersIn(line)).toEqual([1, 2, 3, 1, 2, 3, 4, 5])
