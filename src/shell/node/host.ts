@@ -38,7 +38,12 @@ export const nodeHost: Host = {
     },
   },
   extras: {
-    ...{ readKeyFiles, openTransports, openHttpPorts, openAuditFile, snapshotFold, newestSnapshotOf },
+    readKeyFiles,
+    openTransports,
+    openHttpPorts,
+    openAuditFile,
+    snapshotFold,
+    newestSnapshotOf,
     environment: environmentProperties,
     openFileDescriptors,
     machineNowMs: () => Number(process.hrtime.bigint() / NANOSECONDS_PER_MS),

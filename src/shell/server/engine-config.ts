@@ -63,8 +63,15 @@ const coreConfigOf = (host: Host, configuration: StartConfiguration): ServerConf
 }
 
 const HASHES = {
-  ...{ sha1, sha224, sha256, sha384, sha512 },
-  ...{ 'sha3-224': sha3_224, 'sha3-256': sha3_256, 'sha3-384': sha3_384, 'sha3-512': sha3_512 },
+  sha1,
+  sha224,
+  sha256,
+  sha384,
+  sha512,
+  'sha3-224': sha3_224,
+  'sha3-256': sha3_256,
+  'sha3-384': sha3_384,
+  'sha3-512': sha3_512,
 }
 
 /** Returns the settings for node types, quotas and authentication. A disabled authentication scheme is undefined. */

@@ -185,7 +185,9 @@ class Shell {
       },
     ))
     this.identity = new EnsembleIdentity({
-      ...{ log, storage: data.disk, peer: () => engine.server().peer },
+      log,
+      storage: data.disk,
+      peer: () => engine.server().peer,
       notify: (to) => {
         for (const effect of notifyOne(config.core, engine.server().peer, to))
           if (effect.kind === 'Notify') this.notify(to, effect.notification)
@@ -197,7 +199,14 @@ class Shell {
     // Read-only mode always allows `isro`, because clients use it to find a read-write server.
     const words = fourLetterWords === 'all' || !readOnlyMode ? fourLetterWords : [...fourLetterWords, 'isro']
     this.ports = makePorts({
-      ...{ configuration, config, engine, host, log, statistics, transports, turn },
+      configuration,
+      config,
+      engine,
+      host,
+      log,
+      statistics,
+      transports,
+      turn,
       backlog: data.disk.backlog,
       snapshots: data.disk,
       notified: (from, payload) => this.receiveNotification(from, payload),
@@ -444,7 +453,11 @@ class Shell {
   private view(): AdminView {
     const { configuration, host, loadingTime, protocol, statistics } = this
     return adminViewOf({
-      ...{ configuration, host, loadingTime, protocol, statistics },
+      configuration,
+      host,
+      loadingTime,
+      protocol,
+      statistics,
       isServing: this.isServing(),
       server: this.engine.server(),
       storage: this.data.disk,

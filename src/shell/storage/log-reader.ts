@@ -150,7 +150,10 @@ const endAt = async (file: File, size: number, offset: number): Promise<LogEnd> 
       return { kind: 'Torn', offset, reason: tail.reason }
     case 'Damaged':
       throw new StorageFailure({
-        ...{ kind: 'CorruptLog', path: file.path, offset, reason: tail.reason },
+        kind: 'CorruptLog',
+        path: file.path,
+        offset,
+        reason: tail.reason,
         hasLostSector: tail.hasLostSector && rest.length <= limits.syncBytes + MAXIMUM_LOG_PAYLOAD,
       })
   }

@@ -359,7 +359,14 @@ const recoveredOf = (
   const isNoted = Zxids.equals(committed, snapshotZxid) && !Zxids.equals(committed, Zxids.ZERO)
   return {
     durable: { ...emptyStateOf(superblock), base, entries: fromArray(entries), loss },
-    ...{ database, applied, appliedBytes, snapshotZxid, unusable, damage, superblock, needsRewrite },
+    database,
+    applied,
+    appliedBytes,
+    snapshotZxid,
+    unusable,
+    damage,
+    superblock,
+    needsRewrite,
     found: {
       state: isEmpty ? emptyState : 'History',
       isInitialized,

@@ -55,8 +55,12 @@ export interface Superblock {
 
 /** The content for a directory of which nothing is known. */
 export const BLANK: Superblock = {
-  ...{ identity: { kind: 'Imported' }, acceptedEpoch: 0, currentEpoch: 0 },
-  ...{ committed: Zxids.ZERO, isAlone: false, isSuspect: false },
+  identity: { kind: 'Imported' },
+  acceptedEpoch: 0,
+  currentEpoch: 0,
+  committed: Zxids.ZERO,
+  isAlone: false,
+  isSuspect: false,
 }
 
 // --- Format: a line with a CRC-32, followed by JSON

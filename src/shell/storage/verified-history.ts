@@ -92,8 +92,16 @@ export interface VerifiedHistory extends Omit<Replayed, 'largest'>, Omit<Replaye
 
 /** Returns the history that consists of a snapshot alone. */
 export const historyAt = ({ base, database }: Snapshot): VerifiedHistory => ({
-  ...{ base, database, applied: 0, appliedBytes: 0, entries: [], last: base, reachesBase: true },
-  ...{ damage: [], reached: base, repairTails: () => Promise.resolve() },
+  base,
+  database,
+  applied: 0,
+  appliedBytes: 0,
+  entries: [],
+  last: base,
+  reachesBase: true,
+  damage: [],
+  reached: base,
+  repairTails: () => Promise.resolve(),
 })
 
 /**
