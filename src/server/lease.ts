@@ -36,7 +36,7 @@ export const startLease = (turn: Turn): void => {
   server.leaseEndedAtMs = wasRenewedWithin(turn, leaseMsOf(turn)) ? undefined : now.monotonicMs
 }
 
-/** Ends the lease or takes it up again, according to the last renewal. Every step starts with this check. */
+/** Ends or resumes the lease, according to the last renewal. Every step starts with this check. */
 export const checkLease = (turn: Turn): void => {
   const { service, leaseEndedAtMs } = turn.server
   if (service.kind === 'NotServing') return
@@ -123,6 +123,7 @@ const recordLearner = (turn: Turn, id: ServerId, packet: Packet): void => {
   } else if (known !== undefined && nowMs - lastMs <= leaseMsOf(turn)) {
     if (nowMs > lastMs) record(server.contacts, nowMs, known.interruptedAtMs)
   } else if (known !== undefined && packet.type === 'PING' && isProbe(packet)) {
+    // The response repeats the clock of the probe. The difference is modulo 2³², like that clock.
     const sentAtMs = Math.floor(nowMs) - ((clockOf(turn) - packet.zxid.counter) >>> 0)
     if (sentAtMs > lastMs) record(server.contacts, sentAtMs, lastMs)
   }
@@ -130,7 +131,10 @@ const recordLearner = (turn: Turn, id: ServerId, packet: Packet): void => {
 
 const isProbe = (packet: Packet): boolean => packet.type === 'PING' && packet.zxid.epoch === 0
 
-/** Renews the learners' leases as soon as the responses allow. A leader that pauses often may never send the next PING. */
+/**
+ * Sends an ordinary PING to each learner that needs no more probes, which renews its lease. The next periodic PING could
+ * be a probe again, if the leader pauses often.
+ */
 const endProbes = (turn: Turn): void => {
   const { peer, leadership, lastProcessed } = turn.server
   if (leadership === undefined || !isLeading(peer)) return

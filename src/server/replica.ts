@@ -176,8 +176,9 @@ const deferredOf = ({ server: { leadership, peer } }: Turn, effect: Effect<Trans
   if (effect.kind !== 'Deliver') return { kind: 'Effect', effect, committed: peer.configuration.committed }
   const { entry } = effect
   const { record } = entry.transaction
-  const prepared = leadership === undefined ? 0 : record.type === 'multi' ? record.records.length : 1
-  return { kind: 'Transaction', entry, bytes: ENTRY_BYTES + weightOf(entry.transaction) + PREPARED_BYTES * prepared }
+  const operations = record.type === 'multi' ? record.records.length : 1
+  const preparedBytes = leadership === undefined ? 0 : PREPARED_BYTES * operations
+  return { kind: 'Transaction', entry, bytes: ENTRY_BYTES + weightOf(entry.transaction) + preparedBytes }
 }
 
 /** The memory of the tree that a leader has prepared for a transaction, per operation. */

@@ -25,7 +25,7 @@ export const expiryTimer = ({ config, now }: Turn, timer: 'session.expiry' | 'se
 
 /**
  * Returns the tracker of a new leader. Every session gets its full timeout and has no owner. SESS-2.
- * @param minTimeoutMs a session that has resumed since this limit was raised has a longer timeout than the stored one
+ * @param minTimeoutMs the current minimum. A client may have resumed with it, although the stored timeout is shorter.
  */
 export const fromDatabase = (
   database: Database,

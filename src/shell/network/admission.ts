@@ -27,7 +27,7 @@ export interface AdmissionOptions {
   readonly fromAnywhere?: boolean
   /** Requires a certificate for the member's host, or any host for a non-member (`memberCertificatesMustNameTheirHost`). */
   readonly requiresHostCertificate?: boolean
-  /** Returns the cached addresses of a host, and refreshes them. A peer with a new address is refused until then. */
+  /** Returns the cached addresses of a host, and starts a refresh. A new address matches only after that refresh. */
   readonly ipsOf: (host: string) => Ips
 }
 

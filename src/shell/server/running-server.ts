@@ -112,6 +112,8 @@ const withRestarts = (first: RunningServer, start: () => Promise<Either<number, 
   return { ended, ports: first.ports, stop, view: () => current.view() }
 }
 
+const ENSEMBLE_ID_BYTES = 8
+
 /** The components of one server. */
 class Shell {
   private readonly turn = makeLoopTurn()
@@ -192,7 +194,7 @@ class Shell {
         for (const effect of notifyOne(config.core, engine.server().peer, to))
           if (effect.kind === 'Notify') this.notify(to, effect.notification)
       },
-      newId: () => Buffer.from(host.randomBytes(8)).toString('hex'),
+      newId: () => Buffer.from(host.randomBytes(ENSEMBLE_ID_BYTES)).toString('hex'),
     })
     this.suspicion = new Suspicion(this.identity, data.disk.recovered)
     this.timers = new Timers(config.tickTimeMs, (timer) => engine.dispatch({ kind: 'TimerFired', timer }))

@@ -52,7 +52,7 @@ export class StallWatch {
     this.timer = setInterval(() => this.check(intervalMs), intervalMs).unref()
   }
 
-  /** Call for each election notification. */
+  /** Call for each election notification. A voter is stuck if one round lasts twice its wait for better votes. */
   onNotification(from: ServerId, { round, state }: Notification): void {
     const { config, peer } = this.options
     const attempt = this.currentAttempt()

@@ -36,9 +36,8 @@ export type Directories = LogDirectory & SnapshotDirectory & { readonly replayWi
 
 /**
  * Truncates the history after `point` (SYNC-9, RECV-7). Deletes later snapshots first and then later records, newest
- * first.
- * Rejects without any change if `point` matches no record or snapshot, if no earlier snapshot is usable, or
- * if the log between them has a gap.
+ * first. Rejects without any change if `point` matches no record or snapshot, if no earlier snapshot is usable, or if
+ * the log between them has a gap.
  */
 export const truncateHistory = async (directories: Directories, point: Zxid): Promise<void> => {
   const { fileSystem, dataDirectory } = directories

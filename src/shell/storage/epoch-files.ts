@@ -48,7 +48,7 @@ type Stored = Epoch | 'missing' | 'invalid'
 type Files = Readonly<Record<keyof Epochs, Stored>>
 
 /**
- * True if a later epoch than the superblock has promised is in the log. Apache ZooKeeper has then used the directory,
+ * True if the log has an epoch beyond the superblock's acceptedEpoch. Apache ZooKeeper has then used the directory,
  * because a server promises an epoch before it logs a transaction of it (DISC-4).
  */
 export const isSuperseded = ({ state, content }: FoundSuperblock, logged: Epoch): boolean =>
@@ -99,7 +99,7 @@ interface Checked {
 /** The superblock replaces a file that is lower or unreadable. A higher file is damaged, or comes from Apache ZooKeeper. */
 const withCopy = (files: Files, copy: Epochs, logged: Epoch): Checked => {
   const problem = `but the ${SUPERBLOCK} has ${copy.acceptedEpoch} and ${copy.currentEpoch}`
-  // A crash leaves at most one file behind the copy. If both are behind, they count instead.
+  // A crash leaves at most one file behind the copy. If both are behind, the copy is damaged or foreign.
   if (NAMES.every((name) => numberOr(files[name], Infinity) < copy[name]))
     return { ...withoutCopy(files, logged), problem }
   if (NAMES.every((name) => numberOr(files[name], 0) <= copy[name])) return { epochs: copy, problem: undefined }

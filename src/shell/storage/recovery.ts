@@ -136,7 +136,9 @@ const prepareDirectories = async (directories: Directories): Promise<FoundSuperb
   await refuseMisplaced(directories)
   await discardUnfinished(directories)
   const found = await recoverSuperblock(directories)
-  await finishInstall(directories, found.state === 'valid' && found.content.loss === undefined ? 'KeepLatest' : 'Keep')
+  // The replaced files may be the last copy of a commit, unless the superblock shows that nothing was lost.
+  const isComplete = found.state === 'valid' && found.content.loss === undefined
+  await finishInstall(directories, isComplete ? 'KeepLatest' : 'Keep')
   return found
 }
 
@@ -249,15 +251,18 @@ const hasLogs = async ({ fileSystem, directory }: Directories): Promise<boolean>
 
 const LAST_ZXID = Zxids.zxid(Zxids.MAX_EPOCH, Zxids.MAX_COUNTER)
 
-/** Replays the logs. Without a snapshot, nothing shows that they start at the first transaction. */
+/**
+ * Replays the logs. Without a snapshot, nothing shows that they start at the first transaction.
+ * @param recorded the committed zxid in the superblock
+ */
 const readHistory = async (
   directories: Directories,
   { snapshot, unusable }: FoundSnapshot,
-  noted: Zxid,
+  recorded: Zxid,
   { decidesAlone, trustsEmpty = false }: RecoveryOptions,
 ): Promise<VerifiedHistory> => {
   const { dataDirectory, log } = directories
-  const committed = decidesAlone ? LAST_ZXID : noted
+  const committed = decidesAlone ? LAST_ZXID : recorded
   if (snapshot !== undefined) return replayHistory(directories, snapshot, committed, !decidesAlone)
   if (trustsEmpty && unusable.length === 0) {
     const text = `${dataDirectory} has no snapshot. Recovering from the log because snapshot.trust.empty is set`
@@ -322,7 +327,7 @@ const withEvidence = (
   return { ...history, damage: [`${dataDirectory}: only the epoch files are left`], reached: undefined }
 }
 
-/** Describes why the superblock does not show what this server has acknowledged, if it cannot. */
+/** Returns the reason if the superblock is corrupt, lost, or belongs to another server. */
 const findSuperblockDamage = (
   { superblock: { state, content }, snapshot }: Findings,
   { self }: RecoveryOptions,
