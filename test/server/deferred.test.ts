@@ -4,6 +4,7 @@ import type { ServerId } from '../../src/core/configuration.js'
 import type { ServerEffect } from '../../src/server/effect.js'
 import type { Packet } from '../../src/server/packet.js'
 import type { Server } from '../../src/server/server.js'
+import { permission } from '../../src/service/acl.js'
 import { nodeCount } from '../../src/service/database.js'
 import { errorCode } from '../../src/service/error.js'
 import { Ensemble } from './ensemble.js'
@@ -13,6 +14,13 @@ import { create, exists, sync } from './requests.js'
 const applyCredit = 24
 const PER_STEP = 3
 const WRITES = 300
+const OBSERVER = 4
+/** Ends a test that makes no progress. */
+const MAX_STEPS = 20_000
+/** The simulated time that one step may wait for a timer. */
+const MAX_WAIT_MS = 10_000
+/** Enough time for a server to apply all deferred transactions. */
+const SETTLE_MS = 1000
 /** Makes a server ask for a snapshot. */
 const LOST = { loss: { kind: 'Unknown' }, reports: new Map() } as const
 const RECURSIVE_WATCH = { op: 'addWatch', path: '/', mode: 1 } as const
@@ -22,9 +30,9 @@ const start = (): Ensemble => Ensemble.started({ participants: 3, observers: 1, 
 /** Runs one event at a time until the server satisfies the condition. No step may apply too many transactions. */
 const runUntil = (ensemble: Ensemble, id: ServerId, isDone: (server: Server) => boolean): void => {
   for (let steps = 0; !isDone(ensemble.server(id)); steps++) {
-    expect(steps).toBeLessThan(20_000)
+    expect(steps).toBeLessThan(MAX_STEPS)
     const before = nodeCount(ensemble.server(id).database)
-    ensemble.runSome(1, 10_000)
+    ensemble.runSome(1, MAX_WAIT_MS)
     expect(nodeCount(ensemble.server(id).database) - before).toBeLessThanOrEqual(PER_STEP)
   }
 }
@@ -53,7 +61,7 @@ const startBurst = (ensemble: Ensemble, id: ServerId): void => {
 }
 
 describe.each(['Follower', 'Observer'] as const)('a long sync batch at the %s', (role) => {
-  const learnerOf = (ensemble: Ensemble) => (role === 'Observer' ? 4 : (ensemble.followers[0] ?? expect.fail()))
+  const learnerOf = (ensemble: Ensemble) => (role === 'Observer' ? OBSERVER : (ensemble.followers[0] ?? expect.fail()))
 
   it('is applied in bounded steps, in order with new writes, before the learner serves', () => {
     const ensemble = start()
@@ -61,7 +69,7 @@ describe.each(['Follower', 'Observer'] as const)('a long sync batch at the %s', 
     startCatchUp(ensemble, learner).send(create('/0/new'))
     runUntil(ensemble, learner, ({ service }) => service.kind === role)
     expect(nodeCount(ensemble.server(learner).database)).toBeGreaterThan(WRITES / 2)
-    ensemble.advance(1000)
+    ensemble.advance(SETTLE_MS)
     expect(ensemble.server(learner)).toMatchObject({ digestMismatches: 0, deferredBytes: 0 })
     expect(digestAt(ensemble, learner)).toBe(digestAt(ensemble, ensemble.leader))
   })
@@ -125,7 +133,7 @@ it('charges the watch events that an ACL withholds', () => {
   const { leader } = ensemble
   for (let count = 0; count < applyCredit; count++) ensemble.connect(leader).request(RECURSIVE_WATCH)
   const writer = ensemble.connect(leader)
-  const acl = [{ permissions: 31, id: { scheme: 'ip', id: '10.0.0.1' } }]
+  const acl = [{ permissions: permission.ALL, id: { scheme: 'ip', id: '10.0.0.1' } }]
   for (let index = 0; index < WRITES; index++) writer.send({ ...create(`/${index}`), acl })
   ensemble.run()
   const replies = ensemble.steps(leader).map((effects) => effects.filter(({ kind }) => kind === 'ClientSend').length)
@@ -146,12 +154,12 @@ it('sends a snapshot of the commit point while the leader has not applied it', (
   const ensemble = start()
   const { leader } = ensemble
   startBurst(ensemble, leader)
-  ensemble.alter(4, (server) => ({ ...server, peer: { ...server.peer, incomplete: LOST } }))
-  ensemble.post(4, { kind: 'Disconnected', from: leader, side: 'leader' })
+  ensemble.alter(OBSERVER, (server) => ({ ...server, peer: { ...server.peer, incomplete: LOST } }))
+  ensemble.post(OBSERVER, { kind: 'Disconnected', from: leader, side: 'leader' })
   runUntil(ensemble, leader, () => hasSent(ensemble.steps(leader).at(-1), 'SNAP'))
   expect(hasDeferred(ensemble.server(leader))).toBe(true)
-  ensemble.advance(1000)
-  expect(digestAt(ensemble, 4)).toBe(digestAt(ensemble, leader))
+  ensemble.advance(SETTLE_MS)
+  expect(digestAt(ensemble, OBSERVER)).toBe(digestAt(ensemble, leader))
 })
 
 it('keeps the followers of a new leader waiting until it has applied its history', () => {
@@ -173,6 +181,6 @@ it('keeps the followers of a new leader waiting until it has applied its history
     .slice(sentSince)
     .map((effects) => hasSent(effects, 'UPTODATE'))
   expect(isUptodate.indexOf(true)).toBe(isUptodate.length - 1)
-  ensemble.advance(1000)
-  expect(ensemble.connect(ensemble.followers[0] ?? 0).request(create(`/${WRITES - 1}/child`))?.error).toBe(0)
+  ensemble.advance(SETTLE_MS)
+  expect(ensemble.connect(ensemble.followers[0] ?? 0).request(create(`/${WRITES - 1}/child`))?.error).toBe(errorCode.OK)
 })

@@ -13,6 +13,10 @@ const TICK_MS = defaultTiming.tickTimeMs
 const LEASE_MS = defaultTiming.syncLimit * TICK_MS
 const TIMEOUT_MS = safeSessionTimeoutMs(defaultTiming)
 const [LEADER, FOLLOWER, OBSERVER] = [5, 4, 6]
+/** The leader renews a learner's lease for one tick after it loses contact, and sends a PING every half tick. */
+const LEARNER_LAG_TICKS = 1.5
+/** The time by which the leader may expire a session late, because deadlines and scans are aligned to ticks. */
+const EXPIRY_LAG_MS = 4 * TICK_MS
 
 /** Starts five voters and an observer. The leader keeps silent followers for the rest of the test. */
 const start = () => {
@@ -29,8 +33,8 @@ const isAnswered = (client: Client): boolean => client.request({ op: 'ping' })?.
 describe('a server on the minority side of a partition', () => {
   it.each([
     ['leader', LEADER, 0],
-    ['follower', FOLLOWER, 1.5],
-    ['observer', OBSERVER, 1.5],
+    ['follower', FOLLOWER, LEARNER_LAG_TICKS],
+    ['observer', OBSERVER, LEARNER_LAG_TICKS],
   ])('stops answering as the %s, and keeps its role', (_, id, extraTicks) => {
     const { ensemble, connect } = start()
     const [client, { service }] = [connect(id), ensemble.server(id)]
@@ -56,7 +60,7 @@ describe('the leader', () => {
     const { ensemble, connect } = start()
     const client = connect(FOLLOWER)
     ensemble.inject({ kind: 'cut', from: FOLLOWER, to: LEADER })
-    ensemble.advance(LEASE_MS + 1.5 * TICK_MS + 1)
+    ensemble.advance(LEASE_MS + LEARNER_LAG_TICKS * TICK_MS + 1)
     expect([isAnswered(client), isAnswered(connect(LEADER))]).toEqual([false, true])
   })
 
@@ -87,9 +91,11 @@ describe('the leader', () => {
   it('renews the leases of its followers between frequent pauses', () => {
     const { ensemble, connect } = start()
     const client = connect(FOLLOWER)
-    for (let pauses = 0; pauses < 10; pauses += 1) {
+    // A pause of more than one tick makes the leader send probes.
+    const pauseMs = 1.2 * TICK_MS
+    for (let pausedMs = 0; pausedMs <= 2 * LEASE_MS; pausedMs += pauseMs) {
       ensemble.pause(LEADER)
-      ensemble.advance(1.2 * TICK_MS)
+      ensemble.advance(pauseMs)
       ensemble.resume(LEADER)
     }
     expect(isAnswered(client)).toBe(true)
@@ -104,22 +110,24 @@ describe('the leader', () => {
     for (const id of [1, 2, 3]) ensemble.resume(id)
     ensemble.advance(TIMEOUT_MS / 2)
     expect([client.isClosed, hasSession(LEADER, client)]).toEqual([true, true])
-    ensemble.advance(4 * TICK_MS)
+    ensemble.advance(EXPIRY_LAG_MS)
     expect(hasSession(LEADER, client)).toBe(false)
   })
 
   it('gives a session of the previous epoch one more tick, and at least the current minimum timeout', () => {
     const { ensemble, connect } = start()
     const sessionId = connect(LEADER).session?.sessionId ?? 0n
-    const sessions = SortedMaps.fromEntries([[sessionId, 1000]])
+    const [belowMinimumMs, pollMs] = [1000, 100]
+    const sessions = SortedMaps.fromEntries([[sessionId, belowMinimumMs]])
     ensemble.alter(FOLLOWER, (server) => ({ ...server, database: { ...server.database, sessions } }))
     ensemble.crash(LEADER)
-    while (ensemble.server(FOLLOWER).leadership === undefined) ensemble.advance(100)
+    while (ensemble.server(FOLLOWER).leadership === undefined) ensemble.advance(pollMs)
     const tracked = SortedMaps.get(ensemble.server(FOLLOWER).leadership?.sessions ?? expect.fail(), sessionId)
     const { minSessionTimeoutMs } = ensemble.configuration(FOLLOWER)
-    expect(tracked?.deadlineMs).toBeGreaterThan(ensemble.nowMs - 100 + minSessionTimeoutMs + TICK_MS)
+    expect(tracked?.deadlineMs).toBeGreaterThan(ensemble.nowMs - pollMs + minSessionTimeoutMs + TICK_MS)
   })
 
+  // Both numbers are in session timeouts. The session lasts one more timeout after at most half an idle one.
   it.each([
     ['a third', 1 / 3, 4 / 3],
     ['two thirds', 2 / 3, 3 / 2],
@@ -130,7 +138,7 @@ describe('the leader', () => {
     ensemble.inject({ kind: 'isolate', server: FOLLOWER })
     ensemble.advance((kept - idle) * TIMEOUT_MS)
     expect(hasSession(LEADER, client)).toBe(true)
-    ensemble.advance(4 * TICK_MS)
+    ensemble.advance(EXPIRY_LAG_MS)
     expect(hasSession(LEADER, client)).toBe(false)
   })
 })
@@ -140,10 +148,12 @@ describe('the shortest safe session timeout', () => {
     expect(timing.minSessionTimeout).toBe(safeSessionTimeoutMs({ ...timing, tickTimeMs: timing.tickTime }))
   })
 
+  const SHORTER_MS = 4000
+
   it.each([
     [3, [TIMEOUT_MS], 0],
-    [3, [TIMEOUT_MS - 1, TIMEOUT_MS - 1, 4000], 2],
-    [1, [4000], 0],
+    [3, [TIMEOUT_MS - 1, TIMEOUT_MS - 1, SHORTER_MS], 2],
+    [1, [SHORTER_MS], 0],
   ])('makes %i servers warn about the timeouts %j %i times', (participants, timeouts, count) => {
     const ensemble = Ensemble.started({ participants })
     for (const timeoutMs of timeouts) ensemble.connect(1, { timeoutMs })

@@ -151,6 +151,9 @@ const ephemeral = (path: string): SimpleRecord => ({
   ...{ ephemeral: true, parentCversion: -1 },
 })
 
+/** The bounds on the measured memory, as a share of the estimate. A low estimate could exhaust the heap. */
+const [MIN_SHARE, MAX_SHARE] = [0.3, 1.05]
+
 /** Lets the interning table release the ACLs of earlier tests. */
 const releaseAcls = async (): Promise<void> => {
   for (let times = 0; times < 3; times++) await new Promise((resolve) => setImmediate(resolve, usedBytes()))
@@ -180,8 +183,8 @@ it.each<[string, count: number, (index: number) => SimpleRecord]>(
   for (let index = 0; index < count; index++) database = applyEncoded(database, 1 + index, recordOf(index))
   const share = (usedBytes() - before) / database.tree.footprint.bytes
   expect(database.tree.nodeCount).toBe(empty.tree.nodeCount + count)
-  expect(share).toBeLessThan(1.05)
-  expect(share).toBeGreaterThan(0.3)
+  expect(share).toBeLessThan(MAX_SHARE)
+  expect(share).toBeGreaterThan(MIN_SHARE)
 })
 
 const remove = (path: string): SimpleRecord => ({ type: 'delete', path })
@@ -229,6 +232,6 @@ it.each<[string, () => Iterable<SimpleRecord>]>([
   const used = usedBytes()
   held.database = empty
   const share = (used - usedBytes()) / bytes
-  expect(share).toBeLessThan(1.05)
-  expect(share).toBeGreaterThan(0.3)
+  expect(share).toBeLessThan(MAX_SHARE)
+  expect(share).toBeGreaterThan(MIN_SHARE)
 })

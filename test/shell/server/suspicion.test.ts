@@ -1,3 +1,4 @@
+/** Tests when a digest mismatch makes a server mark its own history as suspect (SM-5). */
 import { describe, expect, it } from 'vitest'
 import { fromArray } from '../../../src/core/sequence.js'
 import { ZERO, zxid } from '../../../src/core/zxid.js'

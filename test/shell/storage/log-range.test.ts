@@ -146,7 +146,17 @@ describe('reading a log range', () => {
 describe('damage under a running server', () => {
   const at = (name: string): string => `${DIRECTORY}/${name}`
   const [OLDER, NEWER] = [at('log.100000001'), at('log.200000001')]
-  const shorten = (disk: SimulatedDisk) => disk.put(OLDER, disk.read(OLDER).slice(0, 3500))
+  const [IN_SECOND_RECORD, IN_FOURTH_RECORD] = [1500, 3500]
+  const shorten = (disk: SimulatedDisk) => disk.put(OLDER, disk.read(OLDER).slice(0, IN_FOURTH_RECORD))
+  const corrupt = (disk: SimulatedDisk) =>
+    disk.put(
+      NEWER,
+      disk
+        .read(NEWER)
+        .slice()
+        .fill(99, IN_SECOND_RECORD, IN_SECOND_RECORD + 1),
+    )
+  /** Bytes 8 to 15 of the header hold the zxid that precedes the file. */
   const eraseLink = (disk: SimulatedDisk) => disk.put(NEWER, disk.read(NEWER).slice().fill(0, 8, 16))
 
   /** Writes one log for each of three epochs, with five records of over 1,000 bytes. */
@@ -168,7 +178,7 @@ describe('damage under a running server', () => {
   test.each<[string, (disk: SimulatedDisk) => unknown, boolean]>([
     ['the lost end of an epoch', shorten, true],
     ['a deleted epoch', (disk) => disk.remove(NEWER), true],
-    ['a wrong byte', (disk) => disk.put(NEWER, disk.read(NEWER).slice().fill(99, 1500, 1501)), true],
+    ['a wrong byte', corrupt, true],
     ['a wrong name', (disk) => disk.rename(NEWER, at('log.200000003')), true],
     [
       'the lost end of an epoch before a damaged header',
