@@ -1,15 +1,19 @@
 /**
  * Checks each quorum message when it is sent, and records acknowledgements when they are received.
- * `abstract.observe` applies a step to the abstract system (spec/zab.ts) and checks its guards. `abstract.refute`
- * reports a violation. On a connection, `end` is the learner's expected last zxid, and `endAtNewLeader` is set once
- * NEWLEADER is sent. `histories.pointIn(epoch, zxid)` is the last transaction at or before `zxid` in the history of
- * `epoch`.
+ *
+ * The checker sees no disks and no memory. It infers the steps that a sender must have taken, and applies them to the
+ * abstract system (spec/zab.ts):
+ * - `abstract.observe` applies a step and checks its guards. `abstract.refute` reports a violation.
+ * - After a violation, `abstract.isOver()` is true, and both do nothing for the rest of the message. That includes an
+ *   *ignored* violation, after which the check continues with the next message (violations.ts).
+ * - `histories.pointIn(epoch, zxid)` is the last transaction at or before `zxid` in the history of `epoch`.
  */
 import type { LeaderMessage, LearnerMessage, QuorumMessage } from '../../src/core/message.js'
 import type { Epoch, Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
+import type { SentClaim } from '../../proofs/refinement/messages.js'
 import { claimOf } from '../../proofs/refinement/messages.js'
-import type { Content, ProtocolEvent } from './event.js'
+import type { Content, ProtocolEvent, ReportedState } from './event.js'
 import type { CheckContext } from './leader-steps.js'
 import {
   adoptOwnEpoch,
@@ -39,6 +43,15 @@ interface Link {
   readonly connection: ObservedConnection
   readonly epoch: Epoch
 }
+
+/** Returns where the learner's log ends once it has processed all messages sent so far. */
+const logEndOf = ({ connection }: Link): Zxid => connection.end ?? Zxids.ZERO
+
+/** Returns whether the leader has yet to send NEWLEADER on the connection. */
+const isSynchronizing = ({ connection }: Link): boolean => connection.endAtNewLeader === undefined
+
+/** Proposals start at counter 1. Counter 0 identifies NEWLEADER, and stands for the end of the initial history. */
+const isEpochStart = (zxid: Zxid): boolean => zxid.counter === 0
 
 /** Returns whether only learners send this type of message. */
 const isLearnerMessage = (message: Message): message is LearnerMessage =>
@@ -77,8 +90,7 @@ const checkLearnerMessage = (
     })
   const link: Link = { leader, learner, connection, epoch: connection.epoch }
   if (message.type === 'ACKEPOCH') return checkAckEpoch(context, link, message, event)
-  // NEWLEADER has counter 0, and proposals start at 1.
-  if (message.zxid.counter === 0) checkNewLeaderAck(context, link, message.zxid)
+  if (isEpochStart(message.zxid)) checkNewLeaderAck(context, link, message.zxid)
   else checkProposalAck(context, link, message.zxid)
   learner.lastAck = event
 }
@@ -90,9 +102,10 @@ const checkFollowerInfo = (
   leader: ObservedServer,
   acceptedEpoch: Epoch,
 ): void => {
-  // FOLLOWERINFO starts a new connection. A record for this leader that has no epoch yet can be reused.
+  // FOLLOWERINFO starts a new connection. Until LEADERINFO, the record of a connection is as good as a new one.
   const hasUnusedConnection = learner.connection?.leader === leader.id && learner.connection.epoch === undefined
   if (!hasUnusedConnection) learner.connection = makeConnection(leader.id)
+  // A server that follows no longer leads, votes or waits to be appointed as leader.
   learner.leadership = undefined
   learner.votedInRound = undefined
   learner.endAtActivation = undefined
@@ -102,47 +115,45 @@ const checkFollowerInfo = (
 
 type AckEpoch = Extract<LearnerMessage, { readonly type: 'ACKEPOCH' }>
 
-/** Checks an ACKEPOCH, which promises the offered epoch and reports the end of the learner's log. */
+/** A learner that had already promised the epoch sends `REPEATED_PROMISE`, which is negative, as its currentEpoch. */
+const isNewPromise = ({ currentEpoch }: AckEpoch): boolean => currentEpoch >= 0
+
+/** An incomplete server sends the placeholder `UNTRUSTED`, which says nothing about its log (ELEC-10.4). */
+const hasLogReport = ({ lastZxid }: AckEpoch): boolean => !Zxids.equals(lastZxid, Zxids.UNTRUSTED)
+
+/** Checks an ACKEPOCH, which promises the offered epoch and reports the state of the learner's disk (DISC-4). */
 const checkAckEpoch = (context: CheckContext, link: Link, message: AckEpoch, event: ProtocolEvent): void => {
   const { abstract } = context
   const { leader, learner, connection, epoch } = link
-  const isValid = checkEpochReport(context, link, message)
-  // Record the promise even if the report caused an ignored violation.
+  if (isNewPromise(message)) checkNewPromise(context, link)
+  const isReportAccepted = !abstract.isOver() && tryReport(context, learner, message)
   abstract.observe(learner, { kind: 'Promised', epoch, leader: leader.id })
-  connection.end = abstract.histories.pointIn(message.lastZxid.epoch, message.lastZxid)
+  const lastZxid = abstract.histories.pointIn(message.lastZxid.epoch, message.lastZxid)
+  connection.end = lastZxid
   learner.lastAck = event
+  // The precondition would only repeat the violation of the report.
+  if (!isReportAccepted) return
   // Without a log to report, the message claims only the promise, like a repeated one.
-  const currentEpoch = reportsLog(message) ? message.currentEpoch : -1
-  if (isValid) checkPredicate(context, learner, leader, epoch, { ...message, currentEpoch, lastZxid: connection.end })
+  const currentEpoch = hasLogReport(message) ? message.currentEpoch : Zxids.REPEATED_PROMISE
+  checkPrecondition(context, learner, leader, epoch, { type: 'ACKEPOCH', currentEpoch, lastZxid })
 }
 
-/** An incomplete server sends the placeholder `UNTRUSTED`, which says nothing about its log (ELEC-10.4). */
-const reportsLog = ({ lastZxid }: AckEpoch): boolean => !Zxids.equals(lastZxid, Zxids.UNTRUSTED)
-
-/** Checks the promise and the state that an ACKEPOCH reports. Returns false if they are invalid. */
-const checkEpochReport = (context: CheckContext, link: Link, message: AckEpoch): boolean => {
-  const { currentEpoch, lastZxid } = message
-  const { abstract } = context
-  const { learner, leader, epoch } = link
-  // A learner sends a `currentEpoch` of -1 if it had already promised this epoch.
-  const isNewPromise = currentEpoch >= 0
-  // This message is the only evidence of the promise and of the learner's log.
-  if (isNewPromise) checkNewPromise(context, learner, leader, epoch)
-  const isPromiseValid = !abstract.isOver()
-  const isLogReported = reportsLog(message)
-  if (isPromiseValid)
-    checkReportedState(context, learner, { ...(isNewPromise && { currentEpoch }), ...(isLogReported && { lastZxid }) })
-  // `resume` clears an ignored violation, and returns whether there was one.
-  return isPromiseValid && !abstract.violations.resume()
+/**
+ * Checks the state that an ACKEPOCH reports. After an ignored violation, it resumes the check and returns false. The
+ * learner has still made its promise, and the leader's next messages would be false alarms without it.
+ */
+const tryReport = (context: CheckContext, learner: ObservedServer, message: AckEpoch): boolean => {
+  const reported: ReportedState = {
+    ...(isNewPromise(message) && { currentEpoch: message.currentEpoch }),
+    ...(hasLogReport(message) && { lastZxid: message.lastZxid }),
+  }
+  checkReportedState(context, learner, reported)
+  const hadIgnoredViolation = context.abstract.violations.resume()
+  return !hadIgnoredViolation
 }
 
 /** DISC-4: a server may promise an epoch only if it is higher than all epochs that it promised before. */
-const checkNewPromise = (
-  { abstract }: CheckContext,
-  learner: ObservedServer,
-  leader: ObservedServer,
-  epoch: Epoch,
-): void => {
+const checkNewPromise = ({ abstract }: CheckContext, { learner, leader, epoch }: Link): void => {
   const last = lastPromiseOf(abstract, learner)
   if (epoch > last) return
   abstract.refute({
@@ -160,20 +171,19 @@ const checkNewPromise = (
 /** Checks an ACK of NEWLEADER, which implies that the learner has adopted the epoch (SYNC-2). */
 const checkNewLeaderAck = (context: CheckContext, link: Link, zxid: Zxid): void => {
   const { leader, learner, connection, epoch } = link
-  if (connection.endAtNewLeader === undefined) return context.abstract.refute(earlyAck(link, zxid, ['SYNC-2']))
+  if (isSynchronizing(link)) return context.abstract.refute(earlyAck(link, zxid, ['SYNC-2']))
   connection.hasJoined = true
   inferAdoption(context, learner, epoch)
-  checkPredicate(context, learner, leader, epoch, { type: 'ACK', zxid })
+  checkPrecondition(context, learner, leader, epoch, { type: 'ACK', zxid })
 }
 
 /** Checks an ACK of a proposal, which implies that the learner has persisted the proposal (SYNC-10, BCAST-3). */
 const checkProposalAck = (context: CheckContext, link: Link, zxid: Zxid): void => {
   const { abstract } = context
-  const { end = Zxids.ZERO, endAtNewLeader, initialEnd, hasJoined } = link.connection
-  // The ACK is valid only if the leader has sent NEWLEADER and the proposal, the learner has acknowledged NEWLEADER
-  // (`hasJoined`), and that earlier ACK did not already cover the proposal.
-  const wasSent = endAtNewLeader !== undefined && !Zxids.isAfter(zxid, end)
+  const { initialEnd, hasJoined } = link.connection
+  const wasSent = !isSynchronizing(link) && !Zxids.isAfter(zxid, logEndOf(link))
   if (!wasSent) return abstract.refute(earlyAck(link, zxid, ['BCAST-3', 'BCAST-2']))
+  // The ACK of NEWLEADER must come first, and it already covers the initial history.
   if (!hasJoined) return abstract.refute(ackBeforeJoining(link, zxid))
   const isInInitialHistory = initialEnd !== undefined && !Zxids.isAfter(zxid, initialEnd)
   if (isInInitialHistory) return abstract.refute(ackOfInitialHistory(link, zxid))
@@ -182,13 +192,13 @@ const checkProposalAck = (context: CheckContext, link: Link, zxid: Zxid): void =
 }
 
 /** Describes an ACK of a message that the leader has not sent yet. */
-const earlyAck = ({ learner, connection }: Link, zxid: Zxid, clauses: readonly string[]): ViolationReport => ({
+const earlyAck = (link: Link, zxid: Zxid, clauses: readonly string[]): ViolationReport => ({
   property: 'acknowledge',
   clauses,
   what:
-    `Server ${learner.id} acknowledges ${Zxids.show(zxid)} too early: ` +
+    `Server ${link.learner.id} acknowledges ${Zxids.show(zxid)} too early: ` +
     'the leader has not yet sent NEWLEADER or that proposal.',
-  instead: [`an ACK of ${Zxids.show(connection.end ?? Zxids.ZERO)} or earlier`],
+  instead: [`an ACK of ${Zxids.show(logEndOf(link))} or earlier`],
 })
 
 /** Describes an ACK of a proposal that precedes the ACK of NEWLEADER. */
@@ -213,14 +223,13 @@ const ackOfInitialHistory = ({ learner, epoch }: Link, zxid: Zxid): ViolationRep
   because: [learner.lastAck],
 })
 
-/** Records an ACKEPOCH or ACK that the leader may now count toward a quorum. The ACK of NEWLEADER has counter 0. */
+/** Records an ACKEPOCH or ACK that the leader may now count toward a quorum. A repeated promise does not count. */
 export const recordReceipt = (from: ObservedServer, to: ObservedServer, message: Message): void => {
   const { leadership } = to
   if (leadership === undefined) return
-  // A `currentEpoch` of -1 means that the learner had already promised this epoch, so the reply does not count.
-  if (message.type === 'ACKEPOCH' && message.currentEpoch >= 0) leadership.epochAcks.add(from.id)
+  if (message.type === 'ACKEPOCH' && isNewPromise(message)) leadership.epochAcks.add(from.id)
   if (message.type !== 'ACK' || message.zxid.epoch !== leadership.epoch) return
-  if (message.zxid.counter === 0) leadership.newLeaderAcks.add(from.id)
+  if (isEpochStart(message.zxid)) leadership.newLeaderAcks.add(from.id)
   else leadership.acks.set(from.id, message.zxid)
 }
 
@@ -241,6 +250,7 @@ const checkLeaderMessage = (
   const { leadership } = leader
   // The learner may have disconnected or reconnected without the leader noticing yet.
   const connection = leadership?.connections.get(learner.id)
+  // ACKEPOCH sets `end`.
   if (leadership === undefined || connection?.end === undefined)
     return abstract.refute({
       property: message.type,
@@ -251,7 +261,7 @@ const checkLeaderMessage = (
   if (abstract.isOver()) return
   const link: Link = { leader, learner, connection, epoch: leadership.epoch }
   trackLearnerLog(context, link, message)
-  checkPredicate(context, leader, learner, link.epoch, message)
+  checkPrecondition(context, leader, learner, link.epoch, message)
   if (message.type === 'COMMIT') checkProposalWasSent(context, link, message.zxid)
 }
 
@@ -262,15 +272,24 @@ const checkLeaderInfo = (
   learner: ObservedServer,
   epoch: Epoch,
 ): void => {
-  // A leader that a reconfiguration appointed casts no vote. Assume that it logged all that it was sent.
-  if (leader.endAtActivation !== undefined) checkReportedState(context, leader, { lastZxid: leader.endAtActivation })
-  leader.endAtActivation = undefined
+  inferLogOfAppointedLeader(context, leader)
   offerEpoch(context, leader, epoch)
+  // A learner that has moved to another leader never receives this offer.
   if (learner.connection?.leader === leader.id) {
     learner.connection.epoch = epoch
     leader.leadership?.connections.set(learner.id, learner.connection)
   }
-  checkPredicate(context, leader, learner, epoch, { type: 'LEADERINFO', epoch })
+  checkPrecondition(context, leader, learner, epoch, { type: 'LEADERINFO', epoch })
+}
+
+/**
+ * A vote normally reports a leader's log, but a leader that a reconfiguration appoints casts none (RECFG-5). Assumes
+ * that it has logged every transaction that it was sent.
+ */
+const inferLogOfAppointedLeader = (context: CheckContext, leader: ObservedServer): void => {
+  if (leader.endAtActivation === undefined) return
+  checkReportedState(context, leader, { lastZxid: leader.endAtActivation })
+  leader.endAtActivation = undefined
 }
 
 /** Checks that the COMMIT of a proposal of this epoch follows that proposal on the connection. */
@@ -284,7 +303,7 @@ const checkProposalWasSent = ({ abstract }: CheckContext, link: Link, committed:
   })
 }
 
-/** Performs the internal steps that the leader must have taken before it sent the message. */
+/** Applies the internal steps that the leader must have taken before the message. Steps already taken are skipped. */
 const inferLeaderSteps = (
   context: CheckContext,
   leader: ObservedServer,
@@ -318,9 +337,6 @@ const inferLeaderSteps = (
 
 // --- the learner's log
 
-/** Returns where the learner's log ends once it has processed all messages sent so far. */
-const logEndOf = ({ connection }: Link): Zxid => connection.end ?? Zxids.ZERO
-
 const showSend = ({ leader, learner }: Link, what: string): string =>
   `Server ${leader.id} sends ${what} to server ${learner.id}`
 
@@ -333,6 +349,7 @@ const trackLearnerLog = (context: CheckContext, link: Link, message: Replication
       return checkLogIsPrefix(context, link)
     case 'TRUNC':
     case 'SNAP':
+      // The check of the learner's next report needs to know how its log may have become shorter.
       learner.wasTruncated = message.type === 'TRUNC'
       learner.lastReplacement = { type: message.type, epoch }
       return moveLogEnd(link, context.abstract.histories.pointIn(epoch, message.zxid))
@@ -347,7 +364,7 @@ const trackLearnerLog = (context: CheckContext, link: Link, message: Replication
     case 'COMMIT':
     case 'COMMITANDACTIVATE':
       // A COMMIT before NEWLEADER extends the history that the ACK of NEWLEADER covers.
-      if (connection.endAtNewLeader === undefined) connection.initialEnd = message.zxid
+      if (isSynchronizing(link)) connection.initialEnd = message.zxid
       // The reconfiguration may appoint this learner as leader, without a vote that reports its log.
       if (message.type === 'COMMITANDACTIVATE') learner.endAtActivation = learner.sentUpTo
       return
@@ -377,19 +394,22 @@ const checkLogIsPrefix = ({ abstract }: CheckContext, link: Link): void => {
   })
 }
 
-/** Extends the learner's log with a sent transaction, unless the learner already has it. `type` names the message. */
-const appendToLog = ({ abstract }: CheckContext, link: Link, type: Message['type'], zxid: Zxid): void => {
-  const { histories, refute } = abstract
-  const { connection, epoch } = link
-  if (!Zxids.isAfter(zxid, logEndOf(link))) return
-  // A transaction of an earlier epoch that this epoch did not inherit must not be part of a synchronization.
-  const isDiscarded = zxid.epoch < epoch && histories.has(zxid) && !Zxids.equals(histories.pointIn(epoch, zxid), zxid)
-  if (isDiscarded && connection.endAtNewLeader === undefined) return refute(discardedEntry(link, type, zxid))
-  // The transaction must directly follow the end of the learner's log.
+/** Extends the learner's log with a sent transaction, which must directly follow its end. `type` names the message. */
+const appendToLog = (context: CheckContext, link: Link, type: Message['type'], zxid: Zxid): void => {
+  const { histories, refute } = context.abstract
+  const end = logEndOf(link)
+  // A learner ignores a transaction that it already has (BCAST-2).
+  if (!Zxids.isAfter(zxid, end)) return
+  if (isSynchronizing(link) && isDiscardedBy(context, link.epoch, zxid)) return refute(discardedEntry(link, type, zxid))
   const previous = histories.before(zxid)
-  if (!Zxids.equals(previous, logEndOf(link))) refute(skippedEntry(link, type, zxid, previous))
+  if (!Zxids.equals(previous, end)) refute(skippedEntry(link, type, zxid, previous))
+  // The end also moves after an ignored gap, so that the gap is reported only once.
   moveLogEnd(link, zxid)
 }
+
+/** Returns whether an earlier leader proposed the transaction, and `epoch` started without it. */
+const isDiscardedBy = ({ abstract: { histories } }: CheckContext, epoch: Epoch, zxid: Zxid): boolean =>
+  zxid.epoch < epoch && histories.has(zxid) && !Zxids.equals(histories.pointIn(epoch, zxid), zxid)
 
 /** Describes a synchronization that includes a transaction which the epoch did not inherit. */
 const discardedEntry = (link: Link, type: Message['type'], zxid: Zxid): ViolationReport => ({
@@ -404,10 +424,9 @@ const discardedEntry = (link: Link, type: Message['type'], zxid: Zxid): Violatio
 /** Describes a transaction that is sent although its predecessor, `missing`, is not the end of the learner's log. */
 const skippedEntry = (link: Link, type: Message['type'], zxid: Zxid, missing: Zxid): ViolationReport => {
   const end = Zxids.show(logEndOf(link))
-  const isSynchronizing = link.connection.endAtNewLeader === undefined
   return {
     property: type,
-    clauses: [isSynchronizing ? 'SYNC-4' : 'BCAST-1', 'SYNC-7', 'SYNC-11'],
+    clauses: [isSynchronizing(link) ? 'SYNC-4' : 'BCAST-1', 'SYNC-7', 'SYNC-11'],
     what:
       `${showSend(link, Zxids.show(zxid))}, whose log ends at ${end}. ` +
       `The preceding transaction, ${Zxids.show(missing)}, is missing.`,
@@ -434,19 +453,22 @@ const checkInitialHistoryWasSent = ({ abstract }: CheckContext, link: Link): voi
  * Checks that the abstract state allows the message. spec/messages.ts has one precondition per message type. For
  * example, a COMMIT requires that its transaction is committed.
  */
-const checkPredicate = (
+const checkPrecondition = (
   { abstract }: CheckContext,
   from: ObservedServer,
   to: ObservedServer,
   epoch: Epoch,
   message: Exclude<Message, { readonly type: 'FOLLOWERINFO' | 'PING' }>,
 ): void => {
-  // A claim is the name of the message's predicate, with its arguments.
-  const claim = claimOf(message)
-  // ⟨e, 0⟩ stands for the end of the initial history of epoch e.
-  const resolved = claim.zxid?.counter === 0 ? { zxid: abstract.histories.pointIn(epoch, claim.zxid) } : {}
-  // Messages do not show what the leader has delivered. SNAP therefore gets the weaker precondition of DIFF,
-  // which allows any point in the leader's history.
-  const weakened = claim.predicate === 'SNAP' ? ({ weakenedTo: 'DIFF' } as const) : {}
-  abstract.observe(from, { kind: 'Sent', to: to.id, claim: { ...claim, ...resolved, ...weakened, senderEpoch: epoch } })
+  const { zxid, ...claim } = claimOf(message)
+  const sent: SentClaim = {
+    ...claim,
+    senderEpoch: epoch,
+    // A precondition speaks of transactions, and the start of an epoch is not one.
+    ...(zxid !== undefined && { zxid: isEpochStart(zxid) ? abstract.histories.pointIn(epoch, zxid) : zxid }),
+    // Messages do not show what the leader has delivered. SNAP therefore gets the weaker precondition of DIFF, which
+    // allows any point in the leader's history.
+    ...(claim.predicate === 'SNAP' && { weakenedTo: 'DIFF' }),
+  }
+  abstract.observe(from, { kind: 'Sent', to: to.id, claim: sent })
 }
