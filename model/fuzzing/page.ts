@@ -8,8 +8,13 @@ import { showVerdict } from '../checks/report.js'
 import { shownItems } from '../simulator/reports/diagram.js'
 import type { JournalItem } from '../simulator/reports/journal.js'
 
-/** Returns the HTML report of a run. `notes` are extra lines below the verdict. */
-export const renderPage = (report: RunReport, replayCommand: string, notes: readonly string[] = []): string => {
+/** Returns the HTML report of a run. `notes` are extra lines below the verdict. `settings` follow the summary. */
+export const renderPage = (
+  report: RunReport,
+  replayCommand: string,
+  notes: readonly string[] = [],
+  settings: readonly string[] = [],
+): string => {
   const { violation } = report
   const title = outcomeOf(report)
   return renderHtmlPage({
@@ -19,6 +24,7 @@ export const renderPage = (report: RunReport, replayCommand: string, notes: read
       `<pre>${escapeText([showVerdict(report), ...notes].join('\n'))}</pre>`,
       section('Schedule', commands(report.commands)),
       section('Summary', `<pre>${escapeText(report.summary)}</pre>`),
+      ...(settings.length === 0 ? [] : [section('Settings', `<pre>${escapeText(settings.join('\n'))}</pre>`)]),
       section('Diagram', diagram(report)),
       section('Event log', table(report.items)),
       section('Replay', `<pre>${escapeText(replayCommand)}</pre>`),

@@ -1,5 +1,5 @@
 /**
- * Formats the report of a violation: its cause, the related clauses, the settings, the schedule and the trace.
+ * Formats the report of a violation: its cause, the related clauses, the schedule, the trace and the settings.
  *
  * A *clause* is a numbered rule of the specification. The `account` of a failure is the simulator's report of the run.
  */
@@ -37,26 +37,29 @@ export interface Failure extends Shrinking {
   readonly isAnotherRun: boolean
 }
 
-/** Formats a failure for the terminal. */
+/** Formats a run for the terminal. The settings come last, because they can fill a screen. */
 export const renderFailure = (failure: Failure): string => {
   const { account } = failure
   return [
     ...verdictOf(failure),
-    '',
-    ...scheduleOf(failure),
+    ...(account.violation === undefined ? [] : ['', ...scheduleOf(failure)]),
     '',
     'trace:',
     ...account.summary.split('\n').flatMap(wrapNumbered),
-    ...evidenceOf(failure),
+    ...optionalSection('evidence', evidenceOf(failure)),
+    ...optionalSection('settings', settingsOf(failure)),
   ].join('\n')
 }
+
+const optionalSection = (title: string, lines: readonly string[]): readonly string[] =>
+  lines.length === 0 ? [] : ['', `${title}:`, ...lines.flatMap((line) => wrapIndented(line, '  '))]
 
 /** Returns the command line that replays the failure. */
 export const replayCommandOf = ({ token, node }: Pick<Failure, 'token' | 'node'>): string =>
   [ZAB, 'fuzz', '--replay', token, ...(node === undefined ? [] : ['--node', shellQuote(node)])].join(' ')
 
 /** Returns the header lines of a report: the verdict and its details. */
-export const verdictOf = (failure: Failure): readonly string[] => {
+const verdictOf = (failure: Failure): readonly string[] => {
   const { violation, steps, durationMs } = failure.account
   return [
     ...(violation === undefined
@@ -98,9 +101,9 @@ const scheduleOf = ({ account: { commands, summary }, commandsBefore }: Failure)
   ]
 }
 
-/** Returns the `[label, text]` pairs below the verdict: the injected bug, the clauses, the check and the setup. */
+/** Returns the `[label, text]` pairs below the verdict: the injected bug, the clauses, the check and the ensemble. */
 const remarksOn = (failure: Failure): readonly Remark[] => {
-  const { account, check, planted, broken, node, options, isShrinkingCutShort, isAnotherRun } = failure
+  const { account, check, planted, broken, node, isShrinkingCutShort, isAnotherRun } = failure
   const { violation } = account
   return [
     ...(planted === undefined ? [] : [['injected bug', `${planted.id}: ${planted.title}`] as const]),
@@ -108,22 +111,23 @@ const remarksOn = (failure: Failure): readonly Remark[] => {
     ...(violation === undefined
       ? []
       : [['found by', `the check ${check ?? violation.clause}, at ${violation.atMs} ms`] as const]),
-    ...(node === undefined ? describeSetup(options) : [['ensemble', pluralize(options.voters, 'server')] as const]),
+    ['ensemble', describeEnsemble(failure)],
     ...(isShrinkingCutShort ? [['note', SHRINKING_NOTE] as const] : []),
     ...(isAnotherRun ? [['note', node === undefined ? DIVERGENCE_NOTE : NODE_DIVERGENCE_NOTE] as const] : []),
   ]
 }
 
-const describeSetup = (options: Failure['options']): readonly Remark[] => {
-  const [kind, settings] =
-    'level' in options
-      ? ['as whole servers', describeHostSettings(options)]
-      : [pluralize(options.clients, 'client'), describeSettings(options)]
-  return [
-    ['ensemble', `${pluralize(options.voters, 'voter')}, ${pluralize(options.observers, 'observer')}, ${kind}`],
-    ...('level' in options ? [['faults', faultsIn(options).join(', ') || 'none'] as const] : []),
-    ...settings.map((setting) => ['setting', setting] as const),
-  ]
+const describeEnsemble = ({ node, options }: Failure): string => {
+  if (node !== undefined) return pluralize(options.voters, 'server')
+  const kind = 'level' in options ? 'as whole servers' : pluralize(options.clients, 'client')
+  return `${pluralize(options.voters, 'voter')}, ${pluralize(options.observers, 'observer')}, ${kind}`
+}
+
+/** Returns one line per setting that differs from the default. The program of `--node` has no settings. */
+export const settingsOf = ({ node, options }: Failure): readonly string[] => {
+  if (node !== undefined) return []
+  if (!('level' in options)) return describeSettings(options)
+  return [`faults: ${faultsIn(options).join(', ') || 'none'}`, ...describeHostSettings(options)]
 }
 
 /** Returns the details of a verdict as `label: text` lines. */
@@ -134,13 +138,11 @@ export const notesOf = (failure: Failure): readonly string[] =>
  * Returns the remaining lines of the checker's message. Omits the clauses cited by the last step, because they are
  * rarely the clauses that the bug violates.
  */
-const evidenceOf = ({ account: { violation } }: Failure): readonly string[] => {
-  const lines = linesWithoutClauses(violation?.what ?? '').slice(1)
-  return lines.length === 0 ? [] : ['', 'evidence:', ...lines.flatMap((line) => wrapIndented(line, '  '))]
-}
+const evidenceOf = ({ account: { violation } }: Failure): readonly string[] =>
+  linesWithoutClauses(violation?.what ?? '').slice(1)
 
 const SHRINKING_NOTE =
-  'shrinking did not finish, so the failure may not need all of these settings and commands. Raise --shrink'
+  'shrinking did not finish, so the failure may not need all the commands and settings below. Raise --shrink'
 
 const DIVERGENCE_NOTE =
   'this run differs from the recorded one, because the token comes from a different version of the code'

@@ -4,11 +4,10 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, mapLeft } from 'fp-ts/lib/Either.js'
 import { runHostSchedule } from '../../../model/host/run.js'
 import type { RunReport } from '../../../model/checks/report.js'
-import { wrapNumbered } from '../../../model/reports/columns.js'
 import { EXIT } from '../exit-code.js'
 import type { FuzzFlags } from './flags.js'
 import type { Failure } from './failure.js'
-import { failureToJson, renderFailure, verdictOf } from './failure.js'
+import { failureToJson, renderFailure } from './failure.js'
 import { STANDARD_OUTPUT, reportUsageError, printReport, printText, checkWritable, writeOut } from '../output.js'
 import { failureOf, hostFailureOf, nodeFailureOf } from './diagnose.js'
 import { isNodeScenario, withNodes } from './nodes.js'
@@ -90,9 +89,7 @@ const render = (failure: Failure, { summary, mermaid, json }: ReplayFlags): stri
   }
   if (summary === true || mermaid === true)
     return [...(summary === true ? [account.summary] : []), ...(mermaid === true ? [account.diagram] : [])].join('\n\n')
-  return account.violation === undefined
-    ? [...verdictOf(failure), '', 'trace:', ...account.summary.split('\n').flatMap(wrapNumbered)].join('\n')
-    : renderFailure(failure)
+  return renderFailure(failure)
 }
 
 const exitCodeOf = ({ violation }: RunReport): number => {

@@ -3,7 +3,7 @@ import { explainerPage } from '../../explainer/load-page.js'
 import { renderPage, titleOf } from '../../../model/fuzzing/page.js'
 import type { CampaignSummary } from '../../../oracle/fuzzing/fuzz.js'
 import type { Failure } from './failure.js'
-import { notesOf, renderFailure, replayCommandOf } from './failure.js'
+import { notesOf, renderFailure, replayCommandOf, settingsOf } from './failure.js'
 import type { FuzzFlags } from './flags.js'
 import { stepSummary } from './github.js'
 import { renderJunit } from './junit.js'
@@ -53,5 +53,5 @@ export const runPage = (failure: Failure): string => {
   const { account, token, node, options } = failure
   return node === undefined && !('level' in options)
     ? explainerPage({ token, title: titleOf(account) })
-    : renderPage(account, replayCommandOf(failure), notesOf(failure))
+    : renderPage(account, replayCommandOf(failure), notesOf(failure), settingsOf(failure))
 }
