@@ -15,6 +15,7 @@ import { databaseFold, itemsOf } from '../../src/service/snapshot.js'
 import * as SortedMaps from '../../src/service/sorted-map.js'
 import type { Transaction, TransactionRecord } from '../../src/service/transaction.js'
 import { find } from '../../src/service/tree.js'
+import { describeDifferences } from '../simulator/differences.js'
 import { isSameValue } from '../simulator/equality.js'
 import type { Random } from '../simulator/random.js'
 import type { Report } from '../simulator/world-observer.js'
@@ -104,8 +105,11 @@ const checkSnapshot = (
     .slice(first.index, index + 1)
     .reduce((state, entry) => replay(state, entry).database, snapshot.right)
   const [actual, expected] = [contentsOf(replayed), contentsOf(after)]
-  const wrong = [...expected.keys(), ...actual.keys()].find((key) => !isSameValue(actual.get(key), expected.get(key)))
-  if (wrong !== undefined) report('SM-4', `after replay over ${what}, the ${wrong} differs from the exact state`)
+  for (const part of new Set([...expected.keys(), ...actual.keys()])) {
+    const differences = describeDifferences(expected.get(part), actual.get(part))
+    if (differences !== undefined)
+      return report('SM-4', `after replay over ${what}, the ${part} differs from the exact state: ${differences}`)
+  }
 }
 
 /** Returns every state that the committed sequence passes through. Transactions that change nothing add none. */
@@ -138,6 +142,9 @@ const contentsOf = (database: Database): ReadonlyMap<string, unknown> => {
     if (item.kind === 'session') contents.set(`session 0x${item.id.toString(16)}`, item)
     else contents.set(`znode ${item.path || '/'}`, item.path.endsWith(`/${STATS}`) ? { ...item, data: null } : item)
   for (const [owner, { paths, bytes }] of SortedMaps.entries(database.ephemerals))
-    contents.set(`list of ephemeral znodes of 0x${owner.toString(16)}`, [bytes, SortedMaps.keys(paths).toSorted()])
+    contents.set(`list of ephemeral znodes of 0x${owner.toString(16)}`, {
+      bytes,
+      paths: SortedMaps.keys(paths).toSorted(),
+    })
   return contents.set('digest', digestOf(database))
 }

@@ -1,6 +1,6 @@
 /** Describes a response that differs from the result of the sequential model. */
 import type { FieldDifference, PartialResult, Result } from '../sequential/result.js'
-import { differencesOf } from '../sequential/result.js'
+import { differencesOf, showDifference } from '../sequential/result.js'
 import type { CompletedCall } from './history/history.js'
 import { isWrite } from './history/history.js'
 import type { Violation } from './verdict.js'
@@ -35,9 +35,6 @@ export const compareChildren = (
     surplus: got.filter((name) => !expected.includes(name)),
   }
 }
-
-const showDifference = ({ field, index, expected, got }: FieldDifference): string =>
-  `${index === undefined ? '' : `results[${index}].`}${field}: expected ${expected}, got ${got}`
 
 const anomalyOf = ({ field, expected, got }: FieldDifference): string => {
   if (field !== 'error') return `wrong-${field}`

@@ -94,13 +94,20 @@ export const projectResult = (result: Result, recorded: PartialResult): PartialR
 const projectStat = (stat: NodeStat, recorded: Partial<NodeStat>): Partial<NodeStat> =>
   Object.fromEntries(Object.entries(stat).filter(([name]) => name in recorded))
 
-/** A field in which a response differs from the model's result. The values are formatted. */
+/** A field in which a value differs from the expected one. Both values are formatted. */
 export interface FieldDifference {
+  /** Empty if the values have no fields. */
   readonly field: string
   readonly expected: string
   readonly got: string
   /** The index of the operation within a multi. */
   readonly index?: number
+}
+
+/** Formats a difference as `version: expected 2, got 1`. */
+export const showDifference = ({ field, index, expected, got }: FieldDifference): string => {
+  const path = index === undefined ? field : `results[${index}].${field}`
+  return `${path === '' ? '' : `${path}: `}expected ${expected}, got ${got}`
 }
 
 /** Returns the recorded fields that differ from the result. A different error hides all other fields. */

@@ -1,11 +1,12 @@
 /** Compares values with their decoded copies. */
 import type { Entry } from '../../src/core/message.js'
-import * as Zxids from '../../src/core/zxid.js'
 import type { Database } from '../../src/service/database.js'
+import { showSessionId } from '../../src/service/session.js'
 import { itemsOf } from '../../src/service/snapshot.js'
 import type { Transaction } from '../../src/service/transaction.js'
 
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+/** Returns whether the value is an object, an array or a byte array. */
+export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null
 
 /** Structural equality of plain data. A missing field equals an undefined one. */
@@ -31,17 +32,18 @@ const encodedFields = (transaction: unknown): unknown =>
     ? { ...transaction, digest: undefined }
     : transaction
 
-/** Compares two log entries. Ignores the configuration field, which a server derives from the transaction. */
+/** Returns the encoded part of a log entry. It omits the configuration, which a server derives from the transaction. */
+export const contentOfEntry = ({ zxid, transaction }: Entry<Transaction>): unknown => ({
+  zxid,
+  transaction: encodedFields(transaction),
+})
+
+/** Compares the encoded parts of two log entries. */
 export const isSameEntry = (first: Entry<Transaction>, second: Entry<Transaction> | undefined): boolean =>
-  second !== undefined &&
-  Zxids.equals(first.zxid, second.zxid) &&
-  isSameTransaction(first.transaction, second.transaction)
+  second !== undefined && isSameValue(contentOfEntry(first), contentOfEntry(second))
 
-/** Compares all sessions and nodes, in any order. */
-export const isSameDatabase = (first: Database, second: Database): boolean =>
-  isSameValue(itemsByKey(first), itemsByKey(second))
-
-const itemsByKey = (database: Database): unknown =>
+/** Returns the nodes by path and the sessions by id, so that their order does not affect a comparison. */
+export const contentOfDatabase = (database: Database): unknown =>
   Object.fromEntries(
-    Array.from(itemsOf(database), (item) => [item.kind === 'node' ? item.path : String(item.id), item] as const),
+    Array.from(itemsOf(database), (item) => [item.kind === 'node' ? item.path || '/' : showSessionId(item.id), item]),
   )

@@ -2,6 +2,7 @@
 import type { Shard } from '../../model/fuzzing/campaign.js'
 import { seedOfCase } from '../../model/fuzzing/campaign.js'
 import { sample } from '../../model/schedules/combinators.js'
+import { describeDifferences } from '../../model/simulator/differences.js'
 import type { FaultName } from '../../model/simulator/faults.js'
 import type { Search } from '../fuzzing/fuzz.js'
 import type { NodeRun } from './ensemble.js'
@@ -88,8 +89,7 @@ const checkDeterminism = async (nodes: Nodes, run: NodeRun, isOver: () => boolea
     `server ${first.server} responds differently to the same events. Discard all state at "start", use only "now" ` +
       'and "seed" for time and randomness, and iterate over maps in a fixed order',
     `input: ${quote(JSON.stringify(first.event))}`,
-    `first response: ${quote(JSON.stringify(first.actions))}`,
-    `second response: ${quote(JSON.stringify(second.actions))}`,
+    `second response: ${describeDifferences(first.actions, second.actions) ?? 'its keys are in another order'}`,
   ].join('\n')
   return { ...run, entries: run.entries.slice(0, index + 1), violation: { clause: 'UNKNOWN', what, atMs: first.atMs } }
 }

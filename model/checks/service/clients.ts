@@ -371,7 +371,7 @@ export class ClientsCheck {
     const { phase, isLocal } = connection
     if (phase === 'rejected') {
       connection.closing = 'required'
-      return expectEqual(step, 'SESS-4', 'id and timeout of a rejected session', [sessionId, timeoutMs], [0n, 0])
+      return expectEqual(step, 'SESS-4', 'rejected session', { sessionId, timeoutMs }, { sessionId: 0n, timeoutMs: 0 })
     }
     if (phase !== 'creating' && phase !== 'accepted')
       return step.report('SESS-3', `answered a handshake unexpectedly, while the connection was in phase ${phase}`)
@@ -379,8 +379,12 @@ export class ClientsCheck {
       this.checkNewSession(step, sessionId, timeoutMs)
       connection.session = sessionId
     }
-    const expected = [connection.session, connection.timeoutMs, step.before.isReadOnly]
-    expectEqual(step, 'SESS-1', 'id, timeout and mode of a session', [sessionId, timeoutMs, readOnly], expected)
+    const expected = {
+      sessionId: connection.session,
+      timeoutMs: connection.timeoutMs,
+      readOnly: step.before.isReadOnly,
+    }
+    expectEqual(step, 'SESS-1', 'accepted session', { sessionId, timeoutMs, readOnly }, expected)
     connection.phase = 'open'
     if (isLocal) this.local.grant(step, sessionId, timeoutMs)
     this.touch(step, connection, 'required')

@@ -189,8 +189,8 @@ const checkTimestamps = (step: ObservedStep, replica: ModelReplica, { body }: Re
 const BYTES_PER_NAME = 20
 
 /**
- * Checks the audit entries in `effect`, which follows the response to a write. Each change needs one entry of the form
- * [operation, path, outcome]. A failed multi has a single entry.
+ * Checks the audit entries in `effect`, which follows the response to a write. Each change needs one entry. A failed
+ * multi has a single entry.
  */
 const checkAudit = (step: ObservedStep, request: Request, result: Result, effect: ServerEffect | undefined): void => {
   // Entries without `users` do not come from a client's request.
@@ -202,16 +202,17 @@ const checkAudit = (step: ObservedStep, request: Request, result: Result, effect
     // Only creates have `flags`. All kinds of create share one name, and log the path actually created.
     const operation = 'flags' in part ? 'create' : part.op
     const partResult = result.results?.[index] ?? result
-    return [[operation, partResult.path ?? part.path, outcome]]
+    return [{ operation, path: partResult.path ?? part.path, outcome }]
   })
-  if (request.op === 'setACL') changes.push(['setAcl', request.path, outcome])
-  const expected = request.op === 'multi' && outcome === 'failure' ? [['multiOperation', undefined, outcome]] : changes
+  if (request.op === 'setACL') changes.push({ operation: 'setAcl', path: request.path, outcome })
+  const expected =
+    request.op === 'multi' && outcome === 'failure' ? [{ operation: 'multiOperation', outcome }] : changes
   if (expected.length > 0)
     expectEqual(
       step,
       'ACCOUNTING',
       'audit entries',
-      entries.map((each) => [each.operation, each.path, each.result]),
+      entries.map(({ operation, path, result }) => ({ operation, path, outcome: result })),
       expected,
     )
 }

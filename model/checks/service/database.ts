@@ -4,6 +4,7 @@ import type { Database } from '../../../src/service/database.js'
 import { digestOf, ephemeralBytesOf, ephemeralsOf, reapableOf } from '../../../src/service/database.js'
 import { CONFIGURATION_PATH } from '../../../src/service/path.js'
 import type { SessionId } from '../../../src/service/session.js'
+import { showSessionId } from '../../../src/service/session.js'
 import * as SortedMaps from '../../../src/service/sorted-map.js'
 import type { Node } from '../../../src/service/tree.js'
 import { statOf, subtree } from '../../../src/service/tree.js'
@@ -34,24 +35,25 @@ const checkNodes = (step: ObservedStep, replica: ModelReplica, nodes: NodeList):
     const { data, stat } = replica.read('getData', path)
     // A missing node was reported above. The model does not track the configuration node's contents.
     if (stat === undefined || path === CONFIGURATION_PATH) continue
-    const expected = [data, replica.read('getACL', path).acl, { ...stat, ...replica.timesOf(stat) }]
-    expectEqual(step, 'SM-1', `node ${path || '/'}`, [node.data, node.acl, statOf(node)], expected)
+    const expected = { data, acl: replica.read('getACL', path).acl, stat: { ...stat, ...replica.timesOf(stat) } }
+    expectEqual(step, 'SM-1', `node ${path || '/'}`, { data: node.data, acl: node.acl, stat: statOf(node) }, expected)
   }
 }
 
 /** Checks the tree's stored counts and sizes against totals that are recomputed from its nodes. */
 const checkTreeTotals = (step: ObservedStep, { tree }: Database, nodes: NodeList): void => {
   const descendants = nodes.slice(1)
-  const stored = [tree.nodeCount, tree.root.descendantCount, tree.root.descendantBytes]
-  const recomputed = [nodes.length, descendants.length, sumOf(descendants, ([, { data }]) => data?.length ?? 0)]
-  expectEqual(step, 'ACCOUNTING', 'node count, descendant count and data size of the tree', stored, recomputed)
+  const descendantBytes = sumOf(descendants, ([, { data }]) => data?.length ?? 0)
+  expectEqual(step, 'ACCOUNTING', 'node count of the tree', tree.nodeCount, nodes.length)
+  expectEqual(step, 'ACCOUNTING', 'descendant count of the root', tree.root.descendantCount, descendants.length)
+  expectEqual(step, 'ACCOUNTING', 'data size below the root', tree.root.descendantBytes, descendantBytes)
 }
 
 /** Checks that saving and loading a snapshot preserves the digest and the size of the tree. */
 const checkReload = (step: ObservedStep, database: Database): void => {
-  const summaryOf = (each: Database): unknown => [digestOf(each), each.tree.approximateDataSize]
+  const summaryOf = (each: Database): unknown => ({ digest: digestOf(each), size: each.tree.approximateDataSize })
   const copy = tryReload(database)
-  expectEqual(step, 'SM-5', 'digest and size of the tree after a reload', copy && summaryOf(copy), summaryOf(database))
+  expectEqual(step, 'SM-5', 'the tree after a reload', copy && summaryOf(copy), summaryOf(database))
 }
 
 /** Checks every session and the related metrics. `ephemeralCount` is the number of ephemeral nodes in the tree. */
@@ -60,9 +62,8 @@ const checkSessions = (step: ObservedStep, replica: ModelReplica, database: Data
   for (const session of replica.sessions.keys()) ownedCount += checkSession(step, replica, database, session)
   expectEqual(step, 'SESS-1', 'ephemeral nodes with a live owner', ownedCount, ephemeralCount)
   const metrics = metricsOf({ ...step.after, database })
-  const actual = [metrics.globalSessions, metrics.ephemeralCount, metrics.digestMismatches]
-  const expected = [replica.sessions.size, ephemeralCount, 0]
-  expectEqual(step, 'ACCOUNTING', 'metrics of sessions, ephemeral nodes and digest mismatches', actual, expected)
+  const expected = { ...metrics, globalSessions: replica.sessions.size, ephemeralCount, digestMismatches: 0 }
+  expectEqual(step, 'ACCOUNTING', 'metrics', metrics, expected)
 }
 
 const LENGTH_PREFIX_BYTES = 4
@@ -71,11 +72,12 @@ const LENGTH_PREFIX_BYTES = 4
 const checkSession = (step: ObservedStep, replica: ModelReplica, database: Database, session: SessionId): number => {
   const listing = replica.service.execute(session, { op: 'getEphemerals', prefix: null }, database.lastProcessed)
   const paths = listing.children ?? []
-  const actual = [SortedMaps.get(database.sessions, session), ephemeralsOf(database, session).toSorted()]
-  const expected = [replica.sessions.get(session), paths]
-  expectEqual(step, 'SESS-1', 'timeout and ephemeral nodes of a session', actual, expected)
+  const name = `session ${showSessionId(session)}`
+  const timeoutMs = SortedMaps.get(database.sessions, session)
+  expectEqual(step, 'SESS-1', `timeout of ${name}`, timeoutMs, replica.sessions.get(session))
+  expectEqual(step, 'SESS-1', `ephemeral nodes of ${name}`, ephemeralsOf(database, session).toSorted(), paths)
   const storedBytes = ephemeralBytesOf(database, session)
   const encodedBytes = sumOf(paths, (path) => LENGTH_PREFIX_BYTES + utf8Bytes(path))
-  expectEqual(step, 'ACCOUNTING', 'total size of the ephemeral paths of a session', storedBytes, encodedBytes)
+  expectEqual(step, 'ACCOUNTING', `total size of the ephemeral paths of ${name}`, storedBytes, encodedBytes)
   return paths.length
 }

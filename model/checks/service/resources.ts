@@ -82,9 +82,9 @@ export class ResourceCheck {
     expectEqual(
       step,
       'ACCOUNTING',
-      'queued load of a connection, whether it is paused, and whether it awaits ClientReady',
-      [connection.localWeight, this.paused.has(id), this.awaited.has(id)],
-      [localWork, reading !== 'on', responses === 'awaiting'],
+      `connection ${id}`,
+      { queuedLoad: connection.localWeight, isPaused: this.paused.has(id), awaitsClient: this.awaited.has(id) },
+      { queuedLoad: localWork, isPaused: reading !== 'on', awaitsClient: responses === 'awaiting' },
     )
   }
 }
@@ -118,9 +118,9 @@ const checkWatchTable = (step: ObservedStep): void => {
   expectEqual(
     step,
     'ACCOUNTING',
-    'number of watches and total length of their paths',
-    [watches.size, watches.pathLength],
-    [sumOf(usages, ({ size }) => size), sumOf(usages, ({ pathLength }) => pathLength)],
+    'totals of all watches',
+    { size: watches.size, pathLength: watches.pathLength },
+    { size: sumOf(usages, ({ size }) => size), pathLength: sumOf(usages, ({ pathLength }) => pathLength) },
   )
   expectAtMost(step, 'bytes of all watches', Watches.costOf(watches), limits.watchBytes)
   const registered = sumOf(Watches.KINDS, (kind) =>

@@ -1,6 +1,6 @@
 /** The input type and assertions of the service checks. */
 import type { ServerTimer } from '../../../src/server/event.js'
-import { isSameValue } from '../../simulator/equality.js'
+import { describeDifferences } from '../../simulator/differences.js'
 import type { Report, Step } from '../../simulator/world-observer.js'
 
 /** A step, and a function that reports violations of its server. */
@@ -12,17 +12,7 @@ export interface ObservedStep extends Step {
 export const hasFired = ({ event }: ObservedStep, timer: ServerTimer): boolean =>
   event.kind === 'TimerFired' && event.timer === timer
 
-const MAX_SHOWN = 600
-
-/** Formats a value as JSON of bounded length for a violation report. Byte arrays are abbreviated. */
-const show = (value: unknown): string => JSON.stringify(value ?? null, (_, part) => toJson(part)).slice(0, MAX_SHOWN)
-
-const toJson = (value: unknown): unknown => {
-  if (typeof value === 'bigint') return String(value)
-  return value instanceof Uint8Array ? `${value.length} bytes: ${value.subarray(0, 20).join(' ')}` : value
-}
-
-/** Reports `clause` unless the two values are structurally equal. */
+/** Reports `clause` with the fields that differ, if any. Pass several values as a record, so that each has a name. */
 export const expectEqual = (
   step: ObservedStep,
   clause: string,
@@ -30,7 +20,8 @@ export const expectEqual = (
   actual: unknown,
   expected: unknown,
 ): void => {
-  if (!isSameValue(actual, expected)) step.report(clause, `${subject}: got ${show(actual)}, expected ${show(expected)}`)
+  const differences = describeDifferences(expected, actual)
+  if (differences !== undefined) step.report(clause, `${subject}: ${differences}`)
 }
 
 /** Reports a value that exceeds its limit. */

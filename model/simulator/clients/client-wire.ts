@@ -15,7 +15,7 @@ import type { WireError } from '../../../src/wire/error.js'
 import { showWireError } from '../../../src/wire/error.js'
 import { FrameSplitter } from '../../../src/wire/frame.js'
 import { Writer } from '../../../src/wire/jute.js'
-import { isSameValue } from '../equality.js'
+import { describeDifferences } from '../differences.js'
 import type { Report } from '../world-observer.js'
 
 export type ClientInput = Extract<ServerEvent, { readonly kind: 'ClientConnect' | 'ClientRequested' }>
@@ -88,13 +88,14 @@ const valueOrReport = <A>(result: Either<WireError, A>, report: Report): A | und
 }
 
 /**
- * Returns whether a request is unchanged after encoding and decoding. The buffer starts small, to detect an encoder
- * that reserves too little space.
+ * Reports a request that changes after encoding and decoding. The buffer starts small, to detect an encoder that
+ * reserves too little space.
  */
-export const survivesEncoding = (request: Request): boolean => {
+export const checkEncoding = (report: Report, request: Request): void => {
   const writer = new Writer(1)
   encodeClientRequest(writer, { xid: 1, request })
   // Skip the frame's 32-bit length prefix.
   const decoded = decodeClientRequest(writer.subarray(Int32Array.BYTES_PER_ELEMENT))
-  return !isLeft(decoded) && isSameValue(request, decoded.right.request)
+  const differences = describeDifferences(request, isLeft(decoded) ? undefined : decoded.right.request)
+  if (differences !== undefined) report('WIRE', `a ${request.op} request does not survive encoding: ${differences}`)
 }

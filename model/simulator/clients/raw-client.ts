@@ -9,7 +9,7 @@ import type { Command } from '../command.js'
 import { requestOfRaw } from '../raw-request.js'
 import type { ClientLink, FromServer } from './client-link.js'
 import * as Links from './client-link.js'
-import { survivesEncoding } from './client-wire.js'
+import { checkEncoding } from './client-wire.js'
 import type { SessionHost } from './session.js'
 
 export const RAW_CLIENTS = 4
@@ -53,8 +53,7 @@ export class RawClient {
   send(command: Extract<Command, { readonly kind: 'rawSend' }>): void {
     if (this.link === undefined) this.open({})
     const request = requestOfRaw(command.request, this.seen)
-    if (!survivesEncoding(request))
-      this.host.report('WIRE', `a ${request.op} request differs after encoding and decoding`)
+    checkEncoding(this.host.report, request)
     this.write(request)
   }
 

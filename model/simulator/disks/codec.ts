@@ -1,5 +1,5 @@
 /** Passes the contents of a disk through the file formats of src/wire. The server gets the decoded values. RECV-11. */
-import { isLeft, isRight } from 'fp-ts/lib/Either.js'
+import { isLeft } from 'fp-ts/lib/Either.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Entry } from '../../../src/core/message.js'
 import * as Sequences from '../../../src/core/sequence.js'
@@ -20,7 +20,8 @@ import { decodeEpoch, encodeEpoch } from '../../../src/wire/number-file.js'
 import { encodeSnapshotFile, SnapshotFileDecoder } from '../../../src/wire/snapshot-file.js'
 import { decodeTransaction } from '../../../src/wire/transaction.js'
 import { Writer } from '../../../src/wire/jute.js'
-import { isSameDatabase, isSameEntry, isSameValue } from '../equality.js'
+import { describeDifferences } from '../differences.js'
+import { contentOfDatabase, contentOfEntry } from '../equality.js'
 import type { Random } from '../random.js'
 import type { Report } from '../world-observer.js'
 import type { Recovered } from './contents.js'
@@ -96,8 +97,8 @@ const rereadLog = (report: Report, log: Log, tail: Uint8Array): Log => {
   const found = readLog(file)
   // The last byte that a checksum covers. A one-byte end mark follows each record.
   const flipOffset = tailOffset - 2
-  if (found.length !== log.length || !log.every((entry, index) => isSameEntry(entry, found[index])))
-    report('RECV-11', `recovery reads [${show(found)}], which differs from the written records [${show(log)}]`)
+  const differences = describeDifferences(log.map(contentOfEntry), found.map(contentOfEntry))
+  if (differences !== undefined) report('RECV-11', `recovery does not read the written records: ${differences}`)
   else if (scanRecord(file, tailOffset, IS_WHOLE_FILE).kind === 'Corrupt')
     report('RECV-11', 'recovery treats padding or a torn record as corruption')
   else if (log.length > 0 && readLog(file.with(flipOffset, (file[flipOffset] ?? 0) ^ 1)).length === log.length)
@@ -138,12 +139,15 @@ const rereadSnapshot = (report: Report, database: Database): Database => {
       chunk.fill(0xee)
     }
   const file = decoder.finish(zxid)
-  if (isRight(file)) {
-    const { database: decoded, isMarked: _, ...trailers } = file.right
-    if (isSameDatabase(database, decoded) && isSameValue(trailers, { digest, lastZxid: zxid })) return decoded
+  const fail = (why: string): Database => {
+    report('WIRE', `the snapshot of ${Zxids.show(zxid)} ${why}`)
+    return database
   }
-  report('WIRE', `the snapshot of ${Zxids.show(zxid)} does not decode to the state that was written`)
-  return database
+  if (isLeft(file)) return fail('cannot be decoded')
+  const { database: decoded, isMarked: _, ...trailers } = file.right
+  const differences = describeDifferences(
+    { items: contentOfDatabase(database), digest, lastZxid: zxid },
+    { items: contentOfDatabase(decoded), ...trailers },
+  )
+  return differences === undefined ? decoded : fail(`does not decode to the state that was written: ${differences}`)
 }
-
-const show = (log: Log): string => log.map(({ zxid }) => Zxids.show(zxid)).join(' ')

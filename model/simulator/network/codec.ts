@@ -14,7 +14,8 @@ import { FrameSplitter } from '../../../src/wire/frame.js'
 import { encodePacket, encodeSnapshotStream, QuorumDecoder } from '../../../src/wire/quorum.js'
 import { Writer } from '../../../src/wire/jute.js'
 import * as Zxids from '../../../src/core/zxid.js'
-import { isSameDatabase, isSameEntry, isSameValue } from '../equality.js'
+import { describeDifferences } from '../differences.js'
+import { contentOfDatabase, contentOfEntry } from '../equality.js'
 import type { Report } from '../world-observer.js'
 
 /** The decoder for one end of a connection. */
@@ -72,9 +73,10 @@ const makeDecoder = (report: Report, server: ServerId, from: ServerId, side: Con
     for (const { learner } of decoded.right)
       if (learner !== undefined && learner.id !== from) fail(`decodes the id of server ${from} as ${learner.id}`)
     const packets = decoded.right.map(({ packet }) => packet)
-    for (const packet of packets)
-      if (!isSamePacket(sent.shift(), packet))
-        fail(`decodes a ${packet.type} that differs from the packet of server ${from}`)
+    for (const packet of packets) {
+      const differences = describeDifferences(contentOf(sent.shift()), contentOf(packet))
+      if (differences !== undefined) fail(`decodes a ${packet.type} from server ${from} wrongly: ${differences}`)
+    }
     return packets
   }
   return { expect: (packet) => void sent.push(packet), feed }
@@ -87,17 +89,15 @@ const roundTripNotification = (report: Report, notification: Notification): Noti
   const frames = new FrameSplitter(MAXIMUM_NOTIFICATION_LENGTH).split(encodeNotification(notification, text))
   const [frame] = isLeft(frames) ? [] : frames.right
   const decoded = frame === undefined ? undefined : decodeNotification(frame)
-  if (decoded !== undefined && !isLeft(decoded) && isSameValue(notification, decoded.right)) return decoded.right
-  report('WIRE', 'a notification does not decode to the value that was sent')
+  const copy = decoded === undefined || isLeft(decoded) ? undefined : decoded.right
+  const differences = describeDifferences(notification, copy)
+  if (differences === undefined) return copy
+  report('WIRE', `a notification does not decode to the value that was sent: ${differences}`)
   return undefined
 }
 
-/** Compares a packet with its decoded copy. Snapshots and entries are compared by content, not by representation. */
-const isSamePacket = (sent: Packet | undefined, decoded: Packet): boolean => {
-  if (sent === undefined) return false
-  if (sent.type === 'SNAP' && decoded.type === 'SNAP')
-    return Zxids.equals(sent.zxid, decoded.zxid) && isSameDatabase(sent.snapshot, decoded.snapshot)
-  return 'entry' in sent && 'entry' in decoded
-    ? isSameEntry(sent.entry, decoded.entry) && isSameValue({ ...sent, entry: decoded.entry }, decoded)
-    : isSameValue(sent, decoded)
+/** Returns what the decoded copy of a packet must preserve. Snapshots and entries may change their representation. */
+const contentOf = (packet: Packet | undefined): unknown => {
+  if (packet?.type === 'SNAP') return { type: 'SNAP', zxid: packet.zxid, snapshot: contentOfDatabase(packet.snapshot) }
+  return packet !== undefined && 'entry' in packet ? { ...packet, entry: contentOfEntry(packet.entry) } : packet
 }
