@@ -2,7 +2,7 @@
 #
 # By default, the workflow fuzzes its own repository, which must be this project or a fork. To fuzz another repository,
 # set the Actions variables ZAB_REPOSITORY (owner/name) and ZAB_REF (a tag or commit).
-# To fuzz an application that uses ZooKeeper, see docs/testing.md instead.
+# docs/fuzz.md explains the reports. To fuzz an application that uses ZooKeeper, see docs/testing.md instead.
 #
 # A failure appears in the run summary and in the JUnit report, fuzz.xml. Reproduce it with its replay token:
 # npm run -s zab -- fuzz --replay TOKEN --html run.html

@@ -29,6 +29,7 @@ const pages = [
   'docs/glossary.md',
   'docs/exercises.md',
   'docs/testing.md',
+  'docs/fuzz.md',
   'docs/reconfiguration.md',
   'docs/data-directory.md',
   'docs/configuration.md',
@@ -137,6 +138,12 @@ const checks: Readonly<Record<string, Check>> = {
   'npm run explain': { kind: 'elsewhere', by: 'test/browser/explainer.test.ts', evidence: 'servePage(explainerPage(' },
   'npm run build:explainer': { kind: 'elsewhere', by: 'test/browser/explainer.test.ts', evidence: 'build:explainer' },
   'zab prove': { kind: 'elsewhere', by: 'test/tools/cli/prove/subjects.test.ts', evidence: 'proveBothAsJson()' },
+  'zab fuzz --budget 60s': { kind: 'sample', more: '--level world --cases 1' },
+  'zab fuzz --bug ZK-1367 --cases 10': {
+    kind: 'elsewhere',
+    by: 'test/tools/cli/fuzz/command.test.ts',
+    evidence: 'docs/fuzz.md',
+  },
   'zab fuzz --level world --cases 100': { kind: 'sample', more: '--cases 3 --seed 1' },
   'zab fuzz --level world --budget 60s': {
     kind: 'elsewhere',

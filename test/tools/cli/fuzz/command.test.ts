@@ -102,6 +102,16 @@ describe('zab fuzz', () => {
     expect(readFileSync(inside('run.html'), 'utf8')).toContain(`id="run">run=${failure.token}</script>`)
   })
 
+  it('prints the report that docs/fuzz.md shows', async () => {
+    const page = readFileSync(path.join(root, 'docs/fuzz.md'), 'utf8')
+    const [, command = '', report] = /^```sh\nzab (.*)\n```\n\n```text\n([^`]*)```$/m.exec(page) ?? []
+    // The longer limit lets shrinking finish on a busy machine.
+    const { status, stdout } = await run([...command.split(' '), '--shrink', '2m'])
+    // The last paragraph has the elapsed time and the replay command.
+    expect(`${stdout.split('\n\n').slice(0, -1).join('\n\n')}\n`).toBe(report)
+    expect(status).toBe(1)
+  })
+
   it('prints coverage with --coverage', async () => {
     const args = ['fuzz', '--bug', 'ZK-1291', '--cases', '9', '--shrink', '2m', '--coverage']
     expect((await run(args)).stdout).toMatch(SITUATION)
