@@ -139,5 +139,7 @@ describe('a campaign of nodes', () => {
       return [{ type: 'write', record: starts }]
     })
     expect(result?.violation?.clause).toBe('UNKNOWN')
+    // The first start of the second run follows one start per server.
+    expect(result?.violation?.what).toContain(`[0].record: expected 1, got ${options.servers + 1}`)
   })
 })
