@@ -136,6 +136,7 @@ const checks: Readonly<Record<string, Check>> = {
   },
   sync: { kind: 'elsewhere', by: 'test/docs/troubleshooting.test.ts', evidence: "shell('write'" },
   'npm run explain': { kind: 'elsewhere', by: 'test/browser/explainer.test.ts', evidence: 'servePage(explainerPage(' },
+  'zab explain': { kind: 'elsewhere', by: 'package.json', evidence: 'bootstrap.mjs zab explain"' },
   'npm run build:explainer': { kind: 'elsewhere', by: 'test/browser/explainer.test.ts', evidence: 'build:explainer' },
   'zab prove': { kind: 'elsewhere', by: 'test/tools/cli/prove/subjects.test.ts', evidence: 'proveBothAsJson()' },
   'zab fuzz --budget 60s': { kind: 'sample', more: '--level world --cases 1' },
@@ -269,12 +270,13 @@ const checks: Readonly<Record<string, Check>> = {
 /** Returns the key of a command in `checks`. `npm run zab --` and the installed `zab` share their checks. */
 const normalize = (command: string): string => command.replace(/^npm run (?:-s )?zab -- /, 'zab ')
 
-/** Returns the lines of all `sh` code blocks, except comments and blank lines, and the commands in tables of evidence. */
+/** Returns the lines of all `sh` code blocks, except comments and blank lines, and the commands in tables of evidence or uses. */
 const commandsIn = (markdown: string): readonly string[] => [
   ...Array.from(markdown.matchAll(/^```sh\n([^]*?)^```$/gm)).flatMap(([, block]) =>
     (block ?? '').split('\n').filter((line) => line.trim() !== '' && !line.startsWith('#')),
   ),
   ...(markdown.match(/(?<=^\| \*\*(?:Proved|Explored|Tested)\*\* \|.*\| `)[^`]+(?=` \|$)/gm) ?? []),
+  ...(markdown.match(/(?<=^\| \*\*(?:Learn|Fuzz|Check|Run)\*\* [^|]*\| `)[^`]+/gm) ?? []),
 ]
 
 const scripts = (): Readonly<Record<string, string>> => {
