@@ -19,7 +19,7 @@ import { permuteTransition, unpackTransition } from './system/transition.js'
 import { successors } from './system/actions.js'
 import type { Violation } from '../refinement/violation.js'
 import type { Reductions } from './reductions.js'
-import { withElections } from './reductions.js'
+import { withoutSymmetry } from './reductions.js'
 import { permuteNode, permuteItem, permuteNodeWithConfigurations } from './system/permutation.js'
 import { classify, takeInvisibleSteps } from './reductions/partial-order.js'
 import type { NodeState } from './system/node-state.js'
@@ -37,7 +37,7 @@ export interface Model extends TransitionSystem<Transition, Violation> {
 /** Creates the transition system for the given bounds and rules. Votes and disk damage disable symmetry reduction. */
 export const makeModel = (setting: ModelOptions): Model => {
   const isSymmetric = setting.bounds.elections === undefined && setting.bounds.damaged === undefined
-  const reductions = isSymmetric ? setting.reductions : withElections(setting.reductions)
+  const reductions = isSymmetric ? setting.reductions : withoutSymmetry(setting.reductions)
   const ensemble = makeEnsembleModel({ ...setting, reductions }, hooksOf(reductions, systemFor(setting.bounds)))
   const { layout, channels, nodes, abstraction } = ensemble
   const { canonicalize, imagesOf } = canonicalizerOf(ensemble)

@@ -25,15 +25,15 @@ export interface Reductions {
 }
 
 /**
- * Returns the reductions that are sound with fast leader election. Only symmetry is unsound, because votes compare
- * server ids.
+ * Returns the reductions that are sound if server ids matter. Votes compare them, and `Bounds.damaged` lists them. Only
+ * symmetry is then unsound.
  *
  * The other reductions cannot change a vote. A server votes with its in-memory epoch and history. After the election,
  * it replies to other servers with the vote that won. Neither vote depends on what those reductions change: unsynced
  * writes, leader or learner state, the abstract state and the remaining budget. A write leads to the same in-memory
  * state whether it is fsynced before or after the server leaves its role.
  */
-export const withElections = (reductions: Reductions): Reductions => ({ ...reductions, symmetry: false })
+export const withoutSymmetry = (reductions: Reductions): Reductions => ({ ...reductions, symmetry: false })
 
 export const noReductions: Reductions = {
   syncWhatIsAwaited: false,

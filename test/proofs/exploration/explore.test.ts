@@ -99,12 +99,13 @@ describe('individual reductions', () => {
     'subsumption',
     'symmetry',
   ] as const
+  const [transactions, unreducedStates] = [sized(1, 2), sized(10_097, 97_721)]
   for (const name of names)
     it(`${name} reduces the state count and preserves the verdicts`, () => {
       const alone = { ...noReductions, [name]: true }
-      const held = run([2, sized(1, 2), 1, 0], alone)
+      const held = run([2, transactions, 1, 0], alone)
       expect(held.verdict).toBe('Held')
-      expect(held.states).toBeLessThan(sized(10_097, 97_721))
+      expect(held.states).toBeLessThan(unreducedStates)
       for (const [id, bounds] of bugsFound)
         if (bounds[0] === 2) expect([id, run(bounds, alone, faultOf(id)).verdict]).toEqual([id, 'Violated'])
     })

@@ -12,7 +12,7 @@ import { explore } from '../../../proofs/exploration/explore.js'
 import { fastElection } from '../../../proofs/exploration/system/fast-election.js'
 import { takeStep } from '../../../proofs/exploration/system/node-step.js'
 import type { Reductions } from '../../../proofs/exploration/reductions.js'
-import { allReductions, noReductions, withElections } from '../../../proofs/exploration/reductions.js'
+import { allReductions, noReductions, withoutSymmetry } from '../../../proofs/exploration/reductions.js'
 import { normalizePeer, serializeNode } from '../../../proofs/exploration/system/node-state.js'
 import { showCounterexample } from '../../../proofs/exploration/system/counterexample.js'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
@@ -112,18 +112,19 @@ describe('reductions', () => {
     'deadVariableProjection',
     'subsumption',
   ] as const
+  const [transactions, unreducedStates] = [sized(1, 2), sized(2087, 11_137)]
   for (const name of names)
     it(`${name} reduces the state count and preserves the verdicts`, { tags: 'full' }, () => {
       const alone = { ...noReductions, [name]: true }
-      const held = run([2, sized(1, 2), 1, 0], alone)
+      const held = run([2, transactions, 1, 0], alone)
       expect(held.verdict).toBe('Held')
-      expect(held.states).toBeLessThan(sized(2087, 11_137))
+      expect(held.states).toBeLessThan(unreducedStates)
       for (const [id, bounds] of bugsFound)
         expect([id, run(bounds, alone, faultOf(id)).verdict]).toEqual([id, 'Violated'])
     })
 
   it('symmetry is disabled because votes compare server ids', () => {
-    expect(withElections(allReductions)).toEqual({ ...allReductions, symmetry: false })
+    expect(withoutSymmetry(allReductions)).toEqual({ ...allReductions, symmetry: false })
     const symmetric = { ...noReductions, symmetry: true }
     expect(run([2, 1, 1, 0], symmetric)).toMatchObject({ states: run([2, 1, 1, 0], noReductions).states })
   })
