@@ -3,7 +3,7 @@
  * character for the learner, one for the epoch, and one per eight facts about the connection.
  *
  * The protocol never compares connections by id. The list is therefore sorted by learner and epoch, and then by age. It
- * has no fixed size, so no run can exhaust it. The functions of a connection are ghost state, and are not encoded.
+ * has no fixed size, so no run can exhaust it. Ghost functions, such as `candidateEpoch`, are not encoded.
  */
 import type { SymbolOf } from '../../../spec/logic/formula.js'
 import type { RelationTable, Structure } from '../../../spec/logic/structure.js'

@@ -108,7 +108,12 @@ const method = (scope: Scope, node: ts.CallExpression, callee: ts.PropertyAccess
 }
 
 /** Returns a remedy if the method's definition in Source/Js.lean would be wrong for this call. */
-const restrictionOf = (program: ts.Program, name: string, node: ts.CallExpression, receiver: ts.Node) => {
+const restrictionOf = (
+  program: ts.Program,
+  name: string,
+  node: ts.CallExpression,
+  receiver: ts.Node,
+): string | undefined => {
   const { arguments: values } = node
   const unless = (isCovered: boolean, remedy: string): string | undefined => (isCovered ? undefined : remedy)
   const elementOf = (array: ts.Node): ts.Type | undefined => typeAt(program, array).getNumberIndexType()

@@ -44,7 +44,7 @@ export const UNDEFINED = term('V.undefined', V)
 /** Returns a function of Source/Js.lean. */
 export const js = (name: string, from: readonly Sort[], to: Sort): Term => term(`Js.${name}`, arrow(from, to))
 
-/** Returns a Lean string literal. Lean rejects the two escapes of JSON that it lacks. */
+/** Returns a Lean string literal. Lean lacks JSON's `\b` and `\f`, so a text with either fails to compile. */
 export const quote = (text: string): string => JSON.stringify(text)
 
 /** Returns the code of a function. A function without parameters is its result, because the core is pure. */
