@@ -15,6 +15,7 @@ import { properties } from '../../../spec/properties.js'
 import { acceptedEpoch, countedPromise, isCollecting, isDoomed } from '../../../spec/protocol/symbols.js'
 import { protocol } from '../../../spec/protocol/system.js'
 
+/** The attempt of server 4 to start epoch 2. Server 5 has promised that epoch, and has recovered in epoch 1. */
 const CANDIDACY = '4@2*'
 
 const compiled = compileSystem(protocol)
@@ -42,6 +43,8 @@ it('keeps the invariant while a doomed candidacy counts a forgotten promise', ()
 })
 
 it('refuses the promise that would complete the quorum of a doomed candidacy', () => {
-  const { refused } = run([...forgottenPromiseIsCounted, count(3, 4, 2, { current: '1', last: '1:1' })])
+  const [sender, candidate, epoch] = [3, 4, 2]
+  const lastPromise = count(sender, candidate, epoch, { current: '1', last: '1:1' })
+  const { refused } = run([...forgottenPromiseIsCounted, lastPromise])
   expect(refused?.guards.map(({ name }) => name)).toEqual(['the sender has no later epoch'])
 })

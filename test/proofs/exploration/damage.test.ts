@@ -102,7 +102,7 @@ describe('exhaustive search with one bad disk and stale votes', () => {
   const written = [startsEpoch(3, 1, 2), writes]
 
   /** Searches from the state after the prefix and the loss of the disk of server 1. */
-  const runAfter = (prefix: readonly Filter[], timeouts: number, chosen: Rules = rules) => {
+  const runAfter = (prefix: readonly Filter[], { timeouts }: { readonly timeouts: number }, chosen: Rules = rules) => {
     const bounds = { servers: 3, transactions: 2, timeouts, restarts: 1, leaderships: 2, damaged: [1] }
     const model = makeModel({ bounds, rules: chosen, reductions: allReductions })
     const initial = [...prefix, isWipe].reduce((state, each) => advance(model, state, each), model.initial)
@@ -111,15 +111,19 @@ describe('exhaustive search with one bad disk and stale votes', () => {
 
   // In both cases, the wiped server has promised a later epoch to server 2, and can still join server 3.
   it.each([
-    ['leader synchronizes a wiped voter at once', [obtainsPromise(3), timesOut, obtainsPromise(2)], 2, 2889],
-    ['fence accepts an old commit', [...written, losesFollowers, obtainsPromise(2)], 3, 15_711],
-  ] as const)('finds a truncated commit only with the fault "%s"', (name, prefix, timeouts, states) => {
-    expect(runAfter(prefix, timeouts, faults[name].rules).counterexample?.violation.clauses).toContain('SYNC-9')
-    expect(runAfter(prefix, timeouts)).toMatchObject({ verdict: 'Held', states })
+    [
+      'leader synchronizes a wiped voter at once',
+      [obtainsPromise(3), timesOut, obtainsPromise(2)],
+      { timeouts: 2, states: 2889 },
+    ],
+    ['fence accepts an old commit', [...written, losesFollowers, obtainsPromise(2)], { timeouts: 3, states: 15_711 }],
+  ] as const)('finds a truncated commit only with the fault "%s"', (name, prefix, { timeouts, states }) => {
+    expect(runAfter(prefix, { timeouts }, faults[name].rules).counterexample?.violation.clauses).toContain('SYNC-9')
+    expect(runAfter(prefix, { timeouts })).toMatchObject({ verdict: 'Held', states })
   })
 
   it('loses no delivered transaction if the wiped server can pass the fence before the leader changes', () => {
-    expect(runAfter(written, 2)).toMatchObject({ verdict: 'Held', states: 188_502 })
+    expect(runAfter(written, { timeouts: 2 })).toMatchObject({ verdict: 'Held', states: 188_502 })
   })
 })
 

@@ -75,7 +75,9 @@ describe('the projection of the protocol', () => {
   })
 
   it('enables an action if it also removes facts that a guard forbids', () => {
-    const dropDurable = (structure: Structure) => setRelation(structure, durable.symbol, [0, 1], false)
+    const [firstServer, firstWrite] = [0, 1]
+    const dropDurable = (structure: Structure) =>
+      setRelation(structure, durable.symbol, [firstServer, firstWrite], false)
     expect(enabledByProjection(boundsOf(pair), dropDurable)).toEqual(['crash'])
   })
 

@@ -11,6 +11,9 @@ import { rules } from '../../../src/core/rules.js'
 import { mentioning } from '../../support/messages.js'
 
 const OBSERVER = 4
+/** Simulated durations that suffice for one request, for one synchronization, and for several elections. */
+const [REQUEST_MS, SYNC_MS, RECOVERY_MS] = [500, 3000, 10_000]
+
 const wait = (ms: number): Command => ({ kind: 'advance', ms })
 const write: Command = { kind: 'request', client: 0, action: { op: 'createSequential', path: '/a', value: 1 } }
 
@@ -20,7 +23,7 @@ const wipe = (server: number): Command => ({ kind: 'replaceDisk', server })
 const ensemble = (options: Partial<WorldOptions>, counted: string[] = []): CheckedWorld => {
   const checkers = [refinement({ count: (what) => counted.push(what), fullCheckInterval: 5 })]
   const world = makeCheckedWorld({ seed: 5, voters: 3, observers: 1, clients: 1, checkers, ...options })
-  for (const command of [wait(3000), write, wait(500)]) world.run(command)
+  for (const command of [wait(SYNC_MS), write, wait(REQUEST_MS)]) world.run(command)
   return world
 }
 const serving = (world: CheckedWorld, kind: 'Leader' | 'Follower'): readonly number[] =>
@@ -52,7 +55,7 @@ describe('an unsafe disk replacement', () => {
     'is rejected at sendSnap with the bug "%s"',
     (name) => {
       const world = ensemble({ rules: faults[name].rules })
-      const violation = violationOf(world, wipe(followerOf(world)), wait(3000))
+      const violation = violationOf(world, wipe(followerOf(world)), wait(SYNC_MS))
       expect(violation).toMatch(mentioning(/^sendSnap: /, 'a fresh entry is committed', 'ELEC-10'))
     },
   )
@@ -66,14 +69,14 @@ describe('a safe disk replacement', () => {
     ['a wiped follower', 3, (world) => [wipe(followerOf(world))], 1],
     ['a wiped leader', 3, (world) => [wipe(leaderOf(world))], 1],
     ['a damaged log', 3, (world) => [{ kind: 'replaceDisk', server: followerOf(world), lost: 1 }], 1],
-    ['a second loss', 3, (world) => [wipe(followerOf(world)), write, wait(3000), wipe(followerOf(world))], 2],
+    ['a second loss', 3, (world) => [wipe(followerOf(world)), write, wait(SYNC_MS), wipe(followerOf(world))], 2],
     ['two losses among five voters', 5, (world) => [wipe(leaderOf(world)), wipe(followerOf(world))], 2],
     ['a wiped observer', 3, () => [wipe(OBSERVER)], 0],
     ['a damaged observer', 3, () => [{ kind: 'replaceDisk', server: OBSERVER, lost: 1 }], 0],
   ])('stays on the protocol with %s', (_, voters, commandsFor, recoveries) => {
     const counted: string[] = []
     const world = ensemble({ voters }, counted)
-    expect(violationOf(world, ...commandsFor(world), wait(10_000), write, wait(500))).toBeUndefined()
+    expect(violationOf(world, ...commandsFor(world), wait(RECOVERY_MS), write, wait(REQUEST_MS))).toBeUndefined()
     expect(world.servers.filter((id) => world.stateOf(id)?.peer.incomplete !== undefined)).toEqual([])
     expect(counted).not.toContain(runEvents.leftProtocol)
     for (const action of ['loseDisk', 'rejoin', 'fence', 'recover']) expect(countOf(counted, action)).toBe(recoveries)
@@ -85,7 +88,7 @@ describe('a safe disk replacement', () => {
     const server = followerOf(world)
     for (const command of [wipe(server), { kind: 'slowDisk', server, factor: 20 } as const]) world.run(command)
     const hasAdopted = (): boolean => (world.stateOf(server)?.peer.currentEpoch ?? 0) > 0
-    for (let ms = 0; ms < 3000 && !hasAdopted(); ms += 1) world.run(wait(1))
+    for (let ms = 0; ms < SYNC_MS && !hasAdopted(); ms += 1) world.run(wait(1))
     expect([hasAdopted(), countOf(counted, 'recover')]).toEqual([true, 0])
     const commands: readonly Command[] = [
       { kind: 'crash', server, loss: 'all' },
@@ -109,7 +112,9 @@ describe('a safe disk replacement', () => {
     ]
     expect(violationOf(world, ...damage)).toBeUndefined()
     expect(world.stateOf(server)?.peer.incomplete).toBeDefined()
-    expect(violationOf(world, { kind: 'repair', server }, { kind: 'restart', server }, wait(10_000))).toBeUndefined()
+    expect(
+      violationOf(world, { kind: 'repair', server }, { kind: 'restart', server }, wait(RECOVERY_MS)),
+    ).toBeUndefined()
     expect(counted).not.toContain(runEvents.leftProtocol)
     expect(countOf(counted, 'recover')).toBe(1)
   })
@@ -126,14 +131,14 @@ describe('an incomplete server that supports a leader', () => {
     })
     const world = ensemble({ rules: changed }, counted)
     const [follower, server] = [followerOf(world), leaderOf(world)]
-    expect(violationOf(world, wipe(follower), wait(3000))).toBeUndefined()
+    expect(violationOf(world, wipe(follower), wait(SYNC_MS))).toBeUndefined()
     // The follower waits at the fence, until the leader restarts.
     holds.fresh = false
-    expect(violationOf(world, wipe(follower), wait(500))).toBeUndefined()
+    expect(violationOf(world, wipe(follower), wait(REQUEST_MS))).toBeUndefined()
     expect([countOf(counted, 'loseDisk'), countOf(counted, 'recover')]).toEqual([2, 1])
     holds.completeQuorum = false
-    const restart: readonly Command[] = [{ kind: 'crash', server }, { kind: 'restart', server }, wait(10_000)]
-    expect(violationOf(world, ...restart, write, wait(500))).toBeUndefined()
+    const restart: readonly Command[] = [{ kind: 'crash', server }, { kind: 'restart', server }, wait(RECOVERY_MS)]
+    expect(violationOf(world, ...restart, write, wait(REQUEST_MS))).toBeUndefined()
     expect(serving(world, 'Follower')).toContain(follower)
     expect(counted).toContain(actionEvent('abstract', 'adopt'))
     expect(counted).not.toContain(runEvents.unexplainedLoss)
@@ -145,7 +150,7 @@ describe('an incomplete server that supports a leader', () => {
     const world = ensemble({ rules: withPremises({ 'ELEC-10.completeQuorum': () => false }) }, counted)
     const commands: readonly Command[] = [
       // Only server 2 stores the write. Leader 3 never syncs it.
-      ...[{ kind: 'move', client: 0, server: 3 } as const, wait(500)],
+      ...[{ kind: 'move', client: 0, server: 3 } as const, wait(REQUEST_MS)],
       { kind: 'crash', server: 1 },
       { kind: 'slowDisk', server: 3, factor: 1000 },
       ...[write, wait(100)],

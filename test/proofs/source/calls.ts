@@ -74,6 +74,12 @@ const kindOf = <T>(peer: Peer<T>, event: Event<T>, { effects, clauses }: Step<T>
 const tagOf = (value: Event<unknown> | Step<unknown>['effects'][number]): string =>
   'message' in value ? value.message.type : value.kind === 'Persist' ? value.durable.kind : value.kind
 
+/** Turns a fraction into an integer. The cap keeps the result below 2^53, even for Infinity. */
+const scaled = (fraction: unknown): number => {
+  const [cap, scale] = [1e6, 1e9]
+  return Math.round(Math.min(Number(fraction), cap) * scale)
+}
+
 const callOf = (input: readonly unknown[], output: unknown): Call => {
   // The core never inspects a transaction, so a number can stand for it.
   const transactions = new Map<unknown, number>()
@@ -81,7 +87,7 @@ const callOf = (input: readonly unknown[], output: unknown): Call => {
     if (key === 'rules') return undefined
     if (key === 'transaction') return transactions.get(value) ?? transactions.set(value, transactions.size).get(value)
     // The translation has no fractions. The core compares these two only with each other and with 0.
-    if (key === 'share' || key === 'snapshotSizeFactor') return Math.round(Math.min(Number(value), 1e6) * 1e9)
+    if (key === 'share' || key === 'snapshotSizeFactor') return scaled(value)
     if (value instanceof Map) return [...value]
     return typeof value === 'bigint' ? Number(value) : value
   }

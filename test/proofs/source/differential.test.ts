@@ -21,7 +21,13 @@ beforeAll(addLeanToPath)
 const translation = translate(loadCore(ROOT), ROOTS)
 if (isLeft(translation)) throw new Error(`${translation.left.place}: ${translation.left.reason}`)
 const definitions = translation.right
-const calls = recordCalls(Array.from({ length: sized(20, 200) }, (_, index) => index + 1))
+const SEEDS = Array.from({ length: sized(20, 200) }, (_, index) => index + 1)
+const calls = recordCalls(SEEDS)
+
+/** A wrong translation shows within this many calls. */
+const CALLS_PER_FAULT = 200
+/** Lean prints a line per traced call, which exceeds the default buffer. */
+const MAX_OUTPUT_BYTES = 2 ** 29
 
 /** Makes a function print its name to standard error whenever Lean calls it. */
 const traced = (definition: Definition): Definition => {
@@ -47,7 +53,7 @@ const replay = (core: readonly Definition[], replayed: readonly Call[]) => {
     writeFileSync(join(cwd, file), text)
   }
   execFileSync('lake', ['build', '--quiet', 'Source.Core'], { cwd, stdio: 'pipe', encoding: 'utf8' })
-  const options = { cwd, encoding: 'utf8', maxBuffer: 2 ** 29 } as const
+  const options = { cwd, encoding: 'utf8', maxBuffer: MAX_OUTPUT_BYTES } as const
   const { status, stdout, stderr } = spawnSync('lake', ['env', 'lean', '--run', REPLAY, 'calls'], options)
   expect(status, stdout.slice(-1000) + stderr.slice(-1000)).toBe(0)
   const results = stdout.trimEnd().split('\n')
@@ -72,5 +78,5 @@ it.each<readonly [string, string, string]>([
   ...inFullRun(['the order of a spread', '.merge ', ' |> flip V.merge <| ']),
 ])('detects a translator that confuses %s', (_, right, wrong) => {
   const faulty = definitions.map((each) => ({ ...each, code: each.code.replaceAll(right, wrong) }))
-  expect(replay(faulty, calls.slice(0, 200)).differences.length).toBeGreaterThan(0)
+  expect(replay(faulty, calls.slice(0, CALLS_PER_FAULT)).differences.length).toBeGreaterThan(0)
 })
