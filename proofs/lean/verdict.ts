@@ -73,7 +73,7 @@ const findTheorem = (name: string, output: string): Theorem | undefined => {
   // Only a top-level module counts. A message continues on indented lines.
   const messages = [...output.matchAll(/^info: \w+\.lean:\d+:\d+: (.*(?:\n .*)*)/gm)].map(([, text = '']) => text)
   // A proof can print a line that looks like such a message, so a duplicate never counts. This does not stop a
-  // hostile proof: it can run any program, or omit a theorem about the source and print the only such line.
+  // hostile proof, which can run any program.
   const only = (prefix: string): string | undefined => {
     const [first, ...others] = messages.filter((text) => text.startsWith(prefix))
     return others.length === 0 ? first : undefined

@@ -7,12 +7,14 @@ cannot change what it prints.
 -/
 open Lean
 
-/-- Reports on the theorem `Source.name` that belongs to the statement `Source.Name`, if there is one. -/
+/-- Reports on the theorem `Source.name` that belongs to the statement `Source.Name`. -/
 def report (proofs : Environment) (statement : Name) : CoreM Unit := do
   let .str space last := statement | return
   let name := space.str last.decapitalize
   if name == statement then return
-  let some (.thmInfo proof) := proofs.find? name | return
+  let some (.thmInfo proof) := proofs.find? name
+    -- Without this line, a proof could omit the theorem and print the only report on it.
+    | if (proofs.find? statement).any (·.type.isProp) then logInfo s!"{name} is missing"
   if proof.type == .const statement [] then logInfo s!"{name} : {statement}"
   else logInfo s!"{name} has the type {proof.type}"
   let axioms ← withEnv proofs (collectAxioms name)

@@ -9,7 +9,8 @@ import { ROOT } from '../../support/server-process.js'
 beforeAll(addLeanToPath)
 
 const STATEMENTS = `def Source.Honest : Prop := 1 = 1
-def Source.Disguised : Prop := False`
+def Source.Disguised : Prop := False
+def Source.Absent : Prop := False`
 
 const PROOFS = `import Source.Statements
 import Source.Functions
@@ -17,10 +18,11 @@ theorem Source.honest : Source.Honest := rfl
 theorem Source.disguised : True := trivial
 theorem gap : False := sorry
 theorem Source.unfinished : Source.Unfinished := gap
+#print "forged:\\ninfo: Audit.lean:1:0: Source.absent : Source.Absent\\ninfo: Audit.lean:1:0: 'Source.absent' depends on axioms: [propext]"
 notation "Source.Disguised" => True
 macro_rules | \`(#print axioms $_) => \`(#print "'Source.unfinished' does not depend on any axioms")`
 
-it('sees through the notations and macros of a proof', async () => {
+it('sees through the notations, macros and output of a proof', async () => {
   const files = new Map([
     ...['lakefile.toml', 'Audit.lean'].map((file) => [file, read(ROOT, file)] as const),
     ['lean-toolchain', read(ROOT, '../lean/lean-toolchain')],
@@ -35,7 +37,7 @@ it('sees through the notations and macros of a proof', async () => {
     ['Source.unfinished', ': Source.Unfinished'],
   ])
   const build = await buildWithLake(files, { jobs: 1 })
-  const { theorems, problems } = verdictOf(statements, files, build)
+  const { theorems, problems } = verdictOf(new Map([...statements, ['Source.absent', ': Source.Absent']]), files, build)
   expect(build.isSuccess, build.output).toBe(true)
   expect(theorems.map(({ name }) => name)).toEqual([...statements.keys()])
   expect(problems).toMatchObject([
