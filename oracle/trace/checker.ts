@@ -31,7 +31,7 @@ export const checkTraces = async (traces: readonly Trace[]): Promise<Verdict> =>
 class TraceCheck {
   private readonly deliveries = createDeliveryChecker()
   private readonly counts = new Map<string, number>()
-  /** The voters that the headers list. Keyed by content, so that identical lists count once. */
+  /** The voters that the headers list. Keyed by content, so that lists of the same voters count once. */
   private readonly voterLists = new Map<string, readonly ServerId[]>()
   /** The file of each server's latest event. */
   private readonly sources = new Map<ServerId, string>()
@@ -61,10 +61,11 @@ class TraceCheck {
   /** Returns the verdict on the lines that were read. */
   end(reading: 'complete' | 'interrupted'): Verdict {
     if (this.counts.size === 0) return inconclusive('the traces contain no events, so there is nothing to check')
-    const absent = [...this.voterLists.values()].flat().filter((server) => !this.sources.has(server))
+    const voters = [...this.voterLists.values()].flat()
+    const absent = voters.filter((server) => !this.sources.has(server))
     const missing = [...absent.map(describeAbsence), ...[...this.serversWithGaps].map(describeGap)]
     // Only complete traces can show that a transaction was never broadcast.
-    const isComplete = reading === 'complete' && missing.length === 0
+    const isComplete = reading === 'complete' && voters.length > 0 && missing.length === 0
     return all([
       { kind: 'Consistent', coverage: { grain: [], counts: this.counts } },
       ...[...this.defects, ...missing].map(inconclusive),
@@ -73,7 +74,8 @@ class TraceCheck {
   }
 
   private addHeader({ voters }: TraceHeader): void {
-    this.voterLists.set(voters.join(), voters)
+    if (voters.length === 0) this.defects.add('a trace header lists no voters. List the ids of all voters.')
+    this.voterLists.set(voters.toSorted((one, other) => one - other).join(), voters)
     if (this.voterLists.size > 1) this.defects.add('the trace headers list different voters')
   }
 

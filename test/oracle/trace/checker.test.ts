@@ -7,7 +7,7 @@ import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 import { catalogue } from '../../../proofs/museum/catalogue.js'
 import { mentioning } from '../../support/messages.js'
 import type { Files } from './files.js'
-import { check } from './files.js'
+import { check, filesOf } from './files.js'
 import { simulateFiles } from './simulated.js'
 
 describe('traces of simulated ensembles', () => {
@@ -98,6 +98,39 @@ describe('a set of traces', () => {
       kind: 'Inconclusive',
       reasons: [expect.any(String)],
     })
+  })
+
+  it('is consistent if the headers list the same voters in different orders', async () => {
+    const changed = (files.get(2) ?? []).map((line) => line.replace('[1,2,3]', '[3,1,2]'))
+    expect(changed).not.toEqual(files.get(2))
+    expect(await reasonsOf(new Map([...files, [2, changed]]))).toBe('Consistent')
+  })
+
+  it.each<[string, (line: string) => string | readonly string[]]>([
+    ['the headers list no voters', (line) => line.replace('[1,2,3]', '[]')],
+    ['no file has a header', (line) => (line.includes('"trace"') ? [] : line)],
+  ])('is inconclusive without any one server if %s', async (_, change) => {
+    for (const server of files.keys()) {
+      const others = [...files].filter(([id]) => id !== server)
+      const { kind } = await check(new Map(others.map(([id, lines]) => [id, lines.flatMap(change)])))
+      expect({ server, kind }).toEqual({ server, kind: 'Inconclusive' })
+    }
+  })
+
+  it('shows that a transaction was never broadcast only if a header lists the voters', async () => {
+    const applied = [
+      { event: 'apply', zxid: '1:1' },
+      { event: 'apply', zxid: '2:1' },
+    ] as const
+    const start = { event: 'start', lastZxid: '0:0' } as const
+    const both = filesOf([
+      [start, { event: 'broadcast', zxid: '1:1' }, ...applied],
+      [start, ...applied],
+    ])
+    expect(await check(both)).toMatchObject({ kind: 'Violation', property: 'INTEGRITY' })
+    // A third server may have broadcast 2:1.
+    const withoutHeaders = new Map([...both].map(([id, lines]) => [id, lines.slice(1)]))
+    expect((await check(withoutHeaders)).kind).toBe('Inconclusive')
   })
 })
 
