@@ -46,7 +46,7 @@ export const canDamage = (ensemble: Ensemble, server: Server): boolean => {
 export const damageFiles = async (server: Server, all: readonly Damage[]): Promise<readonly string[]> => {
   const { machine } = server
   const { disk } = machine
-  // Otherwise a later power cut could take back what the superblock has recorded.
+  // Otherwise a later power cut could undo the last update of the superblock.
   disk.writeBack()
   const recorded = recordedZxid(disk)
   const descriptions: string[] = []

@@ -120,7 +120,7 @@ export class SimulatedNetwork {
     }
   }
 
-  /** Repeats the handshake until it succeeds, is refused, or the caller gives up. */
+  /** Repeats the handshake until it succeeds, is refused, or the caller closes the socket. */
   private connect(socket: TcpSocket, node: Node, ip: string | undefined): void {
     const { loop } = this
     const { kernel, port } = socket

@@ -17,14 +17,17 @@ export const serversThatMustServe = (ensemble: Ensemble): readonly Server[] => {
   const knowsAddresses = ({ machine }: Server): boolean =>
     !network.dns.isFailing || members.every((member) => machine.node.resolved.has(member.machine.node.name))
   const running = ensemble.servers.filter(({ isEnabled }) => isEnabled)
-  /** Counts the cut ports between two servers in both directions, from 0 to 4. */
+  /** Counts the cut ports between two servers in both directions. */
   const cutsBetween = ({ id: one }: Server, { id: other }: Server): number =>
     (['election', 'quorum'] as const)
       .flatMap((port) => [links.isCut(one, other, port), links.isCut(other, one, port)])
       .filter(Boolean).length
+  const ALL_CUT = 4
   const sides = running.map((server) => running.filter((other) => cutsBetween(server, other) === 0))
   const isCleanSide = (side: readonly Server[]): boolean =>
-    side.every((server) => running.every((other) => cutsBetween(server, other) === (side.includes(other) ? 0 : 4)))
+    side.every((server) =>
+      running.every((other) => cutsBetween(server, other) === (side.includes(other) ? 0 : ALL_CUT)),
+    )
   // A new voter counts only once all members know it (docs/reconfiguration.md).
   const { voters: known } = ensemble.knownMembership
   const hasMajority = (side: readonly Server[]): boolean => {
@@ -69,10 +72,8 @@ export const describeWrongFiles = (
   acknowledged: readonly Zxids.Zxid[],
 ): string | undefined => {
   const zooCfg = zooCfgOf(schedule)
-  const [retained, snapCount] = [
-    Number(zooCfg['autopurge.snapRetainCount'] ?? 3),
-    Number(zooCfg['snapCount'] ?? Infinity),
-  ]
+  const retained = Number(zooCfg['autopurge.snapRetainCount'] ?? 3)
+  const snapCount = Number(zooCfg['snapCount'] ?? Infinity)
   const names = machine.disk
     .paths()
     .filter(isDataFile)

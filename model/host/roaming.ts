@@ -13,7 +13,7 @@ const SESSION_TIMEOUT_MS = 10_000
 /** The time after which the client gives up. */
 const LIMIT_MS = 5000
 
-/** Requests that a leader could answer without a look at the session. */
+/** Requests that a leader could answer without checking the session. */
 const TRIVIAL = [{ op: 'multi', operations: [] }, create('/invalid', undefined, -1)] as const
 
 export class Roaming {

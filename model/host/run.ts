@@ -51,10 +51,8 @@ export const runHostSchedule = async (schedule: HostSchedule, patch?: HostPatch)
   await loop
     .run(() => runner.play())
     .catch((error: unknown) => {
-      log.report(
-        error instanceof TooLong ? 'UNKNOWN' : 'TOTAL',
-        error instanceof Error && !(error instanceof TooLong) ? (error.stack ?? '') : String(error),
-      )
+      if (error instanceof TooLong) log.report('UNKNOWN', String(error))
+      else log.report('TOTAL', error instanceof Error ? (error.stack ?? '') : String(error))
     })
   if (log.violation === undefined) {
     const verdict = checkHistory(runner.workload.history())
@@ -66,7 +64,9 @@ export const runHostSchedule = async (schedule: HostSchedule, patch?: HostPatch)
   const { descriptions, workload } = runner
   const servers = ensemble.servers.map(({ id }) => id)
   const report: RunReport = {
-    ...{ violation, servers, items },
+    violation,
+    servers,
+    items,
     durationMs: Math.round(loop.nowMs),
     steps: loop.steps,
     // A violation may contain a stack trace, which depends on the build.
@@ -86,6 +86,8 @@ const ATTEMPT_MS = 3000
 const PURGE_LIMIT_MS = 10_000
 /** Exceeds every `snapCount` for which a run is long enough to miss three snapshots. */
 const SNAPSHOT_WRITES = 100
+/** The number of clients that share the writes of a command in the background. */
+const BACKGROUND_SESSIONS = 3
 
 /** Commands that the summary omits. Their results have lines of their own. */
 const OMITTED_FROM_SUMMARY: readonly HostCommand['kind'][] = ['advance', 'write', 'check', 'repair']
@@ -146,7 +148,11 @@ class Runner {
       case 'stop':
         return stop(ensemble, command)
       case 'write': {
-        const written = this.workload.write(command.count, command.bytes, command.isBackground ? 3 : 1)
+        const written = this.workload.write(
+          command.count,
+          command.bytes,
+          command.isBackground ? BACKGROUND_SESSIONS : 1,
+        )
         return command.isBackground ? undefined : written
       }
       case 'roam':

@@ -186,8 +186,10 @@ export class Workload {
     return new Client(this.network, { servers, sessionTimeoutMs: SESSION_TIMEOUT_MS, log })
   }
 
+  /** Returns a request that creates a node. One in six is a multi that also overwrites `SHARED`. */
   private creation(name: string, bytes: number): ClientOperation {
-    const node = create(`${PARENT}/${name}`, new Uint8Array(bytes).fill(1 + (this.names % 255)))
+    const nonZeroByte = 1 + (this.names % 255)
+    const node = create(`${PARENT}/${name}`, new Uint8Array(bytes).fill(nonZeroByte))
     return this.ensemble.loop.random.below(6) > 0 ? node : { op: 'multi', operations: [node, this.overwrite(SHARED)] }
   }
 

@@ -59,14 +59,25 @@ const RARE: readonly AnyFault[] = ['slowDns', 'foreignDisk', 'emptyDisk']
 const CUTS: readonly AnyFault[] = ['isolation', 'asymmetry', 'partition', 'pause']
 const DAMAGE: readonly AnyFault[] = [...hostFaultGroups.damage, 'emptyDisk']
 
+/** The percentage of the schedules that concentrate on damage. */
+const DAMAGE_THEME_PERCENT = 60
+/** The chance that a schedule has a fault, in percent. A `RARE` fault has a quarter of its chance. */
+const PERCENT = { common: 85, favored: 50, other: 8 }
+/** A list of at most this many faults is the user's own selection. */
+const SHORT_LIST = 10
+/** On average, a schedule has at least this many faults of a short list. */
+const FAULTS_OF_SHORT_LIST = 4
+
 /** Selects the faults of one schedule. Most schedules concentrate on damage, and the others on the rest. */
 const swarm = (faults: readonly AnyFault[]): fc.Arbitrary<Enabled> =>
   fc.tuple(fc.nat(99), ...faults.map(() => fc.nat(99))).map(([theme, ...rolls]) => {
-    const isFavored = (name: AnyFault): boolean => name === 'reconfigure' || DAMAGE.includes(name) === theme < 60
+    const isAboutDamage = theme < DAMAGE_THEME_PERCENT
+    const isFavored = (name: AnyFault): boolean => name === 'reconfigure' || DAMAGE.includes(name) === isAboutDamage
     const percentOf = (name: AnyFault): number =>
-      COMMON.includes(name) ? 85 : (isFavored(name) ? 50 : 8) / (RARE.includes(name) ? 4 : 1)
-    // A short list of faults is the user's own selection.
-    const least = faults.length <= 10 ? 400 / faults.length : 0
+      COMMON.includes(name)
+        ? PERCENT.common
+        : (isFavored(name) ? PERCENT.favored : PERCENT.other) / (RARE.includes(name) ? 4 : 1)
+    const least = faults.length <= SHORT_LIST ? (100 * FAULTS_OF_SHORT_LIST) / faults.length : 0
     const chosen = faults.filter((name, index) => (rolls[index] ?? 0) < Math.max(percentOf(name), least))
     return new Set([...chosen, ...faults.filter((name) => chosen.includes('shortSession') && CUTS.includes(name))])
   })
@@ -173,6 +184,7 @@ const absences = ({ servers, voters, victims }: Cast): fc.Arbitrary<readonly (re
   const draw = fc.tuple(order, fc.constantFrom('none', 'any', 'rotate', 'rotate', 'rotate'))
   return fc.array(draw, { minLength: ROUNDS, maxLength: ROUNDS }).map((draws) => {
     let absent: readonly ServerId[] = []
+    /** Servers with 1 are the last to leave: the absent ones, the victims and the non-voters. */
     const reluctance = (id: ServerId): number => Number(absent.includes(id) || victims.includes(id) || id > voters)
     return draws.map(([shuffled, way]) => {
       const sorted =
@@ -322,6 +334,7 @@ const disturbance = (cast: Cast): HostSteps => {
       'failingDns',
       [{ kind: 'failDns' }, server.chain((id) => all([stop(cast, [id]), { kind: 'start', group: [id] }]))],
     ],
+    // Three copies make these two faults three times as likely.
     ...[1, 2, 3].map(() => ['shortSession', server.chain((id) => all(isolation(cast, id, longMs)))] as const),
     ...[1, 2, 3].map(() => ['reconfigure', [reconfiguration(cast), sometimes(50, damageSoon)]] as const),
   ]

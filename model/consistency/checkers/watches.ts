@@ -96,8 +96,14 @@ export const watchSpansOf = (history: History, exact?: ExactRecording): WatchSpa
       continue
     }
     const session: Session = {
-      ...{ ...found, active: new Map(), dropped: new Set(), spare: new Set() },
-      ...{ delivered: [], lastResponse: undefined, isRestoring: false, now: -Infinity },
+      ...found,
+      active: new Map(),
+      dropped: new Set(),
+      spare: new Set(),
+      delivered: [],
+      lastResponse: undefined,
+      isRestoring: false,
+      now: -Infinity,
     }
     for (const observation of observations) {
       session.now = observation.at
