@@ -7,6 +7,7 @@ import { expect, it } from 'vitest'
 import { create } from '../../../model/host/clients.js'
 import type { HostPatch } from '../../../model/host/server.js'
 import { ENTRY_BYTES } from '../../../src/server/limits.js'
+import { addWatchMode } from '../../../src/service/watcher-type.js'
 import { memoryLimitsOf } from '../../../src/shell/runtime/memory.js'
 import { alarmsIn, simulate } from './scenario.js'
 
@@ -23,7 +24,7 @@ it('bounds the transactions that a leader has not applied, and keeps its followe
     const { applyCredit, backlogBytes } = memoryLimitsOf(USABLE_BYTES)
     // With this many watchers, the leader applies one transaction per turn.
     const watchers = Array.from({ length: applyCredit }, () => zab.connect(3))
-    await Promise.all(watchers.map((each) => each.request({ op: 'addWatch', path: '/', mode: 1 })))
+    await Promise.all(watchers.map((each) => each.request({ op: 'addWatch', path: '/', mode: addWatchMode.recursive })))
     const writer = zab.connect(1)
     await writer.request(create('/n'))
     const put = { op: 'setData', path: '/n', data: null, version: -1 } as const

@@ -6,6 +6,7 @@
  */
 import { beforeAll, describe, expect, it } from 'vitest'
 import { serverLinesOf, ZOO_CFG } from '../../../model/host/installation.js'
+import { exitCode } from '../../../src/configuration/limits.js'
 import { filesOf } from '../../../src/shell/storage/names.js'
 import { decodeSuperblock } from '../../../src/shell/storage/superblock.js'
 import { changeSuperblock } from '../../shell/storage/support/harness.js'
@@ -96,7 +97,7 @@ const midLogPage: Damage = (files) => zeroPages(logAt(files), PAGE)
 const lowerEpoch: Damage = (files) => replace('currentEpoch', `${Number(files.get('currentEpoch')) - 1}`)(files)
 const wipe: Damage = (files) => files.clear()
 
-/** Removes the superblock and the links between logs, which Apache ZooKeeper does not write. */
+/** Removes the superblock and the links between logs (header bytes 8 to 15), which Apache ZooKeeper does not write. */
 const asApache = both(remove(/^superblock$/), (files) =>
   files.forEach((bytes, name) => name.startsWith('log.') && bytes.fill(0, 8, 16)),
 )
@@ -263,11 +264,13 @@ it('a damaged standalone server refuses to start, until the operator accepts the
     await zab.stop(1)
     await zab.setData(1, zab.dataOf(1), midLogBit)
     zab.start(1)
-    expect(await zab.exitCodeOf(1)).toBe(14)
+    expect(await zab.exitCodeOf(1)).toBe(exitCode.storage)
     await zab.logs(1, 'storage.refused', `${DATA}/${newest(zab.dataOf(1), 'log')}`, INITIALIZE)
     zab.initialize(1)
+    // The damage is near the middle of the log.
+    const beforeDamage = LAST.slice(0, LAST.length / 2 - 5)
     for (let start = 0; start < 2; start += 1) {
-      expect(await zab.read(1)).toMatchObject(nodesOf(LAST.slice(0, 15), VALUE))
+      expect(await zab.read(1)).toMatchObject(nodesOf(beforeDamage, VALUE))
       zab.kill(1)
     }
   }))

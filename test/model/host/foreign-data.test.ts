@@ -10,6 +10,9 @@ import { changeSuperblock } from '../../shell/storage/support/harness.js'
 import { alarmsIn, type DataFiles, namesOf, type Scenario, type Script, simulate } from './scenario.js'
 import { rewriteOutput } from './tampering.js'
 
+/** A server that does not serve after this time is blocked, because an election takes far less. */
+const BLOCKED_MS = 10_000
+
 /** Runs a new ensemble for some epochs, writes /x, and returns the files of its servers. */
 const record = async (value: string, epochs: number, others = 0, voters = 3): Promise<readonly DataFiles[]> => {
   const files: DataFiles[] = []
@@ -116,7 +119,7 @@ describe('the id of an ensemble (RECV-16)', () => {
       await change(zab)
       zab.start(1, 3)
       await zab.logs(1, 'ensemble.unconfirmed', 3)
-      await zab.loop.sleep(10_000)
+      await zab.loop.sleep(BLOCKED_MS)
       expect(await zab.modesOf(1, 3)).toEqual([undefined, undefined])
       await zab.serve(1, 2)
       await zab.write(1, ['y'])
@@ -154,7 +157,7 @@ describe('the id of an ensemble (RECV-16)', () => {
       // Servers 3 and 4 learn of the candidate only from the others.
       zab.pause(2, 1500)
       zab.start(3, 4)
-      await zab.loop.sleep(10_000)
+      await zab.loop.sleep(BLOCKED_MS)
       expect(await zab.read(3, 4, 5)).toEqual({ x: 'right' })
     })
   })
@@ -208,7 +211,7 @@ describe('the id of an ensemble (RECV-16)', () => {
       await install(zab, 3, 'later', OWN)
       await install(zab, 1, 'twin', { kind: 'Imported' })
       zab.start(1, 3)
-      await zab.loop.sleep(10_000)
+      await zab.loop.sleep(BLOCKED_MS)
       expect(await zab.modesOf(1, 3)).toEqual([undefined, undefined])
     }))
 
@@ -290,7 +293,7 @@ describe('a server whose tree contradicts a digest (SM-5)', () => {
       zab.connect(3)
       for (const id of [1, 2]) await zab.logs(id, 'data.suspect')
       for (const _ of ['running', 'restarted']) {
-        await zab.loop.sleep(10_000)
+        await zab.loop.sleep(BLOCKED_MS)
         expect(await zab.modesOf(1, 2, 3)).toEqual([undefined, undefined, undefined])
         zab.kill(1, 2, 3)
         zab.start(1, 2, 3)

@@ -5,6 +5,7 @@
  */
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { HOME } from '../../../model/host/installation.js'
+import { exitCode } from '../../../src/configuration/limits.js'
 import { ElectionPort } from '../../../src/shell/network/election-port.js'
 import { alarmsIn, INITIALIZE, namesOf, type Scenario, type Script, simulate } from './scenario.js'
 
@@ -42,7 +43,7 @@ it('stops repeating its votes when it adopts an epoch, and again when it serves'
     const forgetMessages = vi.spyOn(ElectionPort.prototype, 'forgetMessages')
     onTestFinished(() => forgetMessages.mockRestore())
     await zab.serve(1, 2, 3)
-    expect(forgetMessages).toHaveBeenCalledTimes(2 * 3)
+    expect(forgetMessages).toHaveBeenCalledTimes(2 * zab.ensemble.servers.length)
   }))
 
 describe('two of three servers that have lost their data', () => {
@@ -148,7 +149,7 @@ it.each(['standaloneEnabled=false', 'standaloneEnabled=true'])(
       zab.configure(1, [1])
       zab.start(1)
       await zab.logs(1, 'membership.refused', 2, 3, override)
-      expect(await zab.exitCodeOf(1)).toBe(1)
+      expect(await zab.exitCodeOf(1)).toBe(exitCode.fatal)
       zab.configure(1, [1], override)
       await zab.serve(1)
       await zab.stop(1)
@@ -175,7 +176,7 @@ it('never overwrites the history of an ensemble with standalone data, even if th
     zab.configure(1, [1, 2, 3])
     zab.start(1, 2, 3)
     await zab.logs(1, 'server.fails', HOME, 'version-2')
-    expect(await zab.exitCodeOf(1)).toBe(1)
+    expect(await zab.exitCodeOf(1)).toBe(exitCode.fatal)
     expect(await zab.read(2, 3)).toEqual({ x: 'kept' })
 
     // To keep the standalone history instead, the operator empties the other two servers.

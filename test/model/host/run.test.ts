@@ -8,11 +8,18 @@ import type { HostPatch } from '../../../model/host/server.js'
 import { sample } from '../../../model/schedules/combinators.js'
 import { hostSchedules } from '../../../model/schedules/host.js'
 import { hostFaultNames } from '../../../model/simulator/faults.js'
+import { GENERATED_TIMING } from '../../../src/configuration/generated.js'
+import { safeSessionTimeoutMs } from '../../../src/server/lease.js'
 import type { Files } from '../../../src/shell/host.js'
 import { rewriteInput, rewriteOutput } from './tampering.js'
 
 const scheduleOf = (commands: readonly HostCommand[], setup: Partial<HostSchedule> = {}): HostSchedule => ({
-  ...{ level: 'host', seed: 1, voters: 3, observers: 0, settings: [], commands },
+  level: 'host',
+  seed: 1,
+  voters: 3,
+  observers: 0,
+  settings: [],
+  commands,
   ...setup,
 })
 
@@ -25,11 +32,16 @@ const wait = (ms: number): HostCommand => ({ kind: 'advance', ms })
 const start = (...group: readonly number[]): HostCommand => ({ kind: 'start', group })
 const stop = (...group: readonly number[]): HostCommand => ({ kind: 'stop', group })
 
+/** By this simulated time, the servers have read their zoo.cfg for the first start. */
+const CONFIGURED_MS = 100
+/** By this simulated time, the servers have opened their storage for the first start. */
+const OPENED_MS = 300
+
 const withFiles =
   (change: (files: Files) => Partial<Files>): HostPatch =>
   (host) => ({ ...host, files: { ...host.files, ...change(host.files) } })
 
-/** Changes a byte of each large value in a reply to a client. */
+/** Changes a byte in a reply to a client. The pattern matches the 600 equal bytes of a `write`. */
 const corruptReplies = rewriteOutput((chunk, port) => {
   const at = port === PORTS.client ? chunk.toString('latin1').search(/([^\0])\1{599}/s) : -1
   return at < 0 ? chunk : chunk.fill(1, at, at + 1)
@@ -50,7 +62,8 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
       'recovery overlooks the logs',
       scheduleOf([write, { kind: 'stop', how: 'kill', group: [1, 2, 3] }]),
       withFiles(({ list }) => ({
-        list: async (path) => (await list(path)).filter((name) => performance.now() < 300 || !name.startsWith('log')),
+        list: async (path) =>
+          (await list(path)).filter((name) => performance.now() < OPENED_MS || !name.startsWith('log')),
       })),
     ],
     ['Q2', 'no directory is synced', scheduleOf([write]), withFiles(() => ({ syncDirectory: async () => {} }))],
@@ -106,21 +119,21 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
       'a server hangs before it starts',
       scheduleOf([start(4), wait(10), stop(4)], { joiners: 1 }),
       withFiles(({ readFile }) => ({
-        readFile: (path) => (performance.now() < 100 ? readFile(path) : new Promise(() => {})),
+        readFile: (path) => (performance.now() < CONFIGURED_MS ? readFile(path) : new Promise(() => {})),
       })),
     ],
     [
       'TOTAL',
       'storage stops a server without a fault',
       scheduleOf([stop(1), start(1)]),
-      withFiles(({ list }) => ({ list: (path) => list(performance.now() < 300 ? path : '/missing') })),
+      withFiles(({ list }) => ({ list: (path) => list(performance.now() < OPENED_MS ? path : '/missing') })),
     ],
     [
       'ALARM',
       'a restart empties a log',
       scheduleOf([stop(1), start(1)]),
       withFiles(({ open }) => ({
-        open: (path, mode) => open(path, /log\./.test(path) && performance.now() > 300 ? 'replace' : mode),
+        open: (path, mode) => open(path, /log\./.test(path) && performance.now() > OPENED_MS ? 'replace' : mode),
       })),
     ],
     // The patterns match an opcode, the length of a path, and `/r`.
@@ -135,7 +148,8 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
     const commands = [wait(500), { kind: 'isolate', server: 1 }, wait(25_000)] as const
     const withSession = (ms: number) =>
       verdictOf(scheduleOf(commands, { settings: [`syncLimit=10 minSessionTimeout=${ms}`], hasLocks: true }))
-    expect([await withSession(1000), await withSession(16_500)]).toEqual(['TWO-HOLDERS', 'held'])
+    const safeMs = safeSessionTimeoutMs({ syncLimit: 10, tickTimeMs: GENERATED_TIMING.tickTime })
+    expect([await withSession(1000), await withSession(safeMs)]).toEqual(['TWO-HOLDERS', 'held'])
   })
 
   it.each<HostCommand>([
@@ -162,9 +176,12 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
 
   it('skip the damage that docs/data-directory.md excepts: a majority, and the unrecorded end of a log', async () => {
     const shorten = (server: number): HostCommand => ({
-      ...{ kind: 'damage', server, isLive: true },
+      kind: 'damage',
+      server,
+      isLive: true,
       files: [{ how: 'shorten', family: 'log', permille: 900 }],
     })
+    // A server records its progress every second.
     const { report } = await runHostSchedule(scheduleOf([write, shorten(1), wait(1200), shorten(1), shorten(2)]))
     expect(report.commands.map((text) => text.endsWith('(no effect)'))).toEqual([false, true, false, false, true])
   })
@@ -226,6 +243,7 @@ describe('damage to one server', { tags: 'gate' }, () => {
   })
 })
 
+// The numbers are the thousandths of zoo.cfg that remain. Its last lines list the voters, and then the observer.
 it.each([
   ['skips the loss of an observer', 950, true],
   ['injects the loss of two voters', 780, false],

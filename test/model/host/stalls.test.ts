@@ -8,7 +8,11 @@ import { PORTS } from '../../../model/host/installation.js'
 import { namesOf, type Scenario, type Script, simulate } from './scenario.js'
 
 const FOREVER_MS = 3_600_000
-/** With the generated timeouts, `syncLimit` is 1.5 s, `leaderSyncLimit` is 5 s and `initLimit` is 20 s. */
+/** With this `diskSlowdown`, no fsync completes during a test. */
+const HUNG = 1e9
+/** The generated timeouts. `initLimit` is 20 s. */
+const [SYNC_LIMIT_MS, LEADER_SYNC_LIMIT_MS] = [1500, 5000]
+/** Bounds for a recovery after `syncLimit`, and after `leaderSyncLimit`. Each is below the next timeout. */
 const [SHORT_MS, LONG_MS] = [4500, 9000]
 
 /** Runs a script after the leader, the last voter, has begun a slow snapshot transfer to each of the `late` servers. */
@@ -38,7 +42,7 @@ const timeToServe = async (zab: Scenario, ...ids: readonly number[]): Promise<nu
 /** Returns when server 3 is elected again, and its followers wait because its disk hangs. */
 const electWithHungDisk = async (zab: Scenario): Promise<void> => {
   await zab.serve(1, 2, 3)
-  zab.server(3).machine.diskSlowdown = 1e9
+  zab.server(3).machine.diskSlowdown = HUNG
   zab.kill(1, 2)
   await zab.loop.sleep(500)
   zab.start(1, 2)
@@ -89,7 +93,7 @@ describe('a learner', () => {
       zab.ensemble.network.slowdown = (_, to, port) => (to === node && port === PORTS.quorum ? 400 : 1)
       zab.start(1, 4, 5)
       await zab.until('both are synchronized', () => zab.find(5, 'learner.synchronized').length === 2)
-      zab.server(1).machine.diskSlowdown = 1e9
+      zab.server(1).machine.diskSlowdown = HUNG
       await zab.loop.sleep(LONG_MS)
       zab.server(1).machine.diskSlowdown = 1
       expect(await timeToServe(zab, 1, 4, 5)).toBeLessThan(SHORT_MS)
@@ -98,7 +102,7 @@ describe('a learner', () => {
 
   it('keeps a leader that pauses for longer than syncLimit while no voter is stuck', () =>
     duringSnapshot(3, [1], async (zab) => {
-      for (const id of [2, 3]) zab.pause(id, 3000)
+      for (const id of [2, 3]) zab.pause(id, 2 * SYNC_LIMIT_MS)
       await zab.serve(1)
       expect(zab.find(1, 'leader.silent')).toEqual([])
     }))
@@ -115,7 +119,7 @@ describe('a learner', () => {
       let isFirst = true
       network.delayOf = (from, to, port) => {
         if (to !== node || port !== PORTS.quorum) return delayOf(from, to, port)
-        const delayMs = isFirst && isConnected() ? 8000 : 1
+        const delayMs = isFirst && isConnected() ? LEADER_SYNC_LIMIT_MS + 3000 : 1
         isFirst = !isConnected()
         return delayMs
       }
@@ -129,7 +133,7 @@ describe('an elected server', () => {
     simulate({}, async (zab) => {
       await zab.serve(1, 2, 3)
       // Server 2 is elected, and waits for the promise of server 1.
-      zab.server(1).machine.diskSlowdown = 1e9
+      zab.server(1).machine.diskSlowdown = HUNG
       zab.kill(3)
       await zab.loop.sleep(1000)
       zab.server(1).stop(how)

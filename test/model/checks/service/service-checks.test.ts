@@ -6,6 +6,9 @@ import { runSchedule } from '../../../../model/checks/schedule.js'
 import { rewriteSteps } from '../../../../proofs/faults/fault.js'
 import { untyped } from '../../../support/untyped.js'
 
+/** The flags of a create request. */
+const [CONTAINER, TTL] = [4, 5]
+
 const send = (request: RawRequest): Command => ({ kind: 'rawSend', slot: 0, request })
 const wait = (ms: number): Command => ({ kind: 'advance', ms })
 
@@ -13,7 +16,7 @@ it.each<[string, readonly Command[]]>([
   [
     'keeps a TTL node whose refresh is proposed but not committed',
     [
-      send({ op: 'createTTL', path: '/t', flags: 5, ttlMs: 713 }),
+      send({ op: 'createTTL', path: '/t', flags: TTL, ttlMs: 713 }),
       wait(30),
       { kind: 'slowDisk', server: 1, factor: 1000 },
       ...Array.from({ length: 6 }, () => [send({ op: 'setData', path: '/t' }), wait(100)]).flat(),
@@ -23,7 +26,7 @@ it.each<[string, readonly Command[]]>([
   [
     'closes the connection of a client that sends deleteContainer',
     [
-      send({ op: 'createContainer', path: '/t', flags: 4 }),
+      send({ op: 'createContainer', path: '/t', flags: CONTAINER }),
       wait(30),
       send({ op: 'deleteContainer', path: '/t' }),
       wait(30),

@@ -7,6 +7,9 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { choosePorts, reservePorts, reserveRange } from '../../../../oracle/runners/launcher/ports.js'
 import { build, ROOT } from '../../../support/server-process.js'
 
+/** The number of ports that `reservePorts` returns. */
+const RESERVED = 49
+
 const isFreeBut =
   (...used: readonly number[]) =>
   (port: number): Promise<boolean> =>
@@ -42,23 +45,27 @@ describe('port selection', () => {
   it('never reserves a port twice, even before it is bound', async () => {
     const ranges = await Promise.all(Array.from({ length: 8 }, reservePorts))
     const ports = ranges.flatMap((range) => range ?? [])
-    expect(ports).toHaveLength(8 * 49)
+    expect(ports).toHaveLength(ranges.length * RESERVED)
     expect(new Set(ports).size).toBe(ports.length)
   })
 
   it('gives separate ports to processes that start their search at the same range', async () => {
     build()
-    const ports = (await Promise.all(Array.from({ length: 4 }, reserveInChild))).flat()
-    expect(new Set(ports).size).toBe(4 * 49)
+    const ranges = await Promise.all(Array.from({ length: 4 }, reserveInChild))
+    expect(new Set(ranges.flat()).size).toBe(ranges.length * RESERVED)
   })
 })
 
 describe('port range reservation', () => {
+  const WIDTH = 12
+  /** The port after each range is its lock. */
+  const STRIDE = WIDTH + 1
+
   it('gives concurrent callers separate ranges and reuses a released range', async () => {
     const [first = 0] = await reserved()
-    const reserve = () => reserveRange(first, 3, 12)
+    const reserve = () => reserveRange(first, 3, WIDTH)
     const ranges = await Promise.all([reserve(), reserve(), reserve()])
-    expect(ranges.map((range) => range?.ports[0]).toSorted()).toEqual([first, first + 13, first + 26])
+    expect(ranges.map((range) => range?.ports[0]).toSorted()).toEqual([first, first + STRIDE, first + 2 * STRIDE])
     for (const range of ranges) range?.release()
     const again = await reserve()
     expect(again?.ports).toEqual([first, first + 1, first + 2])
@@ -69,10 +76,10 @@ describe('port range reservation', () => {
     const [first = 0] = await reserved()
     const blocker = createServer().listen(first + 1, '127.0.0.1')
     await once(blocker, 'listening')
-    const range = await reserveRange(first, 3, 12)
-    expect(range?.ports[0]).toBe(first + 13)
+    const range = await reserveRange(first, 3, WIDTH)
+    expect(range?.ports[0]).toBe(first + STRIDE)
     range?.release()
     blocker.close()
-    expect(await reserveRange(65_530, 3, 12)).toBeUndefined()
+    expect(await reserveRange(65_530, 3, WIDTH)).toBeUndefined()
   })
 })
