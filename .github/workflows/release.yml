@@ -1,10 +1,10 @@
 # Publishes the package, the image and a GitHub release when a tag such as v0.1.0 is pushed.
 #
-# The repository needs these settings:
-#   NPM_TOKEN           a secret that may publish the package
-#   IMAGE               a variable with the image's name, as REGISTRY/OWNER/zab
+# The repository must be public, and needs these settings:
+#   IMAGE               a variable with the image's name in lower case, as REGISTRY/OWNER/zab
 #   REGISTRY_USER       a variable and
 #   REGISTRY_PASSWORD   a secret for that registry. GitHub's own registry needs neither.
+#   NPM_TOKEN           a secret, unless npm lists this workflow as the package's trusted publisher
 # To approve each release by hand, add a required reviewer to the environment "release".
 name: Release
 
@@ -27,9 +27,10 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      # The gate builds and tests the package with this version.
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 20
       - name: Check the settings
         env:
           IMAGE: ${{ vars.IMAGE }}
@@ -38,51 +39,69 @@ jobs:
       - run: npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
       - run: .ci/release "$GITHUB_REF_NAME" dist/release
       - run: cp deploy/Dockerfile dist/release
+      - name: Try the image
+        run: |
+          docker build --tag zab dist/release
+          test "v$(docker run --rm zab --version)" = "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@v4
         with:
           name: release
           path: dist/release
 
-  publish:
+  # Each of the remaining jobs publishes one thing, so that a failed one can be repeated alone.
+  package:
     needs: [gate, build]
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 15
     environment: release
     permissions:
-      contents: write
-      packages: write
       id-token: write
-    env:
-      IMAGE: ${{ vars.IMAGE }}
     steps:
       - uses: actions/download-artifact@v4
         with:
           name: release
+      # Trusted publishing needs a newer npm than that of Node 20.
       - uses: actions/setup-node@v4
         with:
           node-version: 24
+      - env:
+          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+        run: |
+          registry=$(npm config get registry)
+          [ -z "$NPM_TOKEN" ] || npm config set "${registry#https:}:_authToken" "$NPM_TOKEN"
+          npm publish --ignore-scripts --provenance --access public ./zab-*.tgz
+
+  image:
+    needs: package
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    environment: release
+    permissions:
+      packages: write
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: release
       - uses: docker/setup-qemu-action@v3
       - uses: docker/setup-buildx-action@v3
-      - name: Try the image
-        run: |
-          docker buildx build --load --tag zab .
-          test "v$(docker run --rm zab --version)" = "$GITHUB_REF_NAME"
-      # The image comes first, because its step can be repeated. npm accepts each version only once.
-      - name: Publish the image
-        env:
+      - env:
+          IMAGE: ${{ vars.IMAGE }}
           REGISTRY_USER: ${{ vars.REGISTRY_USER || github.actor }}
           REGISTRY_PASSWORD: ${{ secrets.REGISTRY_PASSWORD || github.token }}
         run: |
           docker login "${IMAGE%%/*}" --username "$REGISTRY_USER" --password-stdin <<<"$REGISTRY_PASSWORD"
           docker buildx build --push --platform linux/amd64,linux/arm64 --tag "$IMAGE:${GITHUB_REF_NAME#v}" .
-      - name: Publish the package
-        env:
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
-        run: |
-          registry=$(npm config get registry)
-          npm config set "${registry#https:}:_authToken" "${NPM_TOKEN:?is not set. See the top of release.yml}"
-          npm publish --ignore-scripts --provenance --access public ./zab-*.tgz
-      - name: Publish the release notes
-        env:
+
+  notes:
+    needs: image
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: release
+      - env:
           GH_TOKEN: ${{ github.token }}
         run: gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --verify-tag --notes-file notes.md zab-*.tgz
