@@ -1,6 +1,6 @@
 /** Runs every command from the installed package, in a directory that has no checkout. */
 import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { temporaryDirectory } from '../support/ensemble.js'
 import type { Packed } from '../support/packed.js'
@@ -18,10 +18,11 @@ beforeAll(() => {
 })
 afterAll(() => rmSync(packed.folder, { recursive: true, force: true }))
 
-/** A user with an empty working directory. */
+/** A user with an empty working directory, and with `zab` on PATH. */
 const newUser = () => {
   const directory = temporaryDirectory()
-  const start = (...args: readonly string[]) => startInstallation([zab], args, directory)
+  const onPath = ['env', `PATH=${dirname(zab)}:${process.env['PATH'] ?? ''}`]
+  const start = (...args: readonly string[]) => startInstallation([...onPath, 'zab'], args, directory)
   /** Runs a command, checks its exit code and returns its output. */
   const run = async (expected: number, ...args: readonly string[]): Promise<string> => {
     const { code, output } = await start(...args).waitForExit()

@@ -33,7 +33,8 @@ type Environment = Readonly<Record<string, string>>
  */
 const environmentWith = (own: Environment): NodeJS.ProcessEnv => {
   const { GITHUB_ACTIONS: _actions, GITHUB_STEP_SUMMARY: _summary, NODE_OPTIONS: _options, ...others } = process.env
-  return { ...others, ...own }
+  // npm has set INIT_CWD to this project, but the user of the copy works in the copy.
+  return { ...others, INIT_CWD: undefined, ...own }
 }
 
 const run = (command: readonly string[], environment: Environment = {}, cwd = checkout) => {

@@ -1,22 +1,14 @@
 /** Helpers for defining commands. Each file in commands/ exports an `AddCommand`, which main.ts registers. */
-import path from 'node:path'
 import type { Command } from 'commander'
 import { InvalidArgumentError, Option } from 'commander'
 import { clauseIds } from '../../src/core/clause.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Address } from '../../src/service/configuration/host.js'
 import { parseHostAndPort, parsePort } from '../../src/service/configuration/host.js'
+import { zabCommand } from './invocation.js'
 
 /** Adds a command to the program. The command calls `finish` once with its exit code (exit-code.ts). */
 export type AddCommand = (program: Command, finish: (exitCode: number) => void) => void
-
-/** Returns the command that starts `zab` for this kind of installation: global, project dependency or checkout. */
-export const invocationOf = (program = ''): string => {
-  if (path.basename(program) !== 'zab') return 'npm run -s zab --'
-  return path.basename(path.dirname(program)) === '.bin' ? 'npx zab' : 'zab'
-}
-
-export const ZAB = invocationOf(process.argv[1])
 
 export interface SignalStop {
   readonly signal: AbortSignal
@@ -41,12 +33,9 @@ export const stopOnSignal = (listen: 'on' | 'once' = 'on'): SignalStop => {
   return { signal: stop.signal, abort, release }
 }
 
-/** Quotes an argument for a POSIX shell. */
-export const shellQuote = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`
-
-/** Appends an example to a command's help. A leading `zab` is adapted to the kind of installation. */
-export const withExample = (command: Command, example: string): Command =>
-  command.addHelpText('after', `\nExample:\n  ${example.replace(/^zab /, `${ZAB} `)}`)
+/** Appends an example to a command's help. Its leading `zab` is adapted to the kind of installation. */
+export const withExample = (command: Command, example: `zab ${string}`): Command =>
+  command.addHelpText('after', () => `\nExample:\n  ${zabCommand()}${example.slice('zab'.length)}`)
 
 /** Returns an option parser for integers in an inclusive range. */
 export const integerBetween =

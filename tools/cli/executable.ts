@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url'
 
 /** This file is next to the main module in the sources, in the compiled modules and in the bundle. */
-const MAIN = fileURLToPath(new URL(import.meta.url.endsWith('.ts') ? 'main.ts' : 'main.js', import.meta.url))
+export const MAIN = fileURLToPath(new URL(import.meta.url.endsWith('.ts') ? 'main.ts' : 'main.js', import.meta.url))
 
 /** The Node.js arguments that run `zab server`. The caller appends the path of a zoo.cfg. */
 export const SERVER_ARGUMENTS: readonly string[] = [...process.execArgv, MAIN, 'server']

@@ -2,9 +2,9 @@
 /** The entry point of `zab`. It parses the arguments and runs one command of command-groups.ts. */
 import { Command, CommanderError } from 'commander'
 import { inColumns } from '../../model/reports/columns.js'
-import { ZAB } from './command.js'
 import { commandGroups } from './command-groups.js'
 import { EXIT } from './exit-code.js'
+import { zabCommand } from './invocation.js'
 import { checkNpmOptions } from './npm-options.js'
 import { problemOf } from '../../src/shell/runtime/problem.js'
 
@@ -18,17 +18,17 @@ const FIRST_STEPS = [
   ['prove', 'Run the safety proof'],
 ] as const
 
-const HELP = `
+const helpFooter = (): string => `
 Exit codes:
   0 success, 1 violation or failure, 2 usage, 3 budget exhausted, 4 unknown
 
 First steps:
-${inColumns(FIRST_STEPS.map(([command, what]) => [`${ZAB} ${command}`, what])).join('\n')}`
+${inColumns(FIRST_STEPS.map(([command, what]) => [zabCommand(...command.split(' ')), what])).join('\n')}`
 
 const program = new Command('zab')
   .description('ZooKeeper Atomic Broadcast: a compatible server and verification tools')
   .version('0.1.0')
-  .addHelpText('after', HELP)
+  .addHelpText('after', helpFooter)
   .showHelpAfterError('Add --help for usage.')
 
 // Configure the program before adding commands, because a new command copies the program's settings.

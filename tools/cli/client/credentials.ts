@@ -10,6 +10,9 @@ import { problemOf } from '../../../src/shell/runtime/problem.js'
 export interface TlsFlags {
   readonly tlsCa?: Buffer
   readonly tlsKey?: Buffer
+  /** The names of the two files, for a command that repeats this one. */
+  readonly tlsCaFile?: string
+  readonly tlsKeyFile?: string
 }
 
 /** A credential from the command line, which is always text. */
@@ -72,6 +75,8 @@ const lacksPassword = ({ auth }: TextCredential): boolean => !auth.includes(':')
 /** Adds `--tls-ca` and `--tls-key` to a command. */
 export const withTls = (command: Command): Command =>
   command
+    .on('option:tls-ca', (file: string) => command.setOptionValue('tlsCaFile', file))
+    .on('option:tls-key', (file: string) => command.setOptionValue('tlsKeyFile', file))
     .option('--tls-ca <file>', 'use TLS and trust these CA certificates (PEM)', readTrustStore)
     .option('--tls-key <file>', 'use TLS with this client certificate and key (PEM)', readKeyStore)
 

@@ -3,6 +3,7 @@ import type { Client, ConnectOptions } from '../../../src/shell/node/client/inde
 import { connect, isError, ZooKeeperError } from '../../../src/shell/node/client/index.js'
 import { CONNECTION_CLOSED } from '../../../src/shell/client/session.js'
 import { EXIT } from '../exit-code.js'
+import { zabCommand } from '../invocation.js'
 import { reportUsageError } from '../output.js'
 
 /** This timeout leaves enough time for a leader election. */
@@ -56,5 +57,5 @@ const remedyOf = ({ code, message }: ZooKeeperError): string => {
  */
 const connectionLossRemedy = (message: string): string =>
   message.includes(CONNECTION_CLOSED)
-    ? 'the server may have no leader (run zab status) or require TLS (add --tls-ca and --tls-key)'
+    ? `the server may have no leader (run ${zabCommand('status', 'HOSTS')}) or require TLS (add --tls-ca and --tls-key)`
     : 'check that a server is running at that address'

@@ -2,6 +2,7 @@
 import { isLeft } from 'fp-ts/lib/Either.js'
 import type { Client, ConnectOptions, WatchedEvent } from '../../../src/shell/node/client/index.js'
 import { EXIT } from '../exit-code.js'
+import { zabCommand } from '../invocation.js'
 import { projectVersion } from '../../../src/shell/node/project.js'
 import { accessCommands } from './access.js'
 import { failureOf } from './errors.js'
@@ -42,9 +43,9 @@ const BUILTINS: Readonly<Record<string, string>> = {
 
 /** Hints for commands that belong to the command line, to other shells or to older releases of zkCli.sh. */
 const HINTS: ReadonlyMap<string, string> = new Map([
-  ['dump', 'leave this shell and run zab cli HOSTS dump'],
+  ['dump', `leave this shell and run ${zabCommand('cli', 'HOSTS', 'dump')}`],
   ['exit', 'use quit'],
-  ['load', 'leave this shell and run zab cli HOSTS load'],
+  ['load', `leave this shell and run ${zabCommand('cli', 'HOSTS', 'load')}`],
   ['ls2', 'use ls -s'],
   ['rmr', 'use deleteall'],
 ])

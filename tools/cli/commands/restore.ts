@@ -12,6 +12,7 @@ import { nodeHost } from '../../../src/shell/node/host.js'
 import type { AddCommand } from '../command.js'
 import { integerBetween, withExample } from '../command.js'
 import { EXIT } from '../exit-code.js'
+import { shellQuote } from '../../../src/configuration/shell-quote.js'
 import type { JsonFlag } from '../output.js'
 import { reportError, reportUsageError, printResult, printText, checkReadable } from '../output.js'
 import { reportInterruption, runTask } from '../task.js'
@@ -73,7 +74,7 @@ const restoreBackup = async (file: string, flags: Flags): Promise<number> => {
   for (const directory of configurations.flatMap(ownedByRoot))
     await printText(
       'warning: the restored files belong to root. ' +
-        `If the server runs as another user, run: chown -R USER: ${directory}\n`,
+        `If the server runs as another user, run: chown -R USER: ${shellQuote(directory)}\n`,
       process.stderr,
     )
   return EXIT.held

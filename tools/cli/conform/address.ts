@@ -23,7 +23,8 @@ import type { ReportFlags } from '../check/publish.js'
 import { publish } from '../check/publish.js'
 import type { TlsFlags } from '../client/credentials.js'
 import { dialOf } from '../client/credentials.js'
-import { LOCAL_SERVER, shellQuote, stopOnSignal, ZAB } from '../command.js'
+import { LOCAL_SERVER, stopOnSignal } from '../command.js'
+import { zabCommand } from '../invocation.js'
 import { EXIT } from '../exit-code.js'
 import { checkWritable, reportUsageError, STANDARD_OUTPUT, writeOut } from '../output.js'
 import { makeSteps } from '../progress-line.js'
@@ -136,27 +137,27 @@ const createDirectory = (directory: string | undefined): string | undefined => {
  * difference in the probe, the command repeats the selection of this run.
  */
 const rerunOf = ({ id, scenarios }: Difference, run: ApiRun, subject: string, flags: AddressFlags): string => {
-  const { seed, cases, budget, tlsCa, tlsKey } = flags
+  const { seed, cases, budget, tlsCaFile, tlsKeyFile } = flags
   const option = (name: string, values: readonly string[] = []): readonly string[] =>
-    values.length === 0 ? [] : [name, ...values.map(shellQuote)]
+    values.length === 0 ? [] : [name, ...values]
   const isAlone = id.startsWith(`${CLIENTS}/`) && !run.scenarios.some(({ outcome }) => outcome.kind === 'Failed')
   const repetition = [
-    ...(isAlone ? [`--scenario ${CLIENTS}`] : option('--scenario', flags.scenario)),
-    `--seed ${seed}`,
-    ...(cases === undefined ? [] : [`--cases ${cases}`]),
+    ...(isAlone ? ['--scenario', CLIENTS] : option('--scenario', flags.scenario)),
+    ...option('--seed', [String(seed)]),
+    ...(cases === undefined ? [] : ['--cases', String(cases)]),
     ...(flags.expect === undefined ? [] : option('--expect', [flags.expect])),
   ]
   const names = id.endsWith('.unattributed') ? scenarios : scenarios.slice(0, 1)
-  return [
-    // A shell would expand the brackets of an IPv6 address.
-    `${ZAB} conform ${subject.includes('[') ? shellQuote(subject) : subject}`,
-    ...(names.length === 0 ? repetition : option('--scenario', names)),
-    ...option('--skip', flags.skip),
+  return zabCommand(
+    'conform',
+    subject,
+    names.length === 0 ? repetition : option('--scenario', names),
+    option('--skip', flags.skip),
     // The budget also sets how long a scenario waits for a deletion.
-    ...(budget === undefined ? [] : [`--budget ${Math.ceil(budget / 1000)}s`]),
-    ...(tlsCa === undefined ? [] : ['--tls-ca FILE']),
-    ...(tlsKey === undefined ? [] : ['--tls-key FILE']),
-  ].join(' ')
+    budget === undefined ? [] : ['--budget', `${Math.ceil(budget / 1000)}s`],
+    tlsCaFile === undefined ? [] : ['--tls-ca', tlsCaFile],
+    tlsKeyFile === undefined ? [] : ['--tls-key', tlsKeyFile],
+  )
 }
 
 /** Saves client histories. Without a directory, the first history creates a temporary one. */

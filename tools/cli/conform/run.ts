@@ -20,11 +20,13 @@ import { parseSequence } from '../../../oracle/runners/conform/scenarios/steps.j
 import { isScenarioName, scenarioNames } from '../../../oracle/runners/conform/scenarios/scenarios.js'
 import { readScript } from '../../../oracle/runners/conform/walk.js'
 import type { ReportFlags } from '../check/publish.js'
-import { ZAB, shellQuote, stopOnSignal } from '../command.js'
+import { stopOnSignal } from '../command.js'
 import { EXIT } from '../exit-code.js'
 import { publish } from '../check/publish.js'
 import { reportUsageError, printText } from '../output.js'
 import { SERVER_ARGUMENTS } from '../executable.js'
+import { shellQuote } from '../../../src/configuration/shell-quote.js'
+import { zabCommand } from '../invocation.js'
 import { makeProgressLine, type ProgressLine } from '../progress-line.js'
 import { problemOf } from '../../../src/shell/runtime/problem.js'
 import { reservePorts } from '../../../oracle/runners/launcher/ports.js'
@@ -192,16 +194,16 @@ const renderSummary = (
   { directory, seed, except }: ConformOptions,
   { server }: ConformFlags,
 ): string => {
-  const common = [`--server ${shellQuote(server)}`, ...(except.length === 0 ? [] : ['--except', ...except])].join(' ')
-  const repeat = (options: string): string => `repeat the run: ${ZAB} conform ${options} ${common}`
+  const common = ['--server', server, ...(except.length === 0 ? [] : ['--except', ...except])]
+  const repeat = (...options: readonly string[]): string => `repeat the run: ${zabCommand('conform', options, common)}`
   // Only the walk records its traffic here. Each scenario has its own subdirectory.
   const hasWalked = existsSync(join(directory, TRAFFIC_FILE))
   return [
     `${hasWalked ? `${script.length} steps in ${(walkMs / 1000).toFixed(0)} s; ` : ''}the server under test was server ${subject}`,
     ...(budget === undefined ? [] : ['the budget ended the run']),
     ...[...eventCounts].map(([what, count]) => `${String(count).padStart(8)}  ${what}`),
-    ...failures.map(({ selection }) => repeat(`--scenario ${showSelection(selection)} --seed ${seed}`)),
-    ...(hasWalked ? [repeat(`--replay ${join(directory, 'moves.json')}`)] : []),
+    ...failures.map(({ selection }) => repeat('--scenario', showSelection(selection), '--seed', String(seed))),
+    ...(hasWalked ? [repeat('--replay', join(directory, 'moves.json'))] : []),
     `output directory: ${directory}`,
     '',
   ].join('\n')

@@ -15,7 +15,7 @@ import type { Shrinking } from '../../../oracle/fuzzing/fuzz.js'
 import type { Bug } from '../../../proofs/museum/bug.js'
 import { linesWithoutClauses } from '../../../proofs/refinement/violation.js'
 import type { ClauseId } from '../../../src/core/clause.js'
-import { shellQuote, ZAB } from '../command.js'
+import { zabCommand } from '../invocation.js'
 import { pluralize } from '../../../src/service/format.js'
 
 export interface Failure extends Shrinking {
@@ -56,7 +56,7 @@ const optionalSection = (title: string, lines: readonly string[]): readonly stri
 
 /** Returns the command line that replays the failure. */
 export const replayCommandOf = ({ token, node }: Pick<Failure, 'token' | 'node'>): string =>
-  [ZAB, 'fuzz', '--replay', token, ...(node === undefined ? [] : ['--node', shellQuote(node)])].join(' ')
+  zabCommand('fuzz', '--replay', token, node === undefined ? [] : ['--node', node])
 
 /** Returns the header lines of a report: the verdict and its details. */
 const verdictOf = (failure: Failure): readonly string[] => {

@@ -4,7 +4,8 @@ import { renderServerLine } from '../../../src/service/configuration/server-line
 import { pluralize } from '../../../src/service/format.js'
 import type { ServerPlan, ServerSpec } from '../../../oracle/runners/launcher/plan.js'
 import { connectString, ensembleOf } from '../../../oracle/runners/launcher/plan.js'
-import { ZAB } from '../command.js'
+import { shellQuote } from '../../../src/configuration/shell-quote.js'
+import { zabCommand } from '../invocation.js'
 import { FILES } from '../../provision/files.js'
 import type { ExistingEnsemble } from '../../provision/existing-ensemble.js'
 import { hostPathsOf, type Layout } from '../../provision/layout.js'
@@ -22,15 +23,15 @@ export interface InitReport {
 export const reportOf = (plans: readonly ServerPlan[], layout: Layout, expiryDate?: string): InitReport => {
   const { out } = layout
   const servers = describeServers(plans, layout)
-  const access = expiryDate === undefined ? '' : ` --tls-ca ${out}/${FILES.trusted} --tls-key ${out}/${FILES.admin}`
-  const clientCommand = `${ZAB} cli${access} ${connectString(plans)} ls /`
+  const access = expiryDate === undefined ? [] : withTls(out)
+  const clientCommand = zabCommand('cli', access, connectString(plans), 'ls', '/')
   const text = [
     ...startInstructions(servers, layout),
     '',
     'The first election needs all voters. Once they are running, connect a client:',
     `  ${clientCommand}`,
     'Check that all servers are serving:',
-    `  ${ZAB} status${access} ${connectString(plans)}`,
+    `  ${zabCommand('status', access, connectString(plans))}`,
     ...(expiryDate === undefined
       ? ['', 'The servers do not use TLS and accept only local connections.']
       : secretsAdvice(out, expiryDate)),
@@ -60,7 +61,7 @@ const describeServers = (plans: readonly ServerPlan[], layout: Layout) =>
       folder: directory,
       place,
       dataDir,
-      start: layout.isForSystemd ? 'systemctl enable --now zab' : `${ZAB} server ${place}/zoo.cfg`,
+      start: layout.isForSystemd ? 'systemctl enable --now zab' : zabCommand('server', `${place}/zoo.cfg`),
     }
   })
 
@@ -87,12 +88,10 @@ export const reportAdded = (
   const servers = describeServers(plans, existing)
   const voters = existing.specs.filter(({ role }) => role === 'participant')
   const voterAddresses = voters.map(({ client, host }) => showAddress({ host, port: client })).join(',')
-  const access = `--tls-ca ${out}/${FILES.trusted} --tls-key ${out}/${FILES.admin}`
-  const admin = asAdmin(out)
-  const joins = ensembleOf(specs).members.map(
-    (member, index) =>
-      `${ZAB} cli ${access} ${admin} ${voterAddresses} reconfig -add 'server.${member.id}=${renderServerLine(member)};${specs[index]?.client ?? 0}'`,
-  )
+  const joins = ensembleOf(specs).members.map((member, index) => {
+    const line = `server.${member.id}=${renderServerLine(member)};${specs[index]?.client ?? 0}`
+    return zabCommand('cli', withTls(out), asAdmin(out), voterAddresses, 'reconfig', '-add', line)
+  })
   const text = [
     ...startInstructions(servers, existing),
     '',
@@ -104,15 +103,17 @@ export const reportAdded = (
   return { text, facts: { servers, joins } }
 }
 
-const asAdmin = (out: string): string => `--auth digest:admin --password-file ${out}/${FILES.adminPassword}`
+const withTls = (out: string) => ['--tls-ca', `${out}/${FILES.trusted}`, '--tls-key', `${out}/${FILES.admin}`]
+
+const asAdmin = (out: string) => ['--auth', 'digest:admin', '--password-file', `${out}/${FILES.adminPassword}`]
 
 /** Returns the lines that explain the generated keys and passwords. `expiryDate` is the earliest certificate expiry. */
 const secretsAdvice = (out: string, expiryDate: string): readonly string[] => [
   '',
   `Keep ${out}/authority off the servers, because its key can impersonate any server or the admin. Only --renew and --add need it.`,
   `Applications authenticate with ${out}/${FILES.program} and trust ${out}/${FILES.trusted}.`,
-  `To change the membership, authenticate as the admin: ${asAdmin(out)}`,
-  `The earliest certificate expiry is on ${expiryDate}. Servers warn a month in advance. To renew, run: ${ZAB} init --renew --out-dir ${out}`,
+  `To change the membership, authenticate as the admin: ${asAdmin(out).map(shellQuote).join(' ')}`,
+  `The earliest certificate expiry is on ${expiryDate}. Servers warn a month in advance. To renew, run: ${zabCommand('init', '--renew', '--out-dir', out)}`,
 ]
 
 /** Returns the instructions for deploying renewed certificates. `expiryDate` is the earliest expiry date. */

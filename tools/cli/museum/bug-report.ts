@@ -15,7 +15,7 @@ import type { Detectable } from '../../../proofs/museum/exploration-targets.js'
 import { renderExplorationReport } from '../../../proofs/museum/exploration-report.js'
 import { isReproducible } from '../../../proofs/museum/record.js'
 import { renderFuzzingReport } from '../../../proofs/museum/report.js'
-import { ZAB } from '../command.js'
+import { zabCommand } from '../invocation.js'
 import type { SetStatus } from '../task.js'
 import { readClauseTitles } from '../clauses/clause-files.js'
 
@@ -45,7 +45,9 @@ export const bugReportOf = (
       ? byExploration(bug, target, setStatus, hasDiagram)
       : byFuzzing(id, bug, hasDiagram)
   const otherTrace =
-    by === 'fuzzing' ? `Exploration trace: ${ZAB} museum ${id}` : `Fuzzing trace: ${ZAB} museum ${id} --by fuzzing`
+    by === 'fuzzing'
+      ? `Exploration trace: ${zabCommand('museum', id)}`
+      : `Fuzzing trace: ${zabCommand('museum', id, '--by', 'fuzzing')}`
   const notes =
     target.kind === 'Undetectable' ? wrap(`Exploration cannot detect this bug: ${target.reason}`) : [otherTrace]
   return { ...report, text: `${report.text}\n${notes.join('\n')}` }

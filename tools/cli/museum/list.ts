@@ -3,15 +3,15 @@ import { wrapIndented } from '../../../model/reports/columns.js'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 import { catalogue } from '../../../proofs/museum/catalogue.js'
 import { explorationTargets } from '../../../proofs/museum/exploration-targets.js'
-import { ZAB } from '../command.js'
+import { zabCommand } from '../invocation.js'
 
 /** Returns the id, kind and title of each bug. */
 export const renderList = (ids: readonly CatalogueId[]): string =>
   [
     ...ids.flatMap((id) => [`${id} (${catalogue[id].kind})`, ...wrapIndented(catalogue[id].title, '  ')]),
     '',
-    `For details of one bug, run: ${ZAB} museum ZK-4643`,
-    `To let the fuzzer find it, run: ${ZAB} fuzz --bug ZK-4643`,
+    `For details of one bug, run: ${zabCommand('museum', 'ZK-4643')}`,
+    `To let the fuzzer find it, run: ${zabCommand('fuzz', '--bug', 'ZK-4643')}`,
   ].join('\n')
 
 /** Returns the description of a bug for `--json`. */

@@ -7,7 +7,7 @@ import type { EnsembleOptions } from '../../local/ensemble.js'
 import { runLocalEnsemble } from '../../local/ensemble.js'
 import { DEFAULT_CLIENT_PORT } from '../../local/layout.js'
 import type { EnsembleEvent } from '../../local/supervise.js'
-import { ZAB } from '../command.js'
+import { zabCommand } from '../invocation.js'
 import { EXIT } from '../exit-code.js'
 import type { Screen } from './screen.js'
 
@@ -81,7 +81,7 @@ const showStart = (
 /** Announces that the ensemble is ready. `first` is the status of the leader or the standalone server. */
 const showServing = (screen: Screen, { first, plans }: EventOf<'Serving'>): void => {
   const leader = first.role === 'leader' ? first.id : undefined
-  const command = `${ZAB} status ${first.address} --send srvr`
+  const command = zabCommand('status', first.address, '--send', 'srvr')
   const text =
     `the ensemble is ready${leader === undefined ? '' : `, led by server ${leader}`}. ` +
     `Connect any ZooKeeper client to ${connectString(plans)}\ntry: ${command}`
@@ -92,7 +92,7 @@ const showServing = (screen: Screen, { first, plans }: EventOf<'Serving'>): void
 const showExit = (screen: Screen, { how, isRestarted, server }: EventOf<'Exited'>): void => {
   const { location } = server
   const log = server.lastLogLines()
-  const again = `${ZAB} server ${zooCfgFile(location)}`
+  const again = zabCommand('server', zooCfgFile(location))
   screen.report(
     'ended',
     [
