@@ -57,6 +57,13 @@ describe('zab', () => {
     expect([status, stdout]).toEqual([2, ''])
   })
 
+  it.each([{ npm_lifecycle_event: 'npx' }, { npm_lifecycle_event: 'zab', npm_config_user_agent: 'yarn/1.22.22' }])(
+    'does not mistake a setting of the package manager for a consumed option: %j',
+    (launcher) => {
+      expect(runZabWithEnv({ ...launcher, npm_config_json: 'true' }, 'museum').status).toBe(0)
+    },
+  )
+
   it('exits with 4 when the server is unreachable', () => {
     const { status, stderr } = runZab('status', '127.0.0.1:1', '--send', 'srvr')
     expect(stderr).toContain('127.0.0.1:1')
