@@ -38,8 +38,8 @@ export interface DumpScope {
 }
 
 /**
- * Yields lines without trailing newlines, and updates `counts`. Throws a DumpFailure if an ACL contains a masked
- * password digest.
+ * Yields lines without trailing newlines, and updates `counts`. Throws a DumpFailure if the root is ephemeral, or
+ * if an ACL contains a masked password digest.
  */
 export async function* dump(
   client: Client,
@@ -68,7 +68,9 @@ export async function* dump(
     if (pending !== undefined) yield pending()
     pending = (count) => showNodeLine(path, node.data, acl, node.stat, { begin, count })
   }
-  if (pending !== undefined) yield pending(counts.nodes)
+  // `load` rejects empty input.
+  if (pending === undefined) throw new DumpFailure(`${plainLine(root, Infinity)} is ephemeral. Dump a persistent node`)
+  yield pending(counts.nodes)
 }
 
 /** Reads a node's data, ACL and children. Returns undefined if a node other than the root has been deleted. */

@@ -93,8 +93,9 @@ export const showNodeLine = (
 const REPLACEMENT_CHARACTER = '\ufffd'
 const LONE_SURROGATE = /\p{Surrogate}/u
 
-const isOpen = ([first, ...others]: readonly Acl[]): boolean =>
-  others.length === 0 && first?.permissions === permission.ALL && isAnyone(first.id)
+/** An ACL without entries also permits everything. Old snapshots have such ACLs, but no request can create one. */
+const isOpen = (acl: readonly Acl[]): boolean =>
+  acl.length <= 1 && acl.every(({ id, permissions }) => permissions === permission.ALL && isAnyone(id))
 
 /** Parses one line of a dump. Returns Left with an error message if the line is invalid. */
 export const readNodeLine = (text: string): Either<string, StoredNode> => {
@@ -114,7 +115,7 @@ export const readNodeLine = (text: string): Either<string, StoredNode> => {
   return right({
     path,
     data: typeof bytes === 'string' ? new TextEncoder().encode(bytes) : bytes,
-    acl: acls.right,
+    acl: acls.right?.length === 0 ? undefined : acls.right,
     kind,
     ttlMs,
     begin,

@@ -20,6 +20,11 @@ it.each([
   expect(isRight(node) && node.right).toMatchObject({ path, data, acl: acl === OPEN ? undefined : acl })
 })
 
+it('writes and reads an empty ACL as the open ACL, which servers accept', () => {
+  expect(showNodeLine('/a', null, [], stat)).toBe(showNodeLine('/a', null, OPEN, stat))
+  expect(readNodeLine('{"path":"/a","data":null,"acl":[]}')).toEqual(readNodeLine('{"path":"/a","data":null}'))
+})
+
 it('exports the TTL that is encoded in ephemeralOwner', () => {
   expect(showNodeLine('/a', null, OPEN, { ...stat, ephemeralOwner: ttlOwner(7n) })).toContain('"ttlMs":7')
 })

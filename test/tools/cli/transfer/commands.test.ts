@@ -51,6 +51,12 @@ it.each([
   expect((await owner.getAcl(`/copy${path}`)).acl).toEqual((await owner.getAcl(`/app${path}`)).acl)
 })
 
+it('refuses to write an empty dump of an ephemeral node', async () => {
+  const { owner, dump } = await setUp()
+  await owner.create('/app/lock', null, { ephemeral: true })
+  expect(await dump('/lock')).toMatchObject({ status: 1, stdout: '', stderr: messageWith('/lock') })
+})
+
 it('accepts --json before the connect string', async () => {
   const { commandsWith } = await setUp()
   expect(JSON.parse((await commandsWith('--json').dump()).stderr)).toEqual({ nodes: 3, ephemerals: 0, complete: true })
