@@ -7,6 +7,7 @@ import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
+import { catalogueIds } from '../../proofs/museum/catalogue.js'
 import { FOLDERS } from '../../tools/cli/bootstrap.mjs'
 import { sharedDirectory } from '../support/ensemble.js'
 import { sized } from '../support/campaign.js'
@@ -19,6 +20,8 @@ interface Exercise {
   readonly change: { readonly file: string; readonly from: string; readonly to: string } | undefined
   readonly command: readonly string[]
   readonly expected: readonly string[]
+  /** The paragraph "You should see", without the quotes. */
+  readonly prose: string
 }
 
 const exercisesIn = (page: string): readonly Exercise[] =>
@@ -35,6 +38,7 @@ const exercisesIn = (page: string): readonly Exercise[] =>
         change: file === undefined ? undefined : { file, from, to },
         command: Array.from(command.matchAll(/"([^"]*)"|(\S+)/g), ([, quoted, bare]) => quoted ?? bare ?? ''),
         expected: Array.from(paragraph.matchAll(/`([^`]+)`/g), ([, word]) => word ?? ''),
+        prose: paragraph.replace(/`[^`]+`|\]\([^)]+\)/g, ''),
       }
     })
 
@@ -73,12 +77,22 @@ const run = ({ change, command }: Exercise): string => {
 }
 
 describe('exercises', () => {
-  const exercises = exercisesIn(readFileSync(join(root, 'docs/exercises.md'), 'utf8'))
+  const page = readFileSync(join(root, 'docs/exercises.md'), 'utf8')
+  const exercises = exercisesIn(page)
 
   it('every exercise has a command and expected output', () => {
     expect(exercises.length).toBeGreaterThanOrEqual(5)
     for (const { command, expected } of exercises)
       expect([command.length > 0, expected.length > 0]).toEqual([true, true])
+  })
+
+  it('quotes every server id, epoch and count, so that it is compared with the output', () => {
+    const unquoted = exercises.flatMap(({ prose }) => prose.match(/(?<!exercise )\b\d+/g) ?? [])
+    expect(unquoted).toEqual([])
+  })
+
+  it('states the number of bugs in the museum', () => {
+    expect(page).toContain(`lists ${catalogueIds.length} bugs`)
   })
 
   it.each(sized(exercises.slice(0, 3), exercises))('$title', (exercise) => {
