@@ -59,7 +59,7 @@ export class MeteredServer implements AdminTarget {
       const meter = clients.get(event.connection)?.meter
       meter?.recordReceived(0)
       if (event.kind === 'ClientConnect') meter?.recordSessionRequest(event.request.sessionId === 0n)
-      else meter?.startTiming(event.request.xid, opcodeOf(event.request.request))
+      else meter?.recordRequest(event.request.xid, opcodeOf(event.request.request))
     }
     for (const effect of effects) {
       if (effect.kind === 'ClientSend') clients.get(effect.connection)?.meter.recordSent(effect.message)

@@ -43,6 +43,9 @@ export class StatisticsRecorder extends Counters implements Statistics {
   readonly readLatency = new Meter()
   readonly writeLatency = new Meter()
   readonly operations = new Map<string, Histogram>()
+  /** For the status page: the requests since startup and their latency, without pings and four-letter words. */
+  requests = 0
+  readonly requestLatency = new Meter()
 
   constructor(readonly startedAtMs: number) {
     super()
@@ -59,6 +62,7 @@ export class StatisticsRecorder extends Counters implements Statistics {
   /** Records one request's latency: overall, as a read or a write, and in the histogram of its operation. */
   recordLatency(latencyMs: number, { isWrite, name }: Operation): void {
     this.latency.add(latencyMs)
+    if (name !== 'PING') this.requestLatency.add(latencyMs)
     if (isWrite) this.writeLatency.add(latencyMs)
     else this.readLatency.add(latencyMs)
     if (!this.operations.has(name)) this.operations.set(name, new Histogram(MILLISECONDS))
@@ -98,12 +102,19 @@ export class ConnectionStatistics {
   /** Counts a request to create or resume a session. Only a creation is timed, under xid 0. */
   recordSessionRequest(isNew: boolean): void {
     this.totals.sessionRequests += 1
+    this.totals.requests += 1
     if (isNew) this.startTiming(0, CREATE_SESSION)
     else this.totals.sessionResumptions += 1
   }
 
+  /** Counts a request within a session, and may time it. */
+  recordRequest(xid: number, opcode: number): void {
+    if (opcode !== PING) this.totals.requests += 1
+    this.startTiming(xid, opcode)
+  }
+
   /** Times a request, unless another one is being timed. Authentication and unknown requests are not timed. */
-  startTiming(xid: number, opcode: number): void {
+  private startTiming(xid: number, opcode: number): void {
     if (this.timed !== undefined) return
     const operation = OPERATIONS.get(opcode)
     if (operation !== undefined) this.timed = { xid, operation, sinceMs: this.nowMs() }
@@ -147,6 +158,7 @@ interface Operation {
 
 /** The opcode of createSession. Only servers send it, on behalf of their clients. */
 const CREATE_SESSION = -10
+const PING = 11
 
 const operationsOf = (isWrite: boolean, opcodesByName: Readonly<Record<string, readonly number[]>>) =>
   Object.entries(opcodesByName).flatMap(([name, opcodes]) => opcodes.map((code) => [code, { name, isWrite }] as const))
@@ -154,7 +166,7 @@ const operationsOf = (isWrite: boolean, opcodesByName: Readonly<Record<string, r
 /** The operations by opcode, including those that this server does not implement. */
 const OPERATIONS: ReadonlyMap<number, Operation> = new Map([
   ...operationsOf(false, {
-    PING: [11],
+    PING: [PING],
     MLTR: [22],
     SYNC: [9],
     EXIS: [3],

@@ -23,7 +23,7 @@ export interface Rates {
   readonly latencyMs: number | undefined
 }
 
-/** Returns the rates between two samples. A rate is undefined if its counter decreased, as it does after `srst`. */
+/** Returns the rates between two samples. A rate is undefined if its counter decreased. */
 export const ratesBetween = (before: CounterSample, after: CounterSample): Rates => {
   const seconds = (after.atMs - before.atMs) / 1000
   const increaseOf = (name: keyof CounterSample): number | undefined => {

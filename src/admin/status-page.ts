@@ -76,7 +76,9 @@ const showRates = (rates: readonly Rates[]): string => {
     const [last] = values.slice(-1)
     const caption = `${title}<b>${last === undefined ? '–' : showRounded(last)} <small>${unit}</small></b>`
     const chart = sparklineOf(values, SAMPLE_COUNT, title)
-    const peak = `peak in the last ${minutes} minutes: ${showRounded(maximumOf(values))}`
+    const peak = values.some((value) => value !== undefined)
+      ? `peak in the last ${minutes} minutes: ${showRounded(maximumOf(values))}`
+      : `no measurements in the last ${minutes} minutes`
     return `<figure><figcaption>${caption}</figcaption>${chart}<small>${peak}</small></figure>`
   })
   return `<section class="rates">${figures.join('')}</section>`

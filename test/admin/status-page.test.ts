@@ -24,6 +24,12 @@ describe('the status page', () => {
     expect([1, 2, 3, 4].filter((id) => roleOf(id) === roleOf(1))).toEqual([1, 2, 3])
   })
 
+  it('shows no peak for a chart without measurements', () => {
+    const hasPeak = (figure: string): boolean => figure.includes('peak')
+    const [requests, transactions, latency] = show(view).split('<figure>').slice(1).map(hasPeak)
+    expect({ requests, transactions, latency }).toEqual({ requests: true, transactions: true, latency: false })
+  })
+
   it('shows why a server is not ready', () => {
     const unready: AdminView = { ...view, metrics: { ...view.metrics, mode: 'not serving', epoch: undefined } }
     const { why } = readinessOf(unready)[0] ?? expect.unreachable()

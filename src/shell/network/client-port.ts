@@ -380,7 +380,7 @@ class ClientConnection {
   private dispatchRequest(frame: Uint8Array): void {
     const request = this.decode(decodeClientRequest, frame)
     if (request === undefined) return
-    this.statistics.startTiming(request.xid, opcodeOf(frame))
+    this.statistics.recordRequest(request.xid, opcodeOf(frame))
     this.options.dispatch({ kind: 'ClientRequested', connection: this.id, request, bytes: frame.length })
   }
 

@@ -471,7 +471,7 @@ class Shell {
 
   /** Returns the current counters, from which the status page computes rates. */
   private sampleCounters(): CounterSample {
-    const { latency, packetsReceived: requests } = this.statistics
+    const { requestLatency: latency, requests } = this.statistics
     const transactions = this.data.disk.statistics.records
     return { atMs: performance.now(), requests, transactions, latencyMs: latency.sum, timed: latency.count }
   }
