@@ -26,8 +26,16 @@ svg .server { fill: var(--server); stroke: var(--server-rule) } svg .client { fi
 svg .fault { fill: var(--fault); stroke: var(--fault-rule) } svg .wrong { fill: var(--wrong); stroke: var(--wrong-rule); stroke-width: 2 }
 `
 
+/** On a narrow screen, the last cell of a table row gets lines of its own. */
+const NARROW_STYLE = `@media (max-width: 60rem) {
+  table { width: 100% } thead { display: none } tr { display: flex; flex-wrap: wrap; margin-bottom: .4rem }
+  tr td:nth-child(n):not(:last-child) { white-space: normal; text-align: left } td:nth-child(2) { flex: 1 }
+  tr td:last-child { flex: 1 1 100% }
+}
+`
+
 export const STYLE = `${COLOURS}body { font: 15px/1.5 system-ui, sans-serif; margin: 0; color: var(--ink); background: var(--paper) }
-main { margin: 2rem auto; max-width: 76rem; padding: 0 1rem }
+main { margin: 2rem auto; max-width: 76rem; padding: 0 1rem; overflow-wrap: anywhere }
 h1 { font-size: 1.4rem } h2 { font-size: 1.1rem; margin-top: 2rem }
 .held { color: var(--held) } .violated { color: var(--violated) } .unknown { color: var(--fault-rule) }
 pre, ol, table { font: 13px/1.5 ui-monospace, SFMono-Regular, Menlo, monospace }
@@ -46,6 +54,6 @@ summary { cursor: pointer } a { color: var(--arrow) }
 #end { margin: .2rem .5rem }${DIAGRAM_STYLE}table { border-collapse: collapse; margin-top: .5rem }
 th, td { text-align: left; vertical-align: top; padding: .05rem .8rem .05rem .3rem; overflow-wrap: anywhere }
 td:first-child, th:first-child { text-align: right; font-variant-numeric: tabular-nums; white-space: nowrap }
-td:nth-child(2) { white-space: nowrap }
+td:nth-child(2):not(:last-child) { white-space: nowrap }
 tr.fault td { background: var(--fault) } tr.client td { background: var(--client) } tr.wrong td { background: var(--wrong); font-weight: bold }
-`
+${NARROW_STYLE}`
