@@ -13,7 +13,7 @@ export const catalogueIds = Object.keys(catalogue) as CatalogueId[] // Object.ke
 
 /** Resolves a name such as `zk-4643` or `ZOOKEEPER-4643` to its id, `ZK-4643`. Returns undefined for an unknown bug. */
 export const findId = (name: string): CatalogueId | undefined => {
-  const wanted = name.toLowerCase().replace(/^zookeeper-/, 'zk-')
+  const wanted = name.toLowerCase().replace(/^(?:zookeeper-|zk-?)?(?=\d)/, 'zk-')
   return catalogueIds.find((id) => id.toLowerCase() === wanted)
 }
 

@@ -46,9 +46,16 @@ export const integerBetween =
     throw new InvalidArgumentError(`Expected an integer from ${min} to ${max}.`)
   }
 
-/** Validates a clause id and appends it to the ids already collected for this option. */
-const collectClause = (text: string, before: readonly string[] | undefined): readonly string[] => {
-  if (clauseIds.some((id) => id === text)) return [...(before ?? []), text]
+/** Returns the parser of an option that collects values. It also splits each argument at commas. */
+export const listOf =
+  <Value>(parse: (text: string) => Value) =>
+  (text: string, before: readonly Value[] | undefined): readonly Value[] => [
+    ...(before ?? []),
+    ...text.split(',').map((each) => parse(each)),
+  ]
+
+const readClause = (text: string): string => {
+  if (clauseIds.some((id) => id === text)) return text
   throw new InvalidArgumentError('Expected clause ids, such as SYNC-2 SYNC-10. See spec/clauses/README.md.')
 }
 
@@ -63,7 +70,7 @@ export const addressIn = (text: string): Address | undefined => {
 /** Returns the `--except` option of the commands that check traffic between servers. */
 export const exceptOption = (): Option =>
   new Option('--except <clauses...>', 'count violations of these clauses and continue checking').argParser(
-    collectClause,
+    listOf(readClause),
   )
 
 /** Parses server ids such as `1,3` and removes duplicates. Throws an InvalidArgumentError for other text. */

@@ -40,6 +40,20 @@ export const locateArgument = (name: string): Either<string, Location> => {
   return isLeft(located) ? located : right({ ...located.right, isLogDirectoryAssumed: isDirectory(name) })
 }
 
+/**
+ * Returns the dataDirs in a folder that holds several servers, as the folder of `zab start` does. Returns any other
+ * argument unchanged.
+ */
+export const expandParent = (name: string): readonly string[] => {
+  if (!isDirectory(name) || versionDirectory(name) !== undefined) return [name]
+  const children = fs.readdirSync(name).map((child) => path.join(name, child))
+  // Without myid, a number tells a server's directory from the dataDir and dataLogDir of a single server.
+  const isServer = (child: string): boolean =>
+    isFile(path.join(child, 'myid')) || (/\d$/.test(child) && versionDirectory(child) !== undefined)
+  const servers = children.filter(isDirectory).filter(isServer)
+  return servers.length === 0 ? [name] : servers
+}
+
 /** The advice to show if the transaction logs may be in another directory. */
 export const NAME_BOTH_DIRECTORIES = "Pass the server's zoo.cfg, or both directories as dataDir:dataLogDir"
 

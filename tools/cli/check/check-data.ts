@@ -6,7 +6,7 @@ import { diagnose } from '../../../oracle/runners/directories/diagnosis.js'
 import type { DirectoryOptions } from '../../../oracle/runners/directories/check.js'
 import { checkDirectories } from '../../../oracle/runners/directories/check.js'
 import type { Location } from '../../../oracle/runners/directories/location.js'
-import { locateArgument, NAME_BOTH_DIRECTORIES } from '../../../oracle/runners/directories/location.js'
+import { expandParent, locateArgument, NAME_BOTH_DIRECTORIES } from '../../../oracle/runners/directories/location.js'
 import type { Verdict } from '../../../oracle/verdict.js'
 import { all, unchecked } from '../../../oracle/verdict.js'
 import { readOnlyFiles } from '../../../src/shell/node/storage/read-only.js'
@@ -33,7 +33,8 @@ const MEBIBYTE = 2 ** 20
 const NOTHING_READ = 'no logs read'
 
 /** Checks or explains the named directories and prints the result. Resolves to the exit code. */
-export const checkData = async (names: readonly string[], flags: DataFlags): Promise<number> => {
+export const checkData = async (args: readonly string[], flags: DataFlags): Promise<number> => {
+  const names = args.flatMap(expandParent)
   const { left: errors, right: locations } = separate(names.map(locateArgument))
   if (errors.length > 0) return reportUsageError(errors.join('\nerror: '))
   // `--explain` describes each directory separately, so duplicates are harmless there.

@@ -8,7 +8,7 @@ import { InvalidArgumentError, Option } from 'commander'
 import type { Zxid } from '../../../src/core/zxid.js'
 import { parse } from '../../../src/core/zxid.js'
 import type { AddCommand } from '../command.js'
-import { serversOf, withExample } from '../command.js'
+import { listOf, serversOf, withExample } from '../command.js'
 import type { DataFlags } from './check-data.js'
 import { withReportOptions } from './publish.js'
 
@@ -17,13 +17,9 @@ export const addCheckData: AddCommand = (check, finish) => {
   const command = check
     .command('data')
     .description('Compare or explain data directories without modifying them')
-    .argument('<directory...>', "each server's dataDir, dataDir:dataLogDir or zoo.cfg")
+    .argument('[directory...]', "each server's dataDir, dataDir:dataLogDir or zoo.cfg, or their parent", ['data'])
     .option('--voters <ids>', 'set the voters, such as 1,2,3 (default: detect them)', serversOf)
-    .option(
-      '--committed <zxid>',
-      'assert that a zxid like 1:7 was committed (repeatable)',
-      (text: string, before: readonly Zxid[] | undefined) => [...(before ?? []), readZxid(text)],
-    )
+    .option('--committed <zxid>', 'assert that a zxid like 1:7 was committed (repeatable)', listOf(readZxid))
     .option('--running', 'accept directories in use or copied at different times')
     .addOption(
       new Option('--explain', 'describe each directory and what a restart would do').conflicts([

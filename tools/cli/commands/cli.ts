@@ -4,6 +4,7 @@
  *
  * Exit codes: 0 success, 1 request rejected, 2 usage error, 4 no response or unknown outcome.
  */
+import type { Command } from 'commander'
 import type { AddCommand } from '../command.js'
 import { stopOnSignal, withExample } from '../command.js'
 import { durationOption } from '../duration.js'
@@ -37,6 +38,7 @@ export const addCli: AddCommand = (program, finish) => {
     .option('--json', 'print each result as a JSON object')
     .addOption(durationOption('--session-timeout', 'session timeout to request from the server'))
     .passThroughOptions()
+  acceptServerFlag(command)
   let hosts = DEFAULT_HOSTS
   const targetOf = (): Target => ({ hosts, connection: connectionOf(command.opts<CliFlags>()) })
   for (const add of [addDump, addLoad]) add(command, targetOf, finish)
@@ -51,6 +53,16 @@ export const addCli: AddCommand = (program, finish) => {
     await subcommand.parseAsync(words.slice(1), { from: 'user' })
   })
   withExample(withAccess(command), 'zab cli 127.0.0.1:2181 ls -R /')
+}
+
+/** Ignores the `-server` that zkCli.sh requires before the connect string. Commander cannot define such an option. */
+const acceptServerFlag = (command: Command): void => {
+  const parseOptions = command.parseOptions.bind(command)
+  command.parseOptions = (args) => {
+    const parsed = parseOptions(args)
+    const [flag, ...rest] = parsed.unknown
+    return parsed.operands.length === 0 && flag === '-server' && rest.length > 0 ? parseOptions(rest) : parsed
+  }
 }
 
 const connectionOf = (flags: CliFlags): Target['connection'] => ({

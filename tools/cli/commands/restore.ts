@@ -3,6 +3,7 @@
  *
  * Exit codes: 0 success, 1 invalid backup, running server or existing data, 2 usage error, 4 interrupted.
  */
+import { existsSync } from 'node:fs'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { showError } from '../../../src/service/configuration/error.js'
@@ -45,7 +46,8 @@ export const addRestore: AddCommand = (program, finish) => {
  * Restores the backup into the data directory of each given zoo.cfg, and prints the next steps. Returns the exit code.
  */
 const restoreBackup = async (file: string, flags: Flags): Promise<number> => {
-  const { reached, config: zooCfgs } = flags
+  const { reached, config } = flags
+  const zooCfgs = config.flatMap((name) => (existsSync(name) ? [name] : name.split(',')))
   const problem = checkReadable([file, ...zooCfgs])
   if (problem !== undefined) return reportUsageError(problem)
   const configurations: StartConfiguration[] = []

@@ -1,9 +1,9 @@
 /** `zab sandbox` serves a simulated ensemble on loopback ports, and injects faults on request. */
-import { Option } from 'commander'
+import { InvalidArgumentError, Option } from 'commander'
 import { DEFAULT_FAULTS } from '../../../model/testing/fault.js'
 import { MAX_LIMIT_TICKS } from '../../../model/testing/servers.js'
 import type { AddCommand } from '../command.js'
-import { integerBetween, withExample } from '../command.js'
+import { integerBetween, listOf, withExample } from '../command.js'
 import { durationOption } from '../duration.js'
 import type { SandboxFlags } from '../sandbox/run.js'
 
@@ -12,6 +12,11 @@ const MAX_SERVERS = 31
 const MAX_FIRST_PORT = 65_536 - 2 * MAX_SERVERS
 
 const KINDS = [...new Set(DEFAULT_FAULTS.map(({ kind }) => kind))]
+
+const readKind = (text: string): string => {
+  if (KINDS.some((kind) => kind === text)) return text
+  throw new InvalidArgumentError(`Allowed choices are ${KINDS.join(', ')}.`)
+}
 
 const DESCRIPTION = `Serve a simulated ensemble on loopback ports, to test any ZooKeeper application.
 Nothing is stored on disk. See docs/testing.md.
@@ -38,7 +43,9 @@ export const addSandbox: AddCommand = (program, finish) => {
     .option('--init-limit <number>', "servers' initLimit in ticks (default: 10)", integerBetween(1, MAX_LIMIT_TICKS))
     .option('--sync-limit <number>', "servers' syncLimit in ticks (default: 5)", integerBetween(1, MAX_LIMIT_TICKS))
     .option('--chaos', 'inject random faults')
-    .addOption(new Option('--without <kinds...>', 'faults that --chaos omits').choices(KINDS))
+    .addOption(
+      new Option('--without <kinds...>', 'faults that --chaos omits').choices(KINDS).argParser(listOf(readKind)),
+    )
     .option('--seed <number>', 'seed of the faults and delays (default: random)', integerBetween(0, 0xffff_ffff))
     .option('--runs <number>', 'try this many seeds, until the command fails', integerBetween(1, 1_000_000))
     .addOption(durationOption('--timeout', 'limit per run; print the report and exit with 3'))

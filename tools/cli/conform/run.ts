@@ -84,7 +84,9 @@ const planOf = ({ replay, scenario, generate, cases, seed }: ConformFlags): Eith
     return right({ plan: { kind: 'Replay', script: saved.right.moves }, seed: saved.right.seed })
   }
   if (scenario !== undefined) {
-    const selections = traverseArray(parseSelection)(scenario)
+    // In a sequence such as `3:write,snap-kill`, commas separate steps instead of scenarios.
+    const texts = scenario.flatMap((text) => (text.includes(':') ? [text] : text.split(',')))
+    const selections = traverseArray(parseSelection)(texts)
     return isLeft(selections) ? selections : right({ plan: { kind: 'Scenarios', selections: selections.right }, seed })
   }
   if (generate === undefined && cases === undefined) return right({ plan: { kind: 'All' }, seed })

@@ -20,7 +20,9 @@ export interface Selection {
 }
 
 /** Returns Left with a message if a text matches nothing, or if nothing remains. */
-export const select = ({ scenario, skip = [] }: SelectionFlags): Either<string, Selection> => {
+export const select = (flags: SelectionFlags): Either<string, Selection> => {
+  const scenario = flags.scenario?.flatMap(splitList)
+  const skip = flags.skip?.flatMap(splitList) ?? []
   const unknown = [...(scenario ?? []), ...skip].find((text) => matching(text).length === 0)
   if (unknown !== undefined) {
     const option = skip.includes(unknown) ? '--skip' : '--scenario'
@@ -51,6 +53,9 @@ const matching = (text: string): readonly string[] => {
   if (featuresIn(text).length > 0) return scenariosUsing(featuresIn(text))
   return ALL.includes(text) ? [text] : ALL.filter((name) => name.includes(text))
 }
+
+/** Splits `a,b`. A name may contain a comma, so a text that matches as a whole is no list. */
+const splitList = (text: string): readonly string[] => (matching(text).length > 0 ? [text] : text.split(/(?<!^),\b/))
 
 const leftOut = (names: readonly string[], why: string): readonly NotChecked[] => {
   const scenarios = names.filter((name) => name !== CLIENTS)

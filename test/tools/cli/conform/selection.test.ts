@@ -31,6 +31,10 @@ it.each(FEATURES)('skips at least one scenario with the probe of %s', (feature) 
   expect(value(select({ skip: [probeNameFor(feature)] })).notChecked).not.toEqual([])
 })
 
+it('accepts a list with commas', () => {
+  expect(select({ scenario: ['ping:,clients'] })).toEqual(select({ scenario: ['ping:', 'clients'] }))
+})
+
 it.each([{ skip: ['no such name'] }, { scenario: ['clients'], skip: ['clients'] }])('rejects %j', (flags) => {
   expect(select(flags)).toEqual(left(messageWith('--skip')))
 })
