@@ -3,7 +3,7 @@ import path from 'node:path'
 import type { AddCommand } from '../command.js'
 import { withExample } from '../command.js'
 import { EXIT } from '../exit-code.js'
-import { reportUsageError } from '../output.js'
+import { printText, reportUsageError } from '../output.js'
 
 interface Flags {
   readonly hosts?: string
@@ -47,6 +47,8 @@ const runInit = async (flags: Flags): Promise<number> => {
     isAddition: flags.add,
   })
   if (done._tag === 'Left') return reportUsageError(done.left)
-  process.stdout.write(`${flags.json ? JSON.stringify(done.right.facts) : done.right.text}\n`)
+  const { facts, text, warning } = done.right
+  await printText(`${flags.json ? JSON.stringify(facts) : text}\n`)
+  if (warning !== undefined) await printText(`warning: ${warning}\n`, process.stderr)
   return EXIT.held
 }

@@ -1,5 +1,5 @@
 /** Formats the result of `zab init` as text and as JSON. */
-import { showAddress } from '../../../src/service/configuration/host.js'
+import { isLoopbackHost, isSameHost, showAddress } from '../../../src/service/configuration/host.js'
 import { renderServerLine } from '../../../src/service/configuration/server-line.js'
 import { pluralize } from '../../../src/service/format.js'
 import type { ServerPlan, ServerSpec } from '../../../oracle/runners/launcher/plan.js'
@@ -13,6 +13,7 @@ import { hostPathsOf, type Layout } from '../../provision/layout.js'
 export interface InitReport {
   readonly text: string
   readonly facts: Readonly<Record<string, unknown>>
+  readonly warning?: string | undefined
 }
 
 /**
@@ -115,6 +116,22 @@ const secretsAdvice = (out: string, expiryDate: string): readonly string[] => [
   `To change the membership, authenticate as the admin: ${asAdmin(out).map(shellQuote).join(' ')}`,
   `The earliest certificate expiry is on ${expiryDate}. Servers warn a month in advance. To renew, run: ${zabCommand('init', '--renew', '--out-dir', out)}`,
 ]
+
+/** Returns a warning if the ensemble tolerates fewer failures than its size suggests. */
+export const checkTolerance = (specs: readonly ServerSpec[]): string | undefined => {
+  const hosts = specs.filter(({ role }) => role === 'participant').map(({ host }) => host)
+  const voters = hosts.length
+  // An ensemble on loopback addresses is an experiment on one machine.
+  const critical = hosts
+    .filter((host) => !isLoopbackHost(host))
+    .find((host) => 2 * hosts.filter((other) => isSameHost(other, host)).length >= voters)
+  if (voters === 2) return '2 voters tolerate no failure, because a quorum needs both. Use 3 voters on 3 hosts'
+  if (critical !== undefined)
+    return `the ensemble stops if ${critical} fails, because the other hosts have no quorum. Spread the voters over 3 or more hosts`
+  return voters % 2 === 0
+    ? `${voters} voters tolerate no more failures than ${voters - 1}. Add a voter, or make one an observer`
+    : undefined
+}
 
 /** Returns the instructions for deploying renewed certificates. `expiryDate` is the earliest expiry date. */
 export const reportRenewed = (files: readonly string[], expiryDate: string): InitReport => ({

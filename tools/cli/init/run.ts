@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import { left, map, right } from 'fp-ts/lib/Either.js'
 import { isLoopbackHost, isSameHost } from '../../../src/service/configuration/host.js'
 import type { ServerSpec } from '../../../oracle/runners/launcher/plan.js'
 import { planLocalServer } from '../../local/layout.js'
@@ -11,7 +11,7 @@ import { FILES, SERVER_FILES } from '../../provision/files.js'
 import { type Layout, locationOf, writeZooCfg } from '../../provision/layout.js'
 import { parseServerSpecs } from '../../provision/server-specs.js'
 import type { InitReport } from './report.js'
-import { reportAdded, reportOf, reportRenewed } from './report.js'
+import { checkTolerance, reportAdded, reportOf, reportRenewed } from './report.js'
 import { readExistingEnsemble } from '../../provision/existing-ensemble.js'
 
 const CLIENT_PORT = 2181
@@ -49,7 +49,8 @@ export const init = async (options: InitOptions): Promise<Either<string, InitRep
     return left(
       `${out} is not empty. Use --out-dir to choose another directory, --renew to renew certificates, or --add to add servers`,
     )
-  return options.isPlaintext ? writePlaintext(specs.right, options) : writeSecure(specs.right, options)
+  const written = options.isPlaintext ? writePlaintext(specs.right, options) : await writeSecure(specs.right, options)
+  return map((report: InitReport) => ({ ...report, warning: checkTolerance(specs.right) }))(written)
 }
 
 /** Writes the server folders of an ensemble without TLS. Returns Left unless every host is a loopback address. */
@@ -99,7 +100,8 @@ const addServers = async (options: InitOptions): Promise<Either<string, InitRepo
   const shared = checkSharedHosts([...ensemble.specs, ...specs.right], ensemble)
   if (shared !== undefined) return left(shared)
   const { writeAddedServers } = await import('../../provision/folders.js')
-  return right(reportAdded(await writeAddedServers(specs.right, ensemble), specs.right, ensemble))
+  const report = reportAdded(await writeAddedServers(specs.right, ensemble), specs.right, ensemble)
+  return right({ ...report, warning: checkTolerance([...ensemble.specs, ...specs.right]) })
 }
 
 /** Returns an error message if two servers would use the same directories on one host. */
