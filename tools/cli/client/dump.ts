@@ -42,7 +42,7 @@ const dumpSubtree = async (target: Target, path: string, flags: DumpFlags): Prom
   const isWhole = isRight(parsed) && parsed.right.chroot === ''
   const nodes = (): number => counts.nodes
   const scope = { root: path, isWhole, omitsAcls: flags.omitAcls === true }
-  const errorExitCode = await transfer(target, nodes, ({ client, signal, tick }) =>
+  const errorExitCode = await transfer('dump', target, nodes, ({ client, signal, tick }) =>
     writeLines(process.stdout, dump(client, scope, counts, { signal }), tick),
   )
   const complete = errorExitCode === undefined

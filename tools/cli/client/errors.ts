@@ -63,7 +63,7 @@ const RECONFIG_HINT =
 const messageFor = (code: string, { command, path, words = [] }: FailedCommand): string | undefined => {
   switch (code) {
     case 'NONODE':
-      return `Node does not exist: ${path}${command === 'create' ? '; create its parent first' : ''}`
+      return `Node does not exist: ${path}${['create', 'load'].includes(command) ? '; create its parent first' : ''}`
     case 'NODEEXISTS':
       return `Node already exists: ${path}`
     case 'NOTEMPTY':
@@ -73,6 +73,8 @@ const messageFor = (code: string, { command, path, words = [] }: FailedCommand):
     case 'NOAUTH':
       if (command === 'reconfig')
         return 'Insufficient permission : /zookeeper/config; reconfig requires the superuser or write permission on this node. Authenticate with --auth or addauth'
+      if (command === 'load')
+        return `Insufficient permission : ${path}; the ACL of this node or its parent rejects the write. Pass --auth for a permitted user or the superuser`
       return `Insufficient permission : ${path}; check the ACL with getAcl, and authenticate with addauth or --auth`
     case 'BADARGUMENTS':
       return `Arguments are not valid : ${path}${command === 'reconfig' ? RECONFIG_HINT : ''}`
@@ -99,7 +101,7 @@ const messageFor = (code: string, { command, path, words = [] }: FailedCommand):
     case 'SYSTEMERROR':
       return `KeeperErrorCode = SystemError for ${path}; if the leader logs tree.full, its data tree is full`
     case 'ABORTED':
-      return `${command} interrupted`.trimStart()
+      return `${command} interrupted`
     default:
       return undefined
   }

@@ -62,7 +62,7 @@ const loadDump = async (target: Target, file: string, flags: LoadFlags): Promise
   const onExisting = conflictPolicyOf(flags)
   // The first path that looks like a sequential node, for the warning below.
   let sequentialPath: string | undefined
-  const errorExitCode = await transfer(target, done, async ({ client, signal, tick }) => {
+  const errorExitCode = await transfer('load', target, done, async ({ client, signal, tick }) => {
     const read = () => readNodes(linesUntil(signal, file), flags.allowIncomplete === true)
     // Validate a regular file before the first write. This is impossible for a pipe, which can be read only once.
     if (file !== STANDARD_OUTPUT && statSync(file).isFile()) await validate(read(), signal)

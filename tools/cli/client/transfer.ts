@@ -31,6 +31,7 @@ export interface Transfer {
  * the exit code. `count` returns the number of nodes transferred so far, for the progress line.
  */
 export const transfer = async (
+  command: 'dump' | 'load',
   { hosts, connection }: Target,
   count: () => number,
   work: (transfer: Transfer) => Promise<void>,
@@ -54,7 +55,7 @@ export const transfer = async (
     line.end()
     if (error instanceof DumpFailure) return reportError(error.message, EXIT.violated)
     if (error instanceof InvalidDump) return reportError(error.message, EXIT.usage)
-    const { text, exitCode } = failureOf(error, { command: '', path: '/' })
+    const { text, exitCode } = failureOf(error, { command, path: '/' })
     return reportError(text, exitCode)
   } finally {
     line.end()
