@@ -21,7 +21,7 @@ export const environmentProperties = (): readonly (readonly [name: string, value
     ['os.arch', arch() === 'x64' ? 'amd64' : arch()],
     ['os.version', release()],
     ['user.name', userName()],
-    ['user.home', homedir()],
+    ['user.home', homeDirectory() ?? NONE],
     ['user.dir', process.cwd()],
     ['os.memory.free', inMebibytes(heap.total_heap_size - heap.used_heap_size)],
     ['os.memory.max', inMebibytes(heap.heap_size_limit)],
@@ -30,6 +30,15 @@ export const environmentProperties = (): readonly (readonly [name: string, value
 }
 
 const inMebibytes = (bytes: number): string => `${Math.floor(bytes / MIB)}MB`
+
+/** Returns the user's home directory. A user without HOME and without a name has none. */
+export const homeDirectory = (): string | undefined => {
+  try {
+    return homedir()
+  } catch {
+    return undefined
+  }
+}
 
 /** Returns the name of the process's user, or the uid if the user has no name, as can happen in a container. */
 export const userName = (): string => {

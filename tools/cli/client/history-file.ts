@@ -1,7 +1,7 @@
 /** Saves the shell's command history between sessions, except for commands that contain passwords. */
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
-import { homedir } from 'node:os'
 import { join } from 'node:path'
+import { homeDirectory } from '../../../src/shell/node/environment.js'
 
 /** The shell trims the history file to this number of lines at startup. */
 export const MAX_HISTORY_LINES = 1000
@@ -13,8 +13,10 @@ export interface HistoryFile {
 }
 
 /** Returns the path of the history file. `ZAB_HISTORY` overrides it, and an empty value disables the file. */
-export const historyFileName = (environment: NodeJS.ProcessEnv = process.env): string =>
-  environment['ZAB_HISTORY'] ?? join(homedir(), '.zab_history')
+export const historyFileName = (environment: NodeJS.ProcessEnv = process.env): string => {
+  const home = homeDirectory() ?? ''
+  return environment['ZAB_HISTORY'] ?? (home === '' ? '' : join(home, '.zab_history'))
+}
 
 /** Opens the history file. An unreadable file counts as empty, and write errors are ignored. */
 export const openHistory = (file: string): HistoryFile => {

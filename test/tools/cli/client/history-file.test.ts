@@ -1,7 +1,9 @@
 /** Tests the shell's command history file. */
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
+import os from 'node:os'
 import { join } from 'node:path'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { historyFileName, MAX_HISTORY_LINES, openHistory } from '../../../../tools/cli/client/history-file.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
 
@@ -30,4 +32,15 @@ it('works without a usable history file', () => {
   history.add('ls /')
   expect(history.lines).toEqual([])
   expect(historyFileName({ ZAB_HISTORY: '' })).toBe('')
+})
+
+it('has no history file without a home directory', () => {
+  // Node throws for a user that has neither HOME nor a passwd entry.
+  const homedir = vi.spyOn(os, 'homedir').mockImplementation(() => expect.unreachable())
+  syncBuiltinESMExports()
+  onTestFinished(() => {
+    homedir.mockRestore()
+    syncBuiltinESMExports()
+  })
+  expect(historyFileName({})).toBe('')
 })
