@@ -41,7 +41,8 @@ export const privateFileSystem: FileSystem = {
   remove: (path) => attempt('remove', path, () => fsp.rm(path, { force: true })),
   syncDirectory: async (directory) => {
     const handle = await attempt('open', directory, () => fsp.open(directory, 'r'))
-    await attempt('fsync', directory, () => handle.sync().finally(() => handle.close()))
+    // `handle.sync()` throws under Yarn's Plug'n'Play.
+    await attempt('fsync', directory, () => promisify(fs.fsync)(handle.fd).finally(() => handle.close()))
   },
 }
 
