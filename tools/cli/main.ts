@@ -6,6 +6,7 @@ import { commandGroups } from './command-groups.js'
 import { EXIT } from './exit-code.js'
 import { zabCommand } from './invocation.js'
 import { checkNpmOptions } from './npm-options.js'
+import { guardStandardStreams, reportError, reportUsageError } from './output.js'
 import { problemOf } from '../../src/shell/runtime/problem.js'
 
 const FIRST_STEPS = [
@@ -24,6 +25,8 @@ Exit codes:
 
 First steps:
 ${inColumns(FIRST_STEPS.map(([command, what]) => [zabCommand(...command.split(' ')), what])).join('\n')}`
+
+guardStandardStreams()
 
 const program = new Command('zab')
   .description('ZooKeeper Atomic Broadcast: a compatible server and verification tools')
@@ -58,11 +61,26 @@ program.hook('preSubcommand', (_program, command) => {
   if (problem !== undefined) command.error(`error: ${problem}`)
 })
 
+/** Returns whether this is an error of the file system. */
+const hasPath = (error: unknown): boolean => error instanceof Error && 'path' in error
+
+/** Reports an error that the command has not handled, and returns the exit code. */
+const reportUnhandled = (error: unknown): number => {
+  // Commander has already printed its message. Help and version exit with 0, and usage errors with 2.
+  if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.held : EXIT.usage
+  const call = error instanceof Error && 'syscall' in error ? error.syscall : undefined
+  // An unusable directory must not look like a violation.
+  if (call === 'mkdtemp') return reportUsageError(`${problemOf(error)}. Set TMPDIR to a writable directory`)
+  if (call === 'uv_cwd') return reportUsageError('the working directory does not exist. Change to another directory')
+  if (hasPath(error))
+    return reportUsageError(`${problemOf(error)}. Check the path and its permissions, or choose another path`)
+  // `makeDirectorySync` adds its own remedy.
+  const isPathError = error instanceof Error && hasPath(error.cause)
+  return reportError(problemOf(error), isPathError ? EXIT.usage : EXIT.violated)
+}
+
 try {
   await program.parseAsync()
 } catch (error) {
-  // Commander has already printed its message. Help and version exit with 0, and usage errors with 2.
-  if (error instanceof CommanderError) process.exit(error.exitCode === 0 ? EXIT.held : EXIT.usage)
-  process.stderr.write(`error: ${problemOf(error)}\n`)
-  process.exit(EXIT.violated)
+  finish(reportUnhandled(error))
 }

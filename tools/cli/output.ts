@@ -1,19 +1,48 @@
 /** Writes command output, and validates the files named on the command line. */
-import { accessSync, appendFileSync, constants, statSync, writeFileSync } from 'node:fs'
+import { accessSync, appendFileSync, constants, fstatSync, statSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { EXIT } from './exit-code.js'
-import { problemOf } from '../../src/shell/runtime/problem.js'
+import { codeOf, problemOf } from '../../src/shell/runtime/problem.js'
 
 /** The file name that stands for standard output. */
 export const STANDARD_OUTPUT = '-'
 
-/** Streams that already have a handler to ignore errors such as a closed pipe. */
-const guardedStreams = new WeakSet<NodeJS.WriteStream>()
+/**
+ * Handles the write errors of the standard streams for the whole process. If standard output fails, the command
+ * continues and prints an error, and exit code 0 becomes 2. A closed pipe is no failure, because a reader such as `head`
+ * has received all that it wants. Errors on standard error cannot be reported.
+ */
+export const guardStandardStreams = (): void => {
+  const { stdout, stderr } = process
+  let hasFailed = false
+  const onError = (error: unknown): void => {
+    if (hasFailed || codeOf(error) === 'EPIPE') return
+    hasFailed = true
+    reportUsageError(`cannot write to standard output: ${problemOf(error)}. Redirect it to a writable file`)
+  }
+  stdout.on('error', onError)
+  stderr.on('error', () => undefined)
+  if (fstatSync(stdout.fd).isFile()) stdout._write = writeCompletely
+  process.on('exit', (exitCode) => {
+    // The process may exit before the stream emits its error.
+    if (stdout.errored !== null) onError(stdout.errored)
+    if (hasFailed && exitCode === EXIT.held) process.exitCode = EXIT.usage
+  })
+}
 
-/** Writes text and waits until it is flushed. Ignores errors, so that a closed pipe does not change the exit code. */
+/** Replaces Node's write to a redirected standard output, which ignores a partial write when the disk fills up. */
+const writeCompletely = (bytes: Uint8Array, _encoding: unknown, done: (error?: Error) => void): void => {
+  try {
+    writeFileSync(process.stdout.fd, bytes)
+  } catch (error) {
+    return done(error instanceof Error ? error : new Error(problemOf(error)))
+  }
+  done()
+}
+
+/** Writes text and waits until it is flushed. Leaves errors to {@link guardStandardStreams}. */
 export const printText = (text: string, stream: NodeJS.WriteStream = process.stdout): Promise<void> =>
   new Promise((resolve) => {
-    if (!guardedStreams.has(stream)) guardedStreams.add(stream.on('error', () => undefined))
     stream.write(text, () => {
       resolve()
     })

@@ -5,13 +5,11 @@ import { readStartConfiguration } from '../../src/shell/configuration/read.js'
 import { exitCode } from '../../src/configuration/limits.js'
 import { nodeHost } from '../../src/shell/node/host.js'
 import { codeOf } from '../../src/shell/runtime/problem.js'
-import { surviveBrokenStreams } from '../../src/shell/node/standard-streams.js'
 import { runServer } from '../../src/shell/node/run.js'
 import { plainLines } from '../../src/wire/plain-text.js'
 
 /** Runs a server from a zoo.cfg until SIGINT, SIGTERM or a fatal error. Resolves to the exit code. */
 export const serve = async (file: string): Promise<number> => {
-  surviveBrokenStreams()
   const read = await readStartConfiguration(nodeHost, file)
   if (read._tag === 'Left') {
     for (const error of read.left) report('error', showError(error))

@@ -106,10 +106,7 @@ export const writeLines = async (output: Writable, lines: AsyncIterable<string>,
     chunk += `${line}\n`
     tick()
   }
-  // Node ignores a partial write to redirected standard output, and reports an error only on the next write. Writing
-  // the last byte separately ensures that there is a next write.
-  await write(output, chunk.slice(0, -1))
-  await write(output, chunk.slice(-1))
+  await write(output, chunk)
 }
 
 /** Resolves when the stream has taken the text. Rejects with a DumpFailure. */

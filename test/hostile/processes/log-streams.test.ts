@@ -8,6 +8,7 @@ import { closeSync, constants, mkdirSync, openSync, writeFileSync, writeSync } f
 import { connect as dial } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { EXIT } from '../../../tools/cli/exit-code.js'
 import { fourLetter } from '../../../src/shell/node/client/four-letter.js'
 import { connect } from '../../support/client.js'
 import { makeEnsemble, temporaryDirectory } from '../../support/ensemble.js'
@@ -60,14 +61,19 @@ const provokeWarnings = async (port: number, times: number): Promise<void> => {
   }
 }
 
-const expectWriteAndCleanExit = async (port: number, child: ChildProcess, code: Promise<unknown>): Promise<void> => {
+const expectWriteAndCleanExit = async (
+  port: number,
+  child: ChildProcess,
+  code: Promise<unknown>,
+  expectedCode = 0,
+): Promise<void> => {
   await provokeWarnings(port, 20)
   const client = await connect(`127.0.0.1:${port}`)
   await client.create('/still-here')
   await client.close()
   expect(child.exitCode).toBeNull()
   child.kill('SIGTERM')
-  expect(await within('the server to exit', code)).toBe(0)
+  expect(await within('the server to exit', code)).toBe(expectedCode)
 }
 
 /** Returns the write end of a full pipe whose read end stays open. */
@@ -137,12 +143,12 @@ describe('zab start', () => {
     await expectWriteAndCleanExit(port, child, code)
   })
 
-  it('keeps serving when its output goes to a full disk', async () => {
+  it('keeps serving when its output goes to a full disk, and reports the loss in its exit code', async () => {
     const full = openSync('/dev/full', 'w')
     const { port, child, code } = await start(full)
     closeSync(full)
     await waitUntilServing(port)
-    await expectWriteAndCleanExit(port, child, code)
+    await expectWriteAndCleanExit(port, child, code, EXIT.usage)
   })
 })
 

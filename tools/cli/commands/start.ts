@@ -1,7 +1,6 @@
 /** `zab start` (`npm start`) runs a local ensemble and shows its live status. */
 import path from 'node:path'
 import { DEFAULT_CLIENT_PORT } from '../../local/layout.js'
-import { surviveBrokenStreams } from '../../../src/shell/node/standard-streams.js'
 import { SERVER_ARGUMENTS } from '../executable.js'
 import type { AddCommand } from '../command.js'
 import { integerBetween, stopOnSignal, withExample } from '../command.js'
@@ -44,7 +43,6 @@ const port = integerBetween(1, 65_535)
 const start = async (flags: Flags): Promise<number> => {
   const { runEnsemble } = await import('../start/run.js')
   const { makeScreen } = await import('../start/screen.js')
-  surviveBrokenStreams()
   const stop = stopOnSignal()
   const isTerminal = process.stdout.isTTY && !flags.json
   return runEnsemble({

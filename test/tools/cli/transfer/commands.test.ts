@@ -99,15 +99,7 @@ it('keeps a byte order mark in node data, and warns when it imports a sequential
   expect((await owner.get('/copy/job-0000000007')).data).toEqual(data)
 })
 
-it.each([0, 1, 5])('fails when only %d of 6 bytes can be written', async (room) => {
-  let written = 0
-  // Simulates standard output that is redirected to a file. A write may be partial, and fails only if no byte fits.
-  const output = new Writable({
-    write: (chunk: Buffer, _, done) => {
-      const isFull = written >= room
-      written += chunk.length
-      done(isFull ? new Error('ENOSPC') : null)
-    },
-  })
+it('fails when its output cannot be written', async () => {
+  const output = new Writable({ write: (_chunk, _encoding, done) => done(new Error('ENOSPC')) })
   await expect(writeLines(output, Readable.from(['ab', 'cd']), () => undefined)).rejects.toThrow(DumpFailure)
 })
