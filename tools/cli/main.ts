@@ -1,7 +1,6 @@
 #!/usr/bin/env node
 /** The entry point of `zab`. It parses the arguments and runs one command of command-groups.ts. */
 import { Command, CommanderError } from 'commander'
-import { inColumns } from '../../model/reports/columns.js'
 import { commandGroups } from './command-groups.js'
 import { EXIT } from './exit-code.js'
 import { zabCommand } from './invocation.js'
@@ -19,12 +18,17 @@ const FIRST_STEPS = [
   ['prove', 'Run the safety proof'],
 ] as const
 
-const helpFooter = (): string => `
+/** The commands can be long, and wrapped lines would not run. So the descriptions are shell comments. */
+const helpFooter = (): string => {
+  const width = FIRST_STEPS.reduce((longest, [command]) => Math.max(longest, command.length), 0)
+  const steps = FIRST_STEPS.map(([command, what]) => `  ${zabCommand()} ${command.padEnd(width)}  # ${what}`)
+  return `
 Exit codes:
   0 success, 1 violation or failure, 2 usage, 3 budget exhausted, 4 unknown
 
 First steps:
-${inColumns(FIRST_STEPS.map(([command, what]) => [zabCommand(...command.split(' ')), what])).join('\n')}`
+${steps.join('\n')}`
+}
 
 guardStandardStreams()
 
