@@ -2,6 +2,7 @@
 import { Command } from 'commander'
 import { vi } from 'vitest'
 import type { AddCommand } from '../../tools/cli/command.js'
+import { STOP_SIGNALS } from '../../tools/cli/command.js'
 
 export interface CapturedOutput {
   readonly status: number
@@ -25,11 +26,15 @@ export const captureOutput = async (run: () => Promise<number>): Promise<Capture
     vi.spyOn(process.stdout, 'write').mockImplementation(keep((text) => (stdout += text))),
     vi.spyOn(process.stderr, 'write').mockImplementation(keep((text) => (stderr += text))),
   ]
+  const handlers = STOP_SIGNALS.map((name) => ({ name, before: process.listeners(name) }))
   try {
     const status = await run()
     return { status, stdout, stderr }
   } finally {
     for (const spy of spies) spy.mockRestore()
+    // A command leaves its signal handlers to the exit of the process. Here they would pile up until Node warns.
+    for (const { name, before } of handlers)
+      for (const handler of process.listeners(name)) if (!before.includes(handler)) process.off(name, handler)
   }
 }
 

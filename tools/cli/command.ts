@@ -17,7 +17,7 @@ export interface SignalStop {
   readonly release: () => void
 }
 
-const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+export const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 /**
  * Returns a controller that aborts on SIGINT, SIGTERM or SIGHUP. With `once`, a second signal of the same kind kills
