@@ -17,6 +17,8 @@ const SOURCE_PATHS = [
   'tools/local',
   'tools/cli/start',
   'tools/cli/commands/start.ts',
+  'tools/cli/main.ts',
+  'tools/cli/output.ts',
   'tools/cli/serve.ts',
   'src/shell/node/client/four-letter.ts',
 ]
@@ -79,8 +81,11 @@ const TABLE: Readonly<Record<string, Entry>> = {
   'tools/backup/restore.ts': { makers: 1, listens: [/\.on\('error'/] },
   // The HTTP request receives the errors of its socket.
   'tools/backup/sources.ts': { makers: 1, listens: [/outgoing\.on\('response', resolve\)\.on\('error'/] },
-  'tools/cli/serve.ts': { makers: 1, listens: [/surviveBrokenStreams\(\)/] },
-  'tools/cli/commands/start.ts': { makers: 1, listens: [/surviveBrokenStreams\(\)/] },
+  // These two use the standard streams, which the entry point guards for all commands.
+  'tools/cli/serve.ts': { makers: 1, listens: [] },
+  'tools/cli/commands/start.ts': { makers: 1, listens: [] },
+  'tools/cli/main.ts': { makers: 0, listens: [/^guardStandardStreams\(\)/m] },
+  'tools/cli/output.ts': { makers: 1, listens: [/stdout\.on\('error'/, /stderr\.on\('error'/] },
   'src/shell/node/client/four-letter.ts': { makers: 1, listens: [/\.on\('error'/] },
 }
 
