@@ -1,4 +1,9 @@
-/** Runs `zab` with output that cannot be written, and with unusable directories. */
+/**
+ * Runs `zab` with output that cannot be written, and with unusable directories. The scripts need more programs than
+ * `npm test` may assume.
+ *
+ * @module-tag gate
+ */
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
