@@ -12,6 +12,7 @@ import { historyOf, makeClientLog } from '../simulator/clients/client-log.js'
 import { pick } from '../simulator/random.js'
 import { askConfiguration, Client, create } from './clients.js'
 import type { Ensemble } from './ensemble.js'
+import type { Membership } from './installation.js'
 import { isListed } from './installation.js'
 import type { Server } from './server.js'
 
@@ -98,8 +99,12 @@ export class Workload {
     const { ensemble } = this
     this.acknowledged.set(name, zxid)
     const path = `${PARENT}/${name}`
-    const copies = ensemble.servers.filter(({ isDamaged, machine }) => isDamaged || machine.disk.hasDurably(path))
-    if (ensemble.memberships().some(({ voters }) => 2 * copies.length > voters.length)) return
+    // The length precedes a stored path, and tells /data/n1 from /data/n10.
+    const stored = String.fromCharCode(path.length) + path
+    const copies = ensemble.servers.filter(({ isDamaged, machine }) => isDamaged || machine.disk.hasDurably(stored))
+    const hasMajority = ({ voters }: Membership): boolean =>
+      2 * copies.filter(({ id }) => voters.includes(id)).length > voters.length
+    if (ensemble.memberships().some(hasMajority)) return
     ensemble.log.report('Q2', `${showWrite([name, zxid])} is acknowledged before a majority has synced it`)
   }
 
