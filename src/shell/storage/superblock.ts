@@ -64,6 +64,7 @@ export const BLANK: Superblock = {
 }
 
 // --- Format: a line with a CRC-32, followed by JSON
+// A later release may only add optional fields. After a downgrade, any other change would count as damage.
 
 const zxid = t.strict({ epoch: t.number, counter: t.number })
 
