@@ -65,13 +65,15 @@ program.hook('preSubcommand', (_program, command) => {
   if (problem !== undefined) command.error(`error: ${problem}`)
 })
 
-/** Returns whether this is an error of the file system. */
-const hasPath = (error: unknown): boolean => error instanceof Error && 'path' in error
+/** Returns whether this is an error of the file system. A ZooKeeperError has a path too, but no system call. */
+const hasPath = (error: unknown): boolean => error instanceof Error && 'path' in error && 'syscall' in error
 
 /** Reports an error that the command has not handled, and returns the exit code. */
 const reportUnhandled = (error: unknown): number => {
   // Commander has already printed its message. Help and version exit with 0, and usage errors with 2.
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.held : EXIT.usage
+  // The cause may be temporary, and systemd never restarts a server after exit code 2.
+  if (commandName === 'server') return reportError(problemOf(error), EXIT.violated)
   const call = error instanceof Error && 'syscall' in error ? error.syscall : undefined
   // An unusable directory must not look like a violation.
   if (call === 'mkdtemp') return reportUsageError(`${problemOf(error)}. Set TMPDIR to a writable directory`)

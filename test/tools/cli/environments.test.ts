@@ -25,6 +25,8 @@ const UNWRITABLE = '1</dev/null'
 const CLOSED_PIPE = 'mkfifo pipe; exec 3<>pipe 4>pipe 3<&-'
 /** A file may have one block, so the first write is partial, as on a disk that fills up. */
 const NEARLY_FULL = 'ulimit -f 1'
+/** Writes a zoo.cfg whose data directory depends on the working directory. */
+const RELATIVE_DATA = 'CFG=$PWD/zoo.cfg; (echo dataDir=data; echo clientPort=2181) >"$CFG"'
 
 it.each([
   [`zab --help ${UNWRITABLE}`, 2, 'EBADF'],
@@ -34,6 +36,8 @@ it.each([
   ['touch file; zab explain --out-dir file/page', 2, 'file'],
   ['export TMPDIR=/nonexistent; zab conform --server "true {cfg}"', 2, 'TMPDIR'],
   ['mkdir gone; cd gone; rmdir ../gone; zab init --hosts a,b,c', 2, 'working directory'],
+  // systemd would not restart a server after exit code 2.
+  [`${RELATIVE_DATA}; mkdir gone; cd gone; rmdir ../gone; zab server "$CFG"`, 1, 'ENOENT'],
 ])('%s exits with %d and one line about %s', (script, status, cause) => {
   const result = runScript(script)
   expect(result.stderr.trimEnd().split('\n')).toEqual([expect.stringContaining(cause)])
