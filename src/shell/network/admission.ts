@@ -164,6 +164,19 @@ export class PeerAdmission {
     return admission.kind
   }
 
+  /**
+   * Returns a function to call before each delivery from a connection. Once a reconfiguration has added a non-member's
+   * id, it repeats the check, because the peer's certificate may be for another host than the new member's.
+   */
+  readmission(connection: Connection, server: ServerId, isMember: () => boolean): () => void {
+    let isChecked = isMember()
+    return () => {
+      if (isChecked || !isMember()) return
+      isChecked = true
+      this.admit(connection, server)
+    }
+  }
+
   stop(): void {
     this.isStopped = true
     for (const connection of this.pending.all()) connection.close()

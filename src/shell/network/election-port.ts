@@ -204,9 +204,13 @@ export class ElectionPort {
     connection.onDrain = () => sendLatest(peer, link)
     connection.onClose = (reason) => this.handleLoss(peer, link, reason)
     const splitter = new FrameSplitter(MAXIMUM_NOTIFICATION_LENGTH)
+    const readmit = this.admission.readmission(connection, peer.id, () => this.isMember(peer.id))
     connection.readMessages(
       (chunk) => splitter.split(chunk),
-      (payloads) => this.receive(peer, link, payloads),
+      (payloads) => {
+        readmit()
+        this.receive(peer, link, payloads)
+      },
       unread,
     )
     sendLatest(peer, link)

@@ -198,7 +198,10 @@ export class QuorumPort {
     const { connection, side } = link
     this.links[side].set(from, link)
     const receive = withBackPressure(link, backlog, from, dispatch)
+    const isMember = (): boolean => !link.isNonMember || this.options.addressOf(from) !== undefined
+    const readmit = this.admission.readmission(connection, from, isMember)
     link.onPackets = (packets) => {
+      readmit()
       for (const [index, { packet }] of packets.entries())
         if (connection.isOpen && !isRedundantAck(packet, packets[index + 1]?.packet)) receive(packet)
       // Node reads up to 2 MiB from a socket per turn. Handling them could take seconds, without a heartbeat.

@@ -284,6 +284,20 @@ describe('a non-member', () => {
     return other
   }
 
+  it("is checked again once its id is a member's", async () => {
+    const id = 9
+    const two = await start(2, {
+      check: () => (ports.has(id) ? { kind: 'Refused', reason: REFUSAL } : { kind: 'NonMember' }),
+    })
+    const socket = await open(two.port)
+    socket.write(Buffer.concat([handshakeOf(id), frame('before')]))
+    expect(await two.received.next()).toBe(`${id}: before`)
+    ports.set(id, 0)
+    socket.write(frame('after'))
+    await closed(socket)
+    expect(two.received.waiting).toEqual([])
+  })
+
   it('loses its link when a new connection claims the same id', async () => {
     const two = await start(2)
     const [first, second] = [await open(two.port), await open(two.port)]

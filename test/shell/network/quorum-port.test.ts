@@ -280,6 +280,22 @@ describe('quorum port', () => {
     expect(leader.events.waiting).toEqual([])
   })
 
+  it.each([
+    ['Member', 'Received'],
+    ['Refused', 'Disconnected'],
+  ] as const)("checks a non-member again once its id is a member's (%s)", async (kind, outcome) => {
+    const leader = await start(2, undefined, {
+      admissionControl: { check: () => (numbers.has(1) ? { kind, reason: 'injected' } : { kind: 'NonMember' }) },
+    })
+    const learner = await start(1)
+    const port = numbers.get(1) ?? 0
+    numbers.delete(1)
+    await join(learner, leader)
+    numbers.set(1, port)
+    learner.port.send(2, 'leader', ack(1))
+    expect(await leader.events.next()).toMatchObject({ kind: outcome, from: 1 })
+  })
+
   it('never evicts a member to make room for a non-member', async () => {
     const nonMembers = Array.from({ length: limits.unverifiedPeers + 1 }, (_, index) => 11 + index)
     const leader = await start(2, undefined, {
