@@ -8,6 +8,9 @@ import { type Zxid, zxid } from '../core/zxid.js'
 import { MAX_SLAB_ARRAY_BYTES, makeSlab } from './slab.js'
 import type { PersistedStat } from './stat.js'
 
+/** A result of `pack`. It never comes from outside, so `unpack` does not validate it. */
+export type Packed = string
+
 /** Every read copies packed data, so longer data stays in its array. Such an array is never part of a slab. */
 export const MAX_PACKED_BYTES = MAX_SLAB_ARRAY_BYTES
 
@@ -21,7 +24,7 @@ const view = new DataView(new ArrayBuffer(HEADER_BYTES))
 const allocate = makeSlab()
 
 /** Packs data of at most `MAX_PACKED_BYTES`. */
-export const pack = (data: Uint8Array | null, stat: PersistedStat): string => {
+export const pack = (data: Uint8Array | null, stat: PersistedStat): Packed => {
   setZxid(0, stat.czxid)
   setZxid(8, stat.mzxid)
   setZxid(16, stat.pzxid)
@@ -40,7 +43,7 @@ export const pack = (data: Uint8Array | null, stat: PersistedStat): string => {
 }
 
 /** Returns copies of what was packed. The data is part of a slab. */
-export const unpack = (packed: string): { readonly data: Uint8Array | null; readonly stat: PersistedStat } => {
+export const unpack = (packed: Packed): { readonly data: Uint8Array | null; readonly stat: PersistedStat } => {
   for (let at = 0; at < HEADER_BYTES; at += 2) view.setUint16(at, packed.charCodeAt(at >> 1))
   const length = view.getInt16(60)
   return {
@@ -59,7 +62,7 @@ export const unpack = (packed: string): { readonly data: Uint8Array | null; read
   }
 }
 
-const unpackData = (packed: string, length: number): Uint8Array => {
+const unpackData = (packed: Packed, length: number): Uint8Array => {
   const data = allocate(length)
   for (let at = 0; at < length; at += 2) {
     const code = packed.charCodeAt((HEADER_BYTES + at) >> 1)

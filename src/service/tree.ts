@@ -9,7 +9,7 @@
 import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { NO_NON_ASCII, nodeDigest, withNonAscii } from './digest.js'
 import { type Footprint, NO_FOOTPRINT, withChange, withNode, withParent } from './footprint.js'
-import { MAX_PACKED_BYTES, pack, unpack } from './packed.js'
+import { MAX_PACKED_BYTES, type Packed, pack, unpack } from './packed.js'
 import { detachString, nameOf, parentOf } from './path.js'
 import * as SortedMaps from './sorted-map.js'
 import { clientStat } from './stat.js'
@@ -39,7 +39,7 @@ export interface Node extends NodeContent {
 
 /** The stored form of a znode without children and with small data. It takes half the memory of a `Node`. */
 interface Leaf extends Pick<Node, 'acl' | 'digest'> {
-  readonly packed: string
+  readonly packed: Packed
 }
 
 export interface Tree {
