@@ -149,9 +149,8 @@ describe('digests', () => {
     // Without this file, recovery would find the mismatch and the leader would repair the server.
     writeFileSync(join(ensemble.server(2).dataDirectory, 'initialize'), '')
     await ensemble.startLedByThird()
-    await expect(expectNoMismatch(ensemble)).rejects.toThrow(
-      /server 1 \(apache\): \d+\D+1:\d[^]*server 2 \(zab\): \d+\D+1:\d/,
-    )
+    // Server 2 has accepted its history, so it reports the first write of the new epoch.
+    await expect(expectNoMismatch(ensemble)).rejects.toThrow(/server 1 \(apache\)\D+1:\d[^]*server 2 \(zab\)\D+2:1/)
   })
 
   it.each([...inFullRun('apache'), 'zab'] as const)(

@@ -23,8 +23,10 @@ export const expectNoMismatch = async (ensemble: Ensemble): Promise<void> => {
   const found: string[] = []
   for (const server of ensemble.running()) {
     const count = await mismatches(server)
-    if (count === (baselines.get(server) ?? '0')) continue
-    found.push(`server ${server.id} (${server.kind}): ${count} digests differ, first after ${firstMismatch(server)}`)
+    // A server of this implementation repairs itself after a mismatch, which resets its counter.
+    const hasLoggedMismatch = server.recentLog().includes('[data.differs]')
+    if (count === (baselines.get(server) ?? '0') && !hasLoggedMismatch) continue
+    found.push(`server ${server.id} (${server.kind}): digests differ, first after ${firstMismatch(server)}`)
   }
   if (found.length > 0) throw new Error(found.join('\n'))
 }
