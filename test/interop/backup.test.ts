@@ -59,7 +59,9 @@ describe.each(mixtures)('a restored ensemble (%s)', (_, kinds) => {
     const aside = ensemble.servers.map((server) => moveAside(server))
     expect(restore()).toMatch(/^0 /)
 
-    await ensemble.start()
+    // Server 3 stays down. Once all voters have stored the new ensemble id, they refuse its old data instead.
+    for (const id of [1, 2]) ensemble.server(id).start()
+    await ensemble.waitUntilServing()
     // This client has seen a zxid that is newer than the backup.
     await client.create('/again')
     expect(await (await connect(ensemble.connectString)).exists('/after')).toBe(false)
@@ -92,9 +94,8 @@ const moveAside = ({ dataDirectory }: ServerProcess, name = 'old'): string => {
   return aside
 }
 
-/** Restarts one server with its data from before the restore, while the other servers keep running. */
+/** Starts a stopped server with its data from before the restore, while the other servers keep running. */
 const rejoinWithOldData = async (ensemble: Ensemble, server: ServerProcess, old: string): Promise<void> => {
-  await server.kill()
   moveNew(server)
   cpSync(old, join(server.dataDirectory, 'version-2'), { recursive: true })
   expect(logsContain(server, '/before')).toBe(true)
