@@ -49,6 +49,13 @@ describe('a server that fails outside the protocol', () => {
     })
   })
 
+  it('gets an inconclusive verdict if it closes its connections some time before it exits', async () => {
+    // The file size limit stops the server when its log grows. The shell around it exits later.
+    expect(await play('full-disk-history', `(ulimit -f 4; ${SERVER}); sleep 0.3; exit 7`)).toMatchObject({
+      verdict: { kind: 'Inconclusive', reasons: expect.arrayContaining([expect.stringContaining('exit code 7')]) },
+    })
+  })
+
   it('gets an inconclusive verdict if it does not complete a sequence', async () => {
     // The file size limit stops the server when its log grows.
     expect(await play({ voters: 3, steps: ['sync', 'write-many'] }, `ulimit -f 4; ${SERVER}`)).toMatchObject({

@@ -56,6 +56,8 @@ export const SUBJECT: ServerId = 1
 const SETTINGS = { tickTime: 2000, initLimit: 10, syncLimit: 5, snapCount: 1000 }
 const POLL_INTERVAL_MS = 15
 const SETTLE_MS = 250
+/** The time for which a failing server may keep running after it has closed its connections. */
+const EXIT_DELAY_MS = 2000
 /** A single failed start may have a transient cause, such as a port that is still in use. */
 const RESTART_ATTEMPTS = 2
 
@@ -295,6 +297,12 @@ export class ScenarioHarness {
   }
 
   // --- shutdown
+
+  /** Gives a server that has stopped responding the time to exit, so that `exitReason` explains why it stopped. */
+  async awaitExit(): Promise<void> {
+    for (let leftMs = EXIT_DELAY_MS; leftMs > 0 && this.isRunning; leftMs -= POLL_INTERVAL_MS)
+      await pause(POLL_INTERVAL_MS)
+  }
 
   /** Whether the server under test has sent any election traffic since it first started. */
   get hasStarted(): boolean {

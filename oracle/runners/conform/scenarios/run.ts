@@ -182,6 +182,7 @@ export const runScenario = async (
     if ('steps' in scenario) await performSteps(harness, scenario.steps, steps, shouldEnd)
     else await performScript(harness, scenario, seed)
   })
+  if (abortedBecause !== undefined && !harness.isDiskFull) await harness.awaitExit()
   const { hasStarted, exitReason } = harness
   const abortReason = exitReason === undefined ? abortedBecause : `the server exited unexpectedly (${exitReason})`
   const ran = typeof selection === 'string' ? selection : { ...selection, steps }

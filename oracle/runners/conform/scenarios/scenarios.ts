@@ -80,6 +80,8 @@ export const SCENARIOS = {
     membership: THREE,
     run: async (harness, [first, second], random) => {
       const connection = await runFirstEpoch(harness, first, random.between(1, 9))
+      // The server must keep this proposal, although it does not know that the proposal commits.
+      await AsLeader.propose(connection, first, 1)
       await AsLeader.leaveUncommittedTail(connection, first, random.between(1, 5))
       const followers = establishEpoch(harness, first, [second], 2)
       commitBetweenPeers(first, followers, random.between(1, 3))
