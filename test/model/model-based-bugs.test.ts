@@ -13,6 +13,7 @@ import type { WorldOptions } from '../../model/simulator/options.js'
 import type { Bug } from '../../proofs/museum/bug.js'
 import type { CatalogueId } from '../../proofs/museum/catalogue.js'
 import { catalogue, catalogueIds } from '../../proofs/museum/catalogue.js'
+import { inFullRun } from '../support/campaign.js'
 import { sampleBugs } from '../support/museum.js'
 import { behavesLikeTheModel, BUDGET } from './model-based.test.js'
 
@@ -21,10 +22,13 @@ const FOUND_BY_CLIENTS: readonly CatalogueId[] = [
   'ZK-962',
   'ZK-1154',
   'ZK-1319',
-  'leader-epoch-not-stored',
   'commit-without-quorum',
   'window-ignored',
 ]
+
+/** The bugs that reach a client in about one run of 200, so that the responses alone need a longer search. */
+const RARELY_SEEN_BY_CLIENTS: readonly CatalogueId[] = ['leader-epoch-not-stored']
+const LONG_SEARCH_RUNS = 1000
 
 /** The bugs that the test finds as it is, with the observers of the invariants. */
 const FOUND_WITH_OBSERVERS: readonly CatalogueId[] = [
@@ -40,6 +44,7 @@ const FOUND_WITH_OBSERVERS: readonly CatalogueId[] = [
   'ZK-4643',
   'promise-answered-early',
   'entry-acknowledged-early',
+  'leader-epoch-not-stored',
   'follower-ahead-ignored',
   'established-without-quorum',
 ]
@@ -68,8 +73,9 @@ const asClientsSeeIt =
   }
 
 /** Expects a failure that names a violated check. An undecided search or an exception in the test is not a finding. */
-const expectFinding = (makeWorld: (options: WorldOptions) => CheckedWorld): void => {
-  const { errorInstance } = fc.check(behavesLikeTheModel(makeWorld), { ...BUDGET, seed: 1, endOnFailure: true })
+const expectFinding = (makeWorld: (options: WorldOptions) => CheckedWorld, numRuns = BUDGET.numRuns): void => {
+  const parameters = { ...BUDGET, numRuns, seed: 1, endOnFailure: true }
+  const { errorInstance } = fc.check(behavesLikeTheModel(makeWorld), parameters)
   const check = errorInstance instanceof Error ? /^([A-Z\d-]+): /.exec(errorInstance.message)?.[1] : undefined
   expect(check).toBeDefined()
   expect(check).not.toBe('UNKNOWN')
@@ -77,6 +83,10 @@ const expectFinding = (makeWorld: (options: WorldOptions) => CheckedWorld): void
 
 it.each(sampleBugs(FOUND_BY_CLIENTS))('finds %s from wrong or missing responses alone', (id) => {
   expectFinding(asClientsSeeIt(catalogue[id]))
+})
+
+it.each(inFullRun(...RARELY_SEEN_BY_CLIENTS))('finds %s from the responses alone in a longer search', (id) => {
+  expectFinding(asClientsSeeIt(catalogue[id]), LONG_SEARCH_RUNS)
 })
 
 it.each(sampleBugs(FOUND_WITH_OBSERVERS))('finds %s with the observers', (id) => {
