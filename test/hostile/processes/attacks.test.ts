@@ -3,6 +3,7 @@
  * exits, no election starts, and a normal client is served throughout.
  */
 import { createHash } from 'node:crypto'
+import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
@@ -197,8 +198,17 @@ const ATTACKS: Readonly<Record<string, Attack>> = {
     await awaitMetric(leader, 'zk_num_alive_connections', (count) => count <= 2)
   },
   'a storm of abandoned sessions': async (leader) => {
-    await inParallel(200, () => sendAndDrop(leader.clientPort, bytesOf([connectRequest({ timeoutMs: 60_000 })])))
+    const request = bytesOf([connectRequest({ timeoutMs: 60_000 })])
+    await inParallel(200, async () => {
+      const { socket } = await CountingClient.open(leader.clientPort)
+      socket.write(request)
+      await once(socket, 'data')
+      socket.destroy()
+    })
+    // The normal client has a session too.
     await awaitMetric(leader, 'zk_global_sessions', (count) => count === 201)
+    // These clients leave before the response. A busy server skips their requests, so the count is unknown.
+    await inParallel(200, () => sendAndDrop(leader.clientPort, request))
     await awaitMetric(leader, 'zk_num_alive_connections', (count) => count <= 2)
   },
   'a storm of four-letter commands': async (leader) => {
