@@ -118,10 +118,15 @@ export interface PeerAdmissionOptions {
   readonly transport: Transport
   /** Resolves the hosts that this server dials. */
   readonly lookup: Lookup
+  /** Returns a member's addresses for this kind of port, or an empty list for a non-member. */
+  readonly addressesOf: AddressesOf
   readonly admissionControl: Pick<AdmissionControl, 'check'>
   /** The time within which an accepted connection must identify itself. */
   readonly handshakeTimeoutMs: number
 }
+
+/** Closes a connection if its peer would no longer be admitted. */
+export type Readmission = (connection: Connection) => void
 
 /** The incoming connections of a quorum or election port, until they are admitted. */
 export class PeerAdmission {
@@ -165,14 +170,20 @@ export class PeerAdmission {
   }
 
   /**
-   * Returns a function to call before each delivery from a connection. Once a reconfiguration has added a non-member's
-   * id, it repeats the check, because the peer's certificate may be for another host than the new member's.
+   * Returns a function to call before each delivery from one connection. A reconfiguration can give the peer's id to
+   * another host, for which its certificate is not valid. So the check is repeated whenever that id's hosts change.
    */
-  readmission(connection: Connection, server: ServerId, isMember: () => boolean): () => void {
-    let isChecked = isMember()
-    return () => {
-      if (isChecked || !isMember()) return
-      isChecked = true
+  readmission(server: ServerId): Readmission {
+    const currentHosts = (): string =>
+      this.options
+        .addressesOf(server)
+        .map(({ host }) => host)
+        .join()
+    let checkedHosts = currentHosts()
+    return (connection) => {
+      const hosts = currentHosts()
+      if (hosts === checkedHosts) return
+      checkedHosts = hosts
       this.admit(connection, server)
     }
   }

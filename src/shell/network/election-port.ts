@@ -18,16 +18,14 @@ import { FrameSplitter } from '../../wire/frame.js'
 import { limits } from '../../configuration/limits.js'
 import type { Log } from '../runtime/log.js'
 import type { LoopTurn } from '../runtime/loop-turn.js'
-import { type Address, type AddressesOf, isWildcard, parseAddress, roundRobin, showAddress } from './address.js'
-import { type AdmissionControl, PeerAdmission, type PeerAdmissionOptions } from './admission.js'
+import { type Address, isWildcard, parseAddress, roundRobin, showAddress } from './address.js'
+import { type AdmissionControl, PeerAdmission, type PeerAdmissionOptions, type Readmission } from './admission.js'
 import { Connection } from './connection.js'
 import type { Socket } from './socket.js'
 
 export interface ElectionPortOptions extends PeerAdmissionOptions {
   /** The address to advertise in handshakes. */
   readonly address: Address
-  /** Returns a member's election addresses, or an empty list for a non-member. */
-  readonly addressesOf: AddressesOf
   /** Called for each received frame. The payload buffer may be reused after the call. */
   readonly received: (from: ServerId, payload: Uint8Array) => void
   readonly admissionControl: Pick<AdmissionControl, 'check' | 'prefetch'>
@@ -133,8 +131,9 @@ export class ElectionPort {
       if (this.admission.admit(connection, handshake.id) === 'Refused') return this.scheduleRedial(handshake.id)
       if (!this.isMember(handshake.id)) this.addNonMember(handshake.id, handshake.addresses)
       const peer = this.peerOf(handshake.id)
+      const readmit = this.admission.readmission(peer.id)
       // Only the larger id opens a link. A handshake from a smaller id asks this server to dial back.
-      if (peer.id > this.options.self) this.addLink(peer, connection, bytes.subarray(length))
+      if (peer.id > this.options.self) this.addLink(peer, connection, readmit, bytes.subarray(length))
       else this.handleLinkRequest(peer, connection)
     })
   }
@@ -191,7 +190,7 @@ export class ElectionPort {
    * Starts using a connection as a link to the peer. `unread` holds the bytes that followed the handshake. At the
    * limit, evicts a silent link or else the oldest, because a real member sends a message immediately.
    */
-  private addLink(peer: Peer, connection: Connection, unread?: Uint8Array): void {
+  private addLink(peer: Peer, connection: Connection, readmit: Readmission, unread?: Uint8Array): void {
     const links = [...peer.links]
     const evicted = links.find(({ hasReceived }) => !hasReceived) ?? links[0]
     // Only incoming links of a member may share an id, because one of them may come from an impostor.
@@ -204,11 +203,10 @@ export class ElectionPort {
     connection.onDrain = () => sendLatest(peer, link)
     connection.onClose = (reason) => this.handleLoss(peer, link, reason)
     const splitter = new FrameSplitter(MAXIMUM_NOTIFICATION_LENGTH)
-    const readmit = this.admission.readmission(connection, peer.id, () => this.isMember(peer.id))
     connection.readMessages(
       (chunk) => splitter.split(chunk),
       (payloads) => {
-        readmit()
+        readmit(connection)
         this.receive(peer, link, payloads)
       },
       unread,
@@ -248,11 +246,12 @@ export class ElectionPort {
     if (this.isStopped || peer.id === self || !peer.isIdle) return
     const address = this.nextAddress(peer.id) ?? peer.advertised
     if (address === undefined) return
+    const readmit = this.admission.readmission(peer.id)
     const connection = Connection.dial(this.options, address, this.options, () => {
       peer.dialling = undefined
       // For a larger id, the handshake is only a request to dial back.
       if (peer.id > self) connection.end()
-      else this.addLink(peer, connection)
+      else this.addLink(peer, connection, readmit)
     })
     peer.dialling = connection
     writeNow(connection, encodeHandshake({ id: self, addresses: [showAddress(this.options.address)] }))

@@ -32,14 +32,12 @@ import type { LoopTurn } from '../runtime/loop-turn.js'
 import type { BufferLimits } from '../runtime/memory.js'
 import type { LoggedTransaction } from '../storage/log-range.js'
 import type { Storage } from '../storage/storage.js'
-import type { Address } from './address.js'
+import { type Address, roundRobin } from './address.js'
 import { PeerAdmission, type PeerAdmissionOptions } from './admission.js'
 import { Connection, type ConnectionOptions, makeBudgets } from './connection.js'
 import type { Socket } from './socket.js'
 
 export interface QuorumPortOptions extends PeerAdmissionOptions, PacketContext {
-  /** Returns the next address to try for a member, or undefined for a non-member. */
-  readonly addressOf: (server: ServerId) => Address | undefined
   /** A learner that has been sent NEWLEADER keeps its id against new connections if it sent data within this time. */
   readonly aliveMs: number
   /** The interval of the PINGs that a learner sends while it does not read from its leader. */
@@ -62,6 +60,7 @@ export class QuorumPort {
   /** The connections by the role of the remote end and by server id. There is at most one leader. */
   private readonly links = { learner: new Map<ServerId, Link>(), leader: new Map<ServerId, Link>() }
   private readonly admission: PeerAdmission
+  private readonly nextAddress: (server: ServerId) => Address | undefined
   private readonly connectionOptions: ConnectionOptions
   /** The next id for a legacy learner that sends no server id. */
   private nextAnonymousId: ServerId = -1
@@ -70,6 +69,7 @@ export class QuorumPort {
 
   constructor(private readonly options: QuorumPortOptions) {
     const { buffers, log, turn } = options
+    this.nextAddress = roundRobin(options.addressesOf)
     this.admission = new PeerAdmission(
       options,
       (remote, reason) => log.warn(`quorum connection from ${remote} closed: ${reason}`, 'quorum-link.closed'),
@@ -85,9 +85,9 @@ export class QuorumPort {
 
   /** Connects to a leader. A Connected or Disconnected event with side `leader` follows. */
   connect(to: ServerId): void {
-    const { addressOf, dispatch } = this.options
+    const { dispatch } = this.options
     for (const former of this.links.leader.keys()) this.disconnect(former, 'leader')
-    const address = addressOf(to)
+    const address = this.nextAddress(to)
     if (address === undefined) return dispatch({ kind: 'Disconnected', from: to, side: 'leader' })
     const connected = (): void => dispatch({ kind: 'Connected', from: to, side: 'leader' })
     const link = new Link(
@@ -198,10 +198,9 @@ export class QuorumPort {
     const { connection, side } = link
     this.links[side].set(from, link)
     const receive = withBackPressure(link, backlog, from, dispatch)
-    const isMember = (): boolean => !link.isNonMember || this.options.addressOf(from) !== undefined
-    const readmit = this.admission.readmission(connection, from, isMember)
+    const readmit = this.admission.readmission(from)
     link.onPackets = (packets) => {
-      readmit()
+      readmit(connection)
       for (const [index, { packet }] of packets.entries())
         if (connection.isOpen && !isRedundantAck(packet, packets[index + 1]?.packet)) receive(packet)
       // Node reads up to 2 MiB from a socket per turn. Handling them could take seconds, without a heartbeat.
@@ -240,7 +239,7 @@ export class QuorumPort {
   /** At the limit, evicts the oldest non-member (RECFG-10). A learner that has since become a member is exempt. */
   private evictNonMember(): void {
     const nonMembers = [...this.links.learner].flatMap(([server, link]) =>
-      link.isNonMember && this.options.addressOf(server) === undefined ? [link] : [],
+      link.isNonMember && this.options.addressesOf(server).length === 0 ? [link] : [],
     )
     if (nonMembers.length >= limits.unverifiedPeers)
       nonMembers[0]?.connection.close('evicted because too many non-members are connected')

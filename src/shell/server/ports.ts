@@ -4,7 +4,7 @@ import type { Configuration, ServerId } from '../../core/configuration.js'
 import type { ServerConfig } from '../../server/server.js'
 import { peerListenAddresses, type StartConfiguration } from '../../configuration/start-configuration.js'
 import type { Host } from '../host.js'
-import { type Address, type AddressesOf, memberAddresses, roundRobin } from '../network/address.js'
+import { type Address, type AddressesOf, memberAddresses } from '../network/address.js'
 import { makeAdmissionControl } from '../network/admission.js'
 import { ClientPort, type ClientPortOptions } from '../network/client-port.js'
 import { ElectionPort } from '../network/election-port.js'
@@ -74,7 +74,7 @@ export const makePorts = (context: PortsContext): ServerPorts => {
     names,
     quorum: new QuorumPort({
       ...peers,
-      addressOf: roundRobin(addresses('quorumPort')),
+      addressesOf: addresses('quorumPort'),
       aliveMs: configuration.tickTimeMs,
       heartbeatMs: configuration.tickTimeMs / 2,
       configurationText: config.configurationText,

@@ -32,7 +32,7 @@ const numbers = new Map<ServerId, number>()
 const start = async (
   self: ServerId,
   handle: (event: ServerEvent, port: QuorumPort) => void = () => undefined,
-  choices: Partial<Pick<QuorumPortOptions, 'admissionControl' | 'aliveMs' | 'backlog'>> = {},
+  choices: Partial<Pick<QuorumPortOptions, 'addressesOf' | 'admissionControl' | 'aliveMs' | 'backlog'>> = {},
 ): Promise<End> => {
   const events = new Mailbox<ServerEvent>()
   const log = recordingLog()
@@ -42,9 +42,9 @@ const start = async (
     buffers: bufferLimitsOf(0, 0),
     snapshots: (await open(makeDisk())).storage,
     self,
-    addressOf: (server) => {
+    addressesOf: (server) => {
       const number = numbers.get(server)
-      return number === undefined ? undefined : { host: '127.0.0.1', port: number }
+      return number === undefined ? [] : [{ host: '127.0.0.1', port: number }]
     },
     transport: plaintext,
     lookup: nodeHost.lookup,
@@ -281,19 +281,21 @@ describe('quorum port', () => {
   })
 
   it.each([
-    ['Member', 'Received'],
-    ['Refused', 'Disconnected'],
-  ] as const)("checks a non-member again once its id is a member's (%s)", async (kind, outcome) => {
+    { before: [], kind: 'Member', outcome: 'Received' },
+    { before: [], kind: 'Refused', outcome: 'Disconnected' },
+    { before: ['old.example'], kind: 'Member', outcome: 'Received' },
+    { before: ['old.example'], kind: 'Refused', outcome: 'Disconnected' },
+  ] as const)('checks a learner again when its id moves from $before to a new host ($kind)', async (row) => {
+    let hosts: readonly string[] = row.before
     const leader = await start(2, undefined, {
-      admissionControl: { check: () => (numbers.has(1) ? { kind, reason: 'injected' } : { kind: 'NonMember' }) },
+      addressesOf: () => hosts.map((host) => ({ host, port: 0 })),
+      admissionControl: { check: () => ({ kind: hosts === row.before ? 'Member' : row.kind, reason: 'injected' }) },
     })
     const learner = await start(1)
-    const port = numbers.get(1) ?? 0
-    numbers.delete(1)
     await join(learner, leader)
-    numbers.set(1, port)
+    hosts = ['new.example']
     learner.port.send(2, 'leader', ack(1))
-    expect(await leader.events.next()).toMatchObject({ kind: outcome, from: 1 })
+    expect(await leader.events.next()).toMatchObject({ kind: row.outcome, from: 1 })
   })
 
   it('never evicts a member to make room for a non-member', async () => {
