@@ -43,3 +43,7 @@ it.each([
   expect(parse(items)).toEqual(items)
   expect(() => parse([...items, 'nonsense'])).toThrow(/nonsense/)
 })
+
+it('zab cli rejects an option after the connect string, instead of connecting without it', async () => {
+  expect(await runCommand(addCli, ['cli', NO_SERVER, '--tls-ca', 'ca.pem', 'ls', '/'])).toMatchObject({ status: 2 })
+})

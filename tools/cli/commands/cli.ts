@@ -81,6 +81,8 @@ const runShell = async (first: string | undefined, rest: readonly string[], flag
   // In `zab cli ls /`, treat `ls` as a command and not as a host name.
   const isCommand = first !== undefined && (await isShellCommand(first))
   const words = isCommand ? [first, ...rest] : rest
+  if (words[0]?.startsWith('--') === true)
+    return reportUsageError(`${words[0]} is not a command. Put options before the connect string`)
   const settings: ShellSettings = {
     hosts: isCommand ? DEFAULT_HOSTS : (first ?? DEFAULT_HOSTS),
     isJson: flags.json === true,
