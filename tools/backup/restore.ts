@@ -102,7 +102,7 @@ const findConflict = async (
     if (directory !== undefined)
       return (
         `${directory} already contains data. Move it aside and keep it, because it may hold the only copy of ` +
-        'writes made after the backup. If that data was restored from this same backup, ' +
+        'writes made after the backup. If that data descends from an earlier restore, ' +
         'run zab check data --explain before moving it, and pass its epoch as --reached'
       )
   }

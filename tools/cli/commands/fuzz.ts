@@ -46,9 +46,7 @@ export const addFuzz: AddCommand = (program, finish) => {
         .implies({ budget: Infinity }),
     )
     .option('--seed <number>', 'random seed for the schedules', integerBetween(0, 0xffff_ffff), 1)
-    .addOption(
-      new Option('--level <level>', 'simulate only pure or only whole servers (see docs/fuzz.md)').choices(LEVELS),
-    )
+    .addOption(new Option('--level <level>', 'simulate only the server logic, or only whole servers').choices(LEVELS))
     .option('--servers <number>', 'number of voters (default: 3, or varied for whole servers)', integerBetween(1, 9))
     .option('--observers <number>', 'number of observers', integerBetween(0, 9), 1)
     .option('--clients <number>', 'number of clients', integerBetween(1, 100), 3)

@@ -33,7 +33,7 @@ export const addRestore: AddCommand = (program, finish) => {
     .requiredOption('--config <zoo.cfg...>', 'zoo.cfg of each local server (data directories must be empty)')
     .option(
       '--reached <epoch>',
-      'highest epoch reached since an earlier restore of this backup',
+      'highest epoch reached since an earlier restore of any backup',
       integerBetween(0, Zxids.MAX_EPOCH),
       0,
     )
