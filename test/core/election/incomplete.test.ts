@@ -2,7 +2,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { DurableState } from '../../../src/core/effect.js'
-import { requirementOf } from '../../../src/core/election/incomplete.js'
+import { canSupport, requirementOf } from '../../../src/core/election/incomplete.js'
 import type { ServerState } from '../../../src/core/message.js'
 import * as Sequences from '../../../src/core/sequence.js'
 import type { Vote } from '../../../src/core/vote.js'
@@ -180,6 +180,11 @@ describe('ELEC-10.3: a quorum is incomplete', () => {
   ])('ranks an incomplete history by the epoch of its last zxid (case %#)', (second, third, leader) => {
     const server = informed(damaged('1:1'), [second, third])
     expect([requirement(server), decide(server)]).toMatchObject([{ best: { leader } }, leader])
+  })
+
+  it('supports a recent history of another voter, but not one that is attributed to itself', () => {
+    const { config, peer } = informed(damaged('1:1'), [vote(2, '1:2', 1), vote(3)])
+    expect([1, 2].map((leader) => canSupport(config.rules, peer, vote(leader, '1:2', 1)))).toEqual([false, true])
   })
 
   const looking = (each: Vote) => [each, 'LOOKING'] as const
