@@ -69,6 +69,13 @@ describe('learner timeouts', () => {
     expect(leader.receives(2, 'learner', ping('1:0')).fires(LIVENESS).closed()).toEqual(['learner 2'])
   })
 
+  it('checks for lag at every liveness check if syncLimit is exactly 5 s', () => {
+    const leader = established({ timing: { tickTimeMs: 500, syncLimit: 10 } }).submits('a')
+    const runCheck = () => leader.receives(2, 'learner', ping('1:0')).fires(LIVENESS).closed()
+    // The first check marks the proposal, and the next two find it unacknowledged.
+    expect([runCheck(), runCheck(), runCheck()]).toEqual([[], [], ['learner 2']])
+  })
+
   it.each([
     [0, 750],
     [10, 2500],

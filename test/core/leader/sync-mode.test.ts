@@ -4,7 +4,7 @@ import { defaultLimits } from '../../../src/core/config.js'
 import * as Histories from '../../../src/core/history.js'
 import { needsLogSearch } from '../../../src/core/leader/log-search.js'
 import type { SyncChoice, SyncSource } from '../../../src/core/leader/sync-mode.js'
-import { chooseSync } from '../../../src/core/leader/sync-mode.js'
+import { chooseSync, logLimitOf } from '../../../src/core/leader/sync-mode.js'
 import type { FoundLog } from '../../../src/core/log-range.js'
 import { NOT_FOUND } from '../../../src/core/log-range.js'
 import type { Entry } from '../../../src/core/message.js'
@@ -12,7 +12,7 @@ import type { Rules } from '../../../src/core/rules.js'
 import { rules } from '../../../src/core/rules.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { mutants } from '../support/mutants.js'
-import { entries, z } from '../support/server.js'
+import { entries, Server, z } from '../support/server.js'
 import type { DivergedHistories } from '../support/diverged-histories.js'
 import { generateHistories } from '../support/diverged-histories.js'
 
@@ -210,4 +210,12 @@ describe('SYNC-4: randomly diverged histories', () => {
         Object.keys(changed).join(),
       ).toBe(true)
   })
+})
+
+it.each([
+  [400, 300],
+  [400_000, 75_000],
+])('with a buffer of %i proposals, a leader sends at most %i from its disk', (learnerInbox, transactions) => {
+  // The second buffer exceeds the default of 100,000, which the learner may have.
+  expect(logLimitOf(new Server(1, { limits: { learnerInbox } }).config)).toMatchObject({ transactions })
 })
