@@ -19,7 +19,7 @@ import * as Votes from '../vote.js'
 import { canVoteFor, recordReport, voteForSelf, withoutReports } from './incomplete.js'
 import { onDecidedPeer } from './join.js'
 import { notifyOne, notifyVoters } from './notify.js'
-import { adoptConfiguration, shouldReplyToNonVoter, weightOfCandidate } from './reconfiguration.js'
+import { adoptConfiguration, isOutdated, shouldReplyToNonVoter, weightOfCandidate } from './reconfiguration.js'
 import { endSuspicion, hasSuspicionEnded, isSuspected } from './suspects.js'
 
 /**
@@ -88,10 +88,10 @@ const onVote = <T>(config: CoreConfig, peer: Peer<T>, from: ServerId, notificati
     return shouldReplyToNonVoter(config, peer, from, notification)
       ? outcome(peer, notifyOne(config, peer, from), ['ELEC-9', 'OBS-1'])
       : stay(peer)
-  // ELEC-8: report the elected leader to a LOOKING voter. An observer does not reply, because its vote does not count.
-  // If an observer did reply, the two servers would respond to each other forever.
+  // ELEC-8: report the elected leader to a LOOKING voter. An observer's vote does not count, and its reply could start
+  // an endless exchange. It replies only to deliver a newer configuration, as the sender may know no current voter.
   if (role.kind !== 'Looking')
-    return notification.state === 'LOOKING' && role.kind !== 'Observing'
+    return notification.state === 'LOOKING' && (role.kind !== 'Observing' || isOutdated(config, peer, notification))
       ? outcome(peer, notifyOne(config, peer, from), ['ELEC-8'])
       : stay(peer)
   // RECFG-7: during a reconfiguration, a vote may name a candidate that is unknown to this server. A newly added voter

@@ -43,6 +43,11 @@ export const adoptConfiguration = <T>(
   )
 }
 
+/** Returns whether the sender has missed a reconfiguration that this server knows to be committed (RECFG-7). */
+export const isOutdated = <T>(config: CoreConfig, peer: Peer<T>, { configurationVersion }: Notification): boolean =>
+  isEnabled(config) &&
+  config.rules.premises['RECFG-7.newer'](peer.configuration.committed.version, configurationVersion)
+
 /**
  * Returns whether to reply to a notification from a non-voter (RECFG-7).
  *
@@ -56,13 +61,13 @@ export const shouldReplyToNonVoter = <T>(
   from: ServerId,
   notification: Notification,
 ): boolean => {
-  const { role, round, configuration } = peer
+  const { role, round } = peer
   const { premises } = config.rules
   // The reply loop cannot occur in these cases, so every LOOKING sender gets a reply.
   if (notification.state !== 'LOOKING' || role.kind !== 'Looking' || !isEnabled(config))
     return notification.state === 'LOOKING'
   return (
-    premises['RECFG-7.newer'](configuration.committed.version, notification.configurationVersion) ||
+    isOutdated(config, peer, notification) ||
     (isVotingMember(peer, peer.self) &&
       from !== role.proposal.leader &&
       !premises['ELEC-4.laterRound'](notification.round, round))

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import * as Votes from '../../../src/core/vote.js'
 import * as Zxids from '../../../src/core/zxid.js'
-import { diskOf, Server, vote, weightless } from '../support/server.js'
+import { configuration, diskOf, enabled, Server, vote, weightless, z } from '../support/server.js'
 
 const proposalOf = ({ peer: { role } }: Server): Votes.Vote | undefined =>
   role.kind === 'Looking' ? role.proposal : undefined
@@ -252,6 +252,23 @@ describe('ELEC-8: a server that has a leader', () => {
         to: 8,
         notification: { state: 'OBSERVING', vote: vote(3), round: 4n, configurationVersion: Zxids.ZERO },
       },
+    ])
+  })
+
+  it('an observer sends its configuration to a voter that has an older one', () => {
+    const ensemble = configuration([1, 2, 3], '1:1', [9])
+    const observer = new Server(9, { ...enabled, ensemble })
+    const notifies = (from: number, state: 'LOOKING' | 'FOLLOWING' | 'LEADING', version: string): Server =>
+      observer.on({
+        kind: 'Notified',
+        from,
+        notification: { state, vote: vote(3), round: 4n, configurationVersion: z(version) },
+      })
+    notifies(2, 'FOLLOWING', '1:1')
+    expect(notifies(3, 'LEADING', '1:1').role).toBe('Observing')
+    expect(notifies(1, 'LOOKING', '1:1').effects).toEqual([])
+    expect(notifies(1, 'LOOKING', '1:0').notified()).toMatchObject([
+      { to: 1, notification: { configuration: ensemble } },
     ])
   })
 
