@@ -19,8 +19,8 @@ export class Ensemble {
   readonly servers: readonly Server[]
   readonly links: Links
   membership: Membership
-  /** The last membership with which all members have served. */
-  knownMembership: Membership
+  /** The last membership with which all members have served, followed by those that have taken effect since. */
+  recentMemberships: readonly Membership[]
   /** The membership that the operator has requested. It may take effect at any time. */
   requested: Membership | undefined
 
@@ -37,7 +37,7 @@ export class Ensemble {
     this.loop = network.loop
     this.links = makeLinks(this.loop.random)
     this.membership = { voters: countTo(voters), observers: countTo(voters + observers).slice(voters) }
-    this.knownMembership = this.membership
+    this.recentMemberships = [this.membership]
     const isAnyDamaged = (): boolean => this.servers.some(({ isDamaged }) => isDamaged)
     this.servers = countTo(voters + observers + joiners).map(
       (id) =>

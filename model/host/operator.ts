@@ -71,6 +71,7 @@ export const reconfigure = async (ensemble: Ensemble, network: Network, wanted: 
   while (!(await tryToReconfigure(ensemble, network, wanted))) await loop.sleep(500)
   log.note('helpful', `the voters are now ${wanted.voters.join(', ')}`)
   ensemble.membership = wanted
+  ensemble.recentMemberships = [...ensemble.recentMemberships, wanted]
   ensemble.requested = undefined
   // A member updates its own dynamic file.
   for (const server of ensemble.servers)

@@ -28,14 +28,15 @@ export const serversThatMustServe = (ensemble: Ensemble): readonly Server[] => {
     side.every((server) =>
       running.every((other) => cutsBetween(server, other) === (side.includes(other) ? 0 : ALL_CUT)),
     )
-  // A new voter counts only once all members know it (docs/reconfiguration.md).
-  const { voters: known } = ensemble.knownMembership
+  const memberships = [...ensemble.recentMemberships, ...ensemble.memberships()]
+  // A new or returning voter counts only once all members know it (docs/reconfiguration.md).
+  const isVoterUpTo = (last: number, { id }: Server): boolean =>
+    memberships.slice(0, last + 1).every(({ voters }) => voters.includes(id))
   const hasMajority = (side: readonly Server[]): boolean => {
-    const ids = side
-      .filter((each) => isIntact(each) && knowsAddresses(each) && known.includes(each.id))
-      .map(({ id }) => id)
-    const all = [ensemble.knownMembership, ...ensemble.memberships()]
-    return all.every(({ voters }) => 2 * ids.filter((id) => voters.includes(id)).length > voters.length)
+    const healthy = side.filter((each) => isIntact(each) && knowsAddresses(each))
+    return memberships.every(
+      ({ voters }, index) => 2 * healthy.filter((each) => isVoterUpTo(index, each)).length > voters.length,
+    )
   }
   return (sides.find((side) => isCleanSide(side) && hasMajority(side)) ?? []).filter(
     (server) =>

@@ -228,7 +228,8 @@ class Runner {
     const results = await Promise.all(
       running.map((each) => workload.read(each, required.includes(each) ? limitMs : ATTEMPT_MS)),
     )
-    if (members.every((each) => results[running.indexOf(each)])) ensemble.knownMembership = membership
+    if (members.every((each) => results[running.indexOf(each)]))
+      ensemble.recentMemberships = ensemble.recentMemberships.slice(ensemble.recentMemberships.lastIndexOf(membership))
     // Recovery may have found that a power cut has made a voter incomplete.
     const promised = required.length === members.length ? required : serversThatMustServe(ensemble)
     const silent = running.filter(
