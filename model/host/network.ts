@@ -21,6 +21,8 @@ export class Node {
   readonly sockets = new Set<TcpSocket>()
   /** The names that the current process has resolved. */
   readonly resolved = new Set<string>()
+  /** True if the current process has failed to resolve the machine's own name. */
+  hasMissedOwnName = false
 
   constructor(
     readonly name: string,
@@ -31,6 +33,7 @@ export class Node {
   closeAll(): void {
     this.listeners.clear()
     this.resolved.clear()
+    this.hasMissedOwnName = false
     for (const socket of this.sockets) socket.close(this.isOn ? 'FIN' : undefined)
   }
 }
@@ -70,7 +73,10 @@ export class SimulatedNetwork {
   /** Returns the network as a process on the machine sees it. */
   viewOf(node: Node, owner: Process): Network {
     const hostLookup = async (name: string): Promise<readonly string[]> => {
-      const ips = await this.lookup(name)
+      const ips = await this.lookup(name).catch((error: unknown) => {
+        if (name === node.name) node.hasMissedOwnName = true
+        throw error
+      })
       node.resolved.add(name)
       return ips
     }

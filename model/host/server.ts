@@ -118,10 +118,11 @@ export class Server {
   }
 
   private exit(code: number): void {
+    const lacksAddress = code === exitCode.cannotListen && this.machine.node.hasMissedOwnName
     this.machine.kill()
     if (code === exitCode.stopped) return
     this.log.note('helpful', `exits with code ${code}`, this.id)
-    if (!this.isDamaged && !this.machine.hasDiskFault)
+    if (!this.isDamaged && !this.machine.hasDiskFault && !lacksAddress)
       this.log.report('TOTAL', `server ${this.id} exits with code ${code}, although its disk has no fault`)
     if (code !== exitCode.misconfigured)
       this.loop.schedule(this.loop.main, RESTART_MS, () => this.isEnabled && this.start())

@@ -8,7 +8,9 @@ import type { HostPatch } from '../../../model/host/server.js'
 import { sample } from '../../../model/schedules/combinators.js'
 import { hostSchedules } from '../../../model/schedules/host.js'
 import { hostFaultNames } from '../../../model/simulator/faults.js'
+import { systemError } from '../../../model/testing/tcp-socket.js'
 import { GENERATED_TIMING } from '../../../src/configuration/generated.js'
+import { limits } from '../../../src/configuration/limits.js'
 import { safeSessionTimeoutMs } from '../../../src/server/lease.js'
 import type { Files } from '../../../src/shell/host.js'
 import { rewriteInput, rewriteOutput } from './tampering.js'
@@ -129,6 +131,16 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
       withFiles(({ list }) => ({ list: (path) => list(performance.now() < OPENED_MS ? path : '/missing') })),
     ],
     [
+      'TOTAL',
+      'a server cannot listen although DNS works',
+      scheduleOf([stop(1), start(1)]),
+      (host) => ({
+        ...host,
+        listen: (...request) =>
+          performance.now() < OPENED_MS ? host.listen(...request) : Promise.reject(systemError('EACCES', 'port')),
+      }),
+    ],
+    [
       'ALARM',
       'a restart empties a log',
       scheduleOf([stop(1), start(1)]),
@@ -172,6 +184,11 @@ describe('the checkers of whole servers', { tags: 'gate' }, () => {
 
   it('accept that a minority does not serve', async () => {
     expect(await verdictOf(scheduleOf([write, stop(1, 2), check]))).toBe('held')
+  })
+
+  it('accept that a server exits if it starts while DNS fails', async () => {
+    const commands = [{ kind: 'failDns' }, stop(1), start(1), wait(limits.addressWaitMs + 10_000)] as const
+    expect(await verdictOf(scheduleOf(commands))).toBe('held')
   })
 
   it('skip the damage that docs/data-directory.md excepts: a majority, and the unrecorded end of a log', async () => {
