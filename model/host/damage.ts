@@ -9,7 +9,7 @@ import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { removeDurably, withFile } from '../../src/shell/storage/file-system.js'
 import { filesOf, SUPERBLOCK } from '../../src/shell/storage/names.js'
-import { decodeSuperblock } from '../../src/shell/storage/superblock.js'
+import { decodeSuperblock, type Superblock } from '../../src/shell/storage/superblock.js'
 import { LOG_HEADER_SIZE, scanRecord } from '../../src/wire/log.js'
 import { decodeTransaction } from '../../src/wire/transaction.js'
 import { makeRandom } from '../simulator/random.js'
@@ -48,7 +48,7 @@ export const damageFiles = async (server: Server, all: readonly Damage[]): Promi
   const { disk } = machine
   // Otherwise a later power cut could undo the last update of the superblock.
   disk.writeBack()
-  const recorded = recordedZxid(disk)
+  const recorded = superblockOf(disk)?.committed ?? Zxids.ZERO
   const descriptions: string[] = []
   for (const [path, damage] of new Map(all.map((each) => [select(machine, each), each]))) {
     // A flipped bit in the configuration can leave any other valid setting, which a server must obey.
@@ -62,6 +62,7 @@ export const damageFiles = async (server: Server, all: readonly Damage[]): Promi
     const bytes = overwrite(how, content.subarray(start), permille)
     if (losesOnlyUnrecordedEnd(disk, path, [start, start + (bytes?.length ?? Infinity)], recorded)) continue
     if (how === 'shorten' && looksLikePlannedChange(disk, content.subarray(cut))) continue
+    if (hidesLostLines(server, path, how)) continue
     if (how === 'delete') await removeDurably(disk, dirname(path), basename(path))
     else
       await withFile(disk, path, (file) =>
@@ -105,10 +106,17 @@ const select = ({ disk, written }: Machine, { family, age = 0, isConfiguration }
   return candidates[age % candidates.length]
 }
 
-/** Returns the committed zxid in the superblock, or ZERO. */
-const recordedZxid = (disk: SimulatedDisk): Zxid => {
-  const path = disk.paths().find((each) => basename(each) === SUPERBLOCK) ?? ''
-  return decodeSuperblock(disk.read(path))?.committed ?? Zxids.ZERO
+/** Returns undefined if the superblock is missing or invalid. */
+const superblockOf = (disk: SimulatedDisk): Superblock | undefined =>
+  decodeSuperblock(disk.read(disk.paths().find((each) => basename(each) === SUPERBLOCK) ?? ''))
+
+/**
+ * The documented exception: "a server notices missing server lines only while it has its superblock". Returns true if
+ * the damage would leave the server with neither.
+ */
+const hidesLostLines = (server: Server, path: string, how: Damage['how']): boolean => {
+  if (isDataFile(path)) return basename(path) === SUPERBLOCK && server.lostConfiguration.size > 0
+  return how === 'shorten' && (server.hasForeignData || superblockOf(server.machine.disk)?.server !== server.id)
 }
 
 /**

@@ -182,6 +182,8 @@ class Runner {
     const [server] = this.ensemble.select([command.server])
     if (server === undefined || !canDamage(this.ensemble, server)) return undefined
     if (command.kind === 'replaceData') {
+      // Without its superblock, the server could not notice that its configuration has lost lines.
+      if (server.lostConfiguration.size > 0) return undefined
       const foreign = command.foreignEpoch === undefined ? undefined : await this.runOtherEnsemble(command.foreignEpoch)
       const [peer] = this.ensemble.select(command.peer === undefined ? [] : [command.peer])
       if (command.peer !== undefined && (peer === undefined || peer === server || peer.isDamaged)) return undefined

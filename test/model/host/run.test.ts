@@ -271,6 +271,29 @@ it.each([
   expect(report.commands.map((text) => text.endsWith('(no effect)'))).toEqual([isSkipped])
 })
 
+// docs/data-directory.md excepts this combination. A wiped server that lists only itself looks like a new installation.
+describe('the loss of both the superblock and server lines', { tags: 'gate' }, () => {
+  /** This many thousandths of zoo.cfg end after the line of server 1. */
+  const FIRST_LINE = 846
+  const damage = (file: Damage): HostCommand => ({ kind: 'damage', server: 1, files: [file] })
+  const losses = {
+    lines: damage({ how: 'shorten', family: 'zoo', isConfiguration: true, permille: FIRST_LINE }),
+    superblock: damage({ how: 'delete', family: 'superblock' }),
+    directory: { kind: 'replaceData', server: 1 },
+  } as const
+
+  it.each([
+    ['directory', 'lines'],
+    ['lines', 'directory'],
+    ['superblock', 'lines'],
+    ['lines', 'superblock'],
+  ] as const)('is skipped: %s, then %s', async (first, second) => {
+    const { report, violation } = await runHostSchedule(scheduleOf([write, stop(1), losses[first], losses[second]]))
+    expect(report.commands.slice(2).map((text) => text.endsWith('(no effect)'))).toEqual([false, true])
+    expect(violation).toBeUndefined()
+  })
+})
+
 describe('a failover', { tags: 'gate' }, () => {
   it.each<[string, HostCommand]>([
     ['is slow', { kind: 'slowDns', ms: 5000 }],
