@@ -13,7 +13,7 @@ import { sendRaw } from '../support/raw.js'
 import type { ServerProcess } from '../support/server-process.js'
 import { expectEqualTrees } from '../support/trees.js'
 import { untilTrue, within } from '../support/wait.js'
-import { eventLine } from '../support/messages.js'
+import { eventLine, matchingLines } from '../support/messages.js'
 
 const MIB = 1024 * 1024
 
@@ -152,11 +152,9 @@ const portsOf = (server: ServerProcess): { readonly [port in 'client' | 'quorum'
   return { client: server.clientPort, quorum: Number(quorum), election: Number(election) }
 }
 
+/** Returns the warnings about closed connections. Others, such as `session.unsafe`, do not concern the input. */
 const warningsOf = (server: ServerProcess): readonly string[] =>
-  server
-    .recentLog()
-    .split('\n')
-    .filter((line) => / (WARN|ERROR) /.test(line))
+  matchingLines(server.recentLog(), / WARN .*\[[a-z-]+\.closed\]$/)
 
 /** The client can see its connection close before the warning is in the log. */
 const expectWarnings = async (server: ServerProcess, count: number): Promise<void> => {
