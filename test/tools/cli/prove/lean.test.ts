@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
 import { statements } from '../../../../proofs/source/project.js'
 import { LEAN_VERSION } from '../../../groups/groups.js'
+import { sized } from '../../../support/campaign.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
 import { addLeanToPath } from '../../../groups/lean.js'
 import { ROOT } from '../../../support/server-process.js'
@@ -15,12 +16,19 @@ const PROVE = [join(ROOT, 'dist/bundle/main.js'), 'prove', '--lean']
 
 beforeAll(addLeanToPath)
 
-it('proves the theorems of both systems as proofs/README.md shows them, and those about the source', () => {
+/** Runs the proof with the given options, expects success, and returns the output. */
+const prove = (...options: readonly string[]): string => {
+  const { status, stdout, stderr } = spawnSync(process.execPath, [...PROVE, ...options], { encoding: 'utf8' })
+  expect(status, `${stdout}${stderr}`).toBe(0)
+  return stdout
+}
+
+it('proves the theorems as proofs/README.md shows them, and those about the source', () => {
   const documented = readFileSync(join(ROOT, 'proofs/README.md'), 'utf8').match(/(?<=```text\n)Zab\.[^`]+/g) ?? []
   expect(documented.slice(0, 2).map((text) => text.split(' ')[0])).toEqual(['Zab.safe', 'Zab.Abstract.safe'])
-  const { status, stdout, stderr } = spawnSync(process.execPath, PROVE, { encoding: 'utf8' })
-  expect(status, `${stdout}${stderr}`).toBe(0)
-  for (const text of documented) expect(stdout).toContain(text)
+  // The gate proves the abstract system only with Z3.
+  const stdout = sized(() => prove('--system', 'protocol') + prove('--system', 'source'), prove)()
+  for (const text of sized(documented.slice(0, 1), documented)) expect(stdout).toContain(text)
   for (const [name, statement] of statements) expect(stdout).toContain(`${name} ${statement}`)
 })
 
