@@ -14,6 +14,7 @@ import { describeCommand } from '../../tools/explainer/run/vocabulary.js'
 import { servePage } from '../../tools/explainer/serve.js'
 import { FAILOVER_CHAPTERS } from '../../tools/explainer/stage/captions.js'
 import { openPreset, tick } from '../../tools/explainer/stage/player.js'
+import { inFullRun } from '../support/campaign.js'
 import type { BrowserPage, Device, Point } from '../support/browser.mjs'
 import { jsonOf } from '../support/json.js'
 import { mentioning } from '../support/messages.js'
@@ -385,8 +386,11 @@ describe('the details', () => {
   })
 })
 
-describe.each(['light', 'dark'] as const)('the %s colour scheme', (colorScheme) => {
-  it.each([DESKTOP, PHONE])('is accessible and fits a width of $viewport.width', async (screen) => {
+describe.each([
+  ['light', [DESKTOP, ...inFullRun(PHONE)]],
+  ['dark', [PHONE, ...inFullRun(DESKTOP)]],
+] as const)('the %s colour scheme', (colorScheme, screens) => {
+  it.each(screens)('is accessible and fits a width of $viewport.width', async (screen) => {
     // Without motion, no fade is in progress while the contrast is measured.
     const page = await openPaused('change-of-leader', { ...screen, colorScheme, reducedMotion: 'reduce' })
     const check = async (name: string): Promise<void> => {

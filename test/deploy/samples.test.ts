@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path'
 import * as t from 'io-ts'
 import ts from 'typescript'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { inFullRun } from '../support/campaign.js'
 import { jsonOf } from '../support/json.js'
 import type { Packed } from '../support/packed.js'
 import { installInProject, npm, pack } from '../support/packed.js'
@@ -119,7 +120,7 @@ describe('the tutorial of docs/testing.md', () => {
     )
   })
 
-  it('passes with the correct election.ts if the outages outlast the request timeout', () => {
+  it('passes with the correct election.ts if the outages outlast the request timeout', { tags: 'full' }, () => {
     const [test = ''] = versionsOf('election.test.ts')
     const longSessions = test.replace('createEnsemble({ seed', '$&, sessionTimeoutMs: 40_000')
     expect(longSessions).not.toBe(test)
@@ -171,7 +172,7 @@ test('names an escaped timer', async () => {
 
   it.each([
     { type: 'module', flags: ['--experimental-vm-modules'], config: { transform: {} } },
-    { type: 'commonjs', flags: [], config: commonJs },
+    ...inFullRun({ type: 'commonjs', flags: [], config: commonJs }),
   ])('pass under Jest in a project of type $type', ({ type, flags, config }) => {
     saveSamples(type, "import { expect, test } from '@jest/globals'")
     const jest = { ...config, cacheDirectory: join(packed.folder, 'jest'), testTimeout: 120_000 }

@@ -156,7 +156,7 @@ describe('simplerCommands', () => {
 })
 
 /** Bugs that the fuzzer finds quickly. */
-const BUGS: readonly CatalogueId[] = ['ZK-962', 'ZK-2845', 'ZK-4643', ...inFullRun('window-ignored')]
+const BUGS: readonly CatalogueId[] = ['ZK-2845', 'ZK-4643', ...inFullRun('ZK-962', 'window-ignored')]
 const MAX_TRIALS = 250
 const MAX_COMMANDS = 10
 const MAX_LINES = 20

@@ -5,6 +5,7 @@ import type { Verdict } from '../../../oracle/verdict.js'
 import type { Variation } from '../../../proofs/museum/bug.js'
 import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 import { catalogue } from '../../../proofs/museum/catalogue.js'
+import { sized } from '../../support/campaign.js'
 import { mentioning } from '../../support/messages.js'
 import type { Files } from './files.js'
 import { check, filesOf } from './files.js'
@@ -17,7 +18,7 @@ describe('traces of simulated ensembles', () => {
     ['crashes during synchronization', { schedule: 'crashesDuringSync' }],
     ['reconfiguration', { options: { joiners: 2, reconfiguration: true } }],
   ])('are consistent: %s', async (_, variation) => {
-    for (let seed = 1; seed <= 15; seed += 1)
+    for (let seed = 1; seed <= sized(5, 15); seed += 1)
       expect({ seed, verdict: await check(simulateFiles(variation, seed)) }).toMatchObject({
         seed,
         verdict: { kind: 'Consistent' },

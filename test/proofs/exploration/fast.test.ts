@@ -126,7 +126,8 @@ describe('reductions', () => {
   it('symmetry is disabled because votes compare server ids', () => {
     expect(withoutSymmetry(allReductions)).toEqual({ ...allReductions, symmetry: false })
     const symmetric = { ...noReductions, symmetry: true }
-    expect(run([2, 1, 1, 0], symmetric)).toMatchObject({ states: run([2, 1, 1, 0], noReductions).states })
+    const bounds = sized<BoundsTuple>([2, 2, 0, 0], [2, 1, 1, 0])
+    expect(run(bounds, symmetric)).toMatchObject({ states: run(bounds, noReductions).states })
   })
 
   // This reduction has little effect with two servers. With three, the other reductions stay on to keep the test fast.

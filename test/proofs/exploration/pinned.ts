@@ -9,7 +9,7 @@ import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
 import { catalogue } from '../../../proofs/museum/catalogue.js'
 
 /** Only the full run includes searches with more states. */
-const MAX_GATE_STATES = 10_000
+const MAX_GATE_STATES = 5000
 
 const optionsFor = (states: number) => ({ tags: states > MAX_GATE_STATES ? ['full'] : [] })
 

@@ -27,6 +27,7 @@ import { properties } from '../../../spec/properties.js'
 import { votersOf } from '../../../src/core/quorum.js'
 import type { Rules } from '../../../src/core/rules.js'
 import { rules } from '../../../src/core/rules.js'
+import { inFullRun } from '../../support/campaign.js'
 import { mentioning } from '../../support/messages.js'
 import { itCounts } from './pinned.js'
 import { visitAll } from './visit.js'
@@ -134,10 +135,7 @@ describe('reductions', () => {
     return [...found].sort()
   }
   // With one voter and one joiner, symmetry reduction cannot permute any ids.
-  for (const tuple of [
-    [1, 1, 1, 0, 0, 0],
-    [1, 1, 1, 1, 0, 0],
-  ] as const)
+  for (const tuple of [[1, 1, 1, 0, 0, 0], ...inFullRun([1, 1, 1, 1, 0, 0])] as const)
     it(`preserve the reachable disk contents with bounds (${tuple.join()})`, () => {
       const all = disksWhileLooking(toBounds(tuple), noReductions)
       expect(disksWhileLooking(toBounds(tuple), allReductions)).toEqual(all)

@@ -14,6 +14,7 @@ import * as Players from '../../../../tools/explainer/stage/player.js'
 import type { Command } from '../../../../model/simulator/command.js'
 import { makeRandom } from '../../../../model/simulator/random.js'
 import { unwrap } from '../run/runs.js'
+import { sampled } from '../../../support/campaign.js'
 import { samplePresets } from '../../../support/museum.js'
 
 const momentOf = (player: Player): Moment => {
@@ -211,7 +212,9 @@ it('draws the gap in the log of the server that loses 50 writes', () => {
 })
 
 describe('random faults from the menus', () => {
-  it.each([opening, ...playgrounds])('never lose a write or strike out a committed entry in $id', (preset) => {
+  const presets = sampled(2, [opening, ...playgrounds])
+
+  it.each(presets)('never lose a write or strike out a committed entry in $id', (preset) => {
     const random = makeRandom(preset.scenario.options.voters)
     let player = unwrap(Players.openPreset(preset))
     for (let round = 0; round < 12; round += 1) {
