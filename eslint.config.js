@@ -94,8 +94,8 @@ const SKIPPED = {
 }
 
 /**
- * Type-aware rules take over five minutes in all. CI's gate sets ZAB_FULL=0, which omits three slow ones, and lints the
- * tests without types. The full run and a plain `npm run lint` apply every rule.
+ * Type-aware rules take over five minutes in all. CI's gate sets ZAB_FULL=0, which omits three slow ones, and uses
+ * types only in src/. The full run and a plain `npm run lint` apply every rule.
  */
 const GATE_OMISSIONS = [
   {
@@ -105,7 +105,7 @@ const GATE_OMISSIONS = [
       '@typescript-eslint/no-unsafe-enum-assignment': 'off',
     },
   },
-  { files: ['test/**/*.ts'], extends: [tseslint.configs.disableTypeChecked] },
+  { files: ['**/*.ts', '**/*.tsx'], ignores: ['src/**'], extends: [tseslint.configs.disableTypeChecked] },
 ]
 
 export default tseslint.config(
