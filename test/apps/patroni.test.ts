@@ -1,6 +1,8 @@
 /**
  * Runs Patroni with a PostgreSQL primary and a synchronous standby on three servers. While clients write rows, the test
  * kills the ensemble's leader and then the primary. It ends by injecting the faults that its checks must detect.
+ *
+ * @module-tag full
  */
 import { expect, it } from 'vitest'
 import type { Client } from '../support/client.js'

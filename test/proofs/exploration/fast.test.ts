@@ -193,7 +193,7 @@ describe('detection of bugs in later phases with fast leader election', () => {
 })
 
 describe('the election guards', () => {
-  it('evaluate to both true and false wherever the model allows it', () => {
+  it('evaluate to both true and false wherever the model allows it', { tags: 'full' }, () => {
     const recorded = recording()
     // The first set of bounds produces different rounds and epochs. The second set allows a majority that is not
     // unanimous.
