@@ -120,7 +120,11 @@ const checkDecision = ({ report, options }: Context, { own, event, before, after
   if (next.kind !== 'Looking') {
     if (!others.every((id) => id === event.from || role.received.has(id)))
       report('ELEC-5', `server ${own.id} ends the election without waiting for a better vote`)
-  } else if (others.every((id) => isSameValue(next.received.get(id), next.received.get(own.id))))
+    return
+  }
+  const isUnanimous = others.every((id) => isSameValue(next.received.get(id), next.received.get(own.id)))
+  // An incomplete server must keep waiting if the candidate may lack data that it has lost (ELEC-10).
+  if (isUnanimous && after.peer.incomplete === undefined)
     report('ELEC-5', `server ${own.id} keeps waiting although all voters agree`)
 }
 

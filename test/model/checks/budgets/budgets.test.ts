@@ -63,6 +63,12 @@ const retriesForever = rewriteSteps((_before, _event, step) => {
 
 const faults: readonly (readonly [name: string, clause: string, FuzzTarget, readonly Command[]])[] = [
   ['unbounded election back-off', 'ELEC-11', timed({ maxNotificationIntervalMs: Infinity }), isolate(2, 6000)],
+  [
+    'a needless wait after a unanimous vote',
+    'ELEC-5',
+    { rules: withPremises({ 'ELEC-5.unanimous': () => false }) },
+    [{ kind: 'crash', server: LEADER }, { kind: 'restart', server: LEADER }, wait(1000)],
+  ],
   ['a needless SNAP', 'SYNC-4', { rules: withPremises({ 'SYNC-4.reaches': () => false }) }, missWrite],
   ['a needless TRUNC', 'SYNC-4', { rules: truncatesEqualLog }, []],
   ['a short window', 'SYNC-4', withoutWindow, []],

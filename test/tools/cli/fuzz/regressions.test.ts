@@ -15,6 +15,10 @@ const tokens = [
     'an observer handles a sync, a read and a write from one session',
     'zab1.nZHNTsNADITfZc4rkaT0h73SN-DAAXFwdx26arIbYicVivLuKImAwK0cLY_nm5EHCLOH3TwUh32e77KtQZ-UW4HdGKSTcNvPU27gqsBRl41LdR1U2T-H6NMVtjCQSM1j6qLCbieFZyewJVXCywFFL7AvAy4heliQ7yk6hkE9EbLRfK9cS3KGwcKfkVyW7BS2WMlafu9YFF_h5hzkNKQIOyA1sxWTTpCG9AyLO4JBT1XHsNm4MpMqXY9BLitsYVCS09RO8bIbwfIRHcYbj95Yj6T0K-74r8ZPkzJqoGpldvrpfr_L18Z_nrE_ZOPr-Ak',
   ],
+  [
+    'an incomplete server rejects a unanimous vote for a history that its candidate has lost',
+    'zab1.tZFBboQwDEXv8teRGgIM4Ht0VXWRAc8QFRImCXSBuHuVqVrBouy6jJ_fjy2vuBl7Zz95YyOoKKtClmVZCCwusg-gXMBdA_vl-coE2sGwjd-kdbNNba-BO1ChmqK5VKqRAoFTJVeXum7qTKXWcdS2C6C3FR_GdiDobtG2ZQiMAVRJuYlf1nodeqSg9DUo27Gjl8mD6Pkxc4j4mRQkBXQbjbOgFW56hrOOyZ907EF40RBY9DAzSG7_FXYcu9yR22Cm3a5KwHOIzuvrwKDoZxb47NkzCMHqKfQu4m8_P_MHd8dhwxC1j3v7lGanVJ1caXvfvgA',
+  ],
 ] as const
 
 describe('fuzzing regressions', () => {
