@@ -4,11 +4,18 @@ import { runInNewContext } from 'node:vm'
 setFlagsFromString('--expose-gc')
 const collectGarbage: unknown = runInNewContext('gc')
 
-/** Returns the heap and buffer bytes in use after garbage collection. Tests use it to detect retained memory. */
-export const usedBytes = (): number => {
-  // Collect twice, because V8 may free a buffer's memory only during the next collection.
-  if (typeof collectGarbage === 'function')
-    for (let times = 0; times < 2; times++) Reflect.apply(collectGarbage, undefined, [])
+const READINGS = 4
+
+const read = (): number => {
+  if (typeof collectGarbage === 'function') Reflect.apply(collectGarbage, undefined, [])
   const { arrayBuffers, heapUsed } = process.memoryUsage()
   return arrayBuffers + heapUsed
 }
+
+/**
+ * Returns the heap and buffer bytes in use after garbage collection. Tests use it to detect retained memory.
+ *
+ * It takes the lowest of several readings, because one reading can be too high. V8 may free a buffer only during the
+ * next collection, and `heapUsed` sometimes includes up to 256 KiB of free space.
+ */
+export const usedBytes = (): number => Math.min(...Array.from({ length: READINGS }, read))
