@@ -3,6 +3,7 @@ import { sample } from '../schedules/combinators.js'
 import type { ScheduleConstraints } from '../schedules/schedules.js'
 import { schedules } from '../schedules/schedules.js'
 import type { Checker } from '../simulator/options.js'
+import { seedOfCase } from '../simulator/random.js'
 import type { Verdicts } from '../simulator/recording.js'
 import { recording } from '../simulator/recording.js'
 import type { Scenario } from '../simulator/scenario/scenario.js'
@@ -68,9 +69,6 @@ export interface Campaign {
   readonly progress: () => Progress
   readonly reached: () => CampaignCoverage
 }
-
-/** Returns the seed of a search's n-th case. The multiplier is odd, so the cases of a search have distinct seeds. */
-export const seedOfCase = (seed: number, n: number): number => (seed + Math.imul(n, 0x9e3779b1)) >>> 0
 
 /** Creates a campaign whose cases depend only on its options. */
 export const makeCampaign = (options: CampaignOptions): Campaign => {

@@ -5,8 +5,9 @@ import { hostProbes } from '../host/run-log.js'
 import { sample } from '../schedules/combinators.js'
 import type { HostConstraints } from '../schedules/host.js'
 import { hostSchedules } from '../schedules/host.js'
+import { seedOfCase } from '../simulator/random.js'
 import type { CampaignCoverage, Progress, Shard } from './campaign.js'
-import { addProgress, NO_PROGRESS, seedOfCase } from './campaign.js'
+import { addProgress, NO_PROGRESS } from './campaign.js'
 
 export interface HostCampaign {
   /** Runs the next case. The caller must await it before it starts another. */

@@ -26,3 +26,6 @@ export const makeRandom = (seed: number): Random => {
 /** Returns a random element of a non-empty list. */
 export const pick = <A>(random: Random, elements: readonly [A, ...(readonly A[])]): A =>
   elements[random.below(elements.length)] ?? elements[0]
+
+/** Returns the seed of a search's n-th case. The multiplier is odd, so the cases of a search have distinct seeds. */
+export const seedOfCase = (seed: number, n: number): number => (seed + Math.imul(n, 0x9e3779b1)) >>> 0

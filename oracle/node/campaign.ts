@@ -1,6 +1,6 @@
 /** A fuzzing campaign for nodes. */
 import type { Shard } from '../../model/fuzzing/campaign.js'
-import { seedOfCase } from '../../model/fuzzing/campaign.js'
+import { seedOfCase } from '../../model/simulator/random.js'
 import { sample } from '../../model/schedules/combinators.js'
 import { describeDifferences } from '../../model/simulator/differences.js'
 import type { FaultName } from '../../model/simulator/faults.js'

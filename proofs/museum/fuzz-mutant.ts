@@ -1,5 +1,5 @@
 /** Fuzzes a mutant with random schedules until a check fails. */
-import { seedOfCase } from '../../model/fuzzing/campaign.js'
+import { seedOfCase } from '../../model/simulator/random.js'
 import { drawCommands } from '../../model/schedules/workloads/workloads.js'
 import type { Checker } from '../../model/simulator/options.js'
 import type { Run } from '../../model/checks/schedule.js'

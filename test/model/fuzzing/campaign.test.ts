@@ -1,7 +1,8 @@
 /** Tests the coverage, determinism and bug detection of a fuzzing campaign. */
 import { beforeAll, describe, expect, it } from 'vitest'
 import type { Campaign, CampaignOptions, CampaignCase } from '../../../model/fuzzing/campaign.js'
-import { makeCampaign, seedOfCase } from '../../../model/fuzzing/campaign.js'
+import { makeCampaign } from '../../../model/fuzzing/campaign.js'
+import { seedOfCase } from '../../../model/simulator/random.js'
 import { makeExecutor } from '../../../model/fuzzing/execute.js'
 import { shrinkRun } from '../../../model/schedules/simplify.js'
 import { faultNames } from '../../../model/simulator/faults.js'
