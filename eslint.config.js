@@ -9,7 +9,7 @@ import tseslint from 'typescript-eslint'
 const PURE = ['core', 'service', 'server', 'wire', 'client', 'configuration', 'admin'].map(
   (name) => `src/${name}/**/*.ts`,
 )
-const PURE_ALL = [...PURE, 'spec/**/*.ts', 'model/**/*.ts']
+const PURE_ALL = [...PURE, 'spec/**/*.ts', 'model/**/*.ts', 'simulation/**/*.ts']
 
 /**
  * `fp-ts/Either`, `fp-ts/lib/Either` and `fp-ts/es6/…` type-check, but Node.js cannot load them. The same applies to
@@ -163,7 +163,7 @@ export default tseslint.config(
   {
     files: PURE_ALL,
     // These parts of `zab/testing` use sockets and replace Node's timers. The simulated host uses timers and streams.
-    ignores: ['model/testing/{bridge,escapes,simulated-connect,simulated-time,tcp-socket}.ts', 'model/host/**'],
+    ignores: ['simulation/testing/{bridge,escapes,simulated-connect}.ts', 'simulation/host/**'],
     rules: {
       'no-restricted-imports': ['error', { patterns: [FP_TS, NODE] }],
       'no-restricted-globals': ['error', ...GLOBALS],
@@ -177,8 +177,8 @@ export default tseslint.config(
   },
   {
     // spec/ is exempt because it applies its dynamic patterns only to this project's sources.
-    files: [...PURE, 'model/**/*.ts'],
-    ignores: ['model/host/**'],
+    files: [...PURE, 'model/**/*.ts', 'simulation/**/*.ts'],
+    ignores: ['simulation/host/**'],
     rules: { 'no-restricted-syntax': ['error', ...CLOCKS, DYNAMIC_PATTERN] },
   },
   {
@@ -221,7 +221,7 @@ export default tseslint.config(
   {
     // These rules protect all code that may parse untrusted text. With a quadratic regular expression, one megabyte of
     // input can block the server for minutes.
-    files: ['src/**/*.ts', 'spec/**/*.ts', 'model/**/*.ts', 'proofs/**/*.ts', 'tools/**/*.ts'],
+    files: ['{src,spec,model,proofs,simulation,tools}/**/*.ts'],
     plugins: { regexp },
     rules: {
       'regexp/no-super-linear-backtracking': ['error', { report: 'potential' }],

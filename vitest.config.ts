@@ -13,7 +13,7 @@ import { SHORT_LIVED, sized } from './test/support/campaign.js'
 /** These files load or disturb real servers for a fixed time, so no other file of their group runs beside them. */
 const EXCLUSIVE = /^test\/(tools\/bench\/|hostile\/processes\/impostor|interop\/conform)/
 
-const BUILT = /\/dist\/(src|spec|model|proofs|oracle|tools)\/.*\.js$/
+const BUILT = /\/dist\/(src|spec|model|proofs|simulation|oracle|tools)\/.*\.js$/
 /** Keep in step with `exclude` in .ci/tsconfig.build.json. */
 const NOT_BUILT = /\/dist\/tools\/(explainer\/page|scripts)\//
 

@@ -3,7 +3,7 @@
  * message. imports.mjs also checks for cycles between folders.
  */
 
-const LAYERS = '^(src|spec|model|proofs|oracle|tools|test)/'
+const LAYERS = '^(src|spec|model|proofs|simulation|oracle|tools|test)/'
 
 /** The top layer, and the tests above it. */
 const TOP = '^(tools|test)/'
@@ -20,16 +20,24 @@ const only = (name, from, folders, comment) => ({
 /** The parts of the oracle that start processes or read files. */
 const RUNNERS = '^oracle/runners/'
 
-/** The parts of `zab/testing` that use sockets and replace Node's timers. */
-const TESTING_EDGE = '^model/testing/(bridge|escapes|simulated-connect|simulated-time|tcp-socket)\\.ts$'
+/** The parts of `zab/testing` that use sockets or detect real I/O. */
+const TESTING_EDGE = '^simulation/testing/(bridge|escapes|simulated-connect)\\.ts$'
 
 /** The simulated host, which runs src/shell. */
-const SIMULATED_HOST = '^model/host/'
+const SIMULATED_HOST = '^simulation/host/'
+
+/** The simulated clock, which replaces Node's timers. */
+const SIMULATED_TIME = '^simulation/host/simulated-time\\.ts$'
 
 /** The implementation of the host on Node. */
 const NODE_HOST = '^src/shell/node/'
 
-const PURE = '^(src/(core|service|server|wire|client|configuration|admin)|spec|model|oracle)/'
+const PURE_SRC = '^src/(core|service|server|wire|client|configuration|admin)/'
+
+const PURE = [PURE_SRC, '^(spec|model|simulation|oracle)/']
+
+/** The folders that generate values with fast-check. */
+const GENERATORS = '^simulation/(schedules|testing)/'
 
 /** Packages that pure code may import. They do no I/O, and they also run in a browser. */
 const PURE_PACKAGES = [
@@ -104,59 +112,60 @@ module.exports = {
     only('spec-below-all', '^spec/', ['^src/'], 'spec may import only types from src.'),
     only(
       'model-on-pure-code',
-      '^model/(?!simulator/|checks/|testing/|schedules/|host/)',
-      ['^model/', '^src/(core|service|server)/', '^spec/'],
-      'model may import src/core, src/service, src/server and spec. Only model/simulator, model/checks, model/testing and model/host may also import src/wire and src/client.',
+      '^model/',
+      ['^src/(core|service)/'],
+      'model may import src/core and src/service only. Code that runs servers belongs in simulation.',
     ),
     only(
-      'schedules-on-pure-code',
-      '^model/schedules/',
-      ['^model/', '^src/(core|service|server|configuration)/', '^spec/'],
-      'model/schedules may import model, spec, src/core, src/service, src/server and src/configuration.',
+      'proofs-on-pure-code',
+      '^proofs/',
+      ['^src/(core|service)/', '^spec/'],
+      'proofs may import spec, src/core and src/service only. Code that runs servers belongs in simulation.',
     ),
-    only('host-on-shell', SIMULATED_HOST, ['^model/', '^src/', '^spec/'], 'model/host may import model, spec and src.'),
     only(
-      'simulator-on-pure-code',
-      '^model/(simulator|checks|testing)/',
-      ['^model/', '^src/(core|service|server|wire|client|configuration|admin)/', '^spec/'],
-      'model/simulator, model/checks and model/testing may import model, spec and the pure modules of src.',
+      'simulation-below-oracle',
+      '^simulation/',
+      ['^(src|spec|model|proofs)/'],
+      'simulation may import proofs, model, spec and src, not oracle or tools.',
     ),
     {
       name: 'world-without-checkers',
       severity: 'error',
-      comment: 'model/simulator may not import a checker, even indirectly. Attach it in model/checks/checked-world.ts.',
-      from: { path: '^model/simulator/' },
+      comment:
+        'simulation/world may not import a checker, even indirectly. Attach it in simulation/checks/checked-world.ts.',
+      from: { path: '^simulation/world/' },
       to: {
-        path: ['^model/checks/', '^model/consistency/', '^spec/'],
+        path: ['^simulation/(checks|refinement)/', '^model/consistency/', '^(spec|proofs)/'],
         // The format in which clients record their calls, and functions on lists.
         pathNot: '^model/consistency/(history/history|lists)\\.ts$',
         reachable: true,
       },
     },
-    only(
-      'proofs-on-pure-code',
-      '^proofs/',
-      ['^src/(core|service|server|wire|client)/', '^spec/', '^model/'],
-      'proofs may import model, spec and the pure modules of src.',
-    ),
     {
-      name: 'engine-is-generic',
+      name: 'testing-on-simulation',
       severity: 'error',
-      comment:
-        'proofs/exploration/engine is generic and may import only itself and fp-ts. Put ZAB-specific code in system/ or reductions/.',
-      from: { path: '^proofs/exploration/engine/' },
-      to: { pathNot: ['^proofs/exploration/engine/', 'node_modules/fp-ts/'] },
+      comment: 'zab/testing uses the rest of simulation, not the other way round. Move the shared code out of it.',
+      from: { path: '^simulation/(?!testing/)' },
+      to: { path: '^simulation/testing/' },
+    },
+    {
+      name: 'testing-without-the-shell',
+      severity: 'error',
+      comment: 'zab/testing runs the pure server. From simulation/host, it may import only the clock and TCP.',
+      from: { path: '^simulation/testing/' },
+      to: { path: '^src/shell/', reachable: true },
     },
     only(
       'oracle-below-tools',
       '^oracle/',
-      ['^src/', '^spec/', '^model/', '^proofs/'],
-      'oracle may import proofs, model, spec and src, not tools.',
+      ['^(src|spec|model|proofs|simulation)/'],
+      'oracle may import simulation, proofs, model, spec and src, not tools.',
     ),
     {
       name: 'shell-is-the-edge',
       severity: 'error',
-      comment: 'src/shell has side effects. Only the top layer, oracle/runners, model/host and tests may import it.',
+      comment:
+        'src/shell has side effects. Only the top layer, oracle/runners, simulation/host and tests may import it.',
       from: { pathNot: ['^src/shell/', TOP, RUNNERS, SIMULATED_HOST] },
       to: { path: '^src/shell/' },
     },
@@ -184,8 +193,8 @@ module.exports = {
     {
       name: 'simulated-host-without-the-system',
       severity: 'error',
-      comment: 'model/host may import only node:path, node:stream and node:zlib, which reach no operating system.',
-      from: { path: SIMULATED_HOST },
+      comment: 'simulation/host may import only node:path, node:stream and node:zlib, which reach no operating system.',
+      from: { path: SIMULATED_HOST, pathNot: SIMULATED_TIME },
       to: { dependencyTypes: ['core'], pathNot: '^(node:)?(path|stream|zlib)$' },
     },
     {
@@ -213,7 +222,7 @@ module.exports = {
       name: 'pure-code-with-pure-packages',
       severity: 'error',
       comment: 'Pure code may import only the packages in PURE_PACKAGES.',
-      from: { path: PURE, pathNot: '^model/(schedules|testing)/' },
+      from: { path: PURE, pathNot: GENERATORS },
       to: { path: 'node_modules/', pathNot: PURE_PACKAGES },
     },
     {
@@ -226,15 +235,16 @@ module.exports = {
     {
       name: 'fast-check-for-schedules',
       severity: 'error',
-      comment: 'model/schedules and model/testing may import only fast-check and the packages in PURE_PACKAGES.',
-      from: { path: '^model/(schedules|testing)/' },
+      comment:
+        'simulation/schedules and simulation/testing may import only fast-check and the packages in PURE_PACKAGES.',
+      from: { path: GENERATORS },
       to: { path: 'node_modules/', pathNot: [...PURE_PACKAGES, 'node_modules/fast-check/'] },
     },
     {
       name: 'testing-with-the-users-fast-check',
       severity: 'error',
       comment: "zab/testing must use the caller's copy of fast-check. Use `import type`.",
-      from: { path: '^model/testing/' },
+      from: { path: '^simulation/testing/' },
       to: { path: 'node_modules/fast-check/', dependencyTypesNot: ['type-only'] },
     },
     {

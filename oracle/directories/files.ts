@@ -1,5 +1,5 @@
 /** Builds the files of a data directory from given contents, which need not be valid. */
-import type { Contents } from '../../model/simulator/disks/contents.js'
+import type { Contents } from '../../simulation/world/disks/contents.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { itemsOf } from '../../src/service/snapshot.js'

@@ -3,8 +3,8 @@
  * The workload uses few paths to cause contention, and unique values to identify each write. It is deterministic, given
  * the seed and the responses so far.
  */
-import type { Random } from '../../model/simulator/random.js'
-import { pick } from '../../model/simulator/random.js'
+import type { Random } from '../../simulation/world/random.js'
+import { pick } from '../../simulation/world/random.js'
 import type { ClientOperation } from '../../src/client/protocol.js'
 import { OPEN } from '../../src/service/acl.js'
 import type { MultiOperation } from '../../src/service/request.js'

@@ -1,15 +1,15 @@
 /** A fuzzing campaign for nodes. */
-import type { Shard } from '../../model/fuzzing/campaign.js'
-import { seedOfCase } from '../../model/simulator/random.js'
-import { sample } from '../../model/schedules/combinators.js'
-import { describeDifferences } from '../../model/simulator/differences.js'
-import type { FaultName } from '../../model/simulator/faults.js'
-import type { Search } from '../fuzzing/fuzz.js'
+import type { Shard } from '../../simulation/fuzzing/campaign.js'
+import { seedOfCase } from '../../simulation/world/random.js'
+import { sample } from '../../simulation/schedules/combinators.js'
+import { describeDifferences } from '../../simulation/world/differences.js'
+import type { FaultName } from '../../simulation/world/faults.js'
+import type { Search } from '../../simulation/fuzzing/fuzz.js'
 import type { NodeRun } from './ensemble.js'
 import { runNodes } from './ensemble.js'
 import type { Nodes } from './protocol.js'
 import { quote } from './protocol.js'
-import { nodeSchedules } from '../../model/schedules/nodes.js'
+import { nodeSchedules } from '../../simulation/schedules/nodes.js'
 
 /** One schedule in this many runs twice, starting with the first. */
 const REPEAT_INTERVAL = 32

@@ -4,11 +4,11 @@
  *
  * Connections have increasing numbers. Each end knows one number, and accepts only the messages that carry it.
  */
-import type { Clock } from '../../model/simulator/clock.js'
-import type { Command } from '../../model/simulator/command.js'
-import type { Links } from '../../model/simulator/network/links.js'
-import { makeLinks } from '../../model/simulator/network/links.js'
-import type { Random } from '../../model/simulator/random.js'
+import type { Clock } from '../../simulation/world/clock.js'
+import type { Command } from '../../simulation/world/command.js'
+import type { Links } from '../../simulation/world/network/links.js'
+import { makeLinks } from '../../simulation/world/network/links.js'
+import type { Random } from '../../simulation/world/random.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { NodeEvent } from './protocol.js'
 

@@ -2,7 +2,7 @@
  * Passes the values that nodes broadcast and deliver to the checker of the six delivery properties. Nodes need no
  * zxids: a value gets its zxid here, from the epoch and the order of its broadcast.
  */
-import type { Violation } from '../../model/simulator/state.js'
+import type { Violation } from '../../simulation/world/state.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'

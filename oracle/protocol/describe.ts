@@ -2,7 +2,7 @@
 import * as Zxids from '../../src/core/zxid.js'
 import type { Evidence } from '../verdict.js'
 import type { EventDetail, ProtocolEvent } from './event.js'
-import { showMessage } from '../../proofs/refinement/show.js'
+import { showMessage } from '../../simulation/refinement/show.js'
 
 /** Returns an event's location, description and servers as evidence. */
 export const evidenceOf = ({ place, detail }: ProtocolEvent): Evidence => {

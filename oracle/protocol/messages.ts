@@ -11,8 +11,8 @@
 import type { LeaderMessage, LearnerMessage, QuorumMessage } from '../../src/core/message.js'
 import type { Epoch, Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
-import type { SentClaim } from '../../proofs/refinement/messages.js'
-import { claimOf } from '../../proofs/refinement/messages.js'
+import type { SentClaim } from '../../simulation/refinement/messages.js'
+import { claimOf } from '../../simulation/refinement/messages.js'
 import type { Content, ProtocolEvent, ReportedState } from './event.js'
 import type { CheckContext } from './leader-steps.js'
 import {

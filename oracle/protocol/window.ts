@@ -11,7 +11,7 @@ import * as Zxids from '../../src/core/zxid.js'
 import type { FunctionTable, RelationTable, Structure } from '../../spec/logic/structure.js'
 import { assign, grow, lookUpIndex, setRelation } from '../../spec/logic/structure.js'
 import * as Symbols from '../../spec/symbols.js'
-import type { Universe } from '../../proofs/refinement/universe.js'
+import type { Universe } from '../../simulation/refinement/universe.js'
 import type { Histories } from './histories.js'
 import { checkedSymbols } from './system.js'
 

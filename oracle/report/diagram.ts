@@ -1,6 +1,6 @@
 /** Converts the evidence of a violation to a sequence diagram. */
-import type { SequenceItem } from '../../model/reports/sequence.js'
-import { renderMermaid } from '../../model/reports/sequence.js'
+import type { SequenceItem } from '../../simulation/reports/sequence.js'
+import { renderMermaid } from '../../simulation/reports/sequence.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Evidence, Violation } from '../verdict.js'
 

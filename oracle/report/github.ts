@@ -1,5 +1,5 @@
 /** Renders verdicts as a job summary for GitHub Actions. */
-import { codeBlock } from '../../model/reports/github.js'
+import { codeBlock } from '../../simulation/reports/github.js'
 import { diagramOf, renderDiagram } from './diagram.js'
 import type { Finding, CheckResult } from './results.js'
 import { findingsOf, headline } from './results.js'

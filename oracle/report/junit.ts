@@ -1,6 +1,6 @@
 /** Renders verdicts as a JUnit report. */
-import type { TestCase, TestResult } from '../../model/reports/junit.js'
-import { renderJunit as render } from '../../model/reports/junit.js'
+import type { TestCase, TestResult } from '../../simulation/reports/junit.js'
+import { renderJunit as render } from '../../simulation/reports/junit.js'
 import type { NotChecked } from '../api/result.js'
 import type { CheckResult } from './results.js'
 import { sanitizeResult, sentence } from './sanitize.js'

@@ -1,8 +1,8 @@
 /** Renders verdicts as HTML. */
-import { diagramRegion, renderHtmlPage, section } from '../../model/reports/html-page.js'
-import { escapeText } from '../../model/reports/markup.js'
-import type { SvgItem } from '../../model/reports/sequence-svg.js'
-import { sequenceSvg } from '../../model/reports/sequence-svg.js'
+import { diagramRegion, renderHtmlPage, section } from '../../simulation/reports/html-page.js'
+import { escapeText } from '../../simulation/reports/markup.js'
+import type { SvgItem } from '../../simulation/reports/sequence-svg.js'
+import { sequenceSvg } from '../../simulation/reports/sequence-svg.js'
 import type { Coverage, Evidence, Verdict, Violation } from '../verdict.js'
 import { showPlace } from '../verdict.js'
 import type { EvidenceDiagram } from './diagram.js'

@@ -1,6 +1,6 @@
 /** Renders verdicts as plain text for a terminal. */
-import type { Remark } from '../../model/reports/columns.js'
-import { WIDTH, inColumns, wrapIndented, wrap } from '../../model/reports/columns.js'
+import type { Remark } from '../../simulation/reports/columns.js'
+import { WIDTH, inColumns, wrapIndented, wrap } from '../../simulation/reports/columns.js'
 import type { Coverage, Evidence, Verdict, Violation } from '../verdict.js'
 import { showPlace } from '../verdict.js'
 import type { Finding, CheckResult } from './results.js'

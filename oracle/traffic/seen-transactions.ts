@@ -1,5 +1,5 @@
 /** Collects transactions from quorum messages, to determine the outcome of requests that got no response. */
-import { commitOf } from '../../model/checks/commits.js'
+import { commitOf } from '../../simulation/checks/commits.js'
 import type { Commit } from '../../model/consistency/history/history.js'
 import type { Entry } from '../../src/core/message.js'
 import type { Zxid } from '../../src/core/zxid.js'

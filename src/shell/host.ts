@@ -1,6 +1,6 @@
 /**
- * The operating system, as a server or a client sees it. src/shell/node implements it for production, and model/host for
- * the fuzzer. Timers and clocks stay global, because model/testing/simulated-time.ts replaces them.
+ * The operating system, as a server or a client sees it. src/shell/node implements it for production, and simulation/host for
+ * the fuzzer. Timers and clocks stay global, because simulation/host/simulated-time.ts replaces them.
  */
 import type { Extras } from './extras.js'
 import type { Dial, Lookup, Socket } from './network/socket.js'

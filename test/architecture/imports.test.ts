@@ -18,18 +18,19 @@ const CLEAN: Readonly<Record<string, string>> = {
   'src/wire/jute.ts': "import { c } from '../server/server.js'\nexport const d = c\n",
   'src/client/client.ts': "import { d } from '../wire/jute.js'\nexport const e = d\n",
   'src/shell/node/host.ts': "import 'node:fs'\nimport '../run.js'\n",
-  'model/host/disk.ts': "import 'node:path'\nimport '../../src/shell/run.js'\n",
+  'simulation/host/disk.ts': "import 'node:path'\nimport '../../src/shell/run.js'\n",
   'src/shell/run.ts': "import 'node:stream'\nimport { d } from '../wire/jute.js'\nexport const f = d\n",
-  'oracle/verdict.ts': "import { l } from '../proofs/museum.js'\nexport const n = l\n",
+  'oracle/verdict.ts': "import { l } from '../simulation/museum.js'\nexport const n = l\n",
   'oracle/runners/probe.ts': "import { f } from '../../src/shell/run.js'\nexport const o = f\n",
   'tools/cli/main.ts': "import { f } from '../../src/shell/run.js'\nexport const g = f\n",
   'spec/zab.ts': "import type { Z } from '../src/core/zxid.js'\nexport const h: Z = 1\n",
-  'model/service.ts': "import { h } from '../spec/zab.js'\nexport const i = h\n",
+  'model/service.ts': "import { b } from '../src/service/tree.js'\nexport const i = b\n",
   'model/consistency/order.ts': 'export const j = 1\n',
-  'model/simulator/net.ts': "import { d } from '../../src/wire/jute.js'\nexport const k = d\n",
-  'proofs/museum.ts': "import { k } from '../model/simulator/net.js'\nexport const l = k\n",
-  'proofs/exploration/engine/search.ts': "import { right } from 'fp-ts/lib/Either.js'\nexport const p = right(1)\n",
-  'proofs/exploration/model.ts': "import { p } from './engine/search.js'\nexport const q = p\n",
+  'simulation/world/net.ts': "import { d } from '../../src/wire/jute.js'\nexport const k = d\n",
+  'proofs/proof.ts': "import '../spec/zab.js'\nexport {}\n",
+  'simulation/museum.ts': "import '../proofs/proof.js'\nimport { k } from './world/net.js'\nexport const l = k\n",
+  'simulation/host/simulated-time.ts': "import 'node:timers'\nexport {}\n",
+  'simulation/testing/index.ts': "import '../host/simulated-time.js'\nexport {}\n",
   'test/x.test.ts': "import 'vitest'\nimport { g } from '../tools/cli/main.js'\nexport const m = g\n",
 }
 
@@ -90,36 +91,37 @@ describe('import rules', () => {
       ['spec-stands-alone', 'spec/p7.ts', "import { a } from '../src/core/zxid.js'\nexport const x = a"],
       ['spec-below-all', 'spec/p8.ts', "import '../model/service.js'"],
       ['model-on-pure-code', 'model/p9.ts', "import '../src/wire/jute.js'"],
-      ['simulator-on-pure-code', 'model/simulator/p10.ts', "import '../../proofs/museum.js'"],
-      ['world-without-checkers', 'model/simulator/disks/p27.ts', "import '../p27.js'"],
-      ['proofs-on-pure-code', 'proofs/p11.ts', "import '../tools/cli/main.js'"],
-      ['engine-is-generic', 'proofs/exploration/engine/p24.ts', "import '../../../src/core/zxid.js'"],
-      ['engine-is-generic', 'proofs/exploration/engine/p25.ts', "import '../model.js'"],
-      ['engine-is-generic', 'proofs/exploration/engine/p26.ts', "import 'node:fs'"],
+      ['model-on-pure-code', 'model/p24.ts', "import '../simulation/world/net.js'"],
+      ['simulation-below-oracle', 'simulation/p10.ts', "import '../oracle/verdict.js'"],
+      ['testing-on-simulation', 'simulation/host/p37.ts', "import '../testing/index.js'"],
+      ['testing-without-the-shell', 'simulation/testing/p38.ts', "import '../host/disk.js'"],
+      ['shell-is-the-edge', 'simulation/world/p39.ts', "import '../../src/shell/run.js'"],
+      ['pure-code-without-node', 'simulation/exploration/p40.ts', "import 'node:os'"],
+      ['world-without-checkers', 'simulation/world/disks/p27.ts', "import '../p27.js'"],
+      ['proofs-on-pure-code', 'proofs/p11.ts', "import '../simulation/world/net.js'"],
+      ['proofs-on-pure-code', 'proofs/p25.ts', "import '../model/service.js'"],
       ['shell-is-the-edge', 'src/server/p12.ts', "import '../shell/run.js'"],
       ['node-host-is-injected', 'src/shell/p31.ts', "import './node/host.js'"],
-      ['node-host-is-injected', 'model/host/p32.ts', "import '../../src/shell/node/host.js'"],
+      ['node-host-is-injected', 'simulation/host/p32.ts', "import '../../src/shell/node/host.js'"],
       ['shell-without-the-system', 'src/shell/p33.ts', "import 'node:fs'"],
       ['shell-without-the-system', 'src/shell/p34.ts', "import 'node:stream/promises'"],
       ['shell-with-pure-packages', 'src/shell/p35.ts', "import 'pino'"],
-      ['simulated-host-without-the-system', 'model/host/p36.ts', "import 'node:net'"],
-      ['host-on-shell', 'model/host/p37.ts', "import '../../proofs/museum.js'"],
-      ['schedules-on-pure-code', 'model/schedules/p38.ts', "import '../../src/wire/jute.js'"],
+      ['simulated-host-without-the-system', 'simulation/host/p36.ts', "import 'node:net'"],
       ['cli-is-the-top', 'src/shell/p13.ts', "import '../../tools/cli/main.js'"],
       ['tests-are-leaves', 'tools/cli/p14.ts', "import '../../test/x.test.js'"],
       ['pure-code-without-node', 'src/core/p15.ts', "import type { Stats } from 'node:fs'\nexport type X = Stats"],
       ['pure-code-with-pure-packages', 'model/p16.ts', "import 'pino'"],
       ['core-with-fp-ts-only', 'src/core/p23.ts', "import 'pino'"],
-      ['fast-check-for-schedules', 'model/testing/p21.ts', "import 'pino'"],
-      ['testing-with-the-users-fast-check', 'model/testing/p21b.ts', "import 'fast-check'"],
+      ['fast-check-for-schedules', 'simulation/testing/p21.ts', "import 'pino'"],
+      ['testing-with-the-users-fast-check', 'simulation/testing/p21b.ts', "import 'fast-check'"],
       ['no-development-packages-at-run-time', 'tools/cli/p17.ts', "import 'yaml'"],
       ['no-cycles', 'src/core/p18.ts', "import { y } from './p18b.js'\nexport const x = (): unknown => y"],
       ['no-type-cycles', 'src/core/p19.ts', "import type { Y } from './p19b.js'\nexport type X = Y[]"],
       ['no-unresolvable', 'src/core/p20.ts', "import './nowhere.js'"],
     ]
     for (const [, file, text] of injected) write(file, `${text}\n`)
-    write('model/simulator/p27.ts', "import '../checks/p27.js'\n")
-    write('model/checks/p27.ts', 'export {}\n')
+    write('simulation/world/p27.ts', "import '../checks/p27.js'\n")
+    write('simulation/checks/p27.ts', 'export {}\n')
     write('src/core/p18b.ts', "import { x } from './p18.js'\nexport const y = (): unknown => x\n")
     write('src/core/p19b.ts', "import type { X } from './p19.js'\nexport type Y = X | number\n")
     const { status, text } = check(tree)
@@ -137,21 +139,21 @@ describe('import rules', () => {
   })
 
   it('detect a cycle between three folders even if their files form no cycle', () => {
-    write('model/simulator/net/a.ts', "import type { B } from '../disks/b.js'\nexport type A = B\n")
-    write('model/simulator/disks/b.ts', "import '../clocks/deep/c.js'\nexport type B = 1\n")
-    write('model/simulator/clocks/deep/c.ts', "import '../../net/d.js'\n")
-    write('model/simulator/net/d.ts', 'export {}\n')
+    write('simulation/world/net/a.ts', "import type { B } from '../disks/b.js'\nexport type A = B\n")
+    write('simulation/world/disks/b.ts', "import '../clocks/deep/c.js'\nexport type B = 1\n")
+    write('simulation/world/clocks/deep/c.ts', "import '../../net/d.js'\n")
+    write('simulation/world/net/d.ts', 'export {}\n')
     const { status, text } = check(tree)
-    const [clocks, net, disks] = ['clocks', 'net', 'disks'].map((folder) => `model/simulator/${folder}`)
+    const [clocks, net, disks] = ['clocks', 'net', 'disks'].map((folder) => `simulation/world/${folder}`)
     expect(text).toContain(`no-folder-cycles: ${clocks} → ${net} → ${disks} → ${clocks}`)
-    expect(text).toContain('model/simulator/net/a.ts → model/simulator/disks/b.ts')
+    expect(text).toContain('simulation/world/net/a.ts → simulation/world/disks/b.ts')
     expect(status).toBe(1)
   })
 
   it('allow imports in both directions between a folder and its subfolders', () => {
-    write('model/simulator/world.ts', "import './net/a.js'\nexport {}\n")
-    write('model/simulator/net/a.ts', "import '../clock.js'\nexport {}\n")
-    write('model/simulator/clock.ts', 'export {}\n')
+    write('simulation/world/world.ts', "import './net/a.js'\nexport {}\n")
+    write('simulation/world/net/a.ts', "import '../clock.js'\nexport {}\n")
+    write('simulation/world/clock.ts', 'export {}\n')
     expect(check(tree)).toMatchObject({ status: 0 })
   })
 })

@@ -1,6 +1,6 @@
 /** Tests of `step`: startup, role changes, stale write completions and arbitrary events. */
 import { describe, expect, it } from 'vitest'
-import { serialize } from '../../proofs/exploration/engine/intern.js'
+import { serialize } from '../../simulation/exploration/engine/intern.js'
 import { initial } from '../../src/core/peer.js'
 import type { Premises } from '../../src/core/rules.js'
 import { rules } from '../../src/core/rules.js'

@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { rules } from '../../src/core/rules.js'
-import { recording, unseen } from '../../model/simulator/recording.js'
+import { recording, unseen } from '../../simulation/world/recording.js'
 import { scenarios } from './support/scenarios.js'
 import { reconfiguringSchedule, seedsFrom, simulate, staticSchedule } from './support/simulation.js'
 

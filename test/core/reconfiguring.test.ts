@@ -1,8 +1,8 @@
 /** Tests safety and recovery under random reconfigurations, and checks that injected bugs are detected. */
 import { describe, expect, it } from 'vitest'
-import type { FaultName } from '../../proofs/faults/catalogue.js'
-import { faults } from '../../proofs/faults/catalogue.js'
-import { patchServer, rewriteSteps } from '../../proofs/faults/fault.js'
+import type { FaultName } from '../../simulation/bugs/catalogue.js'
+import { faults } from '../../simulation/bugs/catalogue.js'
+import { patchServer, rewriteSteps } from '../../simulation/bugs/fault.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { reconfiguringSchedule, recovers, seedsFrom, simulate, violationsOf } from './support/simulation.js'
 import { SEED, sized } from '../support/campaign.js'

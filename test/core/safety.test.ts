@@ -1,9 +1,9 @@
 /** Tests safety under random schedules, and checks that injected historical bugs are detected. */
 import { describe, expect, it } from 'vitest'
-import { workloads } from '../../model/schedules/workloads/workloads.js'
-import type { Schedule } from '../../model/checks/schedule.js'
-import { noFault, patchServer, rewriteEffects, withPremises } from '../../proofs/faults/fault.js'
-import { actionEvent, refinement, runEvents, situations } from '../../proofs/refinement.js'
+import { workloads } from '../../simulation/schedules/workloads/workloads.js'
+import type { Schedule } from '../../simulation/checks/schedule.js'
+import { noFault, patchServer, rewriteEffects, withPremises } from '../../simulation/bugs/fault.js'
+import { actionEvent, refinement, runEvents, situations } from '../../simulation/refinement/refinement.js'
 import { fence, loseDisk, recover, rejoin } from '../../spec/protocol/lost-disks.js'
 import { protocol } from '../../spec/protocol/system.js'
 import { mutants } from './support/mutants.js'
@@ -15,7 +15,7 @@ const RUNS = sized(40, 200)
 const BATCH = 55
 /** The size of the first batch, which must reach every action but `LOSS_ACTIONS`, and every case in situations.ts. */
 const COVERING_BATCH = 90
-/** These schedules lose no disk. The campaign of test/proofs/refinement.test.ts reaches these actions too. */
+/** These schedules lose no disk. The campaign of test/simulation/refinement/refinement.test.ts reaches these actions too. */
 const LOSS_ACTIONS = [loseDisk, rejoin, fence, recover]
 const MUTANT_SEEDS = seedsFrom(1, 1000)
 

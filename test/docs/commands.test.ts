@@ -17,7 +17,7 @@ const pages = [
   'docs/examples/README.md',
   'oracle/runners/conform/README.md',
   'proofs/README.md',
-  'proofs/exploration/README.md',
+  'simulation/exploration/README.md',
   'spec/clauses/README.md',
   'src/core/README.md',
   'docs/README.md',
@@ -162,7 +162,7 @@ const checks: Readonly<Record<string, Check>> = {
   'zab explore --servers 2 --joiners 1 --reconfigurations 1 --transactions 0 --timeouts 0 --restarts 0': {
     kind: 'begin',
     more: '--max-states 1000',
-    by: 'test/proofs/exploration/reconfiguration.test.ts',
+    by: 'test/simulation/exploration/reconfiguration.test.ts',
     evidence: '[[2, 1, 1, 0, 0, 0], 44_885]',
   },
   'zab check history docs/examples/history.ndjson': { kind: 'run' },

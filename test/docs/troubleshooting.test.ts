@@ -15,7 +15,7 @@ import { recoverSuperblock, SuperblockWriter } from '../../src/shell/storage/sup
 import type { Zxid } from '../../src/core/zxid.js'
 import { zxid } from '../../src/core/zxid.js'
 import { entry, open } from '../shell/storage/support/harness.js'
-import { makeDisk } from '../../model/host/disk.js'
+import { makeDisk } from '../../simulation/host/disk.js'
 import { Mailbox } from '../shell/network/support.js'
 import { configurationIn } from '../shell/server/support.js'
 import { temporaryDirectory } from '../support/ensemble.js'

@@ -2,7 +2,7 @@
 import { execSync } from 'node:child_process'
 import { Argument, Command } from 'commander'
 import { EXIT } from '../../tools/cli/exit-code.js'
-import { inColumns } from '../../model/reports/columns.js'
+import { inColumns } from '../../simulation/reports/columns.js'
 import { groups, withFullRun } from './groups.js'
 import { installCommands } from './prerequisites.js'
 import type { Outcome } from './run.js'

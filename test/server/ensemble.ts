@@ -2,9 +2,9 @@
  * The simulated world with a scheduler for unit tests. Messages and disk writes take no time, and the clock moves only
  * when the test advances it. The test can hold back disk writes and responses, and alter a server's state.
  */
-import type { CheckedWorld } from '../../model/checks/checked-world.js'
-import { makeCheckedWorld } from '../../model/checks/checked-world.js'
-import type { Command } from '../../model/simulator/command.js'
+import type { CheckedWorld } from '../../simulation/checks/checked-world.js'
+import { makeCheckedWorld } from '../../simulation/checks/checked-world.js'
+import type { Command } from '../../simulation/world/command.js'
 import type { Configuration, ServerId } from '../../src/core/configuration.js'
 import { defaultLimits, defaultTiming, type Timing } from '../../src/core/config.js'
 import { rules } from '../../src/core/rules.js'

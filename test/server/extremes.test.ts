@@ -3,7 +3,7 @@
  * bounds, votes must have valid epochs (EDGE-2), and elections must still finish.
  */
 import { describe, expect, it } from 'vitest'
-import { serialize } from '../../proofs/exploration/engine/intern.js'
+import { serialize } from '../../simulation/exploration/engine/intern.js'
 import type { Event } from '../../src/core/event.js'
 import { lastZxid } from '../../src/core/history.js'
 import type { ConnectionSide, Notification, QuorumMessage } from '../../src/core/message.js'

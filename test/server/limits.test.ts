@@ -15,7 +15,7 @@ import { serverLimits } from '../../src/server/limits.js'
 import { sizeOf } from '../../src/server/replies.js'
 import { BYTES_PER_REQUEST, type Client } from './client.js'
 import { Ensemble } from './ensemble.js'
-import { violatedInvariants } from '../../model/checks/service/invariant.js'
+import { violatedInvariants } from '../../simulation/checks/service/invariant.js'
 import { closeSession, create, exists, getData, ping, setData, sync } from './requests.js'
 
 const started = (limits: Partial<ServerLimits> = {}, globalOutstandingLimit = 1000): Ensemble => {

@@ -14,7 +14,7 @@ import { step } from '../../src/server/server.js'
 import type { Server } from '../../src/server/server.js'
 import type { ServerLimits } from '../../src/server/limits.js'
 import { Ensemble } from './ensemble.js'
-import { violatedInvariants } from '../../model/checks/service/invariant.js'
+import { violatedInvariants } from '../../simulation/checks/service/invariant.js'
 import { bytes, closeSession, create, exists, getData, ping, remove, setData, sync } from './requests.js'
 
 /** Returns the violations that a client can observe: reordered replies, decreasing zxids and missing own writes. */

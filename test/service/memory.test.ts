@@ -4,7 +4,7 @@
  */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
-import { makeRandom } from '../../model/simulator/random.js'
+import { makeRandom } from '../../simulation/world/random.js'
 import { zxid } from '../../src/core/zxid.js'
 import { OPEN } from '../../src/service/acl.js'
 import type { Acl } from '../../src/service/acl.js'

@@ -5,7 +5,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { takeFuzzySnapshot } from '../../model/checks/fuzzy-replay.js'
+import { takeFuzzySnapshot } from '../../simulation/checks/fuzzy-replay.js'
 import { OPEN } from '../../src/service/acl.js'
 import { apply, applyToDraft } from '../../src/service/apply.js'
 import { digestOf, draftOf, empty, finish, withLastProcessed } from '../../src/service/database.js'

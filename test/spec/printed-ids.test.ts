@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { readInvariants } from '../../tools/cli/clauses/clause-files.js'
-import { describeCheck } from '../../proofs/museum/checks.js'
+import { describeCheck } from '../../simulation/museum/checks.js'
 import type { SourceText } from '../../spec/clauses/parse.js'
 import { readClauses, readSources } from './sources.js'
 
@@ -33,7 +33,7 @@ const unknownIn = (sources: readonly SourceText[]): readonly string[] =>
 
 describe('ids that checkers print', () => {
   it('are clauses or invariants', () => {
-    expect(unknownIn(readSources('model', 'proofs', 'oracle'))).toEqual([])
+    expect(unknownIn(readSources('model', 'proofs', 'simulation', 'oracle'))).toEqual([])
   })
 
   it('are recognized in every supported syntax', () => {

@@ -1,8 +1,8 @@
 /**
- * Selects the museum bugs for the tests of a checker. The gate fuzzes and replays every bug in test/proofs/museum. Other
+ * Selects the museum bugs for the tests of a checker. The gate fuzzes and replays every bug in test/simulation/museum. Other
  * tests get a sample in the gate, and all of their bugs in the full run.
  */
-import type { CatalogueId } from '../../proofs/museum/catalogue.js'
+import type { CatalogueId } from '../../simulation/museum/catalogue.js'
 import { sized } from './campaign.js'
 
 /** A wrong synchronization, a wrong order of writes and a missing quorum. */

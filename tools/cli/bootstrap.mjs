@@ -27,7 +27,7 @@ const LOCK_WAIT_MS = 600_000
 const LOCK_POLL_MS = 100
 
 /** The source folders that are compiled into dist/. */
-export const FOLDERS = ['src', 'spec', 'model', 'proofs', 'oracle', 'tools']
+export const FOLDERS = ['src', 'spec', 'model', 'proofs', 'simulation', 'oracle', 'tools']
 const BUILDERS = [
   'tsconfig.json',
   '.ci/tsconfig.build.json',

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import path from 'node:path'
-import { escapeText } from '../../model/reports/markup.js'
+import { escapeText } from '../../simulation/reports/markup.js'
 import { checkout } from '../../src/shell/node/project.js'
 
 const PAGES = ['why-zab-is-safe.md', 'zab-in-one-page.md', 'glossary.md']

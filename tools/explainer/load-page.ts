@@ -1,7 +1,7 @@
 /** Loads the explainer, a self-contained HTML page that can embed a simulated run. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
-import { escapeText } from '../../model/reports/markup.js'
+import { escapeText } from '../../simulation/reports/markup.js'
 import { makeDirectorySync } from '../../src/shell/node/storage/make-directory.js'
 import { checkout } from '../../src/shell/node/project.js'
 import { renderDocumentation } from './documentation.js'

@@ -1,9 +1,9 @@
 /** Encodes and decodes replay tokens with browser APIs. The format is the same as in tools/cli/fuzz/token.ts. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left } from 'fp-ts/lib/Either.js'
-import type { Scenario } from '../../model/simulator/scenario/scenario.js'
-import { parseScenario, renderScenario } from '../../model/simulator/scenario/scenario.js'
-import { isHostJson, MAX_JSON_BYTES, PREFIX } from '../../model/simulator/scenario/token-format.js'
+import type { Scenario } from '../../simulation/world/scenario/scenario.js'
+import { parseScenario, renderScenario } from '../../simulation/world/scenario/scenario.js'
+import { isHostJson, MAX_JSON_BYTES, PREFIX } from '../../simulation/world/scenario/token-format.js'
 
 /** Encodes a scenario as a token for `zab fuzz --replay`. */
 export const packInBrowser = async (scenario: Scenario): Promise<string> => {

@@ -1,6 +1,6 @@
 /** Sends the requests of a workload through a recorded client. */
 import { setTimeout as pause } from 'node:timers/promises'
-import type { Random } from '../../../model/simulator/random.js'
+import type { Random } from '../../../simulation/world/random.js'
 import type { ClientOperation } from '../../../src/client/protocol.js'
 import { OPEN } from '../../../src/service/acl.js'
 import { errorCode } from '../../../src/service/error.js'

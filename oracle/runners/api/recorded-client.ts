@@ -3,7 +3,7 @@
  * the protocol. It opens a new session when its session ends.
  */
 import { setTimeout as pause } from 'node:timers/promises'
-import { operationOf, resultOf } from '../../../model/simulator/clients/result.js'
+import { operationOf, resultOf } from '../../../simulation/world/clients/result.js'
 import { failureOf } from '../../../model/sequential/result.js'
 import type { ClientOperation, Notice, OperationOutcome } from '../../../src/client/protocol.js'
 import type { Zxid } from '../../../src/core/zxid.js'

@@ -1,6 +1,6 @@
 /** Records one round: concurrent clients send a fixed number of requests under a fresh root, and then delete it. */
 import { isRight } from 'fp-ts/lib/Either.js'
-import { makeRandom } from '../../../model/simulator/random.js'
+import { makeRandom } from '../../../simulation/world/random.js'
 import { errorCode, errorNameOf } from '../../../src/service/error.js'
 import { fourLetter } from '../../../src/shell/node/client/four-letter.js'
 import type { Address } from '../../../src/shell/network/address.js'

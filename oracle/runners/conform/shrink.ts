@@ -1,7 +1,7 @@
 /** Shrinks the failures of a conformance test by running simpler inputs on real processes. */
 import { join } from 'node:path'
-import type { Simplification } from '../../../model/schedules/shrink.js'
-import { shrink, withoutChunks } from '../../../model/schedules/shrink.js'
+import type { Simplification } from '../../../simulation/schedules/shrink.js'
+import { shrink, withoutChunks } from '../../../simulation/schedules/shrink.js'
 import type { ConformOptions } from './options.js'
 import { conform } from './conform.js'
 import type { TimedMove } from './walk.js'

@@ -1,6 +1,6 @@
 /** The random fault schedule of `zab conform --server`, and its file format. */
-import type { Random } from '../../../model/simulator/random.js'
-import { pick } from '../../../model/simulator/random.js'
+import type { Random } from '../../../simulation/world/random.js'
+import { pick } from '../../../simulation/world/random.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { oneOf, readJson, record, taggedUnion, wholeNumber } from '../../../src/wire/json.js'

@@ -1,6 +1,6 @@
 /** Runs the same tests against `zab/client` on a real server and against `zab/testing`. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createEnsemble } from '../../../model/testing/index.js'
+import { createEnsemble } from '../../../simulation/testing/index.js'
 import { sessionRules } from '../../../src/client/api/options.js'
 import type { Method } from '../../../src/client/api/signatures.js'
 import type { Client, SessionOptions } from '../../../src/shell/node/client/index.js'

@@ -1,6 +1,6 @@
 /** The museum bugs that the tests of the core inject. */
-import { faults } from '../../../proofs/faults/catalogue.js'
-import type { Fault } from '../../../proofs/faults/fault.js'
+import { faults } from '../../../simulation/bugs/catalogue.js'
+import type { Fault } from '../../../simulation/bugs/fault.js'
 import type { Rules } from '../../../src/core/rules.js'
 
 /** Safety bugs, which random schedules detect. */

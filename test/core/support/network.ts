@@ -3,13 +3,13 @@
  * simulator's world instead (simulation.ts).
  *
  * Neither of the other ensembles can run these scripts. The world runs whole servers, whose sessions use up zxids and
- * whose timers fire on their own. The explorer's host (proofs/exploration/system/node-step.ts) discards timers and
+ * whose timers fire on their own. The explorer's host (simulation/exploration/system/node-step.ts) discards timers and
  * deliveries, and erases the successor of an outgoing leader. The scripts assert all of these.
  */
 import { emptyDisk, ensembleOf } from './server.js'
-import type { CoreObserver } from '../../../proofs/refinement/core-observer.js'
-import { coreRefinement } from '../../../proofs/refinement.js'
-import { applyWrite } from '../../../proofs/refinement/disk.js'
+import type { CoreObserver } from '../../../simulation/refinement/core-observer.js'
+import { coreRefinement } from '../../../simulation/refinement/refinement.js'
+import { applyWrite } from '../../../simulation/refinement/disk.js'
 import type { CoreConfig } from '../../../src/core/config.js'
 import { defaultConfig, defaultLimits } from '../../../src/core/config.js'
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'

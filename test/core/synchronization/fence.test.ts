@@ -1,6 +1,6 @@
 /** Tests the fence, at which a voter that has lost data waits for a fresh commit (ELEC-10.5). */
 import { describe, expect, it } from 'vitest'
-import { faults } from '../../../proofs/faults/catalogue.js'
+import { faults } from '../../../simulation/bugs/catalogue.js'
 import { needsFreshEntry, step } from '../../../src/core/peer.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { ensembleOf, Network } from '../support/network.js'

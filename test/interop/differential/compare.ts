@@ -1,5 +1,5 @@
 /** Runs one program against two servers, finds the first differing response, and shrinks the program. */
-import { shrink as shrinkFailure, withoutChunks } from '../../../model/schedules/shrink.js'
+import { shrink as shrinkFailure, withoutChunks } from '../../../simulation/schedules/shrink.js'
 import type { Release } from '../../support/apache.js'
 import { asRelease, knownDifferences, onlyClosedByApache } from './known.js'
 import type { Observation, ServerDriver } from './side.js'

@@ -7,9 +7,9 @@
  */
 import { spawnSync } from 'node:child_process'
 import { parseArgs } from 'node:util'
-import type { Bug } from '../../../proofs/museum/bug.js'
-import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
-import { catalogue } from '../../../proofs/museum/catalogue.js'
+import type { Bug } from '../../../simulation/museum/bug.js'
+import type { CatalogueId } from '../../../simulation/museum/catalogue.js'
+import { catalogue } from '../../../simulation/museum/catalogue.js'
 import { build, ROOT } from '../../support/server-process.js'
 import { refutedBy } from '../../oracle/protocol/refuted.js'
 import { conformArguments } from './server.js'

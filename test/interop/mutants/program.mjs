@@ -1,5 +1,5 @@
 /** The mutated server. A museum bug replaces some rules, wraps the step function, or does both. */
-import { catalogue } from '../../../dist/proofs/museum/catalogue.js'
+import { catalogue } from '../../../dist/simulation/museum/catalogue.js'
 import { rules } from '../../../dist/src/core/rules.js'
 import * as server from '../../../dist/src/server/server.js'
 

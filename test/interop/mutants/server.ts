@@ -1,6 +1,6 @@
 /** Builds the commands that run `zab conform` against a server with a museum bug. */
 import { join } from 'node:path'
-import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
+import type { CatalogueId } from '../../../simulation/museum/catalogue.js'
 import { ROOT } from '../../support/server-process.js'
 
 const MAIN = join(ROOT, 'dist/tools/cli/main.js')

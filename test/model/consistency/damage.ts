@@ -1,7 +1,7 @@
 // Random mutations of a client history. A mutated history may still be valid.
 import type { CompletedCall, Call, Commit, History, WatchEvent } from '../../../model/consistency/history/history.js'
 import { isCompleted, isWrite } from '../../../model/consistency/history/history.js'
-import type { Random } from '../../../model/simulator/random.js'
+import type { Random } from '../../../simulation/world/random.js'
 import * as Zxids from '../../../src/core/zxid.js'
 
 /** Mutates one completed call or one commit. Returns the history unchanged if no call completed. */

@@ -4,7 +4,7 @@ import { checkHistory, checkWithoutZxids } from '../../../model/consistency/chec
 import { checkEvidence } from '../../../model/consistency/checkers/evidence.js'
 import type { History } from '../../../model/consistency/history/history.js'
 import { isCompleted, isWrite, showCall } from '../../../model/consistency/history/history.js'
-import { makeRandom } from '../../../model/simulator/random.js'
+import { makeRandom } from '../../../simulation/world/random.js'
 import { damage } from './damage.js'
 import type { Knowledge } from './definition.js'
 import { countIndeterminate, hasOrder } from './definition.js'

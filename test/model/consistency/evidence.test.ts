@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Call } from '../../../model/index.js'
 import { checkHistory, checkWithoutZxids } from '../../../model/index.js'
-import { createEnsemble } from '../../../model/testing/index.js'
+import { createEnsemble } from '../../../simulation/testing/index.js'
 import { NONODE, clauseOrKind, commit, create, exists, ok, pending } from './calls.js'
 
 const lost = pending(1, 1, create('/a'), 3)

@@ -2,8 +2,8 @@
 import type { Call, Commit, History } from '../../../model/consistency/history/history.js'
 import type { Operation } from '../../../model/sequential/service.js'
 import { createService } from '../../../model/sequential/service.js'
-import type { Random } from '../../../model/simulator/random.js'
-import { makeRandom } from '../../../model/simulator/random.js'
+import type { Random } from '../../../simulation/world/random.js'
+import { makeRandom } from '../../../simulation/world/random.js'
 import * as Zxids from '../../../src/core/zxid.js'
 
 export interface Shape {

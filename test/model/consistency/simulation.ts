@@ -12,7 +12,7 @@ import type {
 import type { Result } from '../../../model/sequential/result.js'
 import type { Operation, Service } from '../../../model/sequential/service.js'
 import { createService } from '../../../model/sequential/service.js'
-import type { Random } from '../../../model/simulator/random.js'
+import type { Random } from '../../../simulation/world/random.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { WatchEventType } from '../../../src/service/response.js'

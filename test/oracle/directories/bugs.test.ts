@@ -1,8 +1,8 @@
 /** Checks the data directories left by a crash of all servers, for correct ensembles and for known bugs. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { Bug, Variation } from '../../../proofs/museum/bug.js'
-import { catalogue } from '../../../proofs/museum/catalogue.js'
+import type { Bug, Variation } from '../../../simulation/museum/bug.js'
+import { catalogue } from '../../../simulation/museum/catalogue.js'
 import { refutedBy } from '../protocol/refuted.js'
 import { sampleBugs } from '../../support/museum.js'
 import { disksOf, checkDisks, checkFiles } from './simulated.js'

@@ -1,6 +1,6 @@
 // The history checker accepts client histories of correct ensembles and rejects buggy or altered ones.
 import { describe, expect, it } from 'vitest'
-import { catalogue } from '../../../proofs/museum/catalogue.js'
+import { catalogue } from '../../../simulation/museum/catalogue.js'
 import { mentioning } from '../../support/messages.js'
 import { sampleBugs } from '../../support/museum.js'
 import { EXACT, invokeLine, get, returnLine, checkLines, kindOf, written } from './lines.js'

@@ -2,8 +2,8 @@
 // still detect every anomaly that the remaining evidence shows, and cite the lines that matter.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { Random } from '../../../model/simulator/random.js'
-import { makeRandom } from '../../../model/simulator/random.js'
+import type { Random } from '../../../simulation/world/random.js'
+import { makeRandom } from '../../../simulation/world/random.js'
 import { showEvent } from '../../../oracle/history/codec.js'
 import type { Verdict } from '../../../oracle/verdict.js'
 import { large, SHAPE } from '../../model/consistency/large.js'

@@ -1,9 +1,9 @@
 /** Records the clients of simulated ensembles as history files. */
-import { drawCommands } from '../../../model/schedules/workloads/workloads.js'
-import type { Command } from '../../../model/simulator/command.js'
-import type { Variation } from '../../../proofs/museum/bug.js'
-import { worldOf } from '../../../proofs/museum/variation-world.js'
-import { runSchedule } from '../../../model/checks/schedule.js'
+import { drawCommands } from '../../../simulation/schedules/workloads/workloads.js'
+import type { Command } from '../../../simulation/world/command.js'
+import type { Variation } from '../../../simulation/museum/bug.js'
+import { worldOf } from '../../../simulation/museum/variation-world.js'
+import { runSchedule } from '../../../simulation/checks/schedule.js'
 import { showEvent } from '../../../oracle/history/codec.js'
 import { eventsOf } from './writer.js'
 

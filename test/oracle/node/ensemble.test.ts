@@ -1,12 +1,12 @@
 /** The simulator keeps the guarantees of docs/node.md, and gives each kind of node the right verdict. */
 import { right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
-import { sample } from '../../../model/schedules/combinators.js'
-import type { Command } from '../../../model/simulator/command.js'
+import { sample } from '../../../simulation/schedules/combinators.js'
+import type { Command } from '../../../simulation/world/command.js'
 import { makeNodeCampaign } from '../../../oracle/node/campaign.js'
 import { runNodes } from '../../../oracle/node/ensemble.js'
 import type { NodeAction, NodeEvent, Nodes } from '../../../oracle/node/protocol.js'
-import { isNodeCommand, nodeFaults, nodeSchedules } from '../../../model/schedules/nodes.js'
+import { isNodeCommand, nodeFaults, nodeSchedules } from '../../../simulation/schedules/nodes.js'
 
 type TimedEvent = NodeEvent & { readonly now: number }
 type Handler = (event: TimedEvent, server: number) => readonly NodeAction[]

@@ -1,6 +1,6 @@
 /** Lists the kinds of evidence that reveal each bug in the museum. oracle/README.md summarizes this table. */
 import type { ScenarioName } from '../../../oracle/runners/conform/scenarios/scenarios.js'
-import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
+import type { CatalogueId } from '../../../simulation/museum/catalogue.js'
 
 /** Messages between servers, data directories after a crash, or a live server under `zab conform`. */
 export type Evidence = 'wire' | 'disks' | 'live'

@@ -1,7 +1,7 @@
 /** Tests that the oracle's abstract state stays small in a long run. */
 import { expect, it } from 'vitest'
 import { makeAbstract } from '../../../oracle/protocol/abstract.js'
-import type { Observation } from '../../../proofs/refinement/mapping.js'
+import type { Observation } from '../../../simulation/refinement/mapping.js'
 import { sizeOf } from '../../../spec/logic/structure.js'
 import * as Zxids from '../../../src/core/zxid.js'
 

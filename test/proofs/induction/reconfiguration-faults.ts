@@ -1,6 +1,6 @@
 /**
  * Reconfiguration faults in the abstract system. Each has an execution that shows the damage, and an obligation that Z3
- * must refute. The first seven are also faults of the core, in proofs/faults/catalogue.ts.
+ * must refute. The first seven are also faults of the core, in simulation/bugs/catalogue.ts.
  */
 import { EMPTY } from '../../../proofs/induction/finite-instances.js'
 import type { Script } from '../../../proofs/induction/script.js'

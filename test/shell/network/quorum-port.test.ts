@@ -16,7 +16,7 @@ import type { LoggedTransaction } from '../../../src/shell/storage/log-range.js'
 import { entries, open } from '../storage/support/harness.js'
 import { listenOnLoopback, Mailbox, recordingLog, type RecordingLog } from './support.js'
 import { eventLine } from '../../support/messages.js'
-import { makeDisk } from '../../../model/host/disk.js'
+import { makeDisk } from '../../../simulation/host/disk.js'
 
 interface End {
   readonly port: QuorumPort

@@ -14,8 +14,8 @@ import type { Transaction } from '../../../src/service/transaction.js'
 import { showStorageError } from '../../../src/shell/storage/error.js'
 import type { Opened } from './support/harness.js'
 import { configurationOf, databaseAt, entries, errorOf, nameOf, open, receive } from './support/harness.js'
-import type { SimulatedDisk, Survival } from '../../../model/host/disk.js'
-import { keepAll, keepSome, loseUnsynced, makeDisk } from '../../../model/host/disk.js'
+import type { SimulatedDisk, Survival } from '../../../simulation/host/disk.js'
+import { keepAll, keepSome, loseUnsynced, makeDisk } from '../../../simulation/host/disk.js'
 import { inFullRun, sized } from '../../support/campaign.js'
 
 interface Step {

@@ -7,8 +7,8 @@ import { Writer } from '../../../src/wire/jute.js'
 import { messageWith } from '../../support/messages.js'
 import type { LoggedLine } from './support/harness.js'
 import { entries, entry, nameOf, open } from './support/harness.js'
-import type { SimulatedDisk } from '../../../model/host/disk.js'
-import { keepAll, makeDisk } from '../../../model/host/disk.js'
+import type { SimulatedDisk } from '../../../simulation/host/disk.js'
+import { keepAll, makeDisk } from '../../../simulation/host/disk.js'
 
 const LOG = '/data/version-2/log.100000001'
 const RECORDS = 4

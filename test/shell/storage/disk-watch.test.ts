@@ -8,7 +8,7 @@ import { nodeHost } from '../../../src/shell/node/host.js'
 import { memoryLimitsOf } from '../../../src/shell/runtime/memory.js'
 import type { FileSystem } from '../../../src/shell/storage/file-system.js'
 import { databaseAt, entries, errorOf, open } from './support/harness.js'
-import { makeDisk } from '../../../model/host/disk.js'
+import { makeDisk } from '../../../simulation/host/disk.js'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())

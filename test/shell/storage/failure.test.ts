@@ -6,7 +6,7 @@ import { SNAPSHOT_RETRY_RECORDS } from '../../../src/shell/storage/snapshotter.j
 import { messageWith } from '../../support/messages.js'
 import type { LoggedLine } from './support/harness.js'
 import { databaseAt, entries, errorOf, open } from './support/harness.js'
-import { loseUnsynced, makeDisk } from '../../../model/host/disk.js'
+import { loseUnsynced, makeDisk } from '../../../simulation/host/disk.js'
 
 describe('RECV-14: storage after an I/O error', () => {
   test.each([

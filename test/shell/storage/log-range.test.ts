@@ -13,8 +13,8 @@ import { readLogRange, seekLogRange } from '../../../src/shell/storage/log-range
 import { fileName } from '../../../src/shell/storage/names.js'
 import { messageWith } from '../../support/messages.js'
 import { databaseAt, defaultOptions, entries, entry, errorOf, open } from './support/harness.js'
-import type { SimulatedDisk } from '../../../model/host/disk.js'
-import { makeDisk } from '../../../model/host/disk.js'
+import type { SimulatedDisk } from '../../../simulation/host/disk.js'
+import { makeDisk } from '../../../simulation/host/disk.js'
 
 const z = Zxids.zxid
 const ANY = { transactions: 1_000_000, share: Infinity }

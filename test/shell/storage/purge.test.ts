@@ -3,8 +3,8 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { LoggedLine, Opened } from './support/harness.js'
 import { databaseAt, entries, errorOf, open } from './support/harness.js'
-import type { SimulatedDisk } from '../../../model/host/disk.js'
-import { makeDisk } from '../../../model/host/disk.js'
+import type { SimulatedDisk } from '../../../simulation/host/disk.js'
+import { makeDisk } from '../../../simulation/host/disk.js'
 
 const HOUR_MS = 3_600_000
 

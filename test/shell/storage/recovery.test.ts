@@ -17,7 +17,7 @@ import {
   type Opened,
   withDigest,
 } from './support/harness.js'
-import { keepAll, keepSome, makeDisk, type SimulatedDisk } from '../../../model/host/disk.js'
+import { keepAll, keepSome, makeDisk, type SimulatedDisk } from '../../../simulation/host/disk.js'
 
 const at = (name: string): string => `/data/version-2/${name}`
 const [OLDER, NEWER] = ['log.100000001', 'log.200000001']

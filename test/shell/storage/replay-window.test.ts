@@ -11,7 +11,7 @@ import { makeReplayWindow } from '../../../src/shell/storage/replay-window.js'
 import { showWireError } from '../../../src/wire/error.js'
 import { decodeTransaction } from '../../../src/wire/transaction.js'
 import { entries, entry, open } from './support/harness.js'
-import { makeDisk } from '../../../model/host/disk.js'
+import { makeDisk } from '../../../simulation/host/disk.js'
 
 /** Converts an entry to the form that the log reader returns. */
 const scanned = ({ transaction, zxid }: Entry<Transaction>): ScannedRecord => ({

@@ -10,7 +10,7 @@
  * - 4: the search was interrupted, or a check was inconclusive.
  */
 import { Option } from 'commander'
-import { LEVELS } from '../../../oracle/fuzzing/levels.js'
+import { LEVELS } from '../../../simulation/fuzzing/levels.js'
 import type { AddCommand } from '../command.js'
 import { integerBetween, withExample } from '../command.js'
 import { budgetOption, durationOption } from '../duration.js'

@@ -1,7 +1,7 @@
 /** `zab sandbox` serves a simulated ensemble on loopback ports, and injects faults on request. */
 import { InvalidArgumentError, Option } from 'commander'
-import { DEFAULT_FAULTS } from '../../../model/testing/fault.js'
-import { MAX_LIMIT_TICKS } from '../../../model/testing/servers.js'
+import { DEFAULT_FAULTS } from '../../../simulation/testing/fault.js'
+import { MAX_LIMIT_TICKS } from '../../../simulation/testing/servers.js'
 import type { AddCommand } from '../command.js'
 import { integerBetween, listOf, withExample } from '../command.js'
 import { durationOption } from '../duration.js'

@@ -1,7 +1,7 @@
 /** Runs the search of `zab explore`: progress, resource limits, verdicts and exit codes. */
 import v8 from 'node:v8'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import type { Exploration, Progress } from '../../../proofs/exploration/explore.js'
+import type { Exploration, Progress } from '../../../simulation/exploration/explore.js'
 import { EXIT } from '../exit-code.js'
 import { printResult } from '../output.js'
 import { reportInterruption, runTask } from '../task.js'

@@ -1,10 +1,10 @@
 /** Parses the options of `zab fuzz`. */
 import { InvalidArgumentError, Option } from 'commander'
-import type { Shard } from '../../../model/fuzzing/campaign.js'
-import type { FuzzOptions } from '../../../oracle/fuzzing/fuzz.js'
-import type { Level } from '../../../oracle/fuzzing/levels.js'
-import type { AnyFault } from '../../../model/simulator/faults.js'
-import { faultGroups, hostFaultGroups } from '../../../model/simulator/faults.js'
+import type { Shard } from '../../../simulation/fuzzing/campaign.js'
+import type { FuzzOptions } from '../../../simulation/fuzzing/fuzz.js'
+import type { Level } from '../../../simulation/fuzzing/levels.js'
+import type { AnyFault } from '../../../simulation/world/faults.js'
+import { faultGroups, hostFaultGroups } from '../../../simulation/world/faults.js'
 
 export interface FuzzFlags extends FuzzOptions {
   /** By default, both levels take turns. */

@@ -5,18 +5,18 @@
  */
 import { setImmediate } from 'node:timers/promises'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import { makeExecutor } from '../../../model/fuzzing/execute.js'
-import { plainOptions } from '../../../model/simulator/options.js'
-import type { Run, Schedule } from '../../../model/checks/schedule.js'
-import type { CampaignSummary, Checked, FuzzHost, Search } from '../../../oracle/fuzzing/fuzz.js'
+import { makeExecutor } from '../../../simulation/fuzzing/execute.js'
+import { plainOptions } from '../../../simulation/world/options.js'
+import type { Run, Schedule } from '../../../simulation/checks/schedule.js'
+import type { CampaignSummary, Checked, FuzzHost, Search } from '../../../simulation/fuzzing/fuzz.js'
 import {
   DEFAULT_SERVERS,
   makeServerCampaign,
   search,
   shrinkFailure,
   shrinkHostFailure,
-} from '../../../oracle/fuzzing/fuzz.js'
-import { levelsOf } from '../../../oracle/fuzzing/levels.js'
+} from '../../../simulation/fuzzing/fuzz.js'
+import { levelsOf } from '../../../simulation/fuzzing/levels.js'
 import { makeNodeCampaign } from '../../../oracle/node/campaign.js'
 import { runNodes } from '../../../oracle/node/ensemble.js'
 import { nodeReportOf } from '../../../oracle/node/report.js'
@@ -29,7 +29,7 @@ import { reportUsageError } from '../output.js'
 import { publish, checkReportPaths } from './report.js'
 import { failureOf, hostFailureOf, nodeFailureOf } from './diagnose.js'
 import { nodeFaultsOf, withNodes } from './nodes.js'
-import { subjectOf } from '../../../oracle/fuzzing/subject.js'
+import { subjectOf } from '../../../simulation/fuzzing/subject.js'
 import { showProgress } from './summary.js'
 
 /** Runs a fuzzing campaign, writes its reports and returns the exit code. */

@@ -3,12 +3,12 @@
  *
  * A *probe* is a named situation that the fuzzer should reach.
  */
-import { codeBlock } from '../../../model/reports/github.js'
-import type { CampaignSummary } from '../../../oracle/fuzzing/fuzz.js'
+import { codeBlock } from '../../../simulation/reports/github.js'
+import type { CampaignSummary } from '../../../simulation/fuzzing/fuzz.js'
 import type { Failure } from './failure.js'
 import { violatedIdOf, renderFailure, replayCommandOf } from './failure.js'
 import { headline } from './summary.js'
-import { unreachedProbes } from '../../../oracle/fuzzing/coverage-gaps.js'
+import { unreachedProbes } from '../../../simulation/fuzzing/coverage-gaps.js'
 
 /** Returns the job summary as Markdown. GitHub renders its Mermaid diagram. */
 export const stepSummary = (summary: CampaignSummary, failure: Failure | undefined): string => {

@@ -1,7 +1,7 @@
 /** Formats fuzzing results as a JUnit report. */
-import type { TestResult, TestCase } from '../../../model/reports/junit.js'
-import { renderJunit as render } from '../../../model/reports/junit.js'
-import type { CampaignSummary } from '../../../oracle/fuzzing/fuzz.js'
+import type { TestResult, TestCase } from '../../../simulation/reports/junit.js'
+import { renderJunit as render } from '../../../simulation/reports/junit.js'
+import type { CampaignSummary } from '../../../simulation/fuzzing/fuzz.js'
 import type { Failure } from './failure.js'
 import { violatedIdOf, renderFailure, replayCommandOf, describeViolation } from './failure.js'
 

@@ -1,7 +1,7 @@
 /** Writes fuzzing results to the terminal, to report files and to GitHub Actions. */
 import { explainerPage } from '../../explainer/load-page.js'
-import { renderPage, titleOf } from '../../../model/fuzzing/page.js'
-import type { CampaignSummary } from '../../../oracle/fuzzing/fuzz.js'
+import { renderPage, titleOf } from '../../../simulation/fuzzing/page.js'
+import type { CampaignSummary } from '../../../simulation/fuzzing/fuzz.js'
 import type { Failure } from './failure.js'
 import { notesOf, renderFailure, replayCommandOf, settingsOf } from './failure.js'
 import type { FuzzFlags } from './flags.js'

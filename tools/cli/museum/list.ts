@@ -1,8 +1,8 @@
 /** Formats the list of bugs that `zab museum` prints, as text or JSON. */
-import { wrapIndented } from '../../../model/reports/columns.js'
-import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
-import { catalogue } from '../../../proofs/museum/catalogue.js'
-import { explorationTargets } from '../../../proofs/museum/exploration-targets.js'
+import { wrapIndented } from '../../../simulation/reports/columns.js'
+import type { CatalogueId } from '../../../simulation/museum/catalogue.js'
+import { catalogue } from '../../../simulation/museum/catalogue.js'
+import { explorationTargets } from '../../../simulation/museum/exploration-targets.js'
 import { zabCommand } from '../invocation.js'
 
 /** Returns the id, kind and title of each bug. */

@@ -6,11 +6,11 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import type { CatalogueId } from '../../../proofs/museum/catalogue.js'
-import { catalogue, catalogueIds as ids, findId } from '../../../proofs/museum/catalogue.js'
-import { counterexamples } from '../../../proofs/museum/counterexamples.js'
-import type { BugCounterexample } from '../../../proofs/museum/counterexample.js'
-import { isReproducible, findCounterexample, renderCounterexamples } from '../../../proofs/museum/record.js'
+import type { CatalogueId } from '../../../simulation/museum/catalogue.js'
+import { catalogue, catalogueIds as ids, findId } from '../../../simulation/museum/catalogue.js'
+import { counterexamples } from '../../../simulation/museum/counterexamples.js'
+import type { BugCounterexample } from '../../../simulation/museum/counterexample.js'
+import { isReproducible, findCounterexample, renderCounterexamples } from '../../../simulation/museum/record.js'
 import { EXIT } from '../exit-code.js'
 import { printResult, reportUsageError } from '../output.js'
 import { makeProgressLine } from '../progress-line.js'
@@ -64,7 +64,7 @@ const explain = async (id: CatalogueId, flags: Flags): Promise<number> => {
  */
 const record = async (chosen: readonly CatalogueId[], flags: Flags): Promise<number> => {
   const { root, seed } = flags
-  const file = path.join(root, 'proofs', 'museum', 'counterexamples.ts')
+  const file = path.join(root, 'simulation', 'museum', 'counterexamples.ts')
   if (!existsSync(file))
     throw new Error(`${file} does not exist. Run this command in a checkout of the project, or pass --root.`)
   const isOneBugNamed = chosen.length <= 1

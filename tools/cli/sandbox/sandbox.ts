@@ -1,10 +1,10 @@
 /** The simulation behind `zab sandbox`. A reset replaces it while the ports stay open. */
-import type { Ports, RealTimeRun } from '../../../model/testing/bridge.js'
-import { openPorts, runInRealTime, warmUp } from '../../../model/testing/bridge.js'
-import { startChaos } from '../../../model/testing/chaos.js'
-import type { Injection } from '../../../model/testing/injector.js'
-import type { Simulation, SimulationOptions } from '../../../model/testing/simulation.js'
-import { makeSimulation } from '../../../model/testing/simulation.js'
+import type { Ports, RealTimeRun } from '../../../simulation/testing/bridge.js'
+import { openPorts, runInRealTime, warmUp } from '../../../simulation/testing/bridge.js'
+import { startChaos } from '../../../simulation/testing/chaos.js'
+import type { Injection } from '../../../simulation/testing/injector.js'
+import type { Simulation, SimulationOptions } from '../../../simulation/testing/simulation.js'
+import { makeSimulation } from '../../../simulation/testing/simulation.js'
 
 export interface SandboxOptions extends SimulationOptions {
   /** The port of the first server. By default, the servers get free ports. */

@@ -1,5 +1,5 @@
 /** The panel that lists possible next events. */
-import type { Command } from '../../../model/simulator/command.js'
+import type { Command } from '../../../simulation/world/command.js'
 import { choicesOf } from '../run/choices.js'
 import { messageActionsOf } from '../run/message-actions.js'
 import type { Frame } from '../run/frame.js'

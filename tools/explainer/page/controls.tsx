@@ -1,5 +1,5 @@
 /** The controls that send requests and inject faults. */
-import type { Command } from '../../../model/simulator/command.js'
+import type { Command } from '../../../simulation/world/command.js'
 import type { UserAction } from '../run/message-actions.js'
 import { messageActionsOf } from '../run/message-actions.js'
 import type { MessageView, View } from '../run/view.js'

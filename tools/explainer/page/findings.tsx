@@ -1,5 +1,5 @@
 /** The panel that lists violations. */
-import type { Bug } from '../../../proofs/museum/bug.js'
+import type { Bug } from '../../../simulation/museum/bug.js'
 import { properties } from '../../../spec/properties.js'
 import type { Finding } from '../run/finding.js'
 import { ClauseText } from './step.js'

@@ -1,6 +1,6 @@
 /** An in-flight message in the network diagram. */
 import { useState } from 'preact/hooks'
-import type { Command } from '../../../model/simulator/command.js'
+import type { Command } from '../../../simulation/world/command.js'
 import { messageActionsOf } from '../run/message-actions.js'
 import type { MessageView } from '../run/view.js'
 import { lookOf } from '../stage/draw-messages.js'

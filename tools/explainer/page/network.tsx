@@ -1,5 +1,5 @@
 /** The network diagram. It is hidden from screen readers, because the panels offer the same content and actions. */
-import type { Command } from '../../../model/simulator/command.js'
+import type { Command } from '../../../simulation/world/command.js'
 import type { Cut } from '../run/frame.js'
 import type { MessageView, ServerView } from '../run/view.js'
 import { showStanding } from '../stage/draw-stage.js'

@@ -1,7 +1,7 @@
 /** The panel that shows the shortest counterexample for a museum bug. */
 import { Collapsible } from './collapsible.js'
 
-const files = import.meta.glob<string>('../../../proofs/museum/shortest/*.txt', {
+const files = import.meta.glob<string>('../../../simulation/museum/shortest/*.txt', {
   query: '?raw',
   import: 'default',
   eager: true,
@@ -9,7 +9,7 @@ const files = import.meta.glob<string>('../../../proofs/museum/shortest/*.txt', 
 
 /** Renders the shortest counterexample for a bug id. Renders nothing if exploration cannot detect the bug. */
 export const ShortestCounterexample = ({ bug }: { readonly bug: string }) => {
-  const [within, steps] = partsOf(files[`../../../proofs/museum/shortest/${bug}.txt`] ?? '')
+  const [within, steps] = partsOf(files[`../../../simulation/museum/shortest/${bug}.txt`] ?? '')
   return steps.length === 0 ? null : (
     <Collapsible class="shortest" summary={`Shortest counterexample: ${steps.length} steps`}>
       {() => (
@@ -28,7 +28,7 @@ export const ShortestCounterexample = ({ bug }: { readonly bug: string }) => {
 
 /**
  * Returns the description of the search bounds and the numbered steps. Parses a report written by
- * proofs/museum/exploration-report.ts. A long step continues on indented lines.
+ * simulation/museum/exploration-report.ts. A long step continues on indented lines.
  */
 const partsOf = (text: string): readonly [within: string, steps: readonly string[]] => [
   // The bounds are the paragraph that starts with "Trace with".

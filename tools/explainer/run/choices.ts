@@ -1,8 +1,8 @@
 /** Lists the possible next events and previews each one by calling the server's step function. */
-import { showPacket } from '../../../model/simulator/reports/show.js'
-import type { Command } from '../../../model/simulator/command.js'
-import type { PendingEvent } from '../../../model/simulator/pending-events.js'
-import { nowCommand } from '../../../model/simulator/pending-events.js'
+import { showPacket } from '../../../simulation/world/reports/show.js'
+import type { Command } from '../../../simulation/world/command.js'
+import type { PendingEvent } from '../../../simulation/world/pending-events.js'
+import { nowCommand } from '../../../simulation/world/pending-events.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import * as Sequences from '../../../src/core/sequence.js'
 import type { ServerEvent } from '../../../src/server/event.js'

@@ -1,7 +1,7 @@
 /** Follows the connections, writes and reads of the simulated clients. */
 import { requestKey } from '../../../model/consistency/history/history.js'
-import type { SentRequest } from '../../../model/simulator/clients/client-log.js'
-import type { World } from '../../../model/simulator/world.js'
+import type { SentRequest } from '../../../simulation/world/clients/client-log.js'
+import type { World } from '../../../simulation/world/world.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Request } from '../../../src/service/request.js'
 import type { ClientChange, ClientFrame, ClientRead, ClientWrite, Frame } from './frame.js'

@@ -1,5 +1,5 @@
 /** Describes a server's step in English. */
-import { showDurable, showEvent, showPacket, showRole, showService } from '../../../model/simulator/reports/show.js'
+import { showDurable, showEvent, showPacket, showRole, showService } from '../../../simulation/world/reports/show.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import * as Histories from '../../../src/core/history.js'
 import type { Notification } from '../../../src/core/message.js'

@@ -1,5 +1,5 @@
 /** The first two presets, a live ensemble and a recorded change of leader, and the larger live ensembles. */
-import type { Command } from '../../../model/simulator/command.js'
+import type { Command } from '../../../simulation/world/command.js'
 import type { Preset } from './presets/preset.js'
 import { crash, create, heal, restart, wait } from './presets/script.js'
 

@@ -1,5 +1,5 @@
 /** Violations as the explainer shows them. */
-import type { Violation } from '../../../model/simulator/state.js'
+import type { Violation } from '../../../simulation/world/state.js'
 
 /** A violation and the kind of check that found it. */
 export interface Finding extends Violation {

@@ -1,6 +1,6 @@
 /** The data recorded at each step, so that the user can go back. States are immutable and need no copying. */
-import type { Command, Port } from '../../../model/simulator/command.js'
-import type { PendingEvent } from '../../../model/simulator/pending-events.js'
+import type { Command, Port } from '../../../simulation/world/command.js'
+import type { PendingEvent } from '../../../simulation/world/pending-events.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Entry } from '../../../src/core/message.js'
 import type { Epoch, Zxid } from '../../../src/core/zxid.js'

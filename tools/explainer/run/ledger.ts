@@ -1,6 +1,6 @@
 /** Records what no single server knows: which transactions were proposed and committed, and which were lost. */
 import { requestKey } from '../../../model/consistency/history/history.js'
-import { isSameEntry } from '../../../model/simulator/equality.js'
+import { isSameEntry } from '../../../simulation/world/equality.js'
 import * as Histories from '../../../src/core/history.js'
 import type { Entry } from '../../../src/core/message.js'
 import * as Sequences from '../../../src/core/sequence.js'

@@ -1,5 +1,5 @@
 /** The user's actions on an in-flight message. */
-import type { Command, Port } from '../../../model/simulator/command.js'
+import type { Command, Port } from '../../../simulation/world/command.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 
 export interface UserAction {

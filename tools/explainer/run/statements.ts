@@ -1,5 +1,5 @@
 /** Evaluates the delivery properties and the invariant of a system. */
-import { statementsOf } from '../../../proofs/refinement/monitors.js'
+import { statementsOf } from '../../../simulation/refinement/monitors.js'
 import type { Monitor, Violation } from '../../../spec/logic/monitor.js'
 import { makeMonitor } from '../../../spec/logic/monitor.js'
 import type { Structure } from '../../../spec/logic/structure.js'

@@ -1,6 +1,6 @@
 /** The words that the stage and the details share. Each key is a CSS class, a timer or a simulator command. */
-import type { Command } from '../../../model/simulator/command.js'
-import { showCommand } from '../../../model/simulator/command.js'
+import type { Command } from '../../../simulation/world/command.js'
+import { showCommand } from '../../../simulation/world/command.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Frame } from './frame.js'
 import type { Standing } from './standing.js'

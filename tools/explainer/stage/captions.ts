@@ -2,7 +2,7 @@
  * The sentences that describe protocol events. A headline states a fact of the current run. Its detail usually explains
  * a rule of the protocol.
  */
-import type { Command } from '../../../model/simulator/command.js'
+import type { Command } from '../../../simulation/world/command.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { View } from '../run/view.js'

@@ -1,5 +1,5 @@
 /** Detects the protocol events that the narration reports, by comparing a frame with the previous one. */
-import type { Command } from '../../../model/simulator/command.js'
+import type { Command } from '../../../simulation/world/command.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Epoch, Zxid } from '../../../src/core/zxid.js'
 import type { Frame, HandledEvent } from '../run/frame.js'

@@ -1,5 +1,5 @@
 /** The faults and repairs that the stage offers for a server. */
-import type { Command } from '../../../model/simulator/command.js'
+import type { Command } from '../../../simulation/world/command.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { ServerView, View } from '../run/view.js'
 import { FAULTS, FREEZE_MS } from '../run/vocabulary.js'

@@ -16,8 +16,8 @@ import { motionMs } from '../../explainer/stage/pacing.js'
 import { captionAt, momentsOf, openPreset, seek } from '../../explainer/stage/player.js'
 import type { Shape } from '../../explainer/stage/shape.js'
 import { group, text } from '../../explainer/stage/shape.js'
-import { wrap } from '../../../model/reports/columns.js'
-import { escapeText } from '../../../model/reports/markup.js'
+import { wrap } from '../../../simulation/reports/columns.js'
+import { escapeText } from '../../../simulation/reports/markup.js'
 
 const WIDTH = 720
 const MARGIN = 12

@@ -3,7 +3,7 @@ import { cpSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync 
 import { dirname, extname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { bundledLanguages, codeToHtml } from 'shiki'
-import { escapeText } from '../../../model/reports/markup.js'
+import { escapeText } from '../../../simulation/reports/markup.js'
 import { makeDirectorySync } from '../../../src/shell/node/storage/make-directory.js'
 
 export const ROOT = fileURLToPath(new URL('../../..', import.meta.url))

@@ -1,8 +1,8 @@
 /** Draws and simplifies sequences of recovery steps. */
-import type { Simplification } from '../../../../model/schedules/shrink.js'
-import { withoutChunks } from '../../../../model/schedules/shrink.js'
-import type { Random } from '../../../../model/simulator/random.js'
-import { pick } from '../../../../model/simulator/random.js'
+import type { Simplification } from '../../../../simulation/schedules/shrink.js'
+import { withoutChunks } from '../../../../simulation/schedules/shrink.js'
+import type { Random } from '../../../../simulation/world/random.js'
+import { pick } from '../../../../simulation/world/random.js'
 import type { Sequence, Step } from './steps.js'
 import { initialSituation, showSequence, situationAfter, STEPS, withoutImpossibleSteps } from './steps.js'
 

@@ -1,8 +1,8 @@
 /** Runs scenarios in sequence, each against a newly started server. */
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Random } from '../../../../model/simulator/random.js'
-import { makeRandom } from '../../../../model/simulator/random.js'
+import type { Random } from '../../../../simulation/world/random.js'
+import { makeRandom } from '../../../../simulation/world/random.js'
 import type { Verdict } from '../../../verdict.js'
 import { NO_LEADER } from '../../../protocol/checker.js'
 import { all, inconclusive, unchecked } from '../../../verdict.js'

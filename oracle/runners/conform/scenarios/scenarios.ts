@@ -5,7 +5,7 @@
  * The subject is the server under test. `AsLeader` and `AsFollower` perform a scripted peer's side of the protocol.
  * Scenarios contain no assertions, because the harness checks the recorded traffic and the subject's disk.
  */
-import type { Random } from '../../../../model/simulator/random.js'
+import type { Random } from '../../../../simulation/world/random.js'
 import * as AsFollower from './as-follower.js'
 import * as AsLeader from './as-leader.js'
 import { establishEpoch, commitBetweenPeers } from './peer-traffic.js'

@@ -1,8 +1,8 @@
 /** Tests how `zab conform` draws, parses and shrinks sequences of recovery steps, without running a server. */
 import { isLeft, right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
-import { shrink } from '../../../../model/schedules/shrink.js'
-import { makeRandom } from '../../../../model/simulator/random.js'
+import { shrink } from '../../../../simulation/schedules/shrink.js'
+import { makeRandom } from '../../../../simulation/world/random.js'
 import { SequenceGenerator, simplerSequences } from '../../../../oracle/runners/conform/scenarios/generator.js'
 import type { Scenario } from '../../../../oracle/runners/conform/scenarios/scenarios.js'
 import { SCENARIOS } from '../../../../oracle/runners/conform/scenarios/scenarios.js'

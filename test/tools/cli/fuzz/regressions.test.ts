@@ -1,9 +1,9 @@
 /** Replays schedules in which fuzzing found bugs that are now fixed. */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
-import { runHostSchedule } from '../../../../model/host/run.js'
+import { runHostSchedule } from '../../../../simulation/host/run.js'
 import { failureOf } from '../../../../tools/cli/fuzz/diagnose.js'
-import { subjectOf } from '../../../../oracle/fuzzing/subject.js'
+import { subjectOf } from '../../../../simulation/fuzzing/subject.js'
 import { unpackToken } from '../../../../tools/cli/fuzz/token.js'
 
 const tokens = [

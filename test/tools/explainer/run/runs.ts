@@ -4,7 +4,7 @@ import type { InteractiveRun } from '../../../../tools/explainer/run/play.js'
 import { play } from '../../../../tools/explainer/run/play.js'
 import type { View } from '../../../../tools/explainer/run/view.js'
 import { viewAt } from '../../../../tools/explainer/run/view.js'
-import type { Command } from '../../../../model/simulator/command.js'
+import type { Command } from '../../../../simulation/world/command.js'
 
 /** Returns the value of a Right, and throws the message of a Left. */
 export const unwrap = <A>(result: Either<string, A>): A => {

@@ -1,7 +1,7 @@
 /** Tests what a view shows of writes, clients, messages, timeouts and the standing of servers. */
 import { describe, expect, it } from 'vitest'
 import type { InteractiveRun } from '../../../../tools/explainer/run/play.js'
-import type { Command } from '../../../../model/simulator/command.js'
+import type { Command } from '../../../../simulation/world/command.js'
 import { playHealthy, viewsOf } from './runs.js'
 
 const wait = (ms: number): Command => ({ kind: 'advance', ms })

@@ -1,5 +1,5 @@
 /** Recorded runs of correct servers: the first election, TRUNC and SNAP. */
-import type { PlainOptions } from '../../../../model/simulator/options.js'
+import type { PlainOptions } from '../../../../simulation/world/options.js'
 import type { Preset, PresetInfo } from './preset.js'
 import { groups } from './preset.js'
 import type { Chapter, Script } from './script.js'

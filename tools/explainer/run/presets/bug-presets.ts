@@ -1,6 +1,6 @@
 /** One preset per museum bug. */
-import type { CatalogueId } from '../../../../proofs/museum/catalogue.js'
-import { catalogueIds } from '../../../../proofs/museum/catalogue.js'
+import type { CatalogueId } from '../../../../simulation/museum/catalogue.js'
+import { catalogueIds } from '../../../../simulation/museum/catalogue.js'
 import { bugScripts } from './bug-scripts.js'
 import { describeLoss } from './client-loss.js'
 import type { Preset } from './preset.js'

@@ -2,8 +2,8 @@
  * For each museum bug, a run that continues until a client is harmed. The museum's own counterexamples are shorter,
  * because they stop at the first violated rule.
  */
-import type { PlainOptions } from '../../../../model/simulator/options.js'
-import type { CatalogueId } from '../../../../proofs/museum/catalogue.js'
+import type { PlainOptions } from '../../../../simulation/world/options.js'
+import type { CatalogueId } from '../../../../simulation/museum/catalogue.js'
 import type { ServerId } from '../../../../src/core/configuration.js'
 import type { ClientLoss } from './client-loss.js'
 import type { Script } from './script.js'

@@ -2,7 +2,7 @@
  * The building blocks of scripted runs. Scripts control disks and links explicitly, so that they do not depend on the
  * random latencies of one seed. Client 0 writes, and client 1 reads.
  */
-import type { Command } from '../../../../model/simulator/command.js'
+import type { Command } from '../../../../simulation/world/command.js'
 import type { ServerId } from '../../../../src/core/configuration.js'
 import type { Note } from './preset.js'
 

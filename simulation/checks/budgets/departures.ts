@@ -1,0 +1,167 @@
+/**
+ * Checks that servers leave a role or drop a learner only for a valid reason (LIVE-4, BCAST-8, BCAST-9).
+ *
+ * In a step, `own` is the checker's record of the server that takes the step. A learner is a follower or an observer.
+ */
+import type { ServerId } from '../../../src/core/configuration.js'
+import { lastZxid } from '../../../src/core/history.js'
+import * as Zxids from '../../../src/core/zxid.js'
+import { showEvent } from '../../world/reports/show.js'
+import type { ObservedStep } from './activity.js'
+import { hasChangedRole } from './activity.js'
+import { budgets } from './budgets.js'
+import type { Context } from './context.js'
+import { hasSyncedQuorum, isVoter } from './context.js'
+
+/** Checks a step in which a server may have left its role or dropped a learner. */
+export const checkDepartures = (context: Context, step: ObservedStep): void => {
+  const { own, before, event, effects } = step
+  const { role } = before.peer
+  if (role.kind === 'Looking' || role.kind === 'Stopped') return
+  const reportNeedless = (what: string): void =>
+    context.report('LIVE-4', `server ${own.id} ${what} without cause (${showEvent(event)})`)
+  const closed = effects.filter((effect) => effect.kind === 'Disconnect').map(({ from }) => from)
+  if (!hasChangedRole(step)) {
+    if (role.kind === 'Leading')
+      for (const id of closed) if (!canDrop(context, step, id)) reportNeedless(`drops learner ${id}`)
+    return
+  }
+  if (role.kind === 'Leading' && !canStepDown(context, step)) reportNeedless('stops leading')
+  if (role.kind !== 'Leading' && !canLeave(context, step)) reportNeedless(`leaves leader ${role.leader}`)
+  // A role change must close all connections of the old role.
+  const formerPeers = role.kind === 'Leading' ? own.learners.keys() : [role.leader]
+  for (const id of formerPeers)
+    if (!closed.includes(id))
+      context.report('BCAST-9', `server ${own.id} changes its role but stays connected to server ${id}`)
+}
+
+/**
+ * Checks that state left over from a server's previous role cannot delay its current role. Call this after the step is
+ * recorded.
+ */
+export const checkLeftovers = ({ report }: Context, { own, before, after }: ObservedStep): void => {
+  const { role, failedLeaders } = after.peer
+  const isLearner = 'leader' in role
+  if (isLearner && own.learners.size > 0)
+    report('DISC-1', `server ${own.id} is not the leader but keeps a connection from a learner open`)
+  if (own.connectRetries > budgets.connectRetries)
+    report('DISC-1', `server ${own.id} retries the connection to its leader more than ${budgets.connectRetries} times`)
+  // When a server stops serving, it must enter the election without excluding any candidate for earlier failures.
+  if (before.service.kind === 'NotServing' || after.service.kind !== 'NotServing') return
+  if (failedLeaders.size > 0)
+    report('ELEC-15', `server ${own.id} has served clients but has not reset its record of failed leaders`)
+}
+
+/** BCAST-1: the epoch has no zxid left. */
+export const isCounterExhausted = ({ after }: ObservedStep): boolean =>
+  lastZxid(after.peer.history).counter >= Zxids.MAX_COUNTER - 1
+
+/**
+ * Returns whether a timer fired at least `limitMs` after `sinceMs`. An earlier timer also counts during or shortly
+ * after a process fault, such as clock drift.
+ */
+const hasTimedOut = (
+  { health }: Context,
+  { own, event, nowMs }: ObservedStep,
+  sinceMs: number,
+  limitMs: number,
+): boolean =>
+  event.kind === 'TimerFired' && (nowMs - sinceMs >= limitMs || health.process(own.id) > nowMs - 2 * limitMs)
+
+/**
+ * Returns whether a learner has a valid reason to leave its leader: a lost connection, a stale or implausible epoch, a
+ * timeout, or a reconfiguration.
+ */
+const canLeave = (context: Context, step: ObservedStep): boolean => {
+  const { own, before, event, effects } = step
+  if (event.kind === 'Disconnected') return event.side === 'leader' && !mustRetryConnection(context, step)
+  if (event.kind === 'Received' && event.packet.type === 'LEADERINFO') {
+    const isStale = event.packet.epoch < before.peer.acceptedEpoch
+    // The server logs this event (`line[2]`) if the offered epoch is so far ahead that it may be forged.
+    return isStale || effects.some((effect) => effect.kind === 'Log' && effect.line[2] === 'peer.implausible')
+  }
+  // initLimit bounds the time to join the leader. After that, syncLimit bounds the leader's silence.
+  if (event.kind === 'TimerFired')
+    return before.service.kind === 'NotServing'
+      ? hasTimedOut(context, step, own.roleAtMs, budgets.initMs)
+      : hasTimedOut(context, step, own.receivedAtMs, budgets.syncMs)
+  return context.options.reconfiguration === true && isDisplacedByConfiguration(step)
+}
+
+/** Returns whether a learner must reconnect instead of leaving, because its leader has offered no epoch (DISC-1). */
+const mustRetryConnection = ({ health }: Context, { own, before, nowMs }: ObservedStep): boolean => {
+  const { role } = before.peer
+  const awaitsEpoch = 'leader' in role && !('epoch' in role.phase)
+  // A process fault since the role began may have used up the retries.
+  const hasHadFault = health.process(own.id) >= own.roleAtMs
+  return awaitsEpoch && nowMs - own.roleAtMs < budgets.joinMs && !hasHadFault
+}
+
+/**
+ * Returns whether a learner has adopted a configuration from an election message, or has one that changes its own role
+ * or its leader's (RECFG-5, RECFG-7).
+ */
+const isDisplacedByConfiguration = ({ own, before, after, event }: ObservedStep): boolean => {
+  const { role } = before.peer
+  if (!('leader' in role)) return false
+  const { committed } = after.peer.configuration
+  if (event.kind === 'Notified' && committed !== before.peer.configuration.committed) return true
+  const roleOf = (id: ServerId): string | undefined => committed.members.find((member) => member.id === id)?.role
+  const ownRole = role.kind === 'Following' ? 'participant' : 'observer'
+  return roleOf(role.leader) !== 'participant' || roleOf(own.id) !== ownRole
+}
+
+/**
+ * Returns whether a leader has a valid reason to step down: it learns of a newer configuration, epoch or history, loses
+ * its quorum, runs out of zxids, or is not established in time.
+ */
+const canStepDown = (context: Context, step: ObservedStep): boolean => {
+  const { own, before, after, event } = step
+  const { acceptedEpoch, configuration } = before.peer
+  // A vote justifies stepping down only if it carries a newer configuration (RECFG-7).
+  if (event.kind === 'Notified') return after.peer.configuration.committed !== configuration.committed
+  // A voter that has promised a later epoch can never follow this leader (DISC-2).
+  for (const [id, { info }] of own.learners)
+    if (info?.role === 'participant' && info.acceptedEpoch > acceptedEpoch && isVoter(before, id)) return true
+  if (before.service.kind === 'Leader') return !hasSyncedQuorum(context, own) || isCounterExhausted(step)
+  // From here on, the leader is not established yet.
+  if (event.kind !== 'Received') return hasTimedOut(context, step, own.roleAtMs, budgets.initMs)
+  const { packet } = event
+  // During discovery, a voter may report a later history (DISC-5), or a learner a later configuration (DISC-8).
+  return packet.type === 'ACKEPOCH'
+    ? isVoter(before, event.from) && reportsLaterHistory(step)
+    : packet.type === 'FOLLOWERINFO' && Zxids.isAfter(packet.configurationVersion, configuration.committed.version)
+}
+
+/**
+ * Returns whether a leader has a valid reason to disconnect the learner. A synchronized learner must be silent, or be a
+ * voter whose ACK is overdue at two checks in a row. Any other learner must be too slow or ahead of the leader.
+ * Unidentified peers may always be dropped.
+ */
+const canDrop = (context: Context, step: ObservedStep, id: ServerId): boolean => {
+  const learner = step.own.learners.get(id)
+  if (learner?.info === undefined) return true
+  const { info } = learner
+  if (learner.syncedAtMs < Infinity)
+    return (
+      hasTimedOut(context, step, learner.receivedAtMs, budgets.syncMs) ||
+      (info.role === 'participant' && learner.lateChecks >= 2)
+    )
+  const { acceptedEpoch, configuration } = step.before.peer
+  // The learner exceeds initLimit (LIVE-2), or has a later configuration (DISC-8), epoch (EDGE-2) or history.
+  return (
+    hasTimedOut(context, step, learner.openedAtMs, budgets.initMs) ||
+    Zxids.isAfter(info.configurationVersion, configuration.committed.version) ||
+    info.acceptedEpoch > acceptedEpoch ||
+    reportsLaterHistory(step)
+  )
+}
+
+/** DISC-5: the event is an ACKEPOCH with a more recent history than the leader's. */
+const reportsLaterHistory = ({ before, event }: ObservedStep): boolean => {
+  const { role } = before.peer
+  if (role.kind !== 'Leading' || event.kind !== 'Received' || event.packet.type !== 'ACKEPOCH') return false
+  const { currentEpoch, lastZxid: last } = event.packet
+  // Compare by epoch first, and by zxid if the epochs are equal.
+  return (currentEpoch - role.summary.currentEpoch || Zxids.compare(last, role.summary.lastZxid)) > 0
+}

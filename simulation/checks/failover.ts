@@ -1,0 +1,125 @@
+/**
+ * Checks one failover of a healthy ensemble against tight time bounds (LIVE-1). This is the last phase of a run that
+ * has progress budgets.
+ */
+import type { ServerId } from '../../src/core/configuration.js'
+import type { Epoch } from '../../src/core/zxid.js'
+import * as Zxids from '../../src/core/zxid.js'
+import type { Server } from '../../src/server/state.js'
+import { budgets } from './budgets/budgets.js'
+import { isQuorum } from './budgets/context.js'
+import type { WorldOptions } from '../world/options.js'
+import { LIVENESS_MS } from './progress.js'
+import type { CheckedWorld } from './checked-world.js'
+
+/** An upper bound on the number of transactions that a run commits. */
+const SPARE_COUNTERS = 1_000_000
+
+/**
+ * Waits until all members serve, then crashes the leader during a write. Only a minimal quorum survives, so the vote
+ * cannot split and one election must suffice. The crashed servers must then rejoin without another election.
+ */
+export const checkFailover = (world: CheckedWorld, options: WorldOptions): void => {
+  if (options.hasBudgets !== true || options.failover !== true) return
+  waitForRecovery(world)
+  const plan = planFailover(world, options)
+  if (plan === undefined) return
+  writeWithSlowDisk(world, plan.leader)
+  // Wait for less than a round trip, so that the seed selects the stage of the write at which the leader crashes.
+  writeAndWait(world, Math.abs(options.seed) % budgets.roundTripMs)
+  if (hasSeenReconfiguration(world, plan)) return
+  for (const server of world.servers) if (!plan.survivors.includes(server)) world.run({ kind: 'crash', server })
+  expectServing(world, plan, plan.survivors, budgets.failoverMs, 'the leader crashed')
+  for (const server of plan.members) world.run({ kind: 'restart', server })
+  expectServing(world, plan, plan.members, budgets.joinMs, 'the crashed servers restarted')
+}
+
+/** Advances the time until no fault has effects any more, but for at most `LIVENESS_MS`. */
+const waitForRecovery = (world: CheckedWorld): void => {
+  for (let waitedMs = 0; waitedMs < LIVENESS_MS && world.isRecovering(); waitedMs += budgets.heartbeatMs)
+    world.run({ kind: 'advance', ms: budgets.heartbeatMs })
+}
+
+/** The ensemble before the failover, and the servers that will stay up. */
+interface FailoverPlan {
+  readonly leader: ServerId
+  readonly epoch: Epoch
+  readonly configurationVersion: Zxids.Zxid
+  readonly members: readonly ServerId[]
+  readonly survivors: readonly ServerId[]
+}
+
+/** Chooses the survivors. Returns undefined unless the ensemble is healthy and has a quorum without its leader. */
+const planFailover = (world: CheckedWorld, options: WorldOptions): FailoverPlan | undefined => {
+  const leader = world.servers.map(world.stateOf).find((server) => server?.service.kind === 'Leader')
+  // A leader that runs out of zxid counters steps down, which would cause an extra election.
+  const mayExhaustCounters = (options.countersUsed ?? 0) > Zxids.MAX_COUNTER - SPARE_COUNTERS
+  if (leader === undefined || mayExhaustCounters) return undefined
+  const { self, currentEpoch: epoch, configuration } = leader.peer
+  const members = configuration.committed.members.map(({ id }) => id)
+  const learners = members.filter((id) => id !== self)
+  const survivors = minimalQuorum(options, leader, learners)
+  if (survivors === undefined || world.isRecovering()) return undefined
+  if (!members.every((id) => world.isSound(id) && isServing(world, id, epoch))) return undefined
+  return { leader: self, epoch, configurationVersion: configuration.committed.version, members, survivors }
+}
+
+/** Returns whether a running member has seen a new configuration, which may cause extra elections. */
+const hasSeenReconfiguration = (world: CheckedWorld, { members, configurationVersion }: FailoverPlan): boolean =>
+  members.some((id) => {
+    const lastSeen = world.stateOf(id)?.peer.configuration.lastSeen
+    return lastSeen !== undefined && !Zxids.equals(lastSeen.version, configurationVersion)
+  })
+
+/** Waits for `ms`. The servers must then serve in the next epoch, unless a reconfiguration has intervened. */
+const expectServing = (
+  world: CheckedWorld,
+  plan: FailoverPlan,
+  ids: readonly ServerId[],
+  ms: number,
+  cause: string,
+): void => {
+  world.run({ kind: 'advance', ms })
+  const nextEpoch = plan.epoch + 1
+  const late = ids.find((id) => !isServing(world, id, nextEpoch))
+  if (late !== undefined && !hasSeenReconfiguration(world, plan))
+    world.report('LIVE-1', `server ${late} does not serve in epoch ${nextEpoch} within ${ms} ms after ${cause}`)
+}
+
+/** Submits one write and advances the time by `ms`. */
+const writeAndWait = (world: CheckedWorld, ms: number): void => {
+  world.run({ kind: 'request', client: 0, action: { op: 'createSequential', path: '/settled', value: 0 } })
+  world.run({ kind: 'advance', ms })
+}
+
+/**
+ * The followers form a quorum without the leader, so a write must commit in time even while the leader's fsync is
+ * pending (BCAST-4).
+ */
+const writeWithSlowDisk = (world: CheckedWorld, server: ServerId): void => {
+  // A healthy fsync takes at least 1 ms, so this factor makes it last at least two round trips.
+  world.run({ kind: 'slowDisk', server, factor: 2 * budgets.roundTripMs })
+  writeAndWait(world, budgets.joinMs)
+  world.run({ kind: 'repair', server })
+}
+
+const isServing = (world: CheckedWorld, id: ServerId, epoch: Epoch): boolean => {
+  const service = world.stateOf(id)?.service
+  return service !== undefined && service.kind !== 'NotServing' && service.epoch === epoch
+}
+
+/**
+ * Returns a minimal quorum of the leader's configuration, by dropping each of `ids` that the quorum does not need.
+ * Returns undefined if `ids` is not a quorum.
+ */
+const minimalQuorum = (
+  options: WorldOptions,
+  leader: Server,
+  ids: readonly ServerId[],
+): readonly ServerId[] | undefined =>
+  isQuorum(options, leader, ids)
+    ? ids.reduce((kept, id) => {
+        const fewer = kept.filter((other) => other !== id)
+        return isQuorum(options, leader, fewer) ? fewer : kept
+      }, ids)
+    : undefined

@@ -1,0 +1,45 @@
+/**
+ * Checks PRIMARY-INTEGRITY: once a transaction is delivered, it must be in the initial history of every later epoch.
+ * This applies even if crashes have erased every copy, because clients may have seen the transaction.
+ */
+import type { ServerId } from '../../../src/core/configuration.js'
+import type { Epoch, Zxid } from '../../../src/core/zxid.js'
+import * as Zxids from '../../../src/core/zxid.js'
+import type { Report } from '../../world/world-observer.js'
+
+export interface Primaries {
+  /** Called when a leader is established. `initialEnd` is the last zxid of its initial history. */
+  readonly leads: (server: ServerId, epoch: Epoch, initialEnd: Zxid) => void
+  /** Called when a transaction is first delivered or announced as committed. */
+  readonly committed: (server: ServerId, zxid: Zxid) => void
+}
+
+/** Creates the checker for primary integrity. */
+export const makePrimaries = (report: Report): Primaries => {
+  const leaderships: { readonly leader: ServerId; readonly epoch: Epoch; readonly initialEnd: Zxid }[] = []
+  const delivered: Zxid[] = []
+  return {
+    leads: (leader, epoch, initialEnd) => {
+      leaderships.push({ leader, epoch, initialEnd })
+      // Two histories that contain the same zxid are identical up to that zxid (H4). It is therefore enough to check
+      // the last zxid from earlier epochs.
+      const last = delivered.findLast((zxid) => zxid.epoch < epoch)
+      if (last !== undefined && Zxids.isAfter(last, initialEnd))
+        report(
+          'PRIMARY-INTEGRITY',
+          `server ${leader} leads epoch ${epoch} without ${Zxids.show(last)}, which was delivered before`,
+        )
+    },
+    committed: (server, zxid) => {
+      delivered.push(zxid)
+      // A delivery can come after a later leader was established, so check those leaders too.
+      const lacking = leaderships.find(({ epoch, initialEnd }) => zxid.epoch < epoch && Zxids.isAfter(zxid, initialEnd))
+      if (lacking !== undefined)
+        report(
+          'PRIMARY-INTEGRITY',
+          `server ${server} delivers ${Zxids.show(zxid)}, ` +
+            `which server ${lacking.leader} did not have when it led epoch ${lacking.epoch}`,
+        )
+    },
+  }
+}

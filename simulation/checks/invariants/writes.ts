@@ -1,0 +1,122 @@
+/**
+ * Checks disk writes: logs grow in order, epochs never decrease, and committed entries survive (H1–H4, E2).
+ *
+ * `recordOf(server)` is the checkers' record of a server. Its `written` field lists the zxids in the server's log.
+ */
+import type { Configuration, ServerId } from '../../../src/core/configuration.js'
+import type { Durable } from '../../../src/core/effect.js'
+import type { Entry } from '../../../src/core/message.js'
+import type { Epoch, Zxid } from '../../../src/core/zxid.js'
+import * as Zxids from '../../../src/core/zxid.js'
+import type { Transaction } from '../../../src/service/transaction.js'
+import type { Report } from '../../world/world-observer.js'
+import type { Voters } from './configurations.js'
+import type { Electorate } from './host.js'
+import type { CommittedSequence } from './sequence.js'
+import type { ServerRecords } from './server-record.js'
+
+/** Called when a server issues a disk write. */
+export type Persisting = (server: ServerId, durable: Durable<Transaction>) => void
+
+/** The checker's dependencies. */
+interface Context {
+  readonly sequence: CommittedSequence
+  readonly electorate: Electorate
+  readonly recordOf: ServerRecords
+  readonly report: Report
+}
+
+/** Creates the write checker. It calls `activated` when a server persists a configuration. */
+export const makeWrites = (
+  sequence: CommittedSequence,
+  electorate: Electorate,
+  recordOf: ServerRecords,
+  report: Report,
+  activated: (server: ServerId, configuration: Configuration) => void = () => undefined,
+): Persisting => {
+  const context: Context = { sequence, electorate, recordOf, report }
+  return (server, durable) => {
+    switch (durable.kind) {
+      case 'AcceptedEpoch':
+        return checkEpochWrite(context, server, 'acceptedEpoch', durable.epoch)
+      case 'CurrentEpoch':
+        return checkEpochWrite(context, server, 'currentEpoch', durable.epoch)
+      case 'Append':
+        return append(context, server, durable.entries)
+      case 'Truncate':
+        checkDiscard(context, server, durable.zxid)
+        recordOf(server).written = keptUpTo(recordOf(server).written, durable.zxid)
+        return
+      case 'Snapshot':
+        checkDiscard(context, server, durable.zxid, durable.entries)
+        recordOf(server).written = [durable.zxid]
+        return append(context, server, durable.entries)
+      case 'Configuration':
+        return activated(server, durable.configuration)
+    }
+  }
+}
+
+/**
+ * Checks that a server discards committed entries only if a quorum of other servers still has them. Such a discard is
+ * possible: a leader may truncate a learner's log to the leader's commit point (SYNC-4), and a crash may prevent the
+ * entries from being resent. Entries that are `rewritten` atomically with a snapshot are never lost (SYNC-8).
+ */
+const checkDiscard = (
+  context: Context,
+  server: ServerId,
+  point: Zxid,
+  rewritten: readonly Entry<Transaction>[] = [],
+): void => {
+  const { configurations } = context.electorate
+  const isKept = (zxid: Zxid): boolean =>
+    !Zxids.isAfter(zxid, point) || rewritten.some((entry) => Zxids.equals(entry.zxid, zxid))
+  const lost = context.recordOf(server).written.filter((zxid) => context.sequence.isCommitted(zxid) && !isKept(zxid))
+  // A disk that has the last lost entry also has the earlier ones, so one check covers them all.
+  const last = lost.at(-1)
+  if (last !== undefined) checkStillDurable(context, server, point, last, configurations.current())
+  // A reconfiguration must also survive on the previous voters, or they could continue without it (RECFG-3).
+  for (const zxid of lost) checkStillDurable(context, server, point, zxid, configurations.votersBefore(zxid) ?? [])
+}
+
+/** Checks that a quorum of `voters` still has the entry `lost` after `server` rolls back to `point`. */
+const checkStillDurable = (context: Context, server: ServerId, point: Zxid, lost: Zxid, voters: Voters): void => {
+  // The caller passes no voters for an entry that is not a reconfiguration.
+  if (voters.length === 0) return
+  const { votersWhere, isVoter, isQuorum } = context.electorate
+  // Exclude this server's copy. If it is incomplete, its former disk counts and is unaffected.
+  const holders = votersWhere((disk) => disk.has(lost)).filter((voter) => voter !== server || !isVoter(server))
+  if (!isQuorum(holders, [voters]))
+    context.report(
+      'COMMITTED-DURABLE',
+      `server ${server} rolls back to ${Zxids.show(point)}, ` +
+        `so only [${holders.join(', ')}] have the committed transaction ${Zxids.show(lost)}`,
+    )
+}
+
+/** Checks that the written epoch does not decrease (E2), and records it. */
+const checkEpochWrite = (
+  { recordOf, report }: Context,
+  server: ServerId,
+  field: 'acceptedEpoch' | 'currentEpoch',
+  epoch: Epoch,
+): void => {
+  const record = recordOf(server)
+  if (epoch < record[field]) report('E2', `${field} of server ${server} decreases from ${record[field]} to ${epoch}`)
+  record[field] = epoch
+}
+
+/** Checks each new entry against its predecessor in the server's log, and records it. */
+const append = ({ recordOf, sequence }: Context, server: ServerId, entries: readonly Entry<Transaction>[]): void => {
+  const { written } = recordOf(server)
+  for (const entry of entries) {
+    sequence.appended(server, entry, written.at(-1) ?? Zxids.ZERO)
+    written.push(entry.zxid)
+  }
+}
+
+/** Returns the zxids up to `point`. Falls back to `[point]`, because the next append needs a predecessor. */
+const keptUpTo = (written: readonly Zxid[], point: Zxid): Zxid[] => {
+  const kept = written.filter((zxid) => !Zxids.isAfter(zxid, point))
+  return kept.length === 0 ? [point] : kept
+}

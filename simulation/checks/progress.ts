@@ -1,0 +1,164 @@
+/** Checks liveness after all faults have ended, and while a minority of the voters stays faulty (LIVE-1…4). */
+import type { ServerId } from '../../src/core/configuration.js'
+import type { Epoch } from '../../src/core/zxid.js'
+import type { PersistentFault, WorldOptions } from '../world/options.js'
+import { votersOf } from '../world/options.js'
+import { quorumPredicateOf } from '../world/quorums.js'
+import type { CheckedWorld } from './checked-world.js'
+
+/** The deadline for a write to commit once no new faults are injected (LIVE-1…4). */
+export const LIVENESS_MS = 60_000
+
+const STEP_MS = 2_000
+
+/**
+ * Ends all faults and restarts all stopped servers. A write must then commit within `LIVENESS_MS`, or a LIVENESS
+ * violation is reported.
+ */
+export const settle = (world: CheckedWorld): void => {
+  world.run({ kind: 'heal' })
+  for (const server of world.servers) {
+    world.run({ kind: 'repair', server })
+    world.run({ kind: 'restart', server })
+  }
+  if (!awaitCommit(world, world.servers))
+    world.report(
+      'LIVENESS',
+      `no write commits within ${LIVENESS_MS} ms after the last fault; ${world.fatals().join('; ')}`,
+    )
+}
+
+/** Checks that every incomplete voter becomes complete within `LIVENESS_MS` (ELEC-10). Call this after `settle`. */
+export const checkRepairs = (world: CheckedWorld, options: WorldOptions): void => {
+  const incomplete = (): readonly ServerId[] =>
+    votersOf(options).filter((voter) => world.stateOf(voter)?.peer.incomplete !== undefined)
+  for (let waitedMs = 0; waitedMs < LIVENESS_MS && incomplete().length > 0; waitedMs += STEP_MS)
+    world.run({ kind: 'advance', ms: STEP_MS })
+  for (const voter of incomplete())
+    world.report('LIVE-1', `server ${voter} is still incomplete ${LIVENESS_MS} ms after the last fault`)
+}
+
+/**
+ * Retries a write while keeping the given servers running. Returns true if the write commits before the deadline, or if
+ * a violation ends the run.
+ */
+const awaitCommit = (world: CheckedWorld, servers: readonly ServerId[]): boolean => {
+  // Only writes that are sent from now on count.
+  const lastInvokedAt = world.history().calls.reduce((latest, call) => Math.max(latest, call.invoked), 0)
+  for (let waitedMs = 0; waitedMs < LIVENESS_MS; waitedMs += STEP_MS) {
+    for (const server of servers) if (!world.isUp(server)) world.run({ kind: 'restart', server })
+    // Send a new request each time, because the session may have expired.
+    world.run({ kind: 'request', client: 0, action: { op: 'createSequential', path: '/settled', value: 0 } })
+    world.run({ kind: 'advance', ms: STEP_MS })
+    if (world.violation() !== undefined || hasCommitted(world, lastInvokedAt)) return true
+  }
+  return false
+}
+
+/** Returns whether a create that a client invoked after the logical time `after` has succeeded. */
+const hasCommitted = (world: CheckedWorld, after: number): boolean =>
+  world
+    .history()
+    .calls.some(
+      (call) =>
+        call.invoked > after &&
+        call.operation.op === 'create' &&
+        call.outcome.kind === 'ok' &&
+        call.outcome.result.error === 'OK',
+    )
+
+/**
+ * The time for which the leader must stay stable. This is longer than `initLimit`, the interval at which the leader
+ * runs its admission check.
+ */
+const STABLE_MS = 6_000
+const POLL_MS = 250
+
+/**
+ * Checks liveness with a persistent fault on a minority of the voters and no other faults (LIVE-4). A write must commit
+ * in time. The leader must not change, unless a connected voter has promised a higher epoch (DISC-2).
+ */
+export const checkMinorityFault = (world: CheckedWorld, options: WorldOptions): void => {
+  const { lasting: fault } = options
+  const faulty = fault === undefined ? [] : minorityOf(world, options)
+  if (fault === undefined || faulty.length === 0) return
+  const healthy = world.servers.filter((server) => !faulty.includes(server))
+  // End the faults of the schedule, so that only the persistent fault remains.
+  world.run({ kind: 'heal' })
+  for (const server of world.servers) world.run({ kind: 'repair', server })
+  for (const server of faulty) injectFault(world, server, fault)
+  const why = `although the only fault is ${fault} on servers [${faulty.join(', ')}]`
+  const keptRunning = fault === 'crash' ? healthy : world.servers
+  if (!awaitCommit(world, keptRunning))
+    return world.report('LIVE-4', `no write commits within ${LIVENESS_MS} ms ${why}`)
+  // A server with a slow disk still communicates. The other faults disconnect it.
+  const connected = fault === 'slowDisk' ? world.servers : healthy
+  checkLeaderIsStable(world, connected, why)
+}
+
+/** Checks for `STABLE_MS` that the `connected` servers keep their leader. `why` ends the violation's message. */
+const checkLeaderIsStable = (world: CheckedWorld, connected: readonly ServerId[], why: string): void => {
+  let last = sampleEpochs(world, connected)
+  for (let watchedMs = 0; watchedMs < STABLE_MS && world.violation() === undefined; watchedMs += POLL_MS) {
+    world.run({ kind: 'advance', ms: POLL_MS })
+    const now = sampleEpochs(world, connected)
+    // A voter that has promised a higher epoch cannot follow this leader, which justifies a new election.
+    const hadStableLeader = last.leaderEpoch !== undefined && last.promised <= last.leaderEpoch
+    if (hadStableLeader && now.leaderEpoch !== last.leaderEpoch)
+      return world.report('LIVE-4', `the leader of epoch ${last.leaderEpoch} loses leadership ${why}`)
+    last = now
+  }
+}
+
+/**
+ * Returns a maximal set of voters that can fail while a quorum remains. The set must include all voters with damaged
+ * disks. Returns an empty list if that is impossible. The seed selects the other voters.
+ */
+const minorityOf = (world: CheckedWorld, options: WorldOptions): readonly ServerId[] => {
+  const voters = votersOf(options)
+  const isQuorum = quorumPredicateOf(voters, options.groups)
+  const from = options.seed % voters.length
+  const rotated = [...voters.slice(from), ...voters.slice(0, from)]
+  const unsound = rotated.filter((voter) => !world.isSound(voter))
+  // Add each voter if the others still form a quorum. Damaged (`unsound`) voters go first.
+  const faulty = [...unsound, ...rotated.filter(world.isSound)].reduce<readonly ServerId[]>((chosen, voter) => {
+    const extended = [...chosen, voter]
+    return isQuorum(voters.filter((other) => !extended.includes(other))) ? extended : chosen
+  }, [])
+  return unsound.every((voter) => faulty.includes(voter)) ? faulty : []
+}
+
+/** The disk slowdown factor. It is small enough that a leader with a slow disk can still establish its epoch. */
+const SLOW_FACTOR = 30
+
+/** Applies a persistent fault to the server. The fault lasts until it is repaired. */
+const injectFault = (world: CheckedWorld, server: ServerId, fault: PersistentFault): void => {
+  switch (fault) {
+    case 'crash':
+      return world.run({ kind: 'crash', server })
+    case 'isolation':
+      return world.run({ kind: 'isolate', server })
+    case 'inboundLoss':
+      return world.run({ kind: 'isolate', server, direction: 'in' })
+    case 'outboundLoss':
+      return world.run({ kind: 'isolate', server, direction: 'out' })
+    case 'slowDisk':
+      return world.run({ kind: 'slowDisk', server, factor: SLOW_FACTOR })
+  }
+}
+
+interface EpochSample {
+  /** The highest epoch that currently has an established leader, if any. */
+  readonly leaderEpoch: Epoch | undefined
+  readonly promised: Epoch
+}
+
+/** Returns the highest epoch with an established leader, and the highest acceptedEpoch, among the running servers. */
+const sampleEpochs = (world: CheckedWorld, servers: readonly ServerId[]): EpochSample => {
+  const peers = servers.flatMap((server) => world.stateOf(server)?.peer ?? [])
+  const epochs = peers.flatMap(({ service }) => (service.kind === 'Leader' ? [service.epoch] : []))
+  return {
+    leaderEpoch: epochs.length === 0 ? undefined : Math.max(...epochs),
+    promised: Math.max(0, ...peers.map(({ acceptedEpoch }) => acceptedEpoch)),
+  }
+}

@@ -1,0 +1,83 @@
+/** Compares a server's whole database with the model, and recomputes the totals that the server keeps up to date. */
+import { metricsOf } from '../../../src/server/metrics.js'
+import type { Database } from '../../../src/service/database.js'
+import { digestOf, ephemeralBytesOf, ephemeralsOf, reapableOf } from '../../../src/service/database.js'
+import { CONFIGURATION_PATH } from '../../../src/service/path.js'
+import type { SessionId } from '../../../src/service/session.js'
+import { showSessionId } from '../../../src/service/session.js'
+import * as SortedMaps from '../../../src/service/sorted-map.js'
+import type { Node } from '../../../src/service/tree.js'
+import { statOf, subtree } from '../../../src/service/tree.js'
+import { tryReload } from '../../world/disks/codec.js'
+import type { ModelReplica } from './replica.js'
+import type { ObservedStep } from './step.js'
+import { expectEqual, sumOf, utf8Bytes } from './step.js'
+
+/** Reports differences between the database and the model in nodes, sessions and totals. */
+export const checkDatabase = (step: ObservedStep, replica: ModelReplica, database: Database): void => {
+  const nodes = [...subtree('', database.tree.root)]
+  checkNodes(step, replica, nodes)
+  checkTreeTotals(step, database, nodes)
+  checkReload(step, database)
+  const reapable = SortedMaps.keys(reapableOf(database)).toSorted()
+  expectEqual(step, 'NODE-LIFETIME', 'TTL nodes and containers', reapable, [...replica.lifetimes.keys()].sort())
+  const ephemeralCount = nodes.filter(([, node]) => statOf(node).ephemeralOwner !== 0n).length
+  checkSessions(step, replica, database, ephemeralCount)
+}
+
+/** All nodes of a tree in pre-order. The root comes first, and its path is empty. */
+type NodeList = readonly (readonly [path: string, node: Node])[]
+
+/** Compares the set of paths with the model, and then each node's data, ACL and stat. */
+const checkNodes = (step: ObservedStep, replica: ModelReplica, nodes: NodeList): void => {
+  expectEqual(step, 'SM-1', 'paths', nodes.map(([path]) => path || '/').sort(), replica.service.paths())
+  for (const [path, node] of nodes) {
+    const { data, stat } = replica.read('getData', path)
+    // A missing node was reported above. The model does not track the configuration node's contents.
+    if (stat === undefined || path === CONFIGURATION_PATH) continue
+    const expected = { data, acl: replica.read('getACL', path).acl, stat: { ...stat, ...replica.timesOf(stat) } }
+    expectEqual(step, 'SM-1', `node ${path || '/'}`, { data: node.data, acl: node.acl, stat: statOf(node) }, expected)
+  }
+}
+
+/** Checks the tree's stored counts and sizes against totals that are recomputed from its nodes. */
+const checkTreeTotals = (step: ObservedStep, { tree }: Database, nodes: NodeList): void => {
+  const descendants = nodes.slice(1)
+  const descendantBytes = sumOf(descendants, ([, { data }]) => data?.length ?? 0)
+  expectEqual(step, 'ACCOUNTING', 'node count of the tree', tree.nodeCount, nodes.length)
+  expectEqual(step, 'ACCOUNTING', 'descendant count of the root', tree.root.descendantCount, descendants.length)
+  expectEqual(step, 'ACCOUNTING', 'data size below the root', tree.root.descendantBytes, descendantBytes)
+}
+
+/** Checks that saving and loading a snapshot preserves the digest and the size of the tree. */
+const checkReload = (step: ObservedStep, database: Database): void => {
+  const summaryOf = (each: Database): unknown => ({ digest: digestOf(each), size: each.tree.approximateDataSize })
+  const copy = tryReload(database)
+  expectEqual(step, 'SM-5', 'the tree after a reload', copy && summaryOf(copy), summaryOf(database))
+}
+
+/** Checks every session and the related metrics. `ephemeralCount` is the number of ephemeral nodes in the tree. */
+const checkSessions = (step: ObservedStep, replica: ModelReplica, database: Database, ephemeralCount: number): void => {
+  let ownedCount = 0
+  for (const session of replica.sessions.keys()) ownedCount += checkSession(step, replica, database, session)
+  expectEqual(step, 'SESS-1', 'ephemeral nodes with a live owner', ownedCount, ephemeralCount)
+  const metrics = metricsOf({ ...step.after, database })
+  const expected = { ...metrics, globalSessions: replica.sessions.size, ephemeralCount, digestMismatches: 0 }
+  expectEqual(step, 'ACCOUNTING', 'metrics', metrics, expected)
+}
+
+const LENGTH_PREFIX_BYTES = 4
+
+/** Compares a session's timeout and ephemeral nodes with the model. Returns the model's number of those nodes. */
+const checkSession = (step: ObservedStep, replica: ModelReplica, database: Database, session: SessionId): number => {
+  const listing = replica.service.execute(session, { op: 'getEphemerals', prefix: null }, database.lastProcessed)
+  const paths = listing.children ?? []
+  const name = `session ${showSessionId(session)}`
+  const timeoutMs = SortedMaps.get(database.sessions, session)
+  expectEqual(step, 'SESS-1', `timeout of ${name}`, timeoutMs, replica.sessions.get(session))
+  expectEqual(step, 'SESS-1', `ephemeral nodes of ${name}`, ephemeralsOf(database, session).toSorted(), paths)
+  const storedBytes = ephemeralBytesOf(database, session)
+  const encodedBytes = sumOf(paths, (path) => LENGTH_PREFIX_BYTES + utf8Bytes(path))
+  expectEqual(step, 'ACCOUNTING', `total size of the ephemeral paths of ${name}`, storedBytes, encodedBytes)
+  return paths.length
+}

@@ -1,0 +1,294 @@
+/**
+ * Checks each proposal of one leader against the model, and records the response that its client must get.
+ *
+ * `replica` is the model of the database. A lease tracks a live session's timeout and the server that owns it. A cxid
+ * is the client's request number, or 0 if no client sent a request.
+ */
+import type { ServerId } from '../../../src/core/configuration.js'
+import { committedZxid, lastZxid } from '../../../src/core/history.js'
+import type { Entry } from '../../../src/core/message.js'
+import * as Sequences from '../../../src/core/sequence.js'
+import type { Learner } from '../../../src/core/state.js'
+import type { Zxid } from '../../../src/core/zxid.js'
+import * as Zxids from '../../../src/core/zxid.js'
+import { errorCodeOf, errorNameOf } from '../../../src/service/error.js'
+import type { ErrorName } from '../../../src/service/error.js'
+import type { MultiOperation, SetAclRequest, WriteRequest } from '../../../src/service/request.js'
+import type { SessionId } from '../../../src/service/session.js'
+import { showSessionId } from '../../../src/service/session.js'
+import type { Transaction, TransactionRecord } from '../../../src/service/transaction.js'
+import { isOrdered } from '../../../src/server/ordered.js'
+import { requestKey } from '../../../model/consistency/history/history.js'
+import type { Result } from '../../../model/sequential/result.js'
+import type { TimerModel } from './lifetimes.js'
+import { Leases, ReapingCheck } from './lifetimes.js'
+import type { ModelReplica, ModelWrite, ReceivedRequest } from './replica.js'
+import { changesOf, deletionOf, errorOf } from './replica.js'
+import type { ObservedStep } from './step.js'
+import { expectAtMost, expectEqual, sumOf, utf8Bytes } from './step.js'
+
+/** The zxid, session and time of a proposal. */
+type ProposalContext = Omit<ModelWrite, 'ids' | 'operation'>
+
+export class LeaderCheck {
+  /**
+   * For each learner, the zxids that must commit before its pending syncs complete. A sync waits for the last proposal
+   * that preceded it.
+   */
+  private readonly syncs = new Map<ServerId, Zxid[]>()
+  readonly leases: Leases
+  private readonly reaping: ReapingCheck
+  /** Sessions that have ended, but for which the leader has not yet proposed a closeSession. */
+  private readonly draining = new Set<SessionId>()
+
+  /** @param replica includes every proposal, committed or not */
+  constructor(
+    step: ObservedStep,
+    timers: TimerModel,
+    private readonly replica: ModelReplica,
+    private readonly requests: ReadonlyMap<string, ReceivedRequest>,
+  ) {
+    this.leases = new Leases(timers, 'session.expiry')
+    this.reaping = new ReapingCheck(timers, replica)
+    for (const [session, timeoutMs] of replica.sessions) this.leases.grant(step, session, timeoutMs)
+    for (const lease of this.leases.live.values()) lease.unreportedMs = step.now.monotonicMs + step.config.tickTimeMs
+  }
+
+  /** Checks one step of the leader: its proposals, session lifetimes, node expiry and syncs. */
+  observe(step: ObservedStep): void {
+    this.receiveFromLearner(step)
+    for (const effect of step.effects)
+      if (effect.kind === 'Persist' && effect.durable.kind === 'Append')
+        for (const entry of effect.durable.entries) this.checkProposal(step, entry)
+    // The server stepped down in this step, so its remaining duties have ended.
+    if (step.after.leadership === undefined) return
+    // `closing` lists the ended sessions whose ephemeral nodes the leader is still deleting in batches.
+    const closing = Sequences.toArray(step.after.leadership.closing)
+    for (const { sessionId, cxid } of closing) this.end(step, sessionId, cxid)
+    // A session is `draining` from its end until its closeSession is proposed, so it must still be listed.
+    for (const session of this.draining)
+      if (!closing.some(({ sessionId }) => sessionId === session))
+        step.report('SESS-1', `session ${showSessionId(session)} has ended without a closeSession`)
+    this.allowDelays(step)
+    this.leases.check(step)
+    this.reaping.check(step)
+    this.checkSyncs(step)
+  }
+
+  /** Resumes a session on the given server (SESS-4). Returns whether the session is still alive. */
+  resume(step: ObservedStep, session: SessionId, timeoutMs: number, owner: ServerId): boolean {
+    const isAlive = this.leases.live.has(session)
+    if (isAlive) this.leases.grant(step, session, timeoutMs, owner)
+    return isAlive
+  }
+
+  /** Tracks a synchronized learner's session activity and syncs, and checks its revalidations (SESS-4). */
+  private receiveFromLearner(step: ObservedStep): void {
+    const { event, effects } = step
+    if (event.kind !== 'Received' || event.side !== 'learner') return
+    const learner = syncedLearnersOf(step.before).find(({ id }) => id === event.from)
+    if (learner === undefined) return
+    const { packet } = event
+    if (packet.type === 'PING') for (const { id } of packet.touched ?? []) this.leases.touch(step, id, 'required')
+    if (packet.type === 'REQUEST' && packet.request.request.op === 'sync')
+      this.syncs.set(event.from, [...(this.syncs.get(event.from) ?? []), lastZxid(step.before.peer.history)])
+    if (packet.type !== 'REVALIDATE') return
+    const { sessionId, timeoutMs } = packet
+    const valid = this.resume(step, sessionId, timeoutMs, event.from)
+    // A probe may precede the response (SESS-7).
+    const sent = effects.flatMap((each) => (each.kind === 'Send' && each.packet.type !== 'PING' ? [each.packet] : []))
+    expectEqual(step, 'SESS-4', 'revalidation', sent, [{ type: 'REVALIDATED', sessionId, valid }])
+  }
+
+  /** Allows the delays of an expiry that SESS-7 requires: after this leader's lease has ended, or a learner's contact. */
+  private allowDelays(step: ObservedStep): void {
+    const { before, after, config, now } = step
+    const leaseMs = config.core.timing.syncLimit * config.core.timing.tickTimeMs
+    for (const lease of this.leases.live.values()) {
+      const { lastMs, owner, timeoutMs } = lease
+      if (before.leaseEndedAtMs !== undefined || after.leaseEndedAtMs !== undefined)
+        lastMs.optional = Math.max(lastMs.optional, now.monotonicMs)
+      const contact = owner === undefined ? undefined : after.contacts.get(owner)
+      if (contact === undefined) continue
+      const lostAtMs = now.monotonicMs - contact.receivedAtMs > leaseMs ? contact.receivedAtMs : contact.interruptedAtMs
+      const latestMs = lastMs.optional + timeoutMs / 2 + config.tickTimeMs
+      lease.unreportedMs = Math.max(lease.unreportedMs, Math.min(lostAtMs, latestMs) + config.tickTimeMs)
+    }
+  }
+
+  /** Checks that the leader answers a forwarded sync only after every earlier proposal has committed (READ-2). */
+  private checkSyncs({ event, effects, after, report }: ObservedStep): void {
+    // A learner that reconnects has dropped its pending syncs.
+    if (event.kind === 'Connected' && event.side === 'learner') this.syncs.delete(event.from)
+    for (const effect of effects) {
+      if (effect.kind !== 'Send' || effect.packet.type !== 'SYNC') continue
+      const awaited = this.syncs.get(effect.to)?.shift()
+      if (awaited !== undefined && Zxids.isAfter(awaited, committedZxid(after.peer.history)))
+        report('READ-2', `answered a sync from server ${effect.to} before ${Zxids.show(awaited)} was committed`)
+    }
+  }
+
+  /** Marks a session as ended. A cxid of 0 means that it expired, because no client requested the close. */
+  private end(step: ObservedStep, session: SessionId, cxid: number): void {
+    if (cxid === 0) this.leases.expire(step, session)
+    this.leases.live.delete(session)
+    this.draining.add(session)
+  }
+
+  /** Checks a proposal against the model. If a client requested it, records the outcome that the client must get. */
+  private checkProposal(step: ObservedStep, { zxid, transaction }: Entry<Transaction>): void {
+    const { sessionId: session, cxid, record, bytes } = transaction
+    const received = this.requests.get(requestKey(session, cxid))
+    const context = { zxid, session, timeMs: step.now.wallMs }
+    expectAtMost(step, `bytes of a ${record.type} transaction`, bytes.length, step.config.maximumTransactionBytes)
+    // The leader composes every closeSession itself, even if a client asked for it.
+    const result =
+      received !== undefined && record.type !== 'closeSession'
+        ? this.applyClientWrite(step, context, received, resultOfRecord(record))
+        : this.applyInternal(step, context, transaction)
+    if (received !== undefined && result !== undefined) received.outcome = { zxid, result }
+  }
+
+  /**
+   * Applies a transaction that the leader composes itself, and returns the model's result. A closeSession must list
+   * exactly the session's ephemeral nodes (SESS-1). Returns undefined if the leader may not compose such a transaction.
+   */
+  private applyInternal(step: ObservedStep, context: ProposalContext, transaction: Transaction): Result | undefined {
+    const { record } = transaction
+    const { session, zxid } = context
+    const operation = this.internalOperationOf(step, transaction)
+    if (operation === undefined) {
+      step.report('INTEGRITY', `no client has requested the proposed ${record.type}`)
+      return undefined
+    }
+    const parts = record.type === 'closeSession' ? (record.paths ?? []).map(deletionOf) : changesOf(operation)
+    expectAtMost(step, 'ephemeral nodes deleted in one step', parts.length, step.config.limits.endedNodesPerStep)
+    if (record.type === 'closeSession') {
+      const owned = this.replica.service.execute(session, { op: 'getEphemerals', prefix: null }, zxid).children
+      expectEqual(step, 'SESS-1', 'paths in a closeSession', record.paths?.toSorted(), owned)
+    }
+    // The leader's own transactions bypass ACLs, so they run with every identity.
+    return this.replica.append({ ...context, ids: 'everything', operation }, parts)
+  }
+
+  /**
+   * Returns the model operation for a transaction that opens or closes a session, or deletes expired nodes. Checks that
+   * the transaction is justified, and updates the leases. Returns undefined for any other transaction.
+   */
+  private internalOperationOf(step: ObservedStep, { record, sessionId, cxid }: Transaction): WriteRequest | undefined {
+    switch (record.type) {
+      case 'createSession': {
+        // The session's owner is the learner that forwarded the request, or else the leader.
+        const owner = step.event.kind === 'Received' ? step.event.from : step.config.core.self
+        this.leases.grant(step, sessionId, record.timeoutMs, owner)
+        return { op: 'createSession', timeoutMs: record.timeoutMs }
+      }
+      case 'closeSession':
+        if (cxid === 0 && !this.leases.live.has(sessionId) && !this.draining.has(sessionId))
+          step.report('SESS-2', `session ${showSessionId(sessionId)} expires after it has ended`)
+        this.end(step, sessionId, cxid)
+        this.draining.delete(sessionId)
+        return { op: 'closeSession' }
+      case 'deleteContainer':
+        this.reaping.deleting(step, record.path)
+        return { op: 'deleteContainer', path: record.path }
+      case 'multi': {
+        // The leader composes a multi only to delete a batch of an ended session's ephemeral nodes.
+        const paths = record.records.flatMap((each) => (each.type === 'delete' ? [each.path] : []))
+        for (const path of paths)
+          if (!this.draining.has(this.replica.read('getData', path).stat?.ephemeralOwner ?? 0n))
+            step.report('SESS-1', `deleted ${path}, which did not belong to an ended session`)
+        return { op: 'multi', operations: paths.map(deletionOf) }
+      }
+      default:
+        return undefined
+    }
+  }
+
+  /**
+   * Applies a client's write to the model, and returns the result that the client must receive. `proposed` holds the
+   * error codes in the leader's transaction, which must match the model's. If the model has nothing to apply, the
+   * result is `proposed` itself.
+   */
+  private applyClientWrite(
+    step: ObservedStep,
+    context: ProposalContext,
+    received: ReceivedRequest,
+    proposed: Result,
+  ): Result {
+    const { request, ids } = received
+    const error = errorOf(proposed)
+    // The expected error if the session has expired or moved.
+    const refusal = this.admitSession(step, context.session, received, error)
+    // A request that is not a write, or an empty multi, changes nothing.
+    if (!isOrdered(request) || request.op === 'sync' || proposed.results?.length === 0) return proposed
+    // The leader may reject a request whose transaction could exceed the size limit.
+    if (error === 'MARSHALLINGERROR' && maximumBytesOf(received) > step.config.maximumTransactionBytes) return proposed
+    const subject = `outcome of ${request.op}${'path' in request ? ` ${request.path}` : ''}`
+    if (refusal !== undefined) {
+      // The server validates the request before it notices an expiry, so a validation error may hide that refusal.
+      if (refusal === 'SESSIONMOVED' || !CHECKED_BEFORE_SESSION.includes(error))
+        expectEqual(step, 'SESS-4', subject, error, refusal)
+      return proposed
+    }
+    const result = this.replica.append({ ...context, ids, operation: request }, changesOf(request))
+    expectEqual(step, 'SM-1', subject, error, errorOf(result))
+    return result
+  }
+
+  /**
+   * Returns an error if the session has expired or is owned by another server than `through`, which received the
+   * request. Otherwise extends the session's lease. `proposed` is the error in the leader's transaction.
+   */
+  private admitSession(
+    step: ObservedStep,
+    session: SessionId,
+    { through, hasLocalSession }: ReceivedRequest,
+    proposed: ErrorName,
+  ): ErrorName | undefined {
+    const lease = this.leases.live.get(session)
+    if (lease === undefined) {
+      // With local sessions enabled, an unknown session may be either closed or local to a learner. The leader cannot
+      // distinguish the two cases.
+      const mayBeLocal = step.config.localSessions !== 'Disabled' && proposed !== 'SESSIONEXPIRED'
+      return hasLocalSession || mayBeLocal ? undefined : 'SESSIONEXPIRED'
+    }
+    // A new leader does not know the owners, so the first server to forward a request becomes the owner.
+    lease.owner ??= through
+    if (lease.owner !== through) return 'SESSIONMOVED'
+    this.leases.touch(step, session, 'required')
+    return undefined
+  }
+}
+
+const syncedLearnersOf = ({ peer: { role } }: ObservedStep['after']): readonly Learner[] =>
+  role.kind === 'Leading' ? role.learners.filter(({ stage }) => stage.kind === 'Synced') : []
+
+const CHECKED_BEFORE_SESSION: readonly ErrorName[] = [
+  'BADARGUMENTS',
+  'UNIMPLEMENTED',
+  'MARSHALLINGERROR',
+  'RECONFIGDISABLED',
+]
+
+const resultOfRecord = (record: TransactionRecord): Result =>
+  record.type === 'multi'
+    ? { error: 'OK', results: record.records.map(resultOfRecord) }
+    : { error: record.type === 'error' ? errorNameOf(errorCodeOf(record.error)) : 'OK' }
+
+/** An upper bound on the size of the fixed fields of a transaction or record. */
+const OVERHEAD_BYTES = 48
+
+/**
+ * An upper bound on the size of the request's transaction. An `auth` ACL entry expands to all of the client's
+ * identities. Each entry has 12 bytes of permissions and lengths.
+ */
+const maximumBytesOf = ({ request, ids }: ReceivedRequest): number =>
+  OVERHEAD_BYTES +
+  sumOf<MultiOperation | SetAclRequest>(request.op === 'setACL' ? [request] : changesOf(request), (part) => {
+    const named = ('acl' in part ? (part.acl ?? []) : []).flatMap(({ id }) => (id.scheme === 'auth' ? ids : [id]))
+    const dataBytes = 'data' in part ? (part.data?.length ?? 0) : 0
+    return (
+      OVERHEAD_BYTES + utf8Bytes(part.path) + dataBytes + sumOf(named, ({ scheme, id }) => 12 + utf8Bytes(scheme + id))
+    )
+  })

@@ -1,0 +1,37 @@
+/** The input type and assertions of the service checks. */
+import type { ServerTimer } from '../../../src/server/event.js'
+import { describeDifferences } from '../../world/differences.js'
+import type { Report, Step } from '../../world/world-observer.js'
+
+/** A step, and a function that reports violations of its server. */
+export interface ObservedStep extends Step {
+  readonly report: Report
+}
+
+/** Returns whether `timer` triggered the step. */
+export const hasFired = ({ event }: ObservedStep, timer: ServerTimer): boolean =>
+  event.kind === 'TimerFired' && event.timer === timer
+
+/** Reports `clause` with the fields that differ, if any. Pass several values as a record, so that each has a name. */
+export const expectEqual = (
+  step: ObservedStep,
+  clause: string,
+  subject: string,
+  actual: unknown,
+  expected: unknown,
+): void => {
+  const differences = describeDifferences(expected, actual)
+  if (differences !== undefined) step.report(clause, `${subject}: ${differences}`)
+}
+
+/** Reports a value that exceeds its limit. */
+export const expectAtMost = (step: ObservedStep, subject: string, actual: number, limit: number): void => {
+  if (actual > limit) step.report('LIMITS', `${subject}: ${actual} exceeds the limit of ${limit}`)
+}
+
+/** Returns the sum of `measure` over all items. */
+export const sumOf = <A>(items: Iterable<A>, measure: (item: A) => number): number =>
+  [...items].reduce((sum, item) => sum + measure(item), 0)
+
+/** Returns the length of the text in UTF-8 bytes. */
+export const utf8Bytes = (text: string): number => new TextEncoder().encode(text).length

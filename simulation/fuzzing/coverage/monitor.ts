@@ -1,0 +1,255 @@
+/**
+ * Records probe hits from server steps and from simulated disk events. All effects of a step count, even if a crash
+ * interrupts the step.
+ *
+ * A *probe* is a named situation that the fuzzer should reach, and probes.ts describes each one. `hit` records one
+ * occurrence. `before` and `after` are a server's states around one step.
+ */
+import type { ServerId } from '../../../src/core/configuration.js'
+import type { Durable } from '../../../src/core/effect.js'
+import * as Histories from '../../../src/core/history.js'
+import type { Peer } from '../../../src/core/peer.js'
+import * as Sequences from '../../../src/core/sequence.js'
+import type { Leading, Role } from '../../../src/core/state.js'
+import type { Zxid } from '../../../src/core/zxid.js'
+import * as Zxids from '../../../src/core/zxid.js'
+import type { Packet } from '../../../src/server/packet.js'
+import type { ServerEvent } from '../../../src/server/event.js'
+import type { Transaction } from '../../../src/service/transaction.js'
+import type { Step, WorldObserver } from '../../world/world-observer.js'
+import { monitorClients } from './client-monitor.js'
+import type { ReconfigurationMonitor } from './reconfiguration-monitor.js'
+import { monitorReconfigurations } from './reconfiguration-monitor.js'
+import type { Hit } from './probes.js'
+import { monitorRareStates } from './rare-state-monitor.js'
+
+type State = Peer<Transaction>
+
+/** Returns an observer of one run that calls `hit` for each probe hit. */
+export const makeCoverageMonitor = (hit: Hit): WorldObserver => {
+  const run = freshRun(hit)
+  const monitors = [monitorClients(hit), run.reconfigurations.watch, monitorRareStates(hit)]
+  return {
+    ...monitorDisks(hit, run),
+    beforeEffects: (step) => {
+      onStep(hit, run, step)
+      for (const watch of monitors) watch(step)
+    },
+  }
+}
+
+/** Records the protocol probes for one step of a server. */
+const onStep = (hit: Hit, run: RunState, step: Step): void => {
+  const { id, event } = step
+  const [before, after] = [step.before.peer, step.after.peer]
+  if (event.kind === 'Received') onPacket(hit, before, event.packet, after)
+  if (before.role !== after.role) onRole(hit, run, before, event, after)
+  if (before.history !== after.history) onHistory(hit, run, before, after)
+  if (before.incomplete !== undefined) onIncomplete(hit, before, after)
+  onService(hit, run, id, before, after)
+  for (const effect of step.effects) {
+    if (effect.kind === 'Send') onSend(hit, after, effect.packet)
+    if (effect.kind === 'SaveSnapshot') hit('snapshotStored')
+  }
+}
+
+interface RunState {
+  committed: Zxid
+  /** Established leaders. */
+  readonly leaders: Set<ServerId>
+  readonly roles: Map<ServerId, Role<Transaction>>
+  /** The number of election rounds that each server has entered since it last served clients. */
+  readonly rounds: Map<ServerId, number>
+  readonly reconfigurations: ReconfigurationMonitor
+}
+
+const freshRun = (hit: Hit): RunState => ({
+  committed: Zxids.ZERO,
+  leaders: new Set(),
+  roles: new Map(),
+  rounds: new Map(),
+  reconfigurations: monitorReconfigurations(hit),
+})
+
+// --- messages
+
+/** Records the probes for a packet that a server received from a peer. */
+const onPacket = (hit: Hit, before: State, packet: Packet, after: State): void => {
+  switch (packet.type) {
+    case 'TRUNC':
+      hit('trunc')
+      return
+    case 'SNAP':
+      hit('snap')
+      return
+    case 'NEWLEADER':
+      onNewLeader(hit, before.role)
+      return
+    case 'LEADERINFO':
+      // The learner rejected a stale epoch and returned to the election.
+      if (packet.epoch < before.acceptedEpoch && after.role.kind === 'Looking') hit('refused')
+      return
+    case 'FOLLOWERINFO':
+      // The leader stepped down, because the sender has promised a later epoch.
+      if (hasEpoch(before.role) && after.role.kind === 'Looking') hit('promisedLater')
+      return
+    case 'ACKEPOCH':
+      // The leader stepped down, because the sender has a later history.
+      if (before.role.kind === 'Leading' && after.role.kind === 'Looking') hit('followerAhead')
+      return
+    case 'INFORM':
+      if (Zxids.isAfter(Histories.committedZxid(after.history), Histories.committedZxid(before.history))) hit('inform')
+      return
+    case 'REQUEST':
+      hit('forwarded')
+      return
+    default:
+  }
+}
+
+/** Returns whether the server is a leader that has chosen its epoch. */
+const hasEpoch = (role: Role<Transaction>): boolean => role.kind === 'Leading' && role.phase.kind !== 'CollectingEpochs'
+
+/** Records whether a learner synchronized with an empty or a non-empty DIFF. */
+const onNewLeader = (hit: Hit, role: Role<Transaction>): void => {
+  if ((role.kind !== 'Following' && role.kind !== 'Observing') || role.phase.kind !== 'Receiving') return
+  const { snapshot, entries } = role.phase.batch
+  if (snapshot === undefined) hit(entries.length === 0 ? 'emptyDiff' : 'diff')
+}
+
+/** Records the probes for a sent packet. An ACKEPOCH with epoch -1 does not count toward the leader's quorum. */
+const onSend = (hit: Hit, after: State, packet: Packet): void => {
+  if (packet.type === 'ACKEPOCH' && packet.currentEpoch === Zxids.REPEATED_PROMISE) hit('notCounted')
+  if (packet.type === 'ACKEPOCH' && after.incomplete !== undefined && !Zxids.equals(packet.lastZxid, Zxids.UNTRUSTED))
+    hit('incompleteCounts')
+  if (packet.type === 'SNAP' && isEstablishedLeader(after) && inFlight(after) > 0) hit('snapUnderLoad')
+}
+
+// --- roles
+
+/** Records the probes for a change of role state: elections, new leaders, and timeouts on a leader. */
+const onRole = (hit: Hit, run: RunState, before: State, event: ServerEvent, after: State): void => {
+  run.roles.set(after.self, after.role)
+  if (after.role.kind === 'Looking') {
+    // `waiting` holds the learners that connected before this server finished its election.
+    if (after.role.waiting.size > 0) hit('earlyLearner')
+    countRounds(hit, run, before, after)
+  }
+  const isElected = before.role.kind === 'Looking' && after.role.kind === 'Leading'
+  // The new leader's log extends beyond everything that this run has committed.
+  if (isElected && Zxids.isAfter(Histories.lastZxid(after.history), run.committed)) hit('uncommittedTail')
+  if (before.role.kind !== 'Leading' || event.kind !== 'TimerFired') return
+  // A leader checks its quorum on the PING timer, and drops silent learners on a timer too.
+  if (after.role.kind === 'Looking' && event.timer === 'leader.ping') hit('stepsDown')
+  if (after.role.kind === 'Leading' && after.role.learners.length < before.role.learners.length) hit('dropsSilent')
+}
+
+/** Records the probes for a step of a server that has lost data (ELEC-10). */
+const onIncomplete = (hit: Hit, { role }: State, after: State): void => {
+  if (after.incomplete === undefined) hit('completeAgain')
+  if (role.kind === 'Looking' && role.finalizing && after.role.kind === 'Following') hit('incompleteVotes')
+}
+
+const MANY_ROUNDS = 3
+
+/** Counts a server's election rounds since it last served clients, and records when they reach `MANY_ROUNDS`. */
+const countRounds = (hit: Hit, run: RunState, before: State, after: State): void => {
+  if (after.round === before.round) return
+  const rounds = (run.rounds.get(after.self) ?? 0) + 1
+  run.rounds.set(after.self, rounds)
+  if (rounds === MANY_ROUNDS) hit('threeRounds')
+}
+
+/** Tracks which servers serve clients as leaders, and records when two do so at once or an observer starts to serve. */
+const onService = (hit: Hit, run: RunState, self: ServerId, before: State, after: State): void => {
+  if (before.service === after.service) return
+  if (after.service.kind !== 'NotServing') run.rounds.delete(self)
+  if (after.service.kind === 'Observer') hit('observerSynchronized')
+  if (after.service.kind === 'Leader') run.leaders.add(self)
+  else run.leaders.delete(self)
+  if (run.leaders.size > 1) hit('twoLeaders')
+}
+
+// --- histories
+
+type LeadingState = State & { readonly role: Leading }
+
+const isEstablishedLeader = (peer: State): peer is LeadingState =>
+  peer.role.kind === 'Leading' && peer.role.phase.kind === 'Broadcasting'
+
+/** Returns the number of uncommitted proposals. */
+const inFlight = ({ history }: State): number => history.entries.length - history.delivered
+
+const PIPELINE_DEPTH = 5
+const THIRD_EPOCH = 3
+
+/** Tracks the highest committed zxid, and records the probes for a change to a server's history. */
+const onHistory = (hit: Hit, run: RunState, before: State, after: State): void => {
+  const committed = Histories.committedZxid(after.history)
+  const hasCommittedMore = Zxids.isAfter(committed, Histories.committedZxid(before.history))
+  if (hasCommittedMore && Zxids.isAfter(committed, run.committed)) run.committed = committed
+  if (isEstablishedLeader(after)) onLeaderHistory(hit, before, after, hasCommittedMore)
+  else if (hasCommittedMore && after.role.kind === 'Following' && isOwnRecordPending(after, committed))
+    hit('deliveredBeforeSync')
+}
+
+/** Records the probes for an established leader's number of in-flight proposals and for commits in its own epoch. */
+const onLeaderHistory = (hit: Hit, before: State, after: LeadingState, hasCommittedMore: boolean): void => {
+  const count = inFlight(after)
+  if (count > inFlight(before)) {
+    if (count === 2) hit('twoInFlight')
+    if (count === PIPELINE_DEPTH) hit('pipeline')
+  }
+  const committed = Histories.committedZxid(after.history)
+  // Skip commits of the initial history. Counter 0 marks the start of an epoch and is not a proposal.
+  if (!hasCommittedMore || committed.counter === 0 || committed.epoch !== after.currentEpoch) return
+  hit('commit')
+  if (committed.epoch >= THIRD_EPOCH) hit('thirdEpoch')
+  // `ownAck` is the last zxid on the leader's own disk, so the followers alone formed this quorum.
+  if (Zxids.isBefore(after.role.ownAck, committed)) hit('committedByOthers')
+}
+
+/** Returns whether an entry up to `zxid` is not yet durable on this server. */
+const isOwnRecordPending = ({ pending }: State, zxid: Zxid): boolean =>
+  Sequences.toArray(pending).some((completion) => completion.kind === 'Entry' && !Zxids.isAfter(completion.zxid, zxid))
+
+/** Tracks each server's unsynced writes and last durable write, to classify the data loss in a crash. */
+const monitorDisks = (hit: Hit, run: RunState): WorldObserver => {
+  const pending = new Map<ServerId, readonly Durable<Transaction>[]>()
+  const last = new Map<ServerId, Durable<Transaction>['kind']>()
+  const pendingOf = (server: ServerId): readonly Durable<Transaction>[] => pending.get(server) ?? []
+  return {
+    started: (server, { durable: { base, loss } }) => {
+      run.roles.delete(server)
+      run.rounds.delete(server)
+      if (!Zxids.equals(base, Zxids.ZERO)) hit('snapshotRestart')
+      if (loss !== undefined) hit(loss.kind === 'Empty' ? 'emptyDisk' : 'damagedDisk')
+    },
+    beforeEffect: (server, effect) => {
+      if (effect.kind === 'Persist') pending.set(server, [...pendingOf(server), effect.durable])
+    },
+    stored: (server, durable) => {
+      last.set(server, durable.kind)
+      // Writes become durable in the order in which they were issued.
+      pending.set(server, pendingOf(server).slice(1))
+    },
+    stopped: (server) => {
+      const lost = pendingOf(server)
+      if (lost.some(({ kind }) => kind === 'Append')) hit('suffixLost')
+      if (lost.some(({ kind }) => kind === 'AcceptedEpoch')) hit('promiseLost')
+      // The crash fell in the window after the new history was durable and before currentEpoch was.
+      if (lost[0]?.kind === 'CurrentEpoch' && isHistoryWrite(last.get(server))) hit('window')
+      pending.delete(server)
+      onCrash(hit, run, server)
+    },
+  }
+}
+
+const isHistoryWrite = (kind: Durable<Transaction>['kind'] | undefined): boolean =>
+  kind === 'Append' || kind === 'Truncate' || kind === 'Snapshot'
+
+const onCrash = (hit: Hit, run: RunState, server: ServerId): void => {
+  if (run.roles.get(server)?.kind === 'Leading') hit(run.leaders.has(server) ? 'leaderCrash' : 'prospectiveCrash')
+  run.leaders.delete(server)
+  run.reconfigurations.crashed(server)
+}

@@ -1,0 +1,85 @@
+/**
+ * Coverage probes for reconfiguration.
+ *
+ * A *probe* is a named situation that the fuzzer should reach (probes.ts). `hit` records one occurrence.
+ */
+import type { Configuration, ServerId } from '../../../src/core/configuration.js'
+import { committedZxid } from '../../../src/core/history.js'
+import { isVoter } from '../../../src/core/quorum.js'
+import { isReconfiguring } from '../../../src/core/membership.js'
+import type { Peer } from '../../../src/core/peer.js'
+import * as Zxids from '../../../src/core/zxid.js'
+import type { ServerEvent } from '../../../src/server/event.js'
+import type { Transaction } from '../../../src/service/transaction.js'
+import type { Step } from '../../world/world-observer.js'
+import type { Hit } from './probes.js'
+
+type State = Peer<Transaction>
+
+export interface ReconfigurationMonitor {
+  readonly watch: (step: Step) => void
+  readonly crashed: (server: ServerId) => void
+}
+
+/** Returns a monitor that records the reconfiguration probes of one run. */
+export const monitorReconfigurations = (hit: Hit): ReconfigurationMonitor => {
+  /** The state of each server after its last step. */
+  const peers = new Map<ServerId, State>()
+  /** The servers that a reconfiguration has removed, and that have not been added again. */
+  const removed = new Set<ServerId>()
+  return {
+    /**
+     * Records the probes for one server step that changes the server's configuration or the role in which it serves.
+     */
+    watch: ({ event, before, after }) => {
+      const [old, next] = [before.peer, after.peer]
+      peers.set(next.self, next)
+      if (old.configuration === next.configuration && old.service === next.service) return
+      if (old.configuration.committed !== next.configuration.committed) onActivation(hit, removed, old, event, next)
+      if (event.kind === 'Received' && event.packet.type === 'TRUNC' && hasDiscardedConfiguration(old, next))
+        hit('reconfigurationCut')
+      // A removed server starts to follow the leader as a non-voter.
+      if (next.service.kind === 'Follower' && old.service.kind !== 'Follower' && removed.has(next.self))
+        hit('removedFollows')
+    },
+    crashed: (server) => {
+      const peer = peers.get(server)
+      if (peer?.role.kind === 'Leading' && isReconfiguring(peer)) hit('reconfigurationInterrupted')
+      peers.delete(server)
+    },
+  }
+}
+
+/** Records the probes for a change of a server's committed configuration, and updates the set of `removed` servers. */
+const onActivation = (hit: Hit, removed: Set<ServerId>, before: State, event: ServerEvent, after: State): void => {
+  const { self } = after
+  const [old, next] = [before.configuration.committed, after.configuration.committed]
+  // `Notified` is an election message, which carries the sender's configuration.
+  if (event.kind === 'Notified') hit('configurationAdopted')
+  // A configuration with version 0 comes from a static file, so it does not prove that the server was ever a member.
+  const wasMember = hasMember(old, self) && !Zxids.equals(old.version, Zxids.ZERO)
+  if (hasMember(next, self)) removed.delete(self)
+  else if (wasMember) removed.add(self)
+  // A version with counter 0 only labels the initial configuration and is not a reconfiguration.
+  if (before.role.kind === 'Leading' && next.version.counter !== 0) onCommit(hit, before, after)
+}
+
+const hasMember = ({ members }: Configuration, server: ServerId): boolean => members.some(({ id }) => id === server)
+
+const hasDiscardedConfiguration = (before: State, after: State): boolean =>
+  Zxids.isBefore(after.configuration.lastSeen.version, before.configuration.lastSeen.version)
+
+/** Records the probes for a reconfiguration that the leader has just committed. */
+const onCommit = (hit: Hit, before: State, after: State): void => {
+  const [old, next] = [before.configuration.committed, after.configuration.committed]
+  hit('reconfigured')
+  // A leader that is not yet broadcasting can only be committing its predecessor's reconfiguration.
+  if (before.role.kind === 'Leading' && before.role.phase.kind !== 'Broadcasting') hit('reconfigurationFinished')
+  else if (Zxids.isAfter(committedZxid(after.history), next.version)) hit('commitsAcross')
+  if (!isVoter(next.quorums, after.self)) hit('leaderLeaves')
+  // Each new voter is either a promoted observer or a server that has just joined.
+  for (const { id, role } of next.members) {
+    if (role === 'observer' || isVoter(old.quorums, id)) continue
+    hit(hasMember(old, id) ? 'observerVotes' : 'joinerVotes')
+  }
+}

@@ -1,0 +1,34 @@
+/** Runs one scenario against a fuzz target. */
+import type { Rules } from '../../src/core/rules.js'
+import type { Command } from '../world/command.js'
+import type { Program } from '../world/machines/node.js'
+import type { Checker, WorldOptions } from '../world/options.js'
+import type { Run } from '../checks/schedule.js'
+import { runSchedule } from '../checks/schedule.js'
+
+/** The server implementation under test and its checkers. */
+export interface FuzzTarget {
+  /** Defaults to the real server. Pass a mutant to inject a bug. */
+  readonly program?: Program
+  readonly rules?: Rules
+  /** See `WorldOptions`. */
+  readonly hasBudgets?: boolean
+  readonly checkers?: readonly Checker[]
+  /** Replaces `checkers` in simulations of service features, where the long log makes refinement too slow. */
+  readonly checkersWithProfile?: readonly Checker[]
+}
+
+/** Returns a function that runs a schedule against the target. `monitors` watch every run, after its checkers. */
+export const makeExecutor =
+  ({ program, rules, checkers, checkersWithProfile, hasBudgets }: FuzzTarget, monitors: readonly Checker[] = []) =>
+  (options: WorldOptions, commands: readonly Command[]): Run => {
+    // A run with a service profile has a long log, so it needs the cheaper checkers.
+    const targetCheckers = options.profile === undefined ? checkers : checkersWithProfile
+    const targetOptions: WorldOptions = {
+      ...options,
+      ...(hasBudgets === undefined ? {} : { hasBudgets }),
+      ...(rules === undefined ? {} : { rules }),
+      checkers: [...(targetCheckers ?? options.checkers ?? []), ...monitors],
+    }
+    return runSchedule(targetOptions, commands, program)
+  }

@@ -1,0 +1,219 @@
+/** The search of `zab fuzz`: runs a campaign until a schedule fails or the budget ends, and shrinks the failure. */
+import type { CampaignCoverage, Progress, Shard } from './campaign.js'
+import { addProgress, makeCampaign, NO_PROGRESS } from './campaign.js'
+import { makeHostCampaign } from './host-campaign.js'
+import type { HostRun } from '../host/run.js'
+import { runHostSchedule } from '../host/run.js'
+import type { HostSchedule } from '../host/schedule.js'
+import { simplerHostSchedules } from '../schedules/host.js'
+import type { ScheduleConstraints } from '../schedules/schedules.js'
+import { shrink } from '../schedules/shrink.js'
+import { shrinkRun } from '../schedules/simplify.js'
+import type { AnyFault } from '../world/faults.js'
+import { faultNames, hostFaultNames } from '../world/faults.js'
+import type { CheckedSchedule, Run, Schedule } from '../checks/schedule.js'
+import type { Level } from './levels.js'
+import type { CheckedRuns, FuzzSetup } from './subject.js'
+import { makeCountingChecker } from './subject.js'
+
+export interface FuzzOptions {
+  /** The time limit in milliseconds. It is infinite if only `cases` limits the run. */
+  readonly budget: number
+  readonly cases?: number
+  readonly seed: number
+  readonly shard: Shard
+  /** The number of voters. By default, whole servers vary it, and other searches use `DEFAULT_SERVERS`. */
+  readonly servers?: number
+  /** Whole servers have at most this number. */
+  readonly observers: number
+  readonly clients: number
+  /** Each level injects those of the faults that it has. */
+  readonly faults: readonly AnyFault[]
+}
+
+export const DEFAULT_SERVERS = 3
+
+/** The side effects of a search. */
+export interface FuzzHost {
+  readonly nowMs: () => number
+  /** Called between two schedules, so that the host can show progress and handle signals. */
+  readonly pause: (progress?: Progress) => Promise<void>
+  readonly isStopped: () => boolean
+}
+
+export interface CampaignSummary {
+  /** `incomplete` means that the budget ended before the requested number of schedules, or the first one, had run. */
+  readonly outcome: 'held' | 'incomplete' | 'violated' | 'unknown' | 'interrupted'
+  /** Present if the time limit ended the search. */
+  readonly endedBy?: 'budget'
+  readonly seed: number
+  readonly shard: Shard
+  readonly elapsedMs: number
+  readonly progress: Progress
+  /** The number of schedules per level of the search. Absent for nodes. */
+  readonly levels?: Readonly<Partial<Record<Level, number>>>
+  /** The world's other runs exercise service features, and have no refinement check. Absent without the world. */
+  readonly checkedRuns?: CheckedRuns
+  readonly reached: CampaignCoverage
+}
+
+/** A run of any kind, with its verdict. */
+export type Checked = Pick<CheckedSchedule, 'violation'>
+
+/** A source of checked runs: this project's servers, or nodes. */
+export interface Search<R extends Checked> {
+  /** Runs the next schedule. May abandon it once `isOver` returns true, and then resolves to undefined. */
+  readonly next: (isOver: () => boolean) => Promise<R | undefined>
+  readonly progress: () => Progress
+  readonly coverage: () => Pick<CampaignSummary, 'levels' | 'checkedRuns' | 'reached'>
+}
+
+/**
+ * Creates the campaign for this project's servers. The levels take turns. Each counts its own cases, so it draws the
+ * same schedules with and without the other.
+ */
+export const makeServerCampaign = (
+  target: FuzzSetup,
+  options: FuzzOptions,
+  levels: readonly Level[],
+): Search<Run | HostRun> => {
+  const { seed, shard, servers, observers } = options
+  const constraints = constraintsOf(target, options)
+  const countingChecker = makeCountingChecker()
+  const faults = hostFaultNames.filter((name) => options.faults.includes(name))
+  const campaigns = {
+    world: makeCampaign({ seed, shard, constraints, subject: target.subject, countingChecker }),
+    host: makeHostCampaign(seed, shard, { voters: servers, observers, faults }),
+  }
+  const { world, host } = campaigns
+  const progress = () => levels.map((level) => campaigns[level].progress()).reduce(addProgress, NO_PROGRESS)
+  return {
+    next: () => (levels[progress().cases % levels.length] === 'host' ? host.next() : Promise.resolve(world.next().run)),
+    progress,
+    coverage: () => {
+      const reached = world.reached()
+      const probes = { world: reached.probes, host: host.probes() }
+      return {
+        levels: Object.fromEntries(levels.map((level) => [level, campaigns[level].progress().cases])),
+        ...(levels.includes('world') && { checkedRuns: countingChecker.checkedRuns() }),
+        reached: { ...reached, probes: new Map(levels.flatMap((level) => [...probes[level]])) },
+      }
+    },
+  }
+}
+
+/** Runs random schedules. Returns the statistics, and the first failing run if there is one. */
+export const search = async <R extends Checked>(
+  campaign: Search<R>,
+  { seed, shard, budget, cases = Infinity }: FuzzOptions,
+  host: FuzzHost,
+): Promise<{ readonly summary: CampaignSummary; readonly failed: R | undefined }> => {
+  const startMs = host.nowMs()
+  const isOver = (): boolean => host.nowMs() - startMs >= budget || host.isStopped()
+  let failed: R | undefined
+  while (failed === undefined && !isOver() && campaign.progress().cases < cases) {
+    const run = await campaign.next(isOver)
+    if (run?.violation !== undefined) failed = run
+    await host.pause(campaign.progress())
+  }
+  const summary: CampaignSummary = {
+    ...endingOf(failed, host.isStopped(), campaign.progress().cases, cases),
+    seed,
+    shard,
+    elapsedMs: host.nowMs() - startMs,
+    progress: campaign.progress(),
+    ...campaign.coverage(),
+  }
+  return { summary, failed }
+}
+
+export interface Shrinking {
+  /** The number of commands before shrinking. */
+  readonly commandsBefore: number
+  /** True if the time limit or a signal ended the shrinking. */
+  readonly isShrinkingCutShort: boolean
+}
+
+/** Runs one schedule. May abandon it once `isOver` returns true, and then returns undefined. */
+type Execute<R> = (schedule: Schedule, isOver: () => boolean) => R | Promise<R | undefined>
+
+/**
+ * Returns the simplest run that has the same violation.
+ * @param fixed the options that must not change
+ */
+export const shrinkFailure = async <R extends CheckedSchedule>(
+  execute: Execute<R>,
+  failed: R,
+  { limitMs, fixed = {} }: { readonly limitMs: number; readonly fixed?: Partial<Schedule['options']> },
+  host: FuzzHost,
+): Promise<{ readonly simplest: R; readonly shrinking: Shrinking }> => {
+  const endMs = host.nowMs() + limitMs
+  const isOver = (): boolean => host.nowMs() >= endMs || host.isStopped()
+  let simplest = failed
+  const attempt = async (schedule: Schedule): Promise<Checked> => {
+    await host.pause()
+    const run = isOver() ? undefined : await execute(schedule, isOver)
+    if (run !== undefined && run.violation?.clause === failed.violation?.clause) simplest = run
+    return { violation: run?.violation }
+  }
+  await shrinkRun(failed, attempt, { isOver, fixed })
+  return { simplest, shrinking: { commandsBefore: failed.commands.length, isShrinkingCutShort: isOver() } }
+}
+
+/** Returns the simplest run of whole servers that has the same violation. */
+export const shrinkHostFailure = async (
+  failed: HostRun,
+  limitMs: number,
+  host: FuzzHost,
+): Promise<{ readonly simplest: HostRun; readonly shrinking: Shrinking }> => {
+  const endMs = host.nowMs() + limitMs
+  const isOver = (): boolean => host.nowMs() >= endMs || host.isStopped()
+  let simplest = failed
+  const attempt = async (schedule: HostSchedule): Promise<HostSchedule | undefined> => {
+    await host.pause()
+    const run = await runHostSchedule(schedule)
+    if (run.violation?.clause !== failed.violation?.clause) return undefined
+    simplest = run
+    return run.schedule
+  }
+  await shrink(failed.schedule, simplerHostSchedules, attempt, isOver)
+  return { simplest, shrinking: { commandsBefore: failed.schedule.commands.length, isShrinkingCutShort: isOver() } }
+}
+
+/** Returns why a search ended. `wanted` is infinite if only the budget limits the search. */
+const endingOf = (
+  failed: Checked | undefined,
+  isStopped: boolean,
+  cases: number,
+  wanted: number,
+): Pick<CampaignSummary, 'outcome' | 'endedBy'> => {
+  // The pseudo-clause UNKNOWN means that a checker could not decide.
+  if (failed !== undefined) return { outcome: failed.violation?.clause === 'UNKNOWN' ? 'unknown' : 'violated' }
+  if (isStopped) return { outcome: 'interrupted' }
+  if (cases === wanted) return { outcome: 'held' }
+  // A search that has not finished one schedule has checked nothing.
+  return { outcome: wanted === Infinity && cases > 0 ? 'held' : 'incomplete', endedBy: 'budget' }
+}
+
+/**
+ * Returns the limits on generated schedules. If the target has deadlines, a run ends by slowing the leader's disk,
+ * crashing the leader and timing the recovery. That needs both faults to be allowed.
+ */
+const constraintsOf = (
+  { fixed, subject, bug }: FuzzSetup,
+  { servers = DEFAULT_SERVERS, observers, clients, faults }: FuzzOptions,
+): ScheduleConstraints => {
+  const failover = subject.hasBudgets === true && faults.includes('crash') && faults.includes('slowDisk')
+  return {
+    voters: servers,
+    observers,
+    clients,
+    fixed: failover ? { ...fixed, failover } : fixed,
+    faults: faultNames.filter((name) => faults.includes(name)),
+    // An injected bug may name the workload that exposes it.
+    workloads: bug?.variation.schedule && [bug.variation.schedule],
+    // About a third of the runs exercise the service (ACLs, quotas, limits) instead of replication. Injected bugs
+    // affect only replication, so they get no such runs.
+    servicePercent: bug === undefined ? 33 : 0,
+  }
+}

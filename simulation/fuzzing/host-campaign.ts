@@ -1,0 +1,35 @@
+/** A fuzzing campaign for whole servers (simulation/host). */
+import type { HostRun } from '../host/run.js'
+import { runHostSchedule } from '../host/run.js'
+import { hostProbes } from '../host/run-log.js'
+import { sample } from '../schedules/combinators.js'
+import type { HostConstraints } from '../schedules/host.js'
+import { hostSchedules } from '../schedules/host.js'
+import { seedOfCase } from '../world/random.js'
+import type { CampaignCoverage, Progress, Shard } from './campaign.js'
+import { addProgress, NO_PROGRESS } from './campaign.js'
+
+export interface HostCampaign {
+  /** Runs the next case. The caller must await it before it starts another. */
+  readonly next: () => Promise<HostRun>
+  readonly progress: () => Progress
+  /** Returns the number of cases that reached each probe. A prefix distinguishes the names from the world's. */
+  readonly probes: () => CampaignCoverage['probes']
+}
+
+/** Creates a campaign whose cases depend only on its arguments. */
+export const makeHostCampaign = (seed: number, shard: Shard, constraints: HostConstraints): HostCampaign => {
+  const arbitrary = hostSchedules(constraints)
+  const counts = new Map(hostProbes.map(([name]) => [name, 0]))
+  let progress = NO_PROGRESS
+  const next = async (): Promise<HostRun> => {
+    const caseNumber = progress.cases * shard.count + shard.index - 1
+    const run = await runHostSchedule(sample(arbitrary, seedOfCase(seed, caseNumber)))
+    const { commits, reached, report } = run
+    progress = addProgress(progress, { cases: 1, steps: report.steps, commits, simulatedMs: report.durationMs })
+    for (const name of reached) counts.set(name, (counts.get(name) ?? 0) + 1)
+    return run
+  }
+  const probes = () => new Map([...counts].map(([name, count]) => [`whole servers: ${name}`, count]))
+  return { next, progress: () => progress, probes }
+}

@@ -1,0 +1,78 @@
+/** Selects the implementation to fuzz and attaches the checkers. */
+import type { Either } from 'fp-ts/lib/Either.js'
+import { left, right } from 'fp-ts/lib/Either.js'
+import type { CountingChecker } from './campaign.js'
+import type { FuzzTarget } from './execute.js'
+import type { PlainOptions } from '../world/options.js'
+import type { Bug } from '../museum/bug.js'
+import { catalogue, catalogueIds, findId } from '../museum/catalogue.js'
+import { checkElections, checkVotes } from '../checks/elections.js'
+import { actionEvent, FULL_CHECK_INTERVAL, refinement, runEvents, situations } from '../refinement/refinement.js'
+import { protocol } from '../../spec/protocol/system.js'
+
+export interface FuzzSetup {
+  readonly subject: FuzzTarget
+  /** The simulator options required to trigger the injected bug. */
+  readonly fixed: Partial<PlainOptions>
+  readonly bug: Bug | undefined
+}
+
+/** Returns the fuzz target: the production server or a museum mutant. Returns Left if the bug is unknown. */
+export const subjectOf = (id: string | undefined): Either<string, FuzzSetup> => {
+  const bug = id === undefined ? undefined : findBug(id)
+  if (id !== undefined && bug === undefined) return left(`unknown bug "${id}". Choose from ${catalogueIds.join(', ')}`)
+  const { rules, options, program } = bug?.variation ?? {}
+  return right({
+    subject: {
+      ...(rules === undefined ? {} : { rules }),
+      ...(program === undefined ? {} : { program }),
+      // With a museum bug, a timing failure could end the run before the bug causes its expected violation.
+      hasBudgets: bug === undefined,
+      checkers: [checkElections, checkVotes, refinement({ fullCheckInterval: FULL_CHECK_INTERVAL })],
+      checkersWithProfile: [checkElections, checkVotes],
+    },
+    fixed: options ?? {},
+    bug,
+  })
+}
+
+const findBug = (name: string): Bug | undefined => {
+  const id = findId(name)
+  return id === undefined ? undefined : catalogue[id]
+}
+
+/** The events of the refinement checker that appear in the coverage report. */
+const probeNames: ReadonlySet<string> = new Set([
+  situations.withdrawn,
+  situations.truncated,
+  ...protocol.actions.map(({ name }) => actionEvent('protocol', name)),
+])
+
+/** The number of runs that the refinement checker has checked against each specification (simulation/refinement/refinement.ts). */
+export interface CheckedRuns {
+  /** Runs that were checked entirely against the protocol. */
+  readonly protocol: number
+  /** Runs that continued on the abstract system after a proposed reconfiguration or too many lost disks. */
+  readonly partlyAbstract: number
+  /** Runs whose check ended without a verdict, because the abstract system cannot explain a loss of data. */
+  readonly unexplained: number
+}
+
+/** Returns the checkers that `subjectOf` attaches, except that they also count refinement events for the report. */
+export const makeCountingChecker = (): CountingChecker & { readonly checkedRuns: () => CheckedRuns } => {
+  let [started, left, unexplained] = [0, 0, 0]
+  const checkers: CountingChecker['checkers'] = (countProbe) => {
+    const count = (event: string): void => {
+      if (probeNames.has(event)) countProbe(event)
+      if (event === runEvents.started) started += 1
+      if (event === runEvents.leftProtocol) left += 1
+      if (event === runEvents.unexplainedLoss) unexplained += 1
+    }
+    return [checkElections, checkVotes, refinement({ fullCheckInterval: FULL_CHECK_INTERVAL, count })]
+  }
+  return {
+    names: [...probeNames],
+    checkers,
+    checkedRuns: () => ({ protocol: started - left, partlyAbstract: left - unexplained, unexplained }),
+  }
+}

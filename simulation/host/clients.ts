@@ -1,0 +1,115 @@
+/** The production client on a machine of its own, which reaches every server. */
+import { protocolConfig } from '../../src/client/api/options.js'
+import type { ClientOperation, Notice } from '../../src/client/protocol.js'
+import type { Configuration } from '../../src/core/configuration.js'
+import { OPEN } from '../../src/service/acl.js'
+import { configurationFrom } from '../../src/service/configuration/text.js'
+import type { CreateOperation } from '../../src/service/request.js'
+import type { Reply } from '../../src/service/response.js'
+import type { SessionId } from '../../src/service/session.js'
+import { ClientSession } from '../../src/shell/client/session.js'
+import type { Network } from '../../src/shell/host.js'
+import type { ClientLog } from '../world/clients/client-log.js'
+import { PORTS } from './installation.js'
+import type { Server } from './server.js'
+
+export interface ClientOptions {
+  /** The servers, in the order in which the client tries them. */
+  readonly servers: readonly Server[]
+  readonly sessionTimeoutMs: number
+  readonly reconnectDelayMs?: number
+  /** Records the client's history. */
+  readonly log?: ClientLog
+}
+
+type Receive = (reply: Reply | undefined) => void
+
+const RECONNECT_DELAY_MS = 200
+
+/** One session. It reconnects until it expires or is closed, and restarts its xids on each connection. */
+export class Client {
+  state: 'connecting' | 'connected' | 'ended' = 'connecting'
+  sessionId: SessionId = 0n
+  /** Called at each watch event and each change of state. */
+  onChange: () => void = () => undefined
+  private readonly session: ClientSession<Receive>
+
+  constructor(network: Network, options: ClientOptions) {
+    const { servers, sessionTimeoutMs, reconnectDelayMs = RECONNECT_DELAY_MS, log } = options
+    // A history needs xids that are unique within the session.
+    let requests = 0
+    this.session = new ClientSession<Receive>({
+      network,
+      servers: servers.map(({ machine }) => ({ host: machine.node.ip, port: PORTS.client })),
+      config: { ...protocolConfig(servers.length, sessionTimeoutMs), reconnectDelayMs, restartsXids: true },
+      onSend: (_, request) => log?.sending((requests += 1), request),
+      onNotice: (notice) => {
+        log?.onNotice(notice)
+        this.handle(notice)
+      },
+    })
+  }
+
+  /** Resolves to the reply, or to undefined if the connection or the session ends first. */
+  request(operation: ClientOperation): Promise<Reply | undefined> {
+    return new Promise((resolve) => this.session.submit(operation, resolve))
+  }
+
+  dropConnection(): void {
+    this.session.dropConnection()
+  }
+
+  /** Closes the session if the client is connected, and otherwise lets it expire. */
+  close(): void {
+    if (this.state !== 'connected') return this.session.abandon()
+    void this.request({ op: 'closeSession' }).then(() => this.session.abandon())
+  }
+
+  private handle(notice: Notice<Receive>): void {
+    switch (notice.kind) {
+      case 'Completed':
+        return notice.token(notice.outcome.kind === 'Answered' ? notice.outcome.reply : undefined)
+      case 'ProtocolViolated':
+        throw new Error(`a server violated the client protocol: ${notice.reason}`)
+      case 'SessionConnected':
+        this.state = 'connected'
+        this.sessionId = notice.sessionId
+        break
+      case 'ConnectionLost':
+        this.state = 'connecting'
+        break
+      case 'SessionEnded':
+        this.state = 'ended'
+        break
+      case 'WatchFired':
+      case 'WatchesRestored':
+        break
+    }
+    this.onChange()
+  }
+}
+
+/** Returns a request that creates a node which every client may change. */
+export const create = (path: string, data = new Uint8Array(0), flags = 0): CreateOperation => ({
+  op: 'create',
+  path,
+  data,
+  acl: OPEN,
+  flags,
+})
+
+const CONF_LIMIT_MS = 5000
+
+/** Resolves to the configuration that a server uses, or to undefined if it does not respond to `conf` with one. */
+export const askConfiguration = (network: Network, { machine }: Server): Promise<Configuration | undefined> =>
+  new Promise((resolve) => {
+    const socket = network.dial({ host: machine.node.ip, port: PORTS.client })
+    const timer = setTimeout(() => socket.destroy(), CONF_LIMIT_MS)
+    let text = ''
+    socket.on('data', (chunk) => (text += String(chunk))).on('error', () => (text = ''))
+    socket.on('close', () => {
+      clearTimeout(timer)
+      resolve(configurationFrom(/^membership: \n(.*version=\w+)/ms.exec(text)?.[1] ?? ''))
+    })
+    socket.write('conf')
+  })

@@ -1,0 +1,75 @@
+/** The servers of one ensemble, the links between them and the members that its operator knows. */
+import type { ServerId } from '../../src/core/configuration.js'
+import type { Links } from '../world/network/links.js'
+import { makeLinks, MAX_DELAY_MS } from '../world/network/links.js'
+import type { EventLoop } from './event-loop.js'
+import type { Membership } from './installation.js'
+import { hostNameOf, install, membersOf, PORTS } from './installation.js'
+import { Machine } from './machine.js'
+import type { Node, SimulatedNetwork } from './network.js'
+import type { RunLog } from './run-log.js'
+import type { HostSchedule } from './schedule.js'
+import type { HostPatch } from './server.js'
+import { Server } from './server.js'
+
+const countTo = (count: number): readonly ServerId[] => Array.from({ length: count }, (_, index) => index + 1)
+
+export class Ensemble {
+  readonly loop: EventLoop
+  readonly servers: readonly Server[]
+  readonly links: Links
+  membership: Membership
+  /** The last membership with which all members have served, followed by those that have taken effect since. */
+  recentMemberships: readonly Membership[]
+  /** The membership that the operator has requested. It may take effect at any time. */
+  requested: Membership | undefined
+
+  /** @param domain the suffix of the host names */
+  constructor(
+    readonly network: SimulatedNetwork,
+    readonly schedule: HostSchedule,
+    readonly log: Pick<RunLog, 'note' | 'noteLine' | 'report'>,
+    readonly domain: string,
+    patch: HostPatch = (host) => host,
+  ) {
+    const { voters, observers, joiners = 0, syncMicros = 1000, memoryKiB = 1 << 20 } = schedule
+    const hardware = { syncMs: syncMicros / 1000, memoryBytes: 1024 * memoryKiB }
+    this.loop = network.loop
+    this.links = makeLinks(this.loop.random)
+    this.membership = { voters: countTo(voters), observers: countTo(voters + observers).slice(voters) }
+    this.recentMemberships = [this.membership]
+    const isAnyDamaged = (): boolean => this.servers.some(({ isDamaged }) => isDamaged)
+    this.servers = countTo(voters + observers + joiners).map(
+      (id) =>
+        new Server(id, new Machine(network, hostNameOf(id, domain), hardware), this.loop, log, patch, isAnyDamaged),
+    )
+  }
+
+  /** Returns the servers with these ids. Unknown ids are ignored, because shrinking can remove a server. */
+  select(ids: readonly ServerId[]): readonly Server[] {
+    return this.servers.filter(({ id }) => ids.includes(id))
+  }
+
+  members(): readonly Server[] {
+    return this.select(membersOf(this.membership))
+  }
+
+  /** Returns the memberships that may be in effect. */
+  memberships(): readonly Membership[] {
+    return this.requested === undefined ? [this.membership] : [this.membership, this.requested]
+  }
+
+  /** Writes a server's configuration, with the current members. */
+  install({ id, machine }: Server): Promise<void> {
+    return install(machine, this.schedule, { id, domain: this.domain, membership: this.membership })
+  }
+
+  /** The network's `Slowdown`. Faults affect only the links between two servers. */
+  readonly slowdown = (fromNode: Node, toNode: Node, port: number): number => {
+    if (!this.links.hasFaults()) return 1
+    const [from, to] = [fromNode, toNode].map((node) => this.servers.find(({ machine }) => machine.node === node)?.id)
+    if (from === undefined || to === undefined) return 1
+    const isCut = this.links.isCut(from, to, port === PORTS.election ? 'election' : 'quorum')
+    return isCut ? Infinity : this.links.delayMs(from, to) / MAX_DELAY_MS
+  }
+}

@@ -1,0 +1,63 @@
+/** Starts and ends the faults of the network and the machines. These commands take no time. */
+import { impair } from '../world/network/links.js'
+import type { Ensemble } from './ensemble.js'
+import type { Machine } from './machine.js'
+import type { HostCommand } from './schedule.js'
+import type { Server } from './server.js'
+
+type NetworkKind = 'cut' | 'isolate' | 'partition' | 'slowLink' | 'heal' | 'slowDns' | 'failDns' | 'reset'
+type MachineCommand = Extract<HostCommand, { readonly kind: 'pause' | 'slowDisk' | 'failDisk' | 'repair' }>
+
+/** Executes a command on the network or on a machine. */
+export const inject = (
+  ensemble: Ensemble,
+  command: Extract<HostCommand, { readonly kind: NetworkKind }> | MachineCommand,
+): void => {
+  const { links, loop, network, servers } = ensemble
+  const ids = servers.map(({ id }) => id)
+  switch (command.kind) {
+    case 'cut':
+    case 'isolate':
+    case 'partition':
+    case 'slowLink':
+      return impair(links, ids, command)
+    case 'heal':
+      network.dns.isFailing = false
+      return links.heal()
+    case 'slowDns':
+      network.dns.delayMs = command.ms
+      return
+    case 'failDns':
+      network.dns.isFailing = true
+      return
+    case 'reset':
+      return resetConnections(ensemble.select([command.first, command.second]))
+    default:
+      for (const { machine } of ensemble.select([command.server])) impairMachine(machine, command, loop.nowMs)
+  }
+}
+
+/** Makes both ends of every connection between two servers fail. */
+const resetConnections = (pair: readonly Server[]): void => {
+  const nodes = pair.map(({ machine }) => machine.node)
+  for (const socket of nodes.flatMap(({ sockets }) => [...sockets]))
+    if (nodes.some((node) => node === socket.peer?.node)) socket.abort()
+}
+
+/** Starts or ends a fault of a machine. A pause ends only by itself. */
+const impairMachine = (machine: Machine, command: MachineCommand, nowMs: number): void => {
+  switch (command.kind) {
+    case 'pause':
+      if (machine.process !== undefined) machine.process.pausedUntilMs = nowMs + command.ms
+      return
+    case 'slowDisk':
+      machine.diskSlowdown = command.factor
+      return
+    case 'failDisk':
+      machine.diskError = command.error
+      return
+    case 'repair':
+      machine.diskSlowdown = 1
+      machine.diskError = undefined
+  }
+}

@@ -1,0 +1,86 @@
+/** The record of one run: its journal, the situations that it has reached and its first violation. */
+import type { ServerId } from '../../src/core/configuration.js'
+import type { LogEvent } from '../../src/server/log-event.js'
+import type { JournalItem, Weight } from '../world/reports/journal.js'
+import type { Violation } from '../world/state.js'
+import type { EventLoop } from './event-loop.js'
+
+/** The situations that a campaign should reach, each with the log line that shows it. */
+export const hostProbes: readonly (readonly [name: string, event: LogEvent, text?: string])[] = [
+  ['a learner receives a DIFF', 'learner.synchronized', 'DIFF'],
+  ['a learner receives a DIFF from disk', 'learner.synchronized', 'from the log'],
+  ['a learner receives a snapshot', 'learner.synchronized', 'SNAP'],
+  ['a learner receives a TRUNC', 'learner.synchronized', 'TRUNC'],
+  ['recovery finds a torn record', 'log.torn'],
+  ['recovery finds damage', 'storage.damaged'],
+  ['a server repairs its files', 'storage.set-aside'],
+  ['a purge deletes files', 'history.purged'],
+  ['a disk fails', 'storage.failed'],
+  ['a leader loses its quorum', 'quorum.lost'],
+]
+
+/** The log lines that a summary may show. The others appear only in the event log of a report. */
+const WEIGHTS: Partial<Readonly<Record<LogEvent, Weight>>> = {
+  'election.leads': 'essential',
+  'election.follows': 'phase',
+  'election.observes': 'phase',
+  'election.begins': 'phase',
+  'quorum.missing': 'phase',
+  'quorum.lost': 'helpful',
+  'learner.synchronized': 'helpful',
+  'election-link.unreachable': 'helpful',
+  'history.dropped': 'essential',
+  'history.replaced': 'helpful',
+  'history.differs': 'essential',
+  'data.differs': 'essential',
+  'ensemble.differs': 'essential',
+  'storage.damaged': 'essential',
+  'storage.refused': 'essential',
+  'storage.failed': 'essential',
+  'membership.changed': 'essential',
+  'membership.refused': 'essential',
+  'server.fails': 'essential',
+}
+
+export class RunLog {
+  readonly items: JournalItem[] = []
+  /** The names of the `hostProbes` that the run has reached. */
+  readonly reached = new Set<string>()
+  violation: Violation | undefined
+
+  constructor(private readonly loop: EventLoop) {}
+
+  /** Adds a line about a server, or by default about a command or a client. */
+  note(weight: Weight, text: string, server?: ServerId): void {
+    if (this.violation === undefined)
+      this.items.push({ kind: 'note', atMs: this.atMs(), weight, text, ...(server !== undefined && { server }) })
+  }
+
+  /** Adds a line of a server's log. */
+  noteLine(server: ServerId, text: string, event: LogEvent): void {
+    for (const [name, wanted, part = ''] of hostProbes)
+      if (event === wanted && text.includes(part)) this.reached.add(name)
+    // A refused connection only repeats that a server is down.
+    const weight = text.includes('ECONNREFUSED') ? undefined : WEIGHTS[event]
+    this.note(weight ?? 'detail', `${text.split(/\. (?:Remedy|This|Keep)\b/, 1)[0] ?? ''} [${event}]`, server)
+  }
+
+  /** Records the first violation, and ends the run. */
+  report(clause: string, what: string): void {
+    if (this.violation !== undefined) return
+    const atMs = this.atMs()
+    this.items.push({
+      kind: 'note',
+      atMs,
+      weight: 'essential',
+      isViolation: true,
+      text: `${clause === 'UNKNOWN' ? '' : 'VIOLATED '}${clause}: ${what}`,
+    })
+    this.violation = { clause, what, atMs }
+    this.loop.end()
+  }
+
+  private atMs(): number {
+    return Math.round(this.loop.nowMs)
+  }
+}

@@ -1,0 +1,282 @@
+/**
+ * Runs a schedule against whole production servers, and checks only what their users can see: the replies to clients,
+ * exit codes, log events, the names of files and the data that a power cut would leave.
+ */
+import type { Network } from '../../src/shell/host.js'
+import type { RunReport } from '../checks/report.js'
+import { checkHistory } from '../../model/consistency/check.js'
+import { showCall } from '../../model/consistency/history/history.js'
+import { diagram } from '../world/reports/diagram.js'
+import { hashOf } from '../world/reports/fingerprint.js'
+import { renderNarrative } from '../world/reports/narrative.js'
+import type { Violation } from '../world/state.js'
+import { canDamage, damageFiles, replaceData } from './damage.js'
+import { Ensemble } from './ensemble.js'
+import { EventLoop, TooLong } from './event-loop.js'
+import { inject } from './inject.js'
+import { competeForLocks } from './lock.js'
+import type { Machine } from './machine.js'
+import { SimulatedNetwork } from './network.js'
+import { canReconfigure, intervene, reconfigure, stop } from './operator.js'
+import { describeWrongFiles, recoveryLimitMs, serversThatMustServe } from './promises.js'
+import { Roaming } from './roaming.js'
+import { RunLog } from './run-log.js'
+import type { HostCommand, HostSchedule } from './schedule.js'
+import { showHostCommand, showServers } from './schedule.js'
+import type { HostPatch, Server } from './server.js'
+import { Workload } from './workload.js'
+
+export interface HostRun {
+  /** The schedule without the commands that a violation has prevented. It replays this run. */
+  readonly schedule: HostSchedule
+  readonly violation: Violation | undefined
+  /** The number of acknowledged creations. */
+  readonly commits: number
+  /** The names of the `hostProbes` that the run has reached. */
+  readonly reached: ReadonlySet<string>
+  readonly report: RunReport
+}
+
+/**
+ * Runs the commands, ends all faults and checks the ensemble. The result depends only on the arguments.
+ * Only one run may be active in a process.
+ */
+export const runHostSchedule = async (schedule: HostSchedule, patch?: HostPatch): Promise<HostRun> => {
+  const loop = new EventLoop(schedule.seed)
+  const log = new RunLog(loop)
+  const network = new SimulatedNetwork(loop, (schedule.networkMicros ?? 500) / 1000)
+  const ensemble = new Ensemble(network, schedule, log, 'example', patch)
+  network.slowdown = ensemble.slowdown
+  const runner = new Runner(ensemble, network.viewOf(network.addNode('client'), loop.main))
+  await loop
+    .run(() => runner.play())
+    .catch((error: unknown) => {
+      if (error instanceof TooLong) log.report('UNKNOWN', String(error))
+      else log.report('TOTAL', error instanceof Error ? (error.stack ?? '') : String(error))
+    })
+  if (log.violation === undefined) {
+    const verdict = checkHistory(runner.workload.history())
+    if (verdict.kind === 'Violation')
+      log.report(verdict.clause, [verdict.what, ...verdict.calls.map(showCall)].join('\n'))
+    if (verdict.kind === 'Inconclusive') log.report('UNKNOWN', verdict.why)
+  }
+  const { items, reached, violation } = log
+  const { descriptions, workload } = runner
+  const servers = ensemble.servers.map(({ id }) => id)
+  const report: RunReport = {
+    violation,
+    servers,
+    items,
+    durationMs: Math.round(loop.nowMs),
+    steps: loop.steps,
+    // A violation may contain a stack trace, which depends on the build.
+    fingerprint:
+      hashOf(JSON.stringify([loop.steps, loop.nowMs, items.filter((item) => !('isViolation' in item))])) >>> 0,
+    commands: descriptions,
+    summary: renderNarrative(items),
+    diagram: diagram(servers, items),
+  }
+  const executed = { ...schedule, commands: schedule.commands.slice(0, descriptions.length) }
+  return { schedule: executed, violation, commits: workload.acknowledged.size, reached, report }
+}
+
+/** The time for which a check waits for a server that need not serve. It suffices for an election. */
+const ATTEMPT_MS = 3000
+/** Several periods of `FREQUENT_PURGES`, because a closing session may cause another snapshot. */
+const PURGE_LIMIT_MS = 10_000
+/** Exceeds every `snapCount` for which a run is long enough to miss three snapshots. */
+const SNAPSHOT_WRITES = 100
+/** The number of clients that share the writes of a command in the background. */
+const BACKGROUND_SESSIONS = 3
+
+/** Commands that the summary omits. Their results have lines of their own. */
+const OMITTED_FROM_SUMMARY: readonly HostCommand['kind'][] = ['advance', 'write', 'check', 'repair']
+
+class Runner {
+  readonly workload: Workload
+  private readonly roaming: Roaming
+  /** One description per command that has started. */
+  readonly descriptions: string[] = []
+
+  /** @param network the view of the clients' machine */
+  constructor(
+    private readonly ensemble: Ensemble,
+    private readonly network: Network,
+  ) {
+    this.workload = new Workload(ensemble, network)
+    this.roaming = new Roaming(ensemble, network)
+  }
+
+  async play(): Promise<void> {
+    const { ensemble } = this
+    await this.bootstrap()
+    if (ensemble.schedule.hasLocks === true) competeForLocks(ensemble, this.network)
+    for (const command of ensemble.schedule.commands) await this.perform(command)
+    await this.finish()
+  }
+
+  /** Installs and starts the members, because the first start needs all voters. */
+  private async bootstrap(): Promise<void> {
+    const { ensemble } = this
+    for (const server of ensemble.servers) await ensemble.install(server)
+    for (const server of ensemble.members()) server.start()
+    if (await this.workload.prepare(recoveryLimitMs(ensemble))) await this.read(ensemble.members())
+    else ensemble.log.report('NO-RECOVERY', 'the new ensemble does not serve')
+  }
+
+  /** Records a command. `effect` is its description, or undefined if it has no effect. */
+  private record(command: HostCommand, effect: string | undefined): void {
+    this.descriptions.push(effect ?? `${showHostCommand(command)} (no effect)`)
+    if (effect !== undefined && !OMITTED_FROM_SUMMARY.includes(command.kind))
+      this.ensemble.log.note('essential', effect)
+  }
+
+  private async perform(command: HostCommand): Promise<void> {
+    const { ensemble } = this
+    if (command.kind === 'damage' || command.kind === 'replaceData') {
+      this.record(command, await this.damage(command))
+      return
+    }
+    const isRefused = command.kind === 'setMembers' && !canReconfigure(ensemble, command)
+    this.record(command, isRefused ? undefined : showHostCommand(command))
+    switch (command.kind) {
+      case 'advance':
+        return ensemble.loop.sleep(command.ms)
+      case 'start':
+        for (const server of ensemble.select(command.group)) server.start()
+        return
+      case 'stop':
+        return stop(ensemble, command)
+      case 'write': {
+        const written = this.workload.write(
+          command.count,
+          command.bytes,
+          command.isBackground ? BACKGROUND_SESSIONS : 1,
+        )
+        return command.isBackground ? undefined : written
+      }
+      case 'roam':
+        return void this.roaming.roam(command.count)
+      case 'check':
+        if ((await this.read(serversThatMustServe(ensemble))) || command.orStartAll !== true) return
+        ensemble.log.note('essential', 'no server serves, so the operator starts all')
+        for (const server of ensemble.members()) server.start()
+        await this.read(serversThatMustServe(ensemble))
+        return
+      case 'setMembers':
+        if (!isRefused) void reconfigure(ensemble, this.network, command)
+        return
+      case 'repair':
+        inject(ensemble, command)
+        for (const server of ensemble.select([command.server])) await intervene(ensemble, server)
+        return
+      default:
+        inject(ensemble, command)
+    }
+  }
+
+  /** Damages a server, unless that exceeds the promise. Returns a description of the effect, if there is any. */
+  private async damage(
+    command: Extract<HostCommand, { readonly kind: 'damage' | 'replaceData' }>,
+  ): Promise<string | undefined> {
+    const [server] = this.ensemble.select([command.server])
+    if (server === undefined || !canDamage(this.ensemble, server)) return undefined
+    if (command.kind === 'replaceData') {
+      // Without its superblock, the server could not notice that its configuration has lost lines.
+      if (server.lostConfiguration.size > 0) return undefined
+      const foreign = command.foreignEpoch === undefined ? undefined : await this.runOtherEnsemble(command.foreignEpoch)
+      const [peer] = this.ensemble.select(command.peer === undefined ? [] : [command.peer])
+      if (command.peer !== undefined && (peer === undefined || peer === server || peer.isDamaged)) return undefined
+      server.stop('kill')
+      server.isDamaged = true
+      server.hasForeignData = foreign !== undefined
+      await replaceData(server, foreign ?? peer?.machine)
+      return showHostCommand(command)
+    }
+    const state = server.isRunning ? (command.isLive ? 'running' : 'killed') : 'stopped'
+    if (command.isLive !== true) server.stop('kill')
+    const changes = await damageFiles(server, command.files)
+    if (changes.length > 0) return `on the ${state} server ${server.id}, ${changes.join(' and ')}`
+    return state === 'killed' ? `kill server ${server.id}` : undefined
+  }
+
+  /** Runs an ensemble of two servers until it reaches an epoch, and returns the machine of its first server. */
+  private async runOtherEnsemble(epoch: number): Promise<Machine | undefined> {
+    const { network, schedule } = this.ensemble
+    const silent = { note: () => undefined, noteLine: () => undefined, report: () => undefined }
+    const other = new Ensemble(
+      network,
+      { ...schedule, voters: 2, observers: 0, joiners: 0 },
+      silent,
+      `other${this.descriptions.length}`,
+    )
+    const workload = new Workload(other, this.network)
+    for (const server of other.servers) await other.install(server)
+    for (let count = 0; count < epoch; count += 1) {
+      for (const server of other.servers) server.start()
+      await workload.prepare(ATTEMPT_MS)
+      await stop(other, { group: [1, 2] })
+    }
+    return other.servers[0]?.machine
+  }
+
+  /** Reads from every running server, and reports those of `required` that do not serve. Returns whether any serves. */
+  private async read(required: readonly Server[]): Promise<boolean> {
+    const { ensemble, workload } = this
+    const limitMs = recoveryLimitMs(ensemble)
+    const running = ensemble.servers.filter(({ isEnabled }) => isEnabled)
+    const { membership } = ensemble
+    const members = ensemble.members()
+    const results = await Promise.all(
+      running.map((each) => workload.read(each, required.includes(each) ? limitMs : ATTEMPT_MS)),
+    )
+    if (members.every((each) => results[running.indexOf(each)]))
+      ensemble.recentMemberships = ensemble.recentMemberships.slice(ensemble.recentMemberships.lastIndexOf(membership))
+    // Recovery may have found that a power cut has made a voter incomplete.
+    const promised = required.length === members.length ? required : serversThatMustServe(ensemble)
+    const silent = running.filter(
+      (each, index) => !results[index] && required.includes(each) && promised.includes(each),
+    )
+    if (silent.length > 0)
+      ensemble.log.report(
+        'NO-RECOVERY',
+        `a healthy majority runs, but ${showServers(silent.map(({ id }) => id))} did not serve for ${limitMs / 1000} s`,
+      )
+    return results.includes(true)
+  }
+
+  /** Ends the faults, starts all members, and checks that they serve and purge. */
+  private async finish(): Promise<void> {
+    const { ensemble, workload } = this
+    const { log, loop } = ensemble
+    const isDnsSlow = ensemble.schedule.commands.some(({ kind }) => kind === 'slowDns')
+    log.note('essential', `all faults end${isDnsSlow ? ' except slow DNS' : ''}, and all servers start`)
+    inject(ensemble, { kind: 'heal' })
+    for (const server of ensemble.servers) {
+      inject(ensemble, { kind: 'repair', server: server.id })
+      server.start()
+    }
+    if (ensemble.servers.some(({ needsOperator }) => needsOperator)) await this.read([])
+    for (const server of ensemble.servers) await intervene(ensemble, server)
+    if (!(await loop.waitFor(() => ensemble.requested === undefined, recoveryLimitMs(ensemble))))
+      log.report('NO-RECOVERY', 'all servers run, but the reconfiguration does not succeed')
+    await loop.waitFor(() => workload.writers === 0, Infinity)
+    await this.read(ensemble.members())
+    await this.roaming.check()
+    await this.checkDisks()
+  }
+
+  /** Waits until each member has only the files that it needs. */
+  private async checkDisks(): Promise<void> {
+    const { ensemble } = this
+    const acknowledged = [...this.workload.acknowledged.values()]
+    for (const server of ensemble.members()) {
+      const describe = () => describeWrongFiles(ensemble, server, acknowledged)
+      const isTidy = () => ensemble.loop.waitFor(() => describe() === undefined, PURGE_LIMIT_MS)
+      if (await isTidy()) continue
+      // A server skips a snapshot while it writes another, and then waits for more writes.
+      await this.workload.write(SNAPSHOT_WRITES, 1, 1)
+      if (!(await isTidy())) ensemble.log.report('DISK-USE', `server ${server.id} ${describe()}`)
+    }
+  }
+}

@@ -1,0 +1,249 @@
+/** The settings and commands of a run of whole servers. They are plain JSON, so a replay token can store them. */
+import * as t from 'io-ts'
+import type { ServerId } from '../../src/core/configuration.js'
+import { pluralize } from '../../src/service/format.js'
+import { oneOf, optional, record, taggedUnion, textUpTo, wholeNumber } from '../../src/wire/json.js'
+import type { Command } from '../world/command.js'
+import { showCommand } from '../world/command.js'
+import type { AnyFault } from '../world/faults.js'
+import { faultOf } from '../world/faults.js'
+import { MAX_NUMBER, serverFaultFields } from '../world/scenario/command-codec.js'
+
+export interface HostSchedule {
+  readonly level: 'host'
+  readonly seed: number
+  readonly voters: number
+  readonly observers: number
+  /** The number of machines outside the initial configuration. They have the highest ids. */
+  readonly joiners?: number
+  /** Overrides of the generated zoo.cfg. Each has one or more `key=value` pairs, separated by spaces. */
+  readonly settings: readonly string[]
+  /** Moves the server lines to a `dynamicConfigFile`. */
+  readonly hasDynamicFile?: true
+  /** Adds one client per server, which compete for locks. They ask for the shortest session timeout. */
+  readonly hasLocks?: true
+  /** The typical delay of a packet. */
+  readonly networkMicros?: number
+  /** The typical duration of an fsync. */
+  readonly syncMicros?: number
+  /** The memory of each server, from which it derives its limits. */
+  readonly memoryKiB?: number
+  readonly commands: readonly HostCommand[]
+  /** The fingerprint of the original run. A mismatch on replay means that the code has changed. */
+  readonly fingerprint?: number
+}
+
+/** The commands that mean the same as in the world. */
+type SharedCommand = Extract<Command, { readonly kind: 'advance' | keyof typeof sharedFields }>
+
+export type HostCommand =
+  | SharedCommand
+  /** Starts those servers of the group that are not running. A service manager restarts a server that fails. */
+  | { readonly kind: 'start'; readonly group: readonly ServerId[] }
+  /** Stops servers, by default with SIGTERM. They stop together, after `operations` more of their disk operations. */
+  | {
+      readonly kind: 'stop'
+      readonly group: readonly ServerId[]
+      readonly how?: 'kill' | 'powerCut'
+      readonly operations?: number
+    }
+  /** A new client sends writes and reads. In the background, three clients share them, and the next command starts. */
+  | { readonly kind: 'write'; readonly count: number; readonly bytes: number; readonly isBackground?: true }
+  /** A new client drops its connection during `count` writes, and reconnects at once. The next command starts. */
+  | { readonly kind: 'roam'; readonly count: number }
+  /**
+   * Reads from each running server. It must serve if a healthy majority runs, and must have every acknowledged write.
+   * With `orStartAll`, the operator starts the other members if no server serves, and reads again.
+   */
+  | { readonly kind: 'check'; readonly orStartAll?: true }
+  /** Delays every lookup from now on. This fault never ends, because a slow name server must not prevent recovery. */
+  | { readonly kind: 'slowDns'; readonly ms: number }
+  /** Fails every lookup until `heal`. */
+  | { readonly kind: 'failDns' }
+  /** An operator replaces the membership, and retries until that succeeds. At least three voters must remain. */
+  | { readonly kind: 'setMembers'; readonly voters: readonly ServerId[]; readonly observers: readonly ServerId[] }
+  /** Damages files. A running server is killed first, unless the damage is live. */
+  | { readonly kind: 'damage'; readonly server: ServerId; readonly files: readonly Damage[]; readonly isLive?: true }
+  /** Kills a server and wipes its data, or installs that of a `peer`, or of an ensemble that has reached `foreignEpoch`. */
+  | {
+      readonly kind: 'replaceData'
+      readonly server: ServerId
+      readonly foreignEpoch?: number
+      readonly peer?: ServerId
+    }
+
+/** The damage to one file. A *family* of files shares the name before the first dot. */
+export interface Damage {
+  readonly how: keyof typeof DAMAGE_FAULTS
+  /** A family's name, or a number that selects one of the existing families. By default, all files are candidates. */
+  readonly family?: string | number
+  /** The number of candidates that the server has written more recently. */
+  readonly age?: number
+  /** The position of the damage, in thousandths of the file's content. */
+  readonly permille?: number
+  /** Selects among zoo.cfg, myid and the dynamic files instead of the data files. */
+  readonly isConfiguration?: true
+}
+
+export const DAMAGE_FAULTS = {
+  zero: 'zeroedBlock',
+  shorten: 'shortenedFile',
+  empty: 'emptiedFile',
+  delete: 'deletedFile',
+  flip: 'flippedBit',
+} as const
+
+/** Returns the faults that must all be enabled for a command. */
+export const faultsOf = (command: HostCommand): readonly AnyFault[] => {
+  const when = (condition: unknown, fault: AnyFault): readonly AnyFault[] => (condition ? [fault] : [])
+  switch (command.kind) {
+    case 'start':
+    case 'write':
+    case 'check':
+      return []
+    case 'stop':
+      return [
+        command.how === 'powerCut' ? 'crash' : (command.how ?? 'shutdown'),
+        ...when(command.operations, 'crashAtEffect'),
+      ]
+    case 'roam':
+      return ['drop']
+    case 'slowDns':
+      return ['slowDns']
+    case 'failDns':
+      return ['failingDns']
+    case 'setMembers':
+      return ['reconfigure']
+    case 'replaceData':
+      return [(command.foreignEpoch ?? command.peer) === undefined ? 'emptyDisk' : 'foreignDisk']
+    case 'damage':
+      return [
+        ...command.files.flatMap(({ how, age, isConfiguration }) => [
+          DAMAGE_FAULTS[how],
+          ...when(age, 'oldFileDamage'),
+          ...when(isConfiguration, 'configurationDamage'),
+        ]),
+        ...when(command.isLive, 'liveDamage'),
+        ...when(command.files.length > 1, 'multipleDamage'),
+      ]
+    default:
+      return [faultOf(command) ?? []].flat()
+  }
+}
+
+/** Returns the faults of a schedule, each once. */
+export const faultsIn = ({ commands, hasLocks }: HostSchedule): readonly AnyFault[] => [
+  ...new Set([...commands.flatMap(faultsOf), ...(hasLocks ? (['shortSession'] as const) : [])]),
+]
+
+/** Formats ids, as in `server 1` or `servers 1, 3`. */
+export const showServers = (ids: readonly ServerId[]): string =>
+  `${ids.length === 1 ? 'server' : 'servers'} ${ids.join(', ')}`
+
+const STOPS = { signal: 'stop', kill: 'kill', powerCut: 'cut the power of' } as const
+
+/** Returns a one-line description of a command. A run describes damage itself, because it selects the files. */
+export const showHostCommand = (command: HostCommand): string => {
+  switch (command.kind) {
+    case 'start':
+      return `start ${showServers(command.group)}`
+    case 'stop': {
+      const { how = 'signal', group, operations } = command
+      const delay = operations === undefined ? '' : ` after ${pluralize(operations, 'disk operation')}`
+      return `${STOPS[how]} ${showServers(group)}${delay}`
+    }
+    case 'write': {
+      const { count, bytes, isBackground } = command
+      return `write ${pluralize(count, 'node')} of ${pluralize(bytes, 'byte')}${isBackground ? ' in the background' : ''}`
+    }
+    case 'roam':
+      return `a client reconnects during ${pluralize(command.count, 'write')}`
+    case 'check':
+      return `read from every running server${command.orStartAll ? ', and start all if none serves' : ''}`
+    case 'slowDns':
+      return `every DNS lookup takes ${command.ms} ms from now on`
+    case 'failDns':
+      return 'every DNS lookup fails until the links heal'
+    case 'setMembers':
+      return `reconfigure to voters ${command.voters.join(', ')} and observers ${command.observers.join(', ') || 'none'}`
+    case 'damage':
+      return `damage files of server ${command.server}`
+    case 'replaceData':
+      if (command.peer !== undefined)
+        return `give server ${command.server} a copy of the data of server ${command.peer}`
+      return command.foreignEpoch === undefined
+        ? `wipe the data of server ${command.server}`
+        : `give server ${command.server} the data of another ensemble, which is in epoch ${command.foreignEpoch}`
+    default:
+      return showCommand(command)
+  }
+}
+
+/** Returns one line per setting that differs from the default. */
+export const describeHostSettings = (schedule: HostSchedule): readonly string[] => {
+  const { settings, joiners, hasDynamicFile, hasLocks, networkMicros, syncMicros, memoryKiB } = schedule
+  return [
+    ...settings.map((pairs) => `zoo.cfg has ${pairs}`),
+    joiners && `${pluralize(joiners, 'server')} outside the initial configuration`,
+    hasDynamicFile && 'the server lines are in a dynamicConfigFile',
+    hasLocks && 'one client per server holds a lock, with the shortest session timeout',
+    networkMicros && `a packet takes about ${networkMicros / 1000} ms`,
+    syncMicros && `an fsync takes about ${syncMicros / 1000} ms`,
+    memoryKiB && `each server has ${memoryKiB} KiB of memory`,
+  ].filter((line) => typeof line === 'string')
+}
+
+// --- Codecs
+
+const { cut, isolate, partition, slowLink, heal, reset, pause, slowDisk, failDisk, repair } = serverFaultFields
+const sharedFields = { cut, isolate, partition, slowLink, heal, reset, pause, slowDisk, failDisk, repair }
+
+const MAX_SERVERS = 31
+const number = wholeNumber(0, MAX_NUMBER)
+const positive = optional(wholeNumber(1, MAX_NUMBER))
+const flag = optional(oneOf(true))
+const server = wholeNumber(1, MAX_SERVERS)
+const servers = t.readonlyArray(server, 'a list of servers')
+const listOf = <A>(codec: t.Type<A>, name: string) =>
+  t.refinement(t.readonlyArray(codec), ({ length }) => length > 0, `a list of one or more ${name}`)
+
+const damage = record<Damage>('a damaged file', {
+  how: oneOf('zero', 'shorten', 'empty', 'delete', 'flip'),
+  family: optional(t.union([textUpTo(100), number], 'a name or a number')),
+  age: positive,
+  permille: optional(wholeNumber(0, 999)),
+  isConfiguration: flag,
+})
+
+export const hostCommand = taggedUnion<HostCommand, 'kind'>('a command', 'kind', {
+  ...sharedFields,
+  // The time limits of the checks allow for a pause of this length.
+  pause: { server, ms: wholeNumber(0, 60_000) },
+  advance: { ms: number },
+  start: { group: listOf(server, 'servers') },
+  stop: { group: listOf(server, 'servers'), how: optional(oneOf('kill', 'powerCut')), operations: positive },
+  write: { count: wholeNumber(1, 200), bytes: wholeNumber(1, 20_000), isBackground: flag },
+  roam: { count: wholeNumber(1, 200) },
+  check: { orStartAll: flag },
+  slowDns: { ms: wholeNumber(1, 10_000) },
+  failDns: {},
+  setMembers: { voters: servers, observers: servers },
+  damage: { server, files: listOf(damage, 'files'), isLive: flag },
+  replaceData: { server, foreignEpoch: optional(wholeNumber(1, 100)), peer: optional(server) },
+})
+
+export const hostSchedule = record<HostSchedule>('a schedule', {
+  level: oneOf('host'),
+  seed: number,
+  voters: wholeNumber(1, 9),
+  observers: wholeNumber(0, 9),
+  joiners: optional(wholeNumber(1, 9)),
+  settings: t.readonlyArray(textUpTo(1000), 'a list of settings'),
+  hasDynamicFile: flag,
+  hasLocks: flag,
+  networkMicros: optional(wholeNumber(1, 50_000)),
+  syncMicros: optional(wholeNumber(1, 50_000)),
+  memoryKiB: optional(wholeNumber(1024, MAX_NUMBER)),
+  commands: t.readonlyArray(hostCommand, 'a list of commands'),
+  fingerprint: optional(number),
+})

@@ -1,0 +1,36 @@
+/** The catalogue of historical and synthetic bugs. */
+import { faults } from '../bugs/catalogue.js'
+import type { Fault } from '../bugs/fault.js'
+import { isInCore } from '../bugs/fault.js'
+import { syntheticBugs } from './synthetic-bugs.js'
+import { bugs } from './bugs.js'
+
+export const catalogue = { ...bugs, ...syntheticBugs } as const
+
+export type CatalogueId = keyof typeof catalogue
+
+export const catalogueIds = Object.keys(catalogue) as CatalogueId[] // Object.keys loses the key type.
+
+/** Resolves a name such as `zk-4643` or `ZOOKEEPER-4643` to its id, `ZK-4643`. Returns undefined for an unknown bug. */
+export const findId = (name: string): CatalogueId | undefined => {
+  const wanted = name.toLowerCase().replace(/^(?:zookeeper-|zk-?)?(?=\d)/, 'zk-')
+  return catalogueIds.find((id) => id.toLowerCase() === wanted)
+}
+
+/** The faults that the explorer can inject, by museum id or by name. */
+export const coreFaults: ReadonlyMap<string, Fault> = new Map(
+  [...catalogueIds.map((id): [string, Fault] => [id, catalogue[id].variation]), ...Object.entries(faults)].filter(
+    ([, fault]) => isInCore(fault),
+  ),
+)
+
+/**
+ * The bugs that need the refinement checker (simulation/refinement/refinement.ts), which detects a forbidden step immediately. The
+ * simulator alone detects these bugs late, rarely or never, because it checks only disks, deliveries and client
+ * histories.
+ */
+export const needsRefinement = [
+  'ZK-790',
+  'discovery-without-quorum',
+  'older-epoch-accepted',
+] as const satisfies readonly CatalogueId[]

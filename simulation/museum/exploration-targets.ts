@@ -1,0 +1,89 @@
+/** The smallest exploration bounds that expose each bug, or the reason why exploration cannot detect it. */
+import type { Bounds } from '../exploration/system/bounds.js'
+import { boundsOf } from '../exploration/system/bounds.js'
+import type { FaultName } from '../bugs/catalogue.js'
+import type { CatalogueId } from './catalogue.js'
+
+export interface Detectable {
+  readonly kind: 'Detectable'
+  /**
+   * The smallest bounds that expose the bug. The bug does not appear with fewer servers, transactions, timeouts,
+   * restarts or observers.
+   */
+  readonly bounds: Bounds
+  /** A simpler version of the bug, if the explorer cannot run or reach the version that the simulator uses. */
+  readonly fault?: FaultName
+  /** The action, statement or message that the violation names. */
+  readonly check: string
+  /** The length of a shortest counterexample, including the violating step. */
+  readonly steps: number
+}
+
+export interface Undetectable {
+  readonly kind: 'Undetectable'
+  readonly reason: string
+}
+
+export type ExplorationTarget = Detectable | Undetectable
+
+/** Omitted counts default to zero. The exception is the number of leadership attempts, which `boundsOf` computes. */
+type PartialBounds = Pick<Bounds, 'servers'> & Partial<Bounds>
+
+/**
+ * Describes a bug that violates `check` after `steps` steps within the given bounds. `fault` optionally names a simpler
+ * version of the bug to inject.
+ */
+const detectable = (within: PartialBounds, check: string, steps: number, fault?: FaultName): Detectable => {
+  const none = { transactions: 0, timeouts: 0, restarts: 0 }
+  return {
+    kind: 'Detectable',
+    bounds: { ...boundsOf({ ...none, ...within }), ...within },
+    check,
+    steps,
+    ...(fault === undefined ? {} : { fault }),
+  }
+}
+
+const undetectable = (reason: string): Undetectable => ({ kind: 'Undetectable', reason })
+
+export const explorationTargets: Readonly<Record<CatalogueId, ExplorationTarget>> = {
+  'ZK-335': detectable({ servers: 2, timeouts: 1 }, 'receiveAckEpoch', 18),
+  'ZK-1154': detectable({ servers: 3, transactions: 2, timeouts: 1 }, 'sendDiff', 43),
+  'ZK-1156': detectable({ servers: 2, transactions: 2, timeouts: 1 }, 'applyTrunc', 32),
+  'ZK-962': detectable({ servers: 3, transactions: 1 }, 'adopt', 29),
+  'ZK-790': detectable({ servers: 2, timeouts: 1 }, 'universe', 14),
+  'ZK-1282': detectable({ servers: 2 }, 'ACK of NEWLEADER', 11),
+  'ZK-1291': detectable({ servers: 2 }, 'LEADERINFO', 4),
+  'ZK-1277': detectable({ servers: 1, transactions: 2 }, 'universe', 5, 'zxid counter overflows after one transaction'),
+  'ZK-1319': detectable({ servers: 2, transactions: 1, restarts: 1 }, 'adopt', 28),
+  'ZK-1367': undetectable('only the core is explored, and sessions are handled by the service layer'),
+  'ZK-1419': detectable(
+    { servers: 2, transactions: 1, timeouts: 1, restarts: 1, elections: 6, leaderships: 5 },
+    'ELEC-3',
+    38,
+  ),
+  'ZK-1514': detectable({ servers: 3, timeouts: 1, elections: 4, leaderships: 3 }, 'ELEC-7', 13),
+  'ZK-2959': detectable({ servers: 2, observers: 1 }, 'startEpoch', 8),
+  'ZK-1551': detectable({ servers: 1, transactions: 2, observers: 1 }, 'log', 20),
+  'ZK-2845': detectable({ servers: 2, transactions: 1, timeouts: 1 }, 'connect', 23),
+  'ZK-3911': detectable({ servers: 2 }, 'ACK of NEWLEADER', 11),
+  'ZK-4643': detectable({ servers: 2, transactions: 1, restarts: 1 }, 'adopt', 30),
+  'ZK-3104': detectable(
+    { servers: 3, transactions: 1, window: 0 },
+    'adopt',
+    29,
+    'learner acknowledges NEWLEADER before its snapshot is durable',
+  ),
+  'ZK-2354': detectable({ servers: 3, transactions: 1, restarts: 1 }, 'fatal', 31),
+  'ZK-2846': undetectable('the bug needs three epochs and three transactions, which is too large to explore'),
+  'ZK-4925': undetectable('the bug needs two lagging servers and a new leader, which is too large to explore'),
+  'promise-answered-early': detectable({ servers: 2 }, 'ACKEPOCH', 6),
+  'entry-acknowledged-early': detectable({ servers: 1, transactions: 1 }, 'acknowledge', 4),
+  'leader-epoch-not-stored': detectable({ servers: 1 }, 'establish', 2),
+  'follower-ahead-ignored': detectable({ servers: 2, timeouts: 1 }, 'receiveAckEpoch', 18),
+  'commit-without-quorum': detectable({ servers: 2, transactions: 1 }, 'commit', 15),
+  'established-without-quorum': detectable({ servers: 2 }, 'establish', 9),
+  'discovery-without-quorum': detectable({ servers: 2 }, 'startEpoch', 2),
+  'older-epoch-accepted': detectable({ servers: 2, timeouts: 1 }, 'ACKEPOCH', 18),
+  'window-ignored': detectable({ servers: 3, transactions: 1, window: 0 }, 'adopt', 29),
+}

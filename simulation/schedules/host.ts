@@ -1,0 +1,396 @@
+/**
+ * Draws and simplifies schedules for whole servers.
+ *
+ * Uniformly random faults keep an ensemble down, and an ensemble that is down loses nothing. A schedule therefore
+ * consists of *rounds*. Each runs some majority, checks it and writes, so that one server usually lags behind. Faults
+ * strike between and during the rounds, and each schedule uses a random subset of them (swarm testing).
+ */
+import fc from 'fast-check'
+import { RECOMMENDED_TIMINGS } from '../../src/configuration/generated.js'
+import type { ServerId } from '../../src/core/configuration.js'
+import { safeSessionTimeoutMs } from '../../src/server/lease.js'
+import { zooCfgOf } from '../host/installation.js'
+import { FREQUENT_PURGES } from '../host/promises.js'
+import type { Damage, HostCommand, HostSchedule } from '../host/schedule.js'
+import { DAMAGE_FAULTS, faultsOf, hostCommand, hostSchedule } from '../host/schedule.js'
+import type { AnyFault } from '../world/faults.js'
+import { hostFaultGroups } from '../world/faults.js'
+import { between, merged, objects, weighted } from './combinators.js'
+import type { Steps } from './episodes.js'
+import { sequence } from './episodes.js'
+import { faults as worldFaults, targetsOf } from './faults.js'
+import type { Simplification } from './shrink.js'
+import { withoutChunks } from './shrink.js'
+import { variantsOf } from './simplify.js'
+
+export interface HostConstraints {
+  /** By default, an ensemble has three or five voters. */
+  readonly voters?: number | undefined
+  /** The largest number of observers. */
+  readonly observers: number
+  readonly faults: readonly AnyFault[]
+}
+
+/** Generates schedules that contain only the enabled faults. */
+export const hostSchedules = ({ voters, observers, faults }: HostConstraints): fc.Arbitrary<HostSchedule> =>
+  swarm(faults).chain((enabled) =>
+    setups(voters, observers, enabled).chain((setup) =>
+      casts(setup, enabled)
+        .chain((cast) => absences(cast).chain((each) => all([firstWrite, each.map((absent) => round(cast, absent))])))
+        .map((commands) => ({ ...setup, commands: commands.filter((command) => isEnabled(command, enabled)) })),
+    ),
+  )
+
+const ROUNDS = 6
+
+type Enabled = ReadonlySet<AnyFault>
+
+const isEnabled = (command: HostCommand, enabled: Enabled): boolean =>
+  faultsOf(command).every((name) => enabled.has(name))
+
+/** Most runs need these faults to stop servers, or to make use of the other faults. */
+const COMMON: readonly AnyFault[] = [
+  ...(['shutdown', 'kill', 'crash', 'crashAtEffect'] as const),
+  ...(['liveDamage', 'multipleDamage', 'oldFileDamage', 'drop'] as const),
+]
+/** These faults last for the rest of a run, or erase all traces of other damage. */
+const RARE: readonly AnyFault[] = ['slowDns', 'foreignDisk', 'emptyDisk']
+/** Locks are at risk only when these faults strike. */
+const CUTS: readonly AnyFault[] = ['isolation', 'asymmetry', 'partition', 'pause']
+const DAMAGE: readonly AnyFault[] = [...hostFaultGroups.damage, 'emptyDisk']
+
+/** The percentage of the schedules that concentrate on damage. */
+const DAMAGE_THEME_PERCENT = 60
+/** The chance that a schedule has a fault, in percent. A `RARE` fault has a quarter of its chance. */
+const PERCENT = { common: 85, favored: 50, other: 8 }
+/** A list of at most this many faults is the user's own selection. */
+const SHORT_LIST = 10
+/** On average, a schedule has at least this many faults of a short list. */
+const FAULTS_OF_SHORT_LIST = 4
+
+/** Selects the faults of one schedule. Most schedules concentrate on damage, and the others on the rest. */
+const swarm = (faults: readonly AnyFault[]): fc.Arbitrary<Enabled> =>
+  fc.tuple(fc.nat(99), ...faults.map(() => fc.nat(99))).map(([theme, ...rolls]) => {
+    const isAboutDamage = theme < DAMAGE_THEME_PERCENT
+    const isFavored = (name: AnyFault): boolean => name === 'reconfigure' || DAMAGE.includes(name) === isAboutDamage
+    const percentOf = (name: AnyFault): number =>
+      COMMON.includes(name)
+        ? PERCENT.common
+        : (isFavored(name) ? PERCENT.favored : PERCENT.other) / (RARE.includes(name) ? 4 : 1)
+    const least = faults.length <= SHORT_LIST ? (100 * FAULTS_OF_SHORT_LIST) / faults.length : 0
+    const chosen = faults.filter((name, index) => (rolls[index] ?? 0) < Math.max(percentOf(name), least))
+    return new Set([...chosen, ...faults.filter((name) => chosen.includes('shortSession') && CUTS.includes(name))])
+  })
+
+// --- Settings
+
+type Setup = Omit<HostSchedule, 'commands'>
+
+const showPairs = (values: object): string =>
+  Object.entries(values)
+    .map((pair) => pair.join('='))
+    .join(' ')
+
+/** Generates a recommended row of timeouts, or any timeouts with the shortest session that is safe for them. */
+const timings: fc.Arbitrary<string> = weighted(
+  [3, fc.constant('')],
+  [1, fc.constantFrom(...RECOMMENDED_TIMINGS.slice(1).map(showPairs))],
+  [
+    3,
+    fc
+      .record({
+        tickTime: fc.constantFrom(200, 500, 500, 2000),
+        syncLimit: fc.constantFrom(2, 3, 5),
+        leaderSyncLimit: fc.constantFrom(0, 10, 30),
+        initLimit: fc.constantFrom(10, 40),
+      })
+      .map((timing) => {
+        const minSessionTimeout = safeSessionTimeoutMs({ ...timing, tickTimeMs: timing.tickTime })
+        return showPairs({ ...timing, minSessionTimeout })
+      }),
+  ],
+)
+
+/** The alternatives for each group of keys. An empty string keeps the generated values. */
+const SETTINGS: readonly (readonly string[])[] = [
+  ['', 'snapCount=5', 'snapCount=20', 'snapCount=50', 'snapCount=70', 'snapCount=70 snapSizeLimitInKb=64'],
+  ['', 'commitLogCount=1', 'commitLogCount=1', 'commitLogCount=2', 'commitLogCount=10'],
+  ['', 'snapshotSizeFactor=1', 'snapshotSizeFactor=1', 'snapshotSizeFactor=1'],
+  ['', '', 'autopurge.purgeInterval=0', `autopurge.purgeInterval=${FREQUENT_PURGES}`],
+  ['', '', '', 'preAllocSize=0'],
+  ['', '', '', 'snapshot.compression.method=gz'],
+  ['', '', '', 'dataLogDir=/log'],
+  ['', '', '', 'globalOutstandingLimit=2'],
+]
+
+const setups = (voters: number | undefined, observers: number, enabled: Enabled): fc.Arbitrary<Setup> => {
+  const reconfiguration = enabled.has('reconfigure') ? [] : [['', '', '', 'reconfigEnabled=false']]
+  const settings = fc.tuple(timings, ...[...SETTINGS, ...reconfiguration].map((values) => fc.constantFrom(...values)))
+  const dynamic = { hasDynamicFile: true } as const
+  const options: readonly (readonly Partial<Setup>[])[] = [
+    [enabled.has('reconfigure') ? { joiners: 1 } : {}],
+    [{}, ...(enabled.has('configurationDamage') ? [dynamic, dynamic, dynamic, dynamic] : [dynamic])],
+    [enabled.has('shortSession') ? { hasLocks: true } : {}],
+    [{}, { networkMicros: 100 }, { networkMicros: 5000 }],
+    [{}, { syncMicros: 200 }, { syncMicros: 10_000 }],
+    [{}, {}, {}, { memoryKiB: 16_384 }],
+  ]
+  const required = objects(
+    { level: 'host' },
+    {
+      seed: fc.nat(0xffff_ffff),
+      voters: voters === undefined ? fc.constantFrom(3, 3, 3, 5) : fc.constant(voters),
+      observers: weighted([3, fc.constant(0)], [1, fc.nat(observers)]),
+      settings: settings.map((all) => all.filter((pairs) => pairs !== '')),
+    },
+  )
+  return options.reduce<fc.Arbitrary<Setup>>((setup, each) => merged(setup, fc.constantFrom(...each)), required)
+}
+
+// --- Rounds
+
+/** The choices that all rounds of a schedule share. */
+interface Cast {
+  readonly enabled: Enabled
+  readonly tickMs: number
+  readonly syncLimit: number
+  readonly voters: number
+  readonly servers: readonly ServerId[]
+  /** The servers whose files get damaged. */
+  readonly victims: readonly ServerId[]
+}
+
+/** Returns the size of the largest minority. */
+const minorityOf = (voters: number): number => (voters - 1) >> 1
+
+const casts = (setup: Setup, enabled: Enabled): fc.Arbitrary<Cast> => {
+  const { voters, observers, joiners = 0 } = setup
+  const zooCfg = zooCfgOf(setup)
+  const [tickMs, syncLimit] = [Number(zooCfg['tickTime']), Number(zooCfg['syncLimit'])]
+  const servers = Array.from({ length: voters + observers + joiners }, (_, index) => index + 1)
+  const sizes = { minLength: 1, maxLength: Math.max(1, minorityOf(voters)) }
+  return objects(
+    { enabled, tickMs, syncLimit, voters, servers },
+    { victims: fc.shuffledSubarray(servers.slice(0, voters), sizes) },
+  )
+}
+
+/**
+ * Generates the servers that are absent from each round. Usually the absent servers return in the next round and others
+ * leave, while the victims stay. Two consecutive majorities then overlap as little as possible.
+ */
+const absences = ({ servers, voters, victims }: Cast): fc.Arbitrary<readonly (readonly ServerId[])[]> => {
+  const order = fc.shuffledSubarray([...servers], { minLength: servers.length })
+  const draw = fc.tuple(order, fc.constantFrom('none', 'any', 'rotate', 'rotate', 'rotate'))
+  return fc.array(draw, { minLength: ROUNDS, maxLength: ROUNDS }).map((draws) => {
+    let absent: readonly ServerId[] = []
+    /** Servers with 1 are the last to leave: the absent ones, the victims and the non-voters. */
+    const reluctance = (id: ServerId): number => Number(absent.includes(id) || victims.includes(id) || id > voters)
+    return draws.map(([shuffled, way]) => {
+      const sorted =
+        way === 'rotate' ? shuffled.toSorted((one, other) => reluctance(one) - reluctance(other)) : shuffled
+      return (absent = way === 'none' ? [] : sorted.slice(0, minorityOf(voters)))
+    })
+  })
+}
+
+type HostSteps = Steps<HostCommand>
+
+const all = sequence<HostCommand>
+const either = (...alternatives: readonly HostSteps[]) => fc.oneof(...alternatives.map(all))
+const sometimes = (percent: number, ...steps: readonly HostSteps[]) =>
+  weighted([percent, all(steps)], [100 - percent, all([])])
+const wait = (...choices: readonly number[]) => objects({ kind: 'advance' }, { ms: fc.constantFrom(...choices) })
+
+/** Most writes are small beside the first one, so that a DIFF from disk is smaller than a snapshot. */
+const firstWrite = sometimes(85, { kind: 'write', count: 40, bytes: 600 })
+const sizes = {
+  count: fc.constantFrom(1, 3, 8, 16),
+  bytes: weighted([9, fc.constantFrom(1, 100)], [1, fc.constant(3000)]),
+}
+const write = objects({ kind: 'write' }, sizes)
+const load = objects({ kind: 'write', isBackground: true }, sizes)
+const roam = objects({ kind: 'roam' }, { count: fc.constantFrom(2, 6) })
+
+/** Stops the absent servers and perhaps more, starts the others, checks them and writes. */
+const round = (cast: Cast, absent: readonly ServerId[]): HostSteps => {
+  const { enabled, servers, victims } = cast
+  const present = servers.filter((id) => !absent.includes(id))
+  const start: HostCommand = { kind: 'start', group: present }
+  const someOf = (group: readonly ServerId[]) => fc.oneof(fc.subarray([...group]), fc.constant(group))
+  const stopSome = (isTimed: boolean) => someOf(present).chain((group) => all(stop(cast, group, isTimed)))
+  /** Stops the absent servers, and perhaps some of the `others`. */
+  const leave = (others: readonly ServerId[]) =>
+    weighted<readonly ServerId[]>([1, fc.constant([])], [2, someOf(others)])
+      .map((also) => servers.filter((id) => absent.includes(id) || also.includes(id)))
+      .chain((group) => all(stop(cast, group)))
+  const damageStopped = [leave(present), sometimes(90, damage(cast, false))]
+  const damageRunning = [leave(present.filter((id) => !victims.includes(id))), damage(cast, true)]
+  return [
+    sometimes(20, load, wait(1, 5, 20)),
+    either(damageStopped, enabled.has('liveDamage') ? damageRunning : damageStopped),
+    // Recovery, the election or synchronization is interrupted.
+    sometimes(15, start, sometimes(50, wait(200, 220, 250)), stopSome(true)),
+    [start, { kind: 'check', orStartAll: true }, write],
+    // The absent servers miss more than one epoch.
+    sometimes(55, stopSome(false), start, write),
+    sometimes(30, roam, wait(100)),
+    sometimes(enabled.has('shortSession') ? 80 : 50, disturbance(cast)),
+    victims.map((server) => sometimes(80, { kind: 'repair', server })),
+    // A server records its progress every second.
+    sometimes(60, wait(1200)),
+  ]
+}
+
+const stop = ({ enabled }: Cast, group: readonly ServerId[], isTimed = false): HostSteps => {
+  const ways = ([{}, { how: 'kill' }, { how: 'powerCut' }] as const)
+    .map((way): HostCommand => ({ kind: 'stop', group, ...way }))
+    .filter((command) => isEnabled(command, enabled))
+  if (group.length === 0 || ways.length === 0) return []
+  const timing = objects({}, { operations: fc.oneof(between(1, 10), between(1, 80 * group.length)) })
+  const now = fc.constantFrom(...ways)
+  if (!enabled.has('crashAtEffect')) return now
+  return isTimed ? merged(now, timing) : either(now, now, [load, merged(now, timing)])
+}
+
+/** Damages the files that a victim has written last, or any of its files, or replaces its data. */
+const damage = ({ enabled, servers, victims }: Cast, isLive: boolean): HostSteps => {
+  const server = fc.constantFrom(...victims)
+  const weightOf = (name: AnyFault, weight: number): number => (enabled.has(name) ? weight : 0)
+  const kinds = (['zero', 'shorten', 'empty', 'delete', 'flip'] as const).filter((how) =>
+    enabled.has(DAMAGE_FAULTS[how]),
+  )
+  const permille = fc.oneof(fc.nat(999), between(700, 999), fc.nat(7))
+  const file = (target: fc.Arbitrary<Omit<Damage, 'how'>>): fc.Arbitrary<Damage> =>
+    merged(
+      objects({}, { how: fc.constantFrom(...kinds, ...kinds.filter((how) => how === 'shorten')), permille }),
+      target,
+    )
+  const aged = (age: number) => (age === 0 ? {} : { age })
+  const newest = (count: number) => fc.tuple(...Array.from({ length: count }, (_, age) => file(fc.constant(aged(age)))))
+  // Logs and snapshots hold almost all bytes. A number selects any family.
+  const family = objects(
+    {},
+    { family: fc.oneof(fc.constantFrom('log', 'log', 'log', 'snapshot'), fc.constant('log'), fc.nat(999)) },
+  )
+  const any = merged(family, fc.constantFrom(...(enabled.has('oldFileDamage') ? [0, 0, 1, 1, 1, 2, 4] : [0])).map(aged))
+  const configuration = fc.constantFrom(0, 1, 1, 2).map((age) => ({ ...aged(age), isConfiguration: true as const }))
+  const olderLog = objects({ family: 'log' }, { age: fc.constantFrom(1, 1, 1, 2) })
+  const files = () =>
+    weighted<readonly Damage[]>(
+      [4, fc.tuple(file(any))],
+      [weightOf('multipleDamage', 3), between(2, 3).chain(newest)],
+      [weightOf('multipleDamage', 2), fc.array(file(any), { minLength: 2, maxLength: 3 })],
+      [weightOf('configurationDamage', 8), fc.tuple(file(configuration))],
+      // A running server reads few of its files. Other damage has no effect before a restart.
+      [weightOf('oldFileDamage', isLive ? 50 : 0), fc.tuple(file(olderLog))],
+    )
+  const timing = fc.constant(isLive ? { isLive } : {})
+  return weighted<readonly HostCommand[]>(
+    [1, all([])],
+    [weightOf('emptyDisk', isLive ? 0 : 30), all(objects({ kind: 'replaceData' }, { server }))],
+    [
+      weightOf('foreignDisk', isLive ? 0 : 30),
+      either(
+        objects({ kind: 'replaceData' }, { server, foreignEpoch: between(1, 8) }),
+        objects({ kind: 'replaceData' }, { server, peer: fc.constantFrom(...servers) }),
+      ),
+    ],
+    kinds.length > 0
+      ? [40, all(merged(objects({ kind: 'damage' }, { server, files: files() }), timing))]
+      : [0, all([])],
+  )
+}
+
+/** The faults of the world that whole servers share, and that take their arguments from the same arbitraries. */
+const SHARED = [
+  'cut',
+  'portCut',
+  'isolation',
+  'asymmetry',
+  'partition',
+  'reset',
+  'slowLink',
+  'ioError',
+  'full',
+] as const
+
+/** Injects one fault into the running ensemble, which keeps writing. Most faults end with the round. */
+const disturbance = (cast: Cast): HostSteps => {
+  const { enabled, servers, syncLimit, tickMs } = cast
+  const longMs = (4 * syncLimit + 8) * tickMs
+  const targets = targetsOf({ servers: servers.length, clients: 1 })
+  const { server } = targets
+  const damageSoon: HostSteps = [wait(1, 5, 20, 300), damage(cast, false), { kind: 'start', group: cast.victims }]
+  const choices: readonly (readonly [AnyFault, HostSteps])[] = [
+    ...SHARED.map(
+      (name) =>
+        [name, worldFaults[name](targets).map((command) => (hostCommand.is(command) ? [command] : []))] as const,
+    ),
+    ['pause', objects({ kind: 'pause' }, { server, ms: fc.constantFrom(100, 2 * tickMs, 6 * tickMs, 24 * tickMs) })],
+    ['slowDisk', objects({ kind: 'slowDisk' }, { server, factor: fc.constantFrom(10, 300, 5000) })],
+    ['slowDns', objects({ kind: 'slowDns' }, { ms: fc.constantFrom(100, 1000, 5000, 10_000) })],
+    [
+      'failingDns',
+      [{ kind: 'failDns' }, server.chain((id) => all([stop(cast, [id]), { kind: 'start', group: [id] }]))],
+    ],
+    // Three copies make these two faults three times as likely.
+    ...[1, 2, 3].map(() => ['shortSession', server.chain((id) => all(isolation(cast, id, longMs)))] as const),
+    ...[1, 2, 3].map(() => ['reconfigure', [reconfiguration(cast), sometimes(50, damageSoon)]] as const),
+  ]
+  const faults = choices.filter(([name]) => enabled.has(name)).map(([, steps]) => steps)
+  if (faults.length === 0) return []
+  const repairs = (command: HostCommand): readonly HostCommand[] =>
+    command.kind === 'slowDisk' || command.kind === 'failDisk' ? [{ kind: 'repair', server: command.server }] : []
+  return either(...faults).chain((injected) =>
+    all([
+      // With all servers, the ensemble can continue without the one that the fault strikes.
+      sometimes(65, { kind: 'start', group: servers }, { kind: 'check' }),
+      [sometimes(50, load, wait(1, 5)), injected, load, sometimes(50, roam)],
+      // The waits are shorter than a failover, longer than one, and longer than a short session.
+      [wait(10, tickMs, 5 * tickMs, longMs, longMs), sometimes(30, { kind: 'check' }, write)],
+      sometimes(85, { kind: 'heal' }, injected.flatMap(repairs)),
+    ]),
+  )
+}
+
+/** Isolates a server, perhaps with a neighbor. It may freeze too, and later read the packets that have waited. */
+const isolation = ({ servers }: Cast, server: ServerId, longMs: number): HostSteps => [
+  sometimes(30, { kind: 'pause', server, ms: longMs }, wait(1, 100, 500)),
+  either(
+    { kind: 'isolate', server },
+    objects({ kind: 'isolate', server }, { direction: fc.constantFrom('in', 'out') }),
+    { kind: 'partition', group: [server, (server % servers.length) + 1] },
+  ),
+  wait(longMs + 1000),
+]
+
+/** Gives every server a random role. Most stay voters. */
+const reconfiguration = ({ servers }: Cast): HostSteps =>
+  fc
+    .tuple(...servers.map(() => fc.constantFrom('voter', 'voter', 'voter', 'voter', 'observer', 'none')))
+    .map((roles): HostCommand => {
+      const having = (role: string) => servers.filter((_, index) => roles[index] === role)
+      return { kind: 'setMembers', voters: having('voter'), observers: having('observer') }
+    })
+
+// --- Shrinking
+
+/** Removes commands, servers and settings, and then simplifies single commands. */
+export const simplerHostSchedules: Simplification<HostSchedule> = {
+  simpler: ({ commands, ...setup }) =>
+    [
+      ...withoutChunks(commands).map((fewer) => ({ ...setup, commands: fewer })),
+      ...[
+        ...(setup.voters > 3 ? [{ ...setup, voters: 3 }] : []),
+        ...(setup.observers > 0 ? [{ ...setup, observers: 0 }] : []),
+        ...variantsOf(setup),
+      ].map((simpler) => Object.assign({ commands }, simpler)),
+      ...commands.flatMap((command, index) =>
+        variantsOf(command)
+          .filter(hostCommand.is)
+          .map((simpler) => ({ ...setup, commands: commands.with(index, simpler) })),
+      ),
+    ].filter(hostSchedule.is),
+  keyOf: ({ commands, ...setup }) => JSON.stringify([setup, commands]),
+}

@@ -1,0 +1,251 @@
+/**
+ * The workload for worlds with a service profile. Raw clients exercise session and node lifetimes, limits, ACLs, quotas
+ * and watches.
+ *
+ * A *raw client* sends protocol requests directly, and its *slot* is its index. An *episode* generates a short sequence
+ * of commands, in which nested arrays run in order.
+ */
+import fc from 'fast-check'
+import { ANYONE, permission } from '../../../src/service/acl.js'
+import { RAW_CLIENTS } from '../../world/clients/raw-client.js'
+import type { ClientAction } from '../../world/command.js'
+import { credentialOf, rawConnectModes } from '../../world/command.js'
+import { serversOf } from '../../world/options.js'
+import type { RawRequest } from '../../world/raw-request.js'
+import { digestIdOf } from '../../world/service-profile.js'
+import { between, objects } from '../combinators.js'
+import type { Episode, Steps, Workload } from '../episodes.js'
+import { crash, cut, either, episodes, everyEpisode, heal, isolate, maybe } from '../episodes.js'
+import { randomCommands, repeat, request, restart } from '../episodes.js'
+import { sequence, slowDisk, slowLink, using, wait, waitOneOf } from '../episodes.js'
+import type { RawOp } from '../raw-requests.js'
+import { RAW_PATHS, rawOps, rawRequest } from '../raw-requests.js'
+
+const SLOTS = Array.from({ length: RAW_CLIENTS }, (_, slot) => slot)
+const anySlot = fc.constantFrom(...SLOTS)
+
+/** Sends one of the operations on one of the paths, from one of the raw clients. */
+const send = (ops: readonly RawOp[], paths: readonly string[], slots: readonly number[] = SLOTS): Steps =>
+  objects({ kind: 'rawSend' }, { slot: fc.constantFrom(...slots), request: rawRequest(ops, paths) })
+
+/** Connects a raw client. Some timeouts are outside the range that servers grant. */
+const connect = (slot: number, server: number, mode?: (typeof rawConnectModes)[number]): Steps =>
+  objects(
+    { kind: 'rawConnect', slot, server },
+    {
+      timeoutMs: fc.constantFrom(1, 1300, 2000, 4000, 60_000),
+      mode: mode === undefined ? fc.constantFrom(...rawConnectModes) : fc.constant(mode),
+    },
+  )
+
+/** Sends random requests, most of which are pipelined and come from one client. */
+const mix = (ops: readonly RawOp[], paths: readonly string[]): Steps =>
+  using(anySlot, (slot) =>
+    repeat(between(15, 35), either(send(ops, paths, [slot]), send(ops, paths)), either(wait(1, 30), [], [], [], [])),
+  )
+
+/** Like `mix`, on a random node and one of its children. */
+const mixOnSubtree = (ops: readonly RawOp[]): Steps =>
+  using(fc.constantFrom(...RAW_PATHS), (path) => mix(ops, [path, path, `${path}/b`]))
+
+const WRITES = ['create2', 'create2', 'delete', 'setData', 'multi'] as const
+const READS = ['exists', 'getData', 'getChildren', 'getChildren2'] as const
+
+const anything: Steps = using(fc.constantFrom('/zookeeper', '/zookeeper/quota', '/a/', 'a'), (unusual) =>
+  mix(
+    ['create', 'createEdgeName', ...rawOps.filter((op) => op !== 'createChildren' && op !== 'deleteChildren')],
+    [...RAW_PATHS, '/', unusual],
+  ),
+)
+
+const permissions = mixOnSubtree([
+  ...(['setACL', 'setACL', 'setACL', 'auth', 'auth', 'sasl', 'getACL', 'getACL'] as const),
+  ...(['multiRead', 'addWatch', 'getAllChildrenNumber', ...WRITES, ...READS] as const),
+])
+
+/** A node is created with a random ACL, and every client tries to access it. */
+const freshAcl = repeat(
+  4,
+  using(fc.nat(999), (n) => [
+    (['create2', 'setACL', 'getACL'] as const).map((op) => send([op], [`/p${n}`], [0])),
+    wait(20),
+    SLOTS.map((slot) => send(['getACL', 'setData', 'setACL', ...READS], [`/p${n}`], [slot])),
+  ]),
+)
+
+/** The requests of the bundled client, other than one-shot watches, on which the ACL of the node has an effect. */
+const guardedActions = (path: string): fc.Arbitrary<ClientAction> =>
+  fc.oneof(
+    objects({ path, value: 1 }, { op: fc.constantFrom('setData', 'multi') }),
+    fc.constant<ClientAction>({ op: 'create', path: `${path}/c`, value: 1 }),
+    fc.constantFrom<ClientAction>(
+      { op: 'delete', path: `${path}/c` },
+      ...(['addWatch', 'survey', 'getACL'] as const).map((op) => ({ op, path })),
+    ),
+  )
+
+/**
+ * A raw client reserves some permissions on a node for one user. The bundled client (src/client) accesses the node
+ * across reconnections, with or without that user's credential, while the user changes the node.
+ */
+const restrictedNode: Episode = ({ server, client, otherClient }) =>
+  using(fc.tuple(anySlot, fc.nat(999), fc.oneof(fc.constant(0), fc.nat(permission.ALL))), ([slot, user, granted]) => {
+    const path = `/r${user}`
+    const acl = [
+      { permissions: granted, id: ANYONE },
+      { permissions: permission.ALL, id: { scheme: 'digest', id: digestIdOf(credentialOf(user)) } },
+    ]
+    const setup: readonly RawRequest[] = [
+      { op: 'create', path },
+      { op: 'create', path: `${path}/c` },
+      { op: 'setACL', path, acl },
+    ]
+    const logIn = (sender: number, value: number): Steps => request(sender, { op: 'auth', value })
+    const watch = objects({ path, watch: true }, { op: fc.constantFrom('exists', 'getData', 'getChildren') })
+    const actions: readonly fc.Arbitrary<ClientAction>[] = [watch, guardedActions(path), guardedActions(path)]
+    const access = [actions.map((action) => objects({ kind: 'request', client }, { action })), wait(5, 60)]
+    const reconnect = either({ kind: 'drop', client }, { kind: 'move', client, server })
+    const change = request(otherClient, { op: 'multi', path, value: 1 })
+    return [
+      [setup.map((each) => ({ kind: 'rawSend', slot, request: each }) as const), wait(40), access],
+      [maybe(logIn(client, user + 1)), maybe(logIn(client, user)), logIn(otherClient, user), access],
+      [reconnect, change, access, wait(150)],
+    ]
+  })
+
+const watches = [
+  send(['addWatch'], ['/', '/a']),
+  mixOnSubtree(['addWatch', 'checkWatches', 'removeWatches', 'setWatches', 'sync', ...WRITES, ...READS]),
+]
+
+/** Reads queue up behind a write. The server then answers them in several batches. */
+const pipeline = repeat(2, send(['setData'], ['/a'], [0]), repeat(7, send(READS, ['/a'], [0])))
+
+const quotas = [
+  using(between(1, 3), (count) => RAW_PATHS.slice(0, count).map((path) => send(['quota'], [path], [0]))),
+  mix(['setData', ...WRITES], RAW_PATHS),
+]
+
+/** A node gets many children. A restart then loads them from a snapshot, if one was taken. */
+const wideNode: Episode = ({ server }) => [
+  [send(['createChildren'], ['/a']), wait(50)],
+  Array.from({ length: 40 }, (_, index) => send(['create2'], [`/a/n${index}`])),
+  [wait(100), crash(server), restart(server), wait(600)],
+  mix([...WRITES, ...READS], ['/a', '/a/19', '/a/190', '/a/1190', '/a/n1', '/a/n39']),
+  send(['deleteChildren'], ['/a']),
+]
+
+const LONG_PATHS = RAW_PATHS.flatMap((path) => Array.from({ length: 12 }, (_, length) => path + '節'.repeat(length)))
+
+/** A session creates many ephemeral nodes. Its client then closes the session or stops sending. */
+const largeSession: Episode = ({ server }) =>
+  using(anySlot, (slot) => {
+    const create = send(['createEphemeral'], LONG_PATHS, [slot])
+    return [
+      [connect(slot, server), repeat(between(3, 12), create), send(['getEphemerals'], ['/a'], [slot])],
+      // After a ping instead of a close, the session may expire during the longer wait.
+      [send(['closeSession', 'ping'], ['/'], [slot]), create, waitOneOf(30, 2000)],
+    ]
+  })
+
+/** TTL nodes and containers change while the leader considers deleting them. */
+const reapable = using(fc.tuple(fc.constantFrom('/t', '/ü', '/a/t'), fc.nat(6)), ([path, siblings]) => [
+  send(['createTTL', 'createContainer'], [path]),
+  Array.from({ length: siblings }, (_, index) => send(['createTTL'], [`${path}${index}`])),
+  repeat(
+    6,
+    wait(1, 500),
+    either(
+      send(['setData', 'setData', 'createTTL', 'delete'], [path]),
+      send(['createTTL', 'createContainer', 'delete', 'delete'], [`${path}/c`]),
+    ),
+  ),
+])
+
+const heartbeats = repeat(6, send(['ping'], ['/']), send(['exists'], ['/a']), wait(100, 700))
+
+/** A session moves while its writes are in flight. */
+const move: Episode = ({ server, other, third }) =>
+  using(anySlot, (slot) => {
+    const write = send([...WRITES, 'setACL', 'deleteContainer', 'closeSession'], ['/a'], [slot])
+    return [
+      [connect(slot, server), wait(30), slowLink(server, third), repeat(3, write)],
+      [either(...[other, third, server].map((next) => connect(slot, next))), write, wait(200), heal],
+    ]
+  })
+
+/**
+ * Injects one of four server faults. `anything` sends random requests, and `reapable` changes TTL nodes and containers.
+ * Times are in milliseconds.
+ */
+const outage: Episode = ({ server, other }) =>
+  either(
+    [crash(server), anything, wait(500), restart(server), wait(500)],
+    using(between(500, 3000), (ms) => [{ kind: 'pause', server, ms }, wait(ms)]),
+    [slowDisk(server, 50), slowDisk(other, 50), reapable],
+    [
+      // After the wait, the isolated server may be in read-only mode. Three raw clients then connect to it.
+      [isolate(server), wait(5000), connect(0, server, 'new'), connect(1, server), connect(2, server, 'readWrite')],
+      [anything, heal, wait(1000)],
+    ],
+  )
+
+/**
+ * A client sees a new zxid on `other`, and then connects to `server`, which has missed that write and must refuse the
+ * client (SESS-3). The profile decides whether the sessions are local.
+ */
+const moveToLaggingServer =
+  (fallBehind: Episode): Episode =>
+  (participants) => {
+    const { server, other } = participants
+    return using(anySlot, (slot) => [
+      [connect(slot, server, 'new'), wait(30), fallBehind(participants)],
+      [connect(slot, other, 'resume'), send(WRITES, ['/a'], [slot]), send(READS, ['/a'], [slot]), wait(100)],
+      // The mode `new` discards the session, so it comes last.
+      (['resume', 'readWrite', 'new'] as const).map((mode) => [connect(slot, server, mode), wait(20)]),
+      [heal, wait(500)],
+    ])
+  }
+
+/** A learner keeps serving while the messages of its leader are held back. */
+const stallLearner: Episode = ({ server, other, third }) => [cut(other, server, 'quorum'), cut(third, server, 'quorum')]
+
+/** A server is isolated until it enters read-only mode. */
+const becomeReadOnly: Episode = ({ server }) => [isolate(server), wait(5000)]
+
+/** Moves clients to a lagging learner and, if the profile has read-only mode, to a lagging server in that mode. */
+const laggingServers: Workload = (options, length) => {
+  const hasReadOnlyMode = options.profile?.features.includes('readOnlyMode') === true
+  // `stallLearner` has no effect if it picks the leader, so it runs twice.
+  const ways = [stallLearner, stallLearner, ...(hasReadOnlyMode ? [becomeReadOnly] : [])]
+  return sequence([
+    [heal, serversOf(options).map(restart), wait(1000)],
+    everyEpisode(...ways.map(moveToLaggingServer))(options, length),
+  ])
+}
+
+const serviceEpisodes = episodes(
+  ...[anything, permissions, watches, reapable].flatMap((steps) => [() => steps, () => steps]),
+  ...[freshAcl, pipeline, quotas, heartbeats].map((steps) => () => steps),
+  ...[largeSession, largeSession, move, move, outage, outage, restrictedNode],
+  // Wide nodes are slow to check, so they are rare.
+  (participants) => either(wideNode(participants), [], [], []),
+)
+
+/**
+ * Creates a small tree and a restricted node, then runs episodes before and after a few random faults. Finally, clients
+ * move to lagging servers.
+ */
+export const service: Workload = (options, length) =>
+  sequence([
+    wait(600),
+    SLOTS.map((slot) => either(...serversOf(options).map((server) => connect(slot, server, 'new')))),
+    // Raw client 0 creates the initial nodes.
+    RAW_PATHS.slice(0, 4).map((path) => send(['create2'], [path], [0])),
+    wait(50),
+    episodes(restrictedNode)(options, 1),
+    serviceEpisodes(options, 3 * length),
+    randomCommands(options, 8),
+    serviceEpisodes(options, length),
+    laggingServers(options, length),
+  ])

@@ -1,0 +1,60 @@
+/** The workloads by name. The fuzzer, the museum and the tests all draw their commands from these. */
+import type { Command } from '../../world/command.js'
+import type { WorldOptions } from '../../world/options.js'
+import { sample } from '../combinators.js'
+import type { Workload } from '../episodes.js'
+import { episodes, everyEpisode, randomCommands, withKnownLeader } from '../episodes.js'
+import * as Elections from './elections.js'
+import { pipelinedReconfigurations, reconfigurations, staleConfiguration } from './reconfigurations.js'
+import * as Recovery from './recovery.js'
+import { service } from './service.js'
+import * as Sessions from './sessions.js'
+
+export const workloads = {
+  random: randomCommands,
+  frequentElections: Elections.frequentElections,
+  uncommittedTails: Elections.uncommittedTails,
+  quickRestarts: Elections.quickRestarts,
+  returningLeader: Elections.returningLeader,
+  bursts: Recovery.bursts,
+  crashesDuringSync: Recovery.crashesDuringSync,
+  crashesInNewEpoch: Recovery.crashesInNewEpoch,
+  lostDisks: Recovery.lostDisks,
+  damagedRounds: Recovery.damagedRounds,
+  churn: Recovery.churn,
+  watchers: Sessions.watchers,
+  reconfigurations,
+  pipelinedReconfigurations,
+  staleConfiguration,
+  service,
+  cornerCases: episodes(
+    Elections.followerAhead,
+    Elections.leaderLosesProposals,
+    Elections.lostPromises,
+    Elections.staleLeader,
+    Recovery.reconnectBeforeCommit,
+    Recovery.betweenHistoryAndEpoch,
+    Sessions.orphanedSession,
+    Sessions.moveWithPendingWrites,
+  ),
+  rareStates: everyEpisode(
+    withKnownLeader(Elections.followerAhead),
+    Elections.unusedPromises,
+    Elections.unusedPromisesInDiscovery,
+    Elections.lateStart,
+    Recovery.betweenHistoryAndEpoch,
+    Recovery.interruptedSnapshot,
+    Sessions.syncOnLaggingServer,
+  ),
+} as const satisfies Readonly<Record<string, Workload>>
+
+export type WorkloadName = keyof typeof workloads
+
+export const COMMANDS_PER_SCHEDULE = 60
+
+/** Returns the commands that a workload generates from the world's seed. */
+export const drawCommands = (
+  options: WorldOptions,
+  workload: WorkloadName = 'random',
+  length = COMMANDS_PER_SCHEDULE,
+): readonly Command[] => sample(workloads[workload](options, length), options.seed)

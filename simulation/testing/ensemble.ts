@@ -1,0 +1,295 @@
+/**
+ * A simulated ensemble runs the real server code in this process. Without `listen`, it uses no sockets and no real time,
+ * and the same seed and program always produce the same run.
+ */
+import { ApplicationSession } from '../../src/client/api/application-session.js'
+import type { Client } from '../../src/client/api/client.js'
+import type { SessionOptions } from '../../src/client/api/options.js'
+import { sessionRules } from '../../src/client/api/options.js'
+import { SessionClient } from '../../src/client/api/session-client.js'
+import { path } from '../../src/client/api/signatures.js'
+import { callback, checkArguments, flag, integer, oneOf, optionsOf, rule } from '../../src/client/validation.js'
+import type { ServerId } from '../../src/core/configuration.js'
+import type { History } from '../../model/consistency/history/history.js'
+import type { Verdict } from '../../model/consistency/verdict.js'
+import { inconclusive, violated } from '../../model/consistency/verdict.js'
+import type { Program } from '../world/machines/node.js'
+import { makeRandom } from '../world/random.js'
+import { openPorts, runInRealTime, warmUp } from './bridge.js'
+import { explainingEscapes } from './escapes.js'
+import type { Fault } from './fault.js'
+import { isArmedOrDone } from './injector.js'
+import type { Tree } from './report.js'
+import { HEADING, reportOf, treeOf } from './report.js'
+import { Overdue } from './scheduler.js'
+import type { Timeouts } from './servers.js'
+import { leaderOf, MAX_LIMIT_TICKS, TICK_RANGE_MS } from './servers.js'
+import { connectStringOf, simulatedConnect } from './simulated-connect.js'
+import type { Time } from '../host/simulated-time.js'
+import { withSimulatedTime } from '../host/simulated-time.js'
+import type { SimulatedTransport } from './simulated-transport.js'
+import { simulatedTransport } from './simulated-transport.js'
+import type { Simulation } from './simulation.js'
+import { makeSimulation, waitFor } from './simulation.js'
+import { recordedHistory, verdictOf } from './verdict.js'
+
+/** The options of {@link createEnsemble}. An option set to undefined has its default. */
+export interface EnsembleOptions extends Timeouts {
+  /** The number of voters. Defaults to 3. */
+  readonly servers?: number | undefined
+  /** The number of servers that do not vote. Defaults to 0. */
+  readonly observers?: number | undefined
+  /** An integer that determines all delays, and `Math.random` inside `run`. Defaults to 1. */
+  readonly seed?: number | undefined
+  /** The session timeout that simulated clients request. Defaults to 4,000 ms. Servers grant 2 to 20 ticks. */
+  readonly sessionTimeoutMs?: number | undefined
+  /** Encodes messages in ZooKeeper's wire format and splits them at random offsets. This slows the simulation. */
+  readonly codecs?: boolean | undefined
+}
+
+/** The options of {@link Ensemble.client}. `sessionTimeoutMs` defaults to the ensemble's. */
+export interface ClientOptions extends SessionOptions {
+  /** A prefix for all paths that the client uses, like `/app` in the connect string `host:2181/app`. */
+  readonly chroot?: string | undefined
+  /** The server that is tried first. */
+  readonly server?: ServerId | undefined
+}
+
+/** The open ports of {@link Ensemble.listen}. */
+export interface Listening {
+  /** The servers' addresses, such as `127.0.0.1:40001,127.0.0.1:40002,127.0.0.1:40003`. */
+  readonly connectString: string
+  /** Closes the ports and stops the clock. Rejects if a server has violated an invariant. */
+  readonly close: () => Promise<void>
+}
+
+/** Servers that run the real server code in this process, on a simulated network, clock and disks. */
+export interface Ensemble {
+  /** The server ids, from 1: first the voters, then the observers. */
+  readonly servers: readonly ServerId[]
+  /** The addresses at which any client library in pure JavaScript reaches the servers. They work only inside `run`. */
+  readonly connectString: string
+  /** Returns a `zab/client` client that uses a simulated connection. Its requests reject outside `run` and `listen`. */
+  readonly client: (options?: ClientOptions) => Client
+  /**
+   * Advances simulated time until the program finishes, and returns its result. The program's timers, clocks,
+   * connections and `Math.random` are simulated too. While the ensemble listens, the program runs in real time instead.
+   *
+   * Rejects if the program fails or connects to a real address, a server violates a clause, or `limitMs` passes
+   * (default: ten minutes). The error's message ends with `summary()`.
+   */
+  readonly run: <A>(program: () => Promise<A>, limitMs?: number) => Promise<A>
+  /** Serves the ensemble on free loopback ports, in real time, for any ZooKeeper client. Not deterministic. */
+  readonly listen: () => Promise<Listening>
+  /** Resolves after the given number of simulated milliseconds. */
+  readonly sleep: (ms: number) => Promise<void>
+  /**
+   * Injects faults. The promise resolves when each has taken effect, or has begun to wait for a response, a write or a
+   * watch event. Outside a run, it resolves at once.
+   *
+   * Throws BADARGUMENTS, and injects nothing, if a fault is malformed or names an unknown server or client.
+   */
+  readonly inject: (faults: Fault | readonly Fault[]) => Promise<void>
+  /** Cancels the waiting faults and repairs all links and servers. An expiry or a lag that has begun still completes. */
+  readonly heal: () => void
+  /** Returns whether the server's process is running. It may still be isolated or not serving. */
+  readonly isUp: (server: ServerId) => boolean
+  /** Returns the established leader with the highest epoch, or undefined if there is none. */
+  readonly leader: () => ServerId | undefined
+  /** Returns the simulated milliseconds since the creation of the ensemble. */
+  readonly nowMs: () => number
+  /** Returns the committed nodes. It sends no request, so no fault can affect it. */
+  readonly tree: () => Tree
+  /** Returns each client's requests, the lost responses and their effects, what still waits, and the tree. */
+  readonly summary: () => string
+  /** Returns the calls of the simulated clients. */
+  readonly history: () => History
+  /** Returns the first violation of a server invariant, or else the result of checking `history()`. */
+  readonly verdict: () => Verdict
+  /** Returns a hash of the run, for checking determinism. */
+  readonly fingerprint: () => number
+}
+
+const DEFAULT_LIMIT_MS = 600_000
+const DEFAULT_TIMEOUT_MS = 4000
+const MAX_SERVERS = 255
+
+const ensembleOptions = optionsOf<EnsembleOptions>({
+  servers: integer(1, MAX_SERVERS),
+  observers: integer(0, MAX_SERVERS),
+  seed: integer(Number.MIN_SAFE_INTEGER),
+  sessionTimeoutMs: sessionRules.sessionTimeoutMs,
+  tickTimeMs: integer(...TICK_RANGE_MS),
+  initLimit: integer(1, MAX_LIMIT_TICKS),
+  syncLimit: integer(1, MAX_LIMIT_TICKS),
+  codecs: flag,
+})
+
+const duration = rule('zero or more milliseconds', (value) => typeof value === 'number' && value >= 0)
+
+interface State extends Simulation {
+  readonly options: EnsembleOptions
+  readonly time: Time
+  readonly clients: SimulatedTransport[]
+  /** The logical clock that orders the events of all clients. */
+  stampCount: number
+  hasListened: boolean
+  /** Defined while the ensemble listens. It settles when the clock stops. */
+  realTime: Promise<void> | undefined
+}
+
+/**
+ * Creates an ensemble whose servers start at simulated time 0.
+ *
+ * @throws ZooKeeperError BADARGUMENTS if an option is unknown or out of range
+ */
+export const createEnsemble = (options: EnsembleOptions = {}): Ensemble => createEnsembleWith(options)
+
+/** Like `createEnsemble`, but `program` replaces the server implementation, for example with a mutant. */
+export const createEnsembleWith = (options: EnsembleOptions, program?: Program): Ensemble => {
+  checkArguments('createEnsemble', { options: ensembleOptions }, [options])
+  const { servers: voters = 3, observers = 0, seed = 1, codecs = false, tickTimeMs, initLimit, syncLimit } = options
+  const simulation = makeSimulation({ seed, voters, observers, codecs, tickTimeMs, initLimit, syncLimit }, program)
+  const { world, scheduler, injector } = simulation
+  // The program gets its own random numbers, so that drawing one does not change the servers' delays.
+  const time = { nowMs: world.nowMs, setTimer: scheduler.setTimer, random: makeRandom(~seed) }
+  const state: State = {
+    ...simulation,
+    options,
+    time: { ...time, connect: simulatedConnect(simulation) },
+    clients: [],
+    stampCount: 0,
+    hasListened: false,
+    realTime: undefined,
+  }
+  return {
+    servers: world.servers,
+    connectString: connectStringOf(world.servers),
+    client: (clientOptions = {}) => addClient(state, clientOptions),
+    run: (start, limitMs = DEFAULT_LIMIT_MS) => run(state, start, limitMs),
+    listen: () => listen(state),
+    sleep: (ms) => sleep(state, ms),
+    inject: (faults) => inject(state, [faults].flat()),
+    heal: () => injector.heal(),
+    isUp: world.isUp,
+    leader: () => leaderOf(world),
+    nowMs: world.nowMs,
+    tree: () => treeOf(simulation),
+    summary: () => reportOf(simulation),
+    history: () => recordedHistory(state.clients, world.commits()),
+    verdict: () => checkRun(state),
+    fingerprint: world.fingerprint,
+  }
+}
+
+/** Validates the options, and creates a client on a new simulated transport. */
+const addClient = (state: State, own: ClientOptions): Client => {
+  const { options, world, clients } = state
+  const rules = optionsOf<ClientOptions>({ ...sessionRules, chroot: path, server: oneOf(world.servers) })
+  checkArguments('client', { options: rules }, [own])
+  const transport = simulatedTransport(state, {
+    timeoutMs: own.sessionTimeoutMs ?? options.sessionTimeoutMs ?? DEFAULT_TIMEOUT_MS,
+    codecs: options.codecs === true,
+    // By default, clients are spread over the servers in turn.
+    firstServer: own.server ?? world.servers[clients.length % world.servers.length] ?? 1,
+    stamp: () => (state.stampCount += 1),
+  })
+  clients.push(transport)
+  const { chroot = '/' } = own
+  // The session prepends the chroot to each path, so the root becomes the empty prefix.
+  return new SessionClient(new ApplicationSession(transport, chroot === '/' ? '' : chroot, own))
+}
+
+const run = async <A>(state: State, program: () => Promise<A>, limitMs: number): Promise<A> => {
+  checkArguments('run', { program: callback, limitMs: duration }, [program, limitMs])
+  const { scheduler, time, realTime } = state
+  const hints: string[] = []
+  const simulate = (): Promise<A> => scheduler.run(program, limitMs)
+  try {
+    if (realTime === undefined)
+      return await withSimulatedTime(time, () => explainingEscapes(time, simulate, (hint) => hints.push(hint)))
+    const overdue = sleep(state, limitMs).then(() => Promise.reject(new Overdue(limitMs)))
+    const stopped = realTime.then(() =>
+      Promise.reject(new Error('the ensemble was closed before the program finished')),
+    )
+    return await Promise.race([(async () => program())(), overdue, stopped])
+  } catch (error) {
+    // Without a fault, a program that never finishes may be waiting for real work that `explainingEscapes` cannot see.
+    const mayAwaitIo = error instanceof Overdue && realTime === undefined && state.injector.startedCount === 0
+    if (mayAwaitIo && hints.length === 0) hints.push(IO_HINT)
+    throw withReport(error, reportOf(state, false, hints))
+  }
+}
+
+const IO_HINT =
+  'If the program waits for a hash, an earlier timer or other real work, do that outside ensemble.run, or use ensemble.listen.'
+
+/** Appends the report to an error. The error keeps its identity, so that a test runner can still show its diff. */
+const withReport = (error: unknown, report: string): Error => {
+  // A program can throw the same error in several runs.
+  const append = (text: string): string => `${text.split(`\n\n${HEADING}`, 1)[0]}\n\n${report}\n`
+  if (error instanceof Error) {
+    const { message, stack = '' } = error
+    const longer = append(message)
+    if (Reflect.set(error, 'message', longer)) {
+      // Without this tag, `node:test` prints an error that only inherits from Error.prototype on one line.
+      Reflect.defineProperty(error, Symbol.toStringTag, { value: 'Error' })
+      // Node prints the stack, which has its own copy of the message.
+      Reflect.set(
+        error,
+        'stack',
+        message !== '' && stack.includes(message) ? stack.replace(message, () => longer) : append(stack),
+      )
+      return error
+    }
+  }
+  return new Error(append(String(error)), { cause: error })
+}
+
+const listen = async (state: State): Promise<Listening> => {
+  if (state.hasListened || state.scheduler.isRunning())
+    throw new Error('Call ensemble.listen only once per ensemble, and not inside ensemble.run.')
+  state.hasListened = true
+  await warmUp(state)
+  const ports = await openPorts(() => state)
+  const { stop, stopped } = runInRealTime(state)
+  // The ports close with the clock, even after a violation. `run` and `close` report that failure.
+  const realTime = stopped.finally(() => {
+    state.realTime = undefined
+    ports.close()
+  })
+  realTime.catch(() => undefined)
+  state.realTime = realTime
+  const close = (): Promise<void> => {
+    stop()
+    return realTime
+  }
+  return { connectString: ports.addresses.join(','), close }
+}
+
+/** Resolves after `ms` of simulated time. Rejects if `ms` is not a valid duration, or outside a run. */
+const sleep = ({ scheduler }: State, ms: number): Promise<void> =>
+  new Promise((resolve) => {
+    checkArguments('sleep', { ms: duration }, [ms])
+    scheduler.requireRun()
+    scheduler.setTimer(ms, resolve)
+  })
+
+/** Not an async function, so that an invalid fault throws even if the caller ignores the promise. */
+const inject = (state: State, faults: readonly unknown[]): Promise<void> => {
+  const { injector, scheduler } = state
+  const injections = faults.map((fault) => injector.prepare(fault))
+  for (const injection of injections) injector.submit(injection)
+  const isReady = (): boolean => injections.every(isArmedOrDone)
+  // Outside a run, time stands still, so waiting would never end.
+  return isReady() || !scheduler.isRunning() ? Promise.resolve() : waitFor(state, isReady).then(() => undefined)
+}
+
+/** Returns the first violation of a server invariant, or else the verdict on the client history. */
+const checkRun = ({ world, injector, clients }: State): Verdict => {
+  const violation = world.violation()
+  if (violation !== undefined) return violated(violation.clause, violation.what)
+  if (injector.gateway.clients.length > clients.length)
+    return inconclusive('the history lacks the calls of clients on sockets')
+  return verdictOf(recordedHistory(clients, world.commits()))
+}

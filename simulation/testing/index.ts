@@ -1,0 +1,19 @@
+/**
+ * `zab/testing`: a simulated ensemble for testing code that uses ZooKeeper. See docs/testing.md.
+ *
+ * Its clients take the values of `zab/client`, and its histories and verdicts are those of `zab/model`. Only {@link
+ * arbitraries} needs fast-check.
+ *
+ * {@includeCode ../../docs/examples/testing.ts}
+ *
+ * @module zab/testing
+ */
+export type { Client } from '../../src/client/api/client.js'
+export { isError } from '../../src/client/error.js'
+export type { ServerFault } from '../world/command.js'
+export type { Arbitraries, Scenario } from './arbitraries.js'
+export { arbitraries } from './arbitraries.js'
+export type { ClientOptions, Ensemble, EnsembleOptions, Listening } from './ensemble.js'
+export { createEnsemble } from './ensemble.js'
+export type { ClientFault, EnsembleFault, Fault, ImmediateFault, MessageFault } from './fault.js'
+export type { Tree, TreeNode } from './report.js'

@@ -1,0 +1,130 @@
+/** Alternates between the program under test and the simulation. Time advances only when the promise queue is empty. */
+import type { World } from '../world/world.js'
+
+/** Waits for a moment of real time. Resolves to the number of milliseconds by which the simulation may then advance. */
+export type Pace = () => Promise<number>
+
+export class Scheduler {
+  private state: 'idle' | 'program' | 'simulation' = 'idle'
+  private lastDeferredMs = 0
+  private failure: { readonly error: unknown } | undefined
+
+  constructor(private readonly world: World) {}
+
+  isRunning(): boolean {
+    return this.state !== 'idle'
+  }
+
+  /** Throws outside a run, where time stands still and the caller would wait forever. */
+  requireRun(): void {
+    if (!this.isRunning())
+      throw new Error(
+        'Simulated time advances only inside ensemble.run. Move this call into the program that you pass to it.',
+      )
+  }
+
+  /** Schedules a callback of the program under test in simulated time. Returns a function that cancels the callback. */
+  readonly setTimer = (afterMs: number, task: () => void): (() => void) => {
+    let pending: (() => void) | undefined = task
+    if (afterMs !== Infinity)
+      this.world.driver.schedule(Math.ceil(afterMs), () => {
+        // The timer has been cancelled.
+        if (pending === undefined) return
+        // Leaving the state `simulation` stops the clock, so that the program's promises can run.
+        this.state = 'program'
+        pending()
+      })
+    return () => {
+      pending = undefined
+    }
+  }
+
+  /**
+   * Runs tasks in order. A request that fails locally takes 1 ms, so that simulated time still advances during a retry
+   * loop.
+   */
+  readonly defer = (task: () => void): void => {
+    const nowMs = this.world.nowMs()
+    // A task deferred by the program itself is such a local failure. No task may overtake an earlier one.
+    this.lastDeferredMs = Math.max(this.lastDeferredMs, nowMs + (this.state === 'program' ? 1 : 0))
+    this.setTimer(this.lastDeferredMs - nowMs, task)
+  }
+
+  /** Fails the current run with the first reported error. */
+  readonly reportError = (error: unknown): void => {
+    this.failure ??= { error }
+  }
+
+  /**
+   * Calls `start`, and advances simulated time until its promise settles. Returns the program's result. Rejects if the
+   * program or one of its callbacks fails, if the servers violate an invariant, or after `limitMs` of simulated time.
+   * With `pace`, simulated time follows real time and has no limit.
+   */
+  async run<A>(start: () => Promise<A>, limitMs: number, pace?: Pace): Promise<A> {
+    const { world } = this
+    if (this.isRunning())
+      throw new Error('ensemble.run is already active. Use Promise.all inside one run for concurrent work.')
+    this.state = 'program'
+    const queue = watchPromiseQueue()
+    try {
+      let allowedMs = world.nowMs() + (pace === undefined ? limitMs : 0)
+      const program = Promise.resolve(start())
+      let hasEnded = false
+      const noteEnd = (): void => {
+        hasEnded = true
+      }
+      program.then(noteEnd, noteEnd)
+      for (;;) {
+        // Let the program run until it waits, and then advance the simulation until it wakes the program.
+        await queue.drain()
+        const violation = world.violation()
+        if (violation !== undefined) throw new Error(`the servers violated ${violation.clause}: ${violation.what}`)
+        if (this.failure !== undefined) throw this.failure.error
+        if (hasEnded) return await program
+        if (this.advance(allowedMs) || world.violation() !== undefined) continue
+        if (pace === undefined) throw new Overdue(limitMs)
+        allowedMs += await pace()
+      }
+    } finally {
+      queue.close()
+      this.state = 'idle'
+      this.failure = undefined
+    }
+  }
+
+  /**
+   * Runs the simulation until the program under test has run one task. Returns false if the time reaches `untilMs`
+   * first.
+   */
+  private advance(untilMs: number): boolean {
+    this.state = 'simulation'
+    while (this.state === 'simulation') if (!this.world.driver.runNext(untilMs)) return false
+    return true
+  }
+}
+
+/**
+ * Waits until all pending promise callbacks have run. It posts a MessageChannel message, which arrives only after those
+ * callbacks. This uses no timer, so it also works with fake timers.
+ */
+const watchPromiseQueue = (): { readonly drain: () => Promise<void>; readonly close: () => void } => {
+  const { port1, port2 } = new MessageChannel()
+  let resume: (() => void) | undefined
+  port1.addEventListener('message', () => resume?.())
+  port1.start()
+  return {
+    drain: () =>
+      new Promise((resolve) => {
+        resume = resolve
+        port2.postMessage(undefined)
+      }),
+    close: () => port1.close(),
+  }
+}
+
+/** The error of a run that reaches its time limit. */
+export class Overdue extends Error {
+  constructor(limitMs: number) {
+    super(`the program did not finish within ${limitMs} ms`)
+  }
+}

@@ -1,0 +1,80 @@
+/** Runs the client API on simulated connections and simulated time, and records its history. */
+import { protocolConfig } from '../../src/client/api/options.js'
+import type { ClientTransport, PendingRequest } from '../../src/client/api/transport.js'
+import type { Notice } from '../../src/client/protocol.js'
+import type { ServerId } from '../../src/core/configuration.js'
+import type { ClientRequest } from '../../src/service/request.js'
+import { encodeClientRequest } from '../../src/wire/client.js'
+import { Writer } from '../../src/wire/jute.js'
+import type { ClientLog } from '../world/clients/client-log.js'
+import { makeClientLog } from '../world/clients/client-log.js'
+import { SimulatedSession } from '../world/clients/session.js'
+import { ClientRecord } from './gateway.js'
+import { MAX_FRAME_BYTES } from './servers.js'
+import type { Simulation } from './simulation.js'
+
+export interface TransportOptions {
+  readonly timeoutMs: number
+  readonly firstServer: ServerId
+  /** Encodes messages in the wire format instead of passing objects. */
+  readonly codecs: boolean
+  /** Returns a strictly increasing timestamp for the client history. */
+  readonly stamp: () => number
+}
+
+export interface SimulatedTransport extends ClientTransport {
+  readonly log: ClientLog
+}
+
+/** Returns whether the encoded request exceeds the size that a real server accepts. */
+const isOversized = (request: ClientRequest): boolean => {
+  const writer = new Writer(256)
+  encodeClientRequest(writer, request)
+  return writer.length > Int32Array.BYTES_PER_ELEMENT + MAX_FRAME_BYTES
+}
+
+/** Creates a client transport. The first connection attempt starts when simulated time next advances. */
+export const simulatedTransport = (simulation: Simulation, options: TransportOptions): SimulatedTransport => {
+  const { world, scheduler } = simulation
+  const { gateway } = simulation.injector
+  const { codecs, timeoutMs, firstServer, stamp } = options
+  const client = gateway.register(new ClientRecord())
+  const log = makeClientLog(stamp)
+  let notify: ((notice: Notice<PendingRequest>) => void) | undefined
+  const session = new SimulatedSession<PendingRequest>(
+    { ...gateway.hostOf(client), codecs },
+    {
+      timeoutMs,
+      firstServer,
+      config: protocolConfig(world.servers.length, timeoutMs),
+      sending: (xid, request) => {
+        log.sending(xid, request)
+        // A real server would close the connection.
+        if (!isOversized({ xid, request })) return
+        gateway.recordDropped(client, request)
+        session.drop()
+      },
+      onNotice: (notice) => {
+        log.onNotice(notice)
+        notify?.(notice)
+      },
+    },
+  )
+  const open: ClientTransport['open'] = (listener) => {
+    notify = listener
+    return session
+  }
+  /** Every request starts with its timeout, so this also rejects a request outside a run. */
+  const setTimer: ClientTransport['setTimer'] = (afterMs, task) => {
+    scheduler.requireRun()
+    return scheduler.setTimer(afterMs, task)
+  }
+  const { defer, reportError } = scheduler
+  return { log, setTimer, defer, reportError, open, servers: addressesOf(world.servers, firstServer) }
+}
+
+/** Returns nominal addresses of the servers, in the order in which the client tries them. */
+const addressesOf = (servers: readonly ServerId[], firstServer: ServerId): readonly string[] => {
+  const first = servers.indexOf(firstServer)
+  return [...servers.slice(first), ...servers.slice(0, first)].map((id) => `server-${id}:2181`)
+}

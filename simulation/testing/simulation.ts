@@ -1,0 +1,60 @@
+/** Assembles the parts behind `createEnsemble` and `zab sandbox`. */
+import type { AdminTarget } from '../../src/admin/commands.js'
+import type { ServerId } from '../../src/core/configuration.js'
+import * as server from '../../src/server/server.js'
+import type { EnsembleAge } from '../world/ensemble-age.js'
+import type { CheckedWorld } from '../checks/checked-world.js'
+import { makeCheckedWorld } from '../checks/checked-world.js'
+import type { Program } from '../world/machines/node.js'
+import type { MeteredServer } from './admin.js'
+import { withAdmin } from './admin.js'
+import { Injector } from './injector.js'
+import { Scheduler } from './scheduler.js'
+import type { Committed, Timeouts } from './servers.js'
+import { followCommits, forApplications, timingOf, withoutBarrierAfterMove } from './servers.js'
+import { Timeline } from './timeline.js'
+
+export interface SimulationOptions extends EnsembleAge, Timeouts {
+  readonly seed: number
+  readonly voters: number
+  readonly observers: number
+  readonly codecs?: boolean
+}
+
+export interface Simulation {
+  readonly world: CheckedWorld
+  readonly scheduler: Scheduler
+  readonly timeline: Timeline
+  readonly injector: Injector
+  readonly committed: () => Committed
+  /** The admin interface of each server's latest process. */
+  readonly admins: ReadonlyMap<ServerId, AdminTarget>
+}
+
+/** Starts the servers at simulated time 0. `program` replaces their implementation, for example with a mutant. */
+export const makeSimulation = (options: SimulationOptions, program: Program = server): Simulation => {
+  const timing = timingOf(options)
+  const admins = new Map<ServerId, MeteredServer>()
+  // The world gets no built-in clients, because the application brings its own.
+  const world = makeCheckedWorld(
+    { ...options, clients: 0, configure: forApplications(options, timing) },
+    withAdmin(withoutBarrierAfterMove(program), admins),
+  )
+  const timeline = new Timeline(world.nowMs)
+  const committed = followCommits(world)
+  const injector = new Injector(world, timeline, timing, committed)
+  return { world, timeline, injector, admins, scheduler: new Scheduler(world), committed }
+}
+
+/** Resolves as soon as the condition holds, or to false after `limitMs` of simulated time. Requires a running clock. */
+export const waitFor = (
+  { world, injector, scheduler }: Simulation,
+  condition: () => boolean,
+  limitMs = Infinity,
+): Promise<boolean> =>
+  new Promise((resolve) => {
+    const untilMs = world.nowMs() + limitMs
+    const hasEnded = (): boolean => condition() || world.nowMs() >= untilMs
+    // The timer stops the clock, so that the waiting program runs first.
+    injector.when(hasEnded, () => scheduler.setTimer(0, () => resolve(world.nowMs() < untilMs)))
+  })

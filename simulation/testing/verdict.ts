@@ -1,0 +1,46 @@
+/**
+ * Builds and checks the client history of a simulated ensemble. Clients may use features that the checker does not
+ * model.
+ */
+import { showAcl } from '../../src/client/acl-text.js'
+import { OPEN } from '../../src/service/acl.js'
+import { isLocal } from '../../src/service/path.js'
+import type { MultiOperation } from '../../src/service/request.js'
+import { checkHistory } from '../../model/consistency/check.js'
+import type { Commit, History } from '../../model/consistency/history/history.js'
+import { requestKey } from '../../model/consistency/history/history.js'
+import type { Verdict } from '../../model/consistency/verdict.js'
+import { inconclusive } from '../../model/consistency/verdict.js'
+import type { Operation } from '../../model/sequential/service.js'
+import { historyOf } from '../world/clients/client-log.js'
+import type { SimulatedTransport } from './simulated-transport.js'
+
+/**
+ * Returns the client history with its commit log. Omits reconfiguration requests and the error transactions that they
+ * produce.
+ */
+export const recordedHistory = (clients: readonly SimulatedTransport[], commits: readonly Commit[]): History => {
+  const omitted = new Set(clients.flatMap(({ log }) => log.reconfigurations()))
+  return historyOf(
+    clients,
+    commits.filter(({ session, xid }) => !omitted.has(requestKey(session, xid))),
+  )
+}
+
+/** Returns the features that this operation uses but the history checker does not model. */
+const unmodelledIn = (operation: Operation | MultiOperation): readonly string[] => {
+  if (operation.op === 'multi') return operation.operations.flatMap(unmodelledIn)
+  if (operation.op === 'createTTL' || operation.op === 'createContainer') return ['TTL and container nodes']
+  if ('path' in operation && isLocal(operation.path)) return ['nodes below /zookeeper']
+  return 'acl' in operation && operation.acl?.map(showAcl).join() !== OPEN.map(showAcl).join() ? ['ACLs'] : []
+}
+
+/** Checks the history. A violation becomes `Inconclusive` if the program used a feature that is not modelled. */
+export const verdictOf = (history: History): Verdict => {
+  const verdict = checkHistory(history)
+  if (verdict.kind !== 'Violation') return verdict
+  const [feature] = history.calls.flatMap(({ operation }) => unmodelledIn(operation))
+  return feature === undefined
+    ? verdict
+    : inconclusive(`the checker does not model ${feature}, which may explain this: ${verdict.what}`)
+}

@@ -1,0 +1,73 @@
+/** Names the fields in which two values differ, so that no report prints two whole values for the reader to compare. */
+import { showSessionId } from '../../src/service/session.js'
+import type { FieldDifference } from '../../model/sequential/result.js'
+import { showData, showDifference } from '../../model/sequential/result.js'
+import { isObject, isSameValue } from './equality.js'
+
+/** One wrong field often makes many others wrong. The first few are enough to find the cause. */
+export const MAX_DIFFERENCES = 4
+const MAX_VALUE_CHARACTERS = 120
+
+/**
+ * Compares plain data as `isSameValue` does. Returns undefined if the values are equal, and otherwise one line such as
+ * `stat.version: expected 2, got 1; data: expected "b", got "a"`.
+ */
+export const describeDifferences = (expected: unknown, actual: unknown): string | undefined => {
+  const differences = compare('', expected, actual)
+  if (differences.length === 0) return undefined
+  const omitted = differences.length - MAX_DIFFERENCES
+  const shown = differences.slice(0, MAX_DIFFERENCES).map(showDifference)
+  return [...shown, ...(omitted > 0 ? [`and ${omitted} more`] : [])].join('; ')
+}
+
+/** Returns the innermost fields that differ. `field` is the path to both values, in JavaScript's notation. */
+const compare = (field: string, expected: unknown, actual: unknown): readonly FieldDifference[] => {
+  if (isSameValue(expected, actual)) return []
+  if (Array.isArray(expected) && Array.isArray(actual)) return compareLists(field, expected, actual)
+  if (!hasFields(expected) || !hasFields(actual)) return [{ field, expected: show(expected), got: show(actual) }]
+  const keys = new Set([...Object.keys(expected), ...Object.keys(actual)])
+  return [...keys].flatMap((key) => compare(pathTo(field, key), expected[key], actual[key]))
+}
+
+const compareLists = (
+  field: string,
+  expected: readonly unknown[],
+  actual: readonly unknown[],
+): readonly FieldDifference[] => {
+  const compareAt = (index: number) => compare(`${field}[${index}]`, expected[index], actual[index])
+  if (expected.length === actual.length) return expected.flatMap((_, index) => compareAt(index))
+  // A missing or extra item shifts all later ones, so only the first mismatch is informative.
+  const longer = expected.length > actual.length ? expected : actual
+  const firstMismatch = longer.findIndex((_, index) => !isSameValue(expected[index], actual[index]))
+  return [...compare(pathTo(field, 'length'), expected.length, actual.length), ...compareAt(firstMismatch)]
+}
+
+const pathTo = (field: string, key: string): string => {
+  if (field === '') return key
+  return /^[a-z]\w*$/i.test(key) ? `${field}.${key}` : `${field}[${JSON.stringify(key)}]`
+}
+
+/** Returns whether the value is compared field by field. Node data and zxids are easier to read whole. */
+const hasFields = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  isObject(value) && !Array.isArray(value) && !(value instanceof Uint8Array) && !isZxid(value)
+
+const isZxid = (value: Readonly<Record<string, unknown>>): boolean =>
+  Object.keys(value).length === 2 && typeof value['epoch'] === 'number' && typeof value['counter'] === 'number'
+
+const show = (value: unknown): string => {
+  const text = showInFull(value)
+  return text.length > MAX_VALUE_CHARACTERS ? `${text.slice(0, MAX_VALUE_CHARACTERS)}…` : text
+}
+
+/** Writes zxids, session ids and paths as the trace does, because the trace selects the steps that mention them. */
+const showInFull = (value: unknown): string => {
+  if (value === undefined) return 'none'
+  if (typeof value === 'bigint') return showSessionId(value)
+  if (typeof value === 'string' && /^\/[\w/.-]*$/.test(value)) return value
+  if (value instanceof Uint8Array) return showData(value)
+  if (Array.isArray(value)) return `[${value.map(showInFull).join(', ')}]`
+  if (!isObject(value)) return JSON.stringify(value)
+  if (isZxid(value)) return `${showInFull(value['epoch'])}:${showInFull(value['counter'])}`
+  const fields = Object.entries(value).map(([key, part]) => `${key} ${showInFull(part)}`)
+  return `(${fields.join(', ')})`
+}

@@ -1,0 +1,110 @@
+/** The names and groups of the faults. simulation/schedules/faults.ts describes each fault and generates its commands. */
+import type { Command } from './command.js'
+
+export const faultGroups = {
+  network: ['cut', 'portCut', 'isolation', 'asymmetry', 'partition', 'reset', 'midFrame', 'halfOpen', 'slowLink'],
+  process: ['crash', 'crashAtEffect', 'crashAtSync', 'pause', 'olderDisk', 'emptyDisk'],
+  disk: ['slowDisk', 'lostRename', 'scatteredWrites', 'flip', 'ioError', 'full'],
+  clock: ['drift', 'jump', 'stalledTimers'],
+  clients: ['move', 'abruptMove', 'drop', 'watchStorm'],
+  operators: ['reconfigure'],
+} as const
+
+/** The faults that only whole servers can meet (simulation/host). simulation/host/schedule.ts describes their commands. */
+export const hostFaultGroups = {
+  network: ['slowDns', 'failingDns'],
+  process: ['shutdown', 'kill'],
+  clients: ['shortSession'],
+  damage: [
+    ...(['zeroedBlock', 'shortenedFile', 'emptiedFile', 'deletedFile', 'flippedBit', 'foreignDisk'] as const),
+    ...(['liveDamage', 'multipleDamage', 'oldFileDamage', 'configurationDamage'] as const),
+  ],
+} as const
+
+/** A fault of either level of simulation. */
+export type AnyFault = FaultName | (typeof hostFaultGroups)[keyof typeof hostFaultGroups][number]
+
+export type FaultName = (typeof faultGroups)[keyof typeof faultGroups][number]
+
+export const faultNames: readonly FaultName[] = Object.values(faultGroups).flat()
+
+/** The faults that whole servers can meet: their own, and those that they share with the world. */
+export const hostFaultNames: readonly AnyFault[] = [
+  ...(['cut', 'portCut', 'isolation', 'asymmetry', 'partition', 'reset', 'slowLink', 'drop'] as const),
+  ...(['crash', 'crashAtEffect', 'pause', 'emptyDisk', 'slowDisk', 'ioError', 'full', 'reconfigure'] as const),
+  ...Object.values(hostFaultGroups).flat(),
+]
+
+/** On whole servers, these faults only vary a stop or a damaged file. Alone, they inject nothing. */
+export const hostFaultModifiers: readonly AnyFault[] = [
+  'crashAtEffect',
+  'liveDamage',
+  'multipleDamage',
+  'oldFileDamage',
+  'configurationDamage',
+]
+
+/** Returns the fault type that a command injects, or undefined for requests, repairs and scheduling commands. */
+export const faultOf = (command: Command): FaultName | undefined => {
+  switch (command.kind) {
+    case 'cut':
+      return command.port === undefined ? 'cut' : 'portCut'
+    case 'isolate':
+      return command.direction === undefined ? 'isolation' : 'asymmetry'
+    case 'reset':
+      return command.partial === true ? 'midFrame' : 'reset'
+    case 'crash':
+      return crashOf(command)
+    case 'replaceDisk':
+      return command.lost === undefined ? 'emptyDisk' : 'olderDisk'
+    case 'failDisk':
+      return command.error === 'EIO' ? 'ioError' : 'full'
+    case 'stallTimers':
+      return 'stalledTimers'
+    case 'move':
+      return command.abrupt === true ? 'abruptMove' : 'move'
+    case 'storm':
+      return 'watchStorm'
+    case 'partition':
+    case 'slowLink':
+    case 'halfOpen':
+    case 'pause':
+    case 'slowDisk':
+    case 'flip':
+    case 'drift':
+    case 'jump':
+    case 'drop':
+    case 'reconfigure':
+      return command.kind
+    case 'advance':
+    case 'next':
+    case 'arrive':
+    case 'delay':
+    case 'lose':
+    case 'flush':
+    case 'fire':
+    case 'request':
+    case 'rawConnect':
+    case 'rawSend':
+    case 'restart':
+    case 'heal':
+    case 'repair':
+      return undefined
+  }
+}
+
+/** Returns the fault type of a crash. If the crash has several options, the rarest option determines the type. */
+const crashOf = ({ effect, at, loss }: Extract<Command, { readonly kind: 'crash' }>): FaultName => {
+  if (loss === 'scattered') return 'scatteredWrites'
+  if (at !== undefined) return at === 'rename' ? 'lostRename' : 'crashAtSync'
+  return effect === undefined ? 'crash' : 'crashAtEffect'
+}
+
+/** Returns a predicate that rejects commands whose fault type is not in `faults`. */
+export const isAllowed = (faults: readonly FaultName[]): ((command: Command) => boolean) => {
+  const allowed = new Set(faults)
+  return (command) => {
+    const fault = faultOf(command)
+    return fault === undefined || allowed.has(fault)
+  }
+}

@@ -1,0 +1,234 @@
+/** Simulator options, and the server configurations derived from them. */
+import type { CoreConfig, Timing } from '../../src/core/config.js'
+import { defaultLimits } from '../../src/core/config.js'
+import type { Configuration, Member, ServerId } from '../../src/core/configuration.js'
+import type { Rules } from '../../src/core/rules.js'
+import { rules } from '../../src/core/rules.js'
+import * as Zxids from '../../src/core/zxid.js'
+import { renderConfigurationText } from '../../src/service/configuration/text.js'
+import type { ServerConfig } from '../../src/server/config.js'
+import { serverLimits, type ServerLimits } from '../../src/server/limits.js'
+import { CLOSING_OVERHEAD_BYTES, encodeNothing } from '../../src/server/config.js'
+import { encodeTransaction } from '../../src/wire/transaction.js'
+import type { FaultName } from './faults.js'
+import type { EnsembleAge } from './ensemble-age.js'
+import { agedRules } from './ensemble-age.js'
+import type { Groups } from './quorums.js'
+import { quorumsOf } from './quorums.js'
+import { withoutSecrets } from '../../src/service/settings.js'
+import { defaultServing } from '../../src/server/config.js'
+import type { ServiceProfile } from './service-profile.js'
+import { withProfile } from './service-profile.js'
+import type { Report, WorldObserver } from './world-observer.js'
+
+/** Faults that can persistently affect a minority. */
+export const persistentFaults = ['crash', 'isolation', 'inboundLoss', 'outboundLoss', 'slowDisk'] as const
+export type PersistentFault = (typeof persistentFaults)[number]
+
+/** Creates an observer of one run: a checker, a monitor or a recorder. */
+export type Checker = (options: WorldOptions, report: Report) => WorldObserver
+
+export interface WorldOptions extends EnsembleAge {
+  readonly seed: number
+  readonly voters: number
+  readonly observers: number
+  readonly clients: number
+  /** Weighted voter groups for hierarchical quorums (QUO-2). Not supported with reconfiguration. */
+  readonly groups?: Groups
+  /** The number of running servers outside the initial configuration. They get the highest ids (RECFG-10). */
+  readonly joiners?: number
+  /** Enables reconfiguration and disables ACL checks. */
+  readonly reconfiguration?: boolean
+  /** The number of committed entries kept in memory. The default is small, so that runs exercise SNAP. */
+  readonly committedWindow?: number
+  readonly snapCount?: number
+  /** The number of log records that recovery keeps in memory after applying older ones. Unlimited by default. */
+  readonly replayWindow?: number
+  /** Encodes all server and client messages as bytes, so that a connection can break at any byte. */
+  readonly codecs?: boolean
+  /**
+   * Enables small server limits and optional features. Such a run uses the service checks instead of the history
+   * checkers.
+   */
+  readonly profile?: ServiceProfile
+  /**
+   * Requests an extra liveness check after the schedule. During that check, this fault stays active on a minority of
+   * the voters.
+   */
+  readonly lasting?: PersistentFault
+  /** The faults that random schedules may inject. Defaults to all faults. */
+  readonly faults?: readonly FaultName[]
+  /** Changes the configuration of each process before it starts. Not supported with `profile`. */
+  readonly configure?: (config: ServerConfig) => ServerConfig
+  /** Replaces ZAB's rules with those of a mutant. */
+  readonly rules?: Rules
+  /**
+   * Makes recovery trust whatever it reads: it reports no loss and does not rewrite cached records. Any server may lose
+   * its disk. This breaks ZAB's assumptions in order to test the checkers.
+   */
+  readonly isReckless?: boolean
+  /** Ignores all violations except livelock. Used to record complete traces of buggy servers. */
+  readonly isUnchecked?: boolean
+  /** Enforces the progress budgets of this project's server (simulation/checks/budgets). */
+  readonly hasBudgets?: boolean
+  /** Ends the run by slowing down the leader's disk and then timing a failover. Requires `hasBudgets`. */
+  readonly failover?: boolean
+  /** The checkers that simulation/checks/checked-world.ts attaches in addition to the standard ones. */
+  readonly checkers?: readonly Checker[]
+  /** Records a journal of events for failure reports. */
+  readonly isRecorded?: boolean
+}
+
+/** The options that are stored in a replay token. */
+export type PlainOptions = Omit<
+  WorldOptions,
+  'configure' | 'rules' | 'isReckless' | 'isUnchecked' | 'hasBudgets' | 'checkers' | 'isRecorded'
+>
+
+/** Returns the options that a replay token stores. */
+export const plainOptions = ({
+  configure: _configure,
+  rules: _rules,
+  isReckless: _isReckless,
+  isUnchecked: _isUnchecked,
+  hasBudgets: _hasBudgets,
+  checkers: _checkers,
+  isRecorded: _isRecorded,
+  ...plain
+}: WorldOptions): PlainOptions => plain
+
+/** Short timeouts, so that several elections fit into one simulated minute. */
+export const worldTiming: Timing = {
+  tickTimeMs: 500,
+  initLimit: 10,
+  syncLimit: 4,
+  // Equal to syncLimit, so that one budget covers silent and lagging learners.
+  minAckTimeoutMs: 2000,
+  finalizeWaitMs: 200,
+  minNotificationIntervalMs: 200,
+  maxNotificationIntervalMs: 3000,
+  reconnectDelayMs: 100,
+}
+
+/** The wall-clock time at simulated time 0, in Unix milliseconds. */
+export const WALL_START_MS = 1_700_000_000_000
+
+/** Returns whether reconfiguration is enabled. */
+export const isReconfigurable = ({ reconfiguration }: WorldOptions): boolean => reconfiguration === true
+
+/** The limit that results from the default `jute.maxbuffer`. */
+const MAXIMUM_TRANSACTION_BYTES = 2 * 0xfffff
+
+const countTo = (count: number): readonly ServerId[] => Array.from({ length: count }, (_, index) => index + 1)
+
+/** Returns all server ids: first voters, then observers, then joiners. */
+export const serversOf = ({ voters, observers, joiners = 0 }: WorldOptions): readonly ServerId[] =>
+  countTo(voters + observers + joiners)
+
+/** Returns the voter ids of the initial configuration. */
+export const votersOf = ({ voters }: WorldOptions): readonly ServerId[] => countTo(voters)
+
+/** Returns a member whose quorum and election ports are derived from its id. */
+export const memberOf = (id: ServerId, role: Member['role']): Member => ({
+  id,
+  role,
+  host: '127.0.0.1',
+  quorumPort: 2888 + id,
+  electionPort: 3888 + id,
+})
+
+/** Like `memberOf`, but adds the client address that reconfiguration requires. */
+export const reconfigurableMemberOf = (id: ServerId, role: Member['role']): Member => ({
+  ...memberOf(id, role),
+  clientAddress: { host: '127.0.0.1', port: 2181 + id },
+})
+
+/** Returns the initial configuration. */
+export const ensembleOf = (options: WorldOptions): Configuration =>
+  configurationWith(options, serversOf({ ...options, joiners: 0 }), votersOf(options))
+
+/** Returns an unversioned configuration of `servers`, in which all but the `voters` are observers. */
+const configurationWith = (
+  options: WorldOptions,
+  servers: readonly ServerId[],
+  voters: readonly ServerId[],
+): Configuration => {
+  // Reconfiguration requires each member to have a client address.
+  const member = isReconfigurable(options) ? reconfigurableMemberOf : memberOf
+  return {
+    version: Zxids.ZERO,
+    members: servers.map((id) => member(id, voters.includes(id) ? 'participant' : 'observer')),
+    quorums: quorumsOf(voters, options.groups),
+  }
+}
+
+/**
+ * Returns a server's static configuration. For a joining server, this lists the initial voters plus the server itself.
+ * The ensemble must never adopt such a configuration (RECFG-9).
+ */
+const staticOf = (options: WorldOptions, self: ServerId): Configuration => {
+  const { members } = ensembleOf(options)
+  const voters = votersOf(options)
+  const listed = members.map(({ id }) => id)
+  return listed.includes(self)
+    ? configurationWith(options, listed, voters)
+    : configurationWith(options, [...listed, self], [...voters, self])
+}
+
+/** Limits small enough for a few pipelined requests or watches to reach them. */
+export const smallLimits: Partial<ServerLimits> = {
+  answersPerStep: 2,
+  answerBytesPerStep: 150,
+  watchesPerStep: 2,
+  pendingRequests: 6,
+  pendingBytes: 400,
+  outstandingBytes: 1000,
+}
+
+/** One third of the seeds use small limits, which spread responses over several steps. */
+export const hasSmallLimits = ({ seed }: Pick<WorldOptions, 'seed'>): boolean => seed % 3 === 0
+
+/** Returns whether leaders may send their on-disk log instead of a snapshot (SYNC-4). True for one seed in five. */
+export const canSyncFromLog = ({ seed }: Pick<WorldOptions, 'seed'>): boolean => seed % 5 === 4
+
+/** Returns the protocol settings of server `self`, whose static configuration is `ensemble`. */
+const coreConfigOf = (options: WorldOptions, self: ServerId, ensemble: Configuration): CoreConfig => ({
+  self,
+  ensemble,
+  timing: worldTiming,
+  reconfiguration: isReconfigurable(options) ? 'Enabled' : 'Disabled',
+  limits: {
+    ...defaultLimits,
+    committedWindow: options.committedWindow ?? 20,
+    // The leader sends its log if that is at most this fraction of a snapshot's size. -1 disables the feature.
+    snapshotSizeFactor: canSyncFromLog(options) ? 0.9 : -1,
+  },
+  rules: agedRules(options.rules ?? rules, options),
+})
+
+/** Returns the configuration of one process. */
+export const configOf = (options: WorldOptions, self: ServerId, nowMs: number): ServerConfig => {
+  const ensemble = staticOf(options, self)
+  const config: ServerConfig = {
+    core: coreConfigOf(options, self, ensemble),
+    tickTimeMs: worldTiming.tickTimeMs,
+    // The next three limits are ZooKeeper's defaults.
+    minSessionTimeoutMs: 2 * worldTiming.tickTimeMs,
+    maxSessionTimeoutMs: 20 * worldTiming.tickTimeMs,
+    globalOutstandingLimit: 1000,
+    snapCount: options.snapCount ?? 40,
+    // Session ids derive from the start time, so that a restarted process does not reuse them.
+    sessionIdStartMs: BigInt(WALL_START_MS + nowMs),
+    service: withoutSecrets,
+    ...defaultServing,
+    // With ACL checks, reconfiguration would require the simulated clients to authenticate.
+    skipAcl: isReconfigurable(options),
+    configurationText: isReconfigurable(options) ? renderConfigurationText(ensemble) : '',
+    encodeTransaction: options.codecs === true ? encodeTransaction : encodeNothing,
+    limits: hasSmallLimits(options) ? { ...serverLimits, ...smallLimits } : serverLimits,
+    maximumTransactionBytes: MAXIMUM_TRANSACTION_BYTES,
+    // The transaction that closes a session lists all its ephemeral nodes, and must fit the limit above.
+    ephemeralLimitBytes: MAXIMUM_TRANSACTION_BYTES - CLOSING_OVERHEAD_BYTES,
+  }
+  return options.profile === undefined ? (options.configure?.(config) ?? config) : withProfile(config, options.profile)
+}

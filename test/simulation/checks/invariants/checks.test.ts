@@ -1,0 +1,260 @@
+// Tests the invariants that the simulator checks after every step. Each violation must name the correct clause.
+import { describe, expect, it } from 'vitest'
+import type { Checks } from '../../../../simulation/checks/invariants/checks.js'
+import { makeChecks } from '../../../../simulation/checks/invariants/checks.js'
+import type { Disk } from '../../../../simulation/world/disks/disk.js'
+import { makeDisk } from '../../../../simulation/world/disks/disk.js'
+import type { Durable } from '../../../../src/core/effect.js'
+import { ZERO, zxid } from '../../../../src/core/zxid.js'
+import type { Transaction } from '../../../../src/service/transaction.js'
+import type { Database } from '../../../../src/service/database.js'
+import { withEphemeral } from '../../../../src/service/database.js'
+import * as SortedMaps from '../../../../src/service/sorted-map.js'
+import { database, entry } from '../../world/fixtures.js'
+
+interface Bench {
+  readonly checks: Checks
+  readonly found: readonly string[]
+  readonly disk: (server: number) => Disk
+  /** Writes and fsyncs the record on each of the servers. */
+  readonly store: (durable: Durable<Transaction>, ...servers: readonly number[]) => void
+}
+
+const bench = (digest = (): bigint => 0n): Bench => {
+  const disks = new Map([1, 2, 3].map((id) => [id, makeDisk(database(0, 0))]))
+  const found: string[] = []
+  const disk = (server: number): Disk => disks.get(server) ?? makeDisk(database(0, 0))
+  const checks = makeChecks({ voters: [1, 2, 3], disk, digestOf: digest, report: (clause) => found.push(clause) })
+  const store = (durable: Durable<Transaction>, ...servers: readonly number[]): void => {
+    for (const server of servers) {
+      checks.persisting(server, durable)
+      disk(server).write({ kind: 'persist', token: 1, durable, snapshot: undefined })
+      disk(server).sync(1)
+      checks.synced(server)
+    }
+  }
+  return { checks, found, disk, store }
+}
+
+const append = (...entries: readonly ReturnType<typeof entry>[]): Durable<Transaction> => ({ kind: 'Append', entries })
+const accepted = (epoch: number): Durable<Transaction> => ({ kind: 'AcceptedEpoch', epoch })
+const current = (epoch: number): Durable<Transaction> => ({ kind: 'CurrentEpoch', epoch })
+
+describe('the log checker', () => {
+  it.each([
+    ['H1', [append(entry(1, 1)), append(entry(1, 1))]],
+    ['H3', [append(entry(1, 2))]],
+    ['H3', [append(entry(1, 1)), append(entry(1, 3))]],
+    ['H3', [append(entry(1, 1)), append(entry(2, 2))]],
+  ] as const)('reports %s for a duplicate or skipped zxid', (clause, writes) => {
+    const { store, found } = bench()
+    for (const write of writes) store(write, 1)
+    expect(found[0]).toBe(clause)
+  })
+
+  it('reports H2 for different transactions with the same zxid', () => {
+    const { store, found } = bench()
+    store(append(entry(1, 1)), 1)
+    store(append(entry(1, 1)), 2)
+    expect(found).toEqual([])
+    store(append(entry(1, 1, 5)), 3)
+    expect(found).toEqual(['H2'])
+  })
+
+  it('reports H4 for logs that share a zxid but differ before it', () => {
+    const { store, found } = bench()
+    store(append(entry(1, 1), entry(1, 2), entry(2, 1)), 1)
+    store(append(entry(1, 1), entry(2, 1)), 2)
+    expect(found).toEqual(['H4'])
+  })
+
+  it('reports the truncation of a committed entry', () => {
+    const { store, checks, found } = bench()
+    store(append(entry(1, 1), entry(1, 2)), 1, 2)
+    checks.applied(1, database(1, 2))
+    store({ kind: 'Truncate', zxid: zxid(1, 1) }, 2)
+    expect(found).toEqual(['COMMITTED-DURABLE'])
+  })
+
+  it('reports a snapshot that discards committed entries, unless a quorum still has them', () => {
+    const { store, checks, found } = bench()
+    store(append(entry(1, 1), entry(1, 2)), 1, 2, 3)
+    checks.applied(1, database(1, 2))
+    store({ kind: 'Snapshot', zxid: zxid(1, 1), entries: [] }, 1)
+    expect(found).toEqual([])
+    store({ kind: 'Snapshot', zxid: zxid(1, 1), entries: [] }, 2)
+    expect(found).toEqual(['COMMITTED-DURABLE'])
+  })
+
+  it.each([
+    ['all committed entries', [entry(1, 2), entry(1, 3)], []],
+    ['some committed entries', [entry(1, 2)], ['COMMITTED-DURABLE']],
+    ['a later entry only', [entry(2, 1)], ['COMMITTED-DURABLE']],
+  ])('treats entries written atomically with a snapshot as durable: %s', (_, entries, expected) => {
+    const { store, checks, found } = bench()
+    store(append(entry(1, 1), entry(1, 2), entry(1, 3)), 1, 2)
+    checks.applied(1, database(1, 3))
+    store({ kind: 'Snapshot', zxid: zxid(1, 1), entries }, 2)
+    expect(found).toEqual(expected)
+  })
+})
+
+describe('the epoch checker', () => {
+  it('reports a decreasing acceptedEpoch and a currentEpoch above acceptedEpoch', () => {
+    const { store, found } = bench()
+    store(accepted(2), 1)
+    store(accepted(1), 1)
+    store(current(3), 2)
+    expect(found).toEqual(['E2', 'E1'])
+  })
+
+  it('reports two leaders in one epoch and a leader without a quorum', () => {
+    const { store, checks, found } = bench()
+    store(accepted(1), 1, 2)
+    store(current(1), 1, 2)
+    checks.serving(1, { kind: 'Leader', epoch: 1 })
+    expect(found).toEqual([])
+    checks.serving(2, { kind: 'Leader', epoch: 1 })
+    expect(found).toEqual(['LEADERSHIP'])
+    store(accepted(2), 3)
+    store(current(2), 3)
+    checks.serving(3, { kind: 'Leader', epoch: 2 })
+    expect(found).toEqual(['LEADERSHIP', 'Q1'])
+  })
+})
+
+describe('the durability checker', () => {
+  it('reports LEADERINFO or ACKEPOCH sent before acceptedEpoch is durable (RECV-1, RECV-2)', () => {
+    const { store, checks, found } = bench()
+    checks.sending(1, { type: 'LEADERINFO', epoch: 1 })
+    checks.received(2, { type: 'LEADERINFO', epoch: 1 })
+    checks.sending(2, { type: 'ACKEPOCH', currentEpoch: 0, lastZxid: ZERO })
+    expect(found).toEqual(['RECV-1', 'RECV-2'])
+    store(accepted(1), 1, 2)
+    checks.sending(1, { type: 'LEADERINFO', epoch: 1 })
+    checks.sending(2, { type: 'ACKEPOCH', currentEpoch: 0, lastZxid: ZERO })
+    expect(found).toHaveLength(2)
+  })
+
+  it('reports a server that adopts an epoch or acknowledges NEWLEADER before its history is durable (RECV-3, RECV-4)', () => {
+    const { store, checks, found } = bench()
+    store(append(entry(1, 1)), 1)
+    checks.sending(1, { type: 'NEWLEADER', epoch: 2 })
+    checks.sending(2, { type: 'ACK', zxid: zxid(2, 0) })
+    store(accepted(2), 2)
+    store(current(2), 2)
+    checks.sending(2, { type: 'ACK', zxid: zxid(2, 0) })
+    expect(found).toEqual(['RECV-4', 'RECV-3', 'RECV-4'])
+    store(append(entry(1, 1)), 2)
+    checks.sending(2, { type: 'ACK', zxid: zxid(2, 0) })
+    expect(found).toHaveLength(3)
+  })
+
+  it('reports a leader that serves before its epoch is durable (RECV-5) and a premature ACK (RECV-6)', () => {
+    const { checks, found } = bench()
+    checks.serving(1, { kind: 'Leader', epoch: 1 })
+    expect(found).toEqual(['RECV-5', 'Q1'])
+    checks.persisting(2, append(entry(1, 1)))
+    checks.sending(2, { type: 'ACK', zxid: zxid(1, 1) })
+    expect(found).toEqual(['RECV-5', 'Q1', 'RECV-6'])
+  })
+})
+
+describe('the delivery checker', () => {
+  it('reports Q2 for a commit that is not durable on a quorum', () => {
+    const { store, checks, found } = bench()
+    store(append(entry(1, 1)), 1)
+    checks.applied(1, database(1, 1))
+    expect(found).toEqual(['Q2'])
+  })
+
+  it('reports INTEGRITY for a transaction that no server has logged', () => {
+    const { checks, found } = bench()
+    checks.applied(1, database(1, 1))
+    expect(found).toContain('INTEGRITY')
+  })
+
+  it('reports TOTAL-ORDER for diverging delivery sequences', () => {
+    const { store, checks, found } = bench()
+    store(append(entry(1, 1)), 1, 2)
+    checks.applied(1, database(1, 1))
+    store(append(entry(2, 1)), 3)
+    checks.applied(3, database(2, 1))
+    expect(found).toContain('TOTAL-ORDER')
+  })
+
+  it('reports PRIMARY-INTEGRITY for a leader that lacks a previously delivered transaction', () => {
+    const { store, checks, found, disk } = bench()
+    store(append(entry(1, 1)), 1, 2)
+    for (const server of [1, 2]) checks.applied(server, database(1, 1))
+    for (const server of [1, 2]) {
+      disk(server).write({ kind: 'persist', token: 2, durable: { kind: 'Truncate', zxid: ZERO }, snapshot: undefined })
+      disk(server).sync(2)
+      checks.started(server, [ZERO], database(0, 0))
+    }
+    store(accepted(2), 1, 2)
+    store(current(2), 1, 2)
+    expect(found).toEqual([])
+    checks.serving(2, { kind: 'Leader', epoch: 2 })
+    expect(found).toEqual(['PRIMARY-INTEGRITY'])
+  })
+
+  it('reports PRIMARY-INTEGRITY if a server delivers a transaction that is missing from a later epoch', () => {
+    const { store, checks, found } = bench()
+    store(accepted(2), 2, 3)
+    store(current(2), 2, 3)
+    checks.serving(2, { kind: 'Leader', epoch: 2 })
+    store(append(entry(1, 1)), 1, 3)
+    checks.applied(1, database(1, 1))
+    expect(found).toEqual(['PRIMARY-INTEGRITY'])
+  })
+
+  it('reports a server that serves an older state than it served before', () => {
+    const { store, checks, found } = bench()
+    store(accepted(1), 1, 2)
+    store(current(1), 1, 2)
+    store(append(entry(1, 1), entry(1, 2)), 1, 2)
+    checks.serving(1, { kind: 'Follower', leader: 2, epoch: 1 })
+    checks.applied(1, database(1, 2))
+    checks.serving(1, { kind: 'NotServing' })
+    checks.applied(1, database(0, 0))
+    expect(found).toEqual([])
+    checks.serving(1, { kind: 'Follower', leader: 2, epoch: 1 })
+    checks.applied(1, database(1, 1))
+    expect(found).toEqual(['SESS-3'])
+    checks.applied(1, database(0, 0))
+    expect(found).toContain('BCAST-6')
+  })
+
+  it('reports SM-5 if the same transactions produce different states', () => {
+    let digest = 0n
+    const { store, checks, found } = bench(() => (digest += 1n))
+    store(append(entry(1, 1)), 1, 2)
+    checks.applied(1, database(1, 1))
+    checks.applied(2, database(1, 1))
+    expect(found).toEqual(['SM-5'])
+  })
+
+  it('reports SM-3 if the same transactions produce different sessions', () => {
+    const { store, checks, found } = bench()
+    const withSession = (timeoutMs: number): Database => ({
+      ...database(1, 1),
+      sessions: SortedMaps.set(SortedMaps.empty<bigint, number>(), 7n, timeoutMs),
+    })
+    store(append(entry(1, 1)), 1, 2, 3)
+    checks.applied(1, withSession(4000))
+    checks.applied(2, withSession(4000))
+    expect(found).toEqual([])
+    checks.applied(3, withSession(5000))
+    expect(found).toEqual(['SM-3'])
+  })
+
+  it('reports SM-3 if only the ephemeral nodes differ', () => {
+    const { store, checks, found } = bench()
+    const owned = { ...database(1, 1), sessions: SortedMaps.set(SortedMaps.empty<bigint, number>(), 7n, 4000) }
+    store(append(entry(1, 1)), 1, 2, 3)
+    checks.applied(1, owned)
+    checks.applied(2, { ...owned, ephemerals: withEphemeral(owned.ephemerals, 7n, '/e') })
+    expect(found).toEqual(['SM-3'])
+  })
+})

@@ -1,0 +1,54 @@
+/** LIVE-4: writes commit under a stable leader while a minority of the voters is permanently faulty. */
+import { describe, expect, it } from 'vitest'
+import type { PersistentFault } from '../../../simulation/world/options.js'
+import { persistentFaults } from '../../../simulation/world/options.js'
+import { LIVENESS_MS } from '../../../simulation/checks/progress.js'
+import type { Run } from '../../../simulation/checks/schedule.js'
+import { runSchedule } from '../../../simulation/checks/schedule.js'
+import { withPremises } from '../../../simulation/bugs/fault.js'
+import type { QuorumSystem } from '../../../src/core/quorum.js'
+import { votersOf } from '../../../src/core/quorum.js'
+import type { Rules } from '../../../src/core/rules.js'
+import { rules } from '../../../src/core/rules.js'
+import { mentioning } from '../../support/messages.js'
+
+const runWith = (using: Rules, lasting: PersistentFault | undefined, seed = 1): Run =>
+  runSchedule(
+    { seed, voters: 3, observers: 0, clients: 1, rules: using, ...(lasting === undefined ? {} : { lasting }) },
+    [],
+  )
+
+const hasAllVoters = (systems: readonly QuorumSystem[], isIn: (server: number) => boolean): boolean =>
+  systems.every((system) => votersOf(system).every(isIn))
+
+describe('with one permanently faulty voter', () => {
+  it.each(persistentFaults)('the other voters make progress under one leader: %s', (lasting) => {
+    for (const seed of [1, 2, 3]) expect(runWith(rules, lasting, seed).violation).toBeUndefined()
+  })
+
+  it.each([
+    ['a leader that steps down whenever a voter is missing', withPremises({ 'BCAST-8.quorum': hasAllVoters })],
+    ['an election that waits for all voters', withPremises({ 'ELEC-5.quorum': hasAllVoters })],
+  ])('the simulator detects %s', (_, mutant) => {
+    expect(runWith(mutant, 'crash').violation?.clause).toBe('LIVE-4')
+    expect(runWith(mutant, undefined).violation).toBeUndefined()
+  })
+})
+
+describe('the progress check', () => {
+  it('detects a leader that steps down needlessly, even though writes commit', () => {
+    // While a voter is missing, every 16th quorum check fails and triggers a new election.
+    let calls = 0
+    const unstable = withPremises({
+      'BCAST-8.quorum': (...[systems, isIn]) => {
+        calls += 1
+        return rules.premises['BCAST-8.quorum'](systems, isIn) && (hasAllVoters(systems, isIn) || calls % 16 !== 0)
+      },
+    })
+    expect(runWith(unstable, 'crash').violation).toMatchObject({
+      clause: 'LIVE-4',
+      // Rule out the other LIVE-4 violation, a write that does not commit. Its message would mention the time limit.
+      what: expect.not.stringMatching(mentioning(LIVENESS_MS)),
+    })
+  })
+})

@@ -1,0 +1,47 @@
+/** Tests that a durable write on the simulated disk promises no more than O_DSYNC does. */
+import { expect, it } from 'vitest'
+import { keepAll, keepSome, loseUnsynced, makeDisk } from '../../../simulation/host/disk.js'
+
+/** Returns a disk with a file whose name is durable, and whose preallocation of six bytes is not. */
+const preallocated = async () => {
+  const disk = makeDisk()
+  await disk.makeDirectory('/data')
+  const file = await disk.open('/data/log', 'createDurable')
+  await disk.syncDirectory('/data')
+  await file.truncate(6)
+  return { disk, file }
+}
+
+it('stores a durable write, but no preallocation, truncation or write through another descriptor', async () => {
+  const { disk, file } = await preallocated()
+  await (await disk.open(file.path, 'update')).write(Uint8Array.of(9), 1, 0)
+  await file.write(Uint8Array.of(1, 2), 2, 1)
+  expect([...disk.restart(keepAll).read(file.path)]).toEqual([9, 1, 2, 0, 0, 0])
+  await file.truncate(2)
+  expect([...disk.restart(loseUnsynced).read(file.path)]).toEqual([0, 1, 2])
+})
+
+it('keeps a durable write, whichever earlier changes survive', async () => {
+  const { disk, file } = await preallocated()
+  await file.truncate(1)
+  await file.write(Uint8Array.of(1, 2), 2, 1)
+  for (let seed = 0; seed < 20; seed++)
+    expect([...disk.restart(keepSome(seed)).read(file.path).subarray(0, 3)]).toEqual([0, 1, 2])
+})
+
+it('can tear a durable write that a crash interrupts', async () => {
+  const { disk, file } = await preallocated()
+  disk.crashAfter(disk.operations() + 1)
+  await expect(file.write(Uint8Array.of(1, 2), 2, 0)).rejects.toMatchObject({ error: { code: 'ECRASH' } })
+  expect([...disk.restart(() => 0.5).read(file.path)]).toEqual([1, 0, 0, 0, 0, 0])
+})
+
+it('keeps a failed durable write readable, but never stores it', async () => {
+  const { disk, file } = await preallocated()
+  const endRefusal = disk.refuse('sync', file.path, 'EIO')
+  await expect(file.write(Uint8Array.of(1), 1, 0)).rejects.toMatchObject({ error: { code: 'EIO' } })
+  endRefusal()
+  await file.write(Uint8Array.of(2), 1, 1)
+  await file.sync()
+  expect([disk.read(file.path)[0], ...disk.restart(keepAll).read(file.path)]).toEqual([1, 0, 2])
+})

@@ -1,0 +1,62 @@
+/**
+ * Tests whole servers whose host names resolve slowly, or to other addresses than before.
+ *
+ * @module-tag gate
+ */
+import { describe, expect, it } from 'vitest'
+import type { HostPatch } from '../../../simulation/host/server.js'
+import { INITIALIZE, nodesOf, simulate } from './scenario.js'
+
+describe.each([1, 5000, 10_000])('with lookups of %i ms', (delayMs) => {
+  it('a new ensemble starts without a timeout of a connection', () =>
+    simulate({}, async (zab) => {
+      zab.ensemble.network.dns.delayMs = delayMs
+      await zab.serve(1, 2, 3)
+      for (const id of [1, 2, 3]) expect(zab.find(id, 'election-link.unreachable', 'timeout')).toEqual([])
+    }))
+
+  it.each([1, 3])('server %i is reachable at a new address', (moved) =>
+    simulate({}, async (zab) => {
+      await zab.serve(1, 2, 3)
+      zab.ensemble.network.dns.delayMs = delayMs
+      zab.kill(moved)
+      zab.server(moved).machine.node.ip = '10.0.1.1'
+      await zab.serve(1, 2, 3)
+      zab.kill(2)
+      await zab.loop.sleep(1000)
+      await zab.serve(1, 3)
+      await zab.write(moved, ['after'])
+      expect(await zab.read(1, 3)).toEqual(nodesOf(['after']))
+    }),
+  )
+})
+
+describe('a server whose own name resolves to 127.0.1.1', () => {
+  /** Maps the names that match to 127.0.1.1, which no other machine can reach. */
+  const mapToLoopback =
+    (names: RegExp): HostPatch =>
+    (host) => ({
+      ...host,
+      lookup: async (name) => (names.test(name) ? ['127.0.1.1'] : host.lookup(name)),
+      listen: async ({ ip, port }, ...handlers) =>
+        ip === '127.0.1.1' ? { ip, port, close: () => undefined } : host.listen({ ip, port }, ...handlers),
+    })
+
+  it('names that address instead of the initialize file', () =>
+    simulate({ patch: mapToLoopback(/^zab1/) }, async (zab) => {
+      zab.start(1)
+      await zab.logs(1, 'port.loopback', '127.0.1.1', 'quorumListenOnAllIPs')
+      expect(await zab.logs(1, 'quorum.awaited', '127.0.1.1')).not.toContain(INITIALIZE)
+    }))
+
+  it.each([
+    ['it listens on all addresses', /^zab1/, 'quorumListenOnAllIPs=true'],
+    ['all members are on its machine', /^zab/, ''],
+  ])('does not warn if %s', (_, names, settings) =>
+    simulate({ patch: mapToLoopback(names), settings }, async (zab) => {
+      zab.start(1)
+      await zab.logs(1, 'quorum.awaited', INITIALIZE)
+      expect(zab.find(1, 'port.loopback')).toEqual([])
+    }),
+  )
+})

@@ -1,0 +1,70 @@
+// Tests that Node's timers, clocks and random numbers follow the simulation inside a run, and only there.
+import * as promises from 'node:timers/promises'
+import { promisify } from 'node:util'
+import { expect, it } from 'vitest'
+import { createEnsemble } from '../../../simulation/testing/index.js'
+
+const HOUR_MS = 3_600_000
+const WAIT_MS = 20_000
+
+const create = (seed = 1) => createEnsemble({ servers: 1, seed })
+
+it.each<readonly [string, () => Promise<unknown>]>([
+  ['setTimeout', () => new Promise((resolve) => setTimeout(resolve, WAIT_MS))],
+  ['a promisified setTimeout', () => promisify(setTimeout)(WAIT_MS)],
+  ['node:timers/promises', () => promises.setTimeout(WAIT_MS)],
+  ['an aborted sleep', () => promises.setTimeout(HOUR_MS, 0, { signal: AbortSignal.timeout(WAIT_MS) }).catch(() => 0)],
+])('%s waits in simulated time, which all clocks show', async (_name, wait) => {
+  const ensemble = create()
+  const read = () => [Date.now(), new Date().getTime(), performance.now(), ensemble.nowMs()]
+  const elapsed = await ensemble.run(async () => {
+    const before = read()
+    await wait()
+    return read().map((ms, index) => ms - (before[index] ?? 0))
+  })
+  expect(elapsed).toEqual([WAIT_MS, WAIT_MS, WAIT_MS, WAIT_MS])
+})
+
+it('repeats an interval until it is cleared, and never fires a cleared timeout', async () => {
+  const ensemble = create()
+  const firedMs: number[] = []
+  await ensemble.run(async () => {
+    clearTimeout(setTimeout(() => firedMs.push(-1), 5).unref())
+    setImmediate(() => firedMs.push(ensemble.nowMs()))
+    const interval = setInterval(() => firedMs.push(ensemble.nowMs()) === 3 && clearInterval(interval), 10)
+    await ensemble.sleep(100)
+  })
+  expect(firedMs).toEqual([1, 10, 20])
+})
+
+it('fails the run with the error of a timer', async () => {
+  const ensemble = create()
+  const error = new Error()
+  const run = ensemble.run(() => {
+    setTimeout(() => {
+      throw error
+    })
+    return ensemble.sleep(10)
+  })
+  await expect(run).rejects.toBe(error)
+})
+
+it('draws random numbers from the seed', async () => {
+  const [first, again, other] = await Promise.all([1, 1, 2].map((seed) => create(seed).run(async () => Math.random())))
+  expect([first === again, first === other]).toEqual([true, false])
+})
+
+it('keeps concurrent runs and the code outside them on their own clocks, and restores the globals', async () => {
+  const globals = () => [setTimeout, Date, Date.now, Math.random, promises.setTimeout]
+  const [before, startMs] = [globals(), Date.now()]
+  const runs = [1000, 3000].map((ms) => create().run(() => promises.setTimeout(ms).then(() => performance.now())))
+  expect(Date.now()).toBeGreaterThanOrEqual(startMs)
+  expect(await Promise.all(runs)).toEqual([1000, 3000])
+  expect(globals()).toEqual(before)
+})
+
+it('leaves real immediates working when a simulated one is cleared after its run', async () => {
+  const immediate = await create().run(async () => ({ handle: setImmediate(() => undefined) }))
+  clearImmediate(immediate.handle)
+  expect(await promises.setImmediate(1)).toBe(1)
+})

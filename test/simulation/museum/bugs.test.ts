@@ -1,0 +1,86 @@
+// Tests that fuzzing detects each museum bug quickly, and that the unmodified core passes the same schedules.
+import { isDeepStrictEqual } from 'node:util'
+import { describe, expect, it } from 'vitest'
+import type { CatalogueId } from '../../../simulation/museum/catalogue.js'
+import { catalogue, needsRefinement } from '../../../simulation/museum/catalogue.js'
+import { checkSteps, REFINEMENT } from '../../../simulation/museum/counterexample.js'
+import { fuzzMutant, withoutBug } from '../../../simulation/museum/fuzz-mutant.js'
+
+const ids = Object.keys(catalogue) as CatalogueId[] // Object.keys loses the key type.
+
+interface Expected {
+  /** The first check to fail must be one of these. */
+  readonly by: readonly string[]
+  /** The maximum number of schedules, each with 60 commands. */
+  readonly within: number
+  readonly seed?: number
+}
+
+/** The bugs detected by the simulator checks (including SM-3) or the election checks (ELEC-3, ELEC-7). */
+const foundByWorld: Readonly<Record<Exclude<CatalogueId, (typeof needsRefinement)[number]>, Expected>> = {
+  'ZK-335': { by: ['PRIMARY-INTEGRITY'], within: 20, seed: 4 },
+  'ZK-1154': { by: ['H4'], within: 30 },
+  'ZK-1156': { by: ['RECV-3', 'RECV-4', 'COMMITTED-DURABLE', 'H4'], within: 30 },
+  'ZK-962': { by: ['H3'], within: 100 },
+  'ZK-1282': { by: ['RECV-4'], within: 20 },
+  'ZK-1291': { by: ['RECV-1'], within: 20 },
+  'ZK-1277': { by: ['H3'], within: 20 },
+  'ZK-1319': { by: ['RECV-3', 'RECV-4', 'H3', 'H4'], within: 60, seed: 2 },
+  'ZK-1367': { by: ['SM-3'], within: 30 },
+  'ZK-1419': { by: ['ELEC-3'], within: 150 },
+  'ZK-1514': { by: ['ELEC-7'], within: 60 },
+  'ZK-2959': { by: ['Q1', 'RECV-5'], within: 100 },
+  'ZK-1551': { by: ['H3'], within: 150 },
+  'ZK-2845': { by: ['H4', 'Q2'], within: 30 },
+  'ZK-3911': { by: ['RECV-4'], within: 20 },
+  'ZK-4643': { by: ['RECV-3'], within: 30 },
+  'ZK-3104': { by: ['SM-5', 'SM-3'], within: 60 },
+  'ZK-2354': { by: ['RECV-10'], within: 20 },
+  'ZK-2846': { by: ['H3', 'H4'], within: 30 },
+  'ZK-4925': { by: ['H3'], within: 30 },
+  'promise-answered-early': { by: ['RECV-2'], within: 20 },
+  'entry-acknowledged-early': { by: ['RECV-6'], within: 20 },
+  'leader-epoch-not-stored': { by: ['RECV-5'], within: 20 },
+  'follower-ahead-ignored': { by: ['COMMITTED-DURABLE', 'H4'], within: 150 },
+  'commit-without-quorum': { by: ['Q2'], within: 20 },
+  'established-without-quorum': { by: ['Q1'], within: 20 },
+  'window-ignored': { by: ['RECV-3', 'H3', 'H4', 'LIVE-1'], within: 150 },
+}
+
+/** The number of schedules that the unmodified core must pass per bug. */
+const CONTROL_SCHEDULES = 12
+
+describe('fuzzing', () => {
+  it.each(Object.entries(foundByWorld))('detects %s', (id, { by, within, seed = 1 }) => {
+    const { variation } = catalogue[id as CatalogueId] // Object.entries loses the key type.
+    const found = fuzzMutant(variation, { seed, schedules: within })
+    expect(by).toContain(found?.clause)
+  })
+
+  it.each(needsRefinement)('detects %s with the refinement checker', (id) => {
+    const found = fuzzMutant(catalogue[id].variation, { seed: 1, schedules: 60, checkers: [checkSteps] })
+    expect(found?.clause).toContain(REFINEMENT)
+  })
+
+  it.each(needsRefinement)('misses %s without the refinement checker', { tags: 'full' }, (id) => {
+    expect(fuzzMutant(catalogue[id].variation, { seed: 1, schedules: 20 })).toBeUndefined()
+  })
+})
+
+describe('the unmodified core', () => {
+  // Many bugs share their options, schedule and checker, and therefore their control runs.
+  const controls = ids.map((id) => [id, withoutBug(catalogue[id])] as const)
+  const distinct = controls.filter(
+    ([id, control]) => controls.find(([, other]) => isDeepStrictEqual(other, control))?.[0] === id,
+  )
+
+  it.each(distinct)('passes the schedules used for %s', { tags: 'full' }, (_, control) => {
+    expect(fuzzMutant(control, { seed: 1, schedules: CONTROL_SCHEDULES })).toBeUndefined()
+  })
+})
+
+describe('the catalogue', () => {
+  it('keys each bug by its id', () => {
+    expect(ids.filter((id) => catalogue[id].id !== id)).toEqual([])
+  })
+})

@@ -1,0 +1,53 @@
+// Tests the sections of a bug report and the descriptions of checks.
+import { describe, expect, it } from 'vitest'
+import { catalogue } from '../../../simulation/museum/catalogue.js'
+import { describeCheck } from '../../../simulation/museum/checks.js'
+import { counterexamples } from '../../../simulation/museum/counterexamples.js'
+import { renderFuzzingReport } from '../../../simulation/museum/report.js'
+import { mentioning } from '../../support/messages.js'
+
+const titleOf = (id: string): string => `title of ${id}`
+
+describe('a bug report', () => {
+  const text = renderFuzzingReport(catalogue['ZK-4643'], counterexamples['ZK-4643'], titleOf)
+  const caughtBy = `RECV-3: ${titleOf('RECV-3')}`
+
+  it('contains the origin, violated clauses, failed checks, trace and diagram', () => {
+    const { id, title, background } = catalogue['ZK-4643']
+    expect(text.split('\n')[0]).toMatch(mentioning(id, title))
+    expect(text.replaceAll('\n', ' ')).toContain(background)
+    for (const clause of ['SYNC-2', 'RECV-3']) expect(text).toContain(`${clause}    ${titleOf(clause)}`)
+    expect(text).toContain(caughtBy)
+    // Only the refinement checker cites the protocol.
+    expect(text).toContain('spec/protocol')
+    expect(text).toMatch(/^ {3}1\. +\d+ ms /m)
+    expect(text).toContain('\n```mermaid\nsequenceDiagram\n')
+  })
+
+  it('does not name a check when the run has no violation', () => {
+    const harmless = { ...catalogue['ZK-4643'], variation: {} }
+    const held = renderFuzzingReport(harmless, counterexamples['ZK-4643'], titleOf)
+    expect(held).not.toContain(caughtBy)
+    expect(held).not.toContain('spec/protocol')
+  })
+})
+
+describe('describeCheck', () => {
+  const unknown = describeCheck('X-1', () => undefined)
+
+  it('returns the title of a clause', () => {
+    expect(describeCheck('RECV-3', titleOf)).toBe(titleOf('RECV-3'))
+  })
+
+  it('gives an invariant its own description', () => {
+    expect([titleOf('H4'), describeCheck('H3', titleOf), unknown]).not.toContain(describeCheck('H4', titleOf))
+  })
+
+  it('cites the protocol for a refinement violation', () => {
+    expect(describeCheck('refinement: adopt', titleOf)).toContain('spec/protocol')
+  })
+
+  it('returns a placeholder for an unknown check', () => {
+    expect(unknown).toMatch(/\w/)
+  })
+})

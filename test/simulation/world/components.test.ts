@@ -1,0 +1,236 @@
+// Unit tests for the simulator's random number generator, clock, disk and network.
+import { describe, expect, it } from 'vitest'
+import { makeClock } from '../../../simulation/world/clock.js'
+import type { Damage } from '../../../simulation/world/disks/disk.js'
+import { makeDisk } from '../../../simulation/world/disks/disk.js'
+import * as Networks from '../../../simulation/world/network/network.js'
+import { makeRandom } from '../../../simulation/world/random.js'
+import type { Loss } from '../../../src/core/effect.js'
+import * as Sequences from '../../../src/core/sequence.js'
+import { show, zxid } from '../../../src/core/zxid.js'
+import { append, database, showEvent } from './fixtures.js'
+
+describe('random', () => {
+  it('produces a sequence that depends only on the seed', () => {
+    const draw = (seed: number): readonly number[] => {
+      const random = makeRandom(seed)
+      return Array.from({ length: 20 }, () => random.below(1000))
+    }
+    expect(draw(1)).toEqual(draw(1))
+    expect(draw(1)).not.toEqual(draw(2))
+  })
+
+  it('produces exactly the values in the requested range', () => {
+    const random = makeRandom(3)
+    const seen = new Set(Array.from({ length: 300 }, () => random.between(4, 9)))
+    expect([...seen].sort()).toEqual([4, 5, 6, 7, 8, 9])
+  })
+})
+
+describe('clock', () => {
+  it('runs events in time order and breaks ties by scheduling order', () => {
+    const clock = makeClock()
+    const done: string[] = []
+    for (const [after, name] of [
+      [5, 'e'],
+      [1, 'a'],
+      [3, 'c'],
+      [1, 'b'],
+      [3, 'd'],
+      [9, 'late'],
+    ] as const)
+      clock.schedule(after, () => done.push(`${name}${clock.nowMs()}`))
+    while (clock.runNext(6)) continue
+    expect(done).toEqual(['a1', 'b1', 'c3', 'd3', 'e5'])
+    expect(clock.nowMs()).toBe(6)
+  })
+
+  it('runs 1,000 randomly scheduled events in time order', () => {
+    const clock = makeClock()
+    const random = makeRandom(5)
+    const times: number[] = []
+    for (let count = 0; count < 1000; count += 1) clock.schedule(random.below(100), () => times.push(clock.nowMs()))
+    while (clock.runNext(100)) continue
+    expect(times).toEqual([...times].sort((first, second) => first - second))
+    expect(times).toHaveLength(1000)
+  })
+})
+
+describe('disk', () => {
+  const epoch = (token: number, value: number) =>
+    ({ kind: 'persist', token, durable: { kind: 'CurrentEpoch', epoch: value }, snapshot: undefined }) as const
+  const zxids = (disk: ReturnType<typeof makeDisk>): readonly string[] =>
+    Sequences.toArray(disk.recover().durable.entries).map((each) => show(each.zxid))
+
+  it('makes writes durable in order, and only on fsync', () => {
+    const disk = makeDisk(database(0, 0))
+    disk.write(append(1, 1, 2))
+    disk.write(epoch(2, 4))
+    disk.write(append(3, 3))
+    expect(disk.has(zxid(1, 1))).toBe(false)
+    expect(disk.sync(2)).toBe(2)
+    expect([disk.has(zxid(1, 2)), disk.has(zxid(1, 3)), disk.currentEpoch()]).toEqual([true, false, 4])
+    disk.crash(0)
+    expect(zxids(disk)).toEqual(['1:1', '1:2'])
+  })
+
+  it('keeps a prefix of the unsynced records after a crash', () => {
+    const disk = makeDisk(database(0, 0))
+    disk.write(append(1, 1, 2, 3))
+    disk.write(epoch(2, 4))
+    disk.crash(2)
+    expect(zxids(disk)).toEqual(['1:1', '1:2'])
+    expect(disk.currentEpoch()).toBe(0)
+  })
+
+  it('removes log entries and snapshots beyond the truncation point', () => {
+    const disk = makeDisk(database(0, 0))
+    disk.write(append(1, 1, 2, 3))
+    disk.write({ kind: 'save', snapshot: { zxid: zxid(1, 2), database: database(1, 2) } })
+    disk.sync(2)
+    expect(zxids(disk)).toEqual(['1:3'])
+    disk.write({ kind: 'persist', token: 2, durable: { kind: 'Truncate', zxid: zxid(1, 1) }, snapshot: undefined })
+    disk.sync(1)
+    expect(zxids(disk)).toEqual(['1:1'])
+    expect(show(disk.recover().durable.base)).toBe('0:0')
+  })
+
+  it('replaces its history with an installed snapshot', () => {
+    const disk = makeDisk(database(0, 0))
+    disk.write(append(1, 1))
+    disk.write({
+      kind: 'persist',
+      token: 2,
+      durable: { kind: 'Snapshot', zxid: zxid(2, 5), entries: [] },
+      snapshot: database(2, 5),
+    })
+    disk.sync(2)
+    expect([show(disk.lastZxid()), zxids(disk).length, disk.has(zxid(2, 4))]).toEqual(['2:5', 0, true])
+  })
+
+  it.each<readonly [Damage, string, Loss]>([
+    [{ kind: 'Shortened', records: 1 }, '1:2  epoch 4', { kind: 'Bounded', upTo: zxid(1, 2) }],
+    [{ kind: 'Shortened', records: 2 }, '0:0 1:1 epoch 4', { kind: 'Bounded', upTo: zxid(1, 1) }],
+    [{ kind: 'CorruptLog', records: 2 }, '0:0 1:1 epoch 4', { kind: 'Bounded', upTo: zxid(1, 3) }],
+    [{ kind: 'CorruptLog', records: 9 }, '0:0  epoch 4', { kind: 'Bounded', upTo: zxid(1, 3) }],
+    [{ kind: 'CorruptSnapshots' }, '0:0  epoch 4', { kind: 'Unknown' }],
+    [{ kind: 'Wiped' }, '0:0  epoch 0', { kind: 'Empty' }],
+  ])('keeps a prefix after %j, and reports the loss until it stores a currentEpoch', (damage, kept, loss) => {
+    const disk = makeDisk(database(0, 0))
+    disk.write(append(1, 1, 2, 3))
+    disk.write(epoch(2, 4))
+    disk.write({ kind: 'save', snapshot: { zxid: zxid(1, 2), database: database(1, 2) } })
+    disk.sync(3)
+    disk.damage(damage)
+    expect(`${show(disk.recover().durable.base)} ${zxids(disk).join(' ')} epoch ${disk.currentEpoch()}`).toBe(kept)
+    expect([disk.recover().durable.loss, disk.vouched().has(zxid(1, 3))]).toEqual([loss, true])
+    disk.write(epoch(3, 5))
+    disk.sync(1)
+    expect([disk.recover().durable.loss, disk.vouched().has(zxid(1, 3))]).toEqual([undefined, false])
+  })
+
+  it.each([
+    [false, ['1:1']],
+    [true, ['1:1', '1:2']],
+  ])('keeps the records of a failed fsync only until a power loss (rewritten: %s)', (isRewritten, kept) => {
+    const disk = makeDisk(database(0, 0))
+    disk.write(append(1, 1))
+    disk.sync(1)
+    disk.write(append(2, 2))
+    disk.failSync()
+    disk.crash(Infinity)
+    expect(zxids(disk)).toEqual(['1:1', '1:2'])
+    if (isRewritten) disk.rewriteTail()
+    disk.losePower()
+    expect(zxids(disk)).toEqual(kept)
+  })
+})
+
+describe('network', () => {
+  const open = () => {
+    const clock = makeClock()
+    const got: string[] = []
+    const down = new Set<number>()
+    const network = Networks.makeNetwork({
+      nowMs: clock.nowMs,
+      schedule: clock.schedule,
+      random: makeRandom(1),
+      isUp: (server) => !down.has(server),
+      receive: (server, event) => got.push(`${server} ${showEvent(event)}`),
+    })
+    const pass = (ms: number): void => {
+      const untilMs = clock.nowMs() + ms
+      while (clock.runNext(untilMs)) continue
+    }
+    return { network, got, down, pass }
+  }
+  const numbered = (epoch: number) => ({ type: 'NEWLEADER', epoch }) as const
+
+  it('reports an incoming connection on its first packet and preserves packet order', () => {
+    const { network, got, pass } = open()
+    Networks.dial(network, 1, 2)
+    pass(20)
+    expect(got).toEqual(['1 Connected'])
+    for (let count = 1; count <= 9; count += 1) Networks.send(network, 1, 2, 'leader', numbered(count))
+    pass(50)
+    expect(got.slice(1)).toEqual(['2 Connected', ...[1, 2, 3, 4, 5, 6, 7, 8, 9].map((count) => `2 ${count}`)])
+    Networks.send(network, 2, 1, 'learner', numbered(10))
+    pass(20)
+    expect(got[got.length - 1]).toBe('1 10')
+  })
+
+  it('buffers packets while a link is blocked', () => {
+    const { network, got, pass } = open()
+    Networks.dial(network, 1, 2)
+    pass(20)
+    Networks.send(network, 1, 2, 'leader', numbered(1))
+    pass(20)
+    network.links.cut(1, 2)
+    Networks.send(network, 1, 2, 'leader', numbered(2))
+    Networks.send(network, 1, 2, 'leader', numbered(3))
+    Networks.send(network, 2, 1, 'learner', numbered(4))
+    pass(50)
+    expect(got.slice(3)).toEqual(['1 4'])
+    Networks.healAll(network)
+    Networks.send(network, 1, 2, 'leader', numbered(5))
+    pass(50)
+    expect(got.slice(4)).toEqual(['2 2', '2 3', '2 5'])
+  })
+
+  it('delivers packets sent before a close, then notifies only the remote end', () => {
+    const { network, got, pass } = open()
+    Networks.dial(network, 1, 2)
+    pass(20)
+    Networks.send(network, 1, 2, 'leader', numbered(1))
+    Networks.close(network, 1, 2, 'leader')
+    Networks.send(network, 1, 2, 'leader', numbered(2))
+    pass(50)
+    expect(got).toEqual(['1 Connected', '2 Connected', '2 1', '2 Disconnected'])
+  })
+
+  it('drops in-flight packets on reset and fails to connect to a stopped server', () => {
+    const { network, got, down, pass } = open()
+    Networks.dial(network, 1, 2)
+    pass(20)
+    Networks.send(network, 1, 2, 'leader', numbered(1))
+    Networks.reset(network, 1, 2)
+    pass(50)
+    expect(got).toEqual(['1 Connected', '1 Disconnected'])
+    down.add(2)
+    Networks.dial(network, 1, 2)
+    pass(50)
+    expect(got.slice(2)).toEqual(['1 Disconnected'])
+  })
+
+  it('closes the connections of a crashed process', () => {
+    const { network, got, pass } = open()
+    Networks.dial(network, 1, 2)
+    Networks.dial(network, 2, 3)
+    pass(20)
+    Networks.send(network, 1, 2, 'leader', numbered(1))
+    pass(20)
+    Networks.disconnectAll(network, 2)
+    pass(20)
+    expect(got.slice(4)).toEqual(['1 Disconnected'])
+  })
+})
