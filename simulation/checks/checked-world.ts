@@ -20,7 +20,7 @@ import { ensembleOf, isReconfigurable, votersOf } from '../world/options.js'
 import { quorumPredicateOf } from '../world/quorums.js'
 import { makeRandom } from '../world/random.js'
 import { checkService } from './service/service-checks.js'
-import type { WorldObserver } from '../world/world-observer.js'
+import type { WorldObserver } from '../world/world-hooks.js'
 import type { World, WorldView } from '../world/world.js'
 import { makeWorld } from '../world/world.js'
 

@@ -6,7 +6,7 @@ import * as Zxids from '../../src/core/zxid.js'
 import type { Checker, WorldOptions } from '../world/options.js'
 import { votersOf } from '../world/options.js'
 import { quorumPredicateOf } from '../world/quorums.js'
-import type { Report } from '../world/world-observer.js'
+import type { Report } from '../world/world-hooks.js'
 
 /**
  * Checks that a server is elected with votes from its current round (ELEC-7). With three or more voters, a server that

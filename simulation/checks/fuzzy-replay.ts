@@ -18,7 +18,7 @@ import { find } from '../../src/service/tree.js'
 import { describeDifferences } from '../world/differences.js'
 import { isSameValue } from '../world/equality.js'
 import type { Random } from '../world/random.js'
-import type { Report } from '../world/world-observer.js'
+import type { Report } from '../world/world-hooks.js'
 
 /**
  * Takes a snapshot while the state changes. Each read calls `now` for the current state. As in Apache ZooKeeper, it

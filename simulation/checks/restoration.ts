@@ -14,7 +14,7 @@ import { fires, watchSetBy } from '../../model/consistency/checkers/watches.js'
 import type { Call } from '../../model/consistency/history/history.js'
 import { isCompleted } from '../../model/consistency/history/history.js'
 import { showRequest, watchListsOf } from '../world/reports/show-request.js'
-import type { Report, WorldObserver } from '../world/world-observer.js'
+import type { Report, WorldObserver } from '../world/world-hooks.js'
 
 /** Returns an observer that checks the current session of each client. */
 export const checkRestoration = (report: Report): WorldObserver => {

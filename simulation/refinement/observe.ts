@@ -6,7 +6,7 @@
  * transitions of the specification. A *stuttering* step has no observations. `former` is the leader role before the
  * step, and `among` lists the servers that the leader counted toward a quorum.
  */
-import type { Sends } from './core-observer.js'
+import type { Sends } from './core-hooks.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import * as Histories from '../../src/core/history.js'
 import type { QuorumMessage } from '../../src/core/message.js'

@@ -19,7 +19,7 @@ import { withoutSecrets } from '../../src/service/settings.js'
 import { defaultServing } from '../../src/server/config.js'
 import type { ServiceProfile } from './service-profile.js'
 import { withProfile } from './service-profile.js'
-import type { Report, WorldObserver } from './world-observer.js'
+import type { Report, WorldObserver } from './world-hooks.js'
 
 /** Faults that can persistently affect a minority. */
 export const persistentFaults = ['crash', 'isolation', 'inboundLoss', 'outboundLoss', 'slowDisk'] as const

@@ -14,7 +14,7 @@ import type { Fingerprint } from './reports/fingerprint.js'
 import type { Journal, Weight } from './reports/journal.js'
 import { showClientTraffic, showPacket } from './reports/show.js'
 import type { RawClient } from './clients/raw-client.js'
-import type { WorldObserver } from './world-observer.js'
+import type { WorldObserver } from './world-hooks.js'
 
 export interface Violation {
   /** Id of the clause or property. */

@@ -1,7 +1,7 @@
 /**
  * The deterministic simulator. A world runs servers, disks, networks, clocks and clients in one thread from one seed.
  * The same options and commands always produce the same run. The world itself checks no property of the protocol.
- * The checkers in simulation/checks watch it as observers (world-observer.ts).
+ * The checkers in simulation/checks watch it as observers (world-hooks.ts).
  *
  * A host is the set of callbacks through which a component reaches the rest of the world. The journal is the event log
  * for failure reports. Each note in it has a weight, which ranks it for summaries.
@@ -50,8 +50,8 @@ import { isUp, note, noteTraffic, open, receive, receiveAwake, report, whenAwake
 import type { PendingEvent } from './pending-events.js'
 import { pendingEventsOf } from './pending-events.js'
 import { RAW_CLIENTS, RawClient } from './clients/raw-client.js'
-import type { Report, Step, WorldObserver } from './world-observer.js'
-import { reportException } from './world-observer.js'
+import type { Report, Step, WorldObserver } from './world-hooks.js'
+import { reportException } from './world-hooks.js'
 
 export interface World {
   readonly run: (command: Command) => void

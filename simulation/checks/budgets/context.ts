@@ -4,7 +4,7 @@ import type { Server } from '../../../src/server/state.js'
 import type { Checks } from '../invariants/checks.js'
 import type { WorldOptions } from '../../world/options.js'
 import { quorumPredicateOf } from '../../world/quorums.js'
-import type { Report } from '../../world/world-observer.js'
+import type { Report } from '../../world/world-hooks.js'
 import type { Activity } from './activity.js'
 import type { Health, HealthHost } from './health.js'
 

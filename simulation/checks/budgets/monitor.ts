@@ -6,7 +6,7 @@
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { ServerConfig } from '../../../src/server/config.js'
 import type { Command } from '../../world/command.js'
-import type { WorldObserver } from '../../world/world-observer.js'
+import type { WorldObserver } from '../../world/world-hooks.js'
 import type { Activity, ObservedStep } from './activity.js'
 import { hasChangedRole, makeActivity, recordEvent, recordOutcome } from './activity.js'
 import { budgets } from './budgets.js'

@@ -14,7 +14,7 @@ import * as Zxids from '../../../src/core/zxid.js'
 import { configurationOf } from '../../../src/service/configuration/data.js'
 import { renderConfigurationText } from '../../../src/service/configuration/text.js'
 import type { Transaction } from '../../../src/service/transaction.js'
-import type { Report } from '../../world/world-observer.js'
+import type { Report } from '../../world/world-hooks.js'
 
 /** The voters of one configuration. Runs with reconfiguration use only majority quorums. */
 export type Voters = readonly ServerId[]

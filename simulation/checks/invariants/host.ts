@@ -5,7 +5,7 @@ import type { Disk } from '../../world/disks/disk.js'
 import type { EnsembleAge } from '../../world/ensemble-age.js'
 import type { QuorumPredicate } from '../../world/quorums.js'
 import { quorumPredicateOf } from '../../world/quorums.js'
-import type { Report } from '../../world/world-observer.js'
+import type { Report } from '../../world/world-hooks.js'
 import type { ConfigurationsCheck, Voters } from './configurations.js'
 import { makeConfigurations } from './configurations.js'
 

@@ -5,7 +5,7 @@
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Epoch, Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
-import type { Report } from '../../world/world-observer.js'
+import type { Report } from '../../world/world-hooks.js'
 
 export interface Primaries {
   /** Called when a leader is established. `initialEnd` is the last zxid of its initial history. */

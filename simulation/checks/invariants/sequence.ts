@@ -13,7 +13,7 @@ import type { Transaction } from '../../../src/service/transaction.js'
 import { isSameTransaction } from '../../world/equality.js'
 import type { EnsembleAge } from '../../world/ensemble-age.js'
 import { originOf } from '../../world/ensemble-age.js'
-import type { Report } from '../../world/world-observer.js'
+import type { Report } from '../../world/world-hooks.js'
 import type { Electorate } from './host.js'
 import type { Primaries } from './primaries.js'
 

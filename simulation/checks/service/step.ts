@@ -1,7 +1,7 @@
 /** The input type and assertions of the service checks. */
 import type { ServerTimer } from '../../../src/server/event.js'
 import { describeDifferences } from '../../world/differences.js'
-import type { Report, Step } from '../../world/world-observer.js'
+import type { Report, Step } from '../../world/world-hooks.js'
 
 /** A step, and a function that reports violations of its server. */
 export interface ObservedStep extends Step {

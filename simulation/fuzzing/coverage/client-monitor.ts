@@ -13,7 +13,7 @@ import { errorCode } from '../../../src/service/error.js'
 import type { SessionId } from '../../../src/service/session.js'
 import type { Transaction, TransactionRecord } from '../../../src/service/transaction.js'
 import type { Peer } from '../../../src/core/peer.js'
-import type { Step } from '../../world/world-observer.js'
+import type { Step } from '../../world/world-hooks.js'
 import type { Hit } from './probes.js'
 
 /** Returns a listener that records the client probes of one run. */

@@ -9,7 +9,7 @@ import type { Epoch } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { ServerEvent } from '../../../src/server/event.js'
 import type { Transaction } from '../../../src/service/transaction.js'
-import type { Step } from '../../world/world-observer.js'
+import type { Step } from '../../world/world-hooks.js'
 import type { Hit } from './probes.js'
 
 /** Returns a listener that records the rare states of one run. */

@@ -11,7 +11,7 @@ import type { Peer } from '../../../src/core/peer.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { ServerEvent } from '../../../src/server/event.js'
 import type { Transaction } from '../../../src/service/transaction.js'
-import type { Step } from '../../world/world-observer.js'
+import type { Step } from '../../world/world-hooks.js'
 import type { Hit } from './probes.js'
 
 type State = Peer<Transaction>

@@ -16,7 +16,7 @@ import { showWireError } from '../../../src/wire/error.js'
 import { FrameSplitter } from '../../../src/wire/frame.js'
 import { Writer } from '../../../src/wire/jute.js'
 import { describeDifferences } from '../differences.js'
-import type { Report } from '../world-observer.js'
+import type { Report } from '../world-hooks.js'
 
 export type ClientInput = Extract<ServerEvent, { readonly kind: 'ClientConnect' | 'ClientRequested' }>
 

@@ -23,7 +23,7 @@ import { Writer } from '../../../src/wire/jute.js'
 import { describeDifferences } from '../differences.js'
 import { contentOfDatabase, contentOfEntry } from '../equality.js'
 import type { Random } from '../random.js'
-import type { Report } from '../world-observer.js'
+import type { Report } from '../world-hooks.js'
 import type { Recovered } from './contents.js'
 import type { Tear } from './disk.js'
 

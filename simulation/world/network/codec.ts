@@ -16,7 +16,7 @@ import { Writer } from '../../../src/wire/jute.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { describeDifferences } from '../differences.js'
 import { contentOfDatabase, contentOfEntry } from '../equality.js'
-import type { Report } from '../world-observer.js'
+import type { Report } from '../world-hooks.js'
 
 /** The decoder for one end of a connection. */
 export interface PacketDecoder {

@@ -7,7 +7,7 @@
  * deliveries, and erases the successor of an outgoing leader. The scripts assert all of these.
  */
 import { emptyDisk, ensembleOf } from './server.js'
-import type { CoreObserver } from '../../../simulation/refinement/core-observer.js'
+import type { CoreObserver } from '../../../simulation/refinement/core-hooks.js'
 import { coreRefinement } from '../../../simulation/refinement/refinement.js'
 import { applyWrite } from '../../../simulation/refinement/disk.js'
 import type { CoreConfig } from '../../../src/core/config.js'

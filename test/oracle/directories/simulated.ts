@@ -2,7 +2,7 @@
 import { drawCommands } from '../../../simulation/schedules/workloads/workloads.js'
 import type { DiskWrite } from '../../../simulation/world/disks/contents.js'
 import { contentsOf } from '../../../simulation/world/disks/contents.js'
-import type { WorldObserver } from '../../../simulation/world/world-observer.js'
+import type { WorldObserver } from '../../../simulation/world/world-hooks.js'
 import { votersOf } from '../../../simulation/world/options.js'
 import { runSchedule } from '../../../simulation/checks/schedule.js'
 import { checkDirectories } from '../../../oracle/runners/directories/check.js'

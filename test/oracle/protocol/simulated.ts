@@ -1,6 +1,6 @@
 /** Records the messages and restarts of simulated runs as protocol events. */
 import type { Program } from '../../../simulation/world/machines/node.js'
-import type { CoreChecker } from '../../../simulation/refinement/core-observer.js'
+import type { CoreChecker } from '../../../simulation/refinement/core-hooks.js'
 import type { ProtocolEvent, EventDetail } from '../../../oracle/protocol/event.js'
 import type { ProtocolOptions } from '../../../oracle/protocol/checker.js'
 import type { Entry, QuorumMessage } from '../../../src/core/message.js'

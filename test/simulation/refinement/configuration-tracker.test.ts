@@ -3,7 +3,7 @@
  * and server 3 leads. Servers 4 and 5 join later.
  */
 import { describe, expect, it } from 'vitest'
-import type { CoreChecker } from '../../../simulation/refinement/core-observer.js'
+import type { CoreChecker } from '../../../simulation/refinement/core-hooks.js'
 import { withPremises } from '../../../simulation/bugs/fault.js'
 import { coreRefinement, refinement } from '../../../simulation/refinement/refinement.js'
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'

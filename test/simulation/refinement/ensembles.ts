@@ -1,5 +1,5 @@
 /** Core-only ensembles for reconfiguration tests, with the refinement checker attached. */
-import type { CoreChecker } from '../../../simulation/refinement/core-observer.js'
+import type { CoreChecker } from '../../../simulation/refinement/core-hooks.js'
 import { coreRefinement } from '../../../simulation/refinement/refinement.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Rules } from '../../../src/core/rules.js'

@@ -3,7 +3,7 @@
  * voters, and server 3 leads. Servers 4 and 5 join later.
  */
 import { describe, expect, it } from 'vitest'
-import type { CoreChecker } from '../../../simulation/refinement/core-observer.js'
+import type { CoreChecker } from '../../../simulation/refinement/core-hooks.js'
 import { noFault } from '../../../simulation/bugs/fault.js'
 import { coreRefinement, reconfigurationSituations, refinement } from '../../../simulation/refinement/refinement.js'
 import { observeStep } from '../../../simulation/refinement/observe.js'

@@ -4,8 +4,8 @@
  */
 import { describe, expect, it } from 'vitest'
 import { drawCommands, workloads } from '../../../simulation/schedules/workloads/workloads.js'
-import type { CoreObserver } from '../../../simulation/refinement/core-observer.js'
-import { onCore } from '../../../simulation/refinement/core-observer.js'
+import type { CoreObserver } from '../../../simulation/refinement/core-hooks.js'
+import { onCore } from '../../../simulation/refinement/core-hooks.js'
 import type { Checker, WorldOptions } from '../../../simulation/world/options.js'
 import { runSchedule } from '../../../simulation/checks/schedule.js'
 import { faults } from '../../../simulation/bugs/catalogue.js'
