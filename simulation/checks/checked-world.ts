@@ -20,7 +20,7 @@ import { ensembleOf, isReconfigurable, votersOf } from '../world/options.js'
 import { quorumPredicateOf } from '../world/quorums.js'
 import { makeRandom } from '../world/random.js'
 import { checkService } from './service/service-checks.js'
-import type { WorldObserver } from '../world/world-hooks.js'
+import type { WorldHooks } from '../world/world-hooks.js'
 import type { World, WorldView } from '../world/world.js'
 import { makeWorld } from '../world/world.js'
 
@@ -52,14 +52,14 @@ export const makeCheckedWorld = (options: WorldOptions, program: Program = serve
   const { view } = unstarted
   const checks = makeInvariantChecks(options, view)
   const budgets = options.hasBudgets === true ? makeBudgetMonitor({ ...view, options, checks }) : undefined
-  const observers = [
+  const hooks = [
     options.profile && checkService(view.report),
-    observeInvariants(checks),
+    invariantHooks(checks),
     checkRestoration(view.report),
     ...(options.checkers ?? []).map((checker) => checker(options, view.report)),
     budgets,
   ]
-  const world = unstarted.start(observers.filter((observer) => observer !== undefined))
+  const world = unstarted.start(hooks.filter((each) => each !== undefined))
   const commits = (): readonly Commit[] => {
     const reconfigurationRequests = world.clients.flatMap(({ log }) => log.reconfigurations())
     return commitsOf(checks.committed(), reconfigurationRequests)
@@ -94,7 +94,7 @@ const makeInvariantChecks = (options: WorldOptions, { servers, nodeOf, report }:
 }
 
 /** Connects the invariant checkers to the hooks of a world. */
-const observeInvariants = (checks: Checks): WorldObserver => ({
+const invariantHooks = (checks: Checks): WorldHooks => ({
   started: (id, { durable, database }) => {
     const loggedZxids = Sequences.toArray(durable.entries).map(({ zxid }) => zxid)
     checks.started(id, [durable.base, ...loggedZxids], database)

@@ -14,10 +14,10 @@ import { fires, watchSetBy } from '../../model/consistency/checkers/watches.js'
 import type { Call } from '../../model/consistency/history/history.js'
 import { isCompleted } from '../../model/consistency/history/history.js'
 import { showRequest, watchListsOf } from '../world/reports/show-request.js'
-import type { Report, WorldObserver } from '../world/world-hooks.js'
+import type { Report, WorldHooks } from '../world/world-hooks.js'
 
-/** Returns an observer that checks the current session of each client. */
-export const checkRestoration = (report: Report): WorldObserver => {
+/** Returns hooks that check the current session of each client. */
+export const checkRestoration = (report: Report): WorldHooks => {
   const sessions = new Map<string, SessionCheck>()
   const sessionOf = (client: string): SessionCheck => {
     const session = sessions.get(client) ?? new SessionCheck((what) => report('CLIENT', `${client} ${what}`))

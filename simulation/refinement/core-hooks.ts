@@ -22,7 +22,7 @@ import type { Transaction } from '../../src/service/transaction.js'
 /** Returns the messages that one step sends, in order. */
 export type Sends<T> = () => readonly { readonly to: ServerId; readonly message: QuorumMessage<T> }[]
 
-export interface CoreObserver<T> {
+export interface CoreHooks<T> {
   /** Called when a process starts from its recovered state. If the disk was damaged, `durable.loss` is set. */
   readonly started: (server: ServerId, durable: DurableState<T>) => void
   /**
@@ -66,15 +66,15 @@ export interface CoreHost {
   readonly isSame?: (first: unknown, second: unknown) => boolean
 }
 
-/** Creates the observer of one run. */
-export type CoreChecker<T> = (host: CoreHost) => CoreObserver<T>
+/** Creates the hooks of a checker for one run. */
+export type CoreChecker<T> = (host: CoreHost) => CoreHooks<T>
 
 /** Returns a checker of a world that passes the core's events to `checker`, while `isActive` returns true. */
 export const onCore =
   (checker: CoreChecker<Transaction>, isActive = (): boolean => true): Checker =>
   (options, report) => {
-    const observer = checker(hostOf(options, report))
-    const active = (): CoreObserver<Transaction> | undefined => (isActive() ? observer : undefined)
+    const hooks = checker(hostOf(options, report))
+    const active = (): CoreHooks<Transaction> | undefined => (isActive() ? hooks : undefined)
     return {
       started: (id, { durable }) => active()?.started(id, durable),
       beforeEffects: ({ id, event, before, after, effects }) => {

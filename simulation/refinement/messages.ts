@@ -30,7 +30,7 @@ export interface Claim {
 export interface SentClaim extends Claim {
   /** The sender's epoch. It applies if the message carries none (DISC-4, SYNC-2). */
   readonly senderEpoch: Epoch
-  /** A weaker predicate to check instead, if the observer cannot see every fact that `predicate` reads. */
+  /** A weaker predicate to check instead, if the checker cannot see every fact that `predicate` reads. */
   readonly weakenedTo?: PredicateName
 }
 

@@ -46,7 +46,7 @@ import * as Zxids from '../../src/core/zxid.js'
 import type { AbstractSystem } from './abstract-system.js'
 import { makeAbstractSystem } from './abstract-system.js'
 import { makeConfigurationTracker } from './configuration-tracker.js'
-import type { CoreChecker, CoreHost, CoreObserver } from './core-hooks.js'
+import type { CoreChecker, CoreHost, CoreHooks } from './core-hooks.js'
 import { onCore } from './core-hooks.js'
 import type { Loss } from './data-loss.js'
 import { hasPromisedSince, isAboutLog, lossOf, observeCatchUp, treatmentOf, undoLoss } from './data-loss.js'
@@ -117,7 +117,7 @@ export const refinement = (options: RefinementOptions = {}): Checker => onCore(c
 export const coreRefinement =
   (options: RefinementOptions = {}): CoreChecker<unknown> =>
   (host) =>
-    observerOf(startRun(host, options), options)
+    hooksOf(startRun(host, options), options)
 
 /** The abstract side of one run. */
 interface AbstractRun {
@@ -237,8 +237,8 @@ interface TrackedServer {
   loss?: Loss | undefined
 }
 
-/** Returns the simulator callbacks that turn each server's steps, messages, writes and crashes into observations. */
-const observerOf = (run: AbstractRun, { count }: RefinementOptions): CoreObserver<unknown> => {
+/** Returns the hooks that turn each server's steps, messages, writes and crashes into observations. */
+const hooksOf = (run: AbstractRun, { count }: RefinementOptions): CoreHooks<unknown> => {
   const { system, quorums, servers, begin } = run
   /** Returns the server's record, which it creates on first use. `what` begins a new step and describes it. */
   const track = (id: ServerId, what?: () => string): TrackedServer => {

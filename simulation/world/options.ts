@@ -19,14 +19,14 @@ import { withoutSecrets } from '../../src/service/settings.js'
 import { defaultServing } from '../../src/server/config.js'
 import type { ServiceProfile } from './service-profile.js'
 import { withProfile } from './service-profile.js'
-import type { Report, WorldObserver } from './world-hooks.js'
+import type { Report, WorldHooks } from './world-hooks.js'
 
 /** Faults that can persistently affect a minority. */
 export const persistentFaults = ['crash', 'isolation', 'inboundLoss', 'outboundLoss', 'slowDisk'] as const
 export type PersistentFault = (typeof persistentFaults)[number]
 
-/** Creates an observer of one run: a checker, a monitor or a recorder. */
-export type Checker = (options: WorldOptions, report: Report) => WorldObserver
+/** Creates the hooks of a checker, a monitor or a recorder for one run. */
+export type Checker = (options: WorldOptions, report: Report) => WorldHooks
 
 export interface WorldOptions extends EnsembleAge {
   readonly seed: number

@@ -14,7 +14,7 @@ import type { Fingerprint } from './reports/fingerprint.js'
 import type { Journal, Weight } from './reports/journal.js'
 import { showClientTraffic, showPacket } from './reports/show.js'
 import type { RawClient } from './clients/raw-client.js'
-import type { WorldObserver } from './world-hooks.js'
+import type { WorldHooks } from './world-hooks.js'
 
 export interface Violation {
   /** Id of the clause or property. */
@@ -35,8 +35,8 @@ export interface WorldState {
   readonly clientConnections: Map<ConnectionId, { readonly endpoint: ClientEndpoint; readonly server: ServerId }>
   connectionCount: number
   membership: Membership
-  // Observers and recorders.
-  observers: readonly WorldObserver[]
+  // Checkers and recorders.
+  attachedHooks: readonly WorldHooks[]
   readonly journal: Journal
   readonly fingerprint: Fingerprint
   readonly clausesReached: Set<string>

@@ -1,4 +1,4 @@
-/** The hooks through which a checker watches a world. They are unrelated to ZooKeeper's observer role. */
+/** The hooks through which a checker watches a world. */
 import type { ClientOperation, Notice } from '../../src/client/protocol.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Durable } from '../../src/core/effect.js'
@@ -31,8 +31,8 @@ export interface Step extends Pick<ServerStep, 'effects' | 'clauses'> {
   readonly after: Server
 }
 
-/** An observer may read the world and report violations. It draws no random numbers and schedules nothing. */
-export interface WorldObserver {
+/** A hook may read the world and report violations. It draws no random numbers and schedules nothing. */
+export interface WorldHooks {
   /** Called before a command runs. */
   readonly beforeCommand?: (command: Command) => void
   /** Called before the first step of a process, with the state that it has recovered from its disk. */

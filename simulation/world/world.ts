@@ -1,7 +1,7 @@
 /**
  * The deterministic simulator. A world runs servers, disks, networks, clocks and clients in one thread from one seed.
  * The same options and commands always produce the same run. The world itself checks no property of the protocol.
- * The checkers in simulation/checks watch it as observers (world-hooks.ts).
+ * The checkers in simulation/checks watch it through hooks (world-hooks.ts).
  *
  * A host is the set of callbacks through which a component reaches the rest of the world. The journal is the event log
  * for failure reports. Each note in it has a weight, which ranks it for summaries.
@@ -50,7 +50,7 @@ import { isUp, note, noteTraffic, open, receive, receiveAwake, report, whenAwake
 import type { PendingEvent } from './pending-events.js'
 import { pendingEventsOf } from './pending-events.js'
 import { RAW_CLIENTS, RawClient } from './clients/raw-client.js'
-import type { Report, Step, WorldObserver } from './world-hooks.js'
+import type { Report, Step, WorldHooks } from './world-hooks.js'
 import { reportException } from './world-hooks.js'
 
 export interface World {
@@ -102,7 +102,7 @@ export interface WorldDriver {
   readonly cancelCrashes: () => void
 }
 
-/** The parts of a world that its observers read, and the function through which they report violations. */
+/** The parts of a world that its checkers read, and the function through which they report violations. */
 export interface WorldView extends Pick<World, 'servers' | 'nowMs' | 'report'> {
   readonly network: Networks.Network
   readonly nodeOf: (server: ServerId) => Nodes.MachineNode | undefined
@@ -111,8 +111,8 @@ export interface WorldView extends Pick<World, 'servers' | 'nowMs' | 'report'> {
 /** A world at time 0, before the first step of any server. */
 export interface UnstartedWorld {
   readonly view: WorldView
-  /** Starts all servers. The world calls the observers in order. */
-  readonly start: (observers: readonly WorldObserver[]) => World
+  /** Starts all servers. The world calls the hooks in the order of the list. */
+  readonly start: (hooks: readonly WorldHooks[]) => World
 }
 
 /** Creates a world without checkers, whose servers run `program`. Most callers need `makeCheckedWorld` instead. */
@@ -127,8 +127,8 @@ export const makeWorld = (options: WorldOptions, program: Program): UnstartedWor
       nodeOf: (id) => nodes.get(id),
       report: (clause, what) => report(world, clause, what),
     },
-    start: (observers) => {
-      world.observers = observers
+    start: (hooks) => {
+      world.attachedHooks = hooks
       for (const node of nodes.values()) Nodes.start(node)
       return interfaceOf(world)
     },
@@ -172,7 +172,7 @@ const runCommand = (world: WorldState, command: Command): void => {
   if (world.violation !== undefined) return
   if (world.journal.isEnabled && isNoteworthy(world, command))
     note(world, isClientCommand(command) ? 'helpful' : 'essential', undefined, showCommand(command))
-  for (const observer of world.observers) observer.beforeCommand?.(command)
+  for (const hooks of world.attachedHooks) hooks.beforeCommand?.(command)
   perform(world, command)
 }
 
@@ -228,7 +228,7 @@ const initialState = (options: WorldOptions, program: Program): WorldState => {
     clients: makeClients(options, clientHost),
     rawClients: makeRawClients(options, clientHost),
     membership: { everVoters: votersOf(options), version: Zxids.ZERO },
-    observers: [],
+    attachedHooks: [],
     isUnchecked: options.isUnchecked === true,
     ...emptyRecords(options),
   }
@@ -272,7 +272,7 @@ const makeMachines = (options: WorldOptions, host: NodeHost): WorldState['nodes'
 }
 
 /** Creates the disk of a server. All disks start with the same history. */
-const diskOf = (options: WorldOptions, id: ServerId, { observers }: NodeHost): Disk => {
+const diskOf = (options: WorldOptions, id: ServerId, { attachedHooks }: NodeHost): Disk => {
   const writes = initialWrites(options).map((durable) => ({
     kind: 'persist' as const,
     // No process waits for these writes, so their completion token is arbitrary.
@@ -281,7 +281,7 @@ const diskOf = (options: WorldOptions, id: ServerId, { observers }: NodeHost): D
     snapshot: durable.kind === 'Snapshot' ? Databases.withLastProcessed(Databases.empty, durable.zxid) : undefined,
   }))
   const stored = (durable: Durable<Transaction>): void => {
-    for (const observer of observers()) observer.stored?.(id, durable)
+    for (const hooks of attachedHooks()) hooks.stored?.(id, durable)
   }
   return makeDisk(Databases.empty, stored, writes, options.replayWindow)
 }
@@ -300,7 +300,7 @@ const makeRawClients = ({ profile }: WorldOptions, host: ClientHost): readonly R
 }
 
 /**
- * Builds the callbacks through which a simulated server reaches the world: its effects, its observers and its disk
+ * Builds the callbacks through which a simulated server reaches the world: its effects, its hooks and its disk
  * faults. With `options.codecs`, stored data passes through the real file formats, and a crash can tear the log.
  * With `options.profile`, a server loads its database through the snapshot code, as in production.
  */
@@ -312,7 +312,7 @@ const nodeHostOf = (
 ): NodeHost => ({
   ...environment,
   program,
-  observers: () => world().observers,
+  attachedHooks: () => world().attachedHooks,
   configAt: (id, wallMs) => configOf(options, id, wallMs - WALL_START_MS),
   canLoseDisk: (id) => canLoseDisk(options, world().membership.everVoters, (voter) => isSound(world(), voter), id),
   canLoseRestorably: (id) => {
@@ -347,7 +347,7 @@ const clientHostOf = (options: WorldOptions, environment: Environment, world: ()
     // The logical clock that orders the events of all clients.
     stamp: () => (stampCount += 1),
     open: (id, endpoint) => open(world(), id, endpoint),
-    observers: () => world().observers,
+    attachedHooks: () => world().attachedHooks,
     onResponse: (name, call) => {
       if (world().journal.isEnabled) note(world(), 'helpful', undefined, `${name}: ${showCall(call)}`)
     },

@@ -30,8 +30,8 @@ const FOUND_BY_CLIENTS: readonly CatalogueId[] = [
 const RARELY_SEEN_BY_CLIENTS: readonly CatalogueId[] = ['leader-epoch-not-stored']
 const LONG_SEARCH_RUNS = 1000
 
-/** The bugs that the test finds as it is, with the observers of the invariants. */
-const FOUND_WITH_OBSERVERS: readonly CatalogueId[] = [
+/** The bugs that the test finds as it is, with the checkers of the invariants. */
+const FOUND_WITH_CHECKERS: readonly CatalogueId[] = [
   ...FOUND_BY_CLIENTS,
   'ZK-1156',
   'ZK-1277',
@@ -55,7 +55,7 @@ const withBug =
   (options: WorldOptions): CheckedWorld =>
     makeCheckedWorld({ ...options, ...(rules && { rules }) }, program)
 
-/** Like `withBug`, but ignores the observers and hides the servers' commit log. Unavailability still counts. */
+/** Like `withBug`, but ignores the checkers and hides the servers' commit log. Unavailability still counts. */
 const asClientsSeeIt =
   (bug: Bug) =>
   (options: WorldOptions): CheckedWorld => {
@@ -89,10 +89,10 @@ it.each(inFullRun(...RARELY_SEEN_BY_CLIENTS))('finds %s from the responses alone
   expectFinding(asClientsSeeIt(catalogue[id]), LONG_SEARCH_RUNS)
 })
 
-it.each(sampleBugs(FOUND_WITH_OBSERVERS))('finds %s with the observers', (id) => {
+it.each(sampleBugs(FOUND_WITH_CHECKERS))('finds %s with the checkers', (id) => {
   expectFinding(withBug(catalogue[id]))
 })
 
 it('lists most bugs of the museum', () => {
-  expect(new Set(FOUND_WITH_OBSERVERS).size).toBeGreaterThan(catalogueIds.length / 2)
+  expect(new Set(FOUND_WITH_CHECKERS).size).toBeGreaterThan(catalogueIds.length / 2)
 })

@@ -83,7 +83,7 @@ const assertLinearizable = (world: CheckedWorld): void => {
 }
 
 /**
- * Many bugs reach a client only after a second, rare fault. Observers therefore also check the protocol's invariants at
+ * Many bugs reach a client only after a second, rare fault. Checkers therefore also verify the protocol's invariants at
  * every step of every server, such as "a transaction is durable on a quorum when it commits".
  */
 const assertInvariants = (world: CheckedWorld): void => {

@@ -6,7 +6,7 @@
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { ServerConfig } from '../../../src/server/config.js'
 import type { Command } from '../../world/command.js'
-import type { WorldObserver } from '../../world/world-hooks.js'
+import type { WorldHooks } from '../../world/world-hooks.js'
 import type { Activity, ObservedStep } from './activity.js'
 import { hasChangedRole, makeActivity, recordEvent, recordOutcome } from './activity.js'
 import { budgets } from './budgets.js'
@@ -19,7 +19,7 @@ import { checkTimeouts } from './timeouts.js'
 import { checkTransfers } from './transfers.js'
 import { checkVoting } from './voting.js'
 
-export interface BudgetMonitor extends WorldObserver {
+export interface BudgetMonitor extends WorldHooks {
   readonly isRecovering: () => boolean
 }
 

@@ -10,7 +10,7 @@ import type { ServerId } from '../../../src/core/configuration.js'
 import type { Epoch, Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import * as SortedMaps from '../../../src/service/sorted-map.js'
-import type { Report, WorldObserver } from '../../world/world-hooks.js'
+import type { Report, WorldHooks } from '../../world/world-hooks.js'
 import { reportException } from '../../world/world-hooks.js'
 import { ClientsCheck } from './clients.js'
 import { checkDatabase } from './database.js'
@@ -30,8 +30,8 @@ interface Ledger {
   readonly requests: Map<string, ReceivedRequest>
 }
 
-/** Returns an observer that runs the service checks on every step of every server. */
-export const checkService = (report: Report): WorldObserver => {
+/** Returns hooks that run the service checks on every step of every server. */
+export const checkService = (report: Report): WorldHooks => {
   const ledger: Ledger = { histories: new Map(), requests: new Map() }
   const processes = new Map<ServerId, ProcessCheck>()
   return {

@@ -16,7 +16,7 @@ import * as Zxids from '../../../src/core/zxid.js'
 import type { Packet } from '../../../src/server/packet.js'
 import type { ServerEvent } from '../../../src/server/event.js'
 import type { Transaction } from '../../../src/service/transaction.js'
-import type { Step, WorldObserver } from '../../world/world-hooks.js'
+import type { Step, WorldHooks } from '../../world/world-hooks.js'
 import { monitorClients } from './client-monitor.js'
 import type { ReconfigurationMonitor } from './reconfiguration-monitor.js'
 import { monitorReconfigurations } from './reconfiguration-monitor.js'
@@ -25,8 +25,8 @@ import { monitorRareStates } from './rare-state-monitor.js'
 
 type State = Peer<Transaction>
 
-/** Returns an observer of one run that calls `hit` for each probe hit. */
-export const makeCoverageMonitor = (hit: Hit): WorldObserver => {
+/** Returns hooks for one run that call `hit` for each probe hit. */
+export const makeCoverageMonitor = (hit: Hit): WorldHooks => {
   const run = freshRun(hit)
   const monitors = [monitorClients(hit), run.reconfigurations.watch, monitorRareStates(hit)]
   return {
@@ -214,7 +214,7 @@ const isOwnRecordPending = ({ pending }: State, zxid: Zxid): boolean =>
   Sequences.toArray(pending).some((completion) => completion.kind === 'Entry' && !Zxids.isAfter(completion.zxid, zxid))
 
 /** Tracks each server's unsynced writes and last durable write, to classify the data loss in a crash. */
-const monitorDisks = (hit: Hit, run: RunState): WorldObserver => {
+const monitorDisks = (hit: Hit, run: RunState): WorldHooks => {
   const pending = new Map<ServerId, readonly Durable<Transaction>[]>()
   const last = new Map<ServerId, Durable<Transaction>['kind']>()
   const pendingOf = (server: ServerId): readonly Durable<Transaction>[] => pending.get(server) ?? []

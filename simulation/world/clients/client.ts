@@ -5,7 +5,7 @@ import type { ErrorName } from '../../../src/service/error.js'
 import { errorNameOf } from '../../../src/service/error.js'
 import type { Request } from '../../../src/service/request.js'
 import type { Call } from '../../../model/consistency/history/history.js'
-import type { WorldObserver } from '../world-hooks.js'
+import type { WorldHooks } from '../world-hooks.js'
 import type { ClientLog } from './client-log.js'
 import { makeClientLog } from './client-log.js'
 import type { SessionHost } from './session.js'
@@ -15,7 +15,7 @@ import { SimulatedSession } from './session.js'
 export interface ClientHost extends SessionHost {
   /** The logical clock of the client history. It increases on every call. */
   readonly stamp: () => number
-  readonly observers: () => readonly WorldObserver[]
+  readonly attachedHooks: () => readonly WorldHooks[]
   readonly onResponse: (client: string, call: Call) => void
   /** Called with the result of a reconfiguration, which the client history excludes. */
   readonly reconfigured: (client: string, error: ErrorName) => void
@@ -69,14 +69,14 @@ class ReconnectingClient implements Client {
 
   private readonly sending = (xid: number, request: Request): void => {
     this.log.sending(xid, request)
-    for (const observer of this.host.observers()) observer.clientSending?.(this.name, request)
+    for (const hooks of this.host.attachedHooks()) hooks.clientSending?.(this.name, request)
   }
 
   /** Logs a notice from the session, and handles a completed operation or the end of the session. */
   private readonly onNotice = (notice: Notice<ClientOperation>): void => {
     const call = this.log.onNotice(notice)
     if (call !== undefined) this.host.onResponse(this.name, call)
-    for (const observer of this.host.observers()) observer.clientNotified?.(this.name, notice, call)
+    for (const hooks of this.host.attachedHooks()) hooks.clientNotified?.(this.name, notice, call)
     if (notice.kind === 'SessionConnected') this.isConnected = true
     if (notice.kind === 'ConnectionLost' || notice.kind === 'SessionEnded') this.isConnected = false
     if (notice.kind === 'SessionEnded') this.replaceSession()

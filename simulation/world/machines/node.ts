@@ -12,7 +12,7 @@ import type { DiskQueue } from '../disks/disk-queue.js'
 import * as DiskQueues from '../disks/disk-queue.js'
 import type { Damage, Disk, Tear } from '../disks/disk.js'
 import type { Random } from '../random.js'
-import type { Step, WorldObserver } from '../world-hooks.js'
+import type { Step, WorldHooks } from '../world-hooks.js'
 import type { MachineClock } from './machine-clock.js'
 import { NORMAL_RATE } from './machine-clock.js'
 import type { Pausing } from './pausing.js'
@@ -34,7 +34,7 @@ export interface NodeHost {
   readonly random: Random
   /** Returns the configuration for a process that starts at `wallMs`. */
   readonly configAt: (server: ServerId, wallMs: number) => ServerConfig
-  readonly observers: () => readonly WorldObserver[]
+  readonly attachedHooks: () => readonly WorldHooks[]
   /** Returns whether the fault model lets this server lose acknowledged data (disk-loss.ts). */
   readonly canLoseDisk: (server: ServerId) => boolean
   /** Returns whether this server may lose data that `repair` can restore (rule 4 of disk-loss.ts). */
@@ -90,9 +90,9 @@ export const makeNode = (id: ServerId, disk: Disk, clock: MachineClock, host: No
     schedule,
     random,
     isRunning: () => isUp(node),
-    // The observers see a completed fsync at once. A paused process sees it when it resumes.
+    // The checkers see a completed fsync at once. A paused process sees it when it resumes.
     synced: () => {
-      for (const observer of host.observers()) observer.synced?.(id)
+      for (const hooks of host.attachedHooks()) hooks.synced?.(id)
     },
     persisted: (token) => pausing.whenAwake(() => receive(node, { kind: 'Persisted', token })),
     stop: (reason, loss) => stop(node, reason, loss),
@@ -120,10 +120,10 @@ export const receive = (node: MachineNode, event: ServerEvent): void => {
     return
   }
   node.process = { config, server: step.after }
-  for (const observer of host.observers()) observer.beforeEffects?.(step)
+  for (const hooks of host.attachedHooks()) hooks.beforeEffects?.(step)
   const isStillUp = performAll(node, step.effects)
   if (!isStillUp) return
-  for (const observer of host.observers()) observer.stepped?.(step)
+  for (const hooks of host.attachedHooks()) hooks.stepped?.(step)
   host.stepped(step)
 }
 
@@ -152,7 +152,7 @@ const SEEK_MS = 5
 /** Performs one effect. Disk and timer effects happen here. `host.act` then handles the network and the journal. */
 const perform = (node: MachineNode, effect: ServerEffect): void => {
   const { id, host, queue, timers } = node
-  for (const observer of host.observers()) observer.beforeEffect?.(id, effect)
+  for (const hooks of host.attachedHooks()) hooks.beforeEffect?.(id, effect)
   switch (effect.kind) {
     case 'Persist':
       DiskQueues.write(queue, {
@@ -224,7 +224,7 @@ export const start = (node: MachineNode): void => {
   const config = host.configAt(id, node.clock.startMs())
   node.process = { config, server: host.program.initial(config) }
   const { durable, database } = disk.recover()
-  for (const observer of host.observers()) observer.started?.(id, { durable, database })
+  for (const hooks of host.attachedHooks()) hooks.started?.(id, { durable, database })
   let recovered: Recovered
   try {
     recovered = host.reread(id, { durable, database })
@@ -263,7 +263,7 @@ const stop = (node: MachineNode, reason: string | undefined, loss?: Loss): void 
   DiskQueues.stop(node.queue)
   loseWrites(node, loss)
   if (reason === undefined) node.disk.losePower()
-  for (const observer of node.host.observers()) observer.stopped?.(node.id)
+  for (const hooks of node.host.attachedHooks()) hooks.stopped?.(node.id)
   node.host.stopped(node.id, reason)
 }
 

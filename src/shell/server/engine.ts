@@ -69,7 +69,7 @@ class Engine implements ServerEngine {
     this.state = server
     this.observe(event, server)
     for (const effect of effects) {
-      // The server must send nothing after a Fatal effect, or after the observer has stopped it.
+      // The server must send nothing after a Fatal effect, or after `observe` has stopped it.
       if (this.isStopped) return
       this.perform(effect)
     }

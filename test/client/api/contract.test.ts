@@ -214,12 +214,12 @@ describe.each([
     }))
 
   it('close() succeeds even if too many requests are pending, and is idempotent', () =>
-    withClient(async (observer, open) => {
+    withClient(async (reader, open) => {
       const client = await open({ maxPending: 1 })
       await client.sync()
       const pending = [client.create('/a', '', { ephemeral: true }), client.sync(), client.close(), client.close()]
       expect(await Promise.all(pending.map(outcomeOf))).toEqual(['done', 'THROTTLEDOP unsent', 'done', 'done'])
-      expect([client.state, await observer.exists('/a')]).toEqual(['closed', undefined])
+      expect([client.state, await reader.exists('/a')]).toEqual(['closed', undefined])
     }))
 
   it('completes pending requests even if the client is closed right after it is created', () =>

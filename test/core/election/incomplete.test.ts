@@ -293,7 +293,7 @@ describe('ELEC-10.4: ACKEPOCH', () => {
 const ensembleWith = (disks: readonly Disk[]): Network => {
   const ids = idsUpTo(disks.length)
   const network = new Network(ensembleOf(ids))
-  network.observer = undefined
+  network.hooks = undefined
   for (const [index, disk] of disks.entries()) network.node(index + 1).disk = disk
   return network.start(...ids)
 }

@@ -7,7 +7,7 @@
  * deliveries, and erases the successor of an outgoing leader. The scripts assert all of these.
  */
 import { emptyDisk, ensembleOf } from './server.js'
-import type { CoreObserver } from '../../../simulation/refinement/core-hooks.js'
+import type { CoreHooks } from '../../../simulation/refinement/core-hooks.js'
 import { coreRefinement } from '../../../simulation/refinement/refinement.js'
 import { applyWrite } from '../../../simulation/refinement/disk.js'
 import type { CoreConfig } from '../../../src/core/config.js'
@@ -64,8 +64,8 @@ export class Network {
   autoSync = true
   /** The entries delivered by any server, in order and without duplicates. */
   private readonly ledger: Entry<Transaction>[] = []
-  /** The refinement checker, which verifies that each step of the core is a step of the protocol. */
-  observer: CoreObserver<Transaction> | undefined
+  /** The hooks of the refinement checker, which verifies that each step of the core is a step of the protocol. */
+  hooks: CoreHooks<Transaction> | undefined
   /** The step function. Tests replace it to inject bugs. */
   step: typeof step<Transaction> = step
   /** Called before each effect is executed. */
@@ -100,7 +100,7 @@ export class Network {
       })
     }
     if (options.rules === undefined && options.reconfiguration !== 'Enabled')
-      this.observer = coreRefinement()({
+      this.hooks = coreRefinement()({
         voters: ensemble.members.filter(({ role }) => role === 'participant').map(({ id }) => id),
         observers: ensemble.members.filter(({ role }) => role === 'observer').map(({ id }) => id),
         report: (_, what) => {
@@ -121,7 +121,7 @@ export class Network {
       node.peer = initial(node.config)
       node.isUp = true
       node.delivered = this.stateUpTo(node.disk.base)
-      this.observer?.started(id, node.disk)
+      this.hooks?.started(id, node.disk)
       this.dispatch(id, { kind: 'Started', durable: node.disk })
     }
     return this
@@ -133,7 +133,7 @@ export class Network {
     node.isUp = false
     node.unsynced.length = 0
     node.timers.clear()
-    this.observer?.crashed(id)
+    this.hooks?.crashed(id)
     for (const link of this.links.filter((l) => l.dialler === id || l.acceptor === id)) this.breakLink(link, id)
     return this
   }
@@ -184,7 +184,7 @@ export class Network {
     for (const { durable } of synced) {
       node.disk = applyWrite(node.disk, { durable })
       if (durable.kind === 'Snapshot') node.disk = this.withSnapshot(node.disk, durable.zxid)
-      this.observer?.synced(id, durable)
+      this.hooks?.synced(id, durable)
     }
     this.dispatch(id, { kind: 'Persisted', token: last.token })
     return true
@@ -265,7 +265,7 @@ export class Network {
     if (!node.isUp) return
     const { state, effects } = this.step(node.config, node.peer, event)
     const sends = () => effects.filter((effect) => effect.kind === 'Send')
-    this.observer?.stepped(id, node.peer, state, () => showEvent(event), undefined, sends)
+    this.hooks?.stepped(id, node.peer, state, () => showEvent(event), undefined, sends)
     node.peer = state
     for (const effect of effects) this.execute(id, node, effect)
   }
@@ -289,11 +289,11 @@ export class Network {
         return
       case 'Send':
         node.sent.push(effect)
-        this.observer?.sent(id, effect.to, effect.message)
+        this.hooks?.sent(id, effect.to, effect.message)
         this.send(id, effect)
         return
       case 'Persist':
-        this.observer?.written(id, effect.durable)
+        this.hooks?.written(id, effect.durable)
         node.unsynced.push({ token: effect.token, durable: effect.durable })
         return
       case 'SetTimer':

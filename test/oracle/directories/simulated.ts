@@ -2,7 +2,7 @@
 import { drawCommands } from '../../../simulation/schedules/workloads/workloads.js'
 import type { DiskWrite } from '../../../simulation/world/disks/contents.js'
 import { contentsOf } from '../../../simulation/world/disks/contents.js'
-import type { WorldObserver } from '../../../simulation/world/world-hooks.js'
+import type { WorldHooks } from '../../../simulation/world/world-hooks.js'
 import { votersOf } from '../../../simulation/world/options.js'
 import { runSchedule } from '../../../simulation/checks/schedule.js'
 import { checkDirectories } from '../../../oracle/runners/directories/check.js'
@@ -30,8 +30,8 @@ type DiskEvent =
   /** A server applied the transaction, so a client may have received a response. */
   | { readonly kind: 'Applied'; readonly zxid: Zxid }
 
-/** Returns an observer that appends the events of a run to `events`. */
-const recordInto = (events: DiskEvent[]): WorldObserver => {
+/** Returns hooks that append the events of a run to `events`. */
+const recordInto = (events: DiskEvent[]): WorldHooks => {
   const snapshots = new WeakMap<Durable<Transaction>, Database>()
   return {
     beforeEffects: ({ before: { peer: before }, after: { peer: after } }) => {

@@ -12,7 +12,7 @@ export interface Recording {
   setting: ProtocolOptions
 }
 
-/** Creates a recording. Pass the returned observer and program to the same run. */
+/** Creates a recording. Pass the returned checker and program to the same run. */
 export const makeRecorder = (
   program: Program = server,
 ): { readonly recording: Recording; readonly observe: CoreChecker<unknown>; readonly program: Program } => {

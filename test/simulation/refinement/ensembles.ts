@@ -21,7 +21,7 @@ const makeCheckedEnsemble = (rules: Rules, observe: CoreChecker<unknown>): Check
   const ensemble = ensembleOf(INITIAL_VOTERS)
   const network = new Network(ensemble, { rules, committedWindow: 100, reconfiguration: 'Enabled', joiners: JOINERS })
   let violation: string | undefined
-  network.observer = observe({
+  network.hooks = observe({
     voters: INITIAL_VOTERS,
     observers: JOINERS,
     configuration: ensemble,

@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from 'vitest'
 import { drawCommands, workloads } from '../../../simulation/schedules/workloads/workloads.js'
-import type { CoreObserver } from '../../../simulation/refinement/core-hooks.js'
+import type { CoreHooks } from '../../../simulation/refinement/core-hooks.js'
 import { onCore } from '../../../simulation/refinement/core-hooks.js'
 import type { Checker, WorldOptions } from '../../../simulation/world/options.js'
 import { runSchedule } from '../../../simulation/checks/schedule.js'
@@ -136,13 +136,13 @@ describe('the refinement checker with an injected bug', () => {
 
 describe('the refinement checker with falsified events', () => {
   /** Returns a refinement checker whose input events are altered. */
-  const withFalsifiedEvents = (falsify: (checker: CoreObserver<unknown>) => Partial<CoreObserver<unknown>>): Checker =>
+  const withFalsifiedEvents = (falsify: (checker: CoreHooks<unknown>) => Partial<CoreHooks<unknown>>): Checker =>
     onCore((host) => {
       const checker = coreRefinement()(host)
       return { ...checker, ...falsify(checker) }
     })
 
-  it.each<[string, string, (checker: CoreObserver<unknown>) => Partial<CoreObserver<unknown>>]>([
+  it.each<[string, string, (checker: CoreHooks<unknown>) => Partial<CoreHooks<unknown>>]>([
     [
       'a disk that never syncs an append',
       'acknowledge',

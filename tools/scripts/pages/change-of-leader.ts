@@ -145,7 +145,7 @@ class Run {
   private phaseStart = 0
 
   constructor() {
-    // The observer can run before `this.world` is assigned, when the journal counts as empty.
+    // The hook can run before `this.world` is assigned, when the journal counts as empty.
     let journalLength = (): number => 0
     const mirrorDisks: Checker = () => ({
       stored: (server, durable) => {
