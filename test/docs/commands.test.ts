@@ -15,7 +15,7 @@ const pages = [
   'SECURITY.md',
   'CHANGELOG.md',
   'docs/examples/README.md',
-  'oracle/runners/conform/README.md',
+  'oracle/runners/peer/README.md',
   'proofs/README.md',
   'simulation/exploration/README.md',
   'spec/clauses/README.md',
@@ -78,12 +78,12 @@ const finding = (evidence: string): Check => ({
 const CONFORM = "zab conform --server 'dist/zookeeper/server {cfg}'"
 const conformance = (evidence: string): Check => ({
   kind: 'elsewhere',
-  by: 'test/interop/findings/conform.test.ts',
+  by: 'test/interop/findings/conform-peer.test.ts',
   evidence,
 })
 
 const ADDRESS = 'zab conform 127.0.0.1:2181'
-const address = (evidence: string): Check => ({ kind: 'elsewhere', by: 'test/interop/address.test.ts', evidence })
+const address = (evidence: string): Check => ({ kind: 'elsewhere', by: 'test/interop/conform-api.test.ts', evidence })
 const sandbox = (evidence: string): Check => ({ kind: 'elsewhere', by: 'test/interop/sandbox.test.ts', evidence })
 
 const checks: Readonly<Record<string, Check>> = {

@@ -2,7 +2,7 @@
 import { createServer, connect } from 'node:net'
 import { once } from 'node:events'
 import { expect, it, onTestFinished } from 'vitest'
-import { openRelay } from '../../oracle/runners/conform/relay.js'
+import { openRelay } from '../../oracle/runners/peer/relay.js'
 import { freePort } from '../support/ports.js'
 import { untilTrue } from '../support/wait.js'
 

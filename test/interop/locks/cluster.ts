@@ -1,9 +1,9 @@
 /** Three real servers with the generated timeouts, whose links and disks a test can disturb. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { onTestFinished } from 'vitest'
-import type { LinkFault } from '../../../oracle/runners/conform/gate.js'
-import type { Relay } from '../../../oracle/runners/conform/relay.js'
-import { openRelay } from '../../../oracle/runners/conform/relay.js'
+import type { LinkFault } from '../../../oracle/runners/peer/gate.js'
+import type { Relay } from '../../../oracle/runners/peer/relay.js'
+import { openRelay } from '../../../oracle/runners/peer/relay.js'
 import { zooCfgFile } from '../../../oracle/runners/launcher/directory.js'
 import { HOST } from '../../../oracle/runners/launcher/ports.js'
 import { GENERATED_TIMING } from '../../../src/configuration/generated.js'

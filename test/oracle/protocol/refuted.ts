@@ -1,5 +1,5 @@
 /** Lists the kinds of evidence that reveal each bug in the museum. oracle/README.md summarizes this table. */
-import type { ScenarioName } from '../../../oracle/runners/conform/scenarios/scenarios.js'
+import type { ScenarioName } from '../../../oracle/runners/peer/scenarios/scenarios.js'
 import type { CatalogueId } from '../../../simulation/museum/catalogue.js'
 
 /** Messages between servers, data directories after a crash, or a live server under `zab conform`. */

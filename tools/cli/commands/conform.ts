@@ -11,8 +11,8 @@ import { withReportOptions } from '../check/publish.js'
 import { withTls } from '../client/credentials.js'
 import type { AddCommand } from '../command.js'
 import { exceptOption, integerBetween, withExample } from '../command.js'
-import type { AddressFlags } from '../conform/address.js'
-import type { ConformFlags } from '../conform/run.js'
+import type { AddressFlags } from '../conform/api.js'
+import type { ConformFlags } from '../conform/peer.js'
 import { budgetOption, durationOption } from '../duration.js'
 
 type Flags = AddressFlags & Omit<ConformFlags, 'server' | 'budget'> & { readonly server?: string }
@@ -60,13 +60,13 @@ const runForm = async (command: Command, hosts: string | undefined, flags: Flags
   const { server, budget = SERVER_BUDGET_MS } = flags
   if (hosts !== undefined) {
     rejectOptions(command, WITH_SERVER, `the address ${hosts}`)
-    const { runAtAddress } = await import('../conform/address.js')
+    const { runAtAddress } = await import('../conform/api.js')
     return runAtAddress(hosts, flags)
   }
   if (server === undefined)
     return command.error('error: pass an address, such as 127.0.0.1:2181, before the options, or pass --server')
   rejectOptions(command, WITH_HOSTS, '--server')
-  const { runConform } = await import('../conform/run.js')
+  const { runConform } = await import('../conform/peer.js')
   return runConform({ ...flags, server, budget })
 }
 

@@ -1,8 +1,8 @@
 /** Tests the report of `zab conform HOST:PORT`. */
 import { describe, expect, it } from 'vitest'
-import { assess } from '../../../oracle/api/conformance.js'
+import { assess } from '../../../oracle/api/assessment.js'
 import type { Difference } from '../../../oracle/api/result.js'
-import { renderConformance, resultsOf } from '../../../oracle/report/conformance.js'
+import { renderConformance, resultsOf } from '../../../oracle/report/api-report.js'
 import { NO_DESCRIPTIONS } from '../../../oracle/report/descriptions.js'
 import { renderJson } from '../../../oracle/report/json.js'
 import { renderJunit } from '../../../oracle/report/junit.js'

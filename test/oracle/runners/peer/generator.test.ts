@@ -3,11 +3,11 @@ import { isLeft, right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { shrink } from '../../../../simulation/schedules/shrink.js'
 import { makeRandom } from '../../../../simulation/world/random.js'
-import { SequenceGenerator, simplerSequences } from '../../../../oracle/runners/conform/scenarios/generator.js'
-import type { Scenario } from '../../../../oracle/runners/conform/scenarios/scenarios.js'
-import { SCENARIOS } from '../../../../oracle/runners/conform/scenarios/scenarios.js'
-import type { Sequence, Step } from '../../../../oracle/runners/conform/scenarios/steps.js'
-import { parseSequence, showSequence, STEPS } from '../../../../oracle/runners/conform/scenarios/steps.js'
+import { SequenceGenerator, simplerSequences } from '../../../../oracle/runners/peer/scenarios/generator.js'
+import type { Scenario } from '../../../../oracle/runners/peer/scenarios/scenarios.js'
+import { SCENARIOS } from '../../../../oracle/runners/peer/scenarios/scenarios.js'
+import type { Sequence, Step } from '../../../../oracle/runners/peer/scenarios/steps.js'
+import { parseSequence, showSequence, STEPS } from '../../../../oracle/runners/peer/scenarios/steps.js'
 
 type Feedback = (generator: SequenceGenerator, sequence: Sequence) => void
 

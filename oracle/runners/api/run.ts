@@ -1,8 +1,8 @@
 /** Runs the phases of `zab conform HOST:PORT`: the probe, the scenarios and the concurrent clients. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
-import type { ApiRun } from '../../api/conformance.js'
-import { CLIENTS } from '../../api/conformance.js'
+import type { ApiRun } from '../../api/assessment.js'
+import { CLIENTS } from '../../api/assessment.js'
 import type { Probe } from '../../api/features.js'
 import { isInvalid } from '../../api/features.js'
 import type { KnownDifferences } from '../../api/known-differences.js'

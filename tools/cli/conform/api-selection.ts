@@ -1,7 +1,7 @@
 /** Selects the scenarios of `zab conform <hosts>` with `--scenario` and `--skip`. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
-import { CLIENTS } from '../../../oracle/api/conformance.js'
+import { CLIENTS } from '../../../oracle/api/assessment.js'
 import { FEATURES, probeNameFor } from '../../../oracle/api/features.js'
 import type { Feature, NotChecked } from '../../../oracle/api/result.js'
 import { showScenarios } from '../../../oracle/api/result.js'

@@ -2,7 +2,7 @@
 import { left } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
 import { FEATURES, probeNameFor } from '../../../../oracle/api/features.js'
-import { select } from '../../../../tools/cli/conform/selection.js'
+import { select } from '../../../../tools/cli/conform/api-selection.js'
 import { value } from '../../../support/decoded.js'
 import { messageWith } from '../../../support/messages.js'
 
