@@ -1,4 +1,4 @@
-/** The outcome of `zab conform HOST:PORT`, and its comparison with the known differences. */
+/** The outcome of an API test, and its comparison with the known differences. */
 import type { Coverage } from '../verdict.js'
 import type { KnownDifferences } from './known-differences.js'
 import { isKnown, scenarioOf, unlistedIn } from './known-differences.js'

@@ -1,4 +1,4 @@
-/** Summarizes a run of `zab conform HOST:PORT`, and converts it to the results that the other renderers take. */
+/** Summarizes an API test, and converts it to the results that the other renderers take. */
 import type { Remark } from '../../simulation/reports/columns.js'
 import { plainLine } from '../../src/wire/plain-text.js'
 import type { Assessment } from '../api/assessment.js'
@@ -10,7 +10,7 @@ import type { CheckResult } from './results.js'
 import { sanitizeResult } from './sanitize.js'
 import { renderFinding } from './text.js'
 
-export interface ConformanceReport extends Assessment {
+export interface ApiReport extends Assessment {
   /** The addresses of the servers. */
   readonly subject: string
   /** Returns the command that shows a difference again. */
@@ -21,7 +21,7 @@ const NO_COVERAGE: Coverage = { grain: [], counts: new Map() }
 const MAX_LINE = 400
 
 /** Returns one result per new violation, one per passed scenario, and one for the remainder of the run. */
-export const resultsOf = (report: ConformanceReport): readonly CheckResult[] => {
+export const resultsOf = (report: ApiReport): readonly CheckResult[] => {
   const { subject, scenarios, clients = NO_COVERAGE.counts, reasons } = report
   const notChecked = [...report.notChecked.map(showGap), ...toleratedIn(report).map((remark) => remark.join(': '))]
   const coverage = { ...NO_COVERAGE, counts: clients, ...(notChecked.length > 0 && { notChecked }) }
@@ -36,7 +36,7 @@ export const resultsOf = (report: ConformanceReport): readonly CheckResult[] => 
   ]
 }
 
-const violationsOf = ({ unexpected, rerun }: ConformanceReport): readonly CheckResult[] =>
+const violationsOf = ({ unexpected, rerun }: ApiReport): readonly CheckResult[] =>
   unexpected.map((difference) => {
     const { id, what, rule, clauses, scenarios } = difference
     // The name of the scenario is too long to repeat on every line, and the command has it.
@@ -50,7 +50,7 @@ const violationsOf = ({ unexpected, rerun }: ConformanceReport): readonly CheckR
   })
 
 /** Returns the counts, one line per cause, and then the details of each new violation. Untrusted text is sanitized. */
-export const renderConformance = (report: ConformanceReport, descriptions: ClauseDescriptions): string => {
+export const renderApiReport = (report: ApiReport, descriptions: ClauseDescriptions): string => {
   const headline = `${report.subject}: ${verdictOf(report)}: ${countOutcomes(report.scenarios)}`
   const remarks: readonly Remark[] = [
     ...report.unexpected.map((difference): Remark => ['failed', describe(difference)]),

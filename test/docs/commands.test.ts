@@ -76,14 +76,14 @@ const finding = (evidence: string): Check => ({
 })
 
 const CONFORM = "zab conform --server 'dist/zookeeper/server {cfg}'"
-const conformance = (evidence: string): Check => ({
+const peerTest = (evidence: string): Check => ({
   kind: 'elsewhere',
   by: 'test/interop/findings/conform-peer.test.ts',
   evidence,
 })
 
 const ADDRESS = 'zab conform 127.0.0.1:2181'
-const address = (evidence: string): Check => ({ kind: 'elsewhere', by: 'test/interop/conform-api.test.ts', evidence })
+const apiTest = (evidence: string): Check => ({ kind: 'elsewhere', by: 'test/interop/conform-api.test.ts', evidence })
 const sandbox = (evidence: string): Check => ({ kind: 'elsewhere', by: 'test/interop/sandbox.test.ts', evidence })
 
 const checks: Readonly<Record<string, Check>> = {
@@ -171,13 +171,13 @@ const checks: Readonly<Record<string, Check>> = {
   'python3 docs/findings/reproduce.py failed-restart': finding('failed_starts=3'),
   'python3 docs/findings/reproduce.py lock-deadlock': finding('nodes_owned=2'),
   'python3 docs/findings/reproduce.py lock-deadlock --sync': finding('nodes_owned=1'),
-  [ADDRESS]: address("'conform'"),
-  [`${ADDRESS} --write-expect known-differences.txt`]: address("'--write-expect'"),
-  [`${ADDRESS} --expect known-differences.txt`]: address("'--expect'"),
-  [`${CONFORM} --generate --budget 10m`]: conformance("'--cases'"),
-  [`${CONFORM} --scenario log-gap-5`]: conformance("'log-gap-5'"),
-  [`${CONFORM} --scenario 3:write,snap-kill`]: conformance('3:write,snap-kill'),
-  [`${CONFORM} --scenario 3:write,snap,tail,sync,crash`]: conformance('3:write,snap,tail,sync,crash'),
+  [ADDRESS]: apiTest("'conform'"),
+  [`${ADDRESS} --write-expect known-differences.txt`]: apiTest("'--write-expect'"),
+  [`${ADDRESS} --expect known-differences.txt`]: apiTest("'--expect'"),
+  [`${CONFORM} --generate --budget 10m`]: peerTest("'--cases'"),
+  [`${CONFORM} --scenario log-gap-5`]: peerTest("'log-gap-5'"),
+  [`${CONFORM} --scenario 3:write,snap-kill`]: peerTest('3:write,snap-kill'),
+  [`${CONFORM} --scenario 3:write,snap,tail,sync,crash`]: peerTest('3:write,snap,tail,sync,crash'),
   'zab sandbox --chaos -- python3 jobs.py': sandbox("runDocumented('jobs.py'"),
   'zab sandbox -- python3 -m pytest test_expiry.py': sandbox("runDocumented('test_expiry.py'"),
   'zab museum ZK-4643': { kind: 'elsewhere', by: 'test/docs/exercises.test.ts', evidence: 'docs/exercises.md' },

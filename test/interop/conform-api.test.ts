@@ -24,7 +24,7 @@ const ROUNDS = ['--cases', '10']
 const SETTINGS = { tickTime: 2000, forceSync: 'no' }
 
 /** Runs the command, and returns its exit code, its JSON report and the ids of the violations in that report. */
-const conform = async (hosts: string | number, ...options: readonly string[]) => {
+const runApiTest = async (hosts: string | number, ...options: readonly string[]) => {
   const args = [zabProgram(), 'conform', String(hosts), '--json', '--out-dir', temporaryDirectory(), ...options]
   const { code, stdout } = await new Promise<{ code: unknown; stdout: string }>((resolve) => {
     execFile(process.execPath, args, (error, text) => resolve({ code: error?.code ?? 0, stdout: text }))
@@ -53,7 +53,7 @@ describe('behind a relay', () => {
   }
 
   it('mentions each harmless dialect once, and passes', async () => {
-    expect(await conform(await relayed(...Object.values(dialects.HARMLESS)), '--cases', '7')).toMatchObject({
+    expect(await runApiTest(await relayed(...Object.values(dialects.HARMLESS)), '--cases', '7')).toMatchObject({
       code: 0,
       unsupported: ['create2'],
       differences: [{ id: 'handshake.short' }, { id: 'reply.no-zxid' }, { id: 'closeSession.no-reply' }],
@@ -68,20 +68,20 @@ describe('behind a relay', () => {
       dialects.replacedSession,
       dialects.addWatchWithoutBody,
     )
-    const { code, ids } = await conform(port, ...ROUNDS)
+    const { code, ids } = await runApiTest(port, ...ROUNDS)
     const topics = ['addWatch.body', 'event.wrong-path', 'session.resumption', 'stat.cversion', 'stat.pzxid']
     expect({ code, ids: ids.toSorted() }).toEqual({ code: 1, ids: topics.map(startingWith) })
   })
 
   it('fails on a violation that only the concurrent clients see', async () => {
     const port = await relayed(dialects.reorderedReplies)
-    const report = await conform(port, '--scenario', 'clients', '--cases', '2')
+    const report = await runApiTest(port, '--scenario', 'clients', '--cases', '2')
     expect(report).toMatchObject({ code: 1, ids: ['clients/reordered-reply'] })
   })
 
   it('keeps the budget in the command that repeats a scenario, because a wait may need it', async () => {
     const port = await relayed(dialects.addWatchWithoutBody)
-    const { results } = await conform(port, '--scenario', 'addWatch:', '--budget', '300s')
+    const { results } = await runApiTest(port, '--scenario', 'addWatch:', '--budget', '300s')
     expect(JSON.stringify(results)).toMatch(/--scenario 'addWatch:[^"]* --budget 300s/)
   })
 
@@ -93,7 +93,7 @@ describe('behind a relay', () => {
         return request
       },
     }))
-    const report = await conform(port, '--scenario', 'ping:', 'addWatch:', '--skip', 'probe: addWatch')
+    const report = await runApiTest(port, '--scenario', 'ping:', 'addWatch:', '--skip', 'probe: addWatch')
     expect(report).toMatchObject({ code: 0, unsupported: [], scenarios: [{ name: startingWith('ping:') }] })
     expect(report.notChecked).toContainEqual({ what: startingWith('"addWatch:'), why: startingWith('--skip') })
     expect(sent).not.toContain('addWatch')
@@ -101,7 +101,7 @@ describe('behind a relay', () => {
 
   it('fails only on differences that the file of --expect does not list', { tags: 'full' }, async () => {
     const file = join(temporaryDirectory(), 'known.txt')
-    const run = async (port: number, option: string) => conform(port, '--scenario', 'recursive', option, file)
+    const run = async (port: number, option: string) => runApiTest(port, '--scenario', 'recursive', option, file)
     const faulty = await relayed(dialects.addWatchWithoutBody)
     const { ids } = await run(faulty, '--write-expect')
     expect(ids).toHaveLength(1)
@@ -116,7 +116,7 @@ describe('behind a relay', () => {
 
   it('exits with 3 and writes no file of known differences if the budget ends first', async () => {
     const file = join(temporaryDirectory(), 'known.txt')
-    const report = await conform(server.address, '--budget', '1ms', '--write-expect', file)
+    const report = await runApiTest(server.address, '--budget', '1ms', '--write-expect', file)
     expect(report).toMatchObject({ code: 3, endedBy: 'budget' })
     expect(report.notChecked).toContainEqual(expect.objectContaining({ what: expect.stringContaining('clients') }))
     expect(existsSync(file)).toBe(false)
@@ -134,7 +134,7 @@ it('reports a crash, and continues when the server returns', async () => {
       return request
     },
   }))
-  expect(await conform(port, '--scenario', 'delete: returns NONODE')).toMatchObject({
+  expect(await runApiTest(port, '--scenario', 'delete: returns NONODE')).toMatchObject({
     code: 1,
     ids: [startingWith('crash.')],
     scenarios: [{ outcome: { kind: 'Passed' } }],
@@ -153,14 +153,14 @@ it('runs the concurrent clients before the invalid requests', { tags: 'full' }, 
       return request
     },
   }))
-  expect(await conform(port, '--scenario', 'null ACL', 'clients', '--cases', '1')).toMatchObject({ code: 0 })
+  expect(await runApiTest(port, '--scenario', 'null ACL', 'clients', '--cases', '1')).toMatchObject({ code: 0 })
   expect([...new Set(kinds)]).toEqual(['round', 'invalid'])
 })
 
 it('passes Apache ZooKeeper', async () => {
   const ensemble = await makeEnsemble({ kinds: ['apache'], settings: SETTINGS })
   await ensemble.start()
-  expect(await conform(ensemble.connectString, ...ROUNDS)).toMatchObject({ code: 0, differences: [] })
+  expect(await runApiTest(ensemble.connectString, ...ROUNDS)).toMatchObject({ code: 0, differences: [] })
 })
 
 it('passes an ensemble, finds no violation across a leader crash, and never passes after an interrupt', {
@@ -168,7 +168,7 @@ it('passes an ensemble, finds no violation across a leader crash, and never pass
 }, async () => {
   const ensemble = await makeEnsemble({ settings: SETTINGS })
   await ensemble.start()
-  expect(await conform(ensemble.connectString, ...ROUNDS)).toMatchObject({ code: 0, differences: [] })
+  expect(await runApiTest(ensemble.connectString, ...ROUNDS)).toMatchObject({ code: 0, differences: [] })
   const directory = temporaryDirectory()
   const options = ['--scenario', 'clients', '--budget', '10m', '--out-dir', directory]
   const clients = startZab(['conform', ensemble.connectString, ...options])
@@ -190,7 +190,7 @@ it.each<readonly [string, () => Promise<number>]>([
   ['closes each connection', () => listen((socket) => socket.destroy())],
 ])('is inconclusive if the port %s', async (_, open) => {
   const port = await open()
-  expect(await conform(port)).toMatchObject({
+  expect(await runApiTest(port)).toMatchObject({
     code: 4,
     results: [{ verdict: { reasons: [expect.stringMatching(mentioning(`127.0.0.1:${port}`))] } }],
   })

@@ -1,4 +1,4 @@
-/** Runs `zab conform` against the real server and against a mutant that commits without a quorum. */
+/** Runs `zab conform --server` against the real server and against a mutant that commits without a quorum. */
 import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -13,21 +13,21 @@ import { temporaryDirectory } from '../support/ensemble.js'
 import { mentioning } from '../support/messages.js'
 import { ROOT } from '../support/server-process.js'
 import { startZab } from '../support/zab-process.js'
-import { conformArguments, mutantEnvironment } from './mutants/server.js'
+import { peerTestArguments, mutantEnvironment } from './mutants/server.js'
 
 const SERVER = `${process.execPath} ${join(ROOT, 'dist/bundle/main.js')} server {cfg}`
 
-const conform = (directory: string, server: string, ...more: readonly string[]) =>
+const runPeerTest = (directory: string, server: string, ...more: readonly string[]) =>
   startZab(['conform', '--server', server, '--out-dir', directory, ...more]).waitForExit()
 
 it('exits with 3 if the budget is too short for the scenarios, and can replay the faults of that run', {
   tags: 'full',
 }, async () => {
   const directory = temporaryDirectory()
-  const { code, output } = await conform(directory, SERVER, '--budget', '4s', '--seed', '2')
+  const { code, output } = await runPeerTest(directory, SERVER, '--budget', '4s', '--seed', '2')
   expect(code, output).toBe(3)
   const moves = join(directory, 'moves.json')
-  expect(await conform(temporaryDirectory(), SERVER, '--replay', moves)).toMatchObject({
+  expect(await runPeerTest(temporaryDirectory(), SERVER, '--replay', moves)).toMatchObject({
     code: 0,
     output: expect.stringMatching(mentioning('server 3')),
   })
@@ -44,7 +44,7 @@ it('does not report a violation for the real server under every kind of random f
   const script = drawSchedule(1, 20_000)
   const kinds = script.moves.map(({ move }) => move.kind)
   expect(kinds).toEqual(expect.arrayContaining(['kill', 'pause', 'cut', 'hold', 'drop', 'delay']))
-  const { code, output } = await conform(temporaryDirectory(), SERVER, ...replaying(script))
+  const { code, output } = await runPeerTest(temporaryDirectory(), SERVER, ...replaying(script))
   expect(code, output).toBe(0)
 })
 
@@ -56,7 +56,7 @@ const SILENCED_LEADER: readonly TimedMove[] = [
 
 it('forces a new epoch by dropping one direction', async () => {
   const directory = temporaryDirectory()
-  const { code, output } = await conform(directory, SERVER, ...replaying({ seed: 2, moves: SILENCED_LEADER }))
+  const { code, output } = await runPeerTest(directory, SERVER, ...replaying({ seed: 2, moves: SILENCED_LEADER }))
   expect(code, output).toBe(0)
   expect(Number(readFileSync(join(directory, 'server.3/data/version-2/currentEpoch'), 'utf8'))).toBeGreaterThan(1)
 })
@@ -65,19 +65,19 @@ it('detects a leader that commits without a quorum in the random phase', () => {
   const id = 'commit-without-quorum'
   const options = ['--out-dir', temporaryDirectory(), ...replaying({ seed: 2, moves: SILENCED_LEADER })]
   // Any server may win the election, so all three inherit the bug.
-  const [program = '', ...args] = [...mutantEnvironment(id), process.execPath, ...conformArguments(id), ...options]
+  const [program = '', ...args] = [...mutantEnvironment(id), process.execPath, ...peerTestArguments(id), ...options]
   const { status, stdout } = spawnSync(program, args, { encoding: 'utf8', timeout: 240_000 })
   expect({ status, stdout }).toEqual({ status: 1, stdout: expect.stringMatching(mentioning(...catalogue[id].breaks)) })
 })
 
 it('does not report a violation for the real server in generated scenarios', async () => {
-  const { code, output } = await conform(temporaryDirectory(), SERVER, '--cases', '1', '--budget', '3m', '--json')
+  const { code, output } = await runPeerTest(temporaryDirectory(), SERVER, '--cases', '1', '--budget', '3m', '--json')
   expect(code, output).toBe(0)
 })
 
 it('accepts a server that is killed in its first synchronization and then reports an incomplete history', async () => {
   const sequences = ['3:write,snap-kill,sync', '3:write,snap-kill,elect,sync']
-  const { code, output } = await conform(temporaryDirectory(), SERVER, '--scenario', ...sequences)
+  const { code, output } = await runPeerTest(temporaryDirectory(), SERVER, '--scenario', ...sequences)
   expect(code, output).toBe(0)
 })
 
@@ -89,26 +89,26 @@ it.each([
   [4, 'false {cfg}', ['--generate']],
   [4, SERVER, ['--scenario', '3:write', '3:sync']],
 ])('exits with %i for the server %s and the options %j', async (code, server, options) => {
-  expect(await conform(temporaryDirectory(), server, ...options)).toMatchObject({ code })
+  expect(await runPeerTest(temporaryDirectory(), server, ...options)).toMatchObject({ code })
 })
 
 it.each([[['--scenario', '3:sync', '5:sync']], [['--generate', '--cases', '99']]])(
   'exits with 3 if the budget ends before all of %j',
   async (options) => {
-    const { code, output } = await conform(temporaryDirectory(), SERVER, ...options, '--budget', '20ms', '--json')
+    const { code, output } = await runPeerTest(temporaryDirectory(), SERVER, ...options, '--budget', '20ms', '--json')
     expect({ code, output }).toEqual({ code: 3, output: expect.stringContaining('"endedBy":"budget"') })
   },
 )
 
 it('is inconclusive if only some of the selected scenarios run', async () => {
   const startsOnce = `mkdir ${temporaryDirectory()}/started && exec ${SERVER}`
-  const { code, output } = await conform(temporaryDirectory(), startsOnce, '--scenario', '3:sync', '5:sync')
+  const { code, output } = await runPeerTest(temporaryDirectory(), startsOnce, '--scenario', '3:sync', '5:sync')
   expect(code, output).toBe(4)
 })
 
 it('is inconclusive if the data directory cannot be inspected', async () => {
   const elsewhere = `sed 's|^dataDir=.*|&/../other|' {cfg} > {cfg}.2 && cp -r $(dirname {cfg})/data $(dirname {cfg})/other`
-  const { code, output } = await conform(
+  const { code, output } = await runPeerTest(
     temporaryDirectory(),
     `${elsewhere} && exec ${SERVER}.2`,
     '--scenario',
@@ -128,7 +128,7 @@ it('stops the server and is inconclusive if it is interrupted repeatedly', async
   // The server interrupts its parent until that parent kills it. Without the pause, the signals would fill Node's
   // signal queue, and Node would drop the SIGCHLD that reports the server's exit.
   const server = `echo $$ > ${file}; while kill -INT $PPID; do sleep 0.01; done; exec sleep 60 # {cfg}`
-  const { code, output } = await conform(temporaryDirectory(), server, '--generate', '--json')
+  const { code, output } = await runPeerTest(temporaryDirectory(), server, '--generate', '--json')
   expect({ code, output }).toEqual({ code: 4, output: expect.stringContaining('"subject":"test run"') })
   expect(() => process.kill(Number(readFileSync(file, 'utf8')), 0)).toThrow()
 })
@@ -137,7 +137,7 @@ it.each<CatalogueId>(['commit-without-quorum'])(
   'detects the bug %s in a running server',
   { tags: 'full' },
   async (id) => {
-    const [, ...args] = conformArguments(id)
+    const [, ...args] = peerTestArguments(id)
     const { code, output } = await startZab([...args, '--scenario', 'incomplete-quorum']).waitForExit()
     const { breaks }: Bug = catalogue[id]
     expect({ code, clauses: breaks.filter((clause) => output.includes(clause)) }).toEqual({ code: 1, clauses: breaks })

@@ -1,4 +1,4 @@
-/** Runs the phases of `zab conform HOST:PORT`: the probe, the scenarios and the concurrent clients. */
+/** Runs the phases of the API test: the probe, the scenarios and the concurrent clients. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { ApiRun } from '../../api/assessment.js'
@@ -15,7 +15,7 @@ import type { Target } from './round.js'
 import type { ScenariosResult } from './scenarios.js'
 import { probe, ScenarioRun } from './scenarios.js'
 
-export interface ApiOptions extends Pick<ClientsOptions, 'seed' | 'rounds' | 'timeoutMs' | 'onHistory' | 'stop'> {
+export interface ApiTestOptions extends Pick<ClientsOptions, 'seed' | 'rounds' | 'timeoutMs' | 'onHistory' | 'stop'> {
   /** The scenarios to run. The name CLIENTS selects the concurrent clients. */
   readonly names: readonly string[]
   /** The features that the probe and the clients must not use. */
@@ -28,7 +28,7 @@ export interface ApiOptions extends Pick<ClientsOptions, 'seed' | 'rounds' | 'ti
   readonly progress: { readonly step: (text: string) => void; readonly tick: (text: string) => void }
 }
 
-export interface ApiConformance {
+export interface ApiTestOutcome {
   readonly run: ApiRun
   /** The client histories that the run cites, by file name. */
   readonly histories: ReadonlyMap<string, string>
@@ -48,7 +48,7 @@ const EARLY_ENDS = {
 } as const
 
 /** Tests the servers. Returns Left with a message if they cannot be tested at all. */
-export const conformAt = async (target: Target, options: ApiOptions): Promise<Either<string, ApiConformance>> => {
+export const testApi = async (target: Target, options: ApiTestOptions): Promise<Either<string, ApiTestOutcome>> => {
   const { names, budgetMs, rounds, progress } = options
   const endMs = performance.now() + (budgetMs ?? Infinity)
   // `AbortSignal.any` holds its sources weakly. Without a later use, the timeout would be collected and never fire.
@@ -70,7 +70,7 @@ export const conformAt = async (target: Target, options: ApiOptions): Promise<Ei
   const beside = scenarios.play(timed, { isBeside: true, onProgress: undefined })
   /** Plays the timed scenarios that an outage disrupted, now that it can be attributed, and then the `late` ones. */
   const conclude = async (
-    endedBy: ApiConformance['endedBy'],
+    endedBy: ApiTestOutcome['endedBy'],
     late: readonly string[] = [],
     clients?: ClientsResult,
   ) => {
@@ -112,8 +112,8 @@ const conclusionOf = (
   { unsupported }: Probe,
   { results, differences, notChecked }: ScenariosResult,
   clients: ClientsResult | undefined,
-  endedBy: ApiConformance['endedBy'],
-): ApiConformance => ({
+  endedBy: ApiTestOutcome['endedBy'],
+): ApiTestOutcome => ({
   run: {
     unsupported,
     scenarios: results,

@@ -30,7 +30,7 @@ import type { RelayedEnsemble } from './ensemble.js'
 import { IDS, makeRelayedEnsemble } from './ensemble.js'
 import type { Move, ActiveFaults, TimedMove } from './walk.js'
 import { NO_FAULTS, nextMove, faultsAfter } from './walk.js'
-import type { Conformance, ConformOptions } from './options.js'
+import type { PeerTestOutcome, PeerTestOptions } from './options.js'
 
 /** The server under test must serve clients within this time after all faults end. */
 const RECOVERY_TIMEOUT_MS = 60_000
@@ -39,7 +39,7 @@ const CLIENTS = 4
 const MAX_FAILED_STARTS = 5
 
 /** Runs the server under test alongside real servers, with random or replayed faults. */
-export const runWithFaults = async (options: ConformOptions): Promise<Conformance> => {
+export const runWithFaults = async (options: PeerTestOptions): Promise<PeerTestOutcome> => {
   // The seed picks the subject's id, because ids break ties in elections.
   const subject = (options.seed % IDS.length) + 1
   const coverage = new CoverageTracker(subject)
@@ -86,7 +86,7 @@ export const runWithFaults = async (options: ConformOptions): Promise<Conformanc
 
 /** A run in progress. */
 interface FaultRun {
-  readonly options: ConformOptions
+  readonly options: PeerTestOptions
   readonly ensemble: RelayedEnsemble
   readonly subject: ServerId
   readonly coverage: CoverageTracker
@@ -97,7 +97,7 @@ interface FaultRun {
 }
 
 /** Starts the servers and the clients, injects faults, waits for the subject to recover, and checks the recordings. */
-const exercise = async (run: FaultRun): Promise<Pick<Conformance, 'results' | 'script' | 'walkMs'>> => {
+const exercise = async (run: FaultRun): Promise<Pick<PeerTestOutcome, 'results' | 'script' | 'walkMs'>> => {
   const { options, ensemble, subject, exits, stop } = run
   for (const member of ensemble.members.values()) member.start()
   const clients = new Clients(ensemble, options.seed, join(options.directory, 'history.ndjson'))

@@ -1,4 +1,4 @@
-/** A server in a conformance test. It reports unexpected exits, and its disk can be checked after a crash. */
+/** A server in a peer test. It reports unexpected exits, and its disk can be checked after a crash. */
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { isLeft } from 'fp-ts/lib/Either.js'

@@ -1,4 +1,4 @@
-/** The input and the result of a conformance test. */
+/** The input and the result of a peer test. */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { CheckResult } from '../../report/results.js'
 import type { ScenarioResult, Selection } from './scenarios/run.js'
@@ -12,7 +12,7 @@ export type Plan =
   | { readonly kind: 'Generated'; readonly limit: number }
   | { readonly kind: 'Replay'; readonly script: readonly TimedMove[] }
 
-export interface ConformOptions {
+export interface PeerTestOptions {
   readonly plan: Plan
   readonly seed: number
   readonly budgetMs: number
@@ -28,7 +28,7 @@ export interface ConformOptions {
   readonly progress: (steps: number, what: string) => void
 }
 
-export interface Conformance {
+export interface PeerTestOutcome {
   readonly subject: ServerId
   readonly results: readonly CheckResult[]
   /** Set if the budget ended the run. It is `TooShort` if a scenario that should run did not fit. */

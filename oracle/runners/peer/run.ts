@@ -1,4 +1,4 @@
-/** Tests a live server with scripted scenarios and random faults, and shrinks the failures. */
+/** The peer test: tests a live server with scripted scenarios and random faults, and shrinks the failures. */
 import type { CheckResult } from '../../report/results.js'
 import { all, inconclusive } from '../../verdict.js'
 import type { ScenarioSummary } from './scenarios/run.js'
@@ -6,15 +6,15 @@ import { runGenerated, runScenarios, showSelection } from './scenarios/run.js'
 import { scenarioNames } from './scenarios/scenarios.js'
 import { SUBJECT } from './scenarios/harness.js'
 import { runWithFaults } from './fault-run.js'
-import type { Conformance, ConformOptions } from './options.js'
+import type { PeerTestOutcome, PeerTestOptions } from './options.js'
 
 /**
  * Runs the plan. Resolves after stopping all server processes. A phase that finds a violation is the last one. An
  * interrupted run is at best inconclusive.
  */
-export const conform = async (options: ConformOptions): Promise<Conformance> => {
-  const conformance = await runPlan(options)
-  return options.stop.aborted ? { ...conformance, results: [...conformance.results, INTERRUPTED] } : conformance
+export const testPeer = async (options: PeerTestOptions): Promise<PeerTestOutcome> => {
+  const outcome = await runPlan(options)
+  return options.stop.aborted ? { ...outcome, results: [...outcome.results, INTERRUPTED] } : outcome
 }
 
 const INTERRUPTED: CheckResult = { subject: 'test run', verdict: inconclusive('the run was interrupted') }
@@ -23,7 +23,7 @@ const INTERRUPTED: CheckResult = { subject: 'test run', verdict: inconclusive('t
  * Runs the selected phases. The full plan gives hand-written scenarios half of the budget, generated scenarios a third
  * of the remainder, and random faults the remaining time. It stops after the first phase that fails.
  */
-const runPlan = async (options: ConformOptions): Promise<Conformance> => {
+const runPlan = async (options: PeerTestOptions): Promise<PeerTestOutcome> => {
   const { plan, budgetMs, stop, onFinding } = options
   if (plan.kind === 'Replay') return runWithFaults(options)
   if (plan.kind === 'Scenarios') {
@@ -37,7 +37,7 @@ const runPlan = async (options: ConformOptions): Promise<Conformance> => {
   }
   const endMs = performance.now() + budgetMs
   /** Returns the options with a budget of this fraction of the remaining time. */
-  const withShare = (share: number): ConformOptions => ({ ...options, budgetMs: share * (endMs - performance.now()) })
+  const withShare = (share: number): PeerTestOptions => ({ ...options, budgetMs: share * (endMs - performance.now()) })
   const handWritten = await runScenarios(scenarioNames, withShare(1 / 2))
   if (handWritten.failures.length > 0) return summarize([handWritten])
   const summaries = [
@@ -77,7 +77,7 @@ const requiringCount = (limit: number, summary: ScenarioSummary): ScenarioSummar
     : summary
 
 /** Merges the results of scenario phases. They have no fault schedule, so `script` and `walkMs` are empty. */
-const summarize = (summaries: readonly ScenarioSummary[]): Conformance => {
+const summarize = (summaries: readonly ScenarioSummary[]): PeerTestOutcome => {
   const failures = summaries.flatMap((summary) => summary.failures)
   const verdicts = summaries.flatMap((summary) => summary.verdicts)
   const result = verdicts.length === 0 ? NOTHING_CHECKED : { subject: 'scenarios', verdict: all(verdicts) }

@@ -1,9 +1,9 @@
-/** Shrinks the failures of a conformance test by running simpler inputs on real processes. */
+/** Shrinks the failures of a peer test by running simpler inputs on real processes. */
 import { join } from 'node:path'
 import type { Simplification } from '../../../simulation/schedules/shrink.js'
 import { shrink, withoutChunks } from '../../../simulation/schedules/shrink.js'
-import type { ConformOptions } from './options.js'
-import { conform } from './run.js'
+import type { PeerTestOptions } from './options.js'
+import { testPeer } from './run.js'
 import type { TimedMove } from './walk.js'
 import type { CheckResult } from '../../report/results.js'
 import { simplerSequences } from './scenarios/generator.js'
@@ -11,7 +11,7 @@ import type { ScenarioResult } from './scenarios/run.js'
 import { findingOf, runScenario } from './scenarios/run.js'
 
 interface Shrinking {
-  readonly settings: ConformOptions
+  readonly settings: PeerTestOptions
   /** Called before each trial, with a description of it. */
   readonly onTrial: (text: string) => void
   /** The time limit per failure. */
@@ -70,7 +70,7 @@ export const shrinkSchedule = async (
   return shrinkOnProcesses(moves, shorterSchedules, shrinking, async (script, count) => {
     onTrial(`trial ${count}: ${script.length} steps`)
     const directory = join(settings.directory, `trial-${count}`)
-    const rerun = await conform({ ...settings, plan: { kind: 'Replay', script }, directory })
+    const rerun = await testPeer({ ...settings, plan: { kind: 'Replay', script }, directory })
     return violatedClauses(rerun.results).some((clause) => broken.includes(clause)) ? script : undefined
   })
 }

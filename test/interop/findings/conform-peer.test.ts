@@ -1,4 +1,4 @@
-/** Runs `zab conform` against Apache ZooKeeper. A test of a bug fails here once Apache ZooKeeper fixes that bug. */
+/** Runs `zab conform --server` against Apache ZooKeeper. A test of a bug fails here once Apache ZooKeeper fixes that bug. */
 import { join } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
@@ -22,7 +22,7 @@ const serverWith = (flag = ''): string =>
     : `exec ${apacheCommand().toSpliced(1, 0, flag).join(' ')} {cfg}`
 
 /** The budget only has to outlast the run, so that results do not depend on the machine's speed. */
-const conform = async (
+const runPeerTest = async (
   args: readonly string[],
   server = serverWith(),
 ): Promise<{ readonly code: number | string; readonly results: readonly CheckResult[] }> => {
@@ -49,31 +49,31 @@ const REFUTED: Readonly<Record<Release, readonly (readonly [ScenarioName, clause
 }
 
 it.each(REFUTED[RELEASE])('scenario %s finds a violation of %s (%s)', async (name, clause, property) => {
-  expect(await conform(['--scenario', name])).toMatchObject({ code: 1, results: [violation(clause, property)] })
+  expect(await runPeerTest(['--scenario', name])).toMatchObject({ code: 1, results: [violation(clause, property)] })
 })
 
 it('finds no log gap with snapshotSizeFactor=-1', async () => {
   const server = serverWith('-Dzookeeper.snapshotSizeFactor=-1')
-  expect(await conform(['--scenario', 'log-gap-3', 'log-gap-5'], server)).toMatchObject({ code: 0 })
+  expect(await runPeerTest(['--scenario', 'log-gap-3', 'log-gap-5'], server)).toMatchObject({ code: 0 })
 })
 
 // 3.8.0 acknowledges NEWLEADER too early, which ends most scenarios before they reach other bugs.
 if (RELEASE === '3.9') {
   it('finds no violation in the other scenarios', { tags: 'full' }, async () => {
     const others = scenarioNames.filter((name) => REFUTED[RELEASE].every(([refuted]) => refuted !== name))
-    expect(await conform(['--scenario', ...others])).toMatchObject({ code: 0 })
+    expect(await runPeerTest(['--scenario', ...others])).toMatchObject({ code: 0 })
   })
 
   // The first sequence of this seed loses writes. A change to the generator requires a new seed.
   it('finds the lost writes in a generated scenario', { tags: 'full' }, async () => {
-    expect(await conform(['--cases', '1', '--seed', '38', '--shrink', '1s'])).toMatchObject({
+    expect(await runPeerTest(['--cases', '1', '--seed', '38', '--shrink', '1s'])).toMatchObject({
       code: 1,
       results: [violation('SYNC-4', 'PROPOSAL')],
     })
   })
 
   it('shrinks a failing sequence', { tags: 'full' }, async () => {
-    expect(await conform(['--scenario', '5:elect,write,snap-kill,sync', '--shrink', '10m'])).toMatchObject({
+    expect(await runPeerTest(['--scenario', '5:elect,write,snap-kill,sync', '--shrink', '10m'])).toMatchObject({
       code: 1,
       results: [{ subject: 'scenario 3:write,snap-kill', ...violation('RECV-10', 'RESTART') }],
     })
@@ -81,6 +81,9 @@ if (RELEASE === '3.9') {
 
   it('finds that TRUNC to the zxid of a snapshot keeps an uncommitted transaction', async () => {
     const sequence = '3:write,snap,tail,sync,crash'
-    expect(await conform(['--scenario', sequence])).toMatchObject({ code: 1, results: [violation('RECV-7', 'log')] })
+    expect(await runPeerTest(['--scenario', sequence])).toMatchObject({
+      code: 1,
+      results: [violation('RECV-7', 'log')],
+    })
   })
 }

@@ -12,7 +12,7 @@ import type { CatalogueId } from '../../../simulation/museum/catalogue.js'
 import { catalogue } from '../../../simulation/museum/catalogue.js'
 import { build, ROOT } from '../../support/server-process.js'
 import { refutedBy } from '../../oracle/protocol/refuted.js'
-import { conformArguments } from './server.js'
+import { peerTestArguments } from './server.js'
 
 const isId = (name: string): name is CatalogueId => name in catalogue
 
@@ -20,7 +20,7 @@ const isId = (name: string): name is CatalogueId => name in catalogue
 const clausesBy = (id: CatalogueId, budget: string, seed: string): readonly string[] => {
   const { status, stdout } = spawnSync(
     process.execPath,
-    [...conformArguments(id), '--budget', budget, '--seed', seed, '--json'],
+    [...peerTestArguments(id), '--budget', budget, '--seed', seed, '--json'],
     {
       cwd: ROOT,
       encoding: 'utf8',

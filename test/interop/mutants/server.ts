@@ -19,4 +19,9 @@ export const mutantCommand = (id: CatalogueId): string =>
   [...mutantEnvironment(id), process.execPath, MAIN, 'server', '{cfg}'].join(' ')
 
 /** Returns the Node.js arguments for `zab conform`. Only the server under test has the bug, not its simulated peers. */
-export const conformArguments = (id: CatalogueId): readonly string[] => [MAIN, 'conform', '--server', mutantCommand(id)]
+export const peerTestArguments = (id: CatalogueId): readonly string[] => [
+  MAIN,
+  'conform',
+  '--server',
+  mutantCommand(id),
+]

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { assess } from '../../../oracle/api/assessment.js'
 import type { Difference } from '../../../oracle/api/result.js'
-import { renderConformance, resultsOf } from '../../../oracle/report/api-report.js'
+import { renderApiReport, resultsOf } from '../../../oracle/report/api-report.js'
 import { NO_DESCRIPTIONS } from '../../../oracle/report/descriptions.js'
 import { renderJson } from '../../../oracle/report/json.js'
 import { renderJunit } from '../../../oracle/report/junit.js'
@@ -37,8 +37,8 @@ const assessment = assess(
 )
 const report = { ...assessment, subject: 'host', rerun: ({ id }: Difference) => `rerun-${id}` }
 
-describe('the report of a conformance run', () => {
-  const text = renderConformance(report, NO_DESCRIPTIONS)
+describe('the report of an API test', () => {
+  const text = renderApiReport(report, NO_DESCRIPTIONS)
   const [summary = '', ...details] = text.split('\n\n')
 
   it('starts with the counts and one line per cause', () => {

@@ -1,6 +1,7 @@
 /**
- * `zab conform <hosts>` compares a running server with Apache ZooKeeper through the client protocol.
- * `zab conform --server <command>` starts a server, and tests it with simulated peers and injected faults.
+ * `zab conform <hosts>` runs the API test, which compares a running server with Apache ZooKeeper through the
+ * client protocol. `zab conform --server <command>` runs the peer test, which starts a server and tests it with
+ * simulated peers and injected faults.
  *
  * Exit codes: 0 consistent, 1 violation, 2 usage error, 3 the budget ended before all selected scenarios,
  * 4 inconclusive.
@@ -11,11 +12,11 @@ import { withReportOptions } from '../check/publish.js'
 import { withTls } from '../client/credentials.js'
 import type { AddCommand } from '../command.js'
 import { exceptOption, integerBetween, withExample } from '../command.js'
-import type { AddressFlags } from '../conform/api.js'
-import type { ConformFlags } from '../conform/peer.js'
+import type { ApiTestFlags } from '../conform/api.js'
+import type { PeerTestFlags } from '../conform/peer.js'
 import { budgetOption, durationOption } from '../duration.js'
 
-type Flags = AddressFlags & Omit<ConformFlags, 'server' | 'budget'> & { readonly server?: string }
+type Flags = ApiTestFlags & Omit<PeerTestFlags, 'server' | 'budget'> & { readonly server?: string }
 
 /** The help lists the options of each form under its heading. */
 const WITH_HOSTS = 'Options with <hosts>:'
@@ -60,14 +61,14 @@ const runForm = async (command: Command, hosts: string | undefined, flags: Flags
   const { server, budget = SERVER_BUDGET_MS } = flags
   if (hosts !== undefined) {
     rejectOptions(command, WITH_SERVER, `the address ${hosts}`)
-    const { runAtAddress } = await import('../conform/api.js')
-    return runAtAddress(hosts, flags)
+    const { runApiTest } = await import('../conform/api.js')
+    return runApiTest(hosts, flags)
   }
   if (server === undefined)
     return command.error('error: pass an address, such as 127.0.0.1:2181, before the options, or pass --server')
   rejectOptions(command, WITH_HOSTS, '--server')
-  const { runConform } = await import('../conform/peer.js')
-  return runConform({ ...flags, server, budget })
+  const { runPeerTest } = await import('../conform/peer.js')
+  return runPeerTest({ ...flags, server, budget })
 }
 
 /** Ends the command with a usage error if the command line has an option that is listed under `heading`. */

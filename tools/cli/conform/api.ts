@@ -1,4 +1,4 @@
-/** The implementation of `zab conform <hosts>`. */
+/** The command line of the API test, `zab conform <hosts>`. */
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -9,9 +9,9 @@ import { assess, beyondReach, CLIENTS } from '../../../oracle/api/assessment.js'
 import type { KnownDifferences } from '../../../oracle/api/known-differences.js'
 import { parseKnownDifferences, renderKnownDifferences } from '../../../oracle/api/known-differences.js'
 import type { Difference } from '../../../oracle/api/result.js'
-import { renderConformance, resultsOf } from '../../../oracle/report/api-report.js'
-import type { ApiConformance } from '../../../oracle/runners/api/run.js'
-import { conformAt } from '../../../oracle/runners/api/run.js'
+import { renderApiReport, resultsOf } from '../../../oracle/report/api-report.js'
+import type { ApiTestOutcome } from '../../../oracle/runners/api/run.js'
+import { testApi } from '../../../oracle/runners/api/run.js'
 import { inconclusive } from '../../../oracle/verdict.js'
 import { parseConnectString } from '../../../src/client/connect-string.js'
 import type { Address } from '../../../src/service/configuration/host.js'
@@ -31,7 +31,7 @@ import { makeSteps } from '../progress-line.js'
 import type { Selection, SelectionFlags } from './api-selection.js'
 import { select } from './api-selection.js'
 
-export interface AddressFlags extends ReportFlags, SelectionFlags, TlsFlags {
+export interface ApiTestFlags extends ReportFlags, SelectionFlags, TlsFlags {
   /** The time limit in milliseconds. The concurrent clients use the time that the scenarios leave. */
   readonly budget?: number
   readonly seed: number
@@ -43,7 +43,7 @@ export interface AddressFlags extends ReportFlags, SelectionFlags, TlsFlags {
 }
 
 /** Tests the servers at `hosts`, prints the report and writes the requested files. Resolves to the exit code. */
-export const runAtAddress = async (hosts: string, flags: AddressFlags): Promise<number> => {
+export const runApiTest = async (hosts: string, flags: ApiTestFlags): Promise<number> => {
   const prepared = prepare(hosts, flags)
   if (isLeft(prepared)) return reportUsageError(prepared.left)
   const { servers, names, skipped, known } = prepared.right
@@ -52,7 +52,7 @@ export const runAtAddress = async (hosts: string, flags: AddressFlags): Promise<
   const progress = makeSteps(process.stderr)
   const histories = new HistoryFiles(outDir)
   const onHistory = outDir === undefined ? undefined : histories.save
-  const outcome = await conformAt(
+  const outcome = await testApi(
     { servers, dial: dialOf(flags) ?? plaintext.dial },
     { names, skipped, known, seed, budgetMs, rounds, onHistory, progress, stop: stopOnSignal().signal },
   )
@@ -71,7 +71,7 @@ export const runAtAddress = async (hosts: string, flags: AddressFlags): Promise<
   const { scenarios, unsupported, notChecked, differences, absent } = report
   const exitCode = await publish(resultsOf(report), flags, {
     run: { ...(endedBy === 'budget' && { endedBy }), scenarios, unsupported, notChecked, differences, absent },
-    render: (descriptions) => renderConformance(report, descriptions),
+    render: (descriptions) => renderApiReport(report, descriptions),
   })
   const problems = [histories.finish(), await saveKnownDifferences(outcome.right, flags)].flatMap((each) => each ?? [])
   for (const problem of problems) reportUsageError(problem)
@@ -85,7 +85,7 @@ interface Prepared extends Selection {
 }
 
 /** Validates the arguments and creates the output directory, so that no mistake shows only after the run. */
-const prepare = (hosts: string, flags: AddressFlags): Either<string, Prepared> => {
+const prepare = (hosts: string, flags: ApiTestFlags): Either<string, Prepared> => {
   const servers = parseServers(hosts)
   if (isLeft(servers)) return servers
   const selection = select(flags)
@@ -136,7 +136,7 @@ const createDirectory = (directory: string | undefined): string | undefined => {
  * avoid what the scenarios have found, so they run alone only if no scenario has failed. In all other cases, such as a
  * difference in the probe, the command repeats the selection of this run.
  */
-const rerunOf = ({ id, scenarios }: Difference, run: ApiRun, subject: string, flags: AddressFlags): string => {
+const rerunOf = ({ id, scenarios }: Difference, run: ApiRun, subject: string, flags: ApiTestFlags): string => {
   const { seed, cases, budget, tlsCaFile, tlsKeyFile } = flags
   const option = (name: string, values: readonly string[] = []): readonly string[] =>
     values.length === 0 ? [] : [name, ...values]
@@ -186,8 +186,8 @@ class HistoryFiles {
 
 /** Writes the file of `--write-expect`. Returns an error message on failure. */
 const saveKnownDifferences = async (
-  { run, endedBy }: ApiConformance,
-  { writeExpect: file }: AddressFlags,
+  { run, endedBy }: ApiTestOutcome,
+  { writeExpect: file }: ApiTestFlags,
 ): Promise<string | undefined> => {
   if (file === undefined) return undefined
   if (endedBy !== undefined) return `--write-expect ${file}: not written, because the run is incomplete`

@@ -1,5 +1,5 @@
 /**
- * The implementation of `zab conform --server`.
+ * The command line of the peer test, `zab conform --server`.
  *
  * The command tests a live server (the *subject*) against simulated peers. A *scenario* is a short sequence of faults.
  * The *walk* is a long random run, whose *moves* are saved as a *script* for `--replay`.
@@ -10,10 +10,10 @@ import { join, resolve } from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, mapLeft, right, traverseArray } from 'fp-ts/lib/Either.js'
 import { makeDirectorySync } from '../../../src/shell/node/storage/make-directory.js'
-import type { Conformance, ConformOptions } from '../../../oracle/runners/peer/options.js'
+import type { PeerTestOutcome, PeerTestOptions } from '../../../oracle/runners/peer/options.js'
 import { TRAFFIC_FILE } from '../../../oracle/runners/peer/recorder.js'
 import { shrinkSchedule, shrinkSequence } from '../../../oracle/runners/peer/shrink.js'
-import { conform } from '../../../oracle/runners/peer/run.js'
+import { testPeer } from '../../../oracle/runners/peer/run.js'
 import type { ScenarioResult, Selection } from '../../../oracle/runners/peer/scenarios/run.js'
 import { findingOf, showSelection } from '../../../oracle/runners/peer/scenarios/run.js'
 import { parseSequence } from '../../../oracle/runners/peer/scenarios/steps.js'
@@ -31,7 +31,7 @@ import { makeProgressLine, type ProgressLine } from '../progress-line.js'
 import { problemOf } from '../../../src/shell/runtime/problem.js'
 import { reservePorts } from '../../../oracle/runners/launcher/ports.js'
 
-export interface ConformFlags extends ReportFlags {
+export interface PeerTestFlags extends ReportFlags {
   readonly server: string
   /** The time limit for the run, in milliseconds. */
   readonly budget: number
@@ -72,10 +72,10 @@ const parseSelection = (text: string): Either<string, Selection> => {
 }
 
 /** What to run, and the seed for its random choices. */
-type SeededPlan = Pick<ConformOptions, 'plan' | 'seed'>
+type SeededPlan = Pick<PeerTestOptions, 'plan' | 'seed'>
 
 /** Returns the plan and the seed that the flags select, or a usage error. */
-const planOf = ({ replay, scenario, generate, cases, seed }: ConformFlags): Either<string, SeededPlan> => {
+const planOf = ({ replay, scenario, generate, cases, seed }: PeerTestFlags): Either<string, SeededPlan> => {
   if (cases !== undefined && (replay ?? scenario) !== undefined)
     return left('--cases counts generated scenarios, so it cannot be used with --scenario or --replay')
   if (replay !== undefined) {
@@ -93,28 +93,28 @@ const planOf = ({ replay, scenario, generate, cases, seed }: ConformFlags): Eith
   return right({ plan: { kind: 'Generated', limit: cases ?? Infinity }, seed })
 }
 
-/** Runs the conformance test, prints the verdicts and saves the schedule. Resolves to the exit code. */
-export const runConform = async (flags: ConformFlags): Promise<number> => {
+/** Runs the peer test, prints the verdicts and saves the schedule. Resolves to the exit code. */
+export const runPeerTest = async (flags: PeerTestFlags): Promise<number> => {
   const prepared = await prepareRun(flags)
   if (isLeft(prepared)) return reportUsageError(prepared.left)
   const line = makeProgressLine(process.stderr)
-  const settings: ConformOptions = { ...prepared.right, ...progressCallbacks(line) }
-  const conformance = await conform(settings)
-  const { failures, moves } = await shrinkFailures(conformance, settings, flags.shrink, line)
+  const settings: PeerTestOptions = { ...prepared.right, ...progressCallbacks(line) }
+  const outcome = await testPeer(settings)
+  const { failures, moves } = await shrinkFailures(outcome, settings, flags.shrink, line)
   line.end()
   // Save the script for `--replay`.
   writeFileSync(join(settings.directory, 'moves.json'), `${JSON.stringify({ seed: settings.seed, moves })}\n`)
-  const exitCode = await publish([...failures.map(checkResultOf), ...conformance.results], flags, {
-    run: conformance.budget === undefined ? {} : { endedBy: 'budget' },
+  const exitCode = await publish([...failures.map(checkResultOf), ...outcome.results], flags, {
+    run: outcome.budget === undefined ? {} : { endedBy: 'budget' },
   })
-  if (flags.json !== true) await printText(renderSummary({ ...conformance, failures }, settings, flags))
-  return exitCode === EXIT.unknown && conformance.budget === 'TooShort' ? EXIT.budget : exitCode
+  if (flags.json !== true) await printText(renderSummary({ ...outcome, failures }, settings, flags))
+  return exitCode === EXIT.unknown && outcome.budget === 'TooShort' ? EXIT.budget : exitCode
 }
 
 /** Validates the flags, reserves ports and creates the output directory. Returns the settings or a usage error. */
 const prepareRun = async (
-  flags: ConformFlags,
-): Promise<Either<string, Omit<ConformOptions, keyof ProgressCallbacks>>> => {
+  flags: PeerTestFlags,
+): Promise<Either<string, Omit<PeerTestOptions, keyof ProgressCallbacks>>> => {
   if (!flags.server.includes('{cfg}'))
     return left('--server: the command must contain {cfg} as a placeholder for the path of zoo.cfg')
   const planned = planOf(flags)
@@ -146,7 +146,7 @@ const checkDirectory = (directory: string): string | undefined => {
   return `--out-dir ${directory} contains data from an earlier run. Remove it or choose another directory.`
 }
 
-type ProgressCallbacks = Pick<ConformOptions, 'progress' | 'onFinding'>
+type ProgressCallbacks = Pick<PeerTestOptions, 'progress' | 'onFinding'>
 
 /** Returns the callbacks that show the progress of the run, and each finding as it occurs. */
 const progressCallbacks = (line: ProgressLine): ProgressCallbacks => {
@@ -167,8 +167,8 @@ const progressCallbacks = (line: ProgressLine): ProgressCallbacks => {
  * if `--shrink` sets `requestedMs`.
  */
 const shrinkFailures = async (
-  { failures: found, results, script }: Conformance,
-  settings: ConformOptions,
+  { failures: found, results, script }: PeerTestOutcome,
+  settings: PeerTestOptions,
   requestedMs: number | undefined,
   line: ProgressLine,
 ) => {
@@ -192,9 +192,9 @@ const hasEarlierRun = (directory: string): boolean =>
 
 /** Returns the final summary: event counts, the commands that repeat the run, and the output directory. */
 const renderSummary = (
-  { eventCounts, failures, budget, script, subject, walkMs }: Conformance,
-  { directory, seed, except }: ConformOptions,
-  { server }: ConformFlags,
+  { eventCounts, failures, budget, script, subject, walkMs }: PeerTestOutcome,
+  { directory, seed, except }: PeerTestOptions,
+  { server }: PeerTestFlags,
 ): string => {
   const common = ['--server', server, ...(except.length === 0 ? [] : ['--except', ...except])]
   const repeat = (...options: readonly string[]): string => `repeat the run: ${zabCommand('conform', options, common)}`

@@ -7,7 +7,7 @@ import { checkParsedHistory } from '../../../../oracle/history/checker.js'
 import { createParsedHistory, readText } from '../../../../oracle/history/reader.js'
 import type { ClientsOptions, ClientsResult } from '../../../../oracle/runners/api/clients.js'
 import { runClients } from '../../../../oracle/runners/api/clients.js'
-import { conformAt } from '../../../../oracle/runners/api/run.js'
+import { testApi } from '../../../../oracle/runners/api/run.js'
 import { scenarioNames } from '../../../../oracle/runners/api/scenarios.js'
 import type { Verdict } from '../../../../oracle/verdict.js'
 import { fromBigInt, ZERO } from '../../../../src/core/zxid.js'
@@ -202,7 +202,7 @@ describe('a faulty server', () => {
   it('ends the whole run if it never returns, so that no later scenario is blamed', async () => {
     const server = await startServer()
     const target = { servers: [{ host: '127.0.0.1', port: server.clientPort }], dial: plaintext.dial }
-    const outcome = await conformAt(target, {
+    const outcome = await testApi(target, {
       names: [CLIENTS, ...scenarioNames().filter(isInvalid)],
       skipped: [],
       known: new Map(),
