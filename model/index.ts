@@ -1,11 +1,10 @@
 /**
- * `zab/model`: the behaviour that ZooKeeper's clients may observe.
+ * `zab/model`: the sequential model, which defines how ZooKeeper responds to each request.
  *
- * `createService` is the sequential model: it executes one operation at a time. `checkHistory` checks a concurrent
- * history against that model and ZooKeeper's ordering guarantees. Use `checkWithoutZxids` if the responses carry no
- * zxids. Operations and histories are plain data.
+ * Start with {@link createService}. Operations and results are plain data, and `operation` of `zab/client` builds the
+ * common writes. To check a history of concurrent clients against the model, use `zab/oracle`.
  *
- * {@includeCode ../docs/examples/history.ts}
+ * {@includeCode ../docs/examples/model.ts}
  *
  * @module zab/model
  */
@@ -17,23 +16,6 @@ export type { Operation, Service, ServiceOptions } from './sequential/service.js
 export { matchesResult, showResult } from './sequential/result.js'
 export { createService } from './sequential/service.js'
 export type { Identities } from './sequential/access.js'
-
-// --- consistency checker
-
-export { checkHistory, checkWithoutZxids } from './consistency/check.js'
-export type {
-  Call,
-  CallOutcome,
-  Commit,
-  History,
-  PersistentWatch,
-  Reconnection,
-  SessionEnd,
-  Sync,
-  WatchEvent,
-} from './consistency/history/history.js'
-export { showCall } from './consistency/history/history.js'
-export type { Verdict, Violation } from './consistency/verdict.js'
 
 // --- values in operations and results
 

@@ -25,15 +25,15 @@ export const DEFAULT_MAXIMUM_MOVES = 20_000
 
 /**
  * Checks a client history for linearizable writes, ordered sequential consistency (OSC) of reads, and the guarantees of
- * syncs, sessions, ephemeral nodes and watches.
+ * syncs, sessions, ephemeral nodes and watches. Every response must have its zxid.
  *
  * Returns `Inconclusive` if the history is malformed, if no response says anything about the tree, or if the search
  * reaches `maximumMoves`. Takes O(n log n) time, plus a search if the history has no `commits`.
  */
-export const checkHistory = (history: History, maximumMoves: number = DEFAULT_MAXIMUM_MOVES): Verdict =>
+export const checkWithZxids = (history: History, maximumMoves: number = DEFAULT_MAXIMUM_MOVES): Verdict =>
   all([checkGuarantees(history, maximumMoves), checkEvidence(history)])
 
-/** Like `checkHistory`, but requires no response. This suits a caller that observes the servers directly. */
+/** Like `checkWithZxids`, but requires no response. This suits a caller that observes the servers directly. */
 export const checkGuarantees = (history: History, maximumMoves: number = DEFAULT_MAXIMUM_MOVES): Verdict => {
   const flaw = validateHistory(history)
   if (flaw !== undefined) return malformed(flaw)

@@ -1,6 +1,6 @@
 /**
- * The verdict on a client history. `zab/model`, `zab/testing` and `zab/oracle` use the same three kinds: `Consistent`,
- * `Violation` and `Inconclusive`. Only `Consistent` is a pass.
+ * The verdict on a client history. `zab/testing` and `zab/oracle` use the same three kinds: `Consistent`, `Violation`
+ * and `Inconclusive`. Only `Consistent` is a pass.
  */
 import type { Call, WatchEvent } from './history/history.js'
 import { showCall } from './history/history.js'
@@ -12,7 +12,7 @@ export interface Violation {
   readonly clause: string
   /** A description for people. Its wording may change. */
   readonly what: string
-  /** The calls that demonstrate the violation. `showCall` formats them. */
+  /** The calls that demonstrate the violation. */
   readonly calls: readonly Call[]
   /** A stable name for the symptom, such as `wrong-cversion`. Absent if the clause is specific enough. */
   readonly anomaly?: string

@@ -28,10 +28,10 @@ export interface Service {
   /**
    * Executes one operation for a session and returns its result.
    *
-   * @param zxid the zxid of a write. Reads ignore it.
+   * @param zxid the zxid of a write. Reads ignore it. By default, the changes of the state get 1:1, 1:2 and so on.
    * @param ids the client's identities. If omitted, ACLs are not checked.
    */
-  readonly execute: (session: SessionId, operation: Operation, zxid: Zxid, ids?: Identities) => Result
+  readonly execute: (session: SessionId, operation: Operation, zxid?: Zxid, ids?: Identities) => Result
   /** Returns the paths of all nodes, including the root, in sorted order. */
   readonly paths: () => readonly string[]
   /** Returns a checkpoint for `undo`. The checkpoint is the same before and after an operation that has no effect. */
@@ -67,9 +67,15 @@ export const createService = ({
     numbers.set(session, number)
     return number
   }
+  let changeCount = 0
   return {
-    execute: (session, operation, zxid, ids = 'everything') =>
-      execute(state, { session, ids, zxid, ephemeralLimitBytes, hasExtendedTypes, hasSasl, enforcesQuotas }, operation),
+    execute: (session, operation, zxid = { epoch: 1, counter: changeCount + 1 }, ids = 'everything') => {
+      const context = { session, ids, zxid, ephemeralLimitBytes, hasExtendedTypes, hasSasl, enforcesQuotas }
+      const mark = tree.log.length
+      const result = execute(state, context, operation)
+      if (tree.log.length > mark) changeCount += 1
+      return result
+    },
     paths: () => [...tree.all.keys()].sort(),
     mark: () => tree.log.length,
     undo: (mark) => undo(tree.log, mark),

@@ -3,7 +3,7 @@
  * The history parser (reader.ts) supplies `reading`. A move is one step of the search for a valid order of writes.
  */
 import {
-  checkHistory,
+  checkWithZxids,
   checkWithSomeZxids,
   DEFAULT_MAXIMUM_MOVES,
   withoutHeaderZxids,
@@ -143,9 +143,9 @@ const checkAgainstModel = (history: History, reading: ParsedHistory, maximumMove
 const checkWithHeaderZxids = (history: History, { hasZxids }: ParsedHistory, maximumMoves: number): ModelResult => {
   const { calls, events, commits } = history
   const needsSearch = !hasZxids || (events !== undefined && calls.some(hidesSequentialName))
-  const verdict = (needsSearch ? checkWithSomeZxids : checkHistory)(history, maximumMoves)
+  const verdict = (needsSearch ? checkWithSomeZxids : checkWithZxids)(history, maximumMoves)
   if (needsSearch || verdict.kind !== 'Consistent' || events === undefined || commits !== undefined) return { verdict }
-  // If a write or session expiry with an unknown outcome may have changed a znode, `checkHistory` accepts any watch
+  // If a write or session expiry with an unknown outcome may have changed a znode, `checkWithZxids` accepts any watch
   // event on that znode. The search below checks these events exactly.
   const watches = checkWithSomeZxids({ ...history, syncs: [] }, Math.min(maximumMoves, DEFAULT_MAXIMUM_MOVES))
   return watches.kind === 'Inconclusive'
@@ -154,7 +154,7 @@ const checkWithHeaderZxids = (history: History, { hasZxids }: ParsedHistory, max
 }
 
 /**
- * Returns whether the call created a sequential node (bit 1 of `flags`) whose name was not recorded. `checkHistory`
+ * Returns whether the call created a sequential node (bit 1 of `flags`) whose name was not recorded. `checkWithZxids`
  * needs that name to check the watches on the node.
  */
 const hidesSequentialName = (call: Call): boolean => {

@@ -4,7 +4,7 @@
  */
 import type { Network } from '../../src/shell/host.js'
 import type { RunReport } from '../checks/report.js'
-import { checkHistory } from '../../model/consistency/check.js'
+import { checkWithZxids } from '../../model/consistency/check.js'
 import { showCall } from '../../model/consistency/history/history.js'
 import { diagram } from '../world/reports/diagram.js'
 import { hashOf } from '../world/reports/fingerprint.js'
@@ -55,7 +55,7 @@ export const runHostSchedule = async (schedule: HostSchedule, patch?: HostPatch)
       else log.report('TOTAL', error instanceof Error ? (error.stack ?? '') : String(error))
     })
   if (log.violation === undefined) {
-    const verdict = checkHistory(runner.workload.history())
+    const verdict = checkWithZxids(runner.workload.history())
     if (verdict.kind === 'Violation')
       log.report(verdict.clause, [verdict.what, ...verdict.calls.map(showCall)].join('\n'))
     if (verdict.kind === 'Inconclusive') log.report('UNKNOWN', verdict.why)

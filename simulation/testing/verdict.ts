@@ -6,7 +6,7 @@ import { showAcl } from '../../src/client/acl-text.js'
 import { OPEN } from '../../src/service/acl.js'
 import { isLocal } from '../../src/service/path.js'
 import type { MultiOperation } from '../../src/service/request.js'
-import { checkHistory } from '../../model/consistency/check.js'
+import { checkWithZxids } from '../../model/consistency/check.js'
 import type { Commit, History } from '../../model/consistency/history/history.js'
 import { requestKey } from '../../model/consistency/history/history.js'
 import type { Verdict } from '../../model/consistency/verdict.js'
@@ -37,7 +37,7 @@ const unmodelledIn = (operation: Operation | MultiOperation): readonly string[] 
 
 /** Checks the history. A violation becomes `Inconclusive` if the program used a feature that is not modelled. */
 export const verdictOf = (history: History): Verdict => {
-  const verdict = checkHistory(history)
+  const verdict = checkWithZxids(history)
   if (verdict.kind !== 'Violation') return verdict
   const [feature] = history.calls.flatMap(({ operation }) => unmodelledIn(operation))
   return feature === undefined

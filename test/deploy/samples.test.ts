@@ -60,6 +60,9 @@ describe('the TypeScript samples', () => {
         if (file !== undefined) save(`samples/${page}/${file}`, prelude + code)
       }
     }
+    // The other sample on this page is an excerpt of the model.
+    const program = samplesIn('model/README.md', 'ts').find(({ code }) => code.includes("'zab/model'"))
+    save('samples/model.ts', program?.code ?? expect.unreachable())
     expect(readdirSync(join(project, 'samples/docs'))).toEqual(expect.arrayContaining(['client.md', 'testing.md']))
     expect(compile('samples')).toMatchObject({ status: 0, stdout: '' })
   })

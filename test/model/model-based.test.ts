@@ -12,7 +12,7 @@
  */
 import fc from 'fast-check'
 import { it } from 'vitest'
-import { checkHistory } from '../../model/consistency/check.js'
+import { checkWithZxids } from '../../model/consistency/check.js'
 import { isCompleted, showCall } from '../../model/consistency/history/history.js'
 import { command, PATHS } from '../../simulation/schedules/commands.js'
 import { request } from '../../simulation/schedules/episodes.js'
@@ -76,7 +76,7 @@ const readEveryReplica = (world: CheckedWorld): void => {
 const assertLinearizable = (world: CheckedWorld): void => {
   const history = world.history()
   if (!history.calls.some(isCompleted)) throw new Error('LIVENESS: no request has completed')
-  const verdict = checkHistory(history)
+  const verdict = checkWithZxids(history)
   if (verdict.kind === 'Inconclusive') throw new Error(`UNKNOWN: ${verdict.why}`)
   if (verdict.kind === 'Violation')
     throw new Error([`${verdict.clause}: ${verdict.what}`, ...verdict.calls.map(showCall)].join('\n  '))

@@ -1,5 +1,5 @@
 // Builders for the calls, commits and results of handwritten client histories.
-import { checkHistory } from '../../../model/consistency/check.js'
+import { checkWithZxids } from '../../../model/consistency/check.js'
 import type { Call, Commit } from '../../../model/consistency/history/history.js'
 import type { Verdict } from '../../../model/consistency/verdict.js'
 import type { Result } from '../../../model/sequential/result.js'
@@ -68,4 +68,4 @@ export const dataResult = (value: number, counter: number, version: number): Res
 
 /** Returns the violated clause, or the kind of verdict if there is no violation. */
 export const clauseOrKind = (verdict: Verdict): string => (verdict.kind === 'Violation' ? verdict.clause : verdict.kind)
-export const verdictOf = (...calls: readonly Call[]): string => clauseOrKind(checkHistory({ calls }))
+export const verdictOf = (...calls: readonly Call[]): string => clauseOrKind(checkWithZxids({ calls }))

@@ -1,7 +1,7 @@
 // The consistency checkers accept valid client histories and report the clause that each invalid history violates.
 import { describe, expect, it } from 'vitest'
 import fc from 'fast-check'
-import { checkHistory } from '../../../model/consistency/check.js'
+import { checkWithZxids } from '../../../model/consistency/check.js'
 import { checkCommits } from '../../../model/consistency/checkers/commits.js'
 import type { Call, Commit, History } from '../../../model/consistency/history/history.js'
 import { checkPositions } from '../../../model/consistency/checkers/reads.js'
@@ -35,7 +35,7 @@ const exists = (path: string): Operation => ({ op: 'exists', path, watch: false 
 const created = (path: string): Result => ({ error: 'OK', path })
 const commit = (counter: number, xid: number, id = 1n): Commit => ({ zxid: zxid(1, counter), session: id, xid })
 const opening: Commit = { ...commit(1, 0), internal: { op: 'createSession', timeoutMs: 1 } }
-const clauseOf = (verdict: ReturnType<typeof checkHistory>): string =>
+const clauseOf = (verdict: ReturnType<typeof checkWithZxids>): string =>
   verdict.kind === 'Violation' ? verdict.clause : verdict.kind
 
 const stat = (path: string, counter: number, owner = 0n): Result => ({
@@ -58,7 +58,7 @@ describe('write checkers', () => {
 
   it('accept sequential writes', () => {
     const b = ok(2n, 1, create('/b'), [3, 4], 4, created('/b'))
-    expect(checkHistory({ calls: [session(1n, 1), session(2n, 2), a, b] })).toEqual({ kind: 'Consistent' })
+    expect(checkWithZxids({ calls: [session(1n, 1), session(2n, 2), a, b] })).toEqual({ kind: 'Consistent' })
   })
 
   it('reject two writes with the same zxid', () => {
@@ -79,7 +79,7 @@ describe('write checkers', () => {
   it('reject a result that contradicts the write order', () => {
     const again = ok(2n, 1, create('/a'), [3, 4], 4, created('/a'))
     const calls = [session(1n, 1), session(2n, 2), a, again]
-    expect(clauseOf(checkHistory({ calls }))).toBe('WRITE-LINEARIZABLE')
+    expect(clauseOf(checkWithZxids({ calls }))).toBe('WRITE-LINEARIZABLE')
   })
 
   it('reject a commit log with a duplicate, unrequested, failed or missing write', () => {
@@ -115,15 +115,15 @@ describe('read checkers', () => {
     const stale = ok(2n, 1, exists('/a'), [3, 4], 2, { error: 'NONODE' })
     const wrong = ok(2n, 1, exists('/a'), [3, 4], 3, { error: 'NONODE' })
     const right = ok(2n, 2, exists('/a'), [5, 6], 3, stat('/a', 3))
-    expect(checkHistory({ calls: [...calls, stale, right] })).toEqual({ kind: 'Consistent' })
-    expect(clauseOf(checkHistory({ calls: [...calls, wrong] }))).toBe('READ-1')
+    expect(checkWithZxids({ calls: [...calls, stale, right] })).toEqual({ kind: 'Consistent' })
+    expect(clauseOf(checkWithZxids({ calls: [...calls, wrong] }))).toBe('READ-1')
   })
 
   it('let a read observe a write of unknown outcome, but not one that is missing from the commit log', () => {
     const open: Call = { session: 1n, xid: 1, operation: create('/a'), invoked: 1, outcome: { kind: 'unknown' } }
     const read = ok(1n, 2, exists('/a'), [3, 4], 2, stat('/a', 2))
     const calls = [open, read]
-    expect(checkHistory({ calls: [session(1n, 1), ...calls] }).kind).toBe('Consistent')
+    expect(checkWithZxids({ calls: [session(1n, 1), ...calls] }).kind).toBe('Consistent')
     expect(checkReplay({ calls, commits: [opening, commit(2, 1)] }).kind).toBe('Consistent')
     expect(clauseOf(checkReplay({ calls, commits: [opening] }))).toBe('READ-1')
   })
@@ -179,7 +179,7 @@ describe('all checkers', () => {
   it('accept every sequential run of the service model', () => {
     fc.assert(
       fc.property(arbitraryHistory, (history) => {
-        expect(checkHistory(history)).toEqual({ kind: 'Consistent' })
+        expect(checkWithZxids(history)).toEqual({ kind: 'Consistent' })
       }),
       { seed: 1, numRuns: 200 },
     )
@@ -196,7 +196,7 @@ describe('all checkers', () => {
               : call,
         )
         fc.pre(index < history.calls.length)
-        expect(checkHistory({ calls }).kind).toBe('Violation')
+        expect(checkWithZxids({ calls }).kind).toBe('Violation')
       }),
       { seed: 2, numRuns: 100 },
     )

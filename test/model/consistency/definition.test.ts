@@ -1,6 +1,6 @@
 // Compares the checkers with a brute-force checker on thousands of small histories, both valid and mutated.
 import { describe, expect, it } from 'vitest'
-import { checkHistory, checkWithoutZxids } from '../../../model/consistency/check.js'
+import { checkWithZxids, checkWithoutZxids } from '../../../model/consistency/check.js'
 import { checkEvidence } from '../../../model/consistency/checkers/evidence.js'
 import type { History } from '../../../model/consistency/history/history.js'
 import { isCompleted, isWrite, showCall } from '../../../model/consistency/history/history.js'
@@ -51,7 +51,7 @@ describe.each(['commits', 'zxids', 'nothing'] as const)(
       const counts = { Consistent: 0, Violation: 0, Inconclusive: 0 }
       for (const history of histories.flatMap(known[knowledge])) {
         const expected = hasOrder(history, knowledge) ? checkEvidence(history).kind : 'Violation'
-        const verdict = knowledge === 'nothing' ? checkWithoutZxids(history) : checkHistory(history)
+        const verdict = knowledge === 'nothing' ? checkWithoutZxids(history) : checkWithZxids(history)
         const listing = history.calls.map(showCall).join('\n')
         expect(
           verdict.kind,

@@ -1,7 +1,7 @@
 // A history passes only if a response says something about the tree.
 import { describe, expect, it } from 'vitest'
-import type { Call } from '../../../model/index.js'
-import { checkHistory, checkWithoutZxids } from '../../../model/index.js'
+import type { Call } from '../../../model/consistency/history/history.js'
+import { checkWithZxids, checkWithoutZxids } from '../../../model/consistency/check.js'
 import { createEnsemble } from '../../../simulation/testing/index.js'
 import { NONODE, clauseOrKind, commit, create, exists, ok, pending } from './calls.js'
 
@@ -20,7 +20,7 @@ const vacuous: Readonly<Record<string, readonly Call[]>> = {
   'a session that only opens and closes successfully': [open, lost, close],
 }
 
-describe.each(Object.entries({ checkHistory, checkWithoutZxids }))('%s', (_name, check) => {
+describe.each(Object.entries({ checkWithZxids, checkWithoutZxids }))('%s', (_name, check) => {
   it.each(Object.entries(vacuous))('is inconclusive until a read completes, given %s', (_, calls) => {
     expect(check({ calls }).kind).toBe('Inconclusive')
     expect(check({ calls: [...calls, ok(2, 1, exists('/b'), [7, 8], 3, NONODE)] }).kind).toBe('Consistent')
@@ -28,7 +28,7 @@ describe.each(Object.entries({ checkHistory, checkWithoutZxids }))('%s', (_name,
 })
 
 it('reports a violation that needs no response', () => {
-  expect(clauseOrKind(checkHistory({ calls: [], commits: [commit(1, 1, 1)] }))).toBe('INTEGRITY')
+  expect(clauseOrKind(checkWithZxids({ calls: [], commits: [commit(1, 1, 1)] }))).toBe('INTEGRITY')
 })
 
 it('does not pass a simulated ensemble that has served no request', () => {

@@ -1,7 +1,7 @@
 // A malformed history gets the verdict Inconclusive and never crashes a checker.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { checkHistory, checkWithoutZxids } from '../../../model/consistency/check.js'
+import { checkWithZxids, checkWithoutZxids } from '../../../model/consistency/check.js'
 import type { Call, History } from '../../../model/consistency/history/history.js'
 import { validateHistory } from '../../../model/consistency/history/malformed.js'
 import { zxid } from '../../../src/core/zxid.js'
@@ -49,7 +49,7 @@ describe('a malformed history', () => {
     const why: unknown = expect.stringContaining(
       validateHistory(history) ?? expect.fail('validation accepted the malformed history'),
     )
-    expect(checkHistory(history)).toEqual({ kind: 'Inconclusive', why })
+    expect(checkWithZxids(history)).toEqual({ kind: 'Inconclusive', why })
     expect(checkWithoutZxids(history)).toEqual({ kind: 'Inconclusive', why })
   })
 })
@@ -61,7 +61,7 @@ describe('an unusual history', () => {
     ['end of a session without calls', { calls: [a], ends: [{ session: 9n, receivedAt: 1 }] }],
     ['reconnection of an unknown session', { calls: [a], reconnections: [{ session: 9n, at: 1 }] }],
   ] satisfies readonly (readonly [string, History])[])('gets a definite verdict: %s', (_, history) => {
-    expect(checkHistory(history).kind).not.toBe('Inconclusive')
+    expect(checkWithZxids(history).kind).not.toBe('Inconclusive')
     expect(checkWithoutZxids(history).kind).not.toBe('Inconclusive')
   })
 })
@@ -98,7 +98,7 @@ describe('an arbitrary history', () => {
   it('never makes a checker throw', { tags: 'gate' }, () => {
     fc.assert(
       fc.property(history, (any) => {
-        expect(['Consistent', 'Violation', 'Inconclusive']).toContain(checkHistory(any, 1000).kind)
+        expect(['Consistent', 'Violation', 'Inconclusive']).toContain(checkWithZxids(any, 1000).kind)
         expect(['Consistent', 'Violation', 'Inconclusive']).toContain(checkWithoutZxids(any, 1000).kind)
       }),
       { seed: 3, numRuns: 2000 },

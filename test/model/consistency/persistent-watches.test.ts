@@ -1,6 +1,6 @@
 // Handwritten histories with persistent watches, both valid and invalid.
 import { describe, expect, it } from 'vitest'
-import { checkHistory } from '../../../model/consistency/check.js'
+import { checkWithZxids } from '../../../model/consistency/check.js'
 import type { PersistentWatch, WatchEvent } from '../../../model/consistency/history/history.js'
 import { zxid } from '../../../src/core/zxid.js'
 import type { WatchEventType } from '../../../src/service/response.js'
@@ -23,7 +23,7 @@ const event = (receivedAt: number, type: WatchEventType, path = '/a'): WatchEven
   receivedAt,
 })
 const verdict = (events: readonly WatchEvent[], ...persistentWatches: readonly PersistentWatch[]): string =>
-  clauseOrKind(checkHistory({ calls, commits, events, persistentWatches, reconnections: [] }))
+  clauseOrKind(checkWithZxids({ calls, commits, events, persistentWatches, reconnections: [] }))
 
 const created = event(15, 'NodeCreated')
 const [first, second] = [event(35, 'NodeDataChanged'), event(55, 'NodeDataChanged')]

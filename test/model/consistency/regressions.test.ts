@@ -1,6 +1,6 @@
 // Regression tests: client histories on which a checker once gave the wrong verdict.
 import { describe, expect, it } from 'vitest'
-import { checkHistory, checkWithoutZxids } from '../../../model/consistency/check.js'
+import { checkWithZxids, checkWithoutZxids } from '../../../model/consistency/check.js'
 import type { Call, Commit, History, WatchEvent } from '../../../model/consistency/history/history.js'
 import { zxid } from '../../../src/core/zxid.js'
 import {
@@ -20,9 +20,9 @@ import {
 } from './calls.js'
 import { hasOrder } from './definition.js'
 
-const check = (history: History): string => clauseOrKind(checkHistory(history))
+const check = (history: History): string => clauseOrKind(checkWithZxids(history))
 
-describe('checkHistory with a commit log', () => {
+describe('checkWithZxids with a commit log', () => {
   const a = ok(1, 1, create('/a'), [1, 2], 4, createResult('/a'))
 
   it('enforces real-time order for a write whose outcome is unknown', () => {
@@ -69,7 +69,7 @@ describe('checkHistory with a commit log', () => {
   })
 })
 
-describe('checkHistory without a commit log', () => {
+describe('checkWithZxids without a commit log', () => {
   it('requires an observed session expiry to take effect before later writes, even writes to another subtree', () => {
     const own = ok(1, 1, create('/a/e', 1), [3, 4], 5, createResult('/a/e'))
     const elsewhere = ok(2, 1, create('/b'), [7, 8], 6, createResult('/b'))
@@ -104,7 +104,7 @@ describe('checkHistory without a commit log', () => {
   })
 })
 
-describe('checkHistory with watch events', () => {
+describe('checkWithZxids with watch events', () => {
   const watchedRead = ok(2, 1, exists('/a', true), [3, 4], 5, { error: 'OK', stat: stat(5, 0, 1n) })
   const gone: WatchEvent = { session: 2n, type: 'NodeDeleted', path: '/a', receivedAt: 5 }
   const owned = ok(1, 1, create('/a', 1), [1, 2], 5, createResult('/a'))
@@ -139,7 +139,7 @@ describe('checkWithoutZxids', () => {
   })
 })
 
-describe('checkHistory within its default move limit', () => {
+describe('checkWithZxids within its default move limit', () => {
   const sessions = Array.from({ length: 16 }, (_, index) => index + 1)
 
   it('explains NODEEXISTS by a lost create, although many owners of sibling nodes expire later', () => {
@@ -163,11 +163,11 @@ describe('checkHistory within its default move limit', () => {
       ok(99, 1, create('/own', 1), [2, 3], 100, createResult('/own')),
       ok(99, 2, { op: 'getEphemerals', prefix: '/' }, [4, 5], 100, { error: 'OK', children }),
     ]
-    expect(checkHistory({ calls }).kind).toBe(kind)
+    expect(checkWithZxids({ calls }).kind).toBe(kind)
   })
 })
 
-describe('checkHistory with restored watches', () => {
+describe('checkWithZxids with restored watches', () => {
   const event = (type: WatchEvent['type'], receivedAt: number): WatchEvent => ({
     session: 2n,
     type,

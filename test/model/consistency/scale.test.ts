@@ -1,6 +1,6 @@
 // The work of the checkers grows linearly with the size of the history.
 import { describe, expect, it } from 'vitest'
-import { checkHistory } from '../../../model/consistency/check.js'
+import { checkWithZxids } from '../../../model/consistency/check.js'
 import type { Call, History } from '../../../model/consistency/history/history.js'
 import { isCompleted } from '../../../model/consistency/history/history.js'
 import { orderPartitions } from '../../../model/consistency/constraints/exact-order.js'
@@ -33,13 +33,13 @@ const withoutCommits = ({ calls }: History): History => ({ calls })
 /** Counts the search steps over all partitions of the history. */
 const moves = (history: History): number => orderPartitions(history, 0).reduce((sum, { tried }) => sum + tried, 0)
 
-describe('checkHistory on thousands of operations', () => {
+describe('checkWithZxids on thousands of operations', () => {
   const history = simulate(makeRandom(1), { ...SIZES, steps: 30_000 })
 
   it('accepts a valid history with and without a commit log', () => {
     expect(countResponses(history)).toBeGreaterThan(4_000)
-    expect(checkHistory(history)).toEqual({ kind: 'Consistent' })
-    expect(checkHistory(withoutCommits(history))).toEqual({ kind: 'Consistent' })
+    expect(checkWithZxids(history)).toEqual({ kind: 'Consistent' })
+    expect(checkWithZxids(withoutCommits(history))).toEqual({ kind: 'Consistent' })
   })
 
   it('takes about one search step per operation', () => {
@@ -52,8 +52,8 @@ describe('checkHistory on thousands of operations', () => {
     const wrong = (call: Call): Call =>
       call === victim ? { ...victim, outcome: { ...victim.outcome, result: { error: 'NOAUTH' } } } : call
     const calls = history.calls.map(wrong)
-    expect(checkHistory({ ...history, calls })).toMatchObject({ kind: 'Violation', clause: 'READ-1' })
-    expect(checkHistory({ calls })).toMatchObject({ kind: 'Violation', clause: 'READ-1' })
+    expect(checkWithZxids({ ...history, calls })).toMatchObject({ kind: 'Violation', clause: 'READ-1' })
+    expect(checkWithZxids({ calls })).toMatchObject({ kind: 'Violation', clause: 'READ-1' })
   })
 })
 
@@ -82,5 +82,5 @@ describe('the number of search steps', () => {
 
 it('orders 10,000 operations with hundreds of lost responses within the default move limit', () => {
   const history = large({ ...SHAPE, losses: 15 }, 2)
-  expect(checkHistory(withoutCommits(history))).toEqual({ kind: 'Consistent' })
+  expect(checkWithZxids(withoutCommits(history))).toEqual({ kind: 'Consistent' })
 })

@@ -1,6 +1,6 @@
 // Runs the checkers on simulated histories, and compares their verdicts on mutated histories.
 import { describe, expect, it } from 'vitest'
-import { checkHistory, checkWithoutZxids, checkWithSomeZxids } from '../../../model/consistency/check.js'
+import { checkWithZxids, checkWithoutZxids, checkWithSomeZxids } from '../../../model/consistency/check.js'
 import { checkEvidence } from '../../../model/consistency/checkers/evidence.js'
 import type { History } from '../../../model/consistency/history/history.js'
 import { hasZxid, isCompleted, isWrite, showCall } from '../../../model/consistency/history/history.js'
@@ -51,10 +51,10 @@ describe('a valid history', () => {
   it('is accepted with and without a commit log', () => {
     for (const seed of seeds(100)) {
       const history = simulate(makeRandom(seed), { ...SIZES, sessions: 2 + (seed % 4) })
-      expect(showVerdict(checkHistory(history)), `seed ${seed}`).toBe('Consistent')
-      expect(showVerdict(checkHistory(callsOf(history))), `seed ${seed}, without commits`).toBe('Consistent')
+      expect(showVerdict(checkWithZxids(history)), `seed ${seed}`).toBe('Consistent')
+      expect(showVerdict(checkWithZxids(callsOf(history))), `seed ${seed}, without commits`).toBe('Consistent')
       const { commits: _, ...withWatches } = history
-      expect(checkHistory(withWatches).kind, `seed ${seed}, watches without commits`).not.toBe('Violation')
+      expect(checkWithZxids(withWatches).kind, `seed ${seed}, watches without commits`).not.toBe('Violation')
     }
   })
 
@@ -69,8 +69,8 @@ describe('a mutated history', () => {
     const counts = { committed: 0, placed: 0, ordered: 0 }
     for (const seed of seeds(250)) {
       const history = withCommitZxids(damaged(seed))
-      const committed = checkHistory({ ...callsOf(history), commits: history.commits ?? [] })
-      const placed = checkHistory(callsOf(history))
+      const committed = checkWithZxids({ ...callsOf(history), commits: history.commits ?? [] })
+      const placed = checkWithZxids(callsOf(history))
       const ordered = checkWithoutZxids(callsOf(history))
       const message = `seed ${seed}\n${showVerdict(committed)}\n${showVerdict(placed)}\n${showVerdict(ordered)}`
       if (committed.kind === 'Consistent') expect(placed.kind, message).not.toBe('Violation')
@@ -90,7 +90,7 @@ describe('a mutated history', () => {
 })
 
 describe('checkWithSomeZxids, given every zxid', () => {
-  it('rejects the mutated responses and events that checkHistory rejects', () => {
+  it('rejects the mutated responses and events that checkWithZxids rejects', () => {
     const refuted = seeds(200)
       .map((seed) => {
         const { commits: _, ...history } = simulate(makeRandom(seed), { ...SMALL, steps: 90, losses: 0, watches: 90 })
@@ -98,10 +98,10 @@ describe('checkWithSomeZxids, given every zxid', () => {
       })
       // The search treats zxid 0 as a missing zxid.
       .filter(({ calls }) => calls.filter(isCompleted).filter(isWrite).every(hasZxid))
-      .filter((history) => checkHistory(history).kind === 'Violation')
+      .filter((history) => checkWithZxids(history).kind === 'Violation')
     expect(refuted.length).toBeGreaterThan(20)
     for (const history of refuted)
-      expect(checkWithSomeZxids(history).kind, showVerdict(checkHistory(history))).toBe('Violation')
+      expect(checkWithSomeZxids(history).kind, showVerdict(checkWithZxids(history))).toBe('Violation')
   })
 })
 
@@ -109,6 +109,6 @@ describe('the search without zxids', () => {
   it('returns Inconclusive when it exhausts its budget', () => {
     const history = callsOf(large({ ...SHAPE, operations: 2000, parents: 1, children: 1, losses: 100 }))
     expect(checkWithoutZxids(history, 0)).toMatchObject({ kind: 'Inconclusive' })
-    expect(checkHistory(history, 0)).toMatchObject({ kind: 'Inconclusive' })
+    expect(checkWithZxids(history, 0)).toMatchObject({ kind: 'Inconclusive' })
   })
 })

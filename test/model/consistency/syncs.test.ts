@@ -1,6 +1,6 @@
 // READ-2: a sync and the reads after it observe all previously acknowledged writes, unless the leader is deposed.
 import { describe, expect, it } from 'vitest'
-import { checkHistory } from '../../../model/consistency/check.js'
+import { checkWithZxids } from '../../../model/consistency/check.js'
 import type { Sync } from '../../../model/consistency/history/history.js'
 import { zxid } from '../../../src/core/zxid.js'
 import { statResult, create, exists, createResult, ok, set, clauseOrKind } from './calls.js'
@@ -13,7 +13,7 @@ const sync = (invoked: number, epoch: number, counter: number): Sync => ({
   invoked,
   zxid: zxid(epoch, counter),
 })
-const verdict = (...syncs: readonly Sync[]): string => clauseOrKind(checkHistory({ calls: [write, later], syncs }))
+const verdict = (...syncs: readonly Sync[]): string => clauseOrKind(checkWithZxids({ calls: [write, later], syncs }))
 
 describe('a sync', () => {
   it('must observe every previously acknowledged write', () => {
@@ -33,7 +33,7 @@ describe('a sync', () => {
   it('prevents later reads from observing an older state', () => {
     const read = (counter: number) => ok(2, 2, exists('/a'), [6, 7], counter, statResult(counter, counter - 5))
     const verdictAfterSync = (counter: number) =>
-      clauseOrKind(checkHistory({ calls: [write, later, read(counter)], syncs: [sync(2.5, 1, 6)] }))
+      clauseOrKind(checkWithZxids({ calls: [write, later, read(counter)], syncs: [sync(2.5, 1, 6)] }))
     expect(verdictAfterSync(6)).toBe('Consistent')
     expect(verdictAfterSync(5)).toBe('READ-2')
   })

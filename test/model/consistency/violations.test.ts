@@ -1,6 +1,6 @@
 // Handwritten histories with one violation of each kind. Similar valid histories guard against false positives.
 import { describe, expect, it } from 'vitest'
-import { checkHistory, checkWithoutZxids } from '../../../model/consistency/check.js'
+import { checkWithZxids, checkWithoutZxids } from '../../../model/consistency/check.js'
 import type { Call, History, WatchEvent } from '../../../model/consistency/history/history.js'
 import { zxid } from '../../../src/core/zxid.js'
 import type { WatchEventType } from '../../../src/service/response.js'
@@ -29,8 +29,8 @@ describe('write checkers', () => {
   const commits = [sessionCommit(1), sessionCommit(2), commit(1, 1, 5), commit(1, 2, 6)]
 
   it('detect the loss of an acknowledged write', () => {
-    expect(clauseOrKind(checkHistory({ calls: [a, one], commits }))).toBe('Consistent')
-    expect(clauseOrKind(checkHistory({ calls: [a, one], commits: commits.slice(0, 3) }))).toBe('COMMITTED-DURABLE')
+    expect(clauseOrKind(checkWithZxids({ calls: [a, one], commits }))).toBe('Consistent')
+    expect(clauseOrKind(checkWithZxids({ calls: [a, one], commits: commits.slice(0, 3) }))).toBe('COMMITTED-DURABLE')
     // Without a commit log, a later read reveals the loss, even if some writes have an unknown outcome.
     const later = ok(2, 1, exists('/a'), [5, 6], 7, statResult(5, 0))
     expect(verdictOf(a, one, later)).toBe('COMMITTED-DURABLE')
@@ -45,7 +45,7 @@ describe('write checkers', () => {
     const lost = pending(1, 2, set(1), 3)
     expect(verdictOf(a, lost, ok(2, 1, get, [5, 6], 6, dataResult(1, 6, 1)))).toBe('Consistent')
     expect(verdictOf(a, lost, ok(2, 1, get, [5, 6], 7, dataResult(1, 7, 2)))).toBe('INTEGRITY')
-    expect(clauseOrKind(checkHistory({ calls: [a, lost], commits: [...commits, commit(1, 2, 7)] }))).toBe('FWD-4')
+    expect(clauseOrKind(checkWithZxids({ calls: [a, lost], commits: [...commits, commit(1, 2, 7)] }))).toBe('FWD-4')
   })
 
   it('detect writes that violate real-time order', () => {
@@ -69,15 +69,18 @@ describe('write checkers', () => {
     const after = ok(1, 3, set(1), [4, 5], 6, statResult(6, 1))
     expect(
       clauseOrKind(
-        checkHistory({ calls: [a, late, after], commits: [...commits.slice(0, 3), commit(1, 3, 6), commit(1, 2, 7)] }),
+        checkWithZxids({
+          calls: [a, late, after],
+          commits: [...commits.slice(0, 3), commit(1, 3, 6), commit(1, 2, 7)],
+        }),
       ),
     ).toBe('SESS-5')
   })
 
   it('detect a response that skips an earlier request on the same connection', () => {
     const calls = [a, pending(1, 2, set(1), 3), ok(1, 3, exists('/b'), [5, 6], 5, NONODE)]
-    expect(clauseOrKind(checkHistory({ calls, reconnections: [] }))).toBe('SESS-5')
-    expect(clauseOrKind(checkHistory({ calls, reconnections: [{ session: 1n, at: 4 }] }))).toBe('Consistent')
+    expect(clauseOrKind(checkWithZxids({ calls, reconnections: [] }))).toBe('SESS-5')
+    expect(clauseOrKind(checkWithZxids({ calls, reconnections: [{ session: 1n, at: 4 }] }))).toBe('Consistent')
   })
 
   it('detect a failed write that took effect', () => {
@@ -186,10 +189,10 @@ describe('ephemeral nodes', () => {
   it('must be deleted before any write that starts after their session has ended', () => {
     const write = ok(2, 1, create('/b'), [10, 11], 7, createResult('/b'))
     const ends = [{ session: 1n, receivedAt: 5 }]
-    expect(clauseOrKind(checkHistory({ calls: [own, write, seen(7, 12)], ends }))).toBe('SESS-1')
+    expect(clauseOrKind(checkWithZxids({ calls: [own, write, seen(7, 12)], ends }))).toBe('SESS-1')
     expect(
       clauseOrKind(
-        checkHistory({ calls: [own, ok(2, 1, create('/b'), [3, 4], 6, createResult('/b')), seen(6, 12)], ends }),
+        checkWithZxids({ calls: [own, ok(2, 1, create('/b'), [3, 4], 6, createResult('/b')), seen(6, 12)], ends }),
       ),
     ).toBe('Consistent')
   })
@@ -215,7 +218,7 @@ describe('watch checker', () => {
     events: readonly WatchEvent[],
     calls: readonly Call[] = [watch, create5, later],
     more: Partial<History> = {},
-  ): string => clauseOrKind(checkHistory({ calls, events, ...more }))
+  ): string => clauseOrKind(checkWithZxids({ calls, events, ...more }))
 
   it('accepts a timely event', () => expect(verdict([event(5)])).toBe('Consistent'))
   it('allows an event to be missing as long as the session has not observed the change', () =>

@@ -1,6 +1,6 @@
 // The meaning of the zxid in a response, as history.ts defines it.
 import { describe, expect, it } from 'vitest'
-import { checkHistory, checkWithSomeZxids } from '../../../model/consistency/check.js'
+import { checkWithZxids, checkWithSomeZxids } from '../../../model/consistency/check.js'
 import type { Call } from '../../../model/consistency/history/history.js'
 import type { Result } from '../../../model/sequential/result.js'
 import { ZERO } from '../../../src/core/zxid.js'
@@ -25,7 +25,7 @@ describe('zxid 0', () => {
   })
 })
 
-describe.each(Object.entries({ checkHistory, checkWithSomeZxids }))(
+describe.each(Object.entries({ checkWithZxids, checkWithSomeZxids }))(
   'a read with the zxid of a write (%s)',
   (_, check) => {
     const verdict = (...calls: readonly Call[]): string => clauseOrKind(check({ calls }))

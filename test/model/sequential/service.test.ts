@@ -29,6 +29,14 @@ describe('the sequential service model', () => {
     ])
   })
 
+  it('numbers the changes if the caller passes no zxid, and skips reads and failed writes', () => {
+    const service = createService()
+    service.execute(7n, { op: 'createSession', timeoutMs: 1000 })
+    for (const operation of [create('/a'), children('/'), create('/a'), create('/a/b')]) service.execute(7n, operation)
+    const { stat } = service.execute(7n, { op: 'exists', path: '/a', watch: false })
+    expect(stat).toMatchObject({ czxid: zxid(1, 2), pzxid: zxid(1, 3) })
+  })
+
   it('does not reuse the sequence number of a deleted child', () => {
     const names = run(
       create('/a'),

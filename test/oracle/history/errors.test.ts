@@ -1,6 +1,6 @@
 // Tests that the checker handles every combination of operation and error code that the history schema allows.
 import { describe, expect, it } from 'vitest'
-import { checkHistory } from '../../../model/consistency/check.js'
+import { checkWithZxids } from '../../../model/consistency/check.js'
 import type { Meaning } from '../../../oracle/history/errors.js'
 import { meaningOf } from '../../../oracle/history/errors.js'
 import type { HistoryOperation } from '../../../oracle/history/event.js'
@@ -67,7 +67,7 @@ it('rejects an error that the server had no reason to return, if the history was
     const reading = createParsedHistory('wire')
     for (const [index, line] of [...created, ...call('a', 2, set, { error }, '1:2')].entries())
       readText(reading, index, line)
-    return checkHistory(historyOf(reading)).kind !== 'Violation'
+    return checkWithZxids(historyOf(reading)).kind !== 'Violation'
   })
   expect(accepted).toEqual(['SESSIONMOVED'])
 })
