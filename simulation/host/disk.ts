@@ -5,8 +5,8 @@
  * tear writes.
  */
 import * as path from 'node:path'
-import type { File, FileSystem, OpenMode } from '../../src/shell/storage/file-system.js'
-import { ioFailure, withDurableWrites } from '../../src/shell/storage/file-system.js'
+import type { File, FileSystem, OpenMode } from '../../src/shell/storage/file-operations.js'
+import { ioFailure, withDurableWrites } from '../../src/shell/storage/file-operations.js'
 
 type Content = Uint8Array
 

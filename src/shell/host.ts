@@ -2,10 +2,10 @@
  * The operating system, as a server or a client sees it. src/shell/node implements it for production, and simulation/host for
  * the fuzzer. Timers and clocks stay global, because simulation/host/simulated-time.ts replaces them.
  */
-import type { Extras } from './extras.js'
-import type { Dial, Lookup, Socket } from './network/socket.js'
-import type { FileSystem } from './storage/file-system.js'
-import type { Lock } from './storage/lock.js'
+import type { Extras } from './host/extras.js'
+import type { Dial, Lookup, Socket } from './host/socket.js'
+import type { FileSystem } from './storage/file-operations.js'
+import type { Lock } from './host/lock.js'
 
 export type { Lookup }
 

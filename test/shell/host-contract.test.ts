@@ -8,10 +8,10 @@ import { EventLoop } from '../../simulation/host/event-loop.js'
 import { Machine } from '../../simulation/host/machine.js'
 import { SimulatedNetwork } from '../../simulation/host/network.js'
 import type { Host } from '../../src/shell/host.js'
-import type { Socket } from '../../src/shell/network/socket.js'
+import type { Socket } from '../../src/shell/host/socket.js'
 import { nodeHost } from '../../src/shell/node/host.js'
 import { codeOf } from '../../src/shell/runtime/problem.js'
-import { replaceFile } from '../../src/shell/storage/file-system.js'
+import { replaceFile } from '../../src/shell/storage/file-operations.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 
 /** A host with an empty directory, and an address at which the host reaches itself. */

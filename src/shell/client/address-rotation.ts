@@ -4,7 +4,7 @@
  * a server that accepts connections but is not serving.
  */
 import { limits } from '../../configuration/limits.js'
-import type { Lookup } from '../network/socket.js'
+import type { Lookup } from '../host/socket.js'
 import { codeOf } from '../runtime/problem.js'
 
 /** The limit on concurrent DNS lookups. Each lookup occupies a thread and cannot be cancelled. */

@@ -10,7 +10,7 @@ import type { Configuration } from '../../core/configuration.js'
 import { hasWildcardHost } from '../../service/configuration/server-line.js'
 import type { Files } from '../host.js'
 import type { Log } from '../runtime/log.js'
-import { replaceFile } from '../storage/file-system.js'
+import { replaceFile } from '../storage/file-operations.js'
 import { dynamicFileName, renderDynamicFile, repoint, type StartLines } from '../../configuration/dynamic-file.js'
 import { problemOf } from '../runtime/problem.js'
 

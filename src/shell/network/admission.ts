@@ -13,8 +13,8 @@ import type { Connection } from './connection.js'
 import { plainIp } from './listener.js'
 import type { Ips } from './name-cache.js'
 import { makePendingConnections } from './pending.js'
-import type { Lookup } from './socket.js'
-import type { TlsPeer, Transport } from './transport.js'
+import type { Lookup } from '../host/socket.js'
+import type { TlsPeer, Transport } from '../host/transport.js'
 
 export type { Admission }
 

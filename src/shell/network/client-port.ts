@@ -25,8 +25,8 @@ import { problemOf } from '../runtime/problem.js'
 import { ConnectionStatistics, type StatisticsRecorder } from '../../admin/client-statistics.js'
 import { type Budgets, Connection, makeBudgets } from './connection.js'
 import { plainIp, remoteOf } from './listener.js'
-import type { Socket } from './socket.js'
-import type { TlsPeer, Transport } from './transport.js'
+import type { Socket } from '../host/socket.js'
+import type { TlsPeer, Transport } from '../host/transport.js'
 
 export interface ClientPortOptions {
   /** Maximum frame length (`jute.maxbuffer`). */

@@ -16,8 +16,8 @@ import { problemOf } from '../runtime/problem.js'
 import { type Address, showAddress } from './address.js'
 import { type Budget, makeBudget } from './budget.js'
 import { plainIp, remoteOf } from './listener.js'
-import type { Lookup, Socket } from './socket.js'
-import type { Transport } from './transport.js'
+import type { Lookup, Socket } from '../host/socket.js'
+import type { Transport } from '../host/transport.js'
 
 export interface ConnectionOptions {
   readonly turn: Pick<LoopTurn, 'add' | 'later'>

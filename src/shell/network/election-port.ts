@@ -21,7 +21,7 @@ import type { LoopTurn } from '../runtime/loop-turn.js'
 import { type Address, isWildcard, parseAddress, roundRobin, showAddress } from './address.js'
 import { type AdmissionControl, PeerAdmission, type PeerAdmissionOptions, type Readmission } from './admission.js'
 import { Connection } from './connection.js'
-import type { Socket } from './socket.js'
+import type { Socket } from '../host/socket.js'
 
 export interface ElectionPortOptions extends PeerAdmissionOptions {
   /** The address to advertise in handshakes. */

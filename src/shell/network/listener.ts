@@ -6,7 +6,7 @@ import type { Bound, Network } from '../host.js'
 import type { Log } from '../runtime/log.js'
 import { codeOf, problemOf } from '../runtime/problem.js'
 import { type Address, isWildcard, showAddress } from './address.js'
-import type { Socket } from './socket.js'
+import type { Socket } from '../host/socket.js'
 
 /** An open port. */
 export interface Listener {

@@ -12,7 +12,7 @@ import { limits } from '../../configuration/limits.js'
 import type { Log } from '../runtime/log.js'
 import { waitAtMost } from '../runtime/wait.js'
 import { codeOf } from '../runtime/problem.js'
-import type { Lookup } from './socket.js'
+import type { Lookup } from '../host/socket.js'
 
 /** A name is `Resolving` until its first lookup ends, and then `Unresolvable` until a lookup succeeds. */
 export type Ips = readonly string[] | 'Resolving' | 'Unresolvable'

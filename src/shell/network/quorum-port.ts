@@ -35,7 +35,7 @@ import type { Storage } from '../storage/storage.js'
 import { type Address, roundRobin } from './address.js'
 import { PeerAdmission, type PeerAdmissionOptions } from './admission.js'
 import { Connection, type ConnectionOptions, makeBudgets } from './connection.js'
-import type { Socket } from './socket.js'
+import type { Socket } from '../host/socket.js'
 
 export interface QuorumPortOptions extends PeerAdmissionOptions, PacketContext {
   /** A learner that has been sent NEWLEADER keeps its id against new connections if it sent data within this time. */

@@ -4,7 +4,7 @@
  */
 import { appendFileSync, existsSync, renameSync, statSync } from 'node:fs'
 import type { AuditEntry } from '../../server/effect.js'
-import type { AuditFile } from '../extras.js'
+import type { AuditFile } from '../host/extras.js'
 import { problemOf } from '../runtime/problem.js'
 import { userName } from './environment.js'
 import { limits } from '../../configuration/limits.js'

@@ -8,7 +8,7 @@ import type { ConfigurationError } from '../../service/configuration/error.js'
 import type { Variables } from '../../configuration/image-variables.js'
 import { myIdOf, imageDirectoriesOf, zooCfgOf } from '../../configuration/image-variables.js'
 import { showStorageError, toStorageError } from '../storage/error.js'
-import { replaceFile } from '../storage/file-system.js'
+import { replaceFile } from '../storage/file-operations.js'
 import { nodeFileSystem } from './storage/file-system.js'
 
 /** Creates the files that do not exist yet. Returns the path of zoo.cfg, or the errors. */

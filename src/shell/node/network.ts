@@ -6,8 +6,8 @@ import { TLSSocket } from 'node:tls'
 import { limits } from '../../configuration/limits.js'
 import type { Address } from '../../service/configuration/host.js'
 import type { Network } from '../host.js'
-import type { Dial, Lookup } from '../network/socket.js'
-import { plaintextOver, type Transport } from '../network/transport.js'
+import type { Dial, Lookup } from '../host/socket.js'
+import { plaintextOver, type Transport } from '../host/transport.js'
 
 const lookupWith =
   (options: LookupOptions): Lookup =>

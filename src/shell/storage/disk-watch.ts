@@ -4,7 +4,7 @@
  */
 import { limits } from '../../configuration/limits.js'
 import type { LogAtLevel } from '../runtime/log.js'
-import { type File, type FileSystem, ioFailure } from './file-system.js'
+import { type File, type FileSystem, ioFailure } from './file-operations.js'
 
 interface Operation {
   readonly name: string

@@ -9,7 +9,7 @@ import type { Epoch } from '../../core/zxid.js'
 import { epochLimits, RESERVED_EPOCH } from '../../server/claims.js'
 import { decodeEpoch, encodeEpoch } from '../../wire/number-file.js'
 import type { Directories } from './cleaning.js'
-import { type DataDirectory, replaceFile } from './file-system.js'
+import { type DataDirectory, replaceFile } from './file-operations.js'
 import { ACCEPTED_EPOCH, CURRENT_EPOCH, SUPERBLOCK } from './names.js'
 import { type FoundSuperblock, recoverFile } from './superblock.js'
 

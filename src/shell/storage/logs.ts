@@ -7,7 +7,7 @@ import * as Zxids from '../../core/zxid.js'
 import { LOG_HEADER_SIZE } from '../../wire/log.js'
 import { limits } from '../../configuration/limits.js'
 import { type Damage, isDamage, StorageFailure } from './error.js'
-import { type File, type FileSystem, removeDurably, withFile } from './file-system.js'
+import { type File, type FileSystem, removeDurably, withFile } from './file-operations.js'
 import { lastZxidIn, type LogEnd, previousZxidOf, scanLog, type ScannedRecord } from './log-reader.js'
 import { filesOf, type NamedFile } from './names.js'
 

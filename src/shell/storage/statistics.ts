@@ -1,7 +1,7 @@
 /** Storage statistics. The `srst` command resets the measurements but not the counters. */
 import * as path from 'node:path'
 import { Meter, MILLISECONDS } from '../../admin/meter.js'
-import { type DataDirectory, withFile } from './file-system.js'
+import { type DataDirectory, withFile } from './file-operations.js'
 import type { LogDirectory } from './logs.js'
 import { filesOf, type NamedFile } from './names.js'
 import { listSnapshots } from './snapshots.js'

@@ -14,7 +14,7 @@ import * as Zxids from '../../core/zxid.js'
 import { configurationFrom, MAX_TEXT_LENGTH, renderConfigurationText } from '../../service/configuration/text.js'
 import { crc32OfText } from '../../service/digest.js'
 import { isDamage } from './error.js'
-import { type DataDirectory, replaceFile, temporaryOf, withFile } from './file-system.js'
+import { type DataDirectory, replaceFile, temporaryOf, withFile } from './file-operations.js'
 import { SUPERBLOCK } from './names.js'
 
 /** The ensemble that the data belongs to. */

@@ -5,7 +5,7 @@ import { networkInterfaces } from 'node:os'
 import * as E from 'fp-ts/lib/Either.js'
 import { afterEach, expect, it } from 'vitest'
 import { listen, type Listener, type ListenProblem, plainIp } from '../../../src/shell/network/listener.js'
-import type { Socket } from '../../../src/shell/network/socket.js'
+import type { Socket } from '../../../src/shell/host/socket.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
 import { eventLine, tagged, lineWith } from '../../support/messages.js'
 

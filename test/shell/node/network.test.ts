@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { afterEach, expect, it } from 'vitest'
-import type { Lookup, Socket } from '../../../src/shell/network/socket.js'
+import type { Lookup, Socket } from '../../../src/shell/host/socket.js'
 import { plaintext } from '../../../src/shell/node/network.js'
 import { problemOf } from '../../../src/shell/runtime/problem.js'
 

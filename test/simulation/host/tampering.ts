@@ -1,6 +1,6 @@
 /** Host patches that change the bytes on a server's connections. */
 import type { HostPatch } from '../../../simulation/host/server.js'
-import type { Socket } from '../../../src/shell/network/socket.js'
+import type { Socket } from '../../../src/shell/host/socket.js'
 
 /** Returns the replacement of a chunk. It may modify `chunk`. `port` is the listening port of the connection. */
 type Rewrite = (chunk: Buffer, port: number) => Buffer

@@ -4,7 +4,7 @@ import type { Command } from 'commander'
 import { InvalidArgumentError, Option } from 'commander'
 import type { ClientCredential, ClientTls, ConnectOptions } from '../../../src/shell/node/client/index.js'
 import { dialByTls } from '../../../src/shell/node/client/tls.js'
-import type { Transport } from '../../../src/shell/network/transport.js'
+import type { Transport } from '../../../src/shell/host/transport.js'
 import { problemOf } from '../../../src/shell/runtime/problem.js'
 
 export interface TlsFlags {

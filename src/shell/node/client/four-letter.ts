@@ -3,7 +3,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import type { Address } from '../../../service/configuration/host.js'
 import { problemOf } from '../../runtime/problem.js'
-import type { Transport } from '../../network/transport.js'
+import type { Transport } from '../../host/transport.js'
 import { limits } from '../../../configuration/limits.js'
 import { plaintext } from '../network.js'
 

@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto'
 import { createSecureContext } from 'node:tls'
 import { ZooKeeperError } from '../../../client/error.js'
 import { secureDial } from '../tls/secure-dial.js'
-import type { Transport } from '../../network/transport.js'
+import type { Transport } from '../../host/transport.js'
 import type { ClientTls } from './options.js'
 
 /** Returns a function that opens TLS sockets. Throws BADARGUMENTS if a certificate or key is invalid. */

@@ -16,7 +16,7 @@ import {
   SAMPLE_INTERVAL_MS,
 } from '../../../admin/recent-rates.js'
 import type { AdminServerSettings } from '../../../configuration/settings.js'
-import type { HttpPorts, HttpPortsContext } from '../../extras.js'
+import type { HttpPorts, HttpPortsContext } from '../../host/extras.js'
 import { plaintext } from '../network.js'
 import { makeAdminHandler } from './admin-server.js'
 import { type HttpPort, type HttpPortOptions, openHttpPort, text } from './http-port.js'

@@ -9,7 +9,7 @@
 import * as fs from 'node:fs/promises'
 import * as path from 'node:path'
 import { StorageFailure } from '../../storage/error.js'
-import type { Lock } from '../../storage/lock.js'
+import type { Lock } from '../../host/lock.js'
 import { attempt } from './file-system.js'
 import { openSocketDirectory, type SocketDirectory } from './lock-directory.js'
 import {

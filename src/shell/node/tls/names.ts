@@ -5,8 +5,8 @@ import { TLSSocket } from 'node:tls'
 import type * as Asn1 from 'asn1js'
 import { getOrElseW } from 'fp-ts/lib/Either.js'
 import { subjectOf } from '../../../wire/certificate.js'
-import type { Socket } from '../../network/socket.js'
-import type { TlsPeer } from '../../network/transport.js'
+import type { Socket } from '../../host/socket.js'
+import type { TlsPeer } from '../../host/transport.js'
 
 /** Returns the peer's verified certificate, or undefined for a plaintext or unauthenticated connection. */
 const provenCertificate = (socket: Socket): X509Certificate | undefined =>

@@ -2,7 +2,7 @@
 import { X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { connect, type SecureContext } from 'node:tls'
-import type { Transport } from '../../network/transport.js'
+import type { Transport } from '../../host/transport.js'
 import { dialOptions } from '../network.js'
 import { isValidForHost } from './names.js'
 

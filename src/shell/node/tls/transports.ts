@@ -8,7 +8,7 @@ import { watchKeyFiles } from './key-files.js'
 import { tlsPeerOf } from './names.js'
 import type { SecureTransport } from './secure-transport.js'
 import { makeSecureTransport } from './secure-transport.js'
-import type { Transports } from '../../network/transport.js'
+import type { Transports } from '../../host/transport.js'
 import type { Log } from '../../runtime/log.js'
 
 type Configured = Pick<

@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline'
 import { toStorageError } from '../../../../src/shell/storage/error.js'
 import { acquireLock } from '../../../../src/shell/node/storage/lock.js'
 import type { LockDirectory } from '../../../../src/shell/node/storage/lock-generations.js'
-import type { Lock } from '../../../../src/shell/storage/lock.js'
+import type { Lock } from '../../../../src/shell/host/lock.js'
 
 const [directory = ''] = process.argv.slice(2)
 

@@ -1,5 +1,5 @@
 /** The lock that keeps other processes out of a server's directories. The host acquires it. */
-import { toStorageError } from './error.js'
+import { toStorageError } from '../storage/error.js'
 
 export interface Lock {
   /** Rejects with a StorageFailure of kind LockLost if this process no longer owns the lock. */
