@@ -29,6 +29,9 @@ const SIMULATED_HOST = '^simulation/host/'
 /** The simulated clock, which replaces Node's timers. */
 const SIMULATED_TIME = '^simulation/host/simulated-time\\.ts$'
 
+/** The interface of the host, and the interfaces of its parts. */
+const HOST = '^src/shell/host(\\.ts$|/)'
+
 /** The implementation of the host on Node. */
 const NODE_HOST = '^src/shell/node/'
 
@@ -168,6 +171,14 @@ module.exports = {
         'src/shell has side effects. Only the top layer, oracle/runners, simulation/host and tests may import it.',
       from: { pathNot: ['^src/shell/', TOP, RUNNERS, SIMULATED_HOST] },
       to: { path: '^src/shell/' },
+    },
+    {
+      name: 'host-below-the-shell',
+      severity: 'error',
+      comment: 'The rest of src/shell depends on the Host, so the Host may not import it. Move the type to host/.',
+      from: { path: HOST },
+      // Extras take a log and a turn of the event loop as arguments.
+      to: { path: '^src/shell/', pathNot: [HOST, '^src/shell/runtime/(log|loop-turn)\\.ts$'], reachable: true },
     },
     {
       name: 'node-host-is-injected',

@@ -5,7 +5,7 @@
  * tear writes.
  */
 import * as path from 'node:path'
-import type { File, FileSystem, OpenMode } from '../../src/shell/storage/file-operations.js'
+import type { File, FileSystem, OpenMode } from '../../src/shell/host/file-system.js'
 import { ioFailure, withDurableWrites } from '../../src/shell/storage/file-operations.js'
 
 type Content = Uint8Array

@@ -2,7 +2,7 @@
 import { gunzipSync, gzipSync } from 'node:zlib'
 import type { Compressor, Files, Host } from '../../src/shell/host.js'
 import { StorageFailure } from '../../src/shell/storage/error.js'
-import type { File, OpenMode } from '../../src/shell/storage/file-operations.js'
+import type { File, OpenMode } from '../../src/shell/host/file-system.js'
 import { ioFailure, withDurableWrites } from '../../src/shell/storage/file-operations.js'
 import { systemError } from './tcp-socket.js'
 import type { SimulatedFile } from './disk.js'

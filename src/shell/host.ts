@@ -1,13 +1,13 @@
 /**
- * The operating system, as a server or a client sees it. src/shell/node implements it for production, and simulation/host for
- * the fuzzer. Timers and clocks stay global, because simulation/host/simulated-time.ts replaces them.
+ * The operating system, as a server or a client sees it. src/shell/node implements it for production, and
+ * simulation/host for the fuzzer. The folder host/ holds the interfaces of its parts.
+ *
+ * Timers and clocks stay global, because simulation/host/simulated-time.ts replaces them.
  */
 import type { Extras } from './host/extras.js'
 import type { Dial, Lookup, Socket } from './host/socket.js'
-import type { FileSystem } from './storage/file-operations.js'
+import type { FileSystem } from './host/file-system.js'
 import type { Lock } from './host/lock.js'
-
-export type { Lookup }
 
 /** The facilities that a server needs. */
 export interface Host extends Network {

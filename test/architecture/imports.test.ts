@@ -101,6 +101,8 @@ describe('import rules', () => {
       ['proofs-on-pure-code', 'proofs/p11.ts', "import '../simulation/world/net.js'"],
       ['proofs-on-pure-code', 'proofs/p25.ts', "import '../model/service.js'"],
       ['shell-is-the-edge', 'src/server/p12.ts', "import '../shell/run.js'"],
+      ['host-below-the-shell', 'src/shell/host.ts', "import './run.js'"],
+      ['host-below-the-shell', 'src/shell/host/p41.ts', "import '../runtime/log.js'"],
       ['node-host-is-injected', 'src/shell/p31.ts', "import './node/host.js'"],
       ['node-host-is-injected', 'simulation/host/p32.ts', "import '../../src/shell/node/host.js'"],
       ['shell-without-the-system', 'src/shell/p33.ts', "import 'node:fs'"],
@@ -121,6 +123,7 @@ describe('import rules', () => {
     ]
     for (const [, file, text] of injected) write(file, `${text}\n`)
     write('simulation/world/p27.ts', "import '../checks/p27.js'\n")
+    write('src/shell/runtime/log.ts', "import '../run.js'\n")
     write('simulation/checks/p27.ts', 'export {}\n')
     write('src/core/p18b.ts', "import { x } from './p18.js'\nexport const y = (): unknown => x\n")
     write('src/core/p19b.ts', "import type { X } from './p19.js'\nexport type Y = X | number\n")

@@ -14,7 +14,7 @@ import { readOnlyFiles } from '../../src/shell/node/storage/read-only.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import type { Database } from '../../src/service/database.js'
-import type { FileSystem } from '../../src/shell/storage/file-operations.js'
+import type { FileSystem } from '../../src/shell/host/file-system.js'
 import { exactPointOf, readSnapshot } from '../../src/shell/storage/snapshots.js'
 
 export interface Backup {

@@ -1,5 +1,5 @@
 /** The names and magic numbers of ZooKeeper's compressed snapshots: `snapshot.5.gz` and `snapshot.5.snappy`. */
-import type { File } from './file-operations.js'
+import type { File } from '../host/file-system.js'
 
 export type Compression = 'none' | 'gz' | 'snappy'
 

@@ -4,7 +4,8 @@
  */
 import { limits } from '../../configuration/limits.js'
 import type { LogAtLevel } from '../runtime/log.js'
-import { type File, type FileSystem, ioFailure } from './file-operations.js'
+import type { File, FileSystem } from '../host/file-system.js'
+import { ioFailure } from './file-operations.js'
 
 interface Operation {
   readonly name: string

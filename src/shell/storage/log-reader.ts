@@ -20,7 +20,7 @@ import {
 import { intAt } from '../../wire/jute.js'
 import { limits } from '../../configuration/limits.js'
 import { StorageFailure } from './error.js'
-import type { File } from './file-operations.js'
+import type { File } from '../host/file-system.js'
 import { classifyTail } from './tail.js'
 
 /** The initial and maximum read sizes, as in snapshots.ts. A larger record is still read whole. */

@@ -8,7 +8,7 @@ import type { Zxid } from '../../core/zxid.js'
 import { Writer } from '../../wire/jute.js'
 import { encodeLogHeader, encodeLogRecord, LOG_HEADER_SIZE, setPreviousZxid } from '../../wire/log.js'
 import { limits } from '../../configuration/limits.js'
-import type { File, FileSystem } from './file-operations.js'
+import type { File, FileSystem } from '../host/file-system.js'
 import { fileName } from './names.js'
 import type { StorageStatistics } from './statistics.js'
 

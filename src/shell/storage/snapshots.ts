@@ -17,7 +17,8 @@ import { limits } from '../../configuration/limits.js'
 import type { Host } from '../host.js'
 import { type Compression, compressionOf, detectCompression, withoutSuffix, withSuffix } from './compression.js'
 import { StorageFailure } from './error.js'
-import { type DataDirectory, type File, withFile } from './file-operations.js'
+import type { File } from '../host/file-system.js'
+import { type DataDirectory, withFile } from './file-operations.js'
 import { fileName, filesOf, type NamedFile } from './names.js'
 
 export interface SnapshotDirectory extends DataDirectory {

@@ -39,9 +39,9 @@ import type { Compression } from './compression.js'
 import { DiskWatch, watchedFileSystem } from './disk-watch.js'
 import { writeEpoch } from './epoch-files.js'
 import { showStorageError, type StorageError, StorageFailure, toStorageError } from './error.js'
-import type { FileSystem } from './file-operations.js'
+import type { FileSystem } from '../host/file-system.js'
 import { IncomingSnapshot, type SnapshotSource } from './incoming-snapshot.js'
-import { checkStillHeld, type Lock } from '../host/lock.js'
+import type { Lock } from '../host/lock.js'
 import { type KnownLog, type LoggedTransaction, readLogRange, seekLogRange } from './log-range.js'
 import { type LogWriter, makeLogWriter, makeRecordBatch } from './log-writer.js'
 import { ACCEPTED_EPOCH, CURRENT_EPOCH, VERSION_DIRECTORY } from './names.js'
@@ -526,6 +526,12 @@ const every = (intervalMs: number, task: () => Promise<void>): NodeJS.Timeout =>
     if (++ticks % ticksPerRun === 0) running ??= task().then(() => (running = undefined))
   }, intervalMs / ticksPerRun).unref()
 }
+
+/** Rejects if the lock is lost. Ignores all other errors, because they may be transient. */
+const checkStillHeld = (lock: Lock): Promise<void> =>
+  lock.check().catch((thrown: unknown) => {
+    if (toStorageError(thrown).kind === 'LockLost') throw thrown
+  })
 
 // --- Opening
 

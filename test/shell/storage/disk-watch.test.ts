@@ -6,7 +6,7 @@ import type { Transaction } from '../../../src/service/transaction.js'
 import { limits } from '../../../src/configuration/limits.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
 import { memoryLimitsOf } from '../../../src/shell/runtime/memory.js'
-import type { FileSystem } from '../../../src/shell/storage/file-operations.js'
+import type { FileSystem } from '../../../src/shell/host/file-system.js'
 import { databaseAt, entries, errorOf, open } from './support/harness.js'
 import { makeDisk } from '../../../simulation/host/disk.js'
 

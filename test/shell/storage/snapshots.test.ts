@@ -8,7 +8,7 @@ import { prepare } from '../../../src/service/prepare.js'
 import { limits } from '../../../src/configuration/limits.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
 import { nodeFileSystem } from '../../../src/shell/node/storage/file-system.js'
-import type { File, FileSystem } from '../../../src/shell/storage/file-operations.js'
+import type { File, FileSystem } from '../../../src/shell/host/file-system.js'
 import { snapshotChunks, writeSnapshot } from '../../../src/shell/storage/snapshots.js'
 import { contextAt } from '../../service/histories.js'
 

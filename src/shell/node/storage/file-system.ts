@@ -6,13 +6,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { limits } from '../../../configuration/limits.js'
 import { codeOf, problemOf } from '../../runtime/problem.js'
-import {
-  type File,
-  type FileSystem,
-  ioFailure,
-  type OpenMode,
-  withDurableWrites,
-} from '../../storage/file-operations.js'
+import type { File, FileSystem, OpenMode } from '../../host/file-system.js'
+import { ioFailure, withDurableWrites } from '../../storage/file-operations.js'
 
 /**
  * New files are private to the server's user. Snapshots and logs contain ACL-protected data and session ids, from which

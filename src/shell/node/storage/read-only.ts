@@ -6,7 +6,8 @@
  */
 import * as fs from 'node:fs'
 import * as path from 'node:path'
-import { type File, type FileSystem, ioFailure } from '../../storage/file-operations.js'
+import type { File, FileSystem } from '../../host/file-system.js'
+import { ioFailure } from '../../storage/file-operations.js'
 import { attempt, transfer } from './file-system.js'
 
 /** A change that the overlay recorded instead of applying it to the disk. */
