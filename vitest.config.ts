@@ -14,7 +14,7 @@ import { SHORT_LIVED, sized } from './test/support/campaign.js'
 const EXCLUSIVE = /^test\/(tools\/bench\/|hostile\/processes\/impostor|interop\/conform-peer)/
 
 const BUILT = /\/dist\/(src|spec|model|proofs|simulation|oracle|tools)\/.*\.js$/
-/** Keep in step with `exclude` in .ci/tsconfig.build.json. */
+/** Keep in step with `exclude` in tools/build/tsconfig.build.json. */
 const NOT_BUILT = /\/dist\/tools\/(explainer\/page|scripts)\//
 
 /**

@@ -58,7 +58,7 @@ const PURE_PACKAGES = [
   'tinyqueue',
 ].map((name) => `node_modules/${name}/`)
 
-/** The other packages that shipped code may import. bundle.mjs puts most of them into the package. */
+/** The other packages that shipped code may import. tools/build puts most of them into the package. */
 const SHELL_PACKAGES = [
   '@peculiar/asn1-schema',
   '@peculiar/x509',
@@ -262,8 +262,8 @@ module.exports = {
       name: 'no-development-packages-at-run-time',
       severity: 'error',
       comment: 'Shipped code may import only the packages in PURE_PACKAGES and SHELL_PACKAGES.',
-      // The explainer page has its own bundle, and the scripts are not shipped.
-      from: { path: '^(src|oracle|tools)/', pathNot: '^tools/(explainer/page|scripts)/' },
+      // The explainer page has its own bundle, and the build and the scripts are not shipped.
+      from: { path: '^(src|oracle|tools)/', pathNot: '^tools/(build|explainer/page|scripts)/' },
       to: { path: 'node_modules/', pathNot: [...PURE_PACKAGES, ...SHELL_PACKAGES], dependencyTypesNot: ['type-only'] },
     },
     {

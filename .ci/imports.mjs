@@ -10,7 +10,7 @@ import path from 'node:path'
 import { cruise } from 'dependency-cruiser'
 import extractTSConfig from 'dependency-cruiser/config-utl/extract-ts-config'
 
-import { FOLDERS } from '../tools/cli/bootstrap.mjs'
+import { FOLDERS } from '../tools/build/bootstrap.mjs'
 import { findFolderCycles } from './folder-cycles.mjs'
 
 const { forbidden, options } = createRequire(import.meta.url)('./dependency-cruiser.cjs')

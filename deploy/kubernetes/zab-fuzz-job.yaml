@@ -58,7 +58,7 @@ spec:
             - -c
             # JOB_COMPLETION_INDEX starts at 0, and shard numbers start at 1.
             - >-
-              exec node tools/cli/bootstrap.mjs zab fuzz --budget "$BUDGET" --seed "$SEED"
+              exec node tools/build/bootstrap.mjs zab fuzz --budget "$BUDGET" --seed "$SEED"
               --shard "$((JOB_COMPLETION_INDEX + 1))/$SHARDS" --junit /tmp/fuzz.xml
           resources:
             requests:

@@ -11,7 +11,7 @@ import path from 'node:path'
 import { fileURLToPath } from 'node:url'
 import * as t from 'io-ts'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { FOLDERS } from '../../tools/cli/bootstrap.mjs'
+import { FOLDERS } from '../../tools/build/bootstrap.mjs'
 import { jsonOf } from '../support/json.js'
 import { commandOf, stepsOf } from './files.js'
 import { firstLine, numbersIn } from '../support/messages.js'
@@ -68,7 +68,7 @@ const report = t.type({
 
 beforeAll(() => {
   mkdirSync(checkout)
-  for (const name of [...FOLDERS, '.ci', 'docs', 'package.json', 'package-lock.json', 'tsconfig.json'])
+  for (const name of [...FOLDERS, 'docs', 'package.json', 'package-lock.json', 'tsconfig.json'])
     cpSync(path.join(root, name), path.join(checkout, name), { recursive: true })
 })
 
@@ -145,7 +145,7 @@ describe('the Kubernetes Job', () => {
     expect(status).toBe(1)
     expect(readFileSync(reports, 'utf8')).toContain('failures="1"')
     const token = /npm run -s zab -- fuzz --replay (\S+)\n$/.exec(stdout)?.[1] ?? ''
-    expect(run(['node', 'tools/cli/bootstrap.mjs', 'zab', 'fuzz', '--replay', token]).status).toBe(1)
+    expect(run(['node', 'tools/build/bootstrap.mjs', 'zab', 'fuzz', '--replay', token]).status).toBe(1)
   })
 
   it('reports partial results on SIGTERM', () => {

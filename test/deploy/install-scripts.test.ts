@@ -9,7 +9,17 @@ import { jsonOf } from '../support/json.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
-const LOCATIONS = ['README.md', 'CONTRIBUTING.md', 'package.json', 'docs', 'deploy', 'src', 'tools/cli', '.ci']
+const LOCATIONS = [
+  'README.md',
+  'CONTRIBUTING.md',
+  'package.json',
+  'docs',
+  'deploy',
+  'src',
+  'tools/build',
+  'tools/cli',
+  '.ci',
+]
 
 const filesIn = (location: string): readonly string[] =>
   /\.\w+$/.test(path.basename(location)) && !path.basename(location).startsWith('.')

@@ -341,7 +341,7 @@ describe('npm scripts', () => {
 
   // npm forwards signals only to its child shell. Without exec, the shell exits and the servers keep running.
   it('use exec so that they stop with npm', () => {
-    const bootstrapped = Object.values(scripts()).filter((script) => script.includes('tools/cli/bootstrap.mjs'))
+    const bootstrapped = Object.values(scripts()).filter((script) => script.includes('tools/build/bootstrap.mjs'))
     expect(bootstrapped).not.toEqual([])
     expect(bootstrapped.filter((script) => !script.startsWith('exec node '))).toEqual([])
   })

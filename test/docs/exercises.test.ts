@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { catalogueIds } from '../../simulation/museum/catalogue.js'
-import { FOLDERS } from '../../tools/cli/bootstrap.mjs'
+import { FOLDERS } from '../../tools/build/bootstrap.mjs'
 import { sharedDirectory } from '../support/ensemble.js'
 import { sized } from '../support/campaign.js'
 
@@ -44,12 +44,13 @@ const exercisesIn = (page: string): readonly Exercise[] =>
 
 const copy = sharedDirectory()
 
-for (const part of [...FOLDERS, '.ci', 'package.json', 'tsconfig.json'])
+// The copy has no .ci folder, so this test also fails if the build reads a file from there.
+for (const part of [...FOLDERS, 'package.json', 'tsconfig.json'])
   cpSync(join(root, part), join(copy, part), { recursive: true })
 symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'))
 
 /** This is `npm run zab`. An edited guard may no longer type-check, and the build must accept it. */
-const WITH_BUILD = ['tools/cli/bootstrap.mjs', 'zab']
+const WITH_BUILD = ['tools/build/bootstrap.mjs', 'zab']
 /** The other exercises save the time of a build. */
 const FROM_SOURCE = ['node_modules/tsx/dist/cli.mjs', 'tools/cli/main.ts']
 

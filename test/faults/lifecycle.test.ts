@@ -179,7 +179,7 @@ describe('a session', () => {
 
 /** Runs a command through the entry point of `npm run zab` and returns its standard output. */
 const outputOf = async (args: readonly string[]): Promise<string> => {
-  const child = spawn(process.execPath, [join(ROOT, 'tools/cli/bootstrap.mjs'), 'zab', ...args], {
+  const child = spawn(process.execPath, [join(ROOT, 'tools/build/bootstrap.mjs'), 'zab', ...args], {
     cwd: ROOT,
     stdio: ['ignore', 'pipe', 'inherit'],
   })
@@ -193,7 +193,7 @@ const outputOf = async (args: readonly string[]): Promise<string> => {
 const startEnsemble = (data: string, port: number) => {
   const child = spawn(
     process.execPath,
-    [join(ROOT, 'tools/cli/bootstrap.mjs'), 'start', '--data', data, '--port', String(port)],
+    [join(ROOT, 'tools/build/bootstrap.mjs'), 'start', '--data', data, '--port', String(port)],
     { cwd: ROOT, stdio: ['ignore', 'pipe', 'pipe'] },
   )
   let output = ''

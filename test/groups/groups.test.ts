@@ -77,7 +77,7 @@ describe('a test group', () => {
 
 describe('npm run test:all', () => {
   const testAll = (group: string) =>
-    spawnSync(process.execPath, ['tools/cli/bootstrap.mjs', 'test:all', group], {
+    spawnSync(process.execPath, ['tools/build/bootstrap.mjs', 'test:all', group], {
       cwd: ROOT,
       encoding: 'utf8',
       env: { PATH: '/nonexistent' },

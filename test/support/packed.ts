@@ -4,7 +4,7 @@ import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, readdirSync, writeFile
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { inject } from 'vitest'
-import { withLock } from '../../tools/cli/bootstrap.mjs'
+import { withLock } from '../../tools/build/bootstrap.mjs'
 import { ROOT } from './server-process.js'
 
 /** Runs npm in the repository root and returns its output. Throws with the error output if npm fails. */

@@ -32,7 +32,7 @@ export const build = (): void => {
   // Vitest's global setup has built before any worker starts.
   if (process.env['VITEST_WORKER_ID'] !== undefined) return
   if (buildError === undefined) {
-    const { status, stderr } = spawnSync(process.execPath, [join(ROOT, 'tools/cli/bootstrap.mjs'), 'build'])
+    const { status, stderr } = spawnSync(process.execPath, [join(ROOT, 'tools/build/bootstrap.mjs'), 'build'])
     buildError = status === 0 ? '' : stderr.toString()
   }
   if (buildError !== '') throw new Error(`the build failed: ${buildError}`)

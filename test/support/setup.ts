@@ -14,7 +14,7 @@ declare module 'vitest' {
 
 /** Updates dist/, which most tests import or run. This file imports no sources, because dist/ may not exist yet. */
 export const setup = (project: TestProject): (() => void) => {
-  execFileSync(process.execPath, [join(project.config.root, 'tools/cli/bootstrap.mjs'), 'build'])
+  execFileSync(process.execPath, [join(project.config.root, 'tools/build/bootstrap.mjs'), 'build'])
   const directory = mkdtempSync(join(tmpdir(), 'zab-run-'))
   project.provide('runDirectory', directory)
   return () => rmSync(directory, { recursive: true })

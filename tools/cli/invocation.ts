@@ -36,7 +36,7 @@ const RUNNERS: ReadonlyMap<string, readonly string[]> = new Map([
 export const launcherOf = ({ root, main, directory, environment }: Launch): readonly string[] => {
   // A package manager may change the directory. INIT_CWD is then the directory of the user's shell.
   const projects = ancestorsOf(environment['INIT_CWD'] ?? directory)
-  const isCheckout = existsSync(path.join(root, 'tools/cli/bootstrap.mjs'))
+  const isCheckout = existsSync(path.join(root, 'tools/build/bootstrap.mjs'))
   if (isCheckout && directory === root && projects.includes(root)) return ['npm', 'run', '-s', 'zab', '--']
   if (isOnPath('zab', main, environment)) return ['zab']
   // Yarn's Plug'n'Play keeps packages in archives, which plain Node cannot read.

@@ -80,7 +80,7 @@ describe('npm run bench', () => {
       ['--budget', '5s'],
     ],
   ])('rejects %j with a usage error', { tags: 'gate' }, (args, values) => {
-    const { status, stderr } = spawnSync(process.execPath, ['tools/cli/bootstrap.mjs', 'bench', ...args], {
+    const { status, stderr } = spawnSync(process.execPath, ['tools/build/bootstrap.mjs', 'bench', ...args], {
       cwd: ROOT,
       encoding: 'utf8',
     })

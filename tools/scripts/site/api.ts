@@ -23,7 +23,7 @@ const OPAQUE = [
 
 const OPTIONS: TypeDocOptions = {
   name: 'Zab API',
-  tsconfig: join(ROOT, '.ci/tsconfig.build.json'),
+  tsconfig: join(ROOT, 'tools/build/tsconfig.build.json'),
   sortEntryPoints: false,
   skipErrorChecking: true,
   readme: 'none',

@@ -29,7 +29,7 @@ interface Bootstrap {
   readonly removeOrphans: (root: string, dist: string) => void
 }
 
-const script = fileURLToPath(new URL('../../../tools/cli/bootstrap.mjs', import.meta.url))
+const script = fileURLToPath(new URL('../../../tools/build/bootstrap.mjs', import.meta.url))
 
 // The script is plain JavaScript so that it runs before installation. Its types are declared above.
 const bootstrap = (await import(script)) as Bootstrap

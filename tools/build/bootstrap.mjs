@@ -2,7 +2,7 @@
  * Entry point of `npm start`, `npm test` and the other npm scripts. It installs packages and builds `dist/` if
  * necessary, then runs the task. It has no dependencies and prints its own messages to stderr.
  *
- *   node tools/cli/bootstrap.mjs <task> [argument…]
+ *   node tools/build/bootstrap.mjs <task> [argument…]
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
@@ -28,15 +28,7 @@ const LOCK_POLL_MS = 100
 
 /** The source folders that are compiled into dist/. */
 export const FOLDERS = ['src', 'spec', 'model', 'proofs', 'simulation', 'oracle', 'tools']
-const BUILDERS = [
-  'tsconfig.json',
-  '.ci/tsconfig.build.json',
-  '.ci/explainer.mjs',
-  '.ci/bundle.mjs',
-  'package.json',
-  'package-lock.json',
-]
-const SOURCES = [...FOLDERS, ...BUILDERS]
+const SOURCES = [...FOLDERS, 'tsconfig.json', 'package.json', 'package-lock.json']
 /** This folder is inside `FOLDERS`, but the build does not read it. */
 const NOT_BUILT = 'tools/scripts'
 
@@ -188,11 +180,11 @@ const build = (root) => {
   rmSync(path.join(dist, STAMP), { force: true })
   // Type errors are left to `npm run typecheck`. An experiment, such as replacing a guard with `() => false`, must run
   // even if it leaves an unused import or changes a signature.
-  const compile = ['-p', '.ci/tsconfig.build.json', '--noCheck']
+  const compile = ['-p', 'tools/build/tsconfig.build.json', '--noCheck']
   runSetup(process.execPath, [tool(root, '@typescript/native/bin/tsc'), ...compile], root)
   removeOrphans(root, dist)
-  runSetup(process.execPath, ['.ci/bundle.mjs'], root)
-  runSetup(process.execPath, ['.ci/explainer.mjs'], root)
+  runSetup(process.execPath, ['tools/build/bundle.mjs'], root)
+  runSetup(process.execPath, ['tools/build/explainer.mjs'], root)
   writeFileSync(path.join(dist, STAMP), digest)
 }
 

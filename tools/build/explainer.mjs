@@ -6,7 +6,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { build } from 'vite'
 
-const root = path.resolve(import.meta.dirname, '..')
+const root = path.resolve(import.meta.dirname, '../..')
 const page = path.join(root, 'tools/explainer/page')
 
 // Under a test runner, NODE_ENV is "test". Vite would then embed source paths for debugging.
