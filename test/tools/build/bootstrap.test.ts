@@ -89,6 +89,12 @@ describe('the build', () => {
     expect(seen.size).toBe(4)
   })
 
+  it('needs no file from .ci, which only the lint task reads', () => {
+    const folder = path.dirname(script)
+    const texts = readdirSync(folder).map((name) => readFileSync(path.join(folder, name), 'utf8'))
+    expect(texts.join('\n').match(/\.ci\b[\w./-]*/g)).toEqual(['.ci/cspell.config.mjs', '.ci/imports.mjs'])
+  })
+
   it('removes compiled files whose source was deleted', () => {
     write('src/a.ts', '')
     for (const name of ['a.js', 'b.js']) write(`dist/src/${name}`, '')
