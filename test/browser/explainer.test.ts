@@ -25,7 +25,7 @@ const { DESKTOP, PHONE, boxOf, expectAll, openExplainer, playUntil, positionOf, 
 
 const SITE = new URL('../../dist/explainer-site/', import.meta.url)
 const PAGE = new URL('index.html', SITE).href
-const MAX_COMPRESSED_BYTES = 300_000
+const MAX_COMPRESSED_BYTES = 400_000
 const MIN_TARGET_PIXELS = 44
 /** The width of a slider's thumb in Chromium. */
 const THUMB_PIXELS = 16

@@ -1,6 +1,6 @@
 /** The panel that explains the current step. */
 import type { StepView, View } from '../run/view.js'
-import { clauses, textOfPremise } from './clauses.js'
+import { clauses, ruleOf, textOfPremise } from './clauses.js'
 import { Collapsible } from './collapsible.js'
 import { InlineMarkdown } from './inline-markdown.js'
 
@@ -86,7 +86,7 @@ export const ClauseText = ({ id }: { readonly id: string }) => {
     >
       {() => (
         <p>
-          <InlineMarkdown text={clause.prose} />
+          <InlineMarkdown text={ruleOf(clause)} />
         </p>
       )}
     </Collapsible>
