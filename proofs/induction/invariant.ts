@@ -1,6 +1,6 @@
 /**
  * The part of the inductive invariant that both systems share. It implies the six delivery properties for any number of
- * servers, epochs and transactions. obligations.ts generates the proof obligations, and recorded-cores.ts lists the
+ * servers, epochs and transactions. obligations.ts generates the proof obligations, and recorded-cores.json lists the
  * hypotheses of each.
  *
  * A *report* is the log that a server has when it promises an epoch. A transaction is *kept* after an epoch if every

@@ -6,7 +6,7 @@ import { cuts, invariant } from './configurations.js'
 import type { Cores } from './cores.js'
 import type { Obligation } from './obligations.js'
 import { obligationsOf } from './obligations.js'
-import { recordedCores } from './recorded-cores.js'
+import recordedCores from './recorded-cores.json' with { type: 'json' }
 
 /** The statements to prove about a system, and the information that guides their proofs. */
 export interface Proof {

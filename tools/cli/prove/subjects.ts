@@ -39,7 +39,7 @@ export const subjectOf = (system: Protocol): Subject => {
       `Each of its ${system.actions.length} actions reads only the state and the messages of its actor,`,
       'except for one guard that names a ghost value.',
     ],
-    coresFile: 'proofs/protocol/recorded-cores.ts',
+    coresFile: 'proofs/protocol/recorded-cores.json',
   }
 }
 
@@ -55,7 +55,7 @@ export const subjects: Readonly<Record<SystemName, Subject>> = {
       'abstract system (spec/zab.ts) has the six properties, but its guards assume',
       'correct synchronization and delivery.',
     ],
-    coresFile: 'proofs/induction/recorded-cores.ts',
+    coresFile: 'proofs/induction/recorded-cores.json',
   },
 }
 
