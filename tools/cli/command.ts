@@ -10,6 +10,9 @@ import { zabCommand } from './invocation.js'
 /** Adds a command to the program. The command calls `finish` once with its exit code (exit-code.ts). */
 export type AddCommand = (program: Command, finish: (exitCode: number) => void) => void
 
+/** Returns an option that `--help` omits, because only maintainers need it. CONTRIBUTING.md must describe it. */
+export const maintainerOption = (flags: string): Option => new Option(flags).hideHelp()
+
 export interface SignalStop {
   readonly signal: AbortSignal
   readonly abort: () => void

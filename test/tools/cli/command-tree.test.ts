@@ -1,4 +1,5 @@
 /** Checks that `zab` has few commands, and that each option has one spelling and one kind of value in all of them. */
+import { readFileSync } from 'node:fs'
 import { Command, Option } from 'commander'
 import { describe, expect, it } from 'vitest'
 import { commandGroups } from '../../../tools/cli/command-groups.js'
@@ -61,5 +62,32 @@ describe('the commands of zab', () => {
     durationOption('--seconds', ''),
   ])('would fail this test with $flags', (option) => {
     expect(violationsIn([...optionsOf(program), option])).toContain(option.flags)
+  })
+})
+
+describe("the maintainers' options", () => {
+  const hiddenIn = (command: Command): readonly string[] =>
+    optionsOf(command).flatMap(({ hidden, long }) => (hidden && long !== undefined ? [long] : []))
+  const commands = program.commands.filter((command) => hiddenIn(command).length > 0)
+
+  it('are the only hidden options', () => {
+    expect(Object.fromEntries(commands.map((command) => [command.name(), hiddenIn(command)]))).toEqual({
+      museum: ['--record', '--seed', '--root'],
+      prove: ['--record', '--root'],
+    })
+  })
+
+  it('appear in CONTRIBUTING.md, and nowhere in the help', () => {
+    const lines = readFileSync(new URL('../../../CONTRIBUTING.md', import.meta.url), 'utf8').split('\n')
+    for (const command of commands) {
+      let help = ''
+      command.configureOutput({ writeOut: (text) => (help += text) }).outputHelp()
+      expect(help).toContain('--json')
+      const documentation = lines.filter((line) => line.includes(`zab ${command.name()} `)).join('\n')
+      for (const option of hiddenIn(command)) {
+        expect(help).not.toContain(option)
+        expect(documentation).toContain(option)
+      }
+    }
   })
 })

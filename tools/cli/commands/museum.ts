@@ -6,7 +6,7 @@
  */
 import { Option } from 'commander'
 import type { AddCommand } from '../command.js'
-import { integerBetween, withExample } from '../command.js'
+import { integerBetween, maintainerOption, withExample } from '../command.js'
 import type { Flags } from '../museum/museum.js'
 
 /** Registers `zab museum`. */
@@ -15,7 +15,6 @@ export const addMuseum: AddCommand = (program, finish) => {
     .command('museum')
     .description('List and explain known bugs')
     .argument('[id]', 'bug to explain, such as ZK-2845')
-    .option('--seed <number>', 'random seed for the schedules of --record', integerBetween(0, 0x7fffffff), 1)
     .addOption(
       new Option(
         '--by <search>',
@@ -24,8 +23,9 @@ export const addMuseum: AddCommand = (program, finish) => {
     )
     .option('--mermaid', 'include the sequence diagram as Mermaid source')
     .option('--json', 'print the result as JSON')
-    .option('--record', 're-record outdated counterexamples, or those of the given bug')
-    .option('--root <directory>', 'project checkout that --record writes to', '.')
+    .addOption(maintainerOption('--record'))
+    .addOption(maintainerOption('--seed <number>').argParser(integerBetween(0, 0x7fffffff)).default(1))
+    .addOption(maintainerOption('--root <directory>').default('.'))
     .action(async (id: string | undefined, flags: Flags) => {
       const { museum } = await import('../museum/museum.js')
       finish(await museum(id, flags))
