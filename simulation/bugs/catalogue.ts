@@ -147,6 +147,8 @@ export const faults = {
     'SYNC-3.quorum': (systems, isIn) => systems.every((system) => votersOf(system).every(isIn)),
   }),
   'server never resends its vote': patchCore(Core.omitsResendTimer),
+  'leader never commits': premises({ 'BCAST-5.quorum': () => false }),
+  'learner does not detect a hung leader': patchCore(Core.ignoresSilentLeader),
 
   // --- reconfiguration
   'commit uses only the old configuration': premises({ 'BCAST-5.quorum': oldQuorum }),

@@ -283,6 +283,12 @@ export const omitsResendTimer = dropEffects(
   (effect) => effect.kind === 'SetTimer' && effect.timer === 'election.resend',
 )
 
+/** A learner never times out, so it keeps following a leader that hangs without closing its connections. */
+export const ignoresSilentLeader: CoreProgram = (config, before, event) =>
+  event.kind === 'TimerFired' && event.timer === 'liveness' && isLearning(before)
+    ? { state: before, effects: [], clauses: [] }
+    : step(config, before, event)
+
 // --- reconfiguration
 
 /** Sends the `lastSeen` configuration in NEWLEADER even if it is uncommitted. Apache ZooKeeper behaves this way. */

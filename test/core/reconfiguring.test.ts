@@ -1,6 +1,5 @@
-/** Tests safety and recovery under random reconfigurations, and checks that injected bugs are detected. */
+/** Tests safety and recovery under random reconfigurations, and that the check of recovery detects an injected bug. */
 import { describe, expect, it } from 'vitest'
-import type { FaultName } from '../../simulation/bugs/catalogue.js'
 import { faults } from '../../simulation/bugs/catalogue.js'
 import { patchServer, rewriteSteps } from '../../simulation/bugs/fault.js'
 import * as Zxids from '../../src/core/zxid.js'
@@ -30,20 +29,6 @@ describe('random reconfigurations', () => {
 })
 
 describe('detection of injected faults', () => {
-  it.each<readonly [FaultName, clause: string]>([
-    ['commit uses only the old configuration', 'Q2'],
-    ['commit uses only the new configuration', 'Q2'],
-    ['leader allows concurrent reconfigurations', 'RECFG-5'],
-    ['notifications carry an uncommitted configuration', 'RECFG-5'],
-    ['NEWLEADER carries an uncommitted configuration', 'RECFG-5'],
-    ['restart loses the pending configuration', 'RECFG-4'],
-    ['truncation keeps the pending configuration', 'RECFG-5'],
-  ])('%s (%s)', (name, clause) => {
-    const isDetected = (seed: number): boolean =>
-      simulate(reconfiguringSchedule(seed), faults[name]).violation()?.clause === clause
-    expect(MUTANT_SEEDS.some(isDetected)).toBe(true)
-  })
-
   it('the ensemble fails to recover if notifications with the lowest possible vote are dropped', () => {
     const fault = faults['non-voter sends no notifications']
     expect(MUTANT_SEEDS.some((seed) => !recovers(simulate(reconfiguringSchedule(seed), fault)))).toBe(true)

@@ -1,5 +1,4 @@
-// Tests the patches of step functions, and that every fault in the catalogue has a user.
-import { readFileSync } from 'node:fs'
+// Tests the patches of step functions.
 import { describe, expect, it } from 'vitest'
 import { drawCommands } from '../../../simulation/schedules/workloads/workloads.js'
 import { runSchedule } from '../../../simulation/checks/schedule.js'
@@ -69,24 +68,4 @@ describe('a patch of the core', () => {
     event.kind === 'Received' && event.packet.type === 'FOLLOWERINFO'
       ? { ...event, packet: { ...event.packet, acceptedEpoch: 1_000_000_000 } }
       : event
-})
-
-describe('the catalogue', () => {
-  /** The files that pair a fault with the check that must detect it. */
-  const users = [
-    'simulation/museum/bugs.ts',
-    'simulation/museum/synthetic-bugs.ts',
-    'simulation/museum/exploration-targets.ts',
-    'test/core/reconfiguring.test.ts',
-    'test/simulation/fuzzing/injected-bugs.test.ts',
-    'test/simulation/world/replacement.test.ts',
-    'test/simulation/exploration/core-faults.test.ts',
-    'test/simulation/exploration/damage.test.ts',
-    'test/simulation/exploration/progress.test.ts',
-    'test/simulation/exploration/reconfiguration.test.ts',
-  ].map((file) => readFileSync(new URL(`../../../${file}`, import.meta.url), 'utf8'))
-
-  it('contains only faults that a checker is tested with', () => {
-    expect(Object.keys(faults).filter((name) => !users.some((text) => text.includes(`'${name}'`)))).toEqual([])
-  })
 })

@@ -8,7 +8,6 @@ import { explain } from '../../../simulation/checks/report.js'
 import { runSchedule } from '../../../simulation/checks/schedule.js'
 import type { CheckedWorld } from '../../../simulation/checks/checked-world.js'
 import { makeCheckedWorld } from '../../../simulation/checks/checked-world.js'
-import { faults } from '../../../simulation/bugs/catalogue.js'
 import { refinement } from '../../../simulation/refinement/refinement.js'
 import { type Rules, rules } from '../../../src/core/rules.js'
 
@@ -159,26 +158,5 @@ describe('a failed fsync', () => {
   ])('%s', (_, isReckless, clause) => {
     const { world, violation } = runSchedule({ ...options, isReckless }, commands)
     expect([world.fatals().length, violation?.clause]).toEqual([1, clause])
-  })
-})
-
-describe('the fuzzer', () => {
-  it.each([
-    ['incomplete server supports any candidate', /^(PRIMARY-INTEGRITY|COMMITTED-DURABLE)$/],
-    ['incomplete server does not wait for enough reports', /^(PRIMARY-INTEGRITY|COMMITTED-DURABLE)$/],
-    ['incomplete server never becomes complete', /^LIVE-1$/],
-  ] as const)('detects the fault "%s", and accepts the same schedule without it', (name, clause) => {
-    const fault = faults[name]
-    const scheduleOf = (seed: number): readonly [WorldOptions, readonly Command[]] => {
-      const world: WorldOptions = { seed, voters: 3, observers: 0, clients: 2 }
-      return [world, drawCommands(world, 'lostDisks')]
-    }
-    const violationAt = (seed: number): string | undefined => {
-      const [world, commands] = scheduleOf(seed)
-      return runSchedule({ ...world, rules: fault.rules }, commands, fault.program).violation?.clause
-    }
-    const seed = Array.from({ length: 40 }, (_, index) => index).find((each) => violationAt(each) !== undefined) ?? 0
-    expect(violationAt(seed)).toMatch(clause)
-    expect(runSchedule(...scheduleOf(seed)).violation).toBeUndefined()
   })
 })

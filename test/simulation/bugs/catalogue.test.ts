@@ -1,0 +1,214 @@
+/** Pairs every fault in the catalogue with a check that detects it. A fault without a row does not compile. */
+import { isRight } from 'fp-ts/lib/Either.js'
+import { describe, expect, it } from 'vitest'
+import type { FaultName } from '../../../simulation/bugs/catalogue.js'
+import { faults } from '../../../simulation/bugs/catalogue.js'
+import type { Fault } from '../../../simulation/bugs/fault.js'
+import { noFault } from '../../../simulation/bugs/fault.js'
+import { explore } from '../../../simulation/exploration/explore.js'
+import { noReductions } from '../../../simulation/exploration/reductions.js'
+import type { Bounds } from '../../../simulation/exploration/system/bounds.js'
+import { boundsOf } from '../../../simulation/exploration/system/bounds.js'
+import type { FuzzTarget } from '../../../simulation/fuzzing/execute.js'
+import { makeExecutor } from '../../../simulation/fuzzing/execute.js'
+import { subjectOf } from '../../../simulation/fuzzing/subject.js'
+import type { CatalogueId } from '../../../simulation/museum/catalogue.js'
+import { catalogue } from '../../../simulation/museum/catalogue.js'
+import type { WorkloadName } from '../../../simulation/schedules/workloads/workloads.js'
+import { drawCommands } from '../../../simulation/schedules/workloads/workloads.js'
+import type { PlainOptions } from '../../../simulation/world/options.js'
+
+/** The numbers of transactions, timeouts and restarts default to zero. */
+type SmallBounds = Pick<Bounds, 'servers'> & Partial<Bounds>
+
+interface Setting {
+  /** Options in addition to three voters and three clients. */
+  readonly world?: Partial<PlainOptions>
+  /** The default is the checkers of `zab fuzz`. */
+  readonly target?: FuzzTarget
+}
+
+const RECONFIGURING: Setting = { world: { reconfiguration: true, joiners: 2 } }
+
+/** Omits the checkers that reject the first wrong step, so that the run shows the harm that the fault does. */
+const INVARIANTS_ONLY: Setting = { target: {} }
+
+/** Defines the tests that detect one fault. */
+type Detection = (fault: Fault) => void
+
+/** The fault is a museum bug. test/simulation/museum/bugs.test.ts fuzzes each of those, and names its check. */
+const museum =
+  (id: CatalogueId): Detection =>
+  (fault) => {
+    it(`is the museum bug ${id}`, () => {
+      const injected: Partial<Fault> = catalogue[id].variation
+      for (const part of ['rules', 'core', 'program'] as const) expect(injected[part]).toBe(fault[part])
+    })
+  }
+
+const MAX_STATES = 1_000_000
+
+const exploreWithin = (bounds: SmallBounds, fault: Fault) =>
+  explore({
+    ...fault,
+    bounds: { ...boundsOf({ transactions: 0, timeouts: 0, restarts: 0, ...bounds }), ...bounds },
+    reductions: noReductions,
+    maxStates: MAX_STATES,
+  })
+
+/** The explorer finds the fault within the bounds. `check` is the id of the check that fails. */
+const explored =
+  (check: string, bounds: SmallBounds): Detection =>
+  (fault) => {
+    it(`fails ${check} in the explorer`, () => {
+      expect(exploreWithin(bounds, fault).counterexample?.violation.id).toBe(check)
+    })
+
+    it('is the only cause of a violation within these bounds', { tags: 'full' }, () => {
+      expect(exploreWithin(bounds, noFault).verdict).toBe('Held')
+    })
+  }
+
+const productionTarget = (): FuzzTarget => {
+  const setup = subjectOf(undefined)
+  return isRight(setup) ? setup.right.subject : expect.fail(setup.left)
+}
+
+const MAX_SCHEDULES = 500
+
+/**
+ * The fuzzer finds the fault. `firstSeed` is a seed that exposes it, so the search normally runs one schedule. After a
+ * change to the workload, the search continues with the next seeds, and prints the seed that it finds.
+ */
+const fuzzed =
+  (check: string, workload: WorkloadName, firstSeed: number, { world, target }: Setting = {}): Detection =>
+  (fault) => {
+    const failedCheck = (injected: Fault, seed: number): string | undefined => {
+      const options = { voters: 3, observers: 0, clients: 3, ...world, seed }
+      const execute = makeExecutor({ ...(target ?? productionTarget()), ...injected })
+      return execute(options, drawCommands(options, workload)).violation?.clause
+    }
+
+    it(`fails ${check} in the fuzzer, in a schedule that passes without it`, () => {
+      const seeds = Array.from({ length: MAX_SCHEDULES }, (_, index) => firstSeed + index)
+      const seed =
+        seeds.find((each) => failedCheck(fault, each) === check) ??
+        expect.fail(`none of ${MAX_SCHEDULES} schedules fails ${check}. Try later seeds or another workload.`)
+      if (seed !== firstSeed) console.warn(`To skip the search, change this row's seed from ${firstSeed} to ${seed}.`)
+      expect(failedCheck(noFault, seed)).toBeUndefined()
+    })
+  }
+
+const detections: Readonly<Record<FaultName, Detection>> = {
+  // --- elections
+  'histories are compared by zxid only': museum('ZK-335'),
+  'histories are never compared': museum('follower-ahead-ignored'),
+  'server ids decide between equal zxids of different epochs': museum('ZK-1419'),
+  'server leads with votes from an earlier round': museum('ZK-1514'),
+  'prospective leader reports the start of its epoch as its last zxid': museum('ZK-790'),
+  'server reports its last applied zxid': museum('ZK-2845'),
+  'learner reports a zxid beyond its log': explored('universe', { servers: 2 }),
+
+  // --- durability
+  'learner sends ACKEPOCH before acceptedEpoch is durable': museum('promise-answered-early'),
+  'leader sends LEADERINFO before acceptedEpoch is durable': museum('ZK-1291'),
+  'leader offers an unsynced epoch to waiting learners': explored('LEADERINFO', { servers: 2 }),
+  'leader counts itself before currentEpoch is durable': explored('establish', { servers: 1 }),
+  'leader does not persist currentEpoch': museum('leader-epoch-not-stored'),
+  'learner persists currentEpoch before the history': museum('ZK-4643'),
+  'learner acknowledges NEWLEADER before currentEpoch is durable': museum('ZK-1282'),
+  'learner acknowledges NEWLEADER before the history is durable': museum('ZK-3911'),
+  'learner acknowledges NEWLEADER before its snapshot is durable': explored('adopt', {
+    servers: 3,
+    transactions: 1,
+    window: 0,
+  }),
+  'learner persists an incomplete snapshot': museum('ZK-3104'),
+  'follower acknowledges a proposal before it is durable': museum('entry-acknowledged-early'),
+  'server acts on a stale write completion': explored('LEADERINFO', { servers: 2, timeouts: 1 }),
+
+  // --- quorums and promises
+  'observers count toward quorums': museum('ZK-2959'),
+  'one voter completes discovery': museum('discovery-without-quorum'),
+  'one voter establishes an epoch': museum('established-without-quorum'),
+  'one voter commits a proposal': museum('commit-without-quorum'),
+  'leader completes discovery without a quorum': explored('startEpoch', { servers: 2 }),
+  'leader establishes an epoch without a quorum': explored('establish', { servers: 2 }),
+  'leader commits without a quorum': explored('commit', { servers: 2, transactions: 1 }),
+  'leader counts a waiting learner without its ACKEPOCH': explored('receiveAckEpoch', { servers: 2 }),
+  'leader counts the ACK of NEWLEADER for outstanding proposals': explored('receiveAck', {
+    servers: 3,
+    transactions: 1,
+  }),
+  'leader ignores that a follower is ahead': explored('receiveAckEpoch', { servers: 2, timeouts: 1 }),
+  'learner promises the same epoch twice': explored('ACKEPOCH', { servers: 2, timeouts: 1 }),
+  'learner promises an older epoch': museum('older-epoch-accepted'),
+
+  // --- synchronization
+  'leader assumes that its window contains every zxid in its range': museum('ZK-1154'),
+  'leader sends DIFF to a learner behind its window': museum('window-ignored'),
+  'leader treats an empty learner as in sync': museum('ZK-1319'),
+  'sync batch omits outstanding proposals': fuzzed('LIVE-4', 'bursts', 3),
+  'sync batch omits commits': explored('adopt', { servers: 2, transactions: 1, timeouts: 1 }),
+  'sync batch omits the last committed transaction': museum('ZK-962'),
+  'learner truncates its log only in memory': explored('applyTrunc', { servers: 2, transactions: 1, timeouts: 1 }),
+  'learner truncates one record too many': museum('ZK-1156'),
+  'learner does not install a snapshot': explored('deliveries', {
+    servers: 1,
+    observers: 1,
+    transactions: 1,
+    window: 0,
+  }),
+  'learner keeps its old log after a snapshot': museum('ZK-2846'),
+  'learner omits a DIFF from its committed window': museum('ZK-4925'),
+  'learner does not track the sessions of a sync batch': museum('ZK-1367'),
+  'observer drops INFORM before UPTODATE': museum('ZK-1551'),
+
+  // --- broadcast and delivery
+  'zxid counter overflows after one transaction': explored('universe', { servers: 1, transactions: 2 }),
+  'zxid counter overflows after six transactions': museum('ZK-1277'),
+  'leader omits the Proposed effect': explored('proposals', { servers: 1, transactions: 1 }),
+  'server drops all deliveries': explored('deliveries', { servers: 1, transactions: 1 }),
+  'server drops the last delivery of a step': explored('deliveries', { servers: 1, transactions: 1 }),
+  'server skips the first of several deliveries': explored('deliveries', { servers: 1, transactions: 2 }),
+  'server delivers each entry twice': explored('deliveries', { servers: 1, transactions: 1 }),
+  'server delivers entries in reverse order': explored('deliveries', { servers: 1, transactions: 2 }),
+  'learner delivers uncommitted entries on UPTODATE': explored('deliver', { servers: 3, transactions: 1 }),
+
+  // --- recovery
+  'server recovers acceptedEpoch as currentEpoch': explored('ACKEPOCH', { servers: 2, restarts: 1 }),
+  'server refuses a history newer than currentEpoch': museum('ZK-2354'),
+  'incomplete server supports any candidate': fuzzed('PRIMARY-INTEGRITY', 'lostDisks', 4, INVARIANTS_ONLY),
+  'incomplete server does not wait for enough reports': fuzzed('PRIMARY-INTEGRITY', 'lostDisks', 8, INVARIANTS_ONLY),
+  'incomplete server ignores the extent of its loss': fuzzed('PRIMARY-INTEGRITY', 'damagedRounds', 2, INVARIANTS_ONLY),
+  'leader synchronizes a wiped voter at once': fuzzed('sendSnap', 'lostDisks', 1),
+  'fence accepts an old commit': fuzzed('sendSnap', 'lostDisks', 1),
+  'incomplete server never becomes complete': fuzzed('LIVE-1', 'lostDisks', 2, INVARIANTS_ONLY),
+
+  // --- progress
+  'leader waits for every voter': fuzzed('LIVE-1', 'random', 1),
+  'server never resends its vote': fuzzed('ELEC-11', 'random', 1),
+  'leader never commits': fuzzed('LIVE-4', 'random', 1),
+  'learner does not detect a hung leader': fuzzed('LIVE-3', 'random', 1),
+
+  // --- reconfiguration
+  'commit uses only the old configuration': fuzzed('commit', 'pipelinedReconfigurations', 1, RECONFIGURING),
+  'commit uses only the new configuration': fuzzed('commit', 'pipelinedReconfigurations', 3, RECONFIGURING),
+  'old quorum commits across a reconfiguration': fuzzed('commit', 'pipelinedReconfigurations', 6, RECONFIGURING),
+  'discovery uses only the old configuration': fuzzed('startEpoch', 'reconfigurations', 80, RECONFIGURING),
+  'discovery uses only the new configuration': fuzzed('startEpoch', 'reconfigurations', 16, RECONFIGURING),
+  'establishment uses only the old configuration': fuzzed('establish', 'reconfigurations', 80, RECONFIGURING),
+  'establishment uses only the new configuration': fuzzed('establish', 'reconfigurations', 16, RECONFIGURING),
+  'leader allows concurrent reconfigurations': fuzzed('RECFG-1', 'pipelinedReconfigurations', 1, RECONFIGURING),
+  'NEWLEADER carries an uncommitted configuration': fuzzed('RECFG-5', 'pipelinedReconfigurations', 18, RECONFIGURING),
+  'notifications carry an uncommitted configuration': fuzzed('RECFG-5', 'reconfigurations', 1, RECONFIGURING),
+  'non-voter sends no notifications': fuzzed('ELEC-4', 'reconfigurations', 1, RECONFIGURING),
+  'truncation keeps the pending configuration': fuzzed('RECFG-5', 'reconfigurations', 3, RECONFIGURING),
+  'restart loses the pending configuration': fuzzed('RECFG-4', 'reconfigurations', 1, RECONFIGURING),
+  'server activates an uncommitted configuration': fuzzed('RECFG-5', 'reconfigurations', 1, RECONFIGURING),
+}
+
+// Object.keys loses the key type.
+describe.each(Object.keys(faults) as FaultName[])('the fault "%s"', (name) => {
+  detections[name](faults[name])
+})
