@@ -12,6 +12,7 @@ import type { Peer, Step } from '../../src/core/peer.js'
 import { step } from '../../src/core/peer.js'
 import * as Sequences from '../../src/core/sequence.js'
 import type { Learner, Role } from '../../src/core/state.js'
+import { learnerLivenessTimer } from '../../src/core/timer.js'
 import type { Vote } from '../../src/core/vote.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
@@ -283,10 +284,10 @@ export const omitsResendTimer = dropEffects(
   (effect) => effect.kind === 'SetTimer' && effect.timer === 'election.resend',
 )
 
-/** A learner never times out, so it keeps following a leader that hangs without closing its connections. */
+/** A learner restarts its liveness timer instead of timing out, so it keeps following a leader that hangs. */
 export const ignoresSilentLeader: CoreProgram = (config, before, event) =>
   event.kind === 'TimerFired' && event.timer === 'liveness' && isLearning(before)
-    ? { state: before, effects: [], clauses: [] }
+    ? { state: before, effects: [learnerLivenessTimer(config.timing, 'silent')], clauses: [] }
     : step(config, before, event)
 
 // --- reconfiguration

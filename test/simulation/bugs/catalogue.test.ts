@@ -189,7 +189,7 @@ const detections: Readonly<Record<FaultName, Detection>> = {
   'leader waits for every voter': fuzzed('LIVE-1', 'random', 1),
   'server never resends its vote': fuzzed('ELEC-11', 'random', 1),
   'leader never commits': fuzzed('LIVE-4', 'random', 1),
-  'learner does not detect a hung leader': fuzzed('LIVE-3', 'random', 1),
+  'learner does not detect a hung leader': fuzzed('LIVE-3', 'random', 3),
 
   // --- reconfiguration
   'commit uses only the old configuration': fuzzed('commit', 'pipelinedReconfigurations', 1, RECONFIGURING),
