@@ -1,73 +1,74 @@
-/** Model-checks a small ensemble that runs the real core, by visiting every reachable state within the bounds. */
-import type { CheckedSystem } from './system/bounds.js'
-import { systemFor } from './system/bounds.js'
-import type { ModelOptions } from './system/ensemble.js'
-import type { Progress, SearchResult, SearchOptions } from './engine/search.js'
-import { search } from './engine/search.js'
-import type { Transition } from './system/transition.js'
-import type { Model } from './model.js'
-import { makeModel } from './model.js'
+/** The model of a small ensemble: its initial state, its next-state function and its key. */
+import type { Either } from 'fp-ts/lib/Either.js'
+import { isLeft, left, right } from 'fp-ts/lib/Either.js'
+import type { Fault } from '../bugs/fault.js'
 import type { Violation } from '../refinement/violation.js'
-import type { Reductions } from './reductions.js'
-import { noReductions } from './reductions.js'
-import { replay } from './engine/path.js'
+import type { Cost, State } from './actions.js'
+import { actionsOf, costOf, networkAfter, nodeOf } from './actions.js'
+import type { Bounds } from './bounds.js'
+import { serversOf } from './bounds.js'
+import { makeKeyOf, memoize } from './keys.js'
+import { send } from './network.js'
+import type { Action, Node, NodeStep } from './node.js'
+import { startNode, takeStep } from './node.js'
+import type { Model, Progress, SearchResult } from './search.js'
+import { search } from './search.js'
+import { setupOf } from './setup.js'
+import { makeSpecification } from './specification.js'
 
-export type { Progress }
-
-export interface ExploreOptions extends ModelOptions, Omit<SearchOptions, 'subsumes'> {}
-
-export interface Exploration extends SearchResult<Transition, Violation> {
-  /** What each transition was checked against. */
-  readonly system: CheckedSystem
-  /** The reductions used, which may be fewer than requested. */
-  readonly reductions: Reductions
-  readonly distinct: ReturnType<Model['counts']>
-}
-
-export type ExplorationCounterexample = NonNullable<Exploration['counterexample']>
+export type Exploration = SearchResult<Action, Violation>
 
 /**
- * Explores the state space and returns the verdict with statistics.
- *
- * Each counterexample is replayed without reductions. If it is spurious, the reductions are not valid for these rules,
- * which may contain an injected bug. The search then restarts with fewer reductions.
- * @throws Error if a counterexample from the unreduced search cannot be replayed.
+ * Checks that every step of the core within the bounds is a step of the protocol. `fault` is the core to check, which
+ * is `noFault` for the real one. The search ends early if `shouldContinue` returns false.
  */
-export const explore = (options: ExploreOptions): Exploration => {
-  const system = systemFor(options.bounds)
-  for (const reductions of reductionFallbacks(options.reductions)) {
-    const model = makeModel({ ...options, reductions })
-    const found = search(model, { ...options, subsumes: reductions.subsumption })
-    const exploration = confirmCounterexample(options, { ...found, system, reductions, distinct: model.counts() })
-    if (exploration !== undefined) return exploration
+export const explore = (
+  bounds: Bounds,
+  fault: Fault,
+  shouldContinue: (progress: Progress) => boolean = () => true,
+): Exploration => search(modelOf(bounds, fault), shouldContinue)
+
+/** Returns the transition system of the ensemble. */
+export const modelOf = (bounds: Bounds, fault: Fault): Model<State, Action, Violation> => {
+  const keyOf = makeKeyOf()
+  const setup = setupOf(bounds, fault)
+  const specification = makeSpecification(bounds)
+  // Many states of the ensemble share the same step of a server or of the specification, so each is computed once.
+  const stepNode = memoize(keyOf, (node: Node, action: Action) => takeStep(setup, node, action))
+  const stepSpecification = memoize(keyOf, specification.next)
+
+  /** Applies the step of one server to the specification and to the network. */
+  const apply = (state: State, step: NodeStep): Either<Violation, State> => {
+    const { node, outputs, observations, startsElection, violation } = step
+    const server = node.peer.self
+    if (violation !== undefined) return left(violation)
+    const checked = stepSpecification(state.specification, server, observations)
+    if (isLeft(checked)) return checked
+    return right({
+      nodes: state.nodes.toSpliced(server - 1, 1, node),
+      network: outputs.reduce((network, output) => send(network, server, output), state.network),
+      used: startsElection && setup.hasElections ? increment(state.used, 'elections') : state.used,
+      specification: checked.right,
+    })
   }
-  throw new Error('internal error: cannot replay a counterexample from the unreduced search')
+
+  const beforeStart: State = { nodes: [], network: {}, used: NOTHING_USED, specification: specification.initial }
+  return {
+    initial: serversOf(bounds).reduce<Either<Violation, State>>(
+      (state, server) => (isLeft(state) ? state : apply(state.right, startNode(setup, server))),
+      right(beforeStart),
+    ),
+    actionsOf: (state) => actionsOf(bounds, state),
+    next: (state, action) => {
+      const [network, used] = [networkAfter(state, action), increment(state.used, costOf(action))]
+      return apply({ ...state, network, used }, stepNode(nodeOf(state, action.server), action))
+    },
+    isWithinBounds: ({ used }) => used.elections <= (bounds.elections ?? 0),
+    keyOf,
+  }
 }
 
-/**
- * Returns the sets of reductions to try, in order. An injected bug can break the assumptions of a reduction and cause a
- * spurious counterexample. The search then retries with fewer reductions, and finally with none.
- */
-const reductionFallbacks = (reductions: Reductions): readonly Reductions[] => [
-  reductions,
-  {
-    ...reductions,
-    deadVariableProjection: false,
-    subsumption: false,
-    syncWhatIsAwaited: false,
-    syncsAtOnce: false,
-    deadNotifications: false,
-  },
-  noReductions,
-]
+const NOTHING_USED: State['used'] = { transactions: 0, timeouts: 0, restarts: 0, leaderships: 0, elections: 0 }
 
-/** Replays the counterexample, if any, without reductions. Returns undefined if it is spurious. */
-const confirmCounterexample = (
-  setting: Omit<ModelOptions, 'reductions'>,
-  exploration: Exploration,
-): Exploration | undefined => {
-  const { counterexample } = exploration
-  if (counterexample === undefined) return exploration
-  const violation = replay(makeModel({ ...setting, reductions: noReductions }), counterexample.path)
-  return violation === undefined ? undefined : { ...exploration, counterexample: { ...counterexample, violation } }
-}
+const increment = (used: State['used'], cost: Cost | undefined): State['used'] =>
+  cost === undefined ? used : { ...used, [cost]: used[cost] + 1 }

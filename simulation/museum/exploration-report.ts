@@ -1,20 +1,22 @@
 /** Formats the shortest counterexample that exploration finds for a bug. */
-import { wrapIndented, wrapNumbered, wrap } from '../reports/columns.js'
 import { messagePredicates } from '../../spec/messages.js'
-import { serversOf, showBounds } from '../exploration/system/bounds.js'
-import type { Bounds } from '../exploration/system/bounds.js'
-import type { Exploration, ExplorationCounterexample } from '../exploration/explore.js'
-import { showTransition } from '../exploration/system/counterexample.js'
+import type { ServerId } from '../../src/core/configuration.js'
+import type { QuorumMessage } from '../../src/core/message.js'
+import * as Zxids from '../../src/core/zxid.js'
+import type { Bounds } from '../exploration/bounds.js'
+import { serversOf, showBounds } from '../exploration/bounds.js'
+import type { Exploration } from '../exploration/explore.js'
+import type { Action } from '../exploration/node.js'
+import type { Counterexample } from '../exploration/search.js'
+import { showAction } from '../exploration/trace.js'
+import { claimOf, describeClaim } from '../refinement/messages.js'
+import type { Violation } from '../refinement/violation.js'
+import { wrapIndented, wrapNumbered, wrap } from '../reports/columns.js'
 import type { Bug } from './bug.js'
 import { describeCheck } from './checks.js'
 import { REFINEMENT } from './counterexample.js'
 import type { Detectable } from './exploration-targets.js'
 import { headerLines, violationLines } from './report.js'
-import type { ServerId } from '../../src/core/configuration.js'
-import type { QuorumMessage } from '../../src/core/message.js'
-import * as Zxids from '../../src/core/zxid.js'
-import type { Transition } from '../exploration/system/transition.js'
-import { claimOf, describeClaim } from '../refinement/messages.js'
 
 const MESSAGE_REQUIREMENT = 'A message may be sent only when its precondition holds (spec/messages.ts).'
 
@@ -46,9 +48,7 @@ export const renderExplorationReport = (
     ...violationLines(violation.what),
     '',
     ...wrap(`Trace with ${showBounds(bounds)}${showWindow(bounds)}`),
-    ...path.flatMap((transition, index) =>
-      wrapNumbered(`${String(index + 1).padStart(4)}. ${showTransition(transition)}`),
-    ),
+    ...path.flatMap((action, index) => wrapNumbered(`${String(index + 1).padStart(4)}. ${showAction(action)}`)),
     '',
     ...wrap(SHORTEST),
     '',
@@ -63,29 +63,32 @@ const showWindow = ({ window }: Bounds): string => (window === undefined ? '' : 
  * Returns Mermaid source. Arrows show arriving messages, notes show local steps, and crosses show closed
  * connections.
  */
-const sequenceDiagram = (servers: readonly ServerId[], { violation, path }: ExplorationCounterexample): string => {
+const sequenceDiagram = (
+  servers: readonly ServerId[],
+  { violation, path }: Counterexample<Action, Violation>,
+): string => {
   const [first = 1] = servers
   const all = servers.length === 1 ? `S${first}` : `S${first},S${servers.at(-1) ?? first}`
   return [
     'sequenceDiagram',
     ...servers.map((server) => `  participant S${server}`),
-    ...path.map((transition) => `  ${diagramLineOf(transition)}`),
+    ...path.map((action) => `  ${diagramLineOf(action)}`),
     `  Note over ${all}: VIOLATED ${violation.id}`,
   ].join('\n')
 }
 
-/** Returns the Mermaid line for one transition: an arrow between two servers, or else a note over one server. */
-const diagramLineOf = (transition: Transition): string => {
-  const { server } = transition
-  if (transition.kind === 'Drop') return `S${server}--xS${transition.learner}: closes the connection`
-  if (transition.kind === 'Lost') return `S${transition.from}--xS${server}: connection lost`
-  if (transition.kind === 'Arrive') {
-    const { from, item } = transition
-    if (item.kind === 'Open') return `S${from}-->>S${server}: connects`
-    if (item.kind === 'Closed') return `S${from}--xS${server}: connection closed`
-    if (item.kind === 'Message') return `S${from}->>S${server}: ${labelOf(item.message)}`
+/** Returns the Mermaid line for one action: an arrow between two servers, or else a note over one server. */
+const diagramLineOf = (action: Action): string => {
+  const { server } = action
+  if (action.kind === 'Drop') return `S${server}--xS${action.learner}: closes the connection`
+  if (action.kind === 'Lose') return `S${action.event.from}--xS${server}: connection lost`
+  if (action.kind === 'Arrive') {
+    const { event } = action
+    if (event.kind === 'Connected') return `S${event.from}-->>S${server}: connects`
+    if (event.kind === 'Disconnected') return `S${event.from}--xS${server}: connection closed`
+    if (event.kind === 'Received') return `S${event.from}->>S${server}: ${labelOf(event.message)}`
   }
-  return `Note over S${server}: ${withoutSubject(showTransition(transition))}`
+  return `Note over S${server}: ${withoutSubject(showAction(action))}`
 }
 
 /**

@@ -1,7 +1,13 @@
 /** The smallest exploration bounds that expose each bug, or the reason why exploration cannot detect it. */
-import type { Bounds } from '../exploration/system/bounds.js'
-import { boundsOf } from '../exploration/system/bounds.js'
 import type { FaultName } from '../bugs/catalogue.js'
+import { faults } from '../bugs/catalogue.js'
+import { noFault } from '../bugs/fault.js'
+import type { Bounds, GivenBounds } from '../exploration/bounds.js'
+import { boundsOf } from '../exploration/bounds.js'
+import type { Exploration } from '../exploration/explore.js'
+import { explore } from '../exploration/explore.js'
+import type { Progress } from '../exploration/search.js'
+import type { Bug } from './bug.js'
 import type { CatalogueId } from './catalogue.js'
 
 export interface Detectable {
@@ -26,29 +32,23 @@ export interface Undetectable {
 
 export type ExplorationTarget = Detectable | Undetectable
 
-/** Omitted counts default to zero. The exception is the number of leadership attempts, which `boundsOf` computes. */
-type PartialBounds = Pick<Bounds, 'servers'> & Partial<Bounds>
-
 /**
  * Describes a bug that violates `check` after `steps` steps within the given bounds. `fault` optionally names a simpler
  * version of the bug to inject.
  */
-const detectable = (within: PartialBounds, check: string, steps: number, fault?: FaultName): Detectable => {
-  const none = { transactions: 0, timeouts: 0, restarts: 0 }
-  return {
-    kind: 'Detectable',
-    bounds: { ...boundsOf({ ...none, ...within }), ...within },
-    check,
-    steps,
-    ...(fault === undefined ? {} : { fault }),
-  }
-}
+const detectable = (within: GivenBounds, check: string, steps: number, fault?: FaultName): Detectable => ({
+  kind: 'Detectable',
+  bounds: boundsOf(within),
+  check,
+  steps,
+  ...(fault === undefined ? {} : { fault }),
+})
 
 const undetectable = (reason: string): Undetectable => ({ kind: 'Undetectable', reason })
 
 export const explorationTargets: Readonly<Record<CatalogueId, ExplorationTarget>> = {
   'ZK-335': detectable({ servers: 2, timeouts: 1 }, 'receiveAckEpoch', 18),
-  'ZK-1154': detectable({ servers: 3, transactions: 2, timeouts: 1 }, 'sendDiff', 43),
+  'ZK-1154': undetectable('the bug needs three servers and a change of leader, which is too large to explore'),
   'ZK-1156': detectable({ servers: 2, transactions: 2, timeouts: 1 }, 'applyTrunc', 32),
   'ZK-962': detectable({ servers: 3, transactions: 1 }, 'adopt', 29),
   'ZK-790': detectable({ servers: 2, timeouts: 1 }, 'universe', 14),
@@ -57,12 +57,8 @@ export const explorationTargets: Readonly<Record<CatalogueId, ExplorationTarget>
   'ZK-1277': detectable({ servers: 1, transactions: 2 }, 'universe', 5, 'zxid counter overflows after one transaction'),
   'ZK-1319': detectable({ servers: 2, transactions: 1, restarts: 1 }, 'adopt', 28),
   'ZK-1367': undetectable('only the core is explored, and sessions are handled by the service layer'),
-  'ZK-1419': detectable(
-    { servers: 2, transactions: 1, timeouts: 1, restarts: 1, elections: 6, leaderships: 5 },
-    'ELEC-3',
-    38,
-  ),
-  'ZK-1514': detectable({ servers: 3, timeouts: 1, elections: 4, leaderships: 3 }, 'ELEC-7', 13),
+  'ZK-1419': detectable({ servers: 2, transactions: 1, timeouts: 1, restarts: 1, elections: 6 }, 'ELEC-3', 38),
+  'ZK-1514': undetectable('the bug needs two real elections among three servers, which is too large to explore'),
   'ZK-2959': detectable({ servers: 2, observers: 1 }, 'startEpoch', 8),
   'ZK-1551': detectable({ servers: 1, transactions: 2, observers: 1 }, 'log', 20),
   'ZK-2845': detectable({ servers: 2, transactions: 1, timeouts: 1 }, 'connect', 23),
@@ -74,7 +70,7 @@ export const explorationTargets: Readonly<Record<CatalogueId, ExplorationTarget>
     29,
     'learner acknowledges NEWLEADER before its snapshot is durable',
   ),
-  'ZK-2354': detectable({ servers: 3, transactions: 1, restarts: 1 }, 'fatal', 31),
+  'ZK-2354': undetectable('the bug needs three servers and a restart, which is too large to explore'),
   'ZK-2846': undetectable('the bug needs three epochs and three transactions, which is too large to explore'),
   'ZK-4925': undetectable('the bug needs two lagging servers and a new leader, which is too large to explore'),
   'promise-answered-early': detectable({ servers: 2 }, 'ACKEPOCH', 6),
@@ -87,3 +83,10 @@ export const explorationTargets: Readonly<Record<CatalogueId, ExplorationTarget>
   'older-epoch-accepted': detectable({ servers: 2, timeouts: 1 }, 'ACKEPOCH', 18),
   'window-ignored': detectable({ servers: 3, transactions: 1, window: 0 }, 'adopt', 29),
 }
+
+/** Explores the target's bounds with its bug. The search ends early if `shouldContinue` returns false. */
+export const exploreBug = (
+  { variation }: Bug,
+  { bounds, fault }: Detectable,
+  shouldContinue?: (progress: Progress) => boolean,
+): Exploration => explore(bounds, { ...noFault, ...(fault === undefined ? variation : faults[fault]) }, shouldContinue)

@@ -11,12 +11,6 @@ export interface ConfigurationTable {
   readonly idOf: (transaction: number) => number
   /** Records that the transaction proposes a configuration with these quorums. */
   readonly define: (transaction: number, system: QuorumSystem) => void
-  /**
-   * Undoes `define`. An element cannot be removed, so the configuration gets the version `spare`, which no run
-   * proposes. That violates the axioms about versions, but no history contains such a configuration. Only the explorer
-   * needs this, because it switches between runs.
-   */
-  readonly undefine: (transaction: number, spare: number) => void
   /** Records which configurations a new element of the sort `quorum` has a quorum of. */
   readonly addQuorum: (quorum: number, members: readonly ServerId[]) => void
 }
@@ -49,12 +43,6 @@ export const makeConfigurationTable = (
       setRelation(structure, reconfigures.symbol, [transaction], true)
       systems.set(id, system)
       for (const [quorum, members] of quorums) relate(quorum, members, id, system)
-    },
-    undefine: (transaction, spare) => {
-      assign(structure, version.symbol, [idOf(transaction)], spare)
-      setRelation(structure, reconfigures.symbol, [transaction], false)
-      systems.delete(idOf(transaction))
-      for (const quorum of quorums.keys()) setRelation(structure, quorumOf.symbol, [quorum, idOf(transaction)], false)
     },
     addQuorum: (quorum, members) => {
       quorums.set(quorum, members)

@@ -28,8 +28,6 @@ export interface ConfigurationTracker {
   readonly proposed: (server: ServerId, zxid: Zxid, configuration: Configuration) => void
   /** Checks that the server may activate the configuration (RECFG-5, RECFG-9). */
   readonly activated: (server: ServerId, configuration: Configuration) => void
-  /** Replaces the recorded reconfigurations, given in zxid order. The explorer calls this when it switches states. */
-  readonly load: (proposed: readonly Configuration[]) => void
 }
 
 /** The parts of the abstract system that the tracker uses. */
@@ -102,10 +100,6 @@ class Tracker implements ConfigurationTracker {
     }
     // A version e:0 only relabels the initial configuration, so it does not count as a reconfiguration.
     if (!Zxids.isNewLeaderZxid(configuration.version)) this.count(reconfigurationSituations.activated)
-  }
-
-  load(proposed: readonly Configuration[]): void {
-    this.known = proposed
   }
 
   /** Returns whether `relation(...first, t)` holds for the transaction t that proposed the configuration. */

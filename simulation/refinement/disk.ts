@@ -7,7 +7,7 @@
  * An *observation* is a fact about a server that the refinement check compares with the specification. The *abstract
  * log* is the server's log in that specification.
  */
-import type { Configuration, ServerId } from '../../src/core/configuration.js'
+import type { ServerId } from '../../src/core/configuration.js'
 import type { Durable, DurableState } from '../../src/core/effect.js'
 import * as Sequences from '../../src/core/sequence.js'
 import type { Zxid } from '../../src/core/zxid.js'
@@ -18,8 +18,6 @@ import type { Context } from './observe.js'
 /** An unsynced write, with the epoch and the leader under which it was issued. */
 export interface PendingWrite<T> extends Context {
   readonly durable: Durable<T>
-  /** The active configuration in a snapshot. Present only with reconfiguration. */
-  readonly snapshotConfiguration?: Configuration
 }
 
 export interface Storage<T> {
@@ -40,10 +38,7 @@ export const emptyDisk: DurableState<never> = {
 }
 
 /** Returns the disk contents after one write becomes durable. Equal contents get an equal memory layout. */
-export const applyWrite = <T>(
-  disk: DurableState<T>,
-  { durable, snapshotConfiguration = disk.configuration }: Omit<PendingWrite<T>, keyof Context>,
-): DurableState<T> => {
+export const applyWrite = <T>(disk: DurableState<T>, durable: Durable<T>): DurableState<T> => {
   switch (durable.kind) {
     case 'AcceptedEpoch':
       return { ...disk, acceptedEpoch: durable.epoch }
@@ -58,12 +53,7 @@ export const applyWrite = <T>(
       return { ...disk, base, entries: Sequences.fromArray(kept) }
     }
     case 'Snapshot':
-      return {
-        ...disk,
-        base: durable.zxid,
-        entries: Sequences.fromArray(durable.entries),
-        ...(snapshotConfiguration === undefined ? {} : { configuration: snapshotConfiguration }),
-      }
+      return { ...disk, base: durable.zxid, entries: Sequences.fromArray(durable.entries) }
     case 'Configuration':
       return { ...disk, configuration: durable.configuration }
   }
@@ -101,7 +91,7 @@ export const issueWrite = <T>({ disk, writes }: Storage<T>, write: PendingWrite<
 
 /** Completes the oldest write. If a crash interrupts an append, `write` has only the entries that survive. */
 export const completeWrite = <T>(server: ServerId, storage: Storage<T>, write: PendingWrite<T>): StorageStep<T> => {
-  const next = { disk: applyWrite(storage.disk, write), writes: storage.writes.slice(1) }
+  const next = { disk: applyWrite(storage.disk, write.durable), writes: storage.writes.slice(1) }
   // If this write held back the appends behind it, they join the log now.
   const released = visibleCount(storage.writes) === 0 ? observeAppends(next, 0) : []
   return { ...next, observations: [...observeDurable(server, write, next.disk), ...released] }

@@ -1,4 +1,4 @@
-/** Formats messages and configurations for counterexamples and reports. */
+/** Formats messages for counterexamples and reports. */
 import type { Configuration, ServerId } from '../../src/core/configuration.js'
 import type { QuorumMessage } from '../../src/core/message.js'
 import { votersOf } from '../../src/core/quorum.js'
@@ -36,11 +36,11 @@ const withConfiguration = (configuration: Configuration | undefined): string =>
   configuration === undefined ? '' : ` with configuration ${showConfiguration(configuration)}`
 
 /** Returns a text such as `1:2 (voters 1 and 3)`. */
-export const showConfiguration = ({ version, quorums }: Configuration): string => {
+const showConfiguration = ({ version, quorums }: Configuration): string => {
   const voters = votersOf(quorums)
   return `${Zxids.show(version)} (${voters.length === 1 ? 'voter' : 'voters'} ${showServers(voters)})`
 }
 
 /** Returns a text such as `1, 2 and 3`. */
-export const showServers = (servers: readonly ServerId[]): string =>
+const showServers = (servers: readonly ServerId[]): string =>
   servers.length <= 1 ? servers.join() : `${servers.slice(0, -1).join(', ')} and ${servers.at(-1) ?? ''}`

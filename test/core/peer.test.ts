@@ -1,6 +1,6 @@
 /** Tests of `step`: startup, role changes, stale write completions and arbitrary events. */
+import { inspect } from 'node:util'
 import { describe, expect, it } from 'vitest'
-import { serialize } from '../../simulation/exploration/engine/intern.js'
 import { initial } from '../../src/core/peer.js'
 import type { Premises } from '../../src/core/rules.js'
 import { rules } from '../../src/core/rules.js'
@@ -171,7 +171,7 @@ describe('arbitrary events', () => {
       const event = randomEvent(random, before.nextToken, before)
       subject.on(event)
       const fault = event.kind === 'Started' ? undefined : findViolation(before, subject)
-      if (fault !== undefined) return `${fault}, after ${serialize(event)}`
+      if (fault !== undefined) return `${fault}, after ${inspect(event, { depth: null })}`
     }
     return undefined
   }

@@ -56,11 +56,6 @@ type Check =
   /** The full run executes the command as it is. The gate appends `more`, which reduces its size. */
   | { readonly kind: 'sample'; readonly more: string }
   /**
-   * This test runs a shortened form of the command, which exits with 3. `more` holds the extra arguments that shorten
-   * it. `by` names the test file that runs the full command.
-   */
-  | { readonly kind: 'begin'; readonly more: string; readonly by: string; readonly evidence: string }
-  /**
    * Another file tests the command, because the command is slow or writes files. `by` names that file, and `evidence`
    * is text that the file must contain.
    */
@@ -152,19 +147,8 @@ const checks: Readonly<Record<string, Check>> = {
     evidence: 'docs/exercises.md',
   },
   'zab explore --servers 2 --transactions 1 --timeouts 1': { kind: 'run' },
-  'zab explore --progress --transactions 0': { kind: 'run' },
-  "zab explore --progress --bug 'leader waits for every voter'": {
-    kind: 'elsewhere',
-    by: 'test/tools/cli/explore/command.test.ts',
-    evidence: "['--progress', '--bug', 'leader waits for every voter']",
-  },
-  'zab explore --servers 1 --observers 1 --transactions 2 --timeouts 1 --restarts 1 --window 0': { kind: 'run' },
-  'zab explore --servers 2 --joiners 1 --reconfigurations 1 --transactions 0 --timeouts 0 --restarts 0': {
-    kind: 'begin',
-    more: '--max-states 1000',
-    by: 'test/simulation/exploration/reconfiguration.test.ts',
-    evidence: '[[2, 1, 1, 0, 0, 0], 44_885]',
-  },
+  'zab explore --window 0': { kind: 'run' },
+  'zab explore --servers 2 --timeouts 1 --election fast': { kind: 'run' },
   'zab check history docs/examples/history.ndjson': { kind: 'run' },
   'python3 docs/findings/reproduce.py lost-writes': finding('lost_writes=50'),
   'python3 docs/findings/reproduce.py lost-writes --set snapshotSizeFactor=-1': finding('lost_writes=0'),
@@ -186,7 +170,7 @@ const checks: Readonly<Record<string, Check>> = {
     by: 'test/docs/exercises.test.ts',
     evidence: 'docs/exercises.md',
   },
-  'zab explore --servers 2 --transactions 1 --timeouts 0 --restarts 1': {
+  'zab explore --servers 2 --transactions 1 --restarts 1': {
     kind: 'elsewhere',
     by: 'test/docs/exercises.test.ts',
     evidence: 'docs/exercises.md',
@@ -312,12 +296,6 @@ describe('documented commands', () => {
       case 'sample': {
         const { status, output } = run(sized(`${command} ${check.more}`, command))
         expect(status, output).toBe(0)
-        return
-      }
-      case 'begin': {
-        const { status, output } = run(`${command} ${check.more}`)
-        expect(status, output).toBe(3)
-        expect(read(check.by)).toContain(check.evidence)
         return
       }
       case 'elsewhere':

@@ -2,8 +2,8 @@
  * Tests extreme values for every numeric message field in every role and phase. Durable state must stay within its
  * bounds, votes must have valid epochs (EDGE-2), and elections must still finish.
  */
+import { inspect } from 'node:util'
 import { describe, expect, it } from 'vitest'
-import { serialize } from '../../simulation/exploration/engine/intern.js'
 import type { Event } from '../../src/core/event.js'
 import { lastZxid } from '../../src/core/history.js'
 import type { ConnectionSide, Notification, QuorumMessage } from '../../src/core/message.js'
@@ -184,7 +184,7 @@ const run = (step: StepFunction): readonly string[] =>
       const server = situation(step)
       const before = server.peer
       const wrong = findViolation(before, server.on(event).syncs().peer)
-      return wrong === undefined ? [] : [`${name}: ${wrong}: ${serialize(event)}`]
+      return wrong === undefined ? [] : [`${name}: ${wrong}: ${inspect(event, { depth: null })}`]
     })
   })
 
@@ -209,7 +209,7 @@ describe('extreme values in messages', () => {
         .filter((event) => event.kind === 'Notified' || (event.kind === 'Received' && event.side === 'learner'))
         .flatMap((event) => {
           const server = situation(checkedStep).on(event).syncs()
-          return server.role === 'Stopped' ? [`${name}: ${serialize(event)}`] : []
+          return server.role === 'Stopped' ? [`${name}: ${inspect(event, { depth: null })}`] : []
         }),
     )
     expect(stuck).toEqual([])

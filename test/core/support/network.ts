@@ -3,8 +3,8 @@
  * simulator's world instead (simulation.ts).
  *
  * Neither of the other ensembles can run these scripts. The world runs whole servers, whose sessions use up zxids and
- * whose timers fire on their own. The explorer's host (simulation/exploration/system/node-step.ts) discards timers and
- * deliveries, and erases the successor of an outgoing leader. The scripts assert all of these.
+ * whose timers fire on their own. The explorer's host (simulation/exploration/node.ts) discards timers and deliveries,
+ * and has no reconfiguration. The scripts assert all of these.
  */
 import { emptyDisk, ensembleOf } from './server.js'
 import type { CoreHooks } from '../../../simulation/refinement/core-hooks.js'
@@ -182,7 +182,7 @@ export class Network {
     const last = synced[synced.length - 1]
     if (last === undefined) return false
     for (const { durable } of synced) {
-      node.disk = applyWrite(node.disk, { durable })
+      node.disk = applyWrite(node.disk, durable)
       if (durable.kind === 'Snapshot') node.disk = this.withSnapshot(node.disk, durable.zxid)
       this.hooks?.synced(id, durable)
     }

@@ -5,10 +5,9 @@ import type { FaultName } from '../../../simulation/bugs/catalogue.js'
 import { faults } from '../../../simulation/bugs/catalogue.js'
 import type { Fault } from '../../../simulation/bugs/fault.js'
 import { noFault } from '../../../simulation/bugs/fault.js'
+import type { GivenBounds } from '../../../simulation/exploration/bounds.js'
+import { boundsOf } from '../../../simulation/exploration/bounds.js'
 import { explore } from '../../../simulation/exploration/explore.js'
-import { noReductions } from '../../../simulation/exploration/reductions.js'
-import type { Bounds } from '../../../simulation/exploration/system/bounds.js'
-import { boundsOf } from '../../../simulation/exploration/system/bounds.js'
 import type { FuzzTarget } from '../../../simulation/fuzzing/execute.js'
 import { makeExecutor } from '../../../simulation/fuzzing/execute.js'
 import { subjectOf } from '../../../simulation/fuzzing/subject.js'
@@ -17,9 +16,6 @@ import { catalogue } from '../../../simulation/museum/catalogue.js'
 import type { WorkloadName } from '../../../simulation/schedules/workloads/workloads.js'
 import { drawCommands } from '../../../simulation/schedules/workloads/workloads.js'
 import type { PlainOptions } from '../../../simulation/world/options.js'
-
-/** The numbers of transactions, timeouts and restarts default to zero. */
-type SmallBounds = Pick<Bounds, 'servers'> & Partial<Bounds>
 
 interface Setting {
   /** Options in addition to three voters and three clients. */
@@ -46,26 +42,16 @@ const museum =
     })
   }
 
-const MAX_STATES = 1_000_000
-
-const exploreWithin = (bounds: SmallBounds, fault: Fault) =>
-  explore({
-    ...fault,
-    bounds: { ...boundsOf({ transactions: 0, timeouts: 0, restarts: 0, ...bounds }), ...bounds },
-    reductions: noReductions,
-    maxStates: MAX_STATES,
-  })
-
 /** The explorer finds the fault within the bounds. `check` is the id of the check that fails. */
 const explored =
-  (check: string, bounds: SmallBounds): Detection =>
+  (check: string, bounds: GivenBounds): Detection =>
   (fault) => {
     it(`fails ${check} in the explorer`, () => {
-      expect(exploreWithin(bounds, fault).counterexample?.violation.id).toBe(check)
+      expect(explore(boundsOf(bounds), fault).counterexample?.violation.id).toBe(check)
     })
 
     it('is the only cause of a violation within these bounds', { tags: 'full' }, () => {
-      expect(exploreWithin(bounds, noFault).verdict).toBe('Held')
+      expect(explore(boundsOf(bounds), noFault).verdict).toBe('Held')
     })
   }
 

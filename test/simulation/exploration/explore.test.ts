@@ -1,149 +1,119 @@
-/** Explores small ensembles exhaustively to test state counts, reductions and bug detection. */
+/**
+ * Explores small ensembles with the correct core. A different number of states means that the core or the explorer has
+ * changed its behaviour, so find the cause before you update it. test/simulation/bugs and test/simulation/museum inject
+ * the bugs that the explorer must find.
+ */
+import type { Either } from 'fp-ts/lib/Either.js'
+import { isLeft, isRight, left } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
-import { boundsOf } from '../../../simulation/exploration/system/bounds.js'
-import type { Reductions } from '../../../simulation/exploration/reductions.js'
-import { allReductions, noReductions } from '../../../simulation/exploration/reductions.js'
-import type { Exploration } from '../../../simulation/exploration/explore.js'
-import { explore } from '../../../simulation/exploration/explore.js'
-import { showCounterexample } from '../../../simulation/exploration/system/counterexample.js'
 import type { Fault } from '../../../simulation/bugs/fault.js'
-import { noFault } from '../../../simulation/bugs/fault.js'
-import { rules } from '../../../src/core/rules.js'
-import { captureOutput } from '../../support/run-command.js'
-import { mentioning } from '../../support/messages.js'
-import { checkCounts, smallCounts } from './counts/counts.js'
-import type { BugCase } from './pinned.js'
-import { faultOf, itCounts, itFinds } from './pinned.js'
-import { sized } from '../../support/campaign.js'
+import { noFault, patchCore, withPremises } from '../../../simulation/bugs/fault.js'
+import type { State } from '../../../simulation/exploration/actions.js'
+import { nodeOf } from '../../../simulation/exploration/actions.js'
+import type { Bounds, GivenBounds } from '../../../simulation/exploration/bounds.js'
+import { boundsOf } from '../../../simulation/exploration/bounds.js'
+import { explore, modelOf } from '../../../simulation/exploration/explore.js'
+import type { Action } from '../../../simulation/exploration/node.js'
+import { search } from '../../../simulation/exploration/search.js'
+import { catalogue } from '../../../simulation/museum/catalogue.js'
+import { step } from '../../../src/core/peer.js'
+import { inFullRun } from '../../support/campaign.js'
 
-/** Servers, transactions, timeouts, restarts. */
-type BoundsTuple = readonly [number, number, number, number]
+/** Returns the distinct contents of the servers' disks in all reachable states. */
+const reachableDisks = (bounds: Bounds): ReadonlySet<string> => {
+  const model = modelOf(bounds, noFault)
+  const found = new Set<string>()
+  const actionsOf = (state: State): readonly Action[] => {
+    found.add(JSON.stringify(state.nodes.map(({ disk }) => disk)))
+    return model.actionsOf(state)
+  }
+  expect(search({ ...model, actionsOf }, () => true).verdict).toBe('Held')
+  return found
+}
 
-const run = (
-  [servers, transactions, timeouts, restarts]: BoundsTuple,
-  reductions: Reductions,
-  fault: Fault = noFault,
-  maxStates = 1_000_000,
-): Exploration =>
-  explore({
-    bounds: boundsOf({ servers, transactions, timeouts, restarts }),
-    ...fault,
-    reductions,
-    maxStates,
+describe('the correct core', () => {
+  it('has four states with one server: looking, elected, with acceptedEpoch and with currentEpoch', () => {
+    expect(explore(boundsOf({ servers: 1 }), noFault)).toEqual({ verdict: 'Held', states: 4, transitions: 3, depth: 3 })
   })
 
-const bugsFound: readonly BugCase<BoundsTuple>[] = [
-  ['ZK-1291', [2, 1, 0, 0], 'LEADERINFO', 4],
-  ['ZK-3911', [2, 1, 0, 0], 'ACK of NEWLEADER', 11],
-  ['ZK-1282', [2, 1, 0, 0], 'ACK of NEWLEADER', 11],
-  ['ZK-335', [2, 1, 1, 0], 'receiveAckEpoch', 19],
-  ['ZK-4643', [2, 1, 1, 0], 'adopt', 32],
-  ['ZK-1319', [2, 1, 1, 0], 'adopt', 30],
-  ['commit-without-quorum', [2, 1, 0, 0], 'commit', 15],
-  ['established-without-quorum', [2, 1, 0, 0], 'establish', 9],
-  ['discovery-without-quorum', [2, 1, 0, 0], 'startEpoch', 2],
-  ['promise-answered-early', [2, 1, 0, 0], 'ACKEPOCH', 6],
-  ['entry-acknowledged-early', [2, 1, 0, 0], 'acknowledge', 14],
-  ['leader-epoch-not-stored', [2, 1, 0, 0], 'NEWLEADER', 8],
-  ['older-epoch-accepted', [2, 1, 1, 0], 'ACKEPOCH', 18],
-]
-
-describe('exhaustive search', () => {
-  const counts: readonly (readonly [BoundsTuple, number, number])[] = [
-    [[1, 2, 1, 1], 734, 317],
-    [[2, 2, 0, 0], 251, 53],
-    [[2, 1, 1, 0], 10_097, 525],
-    [[2, 1, 0, 1], 12_281, 503],
-    [[2, 2, 1, 0], 97_721, 1427],
-    [[2, 2, 0, 1], 135_461, 1475],
-    [[3, 1, 0, 0], 7909, 290],
-  ]
-  itCounts<BoundsTuple>(run, counts, smallCounts)
-
-  it('visits 26122 reduced states with bounds (3,1,1,0) if the leader must send snapshots', { tags: 'full' }, () => {
-    const bounds = { ...boundsOf({ servers: 3, transactions: 1, timeouts: 1, restarts: 0 }), window: 0 }
-    const { verdict, states, reductions } = explore({ bounds, rules, reductions: allReductions, maxStates: 100_000 })
-    expect([verdict, states, reductions]).toEqual(['Held', 26_122, allReductions])
+  it.each<readonly [GivenBounds, number]>([
+    [{ servers: 1, transactions: 2, timeouts: 1, restarts: 1 }, 734],
+    [{ servers: 2, transactions: 1, timeouts: 1 }, 10_097],
+    [{ servers: 2, transactions: 1, restarts: 1 }, 12_281],
+    [{ servers: 3, transactions: 1 }, 7909],
+    [{ servers: 3, transactions: 1, window: 0 }, 7885],
+    [{ servers: 2, transactions: 1, timeouts: 1, elections: 4 }, 2087],
+    [{ servers: 2, transactions: 1, restarts: 1, elections: 4 }, 2928],
+    ...inFullRun(
+      [{ servers: 1, observers: 1, transactions: 2, restarts: 1, window: 0 }, 21_768],
+      [{ servers: 2, transactions: 2, timeouts: 1 }, 97_721],
+      [{ servers: 2, transactions: 2, restarts: 1 }, 135_461],
+      [{ servers: 2, transactions: 2, timeouts: 1, elections: 4 }, 11_137],
+      [{ servers: 2, transactions: 2, restarts: 1, elections: 4 }, 19_566],
+    ),
+  ])('follows the protocol within %o, in %i states', (given, states) => {
+    expect(explore(boundsOf(given), noFault)).toMatchObject({ verdict: 'Held', states })
   })
 
-  it('matches the hand-computed states, transitions and depth of the smallest model', () => {
-    // A single server is elected, persists acceptedEpoch, and then persists currentEpoch.
-    const { states, transitions, depth, queue } = run([1, 0, 0, 0], noReductions)
-    expect({ states, transitions, depth, queue }).toEqual({ states: 4, transitions: 3, depth: 3, queue: 0 })
-  })
-
-  it('is deterministic', () => {
-    expect(run([2, 1, 1, 0], allReductions)).toEqual(run([2, 1, 1, 0], allReductions))
+  it('still follows the protocol if unanimous elections wait for a better vote, which is harmless', () => {
+    const waiting: Fault = { rules: withPremises({ 'ELEC-5.unanimous': () => false }) }
+    expect(explore(boundsOf({ servers: 2, transactions: 1, elections: 2 }), waiting).verdict).toBe('Held')
   })
 })
 
-describe('checkCounts', () => {
-  it.each([
-    { outcome: 'an equal count', states: 4, options: [], status: 0 },
-    { outcome: 'a different count', states: 5, options: [], status: 1 },
-    { outcome: 'an unfinished run', states: 2, options: ['--max-states', '2'], status: 3 },
-  ])('returns $status for $outcome', async ({ states, options, status }) => {
-    const result = await captureOutput(async () =>
-      checkCounts([[[1, 0, 0, 0], states]], ['--no-reductions', ...options]),
-    )
-    expect(result.status).toBe(status)
+describe('the model', () => {
+  it('lets a crash tear an append of several entries', () => {
+    const model = modelOf(boundsOf({ servers: 1, observers: 1, transactions: 2, restarts: 1 }), noFault)
+    // The first torn append counts as a violation, so that the search returns the disk that it leaves.
+    const next = (state: State, action: Action): Either<unknown, State> => {
+      const result = model.next(state, action)
+      const isTorn = action.kind === 'Crash' && action.entries > 0
+      return isTorn && isRight(result) ? left(nodeOf(result.right, action.server).disk) : result
+    }
+    const { counterexample } = search({ ...model, next }, () => true)
+    expect(counterexample?.path.at(-1)).toMatchObject({ kind: 'Crash', server: 2, entries: 1 })
+    expect(counterexample?.violation).toMatchObject({ entries: { length: 1 } })
+  })
+
+  it('reaches with the election oracle every set of disks that the real election reaches, and more (ELEC-12)', () => {
+    const given = { servers: 2, transactions: 1, timeouts: 1 }
+    const elected = reachableDisks(boundsOf({ ...given, elections: 4 }))
+    const chosen = reachableDisks(boundsOf(given))
+    expect([...elected].filter((text) => !chosen.has(text))).toEqual([])
+    expect(elected.size).toBeLessThan(chosen.size)
+  })
+
+  it('reports a violation at startup with an empty path', () => {
+    const failing = patchCore((config, peer, event) => ({
+      ...step(config, peer, event),
+      effects: [{ kind: 'Fatal', reason: 'injected' }],
+    }))
+    const { counterexample } = explore(boundsOf({ servers: 1 }), failing)
+    expect(counterexample).toMatchObject({ violation: { id: 'fatal' }, path: [] })
   })
 })
 
-describe('individual reductions', () => {
-  const names = [
-    'syncWhatIsAwaited',
-    'syncsAtOnce',
-    'invisibleArrivalsFirst',
-    'deadVariableProjection',
-    'subsumption',
-    'symmetry',
-  ] as const
-  const [transactions, unreducedStates] = [sized(1, 2), sized(10_097, 97_721)]
-  for (const name of names)
-    it(`${name} reduces the state count and preserves the verdicts`, () => {
-      const alone = { ...noReductions, [name]: true }
-      const held = run([2, transactions, 1, 0], alone)
-      expect(held.verdict).toBe('Held')
-      expect(held.states).toBeLessThan(unreducedStates)
-      for (const [id, bounds] of bugsFound)
-        if (bounds[0] === 2) expect([id, run(bounds, alone, faultOf(id)).verdict]).toEqual([id, 'Violated'])
-    })
-})
+describe('the real election among three servers', () => {
+  /** Searches four steps deep, from the state in which server 3 has won the first election and timed out. */
+  const afterFirstElection = (fault: Fault) => {
+    const model = modelOf(boundsOf({ servers: 3, timeouts: 1, elections: 4 }), fault)
+    const receive = (server: number, from: number) => ({ kind: 'Arrive', server, channel: `voter ${from} ${server}` })
+    const prefix = [
+      ...[1, 2].flatMap((server) => [receive(server, 3), { kind: 'Finalize', server }]),
+      ...[1, 1, 2, 2].map((from) => receive(3, from)),
+      { kind: 'TimeOut', server: 3 },
+    ]
+    const initial = prefix.reduce((state, wanted) => {
+      if (isLeft(state)) return state
+      const action = model.actionsOf(state.right).find((each) => expect.objectContaining(wanted).asymmetricMatch(each))
+      return model.next(state.right, action ?? expect.fail(`${JSON.stringify(wanted)} is not enabled`))
+    }, model.initial)
+    return search({ ...model, initial }, ({ depth }) => depth < 4)
+  }
 
-describe('bug detection', () => {
-  itFinds(run, bugsFound)
-
-  it('formats a counterexample as numbered steps', () => {
-    const { counterexample } = run([2, 0, 0, 0], allReductions, faultOf('ZK-1291'))
-    expect(counterexample === undefined ? [] : showCounterexample(counterexample).split('\n')).toEqual([
-      expect.stringMatching(mentioning('1.', 1)),
-      expect.stringMatching(mentioning('2.', 2)),
-      expect.stringMatching(mentioning('3.', 1, 2)),
-      expect.stringMatching(mentioning('4.', 1, 'FOLLOWERINFO', 0, 2)),
-      expect.stringMatching(mentioning('LEADERINFO', 'DISC-3', 'RECV-1')),
-      expect.stringMatching(mentioning(1, 'LEADERINFO', 1)),
-    ])
-    expect(counterexample?.path).toMatchObject([
-      { kind: 'Lead', server: 1 },
-      { kind: 'Follow', server: 2, leader: 1 },
-      { kind: 'Arrive', server: 1, from: 2 },
-      { kind: 'Arrive', server: 1, from: 2 },
-    ])
-  })
-})
-
-describe('resource limits', () => {
-  it('stop the search at maxStates', () => {
-    const { verdict, states, queue } = run([2, 2, 1, 0], allReductions, noFault, 1000)
-    expect([verdict, states]).toEqual(['Ended', 1000])
-    expect(queue).toBeGreaterThan(0)
-  })
-
-  it('stop the search when shouldContinue returns false', () => {
-    const bounds = boundsOf({ servers: 2, transactions: 1, timeouts: 0, restarts: 0 })
-    const shouldContinue = (): boolean => false
-    const { verdict } = explore({ bounds, rules, reductions: allReductions, maxStates: 1000, shouldContinue })
-    expect(verdict).toBe('Ended')
+  it('exposes a leader that counts the votes of an earlier round (ZK-1514)', () => {
+    const { counterexample } = afterFirstElection({ ...noFault, ...catalogue['ZK-1514'].variation })
+    expect(counterexample).toMatchObject({ violation: { id: 'ELEC-7' }, path: { length: 4 } })
+    expect(afterFirstElection(noFault)).toMatchObject({ verdict: 'Ended', depth: 4 })
   })
 })

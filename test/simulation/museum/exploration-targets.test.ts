@@ -1,19 +1,19 @@
 /**
  * Tests that exploration detects each bug within the recorded bounds, with the recorded violation and trace. The
  * reports must match the files in simulation/museum/shortest, which the explainer shows. Also tests that the bounds are
- * minimal and that the unmodified core passes. Set `ZAB_FULL=1 ZAB_GOLDEN=write` to regenerate the reports.
+ * minimal and that the unmodified core passes. Set `ZAB_GOLDEN=write` to regenerate the reports.
  */
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import type { CatalogueId } from '../../../simulation/museum/catalogue.js'
 import { catalogue } from '../../../simulation/museum/catalogue.js'
-import { exploreBug, exploreWithoutBug } from '../../../simulation/museum/exploration.js'
+import { noFault } from '../../../simulation/bugs/fault.js'
+import { explore } from '../../../simulation/exploration/explore.js'
 import type { Detectable } from '../../../simulation/museum/exploration-targets.js'
-import { explorationTargets } from '../../../simulation/museum/exploration-targets.js'
+import { explorationTargets, exploreBug } from '../../../simulation/museum/exploration-targets.js'
 import { renderExplorationReport } from '../../../simulation/museum/exploration-report.js'
 import { readClauseTitles } from '../../../tools/cli/clauses/clause-files.js'
-import { sampleBugs } from '../../support/museum.js'
 
 const golden = fileURLToPath(new URL('../../../simulation/museum/shortest/', import.meta.url))
 const titles = readClauseTitles()
@@ -24,20 +24,9 @@ const detectable = ids.flatMap((id): readonly (readonly [CatalogueId, Detectable
   return target.kind === 'Detectable' ? [[id, target]] : []
 })
 
-/** Excludes three servers with faults, because that state space is too large to explore repeatedly. */
-const isSmall = ({ bounds: { servers, timeouts, restarts } }: Detectable): boolean =>
-  servers < 3 || timeouts + restarts === 0
-
 describe('exploration', () => {
-  for (const [id, target] of detectable) {
-    // The search for ZK-1154 takes longer than all others together.
-    it(`detects ${id} with all reductions`, { tags: id === 'ZK-1154' ? ['full'] : [] }, () => {
-      expect(exploreBug(catalogue[id], target, 'soonest').verdict).toBe('Violated')
-    })
-  }
-
-  it.each(sampleBugs(detectable))('finds the recorded counterexample for %s', (id, target) => {
-    const exploration = exploreBug(catalogue[id], target, 'shortest')
+  it.each(detectable)('finds the recorded counterexample for %s', (id, target) => {
+    const exploration = exploreBug(catalogue[id], target)
     const { verdict, counterexample } = exploration
     expect([verdict, counterexample?.violation.id, counterexample?.path.length]).toEqual([
       'Violated',
@@ -50,59 +39,51 @@ describe('exploration', () => {
     else expect(report).toBe(readFileSync(file, 'utf8'))
   })
 
-  it('covers 27 of the 30 bugs and has one report for each of them', () => {
-    expect([detectable.length, ids.length]).toEqual([27, 30])
+  it('covers 24 of the 30 bugs and has one report for each of them', () => {
+    expect([detectable.length, ids.length]).toEqual([24, 30])
     expect(readdirSync(golden).sort()).toEqual(detectable.map(([id]) => `${id}.txt`).sort())
   })
 })
 
 describe('the unmodified core', { tags: 'full' }, () => {
-  // test/simulation/exploration/counts covers the bounds (3,2,1,0). With real elections, three servers and one timeout
-  // produce millions of states.
-  const isTooLarge = ({ bounds: { servers, transactions, timeouts, elections } }: Detectable): boolean =>
-    servers === 3 && timeouts === 1 && (transactions === 2 || elections !== undefined)
-  const settings = new Map(
-    detectable.filter(([, target]) => !isTooLarge(target)).map(([, target]) => [JSON.stringify(target.bounds), target]),
-  )
+  const settings = new Map(detectable.map(([, target]) => [JSON.stringify(target.bounds), target]))
   it.each([...settings])('does not have a violation within %s', (_, target) => {
-    expect(exploreWithoutBug(target).verdict).toBe('Held')
+    expect(explore(target.bounds, noFault).verdict).toBe('Held')
   })
 })
 
 describe('the recorded bounds', { tags: 'full' }, () => {
-  const smaller = detectable
-    .filter(([, target]) => isSmall(target))
-    .flatMap(([id, target]) =>
-      (['servers', 'observers', 'transactions', 'timeouts', 'restarts'] as const).flatMap((what) => {
-        const number = target.bounds[what] ?? 0
-        const canDecrease = number > (what === 'servers' ? 1 : 0)
-        return canDecrease ? [{ id, what, sight: { ...target, bounds: { ...target.bounds, [what]: number - 1 } } }] : []
-      }),
-    )
+  const smaller = detectable.flatMap(([id, target]) =>
+    (['servers', 'observers', 'transactions', 'timeouts', 'restarts'] as const).flatMap((what) => {
+      const number = target.bounds[what]
+      const canDecrease = number > (what === 'servers' ? 1 : 0)
+      return canDecrease ? [{ id, what, sight: { ...target, bounds: { ...target.bounds, [what]: number - 1 } } }] : []
+    }),
+  )
   it.each(smaller)('no longer expose $id with fewer $what', ({ id, sight: target }) => {
-    expect(exploreBug(catalogue[id], target, 'shortest').verdict).toBe('Held')
+    expect(exploreBug(catalogue[id], target).verdict).toBe('Held')
   })
 })
 
 describe('exploration without an injected bug', () => {
-  const [, target] = detectable.find(([id]) => id === 'ZK-4643') ?? []
-  const harmless = { ...catalogue['ZK-4643'], variation: {} }
+  const [, target] = detectable.find(([id]) => id === 'ZK-3911') ?? []
+  const harmless = { ...catalogue['ZK-3911'], variation: {} }
 
   it('reports that all checks held', () => {
-    if (target === undefined) throw new Error('expected exploration bounds for ZK-4643')
-    const exploration = exploreBug(harmless, target, 'shortest')
+    if (target === undefined) throw new Error('expected exploration bounds for ZK-3911')
+    const exploration = exploreBug(harmless, target)
     expect(exploration.verdict).toBe('Held')
     expect(exploration.counterexample).toBeUndefined()
     expect(renderExplorationReport(harmless, target, exploration, () => undefined)).toContain(harmless.id)
   })
 
   it('does not report success if the search stops early', () => {
-    if (target === undefined) throw new Error('expected exploration bounds for ZK-4643')
-    const exploration = exploreBug(harmless, target, 'soonest', () => false)
+    if (target === undefined) throw new Error('expected exploration bounds for ZK-3911')
+    const exploration = exploreBug(harmless, target, () => false)
     expect(exploration.verdict).not.toBe('Held')
     expect(exploration.counterexample).toBeUndefined()
     expect(renderExplorationReport(harmless, target, exploration, () => undefined)).not.toBe(
-      renderExplorationReport(harmless, target, { ...exploration, verdict: 'Held' }, () => undefined),
+      renderExplorationReport(harmless, target, exploreBug(harmless, target), () => undefined),
     )
   })
 })

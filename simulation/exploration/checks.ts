@@ -1,20 +1,20 @@
 /**
- * Checks the effects that drive the state machine. The refinement check reads the commit point from the core's state
- * (refinement/observe.ts), but the state machine receives only effects. The effects must therefore match that commit
- * point.
- *
- * This is checked after every step, so the state machine does not need to be part of the explored state.
+ * The checks of one step that the specification does not cover. It reads the commit point from the core's state, but the
+ * state machine receives only effects, so these must match that commit point. It also omits the election.
  */
-import type { Effect } from '../../../src/core/effect.js'
-import * as Histories from '../../../src/core/history.js'
-import type { Entry } from '../../../src/core/message.js'
-import type { Peer } from '../../../src/core/peer.js'
-import * as Sequences from '../../../src/core/sequence.js'
-import type { Zxid } from '../../../src/core/zxid.js'
-import * as Zxids from '../../../src/core/zxid.js'
-import type { Observation } from '../../refinement/mapping.js'
-import type { Violation } from '../../refinement/violation.js'
-import type { Transaction } from './node-state.js'
+import type { Effect } from '../../src/core/effect.js'
+import type { Event } from '../../src/core/event.js'
+import * as Histories from '../../src/core/history.js'
+import type { Entry } from '../../src/core/message.js'
+import type { Peer } from '../../src/core/peer.js'
+import { votersOf } from '../../src/core/quorum.js'
+import * as Sequences from '../../src/core/sequence.js'
+import type { Zxid } from '../../src/core/zxid.js'
+import * as Zxids from '../../src/core/zxid.js'
+import { checkVoteOrder, checkWinningRound } from '../checks/elections.js'
+import type { Observation } from '../refinement/mapping.js'
+import type { Violation } from '../refinement/violation.js'
+import type { Transaction } from './network.js'
 
 type Effects = readonly Effect<Transaction>[]
 
@@ -90,4 +90,21 @@ export const checkProposals = (
     what: `server ${self} assigned the zxids [${assigned.join(', ')}], but emitted Proposed effects for [${emitted.join(', ')}]`,
     clauses: ['BCAST-1'],
   }
+}
+
+/** Checks that votes only increase (ELEC-3), and that a leader wins with votes of its own round (ELEC-7). */
+export const checkElection = (
+  before: Peer<Transaction>,
+  event: Event<Transaction>,
+  after: Peer<Transaction>,
+): Violation | undefined => {
+  const violations: Violation[] = []
+  const report = (id: string, what: string): void => void violations.push({ id, what, clauses: [id] })
+  checkWinningRound(before, after, votersOf(before.configuration.committed.quorums).length, report)
+  // One notification can both change the vote and end the election. The new vote is then the final one.
+  const isVote = event.kind === 'Notified' && event.notification.state === 'LOOKING'
+  if (isVote && before.role.kind === 'Looking' && 'finalVote' in after.role)
+    checkVoteOrder(before, { ...after, role: { ...before.role, proposal: after.role.finalVote.vote } }, report)
+  else checkVoteOrder(before, after, report)
+  return violations[0]
 }

@@ -1,0 +1,238 @@
+/**
+ * A *node* is one server with its disk. This file is the host of the core: it turns an action into an event, runs
+ * `step`, and executes the effects. The result depends only on the node and the action.
+ */
+import type { ServerId } from '../../src/core/configuration.js'
+import type { Effect } from '../../src/core/effect.js'
+import type { Event } from '../../src/core/event.js'
+import * as Histories from '../../src/core/history.js'
+import type { Peer } from '../../src/core/peer.js'
+import { initial } from '../../src/core/peer.js'
+import * as Zxids from '../../src/core/zxid.js'
+import type { PendingWrite, Storage, StorageStep } from '../refinement/disk.js'
+import { completeWrite, emptyDisk, issueWrite, lastZxidOn, observeRecovery } from '../refinement/disk.js'
+import type { Observation } from '../refinement/mapping.js'
+import type { Context } from '../refinement/observe.js'
+import { contextOfStep, observeMessage, observeStep } from '../refinement/observe.js'
+import type { Violation } from '../refinement/violation.js'
+import { checkDeliveries, checkElection, checkProposals } from './checks.js'
+import type { Arrival, Channel, Output, Transaction } from './network.js'
+import { normalize } from './normalize.js'
+import type { Setup } from './setup.js'
+import { electionOf } from './setup.js'
+
+export interface Node extends Storage<Transaction> {
+  readonly peer: Peer<Transaction>
+}
+
+/** One step of one server. */
+export type Action = {
+  readonly server: ServerId
+} /** The election oracle chooses this server, or another one, to which the server connects at once. */ & (
+  | { readonly kind: 'Lead' }
+  | { readonly kind: 'Follow'; readonly leader: ServerId }
+  /** In a real election, the server stops waiting for a better vote, or resends its vote. */
+  | { readonly kind: 'Finalize' | 'Resend' }
+  | { readonly kind: 'Dial'; readonly leader: ServerId }
+  /** A connected learner, or a leader that is not yet established, times out. */
+  | { readonly kind: 'TimeOut' }
+  /** A learner without a connection, or a leader without a quorum, times out. This is no new fault, so it is free. */
+  | { readonly kind: 'GiveUp'; readonly timer: 'phase.limit' | 'leader.ping' }
+  | { readonly kind: 'Drop'; readonly learner: ServerId }
+  | { readonly kind: 'Submit'; readonly transaction: Transaction }
+  /** The `count` oldest pending writes become durable. */
+  | { readonly kind: 'Sync'; readonly count: number }
+  /** The `kept` oldest pending writes survive a crash, and so do the first `entries` entries of the next append. */
+  | { readonly kind: 'Crash'; readonly kept: number; readonly entries: number }
+  /** The server receives an event. With `Lose`, the event ends a connection, and the messages before it are lost. */
+  | { readonly kind: 'Arrive' | 'Lose'; readonly channel: Channel; readonly event: Arrival }
+)
+
+export interface NodeStep {
+  readonly node: Node
+  readonly outputs: readonly Output[]
+  /** What the step means for the specification, such as "the server has logged 1:2". */
+  readonly observations: readonly Observation[]
+  readonly startsElection: boolean
+  /** The first failure of a check that needs only this server. */
+  readonly violation: Violation | undefined
+}
+
+/** Returns the leader to which the server has an open connection. */
+export const connectedLeaderOf = ({ peer: { role } }: Node): ServerId | undefined =>
+  (role.kind === 'Following' || role.kind === 'Observing') && role.phase.kind !== 'Connecting' ? role.leader : undefined
+
+/** Starts a server with an empty disk. */
+export const startNode = (setup: Setup, server: ServerId): NodeStep => {
+  const host = new Host(setup, { peer: initial(setup.configOf(server)), disk: emptyDisk, writes: [] })
+  host.start()
+  return host.result()
+}
+
+export const takeStep = (setup: Setup, node: Node, action: Action): NodeStep => {
+  const host = new Host(setup, node)
+  if (action.kind === 'Sync') host.persist(action.count)
+  if (action.kind === 'Crash') host.crash(action.kept, action.entries)
+  else host.handle(eventOf(action))
+  return host.result()
+}
+
+const eventOf = (action: Exclude<Action, { kind: 'Crash' }>): Event<Transaction> => {
+  switch (action.kind) {
+    case 'Lead':
+      return electionOf(action.server)
+    case 'Follow':
+      return electionOf(action.leader)
+    case 'Finalize':
+      return { kind: 'TimerFired', timer: 'election.finalize' }
+    case 'Resend':
+      return { kind: 'TimerFired', timer: 'election.resend' }
+    case 'Dial':
+      return { kind: 'TimerFired', timer: 'learner.reconnect' }
+    case 'TimeOut':
+      return { kind: 'TimerFired', timer: 'phase.limit' }
+    case 'GiveUp':
+      return { kind: 'TimerFired', timer: action.timer }
+    case 'Drop':
+      return { kind: 'Disconnected', from: action.learner, side: 'learner' }
+    case 'Submit':
+      return { kind: 'Submitted', transaction: action.transaction }
+    case 'Sync':
+      // `normalize` numbers the pending writes from 1, so the count is the token of the last one.
+      return { kind: 'Persisted', token: action.count }
+    case 'Arrive':
+    case 'Lose':
+      return action.event
+  }
+}
+
+/** A server during one action. It collects the parts of a `NodeStep`. */
+class Host {
+  private peer: Peer<Transaction>
+  private storage: Storage<Transaction>
+  private isConnected: boolean
+  private readonly outputs: Output[] = []
+  private readonly observations: Observation[] = []
+  private startsElection = false
+  private violation: Violation | undefined
+
+  constructor(
+    private readonly setup: Setup,
+    node: Node,
+  ) {
+    this.peer = node.peer
+    this.storage = node
+    this.isConnected = connectedLeaderOf(node) !== undefined
+  }
+
+  result(): NodeStep {
+    const { storage, outputs, observations, startsElection, violation } = this
+    const node = { peer: normalize(this.peer, this.setup.hasElections), disk: storage.disk, writes: storage.writes }
+    return { node, outputs, observations, startsElection, violation }
+  }
+
+  /** Starts a new core from the disk. */
+  start(): void {
+    const { disk } = this.storage
+    const config = this.setup.configOf(this.peer.self)
+    const before = initial<Transaction>(config)
+    const { state, effects } = this.setup.step(config, before, { kind: 'Started', durable: disk })
+    this.peer = state
+    this.startsElection = true
+    this.violation ??= checkDeliveries(disk.base, before, state, effects)
+    for (const effect of effects) this.execute(effect, contextOfStep(before, state))
+  }
+
+  /** Runs the core on one event, checks the step and executes its effects. */
+  handle(event: Event<Transaction>): void {
+    if (event.kind === 'Disconnected' && event.side === 'leader') this.isConnected = false
+    const before = this.peer
+    const { state, effects, clauses } = this.setup.step(this.setup.configOf(before.self), before, event)
+    const observations = observeStep(before, state, 'Fixed', () => effects.filter((effect) => effect.kind === 'Send'))
+    this.peer = state
+    this.observations.push(...observations)
+    // The core cites ELEC-1 whenever it enters LOOKING.
+    this.startsElection ||= clauses.includes('ELEC-1')
+    this.violation ??=
+      (this.setup.hasElections ? checkElection(before, event, state) : undefined) ??
+      checkDeliveries(Histories.committedZxid(before.history), before, state, effects) ??
+      checkProposals(state, observations, effects)
+
+    // Connecting is atomic. After a real election, the leader may be unreachable, so only `Dial` connects.
+    const canConnect = !this.setup.hasElections || (event.kind === 'TimerFired' && event.timer === 'learner.reconnect')
+    const executed = effects.filter(({ kind }) => kind !== 'Connect' || canConnect)
+    for (const effect of executed) this.execute(effect, contextOfStep(before, state))
+    for (const effect of executed)
+      if (effect.kind === 'Connect') this.handle({ kind: 'Connected', from: effect.to, side: 'leader' })
+  }
+
+  /** Makes the `count` oldest pending writes durable. */
+  persist(count: number): void {
+    for (const write of this.storage.writes.slice(0, count)) this.complete(write)
+  }
+
+  crash(kept: number, entries: number): void {
+    this.persist(kept)
+    const [torn] = this.storage.writes
+    if (torn?.durable.kind === 'Append' && entries > 0)
+      this.complete({ ...torn, durable: { kind: 'Append', entries: torn.durable.entries.slice(0, entries) } })
+    const { disk } = this.storage
+    this.storage = { disk, writes: [] }
+    this.isConnected = false
+    // The state machine is lost too. Recovery reloads it from the snapshot on disk.
+    this.observations.push({ kind: 'Crashed', zxid: lastZxidOn(disk), applied: Zxids.ZERO }, ...observeRecovery(disk))
+    if (this.peer.role.kind === 'Leading') this.observations.push({ kind: 'SteppedDown' })
+    this.start()
+  }
+
+  /** `context` is the epoch and the leader under which the server acts. */
+  private execute(effect: Effect<Transaction>, context: Context): void {
+    switch (effect.kind) {
+      case 'Persist':
+        return this.store(issueWrite(this.storage, { durable: effect.durable, ...context }))
+      case 'Send':
+        this.observations.push(...observeMessage(effect.to, context.epoch, effect.message))
+        this.outputs.push(effect)
+        return
+      case 'Notify':
+        if (this.setup.hasElections) this.outputs.push(effect)
+        return
+      case 'Connect':
+        this.isConnected = true
+        this.outputs.push(effect)
+        return
+      case 'Disconnect':
+        // A connection to the leader that has already ended needs no second close.
+        if (effect.side === 'learner' || this.isConnected) this.outputs.push(effect)
+        if (effect.side === 'leader') this.isConnected = false
+        return
+      // No disk is damaged, so a correct server never has a reason to stop.
+      case 'HistoriesDiffer':
+      case 'Fatal': {
+        const what = `server ${this.peer.self} stops with a fatal error: ${effect.reason}`
+        this.violation ??= { id: 'fatal', what, clauses: ['SYNC-9', 'RECV-10'] }
+        return
+      }
+      // checks.ts covers the state machine. Timers are actions, and a leader sends a snapshot instead of its log file.
+      case 'Deliver':
+      case 'InstallSnapshot':
+      case 'ServiceChanged':
+      case 'Proposed':
+      case 'Refused':
+      case 'SetTimer':
+      case 'CancelTimer':
+      case 'SeekLog':
+      case 'SendLog':
+        return
+    }
+  }
+
+  private complete(write: PendingWrite<Transaction>): void {
+    this.store(completeWrite(this.peer.self, this.storage, write))
+  }
+
+  private store(step: StorageStep<Transaction>): void {
+    this.storage = step
+    this.observations.push(...step.observations)
+  }
+}
