@@ -259,7 +259,7 @@ const commandsIn = (markdown: string): readonly string[] => [
   ...Array.from(markdown.matchAll(/^```sh\n([^]*?)^```$/gm)).flatMap(([, block]) =>
     (block ?? '').split('\n').filter((line) => line.trim() !== '' && !line.startsWith('#')),
   ),
-  ...(markdown.match(/(?<=^\| \*\*(?:Proved|Explored|Tested)\*\* \|.*\| `)[^`]+(?=` \|$)/gm) ?? []),
+  ...(markdown.match(/(?<=^\|(?: \*\*(?:Proved|Only tested)[^|]*| )\|.*\| `)[^`]+(?=` \|$)/gm) ?? []),
   ...(markdown.match(/(?<=^\| \*\*(?:Learn|Fuzz|Check|Run)\*\* [^|]*\| `)[^`]+/gm) ?? []),
 ]
 
@@ -281,7 +281,8 @@ describe('documented commands', () => {
   const commands = [...new Set(pages.flatMap((page) => commandsIn(read(page))).map(normalize))]
 
   it('every documented command has an entry that says how to check it', () => {
-    expect(commands).toContain('npm start')
+    // One command from a code block, and one from each kind of table.
+    expect(commands).toEqual(expect.arrayContaining(['npm start', 'zab explore --window 0', 'zab explain']))
     expect(commands.filter((command) => checks[command] === undefined)).toEqual([])
   })
 
