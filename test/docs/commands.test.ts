@@ -17,6 +17,7 @@ const pages = [
   'docs/examples/README.md',
   'oracle/runners/peer/README.md',
   'proofs/README.md',
+  'simulation/README.md',
   'simulation/exploration/README.md',
   'spec/clauses/README.md',
   'src/core/README.md',
