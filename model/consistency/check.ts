@@ -5,12 +5,12 @@ import { checkEvidence } from './checkers/evidence.js'
 import { checkPipelines } from './checkers/fifo.js'
 import { checkNothingLost, checkStats } from './checkers/lost.js'
 import { checkNotOverwritten } from './checkers/overwritten.js'
-import type { Call, History } from './history/history.js'
+import type { History } from './history/history.js'
 import { hasZxid, isCompleted } from './history/history.js'
 import { validateHistory } from './history/malformed.js'
 import { checkExactOrder } from './constraints/exact-order.js'
 import { checkOrder } from './constraints/order.js'
-import { withoutZxids, withZxidFromStat } from './history/stats.js'
+import { withZxidFromStat } from './history/stats.js'
 import { checkPositions } from './checkers/reads.js'
 import { checkReplay } from './checkers/replay.js'
 import { checkEphemerals } from './checkers/sessions.js'
@@ -91,15 +91,3 @@ export const withoutHeaderZxids = ({ commits: _, ...history }: History): History
   ),
   syncs: (history.syncs ?? []).map((sync) => ({ ...sync, zxid: ZERO })),
 })
-
-/**
- * Searches for an order that explains the responses, syncs and watch events. Ignores all zxids and commits. Returns
- * `Inconclusive` if the search reaches `maximumMoves` or the verdict depends on zxids.
- */
-export const checkWithoutZxids = (history: History, maximumMoves: number = DEFAULT_MAXIMUM_MOVES): Verdict => {
-  const flaw = validateHistory(history)
-  if (flaw !== undefined) return malformed(flaw)
-  const strip = (call: Call): Call =>
-    isCompleted(call) ? { ...call, outcome: { ...call.outcome, result: withoutZxids(call.outcome.result) } } : call
-  return checkWithSomeZxids(withoutHeaderZxids({ ...history, calls: history.calls.map(strip) }), maximumMoves)
-}

@@ -119,16 +119,3 @@ export const withZxidFromStat = (call: Call): Call => {
       : own(operation, outcome.result)
   return zxid === undefined ? call : { ...call, outcome: { ...outcome, zxid } }
 }
-
-/** Returns the result with all zxids removed from its stats. */
-export const withoutZxids = (recorded: PartialResult): PartialResult => {
-  const { stat, results, ...rest } = recorded
-  return {
-    ...rest,
-    ...(stat === undefined ? {} : { stat: withoutZxidFields(stat) }),
-    ...(results === undefined ? {} : { results: results.map(withoutZxids) }),
-  }
-}
-
-const withoutZxidFields = (stat: Partial<NodeStat>): Partial<NodeStat> =>
-  Object.fromEntries(Object.entries(stat).filter(([name]) => !ZXID_FIELDS.some((field) => field === name)))

@@ -1,6 +1,6 @@
 // Compares the checkers with a brute-force checker on thousands of small histories, both valid and mutated.
 import { describe, expect, it } from 'vitest'
-import { checkWithZxids, checkWithoutZxids } from '../../../model/consistency/check.js'
+import { checkWithZxids } from '../../../model/consistency/check.js'
 import { checkEvidence } from '../../../model/consistency/checkers/evidence.js'
 import type { History } from '../../../model/consistency/history/history.js'
 import { isCompleted, isWrite, showCall } from '../../../model/consistency/history/history.js'
@@ -9,6 +9,7 @@ import { damage } from './damage.js'
 import type { Knowledge } from './definition.js'
 import { countIndeterminate, hasOrder } from './definition.js'
 import { simulate } from './simulation.js'
+import { checkWithoutZxids } from './without-zxids.js'
 
 const SEEDS = 2000
 const MAX_CALLS = 6

@@ -7,6 +7,7 @@ import type { Operation } from '../../../model/sequential/service.js'
 import { matchesResult } from '../../../model/sequential/result.js'
 import { createService } from '../../../model/sequential/service.js'
 import * as Zxids from '../../../src/core/zxid.js'
+import { withoutZxids } from './without-zxids.js'
 
 /** An operation that may have been executed. */
 interface Item {
@@ -246,13 +247,3 @@ const hasLegalOrder = (items: readonly Item[], preexisting: readonly bigint[]): 
 
 const isSame = (result: Result, recorded: PartialResult, hasZxids: boolean): boolean =>
   matchesResult(result, hasZxids ? recorded : withoutZxids(recorded))
-
-const ZXIDS: readonly string[] = ['czxid', 'mzxid', 'pzxid']
-
-const withoutZxids = (recorded: PartialResult): PartialResult => ({
-  ...recorded,
-  ...(recorded.stat === undefined
-    ? {}
-    : { stat: Object.fromEntries(Object.entries(recorded.stat).filter(([name]) => !ZXIDS.includes(name))) }),
-  ...(recorded.results === undefined ? {} : { results: recorded.results.map(withoutZxids) }),
-})

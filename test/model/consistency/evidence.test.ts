@@ -1,9 +1,10 @@
 // A history passes only if a response says something about the tree.
 import { describe, expect, it } from 'vitest'
 import type { Call } from '../../../model/consistency/history/history.js'
-import { checkWithZxids, checkWithoutZxids } from '../../../model/consistency/check.js'
+import { checkWithZxids } from '../../../model/consistency/check.js'
 import { createEnsemble } from '../../../simulation/testing/index.js'
 import { NONODE, clauseOrKind, commit, create, exists, ok, pending } from './calls.js'
+import { checkWithoutZxids } from './without-zxids.js'
 
 const lost = pending(1, 1, create('/a'), 3)
 const open = ok(1, 0, { op: 'createSession', timeoutMs: 1 }, [1, 2], 1, { error: 'OK' })

@@ -1,7 +1,7 @@
 // A malformed history gets the verdict Inconclusive and never crashes a checker.
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { checkWithZxids, checkWithoutZxids } from '../../../model/consistency/check.js'
+import { checkWithSomeZxids, checkWithZxids } from '../../../model/consistency/check.js'
 import type { Call, History } from '../../../model/consistency/history/history.js'
 import { validateHistory } from '../../../model/consistency/history/malformed.js'
 import { zxid } from '../../../src/core/zxid.js'
@@ -50,7 +50,7 @@ describe('a malformed history', () => {
       validateHistory(history) ?? expect.fail('validation accepted the malformed history'),
     )
     expect(checkWithZxids(history)).toEqual({ kind: 'Inconclusive', why })
-    expect(checkWithoutZxids(history)).toEqual({ kind: 'Inconclusive', why })
+    expect(checkWithSomeZxids(history)).toEqual({ kind: 'Inconclusive', why })
   })
 })
 
@@ -62,7 +62,7 @@ describe('an unusual history', () => {
     ['reconnection of an unknown session', { calls: [a], reconnections: [{ session: 9n, at: 1 }] }],
   ] satisfies readonly (readonly [string, History])[])('gets a definite verdict: %s', (_, history) => {
     expect(checkWithZxids(history).kind).not.toBe('Inconclusive')
-    expect(checkWithoutZxids(history).kind).not.toBe('Inconclusive')
+    expect(checkWithSomeZxids(history).kind).not.toBe('Inconclusive')
   })
 })
 
@@ -99,7 +99,7 @@ describe('an arbitrary history', () => {
     fc.assert(
       fc.property(history, (any) => {
         expect(['Consistent', 'Violation', 'Inconclusive']).toContain(checkWithZxids(any, 1000).kind)
-        expect(['Consistent', 'Violation', 'Inconclusive']).toContain(checkWithoutZxids(any, 1000).kind)
+        expect(['Consistent', 'Violation', 'Inconclusive']).toContain(checkWithSomeZxids(any, 1000).kind)
       }),
       { seed: 3, numRuns: 2000 },
     )

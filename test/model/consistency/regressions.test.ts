@@ -1,6 +1,6 @@
 // Regression tests: client histories on which a checker once gave the wrong verdict.
 import { describe, expect, it } from 'vitest'
-import { checkWithZxids, checkWithoutZxids } from '../../../model/consistency/check.js'
+import { checkWithZxids } from '../../../model/consistency/check.js'
 import type { Call, Commit, History, WatchEvent } from '../../../model/consistency/history/history.js'
 import { zxid } from '../../../src/core/zxid.js'
 import {
@@ -19,6 +19,7 @@ import {
   clauseOrKind,
 } from './calls.js'
 import { hasOrder } from './definition.js'
+import { checkWithoutZxids } from './without-zxids.js'
 
 const check = (history: History): string => clauseOrKind(checkWithZxids(history))
 

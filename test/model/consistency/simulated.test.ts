@@ -1,6 +1,6 @@
 // Runs the checkers on simulated histories, and compares their verdicts on mutated histories.
 import { describe, expect, it } from 'vitest'
-import { checkWithZxids, checkWithoutZxids, checkWithSomeZxids } from '../../../model/consistency/check.js'
+import { checkWithZxids, checkWithSomeZxids } from '../../../model/consistency/check.js'
 import { checkEvidence } from '../../../model/consistency/checkers/evidence.js'
 import type { History } from '../../../model/consistency/history/history.js'
 import { hasZxid, isCompleted, isWrite, showCall } from '../../../model/consistency/history/history.js'
@@ -11,6 +11,7 @@ import { damage, damageEvents } from './damage.js'
 import { SHAPE, large } from './large.js'
 import type { Sizes } from './simulation.js'
 import { simulate } from './simulation.js'
+import { checkWithoutZxids } from './without-zxids.js'
 
 const SIZES: Sizes = {
   sessions: 3,

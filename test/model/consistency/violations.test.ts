@@ -1,6 +1,6 @@
 // Handwritten histories with one violation of each kind. Similar valid histories guard against false positives.
 import { describe, expect, it } from 'vitest'
-import { checkWithZxids, checkWithoutZxids } from '../../../model/consistency/check.js'
+import { checkWithZxids } from '../../../model/consistency/check.js'
 import type { Call, History, WatchEvent } from '../../../model/consistency/history/history.js'
 import { zxid } from '../../../src/core/zxid.js'
 import type { WatchEventType } from '../../../src/service/response.js'
@@ -21,6 +21,7 @@ import {
   stat,
   clauseOrKind,
 } from './calls.js'
+import { checkWithoutZxids } from './without-zxids.js'
 
 const a = ok(1, 1, create('/a'), [1, 2], 5, createResult('/a'))
 const one = ok(1, 2, set(1), [3, 4], 6, statResult(6, 1))
