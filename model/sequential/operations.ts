@@ -183,7 +183,13 @@ export const write = (tree: Tree, context: Context, request: MultiOperation): Re
       return deleteNode(tree, context, request)
     case 'check':
       return check(tree, context, request)
-    default:
+    case 'create':
+    case 'create2':
+    case 'createContainer':
+    case 'createTTL':
       return create(tree, context, request)
+    // A caller without types can pass any opcode.
+    default:
+      return failed('UNIMPLEMENTED')
   }
 }

@@ -29,6 +29,10 @@ describe('the sequential service model', () => {
     ])
   })
 
+  it('responds with UNIMPLEMENTED to an opcode that it does not model', () => {
+    expect(run(JSON.parse('{ "op": "sync", "path": "/" }'))).toEqual(['UNIMPLEMENTED'])
+  })
+
   it('numbers the changes if the caller passes no zxid, and skips reads and failed writes', () => {
     const service = createService()
     service.execute(7n, { op: 'createSession', timeoutMs: 1000 })
