@@ -35,9 +35,7 @@ const HOST = '^src/shell/host(\\.ts$|/)'
 /** The implementation of the host on Node. */
 const NODE_HOST = '^src/shell/node/'
 
-const PURE_SRC = '^src/(core|service|server|wire|client|configuration|admin)/'
-
-const PURE = [PURE_SRC, '^(spec|model|simulation|oracle)/']
+const PURE = '^(src/(core|service|server|wire|client|configuration|admin)|spec|model|simulation|oracle)/'
 
 /** The folders that generate values with fast-check. */
 const GENERATORS = '^simulation/(schedules|testing)/'
@@ -145,6 +143,19 @@ module.exports = {
       },
     },
     {
+      name: 'search-is-generic',
+      severity: 'error',
+      comment: "The explorer's search works on any model, so it may import only fp-ts.",
+      from: { path: '^simulation/exploration/search\\.ts$' },
+      to: { pathNot: 'node_modules/fp-ts/' },
+    },
+    only(
+      'schedules-without-bytes',
+      '^simulation/(schedules|fuzzing|reports)/',
+      ['^(spec|model|proofs|simulation)/', '^src/(core|service|server|configuration)/'],
+      'Schedules and reports describe runs, so from src they may import only core, service, server and configuration.',
+    ),
+    {
       name: 'testing-on-simulation',
       severity: 'error',
       comment: 'zab/testing uses the rest of simulation, not the other way round. Move the shared code out of it.',
@@ -204,7 +215,8 @@ module.exports = {
     {
       name: 'simulated-host-without-the-system',
       severity: 'error',
-      comment: 'simulation/host may import only node:path, node:stream and node:zlib, which reach no operating system.',
+      comment:
+        'Except for its clock, simulation/host may import only node:path, node:stream and node:zlib, which reach no operating system.',
       from: { path: SIMULATED_HOST, pathNot: SIMULATED_TIME },
       to: { dependencyTypes: ['core'], pathNot: '^(node:)?(path|stream|zlib)$' },
     },

@@ -93,6 +93,8 @@ describe('import rules', () => {
       ['model-on-pure-code', 'model/p9.ts', "import '../src/wire/jute.js'"],
       ['model-on-pure-code', 'model/p24.ts', "import '../simulation/world/net.js'"],
       ['simulation-below-oracle', 'simulation/p10.ts', "import '../oracle/verdict.js'"],
+      ['search-is-generic', 'simulation/exploration/search.ts', "import '../../src/core/zxid.js'"],
+      ['schedules-without-bytes', 'simulation/schedules/p41.ts', "import '../../src/wire/jute.js'"],
       ['testing-on-simulation', 'simulation/host/p37.ts', "import '../testing/index.js'"],
       ['testing-without-the-shell', 'simulation/testing/p38.ts', "import '../host/disk.js'"],
       ['shell-is-the-edge', 'simulation/world/p39.ts', "import '../../src/shell/run.js'"],
