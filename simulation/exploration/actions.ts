@@ -1,30 +1,12 @@
-/** The states of the ensemble, and the actions that each state allows. This file is the explorer's fault model. */
+/** The actions that each state allows, and what they do to the network. This file says which faults can occur. */
 import type { ServerId } from '../../src/core/configuration.js'
+import type { Leading, Looking } from '../../src/core/state.js'
 import type { Bounds } from './bounds.js'
 import { serversOf, votersOf } from './bounds.js'
 import type { Channel, Network } from './network.js'
 import { close, closeAfterCrash, discardConnection, isEnd, queueOf, withQueue } from './network.js'
-import type { Action, Node } from './node.js'
-import { connectedLeaderOf } from './node.js'
-import type { SpecificationState } from './specification.js'
-
-/** A bound that the steps of a run use up. */
-export type Cost = 'transactions' | 'timeouts' | 'restarts' | 'leaderships' | 'elections'
-
-export interface State {
-  /** Server n is at index n − 1. */
-  readonly nodes: readonly Node[]
-  readonly network: Network
-  readonly used: Readonly<Record<Cost, number>>
-  /** The state of the protocol after the same steps. */
-  readonly specification: SpecificationState
-}
-
-export const nodeOf = ({ nodes }: State, server: ServerId): Node => {
-  const node = nodes[server - 1]
-  if (node === undefined) throw new RangeError(`server ${server} does not exist`)
-  return node
-}
+import type { Action, Cost, Node, State } from './state.js'
+import { connectedLeaderOf, nodeOf } from './state.js'
 
 /** Returns the actions that the state and the bounds allow. */
 export const actionsOf = (bounds: Bounds, state: State): readonly Action[] =>
@@ -36,9 +18,9 @@ export const actionsOf = (bounds: Bounds, state: State): readonly Action[] =>
     })
 
 /** Returns the bound that the action counts toward, if any. */
-export const costOf = ({ kind }: Action): Exclude<Cost, 'elections'> | undefined => COSTS[kind]
+export const costOf = ({ kind }: Action): Cost | undefined => COSTS[kind]
 
-const COSTS: Readonly<Partial<Record<Action['kind'], Exclude<Cost, 'elections'>>>> = {
+const COSTS: Readonly<Partial<Record<Action['kind'], Cost>>> = {
   Lead: 'leaderships',
   Submit: 'transactions',
   TimeOut: 'timeouts',
@@ -51,29 +33,39 @@ function* roleActions(bounds: Bounds, state: State, node: Node): Generator<Actio
   const { self: server, role } = node.peer
   switch (role.kind) {
     case 'Stopped':
-      return
+      break
     case 'Looking':
-      if (bounds.elections === undefined) return yield* oracleChoices(bounds, state, server)
-      if (role.finalizing) yield { kind: 'Finalize', server }
-      // Resending is bounded, because it waits until no vote is in flight.
-      if (serversOf(bounds).every((peer) => hasNoVotes(state.network, server, peer))) yield { kind: 'Resend', server }
-      return
+      if (bounds.elections === undefined) yield* oracleChoices(bounds, state, server)
+      else yield* electionTimers(bounds, state, server, role)
+      break
     case 'Following':
     case 'Observing':
-      if (connectedLeaderOf(node) !== undefined) return yield { kind: 'TimeOut', server }
-      if (acceptsLearners(state, role.leader)) yield { kind: 'Dial', server, leader: role.leader }
-      return yield { kind: 'GiveUp', server, timer: 'phase.limit' }
-    case 'Leading': {
-      const followers = role.learners.filter(({ id, stage }) => id <= bounds.servers && stage.kind === 'Synced')
+      if (connectedLeaderOf(node) !== undefined) yield { kind: 'TimeOut', server }
+      else {
+        if (acceptsLearners(state, role.leader)) yield { kind: 'Dial', server, leader: role.leader }
+        yield { kind: 'GiveUp', server, timer: 'phase.limit' }
+      }
+      break
+    case 'Leading':
       if (role.phase.kind !== 'Broadcasting') yield { kind: 'TimeOut', server }
       else {
-        if (2 * (followers.length + 1) <= bounds.servers) yield { kind: 'GiveUp', server, timer: 'leader.ping' }
+        if (!hasQuorum(bounds, role)) yield { kind: 'GiveUp', server, timer: 'leader.ping' }
         yield { kind: 'Submit', server, transaction: state.used.transactions + 1 }
       }
       for (const { id } of role.learners) yield { kind: 'Drop', server, learner: id }
-    }
   }
 }
+
+/** Returns whether a leader and its synchronized followers are a majority of the voters. */
+const hasQuorum = ({ servers }: Bounds, { learners }: Leading): boolean =>
+  1 + learners.filter(({ id, stage }) => id <= servers && stage.kind === 'Synced').length > servers / 2
+
+/**
+ * Returns whether a learner can connect to the server. A LOOKING server accepts the connection, because it may become
+ * the leader. The model omits attempts to connect to a follower or an observer, because they fail without any effect.
+ */
+const acceptsLearners = (state: State, server: ServerId): boolean =>
+  ['Looking', 'Leading'].includes(nodeOf(state, server).peer.role.kind)
 
 /** The election oracle may let any voter lead, and any server follow any voter. */
 function* oracleChoices(bounds: Bounds, state: State, server: ServerId): Generator<Action> {
@@ -82,16 +74,18 @@ function* oracleChoices(bounds: Bounds, state: State, server: ServerId): Generat
     if (leader !== server && acceptsLearners(state, leader)) yield { kind: 'Follow', server, leader }
 }
 
-/** A LOOKING server keeps a connection until its election ends. A learner would refuse it, and change nothing. */
-const acceptsLearners = (state: State, server: ServerId): boolean =>
-  ['Looking', 'Leading'].includes(nodeOf(state, server).peer.role.kind)
+/** A server resends its vote only while no vote to or from it is in flight, so that the channels stay bounded. */
+function* electionTimers(bounds: Bounds, { network }: State, server: ServerId, role: Looking): Generator<Action> {
+  if (role.finalizing) yield { kind: 'Finalize', server }
+  if (serversOf(bounds).every((peer) => hasNoVotes(network, server, peer))) yield { kind: 'Resend', server }
+}
 
 const hasNoVotes = (network: Network, one: ServerId, other: ServerId): boolean =>
   network[`voter ${one} ${other}`] === undefined && network[`voter ${other} ${one}`] === undefined
 
 /** Writes become durable in order. A crash keeps any prefix of them, and may tear an append. */
 function* diskActions({ peer: { self: server }, writes }: Node): Generator<Action> {
-  for (let count = 1; count <= writes.length; count += 1) yield { kind: 'Sync', server, count }
+  for (let count = 1; count <= writes.length; count += 1) yield { kind: 'Fsync', server, count }
   for (const [kept, { durable }] of writes.entries()) {
     const length = durable.kind === 'Append' ? durable.entries.length : 1
     for (let entries = 0; entries < length; entries += 1) yield { kind: 'Crash', server, kept, entries }
@@ -99,7 +93,7 @@ function* diskActions({ peer: { self: server }, writes }: Node): Generator<Actio
   yield { kind: 'Crash', server, kept: writes.length, entries: 0 }
 }
 
-/** A server receives the oldest event of a channel. If the sender has closed the connection, its messages may be lost. */
+/** A server receives the oldest event of a channel. The messages of a closed connection may be lost instead. */
 function* arrivals(bounds: Bounds, { network }: State, { peer: { self: server } }: Node): Generator<Action> {
   for (const from of serversOf(bounds))
     for (const sender of ['learner', 'leader', 'voter'] as const) {

@@ -2,6 +2,9 @@
 import type { ServerId } from '../../src/core/configuration.js'
 import { pluralize } from '../../src/service/format.js'
 
+/** The specification's tables have room for every epoch that the bounds allow, so more elections make each step slow. */
+export const MAX_ELECTIONS = 15
+
 export interface Bounds {
   /** The number of voters. Their ids start at 1. */
   readonly servers: number

@@ -1,6 +1,6 @@
 /**
- * The checks of one step that the specification does not cover. It reads the commit point from the core's state, but the
- * state machine receives only effects, so these must match that commit point. It also omits the election.
+ * The checks of one step in addition to the specification. The specification has no election, and it sees the core's
+ * state but not the effects that drive the state machine. These checks cover both.
  */
 import type { Effect } from '../../src/core/effect.js'
 import type { Event } from '../../src/core/event.js'
@@ -74,23 +74,32 @@ const deliveryError = (
 const deliveryViolation = (what: string): Violation => ({ id: 'deliveries', what, clauses: ['BCAST-6', 'SYNC-8'] })
 
 /**
- * Checks that the `Proposed` effects match the zxids assigned in this step (BCAST-1), and returns any violation. The
- * server needs these effects to store each transaction's result by zxid (SM-1).
+ * Checks that the leader proposes the submitted transaction, and emits a `Proposed` effect for exactly that entry
+ * (BCAST-1). The server needs the effect to store the transaction's result by zxid (SM-1).
  */
 export const checkProposals = (
   { self }: Peer<Transaction>,
+  event: Event<Transaction>,
   observations: readonly Observation[],
   effects: Effects,
 ): Violation | undefined => {
-  const assigned = observations.flatMap((each) => (each.kind === 'Proposed' ? [Zxids.show(each.entry.zxid)] : []))
-  const emitted = effects.flatMap((effect) => (effect.kind === 'Proposed' ? [Zxids.show(effect.entry.zxid)] : []))
-  if (assigned.join() === emitted.join()) return undefined
-  return {
+  const proposed = observations.flatMap((each) => (each.kind === 'Proposed' ? [each.entry] : []))
+  const emitted = effects.flatMap((effect) => (effect.kind === 'Proposed' ? [effect.entry] : []))
+  const violation = (reason: string): Violation => ({
     id: 'proposals',
-    what: `server ${self} assigned the zxids [${assigned.join(', ')}], but emitted Proposed effects for [${emitted.join(', ')}]`,
+    what: `server ${self} proposes ${showEntries(proposed)}, but ${reason}`,
     clauses: ['BCAST-1'],
-  }
+  })
+  if (proposed.some(({ transaction }) => event.kind !== 'Submitted' || transaction !== event.transaction))
+    return violation('this step did not submit that transaction')
+  return showEntries(proposed) === showEntries(emitted)
+    ? undefined
+    : violation(`emits Proposed effects for ${showEntries(emitted)}`)
 }
+
+const showEntries = (entries: readonly Entry<unknown>[]): string =>
+  entries.map(({ zxid, transaction }) => `transaction ${String(transaction)} as ${Zxids.show(zxid)}`).join(', ') ||
+  'nothing'
 
 /** Checks that votes only increase (ELEC-3), and that a leader wins with votes of its own round (ELEC-7). */
 export const checkElection = (

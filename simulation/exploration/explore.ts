@@ -3,24 +3,25 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { Fault } from '../bugs/fault.js'
 import type { Violation } from '../refinement/violation.js'
-import type { Cost, State } from './actions.js'
-import { actionsOf, costOf, networkAfter, nodeOf } from './actions.js'
+import { actionsOf, costOf, networkAfter } from './actions.js'
 import type { Bounds } from './bounds.js'
 import { serversOf } from './bounds.js'
 import { makeKeyOf, memoize } from './keys.js'
 import { send } from './network.js'
-import type { Action, Node, NodeStep } from './node.js'
+import type { NodeStep } from './node.js'
 import { startNode, takeStep } from './node.js'
 import type { Model, Progress, SearchResult } from './search.js'
 import { search } from './search.js'
 import { setupOf } from './setup.js'
 import { makeSpecification } from './specification.js'
+import type { Action, Node, State } from './state.js'
+import { nodeOf } from './state.js'
 
 export type Exploration = SearchResult<Action, Violation>
 
 /**
- * Checks that every step of the core within the bounds is a step of the protocol. `fault` is the core to check, which
- * is `noFault` for the real one. The search ends early if `shouldContinue` returns false.
+ * Checks that every step of the core within the bounds is a step of the protocol. `fault` injects a bug into the
+ * core, unless it is `noFault`. The search ends early if `shouldContinue` returns false.
  */
 export const explore = (
   bounds: Bounds,
@@ -63,6 +64,7 @@ export const modelOf = (bounds: Bounds, fault: Fault): Model<State, Action, Viol
       const [network, used] = [networkAfter(state, action), increment(state.used, costOf(action))]
       return apply({ ...state, network, used }, stepNode(nodeOf(state, action.server), action))
     },
+    // `actionsOf` enforces the other bounds. Only the result of a step shows whether it starts an election.
     isWithinBounds: ({ used }) => used.elections <= (bounds.elections ?? 0),
     keyOf,
   }
@@ -70,5 +72,5 @@ export const modelOf = (bounds: Bounds, fault: Fault): Model<State, Action, Viol
 
 const NOTHING_USED: State['used'] = { transactions: 0, timeouts: 0, restarts: 0, leaderships: 0, elections: 0 }
 
-const increment = (used: State['used'], cost: Cost | undefined): State['used'] =>
+const increment = (used: State['used'], cost: keyof State['used'] | undefined): State['used'] =>
   cost === undefined ? used : { ...used, [cost]: used[cost] + 1 }

@@ -4,7 +4,7 @@
 export type KeyOf = (value: object) => string
 
 /**
- * Returns a function that lists the parts of an object, array or map. Each distinct object among the parts gets a
+ * Returns a function that lists the parts of an object, array, map or set. Each distinct object among the parts gets a
  * number, which keeps keys short. For example, `{ a: 7, b: [true], c: [true] }` has the key `{a:7,b:#0,c:#0}`.
  */
 export const makeKeyOf = (): KeyOf => {
@@ -18,9 +18,10 @@ export const makeKeyOf = (): KeyOf => {
   }
   const keyOf: KeyOf = (value) => {
     if (Array.isArray(value)) return `[${value.map(show).join()}]`
-    const fields: readonly (readonly [unknown, unknown])[] =
-      value instanceof Map ? [...value] : Object.entries(value).filter(([, field]) => field !== undefined)
-    const texts = fields.map(([name, field]) => `${String(name)}:${show(field)}`)
+    const texts =
+      value instanceof Map || value instanceof Set
+        ? [...value.entries()].map((entry) => entry.map(show).join(':'))
+        : Object.entries(value).flatMap(([name, field]) => (field === undefined ? [] : `${name}:${show(field)}`))
     return `{${texts.sort().join()}}`
   }
   return keyOf

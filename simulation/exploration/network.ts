@@ -14,7 +14,7 @@ export type Transaction = number
 export type Arrival = Extract<Event<Transaction>, { kind: 'Connected' | 'Received' | 'Disconnected' | 'Notified' }>
 export type Output = Extract<Effect<Transaction>, { kind: 'Connect' | 'Send' | 'Disconnect' | 'Notify' }>
 
-/** The role of the sending end, the sender and the receiver. */
+/** The sender's role, the sender and the receiver. For example, `learner 2 1` leads from learner 2 to its leader, 1. */
 export type Channel = `${ConnectionSide | 'voter'} ${ServerId} ${ServerId}`
 
 /** The events in flight, oldest first. An empty channel is undefined. */

@@ -1,6 +1,6 @@
 /**
- * A *node* is one server with its disk. This file is the host of the core: it turns an action into an event, runs
- * `step`, and executes the effects. The result depends only on the node and the action.
+ * Runs one server. This file is the host of the core: it turns an action into an event, calls `step`, and executes the
+ * effects. The result depends only on the node and the action.
  */
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Effect } from '../../src/core/effect.js'
@@ -16,37 +16,12 @@ import type { Context } from '../refinement/observe.js'
 import { contextOfStep, observeMessage, observeStep } from '../refinement/observe.js'
 import type { Violation } from '../refinement/violation.js'
 import { checkDeliveries, checkElection, checkProposals } from './checks.js'
-import type { Arrival, Channel, Output, Transaction } from './network.js'
+import type { Output, Transaction } from './network.js'
 import { normalize } from './normalize.js'
 import type { Setup } from './setup.js'
 import { electionOf } from './setup.js'
-
-export interface Node extends Storage<Transaction> {
-  readonly peer: Peer<Transaction>
-}
-
-/** One step of one server. */
-export type Action = {
-  readonly server: ServerId
-} /** The election oracle chooses this server, or another one, to which the server connects at once. */ & (
-  | { readonly kind: 'Lead' }
-  | { readonly kind: 'Follow'; readonly leader: ServerId }
-  /** In a real election, the server stops waiting for a better vote, or resends its vote. */
-  | { readonly kind: 'Finalize' | 'Resend' }
-  | { readonly kind: 'Dial'; readonly leader: ServerId }
-  /** A connected learner, or a leader that is not yet established, times out. */
-  | { readonly kind: 'TimeOut' }
-  /** A learner without a connection, or a leader without a quorum, times out. This is no new fault, so it is free. */
-  | { readonly kind: 'GiveUp'; readonly timer: 'phase.limit' | 'leader.ping' }
-  | { readonly kind: 'Drop'; readonly learner: ServerId }
-  | { readonly kind: 'Submit'; readonly transaction: Transaction }
-  /** The `count` oldest pending writes become durable. */
-  | { readonly kind: 'Sync'; readonly count: number }
-  /** The `kept` oldest pending writes survive a crash, and so do the first `entries` entries of the next append. */
-  | { readonly kind: 'Crash'; readonly kept: number; readonly entries: number }
-  /** The server receives an event. With `Lose`, the event ends a connection, and the messages before it are lost. */
-  | { readonly kind: 'Arrive' | 'Lose'; readonly channel: Channel; readonly event: Arrival }
-)
+import type { Action, Node } from './state.js'
+import { connectedLeaderOf } from './state.js'
 
 export interface NodeStep {
   readonly node: Node
@@ -58,24 +33,18 @@ export interface NodeStep {
   readonly violation: Violation | undefined
 }
 
-/** Returns the leader to which the server has an open connection. */
-export const connectedLeaderOf = ({ peer: { role } }: Node): ServerId | undefined =>
-  (role.kind === 'Following' || role.kind === 'Observing') && role.phase.kind !== 'Connecting' ? role.leader : undefined
-
 /** Starts a server with an empty disk. */
-export const startNode = (setup: Setup, server: ServerId): NodeStep => {
-  const host = new Host(setup, { peer: initial(setup.configOf(server)), disk: emptyDisk, writes: [] })
-  host.start()
-  return host.result()
-}
+export const startNode = (setup: Setup, server: ServerId): NodeStep =>
+  new Host(setup, { peer: initial(setup.configOf(server)), disk: emptyDisk, writes: [] }).run((host) => host.start())
 
-export const takeStep = (setup: Setup, node: Node, action: Action): NodeStep => {
-  const host = new Host(setup, node)
-  if (action.kind === 'Sync') host.persist(action.count)
-  if (action.kind === 'Crash') host.crash(action.kept, action.entries)
-  else host.handle(eventOf(action))
-  return host.result()
-}
+/** Lets a server take an action. */
+export const takeStep = (setup: Setup, node: Node, action: Action): NodeStep =>
+  new Host(setup, node).run((host) => {
+    if (action.kind === 'Crash') return host.crash(action.kept, action.entries)
+    // The writes become durable before the core receives `Persisted`.
+    if (action.kind === 'Fsync') host.persist(action.count)
+    host.handle(eventOf(action))
+  })
 
 const eventOf = (action: Exclude<Action, { kind: 'Crash' }>): Event<Transaction> => {
   switch (action.kind) {
@@ -97,7 +66,7 @@ const eventOf = (action: Exclude<Action, { kind: 'Crash' }>): Event<Transaction>
       return { kind: 'Disconnected', from: action.learner, side: 'learner' }
     case 'Submit':
       return { kind: 'Submitted', transaction: action.transaction }
-    case 'Sync':
+    case 'Fsync':
       // `normalize` numbers the pending writes from 1, so the count is the token of the last one.
       return { kind: 'Persisted', token: action.count }
     case 'Arrive':
@@ -125,7 +94,13 @@ class Host {
     this.isConnected = connectedLeaderOf(node) !== undefined
   }
 
-  result(): NodeStep {
+  /** Runs the action and returns its result. An exception is a violation, so that it gets a counterexample too. */
+  run(act: (host: Host) => void): NodeStep {
+    try {
+      act(this)
+    } catch (error) {
+      this.violation ??= { id: 'TOTAL', what: `server ${this.peer.self} throws ${String(error)}`, clauses: [] }
+    }
     const { storage, outputs, observations, startsElection, violation } = this
     const node = { peer: normalize(this.peer, this.setup.hasElections), disk: storage.disk, writes: storage.writes }
     return { node, outputs, observations, startsElection, violation }
@@ -148,7 +123,9 @@ class Host {
     if (event.kind === 'Disconnected' && event.side === 'leader') this.isConnected = false
     const before = this.peer
     const { state, effects, clauses } = this.setup.step(this.setup.configOf(before.self), before, event)
-    const observations = observeStep(before, state, 'Fixed', () => effects.filter((effect) => effect.kind === 'Send'))
+    const sends = effects.filter((effect) => effect.kind === 'Send')
+    // The voters are fixed, because the model has no reconfiguration.
+    const observations = observeStep(before, state, 'Fixed', () => sends)
     this.peer = state
     this.observations.push(...observations)
     // The core cites ELEC-1 whenever it enters LOOKING.
@@ -156,7 +133,7 @@ class Host {
     this.violation ??=
       (this.setup.hasElections ? checkElection(before, event, state) : undefined) ??
       checkDeliveries(Histories.committedZxid(before.history), before, state, effects) ??
-      checkProposals(state, observations, effects)
+      checkProposals(state, event, observations, effects)
 
     // Connecting is atomic. After a real election, the leader may be unreachable, so only `Dial` connects.
     const canConnect = !this.setup.hasElections || (event.kind === 'TimerFired' && event.timer === 'learner.reconnect')

@@ -36,6 +36,7 @@ const renumberIncarnations = ({ pending, incarnation }: Peer<unknown>): Sequence
 const withoutVotes = <T>(role: Role<T>): Role<T> => {
   const blank = { zxid: Zxids.ZERO, peerEpoch: 0 }
   if (role.kind === 'Stopped') return role
+  // With `finalizing`, the oracle's notification ends the election at once.
   if (role.kind === 'Looking')
     return {
       ...role,

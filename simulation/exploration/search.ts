@@ -65,8 +65,9 @@ export const search = <State, Action, Violation>(
         transitions += 1
         const [result, path] = [next(state, action), { prefix, last: action }]
         if (isLeft(result)) return violated(result.left, path)
+        if (!isWithinBounds(result.right)) continue
         const key = keyOf(result.right)
-        if (seen.has(key) || !isWithinBounds(result.right)) continue
+        if (seen.has(key)) continue
         seen.add(key)
         nextLevel.push([result.right, path])
       }

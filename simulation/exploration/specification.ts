@@ -77,6 +77,8 @@ const universeWithin = (bounds: Bounds): Universe => {
   return universe
 }
 
+// --- saving and loading. The rest of this file only copies the checker's tables.
+
 const save = ({ universe: { structure }, contents }: AbstractSystem): SpecificationState => {
   const learner = (connection: number): number => valueOf(structure, learnerOf.symbol, [connection])
   // The protocol never compares the ids of connections, so only the order of each learner's connections matters.
@@ -93,8 +95,6 @@ const load = ({ universe: { structure }, contents }: AbstractSystem, state: Spec
     write(rowsOf(structure, grow(structure, 'connection', `c${index + 1}`)), facts)
   contents.splice(0, contents.length, ...state.contents)
 }
-
-// --- tables
 
 /** The cells that are not zero in a list of tables, each as `table:offset:value`. */
 type Facts = string

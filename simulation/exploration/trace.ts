@@ -3,8 +3,8 @@ import * as Zxids from '../../src/core/zxid.js'
 import { showMessage } from '../refinement/show.js'
 import type { Violation } from '../refinement/violation.js'
 import type { Arrival } from './network.js'
-import type { Action } from './node.js'
 import type { Counterexample } from './search.js'
+import type { Action } from './state.js'
 
 /** Formats a counterexample as numbered steps, followed by the violation. */
 export const showCounterexample = ({ violation, path }: Counterexample<Action, Violation>): string => {
@@ -35,7 +35,7 @@ export const showAction = (action: Action): string => {
       return `${server} loses the connection to learner ${action.learner}`
     case 'Submit':
       return `transaction ${action.transaction} is submitted to ${server}`
-    case 'Sync':
+    case 'Fsync':
       return `${server} syncs ${action.count === 1 ? 'its oldest pending write' : `its ${action.count} oldest pending writes`} to disk`
     case 'Crash':
       return `${server} crashes and restarts, keeping ${action.kept} of its unsynced writes${showTornAppend(action.entries)}`

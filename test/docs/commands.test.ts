@@ -148,7 +148,7 @@ const checks: Readonly<Record<string, Check>> = {
     evidence: 'docs/exercises.md',
   },
   'zab explore --servers 2 --transactions 1 --timeouts 1': { kind: 'run' },
-  'zab explore --window 0': { kind: 'run' },
+  'zab explore --servers 1 --observers 1 --restarts 1 --window 0': { kind: 'run' },
   'zab explore --servers 2 --timeouts 1 --election fast': { kind: 'run' },
   'zab check history docs/examples/history.ndjson': { kind: 'run' },
   'python3 docs/findings/reproduce.py lost-writes': finding('lost_writes=50'),
@@ -283,7 +283,13 @@ describe('documented commands', () => {
 
   it('every documented command has an entry that says how to check it', () => {
     // One command from a code block, and one from each kind of table.
-    expect(commands).toEqual(expect.arrayContaining(['npm start', 'zab explore --window 0', 'zab explain']))
+    expect(commands).toEqual(
+      expect.arrayContaining([
+        'npm start',
+        'zab explore --servers 1 --observers 1 --restarts 1 --window 0',
+        'zab explain',
+      ]),
+    )
     expect(commands.filter((command) => checks[command] === undefined)).toEqual([])
   })
 

@@ -8,15 +8,15 @@ import { isLeft, isRight, left } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import type { Fault } from '../../../simulation/bugs/fault.js'
 import { noFault, patchCore, withPremises } from '../../../simulation/bugs/fault.js'
-import type { State } from '../../../simulation/exploration/actions.js'
-import { nodeOf } from '../../../simulation/exploration/actions.js'
 import type { Bounds, GivenBounds } from '../../../simulation/exploration/bounds.js'
 import { boundsOf } from '../../../simulation/exploration/bounds.js'
 import { explore, modelOf } from '../../../simulation/exploration/explore.js'
-import type { Action } from '../../../simulation/exploration/node.js'
 import { search } from '../../../simulation/exploration/search.js'
+import type { Action, State } from '../../../simulation/exploration/state.js'
+import { nodeOf } from '../../../simulation/exploration/state.js'
 import { catalogue } from '../../../simulation/museum/catalogue.js'
 import { step } from '../../../src/core/peer.js'
+import * as Sequences from '../../../src/core/sequence.js'
 import { inFullRun } from '../../support/campaign.js'
 
 /** Returns the distinct contents of the servers' disks in all reachable states. */
@@ -42,6 +42,7 @@ describe('the correct core', () => {
     [{ servers: 2, transactions: 1, restarts: 1 }, 12_281],
     [{ servers: 3, transactions: 1 }, 7909],
     [{ servers: 3, transactions: 1, window: 0 }, 7885],
+    [{ servers: 1, observers: 1, transactions: 1, restarts: 1, window: 0 }, 3301],
     [{ servers: 2, transactions: 1, timeouts: 1, elections: 4 }, 2087],
     [{ servers: 2, transactions: 1, restarts: 1, elections: 4 }, 2928],
     ...inFullRun(
@@ -90,6 +91,25 @@ describe('the model', () => {
     }))
     const { counterexample } = explore(boundsOf({ servers: 1 }), failing)
     expect(counterexample).toMatchObject({ violation: { id: 'fatal' }, path: [] })
+  })
+
+  it('reports a core that throws, with the path to that step', () => {
+    const throwing = patchCore((config, peer, event) => {
+      if (event.kind === 'Submitted') throw new Error('injected')
+      return step(config, peer, event)
+    })
+    const { counterexample } = explore(boundsOf({ servers: 1, transactions: 1 }), throwing)
+    expect(counterexample).toMatchObject({ violation: { id: 'TOTAL' }, path: { length: 4, 3: { kind: 'Submit' } } })
+  })
+
+  it('reports a leader that proposes its previous transaction again', () => {
+    const repeating = patchCore((config, peer, event) => {
+      const previous = Sequences.last(peer.history.entries)
+      const isRepeated = event.kind === 'Submitted' && previous !== undefined
+      return step(config, peer, isRepeated ? { ...event, transaction: previous.transaction } : event)
+    })
+    const { counterexample } = explore(boundsOf({ servers: 1, transactions: 2 }), repeating)
+    expect(counterexample?.violation.id).toBe('proposals')
   })
 })
 

@@ -1,4 +1,4 @@
-// A key that merges two different states hides every state behind one of them, so these tests compare keys with equality.
+// If two different states had the same key, the search would skip one of them and all states that only it leads to.
 import { isDeepStrictEqual } from 'node:util'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
@@ -20,9 +20,13 @@ describe('keyOf', () => {
     expect(keyOf({ a: 1, b: [2], c: undefined })).toBe(keyOf({ b: [2], a: 1 }))
   })
 
-  it('distinguishes a map with an undefined value from one without that key', () => {
+  it.each([
+    ['a map with an undefined value from an empty one', new Map([[1, undefined]]), new Map()],
+    ['maps whose keys are different objects', new Map([[[1], 0]]), new Map([[[2], 0]])],
+    ['different sets', new Set([1]), new Set([2])],
+  ])('distinguishes %s', (_, one, other) => {
     const keyOf = makeKeyOf()
-    expect(keyOf(new Map([[1, undefined]]))).not.toBe(keyOf(new Map()))
+    expect(keyOf(one)).not.toBe(keyOf(other))
   })
 })
 
