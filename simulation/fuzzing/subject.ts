@@ -48,7 +48,7 @@ const probeNames: ReadonlySet<string> = new Set([
   ...protocol.actions.map(({ name }) => actionEvent('protocol', name)),
 ])
 
-/** The number of runs that the refinement checker has checked against each specification (simulation/refinement/refinement.ts). */
+/** The number of runs that the refinement checker has checked against each specification. */
 export interface CheckedRuns {
   /** Runs that were checked entirely against the protocol. */
   readonly protocol: number

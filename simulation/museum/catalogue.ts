@@ -25,9 +25,8 @@ export const coreFaults: ReadonlyMap<string, Fault> = new Map(
 )
 
 /**
- * The bugs that need the refinement checker (simulation/refinement/refinement.ts), which detects a forbidden step immediately. The
- * simulator alone detects these bugs late, rarely or never, because it checks only disks, deliveries and client
- * histories.
+ * The bugs that need the refinement checker, which detects a forbidden step immediately. The simulator alone detects
+ * these bugs late, rarely or never, because it checks only disks, deliveries and client histories.
  */
 export const needsRefinement = [
   'ZK-790',

@@ -1,4 +1,4 @@
-/** The names and groups of the faults. simulation/schedules/faults.ts describes each fault and generates its commands. */
+/** The names and groups of the faults. ../schedules/faults.ts describes each fault and generates its commands. */
 import type { Command } from './command.js'
 
 export const faultGroups = {
@@ -10,7 +10,7 @@ export const faultGroups = {
   operators: ['reconfigure'],
 } as const
 
-/** The faults that only whole servers can meet (simulation/host). simulation/host/schedule.ts describes their commands. */
+/** The faults that only whole servers can meet. simulation/host/schedule.ts describes their commands. */
 export const hostFaultGroups = {
   network: ['slowDns', 'failingDns'],
   process: ['shutdown', 'kill'],

@@ -15,7 +15,7 @@ const RUNS = sized(40, 200)
 const BATCH = 55
 /** The size of the first batch, which must reach every action but `LOSS_ACTIONS`, and every case in situations.ts. */
 const COVERING_BATCH = 90
-/** These schedules lose no disk. The campaign of test/simulation/refinement/refinement.test.ts reaches these actions too. */
+/** These schedules lose no disk. The campaign of test/simulation/refinement reaches these actions too. */
 const LOSS_ACTIONS = [loseDisk, rejoin, fence, recover]
 const MUTANT_SEEDS = seedsFrom(1, 1000)
 

@@ -1,6 +1,6 @@
 /**
- * Selects the museum bugs for the tests of a checker. The gate fuzzes and replays every bug in test/simulation/museum. Other
- * tests get a sample in the gate, and all of their bugs in the full run.
+ * Selects the museum bugs for the tests of a checker. The gate fuzzes and replays every bug in test/simulation/museum.
+ * Other tests get a sample in the gate, and all of their bugs in the full run.
  */
 import type { CatalogueId } from '../../simulation/museum/catalogue.js'
 import { sized } from './campaign.js'

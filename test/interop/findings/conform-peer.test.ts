@@ -1,4 +1,4 @@
-/** Runs `zab conform --server` against Apache ZooKeeper. A test of a bug fails here once Apache ZooKeeper fixes that bug. */
+/** Runs `zab conform --server` against Apache ZooKeeper. A test of a bug fails once a release fixes that bug. */
 import { join } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
