@@ -43,4 +43,7 @@ export const insideMulti = (operation: MultiOperation): MultiOperation => {
 
 /** Returns whether a create without a TTL has an unknown mode or a TTL mode. */
 export const isUndecodable = (operation: MultiOperation): boolean =>
-  'flags' in operation && operation.op !== 'createTTL' && !modes[operation.op].includes(operation.flags)
+  'flags' in operation &&
+  operation.op in modes &&
+  operation.op !== 'createTTL' &&
+  !modes[operation.op].includes(operation.flags)
