@@ -74,7 +74,7 @@ const deliveryError = (
 const deliveryViolation = (what: string): Violation => ({ id: 'deliveries', what, clauses: ['BCAST-6', 'SYNC-8'] })
 
 /**
- * Checks that the leader proposes the submitted transaction, and emits a `Proposed` effect for exactly that entry
+ * Checks that the leader proposes only the submitted transaction, and emits a `Proposed` effect for exactly that entry
  * (BCAST-1). The server needs the effect to store the transaction's result by zxid (SM-1).
  */
 export const checkProposals = (
