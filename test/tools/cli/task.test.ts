@@ -28,7 +28,7 @@ const interrupt = async (...args: readonly string[]): Promise<readonly unknown[]
 }
 
 describe('Ctrl-C', () => {
-  it.each([[['explore', '--timeouts', '3']], [['museum', 'ZK-1154']]])(
+  it.each([[['explore', '--timeouts', '3']], [['museum', 'ZK-1419']]])(
     'ends the busy loop of %j with a summary and exit code 4',
     { tags: 'gate' },
     async (args) => {
