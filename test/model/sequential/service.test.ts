@@ -30,9 +30,12 @@ describe('the sequential service model', () => {
   })
 
   it('responds with UNIMPLEMENTED to an opcode that it does not model', () => {
-    expect(run(JSON.parse('{ "op": "sync", "path": "/" }'))).toEqual(['UNIMPLEMENTED'])
-    const misspelled = JSON.parse('{ "op": "multi", "operations": [{ "op": "creat", "path": "/a", "flags": 0 }] }')
-    expect(run(misspelled)).toEqual([expect.stringContaining('UNIMPLEMENTED')])
+    // A caller without types can pass these values.
+    const sync: Operation = JSON.parse('{ "op": "sync", "path": "/" }')
+    const multi: Operation = JSON.parse(
+      '{ "op": "multi", "operations": [{ "op": "creat", "path": "/a", "flags": 0 }] }',
+    )
+    expect(run(sync, multi)).toEqual(['UNIMPLEMENTED', expect.stringContaining('UNIMPLEMENTED')])
   })
 
   it('numbers the changes if the caller passes no zxid, and skips reads and failed writes', () => {

@@ -3,6 +3,7 @@
  * changed its behaviour, so find the cause before you update it. test/simulation/bugs and test/simulation/museum inject
  * the bugs that the explorer must find.
  */
+import { isDeepStrictEqual } from 'node:util'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, isRight, left } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
@@ -125,7 +126,7 @@ describe('the real election among three servers', () => {
     ]
     const initial = prefix.reduce((state, wanted) => {
       if (isLeft(state)) return state
-      const action = model.actionsOf(state.right).find((each) => expect.objectContaining(wanted).asymmetricMatch(each))
+      const action = model.actionsOf(state.right).find((each) => isDeepStrictEqual({ ...each, ...wanted }, each))
       return model.next(state.right, action ?? expect.fail(`${JSON.stringify(wanted)} is not enabled`))
     }, model.initial)
     return search({ ...model, initial }, ({ depth }) => depth < 4)
