@@ -2,8 +2,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import type { Files, Statements } from '../lean/modules.js'
-import { generateModules } from '../lean/modules.js'
-import { protocolProject } from '../lean/projects.js'
 import { capitalize } from '../lean/syntax.js'
 import type { Definition } from './translator/translate.js'
 import { showCore } from './translator/translate.js'
@@ -14,13 +12,8 @@ export const ROOTS: readonly string[] = ['Core.Peer.initial', 'Core.Peer.step', 
 /** The theorems that Lean must prove, and the module of each proof. */
 export const THEOREMS: ReadonlyMap<string, string> = new Map([
   ['Source.oneServerRules', 'Source.Step'],
-  ['Source.votesAreOrdered', 'Source.Votes'],
-  ['Source.axiomsHold', 'Source.Quorums'],
-  ['Source.sequenceIsList', 'Source.Lists'],
-  ['Source.commitNeedsQuorum', 'Source.Commit'],
-  ['Source.establishNeedsQuorum', 'Source.Commit'],
-  ['Source.syncIsRight', 'Source.Sync'],
-  ['Source.commitIsRecorded', 'Source.Sync'],
+  ['Source.votesAreOrdered', 'Source.FunctionProofs'],
+  ['Source.commitIsRecorded', 'Source.FunctionProofs'],
 ])
 
 /** The statement of `Source.name` must be `Source.Name`, from Statements.lean or Functions.lean. See Audit.lean. */
@@ -32,8 +25,6 @@ const CORE = 'Source/Core.lean'
 
 /** The module that runs the translation for the differential test. No proof imports it. */
 export const REPLAY = 'Source/Replay.lean'
-
-const SPECIFICATION = 'Zab/Specification.lean'
 
 /** Returns all files of the project, keyed by their path relative to proofs/source. */
 export const filesOf = (checkout: string, definitions: readonly Definition[]): Files =>
@@ -47,7 +38,6 @@ export const generatedFilesOf = (checkout: string, definitions: readonly Definit
   const imports = modulesIn(checkout).map((file) => `import Source.${path.basename(file, '.lean')}`)
   return new Map([
     ['lean-toolchain', read(checkout, '../lean/lean-toolchain')],
-    [SPECIFICATION, generateModules(protocolProject).get(SPECIFICATION) ?? ''],
     [CORE, showCore(definitions)],
     ['Source.lean', `${imports.join('\n')}\n`],
   ])

@@ -39,10 +39,4 @@ instance (a b : V) : Decidable (Same a b) := by unfold Same; infer_instance
 /-- The zxids of the log are strictly increasing. -/
 def Ascending (log : List V) : Prop := log.Pairwise fun earlier later => earlier.zxid ≺ later.zxid
 
-/-- The entries of the log up to and including the zxid. -/
-def logUpTo (zxid : V) (log : List V) : List V := log.filter fun entry => entry.zxid ≼ zxid
-
-/-- The entries of the log after the zxid. -/
-def logAfter (zxid : V) (log : List V) : List V := log.filter fun entry => zxid ≺ entry.zxid
-
 end Source

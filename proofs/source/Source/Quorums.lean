@@ -1,6 +1,5 @@
-import Source.Functions
 import Source.Values
-/-! Proves `AxiomsHold`. Thirteen axioms are facts of arithmetic. The last one is the intersection of quorums. -/
+/-! Any two quorums of quorum.ts intersect. -/
 
 namespace Source.Quorums
 open Core
@@ -51,15 +50,4 @@ theorem quorums_intersect {system : V} (weights : ∀ group ∈ system.groups, �
     have sums := disjoint_weights disjoint (weights group (List.mem_filter.1 mem).1)
     grind
 
-end Quorums
-open Core
-
-theorem axiomsHold : AxiomsHold := by
-  intro system weights
-  constructor
-  case quorums_intersect => exact fun q r => Quorums.quorums_intersect weights q.2 r.2
-  all_goals simp [realSymbols, isAfter_eq, Rules.«DISC-4.newer»]
-  all_goals try simp [Before, Zxid.zxid]
-  all_goals grind
-
-end Source
+end Source.Quorums

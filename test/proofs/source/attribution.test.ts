@@ -13,7 +13,7 @@ const definitions = [
 ].map((names) => ({ ...names, code: '', sort: arrow([V], V) }))
 
 const files = new Map([
-  ['Source/Commit.lean', 'import Source.Middle'],
+  ['Source/FunctionProofs.lean', 'import Source.Middle'],
   ['Source/Middle.lean', 'import Source.Base'],
   ['Source/Base.lean', 'theorem a :\n  Broadcast.tryCommit\ntheorem b :=\n  by\n  simp [Rules.«DISC-4.newer»]'],
 ])
@@ -22,7 +22,7 @@ const rejected = (message: string) =>
   attribute(files, definitions, { kind: 'Rejected', place: 'Source/Base.lean:4', declaration: 'b', message })
 
 it('names the theorems that depend on the module, and the functions in the failed proof', () => {
-  const theorems = ['Source.commitNeedsQuorum', 'Source.establishNeedsQuorum']
+  const theorems = ['Source.votesAreOrdered', 'Source.commitIsRecorded']
   expect(rejected('failed')).toMatchObject({ theorems, functions: [NEWER] })
 })
 
@@ -30,6 +30,6 @@ it("prefers the functions in Lean's message", () => {
   expect(rejected('in Core.Broadcast.tryCommit')).toMatchObject({ functions: [COMMIT] })
 })
 
-it.each(['Source.commitNeedsQuorum', NEWER])('prints %s', (name) => {
+it.each(['Source.votesAreOrdered', NEWER])('prints %s', (name) => {
   expect(showProblem(rejected('failed'))).toContain(name)
 })

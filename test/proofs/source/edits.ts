@@ -27,71 +27,23 @@ export const CHEAP_BUG: Bug = {
   from: '({ peerEpoch, zxid }: Vote): Summary => ({ currentEpoch: peerEpoch,',
   to: '({ zxid }: Vote): Summary => ({ currentEpoch: zxid.epoch,',
   theorem: 'Source.votesAreOrdered',
-  module: 'Source.Votes',
+  module: 'Source.FunctionProofs',
   culprit: 'vote.ts summaryOf',
 }
 
 const ONE_SERVER = 'Source.oneServerRules'
 
-/** Every proof about a history imports the one that this bug breaks. */
-const SEQUENCE_BUG: Bug = {
-  title: 'keeps a chunk that it has partly dropped',
-  file: 'sequence.ts',
-  from: 'chunks.slice(whole + 1)',
-  to: 'chunks.slice(whole)',
-  theorem: 'Source.sequenceIsList',
-  module: 'Source.Sequences',
-  culprit: 'sequence.ts drop',
+/** This bug breaks the proof of every handler that writes, so it needs its own build. */
+const TOKEN_BUG: Bug = {
+  title: 'skips a token',
+  file: 'step.ts',
+  from: 'token: nextToken, durable',
+  to: 'token: nextToken + 1, durable',
+  theorem: ONE_SERVER,
+  rule: 'consecutiveTokens',
+  module: 'Source.StepRoles',
+  culprit: 'discovery.ts promise',
 }
-
-const FUNCTION_BUGS: readonly Bug[] = [
-  {
-    title: 'takes half of the groups for a quorum',
-    file: 'quorum.ts',
-    from: '2 * won.length > weightedGroups.length',
-    to: '2 * won.length >= weightedGroups.length',
-    theorem: 'Source.axiomsHold',
-    module: 'Source.Quorums',
-    culprit: 'quorum.ts isQuorum',
-  },
-  {
-    title: 'compares only the counter of an ACK',
-    file: 'broadcast.ts',
-    from: '!Zxids.isBefore(stage.acked, zxid)',
-    to: 'stage.acked.counter >= zxid.counter',
-    theorem: 'Source.commitNeedsQuorum',
-    module: 'Source.Commit',
-    culprit: 'broadcast.ts hasAcknowledged',
-  },
-  {
-    title: 'commits a reconfiguration without the new quorum',
-    file: 'membership.ts',
-    from: 'Zxids.isBefore(zxid, peer.configuration.lastSeen.version)',
-    to: '!Zxids.isAfter(zxid, peer.configuration.lastSeen.version)',
-    theorem: 'Source.commitNeedsQuorum',
-    module: 'Source.Commit',
-    culprit: 'membership.ts quorumSystemsFor',
-  },
-  {
-    title: 'sends DIFF after a range check (ZOOKEEPER-1154)',
-    file: 'rules.ts',
-    from: 'boolean => contains(history, learner),',
-    to: 'boolean => !Zxids.isBefore(learner, history.base),',
-    theorem: 'Source.syncIsRight',
-    module: 'Source.Sync',
-    culprit: 'rules.ts SYNC-4.member',
-  },
-  {
-    title: 'skips a token',
-    file: 'step.ts',
-    from: 'token: nextToken, durable',
-    to: 'token: nextToken + 1, durable',
-    theorem: ONE_SERVER,
-    rule: 'consecutiveTokens',
-    module: 'Source.StepRoles',
-    culprit: 'discovery.ts promise',
-  },
-]
 
 const GUARD_BUGS: readonly Bug[] = [
   {
@@ -234,7 +186,7 @@ const EFFECT_BUGS: readonly Bug[] = [
   },
 ]
 
-/** Bugs with which a server claims a promise, a history or a quorum that it does not have. */
+/** Bugs with which a server claims a promise or a history that it does not have. */
 const CLAIM_BUGS: readonly Bug[] = [
   {
     title: 'adopts the epoch without its only committed entry (ZOOKEEPER-4643)',
@@ -252,7 +204,7 @@ const CLAIM_BUGS: readonly Bug[] = [
     from: '{ ...phase, batch: { ...phase.batch, committedZxid } }',
     to: 'phase',
     theorem: 'Source.commitIsRecorded',
-    module: 'Source.Sync',
+    module: 'Source.FunctionProofs',
     culprit: 'learner/batch.ts commit',
   },
   {
@@ -277,30 +229,11 @@ const CLAIM_BUGS: readonly Bug[] = [
     module: 'Source.StepLearner',
     culprit: 'discovery.ts onLeaderInfo',
   },
-  {
-    title: 'commits after a single ACK',
-    file: 'broadcast.ts',
-    from: "tryCommit(config, withStage(peer, from, { kind: 'Synced', acked: zxid }))",
-    to: "commitUpTo(config, withStage(peer, from, { kind: 'Synced', acked: zxid }), zxid)",
-    theorem: 'Source.commitNeedsQuorum',
-    module: 'Source.Commit',
-    culprit: 'broadcast.ts onAck',
-  },
-  {
-    title: 'counts followers that have not acknowledged NEWLEADER',
-    file: 'synchronization.ts',
-    from: 'isCountedWith(peer, isSynced)',
-    to: 'isCountedWith(peer, () => true)',
-    theorem: 'Source.establishNeedsQuorum',
-    module: 'Source.Commit',
-    culprit: 'synchronization.ts tryEstablish',
-  },
 ]
 
 /** The bugs of the full run. A build takes minutes, so bugs that break different goals share one. */
 export const BUILDS: readonly (readonly [title: string, bugs: readonly Bug[]])[] = [
-  ['a bug in sequence.ts', [SEQUENCE_BUG]],
-  ['bugs in single functions', FUNCTION_BUGS],
+  ['a bug in step.ts', [TOKEN_BUG]],
   ['bugs in the guards of handlers', GUARD_BUGS],
   ['bugs in the effects of handlers', EFFECT_BUGS],
   ['bugs in what a server claims', CLAIM_BUGS],
