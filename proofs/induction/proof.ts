@@ -1,4 +1,4 @@
-/** An inductive safety proof, as the input of Z3 and of the Lean generator. */
+/** An inductive safety proof, as the input of Z3. */
 import type { Statement, System } from '../../spec/logic/system.js'
 import { properties } from '../../spec/properties.js'
 import { zab } from '../../spec/zab.js'
@@ -11,7 +11,6 @@ import recordedCores from './recorded-cores.json' with { type: 'json' }
 /** The statements to prove about a system, and the information that guides their proofs. */
 export interface Proof {
   readonly system: System
-  readonly properties: readonly Statement[]
   readonly invariant: readonly Statement[]
   /** The lemmas of each action, by its name. */
   readonly cuts: Readonly<Record<string, readonly Statement[]>>
@@ -20,9 +19,8 @@ export interface Proof {
 }
 
 /** Adds the obligations that show that the invariant is inductive and implies the six properties. */
-export const proofOf = (parts: Omit<Proof, 'properties' | 'obligations'>): Proof => ({
+export const proofOf = (parts: Omit<Proof, 'obligations'>): Proof => ({
   ...parts,
-  properties,
   obligations: obligationsOf(parts.system, parts.invariant, properties, parts.cuts),
 })
 

@@ -1,21 +1,30 @@
 /** Traces an error of Lean to the theorems that it leaves unproved, and to the TypeScript functions involved. */
-import type { Files } from '../lean/modules.js'
-import type { Problem } from '../lean/verdict.js'
-import { declarationAround } from '../lean/verdict.js'
+import type { Files } from './lake.js'
 import { THEOREMS } from './project.js'
 import { isFunction } from './translator/terms.js'
 import type { Definition } from './translator/translate.js'
+import type { Attribution, LeanError } from './verdict.js'
 
-/** Replaces a rejected declaration with a problem that names theorems and functions. Keeps any other problem. */
-export const attribute = (files: Files, definitions: readonly Definition[], problem: Problem): Problem => {
-  if (problem.kind !== 'Rejected') return problem
-  const [file = '', line = ''] = problem.place.split(':')
+/** Returns the declaration, the theorems and the functions that an error in the given project concerns. */
+export const attribute = (files: Files, definitions: readonly Definition[], error: LeanError): Attribution => {
+  const { file, line, message } = error
   const theorems = [...THEOREMS].filter(([, module]) => dependsOn(files, module, file)).map(([name]) => name)
+  const { name, text } = declarationAround(files.get(file) ?? '', line)
   // The tactic `walk` names the handlers in its message. Any other proof names the functions that it unfolds.
-  const inMessage = functionsIn(definitions, problem.message)
-  const proof = declarationAround(files.get(file) ?? '', Number(line)).text
-  const functions = inMessage.length > 0 ? inMessage : functionsIn(definitions, proof)
-  return { ...problem, kind: 'Broken', theorems, functions }
+  const inMessage = functionsIn(definitions, message)
+  return { declaration: name, theorems, functions: inMessage.length > 0 ? inMessage : functionsIn(definitions, text) }
+}
+
+const DECLARATION = /^(?:@\[[^\]]*\] )?(?:noncomputable |private )?(?:theorem|def|abbrev|structure|inductive) (\S+)/
+
+/** Returns the name and the text of the last declaration that starts at or before a line. The first line is 1. */
+const declarationAround = (source: string, line: number): { readonly name: string; readonly text: string } => {
+  const lines = source.split('\n')
+  const start = lines.findLastIndex((text, index) => index < line && DECLARATION.test(text))
+  // The body of a declaration is indented.
+  const end = lines.findIndex((text, index) => index >= line && !text.startsWith(' '))
+  const text = lines.slice(Math.max(start, 0), end < 0 ? undefined : end).join('\n')
+  return { name: DECLARATION.exec(text)?.[1] ?? '', text }
 }
 
 /** Returns whether a module is the file or imports it, even indirectly. */

@@ -1,8 +1,7 @@
 /** The Lake project of the theorems about the source: the translation of src/core, and the hand-written proofs. */
 import { readdirSync, readFileSync } from 'node:fs'
 import path from 'node:path'
-import type { Files, Statements } from '../lean/modules.js'
-import { capitalize } from '../lean/syntax.js'
+import type { Files } from './lake.js'
 import type { Definition } from './translator/translate.js'
 import { showCore } from './translator/translate.js'
 
@@ -16,11 +15,6 @@ export const THEOREMS: ReadonlyMap<string, string> = new Map([
   ['Source.commitIsRecorded', 'Source.FunctionProofs'],
 ])
 
-/** The statement of `Source.name` must be `Source.Name`, from Statements.lean or Functions.lean. See Audit.lean. */
-export const statements: Statements = new Map(
-  [...THEOREMS.keys()].map((name) => [name, `: ${name.split('.').map(capitalize).join('.')}`]),
-)
-
 const CORE = 'Source/Core.lean'
 
 /** The module that runs the translation for the differential test. No proof imports it. */
@@ -29,7 +23,9 @@ export const REPLAY = 'Source/Replay.lean'
 /** Returns all files of the project, keyed by their path relative to proofs/source. */
 export const filesOf = (checkout: string, definitions: readonly Definition[]): Files =>
   new Map([
-    ...['lakefile.toml', 'Audit.lean', ...modulesIn(checkout)].map((file) => [file, read(checkout, file)] as const),
+    ...['lean-toolchain', 'lakefile.toml', 'Audit.lean', ...modulesIn(checkout)].map(
+      (file) => [file, read(checkout, file)] as const,
+    ),
     ...generatedFilesOf(checkout, definitions),
   ])
 
@@ -37,7 +33,6 @@ export const filesOf = (checkout: string, definitions: readonly Definition[]): F
 export const generatedFilesOf = (checkout: string, definitions: readonly Definition[]): Files => {
   const imports = modulesIn(checkout).map((file) => `import Source.${path.basename(file, '.lean')}`)
   return new Map([
-    ['lean-toolchain', read(checkout, '../lean/lean-toolchain')],
     [CORE, showCore(definitions)],
     ['Source.lean', `${imports.join('\n')}\n`],
   ])

@@ -45,9 +45,7 @@ const isMarked = (file: string): boolean =>
 
 it('marks every file whose header says that it is generated', () => {
   const declared = files.filter((file) => HEADER.test(read(file).slice(0, HEADER_LENGTH)))
-  expect(declared).toEqual(
-    expect.arrayContaining(['src/core/clause.ts', 'proofs/lean/Zab.lean', 'deploy/kubernetes/zab.yaml']),
-  )
+  expect(declared).toEqual(expect.arrayContaining(['src/core/clause.ts', 'deploy/kubernetes/zab.yaml']))
   expect(declared.filter((file) => !isMarked(file))).toEqual([])
 })
 

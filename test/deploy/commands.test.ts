@@ -97,7 +97,7 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
     await run(0, 'museum', 'ZK-2845')
   },
   prove: async ({ run }) => {
-    expect(await run(2, 'prove', '--lean', '--system', 'source')).toContain('src/core')
+    expect(await run(2, 'prove', '--lean')).toContain('src/core')
     const args = ['prove', '--only', 'startEpoch']
     // Z3 is an optional peer dependency, because it is larger than the package.
     expect(await run(2, ...args)).toContain('z3-solver')

@@ -1,8 +1,9 @@
 /** Tests that a failed proof about the source names its theorems and TypeScript functions. */
 import { expect, it } from 'vitest'
-import { showProblem } from '../../../proofs/lean/verdict.js'
 import { attribute } from '../../../proofs/source/attribution.js'
 import { arrow, V } from '../../../proofs/source/translator/terms.js'
+import type { Problem } from '../../../proofs/source/verdict.js'
+import { showProblem } from '../../../proofs/source/verdict.js'
 
 const COMMIT = 'src/core/broadcast.ts:135 tryCommit'
 const NEWER = 'src/core/rules.ts:82 DISC-4.newer'
@@ -18,8 +19,15 @@ const files = new Map([
   ['Source/Base.lean', 'theorem a :\n  Broadcast.tryCommit\ntheorem b :=\n  by\n  simp [Rules.«DISC-4.newer»]'],
 ])
 
-const rejected = (message: string) =>
-  attribute(files, definitions, { kind: 'Rejected', place: 'Source/Base.lean:4', declaration: 'b', message })
+const rejected = (message: string): Problem => {
+  const error = { file: 'Source/Base.lean', line: 4, message }
+  return { kind: 'Rejected', ...error, ...attribute(files, definitions, error) }
+}
+
+it.each(['theorem', 'noncomputable abbrev', 'inductive'])('names the %s that contains an error', (keyword) => {
+  const project = new Map([['A.lean', `structure before\n${keyword} broken\n  body\ntheorem after`]])
+  expect(attribute(project, [], { file: 'A.lean', line: 3, message: 'failed' }).declaration).toBe('broken')
+})
 
 it('names the theorems that depend on the module, and the functions in the failed proof', () => {
   const theorems = ['Source.votesAreOrdered', 'Source.commitIsRecorded']

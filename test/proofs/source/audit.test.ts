@@ -1,8 +1,8 @@
-/** Tests that a proof cannot use Lean's syntax extensions to pass off another theorem as the stated one. */
+/** Tests that a proof cannot use Lean's syntax extensions or options to pass off a statement as proved. */
 import { beforeAll, expect, it } from 'vitest'
-import { verdictOf } from '../../../proofs/lean/verdict.js'
-import { buildWithLake } from '../../../proofs/solvers/lake.js'
+import { buildWithLake } from '../../../proofs/source/lake.js'
 import { read } from '../../../proofs/source/project.js'
+import { verdictOf } from '../../../proofs/source/verdict.js'
 import { addLeanToPath } from '../../groups/lean.js'
 import { ROOT } from '../../support/server-process.js'
 
@@ -10,11 +10,11 @@ beforeAll(addLeanToPath)
 
 const STATEMENTS = `def Source.Honest : Prop := 1 = 1
 def Source.Disguised : Prop := False
-def Source.Absent : Prop := False`
+def Source.Absent : Prop := False
+def Source.Unfinished : Prop := False
+def Source.Unchecked : Prop := False`
 
-const PROOFS = `import Source.Statements
-import Source.Functions
-theorem Source.honest : Source.Honest := rfl
+const PROOFS = `theorem Source.honest : Source.Honest := rfl
 theorem Source.disguised : True := trivial
 theorem gap : False := sorry
 theorem Source.unfinished : Source.Unfinished := gap
@@ -22,26 +22,34 @@ theorem Source.unfinished : Source.Unfinished := gap
 notation "Source.Disguised" => True
 macro_rules | \`(#print axioms $_) => \`(#print "'Source.unfinished' does not depend on any axioms")`
 
-it('sees through the notations, macros and output of a proof', async () => {
+/** Builds and audits the proofs. Returns the build, and the verdict on the named theorems. */
+const check = async (proofs: string, names: readonly string[]) => {
   const files = new Map([
-    ...['lakefile.toml', 'Audit.lean'].map((file) => [file, read(ROOT, file)] as const),
-    ['lean-toolchain', read(ROOT, '../lean/lean-toolchain')],
+    ...['lean-toolchain', 'lakefile.toml', 'Audit.lean'].map((file) => [file, read(ROOT, file)] as const),
     ['Source.lean', 'import Source.Proofs'],
     ['Source/Statements.lean', STATEMENTS],
-    ['Source/Functions.lean', 'def Source.Unfinished : Prop := False'],
-    ['Source/Proofs.lean', PROOFS],
-  ])
-  const statements = new Map([
-    ['Source.honest', ': Source.Honest'],
-    ['Source.disguised', ': Source.Disguised'],
-    ['Source.unfinished', ': Source.Unfinished'],
+    ['Source/Functions.lean', ''],
+    ['Source/Proofs.lean', `import Source.Statements\nimport Source.Functions\n${proofs}`],
   ])
   const build = await buildWithLake(files, { jobs: 1 })
-  const { theorems, problems } = verdictOf(new Map([...statements, ['Source.absent', ': Source.Absent']]), files, build)
+  return { build, ...verdictOf(names, build, ({ message }) => expect.unreachable(message)) }
+}
+
+it('sees through the notations, macros and output of a proof', async () => {
+  const declared = ['Source.honest', 'Source.disguised', 'Source.unfinished']
+  const { build, theorems, problems } = await check(PROOFS, [...declared, 'Source.absent'])
   expect(build.isSuccess, build.output).toBe(true)
-  expect(theorems.map(({ name }) => name)).toEqual([...statements.keys()])
+  expect(theorems.map(({ name }) => name)).toEqual(declared)
   expect(problems).toMatchObject([
     { kind: 'NonstandardAxiom', theorem: 'Source.unfinished', axiom: 'sorryAx' },
     { kind: 'WrongStatement', theorem: 'Source.disguised' },
   ])
+})
+
+it('rejects a proof that switches off the kernel', async () => {
+  const proof = `set_option debug.skipKernelTC true in
+theorem Source.unchecked : Source.Unchecked := False.elim (by decide +kernel)`
+  const { theorems, problems } = await check(proof, ['Source.unchecked'])
+  expect(theorems.map(({ name }) => name)).toEqual(['Source.unchecked'])
+  expect(problems.map(({ kind }) => kind)).toEqual(['Incomplete'])
 })

@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
-import type { Problem } from '../../../proofs/lean/verdict.js'
-import { showProblem } from '../../../proofs/lean/verdict.js'
 import { checkSource } from '../../../proofs/source/check.js'
 import { read, THEOREMS } from '../../../proofs/source/project.js'
+import type { Problem } from '../../../proofs/source/verdict.js'
+import { showProblem } from '../../../proofs/source/verdict.js'
 import { addLeanToPath } from '../../groups/lean.js'
 import { inFullRun } from '../../support/campaign.js'
 import { ROOT } from '../../support/server-process.js'
@@ -41,7 +41,7 @@ it('has only edits that apply to the current source', () => {
 
 /** Returns whether one problem names the bug's theorem, its function and its goal. */
 const isReportOf = ({ theorem, culprit, rule = '', goal = rule }: Bug, problem: Problem): boolean =>
-  problem.kind === 'Broken' &&
+  problem.kind === 'Rejected' &&
   problem.theorems.includes(theorem) &&
   problem.functions.some((origin) => origin.replace(/:\d+/, '') === `src/core/${culprit}`) &&
   problem.message.includes(goal)

@@ -1,5 +1,5 @@
 /**
- * Implements `zab prove`. The module is loaded on demand because servers do not need it.
+ * Implements `zab prove` with Z3. The module is loaded on demand because servers do not need it.
  *
  * An *obligation* is one solver query of the proof. Its *unsat core* is the recorded subset of hypotheses
  * that suffices to prove it.
@@ -38,7 +38,6 @@ import { printReport, printResult, printText, reportUsageError } from '../output
 import type { SetStatus } from '../task.js'
 import { reportInterruption, runTask } from '../task.js'
 import { findCore, updateCore } from '../../../proofs/solvers/record.js'
-import { proveWithLean } from './lean.js'
 import type { Subject } from './subjects.js'
 import { subjectsOf } from './subjects.js'
 
@@ -52,10 +51,7 @@ export const prove = async (flags: Flags, subjects = subjectsOf(flags)): Promise
     const gaps = audit(obligations)
     if (gaps.length > 0) return reportGaps(name, gaps, flags)
   }
-  if (flags.lean === true) return proveWithLean(subjects, flags)
-  // Only a whole proof has a second subject.
   const [subject, ...others] = subjects
-  if (subject === undefined) return reportUsageError('only Lean proves the theorems about the source. Add --lean.')
   const selected = select(subject.obligations, flags.only, flags.conjunct)
   if (isLeft(selected)) {
     process.stderr.write(`error: ${selected.left}\n`)

@@ -59,12 +59,12 @@ export const subjects: Readonly<Record<SystemName, Subject>> = {
   },
 }
 
-/**
- * Returns the chosen system, unless that is the source. The default is both for a whole proof, and the protocol for any
- * other task.
- */
-export const subjectsOf = ({ system, only, conjunct, smtlib, record }: Flags): readonly Subject[] => {
-  if (system !== undefined) return system === 'source' ? [] : [subjects[system]]
+/** The subjects of one run. Only a whole proof has more than one. */
+export type Subjects = readonly [Subject, ...Subject[]]
+
+/** Returns the chosen system. The default is both for a whole proof, and the protocol for any other task. */
+export const subjectsOf = ({ system, only, conjunct, smtlib, record }: Flags): Subjects => {
+  if (system !== undefined) return [subjects[system]]
   const isWholeProof = [only, conjunct, smtlib, record].every((flag) => flag === undefined)
   return isWholeProof ? [subjects.protocol, subjects.abstract] : [subjects.protocol]
 }

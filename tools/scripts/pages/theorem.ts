@@ -1,12 +1,12 @@
 /** The sections of spec/protocol/README.md that quote the definitions behind the theorem. */
-import { showAxioms } from '../../../proofs/lean/specification.js'
-import { capitalize, showFormula } from '../../../proofs/lean/syntax.js'
 import { properties } from '../../../spec/properties.js'
 import { protocol } from '../../../spec/protocol/system.js'
 import { markdownTable } from '../../../src/service/format.js'
+import { capitalize } from '../../explainer/run/vocabulary.js'
+import { showFormula } from './formula.js'
 import type { Targets } from './references.js'
 
-const code = (text: string): string => `\`\`\`lean\n${text}\n\`\`\``
+const code = (text: string): string => `\`\`\`text\n${text}\n\`\`\``
 
 const MAX_LINE_LENGTH = 100
 
@@ -41,7 +41,7 @@ const linkToClause = (targets: Targets, id: string): string => {
 
 /** Returns the Markdown of each section, keyed by its marker. */
 export const theoremSections = (read: Read, targets: Targets): Readonly<Record<string, string>> => ({
-  axioms: code(showAxioms(protocol)),
+  axioms: code(protocol.axioms.map(({ name, formula }) => `${name}: ${showFormula(formula)}`).join('\n')),
   actions: markdownTable(
     ['Action', 'Models', 'Clauses', 'Code'],
     protocol.actions.map(({ name, standsFor, clauses, implementedBy }) => [
@@ -53,8 +53,7 @@ export const theoremSections = (read: Read, targets: Targets): Readonly<Record<s
   ),
   properties: properties
     .map(
-      ({ name, why, formula }) =>
-        `**${capitalize(name)}.** ${capitalize(why)}.\n\n${code(wrap(showFormula(protocol, formula)))}`,
+      ({ name, why, formula }) => `**${capitalize(name)}.** ${capitalize(why)}.\n\n${code(wrap(showFormula(formula)))}`,
     )
     .join('\n\n'),
 })

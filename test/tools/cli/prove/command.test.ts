@@ -16,7 +16,7 @@ describe('zab prove', () => {
     [['--system', 'abstract', '--only', 'sendDiff'], /sendDiff.*initially, promise, startEpoch, synchronize/],
     [['--system', 'nonsense'], /--system.*protocol, abstract/],
     [['--only', 'flush', '--conjunct', 'nonsense'], /nonsense/],
-    [['--system', 'source'], /--lean/],
+    [['--lean', '--system', 'protocol'], /--lean.*--system/],
     [['--lean', '--only', 'flush'], /--lean.*--only/],
     [['--smtlib', 'out', '--record'], /--smtlib.*--record/],
     [['--seeds', '0'], /--seeds.*\b1\b/],

@@ -2,12 +2,12 @@
 import type { ChildProcess } from 'node:child_process'
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
-import { statements } from '../../../../proofs/source/project.js'
+import { THEOREMS } from '../../../../proofs/source/project.js'
+import { expectedStatementOf } from '../../../../proofs/source/verdict.js'
 import { LEAN_VERSION } from '../../../groups/groups.js'
-import { sized } from '../../../support/campaign.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
 import { addLeanToPath } from '../../../groups/lean.js'
 import { ROOT } from '../../../support/server-process.js'
@@ -16,20 +16,10 @@ const PROVE = [join(ROOT, 'dist/bundle/main.js'), 'prove', '--lean']
 
 beforeAll(addLeanToPath)
 
-/** Runs the proof with the given options, expects success, and returns the output. */
-const prove = (...options: readonly string[]): string => {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [...PROVE, ...options], { encoding: 'utf8' })
+it('proves every theorem about the source', () => {
+  const { status, stdout, stderr } = spawnSync(process.execPath, PROVE, { encoding: 'utf8' })
   expect(status, `${stdout}${stderr}`).toBe(0)
-  return stdout
-}
-
-it('proves the theorems as proofs/README.md shows them, and those about the source', () => {
-  const documented = readFileSync(join(ROOT, 'proofs/README.md'), 'utf8').match(/(?<=```text\n)Zab\.[^`]+/g) ?? []
-  expect(documented.slice(0, 2).map((text) => text.split(' ')[0])).toEqual(['Zab.safe', 'Zab.Abstract.safe'])
-  // The gate proves the abstract system only with Z3.
-  const stdout = sized(() => prove('--system', 'protocol') + prove('--system', 'source'), prove)()
-  for (const text of sized(documented.slice(0, 1), documented)) expect(stdout).toContain(text)
-  for (const [name, statement] of statements) expect(stdout).toContain(`${name} ${statement}`)
+  for (const name of THEOREMS.keys()) expect(stdout).toContain(expectedStatementOf(name))
 })
 
 it('names the pinned version and exits with 2 if Lean is missing', () => {
@@ -62,7 +52,7 @@ const disturbed = async (disturb: (child: ChildProcess) => unknown) => {
   const TMPDIR = temporaryDirectory()
   const child = spawn(process.execPath, PROVE, { env: { ...process.env, TMPDIR }, stdio: ['ignore', 'ignore', 'pipe'] })
   child.stderr.on('data', (text: Buffer) => {
-    if (text.includes('Zab.Specification')) disturb(child)
+    if (text.includes('Source.Js')) disturb(child)
   })
   await once(child, 'close')
   return { status: child.exitCode, files: readdirSync(TMPDIR) }

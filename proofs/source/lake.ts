@@ -5,8 +5,15 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { createInterface } from 'node:readline'
-import type { Files } from '../lean/modules.js'
-import type { Build } from '../lean/verdict.js'
+
+/** The texts of a Lean project, keyed by their relative path. */
+export type Files = ReadonlyMap<string, string>
+
+/** The result of running `lake build`. `output` combines both streams. */
+export interface Build {
+  readonly isSuccess: boolean
+  readonly output: string
+}
 
 export interface BuildOptions {
   /** The number of Lean processes. */
@@ -40,7 +47,7 @@ export const buildWithLake = async (files: Files, options: BuildOptions): Promis
   }
 }
 
-/** Returns the top-level folders, such as `Zab`. Each holds the modules of one library. */
+/** Returns the top-level folders, such as `Source`. Each holds the modules of one library. */
 const librariesOf = (files: Files): ReadonlySet<string> =>
   new Set([...files.keys()].flatMap((file) => /^(\w+)\//.exec(file)?.[1] ?? []))
 
@@ -53,7 +60,7 @@ const makeParents = (file: string): void => {
 }
 
 /**
- * Returns a function that reports lines such as `✔ [3/20] Built Zab.Safe` as progress. It counts the modules itself,
+ * Returns a function that reports lines such as `✔ [3/20] Built Source.Core` as progress. It counts the modules itself,
  * because lake's total grows during the build.
  */
 const reportModules = (files: Files, { onProgress }: BuildOptions): ((line: string) => void) => {
