@@ -21,8 +21,11 @@ def report (proofs : Environment) (statement : Name) : CoreM Unit := do
   if axioms.isEmpty then logInfo s!"'{name}' does not depend on any axioms"
   else logInfo s!"'{name}' depends on axioms: {axioms.toList}"
 
-#eval show CoreM Unit from do
-  let proofs ← importModules #[{ module := `Source }] {} (loadExts := false)
-  for module in [`Source.Statements, `Source.Functions] do
-    let some index := proofs.getModuleIdx? module | throwError "{module} is missing"
-    proofs.header.moduleData[index.toNat]!.constNames.forM (report proofs)
+/-- Reports on every statement of one library. Each library is loaded alone, because two may declare the same name. -/
+def audit (statements proofs : Array Name) : CoreM Unit := do
+  let library ← importModules (proofs.map ({ module := · })) {} (loadExts := false)
+  for module in statements do
+    let some index := library.getModuleIdx? module | throwError "{module} is missing"
+    library.header.moduleData[index.toNat]!.constNames.forM (report library)
+
+#eval audit #[`OneServer.Statement, `OneServer.Functions] #[`OneServer.Step, `OneServer.FunctionProofs]

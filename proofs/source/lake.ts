@@ -82,6 +82,7 @@ const runLake = async (
   onLine?: (line: string) => void,
 ): Promise<Build> => {
   if (signal?.aborted === true) return { isSuccess: false, output: '' }
+  // This also limits the number of modules that leanchecker replays at once, and so its memory.
   const env = { ...process.env, LEAN_NUM_THREADS: String(jobs) }
   // The separate process group lets an interrupt stop lake together with its Lean processes.
   const lake = spawn('lake', args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'], detached: true })

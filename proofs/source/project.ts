@@ -8,14 +8,21 @@ import { showCore } from './translator/translate.js'
 /** The functions to translate, with everything that they use. */
 export const ROOTS: readonly string[] = ['Core.Peer.initial', 'Core.Peer.step', 'Core.Peer.trimWindow']
 
-/** The theorems that Lean must prove, and the module of each proof. */
+/**
+ * The theorems that Lean must prove, and the module of each proof. A module in a new library also needs an entry in
+ * lakefile.toml and in Audit.lean.
+ */
 export const THEOREMS: ReadonlyMap<string, string> = new Map([
-  ['Source.oneServerRules', 'Source.Step'],
-  ['Source.votesAreOrdered', 'Source.FunctionProofs'],
-  ['Source.commitIsRecorded', 'Source.FunctionProofs'],
+  ['Source.oneServerRules', 'OneServer.Step'],
+  ['Source.votesAreOrdered', 'OneServer.FunctionProofs'],
+  ['Source.commitIsRecorded', 'OneServer.FunctionProofs'],
 ])
 
-const CORE = 'Source/Core.lean'
+/** Each library is a folder of proofs/source. The proofs share only `Source`. */
+const LIBRARIES = new Set(['Source', ...[...THEOREMS.values()].map((module) => module.replace(/\..*/, ''))])
+
+/** The translation of src/core. It is the only file of the project that is not checked in. */
+export const CORE = 'Source/Core.lean'
 
 /** The module that runs the translation for the differential test. No proof imports it. */
 export const REPLAY = 'Source/Replay.lean'
@@ -26,22 +33,17 @@ export const filesOf = (checkout: string, definitions: readonly Definition[]): F
     ...['lean-toolchain', 'lakefile.toml', 'Audit.lean', ...modulesIn(checkout)].map(
       (file) => [file, read(checkout, file)] as const,
     ),
-    ...generatedFilesOf(checkout, definitions),
-  ])
-
-/** Returns the files of the project that are not checked in. */
-export const generatedFilesOf = (checkout: string, definitions: readonly Definition[]): Files => {
-  const imports = modulesIn(checkout).map((file) => `import Source.${path.basename(file, '.lean')}`)
-  return new Map([
     [CORE, showCore(definitions)],
-    ['Source.lean', `${imports.join('\n')}\n`],
   ])
-}
 
-/** Returns the paths of the hand-written modules of the proof. */
+/** Returns the paths of the hand-written modules of the proofs, including those in nested folders. */
 const modulesIn = (checkout: string): readonly string[] =>
-  readdirSync(path.join(checkout, 'proofs/source/Source'))
-    .map((file) => `Source/${file}`)
+  [...LIBRARIES]
+    .flatMap((library) =>
+      readdirSync(path.join(checkout, 'proofs/source', library), { recursive: true, encoding: 'utf8' }).map((file) =>
+        [library, ...file.split(path.sep)].join('/'),
+      ),
+    )
     .filter((file) => file.endsWith('.lean') && file !== CORE && file !== REPLAY)
 
 /** Reads a file of proofs/source. */

@@ -14,8 +14,8 @@ const definitions = [
 ].map((names) => ({ ...names, code: '', sort: arrow([V], V) }))
 
 const files = new Map([
-  ['Source/FunctionProofs.lean', 'import Source.Middle'],
-  ['Source/Middle.lean', 'import Source.Base'],
+  ['OneServer/FunctionProofs.lean', 'import OneServer.Nested.Middle'],
+  ['OneServer/Nested/Middle.lean', 'import Source.Base'],
   ['Source/Base.lean', 'theorem a :\n  Broadcast.tryCommit\ntheorem b :=\n  by\n  simp [Rules.«DISC-4.newer»]'],
 ])
 

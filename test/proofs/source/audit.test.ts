@@ -22,14 +22,22 @@ theorem Source.unfinished : Source.Unfinished := gap
 notation "Source.Disguised" => True
 macro_rules | \`(#print axioms $_) => \`(#print "'Source.unfinished' does not depend on any axioms")`
 
+const LAKEFILE = `name = "fixture"
+defaultTargets = ["Audit"]
+lean_lib = [{ name = "Fixture", globs = ["Fixture.+"] }, { name = "Audit", needs = ["Fixture"] }]`
+
+/** The real audit, applied to the fixture instead of the real libraries. */
+const AUDIT = `${read(ROOT, 'Audit.lean').replace(/^#eval [^]*/m, '')}
+#eval audit #[\`Fixture.Statement] #[\`Fixture.Nested.Proofs]`
+
 /** Builds and audits the proofs. Returns the build, and the verdict on the named theorems. */
 const check = async (proofs: string, names: readonly string[]) => {
   const files = new Map([
-    ...['lean-toolchain', 'lakefile.toml', 'Audit.lean'].map((file) => [file, read(ROOT, file)] as const),
-    ['Source.lean', 'import Source.Proofs'],
-    ['Source/Statements.lean', STATEMENTS],
-    ['Source/Functions.lean', ''],
-    ['Source/Proofs.lean', `import Source.Statements\nimport Source.Functions\n${proofs}`],
+    ['lean-toolchain', read(ROOT, 'lean-toolchain')],
+    ['lakefile.toml', LAKEFILE],
+    ['Audit.lean', AUDIT],
+    ['Fixture/Statement.lean', STATEMENTS],
+    ['Fixture/Nested/Proofs.lean', `import Fixture.Statement\n${proofs}`],
   ])
   const build = await buildWithLake(files, { jobs: 1 })
   return { build, ...verdictOf(names, build, ({ message }) => expect.unreachable(message)) }

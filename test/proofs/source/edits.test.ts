@@ -30,7 +30,7 @@ it('has a bug for each theorem', () => {
 })
 
 it('has a bug for each rule of one server', () => {
-  const structures = read(ROOT, 'Source/Statements.lean').match(/^structure \w+Rules .*(?:\n .*)*/gm) ?? []
+  const structures = read(ROOT, 'OneServer/Statement.lean').match(/^structure \w+Rules .*(?:\n .*)*/gm) ?? []
   const rules = structures.flatMap((text) => text.match(/(?<=^ {2})\w+(?= :)/gm) ?? [])
   expect(new Set(BUGS.flatMap(({ rule }) => rule ?? []))).toEqual(new Set(rules))
 })

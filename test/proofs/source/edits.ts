@@ -27,7 +27,7 @@ export const CHEAP_BUG: Bug = {
   from: '({ peerEpoch, zxid }: Vote): Summary => ({ currentEpoch: peerEpoch,',
   to: '({ zxid }: Vote): Summary => ({ currentEpoch: zxid.epoch,',
   theorem: 'Source.votesAreOrdered',
-  module: 'Source.FunctionProofs',
+  module: 'OneServer.FunctionProofs',
   culprit: 'vote.ts summaryOf',
 }
 
@@ -41,7 +41,7 @@ const TOKEN_BUG: Bug = {
   to: 'token: nextToken + 1, durable',
   theorem: ONE_SERVER,
   rule: 'consecutiveTokens',
-  module: 'Source.StepRoles',
+  module: 'OneServer.StepRoles',
   culprit: 'discovery.ts promise',
 }
 
@@ -53,7 +53,7 @@ const GUARD_BUGS: readonly Bug[] = [
     to: 'boolean => offered !== accepted,',
     theorem: ONE_SERVER,
     rule: 'promiseNeverDecreases',
-    module: 'Source.StepLearner',
+    module: 'OneServer.StepLearner',
     culprit: 'discovery.ts onLeaderInfo',
   },
   {
@@ -63,7 +63,7 @@ const GUARD_BUGS: readonly Bug[] = [
     to: 'offer(',
     theorem: ONE_SERVER,
     rule: 'promiseBeforeLeaderInfo',
-    module: 'Source.StepLeader',
+    module: 'OneServer.StepLeader',
     culprit: 'discovery.ts register',
   },
   {
@@ -73,7 +73,7 @@ const GUARD_BUGS: readonly Bug[] = [
     to: "'SYNC-2.accepted': (offered: Epoch, accepted: Epoch): boolean => offered >=",
     theorem: ONE_SERVER,
     rule: 'historyBeforeEpoch',
-    module: 'Source.StepLearner',
+    module: 'OneServer.StepLearner',
     culprit: 'synchronization.ts onNewLeader',
   },
   {
@@ -83,7 +83,7 @@ const GUARD_BUGS: readonly Bug[] = [
     to: "'BCAST-2.currentEpoch': (zxid: Zxid, epoch: Epoch): boolean => zxid.epoch >=",
     theorem: ONE_SERVER,
     rule: 'proposalInPromisedEpoch',
-    module: 'Source.StepLearner',
+    module: 'OneServer.StepLearner',
     culprit: 'broadcast.ts onProposal',
   },
   {
@@ -93,7 +93,7 @@ const GUARD_BUGS: readonly Bug[] = [
     to: "return outcome(peer, [sendToLeader(peer, { type: 'ACK', zxid: entry.zxid })])",
     theorem: ONE_SERVER,
     rule: 'entryBeforeAck',
-    module: 'Source.StepLearner',
+    module: 'OneServer.StepLearner',
     culprit: 'broadcast.ts onProposal',
   },
   {
@@ -103,7 +103,7 @@ const GUARD_BUGS: readonly Bug[] = [
     to: 'committedZxid({ ...history, delivered: 0 }))',
     theorem: ONE_SERVER,
     rule: 'deliveredIsKept',
-    module: 'Source.StepLearner',
+    module: 'OneServer.StepLearner',
     culprit: 'synchronization.ts onTrunc',
   },
   {
@@ -114,7 +114,7 @@ const GUARD_BUGS: readonly Bug[] = [
     theorem: ONE_SERVER,
     rule: 'epochBeforeNewLeader',
     goal: 'precondition',
-    module: 'Source.StepLeader',
+    module: 'OneServer.StepLeader',
     culprit: 'discovery.ts onAckEpoch',
   },
   {
@@ -124,7 +124,7 @@ const GUARD_BUGS: readonly Bug[] = [
     to: 'tryCommit(config, withStage(withOwnAck(peer, zxid), from,',
     theorem: ONE_SERVER,
     rule: 'ownAckIsDurable',
-    module: 'Source.StepLeader',
+    module: 'OneServer.StepLeader',
     culprit: 'broadcast.ts onAck',
   },
 ]
@@ -137,7 +137,7 @@ const EFFECT_BUGS: readonly Bug[] = [
     to: "  if (!isNew) return onLearnerPromiseStored(config, peer, { kind: 'StoringAcceptedEpoch', epoch, reported }) //",
     theorem: ONE_SERVER,
     rule: 'promiseBeforeAckEpoch',
-    module: 'Source.StepLearner',
+    module: 'OneServer.StepLearner',
     culprit: 'discovery.ts onLeaderInfo',
   },
   {
@@ -150,7 +150,7 @@ const EFFECT_BUGS: readonly Bug[] = [
   const effects = [...first.effects, ...second.effects]`,
     theorem: ONE_SERVER,
     rule: 'noSyncAfterEpoch',
-    module: 'Source.StepLearner',
+    module: 'OneServer.StepLearner',
     culprit: 'synchronization.ts onNewLeader',
   },
   {
@@ -160,7 +160,7 @@ const EFFECT_BUGS: readonly Bug[] = [
     to: 'return onLearnerEpochStored(config, offered, acknowledging)',
     theorem: ONE_SERVER,
     rule: 'epochBeforeAck',
-    module: 'Source.StepLearner',
+    module: 'OneServer.StepLearner',
     culprit: 'synchronization.ts onNewLeader',
   },
   {
@@ -170,7 +170,7 @@ const EFFECT_BUGS: readonly Bug[] = [
     to: "[...effects, ...effects], ['BCAST-6', 'BCAST-7'])",
     theorem: ONE_SERVER,
     rule: 'deliveryInOrder',
-    module: 'Source.StepLearner',
+    module: 'OneServer.StepLearner',
     culprit: 'broadcast.ts deliverUpTo',
   },
   {
@@ -181,7 +181,7 @@ const EFFECT_BUGS: readonly Bug[] = [
     theorem: ONE_SERVER,
     rule: 'changesAreWritten',
     goal: 'historyIsWritten',
-    module: 'Source.StepLearner',
+    module: 'OneServer.StepLearner',
     culprit: 'synchronization.ts onTrunc',
   },
 ]
@@ -195,7 +195,7 @@ const CLAIM_BUGS: readonly Bug[] = [
     to: 'entries.length <= 1',
     theorem: ONE_SERVER,
     rule: 'batchBeforeEpoch',
-    module: 'Source.StepLearner',
+    module: 'OneServer.StepLearner',
     culprit: 'synchronization.ts onNewLeader',
   },
   {
@@ -204,7 +204,7 @@ const CLAIM_BUGS: readonly Bug[] = [
     from: '{ ...phase, batch: { ...phase.batch, committedZxid } }',
     to: 'phase',
     theorem: 'Source.commitIsRecorded',
-    module: 'Source.FunctionProofs',
+    module: 'OneServer.FunctionProofs',
     culprit: 'learner/batch.ts commit',
   },
   {
@@ -215,7 +215,7 @@ const CLAIM_BUGS: readonly Bug[] = [
     theorem: ONE_SERVER,
     rule: 'promiseCountsOnce',
     goal: 'promiseIsNew',
-    module: 'Source.StepLearner',
+    module: 'OneServer.StepLearner',
     culprit: 'discovery.ts onLeaderInfo',
   },
   {
@@ -226,7 +226,7 @@ const CLAIM_BUGS: readonly Bug[] = [
     theorem: ONE_SERVER,
     rule: 'ackEpochIsTruthful',
     goal: 'reportIsTruthful',
-    module: 'Source.StepLearner',
+    module: 'OneServer.StepLearner',
     culprit: 'discovery.ts onLeaderInfo',
   },
 ]

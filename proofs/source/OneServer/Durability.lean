@@ -1,4 +1,4 @@
-import Source.Invariant
+import OneServer.Invariant
 /-! The invariant survives when the oldest pending writes become durable. -/
 
 namespace Source.OneServer

@@ -1,4 +1,4 @@
-import Source.Logs
+import OneServer.Logs
 /-!
 # The invariant that links a server's state to the monitor
 

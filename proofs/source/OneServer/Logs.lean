@@ -1,5 +1,5 @@
-import Source.Effects
-import Source.Histories
+import OneServer.Effects
+import OneServer.Histories
 /-!
 # What the operations on a history and on a sync batch preserve
 

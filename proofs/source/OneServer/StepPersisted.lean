@@ -1,5 +1,5 @@
-import Source.Durability
-import Source.StepLeader
+import OneServer.Durability
+import OneServer.StepLeader
 /-! The handlers that run after a write are safe. -/
 
 namespace Source.OneServer

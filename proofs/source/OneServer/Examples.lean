@@ -1,4 +1,4 @@
-import Source.Effects
+import OneServer.Effects
 /-! The monitor accepts a correct synchronization, and rejects known bugs. Its rules are therefore not vacuous. -/
 
 namespace Source.OneServer.Examples

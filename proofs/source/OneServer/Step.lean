@@ -1,6 +1,6 @@
-import Source.StepLearner
-import Source.StepPersisted
-import Source.StepRoles
+import OneServer.StepLearner
+import OneServer.StepPersisted
+import OneServer.StepRoles
 /-! Every run of `step` obeys the rules of one server. -/
 
 namespace Source.OneServer

@@ -1,4 +1,4 @@
-import Source.Walk
+import OneServer.Walk
 /-! The handlers of a follower or an observer are safe. -/
 
 namespace Source.OneServer

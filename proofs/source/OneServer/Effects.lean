@@ -1,4 +1,4 @@
-import Source.Statements
+import OneServer.Statement
 import Source.Values
 /-! How the monitor moves through a list of effects. -/
 

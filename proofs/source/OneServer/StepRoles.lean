@@ -1,4 +1,4 @@
-import Source.Walk
+import OneServer.Walk
 /-! Elections and changes of role are safe. -/
 
 namespace Source.OneServer

@@ -1,4 +1,4 @@
-import Source.Evaluate
+import OneServer.Evaluate
 import Lean.Meta.Tactic.Assumption
 import Lean.Meta.Tactic.Constructor
 /-!

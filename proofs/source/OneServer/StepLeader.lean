@@ -1,4 +1,4 @@
-import Source.Walk
+import OneServer.Walk
 /-!
 The handlers of a leader are safe. A handler has its own theorem if it is recursive or takes an outcome, or if `walk`
 would otherwise visit it many times.

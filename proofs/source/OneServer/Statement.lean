@@ -1,5 +1,5 @@
 import Source.Core
-import Source.Monitor
+import OneServer.Monitor
 /-!
 # The rules that one server can break alone
 

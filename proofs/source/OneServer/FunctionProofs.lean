@@ -1,4 +1,4 @@
-import Source.Functions
+import OneServer.Functions
 import Source.Values
 /-! Proves the statements of Functions.lean, by unfolding the functions that they mention. -/
 

@@ -1,6 +1,6 @@
 import Source.Core
 import Source.Notation
-/-! # The statements about single functions of the core. Statements.lean has the one about `step`. -/
+/-! # The statements about single functions of the core. Statement.lean has the one about `step`. -/
 
 namespace Source
 open Core
@@ -13,7 +13,7 @@ def VotesAreOrdered : Prop := ∀ (offered current : V) (weight : Int),
     else current.leader < offered.leader
 
 /-- SYNC-10: after a COMMIT in its sync batch, a learner changes role or has a commit point of at least that zxid.
-The rule `batchBeforeEpoch` of Statements.lean relies on this commit point. -/
+The rule `batchBeforeEpoch` of Statement.lean relies on this commit point. -/
 def CommitIsRecorded : Prop := ∀ config learner message : V,
   let outcome := LearnerLearning.onMessage config learner message
   learner.role.phase.kind = "Receiving" → message.type = "COMMIT" → outcome.become = .undefined →

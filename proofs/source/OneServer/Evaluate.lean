@@ -1,4 +1,4 @@
-import Source.Outcomes
+import OneServer.Outcomes
 import Lean.Elab.Tactic.Basic
 import Lean.Meta.Tactic.Cases
 import Lean.Meta.Tactic.Delta

@@ -1,4 +1,4 @@
-import Source.Invariant
+import OneServer.Invariant
 /-! When the outcome of a handler is safe, with one rule for each combinator of step.ts. -/
 
 namespace Source.OneServer
