@@ -10,6 +10,9 @@ export const attribute = (files: Files, definitions: readonly Definition[], erro
   const { file, line, message } = error
   const theorems = [...THEOREMS].filter(([, module]) => dependsOn(files, module, file)).map(([name]) => name)
   const { name, text } = declarationAround(files.get(file) ?? '', line)
+  const missing = /^Unknown (?:identifier|constant) `(.+)`/.exec(message)?.[1]
+  // The other functions in the declaration did not cause such an error.
+  if (missing !== undefined) return { declaration: name, theorems, functions: [], missing }
   // The tactic `walk` names the handlers in its message. Any other proof names the functions that it unfolds.
   const inMessage = functionsIn(definitions, message)
   return { declaration: name, theorems, functions: inMessage.length > 0 ? inMessage : functionsIn(definitions, text) }

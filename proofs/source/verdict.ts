@@ -26,6 +26,8 @@ export interface Attribution {
   readonly theorems: readonly string[]
   /** Each TypeScript function has the form `file:line name`. */
   readonly functions: readonly string[]
+  /** A name that the proof mentions and that does not exist, such as `Vote.summaryOf`. */
+  readonly missing?: string
 }
 
 /** A reason why the theorems are not proved. A failed proof does not show that a theorem is false. */
@@ -95,6 +97,8 @@ const findErrors = (output: string): readonly LeanError[] =>
     message,
   }))
 
+const RENAME_REMEDY = 'If you renamed, moved or removed this function in src/core, update the proof to match.'
+
 /** Describes a problem and, if there is one, its remedy. */
 export const showProblem = (problem: Problem): string => {
   switch (problem.kind) {
@@ -103,6 +107,7 @@ export const showProblem = (problem: Problem): string => {
         `proofs/source/${problem.file}:${problem.line}: ${problem.declaration}: ${problem.message}`,
         ...problem.theorems.map((theorem) => `  theorem   ${theorem}`),
         ...problem.functions.map((origin) => `  function  ${origin}`),
+        ...(problem.missing === undefined ? [] : [`  missing   ${problem.missing}. ${RENAME_REMEDY}`]),
       ].join('\n')
     case 'Untranslatable':
       return `${problem.place}: ${problem.reason}`

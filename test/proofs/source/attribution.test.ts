@@ -38,6 +38,12 @@ it("prefers the functions in Lean's message", () => {
   expect(rejected('in Core.Broadcast.tryCommit')).toMatchObject({ functions: [COMMIT] })
 })
 
+it.each(['identifier', 'constant'])('reports an unknown %s as missing, and blames no other function', (kind) => {
+  const problem = rejected(`Unknown ${kind} \`Vote.summaryOf\``)
+  expect(problem).toMatchObject({ functions: [], missing: 'Vote.summaryOf' })
+  expect(showProblem(problem)).toMatch(/Vote\.summaryOf.*src\/core/)
+})
+
 it.each(['Source.votesAreOrdered', NEWER])('prints %s', (name) => {
   expect(showProblem(rejected('failed'))).toContain(name)
 })
