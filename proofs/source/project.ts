@@ -13,6 +13,8 @@ export const ROOTS: readonly string[] = ['Core.Peer.initial', 'Core.Peer.step', 
  * lakefile.toml and in Audit.lean.
  */
 export const THEOREMS: ReadonlyMap<string, string> = new Map([
+  ['Ensemble.isSafe', 'Ensemble.Theorem'],
+  ['Ensemble.hasDeliveryProperties', 'Ensemble.Theorem'],
   ['Source.oneServerRules', 'OneServer.Step'],
   ['Source.votesAreOrdered', 'OneServer.FunctionProofs'],
   ['Source.commitIsRecorded', 'OneServer.FunctionProofs'],

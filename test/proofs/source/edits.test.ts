@@ -1,6 +1,7 @@
-/** Tests that each theorem about the source fails after a bug, and that all survive harmless refactorings. */
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
+/**
+ * Tests that each theorem about one server fails after a bug, and that all theorems survive harmless refactorings.
+ * museum.test.ts has the bugs for the theorems about an ensemble.
+ */
 import { beforeAll, expect, it } from 'vitest'
 import { checkSource } from '../../../proofs/source/check.js'
 import { read, THEOREMS } from '../../../proofs/source/project.js'
@@ -9,24 +10,16 @@ import { showProblem } from '../../../proofs/source/verdict.js'
 import { addLeanToPath } from '../../groups/lean.js'
 import { inFullRun } from '../../support/campaign.js'
 import { ROOT } from '../../support/server-process.js'
-import type { Bug, Edit } from './edits.js'
-import { BUILDS, CHEAP_BUG, REFACTORINGS } from './edits.js'
+import type { Bug } from './edits.js'
+import { applied, BUILDS, CHEAP_BUG, REFACTORINGS } from './edits.js'
 
 beforeAll(addLeanToPath)
 
-/** Returns the edited files, keyed by their path in the checkout. */
-const applied = (edits: readonly Edit[]): ReadonlyMap<string, string> =>
-  edits.reduce((files, { file, from, to }) => {
-    const path = `src/core/${file}`
-    const parts = (files.get(path) ?? readFileSync(join(ROOT, path), 'utf8')).split(from)
-    expect(parts.length - 1, `occurrences in ${path} of ${from}`).toBe(1)
-    return files.set(path, parts.join(to))
-  }, new Map<string, string>())
-
 const BUGS = [CHEAP_BUG, ...BUILDS.flatMap(([, bugs]) => bugs)]
 
-it('has a bug for each theorem', () => {
-  expect(new Set(BUGS.map(({ theorem }) => theorem))).toEqual(new Set(THEOREMS.keys()))
+it('has a bug for each theorem about one server', () => {
+  const theorems = [...THEOREMS].filter(([, module]) => module.startsWith('OneServer.')).map(([name]) => name)
+  expect(new Set(BUGS.map(({ theorem }) => theorem))).toEqual(new Set(theorems))
 })
 
 it('has a bug for each rule of one server', () => {
@@ -53,7 +46,7 @@ it.each([['a bug in vote.ts', [CHEAP_BUG]] as const, ...inFullRun(...BUILDS)])('
   expect(missed, problems.map(showProblem).join('\n')).toEqual([])
 })
 
-it('proves every theorem after five refactorings of handlers', { tags: 'full' }, async () => {
+it('proves every theorem after refactorings of handlers', { tags: 'full' }, async () => {
   const { problems } = await checkSource(ROOT, { jobs: 2 }, applied(Object.values(REFACTORINGS)))
   expect(problems.map(showProblem)).toEqual([])
 })

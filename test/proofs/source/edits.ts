@@ -1,11 +1,24 @@
 /** Edits of src/core: bugs that must break a theorem about the source, and refactorings that must not. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect } from 'vitest'
+import { ROOT } from '../../support/server-process.js'
 
-/** Replaces a text that occurs exactly once. `file` is relative to src/core. */
+/** Replaces a text that occurs exactly once. `file` is relative to src/core, unless `applied` gets another folder. */
 export interface Edit {
   readonly file: string
   readonly from: string
   readonly to: string
 }
+
+/** Returns the edited files of a folder, keyed by their path in the checkout. */
+export const applied = (edits: readonly Edit[], folder = 'src/core'): ReadonlyMap<string, string> =>
+  edits.reduce((files, { file, from, to }) => {
+    const path = `${folder}/${file}`
+    const parts = (files.get(path) ?? readFileSync(join(ROOT, path), 'utf8')).split(from)
+    expect(parts.length - 1, `occurrences in ${path} of ${from}`).toBe(1)
+    return files.set(path, parts.join(to))
+  }, new Map<string, string>())
 
 export interface Bug extends Edit {
   readonly title: string
@@ -269,6 +282,19 @@ const accept = <T>(config: CoreConfig, peer: LearnerPeer<T>, entry: Entry<T>): O
     phase.kind !== 'Broadcasting' ||`,
     to: `    phase.kind !== 'Broadcasting' ||
     stage.kind !== 'Synced' ||`,
+  },
+  'splits a guard': {
+    file: 'synchronization.ts',
+    from: ' || phase.batch.entries.length >= config.limits.learnerInbox)',
+    to: `) return abandon(peer, ['SYNC-11'])
+  if (phase.batch.entries.length >= config.limits.learnerInbox)`,
+  },
+  'builds a list in another way': {
+    file: 'leader/liveness.ts',
+    from: `flatMap((learner): readonly Effect<T>[] =>
+    isInForwardingSet(learner) ? [send(learner.id, { type: 'PING', zxid: phase.lastProposed })] : [],
+  )`,
+    to: "filter(isInForwardingSet).map(({ id }): Effect<T> => send(id, { type: 'PING', zxid: phase.lastProposed }))",
   },
   'turns an early return into a conditional': {
     file: 'synchronization.ts',

@@ -1,0 +1,246 @@
+import Ensemble.Handlers.Storage
+/-!
+# The election, and the events at a LOOKING or stopped server
+
+Safety does not depend on the election: it has no effect that matters, and it may end in any role. So this file proves
+only that these handlers leave the relevant fields alone, and send nothing to the learners that wait for a leader.
+
+`p` and `q` are states of the core, `h` and `h'` are the host before and after an event, and `c` is the contract's
+memory. `K` is a postcondition, and `r` bounds the rank of a change of role.
+-/
+
+namespace Ensemble.Election
+open Source Core Unfolding
+variable {env : Env} {p q event : V} {E : Expect} {h h' : Host} {c : Memory} {r : Nat} {waiting : List V}
+  {K : V → Host → Memory → Prop}
+
+/-! ## Values that do not matter -/
+
+section
+open Lean Meta
+
+/-- `simp` skips the modules that compare votes and count voters, and the predicates of the election's helpers. -/
+simproc_decl skipVoting (_) := fun term => do
+  let .const name _ := term.getAppFn | return .continue
+  let isSkipped ← match name.getPrefix with
+    | `Core.Rules | `Core.Vote | `Core.Membership => pure true
+    | `Core.ElectionIncomplete | `Core.ElectionSuspects | `Core.ElectionJoin =>
+      pure ((← inferType term).isConstOf ``Bool)
+    | _ => pure false
+  return if isSkipped then .done { expr := term } else .continue
+
+/-- `simp` skips the value of a field until the goal reads that field. -/
+simproc_decl skipUnread (V.set _ _ _) := fun term => do
+  let_expr set@V.set object key value := term | return .continue
+  return .done (← Simp.mkCongrFun (← Simp.mkCongrFun (← Simp.mkCongrArg set (← Simp.simp object)) key) value)
+
+end
+
+attribute [local simp ↓] skipVoting skipUnread
+
+namespace Blind
+
+/-- After `open Blind`, `simp` also skips each compound condition. -/
+scoped simproc ↓ skipCondition ((_ : Bool) = true) := fun term => do
+  let test := term.appFn!.appArg!
+  return if test.isAppOf ``and || test.isAppOf ``or then .done { expr := term } else .continue
+
+end Blind
+
+/-- With this rule, `walk` follows both branches of each `if`, and does not read the condition. -/
+theorem either {test} {_ : Decidable test} {yes no} (first : Good env r K h c yes)
+    (second : Good env r K h c no) : Good env r K h c (if test then yes else no) :=
+  .ite (fun _ => first) fun _ => second
+
+/-! ## Lists of effects -/
+
+theorem flatMap_ite {test} [Decidable test] {l m : List V} :
+    (if test then l else m).flatMap Effect.of = if test then l.flatMap Effect.of else m.flatMap Effect.of :=
+  apply_ite ..
+
+attribute [scoped simp] flatMap_ite List.flatMap_map
+
+/-- The effect closes a connection. -/
+@[path_simp] def IsClose : Effect → Prop
+  | .closeLeader _ | .closeLearner _ => True
+  | _ => False
+
+/-- The contract accepts any effects that only close connections. -/
+theorem close_all {l : List Effect} {post : Host → Memory → Prop} (only : ∀ effect ∈ l, IsClose effect)
+    (next : ∀ (uplink : Option Connection) (downlink : Int → Option Connection),
+      (∀ k ∈ uplink, k ∈ h.uplink ∧ .closeLeader k.leader ∉ l) → (∀ id, ∀ k ∈ downlink id, k ∈ h.downlink id) →
+      post { h with uplink, downlink } c) : env.Accepts post h c l := by
+  induction l generalizing h with
+  | nil => exact .done (next _ _ (by simp) (by simp))
+  | cons effect l ih =>
+    have ⟨first, rest⟩ := List.forall_mem_cons.1 only
+    match effect, first with
+    | .closeLeader _, _ | .closeLearner _, _ =>
+      refine .effect trivial (ih rest fun uplink downlink up down => next uplink downlink ?_ ?_) <;>
+        simp [Host.run] at up down ⊢ <;> grind
+
+/-! ## Completed writes -/
+
+/-- A server that neither leads nor learns has nothing to do when a write completes. -/
+theorem persisted_inactive {token} (base : Base env E (fields p) h.disk h.unsynced h.state)
+    (done : ∀ old ∈ h.unsynced, token < old.1)
+    (role : ((p.get "role").get "kind").str = "Stopped" ∨ ((p.get "role").get "kind").str = "Looking")
+    (keeps : ∀ E q, q.get "role" = p.get "role" → Base env E (fields q) h.disk h.unsynced h.state → K q h c)
+    (real : ∀ h c, ¬K .undefined h c) : Good env 3 K h c (Peer.onPersisted env.config p token) := by
+  refine persisted_good base done (keeps _) (fun _ q _ same base _ _ => ?_) fun _ q _ same base _ => ?_
+  all_goals
+    have unchanged := keeps _ q same base
+    walk given [same, role]
+
+/-! ## A stopped server -/
+
+/-- The coupling of a server that has not started, or has halted. -/
+structure Stopped (env : Env) (p : V) (h : Host) (c : Memory) : Prop where
+  role : ((p.get "role").get "kind").str = "Stopped"
+  base : ∃ E, Base env E (fields p) h.disk h.unsynced h.state
+
+/-- No event changes the disk or the state machine. -/
+theorem base_after (base : Base env E (fields p) h.disk h.unsynced h.state) (reports : h.MayReport env.n event h') :
+    Base env E (fields p) h'.disk h'.unsynced h'.state := by
+  cases reports with
+  | persisted => exact base.filter
+  | _ => exact base
+
+/-- The host does not report `Started` to a running core, and it reports `Persisted` only for durable writes. -/
+theorem reported_kind (reports : h.MayReport env.n event h') :
+    (event.get "kind").str ∈ ["Notified", "TimerFired", "Submitted", "Progressed", "Persisted", "LogSought",
+      "Connected", "Disconnected", "Received"] ∧
+    ((event.get "kind").str = "Persisted" → ∀ old ∈ h'.unsynced, (event.get "token").int < old.1) := by
+  cases reports <;> simp_all [Concerns] <;> grind
+
+/-- A stopped server only refuses connections and transactions. -/
+theorem Stopped.handle (stopped : Stopped env p h c) (reports : h.MayReport env.n event h')
+    (other : (event.get "kind").str ≠ "Notified") : Good env 3 (Stopped env) h' c (Peer.handle env.config p event) := by
+  obtain ⟨role, E, base⟩ := stopped
+  have base := base_after base reports
+  have ⟨kind, durable⟩ := reported_kind reports
+  walk given [role, kind, other] with
+  | Peer.onPersisted _ _ _ =>
+    exact persisted_inactive base (durable (by path)) (.inl role) (fun E _ same base => ⟨same ▸ role, E, base⟩)
+      fun _ _ stopped => by simpa using stopped.role
+  | Step.stay _ _ => exact .stay ⟨by path, E, by simpa using base⟩
+  | Step.outcome _ _ _ => exact .outcome (close_all (by path) fun _ _ _ _ => ⟨by path, E, by simpa using base⟩)
+
+/-! ## The waiting learners -/
+
+@[local grind →] theorem mem_newMap {l : List V} {pair} (member : pair ∈ Js.newMap l) : pair ∈ l :=
+  List.foldlRecOn (motive := fun map : List V => ∀ pair ∈ map, pair ∈ l) _ _ (by simp)
+    (fun _ _ _ _ => by split <;> grind) pair member
+
+/-- A Map that has a key contains a pair with the same id. -/
+theorem has_key (l : List V) (key : V) (has : Js.has l key) : ∃ pair ∈ l, (Js.key pair).int = key.int := by
+  simp [Js.has, Js.includes, Js.keys] at has
+  obtain ⟨pair, member, same⟩ := has
+  refine ⟨pair, member, ?_⟩
+  generalize Js.key pair = other at same
+  cases key <;> cases other <;> simp_all [Js.same, V.int]
+
+@[local grind =] theorem key_pair {key value : V} : Js.key (.array [key, value]) = key := rfl
+
+/-- The waiting learners stay blank if each open connection is old, or the server has sent nothing on it. -/
+theorem _root_.Ensemble.Waiting.move {downlink : Int → Option Connection} {receivedUp}
+    (blank : Waiting waiting (lines% h)) (old : ∀ id, ∀ k ∈ downlink id, k ∈ h.downlink id ∨ h.sentDown k = []) :
+    Waiting waiting (lines downlink receivedUp h.sentDown) := by
+  simp [Waiting, lines, Transcripts.on] at blank old ⊢
+  grind
+
+/-! ## A LOOKING server -/
+
+/-- The coupling of a LOOKING server. -/
+structure Looking (env : Env) (p : V) (h : Host) (c : Memory) : Prop where
+  role : ((p.get "role").get "kind").str = "Looking"
+  base : ∃ E, Base env E (fields p) h.disk h.unsynced h.state
+  closed : h.uplink = none
+  blank : Waiting ((p.get "role").get "waiting").list (lines% h)
+
+theorem Looking.leaving (looking : Looking env p h c) : Leaving env (fields p) (p.get "role") h :=
+  ⟨looking.base, by simp [looking.closed], fun _ => looking.blank⟩
+
+/-- `q` is a LOOKING server with these waiting learners, and with the fields of `p`. -/
+def IsLookingLike (p : V) (waiting : List V) (q : V) : Prop :=
+  ((q.get "role").get "kind").str = "Looking" ∧ ((q.get "role").get "waiting").list = waiting ∧ fields q = fields p
+
+attribute [local simp] IsLookingLike Effect.of
+attribute [local simp low] fields.eq_1
+
+@[local simp] theorem isUndefined_set {v value : V} {key} : (v.set key value).isUndefined = false := rfl
+@[local simp] theorem isUndefined_ite {test} [Decidable test] {v w : V} :
+    (if test then v else w).isUndefined = if test then v.isUndefined else w.isUndefined := apply_ite ..
+
+/-- The election may change anything but the fields, the kind of the role, and the waiting learners. -/
+theorem looking_like (base : ∃ E, Base env E (fields p) h.disk h.unsynced h.state) (closed : h.uplink = none)
+    (blank : Waiting waiting (lines% h)) (q) (like : IsLookingLike p waiting q) : Looking env q h c :=
+  ⟨like.1, like.2.2 ▸ base, closed, like.2.1 ▸ blank⟩
+
+/-- A new election may end at once, for example if the server is the only voter. -/
+theorem startElection_good (base : Base env E (fields p) h.disk h.unsynced h.state) (closed : h.uplink = none)
+    (blank : Waiting waiting (lines% h)) (low : 2 ≤ r) :
+    Good env r (Looking env) h c (ElectionElection.startElection env.config p waiting) := by
+  open Blind in walk [either, looking_like (c := c) ⟨E, base⟩ closed blank, Looking.leaving (c := c)] given [low]
+
+/-- A server that is not LOOKING only answers a notification. -/
+theorem notified_elsewhere (kind : (event.get "kind").str = "Notified")
+    (role : ((p.get "role").get "kind").str ≠ "Looking")
+    (keeps : ∀ q, q.get "role" = p.get "role" → fields q = fields p → K q h c) :
+    Good env 3 K h c (Peer.handle env.config p event) := by
+  walk [keeps] given [kind, role]
+
+/-- Notifications, timers, and the other events that do not change the host. -/
+theorem Looking.vote (looking : Looking env p h c)
+    (kind : (event.get "kind").str ∈ ["Notified", "TimerFired", "Submitted", "Progressed", "LogSought"]) :
+    Good env 3 (Looking env) h c (Peer.handle env.config p event) := by
+  have like := looking_like (c := c) looking.base looking.closed looking.blank
+  -- The conditions matter only until the first `stay`, which shows that a notification changes no configuration.
+  walk [like, Looking.leaving (c := c)] given [kind, looking.role] with
+  | Step.stay _ _ => open Blind in walk [either, like, Looking.leaving (c := c)]
+
+/-- An event on a learner's connection may change the waiting learners. Only a new connection adds a learner. -/
+theorem Looking.wait {kind id} (looking : Looking env p h c) (concerns : Concerns event kind "learner" id)
+    (known : kind ∈ ["Connected", "Disconnected", "Received"])
+    (new : kind = "Connected" → ∀ line ∈ (lines% h) id, line.down = []) :
+    Good env 3 (Looking env) h c (Peer.handle env.config p event) := by
+  have ⟨kind, side, sender⟩ := concerns
+  walk given [kind, side, sender, known, looking.role] with
+  | Step.stay ?next _ =>
+    refine .stay (looking_like looking.base looking.closed (fun pair member => ?_) next ⟨by path, rfl, by path⟩)
+    have origin : (∃ old ∈ ((p.get "role").get "waiting").list, (Js.key old).int = (Js.key pair).int) ∨
+        (event.get "kind").str = "Connected" ∧ (Js.key pair).int = id := by
+      path [member, has_key ((p.get "role").get "waiting").list (event.get "from")]
+    rcases origin with ⟨old, member, same⟩ | ⟨connected, same⟩
+    · exact same ▸ looking.blank old member
+    · exact same ▸ new (kind ▸ connected)
+
+/-- A LOOKING server obeys the contract at each event. -/
+theorem Looking.handle (looking : Looking env p h c) (reports : h.MayReport env.n event h') :
+    Good env 3 (Looking env) h' c (Peer.handle env.config p event) := by
+  have ⟨role, ⟨E, base⟩, closed, blank⟩ := looking
+  cases reports with
+  | other kind | sought kind => exact looking.vote (by path [kind])
+  | persisted kind =>
+    walk given [kind] with
+    | Peer.onPersisted _ _ _ =>
+      exact persisted_inactive base.filter (by simp) (.inr role)
+        (fun E _ same base => ⟨same ▸ role, ⟨E, base⟩, closed, same ▸ blank⟩)
+        fun _ _ wrong => by simpa using wrong.role
+  | dialed k concerns =>
+    walk given [role, concerns.1, concerns.2.1] with
+    | Step.outcome _ _ _ =>
+      refine .outcome (close_all (by path) fun uplink downlink up down => ⟨by path, ⟨E, by simpa using base⟩, ?_, ?_⟩)
+      · cases uplink <;> path [up, concerns.2.2]
+      · simpa using blank.move (by path [down])
+  | lostLeader id concerns =>
+    have looking : Looking env p (h.run (.closeLeader id)) c := ⟨role, ⟨E, base⟩, by simp [Host.run, closed], blank⟩
+    walk given [role, concerns.1, concerns.2.1]
+  | fromLeader k _ _ uplink => simp [closed] at uplink
+  | accepted k concerns _ sent =>
+    exact Looking.wait ⟨role, ⟨E, base⟩, closed, blank.move (by path [sent])⟩ concerns (by simp)
+      (by simp [lines, Transcripts.on, sent])
+  | lostLearner _ concerns | fromLearner _ _ concerns =>
+    exact Looking.wait ⟨role, ⟨E, base⟩, closed, blank.move (by path [Host.run])⟩ concerns (by simp) (by simp)
+
+end Ensemble.Election

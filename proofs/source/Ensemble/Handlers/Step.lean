@@ -1,0 +1,197 @@
+import Ensemble.Handlers.Election
+import Ensemble.Handlers.Leader.Events
+import Ensemble.Handlers.Learner.Events
+import Ensemble.Protocol.Implements
+/-!
+# `step` obeys the contract
+
+Each role has its own coupling, and its own theorem about `handle`. This file joins them, and adds the start of a
+server and the changes of role.
+
+`p` and `q` are states of the core, and `o` is an outcome. `h` and `h'` are the host before and after an event, and `c`
+is the contract's memory. `K` and `J` are postconditions, and `r` bounds the rank of a change of role.
+-/
+
+namespace Ensemble
+open Source Core Unfolding Election
+variable {env : Env} {p q o event : V} {E : Expect} {h h' : Host} {c : Memory} {r : Nat}
+  {K J : V → Host → Memory → Prop}
+
+/-- The relation between the core's state, its host and the contract's memory. It holds between any two steps. -/
+inductive Coupled (env : Env) (p : V) (h : Host) (c : Memory) : Prop
+  | stopped : Stopped env p h c → Coupled env p h c
+  | looking : Looking env p h c → Coupled env p h c
+  | learning : Learning env p h c → Coupled env p h c
+  | leading : Leading env p h c → Coupled env p h c
+
+/-- The coupling reads only the role, and depends on the other fields only through `Base`. -/
+theorem Coupled.move (coupled : Coupled env p h c) (role : q.get "role" = p.get "role")
+    (keeps : ∀ E, Base env E (fields p) h.disk h.unsynced h.state → Base env E (fields q) h.disk h.unsynced h.state) :
+    Coupled env q h c :=
+  match coupled with
+  | .stopped old => .stopped ⟨role ▸ old.role, old.base.imp keeps⟩
+  | .looking old => .looking ⟨role ▸ old.role, old.base.imp keeps, old.closed, role ▸ old.blank⟩
+  | .learning old => .learning (old.move role keeps)
+  | .leading old => .leading (old.move role keeps)
+
+/-- In every role, the common fields describe the disk and the state machine. -/
+theorem Coupled.base : Coupled env p h c → ∃ E, Base env E (fields p) h.disk h.unsynced h.state
+  | .stopped old | .looking old => old.base
+  | .learning old => old.leaving.base
+  | .leading ⟨E, _, leader⟩ => ⟨E, leader.base⟩
+
+/-! ## Events -/
+
+/-- The outcome of each event is good, in each role. -/
+theorem handle_good (coupled : Coupled env p h c) (reports : h.MayReport env.n event h') :
+    Good env 3 (Coupled env) h' c (Peer.handle env.config p event) := by
+  have anyEvent (role : ((p.get "role").get "kind").str ≠ "Looking")
+      (others : (event.get "kind").str ≠ "Notified" → Good env 3 (Coupled env) h' c (Peer.handle env.config p event)) :
+      Good env 3 (Coupled env) h' c (Peer.handle env.config p event) := by
+    refine Classical.byCases (fun notified => ?_) others
+    obtain rfl : h' = h := by
+      clear others
+      cases reports <;> simp_all [Concerns]
+    exact notified_elsewhere notified role fun q role same => coupled.move role fun _ base => same ▸ base
+  cases coupled with
+  | looking old => exact (old.handle reports).mono fun _ _ _ => .looking
+  | stopped old =>
+    exact anyEvent (by path [old.role]) fun other => (old.handle reports other).mono fun _ _ _ => .stopped
+  | leading old =>
+    exact anyEvent (by path [old.role]) fun other => (old.handle reports other).mono fun _ _ _ => .leading
+  | learning old =>
+    exact anyEvent (by path [old.role]) fun other => (old.handle reports other).mono fun _ _ _ => .learning
+
+/-! ## The start of a server -/
+
+/-- `Base` holds if the fields describe the disk, and no write is pending. -/
+theorem Base.start {f : Fields} {disk state} (mem : Mem f.history disk.log state)
+    (static : f.self = env.n ∧ f.committed = env.config.get "ensemble" ∧ f.lastSeen = env.config.get "ensemble")
+    (epochs : f.accepted = disk.acceptedEpoch ∧ f.current = disk.currentEpoch ∧ (f.isComplete = false → f.current = 0))
+    (empty : Holds f.pending []) : Base env .idle f disk [] state where
+  static := ⟨static.1, static.2.1, static.2.2, epochs.2.2⟩
+  accepted := epochs.1
+  current := epochs.2.1
+  mem
+  tokens := nofun
+  queue := ⟨[], empty, by simp⟩
+  chain := nofun
+
+theorem initial_stopped : Stopped env (Peer.initial env.config) {} c := by
+  refine ⟨by path, .idle,
+    .start ?_ (by path [fields, env.settings.self]) (by path [fields]) (by path [fields, holds_empty])⟩
+  simp [fields]
+  exact Mem.fromBase of_zxid (by simp [Core.Zxid.zxid])
+
+/-- A server that starts from its disk can begin an election. -/
+theorem started_good {disk snapshot applied rest} (recovers : Recovers event disk snapshot applied rest) :
+    Good env 3 (Coupled env) (h.restart disk (snapshot ++ applied)) c
+      (Peer.handle env.config (Peer.initial env.config) event) := by
+  refine .rely fun sane => ?_
+  have epochs : _ ∧ 0 ≤ disk.currentEpoch ∧ disk.currentEpoch ≤ disk.acceptedEpoch := sane.epochs
+  walk given [recovers.kind, recovers.accepted, recovers.current, epochs.2] with
+  | Step.become ?next _ _ _ =>
+    have mem : Mem (fields next).history disk.log (snapshot ++ applied) :=
+      ⟨snapshot, applied, rest, recovers.log, rfl, by
+        path [fields, recovers.entries, holds_fromArray (applied ++ rest), recovers.base, recovers.delivered]⟩
+    have base : Base env .idle (fields next) disk [] (snapshot ++ applied) :=
+      .start mem (by path [fields, env.settings.self]) (by path [fields, recovers.intact])
+        (by path [fields, holds_empty])
+    exact .become ⟨⟨_, base⟩, nofun, by path⟩
+
+/-! ## Changes of role -/
+
+/-- A new incarnation ignores the completions of all earlier writes. -/
+theorem Base.nextIncarnation {f next : Fields} {disk unsynced state} (base : Base env E f disk unsynced state)
+    (same : next = { f with incarnation := f.incarnation + 1 }) : Base env .idle next disk unsynced state :=
+  same ▸ { base with
+    static := { base.static with }
+    chain := nofun
+    queue := base.queue.imp fun _ => And.imp_right fun all i x found live => by
+      have := (all i x found live).1
+      simp only [Expect.Allows]
+      omega }
+
+/-- An outcome is good if it has the effects of a good outcome, and the end of that outcome implies its own end. -/
+theorem Good.replace {other r'} (good : Good env r J h c o) (same : effects other = effects o)
+    (ends : ∀ h c, Ends env r J (o.get "become") (o.get "state") h c →
+      Ends env r' K (other.get "become") (other.get "state") h c) : Good env r' K h c other := by
+  rw [Good, same]
+  exact Accepts.mono good ends
+
+@[local simp] private theorem get_removed {key keys} (removed : key ∈ keys) :
+    (o.without keys).get key = .undefined := by
+  show ((o.fields.filter _).lookup key).getD _ = _
+  induction o.fields <;> grind [List.lookup]
+
+@[local simp] private theorem newMap_nil : Js.newMap [] = [] := rfl
+
+/-- `enter` makes each requested change of role. No rank is zero, so the result requests no further change. -/
+theorem enter_good (good : Good env 3 (Coupled env) h c o) :
+    Good env 0 (Coupled env) h c (Peer.enter env.config o) := by
+  have deep : 3 ≤ Js.depth := by with_unfolding_all decide
+  replace good : Good env Js.depth (Coupled env) h c o := good.replace rfl (by path [Ends, deep])
+  unfold Peer.enter
+  generalize Js.depth = depth at good
+  induction depth generalizing o with
+  | zero => exact good
+  | succ depth ih =>
+    rw [Js.fix]
+    generalize Js.fix _ _ depth = enter at ih
+    walk [ih] with
+    -- The outcome keeps its role.
+    | V.without _ _ => exact good.replace (by path [effects]) (by path [Ends])
+    -- The server halts.
+    | V.set _ _ _ =>
+      refine good.replace (by path [effects]) fun h c ends => ?_
+      have ⟨_, leaving⟩ := (if_neg (by path)).mp ends
+      exact (if_pos (by path)).mpr (.stopped ⟨by path, by simpa using leaving.base⟩)
+    -- The old role closes its connections, and the new role starts.
+    | Step.outcome ?next _ _ =>
+      read_effects
+      refine .append (Accepts.mono good fun h c ends => ?_)
+      have ⟨low, ⟨E, base⟩, toLeader, blank⟩ := (if_neg (by path)).mp ends
+      refine close_all (by path) fun uplink downlink up down => ?_
+      obtain rfl : uplink = none := Option.eq_none_iff_forall_ne_some.2 fun k member => by
+        have ⟨old, isOpen⟩ := up k member
+        obtain ⟨kind | kind, leader⟩ := toLeader k old <;> simp [kind, leader] at isOpen
+      have base : Base env .idle (fields next) h.disk h.unsynced h.state :=
+        base.nextIncarnation (by simp +zetaDelta <;> path [fields])
+      have waiting (waiting : List V) (old : waiting = [] ∨ (((o.get "state").get "role").get "kind").str = "Looking" ∧
+          waiting = (((o.get "state").get "role").get "waiting").list) :
+          Waiting waiting (lines downlink h.receivedUp h.sentDown) := by
+        obtain rfl | ⟨looking, rfl⟩ := old
+        · nofun
+        · exact (blank looking).move (by path [down])
+      clear_value next
+      walk [startElection_good (E := .idle), startLeading_good, waiting, Coupled.looking, Coupled.leading]
+        given [low] with
+      -- A new learner closes the connections of the waiting learners, and then connects to its leader.
+      | Step.outcome _ _ _ =>
+        refine .outcome (close_all (by path) fun uplink downlink up _ => ?_)
+        obtain rfl : uplink = none := by cases uplink <;> path [up]
+        walk with
+        | Step.outcome _ _ _ => exact .quiet (.learning (.start (by path) (by path) (by simpa using base) rfl))
+
+/-- The effects of a step obey the contract if the outcome of its event is good. -/
+theorem step_obeys (good : Good env 3 (Coupled env) h c (Peer.handle env.config p event)) :
+    Obeys (Quorums env.quorums) env.n (Coupled env) h c (Peer.step env.config p event) := by
+  have final : Good env 0 (Coupled env) h c (Peer.step env.config p event) := by
+    delta Peer.step
+    generalize Peer.handle env.config p event = o at good
+    walk with
+    | Peer.enter _ _ => exact enter_good good
+    | o => exact good.replace rfl (by path [Ends])
+  generalize Peer.step env.config p event = step at final
+  exact Accepts.mono final (by path [Ends])
+
+/-- The translated `step` obeys the contract. -/
+theorem step_implements (env : Env) : Implements (Quorums env.quorums) env.n env.config (Coupled env) where
+  initially := .stopped initial_stopped
+  restart _ _ _ _ _ _ recovers := step_obeys (started_good recovers)
+  event _ _ _ _ _ coupled reports := step_obeys (handle_good coupled reports)
+  trim p _ _ weigh maxWeight coupled := .rely fun sane => .done <| coupled.move (by simp) fun _ base => by
+    simpa using base.withHistory (Mem.trim (history := p.get "history") base.mem sane.sorted weigh maxWeight)
+  applied _ _ _ coupled := coupled.base.elim fun _ base => base.mem.state_prefix
+
+end Ensemble

@@ -1,0 +1,317 @@
+import Ensemble.Tactics.Walk
+/-!
+# Writes and their completion
+
+Each write of an epoch or an entry keeps `Base`, and so does the event that reports writes as durable. Both roles use
+these rules. The last section shows that the hooks of reconfiguration do nothing while the voters are fixed.
+
+`p` and `q` are states of the core, and `f` holds their fields. `h` is the host, and `c` is the contract's memory. `E`
+says which completions may be pending, `K` is a postcondition, and `r` bounds the rank of a change of role. `x` is an
+entry or a completion, and `z` is a zxid.
+-/
+
+namespace Ensemble
+open Source Core Unfolding
+variable {env : Env} {p v x durable then' : V} {E : Expect} {h : Host} {c : Memory} {r : Nat}
+  {K : V → Host → Memory → Prop} {disk : Disk} {unsynced : List (Int × Disk)} {state : Log} {f : Fields}
+
+/-! ## Outcomes are defined -/
+
+@[simp] theorem persist_become : (Step.persist p durable then').get "become" = .undefined := by simp [Step.persist]
+theorem ite_defined {test} [Decidable test] {a b : V} (yes : a ≠ .undefined) (no : b ≠ .undefined) :
+    ite test a b ≠ .undefined := by split <;> assumption
+/-- Proves that an outcome is not `undefined`. -/
+macro "defined" : tactic => `(tactic| (intros; repeat' first | apply ite_defined | exact set_defined))
+
+/-! ## Writes -/
+
+/-- The fields after a write whose completion is `x`. -/
+def Fields.push (f : Fields) (x : V) : Fields :=
+  { f with nextToken := f.nextToken + 1, pending := Sequence.append x f.pending }
+
+/-- The rule for any write. The rules below are its special cases. -/
+theorem Good.persist (accepts : ∀ q, q.get "role" = p.get "role" →
+    fields q = (fields p).push (Step.completionOf p then') →
+    env.Accepts (K q) h c ((Write.of durable).map (.write (fields p).nextToken))) :
+    Good env r K h c (Step.persist p durable then') := by
+  have := accepts ((Step.persist p durable then').get "state") (by simp [Step.persist])
+    (by simp [Step.persist, Fields.push]; simp [fields])
+  rw [Good, show effects (Step.persist p durable then') = (Write.of durable).map (.write (fields p).nextToken) by
+    simp [effects, Step.persist, Effect.of, fields]]
+  exact this.mono fun _ _ => by simp [Ends]
+
+/-- A write keeps `Base` if no other completion is live. -/
+theorem Base.write {accepted current history later disk' unsynced'} (base : Base env .idle f disk unsynced state)
+    (epochs : accepted = disk'.acceptedEpoch ∧ current = disk'.currentEpoch) (mem : Mem history disk'.log later)
+    (tokens : ∀ old ∈ unsynced', old ∈ unsynced ∨ old.1 = f.nextToken) (notEntries : E ≠ .entries)
+    (new : (x.get "kind").str ≠ "Nothing" →
+      (x.get "incarnation").int = f.incarnation ∧ E.Allows disk' unsynced' (f.nextToken + 1) f.nextToken x)
+    (intact : f.isComplete = false → current = f.current := by exact fun _ => rfl) :
+    Base env E (Fields.push { f with accepted, current, history } x) disk' unsynced' later :=
+  { static := { base.static with incomplete := fun lost => (intact lost).trans (base.static.incomplete lost) }
+    accepted := epochs.1
+    current := epochs.2
+    mem
+    tokens := by have := base.tokens; simp only [Fields.push]; grind
+    queue := base.queue.push x nofun new
+    chain := (absurd · notEntries) }
+
+/-- A server promises an epoch. `q` is `p` with that acceptedEpoch. -/
+theorem promise_good {q epoch} (base : Base env .idle (fields p) h.disk h.unsynced h.state)
+    (later : h.disk.acceptedEpoch ≤ epoch)
+    (next : ∀ stored unsynced, stored.get "role" = q.get "role" →
+      Base env .last (fields stored) { h.disk with acceptedEpoch := epoch } unsynced h.state →
+      K stored { h with disk := { h.disk with acceptedEpoch := epoch }, unsynced }
+        { isFresh := h.disk.acceptedEpoch < epoch })
+    (write : Write.of durable = [.accepted epoch] ∧ then' = .string "PromiseStored" := by path)
+    (changed : fields q = { fields p with accepted := epoch } := by path [fields]) :
+    Good env r K h c (Step.persist q durable then') := by
+  refine .persist fun stored role same => ?_
+  rw [write.1]
+  refine .effect later (.done (next stored _ role ?_))
+  have incarnation : (q.get "incarnation").int = _ := congrArg Fields.incarnation changed
+  rw [same, changed]
+  exact base.write ⟨rfl, base.current⟩ base.mem (by simp +contextual) nofun
+    (by simp [Expect.Allows, write.2, incarnation])
+
+/-- A server adopts the promised epoch. `q` is `p` with that currentEpoch. -/
+theorem adopt_good {q epoch} (base : Base env .idle (fields p) h.disk h.unsynced h.state)
+    (promised : epoch = h.disk.acceptedEpoch) (may : Allows (Quorums env.quorums) env.n h c (.write 0 (.current epoch)))
+    (next : ∀ stored unsynced, stored.get "role" = q.get "role" →
+      Base env .last (fields stored) { h.disk with currentEpoch := epoch } unsynced h.state →
+      K stored { h with disk := { h.disk with currentEpoch := epoch }, unsynced }
+        (c.next h (.write 0 (.current epoch))))
+    (write : Write.of durable = [.current epoch] ∧ then' = .string "EpochStored" := by path)
+    (changed : fields q = { fields p with current := epoch, isComplete := true } := by path [fields]) :
+    Good env r K h c (Step.persist q durable then') := by
+  refine .persist fun stored role same => ?_
+  rw [write.1]
+  refine .effect may (.done (next stored _ role ?_))
+  have incarnation : (q.get "incarnation").int = _ := congrArg Fields.incarnation changed
+  have base : Base env .idle { fields p with isComplete := true } h.disk h.unsynced h.state :=
+    { base with static := { base.static with incomplete := nofun } }
+  rw [same, changed]
+  exact base.write ⟨base.accepted, rfl⟩ base.mem (by simp +contextual) nofun
+    (by simp [Expect.Allows, write.2, incarnation, promised]) nofun
+
+theorem Reaches.append {z token} (reaches : Reaches disk unsynced z) (later : last disk.log < zxidOf x) :
+    Reaches { disk with log := disk.log ++ [x] } ((token, disk) :: unsynced) z :=
+  ⟨by have := reaches.1; simp; grind, List.forall_mem_cons.2 reaches⟩
+
+/-- A server appends the entry `x` to its log. `q` is `p` with that entry in its history. -/
+theorem log_good {q} (base : Base env .entries (fields p) h.disk h.unsynced h.state)
+    (may : MayLog h c (h.disk.log ++ [x])) (later : last h.disk.log < zxidOf x)
+    (next : ∀ stored token, stored.get "role" = q.get "role" →
+      Base env .entries (fields stored) { h.disk with log := h.disk.log ++ [x] }
+        ((token, h.disk) :: h.unsynced) h.state →
+      K stored (h.run (.write token (.append x))) c)
+    (write : Write.of durable = [.append x] ∧ (then' = .undefined ∨ then' = .string "ProposalStored") := by path)
+    (appended : fields q = { fields p with history := History.append (p.get "history") x } := by path) :
+    Good env r K h c (Step.persist q durable then') := by
+  refine .rely fun sane => .persist fun stored role same => ?_
+  rw [write.1]
+  refine .effect may (.done (next stored _ role ?_))
+  have mem : Mem (History.append (p.get "history") x) _ _ := base.mem.append x
+  have tokens := base.tokens
+  have ⟨adopted, chain⟩ := base.chain rfl
+  rw [same, appended]
+  refine { base with
+    static := { base.static with }
+    mem
+    tokens := by simp only [Fields.push]; grind
+    queue := base.queue.push _ (fun token y early ⟨entry, reaches⟩ => ⟨entry, ?_⟩) ?_
+    chain := fun _ => ⟨adopted, List.forall_mem_cons.2
+      ⟨⟨adopted, by simp⟩, fun old member => (chain old member).imp_right (·.trans (by simp))⟩⟩ }
+  · rw [List.filter_cons_of_pos (by simpa)]
+    exact reaches.append later
+  rcases write.2 with rfl | rfl
+  · simp
+  have incarnation := congrArg Fields.incarnation appended
+  have history : q.get "history" = _ := congrArg Fields.history appended
+  have ends := mem.lastZxid (sane.sorted.concat later)
+  refine fun _ => ⟨by simpa [fields] using incarnation, by simp, ?_, ?_⟩
+  · simp [zxidOf, history, ends, -of_entry]
+  · intro old member
+    simp at member
+    grind
+
+/-- A server delivers the entries `es`. `q` is `p` with those entries marked as delivered. -/
+theorem Base.deliver {es : Log} {q} (base : Base env E (fields p) disk unsynced state) (sorted : Sorted disk.log)
+    (part : state ++ es <+: disk.log)
+    (delivered : fields q = { fields p with
+      history := History.deliver (p.get "history") es.length ((env.config.get "limits").get "committedWindow").int
+    } := by path) :
+    Base env E (fields q) disk unsynced (state ++ es) :=
+  delivered ▸ base.withHistory (base.mem.deliver sorted part env.settings.window)
+
+@[simp] theorem of_untrusted : Zxid.of Core.Zxid.UNTRUSTED = .untrusted := of_zxid
+attribute [folded] Core.Zxid.UNTRUSTED
+
+/-! ## Completion -/
+
+theorem Reaches.filter {z test} (reaches : Reaches disk unsynced z) : Reaches disk (unsynced.filter test) z :=
+  ⟨reaches.1, fun old member => reaches.2 old (List.mem_filter.1 member).1⟩
+
+/-- `Base` survives when writes become durable. -/
+theorem Base.filter {test} (base : Base env E f disk unsynced state) :
+    Base env E f disk (unsynced.filter test) state :=
+  { base with
+    tokens := fun old member => base.tokens old (List.mem_filter.1 member).1
+    chain := fun same => (base.chain same).imp_right fun all old member => all old (List.mem_filter.1 member).1
+    queue := base.queue.mono fun token x allows => by
+      cases E with
+      | idle | last => exact allows
+      | entries => exact ⟨allows.1, allows.2.1, fun old member => allows.2.2 old (by simp at member ⊢; grind)⟩ }
+
+theorem forEach_nil {handler} : Step.forEach [] handler p = Step.stay p .undefined := by
+  rw [Step.forEach, show Js.depth = (2 ^ 64 - 1) + 1 by with_unfolding_all rfl]
+  rfl
+
+/-- `real` covers a handler that returns `undefined`, which `forEach` would replace with `stay`. -/
+theorem Good.forEach_one {handler} (good : Good env r K h c (handler p x)) (real : ∀ h c, ¬K .undefined h c) :
+    Good env r K h c (Step.forEach [x] handler p) := by
+  rw [Step.forEach, show Js.depth = (2 ^ 64 - 1) + 1 by with_unfolding_all rfl, Js.fix]
+  by_cases missing : handler p x = .undefined
+  · simp [Good, effects, Js.index, missing] at good ⊢
+    exact Accepts.mono good fun _ _ => by simp [Ends, real]
+  · simpa [Js.index, missing] using good
+
+/-- The completion has an action, and the server has not changed its role since the write. -/
+@[path_simp] private def IsLive (f : Fields) (x : V) : Prop :=
+  (x.get "kind").str ≠ "Nothing" ∧ (x.get "incarnation").int = f.incarnation
+
+/-- The core removes the oldest completions from its queue. The fields `f` become `rest`. -/
+private structure Completes (env : Env) (E : Expect) (f rest : Fields) (h : Host) (completed : List V) : Prop where
+  base : Base env E rest h.disk h.unsynced h.state
+  entry : ∀ x ∈ completed, IsLive f x → (x.get "kind").str = "Entry" →
+    E = .entries ∧ Reaches h.disk h.unsynced (zxidOf x)
+  /-- A continuation belongs to the last write, so it is the only live completion. -/
+  continuation : ∀ x others, (x :: others).Sublist completed → (∀ y ∈ x :: others, IsLive f y) →
+    (x.get "kind").str ≠ "Entry" → E = .last ∧ others = [] ∧ Base env .idle rest h.disk h.unsynced h.state ∧
+      h.unsynced = [] ∧ ((x.get "kind").str = "EpochStored" → h.disk.currentEpoch = h.disk.acceptedEpoch)
+
+/-- The core may complete the oldest `count` writes if they are durable. -/
+private theorem Base.complete {count : Int} (base : Base env E f h.disk h.unsynced h.state)
+    (within : 0 ≤ count ∧ count ≤ (f.pending.get "length").int)
+    (durable : ∀ old ∈ h.unsynced, f.nextToken - (f.pending.get "length").int + count ≤ old.1) :
+    Completes env E f { f with pending := Sequence.drop count f.pending } h
+      (Sequence.slice f.pending (.number 0) (.number count)) := by
+  have ⟨l, holds, all⟩ := base.queue
+  obtain ⟨count, rfl⟩ := Int.eq_ofNat_of_zero_le within.1
+  rw [holds.length] at within durable
+  rw [show Sequence.slice _ _ _ = l.take count by simp [holds.slice]]
+  have rest (E') (weaker : E' = E ∨ E' = .idle ∧ count = l.length) :
+      Base env E' { f with pending := Sequence.drop count f.pending } h.disk h.unsynced h.state := by
+    refine { base with
+      static := { base.static with }
+      chain := fun same => base.chain (by grind)
+      queue := ⟨_, holds.drop count, fun i x found live => ?_⟩ }
+    have := all (count + i) x (by simpa using found) live
+    grind
+  have allowed (i : Nat) (x) (found : l[i]? = some x) (live : IsLive f x) := (all i x found live.1).2 live.2
+  have position (x) (member : x ∈ l.take count) : ∃ i < count, l[i]? = some x := by
+    have ⟨i, found⟩ := List.getElem?_of_mem member
+    grind
+  refine ⟨rest E (.inl rfl), fun x member live entry => ?_, fun x others part live other => ?_⟩
+  · have ⟨i, early, found⟩ := position x member
+    match E, allowed i x found live with
+    | .last, ⟨_, other, _⟩ => exact absurd entry other
+    | .entries, ⟨_, reaches⟩ =>
+      rw [List.filter_eq_self.2 fun old member => by have := durable old member; simp; omega] at reaches
+      exact ⟨rfl, reaches⟩
+  have ⟨before, after, same, member, later⟩ := List.cons_sublist_iff.1 part
+  have ⟨i, early, found⟩ := List.getElem_of_mem member
+  have size := congrArg List.length same
+  simp at size
+  match E, allowed i x (by have := congrArg (·[i]?) same; grind) (live x (by simp)) with
+  | .entries, ⟨entry, _⟩ => exact absurd entry other
+  | .last, ⟨isLast, _, adopted⟩ =>
+    refine ⟨rfl, List.eq_nil_of_length_eq_zero (by have := later.length_le; omega), rest _ (.inr ⟨rfl, by omega⟩),
+      List.eq_nil_iff_forall_not_mem.2 fun old member => ?_, adopted⟩
+    have := durable old member
+    have := base.tokens old member
+    omega
+
+local grind_pattern List.filter_sublist => l.filter p
+
+/--
+The rule for the event `Persisted`, which `h` already reflects. The core does nothing, or continues after its last
+write, or acknowledges durable entries. Each role proves these three cases.
+-/
+theorem persisted_good {token} (base : Base env E (fields p) h.disk h.unsynced h.state)
+    (done : ∀ old ∈ h.unsynced, token < old.1)
+    (nothing : ∀ q, q.get "role" = p.get "role" → Base env E (fields q) h.disk h.unsynced h.state → K q h c)
+    (stored : E = .last → ∀ q kind, q.get "role" = p.get "role" →
+      Base env .idle (fields q) h.disk h.unsynced h.state → h.unsynced = [] →
+      (kind = "EpochStored" → h.disk.currentEpoch = h.disk.acceptedEpoch) →
+      Good env r K h c (Peer.onStored env.config q kind))
+    (entries : E = .entries → ∀ q zxids, q.get "role" = p.get "role" →
+      Base env E (fields q) h.disk h.unsynced h.state → (∀ z ∈ zxids, Reaches h.disk h.unsynced (.of z)) →
+      Good env r K h c (Peer.onProposalsStored env.config q zxids))
+    (real : ∀ h c, ¬K .undefined h c := by assumption) :
+    Good env r K h c (Peer.onPersisted env.config p token) := by
+  walk [nothing] with
+  | Step.forEach ?continuations _ ?next =>
+    let length := ((p.get "pending").get "length").int
+    let count := min (token - ((p.get "nextToken").int - length) + 1) length
+    let completed := Sequence.slice (p.get "pending") (.number 0) (.number count)
+    have role : next.get "role" = p.get "role" := by path
+    have completes : Completes env E (fields p) (fields next) h completed := by
+      rw [show fields next = { fields p with pending := Sequence.drop count (p.get "pending") } by
+        simp +zetaDelta <;> path [fields]]
+      exact base.complete (by path [fields]) (by path [done, fields])
+    have part : continuations.Sublist completed := by path
+    have live : ∀ x ∈ continuations, IsLive (fields p) x ∧ (x.get "kind").str ≠ "Entry" := by path [fields]
+    have entry := completes.entry
+    simp only [IsLive, fields] at entry
+    clear_value continuations
+    cases continuations with
+    | nil =>
+      rw [forEach_nil]
+      walk [nothing, completes.base] with
+      | Peer.onProposalsStored _ _ _ =>
+        refine entries (by path [entry]) _ _ role completes.base fun z member => ?_
+        have ⟨x, member, live, kind, same⟩ :
+            ∃ x ∈ completed, IsLive (fields p) x ∧ (x.get "kind").str = "Entry" ∧ x.get "zxid" = z := by
+          path [member, fields]
+        exact same ▸ (completes.entry x member live kind).2
+    | cons x others =>
+      obtain ⟨last, rfl, idle, durable, adopted⟩ :=
+        completes.continuation x others part (fun y member => (live y member).1) (live x (by simp)).2
+      refine .mono (.forEach_one (stored last _ _ role idle durable adopted) real) fun _ _ _ _ => ?_
+      walk given [entry, last]
+
+/-! ## Fixed voters -/
+
+attribute [folded] KnownConfigurations.proposedConfigurationOf KnownConfigurations.lastProposedConfiguration
+  ReconfigurationHooks.isRetired ReconfigurationHooks.onLogged
+
+@[simp] theorem no_configuration : KnownConfigurations.proposedConfigurationOf env.config x = .undefined := by
+  simp [KnownConfigurations.proposedConfigurationOf]
+
+@[simp] theorem no_last_configuration {l} :
+    KnownConfigurations.lastProposedConfiguration env.config l = .undefined := by
+  simp [KnownConfigurations.lastProposedConfiguration]
+  induction l <;> simp [*]
+
+@[simp] theorem not_retired : ReconfigurationHooks.isRetired env.config p = false := by
+  simp [ReconfigurationHooks.isRetired]
+
+@[simp] theorem onLogged_same : fields (ReconfigurationHooks.onLogged env.config p x) = fields p ∧
+    (ReconfigurationHooks.onLogged env.config p x).get "role" = p.get "role" ∧
+    (ReconfigurationHooks.onLogged env.config p x).get "history" = p.get "history" := by
+  path [ReconfigurationHooks.onLogged, fields]
+
+/-- The server has one quorum system, which is that of the settings. -/
+theorem Static.systems (static : Static env (fields p)) :
+    Membership.isReconfiguring p = false ∧ Membership.quorumSystems p = [env.quorums] := by
+  have ⟨_, committed, lastSeen, _⟩ := static
+  simp only [fields] at committed lastSeen
+  path [committed, lastSeen, env.settings.sameVoters]
+
+/-- A quorum that the core has counted is a quorum of the contract. -/
+theorem Static.quorum {servers} {post : Int → Prop} (static : Static env (fields p))
+    (quorum : Rules.isQuorumOfEach (Membership.quorumSystems p) servers) (each : ∀ m, servers m → post m) :
+    Quorums env.quorums post := ⟨servers, by simpa [↓static.systems] using quorum, each⟩
+
+end Ensemble

@@ -1,0 +1,388 @@
+import Ensemble.Protocol.Ghost
+/-!
+# The invariant of an ensemble
+
+`Inv` ties the ghost facts to the hosts. It has three parts: `Ghost.Ok` for the facts themselves, `HostOk` for each
+server, and `WireOk` for each connection. `WireOk` says what every message that was ever sent means in terms of the
+ghost facts, so a receiver can rely on a message however late it arrives.
+
+This file also proves that a move of one server need not consider the others. `At.change` covers a change of the ghost
+facts and the storage. `At.asLearner` and `At.asLeader` cover a change of one end of the server's connections.
+
+`g` is the ghost state, `n` and `m` are servers, `e` and `f` are epochs, and `k` is a connection. `h` is a host and `c`
+its memory, while `w` and `cs` give the hosts and the memories of all servers. `x` and `y` are wires, `s` is a stream
+and `z` a zxid. `Q` is the quorum system, the other capital letters are logs, and a prime marks a later value.
+-/
+
+namespace Ensemble
+variable {Q : (Int → Prop) → Prop} {g g' : Ghost} {n m e : Int} {k : Connection} {h h' : Host} {c c' : Memory}
+
+/-! ## What an end of a connection has received -/
+
+section
+variable {received sent sent' up : List Message}
+
+/-- The messages without those that the contract ignores. -/
+def relevant (messages : List Message) : List Message := messages.filter fun | .other => false | _ => true
+
+/-- The contract ignores the packets that rule 5 does not constrain. -/
+theorem relevant_essential (packets : List Packet) :
+    relevant ((essential packets).map .of) = relevant (packets.map .of) := by
+  simp only [relevant, essential, List.filter_map, List.filter_filter]
+  refine congrArg _ (List.filter_congr fun packet _ => ?_)
+  by_cases ignored : (packet.message.get "type").str ∈ ["PING", "FOLLOWERINFO"]
+  · have other : Message.of packet = .other := by
+      simp only [List.mem_cons, List.not_mem_nil, or_false] at ignored
+      rcases ignored with type | type <;> simp [Message.of, type]
+    simp [other]
+  · simp only [ignored, not_false_eq_true, decide_true, Bool.and_true]
+
+theorem offered_relevant : offered (relevant sent) = offered sent := by
+  induction sent with
+  | nil => rfl
+  | cons message _ ih => cases message <;> first | rfl | exact ih
+
+theorem stream_relevant : stream up (relevant sent) = stream up sent := by
+  refine congrArg (reported up).bind (funext fun report => ?_)
+  rw [relevant, List.foldl_filter]
+  congr
+  funext s message
+  cases message <;> cases s <;> rfl
+
+/-- Rule 5 for a learner: it has received a prefix of the leader's relevant messages. -/
+def IsPrefixOfSent (received sent : List Message) : Prop := relevant received <+: relevant sent
+
+/-- Rule 5 for a leader: the learner has sent each relevant message that the leader has received. -/
+def IsAmongSent (received sent : List Message) : Prop := ∀ message ∈ received, message ≠ .other → message ∈ sent
+
+theorem IsPrefixOfSent.of_essential {received sent : List Packet} (part : essential received <+: essential sent) :
+    IsPrefixOfSent (received.map .of) (sent.map .of) := by
+  rw [IsPrefixOfSent, ← relevant_essential received, ← relevant_essential sent]
+  exact (part.map _).filter _
+
+theorem IsAmongSent.of_essential {received sent : List Packet} (part : (essential received).Sublist (essential sent)) :
+    IsAmongSent (received.map .of) (sent.map .of) := fun message member matters => by
+  have among : (relevant (received.map .of)).Sublist (relevant (sent.map .of)) := by
+    rw [← relevant_essential received, ← relevant_essential sent]
+    exact (part.map _).filter _
+  exact (List.mem_filter.1 (among.subset (List.mem_filter.2 ⟨member, by split <;> trivial⟩))).left
+
+theorem IsPrefixOfSent.mono (ok : IsPrefixOfSent received sent) (more : sent <+: sent') :
+    IsPrefixOfSent received sent' := List.IsPrefix.trans ok (more.filter _)
+
+theorem IsAmongSent.mono (ok : IsAmongSent received sent) (more : sent <+: sent') : IsAmongSent received sent' :=
+  fun message member matters => more.subset (ok message member matters)
+
+/-- The learner reads the same epoch and the same stream as in some prefix of the leader's messages. -/
+theorem IsPrefixOfSent.exists_prefix (ok : IsPrefixOfSent received sent) :
+    ∃ part, part <+: sent ∧ offered received = offered part ∧ ∀ up, stream up received = stream up part := by
+  have ⟨part, le, (same : relevant received = relevant part)⟩ := List.prefix_filter_iff.1 ok
+  exact ⟨part, le, by rw [← offered_relevant, same, offered_relevant],
+    fun _ => by rw [← stream_relevant, same, stream_relevant]⟩
+
+theorem IsPrefixOfSent.offered (ok : IsPrefixOfSent received sent) (known : offered received = some e) :
+    offered sent = some e :=
+  have ⟨_, le, same, _⟩ := ok.exists_prefix
+  offered_mono le (same ▸ known)
+
+theorem IsPrefixOfSent.isMarked {up'} (ok : IsPrefixOfSent received sent) (more : up <+: up')
+    (marked : isMarked up received) : isMarked up' sent :=
+  have ⟨_, le, _, same⟩ := ok.exists_prefix
+  isMarked_mono more le (by rwa [isMarked_iff, ← same, ← isMarked_iff])
+
+end
+
+/-! ## One connection -/
+
+/-- Both ends of one connection. -/
+structure Wire where
+  /-- The messages that the learner and the leader have sent. -/
+  (up down : List Message)
+  /-- The messages that the leader and the learner have received. -/
+  (receivedUp receivedDown : List Message)
+  /-- The learner's end is open. -/
+  isOpen : Prop
+  /-- The leader's end is open. -/
+  isServed : Prop
+
+/-- The connection `k` between these two hosts. -/
+def wire (learner leader : Host) (k : Connection) : Wire where
+  up := learner.sentUp.on k
+  down := leader.sentDown.on k
+  receivedUp := leader.receivedUp.on k
+  receivedDown := learner.receivedDown.on k
+  isOpen := learner.uplink = some k
+  isServed := leader.downlink k.learner = some k
+
+/-- The meaning of a stream in epoch `e`. `isQuiet` says that the learner's end is open and has sent no ACK. -/
+structure StreamOk (g : Ghost) (k : Connection) (e : Int) (isQuiet : Prop) (s : Stream) : Prop where
+  leads : g.Leads k.leader e
+  /-- The stream describes a prefix of the epoch history, and its snapshot is committed. -/
+  log : ∃ start, last start = s.base ∧ start ++ s.entries <+: g.history e ∧
+    ∀ snapshot ∈ s.snapshot, snapshot = start ∧ g.Committed start
+  /-- After UPTODATE, the commit point lies within a chosen log. -/
+  commit : s.isUpToDate → ∃ F, g.chosen e F ∧ s.commit ≤ last F
+  /-- A log that reaches the mark has the whole initial history. -/
+  mark_initial : ∀ z ∈ s.mark, last (g.initial e) ≤ z
+  /-- A quiet learner may drop entries after the mark, because none of its ACKs for them counts. -/
+  mark_holds : isQuiet → ∀ z ∈ s.mark, ∀ L, g.holds k.learner e L → last L ≤ z
+
+/-- The meaning of an ACKEPOCH. -/
+structure AckEpochOk (Q : (Int → Prop) → Prop) (g : Ghost) (k : Connection) (x : Wire) (current : Int) (z : Zxid) :
+    Prop where
+  first : reported x.up = some (current, z)
+  isLast : z.IsLast
+  /-- If the message counts toward a quorum, it is a true report for the epoch that the leader has offered. -/
+  report : current ≠ -1 → z ≠ .untrusted → ∃ f, offered x.down = some f ∧ Report Q g k.learner f k.leader current z
+
+/-- The meaning of an ACK in epoch `e`. -/
+structure AckOk (g : Ghost) (k : Connection) (x : Wire) (z : Zxid) (e : Int) : Prop where
+  marked : isMarked x.up x.down
+  epoch : offered x.down = some e
+  leads : g.Leads k.leader e
+  /-- While the leader's end is open, the learner holds the initial history and the acknowledged entry. -/
+  holds : x.isServed → ∃ P, g.holds k.learner e P ∧ g.initial e <+: P ∧ (z.counter = 0 ∨ z ≤ last P)
+
+/-- The meaning of a message from the learner. -/
+def UpOk (Q : (Int → Prop) → Prop) (g : Ghost) (k : Connection) (x : Wire) : Message → Prop
+  | .ackEpoch current z => AckEpochOk Q g k x current z
+  | .ack z => ∃ e, AckOk g k x z e
+  | _ => True
+
+/-- The meaning of `part`, a prefix of the leader's messages. If it selects a mode, it forms a valid stream. -/
+def DownOk (g : Ghost) (k : Connection) (x : Wire) (part : List Message) : Prop :=
+  part.any (·.isMode) → ∃ e s, offered part = some e ∧ stream x.up part = some s ∧
+    StreamOk g k e (x.isOpen ∧ acks x.up = []) s
+
+/-- The invariant of one connection. `down` covers every prefix, because the learner may have received any of them. -/
+structure WireOk (Q : (Int → Prop) → Prop) (g : Ghost) (k : Connection) (x : Wire) : Prop where
+  receivedUp : IsAmongSent x.receivedUp x.up
+  receivedDown : IsPrefixOfSent x.receivedDown x.down
+  up : ∀ message ∈ x.up, UpOk Q g k x message
+  down : ∀ part, part <+: x.down → DownOk g k x part
+
+/-- The wire `x` and the facts `g` evolve to `y` and `g'` in a way that keeps the meaning of all earlier messages. -/
+structure Wire.Le (k : Connection) (g g' : Ghost) (x y : Wire) : Prop where
+  up : x.up <+: y.up
+  down : x.down <+: y.down
+  /-- The learner does not reopen a used connection, and acknowledges nothing elsewhere while it is quiet here. -/
+  quiet : x.up ≠ [] → y.isOpen → acks y.up = [] → x.isOpen ∧ ∀ e L, g'.holds k.learner e L → g.holds k.learner e L
+  /-- After the mark, the leader does not reopen the connection, and discards no ACK while its end is open. -/
+  served : isMarked x.up x.down → y.isServed →
+    x.isServed ∧ ∀ e L, g.leader e = k.leader → g.holds k.learner e L → g'.holds k.learner e L
+
+section
+variable {x y : Wire}
+
+/-- The leader reads the learner's own report, even if it skips messages, because all ACKEPOCH messages agree. -/
+theorem WireOk.reported {report} (ok : WireOk Q g k x) (known : reported x.receivedUp = some report) :
+    reported x.up = some report :=
+  AckEpochOk.first (ok.up _ (ok.receivedUp _ (reported_mem known) nofun))
+
+theorem UpOk.mono {message} (q : IsQuorumSystem Q) (le : Ghost.Le n g g') (grows : Wire.Le k g g' x y)
+    (ok : UpOk Q g k x message) : UpOk Q g' k y message := by
+  cases message with
+  | ackEpoch current z =>
+    refine ⟨reported_mono grows.up ok.first, ok.isLast, fun counts trusted => ?_⟩
+    have ⟨f, epoch, report⟩ := ok.report counts trusted
+    exact ⟨f, offered_mono grows.down epoch, report.mono q le⟩
+  | ack z =>
+    have ⟨e, ack⟩ := ok
+    refine ⟨e, isMarked_mono grows.up grows.down ack.marked, offered_mono grows.down ack.epoch, le.leads ack.leads,
+      fun served => ?_⟩
+    have ⟨wasServed, kept⟩ := grows.served ack.marked served
+    have ⟨P, holds, covers⟩ := ack.holds wasServed
+    exact ⟨P, kept _ _ ack.leads.leader holds, le.initial e ack.leads.started ▸ covers⟩
+  | _ => trivial
+
+theorem DownOk.mono {part} (le : Ghost.Le n g g') (grows : Wire.Le k g g' x y) (ok : DownOk g k x part) :
+    DownOk g' k y part := fun mode => by
+  have ⟨e, s, epoch, known, valid⟩ := ok mode
+  have ⟨start, base, log, snapshot⟩ := valid.log
+  refine ⟨e, s, epoch, stream_mono grows.up known, {
+    leads := le.leads valid.leads
+    log := ⟨start, base, log.trans (le.history e), fun S sent => (snapshot S sent).imp_right le.committed⟩
+    commit := fun done => (valid.commit done).imp fun _ => And.imp_left (le.chosen _ _)
+    mark_initial := le.initial e valid.leads.started ▸ valid.mark_initial
+    mark_holds := fun ⟨isOpen, silent⟩ z marked L holds => ?_ }⟩
+  have ⟨wasOpen, old⟩ := grows.quiet (fun empty => by simp [empty, stream, reported] at known) isOpen silent
+  have wasSilent : acks x.up = [] := List.prefix_nil.1 (silent ▸ grows.up.filterMap _)
+  exact valid.mark_holds ⟨wasOpen, wasSilent⟩ z marked L (old _ _ holds)
+
+/-- Earlier messages keep their meaning, so a move must justify only the messages that it sends. -/
+theorem WireOk.mono (q : IsQuorumSystem Q) (ok : WireOk Q g k x) (le : Ghost.Le n g g') (grows : Wire.Le k g g' x y)
+    (receivedUp : IsAmongSent y.receivedUp y.up) (receivedDown : IsPrefixOfSent y.receivedDown y.down)
+    (newUp : ∀ message ∈ y.up, message ∈ x.up ∨ UpOk Q g' k y message := by exact fun _ => .inl)
+    (newDown : ∀ part, part <+: y.down → part <+: x.down ∨ DownOk g' k y part := by exact fun _ => .inl) :
+    WireOk Q g' k y where
+  receivedUp
+  receivedDown
+  up message member := (newUp message member).elim (fun old => (ok.up message old).mono q le grows) id
+  down part sent := (newDown part sent).elim (fun old => (ok.down part old).mono le grows) id
+
+/-- Either end may receive messages or close at any time. An end may open only if it has sent nothing. -/
+theorem WireOk.sameTraffic {receivedUp receivedDown} {isOpen isServed : Prop} (q : IsQuorumSystem Q)
+    (ok : WireOk Q g k x) (up : IsAmongSent receivedUp x.up) (down : IsPrefixOfSent receivedDown x.down)
+    (opens : isOpen → x.isOpen ∨ x.up = []) (serves : isServed → x.isServed ∨ x.down = []) :
+    WireOk Q g k { x with receivedUp, receivedDown, isOpen, isServed } := by
+  refine ok.mono (n := k.leader) q .refl ⟨List.prefix_rfl, List.prefix_rfl, by grind, fun marked served => ?_⟩ up down
+  refine ⟨(serves served).resolve_right fun blank => ?_, fun _ _ _ => id⟩
+  have ⟨_, _, known, _⟩ := isMarked_iff.1 marked
+  simpa [blank] using stream_mode known
+
+end
+
+/-! ## One server -/
+
+/-- The memory of server `n`, the leader of epoch `e`, agrees with the ghost facts. -/
+structure LeadOk (g : Ghost) (n e : Int) (lead : Lead) : Prop where
+  leads : g.Leads n e
+  history : g.history e = lead.history
+  initial : g.initial e = lead.initial
+  initial_floor : lead.initial <+: lead.floor
+  floor_history : lead.floor <+: lead.history
+  chosen : ∀ L, g.chosen e L → L <+: lead.floor
+  established : lead.isEstablished → g.chosen e lead.floor
+
+/-- The invariant of server `n`. -/
+structure HostOk (Q : (Int → Prop) → Prop) (g : Ghost) (n : Int) (h : Host) (c : Memory) : Prop where
+  disks : ∀ d ∈ h.disks, DiskOk Q g n d
+  /-- A fresh promise is still available as a vote. -/
+  fresh : c.isFresh → 0 < h.disk.acceptedEpoch ∧ ∀ l, ¬g.vote n h.disk.acceptedEpoch l
+  lead : ∀ lead ∈ c.lead, LeadOk g n h.disk.acceptedEpoch lead
+  states : ∀ state ∈ h.state :: h.states, g.Committed state
+  /-- The server has proposed only in epochs that it leads, and only while its state was chosen in that epoch. -/
+  proposals : ∀ proposal ∈ h.proposals,
+    g.Leads n (epochOf proposal.entry) ∧ g.chosen (epochOf proposal.entry) proposal.state
+  /-- In each epoch that the server leads, the history grows by exactly the server's broadcasts of that epoch. -/
+  broadcasts : ∀ e, g.Leads n e → g.history e = g.initial e ++ h.broadcasts.filter (epochOf · = e)
+  uplink : ∀ k ∈ h.uplink, k.learner = n
+  downlink : ∀ id, ∀ k ∈ h.downlink id, k.learner = id ∧ k.leader = n
+
+theorem HostOk.disk (ok : HostOk Q g n h c) : DiskOk Q g n h.disk := ok.disks _ (.head _)
+
+/-- Every disk that a crash can leave is valid. -/
+theorem HostOk.afterCrash {disk} (ok : HostOk Q g n h c) : h.MayLeave disk → DiskOk Q g n disk
+  | ⟨_, _, shorter, longer, lower, upper⟩ => .between (ok.disks _ shorter) (ok.disks _ longer) lower upper
+
+/-- A server has broadcast only in epochs that it leads. -/
+theorem HostOk.leads {entry} (ok : HostOk Q g n h c) (member : entry ∈ h.broadcasts) : g.Leads n (epochOf entry) := by
+  obtain ⟨proposal, recorded, rfl⟩ := List.mem_map.1 member
+  exact (ok.proposals proposal recorded).left
+
+/-- A move of server `n` preserves the invariant of every other server. -/
+theorem HostOk.other (q : IsQuorumSystem Q) (ok : HostOk Q g m h c) (le : Ghost.Le n g g') (other : m ≠ n) :
+    HostOk Q g' m h c :=
+  have history {e} (leads : g.Leads m e) := le.newHistory e leads.started (leads.leader ▸ other)
+  { ok with
+    disks := fun d member => (ok.disks d member).mono q le (by have := le.newVote m; grind)
+      (by have := le.newHolds m; grind)
+    fresh := by have := ok.fresh; have := le.newVote m; grind
+    lead := fun lead leading =>
+      have old := ok.lead lead leading
+      { old with
+        leads := le.leads old.leads
+        history := (history old.leads).trans old.history
+        initial := (le.initial _ old.leads.started).trans old.initial
+        chosen := fun L chosen => old.chosen L ((le.newChosen _ L chosen).resolve_right (old.leads.leader ▸ other))
+        established := fun established => le.chosen _ _ (old.established established) }
+    states := fun state member => le.committed (ok.states state member)
+    proposals := fun proposal member => (ok.proposals proposal member).imp le.leads (le.chosen _ _)
+    broadcasts := fun e leads => by
+      have started := (le.newStarted e leads.started).resolve_right (leads.leader ▸ other)
+      have old : g.Leads m e := ⟨started, le.leader e started ▸ leads.leader⟩
+      rw [history old, le.initial e started, ok.broadcasts e old] }
+
+/-! ## The ensemble -/
+
+/-- The invariant of the ensemble. -/
+structure Inv (Q : (Int → Prop) → Prop) (g : Ghost) (w : Int → Host) (cs : Int → Memory) : Prop where
+  ghost : g.Ok Q
+  hosts : ∀ n, HostOk Q g n (w n) (cs n)
+  wires : ∀ k, WireOk Q g k (wire (w k.learner) (w k.leader) k)
+
+/-- Replaces the value for server `n`. -/
+def put {α} (all : Int → α) (n : Int) (new : α) : Int → α := fun m => if m = n then new else all m
+
+@[simp] theorem put_same {α} {all : Int → α} {new} : put all n new n = new := if_pos rfl
+@[simp] theorem put_old {α} {all : Int → α} : put all n (all n) = all := by funext m; grind [put]
+
+/-- The invariant holds if server `n` has the host `h` and the memory `c`. The other servers are those of `w` and `cs`,
+which stay fixed while `n` moves. -/
+def At (Q : (Int → Prop) → Prop) (w : Int → Host) (cs : Int → Memory) (n : Int) (g : Ghost) (h : Host) (c : Memory) :=
+  Inv Q g (put w n h) (put cs n c)
+
+namespace At
+variable {w : Int → Host} {cs : Int → Memory} (inv : At Q w cs n g h c) (q : IsQuorumSystem Q)
+include inv
+
+theorem own : HostOk Q g n h c := by simpa using inv.hosts n
+
+theorem uplink (isOpen : h.uplink = some k) : WireOk Q g k (wire h (put w n h k.leader) k) := by
+  simpa [inv.own.uplink k isOpen] using inv.wires k
+
+theorem downlink {id} (isOpen : h.downlink id = some k) : WireOk Q g k (wire (put w n h k.learner) h k) := by
+  simpa [(inv.own.downlink id k isOpen).right] using inv.wires k
+
+include q
+
+/-- A move must restore the invariant of the moving server and of the connections. -/
+theorem move (step : Ghost.Step Q n g g') (own : HostOk Q g' n h' c')
+    (wires : ∀ k, WireOk Q g' k (wire (put w n h' k.learner) (put w n h' k.leader) k)) : At Q w cs n g' h' c' := by
+  refine ⟨step.ok, fun m => ?_, wires⟩
+  by_cases same : m = n
+  · simpa [same] using own
+  · simpa [put, same] using (inv.hosts m).other q step.le same
+
+/-- The server changes the ghost facts and its storage, but not its connections. Two side conditions protect the
+messages in flight. The server adds an ACK only while it has no connection to a leader. It discards the ACKs of a
+learner only in an epoch that it leads, and only before the mark on its open connection from that learner. -/
+theorem change {disk unsynced state states proposals} (step : Ghost.Step Q n g g')
+    (own : HostOk Q g' n { h with disk, unsynced, state, states, proposals } c')
+    (adds : h.uplink = none ∨ ∀ e L, g'.holds n e L → g.holds n e L := by exact .inr fun _ _ => id)
+    (discards : ∀ m e L, g.holds m e L → g'.holds m e L ∨ g.leader e = n ∧ ∃ k ∈ h.downlink m,
+      ¬isMarked ((put w n h k.learner).sentUp.on k) (h.sentDown.on k) := by exact fun _ _ _ => .inl) :
+    At Q w cs n g' { h with disk, unsynced, state, states, proposals } c' := by
+  refine inv.move q step own fun k => ?_
+  suffices kept : WireOk Q g' k (wire (put w n h k.learner) (put w n h k.leader) k) by
+    simp only [put] at kept ⊢
+    split <;> split <;> simp_all only [wire, if_true, if_false]
+  have old := inv.wires k
+  refine old.mono q step.le ⟨List.prefix_rfl, List.prefix_rfl, ?quiet, ?served⟩ old.receivedUp old.receivedDown
+  case quiet =>
+    refine fun _ isOpen _ => ⟨isOpen, fun e L new => (step.le.newHolds _ _ _ new).elim id fun ⟨same, _⟩ => ?_⟩
+    simp [wire, same] at isOpen
+    grind
+  case served =>
+    refine fun marked served => ⟨served, fun e L leader holds => ?_⟩
+    refine (discards _ _ _ holds).resolve_right fun ⟨mine, j, link, unmarked⟩ => ?_
+    simp [wire, ← leader, mine] at served marked
+    grind
+
+/-- The server changes its end of its connections to leaders. -/
+theorem asLearner {uplink : Option Connection} {sentUp receivedDown snapshot} (mine : ∀ k ∈ uplink, k.learner = n)
+    (wires : ∀ k, k.learner = n → WireOk Q g k (wire h (put w n h k.leader) k) →
+      WireOk Q g k (wire { h with uplink, sentUp, receivedDown, snapshot } (put w n h k.leader) k)) :
+    At Q w cs n g { h with uplink, sentUp, receivedDown, snapshot } c := by
+  refine inv.move q inv.ghost.stay { inv.own with uplink := mine } fun k => ?_
+  have old := inv.wires k
+  have new := wires k
+  clear mine wires
+  simp only [put] at old new ⊢
+  split <;> split <;> simp_all [wire]
+
+/-- The server changes its end of its connections from learners. -/
+theorem asLeader {downlink : Int → Option Connection} {sentDown receivedUp}
+    (mine : ∀ id, ∀ k ∈ downlink id, k.learner = id ∧ k.leader = n)
+    (wires : ∀ k, k.leader = n → WireOk Q g k (wire (put w n h k.learner) h k) →
+      WireOk Q g k (wire (put w n h k.learner) { h with downlink, sentDown, receivedUp } k)) :
+    At Q w cs n g { h with downlink, sentDown, receivedUp } c := by
+  refine inv.move q inv.ghost.stay { inv.own with downlink := mine } fun k => ?_
+  have old := inv.wires k
+  have new := wires k
+  clear mine wires
+  simp only [put] at old new ⊢
+  split <;> split <;> simp_all [wire]
+
+end At
+end Ensemble

@@ -1,0 +1,157 @@
+import Ensemble.Protocol.Implements
+import Ensemble.Protocol.Preservation
+/-!
+# If `step` obeys the contract, every ensemble is safe
+
+`Implements` states what the files in Handlers/ must prove about one server. From that, an induction on `Reachable`
+shows that every reachable world satisfies `WorldOk`. That is `Inv` and, for each server, a proof that the contract
+accepts the effects that its host has yet to execute. `Safe` follows, mainly because every state is committed.
+
+`w` is a world or its hosts, and `g` is the ghost state. `n` and `m` are servers, `h` is a host, `c` its memory, and
+`cs` gives the memories of all servers. `Q` is the quorum system.
+-/
+
+namespace Ensemble
+variable {Q : (Int → Prop) → Prop} {g : Ghost} {cs : Int → Memory}
+
+/-- Follows a proof of `Accepts` through its `commit` and `rely` steps, which the host does not see. If no effect
+remains, `post` holds. Otherwise the next effect is `SendLog` or is allowed, the invariant holds after it, and the
+contract accepts the later effects. -/
+theorem At.advance {w n h c post todo} (q : IsQuorumSystem Q) (accepts : Accepts Q n post h c todo)
+    (small : h.disk.log.length < 2 ^ 30) (inv : At Q w cs n g h c) :
+    ∃ g c, match todo with
+      | [] => At Q w cs n g h c ∧ post h c
+      | effect :: later => (effect matches .sendLog .. ∨ ∃ before, Allows Q n h before effect) ∧
+        At Q w cs n g (h.run effect) c ∧ Accepts Q n post (h.run effect) c (h.expand effect ++ later) := by
+  induction accepts generalizing g with
+  | done holds => exact ⟨g, _, inv, holds⟩
+  | @effect _ _ effect _ allowed later =>
+    have ⟨g', next⟩ := inv.effect q allowed
+    refine ⟨g', _, .inr ⟨_, allowed⟩, next, ?_⟩
+    cases effect with
+    | sendLog => exact allowed.elim
+    | _ => exact later
+  | sendLog later => exact ⟨g, _, .inl rfl, inv, later⟩
+  | commit _ _ leading may _ ih => exact (inv.commit q leading may).elim fun _ => ih small
+  | rely _ ih => exact ih (inv.sane small) small inv
+
+/-- At first only epoch 0 is started, and no server has voted or acknowledged. -/
+def Ghost.empty : Ghost where
+  started e := e = 0
+  leader _ := 0
+  history _ := []
+  initial _ := []
+  vote _ _ _ := False
+  holds _ _ _ := False
+  chosen _ _ := False
+
+theorem Inv.initially : Inv Q .empty (fun _ => {}) (fun _ => {}) where
+  ghost := by constructor <;> simp [Ghost.empty, Sorted, Ghost.Alive, Zxid.zero] <;> omega
+  hosts n := {
+    disks := List.forall_mem_singleton.2 {
+      nonneg := Int.le_refl 0
+      source := ⟨0, rfl, Int.le_refl 0, Int.le_refl 0, List.prefix_rfl⟩
+      votes := nofun
+      adopted := nofun
+      keeps := fun e L ⟨nonneg, _⟩ reason => absurd (reason.resolve_left id) (Int.not_lt.2 nonneg) }
+    fresh := nofun
+    lead := nofun
+    states := List.forall_mem_singleton.2 (.inl rfl)
+    proposals := nofun
+    broadcasts := fun _ _ => rfl
+    uplink := nofun
+    downlink := nofun }
+  wires k := by constructor <;> simp [wire, Transcripts.on, DownOk, IsAmongSent, IsPrefixOfSent]
+
+/-- Every state that a state machine has ever had is committed. -/
+theorem Inv.committed {w n state} (inv : Inv Q g w cs) (member : state ∈ (w n).states) : g.Committed state :=
+  (inv.hosts n).states state (.tail _ member)
+
+theorem Inv.at {w} (inv : Inv Q g w cs) (n) : At Q w cs n g (w n) (cs n) := by rwa [At, put_old, put_old]
+
+/-- The core obeys the contract under all settings that the theorem allows. -/
+def IsImplemented (Q : (Int → Prop) → Prop) (quorums : V) : Prop :=
+  ∀ n config, Settings quorums n config → ∃ Coupled, Implements Q n config Coupled
+
+/-- The running core of server `n` obeys the contract, and the contract accepts its pending effects. A restart may
+change the settings, and with them the relation `Coupled`. -/
+def Server.IsObeying (server : Server) (Q : (Int → Prop) → Prop) (n : Int) (c : Memory) : Prop :=
+  ∃ Coupled, Implements Q n server.config Coupled ∧ Accepts Q n (Coupled server.peer) server.host c server.todo
+
+/-- The invariant of a world: `Inv` for its hosts, and the contract for its cores. -/
+structure WorldOk (Q : (Int → Prop) → Prop) (g : Ghost) (w : World) (cs : Int → Memory) : Prop where
+  inv : Inv Q g (fun n => (w n).host) cs
+  small : ∀ n, (w n).host.disk.log.length < 2 ^ 30
+  obeys : ∀ n, (w n).IsObeying Q n (cs n)
+
+namespace WorldOk
+variable {quorums : V} {w : World}
+
+/-- One move of server `n` preserves the invariant, and the contract accepts the effects that are then pending. -/
+theorem move {n next} (ok : WorldOk Q g w cs) (q : IsQuorumSystem Q) (implemented : IsImplemented Q quorums)
+    (moves : Moves quorums w n (w n) next) :
+    ∃ g' c, At Q (fun m => (w m).host) cs n g' next.host c ∧ next.IsObeying Q n c := by
+  have ⟨Coupled, code, pending⟩ := ok.obeys n
+  have advance {todo} (same : (w n).todo = todo) := (ok.inv.at n).advance q (same ▸ pending) (ok.small n) (todo := todo)
+  cases moves with
+  | event event host idle reports received =>
+    have hosts : put (fun m => (w m).host) n (w n).host = fun m => (w m).host := put_old (all := fun m => (w m).host)
+    have ⟨g, c, inv, coupled⟩ := advance idle
+    exact ⟨g, c, inv.event q reports (hosts.symm ▸ received.fromLeaders) (hosts.symm ▸ received.fromLearners),
+      Coupled, code, code.event _ _ _ _ _ coupled reports⟩
+  | effect effect later first =>
+    have ⟨g, c, _, inv, accepts⟩ := advance first
+    exact ⟨g, c, inv, Coupled, code, accepts⟩
+  | trim weigh maxWeight idle =>
+    have ⟨g, c, inv, coupled⟩ := advance idle
+    exact ⟨g, c, inv, Coupled, code, idle ▸ code.trim _ _ _ _ _ coupled⟩
+  | restart config event disk snapshot applied rest settings possible recovers earlier =>
+    have ⟨Coupled, code⟩ := implemented n config settings
+    have ⟨_, state, member, part⟩ := earlier
+    have committed : g.Committed state := (List.mem_cons.1 member).elim .inl ok.inv.committed
+    exact ⟨g, _, (ok.inv.at n).restart q possible (committed.prefix part),
+      Coupled, code, code.restart _ _ _ _ _ _ recovers⟩
+
+/-- If every server obeys the contract, every reachable world satisfies the invariant. -/
+theorem of_reachable (q : IsQuorumSystem Q) (implemented : IsImplemented Q quorums) (reachable : Reachable quorums w) :
+    ∃ g cs, WorldOk Q g w cs := by
+  induction reachable with
+  | initially config settings =>
+    exact ⟨_, _, .initially, by simp,
+      fun n => (implemented n _ (settings n)).imp fun _ code => ⟨code, .done code.initially⟩⟩
+  | @step w n next _ moves staysSmall ih =>
+    have ⟨g, cs, ok⟩ := ih
+    have ⟨g', c, inv, obeys⟩ := ok.move q implemented moves
+    refine ⟨g', put cs n c, by simp only [apply_ite Server.host]; exact inv, by have := ok.small; grind, fun m => ?_⟩
+    by_cases same : m = n
+    · simpa [same] using obeys
+    · simpa [put, same] using ok.obeys m
+
+/-- A world that satisfies the invariant is safe, if the core's `isQuorum` accepts the quorums of `Q`. -/
+theorem safe (ok : WorldOk Q g w cs) (q : IsQuorumSystem Q)
+    (members : ∀ {p}, Q p → ∃ isMember, Core.Quorum.isQuorum quorums isMember ∧ ∀ n, isMember n → p n) :
+    Safe quorums w where
+  agreement _ _ _ first _ second := ok.inv.ghost.agreement q (ok.inv.committed first) (ok.inv.committed second)
+  order _ _ member :=
+    have ⟨e, part⟩ := ok.inv.ghost.committed_history q (ok.inv.committed member)
+    (ok.inv.ghost.sorted e).prefix part
+  -- A quorum has acknowledged a chosen log that contains the entry, and each disk keeps what its server acknowledged.
+  durability _ state recorded entry member := by
+    obtain rfl | ⟨e, log, chosen, part⟩ := ok.inv.committed recorded
+    · cases member
+    have ⟨isMember, quorum, holds⟩ := members (ok.inv.ghost.chosen_quorum chosen)
+    refine ⟨isMember, quorum, fun n disk inQuorum possible => ?_⟩
+    have valid := (ok.inv.hosts n).afterCrash possible
+    exact (part.trans (valid.keeps e log (ok.inv.ghost.chosen_alive q chosen) (.inl (holds n inQuorum)))).subset member
+  appliedIsLogged n idle := by
+    have ⟨_, code, pending⟩ := ok.obeys n
+    have ⟨_, _, _, coupled⟩ := (ok.inv.at n).advance q (idle ▸ pending) (ok.small n) (todo := [])
+    exact code.applied _ _ _ coupled
+  -- The contract allows the next effect, and its rules for both effects demand this zxid.
+  snapshotZxid n effect later zxid first isSnapshot := by
+    have ⟨_, _, pending⟩ := ok.obeys n
+    have ⟨_, _, next, _⟩ := (ok.inv.at n).advance q (first ▸ pending) (ok.small n) (todo := effect :: later)
+    obtain rfl | ⟨_, _, rfl⟩ := isSnapshot <;> exact (next.resolve_left nofun).elim fun _ => And.left
+
+end WorldOk
+end Ensemble

@@ -1,0 +1,479 @@
+import Source.Core
+/-!
+# The theorem: servers that run `step` never apply conflicting histories
+
+Take any number of servers that run the function `step` of src/core. Let them crash, restart and lose connections at any
+time. Look at any two servers at any two moments, and list the transactions that each has applied. **Then one list is a
+prefix of the other.** For example, if one server has ever applied [a, b], no server ever applies [a, c] or [b].
+
+Lean checks the proof, so you need not read it. You must read this file instead, because the theorem means only what is
+written here. You also trust the translation from TypeScript, whose assumptions are in Source/Js.lean.
+
+`step` only computes. Its caller, the *host*, owns the disk, the connections and the application's state machine. Most
+of this file describes what a host may do. For the claim alone, read `Safe` at the end.
+
+**The theorem assumes** that the voters are fixed, that every server runs this core, that all disks start empty and lose
+no synced data, and that no log reaches 2³⁰ entries. It does not say that the ensemble makes progress, or that the code
+in src/server and src/shell is such a host.
+
+Comments marked **Rule 1** to **Rule 7** match the caller's contract in src/core/README.md. The file has six sections:
+
+1. Logs and zxids
+2. What a host stores
+3. How a host executes effects (rules 3, 4, 6 and 7)
+4. Which events a host may report (rules 1, 3, 4 and 7)
+5. How an ensemble runs (rules 1, 2 and 5)
+6. The theorem
+
+If you know Raft: an *epoch* is a term, to *deliver* an entry is to apply it, and the message SNAP is InstallSnapshot.
+
+## How to read Lean
+
+| Lean | means |
+|---|---|
+| `f a b` | the call `f(a, b)` |
+| `V` | any JavaScript value |
+| `(event.get "kind").str` | `event.kind`, read as a string. `.int`, `.bool` and `.list` read the other types. |
+| `{ host with state := s }` | `{ ...host, state: s }` |
+| `⟨a, b⟩`, and `{}` | a record with its fields in the order of their declaration, and one with the default values |
+| `pair.1`, and `pair.2` | the two parts of a pair |
+| `fun x => x + 1`, or `(· + 1)` | `(x) => x + 1` |
+| `x :: a`, and `a ++ b` | `[x, ...a]`, and `[...a, ...b]` |
+| `a <+: b` | the list `a` is a prefix of the list `b`, or equal to it |
+| `some x`, and `none` | an optional value that is present, and one that is absent. `filter` can make it absent. |
+| `.of value` | `Zxid.of value`, if a `Zxid` is expected there. Lean fills in the type before a leading dot. |
+| `def`, `abbrev` | a definition. `(a b : Int)` declares two integers, and `match` is a `switch`. |
+| `∀`, `∃`, `∈`, `∧`, `∨` | for all, there is, is in, and, or |
+| `A → B → C` | if A and B, then C. Between types, it is a function from A and B to C. |
+| `Prop` | a statement, which is true or false |
+| `structure` | a record. If it is a `Prop`, all its fields must be true. |
+| `inductive` | a union with one case per bar. If it is a `Prop`, it is true only in the listed cases. |
+-/
+
+namespace Ensemble
+
+/-! ## 1. Logs and zxids -/
+
+/-- The id of a transaction: the epoch of the leader that proposed it, and a counter within that epoch. -/
+structure Zxid where
+  (epoch counter : Int)
+  deriving DecidableEq
+
+/-- Reads a zxid of the core. -/
+def Zxid.of (value : V) : Zxid := ⟨(value.get "epoch").int, (value.get "counter").int⟩
+
+/-- The zxid before the first transaction. -/
+def Zxid.zero : Zxid := ⟨0, 0⟩
+
+-- Zxids are ordered by epoch, and then by counter. The last two lines let Lean evaluate these comparisons.
+instance : LT Zxid := ⟨fun a b => a.epoch < b.epoch ∨ (a.epoch = b.epoch ∧ a.counter < b.counter)⟩
+instance : LE Zxid := ⟨fun a b => a.epoch < b.epoch ∨ (a.epoch = b.epoch ∧ a.counter ≤ b.counter)⟩
+instance (a b : Zxid) : Decidable (a < b) := inferInstanceAs (Decidable (_ ∨ _))
+instance (a b : Zxid) : Decidable (a ≤ b) := inferInstanceAs (Decidable (_ ∨ _))
+
+/--
+A list of entries, oldest first. An entry is the core's object `{ zxid, transaction }`, so two entries are equal only if
+their transactions are equal too.
+
+The state of a state machine is also a `Log`: the entries that it has applied. A deterministic application computes its
+real state from that list. A snapshot is a copy of a state, so it is a `Log` as well.
+-/
+abbrev Log := List V
+
+def zxidOf (entry : V) : Zxid := .of (entry.get "zxid")
+
+/-- The zxid of the last entry, or zero if the log is empty. -/
+def last (log : Log) : Zxid := (log.getLast?.map zxidOf).getD .zero
+
+/-- The log up to and including the zxid. -/
+def upTo (zxid : Zxid) (log : Log) : Log := log.takeWhile (zxidOf · ≤ zxid)
+
+/-- Each zxid in the log is greater than zero, and greater than the one before it. -/
+def Sorted (log : Log) : Prop := (Zxid.zero :: log.map zxidOf).Pairwise (· < ·)
+
+/-! ## 2. What a host stores -/
+
+/-- The content of a disk. A real host replaces an applied prefix of `log` with a snapshot. Here, `log` keeps it. -/
+structure Disk where
+  /-- The highest epoch that the server has promised to follow. -/
+  acceptedEpoch : Int
+  /-- The last epoch whose history the server has adopted. -/
+  currentEpoch : Int
+  log : Log
+
+/--
+A TCP connection between two servers, given by their ids. The learner, which is a follower or an observer, has opened it
+to a server that it takes for the leader. `serial` distinguishes the connections between the same two servers.
+-/
+structure Connection where
+  (learner leader serial : Int)
+  deriving DecidableEq
+
+/--
+A message on a connection, with the state of its sender's state machine at the time of sending. The receiver uses that
+state only if the message is SNAP. The core's SNAP has just a zxid, and the host must attach the snapshot.
+-/
+structure Packet where
+  message : V
+  state : Log
+
+/-- For each connection, a list of packets, oldest first. -/
+abbrev Transcripts := Connection → List Packet
+
+/-- Adds a packet to the list of one connection. -/
+def Transcripts.push (all : Transcripts) (connection : Connection) (packet : Packet) : Transcripts :=
+  fun each => if each = connection then all connection ++ [packet] else all each
+
+/-- An entry that a leader has proposed, and the state of the leader's state machine at that time. -/
+structure Proposal where
+  entry : V
+  state : Log
+
+/-- Everything around the core of one server. The values after `:=` describe a new server. -/
+structure Host where
+  /-- The disk as it will be once all writes are durable. -/
+  disk : Disk := ⟨0, 0, []⟩
+  /-- The writes that the host has not yet reported as durable, newest first. Each has its token, and the disk as it
+  was before that write. -/
+  unsynced : List (Int × Disk) := []
+  /-- The state machine. -/
+  state : Log := []
+  /-- The snapshot that came with the last SNAP. -/
+  snapshot : Log := []
+  /-- The open connection to a leader, if there is one. -/
+  uplink : Option Connection := none
+  /-- For each server id, the open connection from that learner, if there is one. -/
+  downlink : Int → Option Connection := fun _ => none
+  -- The remaining fields exist only for the theorem. They record the past, so a crash does not erase them.
+  /-- All packets so far that the host has exchanged as a learner. "Up" is the direction toward the leader. -/
+  (sentUp receivedDown : Transcripts := fun _ => [])
+  /-- All packets so far that the host has exchanged as a leader. -/
+  (sentDown receivedUp : Transcripts := fun _ => [])
+  /-- Every state that the state machine has had since the first start. The theorem is about this list. -/
+  states : List Log := []
+  /-- Every proposal that the server has ever made, oldest first. Only Properties.lean uses this list. -/
+  proposals : List Proposal := []
+
+/-! ## 3. How a host executes effects -/
+
+/-- A change of the disk. -/
+inductive Write
+  | accepted (epoch : Int) -- sets acceptedEpoch
+  | current (epoch : Int) -- sets currentEpoch
+  | append (entry : V)
+  | truncate (zxid : Zxid)
+  | snapshot (zxid : Zxid) (entries : Log) -- replaces the log with the snapshot from SNAP, followed by the entries
+
+/--
+Reads the field `durable` of a `Persist` effect. An `Append` becomes one write per entry, so a crash can keep only its
+first entries. The kind `Configuration` has no write here, because the voters are fixed.
+-/
+def Write.of (durable : V) : List Write :=
+  let kind := (durable.get "kind").str
+  if kind = "AcceptedEpoch" then [.accepted (durable.get "epoch").int]
+  else if kind = "CurrentEpoch" then [.current (durable.get "epoch").int]
+  else if kind = "Append" then (durable.get "entries").list.map .append
+  else if kind = "Truncate" then [.truncate (.of (durable.get "zxid"))]
+  else if kind = "Snapshot" then [.snapshot (.of (durable.get "zxid")) (durable.get "entries").list]
+  else []
+
+/-- The effects that can affect safety. `id` is the id of the other server. -/
+inductive Effect
+  | write (token : Int) (write : Write)
+  | toLeader (id : Int) (message : V)
+  | toLearner (id : Int) (message : V)
+  | closeLeader (id : Int)
+  | closeLearner (id : Int)
+  | deliver (entry : V)
+  | install (zxid : Zxid)
+  | proposed (entry : V)
+  | sendLog (id : Int) (start stop : Zxid)
+
+/--
+Reads an effect of src/core/effect.ts, and drops the other kinds. Timers, `Notify`, `Connect` and `SeekLog` only ask for
+an event, and section 4 allows those events even without a request. The remaining kinds only inform the application.
+That includes `Fatal`, so the theorem holds whether or not the host then stops.
+-/
+def Effect.of (effect : V) : List Effect :=
+  let kind := (effect.get "kind").str
+  let isUp := (effect.get "side").str = "leader"
+  if kind = "Persist" then (Write.of (effect.get "durable")).map (.write (effect.get "token").int)
+  else if kind = "Send" then
+    [(if isUp then Effect.toLeader else .toLearner) (effect.get "to").int (effect.get "message")]
+  else if kind = "Disconnect" then [(if isUp then Effect.closeLeader else .closeLearner) (effect.get "from").int]
+  else if kind = "Deliver" then [.deliver (effect.get "entry")]
+  else if kind = "InstallSnapshot" then [.install (.of (effect.get "zxid"))]
+  else if kind = "Proposed" then [.proposed (effect.get "entry")]
+  else if kind = "SendLog" then
+    [.sendLog (effect.get "to").int (.of ((effect.get "range").get "after")) (.of ((effect.get "range").get "upTo"))]
+  else []
+
+/-- The host's disk after a write. -/
+def Host.written (host : Host) : Write → Disk
+  | .accepted epoch => { host.disk with acceptedEpoch := epoch }
+  | .current epoch => { host.disk with currentEpoch := epoch }
+  | .append entry => { host.disk with log := host.disk.log ++ [entry] }
+  | .truncate zxid => { host.disk with log := upTo zxid host.disk.log }
+  | .snapshot _ entries => { host.disk with log := host.snapshot ++ entries }
+
+/-- The host after it has executed an effect. It checks nothing, so only the core can prevent a wrong effect. -/
+def Host.run (host : Host) : Effect → Host
+  -- **Rule 3: writes.** The write starts. The host does not wait for it.
+  | .write token write => { host with disk := host.written write, unsynced := (token, host.disk) :: host.unsynced }
+  -- **Rule 4: connections.** The host sends a message at once. Without an open connection, it drops the message.
+  | .toLeader id message => match host.uplink.filter (·.leader = id) with
+    | some connection => { host with sentUp := host.sentUp.push connection ⟨message, host.state⟩ }
+    | none => host
+  | .toLearner id message => match host.downlink id with
+    | some connection => { host with sentDown := host.sentDown.push connection ⟨message, host.state⟩ }
+    | none => host
+  -- The host closes only its own end. The other end may notice that later, or never.
+  | .closeLeader id => { host with uplink := host.uplink.filter (·.leader ≠ id) }
+  | .closeLearner id => { host with downlink := fun each => if each = id then none else host.downlink each }
+  -- **Rule 6: the state machine.** Only these two effects and a restart change it. Each new state is recorded.
+  | .deliver entry => { host with state := host.state ++ [entry], states := (host.state ++ [entry]) :: host.states }
+  | .install _ => { host with state := host.snapshot, states := host.snapshot :: host.states }
+  | .proposed entry => { host with proposals := host.proposals ++ [⟨entry, host.state⟩] }
+  -- `SendLog` changes nothing itself. `Moves.effect` replaces it with the messages of `Host.expand`.
+  | .sendLog .. => host
+
+/-- A PROPOSAL and a COMMIT for each entry. -/
+def withCommits (entries : Log) : List V := entries.flatMap fun entry =>
+  [(V.empty.set "type" (.string "PROPOSAL")).set "entry" entry,
+    (V.empty.set "type" (.string "COMMIT")).set "zxid" (entry.get "zxid")]
+
+/-- **Rule 7: the log on disk.** On `SendLog`, the host sends the entries of its log after `start`, up to `stop`. -/
+def Host.expand (host : Host) : Effect → List Effect
+  | .sendLog id start stop =>
+    (withCommits ((upTo stop host.disk.log).drop (upTo start host.disk.log).length)).map (.toLearner id)
+  | _ => []
+
+/-! ## 4. Which events a host may report -/
+
+/-- The event has this kind. It is about the connection to the server `id`, whose role is `side`. -/
+def Concerns (event : V) (kind side : String) (id : Int) : Prop :=
+  (event.get "kind").str = kind ∧ (event.get "side").str = side ∧ (event.get "from").int = id
+
+/--
+`host.MayReport self event next`: the host of the server `self` may pass the event of src/core/event.ts to `step`, and
+it then becomes `next`. Read a case `| name x : A → B → C` as: for any `x`, if A and B hold, then C is allowed. A field
+of the event that a case does not mention can have any value.
+-/
+inductive Host.MayReport (host : Host) (self : Int) (event : V) : Host → Prop
+  /-- These events have no conditions. So clocks may be wrong, clients may submit anything, and votes may be lost,
+  duplicated or even forged. The election can therefore choose any leader, or several at once. -/
+  | other :
+    (event.get "kind").str ∈ ["Notified", "TimerFired", "Submitted", "Progressed"] →
+    host.MayReport self event host
+  /-- **Rule 3: writes.** `Persisted` promises that the writes up to its token are durable. Only those with a greater
+  token stay in `unsynced`. Tokens increase, by the rule `consecutiveTokens` of OneServer/Statement.lean. -/
+  | persisted :
+    (event.get "kind").str = "Persisted" →
+    host.MayReport self event { host with
+      unsynced := host.unsynced.filter fun write => (event.get "token").int < write.1 }
+  /-- **Rule 7: the log on disk.** If the host answers `isWhole`, then `range.after` must be zero or the zxid of an
+  entry in its log. It may always answer that it lacks the range. Here the log is always complete, so a real host must
+  also check that no snapshot has replaced an entry of the range. -/
+  | sought :
+    (event.get "kind").str = "LogSought" →
+    (((event.get "found").get "isWhole").bool →
+      ∃ part, part <+: host.disk.log ∧ last part = .of ((event.get "range").get "after")) →
+    host.MayReport self event host
+  /-- **Rule 4: connections.** The host may report a connection to a leader if it has not used that connection before,
+  and no connection to a leader is open. The core need not have asked for it. -/
+  | dialed connection :
+    Concerns event "Connected" "leader" connection.leader → connection.learner = self →
+    host.sentUp connection = [] → host.receivedDown connection = [] → host.uplink = none →
+    host.MayReport self event { host with uplink := some connection }
+  /-- The host may report an unused connection from a learner at any time. It replaces that learner's old connection. -/
+  | accepted connection :
+    Concerns event "Connected" "learner" connection.learner → connection.leader = self →
+    host.sentDown connection = [] → host.receivedUp connection = [] →
+    host.MayReport self event { host with
+      downlink := fun each => if each = connection.learner then some connection else host.downlink each }
+  /-- The host may report a loss at any time. It then closes its end of the connection to that leader. -/
+  | lostLeader id :
+    Concerns event "Disconnected" "leader" id →
+    host.MayReport self event (host.run (.closeLeader id))
+  /-- The same for the connection from a learner. -/
+  | lostLearner id :
+    Concerns event "Disconnected" "learner" id →
+    host.MayReport self event (host.run (.closeLearner id))
+  /-- The host reports a message from a leader only on the open connection. If it is SNAP, the host keeps the attached
+  state. `Moves.event` in section 5 adds that the leader must have sent this message and this state. -/
+  | fromLeader connection state :
+    Concerns event "Received" "leader" connection.leader → host.uplink = some connection →
+    host.MayReport self event { host with
+      receivedDown := host.receivedDown.push connection ⟨event.get "message", state⟩
+      snapshot := if ((event.get "message").get "type").str = "SNAP" then state else host.snapshot }
+  /-- The same for a message from a learner. The host ignores the attached state. -/
+  | fromLearner connection state :
+    Concerns event "Received" "learner" connection.learner → host.downlink connection.learner = some connection →
+    host.MayReport self event { host with receivedUp := host.receivedUp.push connection ⟨event.get "message", state⟩ }
+
+/-- The disk after all writes, and the disk before each unsynced write. -/
+def Host.disks (host : Host) : List Disk := host.disk :: host.unsynced.map (·.2)
+
+/--
+**Rule 3: writes.** A crash may leave this disk. It keeps the synced writes and any number of the oldest unsynced ones,
+which gives one of `host.disks`. It may also stop a truncation halfway. For example, truncating [a, b, c] to [a] may
+leave [a, b], but never [a, c].
+-/
+def Host.MayLeave (host : Host) (disk : Disk) : Prop := ∃ shorter longer,
+  { disk with log := shorter } ∈ host.disks ∧ { disk with log := longer } ∈ host.disks ∧
+  shorter <+: disk.log ∧ disk.log <+: longer
+
+/-- The host after a crash and a restart, with this disk and this state machine. All its connections are closed. -/
+def Host.restart (host : Host) (disk : Disk) (state : Log) : Host := { host with
+  disk, unsynced := [], state, states := state :: host.states, snapshot := []
+  uplink := none, downlink := fun _ => none }
+
+/--
+**Rule 1: the start.** The event is `Started`, and it describes the disk truthfully. The log has three parts, any of
+which may be empty. The host has loaded a `snapshot`, has then `applied` some entries, and has not applied the `rest`.
+-/
+structure Recovers (event : V) (disk : Disk) (snapshot applied rest : Log) : Prop where
+  kind : (event.get "kind").str = "Started"
+  log : disk.log = snapshot ++ (applied ++ rest)
+  accepted : ((event.get "durable").get "acceptedEpoch").int = disk.acceptedEpoch
+  current : ((event.get "durable").get "currentEpoch").int = disk.currentEpoch
+  /-- `base` is present, and is the zxid of the snapshot. -/
+  base : Zxid.of ((event.get "durable").get "base") = last snapshot ∧ (event.get "durable").get "base" ≠ .undefined
+  /-- `entries` is the log after the snapshot, built with `Sequences.fromArray`. -/
+  entries : (event.get "durable").get "entries" = Core.Sequence.fromArray (applied ++ rest)
+  /-- `delivered ?? 0` counts the applied entries. -/
+  delivered : Js.orElse ((event.get "durable").get "delivered") (.number 0) = .number applied.length
+  /-- The field `loss` warns the core that the disk may have lost data. No disk does so here, but a new server cannot
+  know that. So it may report `loss` until it first adopts an epoch. -/
+  intact : (event.get "durable").get "loss" ≠ .undefined → disk.currentEpoch = 0
+
+/-! ## 5. How an ensemble runs -/
+
+/--
+What the theorem assumes of the `CoreConfig` of the server `id`. `config.rules` must have its default value, because the
+translation builds it in. The timeouts and `snapshotSizeFactor` are arbitrary.
+-/
+structure Settings (quorums : V) (id : Int) (config : V) : Prop where
+  /-- Each server knows its own id. -/
+  self : (config.get "self").int = id
+  /-- All servers have the same quorums, written in the same order: majorities, or weighted groups. A server that is
+  not a voter observes. -/
+  sameVoters : (config.get "ensemble").get "quorums" = quorums
+  fixedVoters : (config.get "reconfiguration").str = "Disabled"
+  /-- The core keeps any number of committed entries in memory, even none. -/
+  window : 0 ≤ ((config.get "limits").get "committedWindow").int
+  /-- A learner buffers fewer than 2³⁰ proposals while it synchronizes. -/
+  inbox : ((config.get "limits").get "learnerInbox").int < 2 ^ 30
+
+/-- One server: the core inside its host. -/
+structure Server where
+  /-- The settings of the running process. -/
+  config : V
+  /-- The state of the core. -/
+  peer : V
+  /-- The effects of the last step that the host has not yet executed. -/
+  todo : List Effect := []
+  host : Host := {}
+
+/-- The server after its host has called `step`. The names that begin with `Core` are translated from src/core. -/
+def Server.afterStep (config peer event : V) (host : Host) : Server :=
+  let result := Core.Peer.step config peer event
+  { config, host, peer := result.get "state", todo := (result.get "effects").list.flatMap Effect.of }
+
+/-- The server with each id. A server that never starts does nothing, so this covers ensembles of every size. -/
+abbrev World := Int → Server
+
+/-- Safety does not rest on heartbeats, or on the FOLLOWERINFO with which a learner begins. This leaves them out. -/
+def essential (packets : List Packet) : List Packet :=
+  packets.filter fun packet => (packet.message.get "type").str ∉ ["PING", "FOLLOWERINFO"]
+
+/--
+**Rule 5: messages.** The host of the server `id` has received only what the other ends have sent, unchanged and in
+order. A message can be delayed for any time. The host may add, drop or change the messages that are not essential.
+-/
+structure Host.HasReceivedInOrder (host : Host) (id : Int) (world : World) : Prop where
+  /-- A learner has a prefix of what its leader has sent. So it loses a message only together with all later ones. -/
+  fromLeaders : ∀ connection, connection.learner = id →
+    essential (host.receivedDown connection) <+: essential ((world connection.leader).host.sentDown connection)
+  /-- A leader may have gaps, which `Sublist` allows. For example, it may skip an ACK that the next one covers. -/
+  fromLearners : ∀ connection, connection.leader = id →
+    (essential (host.receivedUp connection)).Sublist (essential ((world connection.learner).host.sentUp connection))
+
+/-- `Moves quorums world id server next`: the server `id`, which is now `server`, can become `next` in one move. -/
+inductive Moves (quorums : V) (world : World) (id : Int) (server : Server) : Server → Prop
+  /-- **Rule 2: one step at a time.** The host has executed all earlier effects, and now passes an event to `step`. -/
+  | event event host :
+    server.todo = [] → server.host.MayReport id event host → host.HasReceivedInOrder id world →
+    Moves quorums world id server (.afterStep server.config server.peer event host)
+  /-- The host executes the next effect. Other servers can move between any two effects. -/
+  | effect effect later :
+    server.todo = effect :: later →
+    Moves quorums world id server
+      { server with todo := server.host.expand effect ++ later, host := server.host.run effect }
+  /-- Between two steps, the host may call `trimWindow` with any arguments, to evict entries from the core's memory. -/
+  | trim weigh maxWeight :
+    server.todo = [] →
+    Moves quorums world id server { server with peer := Core.Peer.trimWindow server.peer weigh maxWeight }
+  /-- **Rule 1: the start.** The server starts, or it crashes between any two effects and restarts, perhaps with other
+  settings. It loses the remaining effects and the state of the core. The restored state machine must be empty, or hold
+  a prefix of a state that some server had before this restart. The host ensures this, usually by loading its own
+  snapshot. -/
+  | restart config event disk snapshot applied rest :
+    Settings quorums id config → server.host.MayLeave disk → Recovers event disk snapshot applied rest →
+    (∃ other, ∃ state ∈ [] :: (world other).host.states, snapshot ++ applied <+: state) →
+    Moves quorums world id server
+      (.afterStep config (Core.Peer.initial config) event (server.host.restart disk (snapshot ++ applied)))
+
+/-- The worlds that can occur in an ensemble with these quorums. -/
+inductive Reachable (quorums : V) : World → Prop
+  /-- At first, all disks are empty, and no server has started. -/
+  | initially (config : Int → V) :
+    (∀ id, Settings quorums id (config id)) →
+    Reachable quorums fun id => { config := config id, peer := Core.Peer.initial (config id) }
+  /-- Then any server makes any move. The theorem ends when a log reaches 2³⁰ entries, including those in its snapshot,
+  because the core's binary search computes with 32 bits. -/
+  | step {world id next} :
+    Reachable quorums world → Moves quorums world id (world id) next → next.host.disk.log.length < 2 ^ 30 →
+    Reachable quorums fun each => if each = id then next else world each
+
+/-! ## 6. The theorem -/
+
+/-- If the quorums are weighted groups, no weight is negative. -/
+def HasValidWeights (quorums : V) : Prop :=
+  ∀ group ∈ (quorums.get "groups").list, ∀ member ∈ (group.get "members").list, 0 ≤ (member.get "weight").int
+
+/-- The property holds in every world that any ensemble can reach. -/
+def Always (property : V → World → Prop) : Prop :=
+  ∀ quorums world, HasValidWeights quorums → Reachable quorums world → property quorums world
+
+/--
+The claims. `m` and `n` are any two servers, or the same one. A state machine may return to an earlier state, after a
+restart or a SNAP. Nothing is claimed about the states from which an application serves reads.
+-/
+structure Safe (quorums : V) (world : World) : Prop where
+  /-- Of a state that `m` has ever had and a state that `n` has ever had, one is a prefix of the other. So once any
+  server has applied an entry, that entry keeps its position forever, also across crashes and changes of leader. -/
+  agreement : ∀ m n, ∀ a ∈ (world m).host.states, ∀ b ∈ (world n).host.states, a <+: b ∨ b <+: a
+  /-- The zxids in each state increase, so no state contains an entry twice. -/
+  order : ∀ m, ∀ state ∈ (world m).host.states, Sorted state
+  /-- Once any server has applied an entry, some quorum keeps it through any crash, at every later moment. -/
+  durability : ∀ m, ∀ state ∈ (world m).host.states, ∀ entry ∈ state,
+    ∃ isMember, Core.Quorum.isQuorum quorums isMember ∧
+      ∀ n disk, isMember n → (world n).host.MayLeave disk → entry ∈ disk.log
+  /-- Between two steps, the state machine holds a prefix of its own server's log. So a real host may store a snapshot
+  in place of that prefix, and no later truncation cuts into the state machine. -/
+  appliedIsLogged : ∀ n, (world n).todo = [] → (world n).host.state <+: (world n).host.disk.log
+  /-- When the host is about to install or store a snapshot, the effect has the right zxid. Section 3 ignores that zxid,
+  but a real host labels its snapshot with it. -/
+  snapshotZxid : ∀ n effect later zxid, (world n).todo = effect :: later →
+    (effect = .install zxid ∨ ∃ token entries, effect = .write token (.snapshot zxid entries)) →
+    zxid = last (world n).host.snapshot
+
+/--
+**The theorem.** Theorem.lean proves it. Properties.lean states the six delivery properties of the Zab paper under the
+same assumptions, among them that a leader has proposed every applied entry. Witness.lean shows a run that meets
+the assumptions and delivers entries.
+-/
+def IsSafe : Prop := Always Safe
+
+end Ensemble
