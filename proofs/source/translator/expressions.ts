@@ -43,6 +43,7 @@ export const expression = (scope: Scope, node: ts.Expression, want?: Sort): Term
     if (ts.isNewExpression(node)) return construct(scope, node)
     if (ts.isCallExpression(node)) return call(scope, node)
     if (ts.isArrowFunction(node)) return arrowFunction(scope, node, want)
+    if (ts.isSpreadElement(node)) return refuse('a spread among arguments', 'Pass an array, or use `reduce`.')
     return refuse(`the syntax ${ts.SyntaxKind[node.kind]}`)
   })
 

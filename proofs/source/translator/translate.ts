@@ -18,7 +18,7 @@ import type { Scope } from './scope.js'
 import { identifier } from './scope.js'
 import type { Term } from './terms.js'
 import { showSort, term } from './terms.js'
-import { sortAt } from './types.js'
+import { isTopLevel, sortAt } from './types.js'
 
 /** The translation of a top-level constant. */
 export interface Definition extends Term {
@@ -76,7 +76,8 @@ const attempt = <A>(program: ts.Program, run: () => A): Either<Refusal, A> => {
     if (!(error instanceof Unsupported)) throw error
     const { node, construct, remedy } = error
     const place = node === undefined ? 'src/core' : placeOf(program, node.getSourceFile(), node.getStart())
-    return left({ place, reason: `cannot translate ${construct}. ${remedy}` })
+    const owner = ts.findAncestor(node, isTopLevel)?.name.getText()
+    return left({ place, reason: `${owner === undefined ? '' : `${owner}: `}cannot translate ${construct}. ${remedy}` })
   }
 }
 

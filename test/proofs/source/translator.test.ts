@@ -34,6 +34,7 @@ const REFUSED = Object.entries({
   'an index in a callback': '(a: number[]) => a.map((n, index) => n + index)',
   'a default parameter that would receive an index': '(a: number[]) => a.map(withDefault)',
   'a rest parameter': '(...all: number[]) => all',
+  'a spread among arguments': '(a: number[]) => Math.max(0, ...a)',
   'too few arguments': '(n: number) => Math.min(n)',
   '`reduce` without a start': '(a: { n: number }[]) => a.reduce((first, _) => first)',
   '`toSpliced` without an element': '(a: number[]) => a.toSpliced(0, 1)',
@@ -117,6 +118,12 @@ describe('the translator', { tags: 'gate' }, () => {
 
   it.each(REFUSED.map(([title], index) => [title, index] as const))('refuses %s', (_, index) => {
     expect(resultOf(`refused${index}`)).toBe(`${FILE}:${index + 1}`)
+  })
+
+  it('names the function that it refuses', () => {
+    program ??= load(SOURCE)
+    const translation = translate(program, ['Core.Example.refused0'])
+    expect(isLeft(translation) && translation.left.reason).toMatch(/^refused0: /)
   })
 
   it('refuses mutual recursion', () => {
