@@ -1,0 +1,136 @@
+/**
+ * Tests that Lean rejects bugs of the museum that are written into src/core. A proof can also fail after a harmless
+ * edit, so the fuzzer must show that the same edit makes the theorem false.
+ */
+import { join, relative } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { build } from 'rolldown'
+import { beforeAll, expect, it } from 'vitest'
+import { checkSource } from '../../../proofs/source/check.js'
+import { showProblem } from '../../../proofs/source/verdict.js'
+import type { Variation } from '../../../simulation/museum/bug.js'
+import type { CatalogueId } from '../../../simulation/museum/catalogue.js'
+import { addLeanToPath } from '../../groups/lean.js'
+import { inFullRun } from '../../support/campaign.js'
+import { temporaryDirectory } from '../../support/ensemble.js'
+import { ROOT } from '../../support/server-process.js'
+import * as Conflict from './conflict.js'
+import type { Edit } from './edits.js'
+import { applied } from './edits.js'
+
+beforeAll(addLeanToPath)
+
+interface MuseumEdit {
+  readonly id: CatalogueId
+  readonly edits: readonly Edit[]
+  /** The ensemble and the workload in which the fuzzer finds a conflict. */
+  readonly variation: Pick<Variation, 'options' | 'schedule'>
+  /** The module whose proof must fail. The test builds no later module. */
+  readonly module: string
+  /** The TypeScript function that the failure must name, in the form `file name`. */
+  readonly culprit: string
+}
+
+/** The bug for which the gate runs Lean. The learner reports its last commit instead of the end of its log. */
+const STALE_ZXID: MuseumEdit = {
+  id: 'ZK-2845',
+  edits: [
+    { file: 'discovery.ts', from: 'import { lastZxid }', to: 'import { committedZxid }' },
+    { file: 'discovery.ts', from: '? lastZxid(peer.history) :', to: '? committedZxid(peer.history) :' },
+  ],
+  variation: { schedule: 'uncommittedTails' },
+  module: 'Ensemble.Handlers.Learner.Discovery',
+  culprit: 'discovery.ts onLearnerPromiseStored',
+}
+
+const OTHERS: readonly MuseumEdit[] = [
+  // The leader checks only the range of its window before it sends DIFF.
+  {
+    id: 'ZK-1154',
+    edits: [
+      {
+        file: 'leader/sync-mode.ts',
+        from: "if (premises['SYNC-4.member'](history, learner)) return diff",
+        to: "if (premises['SYNC-4.reaches'](learner, history.base)) return diff",
+      },
+    ],
+    variation: { schedule: 'uncommittedTails' },
+    module: 'Ensemble.Handlers.Leader.Synchronization',
+    culprit: 'leader/sync-mode.ts chooseSync',
+  },
+  // The learner truncates one record too many on its disk.
+  {
+    id: 'ZK-1156',
+    edits: [
+      {
+        file: 'synchronization.ts',
+        from: "{ kind: 'Truncate', zxid: point }",
+        to: "{ kind: 'Truncate', zxid: Zxids.zxid(point.epoch, point.counter - 1) }",
+      },
+    ],
+    variation: { schedule: 'uncommittedTails' },
+    module: 'Ensemble.Handlers.Learner.Batch',
+    culprit: 'synchronization.ts onTrunc',
+  },
+  // The leader treats an empty learner as up to date.
+  {
+    id: 'ZK-1319',
+    edits: [
+      {
+        file: 'rules.ts',
+        from: '=> Zxids.equals(learner, end),',
+        to: '=> Zxids.equals(learner, end) || Zxids.equals(learner, Zxids.ZERO),',
+      },
+    ],
+    variation: {},
+    module: 'Ensemble.Handlers.Leader.Synchronization',
+    culprit: 'leader/sync-mode.ts chooseSync',
+  },
+  // Observers count toward a majority.
+  {
+    id: 'ZK-2959',
+    edits: [
+      { file: 'rules.ts', from: 'learner) && !isObserver', to: 'learner) || isObserver' },
+      {
+        file: 'quorum.ts',
+        from: 'count(system.voters, isIn)',
+        to: 'count(Array.from({ length: 16 }, (_, id) => id), isIn)',
+      },
+    ],
+    variation: { options: { observers: 2 }, schedule: 'cornerCases' },
+    module: 'Source.Quorums',
+    culprit: 'quorum.ts isQuorum',
+  },
+]
+
+const SEEDS = Array.from({ length: 500 }, (_, index) => index + 1)
+
+/** Loads conflict.ts, and with it the simulator and the server, on top of the edited core. */
+const loadWith = async (edits: readonly Edit[]): Promise<typeof Conflict> => {
+  const files = applied(edits)
+  const file = join(temporaryDirectory(), 'conflict.mjs')
+  await build({
+    input: join(ROOT, 'test/proofs/source/conflict.ts'),
+    platform: 'node',
+    plugins: [{ name: 'edits', load: (id) => files.get(relative(ROOT, id)) }],
+    output: { file },
+  })
+  // The bundle has the exports of its input.
+  return (await import(pathToFileURL(file).href)) as typeof Conflict
+}
+
+it.each([STALE_ZXID, ...OTHERS])('finds a conflict that only $id causes', async ({ edits, variation }) => {
+  const edited = await loadWith(edits)
+  const seed = SEEDS.find((each) => edited.hasConflict(variation, each))
+  expect(seed).toBeDefined()
+  expect(Conflict.hasConflict(variation, seed ?? 0), `the unedited core, with seed ${seed}`).toBe(false)
+})
+
+it.each([STALE_ZXID, ...inFullRun(...OTHERS)])('rejects $id in Lean', async ({ edits, module, culprit }) => {
+  const { problems } = await checkSource(ROOT, { jobs: 2, targets: [module] }, applied(edits))
+  const functions = problems.flatMap((problem) =>
+    problem.kind === 'Rejected' && problem.theorems.includes('Ensemble.isSafe') ? problem.functions : [],
+  )
+  const culprits = functions.map((origin) => origin.replace(/:\d+/, ''))
+  expect(culprits, problems.map(showProblem).join('\n')).toContain(`src/core/${culprit}`)
+})
