@@ -18,7 +18,9 @@ export const attribute = (files: Files, definitions: readonly Definition[], erro
   return { declaration: name, theorems, functions: inMessage.length > 0 ? inMessage : functionsIn(definitions, text) }
 }
 
-const DECLARATION = /^(?:@\[[^\]]*\] )?(?:noncomputable |private )?(?:theorem|def|abbrev|structure|inductive) (\S+)/
+/** Captures the name of a declaration. A `#guard` has none, so the command itself serves as its name. */
+const DECLARATION =
+  /^(?:(?:@\[[^\]]*\] )?(?:noncomputable |private )?(?:theorem|def|abbrev|structure|inductive) |(?=#guard))(\S+)/
 
 /** Returns the name and the text of the last declaration that starts at or before a line. The first line is 1. */
 const declarationAround = (source: string, line: number): { readonly name: string; readonly text: string } => {

@@ -15,6 +15,7 @@ export const ROOTS: readonly string[] = ['Core.Peer.initial', 'Core.Peer.step', 
 export const THEOREMS: ReadonlyMap<string, string> = new Map([
   ['Ensemble.isSafe', 'Ensemble.Theorem'],
   ['Ensemble.hasDeliveryProperties', 'Ensemble.Theorem'],
+  ['Ensemble.Witness.isReachable', 'Ensemble.Witness'],
   ['Source.oneServerRules', 'OneServer.Step'],
   ['Source.votesAreOrdered', 'OneServer.FunctionProofs'],
   ['Source.commitIsRecorded', 'OneServer.FunctionProofs'],

@@ -99,16 +99,21 @@ const findErrors = (output: string): readonly LeanError[] =>
 
 const RENAME_REMEDY = 'If you renamed, moved or removed this function in src/core, update the proof to match.'
 
+/** Replaces Lean's message about a `#guard`, whose first line says nothing. */
+const GUARD_FAILS = 'the scenario no longer does what this line expects'
+
 /** Describes a problem and, if there is one, its remedy. */
 export const showProblem = (problem: Problem): string => {
   switch (problem.kind) {
-    case 'Rejected':
+    case 'Rejected': {
+      const message = problem.declaration === '#guard' ? GUARD_FAILS : problem.message
       return [
-        `proofs/source/${problem.file}:${problem.line}: ${problem.declaration}: ${problem.message}`,
+        `proofs/source/${problem.file}:${problem.line}: ${problem.declaration}: ${message}`,
         ...problem.theorems.map((theorem) => `  theorem   ${theorem}`),
         ...problem.functions.map((origin) => `  function  ${origin}`),
         ...(problem.missing === undefined ? [] : [`  missing   ${problem.missing}. ${RENAME_REMEDY}`]),
       ].join('\n')
+    }
     case 'Untranslatable':
       return `${problem.place}: ${problem.reason}`
     case 'NonstandardAxiom':

@@ -9,8 +9,9 @@ loses a write and restores a snapshot, and an observer joins. The file uses noth
 section "The scenario", near the end.
 
 Every value of the type `Run` carries a proof that its world is `Reachable`. An action whose precondition fails leaves
-the run unchanged, so the scenario itself needs no proof. The kernel checks those types and `Run.satisfies`. The
-`#guard` commands then evaluate the scenario with Lean's interpreter, and check what has happened in it.
+the run unchanged, so the scenario itself needs no proof. The kernel checks that, in `isReachable`. The `#guard`
+commands then evaluate the scenario with Lean's interpreter, and check what has happened in it. Only these commands say
+that the scenario is not empty, so they are trusted.
 
 `r` is a run, `n` a server, `h` a host, and `k` and `j` are connections.
 -/
@@ -52,10 +53,6 @@ structure Run where
   reachable : Reachable quorums world
   down : ∀ k, (world k.learner).host.receivedDown k <+: (world k.leader).host.sentDown k
   up : ∀ k, (world k.leader).host.receivedUp k <+: (world k.learner).host.sentUp k
-
-/-- Every run meets the assumptions of `Always`, so both theorems apply to it. -/
-theorem Run.satisfies {property} (r : Run) (always : Always property) : property quorums r.world :=
-  always quorums r.world hasValidWeights r.reachable
 
 /-- The host of server `n`. -/
 abbrev Run.host (r : Run) (n : Int) : Host := (r.world n).host
@@ -277,6 +274,11 @@ def scenario : Run := afterCrash
   |>.join (link 4 2)
   -- Server 1 reconnects, and all four servers deliver e.
   |>.follow (link 1 2 (serial := 1)) |>.exchange [link 1 2 (serial := 1), link 3 2 (serial := 1), link 4 2]
+
+/-- The scenario meets the assumptions of `Always`, so both theorems apply to it. -/
+def IsReachable : Prop := HasValidWeights quorums ∧ Reachable quorums scenario.world
+
+theorem isReachable : IsReachable := ⟨hasValidWeights, scenario.reachable⟩
 
 /-! ## What has happened in the scenario -/
 
