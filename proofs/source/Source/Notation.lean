@@ -16,12 +16,11 @@ macro_rules
       `(@[simp] abbrev $(Lean.mkIdent (`V ++ name.getId)) (v : V) := $value)
     return Lean.mkNullNode accessors
 
-fields% after applied acked base batch become committed committedZxid configuration «end» entries entry fromDisk history
-  lastSeen log mode ownAck phase quorums role stage state upTo version zxid
-fields% counter epoch id leader length peerEpoch self weight via V.int
-fields% isCounted isObserver isWhole via V.bool
+fields% base batch become committed committedZxid configuration entries entry history lastSeen ownAck phase role stage
+  state zxid
+fields% counter epoch id leader length peerEpoch weight via V.int
 fields% kind type via V.str
-fields% effects groups learners lineage members via V.list
+fields% effects groups learners members via V.list
 
 namespace Source
 

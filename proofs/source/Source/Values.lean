@@ -52,9 +52,6 @@ theorem fix_induction {α β} {limit : α → β} {body n} (P : (α → β) → 
 
 /-! ## Zxids -/
 
-/-- Proves a goal that follows from the comparisons of zxids among the hypotheses. -/
-macro "zxid_order" : tactic => `(tactic| (simp only [Before, Same, V.epoch, V.counter, V.zxid] at *; omega))
-
 theorem isAfter_eq : Zxid.isAfter a b = decide (b ≺ a) := by
   simp only [Zxid.isAfter, Zxid.difference]
   grind [Before]
