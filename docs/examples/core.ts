@@ -68,6 +68,7 @@ class Server {
     const { state, effects } = step(this.config, this.peer, event)
     this.peer = state
     for (const effect of effects) this.execute(effect)
+    this.compact()
   }
 
   crash(): void {
@@ -105,7 +106,8 @@ class Server {
         this.tasks.delete(effect.timer)
         return
       case 'Deliver':
-        return this.apply(effect.entry)
+        this.counter = { zxid: effect.entry.zxid, value: this.counter.value + effect.entry.transaction }
+        return
       case 'InstallSnapshot':
         this.counter = this.receivedSnapshot
         return
@@ -125,10 +127,9 @@ class Server {
     }
   }
 
-  /** Applies a committed entry. From time to time, replaces the applied prefix of the log with a snapshot. */
-  private apply({ zxid, transaction }: Entry<number>): void {
-    this.counter = { zxid, value: this.counter.value + transaction }
-    const log = this.cache.log.filter((entry) => Zxids.isAfter(entry.zxid, zxid))
+  /** From time to time, replaces the applied prefix of the log with a snapshot. */
+  private compact(): void {
+    const log = this.cache.log.filter((entry) => Zxids.isAfter(entry.zxid, this.counter.zxid))
     if (this.cache.log.length - log.length >= ENTRIES_PER_SNAPSHOT)
       this.write({ ...this.cache, snapshot: this.counter, log })
   }
