@@ -7,5 +7,10 @@ import { loadCore, showCore, translate } from '../../proofs/source/translator/tr
 import { checkout } from '../../src/shell/node/project.js'
 
 const translation = translate(loadCore(checkout()), ROOTS)
-if (isLeft(translation)) throw new Error(`${translation.left.place}: ${translation.left.reason}`)
-writeFileSync(path.join(checkout(), 'proofs/source', CORE), showCore(translation.right))
+if (isLeft(translation)) {
+  process.stderr.write(`${translation.left.place}: ${translation.left.reason}\n`)
+  process.exitCode = 1
+} else {
+  writeFileSync(path.join(checkout(), 'proofs/source', CORE), showCore(translation.right))
+  process.stdout.write(`wrote proofs/source/${CORE}\n`)
+}
