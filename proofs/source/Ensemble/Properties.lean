@@ -46,7 +46,8 @@ structure DeliveryProperties (world : World) : Prop where
   integrity : ∀ m t, (world m).host.Delivers t → ∃ n, t ∈ (world n).host.broadcasts
   /-- "If some process delivers t before u, then any process that delivers u must also deliver t, and before u." -/
   totalOrder : ∀ m n t u, (world m).host.OnceDeliversBefore t u → (world n).host.AlwaysDeliversBefore t u
-  /-- "If process m delivers t and process n delivers u, then m delivers u or n delivers t." -/
+  /-- "If process m delivers t and process n delivers u, then m delivers u or n delivers t." This is weaker than
+  `Safe.agreement`, which also covers the order. -/
   agreement : ∀ m n t u, (world m).host.Delivers t → (world n).host.Delivers u →
     (world m).host.Delivers u ∨ (world n).host.Delivers t
   /-- "If a primary broadcasts t before u, then a process that delivers u must also deliver t before u." -/

@@ -26,6 +26,7 @@ Comments marked **Rule 1** to **Rule 7** match the caller's contract in src/core
 6. The theorem
 
 If you know Raft: an *epoch* is a term, to *deliver* an entry is to apply it, and the message SNAP is InstallSnapshot.
+The word *state* always means that of the state machine. The state of the core is called `peer`.
 
 ## How to read Lean
 
@@ -40,10 +41,11 @@ If you know Raft: an *epoch* is a term, to *deliver* an entry is to apply it, an
 | `fun x => x + 1`, or `(· + 1)` | `(x) => x + 1` |
 | `x :: a`, and `a ++ b` | `[x, ...a]`, and `[...a, ...b]` |
 | `a <+: b` | the list `a` is a prefix of the list `b`, or equal to it |
+| `a.Sublist b` | `a` is `b` with any of its elements left out |
 | `some x`, and `none` | an optional value that is present, and one that is absent. `filter` can make it absent. |
 | `.of value` | `Zxid.of value`, if a `Zxid` is expected there. Lean fills in the type before a leading dot. |
 | `def`, `abbrev` | a definition. `(a b : Int)` declares two integers, and `match` is a `switch`. |
-| `∀`, `∃`, `∈`, `∧`, `∨` | for all, there is, is in, and, or |
+| `∀`, `∃`, `∈`, `∉`, `∧`, `∨` | for all, there is, is in, is not in, and, or |
 | `A → B → C` | if A and B, then C. Between types, it is a function from A and B to C. |
 | `Prop` | a statement, which is true or false |
 | `structure` | a record. If it is a `Prop`, all its fields must be true. |
@@ -317,7 +319,8 @@ def Host.disks (host : Host) : List Disk := host.disk :: host.unsynced.map (·.2
 /--
 **Rule 3: writes.** A crash may leave this disk. It keeps the synced writes and any number of the oldest unsynced ones,
 which gives one of `host.disks`. It may also stop a truncation halfway. For example, truncating [a, b, c] to [a] may
-leave [a, b], but never [a, c].
+leave [a, b], but never [a, c]. `longer` and `shorter` are the logs before and after that truncation. Without one, both
+are the log of `disk`.
 -/
 def Host.MayLeave (host : Host) (disk : Disk) : Prop := ∃ shorter longer,
   { disk with log := shorter } ∈ host.disks ∧ { disk with log := longer } ∈ host.disks ∧
@@ -402,14 +405,14 @@ structure Host.HasReceivedInOrder (host : Host) (id : Int) (world : World) : Pro
 /-- `Moves quorums world id server next`: the server `id`, which is now `server`, can become `next` in one move. -/
 inductive Moves (quorums : V) (world : World) (id : Int) (server : Server) : Server → Prop
   /-- **Rule 2: one step at a time.** The host has executed all earlier effects, and now passes an event to `step`. -/
-  | event event host :
-    server.todo = [] → server.host.MayReport id event host → host.HasReceivedInOrder id world →
-    Moves quorums world id server (.afterStep server.config server.peer event host)
+  | event reported host :
+    server.todo = [] → server.host.MayReport id reported host → host.HasReceivedInOrder id world →
+    Moves quorums world id server (.afterStep server.config server.peer reported host)
   /-- The host executes the next effect. Other servers can move between any two effects. -/
-  | effect effect later :
-    server.todo = effect :: later →
+  | effect first later :
+    server.todo = first :: later →
     Moves quorums world id server
-      { server with todo := server.host.expand effect ++ later, host := server.host.run effect }
+      { server with todo := server.host.expand first ++ later, host := server.host.run first }
   /-- Between two steps, the host may call `trimWindow` with any arguments, to evict entries from the core's memory. -/
   | trim weigh maxWeight :
     server.todo = [] →

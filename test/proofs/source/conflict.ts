@@ -1,4 +1,4 @@
-/** Searches the fuzzer's schedules for a run that refutes `Ensemble.IsSafe`. Tests bundle it with an edited core. */
+/** Checks whether servers deliver conflicting histories in one of the fuzzer's runs. Tests bundle it with a bug. */
 import type { Variation } from '../../../simulation/museum/bug.js'
 import { worldOf } from '../../../simulation/museum/variation-world.js'
 import { drawCommands } from '../../../simulation/schedules/workloads/workloads.js'

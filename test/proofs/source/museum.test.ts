@@ -1,6 +1,6 @@
 /**
  * Tests that Lean rejects bugs of the museum that are written into src/core. A proof can also fail after a harmless
- * edit, so the fuzzer must show that the same edit makes the theorem false.
+ * edit, so the fuzzer must show that the same edit causes conflicting histories.
  */
 import { join, relative } from 'node:path'
 import { pathToFileURL } from 'node:url'

@@ -38,6 +38,7 @@ it('leaves the goal that the page shows, and is proved after the repair', { tags
   if (isLeft(translation)) throw new Error(translation.left.reason)
   const files = filesOf(ROOT, translation.right)
   const broken = await buildWithLake(files, { jobs: 2, targets: ['Ensemble.Handlers.Learner.Discovery'] })
+  expect(PAGE.match(/^⊢ .*/gm)).toHaveLength(1)
   expect(broken.output.match(/^⊢ .*/gm)).toEqual(PAGE.match(/^⊢ .*/gm))
   expect(broken.output).toContain('Core.Discovery.onLearnerPromiseStored')
 

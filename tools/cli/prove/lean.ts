@@ -17,7 +17,7 @@ const DURATION = 'about seven minutes'
 
 const NEEDS_CHECKOUT = '--lean proves the source in src/core, which this package lacks. Run zab in a checkout.'
 
-const REMEDY = 'If the change to src/core is harmless, see "Repair a proof about the source" in CONTRIBUTING.md.'
+const REMEDY = 'If the change to src/core is harmless, see CONTRIBUTING.md#repair-a-proof.'
 
 /** The output of `--json`. */
 interface Result extends Verdict {
@@ -48,7 +48,8 @@ export const proveWithLean = async (flags: Flags): Promise<number> => {
   const { checkSource } = await import('../../../proofs/source/check.js')
   const verdict = await checkSource(checkout(), { jobs: flags.jobs, signal: stop.signal, onProgress })
   line.end()
-  if (stop.signal.aborted) return reportInterruption(flags, `interrupted: ${status}`)
+  if (stop.signal.aborted)
+    return reportInterruption(flags, `interrupted, so nothing is proved. The last step was: ${status}`)
   const seconds = Math.round((performance.now() - startMs) / 1000)
   const result = { proved: verdict.problems.length === 0, lean, seconds, ...verdict }
   await printResult(flags, result, render(result))

@@ -112,7 +112,7 @@ theorem Base.nextIncarnation {f next : Fields} {disk unsynced state} (base : Bas
       simp only [Expect.Allows]
       omega }
 
-/-- An outcome is good if it has the effects of a good outcome, and the end of that outcome implies its own end. -/
+/-- An outcome is good if it has the effects of a good outcome, and if `Ends` of that one implies its own `Ends`. -/
 theorem Good.replace {other r'} (good : Good env r J h c o) (same : effects other = effects o)
     (ends : ∀ h c, Ends env r J (o.get "become") (o.get "state") h c →
       Ends env r' K (other.get "become") (other.get "state") h c) : Good env r' K h c other := by

@@ -3,8 +3,9 @@ import Ensemble.Protocol.Safety
 # The delivery properties follow from the invariant
 
 Total order, agreement and global primary order concern only the states of the state machines. They follow from `Safe`
-by reasoning about sorted lists. The other five properties concern the broadcasts. They follow from `HostOk`, which
-says that each epoch history consists of the initial history and the broadcasts of that epoch's leader.
+by reasoning about sorted lists. The other three properties, and the two facts that the paper assumes, concern the
+broadcasts. They follow from `HostOk`, which says that each epoch history consists of the initial history and the
+broadcasts of that epoch's leader.
 
 `w` is a world or its hosts, `g` is the ghost state, and `cs` gives the memories. `m` and `n` are servers, `t` and `u`
 are entries, and `e` is an epoch. `Q` is the quorum system, and the other capital letters are logs.

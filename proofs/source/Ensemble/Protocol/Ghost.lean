@@ -167,7 +167,7 @@ theorem alive_history (alive : g.Alive Q e L) (holds : g.holds n e L) (started :
   · exact same ▸ ok.holds_history holds
   · exact (ok.kept e f L alive started (by omega)).trans (ok.initial f)
 
-/-- `sealed`, for the whole history of epoch `f`, which may also be `e` itself. -/
+/-- This extends `sealed` to the whole history of epoch `f`, which may also be `e` itself. -/
 theorem sealed_history (alive : g.Alive Q e L) (le : e ≤ f) (member : x ∈ g.history f) (older : epochOf x < e) :
     x ∈ g.history e := by
   by_cases same : e = f

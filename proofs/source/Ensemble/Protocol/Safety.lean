@@ -3,7 +3,7 @@ import Ensemble.Protocol.Preservation
 /-!
 # If `step` obeys the contract, every ensemble is safe
 
-`Implements` states what the files in Handlers/ must prove about one server. From that, an induction on `Reachable`
+Implements.lean states what the files in Handlers/ must prove about one server. From that, an induction on `Reachable`
 shows that every reachable world satisfies `WorldOk`. That is `Inv` and, for each server, a proof that the contract
 accepts the effects that its host has yet to execute. `Safe` follows, mainly because every state is committed.
 

@@ -5,7 +5,7 @@ import Lean.Meta.Tactic.Delta
 /-!
 # Reasoning about one path through a handler
 
-A proof should depend on what the code does, and not on how the code is written. Two tools hide the writing:
+A proof should depend on what the code does, and not on how the code is written. Two tools achieve that:
 
 * After `open Unfolding`, `simp` unfolds every function of the core that is not marked as `folded`. So a proof
   does not name the helpers that a handler calls, and the core may add, inline or rename them.

@@ -132,7 +132,7 @@ theorem Good.no {yes no} (fails : test = False) (good : Good env r K h c no) :
     Good env r K h c (if test then yes else no) := by simpa [fails]
 end
 
-/-- Returns the branch of `if` that the strings on the path select. This is much faster than `grind`. -/
+/-- Returns the branch of `if` that known equations such as `kind = "Leading"` select. This is faster than `grind`. -/
 def select (goal : MVarId) (outcome : Expr) : TacticM (Option MVarId) := goal.withContext do
   let known ← (← partitionHypotheses).1.filterMapM fun fact => do
     let some (_, _, .lit (.strVal _)) := (← instantiateMVars (← fact.getType)).appArg!.eq? | return none

@@ -296,7 +296,7 @@ theorem relink {downlink sentDown receivedUp} (same : fields q = fields p ∧ to
     Leader env E x q { h with downlink, sentDown, receivedUp } c :=
   ⟨same.1 ▸ leader.base, same.2 ▸ leader.role, leader.uplink, same.2 ▸ leader.phase, links⟩
 
-/-- Nothing that matters has changed. -/
+/-- The coupling reads only the common fields, the leader's own fields and the records of its learners. -/
 theorem same (same : fields q = fields p ∧ top q = top p ∧ records q = records p) : Leader env E x q h c :=
   leader.relink ⟨same.1, same.2.1⟩ (same.2.2 ▸ leader.links)
 

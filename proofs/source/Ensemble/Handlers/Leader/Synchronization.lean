@@ -161,7 +161,7 @@ end
 
 /-! ## The handlers -/
 
-/-- What the two phases with a forwarding set have in common. -/
+/-- In both phases with a forwarding set, the leader has started its epoch, and its log is the epoch history. -/
 theorem Leader.whenForwarding (leader : Leader env E x p h c) (sane : Sane h c) (late : x.lead.isSome) :
     ∃ lead, x = .leading h.disk.acceptedEpoch lead h.state ∧ c.lead = some lead ∧ lead.history = h.disk.log ∧
       h.state <+: lead.floor ∧ (top p).floor ≤ last lead.floor ∧
