@@ -463,8 +463,8 @@ structure Safe (quorums : V) (world : World) : Prop where
   durability : ∀ m, ∀ state ∈ (world m).host.states, ∀ entry ∈ state,
     ∃ isMember, Core.Quorum.isQuorum quorums isMember ∧
       ∀ n disk, isMember n → (world n).host.MayLeave disk → entry ∈ disk.log
-  /-- Between two steps, the state machine holds a prefix of its own server's log. So a real host may store a snapshot
-  in place of that prefix, and no later truncation cuts into the state machine. -/
+  /-- Between two steps, the state machine holds a prefix of its own server's log, including the unsynced writes. So a
+  real host may store a snapshot in place of that prefix, if the snapshot becomes durable only after those writes. -/
   appliedIsLogged : ∀ n, (world n).todo = [] → (world n).host.state <+: (world n).host.disk.log
   /-- When the host is about to install or store a snapshot, the effect has the right zxid. Section 3 ignores that zxid,
   but a real host labels its snapshot with it. -/
