@@ -3,7 +3,8 @@ import Ensemble.Statement
 # The six delivery properties of the Zab paper
 
 This file is trusted. Read Statement.lean first. The quoted sentences paraphrase Junqueira, Reed and Serafini, "Zab:
-High-performance broadcast for primary-backup systems", DSN 2011, section III.
+High-performance broadcast for primary-backup systems", DSN 2011. We checked their wording against published quotations,
+not against the paper itself.
 
 The paper's *process* is a server, and its *transaction* is an entry: a value together with its zxid. A *primary* is the
 leader of one epoch, so a server that leads twice counts as two primaries. The zxid of an entry names that epoch.
