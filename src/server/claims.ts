@@ -46,7 +46,7 @@ const reachOf = (own: Epoch): Epoch =>
 export type CheckedStep<T> = Step<T> & { readonly objection?: string }
 
 /** Runs one step of the `core`, after refusing or correcting a packet that makes an implausible claim (EDGE-2). */
-export const checkedStep = <T>(config: CoreConfig, peer: Peer<T>, event: Event<T>, core = step): CheckedStep<T> => {
+export const checkedStep = <T>(config: CoreConfig, peer: Peer<T>, event: Event<T>, core = step<T>): CheckedStep<T> => {
   const objection = checkClaims(config, peer, event)
   if (objection === undefined) return core(config, peer, event)
   const { reason, instead } = objection

@@ -4,6 +4,8 @@
  *
  * Timers and clocks stay global, because simulation/host/simulated-time.ts replaces them.
  */
+import type { ServerEffect } from '../server/effect.js'
+import type { step } from '../server/server.js'
 import type { Extras } from './host/extras.js'
 import type { Dial, Lookup, Socket } from './host/socket.js'
 import type { FileSystem } from './host/file-system.js'
@@ -21,6 +23,15 @@ export interface Host extends Network {
   readonly machine: MachineLimits
   /** Without them, a server refuses to start with TLS, an HTTP port or an audit log. */
   readonly extras?: Extras
+  /** Wraps the driver at each start of a server. The fuzzer sees every event and effect through this hook. */
+  readonly wrapDriver?: (driver: Driver) => Driver
+}
+
+/** The two functions that connect the pure server to its shell. */
+export interface Driver {
+  readonly step: typeof step
+  /** Executes one effect of the last step. */
+  readonly perform: (effect: ServerEffect) => void
 }
 
 /** The two additional operations reject with an error that carries Node's `code`, such as ENOENT. */

@@ -2,9 +2,9 @@
  * Drives the pure server state machine. For each event, the engine stores the next state and performs the effects in
  * order. No other module holds the server state.
  */
-import type { ServerEffect } from '../../server/effect.js'
 import type { Now, ServerEvent } from '../../server/event.js'
-import { initial, step, type Server, type ServerConfig } from '../../server/server.js'
+import { initial, type Server, type ServerConfig } from '../../server/server.js'
+import type { Driver } from '../host.js'
 
 export interface ServerEngine {
   /** Processes the event synchronously. An event raised by an effect waits until the current step ends. */
@@ -20,10 +20,10 @@ export interface ServerEngine {
 export const makeEngine = (
   config: ServerConfig,
   now: () => Now,
-  perform: (effect: ServerEffect) => void,
+  driver: Driver,
   /** Called after each step, before its effects are performed. */
   observe: (event: ServerEvent, server: Server) => void = () => undefined,
-): ServerEngine => new Engine(config, now, perform, observe)
+): ServerEngine => new Engine(config, now, driver, observe)
 
 class Engine implements ServerEngine {
   private state: Server
@@ -36,7 +36,7 @@ class Engine implements ServerEngine {
   constructor(
     private readonly config: ServerConfig,
     private readonly now: () => Now,
-    private readonly perform: (effect: ServerEffect) => void,
+    private readonly driver: Driver,
     private readonly observe: (event: ServerEvent, server: Server) => void,
   ) {
     this.state = initial(config)
@@ -65,13 +65,13 @@ class Engine implements ServerEngine {
 
   /** Runs one step of the state machine, stores the result, and performs its effects. */
   private runStep(event: ServerEvent): void {
-    const { server, effects } = step(this.config, this.state, event, this.now())
+    const { server, effects } = this.driver.step(this.config, this.state, event, this.now())
     this.state = server
     this.observe(event, server)
     for (const effect of effects) {
       // The server must send nothing after a Fatal effect, or after `observe` has stopped it.
       if (this.isStopped) return
-      this.perform(effect)
+      this.driver.perform(effect)
     }
   }
 }

@@ -11,7 +11,7 @@ import { isAfter, type Zxid } from '../../core/zxid.js'
 import { showDivergence } from '../../server/divergence.js'
 import type { ServerEffect } from '../../server/effect.js'
 import { COMPARE_FIRST } from '../../server/log-event.js'
-import type { Server, ServerConfig } from '../../server/server.js'
+import { type Server, type ServerConfig, step } from '../../server/server.js'
 import { decodeEnsembleTag, decodeNotification, encodeNotification } from '../../wire/election.js'
 import { showWireError } from '../../wire/error.js'
 import type { AdminTarget } from '../../admin/commands.js'
@@ -22,7 +22,7 @@ import { type DynamicFileWriter, makeDynamicFileWriter } from '../configuration/
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
 import type { AuditFile, HttpPorts } from '../host/extras.js'
 import { needsExtras } from '../host/extras.js'
-import type { Host } from '../host.js'
+import type { Driver, Host } from '../host.js'
 import type { Listener } from '../network/listener.js'
 import { exitCode, limits } from '../../configuration/limits.js'
 import type { Transports } from '../host/transport.js'
@@ -173,19 +173,15 @@ class Shell {
     const config = (this.config = engineConfigOf(host, { ...configuration, ensemble: data.listed }, Date.now()))
     const transports = host.extras?.openTransports(configuration, log) ?? plaintextTransports(host.dial)
     this.transports = transports
-    const engine = (this.engine = makeEngine(
-      config,
-      turn.now,
-      (effect) => this.perform(effect),
-      (event, server) => {
-        const loss = this.suspicion.check(server)
-        if (loss !== undefined) return this.markSuspect(loss, server)
-        if (server.service.kind !== 'NotServing' && server.deferredBytes > this.deferredBytes) this.chargeDeferred()
-        this.protocol.stepped(event, server)
-        this.handOver.onStep(server)
-        this.ports.quorum.onStep()
-      },
-    ))
+    const driver: Driver = { step, perform: (effect) => this.perform(effect) }
+    const engine = (this.engine = makeEngine(config, turn.now, host.wrapDriver?.(driver) ?? driver, (event, server) => {
+      const loss = this.suspicion.check(server)
+      if (loss !== undefined) return this.markSuspect(loss, server)
+      if (server.service.kind !== 'NotServing' && server.deferredBytes > this.deferredBytes) this.chargeDeferred()
+      this.protocol.stepped(event, server)
+      this.handOver.onStep(server)
+      this.ports.quorum.onStep()
+    }))
     this.identity = new EnsembleIdentity({
       log,
       storage: data.disk,

@@ -9,7 +9,7 @@ import type { ServerEffect } from '../../../src/server/effect.js'
 import type { ServerEvent } from '../../../src/server/event.js'
 import { type ServerLimits, serverLimits } from '../../../src/server/limits.js'
 import { sizeOf } from '../../../src/server/replies.js'
-import type { Server } from '../../../src/server/server.js'
+import { type Server, step } from '../../../src/server/server.js'
 import * as Databases from '../../../src/service/database.js'
 import type { Request } from '../../../src/service/request.js'
 import { ClientPort } from '../../../src/shell/network/client-port.js'
@@ -125,7 +125,7 @@ export const startClientServer = async (limits: Partial<ServerLimits> = {}): Pro
       limits: { ...serverLimits, ...limits },
     },
     turn.now,
-    perform,
+    { step, perform },
   )
   const dispatch = (event: ServerEvent): void => {
     responses = 0
