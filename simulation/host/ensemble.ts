@@ -7,7 +7,8 @@ import type { Membership } from './installation.js'
 import { hostNameOf, install, membersOf, PORTS } from './installation.js'
 import { Machine } from './machine.js'
 import type { Node, SimulatedNetwork } from './network.js'
-import type { RunLog } from './run-log.js'
+import type { HostHooks } from './observe.js'
+import type { Recorder } from './run-log.js'
 import type { HostSchedule } from './schedule.js'
 import type { HostPatch } from './server.js'
 import { Server } from './server.js'
@@ -18,6 +19,8 @@ export class Ensemble {
   readonly loop: EventLoop
   readonly servers: readonly Server[]
   readonly links: Links
+  /** The checkers that watch the servers from inside. Add them before the first server starts. */
+  readonly hooks: HostHooks[] = []
   membership: Membership
   /** The last membership with which all members have served, followed by those that have taken effect since. */
   recentMemberships: readonly Membership[]
@@ -28,7 +31,7 @@ export class Ensemble {
   constructor(
     readonly network: SimulatedNetwork,
     readonly schedule: HostSchedule,
-    readonly log: Pick<RunLog, 'note' | 'noteLine' | 'report'>,
+    readonly log: Recorder,
     readonly domain: string,
     patch: HostPatch = (host) => host,
   ) {
@@ -38,10 +41,8 @@ export class Ensemble {
     this.links = makeLinks(this.loop.random)
     this.membership = { voters: countTo(voters), observers: countTo(voters + observers).slice(voters) }
     this.recentMemberships = [this.membership]
-    const isAnyDamaged = (): boolean => this.servers.some(({ isDamaged }) => isDamaged)
     this.servers = countTo(voters + observers + joiners).map(
-      (id) =>
-        new Server(id, new Machine(network, hostNameOf(id, domain), hardware), this.loop, log, patch, isAnyDamaged),
+      (id) => new Server(id, new Machine(network, hostNameOf(id, domain), hardware), this, patch),
     )
   }
 

@@ -36,6 +36,9 @@ const BATCH = 200
 /** A run with more events would take minutes. */
 const MAX_STEPS = 5_000_000
 
+/** A usual `latency` is at most this multiple of the typical one. */
+export const USUAL_FACTOR = 1.2
+
 /** The error of a run that exceeds a limit of the simulator. */
 export class TooLong extends Error {}
 
@@ -80,7 +83,9 @@ export class EventLoop {
 
   /** Returns a random delay around `typicalMs`. One delay in a hundred is much longer. */
   latency(typicalMs: number): number {
-    return ((typicalMs * this.random.between(200, 1200)) / 1000) * (this.random.below(100) === 0 ? 30 : 1)
+    return (
+      ((typicalMs * this.random.between(200, 1000 * USUAL_FACTOR)) / 1000) * (this.random.below(100) === 0 ? 30 : 1)
+    )
   }
 
   /** Ends the run before the next event. */

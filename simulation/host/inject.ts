@@ -22,6 +22,7 @@ export const inject = (
     case 'slowLink':
       return impair(links, ids, command)
     case 'heal':
+      noteDisturbance(ensemble, servers)
       network.dns.isFailing = false
       return links.heal()
     case 'slowDns':
@@ -31,10 +32,16 @@ export const inject = (
       network.dns.isFailing = true
       return
     case 'reset':
+      noteDisturbance(ensemble, ensemble.select([command.first, command.second]))
       return resetConnections(ensemble.select([command.first, command.second]))
     default:
       for (const { machine } of ensemble.select([command.server])) impairMachine(machine, command, loop.nowMs)
   }
+}
+
+/** Records that the links among these servers were not healthy until now. */
+const noteDisturbance = ({ network }: Ensemble, servers: readonly Server[]): void => {
+  for (const one of servers) for (const other of servers) network.noteLate(one.machine.node, other.machine.node, 0)
 }
 
 /** Makes both ends of every connection between two servers fail. */
@@ -57,6 +64,7 @@ const impairMachine = (machine: Machine, command: MachineCommand, nowMs: number)
       machine.diskError = command.error
       return
     case 'repair':
+      if (machine.diskSlowdown !== 1 || machine.diskError !== undefined) machine.noteSlowDisk(0)
       machine.diskSlowdown = 1
       machine.diskError = undefined
   }

@@ -8,7 +8,7 @@ import { systemError } from './tcp-socket.js'
 import type { SimulatedFile } from './disk.js'
 import { keepSome, makeDisk } from './disk.js'
 import type { EventLoop, Process } from './event-loop.js'
-import { TooLong } from './event-loop.js'
+import { TooLong, USUAL_FACTOR } from './event-loop.js'
 import type { Node, SimulatedNetwork } from './network.js'
 
 export interface Hardware {
@@ -18,7 +18,7 @@ export interface Hardware {
 }
 
 /** The typical duration of any other disk operation. */
-const OPERATION_MS = 0.1
+export const OPERATION_MS = 0.1
 /** The simulated disk keeps several copies of each file in memory. */
 const MAX_FILE_BYTES = 16 << 20
 
@@ -32,6 +32,8 @@ export class Machine {
   diskError: 'EIO' | 'ENOSPC' | undefined
   /** True if the disk has failed or stalled since the process started. */
   hasDiskFault = false
+  /** The end of the latest disk operation that took longer than a usual fsync. */
+  diskSlowUntilMs = 0
   /** True if a power cut or a disk error may ever have torn or dropped a write. */
   mayHaveTornWrites = false
   /** Called after each disk operation, before the process learns its result. */
@@ -98,7 +100,9 @@ export class Machine {
   /** Adds delays and faults to the disk. An operation takes effect at its end, so a killed process has no effect. */
   private filesOf(process: Process): Files {
     const perform = async <A>(act: () => Promise<A>, typicalMs = OPERATION_MS): Promise<A> => {
-      await this.loop.sleep(this.loop.latency(typicalMs))
+      const delayMs = this.loop.latency(typicalMs)
+      if (delayMs > USUAL_FACTOR * this.hardware.syncMs) this.noteSlowDisk(delayMs)
+      await this.loop.sleep(delayMs)
       return act().finally(() => {
         this.onOperation()
         return process.isDead ? new Promise(() => undefined) : undefined
@@ -144,9 +148,15 @@ export class Machine {
   }
 
   /** Waits for a slow disk, or until it is repaired. */
-  private stall(): Promise<boolean> {
+  private async stall(): Promise<void> {
     this.hasDiskFault = true
-    return this.loop.waitFor(() => this.diskSlowdown === 1, this.loop.latency(this.hardware.syncMs * this.diskSlowdown))
+    await this.loop.waitFor(() => this.diskSlowdown === 1, this.loop.latency(this.hardware.syncMs * this.diskSlowdown))
+    this.noteSlowDisk(0)
+  }
+
+  /** Records that the disk stays slow for this long. */
+  noteSlowDisk(forMs: number): void {
+    this.diskSlowUntilMs = Math.max(this.diskSlowUntilMs, this.loop.nowMs + forMs)
   }
 
   private async isDirectory(path: string): Promise<boolean> {

@@ -3,8 +3,9 @@ import { parseIpAddress } from '../../src/service/access/address.js'
 import type { Network } from '../../src/shell/host.js'
 import type { Socket } from '../../src/shell/host/socket.js'
 import type { Kernel } from './tcp-socket.js'
-import { systemError, TcpSocket } from './tcp-socket.js'
+import { LONGEST_RETRANSMIT_MS, systemError, TcpSocket } from './tcp-socket.js'
 import type { EventLoop, Process } from './event-loop.js'
+import { USUAL_FACTOR } from './event-loop.js'
 
 interface Listener {
   readonly owner: Process
@@ -23,6 +24,8 @@ export class Node {
   readonly resolved = new Set<string>()
   /** True if the current process has failed to resolve the machine's own name. */
   hasMissedOwnName = false
+  /** For each other machine, the time until which a packet or a lookup was unusually late, in either direction. */
+  readonly lateUntilMs = new Map<Node, number>()
 
   constructor(
     readonly name: string,
@@ -55,7 +58,7 @@ export class SimulatedNetwork {
   /** @param latencyMs the typical one-way delay */
   constructor(
     readonly loop: EventLoop,
-    private readonly latencyMs: number,
+    readonly latencyMs: number,
   ) {}
 
   /** Connects a new machine. DNS resolves its name. */
@@ -67,12 +70,25 @@ export class SimulatedNetwork {
 
   /** Returns the delay of a packet, or Infinity if the packet is lost. */
   delayOf(from: Node, to: Node, port: number): number {
-    return to.isOn ? this.loop.latency(this.latencyMs) * this.slowdown(from, to, port) : Infinity
+    const delayMs = to.isOn ? this.loop.latency(this.latencyMs) * this.slowdown(from, to, port) : Infinity
+    if (delayMs > USUAL_FACTOR * this.latencyMs)
+      this.noteLate(from, to, delayMs === Infinity ? LONGEST_RETRANSMIT_MS : delayMs)
+    return delayMs
+  }
+
+  /** Records that the link between two machines stays disturbed for this long. */
+  noteLate(one: Node, other: Node, forMs: number): void {
+    const untilMs = Math.max(one.lateUntilMs.get(other) ?? 0, this.loop.nowMs + forMs)
+    one.lateUntilMs.set(other, untilMs)
+    other.lateUntilMs.set(one, untilMs)
   }
 
   /** Returns the network as a process on the machine sees it. */
   viewOf(node: Node, owner: Process): Network {
     const hostLookup = async (name: string): Promise<readonly string[]> => {
+      const target = this.nodes.find((each) => each.name === name)
+      if (target !== undefined && (this.dns.isFailing || this.dns.delayMs > 1))
+        this.noteLate(node, target, this.dns.delayMs)
       const ips = await this.lookup(name).catch((error: unknown) => {
         if (name === node.name) node.hasMissedOwnName = true
         throw error

@@ -4,6 +4,7 @@ import type { LogEvent } from '../../src/server/log-event.js'
 import type { JournalItem, Weight } from '../world/reports/journal.js'
 import type { Violation } from '../world/state.js'
 import type { EventLoop } from './event-loop.js'
+import type { Excuse } from './excuses.js'
 
 /** The situations that a campaign should reach, each with the log line that shows it. */
 export const hostProbes: readonly (readonly [name: string, event: LogEvent, text?: string])[] = [
@@ -42,10 +43,15 @@ const WEIGHTS: Partial<Readonly<Record<LogEvent, Weight>>> = {
   'server.fails': 'essential',
 }
 
+/** The part of a `RunLog` to which the servers and the checkers write. */
+export type Recorder = Pick<RunLog, 'excuse' | 'note' | 'noteLine' | 'report'>
+
 export class RunLog {
   readonly items: JournalItem[] = []
   /** The names of the `hostProbes` that the run has reached. */
   readonly reached = new Set<string>()
+  /** The number of times that the run has used each excuse. */
+  readonly excused = new Map<Excuse, number>()
   violation: Violation | undefined
 
   constructor(private readonly loop: EventLoop) {}
@@ -63,6 +69,12 @@ export class RunLog {
     // A refused connection only repeats that a server is down.
     const weight = text.includes('ECONNREFUSED') ? undefined : WEIGHTS[event]
     this.note(weight ?? 'detail', `${text.split(/\. (?:Remedy|This|Keep)\b/, 1)[0] ?? ''} [${event}]`, server)
+  }
+
+  /** Counts a use of an excuse, and returns true. Call it only where the excuse changes the outcome of a check. */
+  excuse(name: Excuse): true {
+    this.excused.set(name, (this.excused.get(name) ?? 0) + 1)
+    return true
   }
 
   /** Records the first violation, and ends the run. */

@@ -20,6 +20,7 @@ import { SimulatedNetwork } from './network.js'
 import { canReconfigure, intervene, reconfigure, stop } from './operator.js'
 import { describeWrongFiles, recoveryLimitMs, serversThatMustServe } from './promises.js'
 import { Roaming } from './roaming.js'
+import type { Recorder } from './run-log.js'
 import { RunLog } from './run-log.js'
 import type { HostCommand, HostSchedule } from './schedule.js'
 import { showHostCommand, showServers } from './schedule.js'
@@ -203,7 +204,8 @@ class Runner {
   /** Runs an ensemble of two servers until it reaches an epoch, and returns the machine of its first server. */
   private async runOtherEnsemble(epoch: number): Promise<Machine | undefined> {
     const { network, schedule } = this.ensemble
-    const silent = { note: () => undefined, noteLine: () => undefined, report: () => undefined }
+    const ignore = (): void => undefined
+    const silent: Recorder = { excuse: () => true, note: ignore, noteLine: ignore, report: ignore }
     const other = new Ensemble(
       network,
       { ...schedule, voters: 2, observers: 0, joiners: 0 },

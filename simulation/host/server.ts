@@ -10,7 +10,9 @@ import { startServer } from '../../src/shell/server/running-server.js'
 import type { EventLoop } from './event-loop.js'
 import { ZOO_CFG } from './installation.js'
 import type { Machine } from './machine.js'
-import type { RunLog } from './run-log.js'
+import type { HostHooks } from './observe.js'
+import { observed } from './observe.js'
+import type { Recorder } from './run-log.js'
 
 /** As in the systemd unit. */
 const RESTART_MS = 2000
@@ -27,6 +29,14 @@ const DIVERGENCES: readonly LogEvent[] = [
 /** Changes the operating system of a server. Tests inject bugs with it. */
 export type HostPatch = (host: Host) => Host
 
+/** The parts of its ensemble that a server uses. */
+interface Surroundings {
+  readonly loop: EventLoop
+  readonly log: Recorder
+  readonly hooks: readonly HostHooks[]
+  readonly servers: readonly Server[]
+}
+
 export class Server {
   /** True from `start` until the operator stops the server, even while it waits for a restart. */
   isEnabled = false
@@ -38,16 +48,21 @@ export class Server {
   /** True from a report of damage until the server serves again. A power cut can also cause such a report. */
   isIncomplete = false
   hasServed = false
+  /** True from SIGTERM until the next start. */
+  isStopping = false
   private shutdown = new AbortController()
+  private readonly loop: EventLoop
+  private readonly log: Recorder
 
   constructor(
     readonly id: ServerId,
     readonly machine: Machine,
-    private readonly loop: EventLoop,
-    private readonly log: Pick<RunLog, 'note' | 'noteLine' | 'report'>,
+    private readonly ensemble: Surroundings,
     private readonly patch: HostPatch,
-    private readonly isAnyDamaged: () => boolean,
-  ) {}
+  ) {
+    this.loop = ensemble.loop
+    this.log = ensemble.log
+  }
 
   get isRunning(): boolean {
     return this.machine.process !== undefined
@@ -62,8 +77,10 @@ export class Server {
     this.isEnabled = true
     if (this.isRunning) return
     this.shutdown = new AbortController()
+    this.isStopping = false
     this.machine.spawn(
-      async (host) => this.exit(await this.main(this.patch(host), this.shutdown.signal)),
+      async (host) =>
+        this.exit(await this.main(this.patch(observed(host, this.id, this.ensemble.hooks)), this.shutdown.signal)),
       (error) => {
         const [first, ...stack] = (error instanceof Error ? (error.stack ?? '') : String(error)).split('\n')
         this.log.report('TOTAL', [`server ${this.id} has an uncaught exception: ${first}`, ...stack].join('\n'))
@@ -75,9 +92,16 @@ export class Server {
   stop(how?: 'kill' | 'powerCut'): void {
     const { machine, shutdown } = this
     this.isEnabled = false
-    if (how === 'powerCut') machine.cutPower()
-    else if (how === 'kill') machine.kill()
+    this.isStopping = true
+    if (how !== undefined) this.end(how)
     else if (machine.process !== undefined) this.loop.schedule(machine.process, 0, () => shutdown.abort())
+  }
+
+  /** Ends the process at once, if one runs. */
+  private end(how: 'kill' | 'powerCut'): void {
+    if (this.isRunning) for (const hooks of this.ensemble.hooks) hooks.stopped?.(this.id)
+    if (how === 'powerCut') this.machine.cutPower()
+    else this.machine.kill()
   }
 
   /** Runs the server as `zab server` does, and resolves to its exit code. */
@@ -110,7 +134,7 @@ export class Server {
   }
 
   private isUnexplained(text: string, event: LogEvent): boolean {
-    if (DIVERGENCES.includes(event)) return !this.isAnyDamaged()
+    if (DIVERGENCES.includes(event)) return !this.ensemble.servers.some(({ isDamaged }) => isDamaged)
     if (this.isDamaged) return false
     // A power cut or a disk error can corrupt only the last records of a log.
     if (event === 'storage.damaged') return !(this.machine.mayHaveTornWrites && text.includes('corrupt record'))
@@ -119,7 +143,7 @@ export class Server {
 
   private exit(code: number): void {
     const lacksAddress = code === exitCode.cannotListen && this.machine.node.hasMissedOwnName
-    this.machine.kill()
+    this.end('kill')
     if (code === exitCode.stopped) return
     this.log.note('helpful', `exits with code ${code}`, this.id)
     if (!this.isDamaged && !this.machine.hasDiskFault && !lacksAddress)

@@ -25,7 +25,8 @@ type Segment = Uint8Array | 'FIN' | 'RST'
 const WINDOW_BYTES = 16_384
 /** Node reads at most this many bytes at once. */
 const READ_BYTES = 65_536
-const RETRANSMIT_MS = { first: 200, longest: 3200 }
+const FIRST_RETRANSMIT_MS = 200
+export const LONGEST_RETRANSMIT_MS = 3200
 
 /** One end of a connection. The stream belongs to the process, and `outbox` and `inbox` to the kernel. */
 export class TcpSocket extends Duplex {
@@ -35,6 +36,8 @@ export class TcpSocket extends Duplex {
   peer: TcpSocket | undefined
   /** True once the process has closed the socket or died. */
   isClosed = false
+  /** True once the kernel has received a FIN or a reset. */
+  hasEnded = false
   /** Returns the delay of a packet to the peer, or Infinity if the packet is lost. */
   private nextDelayMs = (): number => 0
   private acceptedBytes = 0
@@ -116,7 +119,7 @@ export class TcpSocket extends Duplex {
   }
 
   /** Delivers the outbox, or a part of it. While the link is cut, retries with exponential backoff. */
-  private transmit(retryMs: number = RETRANSMIT_MS.first): void {
+  private transmit(retryMs = FIRST_RETRANSMIT_MS): void {
     const { kernel, node, peer } = this
     if (peer === undefined || this.isTransmitting || this.outbox.length === 0) return
     this.isTransmitting = true
@@ -124,7 +127,7 @@ export class TcpSocket extends Duplex {
     kernel.schedule(delayMs === Infinity ? retryMs : delayMs, () => {
       this.isTransmitting = false
       if (!node.isOn) this.outbox = []
-      if (delayMs === Infinity) return this.transmit(Math.min(2 * retryMs, RETRANSMIT_MS.longest))
+      if (delayMs === Infinity) return this.transmit(Math.min(2 * retryMs, LONGEST_RETRANSMIT_MS))
       const segments = this.takeSegments()
       if (!peer.isClosed) peer.receive(segments)
       else if (peer.node.isOn && segments.some((each) => typeof each !== 'string')) peer.send('RST')
@@ -144,6 +147,7 @@ export class TcpSocket extends Duplex {
 
   private receive(segments: readonly Segment[]): void {
     for (const segment of segments) this.inbox.push(segment)
+    this.hasEnded ||= typeof segments.at(-1) === 'string'
     this.kernel.wake(() => this.poll())
   }
 

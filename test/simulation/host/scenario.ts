@@ -73,6 +73,7 @@ export class Scenario {
     const network = new SimulatedNetwork(this.loop, 0.5)
     const overrides = [`${DEFAULTS} ${settings}`.trim()]
     const log: Ensemble['log'] = {
+      excuse: () => true,
       noteLine: (id, line, event) => void this.log.push({ id, line: tagged(line, event), event }),
       note: (_, line, id = 0) => {
         this.log.push({ id, line })

@@ -1,0 +1,32 @@
+/**
+ * Tells the checkers since when a process, a disk or a link has worked as usual. The machines and the network record
+ * each delay that they cause, so a random stall counts as a brief fault, and deadlines can be short.
+ */
+import type { ServerId } from '../../src/core/configuration.js'
+import type { Health } from '../checks/budgets/health.js'
+import type { Ensemble } from './ensemble.js'
+import type { Server } from './server.js'
+
+export type HostHealth = Pick<Health, 'disk' | 'link' | 'process'>
+
+/** Each function returns the time from which its component is healthy. During a fault, that time is in the future. */
+export const healthOf = ({ links, servers }: Ensemble): HostHealth => {
+  const serverOf = (id: ServerId): Server | undefined => servers[id - 1]
+  const isCut = (from: ServerId, to: ServerId): boolean =>
+    links.isCut(from, to, 'quorum') || links.isCut(from, to, 'election')
+  return {
+    process: (id) => {
+      const server = serverOf(id)
+      return server?.isStopping === false ? (server.machine.process?.pausedUntilMs ?? Infinity) : Infinity
+    },
+    disk: (id) => {
+      const machine = serverOf(id)?.machine
+      return machine?.diskSlowdown === 1 && machine.diskError === undefined ? machine.diskSlowUntilMs : Infinity
+    },
+    link: (first, second) => {
+      const [one, other] = [serverOf(first), serverOf(second)]
+      if (one === undefined || other === undefined || isCut(first, second) || isCut(second, first)) return Infinity
+      return one.machine.node.lateUntilMs.get(other.machine.node) ?? 0
+    },
+  }
+}

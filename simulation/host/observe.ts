@@ -1,0 +1,81 @@
+/** Shows checkers every event and effect of a whole server, through the hook `Host.wrapDriver`. */
+import type { ServerId } from '../../src/core/configuration.js'
+import type { Effect } from '../../src/core/effect.js'
+import type { Event } from '../../src/core/event.js'
+import * as Core from '../../src/core/peer.js'
+import { checkedStep } from '../../src/server/claims.js'
+import type { ServerConfig, StepCore } from '../../src/server/config.js'
+import type { ServerEffect } from '../../src/server/effect.js'
+import type { Transaction } from '../../src/service/transaction.js'
+import type { Driver, Host } from '../../src/shell/host.js'
+import type { Step, WorldHooks } from '../world/world-hooks.js'
+
+/** One step of the core. A step of the server contains any number of them. */
+export interface CoreStep {
+  readonly event: Event<Transaction>
+  readonly effects: readonly Effect<Transaction>[]
+}
+
+export interface HostStep extends Step {
+  readonly core: readonly CoreStep[]
+}
+
+/**
+ * The hooks of the world that whole servers can call, so a checker of the world fits here too. `stopped` is called when
+ * a process ends, and when a server restarts within its process.
+ */
+export interface HostHooks extends Pick<WorldHooks, 'beforeEffect' | 'stopped'> {
+  readonly beforeEffects?: (step: HostStep) => void
+  /** Called when the shell has executed an effect. */
+  readonly afterEffect?: (id: ServerId, effect: ServerEffect) => void
+  readonly stepped?: (step: HostStep) => void
+}
+
+/** Returns the host of one process, with a driver that calls the hooks. */
+export const observed = (host: Host, id: ServerId, hooks: readonly HostHooks[]): Host => {
+  let hasStarted = false
+  const wrapDriver = (driver: Driver): Driver => {
+    if (hasStarted) for (const each of hooks) each.stopped?.(id)
+    hasStarted = true
+    return observedDriver(driver, id, hooks)
+  }
+  return hooks.length === 0 ? host : { ...host, wrapDriver }
+}
+
+const observedDriver = (driver: Driver, id: ServerId, hooks: readonly HostHooks[]): Driver => {
+  let core: CoreStep[] = []
+  let current: HostStep | undefined
+  /** The number of effects of the current step that the shell has yet to execute. */
+  let remaining = 0
+  /** The server's configuration, and its copy that records the steps of the core. */
+  let configs: { readonly given: ServerConfig; readonly recording: ServerConfig } | undefined
+  const recordingStep: typeof Core.step<Transaction> = (config, peer, event) => {
+    const result = Core.step(config, peer, event)
+    core.push({ event, effects: result.effects })
+    return result
+  }
+  const stepCore: StepCore = (config, peer, event) => checkedStep(config, peer, event, recordingStep)
+  const finishStep = (): void => {
+    if (remaining === 0 && current !== undefined) for (const each of hooks) each.stepped?.(current)
+  }
+  return {
+    step: (config, before, event, now) => {
+      if (configs?.given !== config) configs = { given: config, recording: { ...config, stepCore } }
+      core = []
+      const result = driver.step(configs.recording, before, event, now)
+      const { server: after, effects, clauses } = result
+      current = { id, config, event, now, before, after, effects, clauses, core }
+      remaining = effects.length
+      for (const each of hooks) each.beforeEffects?.(current)
+      finishStep()
+      return result
+    },
+    perform: (effect) => {
+      for (const each of hooks) each.beforeEffect?.(id, effect)
+      driver.perform(effect)
+      for (const each of hooks) each.afterEffect?.(id, effect)
+      remaining -= 1
+      finishStep()
+    },
+  }
+}
