@@ -7,12 +7,12 @@
 import * as path from 'node:path'
 import type { File, FileSystem, OpenMode } from '../../src/shell/host/file-system.js'
 import { ioFailure, withDurableWrites } from '../../src/shell/storage/file-operations.js'
+import { makeRandom, pick } from '../world/random.js'
 
 type Content = Uint8Array
 
 interface Change {
-  /** A fraction below 1 simulates a torn write. */
-  readonly apply: (content: Content, fraction: number) => Content
+  readonly apply: (content: Content, kept: Kept) => Content
   /** True for a completed durable write. It stays pending, so that an earlier change cannot undo it in a crash. */
   isStored: boolean
 }
@@ -31,10 +31,13 @@ interface Directory {
 }
 
 /**
- * Returns the fraction of an unsynced change that survives a crash. With a value between 0 and 1, only a prefix of the
- * write survives.
+ * The part of a change that survives a crash. With a fraction between 0 and 1, only a prefix of a write survives. A
+ * function decides separately for each sector of a write, and for the new size of the file.
  */
-export type Survival = () => number
+type Kept = number | (() => boolean)
+
+/** Returns the part of the next unsynced change that survives a crash. */
+export type Survival = () => Kept
 
 export const keepAll: Survival = () => 1
 export const loseUnsynced: Survival = () => 0
@@ -48,6 +51,15 @@ export const keepSome = (seed: number): Survival => {
     return choice === 0 ? 0 : choice === 1 ? 1 : ((state >>> 16) % 100) / 100
   }
 }
+
+/** Like `keepSome`, but a torn write keeps any subset of its sectors, because a disk stores them in any order. */
+export const keepSectors = (seed: number): Survival => {
+  const random = makeRandom(seed)
+  return () => pick<Kept>(random, [0, 1, () => random.below(2) === 0, () => random.below(8) > 0])
+}
+
+/** The number of bytes that a disk writes atomically. */
+export const SECTOR_BYTES = 512
 
 export interface SimulatedFile extends File {
   /** The second half of a durable write. Unlike `sync`, it stores only the last write. Faults name it `sync` too. */
@@ -82,6 +94,20 @@ const resize = (content: Content, size: number): Content => {
   const result = new Uint8Array(size)
   result.set(content.subarray(0, size))
   return result
+}
+
+/** Returns the content after the surviving part of a write. */
+const overwrite = (content: Content, bytes: Uint8Array, position: number, kept: Kept): Content => {
+  const length = typeof kept === 'number' ? Math.floor(bytes.length * kept) : bytes.length
+  const end = position + length
+  const result = resize(content, Math.max(content.length, end))
+  result.set(bytes.subarray(0, length), position)
+  if (typeof kept === 'number') return result
+  for (let start = position - (position % SECTOR_BYTES); start < end; start += SECTOR_BYTES) {
+    const next = start + SECTOR_BYTES
+    if (!kept()) result.fill(0, start, next).set(content.subarray(start, next), start)
+  }
+  return kept() ? result : result.subarray(0, content.length)
 }
 
 const syncContent = (inode: Inode): void => {
@@ -164,14 +190,7 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
       write: (source, length, position) => {
         // `slice` would not copy a Buffer.
         const bytes = new Uint8Array(source.subarray(0, length))
-        return perform('write', location, () =>
-          alter((content, fraction) => {
-            const torn = bytes.subarray(0, Math.floor(bytes.length * fraction))
-            const result = resize(content, Math.max(content.length, position + torn.length))
-            result.set(torn, position)
-            return result
-          }),
-        )
+        return perform('write', location, () => alter((content, kept) => overwrite(content, bytes, position, kept)))
       },
       truncate: (size) => perform('truncate', location, () => alter((content) => resize(content, size))),
       sync: () => flush(syncContent),
@@ -215,8 +234,8 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
         const known = inodes.get(inode)
         if (known !== undefined) return known
         const content = inode.pending.reduce((result, { apply, isStored }) => {
-          const fraction = isStored ? 1 : survival()
-          return fraction === 0 ? result : apply(result, fraction)
+          const kept = isStored ? 1 : survival()
+          return kept === 0 ? result : apply(result, kept)
         }, inode.durable)
         const fresh: Inode = { current: content, durable: content, pending: [] }
         inodes.set(inode, fresh)
@@ -224,7 +243,7 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
       }
       const survivors = [...directories].map(([name, directory]): [string, Directory] => {
         const entries = new Map(directory.durable)
-        for (const apply of directory.pending) if (survival() > 0) apply(entries)
+        for (const apply of directory.pending) if (survival() !== 0) apply(entries)
         const fresh = new Map([...entries].map(([file, inode]) => [file, survivor(inode)]))
         return [name, { current: fresh, durable: new Map(fresh), pending: [] }]
       })

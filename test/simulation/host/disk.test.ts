@@ -1,6 +1,6 @@
 /** Tests that a durable write on the simulated disk promises no more than O_DSYNC does. */
 import { expect, it } from 'vitest'
-import { keepAll, keepSome, loseUnsynced, makeDisk } from '../../../simulation/host/disk.js'
+import { keepAll, keepSectors, keepSome, loseUnsynced, makeDisk } from '../../../simulation/host/disk.js'
 
 /** Returns a disk with a file whose name is durable, and whose preallocation of six bytes is not. */
 const preallocated = async () => {
@@ -44,4 +44,15 @@ it('keeps a failed durable write readable, but never stores it', async () => {
   await file.write(Uint8Array.of(2), 1, 1)
   await file.sync()
   expect([disk.read(file.path)[0], ...disk.restart(keepAll).read(file.path)]).toEqual([1, 0, 2])
+})
+
+it('can keep any subset of the sectors of a write, with or without the new size', async () => {
+  const disk = makeDisk()
+  await disk.makeDirectory('/data')
+  disk.put('/data/log', new Uint8Array(600).fill(1))
+  await (await disk.open('/data/log', 'update')).write(new Uint8Array(1000).fill(2), 1000, 500)
+  const outcomes = Array.from({ length: 300 }, (_, seed) => disk.restart(keepSectors(seed)).read('/data/log'))
+  const samples = outcomes.map((content) => [499, 500, 512, 1024].map((at) => content[at] ?? '-').join(''))
+  const subsets = ['111', '112', '121', '122'].flatMap((start) => ['0', '2', '-'].map((last) => start + last))
+  expect(new Set(samples)).toEqual(new Set(subsets))
 })
