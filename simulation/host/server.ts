@@ -26,6 +26,9 @@ const DIVERGENCES: readonly LogEvent[] = [
   'ensemble.differs',
 ]
 
+/** After these events, a server takes no further step. */
+const FAILURES: readonly LogEvent[] = ['storage.failed', 'server.fails', 'data.suspect']
+
 /** Changes the operating system of a server. Tests inject bugs with it. */
 export type HostPatch = (host: Host) => Host
 
@@ -48,7 +51,7 @@ export class Server {
   /** True from a report of damage until the server serves again. A power cut can also cause such a report. */
   isIncomplete = false
   hasServed = false
-  /** True from SIGTERM until the next start. */
+  /** True from SIGTERM or a fatal failure until the next start. */
   isStopping = false
   private shutdown = new AbortController()
   private readonly loop: EventLoop
@@ -125,6 +128,7 @@ export class Server {
   private observe(text: string, event: LogEvent): void {
     const { id, log } = this
     log.noteLine(id, text, event)
+    if (FAILURES.includes(event)) this.isStopping = true
     if (text.includes('internal error')) log.report('TOTAL', `server ${id} logs: ${text}`)
     if (this.isUnexplained(text, event)) log.report('ALARM', `server ${id} logs ${event}, and no fault explains that`)
     if (event === 'storage.damaged' || event === 'disk.empty') this.isIncomplete = true
