@@ -6,7 +6,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import type { Configuration, Member } from '../core/configuration.js'
 import type { DurableState } from '../core/effect.js'
 import { isKnownMember } from '../core/membership.js'
-import type { Entry, LeaderMessage } from '../core/message.js'
+import type { Entry, LeaderMessage, MessageOf } from '../core/message.js'
 import * as Core from '../core/peer.js'
 import * as Reconfiguration from '../core/known-configurations.js'
 import * as Sequences from '../core/sequence.js'
@@ -50,6 +50,10 @@ export const snapMessage = (config: ServerConfig, zxid: Zxid, snapshot: Database
   const configuration = isEnabled(config) ? configurationIn(snapshot) : undefined
   return { type: 'SNAP', zxid, ...(configuration === undefined ? {} : { configuration }) }
 }
+
+/** Returns the core's NEWLEADER message. Every packet has a configuration, even if the leader's core sent none. */
+export const newLeaderMessage = (config: ServerConfig, packet: MessageOf<'NEWLEADER'>): LeaderMessage<Transaction> =>
+  isEnabled(config) ? packet : { type: 'NEWLEADER', epoch: packet.epoch }
 
 /**
  * Adds configurations to the state recovered from disk. Annotates the log entries, and selects the newer of the stored

@@ -242,7 +242,7 @@ const deliver = (turn: Turn, entry: Entry<Transaction>): void => {
   trackSessions(turn, entry.transaction)
   if (config.isAudited && record.type === 'closeSession') auditClosing(turn, sessionId, changes)
   respondToWrite(turn, entry, result)
-  saveSnapshotWhenDue(turn, bytes.length)
+  server.deliveredSinceSnapshot += countTowardSnapshot(config, 1, bytes.length)
   const work = CREDIT_PER_CHANGE * Math.max(1, changes.length) + Math.floor(bytes.length / BYTES_PER_CREDIT)
   server.applyCredit -= work + watchWork + effects.length - effectsBefore
   // Renew the credit before the next transaction needs it, so that a quiet server defers nothing.
@@ -383,10 +383,9 @@ const installSnapshot = ({ server, config }: Turn, zxid: Zxid): void => {
  * Requests a snapshot after enough transactions. The state is immutable, so the snapshot is exact, unlike the fuzzy
  * snapshots of Apache ZooKeeper. SM-2.
  */
-const saveSnapshotWhenDue = ({ server, config, effects }: Turn, bytes: number): void => {
-  server.deliveredSinceSnapshot += countTowardSnapshot(config, 1, bytes)
+export const saveSnapshotWhenDue = ({ server, config, effects }: Turn): void => {
   if (server.deliveredSinceSnapshot < server.snapshotDueAfter) return
-  effects.push({ kind: 'SaveSnapshot', zxid: server.lastProcessed, database: server.database })
+  effects.push({ kind: 'SaveSnapshot', zxid: server.database.lastProcessed, database: server.database })
   server.deliveredSinceSnapshot = 0
   server.snapshotDueAfter = snapshotDueAfter(config, server.database)
 }

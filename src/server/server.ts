@@ -23,6 +23,7 @@ import { checkLease, recordContact } from './lease.js'
 import type { Packet } from './packet.js'
 import {
   configurationErrorOf,
+  newLeaderMessage,
   snapMessage,
   withConfiguration,
   withConfigurationNode,
@@ -35,6 +36,7 @@ import {
   onSyncResponse,
   resumeDeferred,
   runCore,
+  saveSnapshotWhenDue,
   snapshotDueAfter,
 } from './replica.js'
 import { onClientReady } from './replies.js'
@@ -108,6 +110,9 @@ export const step = (config: ServerConfig, server: Server, event: ServerEvent, n
   const turn: Turn = { config, now, server: draftOf(server), effects: [], clauses: [] }
   checkLease(turn)
   handle(turn, event)
+  // A snapshot follows all effects of the core, so that storage writes it after the entries that it contains.
+  const hasApplied = turn.server.deliveredSinceSnapshot > server.deliveredSinceSnapshot && event.kind !== 'Started'
+  if (hasApplied) saveSnapshotWhenDue(turn)
   if (Core.needsFreshEntry(turn.server.peer)) continueLater(turn)
   return { server: turn.server, effects: turn.effects, clauses: turn.clauses }
 }
@@ -214,6 +219,9 @@ const onPacket = (turn: Turn, from: ServerId, side: ConnectionSide, packet: Pack
       // Keep the state aside until the core installs it. The core sees only its zxid and configuration.
       turn.server.snapshot = packet.snapshot
       runCore(turn, { kind: 'Received', from, side, message: snapMessage(turn.config, packet.zxid, packet.snapshot) })
+      break
+    case 'NEWLEADER':
+      runCore(turn, { kind: 'Received', from, side, message: newLeaderMessage(turn.config, packet) })
       break
     case 'PING':
       if (side === 'learner' && packet.touched !== undefined) onSessionTouches(turn, from, packet.touched)

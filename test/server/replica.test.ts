@@ -1,11 +1,13 @@
 /** The bounded records that a replica keeps: the committed window, and the tree digests for the `hash` command. */
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { view } from '../service/histories.js'
 import * as Sequences from '../../src/core/sequence.js'
 import { zxid } from '../../src/core/zxid.js'
+import { checkedStep } from '../../src/server/claims.js'
 import { withDigestAfter } from '../../src/server/replica.js'
 import type { DigestEntry } from '../../src/server/state.js'
 import { digestOf, empty } from '../../src/service/database.js'
+import type { Transaction } from '../../src/service/transaction.js'
 import { Ensemble } from './ensemble.js'
 import { create, setData } from './requests.js'
 
@@ -46,6 +48,34 @@ describe('committed window', () => {
 
   it('keeps all transactions if the byte limit is disabled', () => {
     expect(bytesKept(ensembleAfterWrites(Infinity), 1)).toBeGreaterThan(60_000)
+  })
+})
+
+describe('the contract of the core', () => {
+  it('gets NEWLEADER without the configuration that the codec adds', () => {
+    const stepCore = vi.fn(checkedStep<Transaction>)
+    const ensemble = Ensemble.started({ participants: 3, serving: { stepCore } })
+    const { leader, followers } = ensemble
+    const packet = { type: 'NEWLEADER', epoch: 9, configuration: ensemble.configuration(leader).core.ensemble } as const
+    for (const id of followers) ensemble.post(id, { kind: 'Received', from: leader, side: 'leader', packet })
+    ensemble.run()
+    const messages = stepCore.mock.calls.flatMap(([, , event]) => (event.kind === 'Received' ? [event.message] : []))
+    expect(messages).toContainEqual({ type: 'NEWLEADER', epoch: 9 })
+  })
+
+  it('has all effects of a step executed before a snapshot', () => {
+    const ensemble = Ensemble.started({ participants: 3, snapCount: 10 })
+    const [follower = 1] = ensemble.followers
+    ensemble.crash(follower)
+    const client = ensemble.connect(ensemble.leader)
+    for (let index = 0; index < 30; index += 1) client.request(create(`/n${index}`))
+    ensemble.startEmpty(follower)
+    ensemble.advance(30_000)
+    const steps = [1, 2, 3].flatMap((id) => ensemble.steps(id).map((effects) => effects.map(({ kind }) => kind)))
+    const rests = steps.flatMap((kinds) =>
+      kinds.includes('SaveSnapshot') ? [kinds.slice(kinds.indexOf('SaveSnapshot'))] : [],
+    )
+    expect(new Set(rests.map(String))).toEqual(new Set(['SaveSnapshot']))
   })
 })
 
