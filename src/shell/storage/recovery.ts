@@ -259,10 +259,13 @@ const readHistory = async (
   directories: Directories,
   { snapshot, unusable }: FoundSnapshot,
   recorded: Zxid,
-  { decidesAlone, trustsEmpty = false }: RecoveryOptions,
+  { decidesAlone, self, trustsEmpty = false }: RecoveryOptions,
 ): Promise<VerifiedHistory> => {
   const { dataDirectory, log } = directories
-  const committed = decidesAlone ? LAST_ZXID : recorded
+  // A server starts only with transactions that have been delivered (rule 1 of the core's contract). Imported files
+  // have no record of that, and a tool starts no server, so neither keeps the whole log in memory.
+  const isOwnStart = self !== undefined && snapshot?.isMarked === true
+  const committed = decidesAlone && !isOwnStart ? LAST_ZXID : recorded
   if (snapshot !== undefined) return replayHistory(directories, snapshot, committed, !decidesAlone)
   if (trustsEmpty && unusable.length === 0) {
     const text = `${dataDirectory} has no snapshot. Recovering from the log because snapshot.trust.empty is set`

@@ -6,7 +6,7 @@
  * - A record from a later epoch follows it. Only an established leader proposes, and its initial history is committed
  *   (SYNC-12) and includes the record (SYNC-11).
  * - The committed zxid in the superblock covers it.
- * - This server alone is a quorum.
+ * - This server alone is a quorum, and its files were imported, so they have no committed zxid.
  *
  * Applying these records early is safe. A correct leader never truncates them (SYNC-9). Snapshots still contain only
  * committed transactions (SYNC-4, SYNC-8), and any applied reconfiguration is in force (RECFG-4). The last zxid, by

@@ -8,6 +8,7 @@ import * as Databases from '../../../src/service/database.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import type { ScannedRecord } from '../../../src/shell/storage/log-reader.js'
 import { makeReplayWindow } from '../../../src/shell/storage/replay-window.js'
+import { snapshotChunks } from '../../../src/shell/storage/snapshots.js'
 import { showWireError } from '../../../src/wire/error.js'
 import { decodeTransaction } from '../../../src/wire/transaction.js'
 import { entries, entry, open } from './support/harness.js'
@@ -100,12 +101,18 @@ describe('the replay window', () => {
     expect(third.names()).toHaveLength(5)
   })
 
-  test('treats the whole log as committed on a server that runs alone', async () => {
+  test('treats the whole log of a server that runs alone as committed only if it is imported', async () => {
     const disk = makeDisk()
     const each = await open(disk)
     await each.append(entries(1, 1, 40))
     await each.storage.close()
-    const again = await open(disk.nextProcess(), { replayWindow: few, decidesAlone: true })
+    const options = { replayWindow: few, decidesAlone: true }
+    const own = await open(disk.nextProcess(), options)
+    expect(own.storage.recovered.applied).toBe(0)
+    await own.storage.close()
+    const unmarked = Array.from(snapshotChunks(Zxids.ZERO, Databases.empty, false), (chunk) => chunk.slice())
+    disk.put('/data/version-2/snapshot.0', Buffer.concat(unmarked))
+    const again = await open(disk.nextProcess(), options)
     expect(again.storage.recovered).toMatchObject({ applied: 35, durable: { base: Zxids.zxid(1, 35) } })
   })
 
