@@ -107,7 +107,7 @@ const select = ({ disk, written }: Machine, { family, age = 0, isConfiguration }
 }
 
 /** Returns undefined if the superblock is missing or invalid. */
-const superblockOf = (disk: SimulatedDisk): Superblock | undefined =>
+export const superblockOf = (disk: SimulatedDisk): Superblock | undefined =>
   decodeSuperblock(disk.read(disk.paths().find((each) => basename(each) === SUPERBLOCK) ?? ''))
 
 /**

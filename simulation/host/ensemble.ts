@@ -5,7 +5,7 @@ import { makeLinks, MAX_DELAY_MS } from '../world/network/links.js'
 import type { EventLoop } from './event-loop.js'
 import type { Membership } from './installation.js'
 import { hostNameOf, install, membersOf, PORTS } from './installation.js'
-import { Machine } from './machine.js'
+import { type Hardware, Machine } from './machine.js'
 import type { Node, SimulatedNetwork } from './network.js'
 import type { HostHooks } from './observe.js'
 import type { Recorder } from './run-log.js'
@@ -19,6 +19,7 @@ export class Ensemble {
   readonly loop: EventLoop
   readonly servers: readonly Server[]
   readonly links: Links
+  readonly hardware: Hardware
   /** The checkers that watch the servers from inside. Add them before the first server starts. */
   readonly hooks: HostHooks[] = []
   membership: Membership
@@ -36,7 +37,7 @@ export class Ensemble {
     patch: HostPatch = (host) => host,
   ) {
     const { voters, observers, joiners = 0, syncMicros = 1000, memoryKiB = 1 << 20 } = schedule
-    const hardware = { syncMs: syncMicros / 1000, memoryBytes: 1024 * memoryKiB }
+    const hardware = (this.hardware = { syncMs: syncMicros / 1000, memoryBytes: 1024 * memoryKiB })
     this.loop = network.loop
     this.links = makeLinks(this.loop.random)
     this.membership = { voters: countTo(voters), observers: countTo(voters + observers).slice(voters) }

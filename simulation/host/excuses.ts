@@ -14,6 +14,10 @@ export const excuses = {
     page: 'docs/data-directory.md',
     sentence: 'It is also a log that lost its end before the superblock recorded that end.',
   },
+  tornWrite: {
+    page: 'proofs/README.md',
+    sentence: 'It can mistake a power failure for damage,',
+  },
 } as const satisfies Readonly<Record<string, Quotation>>
 
 export type Excuse = keyof typeof excuses

@@ -36,8 +36,10 @@ export class Machine {
   diskSlowUntilMs = 0
   /** True if a power cut or a disk error may ever have torn or dropped a write. */
   mayHaveTornWrites = false
+  /** The number of disk operations so far. */
+  operations = 0
   /** Called after each disk operation, before the process learns its result. */
-  onOperation: () => void = () => undefined
+  readonly onOperation = new Set<() => void>()
   /** The paths that processes have written, the most recent one last. */
   readonly written = new Set<string>()
   readonly node: Node
@@ -104,7 +106,8 @@ export class Machine {
       if (delayMs > USUAL_FACTOR * this.hardware.syncMs) this.noteSlowDisk(delayMs)
       await this.loop.sleep(delayMs)
       return act().finally(() => {
-        this.onOperation()
+        this.operations += 1
+        for (const each of this.onOperation) each()
         return process.isDead ? new Promise(() => undefined) : undefined
       })
     }

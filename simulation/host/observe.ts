@@ -8,7 +8,9 @@ import type { ServerConfig, StepCore } from '../../src/server/config.js'
 import type { ServerEffect } from '../../src/server/effect.js'
 import type { Transaction } from '../../src/service/transaction.js'
 import type { Driver, Host } from '../../src/shell/host.js'
+import type { Socket } from '../../src/shell/host/socket.js'
 import type { Step, WorldHooks } from '../world/world-hooks.js'
+import { TcpSocket } from './tcp-socket.js'
 
 /** One step of the core. A step of the server contains any number of them. */
 export interface CoreStep {
@@ -29,9 +31,13 @@ export interface HostHooks extends Pick<WorldHooks, 'beforeEffect' | 'stopped'> 
   /** Called when the shell has executed an effect. */
   readonly afterEffect?: (id: ServerId, effect: ServerEffect) => void
   readonly stepped?: (step: HostStep) => void
+  /** Called when a process has dialled a socket, or has passed an accepted one to its server. */
+  readonly opened?: (id: ServerId, socket: TcpSocket) => void
+  /** Called when a schedule has damaged or replaced files of the server. */
+  readonly damaged?: (id: ServerId) => void
 }
 
-/** Returns the host of one process, with a driver that calls the hooks. */
+/** Returns the host of one process, whose driver and network call the hooks. */
 export const observed = (host: Host, id: ServerId, hooks: readonly HostHooks[]): Host => {
   let hasStarted = false
   const wrapDriver = (driver: Driver): Driver => {
@@ -39,7 +45,20 @@ export const observed = (host: Host, id: ServerId, hooks: readonly HostHooks[]):
     hasStarted = true
     return observedDriver(driver, id, hooks)
   }
-  return hooks.length === 0 ? host : { ...host, wrapDriver }
+  const opened = (socket: Socket): Socket => {
+    if (socket instanceof TcpSocket) for (const each of hooks) each.opened?.(id, socket)
+    return socket
+  }
+  const listen: Host['listen'] = (address, accepted, failed) =>
+    host.listen(
+      address,
+      (socket) => {
+        accepted(socket)
+        opened(socket)
+      },
+      failed,
+    )
+  return { ...host, wrapDriver, listen, dial: (...request) => opened(host.dial(...request)) }
 }
 
 const observedDriver = (driver: Driver, id: ServerId, hooks: readonly HostHooks[]): Driver => {

@@ -26,7 +26,7 @@ export const stop = async (
   const stopNow = (): void => {
     remaining = 0
     for (const server of servers) {
-      server.machine.onOperation = () => undefined
+      server.machine.onOperation.delete(countDown)
       server.stop(how)
     }
   }
@@ -34,7 +34,7 @@ export const stop = async (
     remaining -= 1
     if (remaining === 0) stopNow()
   }
-  for (const { machine } of servers) machine.onOperation = countDown
+  for (const { machine } of servers) machine.onOperation.add(countDown)
   if (remaining === 0 || !(await loop.waitFor(() => remaining === 0, OPERATIONS_LIMIT_MS))) stopNow()
   for (const server of servers) {
     if (await loop.waitFor(() => !server.isRunning, EXIT_LIMIT_MS)) continue
@@ -94,12 +94,13 @@ const tryToReconfigure = async (ensemble: Ensemble, network: Network, wanted: Me
 }
 
 /** Repairs what no server can: it restores a damaged configuration, and wipes foreign data. */
-export const intervene = async ({ log }: Ensemble, server: Server): Promise<void> => {
+export const intervene = async ({ hooks, log }: Ensemble, server: Server): Promise<void> => {
   if (!server.needsOperator) return
   const action = server.hasForeignData ? 'wipes' : 'restores the configuration of'
   log.note('essential', `the operator ${action} server ${server.id}`)
   server.stop('kill')
   if (server.hasForeignData) await replaceData(server)
+  for (const each of hooks) each.damaged?.(server.id)
   for (const [path, content] of server.lostConfiguration) server.machine.disk.put(path, content)
   server.hasForeignData = false
   server.lostConfiguration.clear()

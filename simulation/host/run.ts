@@ -10,6 +10,7 @@ import { diagram } from '../world/reports/diagram.js'
 import { hashOf } from '../world/reports/fingerprint.js'
 import { renderNarrative } from '../world/reports/narrative.js'
 import type { Violation } from '../world/state.js'
+import { checkContract } from './contract/contract.js'
 import { canDamage, damageFiles, replaceData } from './damage.js'
 import { Ensemble } from './ensemble.js'
 import { EventLoop, TooLong } from './event-loop.js'
@@ -48,7 +49,9 @@ export const runHostSchedule = async (schedule: HostSchedule, patch?: HostPatch)
   const network = new SimulatedNetwork(loop, (schedule.networkMicros ?? 500) / 1000)
   const ensemble = new Ensemble(network, schedule, log, 'example', patch)
   network.slowdown = ensemble.slowdown
-  const runner = new Runner(ensemble, network.viewOf(network.addNode('client'), loop.main))
+  const clients = network.addNode('client')
+  ensemble.hooks.push(checkContract(ensemble, clients))
+  const runner = new Runner(ensemble, network.viewOf(clients, loop.main))
   await loop
     .run(() => runner.play())
     .catch((error: unknown) => {
@@ -135,7 +138,9 @@ class Runner {
   private async perform(command: HostCommand): Promise<void> {
     const { ensemble } = this
     if (command.kind === 'damage' || command.kind === 'replaceData') {
-      this.record(command, await this.damage(command))
+      const effect = await this.damage(command)
+      if (effect !== undefined) for (const each of ensemble.hooks) each.damaged?.(command.server)
+      this.record(command, effect)
       return
     }
     const isRefused = command.kind === 'setMembers' && !canReconfigure(ensemble, command)

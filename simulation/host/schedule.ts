@@ -22,6 +22,8 @@ export interface HostSchedule {
   readonly hasDynamicFile?: true
   /** Adds one client per server, which compete for locks. They ask for the shortest session timeout. */
   readonly hasLocks?: true
+  /** Checks each step against the specification, which makes a run several times slower. */
+  readonly checksRefinement?: true
   /** The typical delay of a packet. */
   readonly networkMicros?: number
   /** The typical duration of an fsync. */
@@ -241,6 +243,7 @@ export const hostSchedule = record<HostSchedule>('a schedule', {
   settings: t.readonlyArray(textUpTo(1000), 'a list of settings'),
   hasDynamicFile: flag,
   hasLocks: flag,
+  checksRefinement: flag,
   networkMicros: optional(wholeNumber(1, 50_000)),
   syncMicros: optional(wholeNumber(1, 50_000)),
   memoryKiB: optional(wholeNumber(1024, MAX_NUMBER)),

@@ -1,0 +1,204 @@
+/**
+ * Checks the quorum connections of one process (rules 4, 5 and 7). The simulated sockets show which two ends belong
+ * together, and which end has closed first.
+ */
+import type { ServerId } from '../../../src/core/configuration.js'
+import type { ConnectionSide } from '../../../src/core/message.js'
+import * as Zxids from '../../../src/core/zxid.js'
+import type { ServerEffect } from '../../../src/server/effect.js'
+import type { ServerEvent } from '../../../src/server/event.js'
+import type { Packet } from '../../../src/server/packet.js'
+import { digestOf } from '../../../src/service/database.js'
+import { describeDifferences } from '../../world/differences.js'
+import { isSameValue } from '../../world/equality.js'
+import { PORTS } from '../installation.js'
+import type { HostHooks, HostStep } from '../observe.js'
+import type { TcpSocket } from '../tcp-socket.js'
+import type { Context } from './context.js'
+import { entriesAfter, isSameEntry, upTo } from './logs.js'
+import { latest } from './promised-disk.js'
+
+/** For each socket, the packets that its server has sent, and that the other server has not yet received. */
+export type InFlight = WeakMap<TcpSocket, Packet[]>
+
+/** A connection that the server knows. */
+interface Link {
+  readonly socket: TcpSocket
+  readonly end: () => void
+  /** Set once the server has streamed its log, which fails if a purge or damage interferes. */
+  hasSentLog?: true
+}
+
+export class ConnectionCheck implements HostHooks {
+  /** The sockets that the shell has not reported yet. */
+  private unreported: TcpSocket[] = []
+  private readonly links = { leader: new Map<ServerId, Link>(), learner: new Map<ServerId, Link>() }
+  /** Ends the obligation to answer the last `Connect`. */
+  private endDial = (): void => undefined
+
+  constructor(
+    private readonly context: Context,
+    private readonly inFlight: InFlight,
+  ) {}
+
+  opened(_: ServerId, socket: TcpSocket): void {
+    if (socket.port === PORTS.quorum)
+      this.unreported = [...this.unreported.filter(({ destroyed }) => !destroyed), socket]
+  }
+
+  beforeEffects(step: HostStep): void {
+    const { event } = step
+    if (event.kind === 'Connected') this.connect(event.from, event.side)
+    if (event.kind === 'Disconnected') this.checkLoss(event.from, event.side)
+    if (event.kind === 'Received') this.receive(step, event)
+  }
+
+  beforeEffect(_: ServerId, effect: ServerEffect): void {
+    if (effect.kind === 'Send') this.send(this.links[effect.side].get(effect.to), [effect.packet])
+    if (effect.kind === 'SendLog') this.sendLog(effect)
+    if (effect.kind === 'Connect') this.dial(effect.to)
+  }
+
+  afterEffect(_: ServerId, effect: ServerEffect): void {
+    if (effect.kind === 'Disconnect') this.close(effect.from, effect.side)
+    if (effect.kind === 'Connect') for (const former of this.links.leader.keys()) this.close(former, 'leader')
+  }
+
+  private dial(to: ServerId): void {
+    const { ensemble, obligations, server } = this.context
+    this.endDial()
+    this.endDial = obligations.add({
+      clause: 'HOST-4',
+      servers: [server, ...ensemble.select([to])],
+      outstanding: () => `server ${server.id} has not reported whether it is connected to server ${to}`,
+      progress: () => 0,
+    })
+  }
+
+  private connect(from: ServerId, side: ConnectionSide): void {
+    const { ensemble, obligations, report, server } = this.context
+    const [other] = ensemble.select([from])
+    // A leader reports a connection when it has read the first packet.
+    const [socket] = this.newSocketsOf(from, side).toSorted((one, another) => another.bytesRead - one.bytesRead)
+    if (socket === undefined || other === undefined)
+      return report('HOST-4', `reports a connection to server ${from} that is not new`)
+    if (side === 'leader' && this.links.leader.size > 0) report('HOST-4', 'reports a second connection to a leader')
+    this.close(from, side)
+    this.unreported = this.unreported.filter((each) => each !== socket)
+    this.inFlight.set(socket, [])
+    const end = obligations.add({
+      clause: 'HOST-5',
+      servers: [server, other],
+      outstanding: () => this.describeOutstanding(socket, from),
+      progress: () => socket.bytesRead + this.packetsFor(socket).length,
+    })
+    this.links[side].set(from, { socket, end })
+  }
+
+  /** Returns the open and unreported sockets whose other end is this server, in this role. */
+  private newSocketsOf(id: ServerId, side: ConnectionSide): readonly TcpSocket[] {
+    const node = this.context.ensemble.select([id])[0]?.machine.node
+    return this.unreported.filter(
+      ({ destroyed, peer, remotePort }) =>
+        !destroyed && peer?.node === node && (remotePort === PORTS.quorum) === (side === 'leader'),
+    )
+  }
+
+  private packetsFor({ peer }: TcpSocket): Packet[] {
+    return (peer && this.inFlight.get(peer)) ?? []
+  }
+
+  private describeOutstanding(socket: TcpSocket, from: ServerId): string | undefined {
+    const { id } = this.context.server
+    if (socket.hasEnded || socket.isClosed) return `server ${id} has not reported that it has lost server ${from}`
+    const [first] = socket.peer?.isClosed === false ? this.packetsFor(socket) : []
+    return first && `server ${id} has not received the ${first.type} of server ${from}`
+  }
+
+  /** Forgets a connection, whose socket must be closed by now. */
+  private close(from: ServerId, side: ConnectionSide): void {
+    const link = this.links[side].get(from)
+    if (side === 'leader') this.endDial()
+    if (link === undefined) return
+    if (!link.socket.isClosed) this.context.report('HOST-4', `keeps its former connection to server ${from} open`)
+    link.end()
+    this.links[side].delete(from)
+  }
+
+  /** The shell may report any loss. If it has closed the connection itself, it causes a needless retry. */
+  private checkLoss(from: ServerId, side: ConnectionSide): void {
+    const { report, server } = this.context
+    const link = this.links[side].get(from)
+    const isReplaced = this.newSocketsOf(from, side).length > 0
+    if (link?.socket.hasEnded === false && !isReplaced && !(link.hasSentLog === true && server.isDamaged))
+      report('LIVE-4', `closes its connection to server ${from} without cause`)
+    this.close(from, side)
+  }
+
+  private send(link: Link | undefined, packets: readonly Packet[]): void {
+    if (link !== undefined) this.inFlight.get(link.socket)?.push(...packets)
+  }
+
+  private sendLog({ to, range }: Extract<ServerEffect, { readonly kind: 'SendLog' }>): void {
+    const link = this.links.learner.get(to)
+    if (link !== undefined) link.hasSentLog = true
+    for (const entry of entriesAfter(upTo(latest(this.context.promised).log, range.upTo), range.after))
+      this.send(link, [
+        { type: 'PROPOSAL', entry },
+        { type: 'COMMIT', zxid: entry.zxid },
+      ])
+  }
+
+  private receive(
+    { core }: HostStep,
+    { from, side, packet }: Extract<ServerEvent, { readonly kind: 'Received' }>,
+  ): void {
+    const { report } = this.context
+    const socket = this.links[side].get(from)?.socket
+    if (socket === undefined) return report('HOST-4', `reports a ${packet.type} of server ${from} without a connection`)
+    // A learner that does not read makes up its leader's PINGs (LIVE-3).
+    if (packet.type === 'PING' && side === 'leader' && socket.isPaused() && Zxids.equals(packet.zxid, Zxids.ZERO))
+      return
+    if (socket.peer === undefined || !this.inFlight.has(socket.peer)) return
+    const packets = this.packetsFor(socket)
+    const index = packets.findIndex((earlier) => side === 'leader' || !mayOvertake(packet, earlier))
+    const sent = packets[index]
+    const given = core[0]?.event
+    const isTranslated = given?.kind !== 'Received' || given.message.type === 'PING' || given.message.type === 'SNAP'
+    const seen = isTranslated ? packet : given.message
+    if (sent === undefined || !isSamePacket(sent, seen))
+      report(
+        'HOST-5',
+        `receives a ${packet.type} that is not the next packet of server ${from}: ${describeDifferences(summaryOf(sent), summaryOf(seen))}`,
+      )
+    packets.splice(0, index + 1, ...packets.slice(0, index).filter(({ type }) => type !== 'ACK'))
+  }
+}
+
+/**
+ * Returns whether a leader may handle a packet before an earlier one. An ACK replaces an earlier ACK of a proposal.
+ * Back-pressure holds requests back, and the revalidations of their sessions (SESS-8).
+ */
+const mayOvertake = (packet: Packet, earlier: Packet): boolean => {
+  if (earlier.type === 'ACK')
+    return packet.type === 'ACK' && earlier.zxid.counter > 0 && Zxids.isAfter(packet.zxid, earlier.zxid)
+  if (earlier.type !== 'REQUEST' && earlier.type !== 'REVALIDATE') return false
+  const sessionId = earlier.type === 'REQUEST' ? earlier.request.sessionId : earlier.sessionId
+  return packet.type !== 'REQUEST' && (packet.type !== 'REVALIDATE' || packet.sessionId !== sessionId)
+}
+
+type Seen = Packet | Extract<HostStep['core'][number]['event'], { readonly kind: 'Received' }>['message']
+
+const isSamePacket = (sent: Packet, seen: Seen): boolean =>
+  'entry' in sent && 'entry' in seen
+    ? sent.type === seen.type && isSameEntry(sent.entry, seen.entry)
+    : isSameValue(summaryOf(sent), summaryOf(seen))
+
+/** Replaces the large parts of a packet with values that identify them. */
+const summaryOf = (packet: Seen | undefined): unknown => {
+  if (packet === undefined) return undefined
+  if ('snapshot' in packet) return { ...packet, snapshot: [digestOf(packet.snapshot), packet.snapshot.sessions.size] }
+  return 'entry' in packet
+    ? { ...packet, entry: { zxid: packet.entry.zxid, bytes: packet.entry.transaction.bytes } }
+    : packet
+}

@@ -1,0 +1,74 @@
+/**
+ * Checks that each whole server is a host of the theorem. proofs/source/Ensemble/Statement.lean assumes seven rules, and
+ * HOST-1 to HOST-7 check each of them at the moment when a server could break it. README.md has the overview.
+ */
+import type { ServerId } from '../../../src/core/configuration.js'
+import type { Ensemble } from '../ensemble.js'
+import type { Node } from '../network.js'
+import type { HostHooks } from '../observe.js'
+import type { Server } from '../server.js'
+import { ClientCheck } from './clients.js'
+import type { InFlight } from './connections.js'
+import { ConnectionCheck } from './connections.js'
+import type { Context } from './context.js'
+import { Copies } from './copies.js'
+import { Logs } from './logs.js'
+import { NotificationCheck } from './notifications.js'
+import { Obligations } from './obligations.js'
+import { newDisk } from './promised-disk.js'
+import { checkRefinement } from './refinement.js'
+import { StepCheck } from './steps.js'
+import { StorageCheck } from './storage.js'
+import { TimerCheck } from './timers.js'
+
+/**
+ * Returns the hooks that check all servers of an ensemble.
+ * @param clients the machine of all clients
+ */
+export const checkContract = (ensemble: Ensemble, clients: Node): HostHooks => {
+  const shared = { ensemble, clients, logs: new Logs(), obligations: new Obligations(ensemble) }
+  const copies = new Copies(ensemble.schedule.seed)
+  const inFlight: InFlight = new WeakMap()
+  const notifications = new NotificationCheck(ensemble, shared.obligations)
+  const contextOf = (server: Server): Context => {
+    const report = (clause: string, what: string): void => ensemble.log.report(clause, `server ${server.id} ${what}`)
+    const context = { ...shared, server, report, promised: newDisk(shared.logs), isTampered: false }
+    server.machine.onOperation.add(() => copies.afterOperation(context))
+    return context
+  }
+  const contexts = new Map(ensemble.servers.map((server) => [server.id, contextOf(server)]))
+  const refinement = ensemble.schedule.checksRefinement === true ? checkRefinement(ensemble, contexts) : {}
+  const checkersOf = (context: Context): readonly HostHooks[] => [
+    notifications,
+    refinement,
+    new TimerCheck(context),
+    new ClientCheck(context),
+    // The history of another ensemble is not among the logs of this run.
+    ...(context.server.hasForeignData
+      ? []
+      : [new StorageCheck(context, copies), new StepCheck(context), new ConnectionCheck(context, inFlight)]),
+  ]
+  /** The checkers of each running process. */
+  const processes = new Map<ServerId, readonly HostHooks[]>()
+  const of = (id: ServerId): readonly HostHooks[] => {
+    const context = contexts.get(id)
+    if (!processes.has(id) && context !== undefined) processes.set(id, checkersOf(context))
+    return processes.get(id) ?? []
+  }
+  return {
+    opened: (id, socket) => of(id).forEach((each) => each.opened?.(id, socket)),
+    beforeEffects: (step) => of(step.id).forEach((each) => each.beforeEffects?.(step)),
+    beforeEffect: (id, effect) => of(id).forEach((each) => each.beforeEffect?.(id, effect)),
+    afterEffect: (id, effect) => of(id).forEach((each) => each.afterEffect?.(id, effect)),
+    stopped: (id) => {
+      processes.delete(id)
+      notifications.stopped(id)
+      shared.obligations.stopped(id)
+    },
+    damaged: (id) => {
+      const context = contexts.get(id)
+      if (context !== undefined) context.isTampered = true
+      refinement.damaged?.(id)
+    },
+  }
+}

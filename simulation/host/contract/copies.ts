@@ -1,0 +1,131 @@
+/**
+ * Recovers copies of a server's disk, as a power cut would leave it at this moment. A real power cut tests one moment per
+ * restart, and replication hides what it loses. A run tests about a hundred copies, and continues undisturbed.
+ */
+import { basename } from 'node:path'
+import { isLeft } from 'fp-ts/lib/Either.js'
+import * as Zxids from '../../../src/core/zxid.js'
+import { showError } from '../../../src/service/configuration/error.js'
+import { readStartConfiguration } from '../../../src/shell/configuration/read.js'
+import type { Host } from '../../../src/shell/host.js'
+import { openServerData } from '../../../src/shell/server/server-data.js'
+import { fileName, filesOf } from '../../../src/shell/storage/names.js'
+import type { Random } from '../../world/random.js'
+import { makeRandom, pick } from '../../world/random.js'
+import type { SimulatedDisk } from '../disk.js'
+import { keepSectors, keepSome, loseUnsynced } from '../disk.js'
+import { isDataFile, ZOO_CFG } from '../installation.js'
+import type { Context } from './context.js'
+import type { Recovered } from './promised-disk.js'
+import { findBrokenPromise } from './promised-disk.js'
+
+/** The n-th moment of a kind is tested with a chance of one in n times this number, so rare kinds get most copies. */
+const RARITY = { report: 1, operation: 6 }
+/** Operations are of the same kind if their numbers since the last report agree modulo this number. */
+const OPERATION_KINDS = 48
+
+export class Copies {
+  private readonly random: Random
+  /** The number of moments of each kind so far. */
+  private readonly counts = new Map<string, number>()
+  /** The number of each server's disk operations at its last report. */
+  private readonly reportedAt = new Map<Context, number>()
+
+  constructor(seed: number) {
+    this.random = makeRandom(~seed)
+  }
+
+  /** Call when storage has reported a write, or the recovered state, as durable. */
+  afterReport(context: Context, what: string): void {
+    this.reportedAt.set(context, context.server.machine.disk.operations())
+    if (this.isChosen(context, what, RARITY.report)) this.recover(context, `reports ${what} as durable`, 'unsynced')
+  }
+
+  /** Call after each disk operation. */
+  afterOperation(context: Context): void {
+    const { promised, server } = context
+    const number = (server.machine.disk.operations() - (this.reportedAt.get(context) ?? 0)) % OPERATION_KINDS
+    const work = promised.unsynced[0]?.write.kind ?? 'nothing'
+    const kind = `${work} ${promised.durable.loss === undefined} ${number}`
+    if (!this.isChosen(context, kind, RARITY.operation)) return
+    const cut = pick(this.random, ['unsynced', 'writes', 'writes', 'sectors', 'bit'] as const)
+    this.recover(context, `uses its disk with ${work} pending`, cut)
+  }
+
+  private isChosen({ isTampered, server }: Context, kind: string, rarity: number): boolean {
+    if (isTampered || server.needsOperator) return false
+    const count = (this.counts.get(kind) ?? 0) + 1
+    this.counts.set(kind, count)
+    return this.random.below(rarity * count) === 0
+  }
+
+  private recover(context: Context, moment: string, cut: keyof typeof CUTS): void {
+    const { ensemble, logs, promised, report, server } = context
+    const { loop, log } = ensemble
+    const copy = server.machine.disk.restart(CUTS[cut].survival(this.random.below(2 ** 32)))
+    const flipped = cut === 'bit' ? flipBit(copy, this.random) : undefined
+    const check = (result: Recovered | string): void => {
+      const isTorn = cut === 'sectors' && typeof result !== 'string' && result.durable.loss !== undefined
+      const harm =
+        flipped !== undefined || (isTorn && promised.durable.loss === undefined && log.excuse('tornWrite'))
+          ? 'Flaw'
+          : 'None'
+      const problem = typeof result === 'string' ? result : findBrokenPromise(logs, promised, result, harm)
+      const fault = `a power cut that ${CUTS[cut].effect}${flipped === undefined ? '' : `, and ${flipped}`}`
+      if (problem !== undefined) report('RECOVERABLE', `${moment}. After ${fault}, it would start with ${problem}`)
+    }
+    const host = server.machine.hostOf(loop.main)
+    loop.schedule(loop.main, 0, () => void startFrom(host, copy).then(check))
+  }
+}
+
+const CUTS = {
+  unsynced: { survival: () => loseUnsynced, effect: 'loses all unsynced changes' },
+  bit: { survival: () => loseUnsynced, effect: 'loses all unsynced changes' },
+  writes: { survival: keepSome, effect: 'keeps some unsynced changes' },
+  sectors: { survival: keepSectors, effect: 'keeps some unsynced sectors' },
+}
+
+/** Runs the start of a server on a disk, until it would open its ports. Returns its state, or why it refuses. */
+const startFrom = async (machine: Host, disk: SimulatedDisk): Promise<Recovered | string> => {
+  const done = (): Promise<void> => Promise.resolve()
+  const isFile = (path: string): boolean => disk.paths().includes(path)
+  const host: Host = {
+    ...machine,
+    lock: () => Promise.resolve({ check: done, release: done }),
+    files: {
+      ...disk,
+      readFile: (path) => (isFile(path) ? Promise.resolve(disk.read(path)) : machine.files.readFile('/missing')),
+      isDirectory: (path) => Promise.resolve(!isFile(path)),
+    },
+  }
+  const loaded = await readStartConfiguration(host, ZOO_CFG)
+  if (isLeft(loaded)) return `the error "${loaded.left.map(showError).join(' ')}"`
+  let error = ''
+  const ignore = (): void => undefined
+  const log = { info: ignore, warn: ignore, error: (text: string) => void (error = text) }
+  const data = await openServerData(host, loaded.right.configuration, log)
+  if (isLeft(data)) return `the error "${error}"`
+  await data.right.disk.close()
+  return data.right
+}
+
+/** Flips one bit of a data file, and describes that. The end of the newest log is hardest to tell from a torn write. */
+const flipBit = (disk: SimulatedDisk, random: Random): string | undefined => {
+  const paths = disk.paths().filter(isDataFile)
+  const newest =
+    filesOf(
+      'log',
+      paths.map((path) => basename(path)),
+    ).at(-1)?.zxid ?? Zxids.ZERO
+  const newestLog = paths.find((path) => basename(path) === fileName('log', newest))
+  const path = (random.below(2) === 0 ? newestLog : undefined) ?? paths[random.below(paths.length)] ?? ''
+  const bytes = disk.read(path).slice()
+  const length = bytes.findLastIndex((byte) => byte !== 0) + 1
+  if (length === 0) return undefined
+  const at = length - 1 - random.below(pick(random, [length, Math.min(length, 100)]))
+  const bit = random.below(8)
+  bytes[at] = (bytes[at] ?? 0) ^ (1 << bit)
+  disk.put(path, bytes)
+  return `a flip of bit ${bit} in byte ${at} of ${length} in ${basename(path)}`
+}

@@ -1,0 +1,108 @@
+/**
+ * Checks the election notifications of all servers. The theorem allows any notification, but a lost one delays an
+ * election, and a stale one can mislead an incomplete server (ELEC-10).
+ */
+import type { ServerId } from '../../../src/core/configuration.js'
+import type { Notification } from '../../../src/core/message.js'
+import type { ServerEffect } from '../../../src/server/effect.js'
+import { isSameValue } from '../../world/equality.js'
+import type { Ensemble } from '../ensemble.js'
+import { PORTS } from '../installation.js'
+import type { HostHooks, HostStep } from '../observe.js'
+import type { TcpSocket } from '../tcp-socket.js'
+import type { Obligations } from './obligations.js'
+
+interface Sent {
+  readonly from: ServerId
+  readonly to: ServerId
+  readonly notification: Notification
+  /** The time at which the sender adopted an epoch or stopped. It must not repeat the notification afterwards. */
+  staleAtMs: number
+  /** Ends the obligation to deliver the notification. */
+  readonly end: () => void
+}
+
+const isSame = (one: Notification, other: Notification): boolean =>
+  one.state === other.state && one.round === other.round && isSameValue(one.vote, other.vote)
+
+export class NotificationCheck implements HostHooks {
+  private readonly sent: Sent[] = []
+  /** The time at which each running server has started. */
+  private readonly startedAtMs = new Map<ServerId, number>()
+  private readonly sockets = new Map<ServerId, readonly TcpSocket[]>()
+
+  constructor(
+    private readonly ensemble: Ensemble,
+    private readonly obligations: Obligations,
+  ) {}
+
+  opened(id: ServerId, socket: TcpSocket): void {
+    if (socket.port === PORTS.election) this.sockets.set(id, [...this.openSockets(id), socket])
+  }
+
+  stopped(id: ServerId): void {
+    this.startedAtMs.delete(id)
+    this.sockets.delete(id)
+    this.makeStale(id)
+  }
+
+  beforeEffects({ id, event }: HostStep): void {
+    if (event.kind === 'Started') this.startedAtMs.set(id, this.ensemble.loop.nowMs)
+    if (event.kind === 'Notified') this.receive(event.from, id, event.notification)
+  }
+
+  beforeEffect(id: ServerId, effect: ServerEffect): void {
+    if (effect.kind === 'Notify') this.send(id, effect.to, effect.notification)
+    if (effect.kind === 'Persist' && effect.durable.kind === 'CurrentEpoch') this.makeStale(id)
+    if (effect.kind === 'ServiceChanged' && effect.service.kind !== 'NotServing') this.makeStale(id)
+  }
+
+  private openSockets(id: ServerId): readonly TcpSocket[] {
+    return this.sockets.get(id)?.filter(({ isClosed }) => !isClosed) ?? []
+  }
+
+  private makeStale(id: ServerId): void {
+    for (const each of this.sent) {
+      if (each.from !== id || each.staleAtMs < Infinity) continue
+      each.staleAtMs = this.ensemble.loop.nowMs
+      each.end()
+    }
+  }
+
+  /** The latest notification must arrive if the receiver runs, and if no link to it is broken or still being dialled. */
+  private send(from: ServerId, to: ServerId, notification: Notification): void {
+    const { ensemble, obligations } = this
+    const { nowMs } = ensemble.loop
+    const servers = ensemble.select([from, to])
+    const node = servers.find(({ id }) => id === to)?.machine.node
+    this.sent.findLast((each) => each.from === from && each.to === to)?.end()
+    const isReliable =
+      this.startedAtMs.has(to) &&
+      // A server ignores the votes for data without its ensemble's id (RECV-16).
+      ensemble.servers.every(({ isDamaged }) => !isDamaged) &&
+      this.openSockets(from).every(({ peer }) => peer !== undefined && (peer.node !== node || !peer.isClosed))
+    const end = obligations.add({
+      clause: 'NOTIFICATION',
+      servers,
+      outstanding: () =>
+        isReliable && obligations.health.link(from, to) < nowMs
+          ? `server ${to} has not received the last notification of server ${from}`
+          : void end(),
+      progress: () => this.openSockets(to).length,
+    })
+    this.sent.push({ from, to, notification, staleAtMs: Infinity, end })
+  }
+
+  /** Only the core sends votes of the state LOOKING, except for the last vote of a leader that stops (ELEC-14). */
+  private receive(from: ServerId, to: ServerId, notification: Notification): void {
+    const { ensemble } = this
+    const sent = this.sent.findLast(
+      (each) => each.from === from && each.to === to && isSame(each.notification, notification),
+    )
+    sent?.end()
+    const [sender] = ensemble.select([from])
+    if (notification.state !== 'LOOKING' || sender?.isStopping === true) return
+    if (sent === undefined || sent.staleAtMs < (this.startedAtMs.get(to) ?? 0) - 100)
+      ensemble.log.report('NOTIFICATION', `server ${to} receives a vote that is not a recent one of server ${from}`)
+  }
+}

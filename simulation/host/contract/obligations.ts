@@ -1,0 +1,78 @@
+/**
+ * Checks that the shell does not leave work undone. Computation takes no simulated time, so healthy servers that owe
+ * something must be using a disk or the network. If they do neither, they have lost a wake-up or a flush.
+ */
+import type { ServerId } from '../../../src/core/configuration.js'
+import type { Ensemble } from '../ensemble.js'
+import { USUAL_FACTOR } from '../event-loop.js'
+import type { HostHealth } from '../health.js'
+import { healthOf } from '../health.js'
+import type { Server } from '../server.js'
+
+/** A recurring kind of work, such as the messages of one connection. */
+export interface Obligation {
+  readonly clause: string
+  /** The servers that must take part. The obligation ends when one of them stops. */
+  readonly servers: readonly Server[]
+  /** Describes the work that is outstanding now, if there is any. */
+  readonly outstanding: () => string | undefined
+  /** Returns a number that changes whenever the work advances. Any disk operation of the servers counts too. */
+  readonly progress: () => number
+  /** Returns the time since which anything else that the work needs is healthy. */
+  readonly healthySinceMs?: () => number
+}
+
+/** The progress of outstanding work at the last check, and the time at which it last changed. */
+interface Wait {
+  progress: number | undefined
+  sinceMs: number
+}
+
+/** The period of the checks. It is well below the shortest heartbeat, which would hide a lost flush. */
+const PERIOD_MS = 40
+
+export class Obligations {
+  readonly health: HostHealth
+  private readonly all = new Map<Obligation, Wait>()
+  /** The time for an fsync and a round trip, and for many reads. */
+  private readonly limitMs: number
+
+  constructor(private readonly ensemble: Ensemble) {
+    const { loop, network, hardware } = ensemble
+    this.health = healthOf(ensemble)
+    this.limitMs = PERIOD_MS + USUAL_FACTOR * (hardware.syncMs + 2 * network.latencyMs)
+    const checkAll = (): void => {
+      for (const [obligation, wait] of this.all) this.check(obligation, wait)
+      loop.schedule(loop.main, PERIOD_MS, checkAll)
+    }
+    checkAll()
+  }
+
+  /** Returns a function that ends the obligation. */
+  add(obligation: Obligation): () => void {
+    this.all.set(obligation, { progress: undefined, sinceMs: 0 })
+    return () => void this.all.delete(obligation)
+  }
+
+  stopped(id: ServerId): void {
+    for (const each of this.all.keys()) if (each.servers.some((server) => server.id === id)) this.all.delete(each)
+  }
+
+  private check(obligation: Obligation, wait: Wait): void {
+    const { log, loop } = this.ensemble
+    const { clause, outstanding, servers } = obligation
+    const work = outstanding()
+    const operations = servers.reduce((sum, { machine }) => sum + machine.operations, 0)
+    const progress = work === undefined ? undefined : operations + obligation.progress()
+    if (progress === undefined || progress !== wait.progress)
+      return void Object.assign(wait, { progress, sinceMs: loop.nowMs })
+    const idleMs = Math.round(loop.nowMs - Math.max(wait.sinceMs, this.healthySinceMs(obligation)))
+    if (idleMs > this.limitMs) log.report(clause, `${work}, although it has been idle for ${idleMs} ms`)
+  }
+
+  private healthySinceMs({ servers, healthySinceMs }: Obligation): number {
+    const { disk, link, process } = this.health
+    const timesMs = servers.flatMap(({ id }) => [process(id), disk(id), ...servers.map((other) => link(id, other.id))])
+    return Math.max(...timesMs, healthySinceMs?.() ?? 0)
+  }
+}

@@ -1,0 +1,143 @@
+/** What the storage of one server has promised, and the disks that a crash may therefore leave (rules 1 and 3). */
+import type { Durable, DurableState, Loss, Token } from '../../../src/core/effect.js'
+import * as Sequences from '../../../src/core/sequence.js'
+import type { Zxid } from '../../../src/core/zxid.js'
+import * as Zxids from '../../../src/core/zxid.js'
+import type { Database } from '../../../src/service/database.js'
+import type { Transaction } from '../../../src/service/transaction.js'
+import type { Log, Logs } from './logs.js'
+import { entriesAfter, isPrefix, isStateOf, upTo } from './logs.js'
+
+type Write = Durable<Transaction>
+
+/** The content of a disk, as in the theorem, with the two fields that the theorem does not cover. */
+export interface Disk {
+  readonly acceptedEpoch: number
+  readonly currentEpoch: number
+  readonly log: Log
+  readonly loss: Loss | undefined
+  readonly configurationVersion: Zxid
+}
+
+/** The value is immutable, so a check can finish after the server has moved on. */
+export interface PromisedDisk {
+  /** The disk after the writes that storage has reported as durable. */
+  readonly durable: Disk
+  /** The other writes, oldest first, each with the disk after it. */
+  readonly unsynced: readonly { readonly token: Token; readonly write: Write; readonly disk: Disk }[]
+}
+
+/** The state with which a server starts. */
+export interface Recovered {
+  readonly durable: DurableState<Transaction>
+  readonly database: Database
+}
+
+/** Returns the disk of a new server. It cannot know that it has lost nothing. */
+export const newDisk = ({ empty }: Logs): PromisedDisk => ({
+  durable: { acceptedEpoch: 0, currentEpoch: 0, log: empty, loss: { kind: 'Empty' }, configurationVersion: Zxids.ZERO },
+  unsynced: [],
+})
+
+/** Returns the disk as it will be once all writes are durable. */
+export const latest = ({ durable, unsynced }: PromisedDisk): Disk => unsynced.at(-1)?.disk ?? durable
+
+/** Returns the disk after a write, or undefined if the write contradicts another log. */
+export const afterWrite = (logs: Logs, disk: Disk, write: Write): Disk | undefined => {
+  const withLog = (log: Log | undefined): Disk | undefined => log && { ...disk, log }
+  switch (write.kind) {
+    case 'AcceptedEpoch':
+      return { ...disk, acceptedEpoch: write.epoch }
+    case 'CurrentEpoch':
+      return { ...disk, currentEpoch: write.epoch, loss: undefined }
+    case 'Configuration':
+      return { ...disk, configurationVersion: write.configuration.version }
+    case 'Append':
+      return withLog(logs.extendAll(disk.log, write.entries))
+    case 'Truncate':
+      return withLog(upTo(disk.log, write.zxid))
+    case 'Snapshot':
+      return withLog(logs.extendAll(logs.endingAt(write.zxid), write.entries))
+  }
+}
+
+/** Returns the disk that recovery has found, or undefined if no server has written such a log. */
+export const diskOf = (logs: Logs, { durable }: Recovered): Disk | undefined => {
+  const { acceptedEpoch, currentEpoch, base, configuration, entries, loss } = durable
+  const all = Sequences.toArray(entries)
+  const log = logs.endingAt(all.at(-1)?.zxid ?? base) && logs.extendAll(logs.endingAt(base), all)
+  return log && { acceptedEpoch, currentEpoch, log, loss, configurationVersion: configuration?.version ?? Zxids.ZERO }
+}
+
+/** Returns the unsynced writes that lead to the disk, or undefined if none do. The last one may have been interrupted. */
+export const survivingWrites = ({ durable, unsynced }: PromisedDisk, found: Disk): readonly Write[] | undefined => {
+  const writes: Write[] = []
+  let before = durable
+  for (const { write, disk } of unsynced) {
+    if (isSameDisk(before, found)) return writes
+    const part = isSameDisk({ ...before, log: found.log }, found) && partOf(write, before.log, disk.log, found.log)
+    if (part) return [...writes, part]
+    writes.push(write)
+    before = disk
+  }
+  return isSameDisk(before, found) ? writes : undefined
+}
+
+/** A crash may interrupt an append or a truncation, but it leaves no gap. */
+const partOf = (write: Write, before: Log, after: Log, found: Log): Write | undefined => {
+  if (write.kind === 'Append' && isPrefix(before, found) && isPrefix(found, after))
+    return { kind: 'Append', entries: entriesAfter(found, before.zxid) }
+  if (write.kind === 'Truncate' && isPrefix(after, found) && isPrefix(found, before))
+    return { kind: 'Truncate', zxid: found.zxid }
+  return undefined
+}
+
+/** The server also records a configuration by itself, so recovery may find a newer one. */
+const isSameDisk = (promised: Disk, found: Disk): boolean =>
+  promised.acceptedEpoch === found.acceptedEpoch &&
+  promised.currentEpoch === found.currentEpoch &&
+  promised.log === found.log &&
+  !Zxids.isAfter(promised.configurationVersion, found.configurationVersion) &&
+  coversLoss(promised.loss, found.loss)
+
+/** A server must report its loss at every start, and never as smaller than before. */
+const coversLoss = (promised: Loss | undefined, found: Loss | undefined): boolean => {
+  if (promised === undefined || found === undefined) return promised === found
+  if (promised.kind === 'Empty' || found.kind === 'Unknown') return true
+  return promised.kind === 'Bounded' && found.kind === 'Bounded' && !Zxids.isAfter(promised.upTo, found.upTo)
+}
+
+/**
+ * What has happened to the files apart from a crash. After a `Flaw` in one file, recovery may admit a loss, but keeps its
+ * promised epoch. After any other `Damage`, it may have lost that too.
+ */
+export type Harm = 'None' | 'Flaw' | 'Damage'
+
+/** Describes how the recovered state breaks the promise, or returns undefined. */
+export const findBrokenPromise = (
+  logs: Logs,
+  promised: PromisedDisk,
+  recovered: Recovered,
+  harm: Harm,
+): string | undefined => {
+  const found = diskOf(logs, recovered)
+  if (found === undefined) return 'a log that no server has written'
+  const { base, delivered = 0, entries } = recovered.durable
+  const applied = upTo(found.log, Sequences.at(entries, delivered - 1)?.zxid ?? base)
+  const label = Zxids.show(applied.zxid)
+  if (!logs.isDelivered(applied)) return `a state machine at ${label}, which no server has delivered`
+  if (!isStateOf(recovered.database, applied)) return `a state machine that is not the result of the log up to ${label}`
+  const keepsEpoch = found.acceptedEpoch >= promised.durable.acceptedEpoch
+  if (found.loss !== undefined && (harm === 'Damage' || (harm === 'Flaw' && keepsEpoch))) return undefined
+  if (survivingWrites(promised, found) !== undefined) return undefined
+  const pending = promised.unsynced.length === 0 ? '' : `, and its pending writes lead to ${show(latest(promised))}`
+  return `${show(found)}, although storage has reported ${show(promised.durable)} as durable${pending}`
+}
+
+const show = ({ acceptedEpoch, currentEpoch, log, loss, configurationVersion }: Disk): string => {
+  const bound = loss?.kind === 'Bounded' ? ` by ${Zxids.show(loss.upTo)}` : ''
+  return (
+    `(acceptedEpoch ${acceptedEpoch}, currentEpoch ${currentEpoch}, last zxid ${Zxids.show(log.zxid)}, ` +
+    `configuration ${Zxids.show(configurationVersion)}, loss ${loss?.kind ?? 'none'}${bound})`
+  )
+}

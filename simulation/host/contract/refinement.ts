@@ -1,0 +1,72 @@
+/**
+ * Passes the steps of whole servers to the world's refinement checker. The check ends at the first damage, because the
+ * specification knows only losses of a whole disk or of its end.
+ */
+import type { ServerId } from '../../../src/core/configuration.js'
+import type { DurableState } from '../../../src/core/effect.js'
+import * as Sequences from '../../../src/core/sequence.js'
+import type { Transaction } from '../../../src/service/transaction.js'
+import type { CoreHooks } from '../../refinement/core-hooks.js'
+import { fromServers } from '../../refinement/core-hooks.js'
+import { coreRefinement, FULL_CHECK_INTERVAL } from '../../refinement/refinement.js'
+import { isSameTransaction } from '../../world/equality.js'
+import type { Ensemble } from '../ensemble.js'
+import type { HostHooks, HostStep } from '../observe.js'
+import type { Context } from './context.js'
+import { diskOf, survivingWrites } from './promised-disk.js'
+
+/** Returns the hooks. They must run before the `StorageCheck`, which forgets the writes that they report. */
+export const checkRefinement = (ensemble: Ensemble, contexts: ReadonlyMap<ServerId, Context>): HostHooks => {
+  let core: CoreHooks<Transaction> | undefined
+  let isOver = false
+  const started = new Set<ServerId>()
+  const hooks = fromServers(() => (isOver ? undefined : core))
+
+  /** Only the next start shows which writes have survived a crash, so the checker learns of the crash then. */
+  const restart = ({ logs, promised, server: { id } }: Context, event: Started): void => {
+    const found = diskOf(logs, event)
+    const survivors = found && survivingWrites(promised, found)
+    isOver ||= survivors === undefined
+    for (const write of survivors ?? []) hooks.stored?.(id, write)
+    if (started.has(id)) hooks.stopped?.(id)
+    started.add(id)
+    hooks.started?.(id, { ...event, durable: asSpecified(event.durable) })
+  }
+
+  return {
+    beforeEffects: (step) => {
+      const { config, event, id } = step
+      const context = contexts.get(id)
+      if (isOver || context === undefined) return
+      core ??= startRefinement(ensemble, config.core)
+      if (event.kind === 'Started') restart(context, event)
+      if (event.kind === 'Persisted')
+        for (const { token, write } of context.promised.unsynced) if (token <= event.token) hooks.stored?.(id, write)
+      if (started.has(id)) hooks.beforeEffects?.(step)
+    },
+    beforeEffect: (id, effect) => hooks.beforeEffect?.(id, effect),
+    damaged: () => (isOver = true),
+  }
+}
+
+type Started = Extract<HostStep['event'], { readonly kind: 'Started' }>
+
+const startRefinement = ({ log, membership, servers }: Ensemble, config: HostStep['config']['core']) =>
+  coreRefinement({ fullCheckInterval: FULL_CHECK_INTERVAL })({
+    voters: membership.voters,
+    observers: servers.map(({ id }) => id).filter((id) => !membership.voters.includes(id)),
+    report: (clause, what) => log.report(clause, what),
+    isSame: isSameTransaction,
+    ...(config.reconfiguration === 'Enabled' && { configuration: config.ensemble }),
+  })
+
+/**
+ * To the specification, the entries that recovery has applied are part of the snapshot. A new disk is complete there,
+ * although its server cannot know that.
+ */
+const asSpecified = ({ delivered = 0, ...durable }: DurableState<Transaction>): DurableState<Transaction> => ({
+  ...durable,
+  base: Sequences.at(durable.entries, delivered - 1)?.zxid ?? durable.base,
+  entries: Sequences.drop(delivered)(durable.entries),
+  loss: undefined,
+})

@@ -1,0 +1,122 @@
+/** Checks that one process executes all effects in order (rule 2), and applies exactly what is delivered (rule 6). */
+import type { Effect } from '../../../src/core/effect.js'
+import * as Sequences from '../../../src/core/sequence.js'
+import * as Zxids from '../../../src/core/zxid.js'
+import type { ServerEffect } from '../../../src/server/effect.js'
+import type { Transaction } from '../../../src/service/transaction.js'
+import { isCorePacket } from '../../world/machines/node.js'
+import type { CoreStep, HostHooks, HostStep } from '../observe.js'
+import type { Context } from './context.js'
+import type { Log } from './logs.js'
+import { isStateOf, upTo } from './logs.js'
+
+type AnyEffect = Effect<Transaction> | ServerEffect
+
+/** Returns the disk or the connection on which the order of an effect matters. PINGs are exempt. */
+const channelOf = (effect: AnyEffect): string | undefined => {
+  if (effect.kind === 'Persist') return 'its disk'
+  if (effect.kind === 'SendLog') return `learner ${effect.to}`
+  if (effect.kind === 'Disconnect') return `${effect.side} ${effect.from}`
+  if (effect.kind !== 'Send') return undefined
+  const isEssential =
+    'packet' in effect ? isCorePacket(effect.packet) && effect.packet.type !== 'PING' : effect.message.type !== 'PING'
+  return isEssential ? `${effect.side} ${effect.to}` : undefined
+}
+
+export class StepCheck implements HostHooks {
+  private last: HostStep | undefined
+  /** The number of effects of the last step that the shell has executed. */
+  private executed = 0
+  /** The entries that the core has delivered. The server may apply them later. */
+  private delivered: Log
+  /** For each channel, the effects of the core that the server has postponed, with the entries delivered before each. */
+  private readonly postponed = new Map<string, { readonly effect: Effect<Transaction>; readonly delivered: Log }[]>()
+
+  constructor(private readonly context: Context) {
+    this.delivered = context.logs.empty
+  }
+
+  beforeEffects(step: HostStep): void {
+    const { last, context } = this
+    if (last !== undefined && (step.before !== last.after || step.config !== last.config))
+      context.report('HOST-2', 'takes a step from another state or configuration than that of its last step')
+    if (this.executed < (last?.effects.length ?? 0))
+      context.report('HOST-2', `takes a step before it has executed ${last?.effects[this.executed]?.kind}`)
+    this.last = step
+    this.executed = 0
+    for (const each of step.core) this.follow(each)
+    for (const effect of step.effects) this.match(effect)
+    this.checkStateMachine(step)
+  }
+
+  beforeEffect(_: number, effect: ServerEffect): void {
+    if (effect !== this.last?.effects[this.executed++])
+      this.context.report('HOST-2', `executes ${effect.kind} out of order`)
+  }
+
+  /** Records the effects of one step of the core. */
+  private follow({ event, effects }: CoreStep): void {
+    const { logs } = this.context
+    if (event.kind === 'Connected' || event.kind === 'Disconnected')
+      this.postponed.delete(`${event.side} ${event.from}`)
+    if (event.kind === 'Started') {
+      const { base, delivered = 0, entries } = event.durable
+      this.deliver(logs.endingAt(Sequences.at(entries, delivered - 1)?.zxid ?? base))
+    }
+    for (const effect of effects) {
+      if (effect.kind === 'Deliver') this.deliver(logs.extend(this.delivered, effect.entry))
+      if (effect.kind === 'InstallSnapshot') this.deliver(logs.endingAt(effect.zxid))
+      const channel = channelOf(effect)
+      if (channel === undefined) continue
+      const queue = this.postponed.get(channel) ?? []
+      queue.push({ effect, delivered: this.delivered })
+      this.postponed.set(channel, queue)
+    }
+  }
+
+  /** Checks the conclusion of the theorem: of any two delivered logs, one is a prefix of the other. */
+  private deliver(log: Log | undefined): void {
+    const { logs, report } = this.context
+    if (log === undefined || !logs.deliver(log))
+      return report(
+        'TOTAL-ORDER',
+        `delivers a history that conflicts with another after ${Zxids.show(this.delivered.zxid)}`,
+      )
+    this.delivered = log
+  }
+
+  /** Checks that an effect of the server is the oldest one of the core on its channel. Closing drops the older ones. */
+  private match(actual: ServerEffect): void {
+    const channel = channelOf(actual)
+    if (channel === undefined) return
+    const queue = this.postponed.get(channel) ?? []
+    if (actual.kind === 'Disconnect')
+      return void queue.splice(0, queue.findIndex(({ effect }) => effect === actual) + 1)
+    const next = queue.shift()
+    if (next === undefined || !isExecutionOf(actual, next.effect, next.delivered))
+      this.context.report('HOST-2', `executes a ${actual.kind} for ${channel} that is not the next one of its core`)
+  }
+
+  private checkStateMachine({ before, after }: HostStep): void {
+    const { report } = this.context
+    const { database, deferred } = after
+    const isCaughtUp = Sequences.isEmpty(deferred)
+    for (const [channel, [first]] of isCaughtUp ? this.postponed : [])
+      if (first !== undefined) report('HOST-2', `omits a ${first.effect.kind} of its core for ${channel}`)
+    const applied = isCaughtUp ? this.delivered : upTo(this.delivered, database.lastProcessed)
+    const isUnchanged = database === before.database && Zxids.equals(database.lastProcessed, applied.zxid)
+    if (!isUnchanged && !isStateOf(database, applied))
+      report('HOST-6', `has a state machine that is not the result of its deliveries up to ${Zxids.show(applied.zxid)}`)
+  }
+}
+
+/** A SNAP must carry the state of the entries that the core had delivered when it sent the message. */
+const isExecutionOf = (actual: ServerEffect, expected: Effect<Transaction>, delivered: Log): boolean => {
+  if (actual.kind === 'Persist')
+    return expected.kind === 'Persist' && actual.durable === expected.durable && actual.token === expected.token
+  if (actual.kind !== 'Send' || expected.kind !== 'Send') return actual === expected
+  const { packet } = actual
+  return packet.type === 'SNAP'
+    ? expected.message.type === 'SNAP' && isStateOf(packet.snapshot, delivered)
+    : packet === expected.message
+}

@@ -1,0 +1,129 @@
+/** Checks what one process reports about its disk: at its start (rule 1), after writes (rule 3) and searches (rule 7). */
+import { basename } from 'node:path'
+import type { Token } from '../../../src/core/effect.js'
+import type { Zxid } from '../../../src/core/zxid.js'
+import * as Zxids from '../../../src/core/zxid.js'
+import type { ServerEffect } from '../../../src/server/effect.js'
+import type { ServerEvent } from '../../../src/server/event.js'
+import { filesOf } from '../../../src/shell/storage/names.js'
+import { superblockOf } from '../damage.js'
+import type { HostHooks, HostStep } from '../observe.js'
+import type { Context } from './context.js'
+import type { Copies } from './copies.js'
+import { entriesAfter, upTo } from './logs.js'
+import type { Recovered } from './promised-disk.js'
+import { afterWrite, diskOf, findBrokenPromise, latest } from './promised-disk.js'
+
+type Search = Extract<ServerEffect, { readonly kind: 'SeekLog' }>
+
+/** docs/data-directory.md: "The server records a write within a second of learning that it is committed." */
+const RECORD_LIMIT_MS = 1000
+
+export class StorageCheck implements HostHooks {
+  /** The log on disk has every entry after this zxid, unless a purge has deleted it. */
+  private wholeSince = Zxids.ZERO
+  private readonly searches: { readonly search: Search; readonly sinceMs: number }[] = []
+  /** A zxid that the server has applied while it served, and that the superblock may lack. */
+  private unrecorded: { readonly zxid: Zxid; readonly sinceMs: number } | undefined
+  private responses = 0
+  private hasStarted = false
+
+  constructor(
+    private readonly context: Context,
+    private readonly copies: Copies,
+  ) {
+    const { obligations, server } = context
+    const shared = { servers: [server], progress: () => this.responses }
+    obligations.add({ ...shared, clause: 'HOST-3', outstanding: () => this.describeUnreported() })
+    obligations.add({ ...shared, clause: 'RECV-15', outstanding: () => this.describeUnrecorded() })
+  }
+
+  beforeEffects({ event, before, after }: HostStep): void {
+    if (event.kind === 'Started') this.start(event)
+    if (event.kind === 'Persisted') this.complete(event.token)
+    if (event.kind === 'LogSought') this.checkSearch(event)
+    if (after.service.kind !== 'NotServing' && after.database !== before.database)
+      this.unrecorded ??= { zxid: after.database.lastProcessed, sinceMs: this.context.ensemble.loop.nowMs }
+  }
+
+  beforeEffect(_: number, effect: ServerEffect): void {
+    const { ensemble, logs, promised, report } = this.context
+    if (effect.kind === 'SeekLog') this.searches.push({ search: effect, sinceMs: ensemble.loop.nowMs })
+    if (effect.kind !== 'Persist') return
+    const { durable: write, token } = effect
+    const disk = afterWrite(logs, latest(promised), write)
+    if (disk === undefined) return report('HOST-3', `writes a log that contradicts an earlier one (${write.kind})`)
+    this.context.promised = { ...promised, unsynced: [...promised.unsynced, { token, write, disk }] }
+    if (write.kind === 'Snapshot') this.wholeSince = write.zxid
+  }
+
+  private start(recovered: Recovered): void {
+    const { context } = this
+    const { isTampered, logs, promised } = context
+    const problem = findBrokenPromise(logs, promised, recovered, isTampered ? 'Damage' : 'None')
+    if (problem !== undefined) context.report('HOST-1', `starts with ${problem}`)
+    context.promised = { durable: diskOf(logs, recovered) ?? promised.durable, unsynced: [] }
+    context.isTampered = false
+    this.wholeSince = recovered.durable.base
+    this.hasStarted = true
+    this.copies.afterReport(context, `its ${isTampered ? 'damaged ' : ''}state at the start`)
+  }
+
+  private complete(token: Token): void {
+    const { unsynced } = this.context.promised
+    const index = unsynced.findIndex((each) => each.token === token)
+    const last = unsynced[index]
+    if (last === undefined) return this.context.report('HOST-3', `reports write ${token}, which is not pending`)
+    this.context.promised = { durable: last.disk, unsynced: unsynced.slice(index + 1) }
+    this.responses += 1
+    this.copies.afterReport(
+      this.context,
+      `${last.write.kind}${index + 1 < unsynced.length ? ', but not a later write,' : ''}`,
+    )
+  }
+
+  /** A wrong "yes" is unsafe. A wrong "no" costs a snapshot. */
+  private checkSearch({ found, learner, range }: Extract<ServerEvent, { readonly kind: 'LogSought' }>): void {
+    const { isTampered, obligations, promised, report, server } = this.context
+    const index = this.searches.findIndex(({ search }) => search.learner === learner && search.range === range)
+    const [request] = index < 0 ? [] : this.searches.splice(index, 1)
+    if (request === undefined) return report('HOST-7', `answers a search for server ${learner} that is not pending`)
+    this.responses += 1
+    const log = upTo(latest(promised).log, range.upTo)
+    const hasStart = Zxids.equals(upTo(log, range.after).zxid, range.after)
+    const count = entriesAfter(log, range.after).length
+    const { most } = request.search
+    const isCutShort = found.transactions > most.transactions || found.share > most.share
+    const what = `its log from ${Zxids.show(range.after)} to ${Zxids.show(range.upTo)}`
+    if (found.isWhole && (!hasStart || (found.transactions !== count && !isCutShort)))
+      report('HOST-7', `claims ${found.transactions} transactions in ${what}, which is not its history`)
+    const isHealthy =
+      Math.max(obligations.health.disk(server.id), obligations.health.process(server.id)) < request.sinceMs
+    if (!found.isWhole && hasStart && isHealthy && !isTampered && !server.isDamaged && this.isLogged(range.after))
+      report('SYNC-4', `does not find ${what}, so server ${learner} needlessly gets a snapshot`)
+  }
+
+  private isLogged(zxid: Zxid): boolean {
+    const [oldest] = filesOf(
+      'log',
+      this.context.server.machine.disk.paths().map((path) => basename(path)),
+    )
+    return Zxids.isAfter(zxid, this.wholeSince) && oldest !== undefined && !Zxids.isAfter(oldest.zxid, zxid)
+  }
+
+  private describeUnreported(): string | undefined {
+    const { promised, server } = this.context
+    const kind = this.searches[0]?.search.kind ?? (this.hasStarted ? promised.unsynced[0]?.write.kind : undefined)
+    return kind && `server ${server.id} has not reported the result of its ${kind}`
+  }
+
+  private describeUnrecorded(): string | undefined {
+    const { ensemble, isTampered, server } = this.context
+    const { unrecorded } = this
+    if (unrecorded === undefined || ensemble.loop.nowMs < unrecorded.sinceMs + RECORD_LIMIT_MS) return undefined
+    if (!isTampered && Zxids.isBefore(superblockOf(server.machine.disk)?.committed ?? Zxids.ZERO, unrecorded.zxid))
+      return `server ${server.id} has not recorded within a second that ${Zxids.show(unrecorded.zxid)} is committed`
+    this.unrecorded = undefined
+    return undefined
+  }
+}
