@@ -37,7 +37,8 @@ export const hostSchedules = ({ voters, observers, faults }: HostConstraints): f
     setups(voters, observers, enabled).chain((setup) =>
       casts(setup, enabled)
         .chain((cast) => absences(cast).chain((each) => all([firstWrite, each.map((absent) => round(cast, absent))])))
-        .map((commands) => ({ ...setup, commands: commands.filter((command) => isEnabled(command, enabled)) })),
+        .map((commands) => commands.filter((command) => isEnabled(command, enabled)))
+        .map((commands) => ({ ...setup, commands: setup.checksRefinement ? commands.map(withFewWrites) : commands })),
     ),
   )
 
@@ -47,6 +48,10 @@ type Enabled = ReadonlySet<AnyFault>
 
 const isEnabled = (command: HostCommand, enabled: Enabled): boolean =>
   faultsOf(command).every((name) => enabled.has(name))
+
+/** Refinement is slow on long logs. */
+const withFewWrites = (command: HostCommand): HostCommand =>
+  'count' in command ? { ...command, count: Math.min(command.count, 2) } : command
 
 /** Most runs need these faults to stop servers, or to make use of the other faults. */
 const COMMON: readonly AnyFault[] = [
@@ -134,6 +139,8 @@ const setups = (voters: number | undefined, observers: number, enabled: Enabled)
     [{}, { networkMicros: 100 }, { networkMicros: 5000 }],
     [{}, { syncMicros: 200 }, { syncMicros: 10_000 }],
     [{}, {}, {}, { memoryKiB: 16_384 }],
+    // Damage ends the check of refinement. About one schedule in 25 has that check.
+    DAMAGE.some((name) => enabled.has(name) && !COMMON.includes(name)) ? [{}] : [{}, {}, { checksRefinement: true }],
   ]
   const required = objects(
     { level: 'host' },

@@ -13,6 +13,7 @@ import { describeDifferences } from '../../world/differences.js'
 import { isSameValue } from '../../world/equality.js'
 import { PORTS } from '../installation.js'
 import type { HostHooks, HostStep } from '../observe.js'
+import type { Server } from '../server.js'
 import type { TcpSocket } from '../tcp-socket.js'
 import type { Context } from './context.js'
 import { entriesAfter, isSameEntry, upTo } from './logs.js'
@@ -24,7 +25,7 @@ export type InFlight = WeakMap<TcpSocket, Packet[]>
 /** A connection that the server knows. */
 interface Link {
   readonly socket: TcpSocket
-  readonly end: () => void
+  readonly ends: readonly (() => void)[]
   /** Set once the server has streamed its log, which fails if a purge or damage interferes. */
   hasSentLog?: true
 }
@@ -76,7 +77,7 @@ export class ConnectionCheck implements HostHooks {
   }
 
   private connect(from: ServerId, side: ConnectionSide): void {
-    const { ensemble, obligations, report, server } = this.context
+    const { ensemble, report } = this.context
     const [other] = ensemble.select([from])
     // A leader reports a connection when it has read the first packet.
     const [socket] = this.newSocketsOf(from, side).toSorted((one, another) => another.bytesRead - one.bytesRead)
@@ -86,13 +87,25 @@ export class ConnectionCheck implements HostHooks {
     this.close(from, side)
     this.unreported = this.unreported.filter((each) => each !== socket)
     this.inFlight.set(socket, [])
-    const end = obligations.add({
-      clause: 'HOST-5',
-      servers: [server, other],
-      outstanding: () => this.describeOutstanding(socket, from),
-      progress: () => socket.bytesRead + this.packetsFor(socket).length,
-    })
-    this.links[side].set(from, { socket, end })
+    this.links[side].set(from, { socket, ends: this.oblige(socket, other) })
+  }
+
+  /** The shell must report each packet, and the end of the connection. Returns the functions that end these duties. */
+  private oblige(socket: TcpSocket, other: Server): Link['ends'] {
+    const { obligations, server } = this.context
+    const progress = (): number => socket.bytesRead + this.packetsFor(socket).length
+    const describePacket = (): string | undefined => {
+      const [first] = socket.peer?.isClosed === false ? this.packetsFor(socket) : []
+      return first && `server ${server.id} has not received the ${first.type} of server ${other.id}`
+    }
+    const describeEnd = (): string | undefined =>
+      socket.hasEnded || socket.isClosed
+        ? `server ${server.id} has not reported the loss of server ${other.id}`
+        : undefined
+    return [
+      obligations.add({ clause: 'HOST-5', servers: [server, other], outstanding: describePacket, progress }),
+      obligations.add({ clause: 'HOST-4', servers: [server], outstanding: describeEnd, progress }),
+    ]
   }
 
   /** Returns the open and unreported sockets whose other end is this server, in this role. */
@@ -108,20 +121,13 @@ export class ConnectionCheck implements HostHooks {
     return (peer && this.inFlight.get(peer)) ?? []
   }
 
-  private describeOutstanding(socket: TcpSocket, from: ServerId): string | undefined {
-    const { id } = this.context.server
-    if (socket.hasEnded || socket.isClosed) return `server ${id} has not reported that it has lost server ${from}`
-    const [first] = socket.peer?.isClosed === false ? this.packetsFor(socket) : []
-    return first && `server ${id} has not received the ${first.type} of server ${from}`
-  }
-
   /** Forgets a connection, whose socket must be closed by now. */
   private close(from: ServerId, side: ConnectionSide): void {
     const link = this.links[side].get(from)
     if (side === 'leader') this.endDial()
     if (link === undefined) return
     if (!link.socket.isClosed) this.context.report('HOST-4', `keeps its former connection to server ${from} open`)
-    link.end()
+    for (const end of link.ends) end()
     this.links[side].delete(from)
   }
 

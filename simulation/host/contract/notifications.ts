@@ -79,7 +79,7 @@ export class NotificationCheck implements HostHooks {
     const isReliable =
       this.startedAtMs.has(to) &&
       // A server ignores the votes for data without its ensemble's id (RECV-16).
-      ensemble.servers.every(({ isDamaged }) => !isDamaged) &&
+      ensemble.servers.every(({ hasServed, id, isDamaged }) => !isDamaged && (hasServed || id !== from)) &&
       this.openSockets(from).every(({ peer }) => peer !== undefined && (peer.node !== node || !peer.isClosed))
     const end = obligations.add({
       clause: 'NOTIFICATION',

@@ -15,10 +15,14 @@ import type { HostHooks, HostStep } from '../observe.js'
 import type { Context } from './context.js'
 import { diskOf, survivingWrites } from './promised-disk.js'
 
+/** The cost of a step grows with the logs, so the check ends after this many reports of durability. */
+const MAX_WRITES = 400
+
 /** Returns the hooks. They must run before the `StorageCheck`, which forgets the writes that they report. */
 export const checkRefinement = (ensemble: Ensemble, contexts: ReadonlyMap<ServerId, Context>): HostHooks => {
   let core: CoreHooks<Transaction> | undefined
   let isOver = false
+  let writes = 0
   const started = new Set<ServerId>()
   const hooks = fromServers(() => (isOver ? undefined : core))
 
@@ -30,13 +34,16 @@ export const checkRefinement = (ensemble: Ensemble, contexts: ReadonlyMap<Server
     for (const write of survivors ?? []) hooks.stored?.(id, write)
     if (started.has(id)) hooks.stopped?.(id)
     started.add(id)
-    hooks.started?.(id, { ...event, durable: asSpecified(event.durable) })
+    // The first voters are complete in the specification, although they cannot know that.
+    const loss = id <= ensemble.schedule.voters ? undefined : event.durable.loss
+    hooks.started?.(id, { ...event, durable: { ...withoutDelivered(event.durable), loss } })
   }
 
   return {
     beforeEffects: (step) => {
       const { config, event, id } = step
       const context = contexts.get(id)
+      if (event.kind === 'Persisted') isOver ||= (writes += 1) > MAX_WRITES
       if (isOver || context === undefined) return
       core ??= startRefinement(ensemble, config.core)
       if (event.kind === 'Started') restart(context, event)
@@ -60,13 +67,9 @@ const startRefinement = ({ log, membership, servers }: Ensemble, config: HostSte
     ...(config.reconfiguration === 'Enabled' && { configuration: config.ensemble }),
   })
 
-/**
- * To the specification, the entries that recovery has applied are part of the snapshot. A new disk is complete there,
- * although its server cannot know that.
- */
-const asSpecified = ({ delivered = 0, ...durable }: DurableState<Transaction>): DurableState<Transaction> => ({
+/** To the specification, the entries that recovery has applied are part of the snapshot. */
+const withoutDelivered = ({ delivered = 0, ...durable }: DurableState<Transaction>): DurableState<Transaction> => ({
   ...durable,
   base: Sequences.at(durable.entries, delivered - 1)?.zxid ?? durable.base,
   entries: Sequences.drop(delivered)(durable.entries),
-  loss: undefined,
 })

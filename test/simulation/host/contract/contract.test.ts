@@ -1,0 +1,200 @@
+/** Shows each check of the contract a shell that breaks it, and harmless variations that it must accept. */
+import { describe, expect, it } from 'vitest'
+import { runHostSchedule } from '../../../../simulation/host/run.js'
+import type { HostCommand, HostSchedule } from '../../../../simulation/host/schedule.js'
+import type { HostPatch } from '../../../../simulation/host/server.js'
+import { rules } from '../../../../src/core/rules.js'
+import type { ServerEffect } from '../../../../src/server/effect.js'
+import type { ServerEvent } from '../../../../src/server/event.js'
+import * as Databases from '../../../../src/service/database.js'
+import type { Driver } from '../../../../src/shell/host.js'
+
+const write = { kind: 'write', count: 8, bytes: 600 } as const
+const start = (...group: readonly number[]): HostCommand => ({ kind: 'start', group })
+const stop = (...group: readonly number[]): HostCommand => ({ kind: 'stop', group })
+const check: HostCommand = { kind: 'check' }
+
+/** Server 1 misses writes, and catches up from the log on disk. Then the leader freezes. */
+const schedule: HostSchedule = {
+  level: 'host',
+  seed: 1,
+  voters: 3,
+  observers: 0,
+  settings: ['commitLogCount=1 snapshotSizeFactor=1 snapCount=40 reconfigEnabled=false'],
+  commands: [
+    ...[{ ...write, count: 40 }, { kind: 'advance', ms: 1200 } as const, stop(1), { ...write, bytes: 1 }],
+    ...[start(1), check, { kind: 'pause', server: 3, ms: 3000 } as const, check],
+  ],
+}
+
+const verdictOf = async (patch?: HostPatch, changes: Partial<HostSchedule> = {}): Promise<string> =>
+  (await runHostSchedule({ ...schedule, ...changes }, patch)).violation?.clause ?? 'held'
+
+/** Puts a change between the checkers and the server. It stands for a bug in the pure server, or in `perform`. */
+const below =
+  (change: (driver: Driver) => Partial<Driver>): HostPatch =>
+  (host) => ({ ...host, wrapDriver: (driver) => (host.wrapDriver ?? expect.fail)({ ...driver, ...change(driver) }) })
+
+/** Puts a change between the engine and the checkers. It stands for a bug in the engine, or in the source of an event. */
+const above =
+  (change: (driver: Driver) => Partial<Driver>): HostPatch =>
+  (host) => ({
+    ...host,
+    wrapDriver: (plain) => {
+      const driver = host.wrapDriver?.(plain) ?? expect.fail()
+      return { ...driver, ...change(driver) }
+    },
+  })
+
+/** Replaces events. Undefined drops one. */
+const onEvents = (replace: (event: ServerEvent) => ServerEvent | undefined): HostPatch =>
+  above(({ step }) => ({
+    step: (config, server, event, now) => {
+      const other = replace(event)
+      return other === undefined ? { server, effects: [], clauses: [] } : step(config, server, other, now)
+    },
+  }))
+
+/** Executes any number of effects in place of each one. */
+const onEffects = (replace: (effect: ServerEffect) => readonly ServerEffect[]): HostPatch =>
+  below(({ perform }) => ({ perform: (effect) => replace(effect).forEach((each) => perform(each)) }))
+
+const without = (kind: ServerEffect['kind']): HostPatch => onEffects((effect) => (effect.kind === kind ? [] : [effect]))
+
+const onRestart = (change: (event: Extract<ServerEvent, { readonly kind: 'Started' }>) => ServerEvent): HostPatch =>
+  onEvents((event) => (event.kind === 'Started' && event.durable.currentEpoch > 0 ? change(event) : event))
+
+const isPacket = (each: ServerEffect | ServerEvent, type: string): boolean =>
+  'packet' in each && each.packet.type === type
+
+describe('the contract of a host', { tags: 'gate' }, () => {
+  it.each<[string, string, HostPatch]>([
+    [
+      'HOST-1',
+      'a restart forgets an epoch',
+      onRestart((event) => ({ ...event, durable: { ...event.durable, currentEpoch: 0 } })),
+    ],
+    ['HOST-1', 'a restart loses the tree', onRestart((event) => ({ ...event, database: Databases.empty }))],
+    [
+      'HOST-2',
+      'the engine skips an effect',
+      above(({ perform }) => ({ perform: (effect) => (effect.kind === 'Log' ? undefined : perform(effect)) })),
+    ],
+    [
+      'HOST-2',
+      'the server omits a COMMIT of its core',
+      below(({ step }) => ({
+        step: (...input) => {
+          const result = step(...input)
+          return { ...result, effects: result.effects.filter((effect) => !isPacket(effect, 'COMMIT')) }
+        },
+      })),
+    ],
+    ['HOST-3', 'storage reports no write', onEvents((event) => (event.kind === 'Persisted' ? undefined : event))],
+    [
+      'HOST-3',
+      'storage reports an old write',
+      onEvents((event) => (event.kind === 'Persisted' ? { ...event, token: Math.min(event.token, 3) } : event)),
+    ],
+    ['HOST-4', 'a connection stays open', without('Disconnect')],
+    ['HOST-4', 'a dial has no result', without('Connect')],
+    ['HOST-5', 'an ACK is sent twice', onEffects((effect) => (isPacket(effect, 'ACK') ? [effect, effect] : [effect]))],
+    ['HOST-5', 'a COMMIT is lost', onEvents((event) => (isPacket(event, 'COMMIT') ? undefined : event))],
+    ['HOST-4', 'a loss is not reported', onEvents((event) => (event.kind === 'Disconnected' ? undefined : event))],
+    [
+      'HOST-6',
+      'the server does not apply a delivery',
+      below(({ step }) => ({
+        step: (config, before, event, now) => {
+          const result = step(config, before, event, now)
+          const { database } = isPacket(event, 'COMMIT') ? before : result.server
+          return { ...result, server: { ...result.server, database } }
+        },
+      })),
+    ],
+    [
+      'HOST-7',
+      'a search miscounts',
+      onEvents((event) =>
+        event.kind === 'LogSought' ? { ...event, found: { isWhole: true, transactions: 1, share: 0 } } : event,
+      ),
+    ],
+    [
+      'LIVE-4',
+      'the port reports a loss without cause',
+      onEvents((event) =>
+        event.kind === 'Received' && isPacket(event, 'PING') ? { ...event, kind: 'Disconnected' } : event,
+      ),
+    ],
+    [
+      'RECOVERABLE',
+      'the log is never synced',
+      (host) => ({
+        ...host,
+        files: {
+          ...host.files,
+          open: (path, mode) => host.files.open(path, mode === 'createDurable' ? 'create' : mode),
+        },
+      }),
+    ],
+    ['TIMER', 'a cancelled timer fires', without('CancelTimer')],
+    [
+      'TIMER',
+      'a timer is late',
+      onEffects((effect) => [effect.kind === 'SetTimer' ? { ...effect, afterMs: effect.afterMs + 10 } : effect]),
+    ],
+    [
+      'NOTIFICATION',
+      'notifications are lost',
+      onEffects((effect) => (effect.kind === 'Notify' && performance.now() > 1000 ? [] : [effect])),
+    ],
+    [
+      'NOTIFICATION',
+      'a vote is invented',
+      onEvents((event) =>
+        event.kind === 'Notified' ? { ...event, notification: { ...event.notification, round: 99n } } : event,
+      ),
+    ],
+    ['CLIENT-PORT', 'a client is never resumed', without('ClientResume')],
+    ['CLIENT-PORT', 'a response is not written', without('ClientSend')],
+  ])('reports %s if %s', async (clause, _, patch) => {
+    expect(await verdictOf(patch)).toBe(clause)
+  })
+
+  it.each<[string, HostPatch]>([
+    ['nothing is changed', (host) => host],
+    ['a notification is sent twice', onEffects((effect) => (effect.kind === 'Notify' ? [effect, effect] : [effect]))],
+    [
+      'each directory is synced twice',
+      (host) => ({
+        ...host,
+        files: {
+          ...host.files,
+          syncDirectory: (path) => host.files.syncDirectory(path).then(() => host.files.syncDirectory(path)),
+        },
+      }),
+    ],
+  ])('holds if %s', async (_, patch) => {
+    expect(await verdictOf(patch)).toBe('held')
+  })
+})
+
+describe('the refinement check on whole servers', { tags: 'gate' }, () => {
+  const small = { ...write, count: 2 }
+  const changes: Partial<HostSchedule> = {
+    checksRefinement: true,
+    commands: [small, { kind: 'stop', how: 'powerCut', group: [1, 3] }, start(1), small],
+  }
+
+  it('accepts a power cut and a failover', async () => {
+    expect(await verdictOf(undefined, changes)).toBe('held')
+  })
+
+  it('rejects a leader that commits without a quorum', async () => {
+    const premises = { ...rules.premises, 'BCAST-5.quorum': () => true }
+    const patch = below(({ step }) => ({
+      step: (config, ...rest) => step({ ...config, core: { ...config.core, rules: { ...rules, premises } } }, ...rest),
+    }))
+    expect(await verdictOf(patch, changes)).toBe('commit')
+  })
+})
